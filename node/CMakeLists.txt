@@ -1,4 +1,4 @@
-foreach(room text core log codec proof config llm transport http api client metrics runtime daemon)
+foreach(room text json core log codec proof config llm transport http api client metrics runtime daemon)
   add_subdirectory(${room})
 endforeach()
 

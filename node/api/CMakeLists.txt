@@ -32,7 +32,7 @@ decentd_library(api
     static_files.cc
     workers.cc
   DEPS
-    codec core crypto http proof storage nlohmann_json::nlohmann_json OpenSSL::Crypto
+    codec core crypto http json proof storage nlohmann_json::nlohmann_json OpenSSL::Crypto
     absl::status absl::statusor absl::strings absl::time)
 
 set(dashboard ${PROJECT_SOURCE_DIR}/tools/dashboard)

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/api/json.h"
+#include "node/json/reader.h"
 
 namespace decentd {
 namespace {
@@ -85,7 +86,7 @@ Budgets::Account& Budgets::Read(const PublicKey& client) {
   if (!is_new) return account;
   const absl::StatusOr<std::string> stored = store_.Get(client.View());
   if (!stored.ok()) return account;
-  const Json json = Json::parse(*stored, nullptr, /*allow_exceptions=*/false);
+  const Json json = ParseJson<Json>(*stored);
   if (!json.is_object()) return account;
   account.day = json.value("day", int64_t{0});
   account.ended = {json.value("tokens", 0.0), json.value("usd", 0.0)};
@@ -106,7 +107,7 @@ Budgets::Spent Budgets::Total(Account& account) {
     Spent cost = at->second.estimate;
     if (at->second.accepted && !still_running_(at->first)) {
       const Json report =
-          Json::parse(proofs_.Account(at->first), nullptr, /*allow_exceptions=*/false);
+          ParseJson<Json>(proofs_.Account(at->first));
       // Without a proof, the estimate remains.
       if (report.is_object()) {
         cost.tokens = report["usage"]["total_tokens"];

@@ -8,6 +8,7 @@
 
 #include "node/api/decent_json.h"
 #include "node/api/json.h"
+#include "node/json/reader.h"
 #include "node/proof/causes.h"
 
 namespace decentd {
@@ -101,7 +102,7 @@ class ChatFormat final : public ReplyFormat {
 
   // OpenAI's clients look for an error among the events.
   std::string Failed(const ApiError& error) const override {
-    return Event(Json::parse(ErrorJson(error)));
+    return Event(ParseJson<Json>(ErrorJson(error)));
   }
 
  private:

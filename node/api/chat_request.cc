@@ -23,11 +23,6 @@
 namespace decentd {
 namespace {
 
-// Deeper bodies could exhaust the stack. A larger object would take long to parse, because each new
-// member is compared with all others.
-constexpr int kMaxDepth = limits::kMaxResponseFormatDepth + 1;
-constexpr size_t kMaxMembers = 1'000;
-
 constexpr double kSmallestTopP = 0.001;
 
 // Parameters that would change the answer, but that a Query cannot carry. The values have no
@@ -253,34 +248,14 @@ ChatRequest ReadJudgement(const Roster& roster, const RequestJson& body) {
   return request;
 }
 
-// Reads the text without building anything.
-std::string ShapeProblem(std::string_view body) {
-  std::string problem;
-  std::vector<size_t> members(kMaxDepth + 2);  // of the current object of each depth
-  const auto look = [&](int depth, RequestJson::parse_event_t event, const RequestJson&) {
-    if (depth > kMaxDepth) {
-      problem = "the body's JSON is nested too deeply";
-    } else if (event == RequestJson::parse_event_t::object_start) {
-      members[depth + 1] = 0;
-    } else if (event == RequestJson::parse_event_t::key && ++members[depth] > kMaxMembers) {
-      problem = absl::StrCat("an object in the body has more than ", kMaxMembers, " members");
-    }
-    return false;
-  };
-  [[maybe_unused]] const auto nothing = RequestJson::parse(body, look, false);
-  return problem;
-}
-
 using Reader = std::function<ChatRequest(const Roster&, const RequestJson&)>;
 
 std::variant<ChatRequest, ApiError> Parse(const Reader& read, const Roster& roster,
                                           std::string_view body) {
-  if (std::string problem = ShapeProblem(body); !problem.empty()) {
-    return ApiError{.message = std::move(problem)};
+  RequestJson json;
+  if (const absl::Status status = ReadJson(body, json, kRequestLimits); !status.ok()) {
+    return ApiError{.message = absl::StrCat("the body is not valid JSON: ", status.message())};
   }
-  // A problem of the text makes a discarded value.
-  const RequestJson json = RequestJson::parse(body, nullptr, /*allow_exceptions=*/false);
-  if (json.is_discarded()) return ApiError{.message = "the body is not valid JSON in UTF-8"};
   if (!json.is_object()) return ApiError{.message = "the body must be a JSON object"};
   try {
     return read(roster, json);

@@ -90,7 +90,10 @@ std::string ReadSchema(const RequestJson& value, const std::string& param) {
 }
 
 absl::StatusOr<ToolOffer> ParseTools(std::string_view json) {
-  RequestJson tools = RequestJson::parse(json, nullptr, /*allow_exceptions=*/false);
+  RequestJson tools;
+  if (const absl::Status status = ReadJson(json, tools, kRequestLimits); !status.ok()) {
+    return absl::InvalidArgumentError(absl::StrCat("not valid JSON: ", status.message()));
+  }
   if (!tools.is_array()) return absl::InvalidArgumentError("expected a JSON list of tools");
   try {
     return ReadTools({{"tools", std::move(tools)}});

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/api/json.h"
+#include "node/json/reader.h"
 
 namespace decentd {
 namespace {
@@ -27,7 +28,7 @@ std::string ErrorJson(const ApiError& error) {
                {"param", OrNull(Cut(error.param))},
                {"code", OrNull(error.code)}};
   if (error.round) json["round_id"] = error.round->Hex();
-  if (!error.account.empty()) json["decent"] = Json::parse(error.account);
+  if (!error.account.empty()) json["decent"] = ParseJson<Json>(error.account);
   // A message may quote bytes that are no text.
   return Dump(Json{{"error", std::move(json)}});
 }

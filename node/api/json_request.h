@@ -7,11 +7,16 @@
 #include <utility>
 
 #include "node/api/error_reply.h"
+#include "node/core/limits.h"
+#include "node/json/reader.h"
 
 namespace decentd {
 
 // Keeps the order of members: models write properties in the order of the schema.
 using RequestJson = nlohmann::ordered_json;
+
+inline constexpr JsonLimits kRequestLimits{.max_depth = limits::kMaxResponseFormatDepth + 2,
+                                           .max_members = 1'000};
 
 // Thrown by readers, caught where the body was parsed.
 struct Refused {

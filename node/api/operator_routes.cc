@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/api/error_reply.h"
 #include "node/api/json.h"
+#include "node/json/reader.h"
 
 namespace decentd {
 namespace {
@@ -27,7 +28,7 @@ HttpReply Reply(const absl::StatusOr<Json>& result) {
 }
 
 HttpReply Perform(const Action& action, const std::string& text) {
-  const Json body = text.empty() ? Json::object() : Json::parse(text, nullptr, false);
+  const Json body = text.empty() ? Json::object() : ParseJson<Json>(text);
   if (!body.is_object()) return ErrorReply({.message = "the body must be a JSON object"});
   try {
     return Reply(action(body));

@@ -2,11 +2,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/api/json.h"
+#include "node/json/reader.h"
 
 namespace decentd {
 namespace {
 
-Json Account(const std::string& account) { return account.empty() ? Json() : Json::parse(account); }
+Json Account(const std::string& account) { return account.empty() ? Json() : ParseJson<Json>(account); }
 
 }  // namespace
 

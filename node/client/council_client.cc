@@ -7,6 +7,7 @@
 #include "node/api/json.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/limits.h"
+#include "node/json/reader.h"
 
 namespace decentd {
 namespace {
@@ -28,7 +29,7 @@ absl::StatusOr<std::string> BodyOf(const absl::StatusOr<HttpResponse>& response)
 absl::StatusOr<Json> JsonOf(const absl::StatusOr<HttpResponse>& response) {
   const absl::StatusOr<std::string> body = BodyOf(response);
   if (!body.ok()) return body.status();
-  Json json = Json::parse(*body, nullptr, false);
+  Json json = ParseJson<Json>(*body);
   if (json.is_object()) return json;
   return absl::InternalError("the reply is not JSON; is this the address of a decentd node?");
 }
@@ -66,7 +67,7 @@ class EventReader {
   void Line(std::string_view line) {
     constexpr std::string_view kData = "data: ";
     if (!line.starts_with(kData)) return;
-    const Json json = Json::parse(line.substr(kData.size()), nullptr, false);
+    const Json json = ParseJson<Json>(line.substr(kData.size()));
     const absl::StatusOr<RoundEvent> event = FromJson<RoundEvent>(json);
     if (!event.ok()) return;
     complete_ = event->last();
@@ -81,7 +82,7 @@ class EventReader {
 }  // namespace
 
 absl::Status ErrorOf(const HttpResponse& response) {
-  const Json body = Json::parse(response.body, nullptr, false);
+  const Json body = ParseJson<Json>(response.body);
   std::string message = absl::StrCat("HTTP status ", response.status), name;
   if (const Json* error = body.is_object() && body.contains("error") ? &body["error"] : nullptr;
       error != nullptr && error->is_object()) {

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/api/json.h"
 #include "node/api/operator_actions.h"
+#include "node/json/reader.h"
 
 namespace decentd {
 namespace {
@@ -19,7 +20,7 @@ absl::StatusOr<Json> Call(const NodeAddress& node, const std::string& method,
       node, {}, {.method = method, .path = path, .body = Dump(body), .timeout = timeout});
   if (!response.ok()) return response.status();
   if (response->status != 200) return ErrorOf(*response);
-  return Json::parse(response->body, nullptr, false);
+  return ParseJson<Json>(response->body);
 }
 
 }  // namespace

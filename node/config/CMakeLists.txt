@@ -16,5 +16,5 @@ decentd_library(config
     units.cc
     yaml_document.cc
     yaml_reader.cc
-  DEPS core crypto text absl::status absl::statusor absl::strings nlohmann_json::nlohmann_json
+  DEPS core crypto json proof text absl::status absl::statusor absl::strings nlohmann_json::nlohmann_json
        ${DECENTD_YAML})

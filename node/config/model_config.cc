@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "nlohmann/json.hpp"
+#include "node/json/reader.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -47,7 +48,7 @@ void CheckUrl(MapReader& reader, const std::string& url) {
 Json ToJson(const YamlValue& value) {
   Json json;
   if (value.type == YamlValue::Type::kScalar) {
-    if (!value.quoted) json = Json::parse(value.text, nullptr, false);
+    if (!value.quoted) json = ParseJson<Json>(value.text);
     if (value.quoted || !json.is_primitive() || json.is_discarded()) json = value.text;
   } else if (value.type == YamlValue::Type::kList) {
     json = Json::array();

@@ -65,7 +65,7 @@ decentd_library(llm
     tool_text.cc
     turn_markers.cc
   DEPS
-    crypto text absl::status absl::statusor absl::strings absl::time absl::algorithm_container
+    core crypto json text absl::status absl::statusor absl::strings absl::time absl::algorithm_container
     nlohmann_json::nlohmann_json ${DECENTD_YAML}
     CURL::libcurl PkgConfig::regex Threads::Threads)
 target_include_directories(llm PRIVATE ${PROJECT_BINARY_DIR}/generated)

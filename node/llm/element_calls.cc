@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "nlohmann/json.hpp"
+#include "node/json/reader.h"
 #include "node/llm/bounded_json.h"
 #include "node/llm/json_schema.h"
 #include "node/llm/json_text.h"
@@ -33,7 +34,7 @@ std::string ValueJson(const ToolOffer& offer, const std::string& tool, const std
   const auto offered = std::ranges::find(offer.tools, tool, &Tool::name);
   const Json schema = BoundedObject(offered == offer.tools.end() ? "" : offered->parameters);
   const std::string_view word = JsonWord(Trim(value));
-  const Json json = Json::parse(IsBounded(std::string(word)) ? word : "", nullptr, false);
+  const Json json = ParseJson<Json>(IsBounded(std::string(word)) ? word : "");
   const bool is_text = MemberAt(schema, {"properties", parameter.c_str()}) != nullptr &&
                        AllowsMember(schema, parameter, value) &&
                        (json.is_string() || !AllowsMember(schema, parameter, json));

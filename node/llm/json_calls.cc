@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "nlohmann/json.hpp"
+#include "node/json/reader.h"
 #include "node/llm/json_text.h"
 #include "node/llm/loose_json.h"
 #include "node/llm/tool_text.h"
@@ -33,7 +34,7 @@ std::string ToJson(const LooseValue& value) {
     const char before = value.text.data()[-1];  // scalars are inside an object or array
     return ScalarJson(value.text, before == '"' || before == '\'');
   }
-  if (Json::accept(value.text)) return std::string(value.text);
+  if (CheckJson(value.text).ok()) return std::string(value.text);
   const bool object = value.kind == LooseValue::Kind::kObject;
   std::string json(1, object ? '{' : '[');
   for (const LooseMember& member : value.members) {
@@ -139,7 +140,7 @@ CallsInText JsonCalls(const ToolOffer& offer, std::string_view text) {
 std::string RepairedArguments(std::string text) {
   if (IsBlank(text)) return "{}";
   if (IsUniqueObject(text)) return text;
-  const Json value = Json::parse(text, nullptr, false);
+  const Json value = ParseJson<Json>(text);
   if (value.is_null()) return "{}";
   if (value.is_string()) return RepairedArguments(value.get<std::string>());
   const LooseJson json = FindLooseJson(text);

@@ -8,6 +8,7 @@
 
 #include "absl/strings/ascii.h"
 #include "nlohmann/json.hpp"
+#include "node/json/reader.h"
 #include "node/llm/loose_json.h"
 #include "node/text/text.h"
 
@@ -44,25 +45,14 @@ size_t AfterObject(std::string_view json, size_t at) {
 }  // namespace
 
 bool IsUniqueObject(const std::string& text) {
-  if (!Trim(text).starts_with('{') || !Json::accept(text)) return false;
-  bool unique = true;
-  std::map<int, std::set<std::string>> names;  // of the open objects, by depth
-  const auto look = [&](int depth, Json::parse_event_t event, const Json& name) {
-    if (event == Json::parse_event_t::object_start) names[depth + 1].clear();
-    if (event == Json::parse_event_t::key) {
-      unique = unique && names[depth].insert(name.get<std::string>()).second;
-    }
-    return false;  // builds nothing
-  };
-  [[maybe_unused]] const auto nothing = Json::parse(text, look, false);
-  return unique;
+  return Trim(text).starts_with('{') && CheckJson(text, {.unique_names = true}).ok();
 }
 
 std::vector<std::string_view> JsonValuesIn(std::string_view text) {
   if (constexpr std::string_view kMark = "\xEF\xBB\xBF"; text.starts_with(kMark)) {
     text.remove_prefix(kMark.size());  // of the byte order
   }
-  if (Json::accept(text)) return {text};
+  if (CheckJson(text).ok()) return {text};
   std::vector<std::string_view> values;
   size_t open = 0;  // brackets and braces without an end, so that the values are parts of cut JSON
   const char* read = text.data();
@@ -73,7 +63,7 @@ std::vector<std::string_view> JsonValuesIn(std::string_view text) {
     }
     read += value.text.size();
     const bool is_source = value.text.find_first_of("{\"") == std::string_view::npos;  // "[1]"
-    if (open == 0 && !is_source && Json::accept(value.text)) values.push_back(value.text);
+    if (open == 0 && !is_source && CheckJson(value.text).ok()) values.push_back(value.text);
   }
   return values;
 }
@@ -81,7 +71,7 @@ std::vector<std::string_view> JsonValuesIn(std::string_view text) {
 bool IsJsonOrNumber(std::string_view text) {
   static const re2::RE2 number(
       "\\s*(?:-?(?:0|[1-9]\\d*)(?:\\.\\d+)?(?:[eE][+-]?\\d+)?|NaN|-?Infinity)\\s*");
-  return Json::accept(text) || re2::RE2::FullMatch({text.data(), text.size()}, number);
+  return CheckJson(text).ok() || re2::RE2::FullMatch({text.data(), text.size()}, number);
 }
 
 std::string_view JsonWord(std::string_view word) {
@@ -108,7 +98,7 @@ std::string Unescaped(std::string_view text) {
       plain += kCharacters[known];
     } else if (re2::RE2::Consume(&left, code, &unicode, &byte)) {
       const std::string json = byte.empty() ? unicode : Concat("\\u00", byte);
-      const Json character = Json::parse(Concat("\"", json, "\""), nullptr, false);
+      const Json character = ParseJson<Json>(Concat("\"", json, "\""));
       plain += character.is_string() ? character.get<std::string>() : "\uFFFD";
     } else {
       plain += text.substr(0, 2);
@@ -138,7 +128,7 @@ std::string PlainJson(std::string_view json) {
   for (size_t at = 0; at < json.size();) {
     if (json[at] == '"') {
       const size_t end = AfterString(json, at);
-      plain += JsonString(Json::parse(json.substr(at, end - at)).get_ref<const std::string&>());
+      plain += JsonString(ParseJson<Json>(json.substr(at, end - at)).get_ref<const std::string&>());
       at = end;
     } else if (const char c = json[at++]; !absl::ascii_isspace(static_cast<unsigned char>(c))) {
       plain += c;

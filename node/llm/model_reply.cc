@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "node/json/reader.h"
 #include "node/llm/cut_prompt.h"
 #include "node/llm/json_text.h"
 #include "node/llm/openai_wire.h"
@@ -230,7 +231,7 @@ std::variant<Completion, ReplyProblem> ReadModelReply(const OpenAiBackend& optio
   if (reason.empty()) reason = TextAt(choice, {"finish_reason", "type"});
   Ending ending = ReadFinishReason(reason);
   if (ending == Ending::kCut && !IsBlank(spoken.text) && EndsInBlanks(content)) {
-    if (request.contains("response_format") && !Json::accept(Trim(spoken.text))) {
+    if (request.contains("response_format") && !CheckJson(Trim(spoken.text)).ok()) {
       return problem(ProblemKind::kNoText, "the model filled its reply with blanks");
     }
     ending = Ending::kWhole;

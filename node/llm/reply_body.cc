@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/json/reader.h"
 #include "node/llm/json_text.h"
 #include "node/text/text.h"
 
@@ -14,7 +15,7 @@ namespace {
 using Json = nlohmann::json;
 
 std::optional<Json> Parse(std::string_view text) {
-  Json json = Json::parse(WithArgumentsAsText(text), nullptr, false);
+  Json json = ParseJson<Json>(WithArgumentsAsText(text));
   if (json.is_discarded()) return std::nullopt;
   return json;
 }
@@ -120,7 +121,7 @@ void AppendCalls(const Json& parts, Json& calls) {
       const Json& known = calls.back()["function"];
       const std::string text = known["arguments"].is_string() ? known["arguments"] : "{}";
       is_new = id == nullptr || calls.back()["id"] != *id || known["name"] != *name ||
-               (text.ends_with('}') && Json::accept(text));
+               (text.ends_with('}') && CheckJson(text).ok());
     }
     if (is_new) {
       calls.push_back(

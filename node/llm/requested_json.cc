@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "nlohmann/json.hpp"
+#include "node/json/reader.h"
 #include "node/llm/bounded_json.h"
 #include "node/llm/json_schema.h"
 #include "node/llm/json_text.h"
@@ -31,7 +32,7 @@ std::string TakeRequestedJson(const ModelCall& call, std::string& answer) {
   std::string violation;
   bool has_own_lines = false;
   for (const std::string_view text : JsonValuesIn(answer)) {
-    const Json value = Json::parse(text);
+    const Json value = ParseJson<Json>(text);
     std::string problem = schema != nullptr       ? SchemaViolation(*schema, value)
                           : value.is_structured() ? ""
                                                   : "the value is no object";

@@ -7,6 +7,7 @@
 
 #include "absl/status/status.h"
 #include "nlohmann/json.hpp"
+#include "node/json/reader.h"
 #include "node/llm/scripted_file.h"
 #include "node/text/text.h"
 #include "yaml-cpp/yaml.h"
@@ -221,7 +222,7 @@ YAML::Node ToYaml(const nlohmann::json& json) {
 // Each line has one rule or setting: {"answers": {...}}, {"judging": {...}}, {"scores": {...}},
 // {"seed": 7} or {"delay_ms": 100}.
 void ReadJsonLine(const std::string& line, Script& script) {
-  const auto json = nlohmann::json::parse(line, nullptr, false);
+  const auto json = ParseJson<nlohmann::json>(line);
   if (json.is_discarded() || !json.is_object() || json.size() != 1) {
     throw std::runtime_error(
         "expected a JSON object with one of seed, delay_ms, answers, judging, scores");

@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <utility>
 
+#include "node/json/reader.h"
 #include "node/llm/quotations.h"
 #include "node/llm/reply_body.h"
 #include "node/llm/retry_delay.h"
@@ -36,7 +37,7 @@ std::string ErrorWords(const Json& json, int depth = 0) {
   }
   // OpenRouter: the error of the provider behind it.
   if (const Json* raw = MemberAt(json, {"metadata", "raw"}); raw != nullptr && raw->is_string()) {
-    const Json inner = Json::parse(raw->get_ref<const std::string&>(), nullptr, false);
+    const Json inner = ParseJson<Json>(raw->get_ref<const std::string&>());
     add(inner.is_structured() ? ErrorWords(inner, depth + 1) : raw->get<std::string>());
   }
   return words;

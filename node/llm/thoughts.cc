@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "nlohmann/json.hpp"
+#include "node/json/reader.h"
 #include "node/llm/thought_tags.h"
 #include "node/llm/tool_text.h"
 #include "node/llm/turn_markers.h"
@@ -158,7 +159,7 @@ Inner DropInnerThoughts(std::string_view& text, const Tags& requested) {
     const size_t answer = end == npos ? 0 : end;
     // Tags in the strings of JSON belong to the answer.
     if (!open && std::exchange(checked, answer) != answer &&
-        nlohmann::json::accept(text.substr(answer))) {
+        CheckJson(text.substr(answer)).ok()) {
       break;
     }
     const bool in_document = tag->at > document.first && tag->at < document.second;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/core/limits.h"
+#include "node/json/reader.h"
 #include "node/llm/bounded_json.h"
 #include "node/llm/json_calls.h"
 #include "node/llm/json_schema.h"
@@ -108,7 +109,7 @@ std::string CallProblem(const ToolOffer& offer, const std::vector<ToolCall>& cal
     }
     // Clients convert wrong types, and tell the model about wrong values.
     if (const std::string missing =
-            MissingArgument(SchemaOf(offer, call.name), Json::parse(call.arguments));
+            MissingArgument(SchemaOf(offer, call.name), ParseJson<Json>(call.arguments));
         !missing.empty()) {
       return Concat("the model called ", call.name, " without the required argument ", missing);
     }

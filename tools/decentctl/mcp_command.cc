@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "node/json/reader.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
 
@@ -100,7 +101,7 @@ class McpServer {
   void Run() {
     for (std::string line; std::getline(context_.in, line);) {
       if (line.find_first_not_of(" \t\r") == std::string::npos) continue;
-      const Json message = Json::parse(line, nullptr, /*allow_exceptions=*/false);
+      const Json message = ParseJson<Json>(line);
       if (!message.is_object()) {
         Fail(nullptr, kParseError, "expected one JSON object in each line");
       } else if (message.contains("id") && message.contains("method")) {  // no notification
@@ -161,7 +162,7 @@ class McpServer {
     } catch (const std::exception& error) {  // a wrong option, or a bug
       err << error.what();
     }
-    const Json report = Json::parse(out.str(), nullptr, /*allow_exceptions=*/false);
+    const Json report = ParseJson<Json>(out.str());
     if (!report.is_object() || !report.contains("authenticated")) {
       return {{"content", Json::array({{{"type", "text"}, {"text", err.str()}}})},
               {"isError", true}};

@@ -12,11 +12,11 @@ import re
 import sys
 
 CORE_VALUES = tuple(f"node/core/{name}.h" for name in (
-    "aggregate", "bytes", "candidates", "check", "fault", "ids", "limits", "message", "roster", "verdict",
-    "verified"))
+    "aggregate", "assurance", "bytes", "candidates", "check", "equal_answers", "fault", "ids", "limits",
+    "message", "roster", "verdict", "verified"))
 
 ANYTHING = ("",)
-SHARED = ("crypto/", "node/text/", "node/codec/", "node/proof/", "decentd/", *CORE_VALUES)
+SHARED = ("crypto/", "node/text/", "node/json/", "node/codec/", "node/proof/", "decentd/", *CORE_VALUES)
 
 # Module -> folders (ending in '/') and headers that it may include in addition to its own. A file
 # belongs to the longest matching module. Headers of other projects are always allowed here.
@@ -25,8 +25,9 @@ MAY_INCLUDE = {
     "storage/": (),
     "node/core/": ("crypto/digest.h", "crypto/signer.h"),  # digests, and public keys as values
     "node/codec/": ("node/core/", "crypto/", "decentd/"),
-    "node/proof/": ("node/core/", "node/codec/", "crypto/"),
+    "node/proof/": ("node/core/", "node/codec/", "node/text/", "crypto/"),
     "node/text/": (),
+    "node/json/": (),
     "node/log/": (),
     "node/transport/": (*SHARED, "node/log/log.h"),
     "node/llm/": SHARED,

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "node/config/units.h"
+#include "node/json/reader.h"
 
 namespace decentd::drill {
 namespace {
@@ -46,7 +47,7 @@ Json ToJson(const OpenAiBackend& backend) {
   json["max_completion_tokens"] = backend.max_completion_tokens;
   Add(json, "seed", backend.seed);
   json["timeout"] = FormatDuration(backend.timeout_ms);
-  if (!backend.extra_body.empty()) json["extra_body"] = Json::parse(backend.extra_body);
+  if (!backend.extra_body.empty()) json["extra_body"] = ParseJson<Json>(backend.extra_body);
   json["concurrency"] = backend.concurrency;
   AddText(json, "api_key_env", backend.api_key_env);
   AddPath(json, "api_key_file", backend.api_key_file);
