@@ -1,5 +1,5 @@
-foreach(module crypto contract core aggregate codec proof text config llm transport http api client
-        log metrics runtime sim daemon decentctl drill bench lint e2e dashboard containers package
-        monitoring)
-  add_subdirectory(${module})
+file(GLOB modules CONFIGURE_DEPENDS */CMakeLists.txt)
+foreach(module ${modules})
+  cmake_path(GET module PARENT_PATH folder)
+  add_subdirectory(${folder})
 endforeach()

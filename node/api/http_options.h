@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "crypto/digest.h"
+#include "node/proof/tool_policy.h"
 
 namespace decentd {
 
@@ -19,6 +20,7 @@ struct ClientLimits {
   // Of all members, for the client's questions of one day (UTC); 0 = no limit.
   uint32_t max_tokens_per_day = 0;
   double max_cost_usd_per_day = 0;
+  ToolPolicy tool_policy{};  // of this key, in addition to the node's
 };
 
 using ApiKeys = std::map<Digest, ClientLimits>;  // by the SHA-256 of each key
@@ -31,6 +33,7 @@ struct HttpOptions {
   // same content. If both are empty, no key is needed, and `listen` must be loopback.
   std::string api_keys_file, api_keys_env;
   ClientLimits limits;                    // of each key without limits of its own
+  ToolPolicy tool_policy;                 // for all clients
   uint32_t request_timeout_ms = 570'000;  // of a chat; OpenAI's clients time out after 600 s
   uint32_t max_connections = 256;         // concurrent
   // Web pages of these origins may use the API from a browser, for example https://chat.example.org.

@@ -2,6 +2,7 @@
 #include <google/protobuf/message.h>
 #include <google/protobuf/unknown_field_set.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -131,7 +132,14 @@ std::optional<Sheet> ReadSheet(const Roster& roster, const types::v1::Sheet& pro
     for (uint32_t score : e.scores()) {
       if (score > (e.declined() ? 0 : limits::kMaxScore)) return std::nullopt;
     }
+    if (e.reason().size() > limits::kMaxReasonBytes) return std::nullopt;
+    if (!roster.parameters().version3 && (!e.reason().empty() || e.partial() || e.same_result())) {
+      return std::nullopt;
+    }
     entry.declined = e.declined();
+    entry.reason = e.reason();
+    entry.partial = e.partial();
+    entry.same_result = e.same_result();
     entry.scores.assign(e.scores().begin(), e.scores().end());
     sheet.entries.push_back(std::move(entry));
   }
@@ -243,8 +251,11 @@ std::optional<ToolOffer> ReadOffer(types::v1::Query* proto) {
   std::set<std::string> names;
   for (types::v1::Tool& tool : *proto->mutable_tools()) {
     if (!IsToolName(tool.name()) || !names.insert(tool.name()).second) return std::nullopt;
+    const std::vector<std::string> prose(tool.prose_arguments().begin(),
+                                         tool.prose_arguments().end());
+    if (prose.size() > limits::kMaxProseArguments) return std::nullopt;
     offer.tools.push_back({std::move(*tool.mutable_name()), std::move(*tool.mutable_description()),
-                           std::move(*tool.mutable_parameters())});
+                           std::move(*tool.mutable_parameters()), tool.require_agreed(), prose});
   }
   const int use = proto->tool_use();
   if (use < types::v1::TOOL_USE_AUTO || use > types::v1::TOOL_USE_REQUIRED) return std::nullopt;
@@ -300,7 +311,16 @@ std::optional<Query> DecodeQuery(std::string_view body) {
   query.nonce = proto.nonce();
   if (proto.expiry_unix_ms() <= 0) return std::nullopt;
   query.expiry_unix_ms = proto.expiry_unix_ms();
+  query.wait_for_all = proto.wait_for_all();
   return query;
+}
+
+bool FitsRoster(const Query& query, const Roster& roster) {
+  const auto has_policy = [](const Tool& tool) {
+    return tool.require_agreed || !tool.prose_arguments.empty();
+  };
+  return roster.parameters().version3 ||
+         (!query.wait_for_all && std::ranges::none_of(query.offer.tools, has_policy));
 }
 
 std::optional<Sponsor> DecodeSponsor(std::string_view body) {

@@ -63,6 +63,9 @@ struct PayloadWriter {
       e->set_author(entry.author.value);
       for (uint32_t score : entry.scores) e->add_scores(score);
       e->set_declined(entry.declined);
+      e->set_reason(entry.reason);
+      e->set_partial(entry.partial);
+      e->set_same_result(entry.same_result);
     }
     proto->set_scorer(sheet.scorer);
     SetUsage(sheet.usage, proto);
@@ -162,6 +165,8 @@ std::string EncodeBody(const Query& value) {
     t->set_name(tool.name);
     t->set_description(tool.description);
     t->set_parameters(tool.parameters);
+    t->set_require_agreed(tool.require_agreed);
+    for (const std::string& name : tool.prose_arguments) t->add_prose_arguments(name);
   }
   proto.set_tool_use(static_cast<types::v1::ToolUse>(value.offer.use));
   proto.set_one_tool_call(value.offer.one_call);
@@ -170,6 +175,7 @@ std::string EncodeBody(const Query& value) {
     c->set_text(candidate.text);
     SetToolCalls(candidate.tool_calls, c);
   }
+  proto.set_wait_for_all(value.wait_for_all);
   proto.set_nonce(value.nonce);
   proto.set_expiry_unix_ms(value.expiry_unix_ms);
   return Serialize(proto);

@@ -133,8 +133,11 @@ std::variant<AnyVerified, FaultKind> Verifier::Decode(std::shared_ptr<const Enve
   };
   const std::string_view body = envelope->body;
   switch (envelope->kind) {
-    case Kind::kQuery:
-      return made(DecodeQuery(body));
+    case Kind::kQuery: {
+      std::optional<Query> query = DecodeQuery(body);
+      if (query && !FitsRoster(*query, roster_)) return FaultKind::kUndecodable;
+      return made(std::move(query));
+    }
     case Kind::kSponsor:
       return made(DecodeSponsor(body));
     case Kind::kVotes:

@@ -143,11 +143,13 @@ void ReadFaulty(MapReader& reader, std::string_view key, int& out) {
   if (number) out = static_cast<int>(*number);
 }
 
-RosterParameters ReadParameters(MapReader& reader) {
+RosterParameters ReadParameters(MapReader& reader, int version) {
   RosterParameters p;
   if (const auto rule = reader.Word("rule", RuleNames(), RuleName(p.rule), Need::kRequired)) {
     p.rule = *RuleFromName(*rule);
   }
+  p.version3 = version == 3 || p.rule == Rule::kGuardedDuels;
+  reader.Number("min_call_score", p.min_call_score, 1, 20, Need::kOptional);
   reader.Strings("criteria", p.criteria, Need::kRequired);
   ReadDeadlines(reader, "answer", p.answer);
   ReadDeadlines(reader, "sheet", p.sheet);
@@ -208,7 +210,7 @@ absl::StatusOr<Roster> ParseRoster(std::string_view text, std::string_view file)
   MapReader reader(&*document, "", report);
   int version = 0;
   uint32_t epoch = 0;
-  reader.Number("version", version, 1, 1, Need::kRequired);
+  reader.Number("version", version, 1, 3, Need::kRequired);
   reader.Number("epoch", epoch, 1, std::numeric_limits<uint32_t>::max(), Need::kRequired);
   std::vector<RosterNode> nodes;
   NodesReader nodes_reader(report);
@@ -217,10 +219,10 @@ absl::StatusOr<Roster> ParseRoster(std::string_view text, std::string_view file)
     nodes.push_back(nodes_reader.Read(list->items[i], i));
   }
   MapReader parameters_reader = reader.Map("parameters", Need::kRequired);
-  const RosterParameters parameters = ReadParameters(parameters_reader);
+  const RosterParameters parameters = ReadParameters(parameters_reader, version);
   reader.Finish();
   if (report.ok()) {
-    const std::string of_nodes = Roster::Problem(nodes, RosterParameters{});
+    const std::string of_nodes = Roster::Problem(nodes, NewRosterParameters());
     const std::string problem = Roster::Problem(nodes, parameters);
     if (!of_nodes.empty()) {
       reader.ProblemAt("nodes", of_nodes);
@@ -247,13 +249,17 @@ std::string RenderRoster(const Roster& roster) {
       R"(# The nodes of one decentd cluster. Each node needs the same file. The cluster id is a hash
 # of everything except the addresses. 'decentctl roster add' and 'remove' increment the epoch. After
 # a change by hand, increment it yourself, and copy the file to each node.
-version: 1
-epoch: )",
-      roster.epoch(), "\n\nnodes:\n", nodes, R"(
+version: )",
+      p.version3 ? 3 : 1, "\nepoch: ", roster.epoch(), "\n\nnodes:\n", nodes, R"(
 parameters:
-  # How the winner follows from the score sheets: duels, or geometric_median as in the paper.
+  # How the winner follows from the score sheets: guarded_duels, or geometric_median as in the paper.
   rule: )",
-      RuleName(p.rule), R"(
+      RuleName(p.rule),
+      p.version3 ? Concat("\n  # A judge approves a tool call with at least this score, of 20 points."
+                          "\n  min_call_score: ",
+                          p.min_call_score)
+                 : "",
+      R"(
   # Evaluators score each criterion from 0 to 20 points.
   criteria:
     - )",

@@ -5,19 +5,24 @@ decentd_library(aggregate
     aggregate/duels.cc
     aggregate/geometric_median.cc
     aggregate/geometric_rules.cc
+    aggregate/guarded_duels.cc
     aggregate/krum.cc
     aggregate/order_rules.cc
     aggregate/ranking.cc
     aggregate/score_table.cc
+    aggregate/support.cc
   DEPS crypto)
 
 decentd_library(core
   SOURCES
     admission.cc
+    assurance.cc
     binary_agreement.cc
     broadcast.cc
     candidates.cc
+    canonical_arguments.cc
     certain_winner.cc
+    equal_answers.cc
     fault.cc
     roster.cc
     roster_encoding.cc

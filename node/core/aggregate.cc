@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <set>
 
+#include "node/core/aggregate/guarded_duels.h"
 #include "node/core/aggregate/ranking.h"
 #include "node/core/aggregate/rules.h"
 #include "node/core/aggregate/score_table.h"
+#include "node/core/aggregate/support.h"
 #include "node/core/check.h"
 
 namespace decentd {
@@ -29,6 +31,8 @@ std::vector<Score> ScoresBy(Rule rule, const ScoreTable& table) {
       return KrumScores(table);
     case Rule::kUnsafeMean:
       return UnsafeMeanScores(table);
+    case Rule::kGuardedDuels:
+      break;
   }
   Require(false, "an aggregation rule is one of the enum");
   return {};
@@ -47,8 +51,29 @@ Digest TextDigest(const Answer& answer) {
   return Sha256(parts);
 }
 
-AggregateResult Aggregate(const Roster& roster, Rule rule, const AggregateInput& input) {
-  const aggregate::ScoreTable table(roster, input);
+namespace {
+
+AggregateResult ByGuardedDuels(const Roster& roster, const AggregateInput& input,
+                               const aggregate::ScoreTable& table) {
+  const aggregate::GuardedDuels duels(roster, input, table);
+  AggregateResult result;
+  result.ranking = duels.ranking();
+  const size_t winner = result.ranking.front();
+  result.shown_scores = aggregate::ShownScores(Rule::kMedianOfTotals, table,
+                                               aggregate::MedianOfTotalsScores(table), winner);
+  std::set<Digest> best{input.answers[winner].result};
+  for (size_t i = 0; i < input.answers.size(); ++i) {
+    result.losses.push_back(duels.LossOf(i));
+    if (result.losses.back() == Loss::kLot) best.insert(input.answers[i].result);
+  }
+  result.tie = best.size() > 1 ? static_cast<int>(best.size()) : 0;
+  if (table.faulty() > 0) result.contested = !duels.IsSettled(table.faulty());
+  result.digest = aggregate::ResultDigest(Rule::kGuardedDuels, duels.scores(), result.ranking);
+  return result;
+}
+
+AggregateResult ByScores(Rule rule, const AggregateInput& input,
+                         const aggregate::ScoreTable& table) {
   const std::vector<aggregate::Score> scores = aggregate::ScoresBy(rule, table);
   AggregateResult result;
   result.ranking = aggregate::Rank(input, scores);
@@ -65,8 +90,19 @@ AggregateResult Aggregate(const Roster& roster, Rule rule, const AggregateInput&
   if (rule == Rule::kDuels && table.faulty() > 0) {
     result.contested = aggregate::DuelsContested(table, winner, rivals);
   }
-  result.sheet_distance = aggregate::SheetDistances(table, result.shown_scores);
+  result.losses.assign(scores.size(), Loss::kNone);
   result.digest = aggregate::ResultDigest(rule, scores, result.ranking);
+  return result;
+}
+
+}  // namespace
+
+AggregateResult Aggregate(const Roster& roster, Rule rule, const AggregateInput& input) {
+  const aggregate::ScoreTable table(roster, input);
+  AggregateResult result = rule == Rule::kGuardedDuels ? ByGuardedDuels(roster, input, table)
+                                                       : ByScores(rule, input, table);
+  result.sheet_distance = aggregate::SheetDistances(table, result.shown_scores);
+  result.support = aggregate::Support(input);
   return result;
 }
 

@@ -17,6 +17,9 @@ struct AggregateAnswer {
   NodeIndex author;
   Digest digest;  // slot digest
   Digest text;    // TextDigest: `tie` and `contested` treat equal texts as one answer
+  // See node/core/equal_answers.h:
+  Digest result = text;         // ResultOf
+  std::vector<Digest> calls{};  // CallDigest of each tool call, without prose arguments
 };
 
 // SHA-256 of the text. With tool calls: of the digests of the text and of each call's name and
@@ -33,6 +36,17 @@ struct AggregateInput {
   std::vector<AggregateAnswer> answers;
   std::vector<AggregateSheet> sheets;
   Digest sheets_digest;  // H(S); part of the random order of equal scores
+  RoundId round{};       // guarded duels take the random order from this value instead
+};
+
+// Why guarded duels rank an answer behind the winner.
+enum class Loss : uint8_t {
+  kNone,        // the winner, and all answers under other rules
+  kOutvoted,    // more members share other tool calls, or call nothing
+  kUnapproved,  // the judges approve other tool calls, but not these
+  kScores,
+  kSupport,  // equal scores; more members gave the winner's result
+  kLot,      // equal scores and equal support
 };
 
 struct AggregateResult {
@@ -40,19 +54,21 @@ struct AggregateResult {
   // input: micro-points of the mean criterion, 0 to 20,000,000. node/core/aggregate/ranking.h
   // defines the scores for duels and for centred scores.
   std::vector<int64_t> shown_scores;
-  // Positions of the answers, best first; never empty. Equal scores are ordered by the largest
-  // SHA-256(answer digest, digest of the agreed sheets).
+  // Positions of the answers, best first; never empty. Equal scores are ordered at random.
   std::vector<size_t> ranking;
   // The number of different texts with the best score, from which the winner was chosen at random.
   // 0 if only one text has the best score.
   int tie = 0;
   // True if faulty judges could have decided the round. False if the honest judges alone would have
   // chosen the same text, provided that at most f_E judges are faulty (docs/SPEC.md, section 8).
-  // Only known for duels with f_E > 0; otherwise empty.
+  // Only known for both kinds of duels with f_E > 0; otherwise empty.
   std::optional<bool> contested;
   // One value for each sheet: the mean difference between its mean criterion and the shown score,
   // over all answers, in micro-points. Large values indicate unusual judges.
   std::vector<int64_t> sheet_distance;
+  // For each answer: the positions of the answers with the same result, including its own.
+  std::vector<std::vector<size_t>> support;
+  std::vector<Loss> losses;  // for each answer
   // SHA-256 of the exact integer scores and the ranking. Part of the verdict.
   Digest digest;
 };

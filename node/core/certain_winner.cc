@@ -5,6 +5,9 @@
 #include <set>
 #include <variant>
 
+#include "node/core/aggregate/guarded_duels.h"
+#include "node/core/aggregate/support.h"
+#include "node/core/equal_answers.h"
 #include "node/core/limits.h"
 
 namespace decentd {
@@ -19,14 +22,16 @@ std::optional<Digest> Winner(const AggregateInput& input, const AggregateResult&
   return input.answers[result.ranking.front()].text;
 }
 
-AggregateInput WithSheetsFor(const Digest& rival, const Roster& roster, AggregateInput input,
+// Adds sheets that give the maximum to the favoured answers, and no points to the others.
+AggregateInput WithSheetsFor(const auto& favoured, const Roster& roster, AggregateInput input,
                              const std::vector<NodeIndex>& judges) {
   const size_t criteria = roster.parameters().criteria.size();
   for (const NodeIndex judge : judges) {
     AggregateSheet sheet{judge, {}};
     for (const AggregateAnswer& answer : input.answers) {
-      const uint32_t score = answer.text == rival ? limits::kMaxScore : 0;
+      const uint32_t score = favoured(answer) ? limits::kMaxScore : 0;
       sheet.entries.push_back({answer.author, std::vector<uint32_t>(criteria, score)});
+      sheet.entries.back().same_result = score > 0;
     }
     input.sheets.push_back(std::move(sheet));
   }
@@ -46,12 +51,24 @@ bool IsWinnerCertain(const Roster& roster, const AggregateInput& input,
   const AggregateResult present = Aggregate(roster, rule, input);
   const std::optional<Digest> winner = Winner(input, present);
   if (!winner) return false;
+  const size_t best = present.ranking.front();
+  const AggregateInput against = WithSheetsFor(
+      [&](const AggregateAnswer& answer) { return answer.author != input.answers[best].author; },
+      roster, input, missing);
+  // The missing sheets can also decide whether a client receives the winner's calls.
+  if (!aggregate::Standings(roster, against)[best].approved) return false;
+  if (rule == Rule::kGuardedDuels) {
+    const aggregate::ScoreTable table(roster, against);
+    const aggregate::GuardedDuels duels(roster, against, table);
+    return duels.ranking().front() == best && duels.IsSettled(0);
+  }
   std::set<Digest> tried{*winner};
   // The best rivals first, because they win most easily.
   return std::ranges::all_of(present.ranking, [&](size_t position) {
     const Digest& rival = input.answers[position].text;
     if (!tried.insert(rival).second) return true;
-    const AggregateInput worst = WithSheetsFor(rival, roster, input, missing);
+    const auto is_rival = [&](const AggregateAnswer& answer) { return answer.text == rival; };
+    const AggregateInput worst = WithSheetsFor(is_rival, roster, input, missing);
     return Winner(worst, Aggregate(roster, rule, worst)) == winner;
   });
 }
@@ -60,8 +77,10 @@ bool IsWinnerCertain(const Round& round) {
   AggregateInput input;
   for (const auto& [author, digest] : round.agreed_answers()) {
     if (!std::ranges::binary_search(round.usable_answers(), author)) continue;
-    input.answers.push_back({author, digest, TextDigest(round.AnswerOf(author))});
+    input.answers.push_back(
+        ToAggregate(author, digest, round.AnswerOf(author), round.query()->offer));
   }
+  input.round = round.id();
   std::vector<NodeIndex> missing;
   round.roster().panel(Phase::kSheet).ForEach([&](NodeIndex judge) {
     const Broadcast& broadcast = *round.set(Phase::kSheet).broadcast(judge);

@@ -19,6 +19,7 @@ inline constexpr size_t kMaxVotesBytes = 4 * 1024;
 inline constexpr size_t kMaxDecisionBytes = 1024;      // a verdict is about 200 bytes
 inline constexpr size_t kMaxSmallBodyBytes = 256;      // Sponsor, Heartbeat
 inline constexpr size_t kMaxAbstainDetailBytes = 512;  // a sentence for people
+inline constexpr size_t kMaxReasonBytes = 400;         // a judge's two sentences about one answer
 inline constexpr size_t kMaxModelNameBytes = 256;      // also for scorers and finish reasons
 
 inline constexpr size_t kMaxQueryMessages = 1024;  // kMaxQueryBytes limits the text, this the list
@@ -31,6 +32,8 @@ inline constexpr size_t kMaxTools = 512;            // OpenAI accepts 128
 inline constexpr size_t kMaxToolNameBytes = 128;    // OpenAI accepts 64
 inline constexpr size_t kMaxToolCallIdBytes = 256;  // servers use 9 to 64
 inline constexpr size_t kMaxToolCalls = 128;        // in one message
+inline constexpr size_t kMaxProseArguments = 32;    // of one tool
+inline constexpr int kMaxArgumentsDepth = 64;       // deeper arguments are compared as bytes
 inline constexpr size_t kMaxCandidates = 32;        // answers in one query, to score
 inline constexpr size_t kNonceBytes = 16;          // distinguishes equal questions of one client
 inline constexpr uint32_t kMaxDeadlineMs = 24 * 60 * 60 * 1000;  // one day

@@ -51,6 +51,9 @@ struct ChatMessage {
 struct Tool {
   std::string name, description;
   std::string parameters;  // JSON schema of the arguments, or empty
+  // Only under rosters of version 3:
+  bool require_agreed = false;                 // a call is delivered only at the level "agreed"
+  std::vector<std::string> prose_arguments{};  // equal calls may differ in these arguments
 };
 
 enum class ToolUse : uint8_t { kAuto = 0, kNone = 1, kRequired = 2 };
@@ -93,6 +96,8 @@ struct Query {
   uint32_t committee = 0;  // members of each panel that take part; 0: all
   ToolOffer offer{};
   std::vector<Answer> candidates{};  // answers to score; only text and tool_calls are set
+  // Only under rosters of version 3: nodes wait for each connected member until the deadline.
+  bool wait_for_all = false;
 };
 
 struct Sponsor {
@@ -140,6 +145,10 @@ struct SheetEntry {
   NodeIndex author;
   std::vector<uint32_t> scores;  // milli-points, one for each criterion
   bool declined = false;         // the judge's server rejects this answer; all scores are 0
+  // Only under rosters of version 3:
+  std::string reason{};      // of the judge, for people; at most limits::kMaxReasonBytes
+  bool partial = false;      // the judge has not read all of the answer or of the conversation
+  bool same_result = false;  // as the answer of the judge's own member, in other words
 };
 
 struct Sheet {

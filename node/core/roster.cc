@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <map>
 #include <set>
 #include <utility>
@@ -13,7 +14,7 @@
 namespace decentd {
 namespace {
 
-constexpr std::array<std::pair<Rule, std::string_view>, 8> kRuleNames{{
+constexpr std::array<std::pair<Rule, std::string_view>, 9> kRuleNames{{
     {Rule::kGeometricMedian, "geometric_median"},
     {Rule::kCentredGeometricMedian, "centred_geometric_median"},
     {Rule::kDuels, "duels"},
@@ -22,6 +23,7 @@ constexpr std::array<std::pair<Rule, std::string_view>, 8> kRuleNames{{
     {Rule::kMedianOfTotals, "median_of_totals"},
     {Rule::kKrum, "krum"},
     {Rule::kUnsafeMean, "unsafe_mean"},
+    {Rule::kGuardedDuels, "guarded_duels"},
 }};
 
 bool IsNodeName(std::string_view name) {
@@ -47,11 +49,9 @@ std::string NodeProblem(size_t index, const RosterNode& node) {
   if (!node.worker && !node.evaluator) {
     return where + " (" + node.name + ") is neither worker nor evaluator; give it a role";
   }
-  for (const std::string* label : {&node.owner, &node.model_family}) {
-    if (label->size() > limits::kMaxLabelBytes || !IsPrintable(*label)) {
-      return where + " (" + node.name + "): owner and model family must be at most " +
-             Number(limits::kMaxLabelBytes) + " printable ASCII characters";
-    }
+  if (!IsLabel(node.owner) || !IsLabel(node.model_family)) {
+    return where + " (" + node.name + "): owner and model family must be printable text of at most " +
+           Number(limits::kMaxLabelBytes) + " bytes";
   }
   return "";
 }
@@ -116,6 +116,13 @@ std::string ParametersProblem(const RosterParameters& p) {
                               DeadlinesProblem("sheet", p.sheet)}) {
     if (!problem.empty()) return problem;
   }
+  if (p.min_call_score < 1 || p.min_call_score > limits::kMaxScore / 1000) {
+    return "min_call_score must be 1 to 20 points";
+  }
+  if (!p.version3 &&
+      (p.rule == Rule::kGuardedDuels || p.min_call_score != RosterParameters{}.min_call_score)) {
+    return "guarded_duels and min_call_score need a roster of version 3";
+  }
   if (p.absent_after_ms == 0) return "absent_after must be above 0 ms";
   if (p.patience_min_ms == 0) return "patience_min must be above 0 ms";
   if (p.hint_base_ms == 0) return "hint_base must be above 0 ms";
@@ -153,6 +160,34 @@ std::string RuleName(Rule rule) {
   return "";
 }
 
+RosterParameters NewRosterParameters(Rule rule) {
+  RosterParameters p;
+  p.rule = rule;
+  p.version3 = rule == Rule::kGuardedDuels;
+  return p;
+}
+
+bool IsLabel(std::string_view text) {
+  constexpr std::array<uint32_t, 5> kSmallest{0, 0, 0x80, 0x800, 0x10000};  // by length
+  constexpr std::array<std::pair<uint32_t, uint32_t>, 5> kForbidden{
+      {{0, 0x1F}, {0x7F, 0x9F}, {0x2028, 0x202E}, {0x2066, 0x2069}, {0xD800, 0xDFFF}}};
+  for (size_t at = 0; at < text.size();) {
+    const auto first = static_cast<uint8_t>(text[at++]);
+    const int length = std::countl_one(first);
+    if (length == 1 || length > 4) return false;
+    uint32_t code = first & (0x7F >> length);
+    for (int i = 1; i < length; ++i, ++at) {
+      if (at == text.size() || (text[at] & 0xC0) != 0x80) return false;
+      code = code << 6 | (text[at] & 0x3F);
+    }
+    if (code < kSmallest[length] || code > 0x10FFFF) return false;
+    for (const auto& [low, high] : kForbidden) {
+      if (code >= low && code <= high) return false;
+    }
+  }
+  return text.size() <= limits::kMaxLabelBytes;
+}
+
 std::vector<std::string_view> RuleNames() {
   std::vector<std::string_view> names;
   for (const auto& [rule, name] : kRuleNames) names.push_back(name);
@@ -169,6 +204,11 @@ std::optional<Rule> RuleFromName(std::string_view name) {
 std::string Roster::Problem(const std::vector<RosterNode>& nodes, const RosterParameters& p) {
   for (std::string problem : {NodesProblem(nodes), ParametersProblem(p)}) {
     if (!problem.empty()) return problem;
+  }
+  for (const RosterNode& node : nodes) {
+    if (!p.version3 && !IsPrintable(node.owner + node.model_family)) {
+      return node.name + ": an owner or a family outside ASCII needs a roster of version 3";
+    }
   }
   const int n = static_cast<int>(nodes.size());
   const auto workers = std::count_if(nodes.begin(), nodes.end(), [](auto& x) { return x.worker; });

@@ -23,6 +23,7 @@ enum class Rule : uint8_t {
   kMedianOfTotals = 6,
   kKrum = 7,
   kUnsafeMean = 8,
+  kGuardedDuels = 9,  // needs a roster of version 3
 };
 
 struct RosterNode {
@@ -46,6 +47,7 @@ struct PhaseDeadlines {
 // The five criteria of the paper (section III).
 std::vector<std::string> PaperCriteria();
 
+// The defaults are those of a roster of version 1. New councils start with NewRosterParameters.
 struct RosterParameters {
   Rule rule = Rule::kDuels;
   std::vector<std::string> criteria = PaperCriteria();  // 1 to 32, distinct
@@ -63,7 +65,20 @@ struct RosterParameters {
   int faulty_evaluators = -1;                      // f_E
   bool drop_same_owner = false;   // drop scores of judges with the author's owner
   bool drop_same_family = false;  // drop scores of judges with the author's model family
+  // Allows the messages and the rule that nodes of release 0.1 reject.
+  bool version3 = false;
+  // In points. A judge approves a tool call with at least this mean score. Other values need
+  // version 3.
+  uint32_t min_call_score = 10;
 };
+
+// The parameters of a new council. Only guarded duels get version 3, so that a council with another
+// rule can include nodes of release 0.1.
+RosterParameters NewRosterParameters(Rule rule = Rule::kGuardedDuels);
+
+// Whether the text is a valid owner or model family in a roster of version 3: UTF-8 without
+// characters that control a terminal or the direction of text.
+bool IsLabel(std::string_view text);
 
 // The rule's name in roster.yaml, for example "geometric_median". RuleName is empty for an invalid
 // rule. RuleFromName returns no value for an unknown name.

@@ -13,6 +13,7 @@ namespace {
 constexpr std::string_view kMagic = "decentd/roster";
 constexpr uint16_t kVersion = 1;
 constexpr uint16_t kVersionWithPatience = 2;  // only if the values differ from the defaults
+constexpr uint16_t kVersion3 = 3;
 constexpr uint16_t kDefaultFaulty = 0xFFFF;  // -1: the SPEC's default
 
 constexpr uint8_t kWorkerBit = 1, kEvaluatorBit = 2;
@@ -62,9 +63,14 @@ RosterParameters ReadParameters(ByteReader& in, uint16_t version) {
   const uint8_t drops = in.U8();
   p.drop_same_owner = drops & kSameOwnerBit;
   p.drop_same_family = drops & kSameFamilyBit;
-  if (version == kVersionWithPatience) {
+  if (version >= kVersionWithPatience) {
     p.patience_min_ms = in.U32();
     p.patience_factor = in.U32();
+  }
+  p.version3 = version == kVersion3;
+  if (p.version3) {
+    p.min_call_score = in.U8();
+    in.U32();  // options; the comparison with the canonical bytes rejects unknown ones
   }
   return p;
 }
@@ -87,7 +93,10 @@ std::string Roster::CanonicalBytes() const {
   const RosterParameters& p = parameters_;
   ByteWriter out;
   out.Raw(kMagic);
-  out.U16(HasDefaultPatience(p) ? kVersion : kVersionWithPatience);
+  const uint16_t version = p.version3              ? kVersion3
+                           : HasDefaultPatience(p) ? kVersion
+                                                   : kVersionWithPatience;
+  out.U16(version);
   out.U32(epoch_);
   out.U8(static_cast<uint8_t>(p.rule));
   out.U16(static_cast<uint16_t>(p.criteria.size()));
@@ -101,9 +110,13 @@ std::string Roster::CanonicalBytes() const {
   WriteFaulty(out, p.faulty_workers);
   WriteFaulty(out, p.faulty_evaluators);
   out.U8(Bits(p.drop_same_owner, p.drop_same_family));
-  if (!HasDefaultPatience(p)) {
+  if (version >= kVersionWithPatience) {
     out.U32(p.patience_min_ms);
     out.U32(p.patience_factor);
+  }
+  if (p.version3) {
+    out.U8(static_cast<uint8_t>(p.min_call_score));
+    out.U32(0);  // options
   }
   out.U16(static_cast<uint16_t>(nodes_.size()));
   for (const RosterNode& node : nodes_) {
@@ -120,7 +133,7 @@ std::optional<Roster> Roster::FromCanonicalBytes(std::string_view bytes) {
   ByteReader in(bytes);
   if (in.Raw(kMagic.size()) != kMagic) return std::nullopt;
   const uint16_t version = in.U16();
-  if (version != kVersion && version != kVersionWithPatience) return std::nullopt;
+  if (version < kVersion || version > kVersion3) return std::nullopt;
   const uint32_t epoch = in.U32();
   RosterParameters parameters = ReadParameters(in, version);
   const uint16_t n = in.U16();

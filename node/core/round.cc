@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/core/candidates.h"
+#include "node/core/equal_answers.h"
 
 namespace decentd {
 namespace {
@@ -274,7 +275,7 @@ AggregateInput Round::MakeInput() const {
   AggregateInput input;
   for (const auto& [author, digest] : agreed_answers_) {
     if (!std::ranges::binary_search(usable_answers_, author)) continue;
-    input.answers.push_back({author, digest, TextDigest(AnswerOf(author))});
+    input.answers.push_back(ToAggregate(author, digest, AnswerOf(author), query_->offer));
   }
   const SlotSet agreed_sheets = sheets_.agreed();
   for (const auto& [author, digest] : agreed_sheets) {
@@ -284,6 +285,7 @@ AggregateInput Round::MakeInput() const {
     }
   }
   input.sheets_digest = DigestOfSet(agreed_sheets);
+  input.round = id_;
   return input;
 }
 

@@ -8,7 +8,7 @@ namespace {
 constexpr uint8_t kVerdictVersion = 1;
 
 bool IsOutcome(uint8_t v) { return v >= 1 && v <= static_cast<uint8_t>(Outcome::kTooFewSheets); }
-bool IsRule(uint8_t v) { return v >= 1 && v <= static_cast<uint8_t>(Rule::kUnsafeMean); }
+bool IsRule(uint8_t v) { return !RuleName(static_cast<Rule>(v)).empty(); }
 
 }  // namespace
 

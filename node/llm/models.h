@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -44,6 +45,11 @@ struct JudgeRequest {
   CallSchedule schedule{};
   ToolOffer offer{};
   std::string response_format{};  // that the client requests
+  bool version3 = false;  // of the roster: entries may have `reason`, `partial` and `same_result`
+  // The answer of the judge's own member, if it is known.
+  std::optional<CandidateAnswer> own{};
+  // If more answers than this have a property, an honest one has it. 0 for the client's candidates.
+  size_t max_faulty_answers = 0;
 };
 
 // Scores for all candidates of the request, in the same order.

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/codec/verifier.h"
 #include "node/core/candidates.h"
+#include "node/core/equal_answers.h"
 #include "node/proof/bundle.h"
 
 namespace decentd {
@@ -202,7 +203,7 @@ class BundleChecker {
     for (size_t i = 0; i < out_.answers.size(); ++i) {
       if (const auto* answer = std::get_if<Answer>(&out_.answers[i].second.payload)) {
         const auto& [author, digest] = answer_set_[i];
-        input_.answers.push_back({author, digest, TextDigest(*answer)});
+        input_.answers.push_back(ToAggregate(author, digest, *answer, out_.query.offer));
       }
     }
     input_.sheets_digest = out_.verdict.sheets;
@@ -261,6 +262,7 @@ class BundleChecker {
       Passed(kCheck, "nothing to aggregate");
       return absl::OkStatus();
     }
+    input_.round = out_.round;
     AggregateResult result = Aggregate(out_.roster, out_.verdict.rule, input_);
     const AggregateAnswer& winner = input_.answers[result.ranking.front()];
     if (winner.digest != out_.verdict.winner) {

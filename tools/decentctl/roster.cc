@@ -24,7 +24,7 @@ struct RosterArguments {
   std::string line;
   std::string out;  // empty: a change replaces `file`
   std::vector<std::string> names;
-  std::string rule = RuleName(RosterParameters{}.rule);
+  std::string rule = RuleName(NewRosterParameters().rule);
   bool json = false;
 };
 
@@ -102,8 +102,7 @@ ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
   // Sorted, because the cluster id depends on the order of the nodes.
   std::stable_sort(nodes->begin(), nodes->end(),
                    [](const RosterNode& a, const RosterNode& b) { return a.name < b.name; });
-  RosterParameters parameters;
-  parameters.rule = *RuleFromName(arguments.rule);
+  RosterParameters parameters = NewRosterParameters(*RuleFromName(arguments.rule));
   const absl::StatusOr<Roster> roster = MakeRoster(1, *std::move(nodes), std::move(parameters));
   if (!roster.ok()) return context.Fail(roster.status());
   const absl::Status written = CreateFile(arguments.file, RenderRoster(*roster));

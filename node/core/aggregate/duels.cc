@@ -19,13 +19,14 @@ Score Duel(const ScoreTable& table, size_t a, size_t b, const std::vector<size_t
 
 }  // namespace
 
-std::vector<Score> DuelScores(const ScoreTable& table) {
+std::vector<Score> DuelScores(const ScoreTable& table,
+                              const std::function<bool(size_t, size_t)>& meet) {
   std::vector<Score> scores;
   for (size_t i = 0; i < table.answers(); ++i) {
     Score worst;
     bool fought = false;
     for (size_t j = 0; j < table.answers(); ++j) {
-      if (j == i) continue;
+      if (j == i || (meet && !meet(i, j))) continue;
       const Score duel = Duel(table, i, j, table.CountedForPair(i, j));
       // The worst head count can come from another duel than the worst median.
       worst.first = fought ? std::min(worst.first, duel.first) : duel.first;

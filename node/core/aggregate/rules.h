@@ -7,6 +7,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "node/core/aggregate/score_table.h"
@@ -66,14 +67,16 @@ std::vector<Score> KrumScores(const ScoreTable& table);
 // its worst head count: judges who prefer it minus judges who prefer the other answer. Both are 0
 // if there is only one answer. The strictness of a judge has no effect, because only differences
 // count. Tolerates floor((m-1)/2) of m, because the honest judges' differences limit each duel.
-std::vector<Score> DuelScores(const ScoreTable& table);
+// If `meet` is set, only these pairs of answers have a duel.
+std::vector<Score> DuelScores(const ScoreTable& table,
+                              const std::function<bool(size_t, size_t)>& meet = nullptr);
 
 // True if f_E faulty judges may have decided that this answer wins by duels. False is proven: the
 // other judges alone choose no rival, whatever the faulty judges wrote (docs/SPEC.md, section 8).
 // REQUIRES: `winner` wins by duels, `rivals` are all answers with other texts, and f_E > 0.
 bool DuelsContested(const ScoreTable& table, size_t winner, const std::vector<size_t>& rivals);
 
-// Calls the function of the rule. REQUIRES: a valid rule.
+// Calls the function of the rule. REQUIRES: a valid rule other than guarded duels.
 std::vector<Score> ScoresBy(Rule rule, const ScoreTable& table);
 
 // Twice the median: the sum of the two middle values. REQUIRES: not empty.

@@ -1,0 +1,116 @@
+#include "node/core/aggregate/support.h"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+#include <set>
+#include <utility>
+
+#include "node/core/candidates.h"
+
+namespace decentd::aggregate {
+namespace {
+
+// How much of an answer's calls is shared. The best value of a round outvotes all others.
+enum class Shared : uint8_t { kNoCall, kSomeCalls, kEachCall, kWholeList };
+
+std::vector<Shared> Sharing(const AggregateInput& input, size_t min_shared) {
+  std::map<std::vector<Digest>, size_t> lists;
+  for (const AggregateAnswer& answer : input.answers) ++lists[answer.calls];
+  const auto is_shared = [&](size_t members) { return members >= min_shared; };
+  const std::vector<std::vector<size_t>> proposers = Proposers(input);
+  std::vector<Shared> sharing(proposers.size(), Shared::kNoCall);
+  for (size_t i = 0; i < sharing.size(); ++i) {
+    if (std::ranges::none_of(proposers[i], is_shared)) continue;
+    sharing[i] = is_shared(lists[input.answers[i].calls])      ? Shared::kWholeList
+                 : std::ranges::all_of(proposers[i], is_shared) ? Shared::kEachCall
+                                                                : Shared::kSomeCalls;
+  }
+  return sharing;
+}
+
+// A panel with fewer than f + 1 other judges needs all of them.
+size_t MinApprovals(const Roster& roster, NodeIndex author) {
+  const NodeSet& judges = roster.panel(Phase::kSheet);
+  return static_cast<size_t>(std::min(roster.f() + 1, judges.Size() - judges.Has(author)));
+}
+
+}  // namespace
+
+size_t MinShared(const Roster& roster) { return static_cast<size_t>(std::max(roster.f(), 1)) + 1; }
+
+bool Reaches(const SheetEntry& entry, double points) {
+  const double total = std::accumulate(entry.scores.begin(), entry.scores.end(), 0.0);
+  return total / (1e3 * static_cast<double>(entry.scores.size())) >= points;
+}
+
+std::vector<std::vector<size_t>> Support(const AggregateInput& input) {
+  const std::vector<AggregateAnswer>& answers = input.answers;
+  const auto marks = [&](size_t own, size_t other) {
+    const auto sheet = std::ranges::find(input.sheets, answers[own].author, &AggregateSheet::author);
+    return sheet != input.sheets.end() && sheet->entries[other].same_result;
+  };
+  std::vector<std::vector<Digest>> calls;
+  for (const AggregateAnswer& answer : answers) std::ranges::sort(calls.emplace_back(answer.calls));
+  std::map<Digest, std::set<size_t>> by_result;
+  for (size_t i = 0; i < answers.size(); ++i) {
+    for (size_t j = 0; j < answers.size(); ++j) {
+      if (calls[i] != calls[j]) continue;
+      if (!calls[i].empty() || answers[i].result == answers[j].result ||
+          (marks(i, j) && marks(j, i))) {
+        by_result[answers[i].result].insert(j);
+      }
+    }
+  }
+  std::vector<std::vector<size_t>> support;
+  for (const AggregateAnswer& answer : answers) {
+    const std::set<size_t>& same = by_result[answer.result];
+    support.emplace_back(same.begin(), same.end());
+  }
+  return support;
+}
+
+std::vector<std::vector<size_t>> Proposers(const AggregateInput& input) {
+  std::map<std::pair<Digest, size_t>, size_t> members;  // by call and number of its copy
+  for (const AggregateAnswer& answer : input.answers) {
+    std::map<Digest, size_t> copies;
+    for (const Digest& call : answer.calls) ++members[{call, ++copies[call]}];
+  }
+  std::vector<std::vector<size_t>> proposers;
+  for (const AggregateAnswer& answer : input.answers) {
+    std::map<Digest, size_t> copies;
+    std::vector<size_t>& counts = proposers.emplace_back();
+    for (const Digest& call : answer.calls) counts.push_back(members[{call, ++copies[call]}]);
+  }
+  return proposers;
+}
+
+std::vector<Standing> Standings(const Roster& roster, const AggregateInput& input,
+                                size_t removable) {
+  const size_t min_shared = MinShared(roster);
+  const std::vector<Shared> sharing = Sharing(input, min_shared);
+  const Shared most = std::ranges::max(sharing);
+  const auto texts = static_cast<size_t>(std::ranges::count_if(
+      input.answers, [](const AggregateAnswer& answer) { return answer.calls.empty(); }));
+  const bool too_few_call = texts >= min_shared && input.answers.size() - texts < min_shared;
+  std::vector<Standing> standings(input.answers.size());
+  for (size_t i = 0; i < standings.size(); ++i) {
+    const NodeIndex author = input.answers[i].author;
+    if (input.answers[i].calls.empty() || IsCandidate(author)) continue;
+    Standing& standing = standings[i];
+    size_t rejections = 0;
+    for (const AggregateSheet& sheet : input.sheets) {
+      const bool accepts = Reaches(sheet.entries[i], roster.parameters().min_call_score);
+      rejections += !accepts;
+      standing.approvals += accepts && !sheet.entries[i].partial && sheet.author != author;
+    }
+    standing.outvoted = too_few_call || sharing[i] < most;
+    standing.rejected = 2 * rejections + removable >= input.sheets.size();
+    standing.approved =
+        !standing.rejected && (sharing[i] >= Shared::kEachCall ||
+                               standing.approvals >= MinApprovals(roster, author) + removable);
+  }
+  return standings;
+}
+
+}  // namespace decentd::aggregate

@@ -1,0 +1,40 @@
+// Counts the members that stand behind an answer: as authors of the same result or the same tool
+// calls, and as judges (docs/SPEC.md, section 8). Answers are named by their position in the input.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "node/core/aggregate.h"
+
+namespace decentd::aggregate {
+
+// The number of members that make a result or a call shared: f + 1, and at least 2. A committee
+// does not lower it, because all faulty members can be in the committee.
+size_t MinShared(const Roster& roster);
+
+// For each answer, the answers with the same result. Texts in other words count if the sheets of
+// both authors mark them, so that no member can join a result by its own claim.
+std::vector<std::vector<size_t>> Support(const AggregateInput& input);
+
+// For each answer and each of its calls, the number of answers with this call. The second copy of a
+// call in an answer needs a second copy in the others.
+std::vector<std::vector<size_t>> Proposers(const AggregateInput& input);
+
+// The tool calls of an answer, as the other members see them.
+struct Standing {
+  bool outvoted = false;  // depends only on the answers
+  bool rejected = false;  // by at least half of the sheets
+  bool approved = true;   // not rejected, and either shared or read and accepted by enough judges
+  size_t approvals = 0;   // of judges other than the author
+};
+
+// For each answer. Candidates and answers without calls have the default values. With `removable`,
+// an answer is only approved if it remains so without any such number of sheets.
+std::vector<Standing> Standings(const Roster& roster, const AggregateInput& input,
+                                size_t removable = 0);
+
+// Whether the mean score of the entry is at least this number of points.
+bool Reaches(const SheetEntry& entry, double points);
+
+}  // namespace decentd::aggregate

@@ -1,0 +1,44 @@
+// What a round proves about the tool calls of its winner, and whether a client receives them
+// (docs/SPEC.md, section 8). Applies under all rules. Pure.
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+#include <vector>
+
+#include "node/core/aggregate.h"
+
+namespace decentd {
+
+enum class Level : uint8_t {
+  kNone,
+  kReviewed,  // f + 1 judges other than the author read everything and approved it
+  kAgreed,    // f + 1 members proposed it
+};
+std::string_view LevelName(Level level);
+
+enum class Withheld : uint8_t { kNo, kRejected, kOutvoted, kNotAgreed, kNotReviewed };
+std::string_view WithheldName(Withheld withheld);  // empty for kNo
+
+struct Assurance {
+  struct Call {
+    Level level = Level::kNone;
+    size_t proposers = 0;
+    bool require_agreed = false;
+  };
+  std::vector<Call> calls;
+  Level level = Level::kNone;  // the lowest one of the calls
+  size_t approvals = 0;
+  size_t min_proposers = 0, min_approvals = 0;  // for the two levels
+  Withheld withheld = Withheld::kNo;
+};
+
+// `require_agreed`: for each call of the answer. REQUIRES: a member's answer with calls.
+Assurance Assure(const Roster& roster, const AggregateInput& input, size_t answer,
+                 const std::vector<bool>& require_agreed);
+
+// Whether more than f_E judges have read the whole answer and the whole conversation, and gave at
+// least this number of points.
+bool IsVouchedFor(const Roster& roster, const AggregateInput& input, size_t answer, double points);
+
+}  // namespace decentd

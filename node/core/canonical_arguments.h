@@ -1,0 +1,20 @@
+// One form for all spellings of a tool call's arguments (docs/SPEC.md, section 8). The verdict
+// depends on it, so it uses no JSON library: their versions accept different texts, and they round
+// numbers. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace decentd {
+
+// Bytes that are equal exactly for equal JSON objects. Members of the outermost object are left out
+// if `prose` names them and their value is a string. Returns no value if the text is not an object
+// of RFC 8259, or if it has a repeated name, half a surrogate pair, an exponent of more than 9
+// digits, or more than limits::kMaxArgumentsDepth levels.
+std::optional<std::string> CanonicalArguments(std::string_view json,
+                                              const std::vector<std::string>& prose);
+
+}  // namespace decentd

@@ -1,0 +1,38 @@
+#include "node/core/equal_answers.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "node/core/canonical_arguments.h"
+
+namespace decentd {
+
+Digest CallDigest(const ToolCall& call, const std::vector<std::string>& prose) {
+  const std::optional<std::string> value = CanonicalArguments(call.arguments, prose);
+  // Names of tools contain no spaces.
+  return Sha256(call.name + (value ? " value " + *value : " bytes " + call.arguments));
+}
+
+Digest ResultOf(const std::string& text, const std::vector<ToolCall>& calls) {
+  if (calls.empty()) {
+    constexpr const char* kSpace = " \t\r\n";
+    const size_t first = std::min(text.find_first_not_of(kSpace), text.size());
+    return Sha256("text " + text.substr(first, text.find_last_not_of(kSpace) + 1 - first));
+  }
+  std::string digests = "calls ";
+  for (const ToolCall& call : calls) digests += CallDigest(call).View();
+  return Sha256(digests);
+}
+
+AggregateAnswer ToAggregate(NodeIndex author, const Digest& slot, const Answer& answer,
+                            const ToolOffer& offer) {
+  AggregateAnswer out{author, slot, TextDigest(answer), ResultOf(answer.text, answer.tool_calls)};
+  for (const ToolCall& call : answer.tool_calls) {
+    const auto tool = std::ranges::find(offer.tools, call.name, &Tool::name);
+    out.calls.push_back(tool == offer.tools.end() ? CallDigest(call)
+                                                  : CallDigest(call, tool->prose_arguments));
+  }
+  return out;
+}
+
+}  // namespace decentd

@@ -1,0 +1,24 @@
+// Decides which tool calls and answers are equal (docs/SPEC.md, section 8). Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "node/core/aggregate.h"
+#include "node/core/message.h"
+
+namespace decentd {
+
+// Equal for calls with the same name and the same arguments as JSON values, apart from the
+// arguments named in `prose`. Arguments that parsers can read differently are compared as bytes.
+Digest CallDigest(const ToolCall& call, const std::vector<std::string>& prose = {});
+
+// Equal for answers with equal calls in the same order, whatever their texts are. Without calls,
+// equal for texts that differ only in white space at their ends.
+Digest ResultOf(const std::string& text, const std::vector<ToolCall>& calls);
+
+// `offer` names the prose arguments.
+AggregateAnswer ToAggregate(NodeIndex author, const Digest& slot, const Answer& answer,
+                            const ToolOffer& offer);
+
+}  // namespace decentd

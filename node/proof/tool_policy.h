@@ -1,0 +1,29 @@
+// The tools whose calls need the level "agreed", as requests, API keys and nodes name them. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "node/core/message.h"
+
+namespace decentd {
+
+// In names of tools, '*' stands for any characters.
+struct ToolPolicy {
+  std::vector<std::string> require_agreed;   // "pay"
+  std::vector<std::string> prose_arguments;  // "pay.memo": equal calls may differ in this argument
+};
+
+// INVALID_ARGUMENT names the first entry with a wrong form.
+absl::Status CheckToolPolicy(const ToolPolicy& policy);
+
+// The same, and each entry without '*' must name one of these tools. A misspelt name would
+// otherwise leave its tool without protection.
+absl::Status CheckToolPolicy(const ToolPolicy& policy, const std::vector<std::string>& tools);
+
+// Adds the policy to the tools. If it requires a tool, only the prose arguments that it names
+// itself remain. No policy can therefore weaken the requirement of another one.
+void ApplyToolPolicy(const ToolPolicy& policy, ToolOffer& offer);
+
+}  // namespace decentd
