@@ -28,6 +28,7 @@ decentd_library(api
     round_json.cc
     round_replies.cc
     router.cc
+    selection_json.cc
     signed_query.cc
     static_files.cc
     workers.cc

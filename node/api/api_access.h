@@ -32,6 +32,7 @@ struct ApiAccess {
   std::shared_ptr<RepeatedRequests> repeated;
   Workers& workers;
   std::chrono::milliseconds request_timeout;
+  ToolPolicy tool_policy{};  // for all clients
 };
 
 }  // namespace decentd

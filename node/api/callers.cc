@@ -28,7 +28,7 @@ bool IsLocalName(std::string_view host) {
   const size_t port = host.rfind(':');
   if (port != std::string_view::npos && host.back() != ']') host = host.substr(0, port);
   if (host.size() > 2 && host.front() == '[') host = host.substr(1, host.size() - 2);
-  return IsLoopback(std::string(host));
+  return IsLoopback(absl::AsciiStrToLower(std::string(host)));
 }
 
 }  // namespace

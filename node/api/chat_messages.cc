@@ -194,9 +194,16 @@ std::vector<ChatMessage> ReadMessages(const RequestJson& body) {
     }
     messages.push_back(std::move(message));
   }
+  for (const ChatMessage& message : messages) {
+    if (message.tool_calls.size() <= limits::kMaxToolCalls) continue;
+    Refuse("messages", absl::StrCat("a message has ", message.tool_calls.size(),
+                                    " tool calls, the limit is ", limits::kMaxToolCalls));
+  }
   PutResultsBehindCalls(messages);
   if (messages.size() > limits::kMaxQueryMessages) {
-    Refuse("messages", absl::StrCat("at most ", limits::kMaxQueryMessages, " messages are taken"));
+    Refuse("messages", absl::StrCat("the conversation is too long: ", messages.size(),
+                                    " messages, the limit is ", limits::kMaxQueryMessages),
+           "context_length_exceeded");
   }
   // Instructions alone are a question too.
   if (!messages.empty() && messages.back().role == "system") messages.back().role = "user";

@@ -10,6 +10,7 @@
 #include "node/api/json.h"
 #include "node/json/reader.h"
 #include "node/proof/causes.h"
+#include "node/proof/delivery.h"
 
 namespace decentd {
 namespace {
@@ -146,12 +147,7 @@ bool IsTooLong(const CheckedBundle& bundle) {
 }  // namespace
 
 const Answer& WinnerOf(const CheckedBundle& bundle) {
-  const NodeIndex author = bundle.input->answers[bundle.aggregate->ranking.front()].author;
-  for (const auto& [node, propose] : bundle.answers) {
-    if (node == author) return std::get<Answer>(propose.payload);
-  }
-  static const Answer kNone;  // never: the verifier built the input from these answers
-  return kNone;
+  return AnswerAt(bundle, bundle.aggregate->ranking.front());
 }
 
 Json UsageOfWinner(const CheckedBundle& bundle) {

@@ -160,6 +160,7 @@ ChatRequest ReadQuestion(const Roster& roster, const RequestJson& body) {
   RefuseUnsupported(body);
   request.messages = ReadMessages(body);
   request.offer = ReadTools(body);
+  request.wait_for_all = ReadBool(body, "wait_for_all", "wait_for_all");
   Sampling& sampling = request.sampling;
   sampling.temperature = ReadNumber(body, "temperature", 2);
   sampling.top_p = ReadNumber(body, "top_p", 1);
@@ -243,6 +244,7 @@ ChatRequest ReadRound(const Roster& roster, const RequestJson& body) {
 ChatRequest ReadJudgement(const Roster& roster, const RequestJson& body) {
   ChatRequest request = ReadSimpleRequest(roster, body);
   request.candidates = ReadCandidates(body);
+  request.min_score = ReadNumber(body, "min_score", limits::kMaxScore / 1e3);
   request.with_report = ReadReport(body);
   request.format = MakeJudgementFormat(request, absl::ToUnixSeconds(absl::Now()));
   return request;

@@ -26,6 +26,8 @@ struct ChatRequest {
   std::vector<Answer> candidates;  // to judge, instead of asking for answers
   CostLimits cost_limits;
   bool fixed_committee = false;  // the limits reject the question instead of reducing the committee
+  bool wait_for_all = false;
+  std::optional<double> min_score;  // of a judgement that serves as a gate
   bool stream = false;
   bool include_usage = false;  // a last chunk with the usage
   bool with_report = true;     // the object "decent" in the reply

@@ -15,6 +15,8 @@
 #include "node/api/error_reply.h"
 #include "node/api/question.h"
 #include "node/api/responses.h"
+#include "node/api/selection_json.h"
+#include "node/proof/delivery.h"
 
 namespace decentd {
 namespace {
@@ -25,12 +27,12 @@ ApiError ServerError(int status, std::string code, std::string message) {
   return error;
 }
 
-// Whether the winner calls tools, although it has no points. With 0 points for all answers, the
-// winner is random.
-bool IsRejectedCall(const CheckedBundle& proof) {
-  return !proof.input->answers.empty() && proof.query.candidates.empty() &&
-         !WinnerOf(proof).tool_calls.empty() &&
-         proof.aggregate->shown_scores[proof.aggregate->ranking.front()] == 0;
+ApiError WithheldCalls(const CheckedBundle& proof, const Json& report, const std::string& why) {
+  ApiError error = ServerError(502, "tool_call_rejected", "the tool call is withheld: " + why);
+  error.round = proof.round;
+  error.account = Dump(report);
+  error.proposals = Dump(ProposalsJson(proof));
+  return error;
 }
 
 // All methods run on the exchange's thread. The exchange keeps this object alive.
@@ -142,7 +144,8 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
           WithRound(ServerError(500, "proof_invalid", std::string(bundle.status().message()))));
     }
     if (!bundle.ok()) return Fail(WithRound(FromStatus(bundle.status())));
-    const CheckedBundle& proof = **bundle;
+    const Proofs::Bundle checked = WithRequirements(*bundle);
+    const CheckedBundle& proof = *checked;
     if (request_.model == kAutoModelName && proof.query.committee != 0 && !committee_round_ &&
         NeedsAllMembers(proof)) {
       return AskAllMembers(*bundle);
@@ -156,10 +159,18 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     Finish(proof, report);
   }
 
+  // The query of an older roster lacks them.
+  Proofs::Bundle WithRequirements(const Proofs::Bundle& proof) const {
+    if (proof->roster.parameters().version3 || request_.offer.tools.empty()) return proof;
+    const auto copy = std::make_shared<CheckedBundle>(*proof);
+    copy->query.offer = WithPolicies(access_, client_, request_.offer);
+    return copy;
+  }
+
   void Finish(const CheckedBundle& proof, const Json& report) {
-    if (IsRejectedCall(proof)) {
-      return Fail(WithRound(ServerError(502, "tool_call_rejected",
-                                        "the council gave 0 points to the best tool call")));
+    if (const std::string why = WhyWithheld(proof); !why.empty()) {
+      committee_round_ = nullptr;  // all members have overruled it
+      return Fail(WithheldCalls(proof, report, why));
     }
     finished_ = true;
     if (streaming_) {

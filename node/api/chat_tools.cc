@@ -6,6 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/core/limits.h"
+#include "node/proof/tool_policy.h"
+#include "node/text/text.h"
 
 namespace decentd {
 namespace {
@@ -79,6 +81,20 @@ std::set<std::string> ReadChoice(const RequestJson& choice, ToolOffer& offer) {
   return names;
 }
 
+// A list of a ToolPolicy. `tools`: the names in the request.
+void ReadPolicyList(const RequestJson& body, const std::string& key,
+                    std::vector<std::string> ToolPolicy::*list, const std::set<std::string>& tools,
+                    ToolPolicy& policy) {
+  const RequestJson* value = Find(body, key);
+  if (value == nullptr) return;
+  for (const RequestJson& name : value->is_array() ? *value : RequestJson::array({*value})) {
+    if (!name.is_string()) Refuse(key, absl::StrCat("'", key, "' must be a list of strings"));
+    (policy.*list).push_back(name.get<std::string>());
+  }
+  const absl::Status status = CheckToolPolicy(policy, {tools.begin(), tools.end()});
+  if (!status.ok()) Refuse(key, absl::StrCat("'", key, "': ", status.message()));
+}
+
 }  // namespace
 
 std::string ReadSchema(const RequestJson& value, const std::string& param) {
@@ -118,7 +134,7 @@ ToolOffer ReadTools(const RequestJson& body) {
     const RequestJson& one = (*tools)[i];
     if (!one.is_object()) Refuse(at, absl::StrCat("'", at, "' must be an object"));
     // Some agents always offer tools that only one provider has, such as web_search.
-    const std::string type = TextOf(one, "type");
+    const std::string type = LowerCase(TextOf(one, "type"));
     if (type.empty() ? NameOf(one).empty() : type != "function") continue;
     Tool tool = ReadTool(one, at);
     if (!names.insert(tool.name).second) {
@@ -132,6 +148,10 @@ ToolOffer ReadTools(const RequestJson& body) {
   if (offer.tools.empty()) return ToolOffer();
   const RequestJson* parallel = Find(body, "parallel_tool_calls");
   offer.one_call = parallel != nullptr && *parallel == false;
+  ToolPolicy policy;
+  ReadPolicyList(body, "require_agreed", &ToolPolicy::require_agreed, names, policy);
+  ReadPolicyList(body, "prose_arguments", &ToolPolicy::prose_arguments, names, policy);
+  ApplyToolPolicy(policy, offer);
   return offer;
 }
 

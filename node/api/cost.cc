@@ -19,10 +19,11 @@ bool CostLimits::Allow(const Cost& cost) const {
 }
 
 CostEstimate LargestWithin(const std::vector<CostEstimate>& estimates, uint32_t committee,
-                           const CostLimits& limits) {
+                           const CostLimits& limits, int faulty) {
   // A committee as large as the panels is the whole council.
   if (estimates.size() < 2 || committee > estimates[1].committee) committee = 0;
-  const uint32_t smallest = committee == 0 ? kMinCommittee : std::min(committee, kMinCommittee);
+  const uint32_t safe = std::max(kMinCommittee, 3 * static_cast<uint32_t>(faulty) + 1);
+  const uint32_t smallest = committee == 0 ? safe : std::min(committee, safe);
   const CostEstimate* best = nullptr;
   for (const CostEstimate& estimate : estimates) {
     if (committee != 0 && (estimate.committee == 0 || estimate.committee > committee)) continue;

@@ -26,10 +26,11 @@ struct CostLimits {
 };
 
 // The estimate for the largest committee that the limits allow. It has at most `committee` members
-// (0: all), and at least three, unless `committee` is smaller. The limits may exclude this one too.
+// (0: all), and at least three, unless `committee` is smaller. It also stays large enough to
+// tolerate `faulty` members. The limits may exclude this one too.
 // If the costs are unknown, it is the smallest committee.
 // REQUIRES: `estimates` are from CostEstimator::Estimate.
 CostEstimate LargestWithin(const std::vector<CostEstimate>& estimates, uint32_t committee,
-                           const CostLimits& limits);
+                           const CostLimits& limits, int faulty = 0);
 
 }  // namespace decentd

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "absl/strings/str_cat.h"
+#include "node/proof/delivery.h"
 
 namespace decentd {
 namespace {
@@ -57,6 +58,9 @@ std::optional<uint32_t> CommitteeOf(const Roster& roster, std::string_view model
 
 bool NeedsAllMembers(const CheckedBundle& committee_round) {
   if (!committee_round.aggregate) return true;
+  // Another member may share one of the calls, or outvote them.
+  const std::optional<Assurance> calls = AssuranceOf(committee_round);
+  if (calls && (calls->level != Level::kAgreed || calls->withheld != Withheld::kNo)) return true;
   const size_t winner = committee_round.aggregate->ranking.front();
   const double shown = static_cast<double>(committee_round.aggregate->shown_scores[winner]) / 1e6;
   if (shown < kGoodScore) return true;

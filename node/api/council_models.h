@@ -29,7 +29,7 @@ std::vector<std::string> ModelNames(const Roster& roster);
 std::optional<uint32_t> CommitteeOf(const Roster& roster, std::string_view model);
 
 // Whether the members of a small committee disagree about the best answer, or do not find it good.
-// Also true if the round failed.
+// Also true if the round failed, or if the winner has tool calls below the level "agreed".
 bool NeedsAllMembers(const CheckedBundle& committee_round);
 
 // GET /v1/models, and one of it.

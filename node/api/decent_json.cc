@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "node/api/json.h"
+#include "node/api/selection_json.h"
 #include "node/core/candidates.h"
 #include "node/proof/causes.h"
 
@@ -90,6 +91,9 @@ class Scores {
     const bool ranked = found != rank_.end();
     json["robust_score"] = ranked ? Points(ShownAt(found->second)) : Json();
     json["rank"] = ranked ? Json(found->second + 1) : Json();
+    const size_t position = ranked ? bundle_.aggregate->ranking[found->second] : 0;
+    json["support"] = ranked ? Json(bundle_.aggregate->support[position].size()) : Json();
+    json["lost_by"] = ranked ? LossJson(bundle_.aggregate->losses[position]) : Json();
   }
 
   void AddSheet(NodeIndex author, Json& json) const {
@@ -98,17 +102,20 @@ class Scores {
     const int64_t distance = counted ? bundle_.aggregate->sheet_distance[found->second] : 0;
     json["distance"] = counted ? Points(distance) : Json();
     json["outlier"] = counted && distance > outlier_above_;
-    json["prefers"] = json["declined"] = Json::array();
-    json["scores"] = Json::object();
+    for (const char* name : {"declined", "prefers", "partial"}) json[name] = Json::array();
+    for (const char* name : {"scores", "reasons"}) json[name] = Json::object();
     if (!counted) return;
     for (NodeIndex node : Preferred(found->second)) {
       json["prefers"].push_back(AuthorName(bundle_.roster, node));
     }
     for (const SheetEntry& entry : bundle_.input->sheets[found->second].entries) {
       const uint64_t total = std::accumulate(entry.scores.begin(), entry.scores.end(), uint64_t{0});
-      json["scores"][AuthorName(bundle_.roster, entry.author)] =
+      const std::string name = AuthorName(bundle_.roster, entry.author);
+      json["scores"][name] =
           static_cast<double>(total) / (1e3 * static_cast<double>(entry.scores.size()));
-      if (entry.declined) json["declined"].push_back(AuthorName(bundle_.roster, entry.author));
+      if (entry.declined) json["declined"].push_back(name);
+      if (entry.partial) json["partial"].push_back(name);
+      if (!entry.reason.empty()) json["reasons"][name] = entry.reason;
     }
   }
 
@@ -339,6 +346,7 @@ Json DecentJson(const CheckedBundle& bundle) {
         Points(bundle.aggregate->shown_scores[bundle.aggregate->ranking.front()]);
   }
   json["dissent"] = scores.Dissent();
+  AddSelection(bundle, json);
   UsageSum usage;
   json["agents"] = AgentsJson(bundle, scores, usage);
   if (!bundle.query.candidates.empty()) json["candidates"] = CandidatesJson(bundle, scores);

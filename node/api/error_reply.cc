@@ -29,6 +29,7 @@ std::string ErrorJson(const ApiError& error) {
                {"code", OrNull(error.code)}};
   if (error.round) json["round_id"] = error.round->Hex();
   if (!error.account.empty()) json["decent"] = ParseJson<Json>(error.account);
+  if (!error.proposals.empty()) json["proposals"] = ParseJson<Json>(error.proposals);
   // A message may quote bytes that are no text.
   return Dump(Json{{"error", std::move(json)}});
 }

@@ -21,6 +21,7 @@ struct ApiError {
   std::optional<int64_t> retry_after = {};  // seconds
   bool final = false;                       // the same request would fail again
   std::string account = {};                 // the object "decent" as JSON; empty = none
+  std::string proposals = {};               // of a round with withheld calls, as JSON
 };
 
 // {"error": {...}} without a line end.

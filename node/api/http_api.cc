@@ -50,6 +50,9 @@ HttpReply NoSuchUrl(const Router& router, const HttpRequest& request) {
   const std::string versioned = "/v1" + request.path;
   if (!router.Allowed(versioned, request.from_operator).empty()) {
     absl::StrAppend(&error.message, "; the address of the API ends with /v1: try ", versioned);
+  } else if (const size_t last = request.path.rfind("/v1/"); last != 0 && last != std::string::npos) {
+    absl::StrAppend(&error.message, "; the client's base URL is too long: try ",
+                    request.path.substr(last));
   }
   return ErrorReply(error);
 }
@@ -88,7 +91,8 @@ struct HttpApi::Impl {
                std::make_shared<Budgets>(node.budgets, *access.proofs, StillRunning(node.council)),
                std::make_shared<RepeatedRequests>(),
                workers,
-               std::chrono::milliseconds(options.request_timeout_ms)} {}
+               std::chrono::milliseconds(options.request_timeout_ms),
+               options.tool_policy} {}
   ~Impl() {
     server.reset();
     workers.Stop();  // before the objects that tasks use

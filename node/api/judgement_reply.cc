@@ -5,6 +5,7 @@
 
 #include "node/api/json.h"
 #include "node/core/candidates.h"
+#include "node/proof/delivery.h"
 
 namespace decentd {
 namespace {
@@ -12,7 +13,10 @@ namespace {
 class JudgementFormat final : public ReplyFormat {
  public:
   JudgementFormat(const ChatRequest& request, int64_t created)
-      : model_(request.model), with_report_(request.with_report), created_(created) {}
+      : model_(request.model),
+        min_score_(request.min_score),
+        with_report_(request.with_report),
+        created_(created) {}
 
   std::string Reply(const CheckedBundle& bundle, const Json& report) const override {
     Json answers = Json::array();
@@ -28,6 +32,7 @@ class JudgementFormat final : public ReplyFormat {
           answer["judges"][agent["agent"].get_ref<const std::string&>()] = *score;
         }
       }
+      if (min_score_) answer["passed"] = PassesGate(bundle, answers.size(), *min_score_);
       answers.push_back(std::move(answer));
     }
     const NodeIndex best = bundle.input->answers[bundle.aggregate->ranking.front()].author;
@@ -38,6 +43,7 @@ class JudgementFormat final : public ReplyFormat {
                  {"winner", CandidatePosition(best)},
                  {"tie", report["tie"]},
                  {"contested", report["contested"]},
+                 {"read_completely", report["read_completely"]},
                  {"answers", std::move(answers)}};
     if (with_report_) json["decent"] = report;
     return Dump(json) + "\n";
@@ -52,6 +58,7 @@ class JudgementFormat final : public ReplyFormat {
 
  private:
   const std::string model_;
+  const std::optional<double> min_score_;
   const bool with_report_;
   const int64_t created_;
 };

@@ -26,7 +26,8 @@ absl::Status Refusal(FaultKind fault, const Digest& cluster_id) {
       return absl::InvalidArgumentError(absl::StrCat(
           "the query does not decode (", std::string(FaultName(fault)),
           "): expected a decentd.types.v1.Query with a 32-byte client_key, at least one message, ",
-          "a 16-byte nonce and values within their ranges"));
+          "a 16-byte nonce and values within their ranges; wait_for_all, require_agreed and ",
+          "prose_arguments need a roster of version 3"));
   }
 }
 

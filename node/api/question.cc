@@ -106,7 +106,8 @@ std::variant<uint32_t, ApiError> ChooseCommittee(const ApiAccess& access, const 
   const CostEstimate chosen =
       LargestWithin(estimates, query.committee,
                     {Lower(of_request.max_total_tokens, left.max_total_tokens),
-                     Lower(of_request.max_cost_usd, left.max_cost_usd)});
+                     Lower(of_request.max_cost_usd, left.max_cost_usd)},
+                    query.offer.tools.empty() ? 0 : roster.f());
   if (!of_request.Allow(chosen.cost)) return TooExpensive(chosen, of_request);
   if (request.fixed_committee && chosen.committee != query.committee) {
     return ApiError{.message = "the limit is too low to ask this committee",
@@ -144,9 +145,23 @@ absl::StatusOr<Envelope> Sign(const ApiAccess& access, const Roster& roster, con
   }
 }
 
-}  // namespace
+// A client that reads the result from the proof only learns the requirements that the query has.
+std::optional<ApiError> MissingRequirement(const ToolOffer& in_query, const ToolOffer& required) {
+  for (size_t i = 0; i < required.tools.size(); ++i) {
+    const Tool &has = in_query.tools[i], &needs = required.tools[i];
+    if (!needs.require_agreed) continue;
+    if (has.require_agreed && has.prose_arguments == needs.prose_arguments) continue;
+    return ApiError{
+        .message = absl::StrCat("the tool ", has.name, " needs require_agreed in the signed query, ",
+                                "without further prose arguments (decentctl ask --require-agreed); ",
+                                "with a roster below version 3, use /v1/chat/completions"),
+        .param = "require_agreed",
+        .code = "assurance_required"};
+  }
+  return std::nullopt;
+}
 
-std::optional<RoundId> Submit(const ApiAccess& access, const PublicKey& client,
+std::optional<RoundId> Accept(const ApiAccess& access, const PublicKey& client,
                               const Verified<Query>& query,
                               const std::shared_ptr<HttpExchange>& exchange, Submitted done) {
   const RoundId round{query.body_digest()};
@@ -180,6 +195,23 @@ std::optional<RoundId> Submit(const ApiAccess& access, const PublicKey& client,
   return std::nullopt;
 }
 
+}  // namespace
+
+ToolOffer WithPolicies(const ApiAccess& access, const PublicKey& client, ToolOffer offer) {
+  ApplyToolPolicy(access.tool_policy, offer);
+  ApplyToolPolicy(access.limits->LimitsOf(client).tool_policy, offer);
+  return offer;
+}
+
+std::optional<RoundId> Submit(const ApiAccess& access, const PublicKey& client,
+                              const Verified<Query>& query,
+                              const std::shared_ptr<HttpExchange>& exchange, Submitted done) {
+  const auto error = MissingRequirement(query->offer, WithPolicies(access, client, query->offer));
+  if (!error) return Accept(access, client, query, exchange, std::move(done));
+  done({}, error);
+  return std::nullopt;
+}
+
 std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const PublicKey& client,
                            const ChatRequest& request,
                            const std::shared_ptr<HttpExchange>& exchange, Submitted done) {
@@ -187,16 +219,23 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
   query.messages = request.messages;
   query.sampling = request.sampling;
   query.committee = request.committee;
-  query.offer = request.offer;
+  query.offer = WithPolicies(access, client, request.offer);
+  query.wait_for_all = request.wait_for_all;
   query.candidates = request.candidates;
-  const auto ask = [&access, roster, client, exchange,
-                    done](const Query& chosen) -> std::optional<RoundId> {
+  const auto ask = [&access, roster, client, exchange, done,
+                    replies = request.format != nullptr](const Query& chosen) -> std::optional<RoundId> {
     const absl::StatusOr<Envelope> envelope = Sign(access, roster, chosen);
     const absl::StatusOr<Verified<Query>> checked =
         envelope.ok() ? access.check(*envelope)
                       : absl::StatusOr<Verified<Query>>(envelope.status());
-    if (checked.ok()) return Submit(access, client, *checked, exchange, done);
-    done({}, QueryError(checked.status()));
+    std::optional<ApiError> error;
+    if (!checked.ok()) {
+      error = QueryError(checked.status());
+    } else if (!replies) {
+      error = MissingRequirement((*checked)->offer, chosen.offer);
+    }
+    if (!error) return Accept(access, client, *checked, exchange, done);
+    done({}, error);
     return std::nullopt;
   };
   if (!request.cost_limits.any() && !HasBudget(access.limits->LimitsOf(client))) return ask(query);

@@ -18,6 +18,9 @@ namespace decentd {
 // Called once on the exchange's thread. `error`: the node has not accepted the question.
 using Submitted = std::function<void(const RoundId& round, std::optional<ApiError> error)>;
 
+// The offer with the requirements of the node and of the client's API key.
+ToolOffer WithPolicies(const ApiAccess& access, const PublicKey& client, ToolOffer offer);
+
 // On the exchange's thread. `client`: whose limits apply. Returns the round, or nothing if `done`
 // has already received an error.
 std::optional<RoundId> Submit(const ApiAccess& access, const PublicKey& client,

@@ -103,6 +103,7 @@ class ResponsesFormat final : public ReplyFormat {
     Events events(kSentBefore);
     Json response = Response(error.round.value_or(RoundId{}), "failed");
     response["error"] = {{"code", error.code}, {"message", error.message}};
+    if (!error.proposals.empty()) response["error"]["proposals"] = ParseJson<Json>(error.proposals);
     events.Add("response.failed", {{"response", std::move(response)}});
     return events.Take();
   }

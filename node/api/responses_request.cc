@@ -158,7 +158,7 @@ RequestJson ChatBodyOf(const RequestJson& body, const CheckedBundle* previous) {
   RequestJson chat = {{"messages", ReadInput(body, previous)}};
   for (const char* name : {"model", "stream", "temperature", "top_p", "tools", "tool_choice",
                            "parallel_tool_calls", "decent", "max_total_tokens",
-                           "max_cost_usd"}) {
+                           "max_cost_usd", "require_agreed", "prose_arguments", "wait_for_all"}) {
     if (const RequestJson* value = Find(body, name)) chat[name] = *value;
   }
   if (chat.contains("tools") && chat["tools"].is_array()) NamespacedTools(body, &chat["tools"]);

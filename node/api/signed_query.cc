@@ -14,6 +14,19 @@ namespace decentd {
 
 absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const Digest& cluster_id,
                                       std::chrono::milliseconds timeout, const Roster* roster) {
+  if (roster != nullptr && !roster->parameters().version3) {
+    if (query.wait_for_all) {
+      return absl::InvalidArgumentError(
+          "waiting for all members needs a roster of version 3; see 'decentctl roster upgrade'");
+    }
+    // The caller applies the requirements to the proof (node/proof/delivery.h).
+    for (Tool& tool : query.offer.tools) tool = {tool.name, tool.description, tool.parameters};
+  }
+  for (const Tool& tool : query.offer.tools) {
+    if (tool.prose_arguments.size() <= limits::kMaxProseArguments) continue;
+    return absl::InvalidArgumentError(absl::StrCat(
+        "the tool ", tool.name, " has more than ", limits::kMaxProseArguments, " prose_arguments"));
+  }
   query.client_key = client.public_key();
   query.nonce.resize(limits::kNonceBytes);
   if (getentropy(query.nonce.data(), query.nonce.size()) != 0) {

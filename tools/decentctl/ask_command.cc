@@ -1,4 +1,6 @@
 // decentctl ask: asks the council, watches the round, and verifies the proof of the answer.
+#include <unistd.h>
+
 #include <algorithm>
 #include <memory>
 #include <thread>
@@ -11,6 +13,7 @@
 #include "node/core/candidates.h"
 #include "node/core/limits.h"
 #include "node/proof/causes.h"
+#include "node/proof/delivery.h"
 #include "tools/decentctl/ask_cost.h"
 #include "tools/decentctl/bundle_report.h"
 #include "tools/decentctl/online_commands.h"
@@ -104,10 +107,18 @@ ExitCode TimedOut(const Context& context, const Submission& submitted, const Rou
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options,
                      const CheckedBundle& bundle) {
   const ExitCode code = ExitCodeOf(bundle);
+  if (const std::string why = WhyWithheld(bundle); !why.empty()) {
+    return context.Fail(ExitCode::kCallWithheld, "the tool call is withheld: " + why);
+  }
   if (code != ExitCode::kOk || !options.min_score) return code;
   const AggregateResult& result = *bundle.aggregate;
   const double score = static_cast<double>(result.shown_scores[result.ranking.front()]) / 1e6;
-  if (score >= *options.min_score) return code;
+  if (PassesGate(bundle, result.ranking.front(), *options.min_score)) return code;
+  if (score >= *options.min_score) {
+    return context.Fail(ExitCode::kBelowMinimum,
+                        "too few judges read everything and gave --min-score; shorten the question "
+                        "or the answer, or use judges with a larger context");
+  }
   return context.Fail(ExitCode::kBelowMinimum,
                       absl::StrFormat("the best answer has %.2f points, below --min-score %g",
                                       score, *options.min_score));
@@ -129,7 +140,10 @@ ExitCode Report(const Context& context, const AskOptions& options, const Fetched
   const bool decided = bundle.verdict.outcome == Outcome::kDecided;
   // With --quiet, scripts expect only the winning answer.
   const std::string answers = decided || !options.quiet ? DescribeAnswers(bundle) : "";
-  context.out << answers;
+  // A given answer can be a patch, which needs its exact bytes.
+  const bool exact = decided && options.quiet && !options.answer_files.empty() &&
+                     isatty(STDOUT_FILENO) == 0;
+  context.out << (exact ? WinningAnswer(bundle)->text : answers);
   if (!options.quiet) {
     if (!answers.empty()) context.out << "\n";
     context.out << DescribeRound(bundle);
@@ -199,10 +213,11 @@ ExitCode Ask(Context& context, const AskOptions& options) {
   for (const auto& [address, status] : submitted.refusals) {
     view.Note(absl::StrCat(address, ": ", std::string(status.message())));
   }
-  const auto result = WatchToProof(submitted.clients, round, {*envelope, submitted.taken},
-                                   setup->trusted(), deadline, view);
+  auto result = WatchToProof(submitted.clients, round, {*envelope, submitted.taken},
+                             setup->trusted(), deadline, view);
   view.Stop();
-  if (const auto* fetched = std::get_if<FetchedBundle>(&result)) {
+  if (auto* fetched = std::get_if<FetchedBundle>(&result)) {
+    fetched->bundle.query.offer = query->offer;  // the query of an older roster has no requirements
     return Report(context, options, *fetched);
   }
   const FetchFailure& failure = std::get<FetchFailure>(result);
@@ -231,6 +246,8 @@ void AddRoundOptions(CLI::App* command, AskOptions& options) {
       ->add_option("--committee", options.committee,
                    "Number of randomly chosen members that answer and score (default: all)")
       ->check(CLI::Range(size_t{1}, limits::kMaxNodes));
+  command->add_flag("--wait-for-all", options.wait_for_all,
+                    "Wait for each connected member until the deadline");
   AddCostOptions(command, options);
   command->add_option("--save", options.save, "File for the proof; an existing file is replaced");
   command->add_option("--id-file", options.id_file,
@@ -262,6 +279,8 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
 
 }  // namespace
 
+ExitCode RunAsk(Context& context, const AskOptions& options) { return Ask(context, options); }
+
 void AddAskCommands(CLI::App& app, Context& context) {
   auto options = std::make_shared<AskOptions>();
   CLI::App* ask =
@@ -270,6 +289,14 @@ void AddAskCommands(CLI::App& app, Context& context) {
   ask->add_option("--tools", options->tools,
                   "File with a list of functions that the answer may call, in OpenAI's format. "
                   "decentctl prints calls, and does not execute them");
+  ask->add_option("--require-agreed", options->tool_policy.require_agreed,
+                  "Tool whose calls more members must propose than can be faulty; repeatable")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  ask->add_option("--prose-arguments", options->tool_policy.prose_arguments,
+                  "TOOL.ARGUMENT in which equal calls may differ; repeatable")
+      ->delimiter(',')
+      ->allow_extra_args(false);
   AddRoundOptions(ask, *options);
   ask->add_option("--max-tokens", options->max_tokens, "Maximum number of tokens in an answer");
   ask->add_option("--temperature", options->temperature, "Sampling temperature, 0 to 2");

@@ -43,8 +43,11 @@ std::string IsLimit(const std::string& text) {
 }
 
 absl::Status ApplyLimits(const Context& context, const CostLimits& limits,
-                         const std::vector<CostEstimate>& estimates, Query& query) {
-  const CostEstimate chosen = LargestWithin(estimates, query.committee, limits);
+                         const std::vector<CostEstimate>& estimates, const Roster* roster,
+                         Query& query) {
+  const int faulty = limits::Faulty(roster != nullptr ? roster->n() : limits::kMaxNodes);
+  const CostEstimate chosen =
+      LargestWithin(estimates, query.committee, limits, query.offer.tools.empty() ? 0 : faulty);
   if (!limits.Allow(chosen.cost)) {
     return absl::InvalidArgumentError(
         "the limit is too low for this question; --estimate shows the expected costs");
@@ -84,7 +87,8 @@ std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOption
     PrintEstimates(context, options, estimates->value);
     return ExitCode::kOk;
   }
-  const absl::Status allowed = ApplyLimits(context, options.cost_limits, estimates->value, query);
+  const absl::Status allowed =
+      ApplyLimits(context, options.cost_limits, estimates->value, setup.trusted(), query);
   if (!allowed.ok()) return context.Fail(ExitCode::kRefused, allowed);
   return std::nullopt;
 }

@@ -8,8 +8,11 @@
 #include "absl/strings/str_join.h"
 #include "node/api/decent_json.h"
 #include "node/api/json.h"
+#include "node/api/selection_json.h"
 #include "node/core/candidates.h"
 #include "node/proof/causes.h"
+#include "node/proof/delivery.h"
+#include "tools/decentctl/explanation.h"
 #include "tools/decentctl/round_progress.h"
 #include "tools/decentctl/terminal_text.h"
 #include "tools/decentctl/text_table.h"
@@ -52,9 +55,13 @@ std::string Declined(const CheckedBundle& bundle) {
     const auto* sheet = std::get_if<Sheet>(&propose.payload);
     if (sheet == nullptr) continue;
     for (const SheetEntry& entry : sheet->entries) {
+      if (entry.partial) {
+        lines.push_back(absl::StrCat(Name(bundle, judge), " could not read everything for ",
+                                     Name(bundle, entry.author)));
+      }
       if (!entry.declined) continue;
       lines.push_back(absl::StrCat(Name(bundle, judge), " declined the answer of ",
-                                   Name(bundle, entry.author)));
+                                   Name(bundle, entry.author), " (scored 0)"));
     }
   }
   return absl::StrJoin(lines, "; ");
@@ -99,10 +106,8 @@ std::vector<std::pair<NodeIndex, const Answer*>> UnscoredAnswers(const CheckedBu
 std::string SameAnswers(const CheckedBundle& bundle, size_t best) {
   const auto& answers = bundle.input->answers;
   std::vector<std::string> names;
-  for (size_t i = 0; i < answers.size(); ++i) {
-    if (i != best && answers[i].text == answers[best].text) {
-      names.push_back(Name(bundle, answers[i].author));
-    }
+  for (const size_t i : bundle.aggregate->support[best]) {
+    if (i != best) names.push_back(Name(bundle, answers[i].author));
   }
   if (names.empty()) return "";
   return absl::StrCat("; ", absl::StrJoin(names, ", "), " gave the same answer");
@@ -118,14 +123,6 @@ std::string OutcomeInWords(const CheckedBundle& bundle) {
                       FormatMicroPoints(bundle.aggregate->shown_scores[best]),
                       " of 20 (mean score per criterion, rule ", RuleName(bundle.verdict.rule),
                       ")", SameAnswers(bundle, best));
-}
-
-Json CallsAsJson(const std::vector<ToolCall>& calls) {
-  Json json = Json::array();
-  for (const ToolCall& call : calls) {
-    json.push_back({{"name", call.name}, {"arguments", call.arguments}});
-  }
-  return json;
 }
 
 }  // namespace
@@ -145,7 +142,7 @@ const Answer* WinningAnswer(const CheckedBundle& bundle) {
 
 std::string DescribeAnswers(const CheckedBundle& bundle) {
   if (const Answer* winner = WinningAnswer(bundle)) {
-    return PrintableText(TextWithCalls(*winner)) + "\n";
+    return WhyWithheld(bundle).empty() ? PrintableText(TextWithCalls(*winner)) + "\n" : "";
   }
   std::string text;
   for (const auto& [author, answer] : UnscoredAnswers(bundle)) {
@@ -164,12 +161,11 @@ std::string ContestedInWords(std::optional<bool> contested, int judges, int faul
   std::string text = "Could faulty judges have decided this? ";
   if (!contested) {
     return text + (faulty == 0 ? "Not known: this council tolerates no faulty judge"
-                               : "Not known: only the rule duels can exclude it");
+                               : "Not known: only the rules duels and guarded_duels can exclude it");
   }
   if (*contested) {
-    return absl::StrCat(text, "Yes: the winner leads its closest rival by at most ",
-                        FormatCount(faulty, "judge"), ", and ", faulty, " of the ", judges,
-                        " may be faulty");
+    return absl::StrCat(text, "Yes: the winner's lead is too small to exclude it, because ", faulty,
+                        " of the ", FormatCount(judges, "judge"), " may be faulty");
   }
   return absl::StrCat(text, "No: the same answer wins if any ", faulty, " of the ",
                       FormatCount(judges, "judge"), faulty == 1 ? " is" : " are", " left out");
@@ -222,7 +218,7 @@ std::string DescribeTrust(const CheckedBundle& bundle) {
 
 std::string DescribeRound(const CheckedBundle& bundle) {
   std::string text = absl::StrCat("Outcome    ", OutcomeInWords(bundle), "\n");
-  if (bundle.aggregate) absl::StrAppend(&text, DescribeRanking(bundle));
+  if (bundle.aggregate) absl::StrAppend(&text, DescribeRanking(bundle), DescribeAssurance(bundle));
   if (bundle.query.candidates.empty()) {
     absl::StrAppend(&text, "Answers    ", Participation(bundle, Phase::kAnswer), "\n");
     absl::StrAppend(&text, "           ended: ", ClosedBy(bundle, Phase::kAnswer), "\n");
@@ -233,7 +229,7 @@ std::string DescribeRound(const CheckedBundle& bundle) {
   if (PhaseRan(bundle, Phase::kSheet)) {
     absl::StrAppend(&text, "           ended: ", ClosedBy(bundle, Phase::kSheet), "\n");
     if (const std::string declined = Declined(bundle); !declined.empty()) {
-      absl::StrAppend(&text, "           ", declined, " (scored 0)\n");
+      absl::StrAppend(&text, "           ", declined, "\n");
     }
   }
   if (bundle.aggregate) {
@@ -254,22 +250,22 @@ Json RoundAsJson(const CheckedBundle& bundle) {
   json["messages"] = Json::array();
   for (const ChatMessage& message : bundle.query.messages) {
     Json one = {{"role", message.role}, {"content", message.content}};
-    if (!message.tool_calls.empty()) one["tool_calls"] = CallsAsJson(message.tool_calls);
+    if (!message.tool_calls.empty()) one["tool_calls"] = ProposedCallsJson(message.tool_calls);
     json["messages"].push_back(std::move(one));
   }
   const Answer* winner = WinningAnswer(bundle);
   json["answer"] = winner == nullptr ? Json() : Json(winner->text);
-  json["tool_calls"] =
-      CallsAsJson(winner == nullptr ? std::vector<ToolCall>() : winner->tool_calls);
+  const bool delivered = winner != nullptr && WhyWithheld(bundle).empty();
+  json["tool_calls"] = delivered ? ProposedCallsJson(winner->tool_calls) : Json::array();
   for (Json& agent : json["agents"]) {
     const Answer* answer = AnswerOf(bundle, NodeIndex{agent["index"].get<uint16_t>()});
     if (answer == nullptr) continue;
     agent["answer"]["content"] = answer->text;
-    agent["answer"]["tool_calls"] = CallsAsJson(answer->tool_calls);
+    agent["answer"]["tool_calls"] = ProposedCallsJson(answer->tool_calls);
   }
   for (size_t i = 0; i < bundle.query.candidates.size(); ++i) {
     json["candidates"][i]["content"] = bundle.query.candidates[i].text;
-    json["candidates"][i]["tool_calls"] = CallsAsJson(bundle.query.candidates[i].tool_calls);
+    json["candidates"][i]["tool_calls"] = ProposedCallsJson(bundle.query.candidates[i].tool_calls);
   }
   json["checks"] = Json::array();
   for (const Check& check : bundle.checks) {

@@ -17,7 +17,8 @@ const Answer* WinningAnswer(const CheckedBundle& bundle);
 
 // These texts are safe to print on a terminal.
 
-// The winning answer. If the round failed, all answers that arrived, marked as not scored.
+// The winning answer, or empty if its calls are withheld. If the round failed, all answers that
+// arrived, marked as not scored.
 std::string DescribeAnswers(const CheckedBundle& bundle);
 // Outcome, ranking, missing members, signers, and the state of the proof.
 std::string DescribeRound(const CheckedBundle& bundle);

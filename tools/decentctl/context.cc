@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/text/text.h"
+#include "tools/decentctl/terminal_text.h"
 
 namespace decentd {
 
@@ -42,7 +43,8 @@ void SetExamples(CLI::App* command, std::initializer_list<std::string_view> exam
 }
 
 std::string DumpJson(const nlohmann::ordered_json& document) {
-  return document.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + "\n";
+  constexpr auto kReplace = nlohmann::ordered_json::error_handler_t::replace;
+  return PrintableJson(document.dump(2, ' ', false, kReplace)) + "\n";
 }
 
 }  // namespace decentd

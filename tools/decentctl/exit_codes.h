@@ -19,6 +19,7 @@ enum class ExitCode : int {
   kGivenUp = 9,
   kWinnerFell = 10,
   kBelowMinimum = 11,
+  kCallWithheld = 12,
   kUsage = 64,
   kConfiguration = 78,
 };
@@ -29,7 +30,7 @@ struct ExitCodeMeaning {
 };
 
 // For `decentctl --help`.
-inline constexpr std::array<ExitCodeMeaning, 14> kExitCodeMeanings = {{
+inline constexpr std::array<ExitCodeMeaning, 15> kExitCodeMeanings = {{
     {ExitCode::kOk, "success; the round is decided, or the proof is valid"},
     {ExitCode::kError, "local error: a file, the disk, or a bug"},
     {ExitCode::kFailedAsAgreed,
@@ -43,7 +44,8 @@ inline constexpr std::array<ExitCodeMeaning, 14> kExitCodeMeanings = {{
     {ExitCode::kGivenUp, "all nodes abandoned the round without a decision"},
     {ExitCode::kWinnerFell,
      "drill: faulty nodes within the roster's limit changed or prevented a decision"},
-    {ExitCode::kBelowMinimum, "judge: the best answer has a lower score than --min-score"},
+    {ExitCode::kBelowMinimum, "judge: the best answer is below --min-score, or was not read whole"},
+    {ExitCode::kCallWithheld, "ask: the winning tool call is withheld"},
     {ExitCode::kUsage, "invalid command line"},
     {ExitCode::kConfiguration, "invalid configuration file, roster, card or key"},
 }};

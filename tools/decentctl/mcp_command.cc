@@ -1,183 +1,164 @@
 // decentctl mcp: a server of the Model Context Protocol over standard input and output
-// (modelcontextprotocol.io, revision 2025-06-18). Each call of a tool runs a command of decentctl.
+// (modelcontextprotocol.io, revisions 2024-11-05 to 2026-07-28).
 #include <algorithm>
+#include <chrono>
+#include <future>
 #include <istream>
+#include <limits>
+#include <list>
 #include <memory>
 #include <mutex>
-#include <sstream>
+#include <set>
 #include <string>
-#include <thread>
 #include <utility>
-#include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "node/api/json.h"
 #include "node/json/reader.h"
+#include "tools/decentctl/mcp_tools.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
 
 namespace decentd {
 namespace {
 
-using Json = nlohmann::ordered_json;
-
+constexpr char kStatelessProtocol[] = "2026-07-28";  // each request names it, without `initialize`
 constexpr char kNewestProtocol[] = "2025-06-18";
 constexpr const char* kOlderProtocols[] = {"2024-11-05", "2025-03-26"};
 constexpr int kMethodNotFound = -32601, kInvalidParams = -32602, kParseError = -32700;
+constexpr int kInvalidRequest = -32600, kInternalError = -32603, kUnsupportedProtocol = -32022;
+constexpr size_t kMaxMcpLineBytes = 4 << 20;
+constexpr size_t kMaxMcpCalls = 256;  // concurrent
+constexpr std::chrono::seconds kProgressEvery{5};
 
-Json Text(const char* description) { return {{"type", "string"}, {"description", description}}; }
-
-Json Tool(const char* name, const char* description, Json properties, Json required) {
-  return {{"name", name},
-          {"description", description},
-          {"inputSchema",
-           {{"type", "object"},
-            {"properties", std::move(properties)},
-            {"required", std::move(required)}}}};
+// Null if `object` has no such member, or is no object.
+Json FieldOf(const Json& object, const char* name) {
+  return object.contains(name) ? object[name] : Json();
 }
 
-Json Tools() {
-  return Json::array(
-      {Tool(
-           "ask_council",
-           "Asks a council of independent language models, and returns the answer on which they "
-           "agree. Use it if one model could be wrong or manipulated. It takes seconds to minutes.",
-           {{"question", Text("The question, with all that is needed to answer it")}},
-           {"question"}),
-       Tool("judge",
-            "Lets the council score answers, plans or commands that already exist, from 0 to 20 "
-            "points.",
-            {{"question", Text("The question or task that the answers belong to")},
-             {"answers", {{"type", "array"}, {"items", {{"type", "string"}}}, {"minItems", 1}}}},
-            {"question", "answers"}),
-       Tool("verify_round",
-            "Verifies the cryptographic proof of an earlier round, and returns the round.",
-            {{"round_id", Text("64 hexadecimal digits, from ask_council or judge")}},
-            {"round_id"})});
+Json ProtocolOf(const Json& params) {
+  return FieldOf(FieldOf(params, "_meta"), "io.modelcontextprotocol/protocolVersion");
 }
 
-// The command line for a call. Empty if the arguments are wrong.
-std::vector<std::string> CommandFor(const std::string& tool, const Json& arguments) {
-  const auto text = [&](const char* name) { return arguments.value(name, std::string()); };
-  if (tool == "verify_round" && !text("round_id").empty()) {
-    return {"rounds", "show", text("round_id"), "--json"};
-  }
-  if (text("question").empty()) return {};
-  if (tool == "ask_council") return {"ask", "--json", "--", text("question")};
-  std::vector<std::string> words = {"judge", "--json"};
-  for (const Json& answer : arguments.value("answers", Json::array())) {
-    words.push_back(absl::StrCat("--answer=", answer.is_string() ? answer.get<std::string>() : ""));
-  }
-  words.insert(words.end(), {"--", text("question")});
-  return words;
-}
-
-// The parts of the report for the calling model. All of it would fill the context of the model.
-Json Summary(const Json& report) {
-  Json summary = {{"answer", report["answer"]},
-                  {"winner", report["winner"]},
-                  {"score", report["robust_score"]},
-                  {"faulty_judges_could_have_decided_this", report["contested"]},
-                  {"proof_verified", report["authenticated"]},
-                  {"round_id", report["round_id"]}};
-  if (report.contains("candidates")) {
-    summary["answers"] = Json::array();
-    for (const Json& candidate : report["candidates"]) {
-      summary["answers"].push_back({{"answer", candidate["content"]},
-                                    {"rank", candidate["rank"]},
-                                    {"score", candidate["robust_score"]}});
-    }
-  }
-  return summary;
-}
+Json ServerInfo() { return {{"name", "decentctl"}, {"version", DECENTD_VERSION}}; }
 
 class McpServer {
  public:
-  McpServer(Context& context, std::vector<std::string> connection)
-      : context_(context), connection_(std::move(connection)) {}
-  ~McpServer() {
-    for (std::thread& call : calls_) call.join();
-  }
+  McpServer(Context& context, const OnlineOptions& online) : context_(context), online_(online) {}
 
   void Run() {
-    for (std::string line; std::getline(context_.in, line);) {
-      if (line.find_first_not_of(" \t\r") == std::string::npos) continue;
-      const Json message = ParseJson<Json>(line);
-      if (!message.is_object()) {
-        Fail(nullptr, kParseError, "expected one JSON object in each line");
-      } else if (message.contains("id") && message.contains("method")) {  // no notification
-        Answer(message["id"], message.value("method", ""), message.value("params", Json::object()));
+    std::istream& in = context_.in;
+    std::string buffer(kMaxMcpLineBytes + 1, '\0');
+    while (in.getline(buffer.data(), std::ssize(buffer)).gcount() > 0) {
+      if (!in.fail()) {
+        Read(std::string_view(buffer).substr(0, in.gcount() - (in.eof() ? 0 : 1)));
+        continue;
       }
+      Fail(nullptr, kParseError, absl::StrCat("a line exceeds ", kMaxMcpLineBytes, " bytes"));
+      in.clear();
+      in.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
     }
   }
 
  private:
-  void Answer(const Json& id, const std::string& method, const Json& params) {
-    if (method == "initialize") {
-      std::string version = params.value("protocolVersion", "");
-      const bool known = std::ranges::find(kOlderProtocols, version) != std::end(kOlderProtocols);
-      Reply(id, {{"protocolVersion", known ? version : kNewestProtocol},
-                 {"capabilities", {{"tools", Json::object()}}},
-                 {"serverInfo", {{"name", "decentctl"}, {"version", DECENTD_VERSION}}}});
+  void Read(std::string_view line) {
+    if (line.find_first_not_of(" \t\r") == std::string::npos) return;
+    Json message;
+    const absl::Status status = ReadJson(line, message);
+    const Json method = FieldOf(message, "method"), params = FieldOf(message, "params");
+    if (!message.is_object()) {
+      Fail(nullptr, kParseError,
+           absl::StrCat("expected one JSON object in each line", status.ok() ? "" : ": ",
+                        status.message()));
+    } else if (method == "notifications/cancelled") {
+      std::lock_guard lock(mutex_);
+      awaited_.erase(Dump(FieldOf(params, "requestId")));  // the round itself continues
+    } else if (message.contains("id") && message.contains("method")) {  // no notification
+      Answer(message["id"], method, params);
+    }
+  }
+
+  void Answer(const Json& id, const Json& method, const Json& params) {
+    const Json capabilities = {{"tools", Json::object()}};
+    const Json supported = Json::array({kStatelessProtocol});
+    const Json protocol = ProtocolOf(params);
+    if (!protocol.is_null() && protocol != kStatelessProtocol) {
+      Fail(id, kUnsupportedProtocol, "unsupported protocol version",
+           {{"supported", supported}, {"requested", protocol}});
+    } else if (method == "initialize") {
+      const Json version = FieldOf(params, "protocolVersion");
+      const bool known =
+          std::ranges::any_of(kOlderProtocols, [&](const char* one) { return version == one; });
+      Reply(id, params,
+            {{"protocolVersion", known ? version : Json(kNewestProtocol)},
+             {"capabilities", capabilities},
+             {"serverInfo", ServerInfo()}});
+    } else if (method == "server/discover") {
+      Reply(id, params,
+            {{"supportedVersions", supported},
+             {"capabilities", capabilities},
+             {"ttlMs", 0},
+             {"cacheScope", "public"}});
     } else if (method == "ping") {
-      Reply(id, Json::object());
+      Reply(id, params, Json::object());
     } else if (method == "tools/list") {
-      Reply(id, {{"tools", Tools()}});
+      Reply(id, params, {{"tools", McpTools()}, {"ttlMs", 0}, {"cacheScope", "public"}});
     } else if (method == "tools/call") {
-      Call(id, params.value("name", ""), params.value("arguments", Json::object()));
+      StartCall(id, params);
     } else {
-      Fail(id, kMethodNotFound, absl::StrCat("unknown method '", method, "'"));
+      Fail(id, kMethodNotFound, absl::StrCat("unknown method ", Dump(method)));
     }
   }
 
-  void Call(const Json& id, const std::string& tool, const Json& arguments) {
-    const Json tools = Tools();
-    const bool known = std::ranges::any_of(tools, [&](const Json& t) { return t["name"] == tool; });
-    std::vector<std::string> words =
-        known && arguments.is_object() ? CommandFor(tool, arguments) : std::vector<std::string>();
-    if (words.empty()) {
-      return Fail(id, kInvalidParams,
-                  known ? absl::StrCat("missing argument for ", tool)
-                        : absl::StrCat("unknown tool '", tool, "'"));
-    }
-    // Other requests are answered while the council works.
-    calls_.emplace_back([this, id, words = std::move(words)]() mutable {
-      Reply(id, RunCommand(std::move(words)));
+  // Other requests are answered while the council works.
+  void StartCall(const Json& id, const Json& params) {
+    const Json tools = McpTools(), name = FieldOf(params, "name");
+    const auto tool =
+        std::find_if(tools.begin(), tools.end(), [&](const Json& t) { return t["name"] == name; });
+    if (tool == tools.end()) return Fail(id, kInvalidParams, "unknown tool " + Dump(name));
+    std::erase_if(calls_, [](const std::future<void>& call) {
+      return call.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
     });
+    std::lock_guard lock(mutex_);
+    if (calls_.size() >= kMaxMcpCalls) {
+      return Fail(id, kInternalError, absl::StrCat("more than ", kMaxMcpCalls, " concurrent calls"));
+    }
+    if (!awaited_.insert(Dump(id)).second) return Fail(id, kInvalidRequest, "this id is in use");
+    calls_.push_back(std::async(std::launch::async, &McpServer::Call, this, id, params, *tool));
   }
 
-  Json RunCommand(std::vector<std::string> words) const {
-    std::ostringstream out, err;
-    std::istringstream in;
-    Context context{out, err, in};
-    CLI::App app("", "decentctl");
-    AddAskCommands(app, context);
-    AddRoundsCommands(app, context);
-    // Options of the innermost command, which begin before the question.
-    const size_t at = words[0] == "rounds" ? 2 : 1;
-    words.insert(words.begin() + static_cast<std::ptrdiff_t>(at), connection_.begin(),
-                 connection_.end());
-    std::reverse(words.begin(), words.end());  // as the library expects them
+  void Call(const Json& id, const Json& params, const Json& tool) {
+    std::future<Json> result =
+        std::async(std::launch::async, CallMcpTool, online_, tool, FieldOf(params, "arguments"));
+    const Json token = FieldOf(FieldOf(params, "_meta"), "progressToken");
+    int progress = 0;
+    do {
+      std::lock_guard lock(mutex_);
+      if (token.is_null() || !awaited_.contains(Dump(id))) continue;
+      Write({{"jsonrpc", "2.0"},
+             {"method", "notifications/progress"},
+             {"params", {{"progressToken", token}, {"progress", progress++}}}});
+    } while (result.wait_for(kProgressEvery) != std::future_status::ready);
+    std::lock_guard lock(mutex_);
+    if (awaited_.erase(Dump(id)) == 0) return;
     try {
-      app.parse(std::move(words));
-    } catch (const std::exception& error) {  // a wrong option, or a bug
-      err << error.what();
+      Reply(id, params, result.get());
+    } catch (const std::exception& error) {  // a bug
+      Fail(id, kInternalError, error.what());
     }
-    const Json report = ParseJson<Json>(out.str());
-    if (!report.is_object() || !report.contains("authenticated")) {
-      return {{"content", Json::array({{{"type", "text"}, {"text", err.str()}}})},
-              {"isError", true}};
-    }
-    const Json summary = Summary(report);
-    return {{"content", Json::array({{{"type", "text"}, {"text", DumpJson(summary)}}})},
-            {"structuredContent", summary},
-            {"isError", report["winner"].is_null()}};
   }
 
-  void Reply(const Json& id, Json result) {
+  void Reply(const Json& id, const Json& params, Json result) {
+    if (!ProtocolOf(params).is_null()) {
+      result["resultType"] = "complete";
+      result["_meta"]["io.modelcontextprotocol/serverInfo"] = ServerInfo();
+    }
     Write({{"jsonrpc", "2.0"}, {"id", id}, {"result", std::move(result)}});
   }
-  void Fail(const Json& id, int code, const std::string& message) {
-    Write({{"jsonrpc", "2.0"}, {"id", id}, {"error", {{"code", code}, {"message", message}}}});
+  void Fail(const Json& id, int code, const std::string& message, const Json& data = nullptr) {
+    Json error = {{"code", code}, {"message", message}};
+    if (!data.is_null()) error["data"] = data;
+    Write({{"jsonrpc", "2.0"}, {"id", id}, {"error", std::move(error)}});
   }
   void Write(const Json& message) {
     std::lock_guard lock(mutex_);
@@ -185,9 +166,10 @@ class McpServer {
   }
 
   Context& context_;
-  const std::vector<std::string> connection_;  // options that name the nodes
-  std::mutex mutex_;                           // guards context_.out
-  std::vector<std::thread> calls_;
+  const OnlineOptions online_;
+  std::recursive_mutex mutex_;          // guards context_.out and awaited_
+  std::set<std::string> awaited_;       // ids of calls that are neither answered nor cancelled
+  std::list<std::future<void>> calls_;  // the last member: its destructor waits for the calls
 };
 
 }  // namespace
@@ -200,16 +182,7 @@ void AddMcpCommand(CLI::App& app, Context& context) {
   SetExamples(mcp, {"decentctl mcp --config ~/.config/decentd/client.yaml",
                     "claude mcp add council -- decentctl mcp"});
   SetAction(mcp, context, [&context, options] {
-    std::vector<std::string> connection;
-    const auto add = [&](const char* name, const std::string& value) {
-      if (!value.empty()) connection.push_back(absl::StrCat(name, "=", value));
-    };
-    add("--config", options->config);
-    add("--roster", options->roster);
-    add("--api-key-file", options->api_key_file);
-    add("--tls-authority", options->tls_authority);
-    for (const std::string& node : options->nodes) add("--node", node);
-    McpServer(context, std::move(connection)).Run();
+    McpServer(context, *options).Run();
     return ExitCode::kOk;
   });
 }

@@ -19,8 +19,10 @@ add_library(decentctl_online STATIC
   drill/scratch_council.cc
   drill/scratch_node.cc
   evidence_commands.cc
+  explanation.cc
   live_view.cc
   mcp_command.cc
+  mcp_tools.cc
   node_commands.cc
   node_files.cc
   online_setup.cc

@@ -8,7 +8,7 @@ namespace decentd {
 
 void AddAskCommands(CLI::App& app, Context& context);       // ask, judge
 void AddMcpCommand(CLI::App& app, Context& context);        // mcp
-void AddRoundsCommands(CLI::App& app, Context& context);    // rounds ls, show, export
+void AddRoundsCommands(CLI::App& app, Context& context);    // rounds ls, show, export; explain
 void AddProofCommands(CLI::App& app, Context& context);     // verify, replay
 void AddNodeCommands(CLI::App& app, Context& context);      // status, peers
 void AddEvidenceCommands(CLI::App& app, Context& context);  // evidence ls, export, verify
@@ -16,6 +16,10 @@ void AddOperatorCommands(CLI::App& app, Context& context);  // backup, log-level
 void AddDatabaseCommands(CLI::App& app, Context& context);  // db check, repair, compact
 void AddDoctorCommand(CLI::App& app, Context& context);     // doctor
 void AddDrillCommand(CLI::App& app, Context& context);      // drill
+
+// Runs `rounds show ID --json`.
+struct OnlineOptions;
+ExitCode ShowRoundAsJson(const Context& context, const OnlineOptions& online, const std::string& id);
 
 // roster adopt, retire, status. REQUIRES: AddRosterCommands was called.
 void AddRosterChangeCommands(CLI::App& app, Context& context);

@@ -8,6 +8,7 @@
 #include "node/core/limits.h"
 #include "node/api/static_files.h"
 #include "tools/decentctl/bundle_report.h"
+#include "tools/decentctl/explanation.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
 #include "tools/decentctl/terminal_text.h"
@@ -24,7 +25,7 @@ using Json = nlohmann::ordered_json;
 
 struct ProofOptions : TrustOptions {
   std::string bundle, rule, page;
-  bool json = false;
+  bool json = false, explain = false;
 };
 
 // The verified bundle, or the exit status after the error was reported.
@@ -75,6 +76,7 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
     return code;
   }
   context.out << DescribeChecks(bundle) << DescribeRound(bundle);
+  if (options.explain && bundle.aggregate) context.out << DescribeReasons(bundle);
   return code;
 }
 
@@ -177,6 +179,7 @@ void AddProofCommands(CLI::App& app, Context& context) {
         add("verify", "Verify the proof of a round offline", Verify);
     verify->add_option("--page", options->page,
                        "Create this file, a web page that verifies proofs offline");
+    verify->add_flag("--explain", options->explain, "Also show the judges' reasons");
     verify->get_option("bundle")->required(false)->excludes("--page");
     SetExamples(verify,
                 {"decentctl verify round.bundle --roster roster.yaml",

@@ -22,7 +22,12 @@ absl::StatusOr<std::string> Question(const AskOptions& options, std::istream& in
     if (!read.ok()) return read.status();
     text = *std::move(read);
   } else if (options.question == "-") {
-    text.assign(std::istreambuf_iterator<char>(in), {});
+    text.resize(limits::kMaxQueryBytes + 1);
+    text.resize(in.read(text.data(), std::ssize(text)).gcount());
+    if (text.size() > limits::kMaxQueryBytes) {
+      return absl::InvalidArgumentError(
+          absl::StrCat("the question is too long: the limit is ", limits::kMaxQueryBytes, " bytes"));
+    }
   } else {
     text = options.question;
   }
@@ -31,13 +36,21 @@ absl::StatusOr<std::string> Question(const AskOptions& options, std::istream& in
   return text;
 }
 
-absl::StatusOr<ToolOffer> Tools(const std::string& file) {
-  if (file.empty()) return ToolOffer();
-  const absl::StatusOr<std::string> text = ReadTextFile(file);
+absl::StatusOr<ToolOffer> Tools(const AskOptions& options) {
+  const std::string& file = options.tools;
+  absl::StatusOr<std::string> text = options.tools_json.empty() ? "[]" : options.tools_json;
+  if (!file.empty()) text = ReadTextFile(file);
   if (!text.ok()) return text.status();
   absl::StatusOr<ToolOffer> offer = ParseTools(*text);
-  if (offer.ok()) return offer;
-  return absl::InvalidArgumentError(absl::StrCat(file, ": ", offer.status().message()));
+  if (!offer.ok()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(file.empty() ? "tools" : file, ": ", offer.status().message()));
+  }
+  std::vector<std::string> names;
+  for (const Tool& tool : offer->tools) names.push_back(tool.name);
+  if (absl::Status valid = CheckToolPolicy(options.tool_policy, names); !valid.ok()) return valid;
+  ApplyToolPolicy(options.tool_policy, *offer);
+  return offer;
 }
 
 absl::StatusOr<std::vector<Answer>> Candidates(const AskOptions& options) {
@@ -63,7 +76,7 @@ absl::StatusOr<std::vector<Answer>> Candidates(const AskOptions& options) {
 absl::StatusOr<Query> MakeQuery(const AskOptions& options, std::istream& in) {
   const absl::StatusOr<std::string> question = Question(options, in);
   if (!question.ok()) return question.status();
-  absl::StatusOr<ToolOffer> offer = Tools(options.tools);
+  absl::StatusOr<ToolOffer> offer = Tools(options);
   if (!offer.ok()) return offer.status();
   absl::StatusOr<std::vector<Answer>> candidates = Candidates(options);
   if (!candidates.ok()) return candidates.status();
@@ -77,6 +90,7 @@ absl::StatusOr<Query> MakeQuery(const AskOptions& options, std::istream& in) {
   query.sampling.top_p = options.top_p;
   query.sampling.seed = options.seed;
   query.committee = options.committee;
+  query.wait_for_all = options.wait_for_all;
   return query;
 }
 

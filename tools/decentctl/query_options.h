@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "node/api/cost.h"
 #include "node/core/message.h"
+#include "node/proof/tool_policy.h"
 #include "tools/decentctl/online_setup.h"
 
 namespace decentd {
@@ -27,9 +28,15 @@ struct AskOptions : OnlineOptions {
   bool quiet = false;
   std::vector<std::string> answers, answer_files;  // to judge
   std::optional<double> min_score;
+  std::string tools_json;  // in place of the file `tools`
+  ToolPolicy tool_policy;
+  bool wait_for_all = false;
 };
 
 // Reads the files that the options name. `in`: the question, if the options name it "-".
 absl::StatusOr<Query> MakeQuery(const AskOptions& options, std::istream& in);
+
+// Runs `ask`, or `judge` if the options have answers.
+ExitCode RunAsk(Context& context, const AskOptions& options);
 
 }  // namespace decentd

@@ -121,7 +121,8 @@ ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
 
 // Applies `change` to the nodes, and writes the roster with the next epoch.
 template <class Change>
-ExitCode RunChange(const RosterArguments& arguments, const Context& context, Change change) {
+ExitCode RunChange(const RosterArguments& arguments, const Context& context, Change change,
+                   bool upgrade = false) {
   const absl::StatusOr<Roster> before = LoadRoster(arguments.file);
   if (!before.ok()) return context.Fail(before.status());
   if (before->epoch() == UINT32_MAX) {
@@ -131,8 +132,18 @@ ExitCode RunChange(const RosterArguments& arguments, const Context& context, Cha
   std::vector<RosterNode> nodes = before->nodes();
   const absl::Status changed = change(nodes);
   if (!changed.ok()) return context.Fail(changed);
+  RosterParameters parameters = before->parameters();
+  if (upgrade) {
+    const Rule rule = *RuleFromName(arguments.rule);
+    if (parameters.version3 && parameters.rule == rule) {
+      return context.Fail(ExitCode::kConfiguration,
+                          Concat(arguments.file, " already has version 3 and this rule"));
+    }
+    parameters.version3 = true;
+    parameters.rule = rule;
+  }
   const absl::StatusOr<Roster> after =
-      MakeRoster(before->epoch() + 1, std::move(nodes), before->parameters());
+      MakeRoster(before->epoch() + 1, std::move(nodes), std::move(parameters));
   if (!after.ok()) return context.Fail(after.status());
   const absl::Status written = arguments.out.empty()
                                    ? ReplaceFile(arguments.file, RenderRoster(*after))
@@ -266,6 +277,17 @@ void AddRosterCommands(CLI::App& app, Context& context) {
   remove->add_option("NAME", arguments->names, "Names of the nodes")->required();
   SetExamples(remove, {"decentctl roster remove --out next.yaml dave"});
   SetAction(remove, context, [arguments, &context] { return RunRemove(*arguments, context); });
+
+  CLI::App* upgrade = roster->add_subcommand(
+      "upgrade", "Change a roster to version 3 and increment its epoch; all nodes need decentd 0.2");
+  AddChangeOptions(upgrade, *arguments);
+  upgrade->add_option("--rule", arguments->rule, "Aggregation rule of the new roster")
+      ->capture_default_str()
+      ->check(CLI::IsMember(RuleNames()));
+  SetExamples(upgrade, {"decentctl roster upgrade --roster roster.yaml --out next.yaml"});
+  SetAction(upgrade, context, [arguments, &context] {
+    return RunChange(*arguments, context, [](auto&) { return absl::OkStatus(); }, /*upgrade=*/true);
+  });
 
   CLI::App* line = roster->add_subcommand(
       "line", "Print a roster as one line of text, for chat or mail");

@@ -7,6 +7,7 @@
 #include "node/api/json.h"
 #include "node/config/files.h"
 #include "tools/decentctl/bundle_report.h"
+#include "tools/decentctl/explanation.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
 #include "tools/decentctl/round_fetch.h"
@@ -153,6 +154,15 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
   return ExitCodeOf(bundle);
 }
 
+ExitCode Explain(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
+  if (options.json) return Show(context, options, setup);
+  const auto fetched = Fetch(context, options, setup, /*show=*/true);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+  const CheckedBundle& bundle = std::get<FetchedBundle>(fetched).bundle;
+  context.out << DescribeRound(bundle) << (bundle.aggregate ? DescribeReasons(bundle) : "");
+  return ExitCodeOf(bundle);
+}
+
 ExitCode Export(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   const auto fetched = Fetch(context, options, setup, /*show=*/false);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
@@ -167,6 +177,15 @@ ExitCode Export(const Context& context, const RoundsOptions& options, const Onli
 }
 
 }  // namespace
+
+ExitCode ShowRoundAsJson(const Context& context, const OnlineOptions& online, const std::string& id) {
+  RoundsOptions options;
+  static_cast<OnlineOptions&>(options) = online;
+  options.id = id;
+  options.json = true;
+  const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
+  return setup.ok() ? Show(context, options, *setup) : context.Fail(setup.status());
+}
 
 void AddRoundsCommands(CLI::App& app, Context& context) {
   CLI::App* rounds = app.add_subcommand("rounds", "List, show and export rounds");
@@ -195,6 +214,14 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
     save->add_option("--out", options->out, "File for the proof; an existing file is replaced")
         ->required();
     SetExamples(save, {"decentctl rounds export 1f3a9c --out round.bundle"});
+  }
+  {
+    const auto [explain, options] = AddOnlineCommand<RoundsOptions>(
+        app, context, "explain", "Show why the winner of a round won, with the judges' reasons",
+        Explain);
+    explain->add_option("id", options->id, kIdHelp)->required();
+    AddJsonFlag(explain, options->json);
+    SetExamples(explain, {"decentctl explain 1f3a9c"});
   }
 }
 

@@ -85,6 +85,23 @@ std::string PrintableLine(std::string_view text) {
   return out;
 }
 
+std::string PrintableJson(std::string_view json) {
+  std::string out;
+  while (!json.empty()) {
+    const auto [character, length] = Next(json);
+    const uint32_t code = character;
+    if (code < 0x7F || !(IsHidden(code) || code == 0x2028 || code == 0x2029)) {
+      out += json.substr(0, length);
+    } else if (code < 0x10000) {
+      absl::StrAppendFormat(&out, "\\u%04x", code);
+    } else {
+      absl::StrAppendFormat(&out, "\\u%04x\\u%04x", 0xD7C0 + (code >> 10), 0xDC00 + (code & 0x3FF));
+    }
+    json.remove_prefix(length);
+  }
+  return out;
+}
+
 size_t DisplayWidth(std::string_view text) {
   size_t width = 0;
   while (!text.empty()) {

@@ -17,6 +17,8 @@ namespace decentd {
 std::string PrintableText(std::string_view text);
 // As PrintableText, on one line with single spaces.
 std::string PrintableLine(std::string_view text);
+// The same JSON value, with escapes for such characters and marks.
+std::string PrintableJson(std::string_view json);
 
 // The number of columns on a terminal. REQUIRES: the text is printable.
 size_t DisplayWidth(std::string_view text);

@@ -114,6 +114,15 @@ Finding ComparePeerClocks(const absl::StatusOr<NodeStatus>& status) {
                 "minutes"};
 }
 
+Finding CheckRule(const Roster& roster) {
+  const std::string rule = RuleName(roster.parameters().rule);
+  if (roster.parameters().rule == Rule::kGuardedDuels) return {State::kOk, "rule", rule, ""};
+  return {State::kWarning, "rule",
+          absl::StrCat("with ", rule, ", one member's answer can win against a result that the "
+                       "others share; nodes withhold such a tool call"),
+          "when all nodes run version 0.2, change to guarded_duels: decentctl roster upgrade"};
+}
+
 void Print(const Findings& findings, std::ostream& out) {
   for (const Finding& finding : findings) {
     out << absl::StrCat(StateName(finding.state), ": ", finding.subject, ": ",
@@ -141,6 +150,7 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
   findings.push_back(ComparePeerClocks(status));
   const absl::StatusOr<Roster> roster = LoadRoster(config->roster);
   if (roster.ok()) AddFindings(doctor::CheckPorts(*roster, config->name), &findings);
+  if (roster.ok()) findings.push_back(CheckRule(*roster));
   size_t printed = 0;
   if (!arguments.deep) {
     findings.push_back({State::kSkipped, "models", "use --deep to test them", ""});

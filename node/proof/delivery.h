@@ -1,0 +1,27 @@
+// What a client may act on after a round: the winner's tool calls, and answers that pass a gate.
+// The HTTP API, decentctl and its MCP server all decide this here. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "node/core/assurance.h"
+#include "node/proof/verify.h"
+
+namespace decentd {
+
+// REQUIRES: the round is decided. `position`: in the input of the aggregation.
+const Answer& AnswerAt(const CheckedBundle& bundle, size_t position);
+
+// No value unless a member's answer with tool calls has won. The requirements come from
+// `bundle.query.offer`. Queries of older rosters cannot carry them, so the caller sets them there.
+std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle);
+
+// The cause and the next step if the winner's calls are withheld, otherwise empty.
+std::string WhyWithheld(const CheckedBundle& bundle);
+
+// Whether the answer has this score, also from enough judges that have read all of it.
+// REQUIRES: the round is decided.
+bool PassesGate(const CheckedBundle& bundle, size_t position, double min_score);
+
+}  // namespace decentd

@@ -1,0 +1,18 @@
+// Describes why the winner of a round won. The texts are safe to print on a terminal.
+// REQUIRES of all functions: the round is decided.
+#pragma once
+
+#include <string>
+
+#include "node/proof/verify.h"
+
+namespace decentd {
+
+// The level of the winner's tool calls. If they are withheld, also the cause and all proposals.
+// Empty without calls.
+std::string DescribeAssurance(const CheckedBundle& bundle);
+
+// The supporters and dissenters, then each answer with the cause of its rank and the judges' reasons.
+std::string DescribeReasons(const CheckedBundle& bundle);
+
+}  // namespace decentd
