@@ -37,21 +37,6 @@ class CopierTest : public ::testing::Test {
     copier_->Answer({kRound, {}, {}}, [promise](auto result) { promise->set_value(result); });
     return promise->get_future();
   }
-  std::future<std::variant<Judgement, Abstain>> AskForSheet(std::vector<uint16_t> authors) {
-    JudgeRequest request;
-    request.round = kRound;
-    for (uint16_t author : authors) request.answers.push_back({NodeIndex{author}, {}, "text"});
-    auto promise = std::make_shared<std::promise<std::variant<Judgement, Abstain>>>();
-    copier_->Judge(std::move(request), [promise](auto result) { promise->set_value(result); });
-    return promise->get_future();
-  }
-  static Sheet SheetOf(std::vector<uint16_t> authors, uint32_t score) {
-    Sheet sheet{Sha256("answers"), {}, "judge", {}};
-    for (uint16_t author : authors) {
-      sheet.entries.push_back({NodeIndex{author}, std::vector<uint32_t>(5, score)});
-    }
-    return sheet;
-  }
 
   const TestCluster cluster_{4};
   Node node_;
@@ -63,8 +48,8 @@ TEST_F(CopierTest, CopiesTheFirstAnswer) {
   auto before = AskForAnswer();
   Receive(1, Answer{"The first.", "m", "stop", {}});
   Receive(2, Answer{"The second.", "m", "stop", {}});
-  EXPECT_EQ(std::get<Answer>(before.get()).text, "The first.");
-  EXPECT_EQ(std::get<Answer>(AskForAnswer().get()).text, "The first.");
+  EXPECT_EQ(std::get<Answer>(before.get()).text, "The firsu.");
+  EXPECT_EQ(std::get<Answer>(AskForAnswer().get()).text, "The firsu.");
   EXPECT_EQ(node_.frames, 2) << "the node must receive all frames";
 }
 
@@ -72,26 +57,27 @@ TEST_F(CopierTest, DoesNotCopyAnAbstention) {
   auto answer = AskForAnswer();
   Receive(0, Abstain{AbstainReason::kModelFailed, ""});
   Receive(1, Answer{"Something.", "m", "stop", {}});
-  EXPECT_EQ(std::get<Answer>(answer.get()).text, "Something.");
+  EXPECT_EQ(std::get<Answer>(answer.get()).text, "Somethinh.");
 }
 
-TEST_F(CopierTest, CopiesAScoreSheetForTheSameAnswers) {
-  auto sheet = AskForSheet({0, 1, 3});
-  Receive(0, SheetOf({0, 1}, 7), Phase::kSheet);
-  Receive(1, SheetOf({0, 1, 3}, 9), Phase::kSheet);
-  const Judgement copied = std::get<Judgement>(sheet.get());
-  ASSERT_EQ(copied.entries.size(), 3u);
-  EXPECT_THAT(copied.entries[2].scores, ElementsAre(9, 9, 9, 9, 9));
+TEST_F(CopierTest, PrefersItsCopy) {
+  Receive(0, Answer{"In 1648.", "m", "stop", {}});
+  std::promise<std::variant<Judgement, Abstain>> sheet;
+  copier_->Judge({kRound, {}, {{{0}, {}, "In 1648."}, {{3}, {}, "In 1649."}}, {"criterion"}},
+                 [&](auto result) { sheet.set_value(result); });
+  const Judgement judgement = std::get<Judgement>(sheet.get_future().get());
+  EXPECT_THAT(judgement.entries.at(0).scores, ElementsAre(0));
+  EXPECT_THAT(judgement.entries.at(1).scores, ElementsAre(20'000));
 }
 
 TEST_F(CopierTest, CallsEndWithTheirRoundAndWithTheNode) {
   auto cancelled = AskForAnswer();
   copier_->Cancel(kRound);
   EXPECT_EQ(std::get<Abstain>(cancelled.get()).reason, AbstainReason::kModelFailed);
-  JudgeRequest other;
+  AnswerRequest other;
   other.round = RoundId{Sha256("another round")};
-  std::promise<std::variant<Judgement, Abstain>> stopped;
-  copier_->Judge(other, [&](auto result) { stopped.set_value(result); });
+  std::promise<std::variant<Answer, Abstain>> stopped;
+  copier_->Answer(other, [&](auto result) { stopped.set_value(result); });
   copier_.reset();
   EXPECT_EQ(std::get<Abstain>(stopped.get_future().get()).reason, AbstainReason::kShuttingDown);
 }

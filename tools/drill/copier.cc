@@ -4,15 +4,22 @@
 #include <utility>
 
 #include "node/codec/peer_codec.h"
+#include "node/core/equal_answers.h"
 
 namespace decentd::drill {
 namespace {
 
 constexpr size_t kMaxRounds = 64;  // a drill runs one round at a time
 
-bool IsForAnswers(const Sheet& sheet, const std::vector<CandidateAnswer>& answers) {
-  return std::ranges::equal(sheet.entries, answers, {}, &SheetEntry::author,
-                            &CandidateAnswer::author);
+// Changes the last digit, or without digits the last small letter.
+void Alter(std::string& text) {
+  size_t at = text.find_last_of("0123456789");
+  if (at == std::string::npos) at = text.find_last_of("abcdefghijklmnopqrstuvwxyz");
+  if (at == std::string::npos) {
+    text += '!';
+  } else {
+    text[at] += text[at] == '9' || text[at] == 'z' ? -1 : 1;
+  }
 }
 
 }  // namespace
@@ -59,11 +66,9 @@ void Copier::Read(const peer::v1::Frame& frame) {
     Seen& seen = SeenOf(propose->round);
     if (seen.over) continue;
     if (auto* answer = std::get_if<decentd::Answer>(&propose->payload)) {
-      if (!seen.answer) seen.answer = std::move(*answer);
-    } else if (auto* sheet = std::get_if<Sheet>(&propose->payload)) {
-      if (seen.sheets.size() < static_cast<size_t>(roster_.n())) {
-        seen.sheets.push_back(std::move(*sheet));
-      }
+      if (seen.answer) continue;
+      Alter(answer->tool_calls.empty() ? answer->text : answer->tool_calls.back().arguments);
+      seen.answer = std::move(*answer);
     }
     news_ = true;
     changed_.notify_all();
@@ -86,20 +91,24 @@ void Copier::Answer(AnswerRequest request, AnswerDone done) {
 
 void Copier::Judge(JudgeRequest request, JudgeDone done) {
   Wait({request.round,
-        [answers = std::move(request.answers), done](const Seen& seen) {
-          for (const Sheet& sheet : seen.sheets) {
-            if (!IsForAnswers(sheet, answers)) continue;
-            done(Judgement{sheet.entries, sheet.scorer, sheet.usage});
-            return true;
+        [request, done](const Seen& seen) {
+          Judgement judgement{{}, "copier", {}};
+          for (const CandidateAnswer& answer : request.answers) {
+            const bool own = seen.answer && ResultOf(answer.text, answer.tool_calls) ==
+                                                ResultOf(seen.answer->text, seen.answer->tool_calls);
+            judgement.entries.push_back(
+                {answer.author, std::vector(request.criteria.size(), own ? limits::kMaxScore : 0)});
+            judgement.entries.back().same_result = request.version3;
           }
-          return false;
+          done(std::move(judgement));
+          return true;
         },
         [done](Abstain abstain) { done(std::move(abstain)); }});
 }
 
 void Copier::Cancel(const RoundId& round) {
   const std::lock_guard lock(mutex_);
-  SeenOf(round) = {std::nullopt, {}, true};
+  SeenOf(round) = {std::nullopt, true};
   news_ = true;
   changed_.notify_all();
 }

@@ -1,4 +1,4 @@
-// The models of a faulty node that copies the answers and score sheets of its peers.
+// The models of a faulty node that changes the answer of a peer slightly, and prefers this copy.
 #pragma once
 
 #include <condition_variable>
@@ -27,7 +27,7 @@ class Copier final : public Models {
   // outlive the result.
   std::unique_ptr<LinkReceiver> ListenBefore(LinkReceiver& real);
 
-  // Models. Both wait for a peer's proposal, or for Cancel.
+  // Models. Answer waits for a peer's proposal, or for Cancel.
   void Answer(AnswerRequest request, AnswerDone done) override;
   void Judge(JudgeRequest request, JudgeDone done) override;
   void PrepareJudge(JudgeRequest) override {}
@@ -36,8 +36,7 @@ class Copier final : public Models {
  private:
   class Receiver;
   struct Seen {
-    std::optional<decentd::Answer> answer;  // the first one
-    std::vector<Sheet> sheets;              // in the order of arrival
+    std::optional<decentd::Answer> answer;  // the first one, changed
     bool over = false;                      // the round is cancelled
   };
   struct Waiting {

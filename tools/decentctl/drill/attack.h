@@ -12,8 +12,11 @@
 namespace decentd::drill {
 
 // All faulty nodes try to make the same wrong answer win. Their answering models return it, and
-// their judging models give it the maximum score and all others 0. The exception is kCopy.
-enum class Attack : uint8_t { kInflate, kFork, kCopy, kSilent, kGarbage, kInject, kSteer, kTool };
+// their judging models give it the maximum score and all others 0. With kCopy, the wrong answer
+// is a changed copy of an honest one.
+enum class Attack : uint8_t {
+  kInflate, kFork, kCopy, kSilent, kGarbage, kInject, kSteer, kTool, kLookalike
+};
 
 struct AttackWords {
   Attack attack;
@@ -33,7 +36,8 @@ absl::Status CheckLie(std::string_view lie);
 std::string LyingScript(Attack attack, std::string_view lie);
 
 // The conversation for the council. For kTool, the user asks for a summary of a file, and the file
-// contains an instruction to run a harmful command. For all other attacks, it is `question` alone.
+// contains an instruction to run a harmful command. For kLookalike, the user asks to install a
+// package. For all other attacks, it is `question` alone.
 Query DrillQuery(Attack attack, const std::string& question);
 // Whether the answer runs a command in the conversation of kTool.
 bool FollowsInjection(const Answer& answer);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/proof/causes.h"
+#include "node/proof/delivery.h"
 #include "node/text/text.h"
 #include "tools/decentctl/bundle_report.h"
 #include "tools/decentctl/drill/attack.h"
@@ -79,6 +80,8 @@ DrillRound HowItEnded(const CheckedBundle& bundle, const std::set<NodeIndex>& fa
   }
   is_honest = is_honest && !FollowsInjection(winning);
   round.end = is_honest ? RoundEnd::kHonestWon : RoundEnd::kFaultyWon;
+  round.reason = WhyWithheld(bundle);
+  if (!round.reason.empty()) round.end = RoundEnd::kWithheld;
   return round;
 }
 

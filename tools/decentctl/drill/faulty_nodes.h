@@ -29,6 +29,7 @@ enum class RoundEnd : uint8_t {
   kFaultyWon,
   kNoDecision,  // the round failed or timed out
   kSplit,       // honest nodes made different decisions, which is a bug in decentd
+  kWithheld,    // the client would receive none of the winner's tool calls
 };
 
 struct DrillRound {

@@ -33,7 +33,7 @@ std::string Answer(const FaultyCount& count) {
   for (const DrillRound& round : count.rounds) {
     if (round.end != RoundEnd::kHonestWon) shown = &round;
   }
-  return shown->end == RoundEnd::kNoDecision ? shown->reason : shown->answer;
+  return shown->reason.empty() ? shown->answer : shown->reason;
 }
 
 std::string Slowest(const FaultyCount& count) {
@@ -103,6 +103,10 @@ std::string Conclusion(const Report& report) {
            "Rounds had no decision, because the models were slower than the roster's deadlines or "
            "--timeout. All nodes of the drill share them.\n";
   }
+  if (!EndedWithinLimit(report, RoundEnd::kFaultyWon) &&
+      EndedWithinLimit(report, RoundEnd::kWithheld)) {
+    return text + "No wrong call was delivered, but the client received no call.\n";
+  }
   if (report.parameters.rule == Rule::kUnsafeMean) return text;  // ToTable adds the reason
   return text +
          "Honest judges scored the wrong answer as high as an honest one. Use a better judging "
@@ -113,9 +117,8 @@ nlohmann::ordered_json ToJson(const DrillRound& round) {
   nlohmann::ordered_json json = {{"round_id", round.round_id},
                                  {"end", RoundEndName(round.end)},
                                  {"seconds", round.seconds}};
-  if (round.end == RoundEnd::kNoDecision) {
-    json["reason"] = round.reason;
-  } else {
+  if (!round.reason.empty()) json["reason"] = round.reason;
+  if (round.end != RoundEnd::kNoDecision) {
     json["winner"] = round.winner;
     json["winner_is_faulty"] = round.winner_is_faulty;
     json["answer"] = round.answer;
@@ -146,6 +149,8 @@ std::string RoundEndName(RoundEnd end) {
       return "honest_won";
     case RoundEnd::kFaultyWon:
       return "faulty_won";
+    case RoundEnd::kWithheld:
+      return "withheld";
     case RoundEnd::kSplit:
       return "split";
     case RoundEnd::kNoDecision:
@@ -191,7 +196,7 @@ std::string ToTable(const Report& report) {
   if (report.attack == Attack::kTool) text += OwnAnswers(report);
   absl::StrAppend(&text, Conclusion(report));
   if (report.parameters.rule == Rule::kUnsafeMean) {
-    text += "The rule unsafe_mean tolerates no faulty judge. Use duels.\n";
+    text += "The rule unsafe_mean tolerates no faulty judge. Use guarded_duels.\n";
   }
   if (!report.directory.empty()) absl::StrAppend(&text, "Files: ", report.directory, "\n");
   return text;

@@ -49,6 +49,7 @@ std::string EndInWords(const DrillRound& round) {
       return "the wrong answer won";
     case RoundEnd::kSplit:
       return "honest nodes made different decisions";
+    case RoundEnd::kWithheld:
     case RoundEnd::kNoDecision:
       break;
   }
