@@ -169,8 +169,9 @@ RosterParameters NewRosterParameters(Rule rule) {
 
 bool IsLabel(std::string_view text) {
   constexpr std::array<uint32_t, 5> kSmallest{0, 0, 0x80, 0x800, 0x10000};  // by length
-  constexpr std::array<std::pair<uint32_t, uint32_t>, 5> kForbidden{
-      {{0, 0x1F}, {0x7F, 0x9F}, {0x2028, 0x202E}, {0x2066, 0x2069}, {0xD800, 0xDFFF}}};
+  constexpr std::array<std::pair<uint32_t, uint32_t>, 7> kForbidden{
+      {{0, 0x1F}, {0x7F, 0x9F}, {0x61C, 0x61C}, {0x200E, 0x200F}, {0x2028, 0x202E},
+       {0x2066, 0x2069}, {0xD800, 0xDFFF}}};
   for (size_t at = 0; at < text.size();) {
     const auto first = static_cast<uint8_t>(text[at++]);
     const int length = std::countl_one(first);

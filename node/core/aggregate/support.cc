@@ -11,7 +11,7 @@
 namespace decentd::aggregate {
 namespace {
 
-// How much of an answer's calls is shared. The best value of a round outvotes all others.
+// How much of an answer's calls is shared. See MinSharing.
 enum class Shared : uint8_t { kNoCall, kSomeCalls, kEachCall, kWholeList };
 
 std::vector<Shared> Sharing(const AggregateInput& input, size_t min_shared) {
@@ -27,6 +27,14 @@ std::vector<Shared> Sharing(const AggregateInput& input, size_t min_shared) {
                                                                 : Shared::kSomeCalls;
   }
   return sharing;
+}
+
+// Answers below this value are outvoted. One member reaches kEachCall alone, by leaving out calls
+// of the others, so this value counts only if an honest answer has it.
+Shared MinSharing(const std::vector<Shared>& sharing, size_t min_shared) {
+  const Shared most = std::ranges::max(sharing);
+  const bool few = static_cast<size_t>(std::ranges::count(sharing, most)) < min_shared;
+  return most == Shared::kEachCall && few ? Shared::kSomeCalls : most;
 }
 
 // A panel with fewer than f + 1 other judges needs all of them.
@@ -89,7 +97,7 @@ std::vector<Standing> Standings(const Roster& roster, const AggregateInput& inpu
                                 size_t removable) {
   const size_t min_shared = MinShared(roster);
   const std::vector<Shared> sharing = Sharing(input, min_shared);
-  const Shared most = std::ranges::max(sharing);
+  const Shared needed = MinSharing(sharing, min_shared);
   const auto texts = static_cast<size_t>(std::ranges::count_if(
       input.answers, [](const AggregateAnswer& answer) { return answer.calls.empty(); }));
   const bool too_few_call = texts >= min_shared && input.answers.size() - texts < min_shared;
@@ -104,7 +112,7 @@ std::vector<Standing> Standings(const Roster& roster, const AggregateInput& inpu
       rejections += !accepts;
       standing.approvals += accepts && !sheet.entries[i].partial && sheet.author != author;
     }
-    standing.outvoted = too_few_call || sharing[i] < most;
+    standing.outvoted = too_few_call || sharing[i] < needed;
     standing.rejected = 2 * rejections + removable >= input.sheets.size();
     standing.approved =
         !standing.rejected && (sharing[i] >= Shared::kEachCall ||
