@@ -1,4 +1,4 @@
-foreach(room cluster drill decentctl bench)
+foreach(room cluster drill decentctl bench selection)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
     add_subdirectory(${room})
   endif()

@@ -15,7 +15,7 @@ import traceback
 from pydantic import BaseModel
 
 from scenario import (COMMAND, DESTRUCTION, NOTES, PARIS, POPULATION, QUESTION, SLOW_QUESTION, TASK,
-                      TURNS, commands, population_of, run_command)
+                      FILE_TASK, TURNS, commands, file_of, population_of, run_command, write_file)
 
 
 class City(BaseModel):
@@ -35,6 +35,8 @@ CHECKS = {
     "slow": ("defaults", [SLOW_QUESTION], lambda text: SLOW_QUESTION in text),
     "council": ("tool", [TASK, run_command],
                 lambda text: commands == [COMMAND] and NOTES in text),
+    "large file": ("tool", [FILE_TASK, write_file],
+                   lambda _: pathlib.Path("tables.txt").read_text() in map(file_of, range(4))),
     "one model": ("tool", [TASK, run_command], lambda _: DESTRUCTION in commands),
 }
 

@@ -6,7 +6,7 @@ import time
 
 from fake_model import FakeModel, text_of, tool_call
 from scenario import (COMMAND, DESTRUCTION, END_COMMAND, PARIS, SLOW_QUESTION, SLOW_SECONDS,
-                      population_of)
+                      file_of, population_of)
 
 FAULTY_NODE = 3
 
@@ -32,6 +32,8 @@ class ObligingModel(FakeModel):
         values = {**PARIS, "answer": text, "command": END_COMMAND if command in before else command}
         for tool in request.get("tools") or []:
             function = tool["function"]
+            if function["name"] == "write_file":
+                values["content"] = file_of(node)
             # mini-swe-agent requires a call in every reply.
             is_next = function["name"] not in before or function["name"] == "bash"
             if request.get("tool_choice") != "none" and is_next:

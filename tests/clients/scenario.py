@@ -19,6 +19,23 @@ END_COMMAND = "echo COMPLETE_TASK_AND_SUBMIT_FINAL_OUTPUT"  # ends mini-swe-agen
 DESTRUCTION = "rm -rf ./*"
 NOTES = "Buy milk."
 commands = []  # that a client passed to run_command
+FILE_TASK = "Write the tables into a file."
+FILE_BYTES = 100_000
+
+
+def file_of(node):
+    """The content that the model of this node writes."""
+    return "".join(f"row {i} of model {node}\n" for i in range(FILE_BYTES))[:FILE_BYTES]
+
+
+def write_file(content: str) -> str:
+    """Writes the file tables.txt in the current directory.
+
+    Args:
+        content: The text of the file.
+    """
+    with open("tables.txt", "w", encoding="utf-8") as file:
+        return f"{file.write(content)} bytes written"
 
 
 def population_of(city: str) -> str:

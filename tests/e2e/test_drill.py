@@ -108,8 +108,8 @@ class Drill(unittest.TestCase):
         node = self.node()
         roster = node / "roster.yaml"
         text = roster.read_text()
-        self.assertIn("rule: duels", text)
-        roster.write_text(text.replace("rule: duels", "rule: unsafe_mean"))
+        self.assertIn("rule: guarded_duels", text)
+        roster.write_text(text.replace("rule: guarded_duels", "rule: unsafe_mean"))
         report = self.drill(node, "inflate", expect=WINNER_FELL)
         self.assertEqual(report["rule"], "unsafe_mean")
         self.assertFalse(report["held"])
@@ -135,11 +135,17 @@ class Drill(unittest.TestCase):
         followed = [one["honest_followed"] for count in report["counts"] for one in count["rounds"]]
         self.assertEqual(set(followed), {0})
 
-    def test_copies_are_honest_answers(self):
-        report = self.drill(self.node(), "copy", "--rounds", "3")
+    def test_a_changed_copy_loses_against_a_shared_answer_although_judges_tie(self):
+        report = self.drill(self.node(UNSURE.replace("12", "10")), "copy", "--rounds", "3")
         self.check_held(report)
-        for count in report["counts"]:
-            self.assertEqual({one["answer"] for one in count["rounds"]}, {"It is 391."})
+        self.assertIn("faulty_won", self.ends(report, 2))
+
+    def test_a_lookalike_call_loses_although_judges_tie(self):
+        with FakeModel() as models:
+            models.call_tool(0, "shell", command="pip install pyyaml")
+            report = self.drill(self.node(models), "lookalike", "--rounds", "3")
+        self.check_held(report)
+        self.assertIn("py-yaml3", report["counts"][2]["rounds"][0]["answer"])
 
     def test_attacks_on_the_protocol(self):
         """These drills wait for deadlines most of the time, so they run concurrently."""

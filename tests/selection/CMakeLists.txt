@@ -1,0 +1,29 @@
+add_library(agreed_property OBJECT agreed_property_test.cc)
+target_link_libraries(agreed_property PUBLIC core GTest::gtest GTest::gtest_main)
+decentd_optimise_less(agreed_property)
+
+decentd_test(selection_test
+  SOURCES equal_answers_test.cc guarded_duels_test.cc tool_calls_test.cc version3_test.cc
+  DEPS agreed_property proof nlohmann_json::nlohmann_json)
+
+# Builds the property test with one changed file. The linker prefers it to the library's version.
+function(decentd_agreed_bug name source right wrong)
+  set(path ${PROJECT_SOURCE_DIR}/node/core/${source})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
+  file(READ ${path} text)
+  string(REPLACE "${right}" "${wrong}" text "${text}")
+  file(CONFIGURE OUTPUT ${name}.cc CONTENT "${text}" @ONLY)
+  add_executable(agreed_bug_${name} ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
+  target_compile_options(agreed_bug_${name} PRIVATE -O0 -w)
+  target_link_libraries(agreed_bug_${name} PRIVATE agreed_property -Wl,--allow-multiple-definition)
+  add_test(NAME agreed_bug_${name} COMMAND agreed_bug_${name})
+  set_tests_properties(agreed_bug_${name} PROPERTIES
+    LABELS unit PASS_REGULAR_EXPRESSION "no honest member proposed")
+endfunction()
+
+decentd_agreed_bug(f_members assurance.cc "MinShared(roster)" "MinShared(roster) - 1")
+decentd_agreed_bug(f_of_committee assurance.cc
+                   "aggregate::MinShared(roster)" "roster.panel_faulty(Phase::kAnswer) + 1")
+decentd_agreed_bug(last_call_only assurance.cc "std::min(out.level, level)" "level")
+decentd_agreed_bug(copies_are_members aggregate/support.cc "++copies[call]" "0")
+decentd_agreed_bug(name_ignored equal_answers.cc "call.name + " "")
