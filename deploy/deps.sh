@@ -70,6 +70,10 @@ group_test=(
   iproute2                   # tests, and their organisations, on networks of their own
   nftables                   # packets that get lost between them
   shellcheck                 # the scripts of deploy/ and tests/
+  clang-format-16 clang-tidy-16 eslint  # tools/lint/run
+  clang-16                   # the second compiler, which must compute the same scores
+  git                        # lists the files to lint, and has the earlier releases
+  curl openssl               # the commands of the documentation
 )
 # shellcheck disable=SC2034
 group_package=(
@@ -81,8 +85,6 @@ group_package=(
 )
 # shellcheck disable=SC2034
 group_dev=(
-  clang               # the second compiler the code must build with
-  clang-format        # the style of .clang-format
   python3-matplotlib  # the plot of tests/sim/run --soak --plot
 )
 

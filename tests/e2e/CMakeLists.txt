@@ -49,13 +49,3 @@ if(TARGET decentd AND TARGET decentctl)
   endforeach()
   add_library(faked_clock_futex MODULE faked_clock_futex.cc)
 endif()
-
-find_program(SHELLCHECK shellcheck)
-if(SHELLCHECK)
-  add_test(NAME shell_scripts COMMAND sh -c
-           "${SHELLCHECK} -x deploy/quickstart deploy/compose deploy/package deploy/deps.sh \
-            deploy/lib/*.sh cmake/*.sh tests/run tests/previous/build tests/python_packages .ci/run \
-            $(find deploy/models -name '*.sh')"
-           WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(shell_scripts PROPERTIES LABELS lint)
-endif()

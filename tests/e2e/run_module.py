@@ -4,7 +4,8 @@ With --own-network, the modules have their own loopback network, so other progra
 ports or interrupt their connections. If /dev/shm is too small, they also have their own. This needs
 root. Without root, the modules use the machine's network.
 
-Exit status: 0 passed, 1 failed, 77 all tests were skipped. The reasons are printed.
+Exit status: 0 passed, 1 failed, 77 all tests were skipped. Each skip is printed with its reason,
+in the form that tools/lint/skips.py reads.
 """
 
 import argparse
@@ -40,6 +41,20 @@ def enter_own_network():
         os.execvp(command[0], command)
 
 
+class _Result(unittest.TextTestResult):
+    """Skipped classes and subtests make testsRun useless for finding out whether a test passed."""
+
+    any_passed = False
+
+    def addSuccess(self, test):
+        super().addSuccess(test)
+        self.any_passed = True
+
+    def addSubTest(self, test, subtest, err):
+        super().addSubTest(test, subtest, err)
+        self.any_passed |= err is None
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--own-network", action="store_true")
@@ -48,14 +63,14 @@ def main():
     if arguments.own_network:
         enter_own_network()
     tests = unittest.defaultTestLoader.loadTestsFromNames(arguments.modules)
-    result = unittest.TextTestRunner(verbosity=2).run(tests)
-    if not result.wasSuccessful() or result.testsRun == 0:
+    result = unittest.TextTestRunner(verbosity=2, resultclass=_Result).run(tests)
+    for test, reason in result.skipped:
+        print("\nSKIPPED:", *f"{test.id()}: {reason}".split())
+    for test, _ in result.expectedFailures:
+        print(f"\nSKIPPED: {test.id()}: expected failure")
+    if not result.wasSuccessful() or not (result.testsRun or result.skipped):
         return 1
-    if len(result.skipped) == result.testsRun:
-        for reason in sorted({reason for _, reason in result.skipped}):
-            print(f"SKIPPED: {reason}")
-        return 77
-    return 0
+    return 0 if result.any_passed else 77
 
 
 if __name__ == "__main__":

@@ -1,10 +1,27 @@
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
-add_test(NAME include_directions
-         COMMAND Python3::Interpreter ${PROJECT_SOURCE_DIR}/tools/lint/include_directions.py
-                 ${PROJECT_SOURCE_DIR})
-add_test(NAME include_directions_test
-         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/include_directions_test.py)
-set_tests_properties(include_directions include_directions_test PROPERTIES LABELS unit)
+
+function(decentd_lint name)
+  add_test(NAME ${name} COMMAND ${ARGN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(${name} PROPERTIES LABELS lint ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+endfunction()
+
+foreach(check include_directions json_readers links)
+  decentd_lint(${check} Python3::Interpreter tools/lint/${check}.py ${PROJECT_SOURCE_DIR})
+endforeach()
+foreach(check include_directions json_readers links linters skips)
+  decentd_lint(${check}_test Python3::Interpreter tests/lint/${check}_test.py)
+endforeach()
+
+decentd_lint(linters Python3::Interpreter tools/lint/run --without clang-tidy)
+decentd_lint(clang_tidy Python3::Interpreter tools/lint/run --only clang-tidy
+             --build ${CMAKE_BINARY_DIR})
+set_tests_properties(clang_tidy PROPERTIES LABELS "lint;slow" COST 200)
+
+# Old scripts, which tools/lint/run leaves out.
+decentd_lint(shell_scripts sh -c
+             "shellcheck -x deploy/quickstart deploy/compose deploy/package deploy/deps.sh \
+              deploy/lib/*.sh deploy/models/*.sh cmake/*.sh tests/run tests/previous/build \
+              tests/python_packages .ci/run")
 
 # deploy/quickstart does this on machines without the packages for tests.
 add_test(NAME configures_without_tests

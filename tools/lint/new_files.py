@@ -1,0 +1,38 @@
+"""Finds the files to lint. The old files are a list, so a shallow clone is enough."""
+
+import re
+import subprocess
+from collections import Counter
+from pathlib import Path
+
+SUFFIXES = {".h": "c++", ".cc": "c++", ".py": "python", ".sh": "shell", ".bash": "shell",
+            ".js": "javascript", ".mjs": "javascript"}
+INTERPRETERS = {b"python": "python", b"sh": "shell", b"bash": "shell", b"node": "javascript"}
+
+
+def language(file: Path) -> str | None:
+    if file.suffix in SUFFIXES:
+        return SUFFIXES[file.suffix]
+    with file.open("rb") as stream:
+        line = re.match(rb"#!.*?\b(python|bash|sh|node)[\d.]*\b", stream.readline(200))
+    return INTERPRETERS[line[1]] if line else None
+
+
+def project_files(root: Path) -> list[Path]:
+    """All files that git does not ignore, also uncommitted ones, relative to `root`."""
+    listed = subprocess.run(
+        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
+        cwd=root, capture_output=True, text=True, check=False)
+    if listed.returncode:
+        raise OSError(f"cannot list the files of {root}: {listed.stderr.strip()}")
+    return sorted({Path(name) for name in listed.stdout.split("\0") if (root / name).is_file()})
+
+
+def new_files(root: Path) -> list[Path]:
+    """The unlisted files. An old file has moved if it is gone and one such file has its name."""
+    lines = (root / "tools/lint/old_files.txt").read_text().splitlines()
+    old = {Path(line) for line in lines if line and not line.startswith("#")}
+    present = set(project_files(root))
+    gone = Counter(file.name for file in old - present)
+    added = Counter(file.name for file in present - old)
+    return sorted(file for file in present - old if added[file.name] > gone[file.name])
