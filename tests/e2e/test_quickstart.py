@@ -113,8 +113,10 @@ class Quickstart(unittest.TestCase):
         """Runs the blocks of the README's section about OpenAI's API. The first line of a Python
         block has the file's name. The commands run in one shell."""
         self.assertIn("Canberra", ask(self.url, "What is the capital of Australia?"))
-        if python_packages.missing("openai") or not shutil.which("curl"):
-            return
+        if why_not := python_packages.missing("openai"):
+            self.skipTest(why_not)
+        if not shutil.which("curl"):
+            self.skipTest("curl is not installed; deploy/deps.sh test installs it")
         commands = []
         section = README_SECTION.search((ROOT / "README.md").read_text()).group(1)
         for language, text in FENCE.findall(section):
