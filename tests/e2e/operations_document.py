@@ -1,4 +1,4 @@
-"""Reads and runs the commands of docs/OPERATIONS.md, and of other documents with such blocks.
+"""Reads and runs the commands of the pages for operators, and of other documents.
 
 The mark after a block's language names the test that runs it: `council`
 (test_operations_document.py and test_byzantine.py), `machine` and `source` (tests/package),
@@ -12,24 +12,28 @@ import subprocess
 
 from programs import PATIENCE_SECONDS, ROOT, environment, program
 
-DOCUMENT = ROOT / "docs" / "OPERATIONS.md"
+PAGES = ["SETUP", "CONFIGURATION", "OPERATIONS", "CONTAINERS", "RUNBOOKS", "LIMITS"]
 PLACES = ["council", "machine", "source", "compose", "elsewhere"]
 _FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$", re.MULTILINE)
 
 
-def fences(document=DOCUMENT):
-    """Returns (language and mark, content) of every block, in the document's order."""
-    return _FENCE.findall(document.read_text())
+def _text():
+    return "\n".join((ROOT / "docs" / f"{page}.md").read_text() for page in PAGES)
 
 
-def blocks(place, document=DOCUMENT):
-    """Returns the blocks of commands with this mark, in the document's order."""
+def fences(document=None):
+    """Returns (language and mark, content) of every block, of the document or of all PAGES."""
+    return _FENCE.findall(document.read_text() if document else _text())
+
+
+def blocks(place, document=None):
+    """Returns the blocks of commands with this mark, of the document or of all PAGES."""
     return [text for kind, text in fences(document) if kind == f"sh {place}"]
 
 
 def inline_commands(program_name):
     """Returns the commands of this program in the text between the blocks."""
-    prose = _FENCE.sub("", DOCUMENT.read_text())
+    prose = _FENCE.sub("", _text())
     return sorted(set(re.findall(rf"`({program_name} [^`]+)`", prose.replace("\n", " "))))
 
 

@@ -1,5 +1,6 @@
-"""The commands of docs/OPERATIONS.md work, in their order."""
+"""The commands of the pages for operators work, in their order."""
 
+import itertools
 import re
 import shlex
 import shutil
@@ -22,19 +23,18 @@ class Document(unittest.TestCase):
 
     def test_commands_in_the_text_exist_with_their_options(self):
         for command in inline_commands("decentctl"):
-            words = shlex.split(command)[1:]
-            names = []
-            for word in words:
-                if not re.fullmatch(r"[a-z][a-z-]*", word):
-                    break
-                names.append(word)
-            help_text = decentctl(*names, "--help", expect=None).stdout
-            # The last words may be arguments. Then the help is that of the words before.
-            while names and f"Usage: decentctl {' '.join(names)} " not in help_text:
-                names.pop()
-            self.assertTrue(names, f"'{command}' is not a command")
-            for option in (word for word in words if word.startswith("--")):
-                self.assertIn(option, help_text, f"'{command}'")
+            with self.subTest(command):
+                self.check_command(shlex.split(command)[1:])
+
+    def check_command(self, words):
+        names = list(itertools.takewhile(re.compile(r"[a-z][a-z-]*").fullmatch, words))
+        help_text = decentctl(*names, "--help", expect=None).stdout
+        # The last words may be arguments. Then the help is that of a command without subcommands.
+        if f"Usage: decentctl {' '.join(names)} " not in help_text:
+            self.assertIn(f"Usage: decentctl {names[0]} ", help_text)
+            self.assertNotIn("Subcommands:", help_text)
+        for option in (word for word in words if word.startswith("--")):
+            self.assertIn(option, help_text)
 
 
 class Commands(unittest.TestCase):

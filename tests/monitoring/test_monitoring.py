@@ -1,4 +1,4 @@
-"""Compares deploy/monitoring with the daemon's metrics and the runbooks in docs/OPERATIONS.md."""
+"""Compares deploy/monitoring with the daemon's metrics and the runbooks in docs/RUNBOOKS.md."""
 
 import json
 import os
@@ -16,7 +16,9 @@ except ImportError:
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 MONITORING = ROOT / "deploy" / "monitoring"
-PROMTOOL = os.environ.get("DECENTD_PROMTOOL") or shutil.which("promtool")
+CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "decentd"
+PROMTOOL = (os.environ.get("DECENTD_PROMTOOL") or shutil.which("promtool")
+            or shutil.which("promtool", path=CACHE))
 # Prometheus itself adds these.
 FOREIGN_METRICS, FOREIGN_LABELS = {"up"}, {"instance", "job", "le"}
 
@@ -103,13 +105,13 @@ class Alerts(MonitoringTest):
         self.check_names([rule["expr"] for rule in self.rules])
 
     def test_each_has_a_summary_and_a_runbook(self):
-        known = anchors((ROOT / "docs" / "OPERATIONS.md").read_text())
+        known = anchors((ROOT / "docs" / "RUNBOOKS.md").read_text())
         for rule in self.rules:
             with self.subTest(rule["alert"]):
                 self.assertTrue(rule["annotations"]["summary"])
                 self.assertIn(rule["labels"]["severity"], ("page", "ticket"))
                 file, anchor = rule["annotations"]["runbook_url"].split("#")
-                self.assertEqual(pathlib.Path(file).name, "OPERATIONS.md")
+                self.assertEqual(pathlib.Path(file).name, "RUNBOOKS.md")
                 self.assertEqual(anchor, rule["alert"].lower())
                 self.assertIn(anchor, known)
 
@@ -123,7 +125,7 @@ class Alerts(MonitoringTest):
                                   if bool(test.get("exp_alerts")) == fires}, names)
 
 
-@unittest.skipIf(PROMTOOL is None, "promtool (Debian's package prometheus) is not installed")
+@unittest.skipIf(PROMTOOL is None, "promtool is missing; run tests/monitoring/install_promtool")
 @unittest.skipIf(yaml is None, "python3-yaml is not installed")
 class Promtool(unittest.TestCase):
     def promtool(self, *arguments, **options):
