@@ -50,8 +50,9 @@ void GuardedDuels::CountBacking() {
       backing[1] += equal;
       backing[2] += equal && other.text == input_.answers[i].text;
     }
-    for (size_t& members : backing) {
-      if (members < MinShared(roster_)) members = 0;
+    // Exact copies cost faulty members nothing. They count extra only with two honest authors.
+    for (size_t kind = 0; kind < backing.size(); ++kind) {
+      if (backing[kind] < MinShared(roster_) + (kind > 0)) backing[kind] = 0;
     }
     backing_.push_back(backing);
   }
