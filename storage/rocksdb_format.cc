@@ -53,6 +53,15 @@ absl::StatusOr<Found> Inspect(const RocksDbOptions& options, const rocksdb::Opti
     if (error) {
       return absl::InternalError(absl::StrCat("cannot read ", path, ": ", error.message()));
     }
+    for (const auto& entry : fs::directory_iterator(path, error)) {
+      const std::string name = entry.path().filename().string();
+      if (fs::exists(fs::path(path) / kDirectoryLockName, error) &&
+          (absl::EndsWith(name, ".sst") || absl::StartsWith(name, "OPTIONS-"))) {
+        return absl::DataLossError(absl::StrCat(
+            "the database ", path, " has lost its file CURRENT: restore a backup, or keep the ",
+            "readable data with 'decentctl db repair'; nothing was changed"));
+      }
+    }
     for (const auto& entry : entries) {
       if (!MayPrecedeADatabase(entry.path().filename().string())) {
         return Foreign(
@@ -111,10 +120,11 @@ absl::Status ToStatus(const rocksdb::Status& status, absl::string_view doing,
   }
   const std::string text =
       absl::StrCat("cannot ", doing, " the database ", path, ": ", status.ToString());
-  if (status.IsCorruption()) {
+  if (status.IsCorruption() || (status.IsPathNotFound() && doing == "open")) {
     return absl::DataLossError(absl::StrCat(
         text,
-        ": check the disk and restore the directory from a backup; without a backup, follow "
+        ": check the disk and restore the directory from a backup; without a backup, use "
+        "'decentctl db repair', and follow "
         "docs/OPERATIONS.md, \"Lost database\""));
   }
   return absl::InternalError(text);

@@ -1,5 +1,7 @@
 #include "storage/wal_rollback.h"
 
+#include <sys/stat.h>
+
 #include <mutex>
 #include <string_view>
 #include <utility>
@@ -14,10 +16,20 @@ using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 using rocksdb::Slice;
 
+// 0 if the file does not exist.
+ino_t InodeOf(const std::string& path) {
+  struct stat found {};
+  return stat(path.c_str(), &found) == 0 ? found.st_ino : 0;
+}
+
 class WalFile final : public rocksdb::FSWritableFileOwnerWrapper {
  public:
-  WalFile(std::unique_ptr<FSWritableFile> target, std::shared_ptr<std::atomic<bool>> uncertain)
-      : FSWritableFileOwnerWrapper(std::move(target)), uncertain_(std::move(uncertain)) {}
+  WalFile(std::unique_ptr<FSWritableFile> target, std::shared_ptr<std::atomic<bool>> uncertain,
+          const std::string& path)
+      : FSWritableFileOwnerWrapper(std::move(target)),
+        uncertain_(std::move(uncertain)),
+        path_(path),
+        inode_(InodeOf(path)) {}
 
   IOStatus Append(const Slice& data, const IOOptions& options, IODebugContext* debug) override {
     return Write(data.size(), options, debug,
@@ -55,6 +67,10 @@ class WalFile final : public rocksdb::FSWritableFileOwnerWrapper {
     std::lock_guard lock(mutex_);
     if (cut_back_) return Refuse();
     IOStatus status = operation();
+    // Writes to a deleted file succeed, but a restart would not find them.
+    if (status.ok() && InodeOf(path_) != inode_) {
+      status = IOStatus::IOError(path_ + " was deleted, moved or replaced");
+    }
     if (status.ok()) {
       synced_ = length_;
     } else {
@@ -79,6 +95,8 @@ class WalFile final : public rocksdb::FSWritableFileOwnerWrapper {
   uint64_t synced_ = 0;
   bool cut_back_ = false;
   std::shared_ptr<std::atomic<bool>> uncertain_;
+  const std::string path_;
+  const ino_t inode_;
 };
 
 }  // namespace
@@ -92,7 +110,7 @@ IOStatus WalRollbackFileSystem::NewWritableFile(const std::string& name,
                                                 IODebugContext* debug) {
   IOStatus status = target()->NewWritableFile(name, options, result, debug);
   if (status.ok() && std::string_view(name).ends_with(".log")) {
-    *result = std::make_unique<WalFile>(std::move(*result), uncertain_);
+    *result = std::make_unique<WalFile>(std::move(*result), uncertain_, name);
   }
   return status;
 }

@@ -1,10 +1,11 @@
 #include "node/daemon/logging.h"
 
-#include <spdlog/sinks/stdout_sinks.h>
+#include <unistd.h>
 
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/log/dropping_sink.h"
 #include "node/log/formatters.h"
 #include "node/log/limited_sink.h"
 #include "node/log/log.h"
@@ -32,8 +33,8 @@ spdlog::level::level_enum Level(LogLevel level) {
 }  // namespace
 
 std::shared_ptr<spdlog::logger> MakeLogger(const LogConfig& config, const std::string& node) {
-  auto sink = std::make_shared<LimitedSink>(std::make_shared<spdlog::sinks::stderr_sink_mt>(),
-                                            LogLimit{});
+  auto sink =
+      std::make_shared<LimitedSink>(std::make_shared<DroppingSink>(STDERR_FILENO), LogLimit{});
   auto logger = std::make_shared<spdlog::logger>(node, std::move(sink));
   logger->set_level(Level(config.level));
   logger->flush_on(spdlog::level::info);

@@ -1,3 +1,3 @@
 decentd_library(log
-  SOURCES formatters.cc limited_sink.cc log.cc
+  SOURCES dropping_sink.cc formatters.cc limited_sink.cc log.cc
   DEPS absl::strings spdlog::spdlog nlohmann_json::nlohmann_json)

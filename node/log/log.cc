@@ -12,9 +12,23 @@ constexpr char kSeparator = '\x1f';
 
 // Replaces control characters. Text from peers and models can therefore not add lines or fields.
 std::string OneLine(std::string_view text) {
-  std::string line(text);
-  std::ranges::replace_if(
-      line, [](char c) { return c >= 0 && c < 0x20; }, ' ');
+  // Ranges in UTF-8: controls of terminals, line separators, and marks that reorder text.
+  constexpr std::string_view kHidden[][2] = {{{"\0", 1}, "\x1F"},
+                                             {"\x7F", "\x7F"},
+                                             {"\xC2\x80", "\xC2\x9F"},
+                                             {"\xE2\x80\x8E", "\xE2\x80\x8F"},
+                                             {"\xE2\x80\xA8", "\xE2\x80\xAE"},
+                                             {"\xE2\x81\xA6", "\xE2\x81\xA9"}};
+  std::string line;
+  while (!text.empty()) {
+    size_t hidden = 0;
+    for (const auto& [low, high] : kHidden) {
+      const std::string_view start = text.substr(0, low.size());
+      if (start >= low && start <= high) hidden = start.size();
+    }
+    line += hidden > 0 ? ' ' : text.front();
+    text.remove_prefix(std::max<size_t>(hidden, 1));
+  }
   return line;
 }
 
