@@ -27,7 +27,6 @@ data:
         url: https://api.example.org/v1
         model: some-model
         api_key_file: /run/decentd/model_api_key
-        timeout: 25s
         concurrency: 4
       judge:
         backend: openai
@@ -35,7 +34,6 @@ data:
         model: some-model
         api_key_file: /run/decentd/model_api_key
         temperature: 0
-        timeout: 25s
         concurrency: 4
     log:
       format: json

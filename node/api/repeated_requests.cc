@@ -8,7 +8,7 @@
 namespace decentd {
 namespace {
 
-constexpr std::chrono::minutes kRememberedFor{10};
+constexpr std::chrono::minutes kRememberedFor{30};
 constexpr size_t kMaxEntries = 4096;
 
 Digest KeyOf(const PublicKey& client, const HttpRequest& request) {

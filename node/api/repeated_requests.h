@@ -15,7 +15,7 @@
 
 namespace decentd {
 
-// Thread-safe. Remembers a bounded number of requests for ten minutes.
+// Thread-safe. Remembers a bounded number of requests for 30 minutes.
 class RepeatedRequests {
  public:
   using Clock = std::chrono::steady_clock;

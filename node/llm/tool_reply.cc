@@ -64,7 +64,7 @@ std::string MissingArgument(const Json& schema, const Json& arguments) {
 // Empty if the JSON is not bounded, or if the parser would change its numbers.
 std::optional<Ordered> ParseExactly(const std::string& text) {
   if (!IsBounded(text)) return std::nullopt;
-  Ordered json = Ordered::parse(text, nullptr, false);
+  Ordered json = ParseJson<Ordered>(text);
   if (json.is_discarded() || json.dump() != PlainJson(text)) return std::nullopt;
   return json;
 }

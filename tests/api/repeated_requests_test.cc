@@ -45,7 +45,7 @@ TEST_F(Repeated, ForgetsOldRequests) {
   const HttpRequest request = Request("a");
   requests_.Started(client_, request, round_);
   requests_.Lost(client_, request);
-  now_ += std::chrono::minutes(11);
+  now_ += std::chrono::minutes(31);
   EXPECT_FALSE(requests_.Find(client_, request));
 }
 
