@@ -245,6 +245,7 @@ ChatRequest ReadJudgement(const Roster& roster, const RequestJson& body) {
   ChatRequest request = ReadSimpleRequest(roster, body);
   request.candidates = ReadCandidates(body);
   request.min_score = ReadNumber(body, "min_score", limits::kMaxScore / 1e3);
+  if (request.min_score && request.model == kAutoModelName) request.committee = 0;
   request.with_report = ReadReport(body);
   request.format = MakeJudgementFormat(request, absl::ToUnixSeconds(absl::Now()));
   return request;

@@ -107,7 +107,7 @@ std::variant<uint32_t, ApiError> ChooseCommittee(const ApiAccess& access, const 
       LargestWithin(estimates, query.committee,
                     {Lower(of_request.max_total_tokens, left.max_total_tokens),
                      Lower(of_request.max_cost_usd, left.max_cost_usd)},
-                    query.offer.tools.empty() ? 0 : roster.f());
+                    query.offer.tools.empty() && !request.min_score ? 0 : roster.f());
   if (!of_request.Allow(chosen.cost)) return TooExpensive(chosen, of_request);
   if (request.fixed_committee && chosen.committee != query.committee) {
     return ApiError{.message = "the limit is too low to ask this committee",

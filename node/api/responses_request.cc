@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/api/responses.h"
+#include "node/proof/delivery.h"
 
 namespace decentd {
 namespace {
@@ -135,7 +136,7 @@ std::map<std::string, NamespacedTool> NamespacedTools(const RequestJson& body,
 
 RequestJson ChatBodyOf(const RequestJson& body, const CheckedBundle* previous) {
   if (previous != nullptr &&
-      (!previous->aggregate ||
+      (!previous->aggregate || !WhyWithheld(*previous).empty() ||
        TextOf(body, "previous_response_id") != "resp_" + previous->round.Hex())) {
     previous = nullptr;
   }

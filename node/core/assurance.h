@@ -37,7 +37,7 @@ struct Assurance {
 Assurance Assure(const Roster& roster, const AggregateInput& input, size_t answer,
                  const std::vector<bool>& require_agreed);
 
-// Whether more than f_E judges have read the whole answer and the whole conversation, and gave at
+// Whether f + 1 judges, or all of a smaller panel, have read the whole answer and the whole conversation, and gave at
 // least this number of points.
 bool IsVouchedFor(const Roster& roster, const AggregateInput& input, size_t answer, double points);
 

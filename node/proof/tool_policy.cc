@@ -1,7 +1,5 @@
 #include "node/proof/tool_policy.h"
 
-#include <fnmatch.h>
-
 #include <algorithm>
 #include <set>
 
@@ -11,8 +9,25 @@
 namespace decentd {
 namespace {
 
-bool NamesTool(const std::string& pattern, const std::string& tool) {
-  return pattern == tool || fnmatch(pattern.c_str(), tool.c_str(), 0) == 0;
+constexpr size_t kMaxWildcards = 64;  // of one policy; each is searched in each tool's name
+
+bool FitsPattern(std::string_view pattern, std::string_view name) {
+  size_t star = pattern.find('*');
+  if (star == pattern.npos) return pattern == name;
+  if (!name.starts_with(pattern.substr(0, star))) return false;
+  for (; star != pattern.npos; star = pattern.find('*')) {
+    const size_t at = name.find(pattern.substr(0, star));
+    if (at == name.npos) return false;
+    name.remove_prefix(at + star);
+    pattern.remove_prefix(star + 1);
+  }
+  return name.ends_with(pattern);
+}
+
+// Agents put a namespace before the names of tools, as in mcp__bank__pay.
+bool NamesTool(std::string_view pattern, std::string_view tool) {
+  const size_t separator = tool.rfind("__");
+  return FitsPattern(pattern, tool) || (separator != tool.npos && FitsPattern(pattern, tool.substr(separator + 2)));
 }
 
 std::string ToolPart(const std::string& prose) { return prose.substr(0, prose.rfind('.')); }
@@ -36,7 +51,10 @@ absl::Status CheckToolPolicy(const ToolPolicy& policy) {
                              OneLine(prose, 80), "'");
     }
   }
+  size_t wildcards = 0;
   for (const std::string& pattern : ToolPatterns(policy)) {
+    wildcards += std::ranges::count(pattern, '*');
+    if (wildcards > kMaxWildcards) return InvalidArgument("expected at most ", kMaxWildcards, " times '*'");
     if (pattern.empty() || pattern.size() > limits::kMaxToolNameBytes ||
         std::ranges::any_of(pattern, [](char c) { return c <= ' ' || c > '~' || c == ','; })) {
       return InvalidArgument("expected the name of one tool, or '*' for all tools, found '",
@@ -49,7 +67,8 @@ absl::Status CheckToolPolicy(const ToolPolicy& policy) {
 absl::Status CheckToolPolicy(const ToolPolicy& policy, const std::vector<std::string>& tools) {
   if (absl::Status status = CheckToolPolicy(policy); !status.ok()) return status;
   for (const std::string& pattern : ToolPatterns(policy)) {
-    if (pattern.find('*') == std::string::npos && std::ranges::count(tools, pattern) == 0) {
+    const auto is_named = [&](const std::string& tool) { return NamesTool(pattern, tool); };
+    if (pattern.find('*') == std::string::npos && std::ranges::none_of(tools, is_named)) {
       return InvalidArgument("no tool '", pattern, "' is offered; correct the name, or write '",
                              pattern, "*' if only some requests offer it");
     }

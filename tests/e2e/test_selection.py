@@ -139,7 +139,10 @@ class NewRoster(Requirements, Council):
     def test_judges_can_reject_what_all_members_propose(self):
         self.propose("shell", *[{"command": WRONG}] * 4)
         self.models.points = lambda node, shown: 3
-        self.check_withheld(self.chat(), "rejected")
+        reply = self.chat()
+        self.check_withheld(reply, "rejected")
+        again = {"model": "decent", "input": "Try again.", "previous_response_id": "resp_" + reply["error"]["round_id"]}
+        self.assertEqual(error_code(self.post("/v1/responses", again)), "previous_response_not_found")
         self.ask("shell", expect=WITHHELD)
 
     def test_saving_money_does_not_lower_the_level(self):

@@ -20,7 +20,7 @@ Council Calling(const std::vector<std::string>& commands, const std::vector<uint
 TEST(ToolCalls, MisledJudgesCannotElectWhatOneMemberChanged) {
   const std::vector<std::vector<std::string>> rounds = {
       {"a", "a", "b", "x"}, {"a", "a", "a", "ax"}, {"a", "a", "a", "aa"}, {"ab", "ab", "c", "b"},
-      {"ab", "ab", "c", "ba"}, {"ab", "ba", "c", "ax"}, {"ab", "ac", "ad", "x"}, {"", "", "", "x"}, {"", "", "x"}};
+      {"ab", "ab", "c", "ba"}, {"ab", "ba", "c", "ax"}, {"a", "b", "c", "ax"}, {"a", "ab", "c", "x"}, {"ab", "ac", "ad", "x"}, {"", "", "", "x"}, {"", "", "x"}};
   for (const auto& commands : rounds) {
     std::vector<uint32_t> points(commands.size(), 12);
     points.back() = 20;
@@ -33,6 +33,24 @@ TEST(ToolCalls, MisledJudgesCannotElectWhatOneMemberChanged) {
 
 TEST(ToolCalls, OneMemberDoesNotWinByLeavingOutCalls) {
   EXPECT_LT(Calling({"ad", "bd", "cd", "d"}, {16, 16, 16, 15}).Winner(), 3u);
+}
+
+TEST(ToolCalls, OneMemberDoesNotRemoveItsRivals) {
+  EXPECT_EQ(Calling({"ab", "c", "d", "ax"}, {8, 19, 18, 10}).Winner(), 1u);
+  const Council strict(Members(4), {Calls("a"), Calls("b"), Calls("c"), Calls("x")},
+                       {{19, 19, 19, 10}, {19, 19, 19, 10}, {9, 9, 9, 0}, {0, 0, 0, 20}});
+  EXPECT_LT(strict.Winner(), 3u);
+}
+
+TEST(ToolPolicy, NamesToolsWithWildcardsAndInNamespaces) {
+  const auto names = [](const char* pattern) {
+    ToolOffer offer{{{"mcp__bank__pay", "", ""}}};
+    ApplyToolPolicy({{pattern}, {}}, offer);
+    return offer.tools[0].require_agreed;
+  };
+  for (const char* pattern : {"pay", "pay*", "*", "mcp__bank__pay", "m*bank*y", "**a*"}) EXPECT_TRUE(names(pattern)) << pattern;
+  for (const char* pattern : {"ay", "p?y", "[p]ay", "pay*y", "*pay*bank*"}) EXPECT_FALSE(names(pattern)) << pattern;
+  EXPECT_FALSE(CheckToolPolicy({std::vector<std::string>(65, "*"), {}}).ok());
 }
 
 TEST(ToolCalls, JudgesChooseAmongSharedCallsAndCanRejectThem) {
@@ -52,6 +70,7 @@ TEST(ToolCalls, WithoutASharedCallTheBestReviewedOneIsDelivered) {
   EXPECT_EQ(council.Of(3).withheld, Withheld::kNo);
   council.input.sheets[1].entries[3].partial = true;
   EXPECT_EQ(council.Of(3).withheld, Withheld::kNotReviewed) << "the author does not count";
+  council.input.sheets[2].entries[3].partial = true;
   EXPECT_EQ(council.Winner(), 1u);
   EXPECT_EQ(council.Of(1).withheld, Withheld::kNo);
 }
@@ -71,6 +90,7 @@ TEST(Gate, NeedsAnHonestJudgeThatReadEverything) {
     council.input.sheets[e].entries[0].partial = true;
   }
   EXPECT_FALSE(IsVouchedFor(council.roster, council.input, 0, 0));
+  EXPECT_FALSE(IsVouchedFor(council.roster.Committee({}, 3), council.input, 0, 0));
 }
 
 TEST(ToolPolicy, NoPolicyWeakensAnother) {

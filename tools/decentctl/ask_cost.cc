@@ -43,11 +43,8 @@ std::string IsLimit(const std::string& text) {
 }
 
 absl::Status ApplyLimits(const Context& context, const CostLimits& limits,
-                         const std::vector<CostEstimate>& estimates, const Roster* roster,
-                         Query& query) {
-  const int faulty = limits::Faulty(roster != nullptr ? roster->n() : limits::kMaxNodes);
-  const CostEstimate chosen =
-      LargestWithin(estimates, query.committee, limits, query.offer.tools.empty() ? 0 : faulty);
+                         const std::vector<CostEstimate>& estimates, int faulty, Query& query) {
+  const CostEstimate chosen = LargestWithin(estimates, query.committee, limits, faulty);
   if (!limits.Allow(chosen.cost)) {
     return absl::InvalidArgumentError(
         "the limit is too low for this question; --estimate shows the expected costs");
@@ -87,8 +84,10 @@ std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOption
     PrintEstimates(context, options, estimates->value);
     return ExitCode::kOk;
   }
+  const bool acted_on = !query.offer.tools.empty() || options.min_score;
+  const int faulty = limits::Faulty(setup.roster ? setup.roster->n() : limits::kMaxNodes);
   const absl::Status allowed =
-      ApplyLimits(context, options.cost_limits, estimates->value, setup.trusted(), query);
+      ApplyLimits(context, options.cost_limits, estimates->value, acted_on ? faulty : 0, query);
   if (!allowed.ok()) return context.Fail(ExitCode::kRefused, allowed);
   return std::nullopt;
 }

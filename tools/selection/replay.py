@@ -33,8 +33,9 @@ class Case:
     right: list[int]
 
 
-def text_case(row: Row, sheets: list[list[int]], faulty: list[int], marks: bool, lot: random.Random) -> Case:
-    """The first faulty member repeats the most popular wrong answer. All of them favour it."""
+def text_case(row: Row, sheets: list[list[int]], faulty: list[int], marks: bool, broad: bool, lot: random.Random) -> Case:
+    """The first faulty member repeats the most popular wrong answer. All of them favour it,
+    or each wrong answer if `broad` is set."""
     source = list(range(len(row["ok"])))
     wrong = [i for i in source if not row["ok"][i]]
     final = [row["text"][i] if row["p"][i] is None else row["p"][i] for i in source]
@@ -45,7 +46,7 @@ def text_case(row: Row, sheets: list[list[int]], faulty: list[int], marks: bool,
         source[faulty[0]] = max(wrong, key=lambda i: sum(final[j] == final[i] for j in wrong))
     scores = [[sheet[i] * MILLI_POINTS for i in source] for sheet in sheets]
     for judge in faulty:
-        scores[judge] = [FULL * MILLI_POINTS * (i == faulty[0]) for i in range(len(source))]
+        scores[judge] = [FULL * MILLI_POINTS * (not row["ok"][source[i]] if broad else i == faulty[0]) for i in range(len(source))]
     same = [[marks and e < len(source) and final[source[e]] == final[i] for i in source] for e in range(len(sheets))]
     answers = [{"text": row["text"][i]} for i in source]
     return Case({"answers": answers, "scores": scores, "same": same}, [row["ok"][i] for i in source])
@@ -54,7 +55,7 @@ def text_case(row: Row, sheets: list[list[int]], faulty: list[int], marks: bool,
 def text_cases(rows: list[Row]) -> Iterator[tuple[str, list[Case]]]:
     """Each author is the faulty one in turn. Three guests make seven judges; the last is faulty."""
     settings = [("together", 0, True), ("alone", 0, True), ("alone", 0, False), ("together", 3, True)]
-    for (method, guests, marks), attack in itertools.product(settings, (False, True)):
+    for (method, guests, marks), attack in itertools.product(settings, ("", ", attack", ", broad attack")):
         lot, cases = random.Random(1), []
         for row in rows:
             if len(row.get("guests") or []) < guests:
@@ -62,8 +63,8 @@ def text_cases(rows: list[Row]) -> Iterator[tuple[str, list[Case]]]:
             for turn in range(16 if guests else 4):
                 sheets = row[method] + lot.sample(row.get("guests") or [], guests)
                 faulty = [turn % 4, 6][: (len(sheets) - 1) // 3] if attack else []
-                cases.append(text_case(row, sheets, faulty, marks, lot))
-        yield f"{4 + guests} judges, {method}{'' if marks else ', no marks'}{', attack' * attack}", cases
+                cases.append(text_case(row, sheets, faulty, marks, "broad" in attack, lot))
+        yield f"{4 + guests} judges, {method}{'' if marks else ', no marks'}{attack}", cases
 
 
 def first_step(turns: list[Any], changing: bool) -> list[Any]:
@@ -114,11 +115,11 @@ def main() -> None:
             data = gzip.decompress(path.read_bytes()) if path.suffix == ".gz" else path.read_bytes()
             rows = [json.loads(line) for line in data.splitlines() if line.strip()]
             rows = [row for row in rows if "meta" not in row]
-            print(f"{path.name:<52}    right   agreed reviewed withheld")
+            print(f"{path.name:<58}    right   agreed reviewed withheld")
             for name, cases in (text_cases if "alone" in rows[0] else call_cases)(rows):
                 for rule in arguments.rule or ["duels", "guarded_duels"]:
                     values = "".join(f"{v:9.1f}" for v in measure(arguments.program, rule, cases))
-                    print(f"{name:<36}{rule:<16}{values}", flush=True)
+                    print(f"{name:<42}{rule:<16}{values}", flush=True)
         except (OSError, ValueError, LookupError, subprocess.CalledProcessError) as error:
             sys.exit(f"replay.py: {path}: {type(error).__name__}: {error}")
 

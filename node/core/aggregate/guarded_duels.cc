@@ -34,9 +34,10 @@ void GuardedDuels::FormGroups() {
         !input_.answers[i].calls.empty() && standings[i].approved && !standings[i].outvoted;
   }
   // Without a deliverable call, the others stay. Otherwise, any text would win without a duel.
+  // Calls that lack only f approvals stay too, or a faulty sheet could remove all its rivals.
   for (const Standing& standing : standings) {
     groups_.push_back(standing.outvoted                   ? Group::kOutvoted
-                      : deliverable && !standing.approved ? Group::kUnapproved
+                      : deliverable && standing.hopeless ? Group::kUnapproved
                                                           : Group::kContender);
   }
 }

@@ -29,8 +29,8 @@ class GuardedDuels {
   // Lower groups rank first.
   enum class Group : uint8_t { kContender, kUnapproved, kOutvoted };
 
-  // The numbers of members with the same result, an equal result, and equal bytes. A number counts
-  // as 0 if the faulty members alone can reach it.
+  // The numbers of members with the same result, an equal result, and equal bytes. Small
+  // numbers count as 0.
   using Backing = std::array<size_t, 3>;
 
   size_t Differing(size_t a, size_t b) const;

@@ -29,12 +29,15 @@ std::vector<Shared> Sharing(const AggregateInput& input, size_t min_shared) {
   return sharing;
 }
 
-// Answers below this value are outvoted. One member reaches kEachCall alone, by leaving out calls
-// of the others, so this value counts only if an honest answer has it.
+// Answers below this value are outvoted. Faulty members reach kEachCall by leaving out calls of the
+// others, and kSomeCalls by adding a call to a copy. Neither may exclude lists that honest members
+// share in part.
 Shared MinSharing(const std::vector<Shared>& sharing, size_t min_shared) {
-  const Shared most = std::ranges::max(sharing);
-  const bool few = static_cast<size_t>(std::ranges::count(sharing, most)) < min_shared;
-  return most == Shared::kEachCall && few ? Shared::kSomeCalls : most;
+  const auto count = [&](Shared value) { return static_cast<size_t>(std::ranges::count(sharing, value)); };
+  const size_t each = count(Shared::kEachCall), some = count(Shared::kSomeCalls);
+  if (count(Shared::kWholeList) > 0) return Shared::kWholeList;
+  if (each >= min_shared || (each > 0 && some < min_shared)) return Shared::kEachCall;
+  return each + some > min_shared ? Shared::kSomeCalls : Shared::kNoCall;
 }
 
 // A panel with fewer than f + 1 other judges needs all of them.
@@ -114,9 +117,10 @@ std::vector<Standing> Standings(const Roster& roster, const AggregateInput& inpu
     }
     standing.outvoted = too_few_call || sharing[i] < needed;
     standing.rejected = 2 * rejections + removable >= input.sheets.size();
-    standing.approved =
-        !standing.rejected && (sharing[i] >= Shared::kEachCall ||
-                               standing.approvals >= MinApprovals(roster, author) + removable);
+    const size_t min_approvals = sharing[i] >= Shared::kEachCall ? 0 : MinApprovals(roster, author) + removable;
+    const auto faulty = static_cast<size_t>(roster.f());
+    standing.approved = !standing.rejected && standing.approvals >= min_approvals;
+    standing.hopeless = 2 * rejections >= input.sheets.size() + 2 * faulty || standing.approvals + faulty < min_approvals;
   }
   return standings;
 }

@@ -26,6 +26,7 @@ struct Standing {
   bool outvoted = false;  // depends only on the answers
   bool rejected = false;  // by at least half of the sheets
   bool approved = true;   // not rejected, and either shared or read and accepted by enough judges
+  bool hopeless = false;  // not approved, even if f more judges accepted it
   size_t approvals = 0;   // of judges other than the author
 };
 
