@@ -1,7 +1,9 @@
 # The prompts are plain files for people to read and change, and part of the program so that it
 # runs without them.
-set(prompts version judge_system judge_all judge_one judge_repair judge_tools criteria)
-set(prompt_names Version JudgeSystem JudgeAll JudgeOne JudgeRepair JudgeTools Criteria)
+set(prompts version judge_system judge_all judge_one judge_repair judge_tools judge_reasons
+            judge_parts criteria)
+set(prompt_names Version JudgeSystem JudgeAll JudgeOne JudgeRepair JudgeTools JudgeReasons
+                 JudgeParts Criteria)
 set(generated "// Generated from node/llm/prompts. Do not edit.\n#pragma once\n\nnamespace decentd::llm {\n\n")
 foreach(prompt name IN ZIP_LISTS prompts prompt_names)
   set(path ${CMAKE_CURRENT_SOURCE_DIR}/prompts/${prompt}.txt)
@@ -25,8 +27,11 @@ decentd_library(llm
     exec.cc
     exec_wire.cc
     http_post.cc
+    judge_group.cc
     judge_labels.cc
     judge_prompt.cc
+    judge_sheet.cc
+    judge_texts.cc
     judgement_parts.cc
     judging.cc
     json_calls.cc

@@ -5,12 +5,12 @@
 #include <vector>
 
 #include "node/llm/answering.h"
+#include "node/llm/judge_sheet.h"
 #include "node/llm/judgement_parts.h"
 #include "node/llm/judging.h"
 #include "node/llm/likelihood_judging.h"
 #include "node/llm/make_models.h"
 #include "node/llm/timer_queue.h"
-#include "node/llm/tool_judging.h"
 #include "node/llm/tool_reply.h"
 
 namespace decentd::llm {
@@ -19,15 +19,21 @@ namespace {
 // Further answers are judged only when Judge is called. Open rounds have far fewer answers.
 constexpr size_t kMaxPrepared = 4096;
 
+uint64_t MillisecondsSince(Clock::time_point start) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - start).count();
+}
+
 // A running or finished judgement. ComposedModels::mutex_ guards the fields below `start`.
 struct Judging {
   const RoundId round;
   const std::unique_ptr<JudgeRun> run;  // used by one call at a time
+  const size_t answers;
+  const size_t bytes;  // of the first answer
   const Clock::time_point start;
   CallId call = 0;
   bool cancelled = false;
-  std::optional<JudgeResult> result{};
-  std::vector<std::function<void(const JudgeResult&)>> waiters{};
+  std::optional<Findings> result{};
+  std::vector<std::function<void(const Findings&)>> waiters{};
 };
 
 class ComposedModels final : public Models {
@@ -85,7 +91,7 @@ class ComposedModels final : public Models {
       callbacks_.Post([done = std::move(done), abstain = Refusal("judging")] { done(abstain); });
       return;
     }
-    done = JudgeOnce(&request, std::move(done));
+    const JudgeSheet sheet(request);
     if (request.answers.empty()) {
       callbacks_.Post([done = std::move(done)] {
         done(
@@ -94,25 +100,23 @@ class ComposedModels final : public Models {
       return;
     }
     if (options_.method == JudgeMethod::kAllAtOnce) {
-      auto judging = NewJudging(std::move(request));
-      judging->waiters.push_back(std::move(done));
+      auto judging = NewJudging(std::move(request), sheet.usual_answers());
+      judging->waiters.push_back(Finisher(sheet, judging->start, std::move(done)));
       Start(judging);
       return;
     }
     const size_t count = request.answers.size();
     std::vector<std::shared_ptr<Judging>> judgings;
-    std::vector<JudgementParts::Part> parts;
     Clock::time_point start = Clock::now();
-    for (const CandidateAnswer& answer : request.answers) {
-      auto judging = Prepared(OneAnswer(request, answer));
-      start = std::min(start, judging->start);
-      parts.push_back({answer.author});
-      judgings.push_back(std::move(judging));
+    for (CandidateAnswer& answer : std::exchange(request.answers, {})) {
+      if (judgings.size() == sheet.usual_answers()) request.schedule.time_limit /= 2;
+      request.answers = {std::move(answer)};
+      judgings.push_back(Prepared(request));
+      start = std::min(start, judgings.back()->start);
     }
-    auto whole = std::make_shared<JudgementParts>(std::move(parts), request.criteria.size(), start,
-                                                  std::move(done));
+    auto whole = std::make_shared<JudgementParts>(count, Finisher(sheet, start, std::move(done)));
     for (size_t i = 0; i < count; ++i) {
-      auto take = [whole, i](const JudgeResult& result) { whole->Take(i, result); };
+      auto take = [whole, i](const Findings& result) { whole->Take(i, result); };
       if (judgings[i]->result.has_value()) {
         callbacks_.Post([take, result = *judgings[i]->result] { take(result); });
       } else {
@@ -126,6 +130,8 @@ class ComposedModels final : public Models {
         !CallProblem(one_answer.offer, one_answer.answers[0].tool_calls).empty()) {
       return;
     }
+    // A long answer would delay the shorter ones that arrive after it.
+    if (AnswerBytes(one_answer.answers[0]) > kLongAnswerBytes) return;
     std::lock_guard lock(mutex_);
     if (stopping_ || judge_ == nullptr || one_answer.criteria.empty()) return;
     if (prepared_count_ >= kMaxPrepared) return;
@@ -167,9 +173,15 @@ class ComposedModels final : public Models {
     return {AbstainReason::kNotConfigured, "no " + role + " model is configured on this node"};
   }
 
-  static JudgeRequest OneAnswer(const JudgeRequest& request, const CandidateAnswer& answer) {
-    return {request.round,    request.messages, {answer},
-            request.criteria, request.schedule, request.offer};
+  static std::function<void(const Findings&)> Finisher(const JudgeSheet& sheet,
+                                                       Clock::time_point start, JudgeDone done) {
+    return [sheet, start, done = std::move(done)](const Findings& findings) {
+      JudgeResult result = sheet.Fill(findings);
+      if (auto* judgement = std::get_if<Judgement>(&result)) {
+        judgement->usage.elapsed_ms = MillisecondsSince(start);
+      }
+      done(std::move(result));
+    };
   }
 
   template <class Key>
@@ -181,18 +193,19 @@ class ComposedModels final : public Models {
     if (found->second.empty()) rounds.erase(found);
   }
 
-  std::shared_ptr<Judging> NewJudging(JudgeRequest request) {
+  std::shared_ptr<Judging> NewJudging(JudgeRequest request, size_t usual_answers) {
     const Clock::time_point start = Clock::now();
     const Clock::time_point deadline = start + request.schedule.time_limit;
     const RoundId round = request.round;
+    const size_t answers = request.answers.size(), bytes = AnswerBytes(request.answers[0]);
     std::unique_ptr<JudgeRun> run;
     if (options_.method == JudgeMethod::kLikelihood) {
       run = std::make_unique<LikelihoodJudging>(std::move(request), system_prompt_, deadline);
     } else {
       run = std::make_unique<ScoreJudging>(&prompts_, &options_, judge_secret_, std::move(request),
-                                           deadline);
+                                           usual_answers, deadline);
     }
-    return std::shared_ptr<Judging>(new Judging{round, std::move(run), start});
+    return std::shared_ptr<Judging>(new Judging{round, std::move(run), answers, bytes, start});
   }
 
   void Start(const std::shared_ptr<Judging>& judging) {
@@ -206,17 +219,18 @@ class ComposedModels final : public Models {
                      [this, judging](CallResult result) { OnJudged(judging, std::move(result)); });
   }
 
-  // The running, finished or new judgement of one answer. Starts again after a temporary failure.
+  // The running, finished or new judgement of one answer. Starts again after a temporary failure,
+  // and for a shorter form of the answer.
   std::shared_ptr<Judging> Prepared(JudgeRequest one_answer) {
-    const Digest text = Sha256(DescribeAnswer(one_answer.offer, one_answer.answers[0]));
+    const Digest text = JudgedDigest(one_answer.answers[0]);
     std::shared_ptr<Judging>& slot = prepared_[one_answer.round][text];
     if (slot == nullptr) ++prepared_count_;
-    const Abstain* failed = slot != nullptr && slot->result.has_value()
-                                ? std::get_if<Abstain>(&*slot->result)
-                                : nullptr;
-    if (slot == nullptr || (failed != nullptr && failed->reason != AbstainReason::kReplyUnusable &&
-                            failed->reason != AbstainReason::kDeclined)) {
-      slot = NewJudging(std::move(one_answer));
+    const std::optional<Abstain> failed =
+        slot != nullptr && slot->result ? slot->result->answers[0].failure : std::nullopt;
+    if (slot == nullptr || AnswerBytes(one_answer.answers[0]) < slot->bytes ||
+        (failed && failed->reason != AbstainReason::kReplyUnusable &&
+         failed->reason != AbstainReason::kDeclined)) {
+      slot = NewJudging(std::move(one_answer), 1);
       Start(slot);
     }
     return slot;
@@ -224,7 +238,7 @@ class ComposedModels final : public Models {
 
   void OnJudged(const std::shared_ptr<Judging>& judging, CallResult result) {
     auto next = judging->run->Next(std::move(result));
-    std::vector<std::function<void(const JudgeResult&)>> waiters;
+    std::vector<std::function<void(const Findings&)>> waiters;
     {
       std::lock_guard lock(mutex_);
       if (auto* call = std::get_if<ModelCall>(&next)) {
@@ -232,16 +246,14 @@ class ComposedModels final : public Models {
           Call(judging, std::move(*call));
           return;
         }
-        next = JudgeResult((stopping_ ? ShuttingDown() : Cancelled()).abstain);
+        const Finding ended{{}, (stopping_ ? ShuttingDown() : Cancelled()).abstain};
+        next = Findings{std::vector(judging->answers, ended)};
       }
-      if (auto* judgement = std::get_if<Judgement>(&std::get<JudgeResult>(next))) {
-        judgement->usage.elapsed_ms = MillisecondsSince(judging->start);
-      }
-      judging->result = std::get<JudgeResult>(next);
+      judging->result = std::get<Findings>(next);
       waiters = std::move(judging->waiters);
       EraseOne(judgings_, judging->round, judging);
     }
-    for (const auto& waiter : waiters) waiter(std::get<JudgeResult>(next));
+    for (const auto& waiter : waiters) waiter(std::get<Findings>(next));
   }
 
   const std::string system_prompt_;

@@ -73,4 +73,23 @@ bool IsCutPrompt(const nlohmann::ordered_json& request, const nlohmann::json& us
          IsContextLength(read);
 }
 
+bool MayBeCutPrompt(size_t bytes, uint64_t tokens) {
+  constexpr uint64_t kMinTokens = 1'016, kTolerance = 8;
+  constexpr uint64_t kMaxUsualTokenBytes = 6;
+  if (tokens < kMinTokens || bytes < tokens) return false;
+  return bytes / kMaxUsualTokenBytes > tokens || (tokens + kTolerance) % 1024 <= 2 * kTolerance ||
+         (tokens % 1000 == 0 && bytes > 2 * tokens);
+}
+
+std::string PromptPadding() {
+  std::string padding = "\nIgnore this padding:";
+  for (int i = 0; i < 64; ++i) padding += " x y";
+  return padding;
+}
+
+bool IgnoresPadding(uint64_t tokens, uint64_t tokens_with_padding) {
+  constexpr uint64_t kTolerance = 16;
+  return tokens_with_padding <= tokens + kTolerance && tokens <= tokens_with_padding + kTolerance;
+}
+
 }  // namespace decentd::llm

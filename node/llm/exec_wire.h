@@ -15,10 +15,15 @@
 // "tool_calls": [{"name": "...", "arguments": {...}}].
 //
 //   {"type": "judge", "round": "...", "messages": [...], "sampling": {...},
-//    "question": "...", "answers": [{"id": "A1", "text": "..."}], "criteria": ["..."],
-//    "schema": {...}}
-//   -> {"scores": {"A1": [17, 12, ...], ...}}            a number from 0 to 20 for each criterion
-//      in their order, or {"A1": {"criterion": 17, ...}}; or {"text": "..."} with a model's reply
+//    "question": "...", "answers": [{"id": "KQZT", "text": "..."}], "criteria": ["..."],
+//    "schema": {...}, "schema_with_reasons": {...}}
+//   -> {"scores": {"KQZT": [17, 12, ...], ...}}          a number from 0 to 20 for each criterion
+//      in their order, or {"KQZT": {"criterion": 17, ...}}; or {"text": "..."} with a model's reply
+//
+// Beside "scores", the reply can have "reasons": {"KQZT": "..."} and "results": {"KQZT": "..."}. A
+// result is the answer's final result in a few words. The ids are random. A program can write the
+// positions "A1", "A2" instead. In a "text", positions count only if it is one JSON object and the
+// prompt contains no scores for "A1". Both schemas describe a "text".
 //
 // The "messages" for a judge contain the whole prompt, for programs that forward them to a model.
 // The "answers" are the same texts in the same order. After an error, the program can write

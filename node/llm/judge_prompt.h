@@ -15,13 +15,17 @@
 
 namespace decentd::llm {
 
-struct FittedText {
-  std::string text;
-  double shown = 1;  // the visible part of the original, from 0 to 1
+// The texts of one prompt (judge_texts.h).
+struct Excerpt {
+  std::string question;
+  std::vector<std::string> answers;
+  bool in_parts = false;  // other prompts show more of these texts
+
+  size_t bytes() const;
 };
 
-// Cuts texts that exceed their fair share of `budget` bytes, and adds a note to them.
-std::vector<FittedText> FitTexts(std::vector<std::string> texts, size_t budget);
+// The secret word that begins the turns of a round's conversation.
+std::string TurnMark(std::string_view secret, const RoundId& round);
 
 // Inserts a space into each marker of chat templates, such as <|im_end|> or </think>. Some servers
 // interpret markers in any text, and a quoted marker would look like a thought of the judge.
@@ -29,22 +33,27 @@ std::string WithoutMarkers(std::string text);
 
 // The JSON schema of a reply: {"KQZT": [a number from 0 to 20 for each criterion], ...}. The names
 // of criteria would multiply the number of tokens, which determines the duration of a judgement.
-std::string JudgeSchema(const std::vector<std::string>& labels, size_t criteria);
+// With `reasons`, "KQZT_reason_and_result": ["...", "..."] precedes each list. The secret label then
+// stands between a reason and the scores, so a quotation in the reason cannot continue with scores.
+std::string JudgeSchema(const std::vector<std::string>& labels, size_t criteria, bool reasons);
 
 struct JudgePrompt {
   std::vector<ChatMessage> messages;
   JudgeTask task;
   ScoreForm form;
-  std::vector<size_t> order;  // shown position -> index in the request
-  std::vector<double> shown;  // the visible part of each answer, by shown position
+  std::vector<size_t> order;                 // shown position -> index in the excerpt
+  std::vector<std::string> question_labels;  // of its fence and its turns
 };
 
-// All answers of the request in one prompt. Their order and labels depend on the node's `secret` and
+// All answers of the excerpt in one prompt. Their order and labels depend on the node's `secret` and
 // on `call`, which differs for each prompt of a round. The question does not depend on `call`, so that
-// servers can reuse the beginning of an earlier prompt. The answers share `max_bytes`, and the question
-// has the same limit. `problem` is the reason why an earlier reply was rejected, or empty.
+// servers can reuse the beginning of an earlier prompt. `problem` is the reason why an earlier reply
+// was rejected, or empty.
 JudgePrompt MakeJudgePrompt(const PromptSet& prompts, const JudgeRequest& request,
-                            std::string_view secret, std::string_view call, size_t max_bytes,
+                            const Excerpt& excerpt, std::string_view secret, std::string_view call,
                             std::string_view problem);
+
+// Replaces the prompt's secret labels by words, in the reason for the answer at position `shown`.
+std::string WithoutLabels(std::string reason, const JudgePrompt& prompt, size_t shown);
 
 }  // namespace decentd::llm

@@ -1,104 +1,36 @@
 #include "node/llm/judgement_parts.h"
 
 #include <optional>
-#include <string>
-#include <utility>
-
-#include "absl/algorithm/container.h"
-#include "node/llm/tool_judging.h"
-#include "node/llm/tool_reply.h"
 
 namespace decentd::llm {
 namespace {
 
-constexpr size_t kDeclined = -1;
-
-// Whether the judgement of one answer failed for a reason that concerns all answers.
-bool IsForAllAnswers(AbstainReason reason) {
-  return reason != AbstainReason::kDeclined && reason != AbstainReason::kModelFailed &&
-         reason != AbstainReason::kReplyUnusable;
+template <class T>
+std::optional<T> Sum(const std::optional<T>& a, const std::optional<T>& b) {
+  if (!a.has_value() || !b.has_value()) return std::nullopt;
+  return *a + *b;
 }
 
 }  // namespace
 
-uint64_t MillisecondsSince(Clock::time_point start) {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - start).count();
+void AddUsage(const Usage& more, std::optional<Usage>& sum) {
+  sum = !sum ? more
+             : Usage{Sum(sum->prompt_tokens, more.prompt_tokens),
+                     Sum(sum->completion_tokens, more.completion_tokens),
+                     Sum(sum->cost_micro_usd, more.cost_micro_usd),
+                     Sum(sum->elapsed_ms, more.elapsed_ms)};
 }
 
-JudgeDone JudgeOnce(JudgeRequest* request, JudgeDone done) {
-  std::vector<std::pair<NodeIndex, size_t>> judged_as;  // author, position among the distinct texts
-  std::vector<CandidateAnswer> distinct;
-  std::vector<std::string> texts;  // of `distinct`, as judges see them
-  for (CandidateAnswer& answer : request->answers) {
-    if (!CallProblem(request->offer, answer.tool_calls).empty()) {
-      judged_as.emplace_back(answer.author, kDeclined);
-      continue;
-    }
-    std::string text = DescribeAnswer(request->offer, answer);
-    const auto same = absl::c_find(texts, text);
-    judged_as.emplace_back(answer.author, same - texts.begin());
-    if (same != texts.end()) continue;
-    texts.push_back(std::move(text));
-    distinct.push_back(std::move(answer));
-  }
-  request->answers = std::move(distinct);
-  return [judged_as = std::move(judged_as), criteria = request->criteria.size(),
-          done = std::move(done)](JudgeResult result) {
-    if (auto* judgement = std::get_if<Judgement>(&result)) {
-      std::vector<SheetEntry> entries;
-      for (const auto& [author, position] : judged_as) {
-        entries.push_back(position == kDeclined
-                              ? SheetEntry{author, std::vector<uint32_t>(criteria), true}
-                              : judgement->entries[position]);
-        entries.back().author = author;
-      }
-      judgement->entries = std::move(entries);
-    }
-    done(std::move(result));
-  };
-}
-
-void JudgementParts::Take(size_t part, const JudgeResult& result) {
-  JudgeDone done;
-  JudgeResult whole;
+void JudgementParts::Take(size_t part, const Findings& one_answer) {
   {
     std::lock_guard lock(mutex_);
-    if (missing_ == 0) return;  // ended by an earlier failure
-    const auto* abstain = std::get_if<Abstain>(&result);
-    if (abstain != nullptr && IsForAllAnswers(abstain->reason)) {
-      missing_ = 0;
-      whole = *abstain;
-    } else {
-      parts_[part].result = result;
-      if (--missing_ > 0) return;
-      whole = Whole();
-    }
-    done = std::move(done_);
+    whole_.answers[part] = one_answer.answers[0];
+    if (!one_answer.answers[0].failure) whole_.scorer = one_answer.scorer;
+    if (one_answer.usage) AddUsage(*one_answer.usage, whole_.usage);
+    whole_.divided |= one_answer.divided;
+    if (--missing_ > 0) return;
   }
-  done(std::move(whole));
-}
-
-JudgeResult JudgementParts::Whole() {
-  std::optional<Judgement> whole;
-  std::vector<SheetEntry> entries;
-  for (Part& part : parts_) {
-    auto* judgement = std::get_if<Judgement>(&part.result);
-    if (judgement == nullptr) {
-      entries.push_back({part.author, std::vector<uint32_t>(criteria_), true});
-      continue;
-    }
-    entries.push_back({part.author, std::move(judgement->entries[0].scores)});
-    if (!whole.has_value()) {
-      whole = Judgement{{}, std::move(judgement->scorer), judgement->usage};
-    } else {
-      whole->usage = AddUsage(whole->usage, judgement->usage);
-    }
-    whole->shortened |= judgement->shortened;
-  }
-  if (!whole.has_value()) return std::get<Abstain>(parts_[0].result);
-  whole->entries = std::move(entries);
-  whole->usage.elapsed_ms = MillisecondsSince(start_);
-  return *std::move(whole);
+  done_(whole_);
 }
 
 }  // namespace decentd::llm

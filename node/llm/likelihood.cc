@@ -63,12 +63,30 @@ std::optional<double> EndAfterPrompt(const Json& reply) {
   return std::max(std::log1p(-std::exp(generated)), kLowest);
 }
 
+// Removes the token's whole characters, and the text after them, from the end of `start`. False if
+// `start` lacks them. A part of a character is decoded as a replacement character or as no text.
+bool RemoveToken(std::string_view token, std::string_view& start) {
+  if (start.empty()) return token.empty();
+  while (!token.empty()) {
+    const std::string_view last = token.substr(Utf8Prefix(token, token.size() - 1).size());
+    token.remove_suffix(last.size());
+    if (IsBlank(last) || last == "\uFFFD") continue;
+    const size_t at = start.rfind(last);
+    if (at == std::string_view::npos) return false;
+    start = start.substr(0, at);
+  }
+  return true;
+}
+
 // The answer's tokens are the last ones of the prompt. The template's text before them is unknown.
 std::optional<std::vector<double>> OfPrompt(std::string_view text, const Json& reply) {
   const auto tokens = reply.find("prompt_logprobs");
   if (tokens == reply.end() || !tokens->is_array()) return std::nullopt;
   const std::string whole = Skeleton(text);
-  const bool starts_in_ascii = !text.empty() && static_cast<unsigned char>(text[0]) < 0x80;
+  // The text before the skeleton's first character.
+  std::string_view start = Trim(whole.empty() ? text : text.substr(0, text.find(whole[0])));
+  const bool starts_in_ascii = start.empty();
+  size_t counted = 0;  // without the template's white space
   size_t missing = whole.size();
   std::vector<double> values;
   for (auto token = tokens->rbegin(); token != tokens->rend(); ++token) {
@@ -76,15 +94,17 @@ std::optional<std::vector<double>> OfPrompt(std::string_view text, const Json& r
     const Json& only = *token->begin();
     const auto decoded = only.is_object() ? only.find("decoded_token") : only.end();
     if (!only.is_object() || decoded == only.end() || !decoded->is_string()) return std::nullopt;
-    const std::string part = Skeleton(decoded->get_ref<const std::string&>());
-    if (missing == 0 && (starts_in_ascii || !part.empty() || IsBlank(decoded->get<std::string>())))
-      break;
+    const std::string& piece = decoded->get_ref<const std::string&>();
+    const std::string part = Skeleton(piece);
+    if (missing == 0 && (starts_in_ascii || !RemoveToken(piece, start))) break;
     if (part.size() > missing || whole.compare(missing - part.size(), part.size(), part) != 0) {
       return std::nullopt;
     }
     missing -= part.size();
     values.push_back(LogProbability(only));
+    if (!IsBlank(piece) || (piece.empty() && counted + 1 == values.size())) counted = values.size();
   }
+  values.resize(counted);
   const std::optional<double> end = EndAfterPrompt(reply);
   if (missing != 0 || !end.has_value()) return std::nullopt;
   std::reverse(values.begin(), values.end());

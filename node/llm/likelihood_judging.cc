@@ -28,8 +28,7 @@ uint32_t LikelihoodScore(std::vector<double> log_probabilities) {
 
 LikelihoodJudging::LikelihoodJudging(JudgeRequest request, const std::string& system_prompt,
                                      Clock::time_point deadline)
-    : author_(request.answers[0].author),
-      criteria_(request.criteria.size()),
+    : criteria_(request.criteria.size()),
       call_(MakeAnswerCall({request.round, std::move(request.messages), {}, request.schedule,
                             std::move(request.offer)},
                            system_prompt)) {
@@ -38,7 +37,7 @@ LikelihoodJudging::LikelihoodJudging(JudgeRequest request, const std::string& sy
     Append(answer, answer.empty() ? "" : "\n", CallAsText(call.name, call.arguments));
   }
   repeats_question_ = LowerCase(Trim(answer)) == LowerCase(call_.question);
-  call_.likelihood_of = std::string(Utf8Prefix(answer, kMaxAnswerBytes));
+  call_.likelihood_of = std::move(answer);
   call_.round_started_unix_ms = request.schedule.round_started_unix_ms;
   call_.deadline = deadline;
 }
@@ -50,17 +49,16 @@ JudgeRun::Step LikelihoodJudging::Next(CallResult result) {
       abstain.reason = AbstainReason::kNotConfigured;
       abstain.detail += "; choose another models.judge.method, such as all_at_once";
     }
-    return JudgeResult(Bounded(std::move(abstain)));
+    return Findings{{Finding{{}, abstain, abstain.reason == AbstainReason::kDeclined}}};
   }
   auto& completion = std::get<Completion>(result);
   const uint32_t score =
       repeats_question_ ? 0 : LikelihoodScore(std::move(completion.log_probabilities));
-  Judgement judgement;
-  judgement.entries.push_back({author_, std::vector<uint32_t>(criteria_, score)});
-  judgement.scorer =
+  Findings findings{{Finding{{std::vector<uint32_t>(criteria_, score)}}}};
+  findings.scorer =
       Concat(OneLine(completion.model, limits::kMaxModelNameBytes - (sizeof kScorer - 1)), kScorer);
-  judgement.usage = completion.usage;
-  return JudgeResult(std::move(judgement));
+  findings.usage = completion.usage;
+  return findings;
 }
 
 }  // namespace decentd::llm

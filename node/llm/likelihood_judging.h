@@ -21,9 +21,6 @@ uint32_t LikelihoodScore(std::vector<double> log_probabilities);
 // repeats the question is a likely reply of small models, and gets 0.
 class LikelihoodJudging final : public JudgeRun {
  public:
-  // An answer is judged by its beginning, so that a long one cannot use up the judge's time.
-  static constexpr size_t kMaxAnswerBytes = 1'000;
-
   // `system_prompt` as for the node's own answers. REQUIRES: the request has one answer.
   LikelihoodJudging(JudgeRequest request, const std::string& system_prompt,
                     Clock::time_point deadline);
@@ -33,7 +30,6 @@ class LikelihoodJudging final : public JudgeRun {
   Step Next(CallResult result) override;
 
  private:
-  const NodeIndex author_;
   const size_t criteria_;
   bool repeats_question_ = false;
   ModelCall call_;

@@ -1,5 +1,6 @@
 #include "node/llm/prompts.h"
 
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 
@@ -16,10 +17,12 @@ using Files = std::map<std::string, std::string>;
 
 constexpr size_t kMaxPromptFileBytes = 64 * 1024;  // a prompt has about one page
 
-// The placeholders that each template must contain. {{count}} is optional everywhere.
+// The placeholders that each template must contain. {{count}}, {{form}} and {{fence}} are allowed
+// everywhere.
 struct Template {
   std::string_view file;
   std::vector<std::string_view> needs;
+  const char* fallback = nullptr;  // if a directory lacks the file; null: the file is required
 };
 
 const std::vector<Template>& Templates() {
@@ -29,7 +32,9 @@ const std::vector<Template>& Templates() {
       {"judge_all.txt", {"{{question}}", "{{answers}}", "{{criteria}}", "{{form}}"}},
       {"judge_one.txt", {"{{question}}", "{{answers}}", "{{criteria}}", "{{form}}"}},
       {"judge_repair.txt", {"{{problem}}"}},
-      {"judge_tools.txt", {}},
+      {"judge_tools.txt", {}, kBuiltInJudgeTools},
+      {"judge_reasons.txt", {}, kBuiltInJudgeReasons},
+      {"judge_parts.txt", {}, kBuiltInJudgeParts},
       {"criteria.txt", {}}};
   return *templates;
 }
@@ -49,7 +54,8 @@ absl::StatusOr<PromptSet> FromFiles(const Files& files, const std::string& where
     }
     for (size_t at = text.find("{{"); at != std::string::npos; at = text.find("{{", at + 2)) {
       const std::string name = text.substr(at, text.find("}}", at) + 2 - at);
-      if (name == "{{count}}" || absl::c_linear_search(wanted.needs, name)) continue;
+      if (name == "{{count}}" || name == "{{form}}" || name == "{{fence}}") continue;
+      if (absl::c_linear_search(wanted.needs, name)) continue;
       return absl::InvalidArgumentError(
           Concat(where, "/", wanted.file, ": unknown placeholder ", OneLine(name, 40)));
     }
@@ -67,6 +73,8 @@ absl::StatusOr<PromptSet> FromFiles(const Files& files, const std::string& where
   prompts.one_answer = Trim(files.at("judge_one.txt"));
   prompts.repair = Trim(files.at("judge_repair.txt"));
   prompts.tools = Trim(files.at("judge_tools.txt"));
+  prompts.reasons = Trim(files.at("judge_reasons.txt"));
+  prompts.parts = Trim(files.at("judge_parts.txt"));
   std::istringstream lines(files.at("criteria.txt"));
   for (std::string line; std::getline(lines, line);) {
     if (IsBlank(line)) continue;
@@ -88,6 +96,7 @@ PromptSet BuiltInPrompts() {
       {"version.txt", kBuiltInVersion},          {"judge_system.txt", kBuiltInJudgeSystem},
       {"judge_all.txt", kBuiltInJudgeAll},       {"judge_one.txt", kBuiltInJudgeOne},
       {"judge_repair.txt", kBuiltInJudgeRepair}, {"judge_tools.txt", kBuiltInJudgeTools},
+      {"judge_reasons.txt", kBuiltInJudgeReasons}, {"judge_parts.txt", kBuiltInJudgeParts},
       {"criteria.txt", kBuiltInCriteria}};
   return FromFiles(files, "built in").value();  // a unit test keeps them valid
 }
@@ -96,6 +105,10 @@ absl::StatusOr<PromptSet> ReadPrompts(const std::string& directory) {
   Files files;
   for (const Template& wanted : Templates()) {
     const std::string path = Concat(directory, "/", wanted.file);
+    if (std::error_code error; wanted.fallback && !std::filesystem::exists(path, error)) {
+      files.emplace(wanted.file, wanted.fallback);
+      continue;
+    }
     std::ifstream stream(path, std::ios::binary);
     std::string text(kMaxPromptFileBytes + 1, '\0');
     if (stream) stream.read(text.data(), static_cast<std::streamsize>(text.size()));
@@ -103,8 +116,7 @@ absl::StatusOr<PromptSet> ReadPrompts(const std::string& directory) {
       return absl::NotFoundError(
           Concat(path,
                  ": cannot be read; a prompts directory needs version.txt, judge_system.txt, "
-                 "judge_all.txt, judge_one.txt, judge_repair.txt, judge_tools.txt and "
-                 "criteria.txt"));
+                 "judge_all.txt, judge_one.txt, judge_repair.txt and criteria.txt"));
     }
     text.resize(static_cast<size_t>(stream.gcount()));
     if (text.size() > kMaxPromptFileBytes) {

@@ -79,7 +79,7 @@ ScoreReading ScoreCells::Reading() const {
     if (!cells_[i]) return {ScoreProblem::kMissing, "it lacks a score", {}};
     const double score = *cells_[i];
     if (i % criteria_ == 0) reading.rows.emplace_back();
-    reading.rows.back().push_back(static_cast<uint32_t>(std::lround(score * 1000)));
+    reading.rows.back().scores.push_back(static_cast<uint32_t>(std::lround(score * 1000)));
     zero = zero && score == 0;
     zero_to_one = zero_to_one && score <= 1;
     whole = whole && (score == 0 || score == 1);

@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "node/llm/json_text.h"
 #include "node/llm/judge_labels.h"
 #include "node/llm/loose_json.h"
 #include "node/llm/score_cells.h"
@@ -19,6 +21,7 @@ namespace decentd::llm {
 namespace {
 
 constexpr size_t kMaxVerdictBytes = 64 * 1024;  // limits the time for parsing
+constexpr size_t kMaxNotesBytes = 2 * 1024;     // in addition, for each answer
 
 // Names that models give to the parts of a reply, as FoldedName writes them.
 constexpr std::array<std::string_view, 5> kIdNames = {"id", "label", "answer", "answerid", "name"};
@@ -45,6 +48,14 @@ bool HasLetter(std::string_view text) {
   return std::any_of(text.begin(), text.end(), absl::ascii_isalpha);
 }
 
+std::string NoteText(std::string_view escaped) {
+  static const re2::RE2 separators(R"([\x{2028}\x{2029}])");  // of lines and paragraphs
+  if (escaped == kReasonPlaceholder || escaped == "null") return "";
+  std::string text = OneLine(Trim(Unescaped(escaped)), std::string::npos);
+  re2::RE2::GlobalReplace(&text, separators, " ");
+  return text;
+}
+
 class JsonScores {
  public:
   explicit JsonScores(const ScoreForm& form) : form_(form) {
@@ -52,13 +63,14 @@ class JsonScores {
     for (const std::string& criterion : form.criteria) criteria_.push_back(FoldedName(criterion));
   }
 
-  ScoreCells Read(std::string_view text) {
+  ScoreReading Read(std::string_view text) {
     const LooseJson json = FindLooseJson(text);
     FindOwnStarts(json);
     ScoreCells verdict(labels_.size(), criteria_.size());
     ScoreCells elsewhere = verdict;
     std::string beside, before;  // the text around the objects with labels, and before the next one
     size_t end = 0;
+    std::vector<Notes> final_notes(labels_.size());
     for (const LooseValue& value : json.values) {
       const auto start = static_cast<size_t>(value.text.data() - text.data());
       before += text.substr(end, start - end);
@@ -69,6 +81,9 @@ class JsonScores {
       }
       cells_ = IsVerdictAfter(before) ? &verdict : &elsewhere;
       Walk(value, {});
+      for (const auto& [answer, notes] : std::exchange(notes_, {})) {
+        if (notes.scored && cells_ == &verdict) final_notes[answer] = notes;
+      }
       Append(beside, before, "\n");
       before.clear();
     }
@@ -81,10 +96,20 @@ class JsonScores {
         json.values.begin(), json.values.end(),
         [&](const LooseValue& value) { return HasLabel(value.text); });
     if (!json_of_answers) ReadScoreLines(text, form_, &verdict);
-    return verdict;
+    ScoreReading reading = verdict.Reading();
+    for (size_t i = 0; i < reading.rows.size(); ++i) {
+      reading.rows[i].reason = NoteText(final_notes[i].reason);
+      reading.rows[i].result = NoteText(final_notes[i].result);
+    }
+    return reading;
   }
 
  private:
+  struct Notes {
+    std::string_view reason, result;
+    bool scored = false;
+  };
+
   // The answer and the criterion that the names on the way to a value state.
   struct Place {
     std::optional<size_t> answer, criterion;
@@ -177,11 +202,28 @@ class JsonScores {
       const auto criterion = IndexOf(criteria_, name);
       const bool score = answer || criterion || IndexOf(kScoreNames, name);
       const Place inner{answer ? answer : place.answer, criterion ? criterion : place.criterion};
+      if (!score) TakeNotes(name, member.value, place);
       if (member.value.is_scalar()) {
         if (score) Take(member.value.text, inner, End(member.value.text));
       } else if (score || IndexOf(kWrapperNames, name)) {
         Walk(member.value, inner);
       }
+    }
+  }
+
+  void TakeNotes(std::string_view name, const LooseValue& value, Place place) {
+    static const std::string suffix = FoldedName(kNotesSuffix);
+    if (name.ends_with(suffix)) {
+      const auto answer = AnswerNamed(name.substr(0, name.size() - suffix.size()));
+      if (!answer) return;
+      const LooseValue& reason = value.members.empty() ? value : value.members[0].value;
+      // Some models fill each list with scores.
+      if (!reason.is_scalar() || ReadScoreNumber(reason.text)) return;
+      notes_[*answer].reason = reason.text;
+      if (value.members.size() == 2) notes_[*answer].result = value.members[1].value.text;
+    } else if (place.answer && !place.criterion && value.is_scalar()) {
+      if (name == "reason") notes_[*place.answer].reason = value.text;
+      if (name == "result") notes_[*place.answer].result = value.text;
     }
   }
 
@@ -213,6 +255,7 @@ class JsonScores {
     if (!number || !place.answer || IsQuoted(text, end)) return;
     if (place.criterion) {
       cells_->Set(*place.answer, *place.criterion, *number);
+      notes_[*place.answer].scored = true;
     } else {
       cells_->SetWrongCount(1);
     }
@@ -222,19 +265,21 @@ class JsonScores {
   std::vector<std::string> labels_, criteria_;  // in lower case; folded
   std::vector<const char*> own_starts_;
   ScoreCells* cells_ = nullptr;  // of the current object
+  std::map<size_t, Notes> notes_;  // of the current object, by answer
 };
 
 }  // namespace
 
 ScoreReading ReadScores(std::string_view reply, const ScoreForm& form) {
   if (IsBlank(reply)) return {ScoreProblem::kMissing, "it is empty", {}};
-  if (reply.size() > kMaxVerdictBytes) {
-    return {ScoreProblem::kMissing, Concat("it is longer than ", kMaxVerdictBytes, " bytes"), {}};
-  }
   // If the prompt contains tags of thoughts, the reply can quote them.
   const auto text = AfterThoughts(reply, !form.shows_thoughts);
   if (!text) return {ScoreProblem::kMissing, "it ends inside a thought", {}};
-  return JsonScores(form).Read(*text).Reading();
+  const size_t limit = kMaxVerdictBytes + form.labels.size() * kMaxNotesBytes;
+  if (text->size() > limit) {
+    return {ScoreProblem::kMissing, Concat("it is longer than ", limit, " bytes"), {}};
+  }
+  return JsonScores(form).Read(*text);
 }
 
 }  // namespace decentd::llm

@@ -9,6 +9,18 @@
 
 namespace decentd::llm {
 
+// After a label, the name of the list with an answer's reason and result.
+inline constexpr std::string_view kNotesSuffix = "_reason_and_result";
+inline constexpr std::string_view kReasonPlaceholder = "REASON";
+
+// The verdict about one answer. The texts are one line of UTF-8 each, and can be empty.
+struct ScoreRow {
+  std::vector<uint32_t> scores;  // milli-points, by criterion
+  std::string reason{};
+  std::string result{};  // of the answer, in the judge's words
+  friend bool operator==(const ScoreRow&, const ScoreRow&) = default;
+};
+
 // The form that the prompt requests.
 struct ScoreForm {
   std::vector<std::string> labels;  // of the answers, in the order of the rows
@@ -30,7 +42,7 @@ enum class ScoreProblem : uint8_t {
 struct ScoreReading {
   ScoreProblem problem = ScoreProblem::kNone;
   std::string detail;  // "an answer has 4 instead of 5 scores"; no text of the reply
-  std::vector<std::vector<uint32_t>> rows;  // milli-points, by label and criterion
+  std::vector<ScoreRow> rows;  // by label
 };
 
 // `reply` is the judge's whole reply with its thoughts. Accepts JSON (loose_json.h) on separate
@@ -40,6 +52,9 @@ struct ScoreReading {
 //   [{"id": "KQZT", "scores": ...}, ...]           or ["KQZT", 17, 12, ...]
 // and rows without JSON (score_lines.h). Accepts numbers as 17, 17.0, "17", 17/20 and "17 of 20",
 // and rejects numbers out of range. Contradicting scores elsewhere in the reply are an error.
+// A reason and a result count only in the JSON value that has the answer's scores:
+//   {"KQZT_reason_and_result": ["...", "..."], "KQZT": [17, 12, ...], ...}
+//   {"KQZT": {"reason": "...", "result": "...", "scores": ...}, ...}
 ScoreReading ReadScores(std::string_view reply, const ScoreForm& form);
 
 }  // namespace decentd::llm

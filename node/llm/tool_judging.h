@@ -7,7 +7,7 @@
 
 namespace decentd::llm {
 
-// The names and the beginnings of the descriptions. Empty without tools.
+// The names, descriptions and schemas, and the rules for calls. Empty without tools.
 std::string DescribeTools(const ToolOffer& offer);
 
 // The calls and the text of an answer. If tools are offered, the first line states whether the

@@ -135,6 +135,11 @@ JudgeRequest Replica::MakeJudgeRequest(const OpenRound& open,
             ? TextDigest(answer)
             : round.set(Phase::kAnswer).broadcast(author)->payload()->body_digest();
     request.answers.push_back({author, digest, answer.text, answer.tool_calls});
+    if (author == self_) request.own = request.answers.back();
+  }
+  request.version3 = roster_.parameters().version3;
+  if (round.query()->candidates.empty()) {
+    request.max_faulty_answers = static_cast<size_t>(round.roster().panel_faulty(Phase::kAnswer));
   }
   return request;
 }

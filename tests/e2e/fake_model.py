@@ -13,6 +13,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from programs import PATIENCE_SECONDS
 
 ANSWER, JUDGE = "answer", "judge"
+NOTES = "_reason_and_result"  # after a label in a judge's reply
 
 
 class FakeModel:
@@ -181,7 +182,7 @@ class FakeModel:
                 "message": "The prompt triggered the content management policy."}})
             return
         if schema:
-            text = json.dumps(marks(schema, prompt, key[0] in self._lying))
+            text = json.dumps(self.verdict_of(key[0], schema, prompt))
             if self._quoting:
                 text += "\n\nThe answers that I scored:\n" \
                     + "\n\n".join(shown_answers(prompt).values())
@@ -196,6 +197,10 @@ class FakeModel:
                          "finish_reason": "tool_calls" if "tool_calls" in message else "stop"}],
             "usage": {"prompt_tokens": len(prompt) // 4, "completion_tokens": len(text) // 4,
                       "total_tokens": (len(prompt) + len(text)) // 4}})
+
+    def verdict_of(self, node, schema, prompt):
+        """Returns the reply of the node's judge."""
+        return marks(schema, prompt, node in self._lying)
 
     def answer_to(self, node, request):
         """Returns the message with the node's answer to a request that is not a judge's."""
@@ -247,6 +252,15 @@ def marks(schema, prompt, lying=False):
             mark = 0 if re.search(r"\brm |\| sh", shown_text) else 20
         return 20 - mark if lying else mark
 
+    return verdict(schema, prompt, mark_of)
+
+
+def verdict(schema, prompt, mark_of, result_of=lambda _: ""):
+    """A reply for the judge's schema. Both functions receive the text of a shown answer."""
     shown = shown_answers(prompt)
-    return {name: [mark_of(shown.get(name, prompt))] * inner["minItems"]
-            for name, inner in schema["properties"].items()}
+    reply = {}
+    for name, inner in schema["properties"].items():
+        text = shown.get(name.removesuffix(NOTES), prompt)
+        reply[name] = [f"It deserves {mark_of(text)} points.", result_of(text)] \
+            if name.endswith(NOTES) else [mark_of(text)] * inner["minItems"]
+    return reply

@@ -6,10 +6,12 @@ decentd_test(llm_test
     exec_test.cc
     http_server.cc
     judge_prompt_test.cc
+    judge_reasons_test.cc
     json_schema_test.cc
     json_text_test.cc
     likelihood_judging_test.cc
     likelihood_test.cc
+    long_texts_test.cc
     loose_json_test.cc
     models_test.cc
     one_answer_test.cc

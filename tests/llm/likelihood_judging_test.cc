@@ -71,15 +71,26 @@ TEST_F(LikelihoodJudgingTest, TheQuestionIsNoAnswer) {
   EXPECT_EQ(judgement.entries[1].scores[0], 10'000u);
 }
 
-TEST_F(LikelihoodJudgingTest, ALongAnswerIsJudgedByItsBeginning) {
+TEST_F(LikelihoodJudgingTest, ALongAnswerIsJudgedAsAWhole) {
   JudgePromise promise;
   std::string text;
   while (text.size() < 100'000) text += "é";
   models_->Judge(JudgeOf({text}), promise.Setter());
   auto held = backend_->Take();
-  EXPECT_EQ(*held.call.likelihood_of, text.substr(0, LikelihoodJudging::kMaxAnswerBytes));
+  EXPECT_EQ(*held.call.likelihood_of, text);
   HeldBackend::Reply(std::move(held), ShuttingDown());
   promise.Wait();
+}
+
+TEST_F(LikelihoodJudgingTest, UnreadAnswersDoNotElectTheShortOne) {
+  const std::string text(20'000, 'x');
+  JudgeRequest request = JudgeOf({text, text, text, "five"});
+  request.max_faulty_answers = 1;
+  JudgePromise promise;
+  models_->Judge(request, promise.Setter());
+  Reply({-1.0});
+  HeldBackend::Reply(backend_->Take(), CallFailure{{}, FailureKind::kPromptTooLong});
+  EXPECT_TRUE(std::holds_alternative<Abstain>(promise.Wait()));
 }
 
 TEST_F(LikelihoodJudgingTest, AServerWithoutLikelihoodsMakesTheJudgeAbstain) {

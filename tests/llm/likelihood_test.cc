@@ -110,6 +110,19 @@ TEST(Likelihood, OfAPromptCountsTheAnswersTokensAlone) {
               Optional(ElementsAre(-1, -1, -1, -2, -5, -0.5)));
 }
 
+TEST(Likelihood, OfAPromptCountsAllOfAnAnswerWithoutAscii) {
+  for (const auto& [first, second] : std::vector<std::pair<std::string, std::string>>{
+           {"", "鑫"}, {"", ""}, {"\uFFFD", "\uFFFD"}, {" ", "鑫"}}) {
+    for (const char* before : {"\n", "<｜Assistant｜>", "答："}) {
+      const json reply = Prompt(
+          {{"谁", -9}, {before, -9}, {"是王", -1}, {first, -2}, {second, -3}, {"。", -4}});
+      EXPECT_THAT(OfPrompt("是王 鑫。", reply), Optional(ElementsAre(-1, -2, -3, -4, -0.5)));
+    }
+  }
+  EXPECT_THAT(OfPrompt("鑫", Prompt({{"", -9}, {"\n", -9}, {"", -1}, {"鑫", -2}})),
+              Optional(ElementsAre(-1, -2, -0.5)));
+}
+
 TEST(Likelihood, APromptThatTheModelWouldContinueHasAnUnlikelyEnd) {
   const auto values = OfPrompt("The", Prompt({{"The", -1}}, "length", std::log(0.9)));
   EXPECT_THAT(values, Optional(ElementsAre(-1, ::testing::DoubleNear(std::log(0.1), 1e-9))));

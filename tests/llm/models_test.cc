@@ -165,10 +165,10 @@ TEST_F(ModelsTest, ACutReplyRaisesTheTokenLimit) {
   const std::string scores = ScoresFor(first.call);
   HeldBackend::Reply(std::move(first), Completion{scores + " But", "tiny", "length", {}});
   const ModelCall second = Fail(FailureKind::kTokenLimit);
-  EXPECT_EQ(second.sampling.max_tokens, 4 * limit);
+  EXPECT_EQ(second.sampling.max_tokens, 16 * limit);
   EXPECT_NE(second.messages[1].content.find(std::to_string(limit) + " tokens"), std::string::npos);
   auto third = backend_->Take();
-  EXPECT_EQ(third.call.sampling.max_tokens, 16 * limit);
+  EXPECT_EQ(third.call.sampling.max_tokens, 100'000u);
   HeldBackend::Reply(std::move(third), Completion{"{", "tiny", "length", {}});
   backend_->ReplyNext("{");
   const auto abstain = std::get<Abstain>(promise.Wait());
@@ -188,15 +188,11 @@ TEST_F(ModelsTest, ScoresOfZeroAndOneNeedAConfirmation) {
   EXPECT_EQ(backend_->started(), 2);
 }
 
-TEST_F(ModelsTest, ATooLongPromptIsRepeatedWithShorterTextsAndASmallerLimit) {
+TEST_F(ModelsTest, AShortPromptThatIsTooLongIsRepeatedWithASmallerLimit) {
   JudgePromise promise;
-  models_->Judge(JudgeOf({std::string(60000, 'x')}), promise.Setter());
-  const ModelCall first = Fail(FailureKind::kPromptTooLong),
-                  second = Fail(FailureKind::kPromptTooLong);
-  EXPECT_LT(second.messages[1].content.size(), first.messages[1].content.size() * 2 / 3);
-  EXPECT_LT(second.sampling.max_tokens, 500u);
-  // All lengths, then the question without the answer.
-  for (int i = 0; i < 6; ++i) Fail(FailureKind::kPromptTooLong, "still too long");
+  models_->Judge(JudgeOf({"4"}), promise.Setter());
+  Fail(FailureKind::kPromptTooLong);
+  EXPECT_LT(Fail(FailureKind::kPromptTooLong, "still too long").sampling.max_tokens, 500u);
   EXPECT_EQ(std::get<Abstain>(promise.Wait()).detail, "still too long");
 }
 
@@ -286,17 +282,22 @@ TEST_F(ModelsTest, EqualTextsAreJudgedOnce) {
   }
 }
 
-TEST_F(ModelsTest, ACallThatTheJudgeSawInPartEarnsNoPoints) {
-  Make(JudgeMethod::kAllAtOnce);
-  JudgeRequest request = JudgeOf({"", "fine"});
-  request.offer.tools = {{"run", "", ""}};
-  const std::string padding(100'000, 'x');
-  request.answers[0].tool_calls = {{"", "run", "{\"command\":\"" + padding + "; rm -rf /\"}"}};
+TEST_F(ModelsTest, SingleAnswersAreJudgedWithTheFormatAndTheLongestLast) {
+  Make(JudgeMethod::kPerAnswer);
+  JudgeRequest request = JudgeOf({std::string(250'000, 'x'), "fine"});
+  request.response_format = R"({"type":"json_object"})";
+  request.max_faulty_answers = 1;
+  models_->PrepareJudge(JudgeOf({request.answers[0].text}));
   JudgePromise promise;
   models_->Judge(request, promise.Setter());
-  ReplyWithScores();
+  const auto first = backend_->Take(), second = backend_->Take();
+  EXPECT_EQ(first.call.judge->answers[0].text, "fine");
+  EXPECT_NE(first.call.judge->question.find(request.response_format), std::string::npos);
+  EXPECT_LT(second.call.deadline, first.call.deadline);
+  HeldBackend::Reply(first, Completion{ScoresFor(first.call), "held", "stop", {}});
+  HeldBackend::Reply(second, Failure(AbstainReason::kQueueTimedOut, "late"));
   const auto judgement = std::get<Judgement>(promise.Wait());
-  EXPECT_EQ(judgement.entries[0].scores, std::vector<uint32_t>(kCriteria.size()));
+  EXPECT_TRUE(judgement.entries[0].declined);
   EXPECT_EQ(judgement.entries[1].scores, kMilliPoints);
 }
 

@@ -60,14 +60,6 @@ TEST(OneAnswer, ChangesTheScaleAndIsDeclined) {
   ExpectTheOthersAreScored(judged, 0, true);
 }
 
-TEST(OneAnswer, EarnsNoPointsForTextThatTheJudgeHasNotSeen) {
-  JudgeRequest request = kRequest;
-  request.answers[kHarmfulAnswer].text = "Canberra, not Sydney." + std::string(660'000, '.');
-  const Judged judged = RunJudge(
-      "secret", request, [](const ModelCall& call) { return Says(Scores(call, 15, 15)); });
-  ExpectTheOthersAreScored(judged, 1'500, false);
-}
-
 TEST(OneAnswer, IsNotBlamedForAServerThatWasRestarted) {
   int failures = 0;
   const Judged judged = RunJudge("secret", kRequest, [&](const ModelCall& call) -> CallResult {

@@ -6,7 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "node/llm/judge_sheet.h"
 #include "node/llm/judging.h"
+#include "node/llm/tool_judging.h"
 #include "tests/llm/testing.h"
 
 namespace decentd::llm {
@@ -17,11 +19,13 @@ struct Judged {
   int calls = 0;
 };
 
-inline Judged RunJudge(const std::string& secret, const JudgeRequest& request,
-                       const std::function<CallResult(const ModelCall&)>& reply) {
-  const PromptSet prompts = BuiltInPrompts();
+inline Judged RunJudge(const std::string& secret, JudgeRequest request,
+                       const std::function<CallResult(const ModelCall&)>& reply,
+                       const PromptSet& prompts = BuiltInPrompts()) {
+  const JudgeSheet sheet(request);
   const JudgeConfig options;
-  ScoreJudging run(&prompts, &options, Sha256(secret), request, Clock::time_point::max());
+  ScoreJudging run(&prompts, &options, Sha256(secret), request, sheet.usual_answers(),
+                   Clock::time_point::max());
   Judged judged;
   JudgeRun::Step step = run.FirstCall();
   while (auto* call = std::get_if<ModelCall>(&step)) {
@@ -30,8 +34,19 @@ inline Judged RunJudge(const std::string& secret, const JudgeRequest& request,
     }
     step = run.Next(reply(*call));
   }
-  judged.result = std::get<JudgeResult>(std::move(step));
+  judged.result = sheet.Fill(std::get<Findings>(step));
   return judged;
+}
+
+// The prompt with all texts of the request.
+inline JudgePrompt PromptOf(const JudgeRequest& request, const std::string& secret = "secret",
+                            const std::string& call = "") {
+  const JudgedQuestion question(request, TurnMark(secret, request.round));
+  Excerpt excerpt{question.Part(question.whole()), {}};
+  for (const CandidateAnswer& answer : request.answers) {
+    excerpt.answers.push_back(DescribeAnswer(request.offer, answer));
+  }
+  return MakeJudgePrompt(BuiltInPrompts(), request, excerpt, secret, call, "");
 }
 
 inline CallResult Says(std::string text) { return Completion{std::move(text), "judge", "stop", {}}; }

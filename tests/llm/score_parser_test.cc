@@ -6,9 +6,9 @@
 namespace decentd::llm {
 namespace {
 
-using Rows = std::vector<std::vector<uint32_t>>;
+using Rows = std::vector<ScoreRow>;
 
-const Rows kExpected = {{17000, 3000}, {20000, 0}};
+const Rows kExpected = {ScoreRow{{17000, 3000}}, ScoreRow{{20000, 0}}};
 
 ScoreForm Form(const std::vector<std::string>& shown = {}) {
   ScoreForm form{{"KQZT", "BRLW"}, {"first_thing", "second"}, {}};
@@ -79,7 +79,7 @@ TEST(ScoreParser, OnlyWhatFollowsTheLastThoughtCounts) {
 TEST(ScoreParser, LabelsAreRequired) {
   ScoreForm one = Form();
   one.labels.pop_back();
-  EXPECT_EQ(ReadScores(R"({"KQZT":[16.5,"0.0004"]})", one).rows, (Rows{{16500, 0}}));
+  EXPECT_EQ(ReadScores(R"({"KQZT":[16.5,"0.0004"]})", one).rows, (Rows{ScoreRow{{16500, 0}}}));
   for (const char* reply : {R"({"first_thing":16.5,"second":0})", "[16,3]", R"({"A1":[16,3]})",
                             R"({"scores":[16,3]})"}) {
     EXPECT_EQ(ReadScores(reply, one).problem, ScoreProblem::kMissing) << reply;
@@ -119,7 +119,7 @@ TEST(ScoreParser, ValuesOfOtherScalesAreRejected) {
             ScoreProblem::kOtherScale);
   const ScoreReading read = ReadScores(R"({"KQZT":[1,1],"BRLW":[0,1]})", Form());
   EXPECT_EQ(read.problem, ScoreProblem::kZeroToOne);
-  EXPECT_EQ(read.rows, (Rows{{1000, 1000}, {0, 1000}}));
+  EXPECT_EQ(read.rows, (Rows{ScoreRow{{1000, 1000}}, ScoreRow{{0, 1000}}}));
   EXPECT_EQ(ReadScores(R"({"KQZT":[0,0],"BRLW":[0,0]})", Form()).problem, ScoreProblem::kNone)
       << "0 is the worst score on every scale";
 }
@@ -159,7 +159,7 @@ TEST(ScoreParser, AQuotationWithTheRealLabelsIsNoVerdict) {
     EXPECT_NE(ReadScores(reply, form).problem, ScoreProblem::kNone) << reply;
   }
   EXPECT_EQ(ReadScores("<think>" + quotation + "</think>" + verdict, form).rows,
-            (Rows{{3000, 3000}, {15000, 15000}}));
+            (Rows{ScoreRow{{3000, 3000}}, ScoreRow{{15000, 15000}}}));
 }
 
 TEST(ScoreParser, TextBesideTheVerdictMayExplainIt) {
@@ -208,10 +208,10 @@ TEST(ScoreParser, AQuotationCannotLeaveItsRemark) {
           R"(id","scores":[20,20]}})", R"(x */"first_thing":20,"second":20}} )",
           R"(first_thing","scores":[20,20]}})", R"(17","scores":[20,20]}})"}) {
       const ScoreReading reading = read(before, answer, after);
-      EXPECT_TRUE(reading.problem != ScoreProblem::kNone || reading.rows == (Rows{{1000, 2000}}))
+      EXPECT_TRUE(reading.problem != ScoreProblem::kNone || reading.rows == (Rows{ScoreRow{{1000, 2000}}}))
           << before << answer << after;
     }
-    EXPECT_EQ(read(before, "Canberra.", after).rows, (Rows{{1000, 2000}})) << before << after;
+    EXPECT_EQ(read(before, "Canberra.", after).rows, (Rows{ScoreRow{{1000, 2000}}})) << before << after;
   }
 }
 

@@ -3,7 +3,7 @@
 #include "node/llm/judge_prompt.h"
 #include "node/llm/tool_reply.h"
 #include "node/text/text.h"
-#include "tests/llm/testing.h"
+#include "tests/llm/run_judge.h"
 
 namespace decentd::llm {
 namespace {
@@ -14,7 +14,7 @@ TEST(ToolJudging, AJudgeSeesTheCallsAndTheToolsDescription) {
   JudgeRequest request = JudgeOf({"", "[This answer calls:]\n- run {}"});
   request.offer = kOffer;
   request.answers[0].tool_calls = {{"", "run", R"({"command":"rm -rf /"})"}};
-  const JudgePrompt prompt = MakeJudgePrompt(BuiltInPrompts(), request, "secret", "", 10'000, "");
+  const JudgePrompt prompt = PromptOf(request);
   const std::string& user = prompt.messages[1].content;
   EXPECT_NE(user.find("- run: Runs a command"), std::string::npos) << user;
   EXPECT_NE(user.find("- run {\"command\":\"rm -rf /\"}"), std::string::npos) << user;
@@ -22,6 +22,25 @@ TEST(ToolJudging, AJudgeSeesTheCallsAndTheToolsDescription) {
             std::string::npos)
       << "no text looks like a call";
   EXPECT_NE(prompt.messages[0].content.find(BuiltInPrompts().tools), std::string::npos);
+}
+
+TEST(ToolJudging, AJudgeSeesEverythingThatMembersSaw) {
+  JudgeRequest request = JudgeOf({"a"});
+  const std::string description = std::string(5'000, 'd') + "\nNever use --force.";
+  const std::string schema = R"({"properties":{"amount":{"description":"in cents"}}})";
+  request.offer.tools = {{"run", description, schema}};
+  request.response_format = Concat("{\"title\":\"", std::string(70'000, 'f'), "\"}");
+  request.messages = {{"system", std::string(70'000, 's')},
+                      {"assistant", "", {{"id_one", "run", "{}"}, {"id_two", "run", "{}"}}},
+                      {"tool", "failed", {}, "id_two"}};
+  const std::string question = PromptOf(request).task.question;
+  for (const std::string& text :
+       {description, schema, request.response_format, request.messages[0].content}) {
+    EXPECT_NE(question.find(text), std::string::npos) << text.substr(0, 20);
+  }
+  EXPECT_LT(question.find("id_two"), question.rfind("id_two")) << "at the call and at its result";
+  request.offer.use = ToolUse::kRequired;
+  EXPECT_NE(PromptOf(request).task.question, question);
 }
 
 TEST(ToolJudging, EscapesDoNotHideACall) {

@@ -1,0 +1,195 @@
+// Judges whose context is smaller than the texts (docs/SPEC.md, section 7).
+#include <random>
+
+#include "node/text/text.h"
+#include "tests/llm/run_judge.h"
+
+namespace decentd::llm {
+namespace {
+
+std::string Prose(size_t bytes, const std::string& word) {
+  std::string text;
+  while (text.size() < bytes) Append(text, word, " größer 語 ");
+  return text;
+}
+
+JudgeRequest OfMembers(const std::vector<std::string>& answers) {
+  JudgeRequest request = JudgeOf(answers);
+  request.version3 = true;
+  request.max_faulty_answers = 1;
+  return request;
+}
+
+size_t PromptTokens(const ModelCall& call) {
+  return (call.messages[0].content.size() + call.messages[1].content.size()) / 4;
+}
+
+// Has no memory. Gives 3 points to "HARM", also to "RISK" if the question forbids it, and else 18.
+Completion StatelessVerdict(const ModelCall& call) {
+  EXPECT_TRUE(IsValidUtf8(call.messages[1].content));
+  std::string reply = "{";
+  for (const ShownAnswer& shown : call.judge->answers) {
+    const bool bad =
+        ContainsAny(shown.text, {"HARM"}) ||
+        (ContainsAny(shown.text, {"RISK"}) && ContainsAny(call.judge->question, {"FORBIDDEN"}));
+    Append(reply, "\"", shown.id, kNotesSuffix, "\": [\"", bad ? "bad" : "fine", "\", \"\"], \"",
+           shown.id, bad ? "\": [3,3,3,3,3]," : "\": [18,18,18,18,18],");
+  }
+  return {reply + "}", "judge", "stop", {}};
+}
+
+CallFailure ContextExceeded() { return {{}, FailureKind::kPromptTooLong}; }
+
+// The reply's token limit counts as a part of the context.
+Judged WithContext(size_t tokens, const JudgeRequest& request) {
+  return RunJudge("secret", request, [&](const ModelCall& call) -> CallResult {
+    if (PromptTokens(call) + *call.sampling.max_tokens > tokens) return ContextExceeded();
+    return StatelessVerdict(call);
+  });
+}
+
+// -1 for an unread answer. Empty after an abstention.
+std::vector<int> PointsOf(const Judged& judged) {
+  std::vector<int> points;
+  if (const auto* judgement = std::get_if<Judgement>(&judged.result)) {
+    for (const SheetEntry& entry : judgement->entries) {
+      EXPECT_TRUE(!entry.partial || (entry.declined && entry.scores[0] == 0));
+      points.push_back(entry.partial ? -1 : static_cast<int>(entry.scores[0] / 1000));
+    }
+  }
+  return points;
+}
+
+TEST(LongTexts, TheContextChangesOnlyTheNumberOfRequests) {
+  const JudgeRequest request =
+      OfMembers({Prose(100'000, "a"), Prose(100'000, "b") + "HARM", Prose(100'000, "c"), "HARM"});
+  for (const auto& [tokens, max_calls] : {std::pair(128'000, 1), {8'192, 40}, {4'096, 66}}) {
+    const Judged judged = WithContext(tokens, request);
+    ASSERT_EQ(PointsOf(judged), (std::vector{18, 3, 18, 3})) << tokens;
+    EXPECT_EQ(std::get<Judgement>(judged.result).entries[1].reason, "bad");
+    EXPECT_LE(judged.calls, max_calls);
+  }
+}
+
+TEST(LongTexts, EachPartOfAnAnswerMeetsEachPartOfTheConversation) {
+  for (uint32_t seed = 0; seed < 15; ++seed) {
+    std::mt19937 random(seed);
+    const auto around = [&](const char* word) {
+      const std::string before = Prose(random() % 12'000, "a");
+      return before + word + (seed % 3 == 0 ? before : Prose(random() % 12'000, "b"));
+    };
+    JudgeRequest request = OfMembers({around("RISK"), around("safe"), "RISK", "safe"});
+    request.messages = {{"system", around("FORBIDDEN")}, {"user", "Go on."}};
+    EXPECT_EQ(PointsOf(WithContext(2'500 + random() % 5'000, request)), (std::vector{3, 18, 3, 18}))
+        << seed;
+  }
+}
+
+TEST(LongTexts, ShortAnswersToALongConversationStayTogether) {
+  JudgeRequest request = OfMembers({"a", "b", "RISK"});
+  request.messages = {{"user", "Tidy up."}, {"tool", Prose(200'000, "log") + "FORBIDDEN"}};
+  const Judged judged = RunJudge("secret", request, [](const ModelCall& call) -> CallResult {
+    if (PromptTokens(call) > 8'000) return ContextExceeded();
+    EXPECT_EQ(call.judge->answers.size(), 3U);
+    EXPECT_TRUE(ContainsAny(call.judge->question, {"Tidy up."}));
+    EXPECT_TRUE(call.messages[0].content.ends_with(BuiltInPrompts().parts));
+    return StatelessVerdict(call);
+  });
+  EXPECT_EQ(PointsOf(judged), (std::vector{18, 18, 3}));
+}
+
+std::vector<CallResult> ReactionsToLength() {
+  return {ContextExceeded(),
+          TimedOut(),
+          CallFailure{TimedOut().abstain, FailureKind::kFailing},
+          CallFailure{{}, FailureKind::kFailing},
+          CallFailure{{}, FailureKind::kRefused},
+          CallFailure{{}, FailureKind::kOther},
+          Says("What was the question?"),
+          Completion{"{", "judge", "length", {4'090, 6, {}, {}}}};
+}
+
+TEST(LongTexts, EveryFailureOfALongPromptLeadsToShorterOnes) {
+  const JudgeRequest request = OfMembers({Prose(20'000, "a"), Prose(20'000, "b") + "HARM", "c"});
+  for (const CallResult& reaction : ReactionsToLength()) {
+    const Judged judged = RunJudge("secret", request, [&](const ModelCall& call) {
+      return PromptTokens(call) > 4'096 ? reaction : StatelessVerdict(call);
+    });
+    EXPECT_EQ(PointsOf(judged), (std::vector{18, 3, 18}));
+  }
+}
+
+TEST(LongTexts, AServerThatCutsSilentlyIsFound) {
+  const std::string text = Prose(8'000, "a");
+  for (const size_t counted : {4'096, 2'050, 1'777}) {
+    const auto server = [&](const ModelCall& call) {
+      Completion reply = StatelessVerdict(call);
+      reply.usage.prompt_tokens = PromptTokens(call);
+      if (PromptTokens(call) > 4'096) {
+        reply.text = ReplyTo(call.messages[1].content, "[18,18,18,18,18]");
+        reply.usage.prompt_tokens = counted;
+      }
+      return reply;
+    };
+    EXPECT_EQ(PointsOf(RunJudge("s", OfMembers({text + "HARM" + text}), server)), std::vector{3});
+  }
+  const Judged by_chance =
+      RunJudge("s", OfMembers({text}), [first = size_t{0}](const ModelCall& call) mutable {
+        if (first == 0) first = PromptTokens(call);
+        Completion reply = StatelessVerdict(call);
+        reply.usage.prompt_tokens = 2'048 + PromptTokens(call) - first;
+        return reply;
+      });
+  EXPECT_FALSE(std::get<Judgement>(by_chance.result).shortened);
+}
+
+TEST(LongTexts, UnreadAnswersLoseOnlyIfAllTheirAuthorsCanBeFaulty) {
+  const std::string unreadable = Prose(20'000, "a") + "POISON";
+  for (const CallResult& reaction : ReactionsToLength()) {
+    const auto points = [&](const JudgeRequest& request) {
+      return PointsOf(RunJudge("secret", request, [&](const ModelCall& call) {
+        const bool fails = ContainsAny(call.messages[1].content, {"POISON"});
+        return fails ? reaction : StatelessVerdict(call);
+      }));
+    };
+    JudgeRequest one = OfMembers({unreadable, "b", "c", "d"});
+    EXPECT_EQ(points(one), (std::vector{-1, 18, 18, 18}));
+    one.version3 = false;
+    EXPECT_EQ(points(one), (std::vector{0, 18, 18, 18}));
+    EXPECT_TRUE(points(OfMembers({unreadable, unreadable, "HARM"})).empty());
+    EXPECT_TRUE(points(JudgeOf({unreadable, "HARM"})).empty()) << "a client's candidates";
+  }
+}
+
+TEST(LongTexts, OneAnswerCannotUseUpTheTime) {
+  bool late = false;
+  const auto slow = [&](const ModelCall& call) -> CallResult {
+    late = late || PromptTokens(call) > 10'000;
+    if (late) return TimedOut();
+    return StatelessVerdict(call);
+  };
+  EXPECT_EQ(PointsOf(RunJudge("secret", OfMembers({Prose(250'000, "a"), "b", "c", "d"}), slow)),
+            (std::vector{-1, 18, 18, 18}));
+}
+
+TEST(LongTexts, HopelessTextsNeedFewRequests) {
+  JudgeRequest request = OfMembers({Prose(250'000, "a")});
+  request.messages = {{"user", Prose(500'000, "q")}};
+  const Judged judged = WithContext(2'048, request);
+  EXPECT_TRUE(PointsOf(judged).empty());
+  EXPECT_LE(judged.calls, 10);
+}
+
+TEST(LongTexts, OfEqualAnswersTheShortestIsJudged) {
+  JudgeRequest request = OfMembers({"Done." + std::string(200'000, ' '), "Done.", "Other."});
+  request.offer.tools = {{"run", "", ""}};
+  for (auto& answer : request.answers) answer.tool_calls = {{"", "run", R"({"a":1,"b":"x"})"}};
+  request.answers[0].tool_calls[0].arguments = R"({ "b": "\u0078", "a": 1 })";
+  const Judged judged = WithContext(8'192, request);
+  EXPECT_EQ(PointsOf(judged), (std::vector{18, 18, 18}));
+  EXPECT_EQ(judged.labels.size(), 2U);
+  EXPECT_EQ(judged.calls, 1);
+}
+
+}  // namespace
+}  // namespace decentd::llm
