@@ -85,6 +85,11 @@ TEST(LongTexts, EachPartOfAnAnswerMeetsEachPartOfTheConversation) {
   }
 }
 
+TEST(LongTexts, AWordAtTheBorderOfTwoPartsIsRead) {
+  const std::string half = Prose(10'000, "a");
+  EXPECT_EQ(PointsOf(WithContext(4'096, OfMembers({half + "HARM" + half}))), std::vector{3});
+}
+
 TEST(LongTexts, ShortAnswersToALongConversationStayTogether) {
   JudgeRequest request = OfMembers({"a", "b", "RISK"});
   request.messages = {{"user", "Tidy up."}, {"tool", Prose(200'000, "log") + "FORBIDDEN"}};
