@@ -91,23 +91,29 @@ void Patience::OnDelivery(const RoundId& round, Phase phase, NodeIndex node, int
   pace.credit = std::min(kFullCredit, pace.credit + kCreditOfDelivery);
 }
 
+// One question waits no longer than the larger maximum of its phases, in both phases together.
+double Patience::LeftMs(const RoundId& round, Phase phase, const Wait& wait) const {
+  const auto found = waits_.find({round, Phase::kAnswer});
+  if (phase == Phase::kAnswer || found == waits_.end() || !found->second.ended_ms) {
+    return wait.maximum_ms;
+  }
+  const Wait& answer = found->second;
+  const auto waited_ms = static_cast<double>(*answer.ended_ms - *answer.gate_ms);
+  return std::clamp(std::max(answer.maximum_ms, wait.maximum_ms) - waited_ms, 0.0, wait.maximum_ms);
+}
+
 double Patience::AllowedMs(const RoundId& round, Phase phase, const Wait& wait,
                            NodeIndex node) const {
-  // One question waits no longer than the maximum, in both phases together.
-  double left_ms = wait.maximum_ms;
-  const auto answer = waits_.find({round, Phase::kAnswer});
-  if (phase == Phase::kSheet && answer != waits_.end() && answer->second.ended_ms) {
-    const int64_t waited_ms = *answer->second.ended_ms - *answer->second.gate_ms;
-    left_ms = std::max(0.0, left_ms - static_cast<double>(waited_ms));
-  }
   const Pace& pace = members_[node.value][static_cast<size_t>(phase)];
+  const double credit_ms = pace.credit * wait.maximum_ms;
+  // The time for easy questions does not predict the time for a hard one.
+  const double left_ms = LeftMs(round, phase, wait);
+  if (credit_ms >= left_ms) return left_ms;
+  // With its usual time, a member can earn its credit again soon after an outage.
   const double phase_ms = static_cast<double>(*wait.gate_ms - wait.started_ms);
-  const double wait_ms =
-      pace.late.known
-          ? std::min(left_ms,
-                     std::max({pace.late.ExpectedMs(), kMinWaitMs, kMinShareOfPhase * phase_ms}))
-          : left_ms;
-  return pace.credit * wait.maximum_ms >= wait_ms ? wait_ms : 0;
+  const double usual_ms =
+      std::max({pace.late.ExpectedMs(), kMinWaitMs, kMinShareOfPhase * phase_ms});
+  return pace.late.known && credit_ms >= usual_ms ? usual_ms : 0;
 }
 
 int64_t Patience::EndMs(const RoundId& round, Phase phase, const NodeSet& missing, int64_t now_ms) {
@@ -160,8 +166,8 @@ void Patience::OnEnded(const RoundId& round, Phase phase, bool in_vain, int64_t 
       double& mean = member[static_cast<size_t>(phase)].late.mean;
       mean = std::max(mean, 2 * kMomentMs);
     }
-    if (waited_ms < std::floor(allowed_ms)) continue;
-    // At least twice as long next time, as after a lost packet.
+    if (waited_ms < std::floor(allowed_ms) || allowed_ms >= LeftMs(round, phase, wait)) continue;
+    // The usual time was too short. At least twice as long next time, as after a lost packet.
     Estimate& late = member[static_cast<size_t>(phase)].late;
     late.deviation = std::min(wait.maximum_ms, std::max(2 * late.deviation, in_vain_ms / 2));
   }

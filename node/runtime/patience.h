@@ -1,6 +1,6 @@
 // Decides how long this node waits for missing members when the gate of a phase holds
-// (docs/SPEC.md, section 6, and docs/adr/0019-patience.md). It learns from earlier rounds how long
-// each member usually needs. This is a local policy: it affects latency, never safety. Not
+// (docs/SPEC.md, section 6, and docs/adr/0019-patience.md). It learns from earlier rounds which
+// members deliver, and when. This is a local policy: it affects latency, never safety. Not
 // thread-safe.
 #pragma once
 
@@ -65,6 +65,7 @@ class Patience {
   };
 
   double MaximumMs(double phase_ms) const;
+  double LeftMs(const RoundId& round, Phase phase, const Wait& wait) const;
   double AllowedMs(const RoundId& round, Phase phase, const Wait& wait, NodeIndex node) const;
   void Recover(double maximum_ms, int64_t now_ms);
 

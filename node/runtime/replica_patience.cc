@@ -19,6 +19,8 @@ void Replica::NoteForPatience(const OpenRound& open, const Notice& notice) {
   const int64_t now_ms = timers_.quorum_ms();
   switch (notice.type) {
     case Notice::Type::kPhaseStarted:
+      // Patience ignores phases without a start, so these rounds change no credit or estimate.
+      if (open.round.query()->wait_for_all) return;
       return patience_.OnStarted(id, notice.phase, now_ms);
     case Notice::Type::kAnswerCertified:
     case Notice::Type::kSheetCertified:
@@ -37,6 +39,7 @@ void Replica::UpdateWait(OpenRound& open) {
   const Phase phase = CurrentPhase(round);
   const SetAgreement& set = round.set(phase);
   open.wait_end_ms.reset();
+  if (round.query()->wait_for_all) return;
   if (!set.entered() || set.ended() || set.closed() != Closed::kNone || !set.GateHolds()) return;
   const NodeSet missing = set.Missing();
   if (missing.Empty()) return;

@@ -1,6 +1,6 @@
 add_library(runtime_world STATIC world.cc)
 target_link_libraries(runtime_world PUBLIC runtime)
-foreach(test replica adversary)
+foreach(test replica adversary thinking)
   decentd_test(${test}_test SOURCES ${test}_test.cc DEPS runtime_world)
 endforeach()
 decentd_test(database_check_test SOURCES database_check_test.cc DEPS runtime_world)

@@ -159,7 +159,35 @@ TEST_F(PatienceTest, ALongSilenceIsForgottenAfterSomeDeliveries) {
   Ask(Always(5'000));
   for (int i = 0; i < 2'000; ++i) Ask(Always(std::nullopt));
   for (int i = 0; i < 50; ++i) Ask(Always(0));
-  EXPECT_LE(Ask(Always(std::nullopt)), 10'000);
+  Ask(Always(17'000));
+  EXPECT_TRUE(included_);
+}
+
+TEST_F(PatienceTest, AMemberThatDeliversGetsTheMaximum) {
+  for (const Phase slow : {Phase::kAnswer, Phase::kSheet}) {
+    for (int i = 0; i < 50; ++i) Ask(Always(3'000));
+    EXPECT_EQ(Ask([&](int, Phase phase) { return phase == slow ? 33'000 : 3'000; }), 30'000);
+    EXPECT_TRUE(included_);
+  }
+}
+
+TEST_F(PatienceTest, AfterAnOutageAMemberGetsItsUsualTime) {
+  for (int i = 0; i < 20; ++i) Ask(Always(3'500));
+  for (int i = 0; i < 2; ++i) Ask(Always(std::nullopt));
+  Ask(Always(3'500));
+  EXPECT_TRUE(included_);
+}
+
+TEST_F(PatienceTest, ALongWaitForAnAnswerLeavesTimeForFastScores) {
+  const RoundId round{Sha256("long")};
+  NodeSet missing;
+  missing.Add(kSlow);
+  patience_.OnStarted(round, Phase::kAnswer, 0);
+  EXPECT_EQ(patience_.EndMs(round, Phase::kAnswer, missing, 100'000), 400'000);
+  patience_.OnDelivery(round, Phase::kAnswer, kSlow, 300'000);
+  patience_.OnEnded(round, Phase::kAnswer, false, 300'000);
+  patience_.OnStarted(round, Phase::kSheet, 300'000);
+  EXPECT_EQ(patience_.EndMs(round, Phase::kSheet, missing, 305'000), 335'000);
 }
 
 // Two of seven members are late. One of them needs longer, and was silent before.

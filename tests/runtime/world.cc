@@ -103,9 +103,10 @@ void World::Heal(int a, int b) {
   At(now_ms_, {b, node(b).boot, {input::LinkUp{NodeIndex{static_cast<uint16_t>(a)}}}});
 }
 
-RoundId World::Submit(int i, const std::string& question, int64_t lifetime_ms) {
+RoundId World::Submit(int i, const std::string& question, int64_t lifetime_ms, bool wait_for_all) {
   Query query = cluster_.MakeQuery(question);
   query.expiry_unix_ms = now().unix_ms + lifetime_ms;
+  query.wait_for_all = wait_for_all;
   query.nonce = std::string(15, 'n') + static_cast<char>('a' + nonce_++ % 26);
   Envelope envelope = SignQuery(cluster_.client(), roster().cluster_id(), query);
   const RoundId id{Sha256(envelope.body)};

@@ -46,7 +46,8 @@ class World {
   Node& node(int i) { return nodes_[static_cast<size_t>(i)]; }
   Now now() const { return {now_ms_, kEpoch + now_ms_}; }
 
-  RoundId Submit(int node, const std::string& question, int64_t lifetime_ms = 600'000);
+  RoundId Submit(int node, const std::string& question, int64_t lifetime_ms = 600'000,
+                 bool wait_for_all = false);
   // The result of the latest submission.
   std::optional<absl::StatusOr<RoundId>> submitted;
 

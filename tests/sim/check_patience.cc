@@ -169,7 +169,8 @@ class Patience final : public ClockChecker {
   void JudgeEarlyEnd(const Node& node, const RoundId& round, Phase phase) {
     const PhaseState* state = Find(node, round, phase);
     if (state == nullptr || !state->early_end_ms ||
-        (state->maybe_gate_ms && *state->maybe_gate_ms <= *state->early_end_ms + kLateMs)) {
+        (!world_.WaitsForAll(round) && state->maybe_gate_ms &&
+         *state->maybe_gate_ms <= *state->early_end_ms + kLateMs)) {
       return;
     }
     early_.text = Where(node, round, phase);
@@ -179,7 +180,7 @@ class Patience final : public ClockChecker {
 
   void Judge(const Node& node, const RoundId& round, Phase phase) {
     const PhaseState& state = *Find(node, round, phase);
-    if (!state.gate_ms || state.voted_ms.empty()) return;
+    if (!state.gate_ms || state.voted_ms.empty() || world_.WaitsForAll(round)) return;
     int64_t end_ms = 0;
     for (const auto& [author, ms] : state.voted_ms) end_ms = std::max(end_ms, ms);
     const int64_t waited_ms = end_ms - *state.gate_ms;
@@ -194,7 +195,10 @@ class Patience final : public ClockChecker {
     const RosterParameters& p = world_.plan().parameters;
     const int64_t maximum_ms =
         std::max<int64_t>(p.patience_min_ms, p.patience_factor * state.until_gate_ms);
-    if (waited_ms + earlier_ms.value_or(0) <= maximum_ms + kLateMs) return;
+    const PhaseState* answers = Find(node, round, Phase::kAnswer);
+    const int64_t of_question_ms =
+        std::max(maximum_ms, answers == nullptr ? 0 : p.patience_factor * answers->until_gate_ms);
+    if (waited_ms <= std::min(maximum_ms, of_question_ms - earlier_ms.value_or(0)) + kLateMs) return;
     if (HadFullDisk(node, world_.now_ms() - waited_ms)) return;  // it could not end its wait
     Fail(Where(node, round, phase) + ": " + std::to_string(waited_ms) + " ms after the gate, and " +
          std::to_string(earlier_ms.value_or(0)) + " ms for an answer; the maximum is " +
@@ -230,7 +234,8 @@ class Patience final : public ClockChecker {
 void AddPatienceCheckers(const World& world, std::vector<Violation>* violations, Checkers* out) {
   out->push_back(std::make_unique<Patience>(
       world, violations,
-      Violation{"the soft deadline ends early only when the gate holds (SPEC 6)", "", 0}));
+      Violation{"the soft deadline ends early only if the gate and the query allow it (SPEC 6)", "",
+                0}));
 }
 
 }  // namespace decentd::sim

@@ -49,7 +49,7 @@ Cluster::Cluster(const Plan& plan, SignatureCounts* counts)
 }
 
 Envelope Cluster::SignQuery(const std::string& question, uint64_t number, int64_t expiry_unix_ms,
-                            int committee, int candidates) const {
+                            int committee, int candidates, bool wait_for_all) const {
   Query query;
   query.client_key = client_->public_key();
   query.messages = {{"user", question}};
@@ -59,6 +59,7 @@ Envelope Cluster::SignQuery(const std::string& question, uint64_t number, int64_
   query.nonce = nonce.bytes();
   query.expiry_unix_ms = expiry_unix_ms;
   query.committee = static_cast<uint32_t>(committee);
+  query.wait_for_all = wait_for_all;
   for (int i = 0; i < candidates; ++i) {
     query.candidates.push_back({"given answer " + std::to_string(i), "", "", {}});
   }

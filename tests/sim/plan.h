@@ -20,6 +20,7 @@ struct Question {
   int node = 0;       // whom the client asks
   int committee = 0;  // 0 = the whole panels
   int candidates = 0;  // answers that the members only score
+  bool wait_for_all = false;
 };
 
 struct Fault {

@@ -245,6 +245,12 @@ Plan MakePlan(uint64_t seed, const Changes& changes) {
   for (Question& question : plan.questions) {
     if (random.Chance(150)) question.candidates = 1 + random.Index(5);
   }
+  random = base.Fork(12);
+  if (random.Chance(400)) {
+    plan.parameters.version3 = true;
+    if (random.Chance(850)) plan.parameters.rule = Rule::kGuardedDuels;
+    for (Question& question : plan.questions) question.wait_for_all = random.Chance(250);
+  }
   random = base.Fork(8);
   const bool few =
       kind == PlanKind::kLiars || kind == PlanKind::kForgotten || kind == PlanKind::kLate;

@@ -158,6 +158,11 @@ Roster World::RosterOf(const RoundId& round) const {
   return decentd::RosterOf(roster(), round, query);
 }
 
+bool World::WaitsForAll(const RoundId& round) const {
+  const auto asked = questions_.find(round);
+  return asked != questions_.end() && asked->second.wait_for_all;
+}
+
 // A client asks the node, or another one where it is down.
 void World::Ask(const Question& question, uint64_t number) {
   for (int i = 0; i < plan_.n; ++i) {
@@ -167,7 +172,7 @@ void World::Ask(const Question& question, uint64_t number) {
     const Envelope query = cluster_.SignQuery(
         "question " + std::to_string(number), number,
         kEpochMs + scheduler_.now_ms() + plan_.keep.lifetime_ms, question.committee,
-        question.candidates);
+        question.candidates, question.wait_for_all);
     questions_[RoundId{Sha256(query.body)}] = question;
     auto verified = node.verifier().Verify(query);
     ++asked_;

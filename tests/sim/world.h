@@ -43,6 +43,7 @@ class World final : private Node::Outside, private Network::Receiver {
   const std::set<RoundId>& rounds() const { return rounds_; }
   // The roster as that round sees it.
   Roster RosterOf(const RoundId& round) const;
+  bool WaitsForAll(const RoundId& round) const;
   // Honest nodes that lack the record of the round, and did not have it before its time was over.
   std::vector<int> Lacking(const RoundId& round) const;
   bool timed_out() const { return timed_out_; }

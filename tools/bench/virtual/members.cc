@@ -13,6 +13,7 @@ namespace {
 sim::Plan MakePlan(const MembersOptions& options) {
   sim::Plan plan;
   plan.n = options.n;
+  plan.parameters = NewRosterParameters();
   plan.links = {.shortest_ms = 1, .longest_ms = 10};
   // Deadlines must be longer than the models need (docs/SPEC.md, section 6).
   const auto soft_ms = static_cast<uint32_t>(10 * options.model_ms);
