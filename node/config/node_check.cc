@@ -108,7 +108,7 @@ class Checker {
     const auto* exec = std::get_if<ExecBackend>(&backend);
     if (openai == nullptr && exec == nullptr) return;
     const uint32_t timeout = openai != nullptr ? openai->timeout_ms : exec->timeout_ms;
-    if (timeout < deadlines.hard_ms) return;
+    if (timeout < deadlines.hard_ms || timeout == kDefaultModelTimeoutMs) return;
     Warn(section, ".timeout (", FormatDuration(timeout),
          ") is not below the roster's hard deadline (", FormatDuration(deadlines.hard_ms),
          "), so the node cannot repeat a request without a reply; set a shorter timeout");

@@ -88,7 +88,9 @@ void DropBounds(Ordered& schema, bool names = false) {
 }  // namespace
 
 bool Adaptations::Learn(const Rejection& rejection, const Ordered& request) {
-  if (rejection.name == kTokenLimitSize) return LearnTokenLimit(rejection.limit, request);
+  if (rejection.name == kTokenLimitSize || rejection.name == kTokenLimitLow) {
+    return LearnTokenLimit(rejection, request);
+  }
   if (rejection.name == kFormat) {
     for (const char* step : {kFormatBounds, kFormatSchema, kFormat}) {
       if (rejected_.emplace(step, rejection.words).second) return true;
@@ -100,13 +102,20 @@ bool Adaptations::Learn(const Rejection& rejection, const Ordered& request) {
   return rejection.name == kRoleOrder && rejected_.emplace(kSystemRole, rejection.words).second;
 }
 
-bool Adaptations::LearnTokenLimit(uint64_t limit, const Ordered& request) {
+bool Adaptations::LearnTokenLimit(const Rejection& rejection, const Ordered& request) {
   uint64_t sent = 0;
   for (const char* name : kTokenLimits) {
     const auto member = request.find(name);
     if (member != request.end() && member->is_number_unsigned()) sent = member->get<uint64_t>();
   }
-  if (limit == 0) limit = sent / 2;
+  uint64_t limit = rejection.limit;
+  if (rejection.name == kTokenLimitLow) {
+    if (limit <= thinking_tokens_) return false;
+    thinking_tokens_ = limit;
+    needs_max_tokens_ |= sent == 0;
+    return true;
+  }
+  if (limit == 0 && sent > kSmallestTokenLimit) limit = sent / 2;
   if (limit == 0 || limit >= max_tokens_.value_or(sent > 0 ? sent : limit + 1)) return false;
   max_tokens_ = limit;
   needs_max_tokens_ |= sent == 0;
@@ -120,6 +129,7 @@ void Adaptations::Merge(const Adaptations& other) {
   if (other.max_tokens_.has_value()) {
     max_tokens_ = std::min(max_tokens_.value_or(*other.max_tokens_), *other.max_tokens_);
   }
+  thinking_tokens_ = std::max(thinking_tokens_, other.thinking_tokens_);
   needs_max_tokens_ |= other.needs_max_tokens_;
 }
 
@@ -134,13 +144,15 @@ void Adaptations::Apply(Ordered& request) const {
   if (Rejects(kRoleOrder)) JoinNeighbours(request["messages"]);
   if (needs_max_tokens_ && !request.contains(kTokenLimits[0]) &&
       !request.contains(kTokenLimits[1])) {
-    request[kTokenLimits[0]] = *max_tokens_;
+    request[kTokenLimits[0]] = max_tokens_.value_or(thinking_tokens_);
   }
   for (size_t i = 0; i < kTokenLimits.size(); ++i) {
     const auto limit = request.find(kTokenLimits[i]);
     if (limit == request.end()) continue;
-    if (max_tokens_.has_value() && limit->is_number_unsigned()) {
-      *limit = std::min(*max_tokens_, limit->get<uint64_t>());
+    if (limit->is_number_unsigned()) {
+      uint64_t tokens = limit->get<uint64_t>();
+      if (tokens <= thinking_tokens_) tokens += thinking_tokens_;
+      *limit = std::min(max_tokens_.value_or(tokens), tokens);
     }
     const char* other = kTokenLimits[1 - i];
     if (!Rejects(kTokenLimits[i])) continue;
@@ -193,6 +205,7 @@ std::vector<std::string> Adaptations::Lines() const {
       add(Concat(name, ": omitted"), words);
     }
   }
+  if (thinking_tokens_ > 0) lines.push_back(Concat("max_tokens: raised above ", thinking_tokens_));
   if (max_tokens_.has_value()) lines.push_back(Concat("max_tokens: at most ", *max_tokens_));
   return lines;
 }

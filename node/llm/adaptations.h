@@ -35,11 +35,12 @@ class Adaptations {
   std::vector<std::string> Lines() const;
 
  private:
-  bool LearnTokenLimit(uint64_t limit, const nlohmann::ordered_json& request);
+  bool LearnTokenLimit(const Rejection& rejection, const nlohmann::ordered_json& request);
   bool Rejects(const std::string& name) const { return rejected_.contains(name); }
 
   std::map<std::string, std::string> rejected_;  // by name, with the server's words
   std::optional<uint64_t> max_tokens_;
+  uint64_t thinking_tokens_ = 0;   // added to each token limit that does not exceed it
   bool needs_max_tokens_ = false;  // the server rejected a request without a token limit
 };
 

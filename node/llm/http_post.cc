@@ -7,6 +7,7 @@
 #include <new>
 #include <utility>
 
+#include "node/llm/reply_body.h"
 #include "node/text/text.h"
 
 namespace decentd::llm {
@@ -85,6 +86,8 @@ HttpPost::HttpPost(CURLM* multi, const Options& options, std::string body, void*
   curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 2L);
   if (!options.ca_file.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, options.ca_file.c_str());
   curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, kConnectTimeoutMs);
+  // Routers forget a connection that is idle while the model thinks.
+  curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
   curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error_);
   curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, &HttpPost::Receive);
   curl_easy_setopt(easy, CURLOPT_WRITEDATA, this);
@@ -99,12 +102,15 @@ HttpPost::~HttpPost() { curl_multi_remove_handle(multi_, easy_.get()); }
 size_t HttpPost::Receive(char* data, size_t size, size_t count, void* self) {
   auto* post = static_cast<HttpPost*>(self);
   const size_t bytes = size * count;
-  if (post->reply_.body.size() + bytes > post->max_reply_bytes_) {
-    post->too_long_ = true;
-    return 0;  // ends the transfer
-  }
   post->reply_.body.append(data, bytes);
-  return bytes;
+  // Twice the limit, so that joining needs linear time in total.
+  const bool fits = post->reply_.body.size() <= 2 * post->max_reply_bytes_ || post->FitReply();
+  return fits ? bytes : 0;  // 0 ends the transfer
+}
+
+bool HttpPost::FitReply() {
+  if (reply_.body.size() > max_reply_bytes_) CompactStream(reply_.body);
+  return reply_.body.size() <= max_reply_bytes_;
 }
 
 size_t HttpPost::ReceiveHeader(char* data, size_t size, size_t count, void* self) {

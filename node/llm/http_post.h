@@ -39,7 +39,8 @@ class HttpPost {
 
   // For use after the end of the transfer:
   HttpReply TakeReply();
-  bool too_long() const { return too_long_; }  // more than max_reply_bytes()
+  // Whether the reply has at most max_reply_bytes(). Joins the chunks of a longer stream first.
+  bool FitReply();
   size_t max_reply_bytes() const { return max_reply_bytes_; }
   bool connected() const;                  // whether the server was reached
   std::string Error(CURLcode code) const;  // no secrets
@@ -52,7 +53,6 @@ class HttpPost {
   const size_t max_reply_bytes_;
   const std::string body_;
   HttpReply reply_;
-  bool too_long_ = false;
   bool may_use_proxy_ = false;
   char error_[CURL_ERROR_SIZE] = {};
   std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers_;

@@ -12,6 +12,10 @@
 
 namespace decentd {
 
+// Defaults for models that think: several minutes, and thoughts of 100,000 tokens in escaped JSON.
+inline constexpr uint32_t kDefaultModelTimeoutMs = 600'000;
+inline constexpr size_t kMaxModelReplyBytes = 4u << 20;
+
 // How the node requests the form of a judge's reply.
 enum class StructuredOutput : uint8_t {
   kAuto,        // as a JSON schema, or in a simpler way if the server rejects the schema
@@ -28,7 +32,7 @@ struct OpenAiBackend {
   bool max_completion_tokens = false;  // sends max_tokens under this newer name
   std::optional<int64_t> seed;         // if the client sets none
   std::string extra_body;              // a JSON object that is merged into each request
-  uint32_t timeout_ms = 60'000;        // of one request; failed requests are repeated
+  uint32_t timeout_ms = kDefaultModelTimeoutMs;  // of one request; failed requests are repeated
   uint32_t concurrency = 1;
   // The environment variable or the file that contains the API key; at most one is set.
   std::string api_key_env, api_key_file;
@@ -44,8 +48,8 @@ struct OpenAiBackend {
 struct ExecBackend {
   std::vector<std::string> command;  // program and arguments, without a shell
   std::string model;                 // reported if the program reports none; empty: the program
-  uint32_t timeout_ms = 60'000;      // then the node kills the process
-  size_t output_limit = 256 * 1024;  // bytes
+  uint32_t timeout_ms = kDefaultModelTimeoutMs;  // then the node kills the process
+  size_t output_limit = kMaxModelReplyBytes;
   uint32_t concurrency = 1;
   friend bool operator==(const ExecBackend&, const ExecBackend&) = default;
 };

@@ -50,20 +50,6 @@ std::optional<uint64_t> Cost(const OpenAiBackend& options, const Usage& usage) {
   return static_cast<uint64_t>(std::llround(cost));
 }
 
-// Content is a text or a list of parts, of which some are thoughts.
-std::string TextOf(const Json* content) {
-  if (content == nullptr) return "";
-  if (content->is_string()) return content->get<std::string>();
-  std::string text;
-  if (content->is_array()) {
-    for (const Json& part : *content) text += TextOf(&part);
-  } else if (const std::string type = TextAt(*content, {"type"});
-             type.empty() || type == "text" || type == "output_text") {
-    text = TextAt(*content, {"text"});
-  }
-  return text;
-}
-
 bool HasThoughts(const Json& message) {
   for (const char* name : {"reasoning_content", "reasoning", "thinking"}) {
     if (!IsBlank(TextAt(message, {name}))) return true;
@@ -187,17 +173,19 @@ Completion DescribeReply(const OpenAiBackend& options, const Json& body) {
 std::variant<Completion, ReplyProblem> ReadModelReply(const OpenAiBackend& options,
                                                       const ModelCall& call, const Ordered& request,
                                                       const HttpReply& reply) {
-  const Json body = ReadReplyBody(reply.body).value_or(Json());
+  Json body;
+  const absl::Status read = ReadReplyBody(reply.body, body);
   if (reply.status >= 300 && reply.status < 400) {
     return ReplyProblem{ProblemKind::kPermanent,
                         Concat("HTTP ", reply.status, " from the model server: it redirects to ",
                                reply.redirect.empty() ? "no address" : OneLine(reply.redirect, 200),
                                "; set url to the address of the model's API")};
   }
-  if (reply.status == 200 && body.is_null() && !IsBlank(reply.body)) {
+  if (reply.status == 200 && !read.ok() && !IsBlank(reply.body)) {
     const bool page = Trim(reply.body).starts_with('<');
     return ReplyProblem{page ? ProblemKind::kPermanent : ProblemKind::kFailedReply,
-                        Concat("the model server's reply is not JSON in UTF-8: ",
+                        Concat("the model server's reply is not usable JSON (",
+                               OneLine(std::string(read.message()), 160), "): ",
                                OneLine(reply.body, 80), page ? VersionHint(options.url) : "")};
   }
   if (reply.status != 200 || IsError(body)) {
@@ -225,7 +213,7 @@ std::variant<Completion, ReplyProblem> ReadModelReply(const OpenAiBackend& optio
   }
 
   const Json* message = MemberAt(choice, {"message"});
-  const std::string content = message == nullptr ? "" : TextOf(MemberAt(*message, {"content"}));
+  const std::string content = ContentText(MemberAt(choice, {"message", "content"}));
   SpokenText spoken = SpokenPart(call, content);
   std::string reason = TextAt(choice, {"finish_reason"});
   if (reason.empty()) reason = TextAt(choice, {"finish_reason", "type"});

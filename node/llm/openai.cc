@@ -5,7 +5,6 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
-#include "node/core/limits.h"
 #include "node/llm/openai_client.h"
 #include "node/llm/openai_wire.h"
 #include "node/text/text.h"
@@ -17,8 +16,6 @@ using Ordered = nlohmann::ordered_json;
 
 namespace {
 
-// The maximum payload with the escapes of JSON and other fields.
-constexpr size_t kMaxReplyBytes = 4 * limits::kMaxPayloadBytes;
 constexpr milliseconds kIdlePoll{60'000};  // the maximum; events end the wait earlier
 
 }  // namespace
@@ -97,7 +94,7 @@ void OpenAiClient::StartRequest(Queue::Call& call) {
                                : Concat(options.api_key_header, ": ", account_.api_key));
   }
   post.ca_file = options.tls_authority;
-  post.max_reply_bytes = kMaxReplyBytes;
+  post.max_reply_bytes = kMaxModelReplyBytes;
   post.timeout = milliseconds(options.timeout_ms);
   post.decompress = work.decompress;
   work.post = std::make_unique<HttpPost>(

@@ -55,7 +55,7 @@ CallFailure Failed(std::string detail) {
 
 void OpenAiClient::EndRequest(Queue::Call& call, CURLcode code) {
   const std::unique_ptr<HttpPost> post = std::move(call.work.post);
-  if (post->too_long()) {
+  if (!post->FitReply()) {
     return End(call, Failure(AbstainReason::kReplyUnusable,
                              Concat("the model server's reply is longer than ",
                                     post->max_reply_bytes(), " bytes")));
@@ -74,10 +74,22 @@ void OpenAiClient::EndRequest(Queue::Call& call, CURLcode code) {
   if (auto* completion = std::get_if<Completion>(&read)) {
     failing_since_.reset();
     adapter_.Remember(OptionsOf(call).model, call.work.changes);
+    if (call.call.judge && completion->finish_reason != "length") {
+      adapter_.RememberJudgement(completion->usage);
+    }
     CutAtStop(call.call.sampling.stop, completion->text);
     return End(call, std::move(*completion));
   }
-  EndProblem(call, std::get<ReplyProblem>(std::move(read)));
+  auto& problem = std::get<ReplyProblem>(read);
+  // Gateways end a request that is silent while the model thinks. A stream is not silent.
+  std::optional<bool>& stream = call.work.changes.stream;
+  if (reply.status == 504 || reply.status == 524) stream = stream.value_or(true);
+  if (stream == true &&
+      (problem.kind == ProblemKind::kRefused || problem.rejection.name == "stream")) {
+    stream = false;
+    return;  // asks again immediately
+  }
+  EndProblem(call, std::move(problem));
 }
 
 void OpenAiClient::EndBrokenTransfer(Queue::Call& call, const HttpPost& post, CURLcode code) {
@@ -105,7 +117,8 @@ bool OpenAiClient::IsServerDown(const Queue::Call& call) {
 
 void OpenAiClient::EndLikelihood(Queue::Call& call, const HttpReply& reply) {
   LikelihoodRun& likelihood = *call.work.likelihood;
-  nlohmann::json body = ReadReplyBody(reply.body).value_or(nlohmann::json());
+  nlohmann::json body;
+  ReadReplyBody(reply.body, body).IgnoreError();  // null has no likelihood
   std::string why;
   if (reply.status != 200) {
     ReplyProblem problem = ReadServerError(reply, body, call.work.request);

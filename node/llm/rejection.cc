@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/numbers.h"
@@ -14,8 +15,6 @@ namespace {
 
 using Json = nlohmann::json;
 using Ordered = nlohmann::ordered_json;
-
-constexpr uint64_t kSmallestTokenLimit = 64;
 
 // Whether `name` stands in the text as a word of its own, also as in "presencePenalty".
 bool Names(std::string_view text, const std::string& name) {
@@ -63,22 +62,42 @@ uint64_t TokenLimit(const Ordered& request) {
   return 0;
 }
 
-// The largest number in the error that is below the rejected token limit, or 0. If the server
-// rejects this number too, the next error leads to a smaller one.
-uint64_t NamedMaximum(std::string_view words, long status, uint64_t rejected) {
+std::set<uint64_t> NumbersInError(std::string_view words, long status) {
   // Numbers in the names of models do not count.
   static const re2::RE2 number("(?:^|[^-.\\w])([0-9]{1,3}(?:,[0-9]{3})+\\b|[0-9]+\\b)");
   re2::StringPiece left(words.data(), words.size());
-  uint64_t maximum = 0;
+  std::set<uint64_t> numbers;
   std::string digits;
   while (re2::RE2::FindAndConsume(&left, number, &digits)) {
     std::erase(digits, ',');
-    uint64_t value = 0;
-    const bool counts = absl::SimpleAtoi(digits, &value) && value >= kSmallestTokenLimit &&
-                        value < rejected && value != static_cast<uint64_t>(status);
-    if (counts) maximum = std::max(maximum, value);
+    if (uint64_t value = 0; absl::SimpleAtoi(digits, &value)) numbers.insert(value);
+  }
+  numbers.erase(static_cast<uint64_t>(status));
+  return numbers;
+}
+
+// The largest number in the error that is below the rejected token limit, or 0. If the server
+// rejects this number too, the next error leads to a smaller one.
+uint64_t NamedMaximum(std::string_view words, long status, uint64_t rejected) {
+  uint64_t maximum = 0;
+  for (const uint64_t value : NumbersInError(words, status)) {
+    if (value >= kSmallestTokenLimit && value < rejected) maximum = value;
   }
   return maximum;
+}
+
+// The budget for thoughts that extra_body sets, or 0. Each provider has another place for it.
+uint64_t ThinkingBudget(const Ordered& object) {
+  uint64_t budget = 0;
+  for (const auto& member : object.items()) {
+    const Ordered& value = member.value();
+    if (value.is_object() && member.key() != "response_format") {
+      budget = std::max({budget, ThinkingBudget(value), TokenLimit(value)});
+    } else if (value.is_number_unsigned() && ContainsAny(LowerCase(member.key()), {"budget"})) {
+      budget = std::max(budget, value.get<uint64_t>());
+    }
+  }
+  return budget;
 }
 
 bool HasSystemMessage(const Ordered& request) {
@@ -243,6 +262,37 @@ std::optional<Rejection> FindRejection(const Json& error, std::string_view words
     rejection.lasting = rejection.limit > 0 && status != 402;
   }
   return rejection;
+}
+
+std::optional<Rejection> FindLowLimit(std::string_view words, long status, const Ordered& request) {
+  constexpr uint64_t kFirstGuess = 4'096, kMaxBudget = 262'144;
+  static const std::string limit = "max[_ ]?(?:completion|output)?[_ ]?tokens";
+  static const re2::RE2 names_limit(limit);
+  static const re2::RE2 names_budget("(?:think|reason|thought).{0,20}budget|budget_?tokens");
+  static const re2::RE2 too_low(
+      Concat(limit, ".{0,40}(?:too small|too low|below (?:the )?min|(?:must|should|to) (?:be )?",
+             "(?:greater|larger|higher|more|above|at least|exceed|>))|",
+             "(?:higher|larger|increase|raise|than the minimum of \\d+)\\W+(?:the )?", limit));
+  const auto has = [&](const re2::RE2& pattern) {
+    return re2::RE2::PartialMatch({words.data(), words.size()}, pattern);
+  };
+  const uint64_t sent = TokenLimit(request);
+  std::set<uint64_t> numbers = NumbersInError(words, status);
+  numbers.erase(sent);
+  numbers.erase(numbers.upper_bound(kMaxBudget), numbers.end());
+  const auto above = numbers.upper_bound(sent);
+  const bool of_budget = has(names_budget) && has(names_limit) &&
+                         (has(too_low) || !ContainsAny(words, {"context", "maximum", "too large",
+                                                               "support", "unknown", "one of"}));
+  // A range such as "at least 1 and at most 8192" can also reject a limit that is too high.
+  const bool of_minimum = has(too_low) && sent > 0 && above == numbers.begin();
+  if (status == 429 || (!of_budget && !of_minimum)) return std::nullopt;
+  uint64_t value = of_budget ? ThinkingBudget(request) : 0;
+  if (value == 0 || value < sent) {
+    value = above != numbers.end() ? *above : std::max(kFirstGuess, 2 * sent);
+  }
+  // Without a budget or a number, the cause can be this question.
+  return Rejection{kTokenLimitLow, of_budget || !numbers.empty(), {}, std::min(value, kMaxBudget)};
 }
 
 // For example "prompt token count of 9000 exceeds the limit", but not a rate limit.

@@ -1,9 +1,9 @@
 #include "node/llm/reply_body.h"
 
 #include <algorithm>
+#include <cmath>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "node/json/reader.h"
 #include "node/llm/json_text.h"
@@ -14,44 +14,24 @@ namespace {
 
 using Json = nlohmann::json;
 
-std::optional<Json> Parse(std::string_view text) {
-  Json json = ParseJson<Json>(WithArgumentsAsText(text));
-  if (json.is_discarded()) return std::nullopt;
-  return json;
+constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+
+// Some servers write 120.0 or "120".
+void MakeCountsWhole(Json& usage) {
+  if (usage.is_object()) {
+    for (Json& member : usage) MakeCountsWhole(member);
+    return;
+  }
+  const Json value = usage.is_string() ? ParseJson<Json>(usage.get<std::string>()) : usage;
+  const double count = value.is_number() ? value.get<double>() : -1;
+  if (count >= 0 && count < 1e15 && count == std::floor(count)) {
+    usage = static_cast<uint64_t>(count);
+  }
 }
 
 std::string_view WithoutPrefix(std::string_view text, std::string_view prefix) {
   if (text.starts_with(prefix)) text.remove_prefix(prefix.size());
   return text;
-}
-
-// The JSON objects of a body that has one in each line. Comments, other fields of server-sent
-// events and the final [DONE] hold none.
-std::optional<std::vector<Json>> ParseLines(std::string_view body) {
-  std::vector<Json> objects;
-  while (!body.empty()) {
-    const size_t end = std::min(body.find('\n'), body.size());
-    std::string_view line = Trim(body.substr(0, end));
-    body.remove_prefix(std::min(end + 1, body.size()));
-    if (line.starts_with(':') || line.starts_with("event:") || line.starts_with("id:") ||
-        line.starts_with("retry:")) {
-      continue;
-    }
-    line = Trim(WithoutPrefix(line, "data:"));
-    if (line.empty() || line == "[DONE]") continue;
-    auto object = Parse(line);
-    if (!object.has_value()) return std::nullopt;
-    objects.push_back(*std::move(object));
-  }
-  if (objects.empty()) return std::nullopt;
-  return objects;
-}
-
-void AppendText(const Json& from, const char* name, Json& to) {
-  const auto part = from.find(name);
-  if (part == from.end() || !part->is_string()) return;
-  if (!to.contains(name)) to[name] = "";
-  to[name].get_ref<std::string&>() += part->get_ref<const std::string&>();
 }
 
 // The first choice of a chunk, or null.
@@ -61,40 +41,88 @@ const Json* FirstChoice(const Json& chunk) {
   return choices->front().is_object() ? &choices->front() : nullptr;
 }
 
-Json JoinChunks(const std::vector<Json>& chunks) {
-  Json message = Json::object();
-  Json whole = {{"choices", Json::array()}};
-  Json finish_reason = "error";
-  for (const Json& chunk : chunks) {
-    if (!chunk.is_object()) continue;
-    if (const auto error = chunk.find("error"); error != chunk.end() && !error->is_null()) {
-      return chunk;
-    }
-    for (const char* name : {"model", "usage"}) {
-      if (const auto value = chunk.find(name); value != chunk.end() && !value->is_null()) {
-        whole[name] = *value;
-      }
-    }
+// Joins the chunks of a stream. The memory depends on their text, and not on their number.
+class JoinedChunks {
+ public:
+  void Add(Json chunk) {
+    if (failed_) return;
     const Json* choice = FirstChoice(chunk);
-    if (choice == nullptr) continue;
-    if (const auto reason = choice->find("finish_reason");
-        reason != choice->end() && reason->is_string()) {
-      finish_reason = *reason;
+    failed_ = MemberAt(chunk, {"error"}) != nullptr;
+    for (const char* name : {"model", "usage"}) {
+      if (const Json* value = MemberAt(chunk, {name})) whole_[name] = *value;
     }
-    const auto delta = choice->find("delta");
-    if (delta == choice->end() || !delta->is_object()) continue;
-    for (const char* name : {"content", "reasoning_content", "reasoning", "refusal"}) {
-      AppendText(*delta, name, message);
+    if (choice != nullptr) AddChoice(*choice);
+    const bool alone = ++chunks_ == 1 && (choice == nullptr || !choice->contains("delta") ||
+                                          MemberAt(*choice, {"message"}) != nullptr);
+    unchanged_ = failed_ || alone ? std::move(chunk) : Json();
+  }
+
+  // Each line has one chunk, except comments, other fields of server-sent events and [DONE].
+  absl::Status AddLines(std::string_view body) {
+    while (!body.empty()) {
+      const size_t end = std::min(body.find('\n'), body.size());
+      std::string_view line = Trim(body.substr(0, end));
+      body.remove_prefix(std::min(end + 1, body.size()));
+      if (line.starts_with(':') || line.starts_with("event:") || line.starts_with("id:") ||
+          line.starts_with("retry:")) {
+        continue;
+      }
+      line = Trim(WithoutPrefix(line, "data:"));
+      if (line.empty() || line == "[DONE]") continue;
+      Json chunk;
+      if (auto status = ReadJson(WithArgumentsAsText(line), chunk); !status.ok()) return status;
+      Add(std::move(chunk));
+    }
+    return absl::OkStatus();
+  }
+
+  bool empty() const { return chunks_ == 0; }
+
+  // `part`: "message" for a completion, "delta" for one chunk that replaces all.
+  Json Result(const char* part) const {
+    if (!unchanged_.is_null()) return unchanged_;
+    Json whole = whole_;
+    whole["choices"].push_back({{part, message_}, {"finish_reason", finish_reason_}});
+    return whole;
+  }
+
+ private:
+  void AddChoice(const Json& choice) {
+    const Json* reason = MemberAt(choice, {"finish_reason"});
+    if (reason != nullptr && reason->is_string()) finish_reason_ = *reason;
+    const Json* delta = MemberAt(choice, {"delta"});
+    if (delta == nullptr) return;
+    for (const char* name : {"content", "reasoning_content", "reasoning", "thinking", "refusal"}) {
+      const Json* part = MemberAt(*delta, {name});
+      if (part == nullptr) continue;
+      if (!message_.contains(name)) message_[name] = "";
+      message_[name].get_ref<std::string&>() += ContentText(part);
     }
     if (const Json* parts = MemberAt(*delta, {"tool_calls"})) {
-      AppendCalls(*parts, message["tool_calls"]);
+      AppendCalls(*parts, message_["tool_calls"]);
     }
   }
-  whole["choices"].push_back({{"message", message}, {"finish_reason", finish_reason}});
-  return whole;
-}
+
+  Json whole_ = Json::object(), message_ = Json::object(), finish_reason_ = "error";
+  Json unchanged_;  // an error, or a whole completion as the only chunk
+  size_t chunks_ = 0;
+  bool failed_ = false;
+};
 
 }  // namespace
+
+std::string ContentText(const Json* content) {
+  if (content == nullptr) return "";
+  if (content->is_string()) return content->get<std::string>();
+  std::string text;
+  if (content->is_array()) {
+    for (const Json& part : *content) text += ContentText(&part);
+  } else if (const Json* type = MemberAt(*content, {"type"});
+             type == nullptr || *type == "" || *type == "text" || *type == "output_text") {
+    text = ContentText(MemberAt(*content, {"text"}));
+  }
+  return text;
+}
 
 const Json* MemberAt(const Json& json, std::initializer_list<const char*> path) {
   const Json* at = &json;
@@ -119,7 +147,8 @@ void AppendCalls(const Json& parts, Json& calls) {
       is_new = index != nullptr && calls.back()["index"] != *index;
     } else if (!is_new) {
       const Json& known = calls.back()["function"];
-      const std::string text = known["arguments"].is_string() ? known["arguments"] : "{}";
+      std::string_view text = "{}";
+      if (known["arguments"].is_string()) text = known["arguments"].get_ref<const std::string&>();
       is_new = id == nullptr || calls.back()["id"] != *id || known["name"] != *name ||
                (text.ends_with('}') && CheckJson(text).ok());
     }
@@ -139,24 +168,34 @@ void AppendCalls(const Json& parts, Json& calls) {
   }
 }
 
-std::optional<Json> ReadReplyBody(std::string_view body) {
-  body = Trim(WithoutPrefix(body, "\xEF\xBB\xBF"));
+absl::Status ReadReplyBody(std::string_view body, Json& reply) {
+  body = Trim(WithoutPrefix(body, kByteOrderMark));
   for (const std::string_view end : {"[DONE]", "data:"}) {
     if (body.ends_with(end)) body = Trim(body.substr(0, body.size() - end.size()));
   }
-  std::vector<Json> objects;
-  if (auto whole = Parse(body)) {
-    if (!whole->is_array()) return whole;
-    objects.assign(whole->begin(), whole->end());
-  } else if (auto lines = ParseLines(body)) {
-    objects = *std::move(lines);
+  Json whole;
+  JoinedChunks chunks;
+  if (absl::Status status = ReadJson(WithArgumentsAsText(body), whole); !status.ok()) {
+    const absl::Status of_lines = chunks.AddLines(body);
+    const bool is_stream = !chunks.empty() || body.find_first_of("{[") != 0;
+    if (!of_lines.ok()) return is_stream ? of_lines : status;
+  } else if (whole.is_array()) {
+    for (Json& chunk : whole) chunks.Add(std::move(chunk));
+  } else if (!whole.is_null()) {
+    chunks.Add(std::move(whole));
   }
-  if (objects.empty()) return std::nullopt;
-  if (objects.size() == 1) {
-    const Json* choice = objects[0].is_object() ? FirstChoice(objects[0]) : nullptr;
-    if (choice == nullptr || !choice->contains("delta")) return std::move(objects[0]);
-  }
-  return JoinChunks(objects);
+  if (chunks.empty()) return absl::InvalidArgumentError("expected a JSON object");
+  reply = chunks.Result("message");
+  if (reply.contains("usage")) MakeCountsWhole(reply["usage"]);
+  return absl::OkStatus();
+}
+
+void CompactStream(std::string& body) {
+  const size_t end = body.rfind('\n');
+  if (end == body.npos) return;
+  JoinedChunks chunks;
+  if (!chunks.AddLines(WithoutPrefix({body.data(), end}, kByteOrderMark)).ok()) return;
+  body = Concat(chunks.empty() ? "" : chunks.Result("delta").dump(), body.substr(end));
 }
 
 }  // namespace decentd::llm

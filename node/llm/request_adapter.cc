@@ -1,5 +1,6 @@
 #include "node/llm/request_adapter.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "node/llm/bounded_json.h"
@@ -32,6 +33,16 @@ Ordered RequestAdapter::Render(const OpenAiBackend& options, const ModelCall& ca
     all.Merge(learnt->second);
   }
   Ordered request = ChatRequest(options, call);
+  if (!call.likelihood_of && changes.stream.value_or(streamed_.contains(options.model))) {
+    all.Learn({"stream", false, ""}, request);
+  }
+  if (call.judge && call.sampling.max_tokens && *call.sampling.max_tokens < judge_tokens_) {
+    for (const char* name : {"max_tokens", "max_completion_tokens"}) {
+      // Another value is the operator's, from extra_body.
+      const auto limit = request.find(name);
+      if (limit != request.end() && *limit == *call.sampling.max_tokens) *limit = judge_tokens_;
+    }
+  }
   // With a form, the model could not write the calls that the prompt describes.
   if (all.RejectsTools() && request.contains("tools")) request.erase("response_format");
   if (RequestsJson(call) && (all.RejectsSchema() || !request.contains("response_format"))) {
@@ -74,10 +85,18 @@ void RequestAdapter::Remember(const std::string& model, const CallAdaptations& c
   std::lock_guard lock(mutex_);
   Adaptations& adaptations = by_model_[model];
   adaptations.Merge(changes.trial);
+  if (changes.stream == true) streamed_.insert(model);
   // One reply that lost its text can be chance.
   if (!changes.without_form.empty() && !lost_texts_.insert(model).second) {
     adaptations.OmitForm(changes.without_form);
   }
+}
+
+void RequestAdapter::RememberJudgement(const Usage& usage) {
+  constexpr uint64_t kMinThinkingTokens = 2'048, kMaxCountedTokens = 50'000;
+  const uint64_t used = std::min(usage.completion_tokens.value_or(0), kMaxCountedTokens);
+  if (used < kMinThinkingTokens) return;
+  judge_tokens_ = std::max(judge_tokens_, static_cast<uint32_t>(2 * used));
 }
 
 std::vector<std::string> RequestAdapter::Lines() const {
@@ -85,6 +104,9 @@ std::vector<std::string> RequestAdapter::Lines() const {
   std::vector<std::string> lines;
   for (const auto& [model, adaptations] : by_model_) {
     for (const std::string& line : adaptations.Lines()) lines.push_back(Concat(model, ": ", line));
+  }
+  for (const std::string& model : streamed_) {
+    lines.push_back(Concat(model, ": stream: on (a gateway timed out)"));
   }
   return lines;
 }

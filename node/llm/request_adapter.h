@@ -4,6 +4,7 @@
 
 #include <map>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -20,6 +21,7 @@ struct CallAdaptations {
   Adaptations own;           // to what the server rejects of this call only
   Adaptations trial;         // for all calls of the model, if this one succeeds
   std::string without_form;  // why the call requests no form any more; empty if it may
+  std::optional<bool> stream;  // true after a gateway's timeout; false if the server rejected this
 };
 
 class RequestAdapter {
@@ -41,13 +43,18 @@ class RequestAdapter {
   // proves little: it can repeat what an answer says.
   void Remember(const std::string& model, const CallAdaptations& changes);
 
+  // A judge that thought for long gets enough tokens in the first request of later calls.
+  void RememberJudgement(const Usage& usage);
+
   // One for each change, such as `gpt-5: temperature: omitted ("Unsupported value")`. Thread-safe.
   std::vector<std::string> Lines() const;
 
  private:
-  mutable std::mutex mutex_;                   // guards by_model_, which only one thread changes
+  mutable std::mutex mutex_;                   // guards by_model_ and streamed_; one writer
   std::map<std::string, Adaptations> by_model_;
   std::set<std::string> lost_texts_;  // models that lost the text of a reply in a requested form
+  std::set<std::string> streamed_;    // models behind a gateway with a short timeout
+  uint32_t judge_tokens_ = 0;         // the minimum token limit of judgements
 };
 
 }  // namespace decentd::llm

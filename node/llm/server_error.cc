@@ -195,6 +195,7 @@ ReplyProblem ReadServerError(const HttpReply& reply, const Json& body, const Ord
        ContainsAny(codes, {"invalid_", "not_found", "authentication", "permission"}))) {
     return is(ProblemKind::kPermanent);
   }
+  if (auto rejection = FindLowLimit(words, status, request)) return rejects(*std::move(rejection));
   switch (FindTooLong(error, words, status, request)) {
     case TooLong::kPrompt:
       return is(ProblemKind::kPromptTooLong);

@@ -2,9 +2,12 @@
 
 #include <gmock/gmock.h>
 
+#include <random>
+
 #include "node/llm/exec_wire.h"
 #include "node/llm/make_models.h"
 #include "node/llm/openai_wire.h"
+#include "node/llm/reply_body.h"
 #include "tests/llm/openai_testing.h"
 
 namespace decentd::llm {
@@ -202,6 +205,100 @@ TEST_F(OpenAiTest, UnreadableRepliesAreUnusable) {
   for (const std::string& body : bodies) {
     Serve([&](const auto&, int) { return Response{200, body, "", false}; });
     EXPECT_EQ(AbstainOf(Complete()).reason, AbstainReason::kReplyUnusable) << body.substr(0, 50);
+  }
+}
+
+std::string StreamEvent(const std::string& delta, const std::string& reason = "null") {
+  return R"(data: {"choices":[{"delta":)" + delta + R"(,"finish_reason":)" + reason + "}]}\r\n\r\n";
+}
+
+TEST_F(OpenAiTest, TheSizeLimitOfAStreamAppliesToItsText) {
+  const auto stream_of = [&](const std::string& event) {
+    std::string body;
+    for (int i = 0; i < 4'500; ++i) body += event;
+    body += StreamEvent(R"({"content":[{"type":"text","text":"!"}]})", R"("stop")");
+    Serve([body](const auto&, int) { return Response{200, body, "", false}; });
+    return Complete();
+  };
+  const std::string comment = ":" + std::string(3'000, '.') + "\n";
+  EXPECT_EQ(TextOf(stream_of(StreamEvent(R"({"content":"a"})") + comment)),
+            std::string(4'500, 'a') + "!");
+  const json thought = {{"reasoning", std::string(kMaxModelReplyBytes / 4'400, 'a')}};
+  EXPECT_EQ(AbstainOf(stream_of(StreamEvent(thought.dump()))).reason,
+            AbstainReason::kReplyUnusable);
+}
+
+TEST(ReplyBodyTest, CompactingAStreamAnywhereKeepsItsMeaning) {
+  const std::vector<std::string> events = {
+      StreamEvent(R"({"content":"ä\n"})"),
+      StreamEvent(R"({"reasoning_content":"hm","content":null})"),
+      StreamEvent(R"({"tool_calls":[{"index":0,"id":"a","function":{"name":"f"}}]})"),
+      StreamEvent(R"({"tool_calls":[{"index":0,"function":{"arguments":"{"}}]})"),
+      StreamEvent(R"({"tool_calls":[{"index":0,"function":{"arguments":"}"}}]})"),
+      StreamEvent(R"({"tool_calls":[{"function":{"name":"g","arguments":{"x":1}}}]})"),
+      StreamEvent("{}", R"("stop")"),
+      "data: {\"choices\":[],\"model\":\"m\",\"usage\":{\"prompt_tokens\":7}}\n",
+      "data: {\"error\":\"overloaded\"}\n",
+      ": waiting\n",
+      "data: [DONE]\n"};
+  std::mt19937 random(1);
+  for (int run = 0; run < 300; ++run) {
+    std::string body = run % 2 == 0 ? "\xEF\xBB\xBF" : "", compacted;
+    for (int i = 0; i < 8; ++i) body += events[random() % events.size()];
+    for (const char byte : body) {
+      compacted += byte;
+      if (random() % 150 == 0) CompactStream(compacted);
+    }
+    json expected, found;
+    ASSERT_TRUE(ReadReplyBody(body, expected).ok()) << body;
+    ASSERT_TRUE(ReadReplyBody(compacted, found).ok()) << compacted;
+    ASSERT_EQ(found, expected) << body;
+  }
+}
+
+TEST(ReplyBodyTest, DeepJsonExceedsALimitInEachForm) {
+  const std::string deep = std::string(100'000, '[') + std::string(100'000, ']');
+  for (const std::string& body : {deep, "{\n\"usage\":" + deep + "}", StreamEvent(deep)}) {
+    json reply;
+    EXPECT_TRUE(absl::IsOutOfRange(ReadReplyBody(body, reply))) << body.substr(0, 20);
+  }
+}
+
+TEST_F(OpenAiTest, WholeCountsOfTokensAreReadInEachSpelling) {
+  const auto read = [&](const std::string& count) {
+    const std::string body =
+        R"({"choices":[{"message":{"content":"x"}}],"usage":{"prompt_tokens":)" + count + "}}";
+    Serve([body](const auto&, int) { return Response{200, body, "", false}; });
+    return std::get<Completion>(Complete()).usage.prompt_tokens;
+  };
+  for (const char* count : {"120.0", "1.2e2", "\"120\""}) EXPECT_EQ(read(count), 120u) << count;
+  for (const char* count : {"120.5", "-1", "1e30", "\"many\"", "true", "[1]"}) {
+    EXPECT_EQ(read(count), std::nullopt) << count;
+  }
+}
+
+TEST_F(OpenAiTest, ATokenLimitMovesInTheDirectionOfTheError) {
+  // The server never accepts a limit. Returns the one of the second request.
+  const auto after = [&](const std::string& message) {
+    const json error = {{"error", {{"message", message}}}};
+    Serve([error](const auto&, int) { return Response{400, error.dump(), "", false}; });
+    options_.max_tokens = 1'000;
+    EXPECT_TRUE(std::holds_alternative<CallFailure>(Complete()));
+    EXPECT_LE(server_->requests().size(), 10u) << message;
+    return json::parse(server_->requests().at(1).body)["max_tokens"].get<int>();
+  };
+  EXPECT_EQ(after("max_completion_tokens [1000] must be greater than thinking_budget [8192]"), 9192);
+  EXPECT_EQ(after("The reasoning budget (2,048) cannot exceed max_tokens"), 3048);
+  EXPECT_EQ(after("'max_output_tokens' is below minimum value. Expected >= 1024, got 1000"), 2024);
+  EXPECT_GT(after("budget_tokens must be less than max_tokens"), 1000);
+  EXPECT_GT(after("The message is not finished. Try again with higher max_tokens."), 1000);
+  EXPECT_EQ(after("max_tokens must be at least 1 and at most 512"), 512);
+  EXPECT_EQ(after("max_tokens must not exceed 512"), 512);
+  EXPECT_LT(after("max_tokens and the thinking budget exceed the context length"), 1000);
+  for (const char* extra : {R"({"thinking":{"budget_tokens":9000}})", R"({"thinking_budget":9000})",
+                            R"({"reasoning":{"max_tokens":9000}})"}) {
+    options_.extra_body = extra;
+    EXPECT_EQ(after("max_tokens must exceed the thinking budget"), 10'000) << extra;
   }
 }
 

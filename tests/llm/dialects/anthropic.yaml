@@ -37,3 +37,24 @@ examples:
     exchange:
       - body: {choices: [{message: {role: assistant, content: Canb}, finish_reason: max_tokens}]}
     result: {text: Canb, finish_reason: length}
+
+  - about: The token limit must exceed a thinking budget that a gateway sets.
+    each_call: [{max_tokens: 1000}, {max_tokens: 500}, {max_tokens: 20000}, {}]
+    exchange:
+      - &below_budget
+        status: 400
+        body: {error: {message: "`max_tokens` must be greater than `thinking.budget_tokens`."}}
+      - *below_budget
+      - {request: {max_tokens: 11192}, answer: Canberra.}
+      - {request: {max_tokens: 10692}, answer: Canberra.}
+      - {request: {max_tokens: 20000}, answer: Canberra.}
+      - {request: {max_tokens: null}, answer: Canberra.}
+    result: {text: Canberra.}
+    learnt: ["max_tokens: raised above 10192"]
+
+  - about: The gateway's default limit is below the budget.
+    exchange:
+      - *below_budget
+      - {request: {max_tokens: 8192}, answer: Canberra.}
+    result: {text: Canberra.}
+    learnt: ["max_tokens: raised above 4096"]

@@ -172,3 +172,27 @@ examples:
         answer: "{}"
     result: {text: "{}"}
     learnt: ["response_format: schema without bounds"]
+
+  - about: A gateway ends silent requests, so the node requests streams.
+    calls: 2
+    exchange:
+      - {status: 524, body: "<html>A timeout occurred</html>"}
+      - {request: {stream: true}, answer: Canberra.}
+      - {request: {stream: true}, answer: Canberra.}
+    result: {text: Canberra.}
+    learnt: ["stream: on"]
+
+  - about: A gateway timed out, but the server rejects streams.
+    exchange:
+      - {status: 504, body: "<html>Gateway Time-out</html>"}
+      - {status: 400, body: {error: {message: "This account may not stream.", param: stream}}}
+      - {request: {stream: false}, answer: Canberra.}
+    result: {text: Canberra.}
+
+  - about: A judge that thought for long gets more tokens later. Answers keep their limit.
+    each_call: [{max_tokens: 70000, schema: {}}, {max_tokens: 4500, schema: {}}, {max_tokens: 100}]
+    exchange:
+      - body: {choices: [{message: {content: Canberra.}}], usage: {completion_tokens: 30000}}
+      - {request: {max_tokens: 60000}, answer: Canberra.}
+      - {request: {max_tokens: 100}, answer: Canberra.}
+    result: {text: Canberra.}
