@@ -1,18 +1,48 @@
 // Computes the ranking from the agreed answers and score sheets (docs/SPEC.md, section 8). The
 // integers and the digest are equal to those of the nodes.
+import { GuardedDuels } from './guarded_duels.js';
 import { rank, resultDigest, sheetDistances, shownScores } from './ranking.js';
 import { RULES } from './roster.js';
 import { duelsContested, scoresBy } from './rules.js';
 import { ScoreTable } from './score_table.js';
 
-// `input`: see ScoreTable.of; at least one answer and one sheet. `rule` is a number, and can differ
-// from the rule of the roster. Resolves to {scores, ranking, shownScores, tie, contested,
-// sheetDistance, digest}. Scores and distances are in the order of the input; `ranking` has
-// positions in the input, best first. `tie` is the number of different texts with the best score, 0
+const MEDIAN_OF_TOTALS = RULES.indexOf('median_of_totals');
+
+// `input`: see inputOf; at least one answer and one sheet. `rule` is a number, and can differ
+// from the rule of the roster. Resolves to {scores, ranking, shownScores, tie, contested, losses,
+// sheetDistance, digest}. Scores, losses and distances are in the order of the input; `ranking` has
+// positions in the input, best first. `tie` is the number of different answers in the lot, 0
 // if there is only one. `contested`: whether faulty judges can have decided the round, null if
 // unknown (node/core/aggregate.h).
 export async function aggregate(roster, rule, input) {
   const table = await ScoreTable.of(roster, input);
+  const result = RULES[rule] === 'guarded_duels' ? await byGuardedDuels(roster, input, table)
+                                                 : await byScores(rule, input, table);
+  return {
+    ...result,
+    sheetDistance: sheetDistances(table, result.shownScores),
+    digest: await resultDigest(rule, result.scores, result.ranking),
+  };
+}
+
+async function byGuardedDuels(roster, input, table) {
+  const duels = await GuardedDuels.of(roster, input, table);
+  const { scores, ranking } = duels;
+  const winner = ranking[0];
+  const losses = input.answers.map((_, i) => duels.lossOf(i));
+  const best = new Set(input.answers.filter((_, i) => i === winner || losses[i] === 'lot')
+      .map(({ result }) => result)).size;
+  return {
+    scores,
+    ranking,
+    shownScores: shownScores(MEDIAN_OF_TOTALS, table, scoresBy(MEDIAN_OF_TOTALS, table), winner),
+    tie: best > 1 ? best : 0,
+    contested: table.faulty > 0 ? !duels.isSettled(table.faulty) : null,
+    losses,
+  };
+}
+
+async function byScores(rule, input, table) {
   const scores = scoresBy(rule, table);
   const ranking = await rank(input, scores);
   const winner = ranking[0];
@@ -27,7 +57,6 @@ export async function aggregate(roster, rule, input) {
     shownScores: shown,
     tie: best > 1 ? best : 0,
     contested: RULES[rule] === 'duels' && table.faulty > 0 ? duelsContested(table, winner, rivals) : null,
-    sheetDistance: sheetDistances(table, shown),
-    digest: await resultDigest(rule, scores, ranking),
+    losses: scores.map(() => null),
   };
 }

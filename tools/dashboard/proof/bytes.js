@@ -30,8 +30,13 @@ export class ByteReader {
   // A BigInt, because doubles are exact only up to 2^53.
   u64(what) { return BigInt(this.u32(what)) << 32n | BigInt(this.u32(what)); }
   block(what) { return this.raw(this.u32(what), what); }  // u32 length and that many bytes
-  // u16 length and ASCII. Other bytes become characters that later checks for ASCII reject.
-  text(what) { return new TextDecoder('latin1').decode(this.raw(this.u16(what), what)); }
+  // u16 length and UTF-8.
+  text(what) {
+    const bytes = this.raw(this.u16(what), what);
+    const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
+    if (!equal(new TextEncoder().encode(text), bytes)) this.fail(`expected ${what} in UTF-8`);
+    return text;
+  }
 }
 
 export class ByteWriter {
@@ -74,7 +79,7 @@ export function concat(...parts) {
   return all;
 }
 
-// Negative, 0 or positive. Compares unsigned bytes; a prefix comes before the longer string.
+// Negative, 0 or positive. Compares lists of bytes or numbers; a prefix comes before the longer list.
 export function compare(a, b) {
   const common = Math.min(a.length, b.length);
   for (let i = 0; i < common; ++i) {

@@ -11,7 +11,7 @@ export async function candidateSlot(answer, i) {
 }
 
 // The digest of an answer without its metadata.
-async function textDigest({ text, toolCalls }) {
+export async function textDigest({ text, toolCalls }) {
   const digestOf = (part) => sha256(new TextEncoder().encode(part));
   const digest = await digestOf(text);
   if (toolCalls.length === 0) return digest;

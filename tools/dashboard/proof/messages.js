@@ -4,8 +4,8 @@
 import { DIGEST_BYTES } from './digest.js';
 import {
   KEY_BYTES, MAX_ABSTAIN_DETAIL_BYTES, MAX_BINARY_ROUND, MAX_CANDIDATES, MAX_DEADLINE_MS,
-  MAX_MODEL_NAME_BYTES, MAX_NODES, MAX_QUERY_MESSAGES, MAX_SCORE, MAX_STOP_STRINGS, NONCE_BYTES,
-  maxVotesBodies,
+  MAX_MODEL_NAME_BYTES, MAX_NODES, MAX_QUERY_MESSAGES, MAX_REASON_BYTES, MAX_SCORE,
+  MAX_STOP_STRINGS, NONCE_BYTES, maxVotesBodies,
 } from './limits.js';
 import * as pb from './protobuf.js';
 import { PHASE_ANSWER, PHASE_SHEET, hasRole } from './roster.js';
@@ -35,7 +35,7 @@ const QUERY = pb.schema({
   sheetSoftMs: [6, pb.uint32], sheetHardMs: [7, pb.uint32],
   nonce: [8, pb.bytes], expiryUnixMs: [9, pb.int64], committee: [10, pb.uint32],
   tools: [11, TOOLS], toolUse: [12, pb.enumeration], oneToolCall: [13, pb.bool],
-  candidates: [14, pb.repeated(ANSWER)],
+  candidates: [14, pb.repeated(ANSWER)], waitForAll: [15, pb.bool],
 });
 const PROPOSE = pb.schema({
   roundId: [1, pb.bytes], phase: [2, pb.enumeration],
@@ -44,6 +44,7 @@ const PROPOSE = pb.schema({
     answers: [1, pb.bytes],
     entries: [2, pb.repeated(pb.message(pb.schema({
       author: [1, pb.uint32], scores: [2, pb.packed(pb.uint32)], declined: [3, pb.bool],
+      reason: [4, pb.string], partial: [5, pb.bool], sameResult: [6, pb.bool],
     })))],
     scorer: [3, pb.string], usage: [4, pb.message(USAGE)],
   }))],
@@ -111,7 +112,7 @@ function readCandidates(candidates = []) {
   return candidates.map(readAnswer);
 }
 
-export function decodeQuery(body) {
+export function decodeQuery(roster, body) {
   const query = pb.parse(QUERY, body);
   if (query === null || query.clientKey?.length !== KEY_BYTES) return null;
   const messages = (query.messages ?? []).map(readMessage);
@@ -121,6 +122,9 @@ export function decodeQuery(body) {
   if (last.role !== 'tool' && (last.role !== 'user' || last.content === '')) return null;
   const offer = readOffer(query);
   if (offer === null) return null;
+  const { waitForAll = false } = query;
+  const hasPolicy = offer.tools.some((tool) => tool.requireAgreed || tool.proseArguments);
+  if (!roster.version3 && (waitForAll || hasPolicy)) return null;
   const candidates = readCandidates(query.candidates);
   if (candidates === null) return null;
   const sampling = readSampling(query.sampling);
@@ -135,7 +139,7 @@ export function decodeQuery(body) {
   return {
     clientKey: query.clientKey, messages, sampling, answerSoftMs, answerHardMs, sheetSoftMs,
     sheetHardMs, nonce: query.nonce, expiryUnixMs: plain(expiryUnixMs), committee,
-    offer, candidates,
+    offer, candidates, waitForAll,
   };
 }
 
@@ -156,13 +160,16 @@ function readSheet(roster, { answers, entries = [], scorer = '', usage }) {
   if (!isDigest(answers) || entries.length === 0 || !isName(scorer)) return null;
   let last = -1;
   const read = [];
-  for (const { author = 0, scores = [], declined = false } of entries) {
+  for (const { author = 0, scores = [], declined = false, ...notes } of entries) {
+    const { reason = '', partial = false, sameResult = false } = notes;
     const isCandidate = author >= MAX_NODES && author < MAX_NODES + MAX_CANDIDATES;
     if (!isCandidate && !isAuthor(roster, PHASE_ANSWER, author)) return null;
     if (author <= last) return null;
     if (scores.length !== roster.criteria.length) return null;
     if (scores.some((score) => score > (declined ? 0 : MAX_SCORE))) return null;
-    read.push({ author, scores, declined });
+    if (utf8Bytes(reason) > MAX_REASON_BYTES) return null;
+    if (!roster.version3 && (reason !== '' || partial || sameResult)) return null;
+    read.push({ author, scores, declined, reason, partial, sameResult });
     last = author;
   }
   return { answers, entries: read, scorer, usage: readUsage(usage) };

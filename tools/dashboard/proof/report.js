@@ -4,11 +4,15 @@
 //
 // Nodes are indices in the roster. `scores`, `shownScores` and `sheetDistance` have the author's
 // index as key, and `ranking` lists authors, best first. `declined` of a sheet lists the authors
-// whose answers the judge's server refused (scores of 0). `aggregate` and `input` are null unless
-// the round is decided.
+// whose answers the judge's server refused (scores of 0). `partial` lists the authors whose answers
+// it scored without reading everything. `reasons`, `losses` and `support` (the authors of the same
+// result) also have the author's index as key. `aggregate` and `input` are null unless the round is
+// decided.
 import { aggregate } from './aggregate.js';
+import { assuranceOf } from './assurance.js';
 import { fromHex, toHex } from './bytes.js';
 import { PHASE_ANSWER, PHASE_SHEET, RULES, authorName } from './roster.js';
+import { supportOf } from './support.js';
 import { DECIDED, OUTCOMES, isZero } from './verdict.js';
 
 const byAuthor = (items, values) =>
@@ -19,6 +23,7 @@ function rosterOf({ roster, clusterId }) {
     clusterId, epoch: roster.epoch, n: roster.n, f: roster.f, quorum: roster.quorum,
     rule: RULES[roster.rule], criteria: roster.criteria, deadlines: roster.deadlines,
     dropSameOwner: roster.dropSameOwner, dropSameFamily: roster.dropSameFamily,
+    version3: roster.version3, minCallScore: roster.minCallScore,
     nodes: roster.nodes.map(({ index, name, key, worker, evaluator, owner, modelFamily }) => (
       { index, name, key: toHex(key), worker, evaluator, owner, modelFamily })),
   };
@@ -45,6 +50,9 @@ function sheetOf(checked, { author, digest, value: { sheet, abstain } }) {
     author, name: roster.nodes[author].name, digest: toHex(digest), usable: Boolean(sheet),
     scores: sheet ? Object.fromEntries(sheet.entries.map((e) => [e.author, e.scores])) : {},
     declined: sheet ? sheet.entries.filter((e) => e.declined).map((e) => e.author) : [],
+    partial: sheet ? sheet.entries.filter((e) => e.partial).map((e) => e.author) : [],
+    reasons: Object.fromEntries(
+        (sheet?.entries ?? []).filter((e) => e.reason !== '').map((e) => [e.author, e.reason])),
     scorer: sheet?.scorer ?? null, usage: sheet?.usage ?? {}, abstain: abstain ?? null,
     distance: result && row >= 0 ? result.sheetDistance[row] : null,
   };
@@ -65,13 +73,17 @@ function verdictOf({ verdict, input }) {
   };
 }
 
-function aggregateOf(rule, input, result) {
+function aggregateOf(roster, rule, input, result) {
+  const authorsAt = (positions) => positions.map((position) => input.answers[position].author);
   return {
     rule: RULES[rule],
-    ranking: result.ranking.map((position) => input.answers[position].author),
+    ranking: authorsAt(result.ranking),
     shownScores: byAuthor(input.answers, result.shownScores),
     tie: result.tie,
     contested: result.contested,
+    losses: byAuthor(input.answers, result.losses),
+    support: byAuthor(input.answers, supportOf(input).map(authorsAt)),
+    assurance: assuranceOf(roster, input, result.ranking[0]),
     sheetDistance: byAuthor(input.sheets, result.sheetDistance),
     digest: toHex(result.digest),
   };
@@ -96,31 +108,30 @@ export function makeReport(checked) {
     decisions: checked.decisions.map((decision) => decisionOf(checked, decision)),
     verdict: verdictOf(checked),
     criteria: roster.criteria,
-    aggregate: isDecided ? aggregateOf(verdict.rule, input, checked.aggregate) : null,
+    aggregate: isDecided ? aggregateOf(roster, verdict.rule, input, checked.aggregate) : null,
     input: isDecided ? {
+      ...input, sheetsDigest: toHex(input.sheetsDigest), roundId: toHex(input.roundId),
       answers: input.answers.map((answer) => ({ ...answer, digest: toHex(answer.digest) })),
-      sheets: input.sheets, sheetsDigest: toHex(input.sheetsDigest), faulty: input.faulty,
     } : null,
     checks: checked.checks,
   };
 }
 
-// The result of each rule for the same score sheets: [{rule, winner (author), ranking, shownScores,
-// tie, contested}], ordered by the rule's number. Empty if the round is not decided. Calls
+// The result of each rule for the same score sheets: the report's `aggregate` with `winner` (an
+// author), ordered by the rule's number. Empty if the round is not decided. Calls
 // onProgress({done, total}) before each rule, and lets the page process events in between.
 export async function compareRules({ roster, input }, onProgress = () => {}) {
   if (input === null) return [];
   const exact = {
-    ...input, sheetsDigest: fromHex(input.sheetsDigest),
+    ...input, sheetsDigest: fromHex(input.sheetsDigest), roundId: fromHex(input.roundId),
     answers: input.answers.map((answer) => ({ ...answer, digest: fromHex(answer.digest) })),
   };
   const compared = [];
   for (let rule = 1; rule < RULES.length; ++rule) {
     onProgress({ done: rule - 1, total: RULES.length - 1 });
     await new Promise((resolve) => { setTimeout(resolve); });
-    const made = aggregateOf(rule, exact, await aggregate(roster, rule, exact));
-    const { ranking, shownScores, tie, contested } = made;
-    compared.push({ rule: made.rule, winner: ranking[0], ranking, shownScores, tie, contested });
+    const made = aggregateOf(roster, rule, exact, await aggregate(roster, rule, exact));
+    compared.push({ ...made, winner: made.ranking[0] });
   }
   return compared;
 }

@@ -4,13 +4,13 @@ import { ByteReader, ByteWriter, compare, equal } from './bytes.js';
 import { sha256 } from './digest.js';
 import { ProofError } from './errors.js';
 import {
-  KEY_BYTES, MAX_CRITERIA, MAX_LABEL_BYTES, MAX_LIFETIME_MS, MAX_NODES, MAX_NODE_NAME_BYTES, faulty,
-  quorum,
+  KEY_BYTES, MAX_CRITERIA, MAX_LABEL_BYTES, MAX_LIFETIME_MS, MAX_NODES, MAX_NODE_NAME_BYTES,
+  MAX_SCORE, faulty, quorum,
 } from './limits.js';
 
 export const RULES = [
   '', 'geometric_median', 'centred_geometric_median', 'duels', 'coordinate_median', 'trimmed_mean',
-  'median_of_totals', 'krum', 'unsafe_mean',
+  'median_of_totals', 'krum', 'unsafe_mean', 'guarded_duels',
 ];
 export const PHASE_ANSWER = 0;
 export const PHASE_SHEET = 1;
@@ -18,10 +18,15 @@ export const PHASE_SHEET = 1;
 const MAGIC = 'decentd/roster';
 const VERSION = 1;
 const VERSION_WITH_PATIENCE = 2;  // only if the values differ from the defaults
+const VERSION_3 = 3;
+const DEFAULT_MIN_CALL_SCORE = 10;  // points
 const DEFAULT_PATIENCE = [30_000, 3];  // minimum in milliseconds, factor
 const DEFAULT_FAULTY = 0xFFFF;
 
 const isPrintable = (text) => /^[ -~]*$/.test(text);
+// Without characters that control a terminal or the direction of text.
+const isLabel = (text) => new TextEncoder().encode(text).length <= MAX_LABEL_BYTES &&
+    !/[\p{Cc}\u2028-\u202e\u2066-\u2069]/u.test(text);
 
 function readDeadlines(in_) {
   return { soft: in_.u32(), hard: in_.u32(), minSoft: in_.u32(), minHard: in_.u32() };
@@ -42,11 +47,11 @@ function readNode(in_, index) {
   };
 }
 
-function isNode(node) {
+function isNode(node, version3) {
   return new RegExp(`^[a-z0-9_.-]{1,${MAX_NODE_NAME_BYTES}}$`).test(node.name) &&
       node.roles >= 1 && node.roles <= 3 &&  // at least one role, no unknown bits
       [node.owner, node.modelFamily].every(
-          (label) => label.length <= MAX_LABEL_BYTES && isPrintable(label));
+          (label) => isLabel(label) && (version3 || isPrintable(label)));
 }
 
 const areDistinct = (items) => new Set(items).size === items.length;
@@ -72,7 +77,8 @@ export async function decodeRoster(bytes) {
   const in_ = new ByteReader(bytes, refuse);
   if (!equal(in_.raw(MAGIC.length), new ByteWriter().ascii(MAGIC).bytes())) refuse();
   const version = in_.u16();
-  if (version !== VERSION && version !== VERSION_WITH_PATIENCE) refuse();
+  if (version < VERSION || version > VERSION_3) refuse();
+  const version3 = version === VERSION_3;
   const epoch = in_.u32();
   const rule = in_.u8();
   const criteria = [];
@@ -86,6 +92,7 @@ export async function decodeRoster(bytes) {
   const faultyEvaluators = in_.u16();
   const drops = in_.u8();
   const patience = version === VERSION ? DEFAULT_PATIENCE : [in_.u32(), in_.u32()];
+  const [minCallScore, options] = version3 ? [in_.u8(), in_.u32()] : [DEFAULT_MIN_CALL_SCORE, 0];
   const n = in_.u16();
   if (n < 1 || n > MAX_NODES) refuse();
   const nodes = [];
@@ -95,17 +102,19 @@ export async function decodeRoster(bytes) {
   const workers = nodes.filter((node) => node.worker).length;
   const evaluators = nodes.filter((node) => node.evaluator).length;
   // Version 2 is only valid with other values than the defaults.
-  const isValid = (version === VERSION) === equal(patience, DEFAULT_PATIENCE) && patience[0] > 0 &&
+  const isValid = !(version === VERSION_WITH_PATIENCE && equal(patience, DEFAULT_PATIENCE)) &&
+      patience[0] > 0 && minCallScore >= 1 && minCallScore <= MAX_SCORE / 1000 && options === 0 &&
+      (version3 || RULES[rule] !== 'guarded_duels') &&
       rule >= 1 && rule < RULES.length && areCriteria(criteria) &&
       areDeadlines(deadlines.answer) && areDeadlines(deadlines.sheet) && absentAfterMs > 0 &&
       hintBaseMs > 0 && longestLifetimeMs > 0n && longestLifetimeMs <= MAX_LIFETIME_MS &&
-      roundsPerSponsor > 0 && drops <= 3 && nodes.every(isNode) &&
+      roundsPerSponsor > 0 && drops <= 3 && nodes.every((node) => isNode(node, version3)) &&
       areDistinct(nodes.map((node) => node.name)) &&
       areDistinct(nodes.map((node) => String(node.key))) &&
       isFaulty(faultyWorkers, n, workers) && isFaulty(faultyEvaluators, n, evaluators);
   if (!isValid) refuse();
   return {
-    epoch, rule, criteria, deadlines, absentAfterMs, hintBaseMs,
+    epoch, rule, criteria, deadlines, absentAfterMs, hintBaseMs, version3, minCallScore,
     longestLifetimeMs: Number(longestLifetimeMs),  // exact, because it is at most a year
     roundsPerSponsor, faultyWorkers, faultyEvaluators,
     dropSameOwner: (drops & 1) !== 0, dropSameFamily: (drops & 2) !== 0,

@@ -73,12 +73,12 @@ function duel(table, a, b, judges) {
   ];
 }
 
-// The minimum of each component. They can come from different duels.
-function duelScores(table) {
+// The minimum of each component. They can come from different duels. Only answers that `meet` duel.
+export function duelScores(table, meet = () => true) {
   return answersOf(table).map((i) => {
     let worst = null;
     for (let j = 0; j < table.answers; ++j) {
-      if (j === i) continue;
+      if (j === i || !meet(i, j)) continue;
       const [median, heads] = duel(table, i, j, table.countedForPair(i, j));
       worst = worst ? [Math.min(worst[0], median), Math.min(worst[1], heads)] : [median, heads];
     }

@@ -23,9 +23,7 @@ function tieBetween(roster, judge, author) {
 }
 
 export class ScoreTable {
-  // `input`: {answers: [{author, digest, text}], sheets: [{author, scores}], sheetsDigest, faulty}.
-  // Both lists are ascending by author. `scores` has a list for each answer with a score for each
-  // criterion. `faulty` is f_E, the maximum number of faulty judges.
+  // `input`: see inputOf.
   static async of(roster, input) {
     const lots = await Promise.all(input.sheets.map(({ author }) => sha256(
         new ByteWriter().u16(author).raw(input.sheetsDigest).bytes())));
@@ -38,7 +36,8 @@ export class ScoreTable {
     this.criteria = roster.criteria.length;
     this.faulty = input.faulty;
     this.judgeLots = judgeLots;  // break ties between judges
-    this.marks = Float64Array.from(input.sheets.flatMap(({ scores }) => scores.flat()));
+    this.marks = Float64Array.from(
+        input.sheets.flatMap(({ entries }) => entries.flatMap(({ scores }) => scores)));
     this.ties = input.sheets.flatMap((sheet) => input.answers.map(
         (answer) => tieBetween(roster, sheet.author, answer.author)));
     this.totals = new Float64Array(this.judges * this.answers);

@@ -13,7 +13,7 @@ const CLIENT = 0xFFFFFFFF;
 const AT_A_TIME = 64;
 
 const DECODERS = {
-  query: (_, body) => decodeQuery(body),
+  query: decodeQuery,
   propose: decodePropose,
   votes: decodeVotes,
   decision: (_, body) => decodeDecision(body),

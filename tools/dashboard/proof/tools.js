@@ -1,6 +1,8 @@
 // Tools and their calls in the signed messages (docs/SPEC.md, section 2). All functions return null
 // for invalid values.
-import { MAX_TOOLS, MAX_TOOL_CALLS, MAX_TOOL_CALL_ID_BYTES } from './limits.js';
+import {
+  MAX_PROSE_ARGUMENTS, MAX_TOOLS, MAX_TOOL_CALLS, MAX_TOOL_CALL_ID_BYTES,
+} from './limits.js';
 import * as pb from './protobuf.js';
 
 export const TOOL_CALLS = pb.repeated(pb.message(pb.schema({
@@ -8,6 +10,7 @@ export const TOOL_CALLS = pb.repeated(pb.message(pb.schema({
 })));
 export const TOOLS = pb.repeated(pb.message(pb.schema({
   name: [1, pb.string], description: [2, pb.string], parameters: [3, pb.string],
+  requireAgreed: [4, pb.bool], proseArguments: [5, pb.repeated(pb.string)],
 })));
 
 const isToolName = (name) => /^[!-~]{1,128}$/.test(name);
@@ -34,6 +37,9 @@ export function readOffer({ tools = [], toolUse = 0, oneToolCall = false }) {
   const names = tools.map(({ name = '' }) => name);
   if (tools.length > MAX_TOOLS || !names.every(isToolName)) return null;
   if (new Set(names).size < names.length || toolUse > 2) return null;
+  if (tools.some(({ proseArguments = [] }) => proseArguments.length > MAX_PROSE_ARGUMENTS)) {
+    return null;
+  }
   if (tools.length === 0 && (toolUse !== 0 || oneToolCall)) return null;
   return { tools, toolUse, oneToolCall };
 }

@@ -15,6 +15,7 @@ import { candidateSlot } from './candidates.js';
 import { ZERO_DIGEST, digestOfSet, sha256 } from './digest.js';
 import { requireEd25519 } from './ed25519.js';
 import { ProofError } from './errors.js';
+import { inputOf } from './input.js';
 import { MAX_NODES } from './limits.js';
 import { makeReport } from './report.js';
 import { PHASE_ANSWER, PHASE_SHEET, authorName, decodeRoster, panelsOf } from './roster.js';
@@ -87,7 +88,7 @@ class BundleChecker {
     await this.checkCertificates();
     await this.checkDecisions();
     await this.checkSets();
-    this.checkSheets();
+    await this.checkSheets();
     this.checkVerdict();
     await this.checkAggregate();
   }
@@ -200,9 +201,9 @@ class BundleChecker {
   }
 
   // Also collects the input of the aggregation, without abstentions.
-  checkSheets() {
-    const answers = this.answers.filter(({ value }) => value.answer);
-    const sheets = [];
+  async checkSheets() {
+    this.input = await inputOf(this);
+    const { answers, sheets } = this.input;
     for (const { author, value: { sheet } } of this.sheets) {
       if (!sheet) continue;
       const what = this.slotName({ phase: PHASE_SHEET, author });
@@ -214,16 +215,7 @@ class BundleChecker {
       if (!fits) {
         throw new ProofError('sheets', `${what} does not score exactly the answers of the set`);
       }
-      sheets.push({ author, scores: sheet.entries.map(({ scores }) => scores) });
     }
-    this.input = {
-      // Answers with equal texts and calls count as one (docs/SPEC.md, section 8).
-      answers: answers.map(({ author, digest, value: { answer } }) => (
-        { author, digest, text: JSON.stringify([answer.text, answer.toolCalls]) })),
-      sheets,
-      sheetsDigest: this.verdict.sheets,
-      faulty: this.panels[PHASE_SHEET].faulty,
-    };
     this.passed('sheets', `${sheets.length} scored sheets for ${answers.length} answers`);
   }
 

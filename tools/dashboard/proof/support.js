@@ -1,0 +1,87 @@
+// Counts the members that stand behind an answer: as authors of the same result or the same tool
+// calls, and as judges (docs/SPEC.md, section 8; node/core/aggregate/support.h). Answers are named
+// by their position in the input.
+import { MAX_NODES } from './limits.js';
+
+// How much of an answer's calls is shared. The best value of a round outvotes all others.
+const NO_CALL = 0, SOME_CALLS = 1, EACH_CALL = 2, WHOLE_LIST = 3;
+
+export const countIf = (items, predicate) => items.filter(predicate).length;
+
+// The number of members that make a result or a call shared. A committee does not lower it.
+export const minShared = (roster) => Math.max(roster.f, 1) + 1;
+
+// False for texts, and for the answers that the query contains.
+export const proposesCalls = ({ author, calls }) => calls.length > 0 && author < MAX_NODES;
+
+const keysOf = ({ calls }) => calls.map(({ key }) => key);
+
+// Adds 1 to the key's count, and returns the new count.
+const increment = (counts, key) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key);
+
+// For each answer, the answers with the same result, ascending. Texts in other words count if the
+// sheets of both authors mark them.
+export function supportOf({ answers, sheets }) {
+  const ownSheets = answers.map(({ author }) => sheets.find((sheet) => sheet.author === author));
+  const marks = (own, other) => ownSheets[own]?.entries[other].sameResult;
+  const calls = answers.map((answer) => keysOf(answer).sort().join());
+  const areSame = (i, j) => calls[i] === calls[j] && (calls[i] !== '' ||
+      answers[i].result === answers[j].result || (marks(i, j) && marks(j, i)));
+  const all = [...answers.keys()];
+  return answers.map(({ result }) => {
+    const equal = all.filter((i) => answers[i].result === result);
+    return all.filter((j) => equal.some((i) => areSame(i, j)));
+  });
+}
+
+// For each answer and each of its calls, the number of answers with this call. The second copy of a
+// call in an answer needs a second copy in the others.
+export function proposersOf({ answers }) {
+  const numbered = answers.map((answer) => {
+    const copies = new Map();
+    return keysOf(answer).map((key) => `${key} ${increment(copies, key)}`);
+  });
+  const members = new Map();
+  for (const copy of numbered.flat()) increment(members, copy);
+  return numbered.map((copies) => copies.map((copy) => members.get(copy)));
+}
+
+function sharingOf(input, isShared) {
+  const lists = input.answers.map((answer) => keysOf(answer).join());
+  return proposersOf(input).map((proposers, i) => {
+    if (!proposers.some(isShared)) return NO_CALL;
+    if (isShared(countIf(lists, (list) => list === lists[i]))) return WHOLE_LIST;
+    return proposers.every(isShared) ? EACH_CALL : SOME_CALLS;
+  });
+}
+
+const reaches = ({ scores }, points) =>
+  scores.reduce((sum, score) => sum + score, 0) >= 1000 * points * scores.length;
+
+// For each answer, its tool calls as the other members see them: {outvoted, rejected, approved,
+// approvals}. With `removable`, an answer is only approved if it remains so without any such number
+// of sheets.
+export function standingsOf(roster, input, removable = 0) {
+  const { answers, sheets, panel } = input;
+  const isShared = (members) => members >= minShared(roster);
+  const sharing = sharingOf(input, isShared);
+  const texts = countIf(answers, ({ calls }) => calls.length === 0);
+  const tooFewCall = isShared(texts) && !isShared(answers.length - texts);
+  return answers.map((answer, i) => {
+    if (!proposesCalls(answer)) {
+      return { outvoted: false, rejected: false, approved: true, approvals: 0 };
+    }
+    const accepting = sheets.filter(({ entries }) => reaches(entries[i], roster.minCallScore));
+    const approvals =
+      countIf(accepting, ({ author, entries }) => !entries[i].partial && author !== answer.author);
+    // A panel with fewer than f + 1 other judges needs all of them.
+    const needed = Math.min(roster.f + 1, countIf(panel, (judge) => judge !== answer.author));
+    const rejected = 2 * (sheets.length - accepting.length) + removable >= sheets.length;
+    return {
+      outvoted: tooFewCall || sharing[i] < Math.max(...sharing),
+      rejected,
+      approved: !rejected && (sharing[i] >= EACH_CALL || approvals >= needed + removable),
+      approvals,
+    };
+  });
+}
