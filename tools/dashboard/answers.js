@@ -1,8 +1,9 @@
 // The answers of a round, best first.
 
 import { h, longText, words } from './dom.js';
+import { lossInWords, withheldBadge } from './explanation.js';
 import { count, duration, microPoints, money, withCalls } from './format.js';
-import { rankedAnswers } from './report.js';
+import { namesOf, rankedAnswers } from './report.js';
 
 export function answerList(report) {
   const ranked = rankedAnswers(report);
@@ -11,8 +12,8 @@ export function answerList(report) {
     report.aggregate ? null : h('p', { class: 'hint' },
       unranked.length === 0 ? 'No answer arrived.'
                             : 'These answers were not scored, so the council chose none of them.'),
-    ranked.map(({ answer, rank, score }) => card(answer, rank, score)),
-    unranked.map((answer) => card(answer, null, null)));
+    ranked.map(({ answer, rank, score }) => card(report, answer, rank, score)),
+    unranked.map((answer) => card(report, answer, null, null)));
 }
 
 // Higher values are not plausible. The limits are those of node/api/decent_json.cc.
@@ -29,16 +30,28 @@ function used({ promptTokens, completionTokens, costMicroUsd, elapsedMs }) {
   ];
 }
 
-function card(answer, rank, score) {
-  return h('article', { class: rank === 1 ? 'answer winner' : 'answer' },
+function standing(report, { author }) {
+  const others = report.aggregate.support[author].filter((other) => other !== author);
+  return [
+    lossInWords(report.aggregate.losses[author]),
+    others.length === 0 ? null
+      : h('p', { class: 'hint' }, 'Same result: ', words(namesOf(report, others).join(', '))),
+  ];
+}
+
+function card(report, answer, rank, score) {
+  const withheld = rank === 1 ? withheldBadge(report.aggregate.assurance) : null;
+  const wins = rank === 1 && !withheld;
+  return h('article', { class: wins ? 'answer winner' : 'answer' },
     h('header', {},
       h('h3', {}, rank === null ? null : h('span', { class: 'rank' }, `${rank}.`), ' ',
         words(answer.name),
-        rank === 1 ? h('span', { class: 'badge status-decided after' }, 'winner') : null),
+        wins ? h('span', { class: 'badge status-decided after' }, 'winner') : withheld),
       rank === null ? null
                     : h('p', { class: 'score' }, microPoints(score),
                         h('span', { class: 'faint' }, ' of 20'))),
     longText(withCalls(answer.text, answer.toolCalls), `Answer of ${answer.name}`),
+    rank === null ? null : standing(report, answer),
     h('p', { class: 'hint' }, 'model ', answer.model ? words(answer.model) : 'unknown', ' · ',
       used(answer.usage ?? {}),
       answer.finishReason && answer.finishReason !== 'stop'

@@ -3,10 +3,12 @@
 import { append, causeList, fill, h, longText, notice, section, words } from './dom.js';
 import { answerList } from './answers.js';
 import { causesOf } from './causes.js';
+import { explainingFacts, firstPlace, withheldBadge, withheldNotice } from './explanation.js';
 import { bytes as size, contestedInWords, plural, tieInWords, withCalls } from './format.js';
 import { certificate } from './certificate.js';
 import { heatMap } from './heat_map.js';
-import { dissenters, rankedAnswers, withMissing } from './report.js';
+import { reasonsSection } from './reasons.js';
+import { dissenters, judgesOf, namesOf, rankedAnswers, withMissing } from './report.js';
 import { rulesTable } from './rules_table.js';
 import { verifyPanel } from './verify_panel.js';
 
@@ -15,12 +17,15 @@ export function bundleView(bytes, read, after = []) {
   const report = withMissing(read);
   const state = h('div', {});
   unverified(state);
+  const judges = judgesOf(report);
   const parts = [
     section('Question', messages(report.query.messages), sampling(report.query.sampling),
       offer(report.query.offer)),
-    section('Result', state, summary(report)),
+    section('Result', withheldNotice(report.aggregate?.assurance), state, summary(report, judges),
+      unrecordedPolicy(report)),
     section('Answers', answerList(report)),
     report.aggregate ? section('Scores', heatMap(report)) : null,
+    report.aggregate ? reasonsSection(judges, namesOf(report, report.aggregate.ranking)) : null,
     report.aggregate ? section('Other aggregation rules', otherRules(report)) : null,
     section('Certificate', certificate(report)),
     section('Verify',
@@ -90,8 +95,15 @@ function sampling(given) {
 
 function offer({ tools }) {
   if (tools.length === 0) return null;
-  return h('p', { class: 'hint' }, 'Tools that an answer may call: ',
-    words(tools.map(({ name }) => name).join(', ')));
+  const line = (title, names) =>
+    (names.length === 0 ? null : h('p', { class: 'hint' }, `${title}: `, words(names.join(', '))));
+  return [
+    line('Tools that an answer may call', tools.map(({ name }) => name)),
+    line('Tools that require the level “agreed”',
+      tools.filter(({ requireAgreed }) => requireAgreed).map(({ name }) => name)),
+    line('Prose arguments, in which equal calls may differ', tools.flatMap(
+      ({ name, proseArguments = [] }) => proseArguments.map((argument) => `${name}.${argument}`))),
+  ];
 }
 
 const OUTCOME = {
@@ -101,32 +113,35 @@ const OUTCOME = {
 
 const missing = (slots) => slots.filter(({ usable }) => !usable);
 
-// The members whose answer has the same text as the winning one.
-function sameAnswers({ answers }, winner) {
-  const contentOf = ({ text, toolCalls }) => withCalls(text, toolCalls);
-  const names = answers
-      .filter((one) => one.author !== winner.author && contentOf(one) === contentOf(winner))
-      .map(({ name }) => name);
-  return names.length > 0 ? ['; ', words(names.join(', ')), ' gave the same answer'] : null;
+function unrecordedPolicy({ roster, aggregate }) {
+  if (roster.version3 || !aggregate?.assurance) return null;
+  return h('p', { class: 'hint' }, 'The roster is older than version 3, so the proof does not ',
+    'show whether the judges read everything, or what the client received. A node can have its ',
+    'own requirements and prose arguments, and nodes of release 0.1 deliver all calls.');
 }
 
-function summary(report) {
+function summary(report, judges) {
   const { answers, sheets } = report;
   const sheetCount = sheets.length - missing(sheets).length;
   const parts = [];
   if (report.aggregate) {
     const best = rankedAnswers(report)[0];
+    const { assurance, support } = report.aggregate;
     parts.push(
       [
-        'Winner',
+        firstPlace(assurance),
         [
           h('strong', {}, words(best.answer.name)),
           ` with ${(best.score / 1e6).toFixed(2)} of 20 (rule ${
             report.aggregate.rule.replaceAll('_', ' ')})`,
           report.aggregate.tie > 0 ? `: ${tieInWords(report.aggregate.tie)}` : null,
-          sameAnswers(report, best.answer)
+          withheldBadge(assurance)
         ]
       ],
+      ...explainingFacts({
+        support: namesOf(report, support[best.answer.author]),
+        answers: report.verdict.answerCount, assurance, judges,
+      }),
       [
         'Could faulty judges have decided this?',
         contestedInWords(report.aggregate.contested, sheetCount, report.panels.sheets.faulty)
@@ -149,7 +164,7 @@ function taking(slots, noun, names) {
 
 function dissent(report, sheets) {
   const found = dissenters(report);
-  if (found.length === 0) return 'None: all judges gave the winner their highest score.';
+  if (found.length === 0) return 'None: all judges gave the first answer their highest score.';
   return [
     `${found.length} of ${plural(sheets, 'judge')} gave another answer a higher score: `,
     found.map(({ sheet, prefers }, i) => [i > 0 ? '; ' : '', words(sheet.name), ' prefers ',

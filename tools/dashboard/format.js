@@ -111,11 +111,11 @@ export const tieInWords = (tie) => `${tie} answers tied; one was chosen at rando
 export function contestedInWords(contested, judges, faulty) {
   if (contested === null) {
     return faulty === 0 ? 'Not known: this council tolerates no faulty judge.'
-                        : 'Not known: only the rule duels can exclude it.';
+                        : 'Not known: only the rules duels and guarded_duels can exclude it.';
   }
   return contested
-    ? `Yes: the winner leads its closest rival by at most ${plural(faulty, 'judge')}, and ` +
-      `${faulty} of the ${judges} may be faulty.`
+    ? `Yes: the winner's lead is too small to exclude it, because ${faulty} of the ` +
+      `${plural(judges, 'judge')} may be faulty.`
     : `No: the same answer wins if any ${faulty} of the ${plural(judges, 'judge')} ` +
       `${faulty === 1 ? 'is' : 'are'} left out.`;
 }

@@ -71,7 +71,8 @@ function cell(report, answer, sheet, criterion) {
       h('span', { 'aria-hidden': 'true' }, sheet.abstain ? '∅' : '✕'));
   }
   const value = scoreOf(sheet.scores[answer.author], criterion);
-  const notes = [tied, sheet.declined.includes(answer.author) ? 'declined' : null];
+  const notes = [tied, sheet.declined.includes(answer.author) ? 'declined' : null,
+    sheet.partial.includes(answer.author) ? 'in part' : null];
   const element = h('td', { class: `mark${tied ? ' own' : ''}` }, points(value, 1),
     notes.filter(Boolean).map((note) => h('span', { class: 'own-mark' }, note)));
   element.style.setProperty('--mark', String(Math.min(1, Math.max(0, value / 20))));
@@ -88,6 +89,7 @@ function legend(report) {
         ? 'The rule krum includes it. '
         : 'The rule ignores it if enough other scores remain. ',
       h('strong', {}, 'declined'), ': the judge\'s server refused this answer; the score is 0. ',
+      h('strong', {}, 'in part'), ': the judge has not read everything. ',
       h('strong', {}, 'Distance'), ': mean difference between the score sheet and the robust ',
       'scores, in points. ', h('strong', {}, '▲ outlier'),
       ': the distance is above 1 point and above 3 times the median',

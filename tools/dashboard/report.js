@@ -56,11 +56,30 @@ export function dissenters(report) {
     .filter(({ prefers }) => prefers.length > 0);
 }
 
+export const namesOf = (report, authors) => authors.map((author) => answerBy(report, author).name);
+
+/** The usable sheets with names for indices, as reasonsSection needs them. */
+export function judgesOf(report) {
+  const dissenting = dissenters(report).map(({ sheet }) => sheet);
+  const byName = (values, convert) => Object.fromEntries(Object.entries(values).map(
+    ([author, value]) => [answerBy(report, Number(author)).name, convert(value)]));
+  const mean = (scores) => scores.reduce((sum, one) => sum + one, 0) / scores.length / 1000;
+  return report.sheets.filter(({ usable }) => usable).map((sheet) => ({
+    name: sheet.name,
+    dissents: dissenting.includes(sheet),
+    scores: byName(sheet.scores, mean),
+    reasons: byName(sheet.reasons, String),
+    partial: namesOf(report, sheet.partial),
+    declined: namesOf(report, sheet.declined),
+  }));
+}
+
 /** The relation of a judge to the author of an answer, or null. Rules can ignore such scores. */
 export function tie(report, answer, sheet) {
   if (answer.author === sheet.author) return 'own';
   const { nodes, dropSameOwner, dropSameFamily } = report.roster;
   const [author, judge] = [nodes[answer.author], nodes[sheet.author]];
+  if (!author) return null;  // an answer of the query
   if (dropSameOwner && author.owner !== '' && author.owner === judge.owner) return 'same owner';
   if (dropSameFamily && author.modelFamily !== '' && author.modelFamily === judge.modelFamily)
     return 'same family';

@@ -4,6 +4,7 @@ import { followEvents, get, getOnce, poll } from './api.js';
 import {
   announce, causeList, errorNotice, fill, h, longText, notice, section, visible, words,
 } from './dom.js';
+import { withheldBadge } from './explanation.js';
 import {
   bytes as size, code, duration, fullMoment, plural, shortId, statusBadge,
 } from './format.js';
@@ -136,7 +137,7 @@ async function namesOf(round, signal) {
 
 function roundHead(round) {
   return [
-    h('div', { class: 'row' }, statusBadge(round.status),
+    h('div', { class: 'row' }, statusBadge(round.status), withheldBadge(round.decent?.assurance),
       h('span', { class: 'hint' }, 'asked ', fullMoment(round.started_unix_ms),
         round.finished_unix_ms
           ? `, took ${duration(round.finished_unix_ms - round.started_unix_ms)}`

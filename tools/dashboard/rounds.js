@@ -4,6 +4,7 @@ import { getOnce, listRounds, poll } from './api.js';
 import {
   announce, errorNotice, field, fill, h, notice, select, visible, words,
 } from './dom.js';
+import { withheldBadge } from './explanation.js';
 import {
   code, duration, moment, plural, points, statusBadge, tieInWords, yesOrNo,
 } from './format.js';
@@ -74,7 +75,7 @@ function questionCell(round) {
 }
 
 function winnerCell(round) {
-  return round.result?.winner ? words(round.result.winner) : dash('none');
+  return certified(round, [words(round.result?.winner), withheldBadge(round.result?.assurance)]);
 }
 
 function contestedCell({ result }) {

@@ -1,6 +1,7 @@
 // The winner that each aggregation rule computes from the same score sheets.
 
 import { h, words } from './dom.js';
+import { withheldBadge } from './explanation.js';
 import { microPoints, tieInWords } from './format.js';
 import { compareRules } from './proof/verify.js';
 import { answerBy } from './report.js';
@@ -15,23 +16,25 @@ const DESCRIPTIONS = {
   median_of_totals: 'the median of the judges\' total scores',
   krum: 'the score sheet that is closest to the others',
   unsafe_mean: 'the mean; a single faulty judge can choose the winner',
+  guarded_duels: 'duels in which shared tool calls come first, and support breaks ties',
 };
 
 /** Calls onProgress({done, total}) before each rule. */
 export async function rulesTable(report, onProgress) {
   const all = await compareRules(report, onProgress);
-  const winner = report.aggregate.ranking[0];
-  const others = all.filter(({ ranking }) => ranking[0] !== winner).length;
+  // The rules have different lots, so they often choose different authors of one result.
+  const same = report.aggregate.support[report.aggregate.ranking[0]];
+  const others = all.filter(({ ranking }) => !same.includes(ranking[0])).length;
   return h('div', {},
     h('p', {}, others === 0
-      ? 'All rules choose the same winner.'
-      : `${others} of ${all.length - 1} other rules choose another winner.`),
+      ? 'All rules choose the same result.'
+      : `${others} of ${all.length - 1} other rules choose another result.`),
     plainTable('The winner of each rule',
       ['Rule', 'Winner', 'Score', 'Ranking'],
-      all.map((one) => ruleRow(report, one, winner))));
+      all.map((one) => ruleRow(report, one, same))));
 }
 
-function ruleRow(report, { rule, ranking, shownScores, tie }, winner) {
+function ruleRow(report, { rule, ranking, shownScores, tie, assurance }, same) {
   const nameOf = (author) => words(answerBy(report, author).name);
   const current = rule === report.aggregate.rule;
   const best = ranking[0];
@@ -41,8 +44,8 @@ function ruleRow(report, { rule, ranking, shownScores, tie }, winner) {
       [rule.replaceAll('_', ' '),
         current ? h('span', { class: 'badge after' }, 'rule of this round') : null,
         h('p', { class: 'hint' }, DESCRIPTIONS[rule] ?? null)],
-      [nameOf(best),
-        best === winner ? null : h('span', { class: 'badge status-failed after' }, 'different'),
+      [nameOf(best), withheldBadge(assurance),
+        same.includes(best) ? null : h('span', { class: 'badge status-failed after' }, 'different'),
         tie > 0 ? h('p', { class: 'hint' }, tieInWords(tie)) : null],
       microPoints(shownScores[best]),
       ranking.map((author, i) => [i > 0 ? ' › ' : '', nameOf(author)]),

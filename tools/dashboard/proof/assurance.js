@@ -17,8 +17,9 @@ export function assuranceOf(roster, input, answer) {
   const proposers = proposersOf(input)[answer];
   const ofLone = standing.approvals > roster.f ? 'reviewed' : 'none';
   const levelOf = (members) => (members >= minShared(roster) ? 'agreed' : ofLone);
-  const calls = input.answers[answer].calls.map(({ name, requireAgreed }, i) => (
-    { name, level: levelOf(proposers[i]), proposers: proposers[i], require_agreed: requireAgreed }));
+  const calls = input.answers[answer].calls.map(({ name, requireAgreed }, i) => ({
+    name, level: levelOf(proposers[i]), proposers: proposers[i], require_agreed: requireAgreed,
+  }));
   const withheld = whyWithheld(standing, calls);
   return {
     level: levelOf(Math.min(...proposers)),

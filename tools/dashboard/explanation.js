@@ -1,0 +1,80 @@
+// Explains a result: why answers lost, who gave the same result, and what the round proves about
+// tool calls. The data have the form of a round's report (docs/API.md), so they can come from a
+// proof or from the node.
+
+import { h, notice, words } from './dom.js';
+import { plural } from './format.js';
+
+const LOSSES = {
+  outvoted: 'Outvoted: more members share other tool calls, or call no tool.',
+  unapproved: 'Not approved: the judges approved other tool calls, but not these.',
+  scores: 'Lost by scores: the winner did better when the scores were compared in pairs.',
+  support: 'Lost by support: it tied with an answer that more members share.',
+  lot: 'Lost by lot: it tied with an answer that has equal support.',
+};
+
+const WITHHELD = {
+  rejected: 'At least half of the judges gave them less than the minimum score.',
+  outvoted: 'More members share other tool calls, or call no tool.',
+  not_agreed: 'A call requires the level “agreed”, and too few members proposed it.',
+  not_reviewed: 'Too few members proposed them, and too few judges read and approved all of them.',
+};
+
+export const lossInWords = (loss) =>
+  (loss ? h('p', { class: 'loss', 'data-loss': loss }, LOSSES[loss] ?? words(loss)) : null);
+
+export const withheldBadge = (assurance) => (assurance?.withheld
+  ? h('span', { class: 'badge status-undecided after' }, 'withheld') : null);
+
+/** The title of the first answer. An answer whose calls are withheld has not won. */
+export const firstPlace = (assurance) => (assurance?.withheld ? 'Ranked first' : 'Winner');
+
+export function withheldNotice(assurance) {
+  if (!assurance?.withheld) return null;
+  return notice('error', h('p', { 'data-withheld': assurance.withheld },
+    h('strong', {}, 'The tool calls are withheld. '),
+    WITHHELD[assurance.withheld] ?? words(assurance.withheld),
+    ' The calls are proposals, and not the answer of the council. Do not run them.'));
+}
+
+function levelInWords({ level, approvals, min_approvals: judges, min_proposers: members }) {
+  if (level === 'agreed') return `at least ${members} members proposed each call.`;
+  return `${plural(approvals, 'judge')} other than the author read everything and approved it. ` +
+    `“Reviewed” needs ${plural(judges, 'judge')}, and “agreed” needs ${members} members that ` +
+    'propose each call.';
+}
+
+function assuranceInWords(assurance) {
+  return [
+    assurance.withheld ? 'Withheld. ' : 'Not withheld. ',
+    'Level ', h('strong', {}, words(assurance.level)), ': ', levelInWords(assurance),
+    h('ul', { class: 'plain', 'aria-label': 'Tool calls' }, assurance.calls.map((call) =>
+      h('li', {}, h('code', {}, words(call.name)), ': level ', words(call.level),
+        `, proposed by ${plural(call.proposers, 'member')}`,
+        call.require_agreed ? '; requires “agreed”' : null))),
+  ];
+}
+
+function partialInWords(judges) {
+  return [
+    'These judges have not read all of an answer or of the conversation:',
+    h('ul', { class: 'plain', 'aria-label': 'Read in part' }, judges.map(({ name, unread }) =>
+      h('li', {}, words(name), ', when it scored ', words(unread.join(', '))))),
+  ];
+}
+
+/**
+ * Facts about a decided round as [title, content]. `support`: the authors of the first answer's
+ * result. `answers`: the number of answers. `judges`: as for reasonsSection.
+ */
+export function explainingFacts({ support, answers, assurance, judges }) {
+  const incomplete = judges
+    .map((one) => ({ name: one.name, unread: [...new Set([...one.partial, ...one.declined])] }))
+    .filter(({ unread }) => unread.length > 0);
+  return [
+    ['Same result',
+      [`${support.length} of ${plural(answers, 'answer')}: `, words(support.join(', '))]],
+    assurance && ['Tool calls', assuranceInWords(assurance)],
+    incomplete.length > 0 && ['Read in part', partialInWords(incomplete)],
+  ].filter(Boolean);
+}
