@@ -83,16 +83,21 @@ def scores_of(first, marks, declined=()):
 
 
 def _string(text):
-    return struct.pack(">H", len(text)) + text.encode()
+    data = text.encode(errors="surrogateescape")
+    return struct.pack(">H", len(data)) + data
 
 
-def roster_bytes(nodes, criteria, drops=0):
-    """The canonical bytes of a roster with rule 1. `nodes`: (name, key, roles, owner, model
+def roster_bytes(nodes, criteria, drops=0, rule=1, version=1, patience=(30_000, 3),
+                 min_call_score=10, options=0):
+    """The canonical bytes of a roster. `nodes`: (name, key, roles, owner, model
     family). `drops`: 1 = same owner, 2 = same family, 3 = both."""
     deadlines = struct.pack(">4I", 30_000, 120_000, 1_000, 2_000)
-    out = b"decentd/roster" + struct.pack(">HIBH", 1, 1, 1, criteria)
+    out = b"decentd/roster" + struct.pack(">HIBH", version, 1, rule, criteria)
     out += b"".join(_string(f"c{c}") for c in range(criteria)) + 2 * deadlines
-    out += struct.pack(">IIQIHHBH", 2_000, 100, 3_600_000, 64, 0xFFFF, 0xFFFF, drops, len(nodes))
+    out += struct.pack(">IIQIHHB", 2_000, 100, 3_600_000, 64, 0xFFFF, 0xFFFF, drops)
+    out += struct.pack(">II", *patience) if version >= 2 else b""
+    out += struct.pack(">BI", min_call_score, options) if version >= 3 else b""
+    out += struct.pack(">H", len(nodes))
     for name, key, roles, owner, family in nodes:
         out += _string(name) + key + bytes([roles]) + _string(owner) + _string(family)
     return out

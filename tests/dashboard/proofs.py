@@ -19,10 +19,10 @@ _CALL = """async ([name, data, options]) => {
   const bytes = Uint8Array.from(atob(data), (c) => c.charCodeAt(0));
   try {
     const report = await proof[name](bytes, options);
-    return { report: JSON.parse(JSON.stringify(report)) };
+    return JSON.stringify({ report });
   } catch (error) {
     if (!(error instanceof proof.ProofError)) throw error;
-    return { check: error.check, detail: error.detail, message: error.message };
+    return JSON.stringify({ check: error.check, detail: error.detail, message: error.message });
   }
 }"""
 
@@ -31,40 +31,38 @@ _COMPUTE = """async (data) => {
   const module = (name) => import(`/proof/${name}.js`);
   const { decodeBundle } = await module('bundle');
   const { decodeRoster, panelsOf } = await module('roster');
-  const { decodePropose } = await module('messages');
+  const { decodePropose, decodeQuery } = await module('messages');
   const { aggregate } = await module('aggregate');
-  const { sha256, digestOfSet } = await module('digest');
+  const { candidateSlot } = await module('candidates');
+  const { inputOf } = await module('input');
+  const { sha256 } = await module('digest');
   const { toHex } = await module('bytes');
-  const bundle = await decodeBundle(Uint8Array.from(data));
+  const bundle = await decodeBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
   const roster = await decodeRoster(bundle.roster);
-  const [, { faulty }] = await panelsOf(roster, new Uint8Array(32), { committee: 0, candidates: [] });
-  const slots = await Promise.all(bundle.slots.map(async ({ phase, author, proposal }) => ({
-    phase, author, digest: await sha256(proposal.body),
-    sheet: decodePropose(roster, proposal.body).sheet,
-  })));
-  const sheets = slots.filter(({ phase }) => phase === 1);
-  const result = await aggregate(roster, roster.rule, {
-    answers: slots.filter(({ phase }) => phase === 0),
-    sheets: sheets.map(({ author, sheet }) => (
-      { author, scores: sheet.entries.map(({ scores }) => scores) })),
-    sheetsDigest: await digestOfSet(sheets), faulty,
-  });
-  return [toHex(result.digest), result.ranking[0]];
+  const query = decodeQuery(roster, bundle.query.body);
+  const roundId = await sha256(bundle.query.body);
+  const [answers, sheets] = [await Promise.all(query.candidates.map(candidateSlot)), []];
+  for (const { phase, author, proposal: { body } } of bundle.slots) {
+    [answers, sheets][phase].push(
+        { author, digest: await sha256(body), value: decodePropose(roster, body) });
+  }
+  const panels = await panelsOf(roster, roundId, query);
+  const input = await inputOf({ roundId, query, panels, answers, sheets });
+  const result = await aggregate(roster, roster.rule, input);
+  return [toHex(result.digest), toHex(input.answers[result.ranking[0]].digest)];
 }"""
 
 
 def concluded(page, forged):
     """Adds the winner and the result that the page computes to the verdict of council_of()."""
-    digest, winner = page.evaluate(_COMPUTE, list(forged.encode()))
+    digest, winner = page.evaluate(_COMPUTE, base64.b64encode(forged.encode()).decode())
     forged.verdict.result = bytes.fromhex(digest)
-    forged.verdict.winner = forge.sha256(forged.slots_of(forge.ANSWERS)[winner].proposal)
+    forged.verdict.winner = bytes.fromhex(winner)
     return forged
 
 
-class ProofTest(BrowserTest):
-    """`rounds`: the bundles of a decided round, of a round in which a node abstained twice, and of
-    a failed round, of one that only scored given answers, and of one with
-    tool calls. `cluster_id` and `roster` (a file) belong to their cluster."""
+class VerifierTest(BrowserTest):
+    """Gives bundles to both verifiers. `page` is an empty page."""
 
     @classmethod
     def setUpClass(cls):
@@ -74,6 +72,61 @@ class ProofTest(BrowserTest):
         directory = tempfile.TemporaryDirectory(prefix="decentd-proofs-")
         cls.addClassCleanup(directory.cleanup)
         cls.directory = pathlib.Path(directory.name)
+
+    def setUp(self):
+        super().setUp()
+        self.server.files["/blank.html"] = b"<!doctype html><title>proofs</title>"
+        self.page = self.open("/blank.html")
+
+    @classmethod
+    def decentctl(cls, bundle, command=("verify",), roster=True):
+        """The JSON from decentctl for a bundle (bytes, or the name of a round)."""
+        path = cls.directory / "bundle"
+        path.write_bytes(cls.rounds.get(bundle, bundle) if isinstance(bundle, str) else bundle)
+        options = ["--roster", cls.roster] if roster else []
+        return json.loads(decentctl(command[0], path, *command[1:], *options, "--json",
+                                    expect=None).stdout)
+
+    def browser_says(self, bundle, call="verifyBundle", trusted=True):
+        """{"report"} or {"check", "detail"} from verifyBundle or readBundle in the browser."""
+        data = self.rounds[bundle] if isinstance(bundle, str) else bundle
+        options = {"trustedClusterId": self.cluster_id} if trusted else {}
+        return json.loads(
+            self.page.evaluate(_CALL, [call, base64.b64encode(data).decode(), options]))
+
+    def assert_agree(self, bundle, check=None, trusted=True):
+        """Checks that both verifiers have the same result. With `check`, both must reject the
+        bundle with this check. Returns the reason, or None if the bundle is valid."""
+        theirs = self.decentctl(bundle, roster=trusted)
+        ours = self.browser_says(bundle, trusted=trusted)
+        if theirs["valid"]:
+            self.assertIn("report", ours, f"only the page rejects the bundle: {ours}")
+            report = ours["report"]
+            self.assertEqual(report["checks"], theirs["checks"])
+            self.assertEqual(report["query"]["messages"], theirs["messages"])
+            texts = {answer["name"]: answer["text"] for answer in report["answers"]}
+            for answer in ranked(theirs):
+                self.assertEqual(texts[answer["agent"]], answer["content"])
+            self.assertIsNone(check)
+            return None
+        self.assertNotIn("report", ours, f"decentctl: {theirs['failed_check']}: {theirs['detail']}")
+        self.assertEqual(ours["check"], theirs["failed_check"], f"{theirs['detail']} / {ours}")
+        self.assertEqual(ours["detail"], theirs["detail"])
+        if check is not None:
+            self.assertEqual(ours["check"], check, ours["detail"])
+        return theirs["detail"]
+
+
+class ProofTest(VerifierTest):
+    """`rounds`: the bundles of a decided round, of a round in which a node abstained twice, and of
+    a failed round, of one that only scored given answers, and of one with
+    tool calls. `cluster_id` and `roster` (a file) belong to their cluster."""
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        if cls.why_not:
+            return
         cls.rounds = {}
         with FakeModel() as models, Cluster(models) as cluster:
             cluster.start()
@@ -111,48 +164,6 @@ class ProofTest(BrowserTest):
                             options=options)
         cluster.wait_decided(asked["round_id"])
         cls.rounds[name] = cluster.export(asked["round_id"]).read_bytes()
-
-    def setUp(self):
-        super().setUp()
-        self.server.files["/blank.html"] = b"<!doctype html><title>proofs</title>"
-        self.page = self.open("/blank.html")
-
-    @classmethod
-    def decentctl(cls, bundle, command=("verify",), roster=True):
-        """The JSON from decentctl for a bundle (bytes, or the name of a round)."""
-        path = cls.directory / "bundle"
-        path.write_bytes(cls.rounds.get(bundle, bundle) if isinstance(bundle, str) else bundle)
-        options = ["--roster", cls.roster] if roster else []
-        return json.loads(decentctl(command[0], path, *command[1:], *options, "--json",
-                                    expect=None).stdout)
-
-    def browser_says(self, bundle, call="verifyBundle", trusted=True):
-        """{"report"} or {"check", "detail"} from verifyBundle or readBundle in the browser."""
-        data = self.rounds[bundle] if isinstance(bundle, str) else bundle
-        options = {"trustedClusterId": self.cluster_id} if trusted else {}
-        return self.page.evaluate(_CALL, [call, base64.b64encode(data).decode(), options])
-
-    def assert_agree(self, bundle, check=None, trusted=True):
-        """Checks that both verifiers have the same result. With `check`, both must reject the
-        bundle with this check. Returns the reason, or None if the bundle is valid."""
-        theirs = self.decentctl(bundle, roster=trusted)
-        ours = self.browser_says(bundle, trusted=trusted)
-        if theirs["valid"]:
-            self.assertIn("report", ours, f"only the page rejects the bundle: {ours}")
-            report = ours["report"]
-            self.assertEqual(report["checks"], theirs["checks"])
-            self.assertEqual(report["query"]["messages"], theirs["messages"])
-            texts = {answer["name"]: answer["text"] for answer in report["answers"]}
-            for answer in ranked(theirs):
-                self.assertEqual(texts[answer["agent"]], answer["content"])
-            self.assertIsNone(check)
-            return None
-        self.assertNotIn("report", ours, f"decentctl: {theirs['failed_check']}: {theirs['detail']}")
-        self.assertEqual(ours["check"], theirs["failed_check"], f"{theirs['detail']} / {ours}")
-        self.assertEqual(ours["detail"], theirs["detail"])
-        if check is not None:
-            self.assertEqual(ours["check"], check, ours["detail"])
-        return theirs["detail"]
 
     def forgery(self, name="decided"):
         return copy.deepcopy(self.taken_apart(name))

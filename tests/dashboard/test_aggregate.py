@@ -4,10 +4,10 @@ import random
 import unittest
 
 import forge
-from proofs import ProofTest, concluded
+from proofs import VerifierTest, concluded
 
 RULES = ["geometric_median", "centred_geometric_median", "duels", "coordinate_median",
-         "trimmed_mean", "median_of_totals", "krum", "unsafe_mean"]
+         "trimmed_mean", "median_of_totals", "krum", "unsafe_mean", "guarded_duels"]
 # Scores of four judges for which a step of Newton's method must be halved. Without this, the result
 # is different.
 HALVED = [
@@ -25,7 +25,7 @@ def random_marks(generator, judges, criteria, grain):
              for _ in range(judges)] for _ in range(judges)]
 
 
-class Aggregate(ProofTest):
+class Aggregate(VerifierTest):
     def test_random_sheets(self):
         generator = random.Random(15)
         for judges, criteria, grain, options in [

@@ -82,7 +82,9 @@ class Encodings(ProofTest):
 
         for what, changed, good in [
                 ("no sampling", {3: b""}, True), ("empty sampling", sampling(b""), True),
-                ("an unknown field", {15: number(15, 1)}, False),
+                ("an unknown field", {99: number(99, 1)}, False),
+                ("wait for all", {15: number(15, 1)}, True),
+                ("wait for all as 2", {15: number(15, 2)}, False),
                 ("an unknown field of a part", sampling(number(15, 1)), False),
                 ("a group", {15: b"\x7b\x08\x01\x7c"}, False),
                 ("an end of a group", {15: b"\x7c"}, False), ("field 0", {0: b"\0\1"}, False),
@@ -190,14 +192,14 @@ class Encodings(ProofTest):
         """Rosters with changed bytes. The cases are (name, old bytes, new bytes, valid)."""
         true = self.forgery()
         keys = [true.keys[node].public_key().public_bytes_raw() for node in range(4)]
-        stated, times = b"\xff\xff\xff\xff\0\0\4", struct.pack(">4I", 600_000, 900_000, 1000, 2000)
+        stated, times = b"\xff\xff\xff\xff\0", struct.pack(">4I", 600_000, 900_000, 1000, 2000)
         rest = struct.pack(">IIQI", 2000, 100, 3_600_000, 64)
         year = 365 * 24 * 3_600_000
         for what, old, new, good in [
-                ("epoch 7", b"roster\0\1\0\0\0\1", b"roster\0\1\0\0\0\7", True),
-                ("version", b"roster\0\1", b"roster\0\2", False),
-                ("rule 9", b"\3\0\5", b"\x09\0\5", False),
-                ("no criteria", b"\3\0\5", b"\3\0\0", False),
+                ("epoch 7", b"roster\0\3\0\0\0\1", b"roster\0\3\0\0\0\7", True),
+                ("version", b"roster\0\3", b"roster\0\2", False),
+                ("rule 10", b"\x09\0\5", b"\x0a\0\5", False),
+                ("no criteria", b"\x09\0\5", b"\x09\0\0", False),
                 ("a criterion twice", b"factual_contradiction", b"logical_inconsistency", False),
                 ("another criterion", b"factual_contradiction", b"factual contradiction", True),
                 ("a line break", b"factual_contradiction", b"factual\ncontradiction", False),
@@ -208,13 +210,13 @@ class Encodings(ProofTest):
                 ("no role", keys[0] + b"\3", keys[0] + b"\0", False),
                 ("a bit too many", keys[0] + b"\3", keys[0] + b"\7", False),
                 ("a key twice", keys[0], keys[1], False),
-                ("both drops", stated, b"\xff\xff\xff\xff\3\0\4", True),
-                ("a third drop", stated, b"\xff\xff\xff\xff\4\0\4", False),
-                ("f stated", stated, b"\0\1\0\1\0\0\4", True),
-                ("f_W too large", stated, b"\0\2\xff\xff\0\0\4", False),
-                ("f_E too large", stated, b"\xff\xff\0\2\0\0\4", False),
-                ("no nodes", stated, b"\xff\xff\xff\xff\0\0\0", False),
-                ("129 nodes", stated, b"\xff\xff\xff\xff\0\0\x81", False),
+                ("both drops", stated, b"\xff\xff\xff\xff\3", True),
+                ("a third drop", stated, b"\xff\xff\xff\xff\4", False),
+                ("f stated", stated, b"\0\1\0\1\0", True),
+                ("f_W too large", stated, b"\0\2\xff\xff\0", False),
+                ("f_E too large", stated, b"\xff\xff\0\2\0", False),
+                ("no nodes", b"\0\4\0\5alice", b"\0\0\0\5alice", False),
+                ("129 nodes", b"\0\4\0\5alice", b"\0\x81\0\5alice", False),
                 ("soft too short", times, struct.pack(">4I", 999, 900_000, 1000, 2000), False),
                 ("hard not above soft", times, struct.pack(">4I", 9000, 9000, 1000, 2000), False),
                 ("a bound of 0", times, struct.pack(">4I", 600_000, 900_000, 0, 2000), False),

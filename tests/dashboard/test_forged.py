@@ -10,7 +10,7 @@ from proofs import ProofTest, concluded
 
 
 def duels(marks, faulty):
-    """The scores by rule 3 if all members answer and give these scores."""
+    """The scores by duels if all members answer and give these scores."""
     totals = [sum(row) for row in marks]
     if len(totals) == 1:
         return [(0, 0)]
@@ -60,7 +60,7 @@ class Forged(ProofTest):
                                                        "result": bytes(32)}),
                 ("aggregate", {"winner": sha256(self.forgery().slots[1].proposal)}),
                 ("aggregate", {"result": sha256(b"other scores")}), ("decisions", {"outcome": 2}),
-                ("decisions", {"rule": 9}), ("decisions", {"outcome": 0})]:
+                ("decisions", {"rule": 10}), ("decisions", {"outcome": 0})]:
             with self.subTest(check=check, changed=list(changed)):
                 forged = self.forgery()
                 forged.verdict = dataclasses.replace(true, **changed)
@@ -198,7 +198,7 @@ class Forged(ProofTest):
             slot.proposal = block(1, forged.round_id) + number(2, SHEETS) + block(
                 4, block(1, answers) + b"".join(
                     scores_of(node, [row]) for node, row in zip(members, marks)))
-        result = b"decentd/result" + struct.pack(">HBH", 1, 3, size)
+        result = b"decentd/result" + struct.pack(">HBH", 1, 9, size)
         result += b"".join(struct.pack(">qq", *score) for score in duels(marks, faulty_evaluators))
         result += b"".join(struct.pack(">H", place) for place in range(size))
         forged.verdict = dataclasses.replace(

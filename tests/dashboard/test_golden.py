@@ -22,7 +22,9 @@ COMPUTE = """async ([panel, base]) => {
   const input = {
     answers: panel.answers.map(
         ({ author, digest }) => ({ author, digest: fromHex(digest), text: digest })),
-    sheets: panel.sheets, sheetsDigest: fromHex(panel.sheetsDigest), faulty,
+    sheets: panel.sheets.map(
+        ({ author, scores }) => ({ author, entries: scores.map((one) => ({ scores: one })) })),
+    sheetsDigest: fromHex(panel.sheetsDigest), faulty,
   };
   const byRule = [];
   for (let rule = 1; rule <= 8; ++rule) {

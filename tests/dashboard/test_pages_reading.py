@@ -87,7 +87,7 @@ class Reading(Played):
         button.focus()
         page.keyboard.press("Enter")
         rules.get_by_role("table", name="The winner of each rule").wait_for()
-        self.assertEqual(rules.get_by_role("rowheader").count(), 8)
+        self.assertEqual(rules.get_by_role("rowheader").count(), 9)
         self.assertEqual(button.count(), 0)
         self.assertTrue(rules.evaluate("rules => rules.contains(document.activeElement)"))
 
@@ -128,7 +128,7 @@ class Reading(Played):
             setTimeout(() => { planned += 1; });
           });
           return ran;
-        }""", list(self.bundle(page, 4))), [f"{i} of 8, {i} planned" for i in range(8)])
+        }""", list(self.bundle(page, 4))), [f"{i} of 9, {i} planned" for i in range(9)])
 
 
 class Kept(Played):

@@ -1,0 +1,118 @@
+"""Signs rounds of simulated councils with any answers and score sheets."""
+
+import functools
+import struct
+from dataclasses import dataclass, field
+
+import forge
+from forge import ANSWERS, CLIENT, SHEETS, Slot, block, implicit, number, sha256, varint
+
+DUELS, GUARDED_DUELS = 3, 9
+FIRST_CANDIDATE = 128
+
+
+def text_field(tag, text):
+    """Nothing for an empty text. Escaped surrogates stand for bytes that are not UTF-8."""
+    return block(tag, text.encode(errors="surrogateescape")) if text else b""
+
+
+@dataclass
+class Answer:
+    text: str = ""
+    calls: list = field(default_factory=list)  # (name, arguments)
+
+    def encode(self):
+        calls = [text_field(2, name) + text_field(3, arguments) for name, arguments in self.calls]
+        return text_field(1, self.text) + b"".join(block(5, call) for call in calls)
+
+    def digest(self):
+        text = sha256(self.text.encode())
+        calls = b"".join(sha256(part.encode()) for call in self.calls for part in call)
+        return sha256(text + calls) if calls else text
+
+
+def entry(*scores, reason="", partial=False, same_result=False):
+    """An entry of a sheet without its author. `scores`: points for each criterion."""
+    packed = b"".join(varint(round(1000 * score)) for score in scores)
+    marks = implicit(5, int(partial)) + implicit(6, int(same_result))
+    return block(2, packed) + text_field(4, reason) + marks
+
+
+def tool(name, require_agreed=False, prose=()):
+    names = b"".join(block(5, one.encode()) for one in prose)
+    return block(11, text_field(1, name) + implicit(4, int(require_agreed)) + names)
+
+
+@functools.cache
+def _key(author):
+    return forge._key(sha256(b"%d" % author))
+
+
+def _public(author):
+    return _key(author).public_key().public_bytes_raw()
+
+
+@dataclass
+class Council:
+    """A roster and a query. `roster`: further arguments of forge.roster_bytes."""
+
+    n: int = 4
+    rule: int = GUARDED_DUELS
+    version: int = 3
+    criteria: int = 1
+    roster: dict = field(default_factory=dict)
+    roles: dict = field(default_factory=dict)  # by member; 1 = only worker, 2 = only judge
+    owners: dict = field(default_factory=dict)
+    question: str = "Which?"
+    committee: int = 0
+    tools: bytes = b""
+    candidates: list = field(default_factory=list)
+    wait_for_all: bool = False
+
+    def query(self):
+        return b"".join(
+            [
+                block(1, _public(CLIENT)),
+                block(2, text_field(1, "user") + text_field(2, self.question)),
+                block(8, bytes(16)) + number(9, 2**41),
+                implicit(10, self.committee) + self.tools,
+                *(block(14, one.encode()) for one in self.candidates),
+                implicit(15, int(self.wait_for_all)),
+            ]
+        )
+
+    def panel(self, phase):
+        if phase == ANSWERS and self.candidates:
+            return []
+        members = [i for i in range(self.n) if self.roles.get(i, 3) & 1 << phase]
+        seed = b"decentd/committee" + sha256(self.query())
+        members.sort(key=lambda i: sha256(seed + struct.pack(">H", i)))
+        return sorted(members[: self.committee or None])
+
+    def round(self, answers, judge, absent=()):
+        """A Forgery whose verdict has no winner. `answers`: by author. judge(member, author)
+        returns an entry. `absent`: judges without a sheet."""
+        query = self.query()
+        head = block(1, sha256(query))
+        slots = [Slot(ANSWERS, i, head + block(3, answers[i].encode())) for i in sorted(answers)]
+        digests = {slot.author: sha256(slot.proposal) for slot in slots}
+        for i, candidate in enumerate(self.candidates, FIRST_CANDIDATE):
+            digests[i] = sha256(struct.pack(">H", i) + candidate.digest())
+        agreed = sha256(b"".join(struct.pack(">H", i) + one for i, one in digests.items()))
+        judges = [member for member in self.panel(SHEETS) if member not in absent]
+        for member in judges:
+            entries = b"".join(block(2, implicit(1, i) + judge(member, i)) for i in digests)
+            sheet = block(4, block(1, agreed) + entries)
+            slots.append(Slot(SHEETS, member, head + number(2, SHEETS) + sheet))
+        counts = len(digests), len(judges), len(self.panel(ANSWERS)), len(self.panel(SHEETS))
+        sheets = forge.set_digest(slots, SHEETS)
+        verdict = forge.Verdict(1, bytes(32), agreed, sheets, counts, self.rule, bytes(32))
+        nodes = [
+            (f"node-{i}", _public(i), self.roles.get(i, 3), self.owners.get(i, ""), "")
+            for i in range(self.n)
+        ]
+        roster = forge.roster_bytes(
+            nodes, self.criteria, rule=self.rule, version=self.version, **self.roster
+        )
+        keys = {author: _key(author) for author in [*range(self.n), CLIENT]}
+        return forge.Forgery(roster, query, slots, verdict, range(forge._quorum(self.n)), keys)
