@@ -67,8 +67,8 @@ class Reading(Played):
             slot.proposal = forge.block(1, forged.round_id) + forge.block(
                 3, forge.block(1, b"an answer") + forge.block(4, usage))
         self.read(page, concluded(page, forged.follow()).encode())
-        shown = {f"node-{i}": page.locator(".answer").filter(has_text=f"node-{i}").inner_text()
-                 for i in range(4)}
+        shown = {f"node-{i}": page.locator(".answer").filter(
+            has=page.get_by_role("heading", name=f"node-{i}")).inner_text() for i in range(4)}
         unknown = "unknown + unknown tokens · cost unknown · time unknown"
         for name, text in (("node-0", unknown), ("node-1", unknown), (
                 "node-2", "1,000,000,000 + 1,000,000,000 tokens · cost $1,000,000.00 · 11574 d"), (

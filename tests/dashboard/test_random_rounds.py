@@ -214,7 +214,7 @@ class RandomRounds(VerifierTest):
         broken = (b"\xc3", b"\x80", b"\xc1\x81", b"\xed\xa0\x80", b"\xf4\x90\x80\x80")
         for label in (
             "é" * 64 + ".",
-            *"\0\x1f\x7f\x9f\u2028\u202e\u2066\u2069",
+            *"\0\x1f\x7f\x9f\u061c\u200e\u200f\u2028\u202e\u2066\u2069",
             *(data.decode(errors="surrogateescape") for data in broken),
         ):
             self.check("roster", owners={0: label})

@@ -14,20 +14,22 @@ function groupsOf(roster, input) {
   const deliverable = standings.some(
       ({ approved, outvoted }, i) => input.answers[i].calls.length > 0 && approved && !outvoted);
   // Without a deliverable call, the others stay. Otherwise, any text would win without a duel.
-  return standings.map(({ approved, outvoted }) => {
+  // Calls that lack only f approvals stay too, or a faulty sheet could remove all its rivals.
+  return standings.map(({ hopeless, outvoted }) => {
     if (outvoted) return OUTVOTED;
-    return deliverable && !approved ? UNAPPROVED : CONTENDER;
+    return deliverable && hopeless ? UNAPPROVED : CONTENDER;
   });
 }
 
 // For each answer, the numbers of members with the same result, an equal result, and equal bytes. A
-// number counts as 0 if the faulty members alone can reach it.
+// number counts as 0 if the faulty members alone can reach it. The last two need two honest
+// authors, because exact copies cost faulty members nothing.
 function backingOf(roster, input) {
   const support = supportOf(input);
   return input.answers.map(({ result, text }, i) => {
     const equal = input.answers.filter((other) => other.result === result);
     return [support[i].length, equal.length, countIf(equal, (other) => other.text === text)]
-        .map((members) => (members < minShared(roster) ? 0 : members));
+        .map((members, kind) => (members < minShared(roster) + Math.min(kind, 1) ? 0 : members));
   });
 }
 

@@ -26,7 +26,7 @@ const DEFAULT_FAULTY = 0xFFFF;
 const isPrintable = (text) => /^[ -~]*$/.test(text);
 // Without characters that control a terminal or the direction of text.
 const isLabel = (text) => new TextEncoder().encode(text).length <= MAX_LABEL_BYTES &&
-    !/[\p{Cc}\u2028-\u202e\u2066-\u2069]/u.test(text);
+    !/[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/u.test(text);
 
 function readDeadlines(in_) {
   return { soft: in_.u32(), hard: in_.u32(), minSoft: in_.u32(), minHard: in_.u32() };

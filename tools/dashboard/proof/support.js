@@ -3,7 +3,7 @@
 // by their position in the input.
 import { MAX_NODES } from './limits.js';
 
-// How much of an answer's calls is shared. The best value of a round outvotes all others.
+// How much of an answer's calls is shared.
 const NO_CALL = 0, SOME_CALLS = 1, EACH_CALL = 2, WHOLE_LIST = 3;
 
 export const countIf = (items, predicate) => items.filter(predicate).length;
@@ -55,12 +55,23 @@ function sharingOf(input, isShared) {
   });
 }
 
+// Answers below this value are outvoted. Faulty members reach EACH_CALL by leaving out calls of the
+// others, and SOME_CALLS by adding a call to a copy. Neither may exclude lists that honest members
+// share in part.
+function minSharing(sharing, members) {
+  if (sharing.includes(WHOLE_LIST)) return WHOLE_LIST;
+  const each = countIf(sharing, (value) => value === EACH_CALL);
+  const some = countIf(sharing, (value) => value === SOME_CALLS);
+  if (each >= members || (each > 0 && some < members)) return EACH_CALL;
+  return each + some > members ? SOME_CALLS : NO_CALL;
+}
+
 const reaches = ({ scores }, points) =>
   scores.reduce((sum, score) => sum + score, 0) >= 1000 * points * scores.length;
 
 // For each answer, its tool calls as the other members see them: {outvoted, rejected, approved,
-// approvals}. With `removable`, an answer is only approved if it remains so without any such number
-// of sheets.
+// hopeless, approvals}. `hopeless`: not approved, even if f more judges accepted it. With
+// `removable`, an answer is only approved if it remains so without any such number of sheets.
 export function standingsOf(roster, input, removable = 0) {
   const { answers, sheets, panel } = input;
   const isShared = (members) => members >= minShared(roster);
@@ -69,18 +80,21 @@ export function standingsOf(roster, input, removable = 0) {
   const tooFewCall = isShared(texts) && !isShared(answers.length - texts);
   return answers.map((answer, i) => {
     if (!proposesCalls(answer)) {
-      return { outvoted: false, rejected: false, approved: true, approvals: 0 };
+      return { outvoted: false, rejected: false, approved: true, hopeless: false, approvals: 0 };
     }
     const accepting = sheets.filter(({ entries }) => reaches(entries[i], roster.minCallScore));
     const approvals =
       countIf(accepting, ({ author, entries }) => !entries[i].partial && author !== answer.author);
     // A panel with fewer than f + 1 other judges needs all of them.
-    const needed = Math.min(roster.f + 1, countIf(panel, (judge) => judge !== answer.author));
-    const rejected = 2 * (sheets.length - accepting.length) + removable >= sheets.length;
+    const ofLone = Math.min(roster.f + 1, countIf(panel, (judge) => judge !== answer.author));
+    const needed = sharing[i] >= EACH_CALL ? 0 : ofLone + removable;
+    const rejections = sheets.length - accepting.length;
+    const rejected = 2 * rejections + removable >= sheets.length;
     return {
-      outvoted: tooFewCall || sharing[i] < Math.max(...sharing),
+      outvoted: tooFewCall || sharing[i] < minSharing(sharing, minShared(roster)),
       rejected,
-      approved: !rejected && (sharing[i] >= EACH_CALL || approvals >= needed + removable),
+      approved: !rejected && approvals >= needed,
+      hopeless: 2 * (rejections - roster.f) >= sheets.length || approvals + roster.f < needed,
       approvals,
     };
   });
