@@ -86,6 +86,22 @@ def random_round(rng):
     return council.round(answers, random_judge(rng, council), absent(SHEETS))
 
 
+def narrow_leads():
+    """Rounds that are contested for one reason only. Random rounds rarely are."""
+
+    def scored(council, answers, sheets):
+        absent = range(len(sheets), council.n)
+        return council.round(dict(enumerate(answers)), lambda e, i: entry(sheets[e][i]), absent)
+
+    call, texts = Answer(calls=[("pay", "{}")]), [Answer(text) for text in "abc"]
+    # Without one sheet, half of the judges reject the call.
+    yield scored(Council(), [call, call, texts[0]], [(20, 20, 0)] * 2 + [(5, 5, 0)])
+    # Without one sheet, the scores of the authors count.
+    yield scored(Council(5), texts[:2], [(0, 20)] * 2 + [(20, 0)] * 3)
+    # Without one sheet, only f judges see a difference.
+    yield scored(Council(7, roles={6: 1}), texts, [(20, 20, 0)] * 3 + [(20, 10, 0)] * 3)
+
+
 def result_of_page(report):
     result = report["aggregate"]
     names = {str(answer["author"]): answer["name"] for answer in report["answers"]}
@@ -150,6 +166,10 @@ class RandomRounds(VerifierTest):
             "withheld": {None, "rejected", "outvoted", "not_agreed", "not_reviewed"},
         }
         self.assertEqual(seen, every_case)
+
+    def test_narrow_leads(self):
+        for forged in narrow_leads():
+            self.assertTrue(self.same_result(forged)["contested"])
 
     def test_spellings_of_arguments(self):
         """The support of a candidate shows which calls are equal. A call with one more space is
