@@ -6,6 +6,7 @@
 #include "node/config/node_check.h"
 #include "node/config/node_config.h"
 #include "node/daemon/daemon.h"
+#include "node/version.h"
 
 namespace {
 
@@ -14,7 +15,8 @@ constexpr int kExitUsage = 64;          // EX_USAGE of sysexits.h
 constexpr int kExitConfiguration = 78;  // EX_CONFIG
 
 bool IsComplete(const decentd::NodeConfig& config) {
-  const decentd::NodeCheck check = decentd::CheckNode(config, decentd::ProcessEnvironment());
+  decentd::NodeCheck check = decentd::CheckNode(config, decentd::ProcessEnvironment());
+  decentd::WarnOfOldNames(config, decentd::ProcessEnvironment(), check.warnings);
   for (const std::string& line : check.problems) std::cerr << "decentd: error: " << line << "\n";
   for (const std::string& line : check.warnings) std::cerr << "decentd: warning: " << line << "\n";
   return check.problems.empty();
@@ -50,7 +52,7 @@ int main(int argc, char** argv) {
       "--accept-lost-database", options.accept_lost_database,
       "Start with a new or restored database. The node does not vote until all rounds that were "
       "open before have expired. Use this option only once after the loss of a database");
-  app.set_version_flag("--version", std::string("decentd ") + DECENTD_VERSION);
+  app.set_version_flag("--version", std::string("decentd ") + decentd::VersionWithCommit());
   app.footer(
       "The node runs in the foreground, logs to standard error, and stops on SIGTERM or SIGINT.\n\n"
       "Examples:\n"

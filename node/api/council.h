@@ -115,6 +115,7 @@ struct StoredEvidence {
   RoundId round;
   int64_t unix_ms = 0;
   std::string bytes;  // for export, node/codec/record_codec.h
+  uint64_t listed_size = 0;  // for clients, whose lists lack the bytes
 };
 
 // Ends the subscription when destroyed; no callback runs after the destructor returns.

@@ -10,6 +10,7 @@
 
 #include "node/api/json.h"
 #include "node/api/selection_json.h"
+#include "node/compat/fields.h"
 #include "node/core/candidates.h"
 #include "node/proof/causes.h"
 
@@ -359,7 +360,7 @@ Json DecentJson(const CheckedBundle& bundle) {
   json["usage_known"] = usage.tokens_known;
   json["cost_usd"] = CostJson(usage);
   json["cost_known"] = usage.cost_known;
-  return json;
+  return WithOldReportFields(std::move(json), bundle);
 }
 
 }  // namespace decentd

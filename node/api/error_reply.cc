@@ -67,6 +67,8 @@ ApiError FromStatus(const absl::Status& status) {
     case absl::StatusCode::kUnauthenticated:  // of a signed query
       error.code = "invalid_signature";
       break;
+    case absl::StatusCode::kPermissionDenied:
+      return {.status = 403, .message = error.message, .code = "client_not_allowed"};
     case absl::StatusCode::kNotFound:
       error.status = 404;
       error.code = "round_not_found";

@@ -281,7 +281,7 @@ absl::StatusOr<std::unique_ptr<HttpApi>> HttpApi::Start(const HttpOptions& optio
                                                         ApiKeys api_keys, ApiNode node) {
   const absl::StatusOr<HostPort> address = ParseHostPort(options.listen, /*allow_any_port=*/true);
   if (!address.ok()) return address.status();
-  absl::Status exposure = CheckExposure(options, !api_keys.empty(), *address);
+  absl::Status exposure = CheckExposure(options, !api_keys.empty() || node.guard, *address);
   if (!exposure.ok()) return exposure;
   std::shared_ptr<ServerTls> tls;
   if (!options.tls_key.empty()) {
@@ -291,8 +291,9 @@ absl::StatusOr<std::unique_ptr<HttpApi>> HttpApi::Start(const HttpOptions& optio
   }
   auto impl = std::make_unique<Impl>(options, std::move(api_keys), std::move(node));
   impl->has_tls = tls != nullptr;
+  const HttpHandler handler = impl->node.guard ? impl->node.guard(impl->Handler()) : impl->Handler();
   auto server = HttpServer::Start(*address, std::move(tls),
-                                  {.connections = options.max_connections}, impl->Handler());
+                                  {.connections = options.max_connections}, handler);
   if (!server.ok()) return server.status();
   impl->server = *std::move(server);
   return std::unique_ptr<HttpApi>(new HttpApi(std::move(impl)));

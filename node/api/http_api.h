@@ -15,6 +15,7 @@
 #include "node/api/peer_info.h"
 #include "node/api/query_check.h"
 #include "node/core/roster.h"
+#include "node/http/http.h"
 #include "storage/store.h"
 
 namespace decentd {
@@ -32,6 +33,8 @@ struct ApiNode {
   // Called for each reply with the route's pattern (empty: no such route) and the status.
   std::function<void(const std::string& method, const std::string& route, int status)> answered;
   std::function<void(const std::string&)> warn;  // for the operator
+  // Wraps the handler. If it is set, the caller decides whether other machines need API keys.
+  std::function<HttpHandler(HttpHandler)> guard{};
 };
 
 // Thread-safe. Runs on threads of its own.

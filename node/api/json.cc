@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/api/council_models.h"
+#include "node/compat/fields.h"
 
 namespace decentd {
 namespace {
@@ -273,6 +274,7 @@ void Fields(Io& io, StoredEvidence& evidence) {
   io("kind", evidence.kind);
   io("round_id", evidence.round);
   io("unix_ms", evidence.unix_ms);
+  if constexpr (std::is_same_v<Io, FieldReader>) io("bytes", evidence.listed_size);
 }
 
 template <class Io>
@@ -292,7 +294,7 @@ Json Written(T value) {  // a copy, because Fields serves both directions
 
 }  // namespace
 
-Json ToJson(const RoundSummary& round) { return Written(round); }
+Json ToJson(const RoundSummary& round) { return WithOldRoundFields(Written(round)); }
 Json ToJson(const NodeStatus& status) { return Written(status); }
 Json ToJson(const RosterStatus& roster) { return Written(roster); }
 Json ToJson(const MemberPace& member) { return Written(member); }
@@ -304,7 +306,7 @@ Json ToJson(const StoredEvidence& evidence) {
 }
 
 Json ToJson(const RoundEvent& event) {
-  Json json = Written(event);
+  Json json = WithOldEventFields(Written(event));
   for (auto field = json.begin(); field != json.end();) {
     field = field->is_null() || *field == false ? json.erase(field) : std::next(field);
   }

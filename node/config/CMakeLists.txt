@@ -3,7 +3,9 @@ decentd_library(config
     api_keys.cc
     card.cc
     client_config.cc
+    encoding.cc
     files.cc
+    http_config.cc
     model_config.cc
     node_check.cc
     node_config.cc

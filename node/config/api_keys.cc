@@ -5,11 +5,12 @@
 #include <utility>
 #include <variant>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "node/config/files.h"
+#include "node/config/http_config.h"
 #include "node/config/key_limits.h"
 #include "node/config/node_config.h"
+#include "node/config/units.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -18,17 +19,19 @@ namespace {
 // Errors do not quote the text, because it may contain a key.
 class ApiKeyReader {
  public:
-  explicit ApiKeyReader(const ClientLimits& limits) : limits_(limits) {}
+  ApiKeyReader(const ClientLimits& limits, std::vector<std::string>& warnings)
+      : limits_(limits), warnings_(warnings) {}
 
   // Returns the problem of the line, or an empty text.
   std::string ReadLine(const std::string& line) {
     on_this_line_ = nullptr;
-    const std::vector<std::string> words =
-        absl::StrSplit(line, absl::ByAnyChar(" \t\r,"), absl::SkipEmpty());
-    for (const std::string& word : words) {
-      const std::optional<Digest> digest = Digest::FromHex(word);
-      std::string problem = digest ? ReadKey(*digest) : ReadLimit(word);
-      if (!problem.empty()) return problem;
+    list_ = nullptr;
+    for (const auto& part : absl::StrSplit(line, ',')) {
+      bool after_comma = true;
+      for (const auto& word : absl::StrSplit(part, absl::ByAnyChar(" \t\r"), absl::SkipEmpty())) {
+        std::string problem = ReadWord(std::string(word), std::exchange(after_comma, false));
+        if (!problem.empty()) return problem;
+      }
     }
     return "";
   }
@@ -36,6 +39,22 @@ class ApiKeyReader {
   ApiKeys keys;
 
  private:
+  std::string ReadWord(const std::string& word, bool after_comma) {
+    const std::optional<Digest> digest = Digest::FromHex(LowerCase(word));
+    if (list_ != nullptr && after_comma && !digest && word.find('=') == std::string::npos) {
+      return ReadListEntry(word);
+    }
+    list_ = nullptr;
+    // sha256sum and openssl print these names of their standard input.
+    if (word == "-" || word == "*-" || word.ends_with("(stdin)=")) return "";
+    return digest ? ReadKey(*digest) : ReadLimit(word);
+  }
+
+  std::string ReadListEntry(const std::string& entry) {
+    list_->push_back(entry);
+    return MessageOf(CheckWrittenPolicy(on_this_line_->tool_policy));
+  }
+
   std::string ReadKey(const Digest& digest) {
     if (!keys.emplace(digest, limits_).second) return "this key is listed twice";
     on_this_line_ = &keys.at(digest);
@@ -45,15 +64,19 @@ class ApiKeyReader {
 
   // "max_requests_per_minute=6"
   std::string ReadLimit(const std::string& word) {
-    const std::string name = word.substr(0, word.find('='));
+    const size_t equals = std::min(word.find('='), word.size());
+    const std::string name = TranslateKeySetting(word.substr(0, equals), warnings_);
+    const std::string text = word.substr(std::min(equals + 1, word.size()));
+    for (const auto& [list_name, list] : kToolPolicyLists) {
+      if (name != list_name) continue;
+      if (on_this_line_ == nullptr) return Concat(name, " must follow its key on the same line");
+      list_ = &(on_this_line_->tool_policy.*list);
+      return ReadListEntry(text);
+    }
     for (const NamedLimit& limit : kClientLimits) {
-      if (limit.old_name != nullptr && name == limit.old_name) {
-        return Concat(name, " is now called ", limit.name);
-      }
       if (name != limit.name) continue;
       if (on_this_line_ == nullptr) return Concat(name, " must follow its key on the same line");
       if (!given_.insert(name).second) return Concat(name, " is given twice");
-      const std::string text = word.substr(std::min(name.size() + 1, word.size()));
       const bool valid = std::visit(
           [&](auto value) { return Read(text, limit, on_this_line_->*value); }, limit.value);
       if (valid) return "";
@@ -64,27 +87,29 @@ class ApiKeyReader {
   }
 
   static bool Read(const std::string& text, const NamedLimit& limit, auto& value) {
-    std::decay_t<decltype(value)> read = 0;
-    bool valid = false;
-    if constexpr (std::is_same_v<decltype(read), double>) {
-      valid = absl::SimpleAtod(text, &read);
+    using Value = std::decay_t<decltype(value)>;
+    std::optional<double> read;
+    if constexpr (std::is_same_v<Value, double>) {
+      read = ParseDecimal(text);
     } else {
-      valid = absl::SimpleAtoi(text, &read);
+      read = ParseWholeNumber(text);
     }
-    if (!valid || !(read >= limit.min && read <= limit.max)) return false;  // also for NaN
-    value = read;
+    if (!read || *read < limit.min || *read > limit.max) return false;
+    value = static_cast<Value>(*read);
     return true;
   }
 
   const ClientLimits limits_;
+  std::vector<std::string>& warnings_;
+  std::vector<std::string>* list_ = nullptr;  // of the last word; a comma continues it
   ClientLimits* on_this_line_ = nullptr;  // of the last key
   std::set<std::string> given_;           // its limits
 };
 
 // `where`: the file or the variable, for errors.
 absl::StatusOr<ApiKeys> ParseKeys(const std::string& text, const std::string& where,
-                                  const ClientLimits& limits) {
-  ApiKeyReader reader(limits);
+                                  const ClientLimits& limits, std::vector<std::string>& warnings) {
+  ApiKeyReader reader(limits, warnings);
   int number = 0;
   const std::vector<std::string> lines = absl::StrSplit(text, '\n');
   for (const std::string& line : lines) {
@@ -101,20 +126,32 @@ absl::StatusOr<ApiKeys> ParseKeys(const std::string& text, const std::string& wh
   return std::move(reader.keys);
 }
 
-}  // namespace
-
-absl::StatusOr<ApiKeys> ReadApiKeys(const HttpOptions& http, const Environment& environment) {
+absl::StatusOr<ApiKeys> LoadKeys(const HttpOptions& http, const Environment& environment,
+                                 std::vector<std::string>& warnings) {
   if (!http.api_keys_file.empty()) {
     const absl::StatusOr<std::string> text = ReadTextFile(http.api_keys_file);
     if (!text.ok()) return text.status();
-    return ParseKeys(*text, http.api_keys_file, http.limits);
+    return ParseKeys(*text, http.api_keys_file, http.limits, warnings);
   }
   if (http.api_keys_env.empty()) return ApiKeys{};
   const std::optional<std::string> text = environment(http.api_keys_env);
-  if (text) return ParseKeys(*text, Concat("environment ", http.api_keys_env), http.limits);
+  if (text) return ParseKeys(*text, Concat("environment ", http.api_keys_env), http.limits, warnings);
   return absl::FailedPreconditionError(
       Concat("the environment variable ", http.api_keys_env,
              " is not set; set it to the SHA-256 of each API key, or use http.api_keys"));
+}
+
+}  // namespace
+
+absl::StatusOr<ApiKeys> ReadApiKeys(const HttpOptions& http, const Environment& environment) {
+  std::vector<std::string> ignored;
+  return LoadKeys(http, environment, ignored);
+}
+
+void WarnOfOldNames(const NodeConfig& config, const Environment& environment,
+                    std::vector<std::string>& warnings) {
+  warnings.insert(warnings.end(), config.old.warnings.begin(), config.old.warnings.end());
+  LoadKeys(config.http, environment, warnings).IgnoreError();
 }
 
 }  // namespace decentd

@@ -32,12 +32,18 @@ absl::StatusOr<LoadedClientConfig> ParseClientConfig(std::string_view text,
   reader.Path("key", config.key, Need::kRequired);
   reader.Path("passphrase_file", config.passphrase_file, Need::kOptional);
   reader.Path("api_key_file", config.api_key_file, Need::kOptional);
-  reader.Refuse("tls", "write https:// before the address of each node instead");
+  std::vector<std::string> warnings;
+  const std::string scheme = ReadOldScheme(reader, warnings);
+  for (std::string& node : config.nodes) node = WithScheme(scheme, node);
   reader.Path("tls_authority", config.tls_authority, Need::kOptional);
   reader.Finish();
   const absl::Status status = report.ToStatus();
   if (!status.ok()) return status;
-  return LoadedClientConfig{std::move(config), report.settings()};
+  return LoadedClientConfig{std::move(config), report.settings(), std::move(warnings)};
+}
+
+std::string WithScheme(const std::string& scheme, const std::string& address) {
+  return address.find("://") == std::string::npos ? scheme + address : address;
 }
 
 absl::StatusOr<LoadedClientConfig> LoadClientConfig(const std::string& path) {

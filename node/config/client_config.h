@@ -22,7 +22,11 @@ struct ClientConfig {
 struct LoadedClientConfig {
   ClientConfig config;
   std::vector<Setting> settings;
+  std::vector<std::string> warnings;
 };
+
+// Puts `scheme`, such as "https://", before an address that has none.
+std::string WithScheme(const std::string& scheme, const std::string& address);
 
 // INVALID_ARGUMENT contains one line "file:line:column: message" for each problem. The result has
 // the paths joined to the folder of `file`.

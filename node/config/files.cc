@@ -11,11 +11,13 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "node/config/encoding.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
 
+constexpr size_t kMaxSecretBytes = 4096;
 constexpr size_t kMinBuffer = 8192;  // holds a secret without a reallocation, which would copy it
 
 absl::Status DiskError(int error, std::string_view doing, const std::string& path) {
@@ -100,21 +102,49 @@ absl::Status SyncFolder(const std::string& folder) {
   return absl::OkStatus();
 }
 
-}  // namespace
-
-absl::StatusOr<std::string> ReadTextFile(const std::string& path, size_t limit) {
-  return ReadChecked(path, limit, /*secret=*/false);
+absl::StatusOr<std::string> Decoded(absl::StatusOr<std::string> bytes, const std::string& path) {
+  if (!bytes.ok()) return bytes;
+  absl::StatusOr<std::string> text = ToUtf8(*std::move(bytes));
+  if (!text.ok()) return InvalidArgument(path, ": ", MessageOf(text.status()));
+  return text;
 }
 
-absl::StatusOr<std::string> ReadSecretFile(const std::string& path) {
-  absl::StatusOr<std::string> text = ReadChecked(path, 4096, /*secret=*/true);
+void RemoveByteOrderMark(std::string& text) {
+  if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
+}
+
+absl::StatusOr<std::string> SecretIn(absl::StatusOr<std::string> text, const std::string& path) {
   if (!text.ok()) return text;
   absl::StripTrailingAsciiWhitespace(&*text);
-  if (text->starts_with("\xEF\xBB\xBF")) text->erase(0, 3);  // a byte order mark
+  RemoveByteOrderMark(*text);
   if (text->empty()) {
     return InvalidArgument(path, " is empty; expected a secret on one line");
   }
   return text;
+}
+
+}  // namespace
+
+absl::StatusOr<std::string> ReadFileBytes(const std::string& path, size_t limit) {
+  return ReadChecked(path, limit, /*secret=*/false);
+}
+
+absl::StatusOr<std::string> ReadExactText(const std::string& path, size_t limit) {
+  return Decoded(ReadFileBytes(path, limit), path);
+}
+
+absl::StatusOr<std::string> ReadTextFile(const std::string& path, size_t limit) {
+  absl::StatusOr<std::string> text = ReadExactText(path, limit);
+  if (text.ok()) RemoveByteOrderMark(*text);
+  return text;
+}
+
+absl::StatusOr<std::string> ReadSecretFile(const std::string& path) {
+  return SecretIn(ReadChecked(path, kMaxSecretBytes, /*secret=*/true), path);
+}
+
+absl::StatusOr<std::string> ReadApiKeyFile(const std::string& path) {
+  return SecretIn(Decoded(ReadChecked(path, kMaxSecretBytes, /*secret=*/true), path), path);
 }
 
 absl::Status CreateFile(const std::string& path, std::string_view content, int mode) {

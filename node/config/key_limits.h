@@ -10,20 +10,22 @@ namespace decentd {
 
 struct NamedLimit {
   const char* name;
-  const char* old_name;  // until version 0.1; may be null
   std::variant<uint32_t ClientLimits::*, double ClientLimits::*> value;
   uint32_t min, max;
 };
 
 inline constexpr NamedLimit kClientLimits[] = {
-    {"max_requests_per_minute", "requests_per_minute", &ClientLimits::max_requests_per_minute, 0,
-     1'000'000},
-    {"max_open_rounds", "rounds_in_flight", &ClientLimits::max_open_rounds, 0, 1'000'000},
-    {"max_body_bytes", "body_bytes", &ClientLimits::max_body_bytes, 1'024, 100'000'000},
-    {"max_concurrent_requests", "requests_at_once", &ClientLimits::max_concurrent_requests, 0,
-     10'000},
-    {"max_tokens_per_day", nullptr, &ClientLimits::max_tokens_per_day, 0, 4'000'000'000},
-    {"max_cost_usd_per_day", nullptr, &ClientLimits::max_cost_usd_per_day, 0, 1'000'000},
+    {"max_requests_per_minute", &ClientLimits::max_requests_per_minute, 0, 1'000'000},
+    {"max_open_rounds", &ClientLimits::max_open_rounds, 0, 1'000'000},
+    {"max_body_bytes", &ClientLimits::max_body_bytes, 1'024, 100'000'000},
+    {"max_concurrent_requests", &ClientLimits::max_concurrent_requests, 0, 10'000},
+    {"max_tokens_per_day", &ClientLimits::max_tokens_per_day, 0, 4'000'000'000},
+    {"max_cost_usd_per_day", &ClientLimits::max_cost_usd_per_day, 0, 1'000'000},
+};
+
+inline constexpr std::pair<const char*, std::vector<std::string> ToolPolicy::*> kToolPolicyLists[] = {
+    {"require_agreed", &ToolPolicy::require_agreed},
+    {"prose_arguments", &ToolPolicy::prose_arguments},
 };
 
 }  // namespace decentd

@@ -11,6 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/api/http_options.h"
+#include "node/compat/settings.h"
 #include "node/config/yaml_reader.h"
 #include "node/llm/model_options.h"
 
@@ -52,6 +53,7 @@ struct NodeConfig {
   LimitsConfig limits;
   RetentionConfig retention;
   LogConfig log;
+  OldSettings old;
 };
 
 struct LoadedNodeConfig {
@@ -70,9 +72,14 @@ Environment ProcessEnvironment();
 
 // The API keys from the file or environment variable in `http`, or none. A line contains the
 // SHA-256 of a key as 64 hexadecimal digits, and optionally limits of this key, such as
-// max_requests_per_minute=6. '#' begins a comment. INVALID_ARGUMENT contains the line number.
+// max_requests_per_minute=6 or require_agreed=pay,send. '#' begins a comment.
+// INVALID_ARGUMENT contains the line number.
 // FAILED_PRECONDITION if the variable is not set. Else the errors of ReadTextFile.
 absl::StatusOr<ApiKeys> ReadApiKeys(const HttpOptions& http, const Environment& environment);
+
+// Adds a warning for each name of an earlier release in node.yaml and among the API keys.
+void WarnOfOldNames(const NodeConfig& config, const Environment& environment,
+                    std::vector<std::string>& warnings);
 
 // The backend's API key, or an empty text if none is configured. FAILED_PRECONDITION if the
 // variable is not set or empty, else the errors of ReadSecretFile. The caller wipes the key.

@@ -38,7 +38,7 @@ Environment ProcessEnvironment() {
 
 absl::StatusOr<std::string> ResolveApiKey(const OpenAiBackend& backend,
                                           const Environment& environment) {
-  if (!backend.api_key_file.empty()) return ReadSecretFile(backend.api_key_file);
+  if (!backend.api_key_file.empty()) return ReadApiKeyFile(backend.api_key_file);
   if (backend.api_key_env.empty()) return "";
   // The value can be the key itself by mistake, so the error does not contain it.
   const bool is_name =

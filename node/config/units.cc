@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <limits>
+#include <cmath>
 #include <numeric>
+#include <span>
 
 #include "node/core/limits.h"
+#include "node/core/roster.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -21,22 +23,63 @@ constexpr std::array<Unit, 5> kDurations{
 constexpr std::array<Unit, 4> kSizes{
     {{"GiB", 1ull << 30}, {"MiB", 1ull << 20}, {"KiB", 1ull << 10}, {"B", 1}}};
 
-template <size_t kCount>
-absl::StatusOr<uint64_t> ParseUnits(std::string_view text, const std::array<Unit, kCount>& units,
-                                    std::string_view expected) {
-  const size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  const std::string_view number = text.substr(0, digits), name = text.substr(digits);
-  uint64_t count = 0;
-  if (digits == 0) return InvalidArgument("expected ", expected);
-  if (name.empty()) return InvalidArgument(text, " has no unit; expected ", expected);
+// Further spellings, in lower case.
+constexpr auto kDurationWords = std::to_array<Unit>(
+    {{"day", 86'400'000}, {"days", 86'400'000}, {"hr", 3'600'000}, {"hour", 3'600'000},
+     {"hours", 3'600'000}, {"min", 60'000}, {"minute", 60'000}, {"minutes", 60'000},
+     {"sec", 1'000}, {"second", 1'000}, {"seconds", 1'000}});
+constexpr auto kSizeWords = std::to_array<Unit>(
+    {{"gi", 1ull << 30}, {"mi", 1ull << 20}, {"ki", 1ull << 10}, {"gb", 1'000'000'000},
+     {"mb", 1'000'000}, {"kb", 1'000}});
+
+constexpr double kMaxExactNumber = 1ull << 53;
+
+std::string WithoutDecoration(std::string_view text) {
+  std::string number(Trim(text));
+  if (number.starts_with('+') && !number.starts_with("+-")) number.erase(0, 1);
+  std::erase(number, '_');
+  return number;
+}
+
+// In "1.500", the point can separate thousands.
+bool MayHaveThousands(std::string_view number) {
+  return number.size() > 4 && number[number.size() - 4] == '.' && !number.starts_with('0') &&
+         number.find_first_of("eE") == std::string_view::npos;
+}
+
+std::string_view TakeUntil(std::string_view& rest, size_t end) {
+  const std::string_view taken = rest.substr(0, end);
+  rest.remove_prefix(taken.size());
+  return Trim(taken);
+}
+
+// 0 if the unit is unknown. "M" can mean months.
+uint64_t SizeOfUnit(std::string_view name, std::span<const Unit> units) {
   for (const Unit& unit : units) {
-    if (unit.name != name) continue;
-    if (!ParseNumber(number, count) || count > std::numeric_limits<uint64_t>::max() / unit.size) {
-      return InvalidArgument(text, " is too large; expected ", expected);
-    }
-    return count * unit.size;
+    if (name != "M" && LowerCase(unit.name) == LowerCase(name)) return unit.size;
   }
-  return InvalidArgument("unknown unit '", name, "'; expected ", expected);
+  return 0;
+}
+
+absl::StatusOr<uint64_t> ParseUnits(std::string_view text, std::span<const Unit> units,
+                                    std::span<const Unit> words, std::string_view expected) {
+  constexpr std::string_view kDigits = "0123456789.";
+  std::string_view rest = Trim(text);
+  if (rest == "0") return 0;
+  double sum = 0;
+  do {
+    const std::string_view number = TakeUntil(rest, rest.find_first_not_of(kDigits));
+    const std::string_view name = TakeUntil(rest, rest.find_first_of(kDigits));
+    const std::optional<double> count = ParseDecimal(number);
+    if (!count || MayHaveThousands(number)) return InvalidArgument("expected ", expected);
+    if (name.empty()) return InvalidArgument(number, " has no unit; expected ", expected);
+    const uint64_t size = std::max(SizeOfUnit(name, units), SizeOfUnit(name, words));
+    if (size == 0) return InvalidArgument("unknown unit '", name, "'; expected ", expected);
+    sum += *count * static_cast<double>(size);
+  } while (!rest.empty());
+  if (sum >= kMaxExactNumber) return InvalidArgument(text, " is too large; expected ", expected);
+  if (sum > 0 && sum < 1) return InvalidArgument(text, " is too small; expected ", expected);
+  return static_cast<uint64_t>(std::llround(sum));
 }
 
 template <size_t kCount>
@@ -67,8 +110,25 @@ size_t Distance(std::string_view a, std::string_view b) {
 
 }  // namespace
 
+std::optional<double> ParseDecimal(std::string_view text) {
+  double number = 0;
+  if (!ParseNumber(WithoutDecoration(text), number) || !std::isfinite(number)) return std::nullopt;
+  return number;
+}
+
+std::optional<int64_t> ParseWholeNumber(std::string_view text) {
+  if (int64_t whole = 0; ParseNumber(WithoutDecoration(text), whole)) return whole;
+  const std::optional<double> number = ParseDecimal(text);
+  if (!number || std::trunc(*number) != *number || std::abs(*number) >= kMaxExactNumber ||
+      MayHaveThousands(Trim(text))) {
+    return std::nullopt;
+  }
+  return static_cast<int64_t>(*number);
+}
+
 absl::StatusOr<uint64_t> ParseDuration(std::string_view text) {
-  return ParseUnits(text, kDurations, "a duration with its unit, such as 500ms, 30s, 2m, 1h or 7d");
+  return ParseUnits(text, kDurations, kDurationWords,
+                    "a duration with its unit, such as 500ms, 30s, 2m, 1h or 7d");
 }
 
 std::string FormatDuration(uint64_t milliseconds) {
@@ -76,7 +136,8 @@ std::string FormatDuration(uint64_t milliseconds) {
 }
 
 absl::StatusOr<uint64_t> ParseSize(std::string_view text) {
-  return ParseUnits(text, kSizes, "a size with its unit, such as 4096B, 64KiB, 1MiB or 2GiB");
+  return ParseUnits(text, kSizes, kSizeWords,
+                    "a size with its unit, such as 4096B, 64KiB, 1MiB or 2GiB");
 }
 
 std::string FormatSize(uint64_t bytes) { return FormatUnits(bytes, kSizes); }
@@ -91,11 +152,8 @@ absl::Status CheckNodeName(std::string_view name) {
 }
 
 absl::Status CheckLabel(std::string_view label) {
-  const bool printable =
-      std::all_of(label.begin(), label.end(), [](char c) { return c >= ' ' && c <= '~'; });
-  if (printable && label.size() <= limits::kMaxLabelBytes) return absl::OkStatus();
-  return InvalidArgument("expected at most ", limits::kMaxLabelBytes,
-                         " printable ASCII characters");
+  if (IsLabel(label)) return absl::OkStatus();
+  return InvalidArgument("expected at most ", limits::kMaxLabelBytes, " bytes of printable UTF-8");
 }
 
 std::string_view NearestWord(std::string_view word,

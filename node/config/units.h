@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,19 +14,24 @@
 
 namespace decentd {
 
-// Reads "500ms", "30s", "2m", "1h" or "7d" as milliseconds. Unlike absl::ParseDuration, it knows
+// Reads a finite number such as ".5", "+2", "1_000" or "1e+06".
+std::optional<double> ParseDecimal(std::string_view text);
+// The same without a fraction. Rejects "1.000", which can mean a thousand.
+std::optional<int64_t> ParseWholeNumber(std::string_view text);
+
+// Reads "500ms", "1.5 s", "2min", "1h30m" or "7d" as milliseconds. Unlike absl::ParseDuration, it knows
 // days and rejects negative and infinite durations.
 absl::StatusOr<uint64_t> ParseDuration(std::string_view text);
 // The shortest text that ParseDuration reads as the same value, such as "2m" or "1500ms".
 std::string FormatDuration(uint64_t milliseconds);
 
-// Reads "4096B", "64KiB", "1MiB" or "2GiB" as bytes.
+// Reads "4096B", "64KiB", "1 MB" or "2GiB" as bytes.
 absl::StatusOr<uint64_t> ParseSize(std::string_view text);
 std::string FormatSize(uint64_t bytes);
 
 // A node's name has 1 to 64 characters of a-z, 0-9, '-', '_' and '.'.
 absl::Status CheckNodeName(std::string_view name);
-// An owner or model family has at most 128 printable ASCII characters, and can be empty.
+// An owner or model family has at most 128 bytes of printable UTF-8, and can be empty.
 absl::Status CheckLabel(std::string_view label);
 
 // The most similar candidate for a mistyped word, or an empty text if none is similar.

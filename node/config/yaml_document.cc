@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <map>
 #include <optional>
 #include <sstream>
 
@@ -15,6 +16,9 @@ namespace decentd {
 namespace {
 
 constexpr size_t kMaxDepth = 32;  // configuration files need five levels
+constexpr std::string_view kNoBreakSpace = "\u00A0";  // in text that was copied from a web page
+constexpr const char* kWrongSpace =
+    "this line has a tab or a no-break space; YAML requires ordinary spaces";
 
 // Thrown to stop yaml-cpp's parser, and caught in ParseYaml.
 struct Stop {
@@ -76,6 +80,7 @@ class TreeBuilder : public YAML::EventHandler {
   struct Level {
     YamlValue value;
     std::optional<YamlValue> key;
+    std::map<std::string, int> lines{};  // of the map's keys
   };
 
   static YamlValue At(const YAML::Mark& mark, YamlValue::Type type) {
@@ -122,12 +127,11 @@ class TreeBuilder : public YAML::EventHandler {
     if (key.type != YamlValue::Type::kScalar) {
       throw Stop{key.line, key.column, "invalid key; expected a plain word"};
     }
-    for (const YamlValue& earlier : level.value.keys) {
-      if (earlier.text == key.text) {
-        throw Stop{key.line, key.column,
-                   Concat("duplicate key '", key.text, "', also in line ", earlier.line,
-                          "; remove one of them")};
-      }
+    if (key.text.starts_with(kNoBreakSpace)) throw Stop{key.line, key.column, kWrongSpace};
+    if (const auto [earlier, added] = level.lines.emplace(key.text, key.line); !added) {
+      throw Stop{key.line, key.column,
+                 Concat("duplicate key '", key.text, "', also in line ", earlier->second,
+                        "; remove one of them")};
     }
     level.key = std::move(key);
   }
@@ -139,13 +143,33 @@ absl::Status ErrorAt(std::string_view file, int line, int column, std::string_vi
   return InvalidArgument(file, ":", line, ":", column, ": ", message);
 }
 
+// Names the causes that yaml-cpp does not. It can notice them one line late.
+absl::Status SyntaxError(std::string_view text, std::string_view file,
+                         const YAML::Exception& error) {
+  const std::vector<std::string_view> lines = Split(text, '\n');
+  for (const int index : {error.mark.line, error.mark.line - 1}) {
+    if (index < 0 || index >= std::ssize(lines)) continue;
+    std::string_view line = lines[index];
+    while (line.starts_with(' ')) line.remove_prefix(1);
+    if (line.starts_with('\t') || ContainsAny(line.substr(0, line.find('#')), {kNoBreakSpace})) {
+      return ErrorAt(file, index + 1, 1, kWrongSpace);
+    }
+    if (line.starts_with("```")) return ErrorAt(file, index + 1, 1, "remove this Markdown fence");
+  }
+  return ErrorAt(file, error.mark.line + 1, error.mark.column + 1,
+                 Concat("invalid YAML: ", error.msg));
+}
+
 }  // namespace
 
 absl::StatusOr<YamlValue> ParseYaml(std::string_view text, std::string_view file) {
+  std::string lines(text);
+  // YAML allows a single CR as a line end, but yaml-cpp does not.
+  if (lines.find('\n') == std::string::npos) std::ranges::replace(lines, '\r', '\n');
   TreeBuilder builder;
   TreeBuilder second;
   try {
-    std::istringstream stream{std::string(text)};
+    std::istringstream stream{lines};
     YAML::Parser parser(stream);
     parser.HandleNextDocument(builder);
     if (builder.root && parser.HandleNextDocument(second) && second.root) {
@@ -155,8 +179,7 @@ absl::StatusOr<YamlValue> ParseYaml(std::string_view text, std::string_view file
   } catch (const Stop& stop) {
     return ErrorAt(file, stop.line, stop.column, stop.message);
   } catch (const YAML::Exception& error) {
-    return ErrorAt(file, error.mark.line + 1, error.mark.column + 1,
-                   Concat("invalid YAML: ", error.msg));
+    return SyntaxError(lines, file, error);
   } catch (const std::exception& error) {
     return ErrorAt(file, 1, 1, Concat("invalid YAML: ", error.what()));
   }

@@ -15,7 +15,7 @@ struct YamlValue {
   enum class Type { kNull, kScalar, kList, kMap };
   Type type = Type::kNull;
   std::string text;     // of a scalar
-  bool quoted = false;  // a quoted scalar is always a text, never a number or a word such as true
+  bool quoted = false;  // where any type is allowed, a quoted scalar is a text
   int line = 1, column = 1;
   std::vector<YamlValue> items;  // of a list, or the values of a map in the order of the file
   std::vector<YamlValue> keys;   // of a map: one scalar for each item
@@ -28,7 +28,7 @@ struct YamlValue {
 absl::StatusOr<YamlValue> ParseYaml(std::string_view text, std::string_view file);
 
 // Writes a text as a YAML scalar on one line, in double quotes if necessary. REQUIRES: printable
-// ASCII.
+// UTF-8.
 std::string YamlScalar(std::string_view text);
 
 }  // namespace decentd

@@ -1,7 +1,6 @@
 #include "node/config/yaml_reader.h"
 
 #include <algorithm>
-#include <cmath>
 
 #include "node/config/files.h"
 #include "node/config/units.h"
@@ -135,8 +134,11 @@ void MapReader::Path(std::string_view key, std::string& out, Need need) {
 
 void MapReader::Bool(std::string_view key, bool& out, Need need) {
   if (const YamlValue* value = TakeScalar(key, need, "true or false")) {
-    if (!value->quoted && (value->text == "true" || value->text == "false")) {
-      out = value->text == "true";
+    const std::string word = LowerCase(Trim(value->text));
+    if (word == "true" || word == "yes" || word == "on") {
+      out = true;
+    } else if (word == "false" || word == "no" || word == "off") {
+      out = false;
     } else {
       ProblemAt(key, Concat("expected true or false, found '", Shown(value->text), "'"));
     }
@@ -149,8 +151,8 @@ std::optional<int64_t> MapReader::ReadInteger(std::string_view key, int64_t min,
   const std::string expected = Concat("a whole number from ", min, " to ", max);
   const YamlValue* value = TakeScalar(key, need, expected);
   if (value == nullptr) return std::nullopt;
-  int64_t number = 0;
-  if (value->quoted || !ParseNumber(value->text, number) || number < min || number > max) {
+  const std::optional<int64_t> number = ParseWholeNumber(value->text);
+  if (!number || *number < min || *number > max) {
     ProblemAt(key, Concat("expected ", expected, ", found '", Shown(value->text), "'"));
     return std::nullopt;
   }
@@ -167,9 +169,8 @@ void MapReader::OptionalDecimal(std::string_view key, std::optional<double>& out
                                 double max, std::string_view unset) {
   const std::string expected = Concat("a number from ", min, " to ", max);
   if (const YamlValue* value = TakeScalar(key, Need::kOptional, expected)) {
-    double number = 0;
-    if (value->quoted || !ParseNumber(value->text, number) || !std::isfinite(number) ||
-        number < min || number > max) {
+    const std::optional<double> number = ParseDecimal(value->text);
+    if (!number || *number < min || *number > max) {
       ProblemAt(key, Concat("expected ", expected, ", found '", Shown(value->text), "'"));
     } else {
       out = number;
@@ -216,15 +217,16 @@ std::optional<std::string> MapReader::Word(std::string_view key,
                                            std::string_view shown_default, Need need) {
   const std::string expected = Concat("one of ", Join(words, ", "));
   const YamlValue* value = TakeScalar(key, need, expected);
-  if (value != nullptr && std::find(words.begin(), words.end(), value->text) == words.end()) {
+  const std::string word = value == nullptr ? "" : LowerCase(Trim(value->text));
+  if (value != nullptr && std::find(words.begin(), words.end(), word) == words.end()) {
     const std::string_view nearest = NearestWord(value->text, words);
     ProblemAt(key, Concat("expected ", expected, "; found '", Shown(value->text), "'",
                           nearest.empty() ? "" : Concat(", did you mean '", nearest, "'?")));
     value = nullptr;
   }
-  Note(key, value != nullptr ? value->text : std::string(shown_default));
+  Note(key, value != nullptr ? word : std::string(shown_default));
   if (value == nullptr) return std::nullopt;
-  return value->text;
+  return word;
 }
 
 const YamlValue* MapReader::List(std::string_view key, std::string_view of_what, Need need) {
@@ -257,8 +259,19 @@ void MapReader::Strings(std::string_view key, std::vector<std::string>& out, Nee
   Note(key, Concat("[", Join(out, ", "), "]"));
 }
 
+void MapReader::AnyStrings(std::string_view key, std::vector<std::string>& out) {
+  const YamlValue* value = ValueOf(key);
+  if (value == nullptr || !value->items.empty()) return Strings(key, out, Need::kOptional);
+  known_.push_back(key);
+  if (value->type == YamlValue::Type::kScalar) out = {value->text};
+  Note(key, Concat("[", Join(out, ", "), "]"));
+}
+
 MapReader MapReader::Map(std::string_view key, Need need) {
   const YamlValue* value = Take(key, need, "a map of keys");
+  if (value != nullptr && value->type == YamlValue::Type::kNull && need == Need::kOptional) {
+    value = nullptr;  // for example, all its lines are comments
+  }
   if (value != nullptr && value->type != YamlValue::Type::kMap) {
     ProblemAt(key, Concat("expected a map of keys, found ", TypeName(value->type)));
     value = nullptr;

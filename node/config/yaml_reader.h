@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -34,6 +35,7 @@ class ReadReport {
   // position.
   absl::Status ToStatus() const;
   const std::vector<Setting>& settings() const { return settings_; }
+  std::vector<Setting> TakeSettings() { return std::exchange(settings_, {}); }
 
  private:
   struct Found {
@@ -89,6 +91,8 @@ class MapReader {
                                   std::string_view shown_default, Need need);
   // A list with at least one text.
   void Strings(std::string_view key, std::vector<std::string>& out, Need need);
+  // An optional list, which can be empty. A single text counts as a list.
+  void AnyStrings(std::string_view key, std::vector<std::string>& out);
   // The reader of a nested map. Its map is null if the key is absent or its value is not a map.
   MapReader Map(std::string_view key, Need need);
   // A list with at least one value of any type, or null if it is absent or invalid.

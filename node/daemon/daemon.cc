@@ -14,6 +14,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/tls_identity.h"
 #include "node/api/http_api.h"
+#include "node/compat/listeners.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
 #include "node/daemon/operator_actions.h"
@@ -113,14 +114,14 @@ absl::StatusOr<std::shared_ptr<const Signer>> ApiSigner(const NodeConfig& config
 
 absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seats& seats,
                                                   DiskStore& store, Store& budgets,
-                                                  Metrics& metrics,
+                                                  Metrics& metrics, OldListeners& old_listeners,
                                                   const std::shared_ptr<spdlog::logger>& logger) {
   absl::StatusOr<ApiKeys> api_keys = ReadApiKeys(config.http, ProcessEnvironment());
   if (!api_keys.ok()) return api_keys.status();
   absl::StatusOr<std::shared_ptr<const Signer>> key = ApiSigner(config, *logger);
   if (!key.ok()) return key.status();
-  auto api = HttpApi::Start(
-      config.http, *std::move(api_keys),
+  auto api = old_listeners.StartWithApi(
+      config, *std::move(api_keys),
       ApiNode{.council = seats,
               .check = [&seats](const Envelope& envelope) { return seats.Check(envelope); },
               .roster = [&seats] { return seats.present(); },
@@ -231,8 +232,9 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   metrics.Watch([&seats] { return seats.Status(); }, [&seats] { return seats.Peers(); });
   // Started last, so that the node is ready when clients can connect.
   Keyspace budgets(**store, std::string(keys::kBudget));
+  OldListeners old_listeners;
   absl::StatusOr<std::unique_ptr<HttpApi>> api =
-      StartApi(config, seats, **store, budgets, metrics, logger);
+      StartApi(config, seats, **store, budgets, metrics, old_listeners, logger);
   if (!api.ok()) return api.status();
   const Roster present = seats.present();
   logger->info("ready: node {} of {}, cluster {}, peers at port {}, {}", config.name, present.n(),
@@ -244,6 +246,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   NotifyStopping();
   logger->info("stops on {}", signal == SIGTERM ? "SIGTERM" : "SIGINT");
   api->reset();
+  old_listeners.Stop();
   seats.Stop();
   models->reset();
   return absl::OkStatus();

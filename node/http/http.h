@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -85,6 +86,10 @@ struct HttpHandler {
   // Further headers of each reply and stream.
   std::function<HttpHeaders(const HttpRequest& request)> headers =
       [](const HttpRequest&) { return HttpHeaders(); };
+  // Optional, for a port with a second protocol. The first bytes of a connection decide. The second
+  // function then owns the socket, in which these bytes are still unread.
+  std::function<bool(std::string_view first_bytes)> is_other_protocol{};
+  std::function<void(int socket)> serve_other_protocol{};
 };
 
 }  // namespace decentd

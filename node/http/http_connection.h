@@ -74,7 +74,7 @@ class HttpConnection final : public HttpExchange,
   using Error = boost::system::error_code;
   enum class State { kReading, kHandling, kStreaming, kClosing, kEnded };
 
-  void DetectTls();
+  void DetectProtocol();
   void ReadHeader();
   void OnHeader(Error error);
   void ReadBody();

@@ -4,8 +4,10 @@ decentd_test(config_test
     client_config_test.cc
     files_test.cc
     http_config_test.cc
+    input_forms_test.cc
     node_check_test.cc
     node_config_test.cc
+    old_settings_test.cc
     roster_file_test.cc
     roster_line_test.cc
     roster_words_test.cc

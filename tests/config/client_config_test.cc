@@ -46,7 +46,7 @@ TEST(ClientConfigFile, ErrorsNameTheSetting) {
   };
   EXPECT_THAT(error("key: k\n"), HasSubstr("'nodes'"));
   EXPECT_THAT(error("nodes: [a:1]\nkey: k\nrooster: r\n"), HasSubstr("'roster'"));
-  EXPECT_THAT(error("nodes: [a:1]\nkey: k\ntls: true\n"), HasSubstr("https://"));
+  EXPECT_THAT(error("nodes: [a:1]\nkey: k\ntls: maybe\n"), HasSubstr("tls: "));
 }
 
 TEST(ClientConfigFile, IsSearchedInTheDocumentedOrder) {

@@ -37,24 +37,6 @@ TEST(HttpConfig, OtherMachinesNeedApiKeysAndTls) {
   EXPECT_FALSE(ParseHttp("http: {tls_key: k}").ok());
 }
 
-TEST(HttpConfig, OldNamesAreErrorsThatMentionTheNewOnes) {
-  for (const auto& [old, name] : std::vector<std::pair<std::string, std::string>>{
-           {"clients: {listen: 127.0.0.1:8400}", "http"},
-           {"gateway: {listen: 127.0.0.1:8480}", "http"},
-           {"metrics: {listen: 127.0.0.1:9464}", "http.listen"},
-           {"http: {rounds_in_flight: 8}", "max_open_rounds"},
-           {"http: {body_bytes: 2000}", "max_body_bytes"},
-           {"http: {requests_at_once: 8}", "max_concurrent_requests"},
-           {"http: {longest_wait: 8s}", "request_timeout"},
-           {"http: {connections: 8}", "max_connections"},
-           {"limits: {rounds_open: 8}", "max_open_rounds"},
-           {"limits: {model_calls_waiting: 8}", "max_waiting_model_calls"}}) {
-    const std::string message(ParseHttp(old).status().message());
-    EXPECT_NE(message.find(name), std::string::npos) << old << ": " << message;
-    EXPECT_EQ(message.find('\n'), std::string::npos) << "one problem: " << message;
-  }
-}
-
 absl::StatusOr<ApiKeys> FromFile(const std::string& path) {
   HttpOptions http;
   http.api_keys_file = path;
@@ -100,7 +82,16 @@ TEST(HttpConfig, AnApiKeyCanHaveItsOwnLimits) {
            {one + "\nrequests_per_minute=6 ", ":2: "},
            {one + " max_requests_per_minute=6\n" + two + "\n" + one, ":3: "},
            {one + " max_body_bytes=2000 max_body_bytes=3000", ":1: max_body_bytes "},
-           {one + " requests_per_minute=6", "max_requests_per_minute"},
+           {one + " requests_per_minute=6 max_requests_per_minute=7", "max_requests_per_minute"},
+           {"require_agreed=pay " + one, "require_agreed"},
+           {one + " require_agreed=true", ":1: "},
+           {one + " require_agreed=", ":1: "},
+           {one + " require_agreed pay", ":1: "},
+           {one + " require_agreed=pay send", ":1: "},
+           {one + " require_agreed=pay;send", ":1: "},
+           {one + " require_agreed=\"pay\"", ":1: "},
+           {one + " require_agreed=pay,\nsend", ":2: "},
+           {one + " prose_arguments=memo", ":1: "},
            {one + " max_requests_per_minute=many", "1000000"},
            {one + " max_requests_per_minute=", "max_requests_per_minute"},
            {one + " max_body_bytes=1", "1024"},
@@ -114,6 +105,31 @@ TEST(HttpConfig, AnApiKeyCanHaveItsOwnLimits) {
     EXPECT_NE(message.find(said), std::string::npos) << message;
     EXPECT_EQ(message.find("my-secret"), std::string::npos) << message;
   }
+}
+
+TEST(HttpConfig, HasToolPoliciesForTheNodeAndForEachKey) {
+  using Names = std::vector<std::string>;
+  const auto loaded = ParseHttp("http: {require_agreed: [pay, 'rm*'], prose_arguments: pay.memo}");
+  ASSERT_TRUE(loaded.ok()) << loaded.status();
+  EXPECT_EQ(loaded->config.http.tool_policy.require_agreed, (Names{"pay", "rm*"}));
+  EXPECT_EQ(loaded->config.http.tool_policy.prose_arguments, Names{"pay.memo"});
+  EXPECT_TRUE(ParseHttp("http: {require_agreed: []}").ok());
+  for (const std::string wrong : {"require_agreed: pay, send", "require_agreed: {pay: true}",
+                                  "require_agreed: true", "prose_arguments: [memo]"}) {
+    EXPECT_FALSE(ParseHttp("http:\n  " + wrong).ok()) << wrong;
+  }
+  const TemporaryFolder folder;
+  const std::string line = Sha256("one").Hex() +
+                           " require_agreed=pay,send, rm*,max_open_rounds=5 "
+                           "prose_arguments=pay.memo require_agreed=sell," + Sha256("two").Hex();
+  ASSERT_TRUE(CreateFile(folder / "keys", line).ok());
+  const auto keys = FromFile(folder / "keys");
+  ASSERT_TRUE(keys.ok()) << keys.status();
+  const ClientLimits& one = keys->at(Sha256("one"));
+  EXPECT_EQ(one.tool_policy.require_agreed, (Names{"pay", "send", "rm*", "sell"}));
+  EXPECT_EQ(one.tool_policy.prose_arguments, Names{"pay.memo"});
+  EXPECT_EQ(one.max_open_rounds, 5u);
+  EXPECT_EQ(keys->at(Sha256("two")).tool_policy.require_agreed, Names{});
 }
 
 TEST(HttpConfig, ApiKeysCanComeFromTheEnvironment) {

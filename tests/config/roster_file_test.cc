@@ -124,7 +124,7 @@ TEST(RosterFile, NamesTheMissingKey) {
 TEST(RosterFile, ADurationNeedsItsUnit) {
   EXPECT_THAT(FileError(Replaced("absent_after: 3s", "absent_after: 3")),
               AllOf(StartsWith("roster.yaml:19:17: parameters.absent_after: "), HasSubstr("30s")));
-  EXPECT_THAT(FileError(Replaced("soft: 20s", "soft: 20sec")), HasSubstr("'sec'"));
+  EXPECT_THAT(FileError(Replaced("soft: 20s", "soft: 20w")), HasSubstr("'w'"));
   EXPECT_THAT(FileError(Replaced("soft: 20s", "soft: [1]")), HasSubstr("parameters.answer.soft"));
 }
 
@@ -134,14 +134,14 @@ TEST(RosterFile, ErrorsHaveTheValueAndItsLimits) {
                     HasSubstr("'three'")));
   EXPECT_THAT(FileError(Replaced("epoch: 3", "epoch: -1")), HasSubstr("'-1'"));
   EXPECT_THAT(FileError(Replaced("epoch: 3", "epoch:")), HasSubstr("epoch"));
-  EXPECT_THAT(FileError(Replaced("drop_same_owner: true", "drop_same_owner: yes")),
+  EXPECT_THAT(FileError(Replaced("drop_same_owner: true", "drop_same_owner: maybe")),
               AllOf(HasSubstr("true"), HasSubstr("'yes'")));
   EXPECT_THAT(FileError(Replaced("criteria: [truth, style]", "criteria: truth")),
               HasSubstr("parameters.criteria"));
   EXPECT_THAT(FileError(Replaced("answer: {soft: 20s, hard: 1m, min_soft: 500ms, min_hard: 2s}",
                                  "answer: 20s")),
               HasSubstr("parameters.answer"));
-  EXPECT_THAT(FileError(Replaced("version: 1", "version: 2")), HasSubstr("version"));
+  EXPECT_THAT(FileError(Replaced("version: 1", "version: 4")), HasSubstr("version"));
 }
 
 TEST(RosterFile, SuggestsTheNearestRule) {

@@ -15,7 +15,7 @@ TEST(Duration, HasAUnit) {
   EXPECT_EQ(*ParseDuration("2m"), 120'000u);
   EXPECT_EQ(*ParseDuration("1h"), 3'600'000u);
   EXPECT_EQ(*ParseDuration("7d"), 604'800'000u);
-  for (const char* text : {"", "30", "30 s", "3w", "s", "-1s", "1.5s", "0x1s", "inf",
+  for (const char* text : {"", "30", "1h30", "3w", "s", "-1s", "1,5s", "1.500s", "3M", "0.1ms", "0x1s", "inf",
                            "99999999999999999999s", "9999999999999999d"}) {
     EXPECT_THAT(MessageOf(ParseDuration(text).status()), HasSubstr("500ms, 30s, 2m")) << text;
   }
@@ -33,7 +33,7 @@ TEST(Size, HasAUnit) {
   EXPECT_EQ(*ParseSize("64KiB"), 65'536u);
   EXPECT_EQ(*ParseSize("1MiB"), 1'048'576u);
   EXPECT_EQ(FormatSize(65'536), "64KiB");
-  for (const char* text : {"", "64", "64kb", "-1B"}) {
+  for (const char* text : {"", "64", "64k", "-1B"}) {
     EXPECT_THAT(MessageOf(ParseSize(text).status()), HasSubstr("64KiB")) << text;
   }
 }

@@ -116,7 +116,8 @@ class Files(unittest.TestCase):
 class Package(unittest.TestCase):
     def test_installation_and_purge_without_a_configuration(self):
         with Machine(build()) as machine:
-            self.assertEqual(machine.read("decentd", "--version"), f"decentd {changelog_version()}")
+            self.assertEqual(machine.read("decentd", "--version").split()[:2],
+                             ["decentd", changelog_version()])
             for path in ("/usr/share/man/man1/decentd.1.gz", "/usr/share/man/man1/decentctl.1.gz",
                          "/usr/share/bash-completion/completions/decentctl", SCRIPT,
                          "/usr/share/decentd/prompts/judge_all.txt",

@@ -7,8 +7,7 @@ add_executable(decentctl
   key.cc
   new_files.cc
   roster.cc)
-target_compile_definitions(decentctl PRIVATE DECENTD_VERSION="${PROJECT_VERSION}")
-target_link_libraries(decentctl PRIVATE config crypto CLI11::CLI11 nlohmann_json::nlohmann_json)
+target_link_libraries(decentctl PRIVATE config crypto version CLI11::CLI11 nlohmann_json::nlohmann_json)
 
 include(online.cmake)
 target_link_libraries(decentctl PRIVATE decentctl_online)

@@ -13,6 +13,7 @@
 #include "node/proof/causes.h"
 #include "node/proof/delivery.h"
 #include "tools/decentctl/explanation.h"
+#include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/round_progress.h"
 #include "tools/decentctl/terminal_text.h"
 #include "tools/decentctl/text_table.h"
@@ -271,6 +272,7 @@ Json RoundAsJson(const CheckedBundle& bundle) {
   for (const Check& check : bundle.checks) {
     json["checks"].push_back({{"name", check.name}, {"detail", check.detail}});
   }
+  AddOldProofFields(json, bundle);
   return json;
 }
 

@@ -16,6 +16,7 @@ std::string WordsOf(const CLI::App& command) {
     words.push_back(sub->get_name());
   }
   for (const CLI::Option* option : command.get_options()) {
+    if (option->get_group().empty()) continue;  // hidden
     for (const std::string& name : option->get_lnames()) words.push_back("--" + name);
   }
   std::string joined;

@@ -24,6 +24,7 @@ ExitCode RunShow(const ConfigArguments& arguments, const Context& context) {
   }
   if (arguments.json) {
     nlohmann::ordered_json json = nlohmann::ordered_json::object();
+    for (const Setting& old : SettingsByOldNames(settings, loaded->config.old)) settings.push_back(old);
     for (const Setting& setting : settings) {
       json[setting.path] = {{"value", setting.value}, {"origin", setting.origin}};
     }
@@ -49,7 +50,8 @@ ExitCode RunShow(const ConfigArguments& arguments, const Context& context) {
 ExitCode RunCheck(const ConfigArguments& arguments, const Context& context) {
   const absl::StatusOr<LoadedNodeConfig> loaded = LoadNodeSettings(arguments);
   if (!loaded.ok()) return context.Fail(loaded.status());
-  const NodeCheck check = CheckNode(loaded->config, ProcessEnvironment());
+  NodeCheck check = CheckNode(loaded->config, ProcessEnvironment());
+  WarnOfOldNames(loaded->config, ProcessEnvironment(), check.warnings);
   if (arguments.json) {
     context.out << DumpJson({{"ok", check.problems.empty()},
                              {"problems", check.problems},

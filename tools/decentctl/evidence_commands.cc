@@ -32,6 +32,7 @@ ExitCode ListEvidence(const Context& context, const EvidenceOptions& options,
     for (const StoredEvidence& one : evidence->value) {
       json["evidence"].push_back(ToJson(one));
       json["evidence"].back()["author"] = names.NodeName(one.author);
+      json["evidence"].back()["bytes"] = one.listed_size;
     }
     context.out << DumpJson(json);
     return ExitCode::kOk;
@@ -110,7 +111,7 @@ ExitCode VerifyEvidenceFile(const Context& context, const EvidenceOptions& optio
     return context.Fail(ExitCode::kNotAuthenticated,
                         "the keys of the nodes are unknown; set --roster to the council's roster");
   }
-  const absl::StatusOr<std::string> bytes = ReadTextFile(options.file, limits::kMaxBundleBytes);
+  const absl::StatusOr<std::string> bytes = ReadFileBytes(options.file, limits::kMaxBundleBytes);
   if (!bytes.ok()) return context.Fail(ExitCode::kError, bytes.status());
   const absl::StatusOr<EvidenceRecord> record = DecodeEvidence(*bytes);
   const absl::Status status =

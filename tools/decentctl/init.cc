@@ -12,6 +12,7 @@
 #include "node/text/text.h"
 #include "node/config/units.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/compat/flags.h"
 #include "tools/decentctl/new_files.h"
 #include "tools/decentctl/passphrase.h"
 
@@ -27,7 +28,7 @@ struct InitArguments {
   std::string directory = ".";
   RosterNode node;
   std::vector<std::string> roles = {"worker", "evaluator"};
-  std::string listen, http_listen;
+  std::string listen, http_listen, more_settings;
   std::string data = "data";
   NewPassphrase passphrase;
 };
@@ -107,7 +108,8 @@ ExitCode RunInit(InitArguments& arguments, const Context& context) {
                             .encrypted_key = encrypted,
                             .data_directory = arguments.data};
   if (status.ok()) {
-    status = files.Made(kConfigName, CreateFile(config_path, RenderNodeConfig(values)));
+    status = files.Made(kConfigName,
+                        CreateFile(config_path, arguments.more_settings + RenderNodeConfig(values)));
   }
   if (status.ok()) {
     status = files.Made(kCardName, CreateFile(card_path, CardFile(arguments.node, *card)));
@@ -180,6 +182,7 @@ void AddInit(CLI::App& app, Context& context) {
       "--http-listen", arguments->http_listen,
       "Listen address of the HTTP API (default: 127.0.0.1 and the port of --address + 1000)");
   AddNewPassphraseOptions(init, arguments->passphrase);
+  AddOldInitFlags(init, context, arguments->http_listen, arguments->more_settings);
   SetExamples(init, {"decentctl init --dir alice --name alice --address alice.example.org:7400",
                      "decentctl init --dir judge --name judge --address 10.0.0.5:7400 "
                      "--roles evaluator --owner acme --passphrase",

@@ -5,7 +5,9 @@
 #include <vector>
 
 #include "CLI/CLI.hpp"
+#include "node/version.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/compat/flags.h"
 #include "tools/decentctl/context.h"
 #include "tools/decentctl/exit_codes.h"
 #include "tools/decentctl/online_commands.h"
@@ -75,9 +77,10 @@ int Main(int argc, char** argv) {
   Context context{std::cout, std::cerr, std::cin};
   CLI::App app("Sets up decentd nodes, asks the council, and verifies the proofs of its decisions.",
                "decentctl");
-  app.set_version_flag("--version", "decentctl " DECENTD_VERSION);
+  app.set_version_flag("--version", std::string("decentctl ") + VersionWithCommit());
   app.require_subcommand(1);
   for (AddCommands add : kCommandGroups) add(app, context);
+  AddOtherOldFlags(app, context);
   app.footer(ExitCodeHelp());  // last, because commands inherit it when they are added
 
   try {

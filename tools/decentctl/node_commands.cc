@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "node/api/json.h"
+#include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
 #include "tools/decentctl/terminal_text.h"
@@ -120,6 +121,7 @@ ExitCode Status(const Context& context, const OnlineOptions& options, const Onli
     }
     if (!options.json) context.out << Describe(*status, problems, client->url());
   }
+  AddOldStatusFields(nodes);
   if (options.json) context.out << DumpJson({{"nodes", nodes}});
   if (failures.size() == setup.clients.size()) {
     return FailOfCouncil(absl::Status(failures.front().second.code(), JoinReasons(failures)),
@@ -136,6 +138,7 @@ ExitCode Peers(const Context& context, const OnlineOptions& options, const Onlin
   if (options.json) {
     Json json = {{"node", peers->url}, {"peers", Json::array()}};
     for (const PeerInfo& peer : peers->value) json["peers"].push_back(ToJson(peer));
+    AddOldPeerFields(json["peers"]);
     context.out << DumpJson(json);
     return ExitCode::kOk;
   }

@@ -3,6 +3,8 @@ add_library(decentctl_online STATIC
   ask_command.cc
   ask_cost.cc
   bundle_report.cc
+  compat/fields.cc
+  compat/flags.cc
   context.cc
   database_commands.cc
   doctor/doctor_command.cc

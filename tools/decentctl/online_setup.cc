@@ -1,5 +1,6 @@
 #include "tools/decentctl/online_setup.h"
 
+#include <iostream>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -15,6 +16,7 @@ absl::StatusOr<std::optional<ClientConfig>> LoadConfig(const std::string& flag) 
   if (!path.ok()) return std::optional<ClientConfig>();
   absl::StatusOr<LoadedClientConfig> loaded = LoadClientConfig(*path);
   if (!loaded.ok()) return loaded.status();
+  for (const auto& warning : loaded->warnings) std::cerr << "decentctl: warning: " << warning << "\n";
   return std::optional<ClientConfig>(std::move(loaded->config));
 }
 
@@ -70,7 +72,7 @@ absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options) {
   }
   HttpClientOptions http{.tls_authority = settings.tls_authority};
   if (!settings.api_key_file.empty()) {
-    absl::StatusOr<std::string> key = ReadSecretFile(settings.api_key_file);
+    absl::StatusOr<std::string> key = ReadApiKeyFile(settings.api_key_file);
     if (!key.ok()) return key.status();
     http.api_key = *std::move(key);
   }

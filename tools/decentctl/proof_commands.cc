@@ -9,6 +9,7 @@
 #include "node/api/static_files.h"
 #include "tools/decentctl/bundle_report.h"
 #include "tools/decentctl/explanation.h"
+#include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
 #include "tools/decentctl/terminal_text.h"
@@ -32,7 +33,7 @@ struct ProofOptions : TrustOptions {
 std::variant<CheckedBundle, ExitCode> Load(const Context& context, const ProofOptions& options) {
   const absl::StatusOr<std::optional<Roster>> roster = LoadTrustedRoster(options);
   if (!roster.ok()) return context.Fail(roster.status());
-  const absl::StatusOr<std::string> bytes = ReadTextFile(options.bundle, limits::kMaxBundleBytes);
+  const absl::StatusOr<std::string> bytes = ReadFileBytes(options.bundle, limits::kMaxBundleBytes);
   if (!bytes.ok()) return context.Fail(ExitCode::kError, bytes.status());
   absl::StatusOr<CheckedBundle> bundle = VerifyBundle(*bytes, *roster ? &**roster : nullptr);
   if (bundle.ok()) return *std::move(bundle);
@@ -131,6 +132,7 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
            {"replayed_rank", after[position].rank},
            {"replayed_score", static_cast<double>(after[position].score) / 1e6}});
     }
+    AddOldReplayFields(json, bundle, *rule, other);
     context.out << DumpJson(json);
     return code;
   }

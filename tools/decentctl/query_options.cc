@@ -56,7 +56,7 @@ absl::StatusOr<ToolOffer> Tools(const AskOptions& options) {
 absl::StatusOr<std::vector<Answer>> Candidates(const AskOptions& options) {
   std::vector<std::string> texts = options.answers;
   for (const std::string& file : options.answer_files) {
-    absl::StatusOr<std::string> text = ReadTextFile(file);
+    absl::StatusOr<std::string> text = ReadExactText(file);
     if (!text.ok()) return text.status();
     texts.push_back(*std::move(text));
   }

@@ -8,6 +8,7 @@
 #include "node/config/files.h"
 #include "tools/decentctl/bundle_report.h"
 #include "tools/decentctl/explanation.h"
+#include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
 #include "tools/decentctl/round_fetch.h"
@@ -32,6 +33,7 @@ std::string WinnerOf(const RoundSummary& round, const Roster* roster) {
 Json ToJson(const RoundSummary& round, const Roster* roster) {
   Json json = ToJson(round);
   json["winner"] = round.winner ? Json(WinnerOf(round, roster)) : Json();
+  AddOldSummaryFields(json);
   return json;
 }
 

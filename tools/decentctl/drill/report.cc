@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "nlohmann/json.hpp"
 #include "tools/decentctl/bundle_report.h"
+#include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/terminal_text.h"
 #include "tools/decentctl/text_table.h"
 
@@ -225,6 +226,7 @@ std::string ToJson(const Report& report) {
                               {"rounds", std::move(rounds)}});
   }
   if (!report.directory.empty()) json["directory"] = report.directory;
+  AddOldDrillFields(json);
   return DumpJson(json);
 }
 

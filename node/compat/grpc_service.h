@@ -1,0 +1,16 @@
+// The service decentd.client.v1.Council as an adapter of Council. Each call has its own thread.
+#pragma once
+
+#include <memory>
+
+#include "absl/synchronization/notification.h"
+#include "grpcpp/impl/codegen/service_type.h"
+#include "node/api/http_api.h"
+
+namespace decentd {
+
+// `limits`: of each client key. Waiting calls end after `stopping`, which outlives the service.
+std::unique_ptr<grpc::Service> MakeCouncilService(const ApiNode& node, const ClientLimits& limits,
+                                                  const absl::Notification& stopping);
+
+}  // namespace decentd

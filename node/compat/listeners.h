@@ -1,0 +1,34 @@
+// The listeners of the sections `clients` and `metrics` of release 31b3fe3.
+#pragma once
+
+#include <memory>
+
+#include "node/api/http_api.h"
+#include "node/config/node_config.h"
+
+namespace decentd {
+
+class GrpcClientServer;
+class HttpServer;
+
+class OldListeners {
+ public:
+  OldListeners();
+  ~OldListeners();
+
+  // As HttpApi::Start, and starts the old listeners of the configuration. At most once.
+  absl::StatusOr<std::unique_ptr<HttpApi>> StartWithApi(const NodeConfig& config, ApiKeys api_keys,
+                                                        ApiNode node);
+  // REQUIRES: the result of StartWithApi is destroyed.
+  void Stop();
+
+ private:
+  absl::StatusOr<std::unique_ptr<HttpApi>> StartClients(const HttpOptions& options,
+                                                        ApiKeys api_keys, ApiNode node);
+
+  std::unique_ptr<GrpcClientServer> grpc_;
+  std::unique_ptr<HttpApi> clients_;  // null if `http` has the same address
+  std::unique_ptr<HttpServer> metrics_;
+};
+
+}  // namespace decentd
