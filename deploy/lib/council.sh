@@ -25,9 +25,7 @@ yaml_text() {
 
 # Prints the section `models` of node.yaml for $model (small, url or scripted). Uses
 # $small_model_url, or $model_url, $model_name and $api_key_setting (a line of node.yaml, or empty),
-# or $script_file. The timeout is longer than in decentctl's template, because models without a GPU
-# and reasoning models are slow. The small model cannot write scores, so its judge uses the method
-# likelihood.
+# or $script_file. The small model cannot write scores, so its judge uses the method likelihood.
 models_section() {
   local url name backend more='' system_prompt='' method=''
   case $model in
@@ -48,7 +46,6 @@ models_section() {
       backend="backend: openai
     url: $(yaml_text "$url")
     model: $(yaml_text "$name")
-    timeout: 180s
     concurrency: 2$more"
       ;;
   esac
@@ -81,7 +78,7 @@ say_proxy_hint() {
 ask_and_verify() {
   local round bundle status=0
   say "$1"
-  "${decentctl[@]}" ask --config "$client_config" --timeout 10m --id-file "$dir/run/round" \
+  "${decentctl[@]}" ask --config "$client_config" --id-file "$dir/run/round" \
     -- "$1" || status=$?
   # A failed round has a proof too.
   ((status == 0 || status == 2)) ||

@@ -34,7 +34,8 @@ struct HttpOptions {
   std::string api_keys_file, api_keys_env;
   ClientLimits limits;                    // of each key without limits of its own
   ToolPolicy tool_policy;                 // for all clients
-  uint32_t request_timeout_ms = 570'000;  // of a chat; OpenAI's clients time out after 600 s
+  // Of a chat. OpenAI's clients try three times for 600 s, and each attempt joins the same round.
+  uint32_t request_timeout_ms = 29 * 60'000;
   uint32_t max_connections = 256;         // concurrent
   // Web pages of these origins may use the API from a browser, for example https://chat.example.org.
   std::vector<std::string> origins;

@@ -1,5 +1,6 @@
 #include "node/config/model_config.h"
 
+#include <charconv>
 #include <limits>
 #include <utility>
 
@@ -44,12 +45,35 @@ void CheckUrl(MapReader& reader, const std::string& url) {
   }
 }
 
-// Plain YAML scalars that are also JSON values keep their type. Other scalars become texts.
+// Booleans and numbers in all spellings of YAML 1.2. Other scalars are texts, also those that the
+// versions of YAML read differently: no, off, 010, 1_000.
+Json PlainScalar(const std::string& text) {
+  if (text == "True" || text == "TRUE") return true;
+  if (text == "False" || text == "FALSE") return false;
+  if (text.starts_with("0x") || text.starts_with("0o")) {
+    uint64_t number = 0;
+    const char* const end = text.data() + text.size();
+    const auto read = std::from_chars(text.data() + 2, end, number, text[1] == 'x' ? 16 : 8);
+    return read.ec == std::errc() && read.ptr == end ? Json(number) : Json(text);
+  }
+  // JSON has no plus sign, and needs a digit on each side of the point.
+  std::string spelled = text;
+  const auto is_digit = [&](size_t at) {
+    return at < spelled.size() && spelled[at] >= '0' && spelled[at] <= '9';
+  };
+  const size_t point = spelled.find('.');
+  if (point != spelled.npos && is_digit(point - 1) != is_digit(point + 1)) {
+    spelled.insert(is_digit(point + 1) ? point : point + 1, 1, '0');
+  }
+  if (spelled.starts_with('+') && is_digit(1)) spelled.erase(0, 1);
+  const Json json = ParseJson<Json>(spelled);
+  return json.is_number() || json.is_boolean() ? json : Json(text);
+}
+
 Json ToJson(const YamlValue& value) {
   Json json;
   if (value.type == YamlValue::Type::kScalar) {
-    if (!value.quoted) json = ParseJson<Json>(value.text);
-    if (value.quoted || !json.is_primitive() || json.is_discarded()) json = value.text;
+    json = value.quoted ? Json(value.text) : PlainScalar(value.text);
   } else if (value.type == YamlValue::Type::kList) {
     json = Json::array();
     for (const YamlValue& item : value.items) json.push_back(ToJson(item));

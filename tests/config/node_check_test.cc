@@ -88,8 +88,25 @@ TEST_F(NodeCheckTest, WarnsOfARoleWithoutAModel) {
 }
 
 TEST_F(NodeCheckTest, WarnsOfATimeoutThatPreventsARetry) {
-  std::get<OpenAiBackend>(*config_.answer_model).timeout_ms = 600'000;
+  std::get<OpenAiBackend>(*config_.answer_model).timeout_ms = 660'000;
   EXPECT_THAT(Check().warnings, ElementsAre(HasSubstr("models.answer.timeout")));
+}
+
+TEST(ExtraBody, ScalarsHaveTheTypesOfYaml) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"False, TRUE, true, ~, Null", "false,true,true,null,null"},
+      {".5, -.5, +.5, 5., +7, 1.e3, 1e-1, 0x1F, 0o17", "0.5,-0.5,0.5,5.0,7,1000.0,0.1,31,15"},
+      {"'False', '.5', off, no, 010, 1.2.3", R"("False",".5","off","no","010","1.2.3")"},
+      {"., +, +-1, 0x, 0xZ, v1., .e3, .inf", R"(".","+","+-1","0x","0xZ","v1.",".e3",".inf")"}};
+  for (const auto& [yaml, json] : cases) {
+    const auto loaded = ParseNodeConfig(
+        "name: a\nidentity_key: k\ndata_directory: d\nroster: r\nmodels: {answer: {backend: openai,"
+        " url: 'http://127.0.0.1/v1', model: m, extra_body: {x: [" + yaml + "]}}}",
+        "/node.yaml");
+    ASSERT_TRUE(loaded.ok()) << loaded.status();
+    EXPECT_EQ(std::get<OpenAiBackend>(*loaded->config.answer_model).extra_body,
+              "{\"x\":[" + json + "]}");
+  }
 }
 
 TEST_F(NodeCheckTest, WarnsOfAnApiKeyThatCanUseAllConnections) {

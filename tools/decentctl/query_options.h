@@ -17,7 +17,7 @@ namespace decentd {
 
 struct AskOptions : OnlineOptions {
   std::string question, file, system, tools;
-  std::string timeout = "5m";
+  std::string timeout = "30m";
   std::optional<uint32_t> max_tokens;
   std::optional<double> temperature, top_p;
   std::optional<int64_t> seed;
