@@ -18,9 +18,10 @@ using Json = nlohmann::json;
 // Whether only the ends of lines are around this part of the text.
 bool HasOwnLines(std::string_view text, std::string_view part) {
   const auto start = static_cast<size_t>(part.data() - text.data());
-  const std::string_view before = text.substr(0, start), after = text.substr(start + part.size());
-  return IsBlank(before.substr(before.rfind('\n') + 1)) &&
-         IsBlank(after.substr(0, after.find('\n')));
+  constexpr std::string_view kSpace = " \t\r\v\f";
+  const size_t before = text.substr(0, start).find_last_not_of(kSpace);
+  const size_t after = text.find_first_not_of(kSpace, start + part.size());
+  return (before == text.npos || text[before] == '\n') && (after == text.npos || text[after] == '\n');
 }
 
 }  // namespace

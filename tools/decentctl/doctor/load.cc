@@ -71,7 +71,7 @@ Finding JudgeLoad(const Load& load, const PhaseDeadlines& deadlines) {
   }
   if (load.shortened) {
     absl::StrAppend(&finding.detail,
-                    "; the prompt was too long, so the judge received shortened answers");
+                    "; the prompt was too long, so the judge needed several requests");
     absl::StrAppend(&finding.advice, finding.advice.empty() ? "" : "; ",
                     "raise the server's context length (llama.cpp: --ctx-size, Ollama: "
                     "OLLAMA_CONTEXT_LENGTH, vLLM: --max-model-len)");
