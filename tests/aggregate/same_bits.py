@@ -11,7 +11,7 @@ import subprocess
 import sys
 import tempfile
 
-COMPILERS = ("g++", "clang++")
+COMPILERS = ("g++", "clang++-16")
 # -march=native can enable fused multiply-add, which -ffp-contract=off must prevent.
 LEVELS = (("-O0",), ("-O2",), ("-O3",), ("-O3", "-march=native"))
 FLAGS = ("-std=c++20", "-ffp-contract=off", "-w")
@@ -54,7 +54,7 @@ def main():
     found = [compiler for compiler in COMPILERS if shutil.which(compiler)]
     for compiler in COMPILERS:
         if compiler not in found:
-            print(f"{compiler} is not installed: its bits were not compared")
+            print(f"SKIPPED: {compiler}: not installed, so its bits were not compared")
     if not found:
         sys.exit("no compiler found: install g++ or clang++")
 

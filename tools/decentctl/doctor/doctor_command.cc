@@ -73,7 +73,7 @@ Finding CheckRunning(const absl::StatusOr<NodeStatus>& status) {
   if (!status->voting) {
     return {State::kFailure, "node",
             absl::StrCat("runs, but does not vote: ", PrintableLine(status->not_voting_because)),
-            "see 'DecentdNotVoting' in docs/OPERATIONS.md"};
+            "see 'DecentdNotVoting' in docs/RUNBOOKS.md"};
   }
   if (status->reachable < needed) {
     return {State::kFailure, "node", absl::StrCat("votes; ", reach),
@@ -89,7 +89,7 @@ Findings CheckLinks(const absl::StatusOr<NodeStatus>& status, const OperatorClie
     if (peer.epoch != status->epoch || peer.state == "linked") continue;
     findings.push_back({State::kWarning, absl::StrCat("link to ", PrintableLine(peer.name)),
                         absl::StrCat(peer.state, peer.detail.empty() ? "" : ": ", peer.detail),
-                        "see 'DecentdPeerUnlinked' in docs/OPERATIONS.md"});
+                        "see 'DecentdPeerUnlinked' in docs/RUNBOOKS.md"});
   }
   return findings;
 }
