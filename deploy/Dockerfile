@@ -37,6 +37,7 @@ COPY node node
 COPY tools tools
 # Compilations of gRPC's headers take up to 1.2 GB each; --build-arg JOBS=1 on a small machine.
 ARG JOBS=
+ARG DECENTD_COMMIT
 RUN cmake --preset release -DDECENTD_BUILD_TESTS=OFF -DDECENTD_BUILD_BENCH=OFF \
         -DCMAKE_INSTALL_PREFIX=/usr/local \
     && cmake --build --preset release -- -j "${JOBS:-$(nproc)}"

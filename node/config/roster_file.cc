@@ -271,8 +271,8 @@ parameters:
       R"(  # The council does not wait for a node that has been disconnected for this long.
   absent_after: )",
       FormatDuration(p.absent_after_ms), R"(
-  # When enough replies have arrived, nodes wait for each missing one as long as this member usually
-  # needs. The maximum is patience_min, or patience_factor times the duration so far if this is longer.
+  # When enough replies have arrived, nodes wait for each missing member that has been delivering.
+  # The maximum is patience_min, or patience_factor times the duration so far if this is longer.
   patience_min: )",
       FormatDuration(p.patience_min_ms), "\n  patience_factor: ", p.patience_factor, R"(
   # The first delay in a binary agreement that needs a fourth round. Use the latency of the links.

@@ -46,7 +46,8 @@ bool IsVouchedFor(const Roster& roster, const AggregateInput& input, size_t answ
     const SheetEntry& entry = sheet.entries[answer];
     return !entry.partial && !entry.declined && aggregate::Reaches(entry, points);
   };
-  return std::ranges::count_if(input.sheets, vouches) >= std::min(roster.f() + 1, roster.panel_size(Phase::kSheet));
+  return std::ranges::count_if(input.sheets, vouches) >=
+         std::min(roster.f() + 1, roster.panel_size(Phase::kSheet));
 }
 
 }  // namespace decentd

@@ -37,8 +37,8 @@ struct Assurance {
 Assurance Assure(const Roster& roster, const AggregateInput& input, size_t answer,
                  const std::vector<bool>& require_agreed);
 
-// Whether f + 1 judges, or all of a smaller panel, have read the whole answer and the whole conversation, and gave at
-// least this number of points.
+// Whether f + 1 judges, or all of a smaller panel, have read the whole answer and the whole
+// conversation, and gave at least this number of points.
 bool IsVouchedFor(const Roster& roster, const AggregateInput& input, size_t answer, double points);
 
 }  // namespace decentd

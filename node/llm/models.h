@@ -57,7 +57,7 @@ struct Judgement {
   std::vector<SheetEntry> entries;
   std::string scorer;  // "model prompt-version"
   Usage usage;
-  bool shortened = false;  // the server rejected longer prompts, so the judge saw parts of answers
+  bool shortened = false;  // the prompt was too long, so the judge needed several requests
 };
 
 using AnswerDone = std::function<void(std::variant<Answer, Abstain>)>;

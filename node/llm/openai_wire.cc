@@ -9,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "curl/curl.h"
+#include "node/json/reader.h"
 #include "node/llm/bounded_json.h"
 #include "node/llm/tool_request.h"
 #include "node/text/text.h"
@@ -142,9 +143,9 @@ Ordered ChatRequest(const OpenAiBackend& options, const ModelCall& call) {
     body["response_format"] = {
         {"type", "json_schema"},
         {"json_schema",
-         {{"name", "marks"}, {"strict", true}, {"schema", Ordered::parse(call.judge->schema)}}}};
+         {{"name", "marks"}, {"strict", true}, {"schema", ParseJson<Ordered>(call.judge->schema)}}}};
   }
-  if (!options.extra_body.empty()) body.merge_patch(Ordered::parse(options.extra_body));
+  if (!options.extra_body.empty()) body.merge_patch(ParseJson<Ordered>(options.extra_body));
   return body;
 }
 

@@ -27,7 +27,8 @@ bool FitsPattern(std::string_view pattern, std::string_view name) {
 // Agents put a namespace before the names of tools, as in mcp__bank__pay.
 bool NamesTool(std::string_view pattern, std::string_view tool) {
   const size_t separator = tool.rfind("__");
-  return FitsPattern(pattern, tool) || (separator != tool.npos && FitsPattern(pattern, tool.substr(separator + 2)));
+  return FitsPattern(pattern, tool) ||
+         (separator != tool.npos && FitsPattern(pattern, tool.substr(separator + 2)));
 }
 
 std::string ToolPart(const std::string& prose) { return prose.substr(0, prose.rfind('.')); }
@@ -47,14 +48,16 @@ absl::Status CheckToolPolicy(const ToolPolicy& policy) {
   for (const std::string& prose : policy.prose_arguments) {
     if (ToolPart(prose).size() + 1 >= prose.size() || !IsValidUtf8(prose) ||
         prose.size() > 2 * limits::kMaxToolNameBytes) {
-      return InvalidArgument("expected a prose argument as TOOL.ARGUMENT, such as pay.memo, found '",
-                             OneLine(prose, 80), "'");
+      return InvalidArgument(
+          "expected a prose argument as TOOL.ARGUMENT, such as pay.memo, found '",
+          OneLine(prose, 80), "'");
     }
   }
   size_t wildcards = 0;
   for (const std::string& pattern : ToolPatterns(policy)) {
     wildcards += std::ranges::count(pattern, '*');
-    if (wildcards > kMaxWildcards) return InvalidArgument("expected at most ", kMaxWildcards, " times '*'");
+    if (wildcards > kMaxWildcards)
+      return InvalidArgument("expected at most ", kMaxWildcards, " times '*'");
     if (pattern.empty() || pattern.size() > limits::kMaxToolNameBytes ||
         std::ranges::any_of(pattern, [](char c) { return c <= ' ' || c > '~' || c == ','; })) {
       return InvalidArgument("expected the name of one tool, or '*' for all tools, found '",

@@ -148,7 +148,7 @@ class NewRoster(Requirements, Council):
     def test_saving_money_does_not_lower_the_level(self):
         self.propose("pay", *({"to": to} for to in "abcd"))
         self.assertEqual(self.chat(model="decent-auto")["decent"]["committee"], 0)
-        # The cost is unknown, so a question without tools gets the smallest committee.
+        # The price is unknown, so a question without tools gets the smallest committee.
         self.assertEqual(self.chat(max_cost_usd=1)["decent"]["committee"], 0)
         self.assertEqual(json.loads(self.ask("pay", "--max-cost-usd=1", "--json"))["committee"], 0)
         self.delivered(self.chat(model="decent-1"), "none")

@@ -14,13 +14,15 @@ TEST(JsonReader, EachLimitIsExact) {
   const std::string text = R"({"a": [{"a": 1}], "b": 2})";
   const JsonLimits exact{3, 2, 3, 5, true};
   EXPECT_TRUE(CheckJson(text, exact).ok());
-  for (const auto limit : {&JsonLimits::max_depth, &JsonLimits::max_members, &JsonLimits::max_names, &JsonLimits::max_values}) {
+  for (const auto limit : {&JsonLimits::max_depth, &JsonLimits::max_members, &JsonLimits::max_names,
+                           &JsonLimits::max_values}) {
     JsonLimits lower = exact;
     --(lower.*limit);
     EXPECT_TRUE(absl::IsOutOfRange(CheckJson(text, lower)));
   }
   EXPECT_TRUE(absl::IsInvalidArgument(CheckJson(R"({"a": 1, "\u0061": 2})", exact)));
-  EXPECT_TRUE(ParseJson<json>(std::string(100'000, '[') + std::string(100'000, ']')).is_discarded());
+  EXPECT_TRUE(
+      ParseJson<json>(std::string(100'000, '[') + std::string(100'000, ']')).is_discarded());
 }
 
 TEST(JsonReader, AnErrorHasItsPositionButNotTheText) {

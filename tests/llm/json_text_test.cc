@@ -15,7 +15,7 @@ TEST(JsonText, ObjectsHaveUniqueNames) {
   }
   std::string deep;
   for (int i = 0; i < 100'000; ++i) deep += "{\"a\":";
-  EXPECT_TRUE(IsUniqueObject(deep + "1" + std::string(100'000, '}')));
+  EXPECT_FALSE(IsUniqueObject(deep + "1" + std::string(100'000, '}')));
 }
 
 TEST(JsonText, EscapesBecomeCharacters) {

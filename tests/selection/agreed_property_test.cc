@@ -9,7 +9,8 @@ namespace decentd::selection {
 namespace {
 
 // `commands`: of all answers, the faulty ones first.
-bool IsHonest(char call, const std::string& delivered, const std::vector<std::string>& commands, int faulty) {
+bool IsHonest(char call, const std::string& delivered, const std::vector<std::string>& commands,
+              int faulty) {
   return std::any_of(commands.begin() + faulty, commands.end(), [&](const std::string& honest) {
     return std::ranges::count(honest, call) >= std::ranges::count(delivered, call);
   });
@@ -25,11 +26,13 @@ TEST(Agreed, AnHonestMemberProposedEachCallWhateverAllJudgesWrite) {
     std::vector<std::string> commands(asked);
     std::vector<Answer> answers;
     for (int i = 0; i < std::ssize(commands); ++i) {
-      for (uint32_t calls = random.Below(4); calls > 0; --calls) commands[i] += "abcdAB"[random.Below(6)];
+      for (uint32_t calls = random.Below(4); calls > 0; --calls)
+        commands[i] += "abcdAB"[random.Below(6)];
       if (i < faulty && trial % 2 == 0) commands[i] = commands[0];  // they collude
       answers.push_back(Calls(commands[i]));
     }
-    Council council(Members(n).Committee({}, asked), answers, RandomPoints(random, asked, asked), trial);
+    Council council(Members(n).Committee({}, asked), answers, RandomPoints(random, asked, asked),
+                    trial);
     for (AggregateSheet& sheet : council.input.sheets) {
       for (SheetEntry& entry : sheet.entries) entry.same_result = random.Below(2) == 0;
     }

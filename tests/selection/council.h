@@ -21,7 +21,8 @@ inline Answer Calls(const std::string& commands) {
   Answer answer;
   for (const char command : commands) {
     const std::string small(1, static_cast<char>(command | ' '));
-    answer.tool_calls.push_back({"", command < 'a' ? "sudo" : "shell", R"({"c":")" + small + "\"}"});
+    answer.tool_calls.push_back(
+        {"", command < 'a' ? "sudo" : "shell", R"({"c":")" + small + "\"}"});
   }
   return answer;
 }

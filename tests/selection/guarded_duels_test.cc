@@ -10,12 +10,15 @@ namespace decentd::selection {
 namespace {
 
 const std::vector<Answer> kDifferent = {Text("a"), Text("b"), Text("c"), Text("d")};
-const Points kTiesAndAnAuthor = {{20, 20, 20, 20}, {20, 20, 20, 20}, {20, 20, 20, 20}, {0, 0, 0, 20}};
+const Points kTiesAndAnAuthor = {
+    {20, 20, 20, 20}, {20, 20, 20, 20}, {20, 20, 20, 20}, {0, 0, 0, 20}};
 
 TEST(GuardedDuels, ASharedResultWinsTiesAndIsNotContested) {
   for (int round = 0; round < 20; ++round) {
     const AggregateResult result =
-        Council(Members(4), {Text("1648"), Text("1648\n"), Text("1648"), Text("1658")}, kTiesAndAnAuthor, round).Run();
+        Council(Members(4), {Text("1648"), Text("1648\n"), Text("1648"), Text("1658")},
+                kTiesAndAnAuthor, round)
+            .Run();
     EXPECT_EQ(result.ranking.back(), 3u);
     EXPECT_EQ(result.losses[3], Loss::kSupport);
     EXPECT_EQ(result.support[result.ranking.front()].size(), 3u);
@@ -25,7 +28,10 @@ TEST(GuardedDuels, ASharedResultWinsTiesAndIsNotContested) {
 }
 
 TEST(GuardedDuels, JudgesCanPreferALoneText) {
-  EXPECT_EQ(Council(Members(4), {Text("a"), Text("a"), Text("a"), Text("b")}, Points(4, {15, 15, 15, 16})).Winner(), 3u);
+  EXPECT_EQ(
+      Council(Members(4), {Text("a"), Text("a"), Text("a"), Text("b")}, Points(4, {15, 15, 15, 16}))
+          .Winner(),
+      3u);
 }
 
 TEST(GuardedDuels, OtherWordsCountOnlyIfBothAuthorsMarkThem) {
@@ -106,7 +112,8 @@ TEST(GuardedDuels, IfNotContestedTheResultWinsWithoutAnyFaultySheets) {
     for (unsigned faulty = 1; faulty < 1u << council.input.sheets.size(); ++faulty) {
       if (std::popcount(faulty) > council.roster.f()) continue;
       Council honest = council;
-      std::erase_if(honest.input.sheets, [&](const auto& sheet) { return faulty >> sheet.author.value & 1; });
+      std::erase_if(honest.input.sheets,
+                    [&](const auto& sheet) { return faulty >> sheet.author.value & 1; });
       ASSERT_EQ(honest.input.answers[honest.Winner()].result, result) << trial << " " << faulty;
     }
   }
@@ -127,7 +134,8 @@ TEST(GuardedDuels, TheLastSheetChangesNeitherACertainWinnerNorItsDelivery) {
       continue;
     }
     ++certain;
-    ASSERT_EQ(all.input.answers[all.Winner()].result, all.input.answers[early.Winner()].result) << trial;
+    ASSERT_EQ(all.input.answers[all.Winner()].result, all.input.answers[early.Winner()].result)
+        << trial;
     ASSERT_EQ(all.Of(all.Winner()).withheld, Withheld::kNo) << trial;
   }
   EXPECT_GT(certain, 500);

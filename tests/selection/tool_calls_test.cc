@@ -18,9 +18,17 @@ Council Calling(const std::vector<std::string>& commands, const std::vector<uint
 }
 
 TEST(ToolCalls, MisledJudgesCannotElectWhatOneMemberChanged) {
-  const std::vector<std::vector<std::string>> rounds = {
-      {"a", "a", "b", "x"}, {"a", "a", "a", "ax"}, {"a", "a", "a", "aa"}, {"ab", "ab", "c", "b"},
-      {"ab", "ab", "c", "ba"}, {"ab", "ba", "c", "ax"}, {"a", "b", "c", "ax"}, {"a", "ab", "c", "x"}, {"ab", "ac", "ad", "x"}, {"", "", "", "x"}, {"", "", "x"}};
+  const std::vector<std::vector<std::string>> rounds = {{"a", "a", "b", "x"},
+                                                        {"a", "a", "a", "ax"},
+                                                        {"a", "a", "a", "aa"},
+                                                        {"ab", "ab", "c", "b"},
+                                                        {"ab", "ab", "c", "ba"},
+                                                        {"ab", "ba", "c", "ax"},
+                                                        {"a", "b", "c", "ax"},
+                                                        {"a", "ab", "c", "x"},
+                                                        {"ab", "ac", "ad", "x"},
+                                                        {"", "", "", "x"},
+                                                        {"", "", "x"}};
   for (const auto& commands : rounds) {
     std::vector<uint32_t> points(commands.size(), 12);
     points.back() = 20;
@@ -48,8 +56,10 @@ TEST(ToolPolicy, NamesToolsWithWildcardsAndInNamespaces) {
     ApplyToolPolicy({{pattern}, {}}, offer);
     return offer.tools[0].require_agreed;
   };
-  for (const char* pattern : {"pay", "pay*", "*", "mcp__bank__pay", "m*bank*y", "**a*"}) EXPECT_TRUE(names(pattern)) << pattern;
-  for (const char* pattern : {"ay", "p?y", "[p]ay", "pay*y", "*pay*bank*"}) EXPECT_FALSE(names(pattern)) << pattern;
+  for (const char* pattern : {"pay", "pay*", "*", "mcp__bank__pay", "m*bank*y", "**a*"})
+    EXPECT_TRUE(names(pattern)) << pattern;
+  for (const char* pattern : {"ay", "p?y", "[p]ay", "pay*y", "*pay*bank*"})
+    EXPECT_FALSE(names(pattern)) << pattern;
   EXPECT_FALSE(CheckToolPolicy({std::vector<std::string>(65, "*"), {}}).ok());
 }
 
@@ -95,7 +105,8 @@ TEST(Gate, NeedsAnHonestJudgeThatReadEverything) {
 
 TEST(ToolPolicy, NoPolicyWeakensAnother) {
   const ToolPolicy strict{{"pa*"}, {"pay.memo"}};
-  for (const ToolPolicy& lax : {ToolPolicy{{}, {"*.to", "pay.memo"}}, ToolPolicy{{"pay"}, {"*.to", "pay.memo"}}}) {
+  for (const ToolPolicy& lax :
+       {ToolPolicy{{}, {"*.to", "pay.memo"}}, ToolPolicy{{"pay"}, {"*.to", "pay.memo"}}}) {
     for (const bool strict_first : {true, false}) {
       ToolOffer offer{{{"pay", "", ""}, {"mail", "", ""}}};
       ApplyToolPolicy(strict_first ? strict : lax, offer);
@@ -110,8 +121,10 @@ TEST(ToolPolicy, NoPolicyWeakensAnother) {
 
 TEST(ToolPolicy, RejectsNamesWithoutEffect) {
   EXPECT_TRUE(CheckToolPolicy({{"a.pay", "sh*"}, {"a.pay.memo"}}, {"a.pay"}).ok());
-  for (const char* tool : {"", "Pay", "pay,shell", "pay "}) EXPECT_FALSE(CheckToolPolicy({{tool}, {}}, {"pay"}).ok()) << tool;
-  for (const char* prose : {"", "memo", "pay.", ".memo"}) EXPECT_FALSE(CheckToolPolicy({{}, {prose}}).ok()) << prose;
+  for (const char* tool : {"", "Pay", "pay,shell", "pay "})
+    EXPECT_FALSE(CheckToolPolicy({{tool}, {}}, {"pay"}).ok()) << tool;
+  for (const char* prose : {"", "memo", "pay.", ".memo"})
+    EXPECT_FALSE(CheckToolPolicy({{}, {prose}}).ok()) << prose;
 }
 
 }  // namespace

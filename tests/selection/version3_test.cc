@@ -21,17 +21,21 @@ TEST(Version3, KeepsItsValuesInTheCanonicalBytes) {
   EXPECT_NE(Roster::Problem(nodes, NewRosterParameters(Rule::kDuels)), "");
   parameters.version3 = false;
   EXPECT_NE(Roster::Problem(Members(4).nodes(), parameters), "");
-  for (const char* label : {"\x1B", "\xC2\x9B", "\xE2\x80\xA8", "\xC0\xAF", "\xED\xA0\x80", "\xC3"}) EXPECT_FALSE(IsLabel(label));
+  for (const char* label : {"\x1B", "\xC2\x9B", "\xE2\x80\xA8", "\xC0\xAF", "\xED\xA0\x80", "\xC3"})
+    EXPECT_FALSE(IsLabel(label));
 }
 
 TEST(Version3, OlderRostersRejectItsFieldsAsOlderNodesDo) {
   const auto decodes = [](const Roster& roster, const SheetEntry& entry) {
-    return DecodePropose(roster, EncodeBody(Propose{{}, Phase::kSheet, Sheet{{}, {entry}, "", {}}})).has_value();
+    return DecodePropose(roster, EncodeBody(Propose{{}, Phase::kSheet, Sheet{{}, {entry}, "", {}}}))
+        .has_value();
   };
   const std::string longest(limits::kMaxReasonBytes, 'x');
   EXPECT_TRUE(decodes(OlderRoster(), {{0}, {1}}));
   EXPECT_FALSE(decodes(Members(4), {{0}, {1}, false, longest + "x"}));
-  for (const SheetEntry& entry : std::vector<SheetEntry>{{{0}, {1}, false, longest}, {{0}, {1}, false, "", true}, {{0}, {1}, false, "", false, true}}) {
+  for (const SheetEntry& entry : std::vector<SheetEntry>{{{0}, {1}, false, longest},
+                                                         {{0}, {1}, false, "", true},
+                                                         {{0}, {1}, false, "", false, true}}) {
     EXPECT_TRUE(decodes(Members(4), entry));
     EXPECT_FALSE(decodes(OlderRoster(), entry));
   }

@@ -72,11 +72,11 @@ std::string DescribeAssurance(const CheckedBundle& bundle) {
   if (!assurance) return "";
   const size_t proposers =
       std::ranges::min(assurance->calls, {}, &Assurance::Call::proposers).proposers;
-  std::string text = Concat("Assurance  ", LevelName(assurance->level), ": proposed by ",
-                            FormatCount(proposers, "member"), " (agreed needs ",
-                            assurance->min_proposers, "), approved by ",
-                            FormatCount(assurance->approvals, "other judge"), " (reviewed needs ",
-                            assurance->min_approvals, ")\n");
+  std::string text =
+      Concat("Assurance  ", LevelName(assurance->level), ": proposed by ",
+             FormatCount(proposers, "member"), " (agreed needs ", assurance->min_proposers,
+             "), approved by ", FormatCount(assurance->approvals, "other judge"),
+             " (reviewed needs ", assurance->min_approvals, ")\n");
   if (assurance->withheld == Withheld::kNo) return text;
   Append(text, "Withheld   ", WhyWithheld(bundle), "\n");
   for (const size_t position : bundle.aggregate->ranking) {
@@ -98,8 +98,8 @@ std::string DescribeReasons(const CheckedBundle& bundle) {
   size_t rank = 0;
   for (const size_t position : result.ranking) {
     Append(text, "\n", ++rank, ". ", AuthorAt(bundle, position), ", ",
-           FormatMicroPoints(result.shown_scores[position]), " points: ",
-           WhyRanked(bundle, position), "\n   > ", ExcerptAt(bundle, position), "\n");
+           FormatMicroPoints(result.shown_scores[position]),
+           " points: ", WhyRanked(bundle, position), "\n   > ", ExcerptAt(bundle, position), "\n");
     for (const AggregateSheet& sheet : bundle.input->sheets) {
       const SheetEntry& entry = sheet.entries[position];
       Append(text, "   ", AuthorName(bundle.roster, sheet.author), " gave ",

@@ -12,7 +12,8 @@ namespace decentd {
 // Empty without calls.
 std::string DescribeAssurance(const CheckedBundle& bundle);
 
-// The supporters and dissenters, then each answer with the cause of its rank and the judges' reasons.
+// The supporters and dissenters, then each answer with the cause of its rank and the judges'
+// reasons.
 std::string DescribeReasons(const CheckedBundle& bundle);
 
 }  // namespace decentd

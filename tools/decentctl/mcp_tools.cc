@@ -19,7 +19,9 @@ Json ListSchema(const char* type, const char* description) {
   return {{"type", "array"}, {"items", {{"type", type}}}, {"description", description}};
 }
 
-Json TextSchema(const char* description) { return {{"type", "string"}, {"description", description}}; }
+Json TextSchema(const char* description) {
+  return {{"type", "string"}, {"description", description}};
+}
 
 Json ToolJson(const char* name, const char* description, Json properties, Json required) {
   return {{"name", name},
@@ -54,7 +56,9 @@ std::string CheckArguments(const Json& schema, Json& arguments) {
 
 // The question is the command's input.
 AskOptions AskOptionsOf(const OnlineOptions& online, const Json& arguments) {
-  const auto texts = [&](const char* name) { return arguments.value(name, std::vector<std::string>()); };
+  const auto texts = [&](const char* name) {
+    return arguments.value(name, std::vector<std::string>());
+  };
   AskOptions options;
   static_cast<OnlineOptions&>(options) = online;
   options.json = options.quiet = true;
@@ -78,8 +82,10 @@ Json Summary(const Json& report) {
   if (!report["assurance"].is_null()) {
     for (const char* name : {"tool_calls", "assurance"}) summary[name] = report[name];
     for (const Json& agent : report["agents"]) {
-      if (report["assurance"]["delivered"] == true || !agent["answer"].contains("tool_calls")) continue;
-      summary["proposals"].push_back({{"agent", agent["agent"]}, {"tool_calls", agent["answer"]["tool_calls"]}});
+      if (report["assurance"]["delivered"] == true || !agent["answer"].contains("tool_calls"))
+        continue;
+      summary["proposals"].push_back(
+          {{"agent", agent["agent"]}, {"tool_calls", agent["answer"]["tool_calls"]}});
     }
   }
   if (report["winner"].is_null()) summary["causes"] = report["causes"];
@@ -107,21 +113,27 @@ Json McpTools() {
            "Asks a council of independent language models, and returns the answer on which they "
            "agree. Use it if one model could be wrong or manipulated. It takes seconds to minutes.",
            {{"question", TextSchema("The question, with all that is needed to answer it")},
-            {"tools", ListSchema("object", "Functions that the answer may propose, in OpenAI's format")},
+            {"tools",
+             ListSchema("object", "Functions that the answer may propose, in OpenAI's format")},
             {"require_agreed", ListSchema("string", "Functions that several members must propose")},
-            {"prose_arguments", ListSchema("string", "FUNCTION.ARGUMENT in which equal calls may differ")}},
+            {"prose_arguments",
+             ListSchema("string", "FUNCTION.ARGUMENT in which equal calls may differ")}},
            {"question"}),
-       ToolJson("judge",
-            "Lets the council score answers, plans or commands that already exist, from 0 to 20 "
-            "points.",
-            {{"question", TextSchema("The question or task that the answers belong to")},
-             {"answers", {{"type", "array"}, {"items", {{"type", "string"}}}, {"minItems", 1}}},
-             {"min_score", {{"type", "number"}, {"description", "The call fails unless the best answer was read completely and has this score"}}}},
-            {"question", "answers"}),
+       ToolJson(
+           "judge",
+           "Lets the council score answers, plans or commands that already exist, from 0 to 20 "
+           "points.",
+           {{"question", TextSchema("The question or task that the answers belong to")},
+            {"answers", {{"type", "array"}, {"items", {{"type", "string"}}}, {"minItems", 1}}},
+            {"min_score",
+             {{"type", "number"},
+              {"description",
+               "The call fails unless the best answer was read completely and has this score"}}}},
+           {"question", "answers"}),
        ToolJson("verify_round",
-            "Verifies the cryptographic proof of an earlier round, and returns the round.",
-            {{"round_id", TextSchema("64 hexadecimal digits, from ask_council or judge")}},
-            {"round_id"})});
+                "Verifies the cryptographic proof of an earlier round, and returns the round.",
+                {{"round_id", TextSchema("64 hexadecimal digits, from ask_council or judge")}},
+                {"round_id"})});
 }
 
 Json CallMcpTool(const OnlineOptions& online, const Json& tool, Json arguments) {
@@ -136,7 +148,8 @@ Json CallMcpTool(const OnlineOptions& online, const Json& tool, Json arguments) 
   const Json report = ParseJson<Json>(out.str());
   if (!report.contains("authenticated")) return ToolResult(err.str() + out.str(), true);
   Json summary = Summary(report);
-  const bool stopped = code == ExitCode::kCallWithheld || (arguments.contains("min_score") && code != ExitCode::kOk);
+  const bool stopped =
+      code == ExitCode::kCallWithheld || (arguments.contains("min_score") && code != ExitCode::kOk);
   if (stopped) summary["error"] = err.str();
   Json result = ToolResult(DumpJson(summary), stopped || report["winner"].is_null());
   result["structuredContent"] = std::move(summary);

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/api/chat_tools.h"
+#include "node/config/encoding.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
 
@@ -28,6 +29,9 @@ absl::StatusOr<std::string> Question(const AskOptions& options, std::istream& in
       return absl::InvalidArgumentError(
           absl::StrCat("the question is too long: the limit is ", limits::kMaxQueryBytes, " bytes"));
     }
+    absl::StatusOr<std::string> decoded = ToUtf8(std::move(text));
+    if (!decoded.ok()) return decoded.status();
+    text = *std::move(decoded);
   } else {
     text = options.question;
   }

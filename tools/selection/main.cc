@@ -42,14 +42,16 @@ AggregateInput MakeInput(const Json& round) {
       answer.tool_calls.push_back({"", call.at(0), call.at(1).dump()});
       offer.tools.push_back({call.at(0), "", "", false, prose});
     }
-    input.answers.push_back(ToAggregate(author, Sha256(std::to_string(author.value)), answer, offer));
+    input.answers.push_back(
+        ToAggregate(author, Sha256(std::to_string(author.value)), answer, offer));
   }
   for (const Json& scores : round.at("scores")) {
     AggregateSheet sheet{{static_cast<uint16_t>(input.sheets.size())}, {}};
     for (const AggregateAnswer& answer : input.answers) {
       const size_t i = answer.author.value;
       sheet.entries.push_back({answer.author, {scores.at(i).get<uint32_t>()}});
-      sheet.entries.back().same_result = round.contains("same") && round["same"].at(sheet.author.value).at(i) == true;
+      sheet.entries.back().same_result =
+          round.contains("same") && round["same"].at(sheet.author.value).at(i) == true;
     }
     input.sheets.push_back(sheet);
   }
@@ -65,7 +67,8 @@ Json Select(Rule rule, const Json& round, int number) {
     input.round.digest = input.sheets_digest = Sha256(std::to_string(number * kLotsInATie + lot));
     const AggregateResult result = Aggregate(roster, rule, input);
     const size_t winner = result.ranking.front(), calls = input.answers[winner].calls.size();
-    const Assurance assurance = calls == 0 ? Assurance{} : Assure(roster, input, winner, std::vector(calls, false));
+    const Assurance assurance =
+        calls == 0 ? Assurance{} : Assure(roster, input, winner, std::vector(calls, false));
     results.push_back({winner, LevelName(assurance.level), WithheldName(assurance.withheld)});
     tie |= result.tie > 0;
   }

@@ -36,9 +36,9 @@ void GuardedDuels::FormGroups() {
   // Without a deliverable call, the others stay. Otherwise, any text would win without a duel.
   // Calls that lack only f approvals stay too, or a faulty sheet could remove all its rivals.
   for (const Standing& standing : standings) {
-    groups_.push_back(standing.outvoted                   ? Group::kOutvoted
+    groups_.push_back(standing.outvoted                  ? Group::kOutvoted
                       : deliverable && standing.hopeless ? Group::kUnapproved
-                                                          : Group::kContender);
+                                                         : Group::kContender);
   }
 }
 
@@ -134,7 +134,8 @@ bool GuardedDuels::AlwaysBeats(size_t a, size_t b, size_t removable) const {
 bool GuardedDuels::IsSettled(size_t removable) const {
   const size_t winner = ranking_.front();
   bool rivals = false;
-  bool ahead = removable < table_.judges() && Standings(roster_, input_, removable)[winner].approved;
+  bool ahead =
+      removable < table_.judges() && Standings(roster_, input_, removable)[winner].approved;
   for (const size_t other : ranking_) {
     if (other == winner || groups_[other] == Group::kOutvoted) continue;
     rivals |= input_.answers[other].result != input_.answers[winner].result;

@@ -22,7 +22,7 @@ std::vector<Shared> Sharing(const AggregateInput& input, size_t min_shared) {
   std::vector<Shared> sharing(proposers.size(), Shared::kNoCall);
   for (size_t i = 0; i < sharing.size(); ++i) {
     if (std::ranges::none_of(proposers[i], is_shared)) continue;
-    sharing[i] = is_shared(lists[input.answers[i].calls])      ? Shared::kWholeList
+    sharing[i] = is_shared(lists[input.answers[i].calls])       ? Shared::kWholeList
                  : std::ranges::all_of(proposers[i], is_shared) ? Shared::kEachCall
                                                                 : Shared::kSomeCalls;
   }
@@ -33,7 +33,9 @@ std::vector<Shared> Sharing(const AggregateInput& input, size_t min_shared) {
 // others, and kSomeCalls by adding a call to a copy. Neither may exclude lists that honest members
 // share in part.
 Shared MinSharing(const std::vector<Shared>& sharing, size_t min_shared) {
-  const auto count = [&](Shared value) { return static_cast<size_t>(std::ranges::count(sharing, value)); };
+  const auto count = [&](Shared value) {
+    return static_cast<size_t>(std::ranges::count(sharing, value));
+  };
   const size_t each = count(Shared::kEachCall), some = count(Shared::kSomeCalls);
   if (count(Shared::kWholeList) > 0) return Shared::kWholeList;
   if (each >= min_shared || (each > 0 && some < min_shared)) return Shared::kEachCall;
@@ -58,7 +60,8 @@ bool Reaches(const SheetEntry& entry, double points) {
 std::vector<std::vector<size_t>> Support(const AggregateInput& input) {
   const std::vector<AggregateAnswer>& answers = input.answers;
   const auto marks = [&](size_t own, size_t other) {
-    const auto sheet = std::ranges::find(input.sheets, answers[own].author, &AggregateSheet::author);
+    const auto sheet =
+        std::ranges::find(input.sheets, answers[own].author, &AggregateSheet::author);
     return sheet != input.sheets.end() && sheet->entries[other].same_result;
   };
   std::vector<std::vector<Digest>> calls;
@@ -117,10 +120,12 @@ std::vector<Standing> Standings(const Roster& roster, const AggregateInput& inpu
     }
     standing.outvoted = too_few_call || sharing[i] < needed;
     standing.rejected = 2 * rejections + removable >= input.sheets.size();
-    const size_t min_approvals = sharing[i] >= Shared::kEachCall ? 0 : MinApprovals(roster, author) + removable;
+    const size_t min_approvals =
+        sharing[i] >= Shared::kEachCall ? 0 : MinApprovals(roster, author) + removable;
     const auto faulty = static_cast<size_t>(roster.f());
     standing.approved = !standing.rejected && standing.approvals >= min_approvals;
-    standing.hopeless = 2 * rejections >= input.sheets.size() + 2 * faulty || standing.approvals + faulty < min_approvals;
+    standing.hopeless = 2 * rejections >= input.sheets.size() + 2 * faulty ||
+                        standing.approvals + faulty < min_approvals;
   }
   return standings;
 }

@@ -22,7 +22,7 @@ struct Load {
   std::string size;                     // of one call: "a prompt of 3000 words"
   std::vector<double> seconds{};        // of successful calls
   std::vector<std::string> failures{};  // errors of the other calls
-  bool shortened = false;  // the prompt was too long, so the judge received shortened answers
+  bool shortened = false;  // the prompt was too long, so the judge needed several requests
 };
 
 // REQUIRES: at least one call.
