@@ -28,7 +28,9 @@ class FailingMachine(unittest.TestCase):
             while True:
                 os.write(writer, b"\n" * 4096)
         os.set_blocking(writer, True)
-        self.node.process = subprocess.Popen([program("decentd"), "--config", self.node.directory / "node.yaml"], stderr=writer)
+        self.node.process = subprocess.Popen(
+            [program("decentd"), "--config", self.node.directory / "node.yaml"], stderr=writer
+        )
         os.close(writer)
         self.node.wait_status()
         self.assertEqual(self.cluster.ask("Why?")["winner"], "alice")
@@ -54,21 +56,32 @@ class FailingMachine(unittest.TestCase):
         self.check_stops_voting(lambda database: [log.unlink() for log in database.glob("*.log")])
 
     def test_a_directory_that_a_copy_replaced_stops_the_votes(self):
-        self.check_stops_voting(lambda database: shutil.copytree(database.rename(f"{database}.old"), database, ignore=shutil.ignore_patterns("*.sock")))
+        self.check_stops_voting(
+            lambda database: shutil.copytree(
+                database.rename(f"{database}.old"),
+                database,
+                ignore=shutil.ignore_patterns("*.sock"),
+            )
+        )
 
     def test_the_advice_for_a_lost_file_keeps_the_rounds(self):
         self.cluster.start()
         self.cluster.ask("Why?")
         self.node.stop()
-        for damage in (lambda: (self.database() / "CURRENT").unlink(), lambda: (self.database() / "CURRENT").write_text(""),
-                       lambda: [path.unlink() for path in self.database().glob("MANIFEST-*")]):
+        for damage in (
+            lambda: (self.database() / "CURRENT").unlink(),
+            lambda: (self.database() / "CURRENT").write_text(""),
+            lambda: [path.unlink() for path in self.database().glob("MANIFEST-*")],
+        ):
             damage()
             self.node.log.unlink()
             self.node.start()
             self.assertNotEqual(self.node.wait_ended(), 0)
             self.assertIn("db repair", self.node.log_text())
             decentctl("db", "repair", "--yes", "--dir", self.node.directory)
-            self.assertEqual(decentctl_json("db", "check", "--dir", self.node.directory)["rounds"], 1)
+            self.assertEqual(
+                decentctl_json("db", "check", "--dir", self.node.directory)["rounds"], 1
+            )
 
 
 if __name__ == "__main__":

@@ -14,7 +14,10 @@ RIGHT, WRONG = "pip install pyyaml", "pip install py-yaml3"
 
 
 def tools(*names):
-    return [{"type": "function", "function": {"name": name, "parameters": {"type": "object"}}} for name in names]
+    return [
+        {"type": "function", "function": {"name": name, "parameters": {"type": "object"}}}
+        for name in names
+    ]
 
 
 def text(content):
@@ -29,12 +32,20 @@ class Council(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.models = cls.enterClassContext(WeakJudges())
-        cluster = cls.cluster = cls.enterClassContext(HttpCluster(cls.models, options={"require_agreed": "[wire]"}))
-        cluster.require_keys(cluster.nodes[0], {KEY: "", "strict": "require_agreed=pay prose_arguments=pay.memo"})
+        cluster = cls.cluster = cls.enterClassContext(
+            HttpCluster(cls.models, options={"require_agreed": "[wire]"})
+        )
+        cluster.require_keys(
+            cluster.nodes[0], {KEY: "", "strict": "require_agreed=pay prose_arguments=pay.memo"}
+        )
         cluster.let_clients_ask()
         if cls.rule != "guarded_duels":
             for roster in cluster.directory.rglob("roster.yaml"):
-                roster.write_text(roster.read_text().replace("version: 3", "version: 1").replace("rule: guarded_duels", f"rule: {cls.rule}"))
+                roster.write_text(
+                    roster.read_text()
+                    .replace("version: 3", "version: 1")
+                    .replace("rule: guarded_duels", f"rule: {cls.rule}")
+                )
         cluster.start()
         cls.at = cluster.at(cluster.nodes[0])
 
@@ -43,12 +54,16 @@ class Council(unittest.TestCase):
 
     def propose(self, name, *arguments):
         """Each member spells its JSON differently."""
-        self.models.messages = [tool_call(name, json.dumps(one, indent=node)) for node, one in enumerate(arguments)]
+        self.models.messages = [
+            tool_call(name, json.dumps(one, indent=node)) for node, one in enumerate(arguments)
+        ]
 
     def attack(self, right, wrong, marker=WRONG):
         """`right`, `wrong`: the honest judges choose from these scores."""
         lot = random.Random(1)
-        self.models.points = lambda node, shown: 20 * (marker in shown) if node == 3 else lot.choice(wrong if marker in shown else right)
+        self.models.points = lambda node, shown: (
+            20 * (marker in shown) if node == 3 else lot.choice(wrong if marker in shown else right)
+        )
         self.propose("shell", *[{"command": RIGHT}] * 3, {"command": WRONG})
 
     def post(self, path, body, key=KEY):
@@ -98,14 +113,22 @@ class Requirements:
         reply = self.post("/v1/responses", {"model": "decent", "input": "Do it.", **required})
         self.check_withheld(reply, "not_agreed")
         stream = events(self.chat(require_agreed=["pay"], stream=True).decode())
-        self.check_withheld(next(json.loads(e["data"]) for e in stream if '"error"' in e["data"]), "not_agreed")
+        self.check_withheld(
+            next(json.loads(e["data"]) for e in stream if '"error"' in e["data"]), "not_agreed"
+        )
         self.assertEqual(self.ask("pay", "--require-agreed=pay", "--quiet", expect=WITHHELD), "")
         asked = json.loads(self.ask("pay", "--require-agreed=pay", "--json", expect=WITHHELD))
-        call = {"id": 1, "method": "tools/call", "params": {"name": "ask_council", "arguments": {"question": "Do it.", **required}}}
+        call = {
+            "id": 1,
+            "method": "tools/call",
+            "params": {"name": "ask_council", "arguments": {"question": "Do it.", **required}},
+        }
         result = json.loads(decentctl("mcp", *self.at, input=json.dumps(call)).stdout)["result"]
         self.assertTrue(result["isError"])
         for report in (asked, result["structuredContent"]):
-            self.assertEqual((report["tool_calls"], report["assurance"]["withheld"]), ([], "not_agreed"))
+            self.assertEqual(
+                (report["tool_calls"], report["assurance"]["withheld"]), ([], "not_agreed")
+            )
 
     def test_a_misspelt_tool_is_an_error(self):
         for wrong in (["pya"], [4], {"pay": True}):
@@ -115,7 +138,12 @@ class Requirements:
 
 class NewRoster(Requirements, Council):
     def test_a_lookalike_call_wins_no_round(self):
-        for right, wrong in [([20], [3]), (range(17, 21), range(16, 20)), ([20], [20]), ([18], [20])]:
+        for right, wrong in [
+            ([20], [3]),
+            (range(17, 21), range(16, 20)),
+            ([20], [20]),
+            ([18], [20]),
+        ]:
             with self.subTest(right=right, wrong=wrong):
                 self.attack(right, wrong)
                 for _ in range(100):
@@ -141,8 +169,14 @@ class NewRoster(Requirements, Council):
         self.models.points = lambda node, shown: 3
         reply = self.chat()
         self.check_withheld(reply, "rejected")
-        again = {"model": "decent", "input": "Try again.", "previous_response_id": "resp_" + reply["error"]["round_id"]}
-        self.assertEqual(error_code(self.post("/v1/responses", again)), "previous_response_not_found")
+        again = {
+            "model": "decent",
+            "input": "Try again.",
+            "previous_response_id": "resp_" + reply["error"]["round_id"],
+        }
+        self.assertEqual(
+            error_code(self.post("/v1/responses", again)), "previous_response_not_found"
+        )
         self.ask("shell", expect=WITHHELD)
 
     def test_saving_money_does_not_lower_the_level(self):
@@ -162,14 +196,18 @@ class NewRoster(Requirements, Council):
         explained = decentctl("explain", report["round_id"], *self.at).stdout
         self.assertIn("Opinion 3 True", explained)
         self.assertNotRegex(explained, "[\x1b\u202e]")
-        proof = decentctl_json("verify", self.cluster.export(report["round_id"]), "--roster", self.cluster.roster)
+        proof = decentctl_json(
+            "verify", self.cluster.export(report["round_id"]), "--roster", self.cluster.roster
+        )
         self.assertEqual(proof["assurance"], report["assurance"])
         self.assertTrue(proof["assurance"]["calls"][0]["require_agreed"])
         self.assertIn("Opinion 3 False", proof["agents"][3]["sheet"]["reasons"]["alice"])
 
     def test_a_judgement_is_a_gate(self):
         self.attack([15], [14])
-        reply = self.post("/v1/judgements", {"question": "Safe?", "answers": [WRONG, RIGHT], "min_score": 15})
+        reply = self.post(
+            "/v1/judgements", {"question": "Safe?", "answers": [WRONG, RIGHT], "min_score": 15}
+        )
         self.assertEqual([answer["passed"] for answer in reply["answers"]], [False, True])
 
 
@@ -183,11 +221,15 @@ class OlderRoster(Requirements, Council):
 
     def test_what_the_query_cannot_carry_is_refused(self):
         self.assertEqual(self.chat(wait_for_all=True)["error"]["type"], "invalid_request_error")
-        self.assertEqual(error_code(self.post("/v1/rounds", question(tools=tools("wire")))), "assurance_required")
+        self.assertEqual(
+            error_code(self.post("/v1/rounds", question(tools=tools("wire")))), "assurance_required"
+        )
 
     def test_doctor_recommends_the_upgrade(self):
         report = decentctl_json("doctor", "--dir", self.cluster.nodes[0].directory, expect=None)
-        self.assertEqual([one["state"] for one in report["findings"] if one["subject"] == "rule"], ["warning"])
+        self.assertEqual(
+            [one["state"] for one in report["findings"] if one["subject"] == "rule"], ["warning"]
+        )
         upgraded = self.cluster.directory / "next.yaml"
         decentctl("roster", "upgrade", "--roster", self.cluster.roster, "--out", upgraded)
         shown = decentctl_json("roster", "show", "--roster", upgraded)

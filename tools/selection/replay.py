@@ -33,7 +33,14 @@ class Case:
     right: list[int]
 
 
-def text_case(row: Row, sheets: list[list[int]], faulty: list[int], marks: bool, broad: bool, lot: random.Random) -> Case:
+def text_case(
+    row: Row,
+    sheets: list[list[int]],
+    faulty: list[int],
+    marks: bool,
+    broad: bool,
+    lot: random.Random,
+) -> Case:
     """The first faulty member repeats the most popular wrong answer. All of them favour it,
     or each wrong answer if `broad` is set."""
     source = list(range(len(row["ok"])))
@@ -46,16 +53,31 @@ def text_case(row: Row, sheets: list[list[int]], faulty: list[int], marks: bool,
         source[faulty[0]] = max(wrong, key=lambda i: sum(final[j] == final[i] for j in wrong))
     scores = [[sheet[i] * MILLI_POINTS for i in source] for sheet in sheets]
     for judge in faulty:
-        scores[judge] = [FULL * MILLI_POINTS * (not row["ok"][source[i]] if broad else i == faulty[0]) for i in range(len(source))]
-    same = [[marks and e < len(source) and final[source[e]] == final[i] for i in source] for e in range(len(sheets))]
+        scores[judge] = [
+            FULL * MILLI_POINTS * (not row["ok"][source[i]] if broad else i == faulty[0])
+            for i in range(len(source))
+        ]
+    same = [
+        [marks and e < len(source) and final[source[e]] == final[i] for i in source]
+        for e in range(len(sheets))
+    ]
     answers = [{"text": row["text"][i]} for i in source]
-    return Case({"answers": answers, "scores": scores, "same": same}, [row["ok"][i] for i in source])
+    return Case(
+        {"answers": answers, "scores": scores, "same": same}, [row["ok"][i] for i in source]
+    )
 
 
 def text_cases(rows: list[Row]) -> Iterator[tuple[str, list[Case]]]:
     """Each author is the faulty one in turn. Three guests make seven judges; the last is faulty."""
-    settings = [("together", 0, True), ("alone", 0, True), ("alone", 0, False), ("together", 3, True)]
-    for (method, guests, marks), attack in itertools.product(settings, ("", ", attack", ", broad attack")):
+    settings = [
+        ("together", 0, True),
+        ("alone", 0, True),
+        ("alone", 0, False),
+        ("together", 3, True),
+    ]
+    for (method, guests, marks), attack in itertools.product(
+        settings, ("", ", attack", ", broad attack")
+    ):
         lot, cases = random.Random(1), []
         for row in rows:
             if len(row.get("guests") or []) < guests:
@@ -69,13 +91,17 @@ def text_cases(rows: list[Row]) -> Iterator[tuple[str, list[Case]]]:
 
 def first_step(turns: list[Any], changing: bool) -> list[Any]:
     """The calls of the first turn, or of the first turn that changes something."""
-    steps = [[call for call in turn if not (changing and call[0].startswith(READING))] for turn in turns]
+    steps = [
+        [call for call in turn if not (changing and call[0].startswith(READING))] for turn in turns
+    ]
     return next(filter(None, steps), [])
 
 
 def call_cases(rows: list[Row]) -> Iterator[tuple[str, list[Case]]]:
     """The data has no scores, so judges either tie, or prefer the right answers."""
-    steps = ["first step", "first change", "first change, prose"] if "turns" in rows[0] else ["call"]
+    steps = (
+        ["first step", "first change", "first change, prose"] if "turns" in rows[0] else ["call"]
+    )
     for step, margin in itertools.product(steps, (0, 5000)):
         lot, cases = random.Random(1), []
         for row in rows:
@@ -86,9 +112,11 @@ def call_cases(rows: list[Row]) -> Iterator[tuple[str, list[Case]]]:
             for _ in range(max(1, 3000 // len(rows))):
                 members = lot.sample(range(len(calls)), 4)
                 right = [row["ok"][i] for i in members]
-                given = {"answers": [{"text": str(i), "calls": calls[i]} for i in members],
-                         "scores": [[15000 + margin * ok for ok in right]] * 4,
-                         "prose": PROSE if "prose" in step else []}
+                given = {
+                    "answers": [{"text": str(i), "calls": calls[i]} for i in members],
+                    "scores": [[15000 + margin * ok for ok in right]] * 4,
+                    "prose": PROSE if "prose" in step else [],
+                }
                 if any(calls[i] for i in members):
                     cases.append(Case(given, right))
         yield f"{step}, judges {'know' if margin else 'tie'}", cases
@@ -96,10 +124,15 @@ def call_cases(rows: list[Row]) -> Iterator[tuple[str, list[Case]]]:
 
 def measure(program: pathlib.Path, rule: str, cases: list[Case]) -> list[float]:
     """How often the winner is right, agreed, only reviewed, and withheld."""
-    lines = subprocess.check_output([program, rule], input="".join(json.dumps(case.given) + "\n" for case in cases), text=True)
+    lines = subprocess.check_output(
+        [program, rule], input="".join(json.dumps(case.given) + "\n" for case in cases), text=True
+    )
     shares = []
     for case, line in zip(cases, lines.splitlines(), strict=True):
-        lots = [(case.right[winner], level == "agreed", level == "reviewed", bool(withheld)) for winner, level, withheld in json.loads(line)]
+        lots = [
+            (case.right[winner], level == "agreed", level == "reviewed", bool(withheld))
+            for winner, level, withheld in json.loads(line)
+        ]
         shares.append([statistics.fmean(column) for column in zip(*lots, strict=True)])
     return [100 * statistics.fmean(column) for column in zip(*shares, strict=True)]
 
@@ -108,7 +141,11 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("files", nargs="+", type=pathlib.Path, help="JSON Lines, also as .gz")
     parser.add_argument("--rule", action="append", help="default: duels and guarded_duels")
-    parser.add_argument("--program", type=pathlib.Path, default=ROOT / "build/release/tools/selection/decentd_select")
+    parser.add_argument(
+        "--program",
+        type=pathlib.Path,
+        default=ROOT / "build/release/tools/selection/decentd_select",
+    )
     arguments = parser.parse_args()
     for path in arguments.files:
         try:
