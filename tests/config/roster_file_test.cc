@@ -135,7 +135,7 @@ TEST(RosterFile, ErrorsHaveTheValueAndItsLimits) {
   EXPECT_THAT(FileError(Replaced("epoch: 3", "epoch: -1")), HasSubstr("'-1'"));
   EXPECT_THAT(FileError(Replaced("epoch: 3", "epoch:")), HasSubstr("epoch"));
   EXPECT_THAT(FileError(Replaced("drop_same_owner: true", "drop_same_owner: maybe")),
-              AllOf(HasSubstr("true"), HasSubstr("'yes'")));
+              AllOf(HasSubstr("true"), HasSubstr("'maybe'")));
   EXPECT_THAT(FileError(Replaced("criteria: [truth, style]", "criteria: truth")),
               HasSubstr("parameters.criteria"));
   EXPECT_THAT(FileError(Replaced("answer: {soft: 20s, hard: 1m, min_soft: 500ms, min_hard: 2s}",

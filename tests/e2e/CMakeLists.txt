@@ -37,6 +37,7 @@ if(TARGET decentd AND TARGET decentctl)
   decentd_e2e_test(round 5)
   decentd_e2e_test(service 12)
   decentd_e2e_test(small_model 30)
+  decentd_e2e_test(thinking 140)
   decentd_e2e_test(tools 6)
   decentd_e2e_test(two_organisations 25)
   # All other modules have a medium cost.
