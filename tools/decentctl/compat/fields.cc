@@ -24,8 +24,7 @@ std::string OldWord(const Json& word) {
       {"shutting_down", "shutting down"},
       {"soft_deadline", "soft"},
       {"absence", "absent"},
-      {"hard_deadline", "hard"},
-      {"undecided", "given up"}};
+      {"hard_deadline", "hard"}};
   const auto found = kWords.find(word.get<std::string>());
   return found == kWords.end() ? word.get<std::string>() : found->second;
 }
@@ -110,7 +109,7 @@ void AddOldReplayFields(Json& replay, const CheckedBundle& bundle, Rule rule,
 void AddOldSummaryFields(Json& round) {
   CopyField(round, "id", "round_id");
   CopyField(round, "roster_epoch", "epoch");
-  round["state"] = OldWord(round.at("status"));
+  round["state"] = round.at("status") == "undecided" ? Json("given up") : round.at("status");
 }
 
 void AddOldStatusFields(Json& nodes) {
