@@ -14,4 +14,6 @@ cmake_language(DEFER CALL compile_separately node/gateway
                chat_messages chat_request node_replies round_json workers)
 cmake_language(DEFER CALL compile_separately node/llm exec_wire openai openai_wire)
 cmake_language(DEFER CALL compile_separately tools/decentctl
-               ask_command client database_commands drill/scratch_council evidence_commands)
+               ask_command client database_commands drill/drill_command drill/scratch_council
+               evidence_commands rounds_commands)
+cmake_language(DEFER CALL compile_separately node/codec encode)

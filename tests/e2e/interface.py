@@ -1,0 +1,142 @@
+"""Lists the flags, JSON fields and metrics of a release, as one line for each."""
+
+import json
+import re
+
+from fake_model import ANSWER
+from http_client import get
+from http_cluster import HttpClient
+from node import NAMES
+from releases import WITH_GRPC
+
+TYPES = {
+    dict: "object",
+    list: "array",
+    str: "string",
+    bool: "boolean",
+    int: "number",
+    float: "number",
+}
+# Whether these fields have a value depends on timing.
+UNSTEADY = {
+    "clock_offset_ms",
+    "detail",
+    "faults",
+    "link_problems",
+    "oldest_open_unix_ms",
+    "round_trip_ms",
+    "waiting_for",
+    "address",
+    "advice",
+    "answer_ms",
+    "sheet_ms",
+}
+
+
+def flags(release, name, *command):
+    text = release.run(*command, "--help", name=name).stdout
+    lines = {
+        " ".join(["flag", name, *command, flag])
+        for names in re.findall(r"(?m)^ {2,4}(-[\w,-]+)", text)
+        for flag in names.split(",")
+    }
+    commands = text.partition("Subcommands:\n")[2].partition("\n\n")[0]
+    for inner in re.findall(r"(?m)^  ([a-z][\w-]*)", commands):
+        lines |= flags(release, name, *command, inner)
+    return lines
+
+
+def fields(path, value):
+    """Each field has a line without its type, and one with it unless the value is null."""
+    yield path
+    if value is None or path.rpartition(".")[2] in UNSTEADY:
+        return
+    if value != "":  # b12bbe7 has null where 31b3fe3 has an empty text
+        yield f"{path} = {TYPES[type(value)]}"
+    if isinstance(value, dict):
+        for key, inner in value.items():
+            yield from fields(f"{path}.{'NODE' if key in NAMES else key}", inner)
+    elif isinstance(value, list):
+        for inner in value:
+            yield from fields(f"{path}[]", inner)
+
+
+def metrics(address):
+    text = get(f"http://{address}/metrics")[2]
+    lines = {f"metric {typed}" for typed in re.findall(r"(?m)^# TYPE (.*)", text)}
+    for name, labels in re.findall(r"(?m)^(\w+)\{(.*)\}", text):
+        lines |= {f"metric {name} label {label}" for label in re.findall(r'(\w+)="', labels)}
+    return lines
+
+
+def command_outputs(release, council):
+    client, node = council.at(), ["--dir", council.nodes[0].directory]
+    bundle = council.directory / "asked.bundle"
+    asked = release.json("ask", "Why?", "--save", bundle, *client)
+    yield "ask", asked
+    commands = {
+        "verify": [bundle, *client],
+        "replay": [bundle, "--rule", "krum", *client],
+        "rounds show": [asked["round_id"], *client],
+        "rounds ls": client,
+        "status": client,
+        "peers": client,
+        "evidence ls": client,
+        "roster status": client,
+        "roster show": ["--roster", council.roster],
+        "config show": node,
+        "config check": node,
+        "key show": [council.nodes[0].directory / "identity.key"],
+        "doctor": node,
+    }
+    if council.release is not WITH_GRPC:
+        commands["judge"] = [
+            "Why?",
+            "--answer",
+            "The answer of model 1.",
+            "--answer",
+            "No.",
+            *client,
+        ]
+    for command, arguments in commands.items():
+        yield (
+            command,
+            release.json(*command.split(), *arguments, expect=None if command == "doctor" else 0),
+        )
+
+
+def http_replies(council):
+    client = HttpClient(council.nodes[0])
+    chat = client.chat()[2]
+    yield "/v1/chat/completions", chat
+    round_id = chat["decent"]["round_id"]
+    yield "events", [json.loads(one["data"]) for one in client.events_of(round_id) if "data" in one]
+    paths = [
+        "/readyz",
+        "/v1/models",
+        "/v1/nodes",
+        "/v1/roster",
+        "/v1/rounds/ID",
+        "/v1/unknown",
+        "/v1/rounds?expand=result",
+    ]
+    if council.release is not WITH_GRPC:
+        paths += ["/v1/peers", "/v1/evidence", "/v1/estimates?question_bytes=9"]
+        for path, body in (
+            ("/v1/responses", {"input": "Why?"}),
+            ("/v1/judgements", {"question": "Why?", "answers": ["The answer of model 1.", "No."]}),
+        ):
+            status, _, reply = client.call("POST", path, {"model": "decent", **body})
+            assert status == 200, reply
+            yield path, reply
+    for path in paths:
+        yield path, client.call("GET", path.replace("ID", round_id))[2]
+
+
+def interface(release, council, models):
+    """REQUIRES: the council's nodes run `release`."""
+    models.fail(3, ANSWER)  # for the fields of an abstention
+    lines = flags(release, "decentd") | flags(release, "decentctl")
+    for name, document in (*command_outputs(release, council), *http_replies(council)):
+        lines.update(fields(f"json {name} $", document))
+    return lines | metrics(council.nodes[0].metrics)

@@ -1,0 +1,151 @@
+"""The programs of earlier releases, and councils that they create."""
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import tarfile
+
+from cluster import Cluster, set_deadlines
+from ports import free_ports
+from programs import PATIENCE_SECONDS, ROOT, environment, program
+
+PREVIOUS = ROOT / "tests" / "previous"
+
+
+class Release:
+    """`name`: the first digits of the commit, or None for the programs under test."""
+
+    def __init__(self, name):
+        self.name = name
+
+    def program(self, name):
+        if self.name is None:
+            return program(name)
+        commit = re.search(rf"(?m)^{self.name}\w+", (PREVIOUS / "releases").read_text())[0]
+        cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
+        path = cache / "decentd" / "previous" / commit / name
+        assert path.is_file(), f"{path} is missing; run tests/previous/build"
+        return path
+
+    def run(self, *arguments, expect=0, name="decentctl"):
+        done = subprocess.run(
+            [self.program(name), *map(str, arguments)],
+            capture_output=True,
+            text=True,
+            timeout=PATIENCE_SECONDS,
+            check=False,
+            env=environment(),
+        )
+        assert expect in (None, done.returncode), done
+        return done
+
+    def json(self, *arguments, expect=0):
+        return json.loads(self.run(*arguments, "--json", expect=expect).stdout)
+
+
+WITH_GRPC, WITH_HTTP, PRESENT = Release("31b3fe3"), Release("b12bbe7"), Release(None)
+RELEASES = (WITH_GRPC, WITH_HTTP)
+
+
+def edit(path, old, new):
+    text = path.read_text()
+    assert old in text, f"{path} lacks {old}"
+    path.write_text(text.replace(old, new))
+
+
+class OldCouncil(Cluster):
+    """The files as a release writes them. Nodes run this release until upgrade(). With gRPC,
+    `clients` and `metrics` of each node are its further addresses."""
+
+    def __init__(self, release, models, **how):
+        self.release = release
+        super().__init__(models, **how)
+
+    def _choose_addresses(self):
+        for node in self.nodes:
+            node.clients = node.metrics = node.http
+            if self.release is WITH_GRPC:
+                node.clients, node.metrics = (f"127.0.0.1:{port}" for port in free_ports(2))
+
+    def _create(self, models, deadlines):
+        self._choose_addresses()
+        cards = [self._init(node, models) for node in self.nodes]
+        self.release.run("roster", "create", "--out", self.roster, *cards)
+        set_deadlines(self.roster, deadlines)
+        for node in self.nodes:
+            shutil.copy(self.roster, node.directory / "roster.yaml")
+        self.release.run(
+            "client",
+            "init",
+            "--dir",
+            self.directory / "client",
+            "--node",
+            self.nodes[0].clients,
+            "--roster",
+            self.roster,
+        )
+
+    def _init(self, node, models):
+        node.daemon = self.release.program("decentd")
+        listen = ["--http-listen", node.http]
+        if self.release is WITH_GRPC:
+            listen = ["--client-listen", node.clients, "--gateway", node.http]
+        card = self.release.run(
+            "init",
+            "--dir",
+            node.directory,
+            "--name",
+            node.name,
+            "--address",
+            node.address,
+            "--listen",
+            node.listen,
+            *listen,
+        ).stdout.strip()
+        edit(node.directory / "node.yaml", "http://127.0.0.1:8080/v1", models.url_of(node.index))
+        if self.release is WITH_GRPC:
+            node.configure(metrics={"listen": node.metrics})
+        return card
+
+    def is_linked(self, node, others):
+        if self.release is not WITH_GRPC:
+            return super().is_linked(node, others)
+        members = self._read(node, "/v1/nodes")["data"]
+        return others <= {member["name"] for member in members if member["state"] == "linked"}
+
+    def upgrade(self, *nodes):
+        for node in nodes:
+            assert node.process is None or node.stop() == 0, node.last_log()
+            node.daemon = "decentd"
+            node.start()
+            node.wait_status()
+
+    def places(self, models):
+        """The folder and the addresses in the YAML files. They differ in each run."""
+        places = [str(self.directory)]
+        for node in self.nodes:
+            places += [
+                models.url_of(node.index),
+                node.address,
+                node.http,
+                node.clients,
+                node.metrics,
+            ]
+        return places
+
+
+class StoredCouncil(OldCouncil):
+    """The council that record_release.py saved, for the programs under test."""
+
+    def _create(self, models, _deadlines):
+        self._choose_addresses()
+        with tarfile.open(PREVIOUS / f"{self.release.name}.council.tar.xz") as archive:
+            archive.extractall(self.directory)
+        stored = json.loads((self.directory / "places.json").read_text())
+        moved = dict(zip(stored, self.places(models), strict=True))
+        pattern = re.compile("|".join(map(re.escape, moved)))
+        for path in self.directory.rglob("*.yaml"):
+            path.write_text(pattern.sub(lambda found: moved[found[0]], path.read_text()))

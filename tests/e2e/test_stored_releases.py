@@ -1,0 +1,94 @@
+"""The recorded councils and interfaces of earlier releases. Their programs are not needed."""
+
+import pathlib
+import tempfile
+import unittest
+
+from fake_model import FakeModel
+from interface import interface
+from releases import PRESENT, PREVIOUS, WITH_GRPC, WITH_HTTP, StoredCouncil
+
+# The releases contradict each other here, and the later one stands (docs/UPGRADING.md).
+CONTRADICTIONS = {
+    f"json {name} $.signed_by[] = string" for name in ("ask", "verify", "rounds show")
+}
+USAGE = 64
+
+
+def is_hidden_flag(line):
+    kind, name, *words = line.split()
+    if kind != "flag":
+        return False
+    return f"warning: {words[-1]} " in PRESENT.run(*words, "1", name=name, expect=None).stderr
+
+
+class StoredReleases(unittest.TestCase):
+    maxDiff = None
+
+    def check(self, release):
+        with FakeModel() as models, StoredCouncil(release, models) as council:
+            PRESENT.run("db", "check", "--dir", council.nodes[1].directory)
+            council.start()
+            for node in council.nodes:
+                saved = {
+                    path.name[:64]: path.read_bytes()
+                    for path in council.directory.glob(f"*.{node.name}.bundle")
+                }
+                self.assertGreater(len(saved), 1)
+                self.assertEqual({one["id"] for one in council.rounds(node)}, set(saved))
+                for round_id, proof in saved.items():
+                    self.assertEqual(node.get(f"/v1/rounds/{round_id}/bundle"), (200, proof))
+            council.agreed(saved)
+            recorded = (PREVIOUS / f"{release.name}.interface.txt").read_text().splitlines()
+            lost = set(recorded) - CONTRADICTIONS - interface(PRESENT, council, models)
+            self.assertEqual([line for line in sorted(lost) if not is_hidden_flag(line)], [])
+            council.check_unharmed()
+
+    def test_31b3fe3(self):
+        self.check(WITH_GRPC)
+
+    def test_b12bbe7(self):
+        self.check(WITH_HTTP)
+
+    def test_old_flags_choose_the_same_addresses(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        init = ["init", "--name", "a", "--address", "127.0.0.1:7", "--dir"]
+        clients, gateway = ["--client-listen", "127.0.0.1:1"], ["--gateway", "127.0.0.1:2"]
+        for flags, ports in (clients, (1, 1)), (gateway, (1007, 2)), (gateway + clients, (1, 2)):
+            node = folder / str(sum(ports))
+            self.assertIn("--http-listen", PRESENT.run(*init, node, *flags).stderr)
+            shown = PRESENT.json("config", "show", "--dir", node)
+            self.assertEqual(
+                [shown[f"{name}.listen"]["value"] for name in ("clients", "http")],
+                [f"127.0.0.1:{port}" for port in ports],
+            )
+        PRESENT.run(*init, folder, *gateway, "--http-listen", "127.0.0.1:3", expect=USAGE)
+        PRESENT.run("client", "init", "--tls", "--dir", folder, "--node", "127.0.0.1:1")
+        self.assertIn("https://127.0.0.1:1", (folder / "client.yaml").read_text())
+
+    def test_the_drill_has_its_old_flag_and_fields(self):
+        with FakeModel() as models, StoredCouncil(WITH_GRPC, models) as council:
+            report = PRESENT.json(
+                "drill",
+                "--dir",
+                council.nodes[0].directory,
+                "--attack",
+                "inflate",
+                "--liars",
+                "3",
+                "--rounds",
+                "1",
+            )
+        self.assertEqual(report["counts"][-1]["liars"], 3)
+        self.assertIs(report["counts"][0]["rounds"][0]["winner_is_liar"], False)
+
+    def test_both_programs_show_the_commit(self):
+        for name in ("decentd", "decentctl"):
+            self.assertRegex(
+                PRESENT.run("--version", name=name).stdout,
+                rf"^{name} \d+\.\d+\.\d+ \(commit ([0-9a-f]{{7,}}|unknown)\)$",
+            )
+
+
+if __name__ == "__main__":
+    unittest.main()
