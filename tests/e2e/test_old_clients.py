@@ -1,13 +1,15 @@
 """The files and the decentctl of 31b3fe3 with present nodes. Needs tests/previous/build."""
 
 import hashlib
+import json
 import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
+from bundle import Bundle
 from fake_model import ANSWER, FakeModel
 from http_client import get
-from http_cluster import CHAT, question
+from http_cluster import CHAT, HttpClient, question
 from programs import UNREACHABLE, wait_until
 from releases import PRESENT, WITH_GRPC, OldCouncil, edit
 
@@ -33,6 +35,19 @@ def restricted(new, old):
     return "" if (new, old) == (None, "") else new
 
 
+def bytes_field(number, data):
+    """A protobuf field of less than 16 KiB."""
+    return bytes([number << 3 | 2, len(data) & 127 | 128, len(data) >> 7]) + data
+
+
+def call_grpc(address, method, message):
+    """Returns the headers, the body and the trailers of the reply."""
+    curl = "curl -sS --noproxy * --http2-prior-knowledge -D - --data-binary @- -H te:trailers"
+    command = [*curl.split(), "-H", "content-type:application/grpc", f"http://{address}/{method}"]
+    frame = len(message).to_bytes(5, "big") + message
+    return subprocess.run(command, input=frame, capture_output=True, check=True).stdout
+
+
 class OldClients(unittest.TestCase):
     maxDiff = None
 
@@ -54,6 +69,9 @@ class OldClients(unittest.TestCase):
         )
         for changed in ("signed_by", "node", "proof_from", "checks"):
             old.pop(changed, None)
+        if old.get("replayed_rule") == "duels":  # b12bbe7 shows other scores for the losers
+            for answer in old["answers"][1:]:
+                del answer["replayed_score"]
         self.assertEqual(restricted(new, old), old)
         return old
 
@@ -147,6 +165,40 @@ class OldClients(unittest.TestCase):
         for release in (WITH_GRPC, PRESENT):
             self.ask(release)
         WITH_GRPC.run("status", "--node", self.alice.http, expect=UNREACHABLE)
+
+    def test_behind_a_proxy_any_host_can_read_but_not_chat(self):
+        self.create(n=1)
+        edit(self.config, f'gateway:\n  listen: "{self.alice.http}"\n', "")
+        self.alice.http = self.alice.clients
+        client = HttpClient(self.alice)
+        for insecure, statuses in ("false", (403, 200)), ("true", (200, 403)):
+            self.alice.configure(clients={"insecure": insecure})
+            self.council.upgrade(self.alice)
+            read = client.call("GET", "/v1/rounds", Host="council.example.org")
+            self.assertEqual((read[0], client.chat()[0]), statuses)
+
+    def test_grpc_reports_health_and_rejects_tools(self):
+        self.create(n=1)
+        self.council.start()
+        service = "decentd.client.v1.Council"
+        tools = self.council.directory / "tools.json"
+        tools.write_text(json.dumps([{"type": "function", "function": {"name": "pay"}}]))
+        for options, status in ([], 0), (["--tools", tools], 3):
+            asked = self.council.ask("Why?", options=options)
+            proof = self.council.export(asked["round_id"]).read_bytes()
+            kind, _, query = max(Bundle(proof).envelopes, key=lambda envelope: envelope[1])
+            signature = proof[: proof.index(query)][-68:-4]
+            by_client = bytes([8, kind, 16, 255, 255, 255, 255, 15])
+            envelope = by_client + bytes_field(3, query) + bytes_field(4, signature)
+            reply = call_grpc(self.alice.clients, f"{service}/Submit", bytes_field(1, envelope))
+            self.assertIn(b"grpc-status: %d\r" % status, reply)
+        request, serving = bytes_field(1, service.encode()), b"\0\2\x08\1"
+        wait_until(
+            lambda: (
+                serving in call_grpc(self.alice.clients, "grpc.health.v1.Health/Check", request)
+            ),
+            "the health service reports SERVING",
+        )
 
     def test_both_clients_use_tls_on_one_port(self):
         self.create(n=1)
