@@ -45,6 +45,7 @@ void Driver::Start(std::unique_ptr<Replica> replica, Output first, Links& links)
   for (ModelCall& call : first.model_calls) Call(call);
   held_.push_back(std::move(first));
   held_urgent_ = true;
+  latest_turn_ = SteadyClock::now();
   thread_ = std::thread([this] { Run(); });
 }
 
