@@ -1,3 +1,4 @@
+#include "node/llm/cut_prompt.h"
 #include "tools/decentctl/doctor/models.h"
 
 #include <gmock/gmock.h>
@@ -104,7 +105,9 @@ TEST_F(DoctorTest, SendsTheLongestPromptsConcurrently) {
   std::condition_variable changed;
   uint32_t waiting = 0;
   const Findings findings = Ask([&](const Json& request) {
-    if (request.dump().size() > kLongBytes) {
+    // A token count near a usual context length makes the judge repeat its prompt with padding.
+    const std::string body = request.dump();
+    if (body.size() > kLongBytes && body.find(llm::PromptPadding().substr(1)) == body.npos) {
       // Replies to groups of concurrent calls. Without concurrency, the calls time out.
       std::unique_lock lock(mutex);
       const uint32_t group = ++waiting + kConcurrency - 1;

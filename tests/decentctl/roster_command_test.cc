@@ -67,10 +67,10 @@ TEST_F(RosterCommandTest, NamesAnInvalidArgument) {
   }
 }
 
-TEST_F(RosterCommandTest, ANewRosterUsesDuelsByDefault) {
+TEST_F(RosterCommandTest, ANewRosterUsesGuardedDuelsByDefault) {
   const std::string card = Card("alice");
   ASSERT_EQ(Create({card}).exit_code, kOk);
-  EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kDuels);
+  EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kGuardedDuels);
   path_ = folder_ / "paper.yaml";
   ASSERT_EQ(Create({card, "--rule", "geometric_median"}).exit_code, kOk);
   EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kGeometricMedian);
