@@ -34,6 +34,8 @@ class FailingMachine(unittest.TestCase):
         os.close(writer)
         self.node.wait_status()
         self.assertEqual(self.cluster.ask("Why?")["winner"], "alice")
+        self.models.fail(0, ANSWER, "a line that is dropped")
+        self.cluster.ask("Why?", expect=2)
         os.read(reader, 1 << 20)
         self.models.fail(0, ANSWER, "left\u202e\x9bright")
         self.cluster.ask("Why?", expect=2)
