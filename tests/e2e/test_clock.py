@@ -33,7 +33,8 @@ class Clock(SharedCluster):
     def ask_and_jump(self, offset, slow, held):
         """The clock jumps while the node `slow` waits for its model."""
         self.models.hold(slow.index, held)
-        asking = self.cluster.ask_in_background("What is 17 + 25?", node=self.cluster.nodes[0])
+        asking = self.cluster.ask_in_background("What is 17 + 25?", node=self.cluster.nodes[0],
+                                                options=["--wait-for-all"])
         self.models.wait_for_held(slow.index, held)
         self.clock.jump(offset)
         self.models.release()
@@ -45,7 +46,7 @@ class Clock(SharedCluster):
         for offset, held in (("+3h", ANSWER), ("-3h", JUDGE), ("+0h", JUDGE), ("-26h", ANSWER),
                              ("+26h", JUDGE)):
             rounds += [self.ask_and_jump(offset, dave, held),
-                       self.cluster.ask("What is 18 + 25?", node=alice)]
+                       self.cluster.ask("What is 18 + 25?", node=alice, options=["--wait-for-all"])]
             if offset != "+0h":
                 decentctl("ask", "What is 19 + 25?", *self.cluster.at(dave), expect=REFUSED)
         for one in rounds:
