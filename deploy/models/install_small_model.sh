@@ -1,10 +1,10 @@
 #!/bin/sh
 # Installs a small language model and a server for it below DIR:
 #
-#     install_small_model.sh DIR [135m|360m|1.7b]
+#     install_small_model.sh DIR [135m|360m|1.7b|3b]
 #
 # Creates the private Python environment DIR/venv with a prebuilt llama.cpp (xllamacpp), downloads
-# SmolLM2 of this size from Hugging Face, and writes it to DIR/model.gguf (135m, the default) or
+# SmolLM of this size from Hugging Face, and writes it to DIR/model.gguf (135m, the default) or
 # DIR/SIZE.gguf. Any chat model in GGUF format can take the place of this file. Prints its path as the
 # last line of standard output; progress goes to standard error. Needs Python 3.10 or newer with venv,
 # and the network only the first time.
@@ -24,7 +24,8 @@ case $SIZE in
     135m) FILE=model.gguf DOWNLOAD_MB=270 ;;
     360m) FILE=360m.gguf DOWNLOAD_MB=720 ;;
     1.7b) FILE=1.7b.gguf DOWNLOAD_MB=3400 ;;
-    *) fail "unknown size '$SIZE'; expected 135m, 360m or 1.7b" ;;
+    3b) FILE=3b.gguf DOWNLOAD_MB=6200 ;;
+    *) fail "unknown size '$SIZE'; expected 135m, 360m, 1.7b or 3b" ;;
 esac
 mkdir -p "$1" || fail "cannot make the directory $1; choose one that you may write to"
 DIR=$(cd "$1" && pwd)
@@ -62,7 +63,7 @@ if [ -e "$MODEL" ]; then
     say "using $MODEL"
 else
     need_disk $((DOWNLOAD_MB * 3 / 2))
-    say "downloading SmolLM2 $SIZE ($DOWNLOAD_MB MB)"
+    say "downloading SmolLM $SIZE ($DOWNLOAD_MB MB)"
     "$DIR/venv/bin/python" "$SCRIPTS/fetch_small_model.py" "$MODEL" "$SIZE" >&2 ||
         fail "could not download the model; the reason is above. Set HF_ENDPOINT to a mirror of Hugging" \
             "Face, or copy any chat model in GGUF format to $MODEL, and try again."

@@ -30,8 +30,8 @@ absl::Status UnknownForm(const std::string& argument) {
       NearestWord(LowerCase(argument.substr(0, argument.find_first_of("/:"))), providers);
   return InvalidArgument("'", OneLine(argument, 200), "' is not a model",
                          similar.empty() ? "." : Concat("; did you mean ", similar, "/NAME?"),
-                         " Expected PROVIDER/NAME, NAME@URL, local/135m, local/360m, local/1.7b or "
-                         "scripted. The providers are ",
+                         " Expected PROVIDER/NAME, NAME@URL, local/135m, local/360m, local/1.7b, "
+                         "local/3b or scripted. The providers are ",
                          Join(providers, ", "));
 }
 

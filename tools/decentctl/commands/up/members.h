@@ -17,9 +17,10 @@ namespace decentd::up {
 struct LocalModel {
   std::string_view size, name, file;
 };
-inline constexpr std::array<LocalModel, 3> kLocalModels = {{{"135m", "smollm2", "model.gguf"},
+inline constexpr std::array<LocalModel, 4> kLocalModels = {{{"135m", "smollm2", "model.gguf"},
                                                             {"360m", "smollm2-360m", "360m.gguf"},
-                                                            {"1.7b", "smollm2-1.7b", "1.7b.gguf"}}};
+                                                            {"1.7b", "smollm2-1.7b", "1.7b.gguf"},
+                                                            {"3b", "smollm3-3b", "3b.gguf"}}};
 inline constexpr std::string_view kScriptFile = "scripted.yaml";
 inline constexpr std::string_view kModelKeySecret = "model_api_key";
 inline constexpr const char* kSharedKey = "DECENTD_API_KEY";

@@ -256,7 +256,7 @@ std::string FormsOfModels() {
     add(provider.name + "/NAME", provider.key_env.empty() ? "no key" : provider.key_env);
   }
   add("NAME@URL", "DECENTD_API_KEY, if set; for any server with OpenAI's chat completions");
-  add("local/SIZE", "no key; downloads and runs SmolLM2 of size 135m, 360m or 1.7b");
+  add("local/SIZE", "no key; downloads and runs SmolLM of size 135m, 360m, 1.7b or 3b");
   add("scripted", "no key; fixed replies");
   return text + "DECENTD_API_KEY_N replaces the key of the Nth model. Keys are not stored.\n";
 }
