@@ -1,4 +1,4 @@
-// What a client receives after a round, in no vendor's format. Pure, thread-safe.
+// The result of a round for its client, in no vendor's format. Pure, thread-safe.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// What a round proves about the tool calls of its winner, and whether a client receives them
+// The assurance of the tool calls of a round's winner, and whether a client receives them
 // (docs/SPEC.md, section 8). Applies under all rules. Pure.
 #pragma once
 

@@ -1,4 +1,4 @@
-// What a client may act on after a round: the winner's tool calls, and answers that pass a gate.
+// The results on which a client may act: the winner's tool calls, and answers that pass a gate.
 // The HTTP API, decentctl and its MCP server all decide this here. Pure.
 #pragma once
 

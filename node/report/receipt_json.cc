@@ -51,7 +51,7 @@ bool IsSignedText(const Json& text, const CheckedReceipt& receipt) {
          (text == "" && receipt.verdict.unjudged() && !receipt.winner->tool_calls.empty());
 }
 
-// What a client reads from a reply. The place in the reply selects the format, because a node could
+// The text and calls in a reply. The place in the reply selects the format, because a node could
 // choose a `type` that clients ignore.
 class DeliveredMessage {
  public:

@@ -38,13 +38,13 @@ def build_on(suite, goal, then=":"):
     roots.output(
         "git", "-C", ROOT, "push", "--force", folder / "origin.git", "HEAD:refs/heads/main"
     )
-    options = [f"--volume={folder}:/work", f"--volume={BUILD_CLONE}:/build_clone:ro"]
-    options += ["--rm", "--network=none", "--workdir=/work", "--volume=/tmp"]
+    options = [f"--volume={folder}:/system", f"--volume={BUILD_CLONE}:/build_clone:ro"]
+    options += ["--rm", "--network=none", "--workdir=/system", "--volume=/tmp"]
     options += [
-        "--env=CCACHE_DIR=/work/ccache",
+        "--env=CCACHE_DIR=/system/ccache",
         "--env=LDFLAGS=-fuse-ld=mold",
     ]
-    script = f"/build_clone file:///work/origin.git /work {goal}; {then}; exit"
+    script = f"/build_clone file:///system/origin.git /system {goal}; {then}; exit"
     subprocess.run(["docker", "run", *options, builder(suite), "bash", "-ec", script], check=True)
     return folder
 

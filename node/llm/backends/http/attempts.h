@@ -15,7 +15,7 @@
 
 namespace decentd::llm {
 
-// What successful calls have shown about one model. An error alone proves little, because it can
+// A model's needs, as its successful calls show them. An error alone proves little, because it can
 // repeat what an answer says.
 struct ModelMemory {
   Adaptations learnt;
