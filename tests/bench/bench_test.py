@@ -18,7 +18,7 @@ SETTING = {"nodes", "faulty", "delay", "concurrency", "rounds", "failed_rounds",
            "signatures_verified_per_round", "synced_writes_per_round", "bytes_written_per_round",
            "bytes_sent_per_round", "store_bytes_per_round_and_node", "bundle_bytes",
            "idle_bytes_per_node", "peak_bytes_per_node", "floor_rounds_per_second",
-           "achieved_of_floor"}
+           "achieved_of_floor", "release"}
 # Above zero in each run, on all machines.
 POSITIVE = {"seconds", "rounds_per_second", "latency_p50_ms", "latency_p90_ms", "latency_p99_ms",
             "signatures_verified_per_round", "synced_writes_per_round", "bytes_written_per_round",
@@ -71,6 +71,15 @@ class Bench(unittest.TestCase):
             for key in POSITIVE:
                 self.assertGreater(setting[key], 0, key)
         self.assertEqual(list(self.directory.iterdir()), [], "files remain")
+
+    def test_each_setting_is_compared_with_the_previous_release(self):
+        options = ["--rounds", 2, "--warm-up", 0, "--idle", 0, "--json", "--previous"]
+        out, _ = self.run_bench(*options, os.environ["DECENTD_BIN"])
+        own, previous = json.loads(out)["settings"]
+        self.assertEqual((own["release"], previous["release"]), ("this", "previous"))
+        self.assertAlmostEqual(own["against_previous"],
+                               own["rounds_per_second"] / previous["rounds_per_second"])
+        self.run_bench(*options, self.directory, expect=1)
 
     def test_faulty_nodes_have_a_setting_for_each_number(self):
         out, _ = self.run_bench("--nodes", 4, "--rounds", 2, "--warm-up", 0, "--idle", 0,

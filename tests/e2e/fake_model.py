@@ -32,6 +32,7 @@ class FakeModel:
         self._waiting = []        # (node, kind) of each request without a reply
         self.requests = []        # (node, kind) of each request, in order
         self.last_question = None  # the body of the last request for an answer
+        self.last_bodies = {}     # by (node, kind)
         self.reset()
         owner = self
 
@@ -173,6 +174,7 @@ class FakeModel:
         key = (int(match.group(1)), JUDGE if schema else ANSWER)
         with self._changed:
             self.requests.append(key)
+            self.last_bodies[key] = request
             if key[1] == ANSWER:
                 self.last_question = request
             self._waiting.append(key)

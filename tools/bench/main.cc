@@ -26,6 +26,7 @@ constexpr char kExamples[] = R"(Examples:
   decentd_bench --delay constant:1s --rounds 20        overhead of the protocol
   decentd_bench --nodes 7 --delay exponential:400ms --concurrency 16 --json
   decentd_bench --delay constant:1s --faulty silent --warm-up 3 --rounds 9
+  decentd_bench --concurrency 1,1,1 --previous DIR     three pairs of this and an earlier release
   decentd_bench --agent-loop --previous DIR            long agent runs, beside an earlier release
 
 The table has a column for each combination of --delay and --concurrency. Each uses a new council.
@@ -55,6 +56,7 @@ Setting MakeSetting(const Options& options, const Delay& delay, int concurrency)
   Setting setting;
   setting.council.nodes = options.nodes;
   setting.council.delay = delay;
+  setting.council.parameters = NewRosterParameters();
   setting.council.max_open_rounds = static_cast<uint32_t>(concurrency);
   setting.load.concurrency = concurrency;
   setting.load.rounds = options.rounds;
@@ -74,6 +76,10 @@ std::vector<Setting> MakeSettings(const Options& options, const std::vector<Dela
         settings.push_back(MakeSetting(options, delay, concurrency));
         settings.back().council.faulty = count;
         settings.back().council.behaviour = faulty.value_or(Faulty{});
+        if (options.previous.empty()) continue;
+        settings.push_back(settings.back());
+        settings.back().previous = true;
+        settings.back().council.parameters = {};
       }
     }
   }
@@ -82,8 +88,11 @@ std::vector<Setting> MakeSettings(const Options& options, const std::vector<Dela
 
 absl::Status Run(const Options& options, std::vector<Setting> settings) {
   const auto progress = [](const std::string& line) { std::cerr << line << std::endl; };
-  const absl::StatusOr<std::string> program = FindProgram("decentd", options.bin);
-  if (!program.ok()) return program.status();
+  for (Setting& setting : settings) {
+    const auto program = FindProgram("decentd", setting.previous ? options.previous : options.bin);
+    if (!program.ok()) return program.status();
+    setting.council.program = *program;
+  }
   const auto directory = ScratchDirectory::Make(options.directory, "decentd-bench-", options.keep);
   if (!directory.ok()) return directory.status();
   if (options.keep) progress("files: " + (*directory)->path());
@@ -92,10 +101,13 @@ absl::Status Run(const Options& options, std::vector<Setting> settings) {
   if (!baseline.ok()) return baseline.status();
   std::vector<Measurement> measurements;
   for (Setting& setting : settings) {
-    setting.council.program = *program;
     setting.council.directory = absl::StrCat((*directory)->path(), "/council", measurements.size());
     const auto measured = Measure(setting, *baseline, progress, [] { return interrupted.load(); });
     if (!measured.ok()) return measured.status();
+    if (setting.previous) {
+      Measurement& own = measurements.back();
+      own.speed_against_previous = own.rounds_per_second / measured->rounds_per_second;
+    }
     measurements.push_back(*measured);
   }
   std::cout << (options.json ? ToJson(*baseline, measurements) : ToTable(*baseline, measurements))
@@ -185,8 +197,7 @@ int Main(int argc, char** argv) {
       ->check(CLI::IsMember({"decent-auto", "decent"}))
       ->needs(agent)
       ->capture_default_str();
-  app.add_option("--previous", options.previous, "Folder of an earlier decentd, to compare with")
-      ->needs(agent);
+  app.add_option("--previous", options.previous, "Folder of an earlier decentd, to compare with");
   app.add_flag("--small", options.small, "Leave out the rows for memory and the longest conversation")
       ->needs(agent);
   app.footer(kExamples);

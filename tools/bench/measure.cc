@@ -66,6 +66,7 @@ absl::StatusOr<Measurement> Measure(const Setting& setting, const Baseline& base
   Measurement m;
   m.nodes = setting.council.nodes;
   m.concurrency = setting.load.concurrency;
+  m.previous = setting.previous;
   m.delay = setting.council.delay.text;
   m.faulty = setting.council.faulty == 0
                  ? "0"

@@ -19,11 +19,14 @@ struct Setting {
   LoadOptions load;
   uint64_t warm_up_rounds = 0;
   absl::Duration idle;  // before the idle memory is measured
+  bool previous = false;  // an earlier release, after the same setting with this one
 };
 
 // Values are per round, and totals of all nodes, unless the name says otherwise.
 struct Measurement {
   int nodes = 0, concurrency = 0;
+  bool previous = false;
+  std::optional<double> speed_against_previous;  // ratio of the rounds per second
   std::string delay;
   std::string faulty;  // number and behaviour of the faulty nodes
   uint64_t rounds = 0, failed_rounds = 0;

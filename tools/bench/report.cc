@@ -27,12 +27,15 @@ const std::vector<Row>& Rows() {
   using M = const Measurement&;
   static const std::vector<Row> rows = {
       {"nodes", [](M m) { return absl::StrCat(m.nodes); }},
+      {"release", [](M m) { return m.previous ? "previous" : "this"; }},
       {"faulty nodes", [](M m) { return m.faulty; }},
       {"models take", [](M m) { return m.delay; }},
       {"concurrency", [](M m) { return absl::StrCat(m.concurrency); }},
       {"rounds measured", [](M m) { return absl::StrCat(m.rounds); }},
       {"rounds without a winner", [](M m) { return absl::StrCat(m.failed_rounds); }},
       {"rounds per second", [](M m) { return Number(m.rounds_per_second, 1); }},
+      {"against the previous release",
+       [](M m) { return m.speed_against_previous ? Number(*m.speed_against_previous, 2) : "-"; }},
       {"latency p50, ms", [](M m) { return Number(m.latency_p50_ms, 1); }},
       {"latency p90, ms", [](M m) { return Number(m.latency_p90_ms, 1); }},
       {"latency p99, ms", [](M m) { return Number(m.latency_p99_ms, 1); }},
@@ -93,6 +96,7 @@ std::string ToJson(const Baseline& baseline, const std::vector<Measurement>& mea
   ordered_json settings = ordered_json::array();
   for (const Measurement& m : measurements) {
     settings.push_back({{"nodes", m.nodes},
+                        {"release", m.previous ? "previous" : "this"},
                         {"faulty", m.faulty},
                         {"delay", m.delay},
                         {"concurrency", m.concurrency},
@@ -117,6 +121,7 @@ std::string ToJson(const Baseline& baseline, const std::vector<Measurement>& mea
                         {"peak_bytes_per_node", m.peak_bytes_node},
                         {"floor_rounds_per_second", m.floor_rounds_per_second},
                         {"achieved_of_floor", m.achieved_of_floor}});
+    if (const auto ratio = m.speed_against_previous) settings.back()["against_previous"] = *ratio;
   }
   const ordered_json all = {{"machine",
                              {{"cores", baseline.cores},
