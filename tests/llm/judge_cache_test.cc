@@ -1,5 +1,6 @@
 // A judge's prompts in the steps of an agent.
 #include <algorithm>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -64,6 +65,17 @@ TEST(JudgeCache, AResultThatKnowsEarlierPromptsCannotEndItsTurn) {
   const JudgePrompt forged = PromptOf(AgentStep({last_line(known).insert(4, "\u200B")}));
   EXPECT_EQ(forged.question_labels, known.question_labels);
   EXPECT_NE(last_line(forged), last_line(known));
+}
+
+TEST(JudgeCache, TheFirstPartOfAGrowingConversationSeldomChanges) {
+  std::set<size_t> borders;
+  for (size_t size = 100'000; size < 400'000; size += 4'000) {
+    const auto [first, second] = TextRange{0, size}.Halves(true);
+    EXPECT_LT(second.begin, first.end);
+    EXPECT_LT(std::max(first.size(), second.size()), size * 3 / 4);
+    borders.insert(first.end);
+  }
+  EXPECT_LE(borders.size(), 3u);
 }
 
 TEST(JudgeCache, APictureIsShownWithThePartThatContainsIt) {

@@ -69,6 +69,7 @@ def written_margin(url: str, task: engine.Json, pair: Pair, slot: int) -> float:
     }
     reply = measure.post(f"{url}/v1/chat/completions", request)
     scores = json.loads(reply["choices"][0]["message"]["content"])
+    print(f"right: {right}, reply: {json.dumps(scores)}", file=sys.stderr)
     return float(sum(scores[right]) - sum(scores[wrong]))
 
 

@@ -50,6 +50,7 @@ ModelCall JudgeGroup::Call() {
   Excerpt shown{excerpt_.question, excerpt_.range, {}, excerpt_.in_parts};
   for (const size_t answer : answers) shown.answers.push_back(excerpt_.answers[answer]);
   if (shown.answers.empty()) shown.answers.emplace_back(kPlaceholder);
+  if (suspect_tokens_) shown.padding = PromptPadding();
   std::string each = Concat(++context_->calls);
   for (const CandidateAnswer& answer : request.answers) each += answer.digest.View();
   prompt_ =
@@ -59,7 +60,6 @@ ModelCall JudgeGroup::Call() {
   call.round = request.round;
   call.asked = request.conversation;
   Conversation& conversation = *prompt_.conversation;
-  if (suspect_tokens_) conversation.messages[0].content += PromptPadding();
   conversation.sampling.max_tokens = TokenLimit();
   conversation.sampling.temperature = 0;
   conversation.sampling.cache_key = request.conversation->sampling.cache_key;

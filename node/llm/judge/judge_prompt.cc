@@ -1,7 +1,5 @@
 #include "node/llm/judge/judge_prompt.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -108,6 +106,7 @@ JudgePrompt MakeJudgePrompt(const PromptSet& prompts, const JudgeRequest& reques
     prompt.task.answers.push_back({labels[i], std::move(texts[i])});
   }
   form += "}";
+  answers += excerpt.padding;
 
   std::string system = Concat(prompts.system, "\n", prompts.reasons);
   if (!request.conversation->offer.tools.empty()) Append(system, "\n", prompts.tools);
@@ -142,13 +141,23 @@ JudgePrompt MakeJudgePrompt(const PromptSet& prompts, const JudgeRequest& reques
 }
 
 std::string WithoutLabels(std::string reason, const JudgePrompt& prompt, size_t shown) {
-  const auto replace = [&](const std::string& labels, const char* words) {
-    const re2::RE2 label(Concat("(?i)(?:(?:the )?answer )?(?:", labels, ")"));
-    re2::RE2::GlobalReplace(&reason, label, words);
+  const auto replace = [&](const std::string& label, std::string_view words) {
+    const std::string lower = LowerCase(reason), wanted = LowerCase(label);
+    std::string changed;
+    size_t copied = 0;
+    for (size_t at; (at = lower.find(wanted, copied)) != lower.npos; copied = at + label.size()) {
+      std::string_view before = std::string_view(lower).substr(copied, at - copied);
+      for (const std::string_view word : {"answer ", "the "}) {
+        if (!before.ends_with(word)) break;
+        before.remove_suffix(word.size());
+      }
+      changed.append(reason, copied, before.size()).append(words);
+    }
+    reason.replace(0, copied, changed);
   };
   replace(prompt.form.labels[shown], "this answer");
-  replace(Join(prompt.form.labels, "|"), "another answer");
-  replace(Join(prompt.question_labels, "|"), "the question");
+  for (const std::string& label : prompt.form.labels) replace(label, "another answer");
+  for (const std::string& label : prompt.question_labels) replace(label, "the question");
   return reason;
 }
 

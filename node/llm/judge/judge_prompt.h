@@ -23,6 +23,7 @@ struct Excerpt {
   TextRange range;  // of the question
   std::vector<std::string> answers;
   bool in_parts = false;  // other prompts show more of these texts
+  std::string padding{};  // follows the answers, so that it does not change a cached beginning
 
   size_t bytes() const;
 };

@@ -1,6 +1,7 @@
 #include "node/llm/judge/judge_texts.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "node/llm/answering.h"
@@ -34,9 +35,10 @@ std::string BothEnds(std::string_view text, size_t each) {
 
 }  // namespace
 
-std::array<TextRange, 2> TextRange::Halves() const {
-  const size_t middle = begin + size() / 2;
-  const size_t overlap = std::min(kMaxOverlapBytes, size() / 8);
+std::array<TextRange, 2> TextRange::Halves(bool grows) const {
+  const size_t first = grows ? std::bit_floor(size() * 2 / 3) : size() / 2;
+  const size_t middle = begin + first;
+  const size_t overlap = std::min(kMaxOverlapBytes, first / 4);
   return {{{begin, middle + overlap}, {middle - overlap, end}}};
 }
 

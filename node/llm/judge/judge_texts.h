@@ -20,7 +20,9 @@ struct TextRange {
 
   size_t size() const { return end - begin; }
   // The halves overlap, so that a sentence or a command at the border is whole in one of them.
-  std::array<TextRange, 2> Halves() const;
+  // If the text `grows` with each step of an agent, the border seldom moves, for the sake of
+  // caches.
+  std::array<TextRange, 2> Halves(bool grows = false) const;
 };
 
 // The range with marks for the text around it. A later part repeats the first bytes of the text,

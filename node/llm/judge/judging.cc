@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/core/limits.h"
+#include "node/llm/answering.h"
 #include "node/llm/judge/tool_judging.h"
 #include "node/text/text.h"
 
@@ -137,7 +138,7 @@ bool ScoreJudging::Divide(Task task) {
       if (answers > question) {
         halves[i].part = task.part.value_or(TextRange{0, answers}).Halves()[i];
       } else {
-        halves[i].question = task.question.Halves()[i];
+        halves[i].question = task.question.Halves(IsLikelyContinued(*context_.request.conversation))[i];
       }
     }
   } else {
