@@ -192,9 +192,21 @@ struct Abstain {
   Usage usage{};  // only under rosters of version 3: of the attempts that failed
 };
 
-// How `detail` begins if the model cannot read the whole conversation. The API recognises it.
+// Beginnings of `detail` that the API recognises.
+inline constexpr std::string_view kPictureUnseen = "the model cannot see the picture";
+inline constexpr std::string_view kTokenLimitReached = "the model reached ";
 inline constexpr std::string_view kConversationTooLong =
     "the conversation is too long for the model";
+
+// The position of the first message after the assistant's last one. These messages are new.
+inline size_t LastStep(const std::vector<ChatMessage>& messages) {
+  size_t first = messages.size();
+  while (first > 0 && messages[first - 1].role != "assistant") --first;
+  return first;
+}
+
+// Stands in a message in place of a part that the model does not receive.
+inline constexpr char kMissingPart[] = "[A picture or file is missing here. You can only read text.]";
 
 using Payload = std::variant<Answer, Sheet, Abstain>;
 

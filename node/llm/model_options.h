@@ -35,12 +35,15 @@ enum class Quirk : uint8_t {
   kReplyAfterResults,  // the user cannot follow a tool
   kNoPrefill,          // the assistant cannot be last
   kNoToolImages,       // pictures of results follow in a message of the user
+  kOnlyNewImages,      // those after the last message of the assistant
   kNoImages,
   // Tools
   kNoTools,            // the prompt describes them
   kNoForcedCall,       // the prompt requests the call
   kObjectToolSchemas,  // no alternatives at the top of a schema
   kPlainToolSchemas,   // only the keywords of OpenAPI 3.0
+  kBareToolSchemas,    // of these keywords, no bounds and defaults
+  kPlainToolNames,     // at most 64 letters, digits, "_" and "-"
   kTextBesideCalls,    // an empty text in place of null
   kReasoningField,     // each message of the assistant has `reasoning_content`
   kThoughtSignature,   // each call has Google's placeholder for calls of other models

@@ -101,6 +101,7 @@ TEST_F(OpenAiTest, TheCostFollowsEachWayOfCounting) {
       {R"({"total_tokens":210,"cache_read_input_tokens":90})", 309},
       {R"({"cache_read_input_tokens":1000})", 400},
       {R"({"cost":0.5})", 500'000},
+      {R"({"cost":0.5,"is_byok":true,"cost_details":{"upstream_inference_cost":2}})", 2'500'000},
       {R"({"cost":0.5,"is_byok":true})", 300}};
   for (const auto& [more, cost] : bills) {
     json body = json::parse(ReplyBody("x"));
@@ -109,6 +110,16 @@ TEST_F(OpenAiTest, TheCostFollowsEachWayOfCounting) {
     Serve([body](const auto&, int) { return HttpServer::Response{200, body.dump(), ""}; });
     EXPECT_EQ(std::get<Completion>(Complete()).usage.cost_micro_usd, cost) << more;
   }
+}
+
+TEST_F(OpenAiTest, TheBillOfResponsesHasTheTotalAndSurvivesAnEmptyReply) {
+  options_.format = "responses";
+  Serve([](const auto&, int number) {
+    const char* billed = R"({"output":[{"type":"message","content":[{"text":"x"}]}],
+        "usage":{"input_tokens":100,"output_tokens":20,"total_tokens":2100}})";
+    return HttpServer::Response{200, number == 0 ? R"({"output":[]})" : billed, ""};
+  });
+  EXPECT_EQ(std::get<Completion>(Complete()).usage.completion_tokens, 2000u);
 }
 
 TEST_F(OpenAiTest, AnInterruptedCallKeepsItsBill) {

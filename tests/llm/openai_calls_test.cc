@@ -82,6 +82,24 @@ TEST_F(OpenAiTest, AServerThatCouldNotBeReachedForAWholeCallIsTriedOnce) {
   EXPECT_EQ(next.detail.find("attempts"), std::string::npos) << next.detail;
 }
 
+TEST_F(OpenAiTest, AStoppedServerDoesNotCostTheWholeDeadline) {
+  options_.url = HttpServer([](const auto&, int) { return Response{}; }).url();
+  account_.restart_time = milliseconds(200);
+  const ModelCall call = CallFor("?", milliseconds(50'000));
+  EXPECT_EQ(AbstainOf(Complete(call)).reason, AbstainReason::kModelFailed);
+  EXPECT_GT(call.deadline - Clock::now(), milliseconds(10'000));
+}
+
+TEST_F(OpenAiTest, AShortKeyIsHiddenOnlyInErrors) {
+  Serve([](const auto&, int number) {
+    const std::string error = R"({"error": {"message": "invalid api key: none"}})";
+    return Response{200, number == 0 ? ReplyBody("display: none") : error, "", false};
+  });
+  account_.api_key = "none";
+  EXPECT_EQ(TextOf(Complete()), "display: none");
+  EXPECT_EQ(AbstainOf(Complete()).detail.find("none"), std::string::npos);
+}
+
 TEST_F(OpenAiTest, AServerThatNeverRepliesTimesOut) {
   Serve([](const auto&, int) { return Response{200, "", "", true}; });
   EXPECT_EQ(AbstainOf(Complete(CallFor("?", milliseconds(300)))).reason,

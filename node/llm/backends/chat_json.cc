@@ -72,6 +72,8 @@ Ordered TakeChatMessages(Prompt& prompt) {
       if (needs.Has(Quirk::kThoughtSignature)) {
         json["extra_content"]["google"]["thought_signature"] = "skip_thought_signature_validator";
       }
+      // Servers parse the arguments for their templates.
+      if (!CheckJson(call.arguments).ok()) call.arguments = ArgumentsObject(call).dump();
       json["function"] = {{"name", call.name}, {"arguments", std::move(call.arguments)}};
       message["tool_calls"].push_back(std::move(json));
     }

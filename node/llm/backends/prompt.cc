@@ -54,6 +54,8 @@ std::string FitTools(const ToolOffer& offer, Prompt& prompt) {
   for (PromptTool& tool : prompt.tools) {
     if (plain) MakePlainSchema(tool.schema);
     if (plain || needs.Has(Quirk::kObjectToolSchemas)) MakeObjectSchema(tool.schema);
+    if (needs.Has(Quirk::kBareToolSchemas)) MakeBareSchema(tool.schema);
+    if (needs.Has(Quirk::kPlainToolNames)) tool.name = PlainToolName(tool.name);
   }
   if (offer.use != ToolUse::kRequired || !needs.Has(Quirk::kNoForcedCall)) return "";
   prompt.use = ToolUse::kAuto;
@@ -77,10 +79,12 @@ std::string FitForm(bool has_tools, Prompt& prompt) {
        !IsClosedSchema(ValueAt(form, {"json_schema", "schema"})))) {
     form = nullptr;
   }
+  // Only OpenAI's formats have a place for the description.
+  std::string text = TextAt(requested, {"json_schema", "description"});
   // Some servers require the word JSON in the prompt.
   if (form == requested && !needs.Has(Quirk::kNoSchema) && !needs.Has(Quirk::kDescribedForm))
-    return "";
-  std::string text = "Reply with one JSON object only, without explanation.";
+    return needs.Has(Quirk::kClosedSchemas) ? text : "";
+  Append(text, text.empty() ? "" : "\n", "Reply with one JSON object only, without explanation.");
   if (schema != nullptr) Append(text, " It must match this JSON schema:\n", schema->dump());
   return text;
 }
@@ -141,13 +145,12 @@ Prompt MakePrompt(const ModelCall& call, Sampling sampling, Requirements needs) 
 }
 
 std::optional<CallFailure> UnseenPicture(const ModelCall& call) {
-  // Agents append system messages to the user's.
   const std::vector<ChatMessage>& messages = call.asked->messages;
-  const auto last =
-      std::find_if(messages.rbegin(), messages.rend(),
-                   [](const ChatMessage& message) { return message.role != "system"; });
-  if (last == messages.rend() || last->role != "user" || last->images.empty()) return std::nullopt;
-  return Failure(AbstainReason::kNotConfigured, "the model cannot see the picture in the question");
+  for (size_t i = LastStep(messages); i < messages.size(); ++i) {
+    if (!messages[i].images.empty())
+      return Failure(AbstainReason::kNotConfigured, Concat(kPictureUnseen, " in the question"));
+  }
+  return std::nullopt;
 }
 
 std::string Base64Of(const Image& image) { return absl::Base64Escape(image.bytes); }

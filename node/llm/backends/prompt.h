@@ -52,7 +52,7 @@ struct Prompt {
 // `sampling` replaces that of the call. REQUIRES: the call outlives the result.
 Prompt MakePrompt(const ModelCall& call, Sampling sampling, Requirements needs);
 
-// The failure of a model without sight, if the user's last message has a picture. For other
+// The failure of a model without sight, if the last step has a picture. For earlier
 // pictures, such a model receives a note.
 std::optional<CallFailure> UnseenPicture(const ModelCall& call);
 

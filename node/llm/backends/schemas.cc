@@ -69,8 +69,6 @@ void UsePlainKeywords(Ordered& schema) {
     schema["type"] = types[types[0] == "null" ? 1 : 0];
     schema["nullable"] = true;
   }
-  if (TextAt(schema, {"type"}) == "array" && !schema.contains("items"))
-    schema["items"] = Ordered::object();
   for (const char* name : {"$schema", "$id", "$comment", "$defs", "definitions"})
     schema.erase(name);
   if (ValueAt(schema, {"additionalProperties"}).is_boolean()) schema.erase("additionalProperties");
@@ -125,6 +123,19 @@ void MakeObjectSchema(Ordered& schema) {
   });
   schema["type"] = "object";
   if (!schema.contains("properties")) schema["properties"] = Ordered::object();
+  VisitSchemas(schema, [](Ordered& inner, int) {
+    if (ContainsAny(ValueAt(inner, {"type"}).dump(), {"array"}))
+      inner.emplace("items", Ordered::object());
+  });
+}
+
+void MakeBareSchema(Ordered& schema) {
+  static const Keywords kBare = {"type",  "title", "description", "enum",
+                                 "anyOf", "items", "properties",  "required"};
+  VisitSchemas(schema, [](Ordered& inner, int) {
+    DescribeOtherKeywords(
+        inner, [](const std::string& name, const Ordered&) { return kBare.contains(name); });
+  });
 }
 
 void MakePlainSchema(Ordered& schema) {

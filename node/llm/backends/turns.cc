@@ -4,6 +4,7 @@
 #include <deque>
 #include <iterator>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_replace.h"
@@ -16,7 +17,6 @@ namespace {
 
 using Turns = std::vector<PromptTurn>;
 
-constexpr char kMissingPicture[] = "[A picture or file is missing here. You can only read text.]";
 constexpr size_t kMaxCacheMarks = 4;
 
 // "call00001"
@@ -29,8 +29,7 @@ PromptTurn TextTurn(const char* role, std::string text) {
   return {role, {PromptBlock{std::move(text)}}};
 }
 
-std::vector<PromptBlock> BlocksOf(const ChatMessage& message, std::vector<BlockEnd> ends,
-                                  bool sees) {
+std::vector<PromptBlock> BlocksOf(const ChatMessage& message, std::vector<BlockEnd> ends) {
   for (const Image& image : message.images) ends.push_back({image.position, &image});
   ends.push_back({message.content.size()});
   std::vector<PromptBlock> blocks;
@@ -40,16 +39,14 @@ std::vector<PromptBlock> BlocksOf(const ChatMessage& message, std::vector<BlockE
     if (position > begin || blocks.empty())
       blocks.push_back({message.content.substr(begin, position - begin)});
     begin = position;
-    if (end.image != nullptr) {
-      blocks.push_back(sees ? PromptBlock{"", end.image} : PromptBlock{kMissingPicture});
-    }
+    if (end.image != nullptr) blocks.push_back({"", end.image});
     blocks.back().cache_mark |= end.cache_mark;
   }
   blocks.back().cache_mark |= message.cache_mark;
   return blocks;
 }
 
-Turns ConversationTurns(const ModelCall& call, bool sees) {
+Turns ConversationTurns(const ModelCall& call, bool plain_names) {
   const std::vector<ChatMessage>& messages = call.conversation->messages;
   Turns turns;
   if (!call.system_prompt.empty()) turns.push_back(TextTurn("system", call.system_prompt));
@@ -58,9 +55,10 @@ Turns ConversationTurns(const ModelCall& call, bool sees) {
   for (const ChatMessage& message : messages) {
     std::vector<BlockEnd> ends;
     if (call.judge && &message == &messages.back()) ends = call.judge->blocks;
-    PromptTurn turn{message.role, BlocksOf(message, std::move(ends), sees), message.tool_calls};
+    PromptTurn turn{message.role, BlocksOf(message, std::move(ends)), message.tool_calls};
     for (const ToolCall& each : turn.calls) open[each.id].clear();
     for (ToolCall& each : turn.calls) {
+      if (plain_names) each.name = PlainToolName(each.name);
       const std::string old_id = std::exchange(each.id, ShortId(++number));
       open[old_id].push_back({each.id, each.name, ""});
     }
@@ -78,6 +76,38 @@ void AppendTurn(PromptTurn more, PromptTurn& turn) {
   std::string& first = more.blocks[0].text;
   if (!turn.blocks.back().text.empty() && !first.empty()) first.insert(0, "\n\n");
   std::ranges::move(more.blocks, std::back_inserter(turn.blocks));
+}
+
+void HideImages(const std::vector<ChatMessage>& asked, bool keeps_new, Turns& turns) {
+  std::set<const Image*> kept;
+  for (size_t i = LastStep(asked); keeps_new && i < asked.size(); ++i) {
+    for (const Image& image : asked[i].images) kept.insert(&image);
+  }
+  for (PromptTurn& turn : turns) {
+    for (PromptBlock& block : turn.blocks) {
+      if (block.image == nullptr || kept.contains(block.image)) continue;
+      block.image = nullptr;
+      block.text = keeps_new ? "[An earlier picture is left out.]" : kMissingPart;
+    }
+  }
+}
+
+void CloseCalls(const std::vector<ToolCall>& calls, Turns& turns) {
+  for (const ToolCall& call : calls) {
+    turns.push_back(TextTurn("tool", "[This call has no result.]"));
+    turns.back().result_of = {call.id, call.name, ""};
+  }
+}
+
+// Providers reject a call without a result, which an interrupted agent leaves behind.
+void AddMissingResults(Turns& turns) {
+  std::vector<ToolCall> open;
+  for (PromptTurn& turn : std::exchange(turns, {})) {
+    std::erase_if(open, [&](const ToolCall& call) { return call.id == turn.result_of.id; });
+    if (turn.role != "tool") CloseCalls(std::exchange(open, turn.calls), turns);
+    turns.push_back(std::move(turn));
+  }
+  CloseCalls(open, turns);
 }
 
 void WriteCallsAsText(PromptTurn& turn) {
@@ -138,7 +168,9 @@ void OrderRoles(const Requirements& needs, Turns& turns) {
     if (before == "tool" && turn.role == "user" && needs.Has(Quirk::kReplyAfterResults)) {
       turns.push_back(TextTurn("assistant", "I have the results."));
     }
-    if (alternate && before == turn.role && before != "tool" && turns.back().calls.empty() &&
+    // The API divides a client's message at its cache marks.
+    const bool joins = alternate || (!turns.empty() && turns.back().blocks.back().cache_mark);
+    if (joins && before == turn.role && before != "tool" && turns.back().calls.empty() &&
         turn.calls.empty()) {
       AppendTurn(std::move(turn), turns.back());
     } else {
@@ -167,8 +199,12 @@ void LimitCacheMarks(size_t limit, Turns& turns) {
 
 std::vector<PromptTurn> MakeTurns(const ModelCall& call, const std::string& instructions,
                                   const Requirements& needs) {
-  Turns turns = ConversationTurns(call, !needs.Has(Quirk::kNoImages));
+  Turns turns =
+      ConversationTurns(call, needs.Has(Quirk::kPlainToolNames) && !needs.Has(Quirk::kNoTools));
   if (turns.empty()) return turns;
+  AddMissingResults(turns);
+  if (needs.Has(Quirk::kNoImages) || needs.Has(Quirk::kOnlyNewImages))
+    HideImages(call.asked->messages, !needs.Has(Quirk::kNoImages), turns);
   // These servers cache only marked prompts, and clients of other APIs set no marks.
   if (needs.Has(Quirk::kCacheControl) && IsLikelyContinued(*call.conversation)) {
     turns.back().blocks.back().cache_mark = true;

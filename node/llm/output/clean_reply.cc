@@ -30,10 +30,10 @@ std::string TokenLimitWords(const RawReply& reply, std::string_view wrong_part) 
   if (reply.token_limit > 0) limit = Concat("its limit of ", reply.token_limit, " tokens");
   if (const auto used = reply.usage.completion_tokens) Append(limit, " (", *used, " used)");
   if (!wrong_part.empty()) {
-    return Concat("the model reached ", limit, " before its reply was complete: ", wrong_part,
+    return Concat(kTokenLimitReached, limit, " before its reply was complete: ", wrong_part,
                   "; raise max_tokens");
   }
-  return Concat("the model reached ", limit,
+  return Concat(kTokenLimitReached, limit,
                 " before it wrote an answer, mostly by thinking; raise max_tokens (answers) or "
                 "extra_tokens (judgements)");
 }

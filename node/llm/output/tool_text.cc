@@ -162,6 +162,16 @@ bool IsOffered(const ToolOffer& offer, std::string_view name) {
   return std::ranges::any_of(offer.tools, [&](const Tool& tool) { return tool.name == name; });
 }
 
+std::string PlainToolName(const std::string& name) {
+  constexpr size_t kMaxBytes = 64, kHeadBytes = 15, kTailBytes = 40, kDigits = 8;
+  std::string plain = name;
+  std::ranges::replace_if(plain, [](char c) { return !absl::ascii_isalnum(c) && c != '-'; }, '_');
+  if (plain == name && name.size() <= kMaxBytes) return name;
+  if (plain.size() > kHeadBytes + kTailBytes)
+    plain.erase(kHeadBytes, plain.size() - kHeadBytes - kTailBytes);
+  return Concat(plain, "_", Sha256(name).Hex().substr(0, kDigits));
+}
+
 std::string OfferedName(const ToolOffer& offer, std::string_view name) {
   if (IsOffered(offer, name)) return std::string(name);
   std::string_view bare = Trim(name);
@@ -170,6 +180,9 @@ std::string OfferedName(const ToolOffer& offer, std::string_view name) {
     if (bare.starts_with(prefix)) bare.remove_prefix(prefix.size());
   }
   if (!IsOffered(offer, bare)) bare = bare.substr(0, bare.find(':'));
+  for (const Tool& tool : offer.tools) {
+    if (PlainToolName(tool.name) == bare) return tool.name;
+  }
   return std::string(IsOffered(offer, bare) ? bare : name);
 }
 

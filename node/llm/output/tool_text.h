@@ -14,6 +14,9 @@ std::string CallAsText(std::string_view name, std::string_view arguments);
 
 bool IsOffered(const ToolOffer& offer, std::string_view name);
 
+// A name that all providers accept. If it differs from `name`, it ends with a digest of `name`.
+std::string PlainToolName(const std::string& name);
+
 // The offered tool that a model means, for example with "functions.get_weather:0". Otherwise the
 // name itself.
 std::string OfferedName(const ToolOffer& offer, std::string_view name);

@@ -135,8 +135,10 @@ Attempts::Outcome Attempts::Read(const HttpReply& reply) {
   if (reply.status == 200 && read.ok() && ReportedError(body) == nullptr) raw = format_->read(body);
   const TokenCounts tokens = format_->count(body);
   const Usage usage = BilledUsage(options_, tokens);
-  const bool billed =
-      (tokens.prompt && tokens.completion) || (raw && raw->ending != Ending::kBroken);
+  const bool has_output = raw && raw->ending != Ending::kBroken &&
+                          (!raw->text.empty() || !raw->calls.empty() || raw->has_thoughts ||
+                           raw->ending != Ending::kWhole);
+  const bool billed = (tokens.prompt && tokens.completion) || has_output;
   Spend(billed ? usage : Unbilled());
 
   if (asks_abilities_) return ReadAbilities(reply, body);

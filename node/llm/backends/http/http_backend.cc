@@ -16,6 +16,7 @@
 #include "node/llm/backends/call_queue.h"
 #include "node/llm/backends/http/attempts.h"
 #include "node/llm/backends/http/http_post.h"
+#include "node/llm/backends/http/reply_body.h"
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/usage.h"
 #include "node/text/text.h"
@@ -31,6 +32,8 @@ constexpr milliseconds kMaxRetryDelay{5'000};
 constexpr milliseconds kMaxPause{300'000};  // some servers request a day
 constexpr int kMaxRedirects = 5;            // of one call
 constexpr size_t kMinRedactedKeyBytes = 4;  // shorter "keys" are placeholders found in any text
+constexpr size_t kMinUniqueKeyBytes =
+    20;  // a shorter key, such as "none", can be a word of an answer
 
 // Wrong certificates and addresses are permanent errors.
 bool IsTemporary(CURLcode code) {
@@ -68,6 +71,14 @@ HttpPost::Options PostOptions(const OpenAiBackend& options, const WireFormat& fo
   return post;
 }
 
+bool RevealsKey(const HttpReply& reply, const WireFormat& format, const std::string& key) {
+  if (key.size() < kMinRedactedKeyBytes || reply.body.find(key) == std::string::npos) return false;
+  nlohmann::json body;
+  return key.size() >= kMinUniqueKeyBytes || reply.status != 200 ||
+         !ReadReplyBody(format, reply.body, body).ok() || ReportedError(body) != nullptr ||
+         !format.read(body);
+}
+
 class HttpBackend final : public Backend {
  public:
   HttpBackend(const OpenAiBackend& answers, const OpenAiBackend& judgements,
@@ -99,10 +110,11 @@ class HttpBackend final : public Backend {
  private:
   struct Work {
     std::unique_ptr<Attempts> attempts;
-    std::unique_ptr<HttpPost> post;  // null between requests
-    WireRoute route;                 // of the last request
-    uint32_t requests = 0;           // that failed temporarily
-    uint32_t failures = 0;           // of them, those that the server itself caused
+    std::unique_ptr<HttpPost> post;      // null between requests
+    WireRoute route;                     // of the last request
+    const WireFormat* format = nullptr;  // of the last request
+    uint32_t requests = 0;               // that failed temporarily
+    uint32_t failures = 0;               // of them, those that the server itself caused
     int redirects = 0;
     bool decompress = true;
   };
@@ -158,6 +170,7 @@ class HttpBackend final : public Backend {
       return calls_.End(call, std::move(*failure));
     auto& request = std::get<Attempts::Request>(next);
     work.route = request.route;
+    work.format = request.format;
     HttpPost::Options post = PostOptions(options, *request.format, account_.api_key);
     post.url = UrlOf(work.route);
     post.decompress = work.decompress;
@@ -204,7 +217,7 @@ class HttpBackend final : public Backend {
     if (code != CURLE_OK) return EndBrokenTransfer(call, *post, code);
     HttpReply reply = post->TakeReply();
     // Servers can repeat a wrong key in their errors.
-    if (account_.api_key.size() >= kMinRedactedKeyBytes)
+    if (RevealsKey(reply, *call.work.format, account_.api_key))
       reply.body = Redact(std::move(reply.body), account_.api_key);
     const WireRoute route = call.work.route;
     if (!reply.redirect.empty() && IsSameApi(UrlOf(route), reply.redirect, route) &&
@@ -251,17 +264,18 @@ class HttpBackend final : public Backend {
                        post.Error(code)));
     if (!IsTemporary(code)) return calls_.End(call, std::move(failure));
     if (post.connected()) return RepeatAfterServer(call, std::move(failure));
-    if (!account_.waits_for_server || IsServerDown(call))
+    if (!account_.waits_for_server || IsServerDown(call, account_.restart_time))
       return calls_.End(call, std::move(failure));
     Repeat(call, std::move(failure));
   }
 
-  // Whether the server has failed for the whole time of a call. Then each call ends at its first
-  // failure until the server works again, so that rounds do not wait until their deadlines.
-  bool IsServerDown(const Queue::Call& call) {
+  // Whether the server has failed for `limit`, or for the whole time of a call. Then each call ends
+  // at its first failure until the server works again, so that rounds do not wait until their
+  // deadlines.
+  bool IsServerDown(const Queue::Call& call, Clock::duration limit = Clock::duration::max()) {
     const auto now = Clock::now();
     if (!failing_since_.has_value()) failing_since_ = now;
-    return now - *failing_since_ >= call.call.deadline - call.submitted;
+    return now - *failing_since_ >= std::min(limit, call.call.deadline - call.submitted);
   }
 
   // For failures of the server itself, not of its network or rate limits.

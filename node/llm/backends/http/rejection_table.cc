@@ -65,6 +65,13 @@ std::vector<RejectionRow> MakeRejectionTable() {
     {.code = "json_validate_failed", .kind = kFailedReply,
      .example = {400, "", {"json_validate_failed"}}},
     {.code = "tool_use_failed", .kind = kWrongCall, .example = {400, "", {"tool_use_failed"}}},
+    {.code = "invalid_function_parameters", .with = kTools, .steps = {kPlainToolSchemas, kNoTools},
+     .example = {400, "function 'list_flagged_mail'", {"invalid_function_parameters"}}},
+    {.status = invalid, .words = {R"((tools|input|messages)[.\[]\d\S*\.name\b)", "pattern|length|char"},
+     .with = kTools, .steps = {kPlainToolNames, kNoTools},
+     .example = {400, "'tools[0].name': maximum length 64", {"string_above_max_length"}}},
+    {.code = "string_above_max_length", .words = {R"(tools\[)"}, .with = kTools, .steps = {kNoTools},
+     .example = {400, "'tools[0].description' is too long", {"string_above_max_length"}}},
     {.code = too_long_code, .words = {reply_counts}, .remedy = HalveLimit,
      .example = {400, "1000 in the completion", {"context_length_exceeded"}}},
     {.code = too_long_code, .kind = kPromptTooLong,
@@ -80,6 +87,10 @@ std::vector<RejectionRow> MakeRejectionTable() {
     {.status = "429", .words = {"insufficient balance|spending limit|余额不足"},
      .kind = kPermanent, .advice = kAddCredit, .example = {429, "monthly spending limit"}},
     {.status = "429", .kind = kRateLimited, .example = {429, "insufficient quota", {"21008"}}},
+
+    // These errors quote the model's output, which can contain any words.
+    {.words = {"failed to (call a function|parse (input at pos|tool call))|error parsing tool call"},
+     .kind = kWrongCall, .example = {500, "failed to parse input at pos 1: name too long"}},
 
     // Words about the account, the content and the server.
     {.words = {"content_(filter|policy)|content (management|filtering) policy|content exists risk|"
@@ -99,8 +110,6 @@ std::vector<RejectionRow> MakeRejectionTable() {
      .example = {400, "model is loading"}},
     {.words = {"failed to generate json"}, .kind = kFailedReply,
      .example = {400, "failed to generate json"}},
-    {.words = {"failed to call a function|error parsing tool call"}, .kind = kWrongCall,
-     .example = {500, "error parsing tool call"}},
     {.words = {"unexpected endpoint|requires more system memory"}, .kind = kPermanent,
      .example = {200, "unexpected endpoint or method"}},
     {.status = "400|404",
@@ -111,6 +120,8 @@ std::vector<RejectionRow> MakeRejectionTable() {
     {.status = "404", .words = {"not found|not exist"}, .kind = kPermanent,
      .example = {404, "model 'tool-vision' not found"}},
     {.status = "408|503|504|524", .kind = kTemporary, .example = {504, "upstream took too long"}},
+    {.status = "5..", .words = {"(took|taking|takes|waited) too long"}, .kind = kTemporary,
+     .example = {502, "request took too long"}},
 
     // Lengths. The prompt and the reply share the context.
     {.status = invalid, .words = {limit, unknown_field}, .lasting = true,
@@ -139,7 +150,8 @@ std::vector<RejectionRow> MakeRejectionTable() {
      .with = kImages, .steps = {kNoImages}, .lasting = true,
      .example = {500, "image input is not supported"}},
     {.status = failed, .words = {R"(image|\bvision|multi-?modal|content.{0,40}string)"},
-     .with = kImages, .steps = {kNoImages}, .example = {400, "unsupported image format"}},
+     .with = kImages, .steps = {kOnlyNewImages, kNoImages},
+     .example = {400, "unsupported image format"}},
 
     // Earlier calls, which other models wrote.
     {.status = failed, .words = {"reasoning_content"}, .steps = {kReasoningField}, .lasting = true,

@@ -66,6 +66,7 @@ void TakeChatFields(Ordered& extra, Sampling& sampling) {
 void AvoidUsualRejections(const Ordered& extra, Sampling& sampling, Requirements& needs) {
   constexpr size_t kMaxStops = 4;  // the cleaning step applies the others
   sampling.stop.resize(std::min(sampling.stop.size(), kMaxStops));
+  needs.quirks.insert(Quirk::kPlainToolNames);
   needs.thinking_tokens = std::max(needs.thinking_tokens, ThinkingBudget(extra));
   const std::string effort =
       TextAt(extra, {"reasoning_effort"}) + TextAt(extra, {"reasoning", "effort"});

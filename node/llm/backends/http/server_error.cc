@@ -1,5 +1,6 @@
 #include "node/llm/backends/http/server_error.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 
@@ -66,6 +67,13 @@ long StatusOf(const HttpReply& reply, const Json& error) {
   return reply.status;
 }
 
+// A server begins with its own words, even if the conversation contains them too.
+std::string OwnWords(const std::string& words, const std::vector<ChatMessage>& messages) {
+  constexpr size_t kMaxOpeningBytes = 60;
+  const size_t opening = std::min({words.find_first_of(":'\"`"), words.size(), kMaxOpeningBytes});
+  return WithoutQuotations(words, messages).replace(0, opening, words, 0, opening);
+}
+
 }  // namespace
 
 ServerError ReadServerError(const HttpReply& reply, const Json& body, const SentRequest& sent,
@@ -77,7 +85,7 @@ ServerError ReadServerError(const HttpReply& reply, const Json& body, const Sent
   if (IsBlank(shown)) shown = reply.body.substr(0, kMaxReadBytes);
   const std::string said = IsBlank(shown) ? "no message" : OneLine(shown, kMaxWordsBytes);
   const std::string path = TextAt(error, {"param"});  // such as "messages[0].role"
-  ErrorFacts facts{status, WithoutQuotations(LowerCase(shown), messages), Codes(error),
+  ErrorFacts facts{status, OwnWords(LowerCase(shown), messages), Codes(error),
                    path.substr(0, path.find_first_of(".["))};
   if (sent.fields.contains(facts.parameter)) Append(facts.words, " ", facts.parameter);
   const auto delay = RetryDelay(reply, error, status == 429 || status == 503 ? facts.words : "");

@@ -113,8 +113,11 @@ TokenCounts CountTokens(const Json& body) {
     }
   }
   // With the customer's own key, OpenRouter's cost is only its fee.
-  if (ValueAt(usage, {"cost"}).is_number() && ValueAt(usage, {"is_byok"}) != true) {
-    tokens.cost_usd = usage["cost"].get<double>();
+  const Json upstream = ValueAt(usage, {"is_byok"}) == true
+                            ? ValueAt(usage, {"cost_details", "upstream_inference_cost"})
+                            : Json(0);
+  if (ValueAt(usage, {"cost"}).is_number() && upstream.is_number()) {
+    tokens.cost_usd = usage["cost"].get<double>() + upstream.get<double>();
   }
   tokens.cuts_silently = TextAt(body, {"system_fingerprint"}) == "fp_ollama";
   return tokens;

@@ -119,9 +119,14 @@ std::optional<RawReply> Read(const Json& body) {
 
 TokenCounts CountTokens(const Json& body) {
   const Json& usage = ValueAt(body, {"usage"});
-  return {CountAt(usage, {"input_tokens"}), CountAt(usage, {"output_tokens"}),
-          CountAt(usage, {"input_tokens_details", "cached_tokens"}).value_or(0),
-          CountAt(usage, {"input_tokens_details", "cache_write_tokens"}).value_or(0)};
+  TokenCounts tokens{CountAt(usage, {"input_tokens"}), CountAt(usage, {"output_tokens"}),
+                     CountAt(usage, {"input_tokens_details", "cached_tokens"}).value_or(0),
+                     CountAt(usage, {"input_tokens_details", "cache_write_tokens"}).value_or(0)};
+  // Some servers count thoughts only in the total.
+  const uint64_t total = CountAt(usage, {"total_tokens"}).value_or(0);
+  if (tokens.prompt && total > *tokens.prompt + tokens.completion.value_or(0))
+    tokens.completion = total - *tokens.prompt;
+  return tokens;
 }
 
 }  // namespace
