@@ -11,8 +11,6 @@
 namespace decentd {
 namespace {
 
-constexpr char kLeftOut[] = "[A picture or file is missing here. You can only read text.]";
-
 // Some chat programs store reasoning in the text of the answer, and send it back.
 std::string_view WithoutOwnProgress(std::string_view text) {
   constexpr std::string_view kOpen = "<think>", kClose = "</think>";
@@ -30,7 +28,8 @@ bool IsCacheMark(const Param& hint, bool version3) {
 
 // Some models accept only one system message, and most need the results directly behind the calls.
 bool Continues(const ChatMessage& last, const ChatMessage& next) {
-  return last.role == next.role && (last.role == "system" || !last.tool_calls.empty()) &&
+  return last.role == next.role &&
+         (last.role == "system" ? !last.cache_mark : !last.tool_calls.empty()) &&
          last.tool_calls.size() + next.tool_calls.size() <= limits::kMaxToolCalls;
 }
 
@@ -48,8 +47,10 @@ void PutResultsBehindCalls(std::vector<ChatMessage>& messages) {
 
 }  // namespace
 
-MessageDraft::MessageDraft(std::string role, bool is_new, const RequestContext& context)
+MessageDraft::MessageDraft(std::string role, bool is_new, const RequestContext& context,
+                           MessageBuilder* builder)
     : message{std::move(role), ""},
+      builder_(builder),
       is_new_(is_new && message.role != "tool" && !context.only_counts),
       version3_(context.roster.parameters().version3) {}
 
@@ -86,12 +87,19 @@ void MessageDraft::AddPicture(const Param& part, std::string_view base64) {
 
 void MessageDraft::LeaveOut(const Param& part, std::string_view advice) {
   if (is_new_) part.Unsupported(advice);
-  AddText(kLeftOut);
+  AddText(kMissingPart);
   part.Ignore();
 }
 
 void MessageDraft::MarkForCache(const Param& hint) {
   if (IsCacheMark(hint, version3_)) message.cache_mark = true;
+}
+
+void MessageDraft::EndPart() {
+  if (builder_ != nullptr && message.cache_mark &&
+      (message.role == "user" || message.role == "system")) {
+    builder_->Add(std::exchange(message, {message.role, ""}));
+  }
 }
 
 void MessageBuilder::Add(ChatMessage message) { Add(std::move(message), list_); }

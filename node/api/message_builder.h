@@ -13,11 +13,14 @@
 
 namespace decentd {
 
+class MessageBuilder;
+
 // The parts of one message, in their order.
 class MessageDraft {
  public:
   // `is_new`: the client sends this message for the first time.
-  MessageDraft(std::string role, bool is_new, const RequestContext& context);
+  MessageDraft(std::string role, bool is_new, const RequestContext& context,
+               MessageBuilder* builder = nullptr);
 
   void AddText(std::string_view text);
   void AddCall(std::string id, std::string name, std::string arguments);
@@ -28,10 +31,14 @@ class MessageDraft {
   void LeaveOut(const Param& part, std::string_view advice);
   // If `hint` is present, providers may cache the conversation up to the end of this message.
   void MarkForCache(const Param& hint);
+  // The text behind a mark can differ in the next request, so marked parts go to `builder` as a
+  // message of their own.
+  void EndPart();
 
   ChatMessage message;
 
  private:
+  MessageBuilder* builder_;
   bool is_new_, version3_;
 };
 

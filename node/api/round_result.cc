@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/api/optional_pictures.h"
 #include "node/proof/causes.h"
 #include "node/proof/delivery.h"
 #include "node/report/selection_json.h"
@@ -16,6 +17,7 @@ constexpr char kRefusalText[] = "The council's models declined to answer this re
 
 bool IsRefusal(const Abstain& abstain) { return abstain.reason == AbstainReason::kDeclined; }
 bool IsTooLong(const Abstain& abstain) { return abstain.detail.starts_with(kConversationTooLong); }
+bool IsCutOff(const Abstain& abstain) { return abstain.detail.starts_with(kTokenLimitReached); }
 
 // Whether more workers abstain for this cause than can be faulty, or all that were asked.
 bool WorkersAgree(const CheckedBundle& proof, bool (*has_cause)(const Abstain&)) {
@@ -31,6 +33,9 @@ ApiError AgreedFailure(const CheckedBundle& proof) {
   std::string message = Concat("the round failed: ", WhyFailed(proof));
   if (WorkersAgree(proof, IsTooLong)) {  // agents then shorten the conversation
     return {.message = std::move(message), .code = "context_length_exceeded"};
+  }
+  if (WorkersAgree(proof, LacksSight)) {
+    return {.message = std::move(message), .code = "unsupported_parameter"};
   }
   return ServerError(502, std::string(OutcomeName(proof.verdict.outcome)), std::move(message));
 }
@@ -54,6 +59,11 @@ std::variant<RoundResult, ApiError> ResultOfRound(const std::shared_ptr<const Ch
   if (proof->verdict.outcome == Outcome::kTooFewAnswers && WorkersAgree(*proof, IsRefusal)) {
     return RoundResult{
         proof, {"assistant", kRefusalText}, RoundResult::Ending::kRefusal, {}, std::move(extras)};
+  }
+  if (proof->verdict.outcome == Outcome::kTooFewAnswers && proof->query.sampling.max_tokens &&
+      WorkersAgree(*proof, IsCutOff)) {
+    return RoundResult{
+        proof, {"assistant", ""}, RoundResult::Ending::kTokenLimit, {}, std::move(extras)};
   }
   if (proof->verdict.outcome != Outcome::kDecided) return failed(AgreedFailure(*proof));
   if (const std::string why = WhyWithheld(*proof); !why.empty()) {

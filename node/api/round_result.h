@@ -25,7 +25,8 @@ struct RoundResult {
 };
 
 // An error if the round has failed, or if the winner's calls are withheld. The error also has the
-// `extras`. A round that has failed because the models refuse the question is a refusal.
+// `extras`. A round that has failed because the models refuse the question is a refusal. If they
+// reach the client's token limit before their answers, the result is empty and cut.
 std::variant<RoundResult, ApiError> ResultOfRound(const std::shared_ptr<const CheckedBundle>& proof,
                                                   Json extras = Json::object());
 

@@ -25,7 +25,8 @@ class FakeProviders(FakeModel):
         super().reset()
         self.rejected = []
         self.bodies = collections.defaultdict(list)  # by node and kind
-        # By node and kind, for the next requests: an HTTP status, or the text of a billed reply.
+        # By node and kind, for the next requests: an HTTP status, a status with its error, the
+        # text of a billed reply, or members of its choice.
         self.mishaps = collections.defaultdict(list)
         self.bill = collections.Counter()
 
@@ -42,7 +43,7 @@ class FakeProviders(FakeModel):
     def answer_to(self, node, request):
         done = sum(message["role"] == "tool" for message in request["messages"])
         if "tools" in request and done < STEPS:
-            return tool_call("step", json.dumps({"number": done + 1}))
+            return tool_call(request["tools"][0]["function"]["name"], json.dumps({"number": done + 1}))
         if "JSON" in str(request["messages"][0]):
             request = {**request, "response_format": {}}
         return super().answer_to(node, request)
@@ -67,12 +68,16 @@ class FakeProviders(FakeModel):
         handler.mishap = self.mishaps[key].pop(0) if self.mishaps[key] else None
         if isinstance(handler.mishap, int):
             self._reply(handler, handler.mishap, {"error": {"message": "No."}})
+        elif isinstance(handler.mishap, tuple):
+            self._reply(handler, handler.mishap[0], {"error": handler.mishap[1]})
         else:
             super()._answer(handler, request, match)
 
     def _reply(self, handler, status, body):
         if status == 200:
-            if handler.mishap is not None:
+            if isinstance(handler.mishap, dict):
+                body["choices"][0].update(handler.mishap)
+            elif handler.mishap is not None:
                 body["choices"][0]["message"]["content"] = handler.mishap
             usage = body["usage"]
             usage["total_tokens"] += 200  # thoughts

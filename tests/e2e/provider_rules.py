@@ -4,6 +4,7 @@ node/config/provider_table.cc. Each check raises an exception."""
 import collections.abc
 import functools
 import json
+import re
 import typing
 
 import python_packages
@@ -48,6 +49,8 @@ def fits(value, kind):
 
 
 def check_type(body, kind):
+    for name in re.findall(r'"name": "(.*?)"', json.dumps(body)):
+        assert re.fullmatch(r"[\w-]{1,64}", name), "'tools[0].name' does not match the pattern"
     hints, _ = members(kind)
     assert fits(body, kind), [
         name for name in body if name not in hints or not fits(body[name], hints[name])

@@ -98,12 +98,13 @@ void ReadTurn(const Param& turn, bool is_new, const RequestContext& context,
   if (role != "user" && role != "assistant" && role != "system") {
     turn["role"].Refuse("must be user, assistant or system");
   }
-  MessageDraft draft(role, is_new, context);
+  MessageDraft draft(role, is_new, context, &messages);
   for (const Param& block : BlocksOf(turn["content"], draft)) {
     if (role == "user" && block["type"].Text() == "tool_result") {
       messages.Add(ReadToolResult(block, context), block["tool_use_id"]);
     } else {
       ReadBlock(block, draft);
+      draft.EndPart();
     }
   }
   messages.Add(std::move(draft.message));
@@ -123,8 +124,11 @@ std::vector<ChatMessage> ReadTurns(const Param& body, const RequestContext& cont
   const std::vector<Param> turns = list.Items();
   if (turns.empty()) list.Refuse("must be a list of at least one message", "missing_parameter");
   MessageBuilder messages(list, context);
-  MessageDraft system("system", true, context);
-  ReadBlocks(body["system"], system);
+  MessageDraft system("system", true, context, &messages);
+  for (const Param& block : BlocksOf(body["system"], system)) {
+    ReadBlock(block, system);
+    system.EndPart();
+  }
   messages.Add(std::move(system.message));
   for (const Param& turn : turns) {
     ReadTurn(turn, &turn == &turns.back() && !AnswersCalls(turn), context, messages);

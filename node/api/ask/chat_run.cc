@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/api/ask/progress.h"
 #include "node/api/ask/question.h"
+#include "node/api/optional_pictures.h"
 #include "node/council/council_models.h"
 #include "node/proof/delivery.h"
 #include "node/report/decent_json.h"
@@ -61,7 +62,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     }
     ChatRequest& request = std::get<ChatRequest>(read);
     std::vector<ChatMessage> messages = std::exchange(request.messages, {});
-    OnExchange([this, key, request]() mutable {
+    const bool may_repeat = request.automatic || HasOptionalPictures(messages);
+    OnExchange([this, key, request, may_repeat]() mutable {
+      may_repeat_ = may_repeat;
       key_ = key;
       request_ = std::move(request);
     });
@@ -85,14 +88,31 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     });
   }
 
-  // Within what the committee has left of the limits.
-  void AskAllMembers(const Proofs::Bundle& committee_round) {
-    committee_round_ = committee_round;
-    ChatRequest request = request_;
-    const Bill spent = BillOf(*committee_round);
-    auto& [tokens, usd] = request.cost_limits;
+  // Later rounds of this request stay within the rest of its limits.
+  void Charge(const CheckedBundle& round) {
+    const Bill spent = BillOf(round);
+    auto& [tokens, usd] = request_.cost_limits;
     if (tokens) *tokens -= static_cast<double>(spent.total_tokens());
     if (usd) *usd -= spent.usd().value_or(0);
+  }
+
+  void AskWithoutPictures(const Proofs::Bundle& failed) {
+    Charge(*failed);
+    with_pictures_ = BillOf(*failed);
+    if (committee_round_) with_pictures_ += BillOf(*std::exchange(committee_round_, nullptr));
+    request_.ignored.emplace_back("pictures");
+    ShowProgress("Too few members can see the picture, so a note replaces it.\n");
+    OnWorker([this, failed, request = request_]() mutable {
+      request.messages = failed->query.messages;
+      ReplaceOptionalPictures(request.messages);
+      AskCouncil(access_.roster(), std::move(request));
+    });
+  }
+
+  void AskAllMembers(const Proofs::Bundle& committee_round) {
+    committee_round_ = committee_round;
+    Charge(*committee_round);
+    ChatRequest request = request_;
     request.committee = 0;
     request.fixed_committee = true;
     // Equal answers must not override the doubts of the committee's judges.
@@ -126,7 +146,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   // the result. Progress cannot wait, so it gets an alias. Clients reject an id that changes.
   void StartStream() {
     exchange_->StartStream(kStillOpen);
-    if (!request_.automatic) return Announce(*round_);
+    if (!may_repeat_) return Announce(*round_);
     if (request_.with_progress) Announce(alias_.emplace(RoundId{Sha256(round_->Hex())}));
   }
 
@@ -180,6 +200,8 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     if (!proof->aggregate) {
       access_.repeated->Forget(*key_);
       if (CommitteeSuffices()) return Deliver(committee_round_, proof);
+      if (FailedWithoutSight(*proof) && HasOptionalPictures(proof->query.messages))
+        return AskWithoutPictures(proof);
     }
     Deliver(proof, committee_round_);
   }
@@ -195,13 +217,15 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   Json Report(const CheckedBundle& proof, const Proofs::Bundle& other) const {
     Json report = DecentJson(proof);
     if (!request_.ignored.empty()) report["ignored"] = request_.ignored;
+    Bill bill = BillOf(proof) += with_pictures_;
     if (other) {
       report[other == committee_round_ ? "earlier_round" : "later_round"] = other->round.Hex();
-      SetBill(BillOf(proof) += BillOf(*other), report);
+      bill += BillOf(*other);
     } else if (asked_ && *asked_ != proof.round) {  // the second round has left no proof
       report["later_round"] = asked_->Hex();
-      SetBill(BillOf(proof) += Bill{.tokens_known = false, .cost_known = false}, report);
+      bill += Bill{.tokens_known = false, .cost_known = false};
     }
+    SetBill(bill, report);
     return report;
   }
 
@@ -268,9 +292,10 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   ChatRequest request_;                   // without its messages, which can be megabytes
   std::optional<RoundId> asked_, round_;  // on its way to the node; taken by it
   Proofs::Bundle committee_round_;        // of "decent-auto", if it was not enough
+  Bill with_pictures_;  // of rounds that failed because of pictures
   std::optional<RoundId> alias_;
   std::optional<ProgressLines> progress_;
-  bool streaming_ = false, announced_ = false, finished_ = false;
+  bool may_repeat_ = false, streaming_ = false, announced_ = false, finished_ = false;
   std::unique_ptr<Subscription> subscription_;
 };
 

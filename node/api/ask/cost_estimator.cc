@@ -114,12 +114,16 @@ std::vector<CostEstimate> CostEstimator::Estimate(const Roster& roster, size_t q
   for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
     if (only_judge && phase == Phase::kAnswer) continue;
     std::vector<double> tokens, usd;
-    roster.panel(phase).ForEach([&](NodeIndex member) {
-      const std::optional<Need> need =
-          NeedOf(roster.node(member).name, phase, static_cast<double>(question_bytes));
-      if (need) tokens.push_back(need->tokens);
-      if (need && need->usd) usd.push_back(*need->usd);
-    });
+    // Recent rounds can all lack a phase. The calls of the other phase read the same question.
+    for (const Phase known : {phase, phase == Phase::kSheet ? Phase::kAnswer : Phase::kSheet}) {
+      roster.panel(known).ForEach([&](NodeIndex member) {
+        const std::optional<Need> need =
+            NeedOf(roster.node(member).name, known, static_cast<double>(question_bytes));
+        if (need) tokens.push_back(need->tokens);
+        if (need && need->usd) usd.push_back(*need->usd);
+      });
+      if (!tokens.empty()) break;
+    }
     const auto members = static_cast<size_t>(roster.panel_size(phase));
     for (auto& [committee, cost] : estimates) {
       const size_t count = committee == 0 ? members : committee;

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
+#include "node/api/optional_pictures.h"
 #include "node/council/signed_query.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
@@ -258,6 +259,8 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
   const ToolOffer required = WithPolicies(access, client, std::move(request.offer));
   Query query;
   query.messages = std::move(request.messages);
+  // If the route does not wait, it cannot repeat a question that the models cannot see.
+  if (!request.reply) ReplaceOptionalPictures(query.messages);
   query.sampling = std::move(request.sampling);
   query.offer = required;
   query.candidates = std::move(request.candidates);

@@ -44,7 +44,10 @@ std::string ReadRole(const Param& message) {
 void ReadContent(const Param& content, MessageDraft& draft) {
   if (content.Peek().is_string()) return draft.AddText(content.Text());
   if (content && !content.Peek().is_array()) content.Refuse("must be a string or a list of parts");
-  for (const Param& part : content.Items()) ReadPart(part, draft);
+  for (const Param& part : content.Items()) {
+    ReadPart(part, draft);
+    draft.EndPart();
+  }
 }
 
 std::string ReadArguments(const Param& arguments) {
@@ -74,7 +77,7 @@ std::vector<ChatMessage> ReadChatMessages(const Param& body, const RequestContex
   MessageBuilder messages(list, context);
   const std::vector<Param> items = list.Items();
   for (const Param& item : items) {
-    messages.Add(ReadChatMessage(item, {ReadRole(item), &item == &items.back(), context}),
+    messages.Add(ReadChatMessage(item, {ReadRole(item), &item == &items.back(), context, &messages}),
                  item["tool_call_id"]);
   }
   return messages.Finish(kRepeatOrContinue, body["cache_control"]);

@@ -26,7 +26,7 @@ void ReadItem(const Param& item, bool is_last, const RequestContext& context,
   if (type == "item_reference" || (type.empty() && item["id"] && !item["role"])) {
     AddReferencedItem(item, context, messages);
   } else if (type.empty() || type == "message") {
-    MessageDraft draft(ReadRole(item), is_last, context);
+    MessageDraft draft(ReadRole(item), is_last, context, &messages);
     ReadContent(item["content"], draft);
     messages.Add(std::move(draft.message), item);
   } else if (type == "function_call" || type == "custom_tool_call") {

@@ -1,0 +1,69 @@
+"""Pictures in councils whose members do not all see them."""
+
+import json
+import unittest
+
+from fake_model import ANSWER, JUDGE
+from http_cluster import CHAT, KEY, authorized
+from provider_rules import PROVIDERS
+from sdk_clients import data_url, user
+from test_providers import PICTURE, SCHEMA, Council
+
+SEEING, BLIND = list(PROVIDERS)[-2:]
+URL = data_url(PICTURE)
+
+
+def after_screenshot(client):
+    """A conversation that ends with a picture in a result, and its tools."""
+    messages, tools = [user("Look.")], [client.tool("step", SCHEMA)]
+    reply = client.ask(messages, tools=tools, wait_for_all=True)
+    return [*messages, *reply.history, client.result(reply.calls[0][0], [client.picture(URL)])], tools
+
+
+class OneBlindMember(Council):
+    names = (SEEING, SEEING, SEEING, BLIND)
+
+    def test_it_abstains_for_each_new_picture(self):
+        for client in self.clients:
+            messages, tools = after_screenshot(client)
+            self.models.reset()
+            self.ask(client, messages, members=3, tools=tools)
+            self.ask(client, [user([client.picture(URL)]), user("What is it?")], members=3)
+            self.assertEqual(self.models.bodies[3, ANSWER] + self.models.bodies[3, JUDGE], [])
+
+    def test_a_server_with_a_limit_still_gets_the_newest_picture(self):
+        chat, newest = self.clients[0], data_url(PICTURE + b"new")
+        for kind in ANSWER, JUDGE:
+            self.models.mishaps[0, kind] = [(400, {"message": "At most 1 image(s) may be provided"})]
+        messages = [user([chat.picture(URL)]), {"role": "assistant", "content": "A cat."}]
+        self.ask(chat, [*messages, user([chat.picture(newest)])], members=3)
+        for kind in ANSWER, JUDGE:
+            sent = json.dumps(self.models.bodies[0, kind][-1])
+            self.assertEqual((sent.count("data:image"), sent.count(newest)), (1, 1))
+
+
+class TwoBlindMembers(Council):
+    names = (SEEING, SEEING, BLIND, BLIND)
+
+    def test_an_agent_continues_with_a_note_and_the_whole_bill(self):
+        for client in self.clients:
+            messages, tools = after_screenshot(client)
+            for stream in False, True:
+                self.models.reset()
+                reply = self.ask(client, messages, tools=tools, stream=stream)
+                report = reply.extras["decent"]
+                self.assertIn("pictures", report["ignored"])
+                self.assertIn(report["round_id"][:16], reply.raw.id)
+                self.assertEqual(report["usage"]["total_tokens"], self.models.bill["tokens"])
+
+    def test_a_question_about_a_picture_is_rejected_and_the_chat_can_go_on(self):
+        messages = [user([self.clients[0].picture(URL)])]
+        body = {"model": "decent", "messages": messages, "wait_for_all": True}
+        status, _, reply = self.cluster.call("POST", CHAT, body, **authorized(KEY))
+        self.assertEqual((status, reply["error"]["code"]), (400, "unsupported_parameter"))
+        reply = self.clients[0].ask([*messages, user("Then guess.")], model="decent-auto")
+        self.assertIn(reply.text, map(self.models.answer_of, range(4)))
+
+
+if __name__ == "__main__":
+    unittest.main()
