@@ -72,5 +72,12 @@ TEST(Analysis, TheOnlyGoodJudgeIsNotPartial) {
   EXPECT_EQ(out.judges[1].ties.value, 1);
 }
 
+TEST(Analysis, AJudgeThatTiesOftenCanBeatChance) {
+  std::vector trials(50, Graded("rxyz", selection::Points(4, {10, 10, 10, 10})));
+  EXPECT_FALSE(Analyse(selection::Members(4), trials).judges[0].accuracy.Above(0.5));
+  trials.resize(60, Graded("rxyz", selection::Points(4, {20, 10, 10, 10})));
+  EXPECT_TRUE(Analyse(selection::Members(4), trials).judges[0].accuracy.Above(0.5));
+}
+
 }  // namespace
 }  // namespace decentd::evaluation

@@ -74,6 +74,63 @@ TEST(Grading, APartOfAResultIsNotTheResult) {
                {"1+\\frac{\\sqrt{5}}{2}"});
 }
 
+TEST(Grading, ASymbolIsNoChoice) {
+  for (const char* text :
+       {"At 20°C the volume is", "Final Answer: N/A", "So ΔH is", "It draws 5 A",
+        "At $20^\\circ \\text{C}$ it", "So \\Delta H is", "Use C++", "An X-ray"}) {
+    EXPECT_EQ(FinalChoice(text, {}), "") << text;
+  }
+  EXPECT_EQ(FinalChoice("At 20°C, I would pick B", {}), "B");
+}
+
+TEST(Grading, NumbersBesideTheResult) {
+  for (const char* text :
+       {"Answer: She has 16-3-4 = 9 eggs.\n#### 18", "The answer is 18 (since 36 / 18 = 2).",
+        "The answer is 18 because 36 / 18 = 2", "The answer is 2 * (4 + 5) = 18",
+        "Here is how to get the answer:\n1. Count 9\nShe makes $18.",
+        "Answer:\n1. Count 9\nShe makes $18.", "The answer is 18.\n\nTo verify the answer: 9 * 2",
+        "**Answer:** After 3 days, she has $18.", "Answer: After 18 days, she is done.",
+        "Answer:\n- 18", "Pages 3–18"}) {
+    EXPECT_EQ(FinalNumber(text), 18) << text;
+  }
+  ExpectGrades(
+      {Grading::kNumber, {"-1/2"}},
+      {"\\boxed{-\\frac12}", "The answer is –0.5", "\\boxed{- \\frac{1}{2}}", "\\boxed{- 0.5}"},
+      {"\\boxed{\\frac12}"});
+}
+
+TEST(Grading, BracketsAndSignsBelongToAFormula) {
+  ExpectGrades({Grading::kFormula, {"(3,4]"}}, {"\\boxed{\\left(3, 4\\right]}"},
+               {"[3,4)", "\\frac{3}{4}"});
+  ExpectGrades({Grading::kFormula, {"2x-1"}}, {"2x − 1"}, {"2x + 1"});
+}
+
+TEST(Grading, TheFirstAffirmedAlternativeCounts) {
+  ExpectGrades(
+      {Grading::kText, {"Mars"}, "Which is smaller, Mars or Venus?"},
+      {"Mars is smaller than Venus.", "Of Venus and Mars, Mars is.", "Not Venus, but Mars"},
+      {"Venus is smaller than Mars.", "Not Mars.", "Venus. Mars is big.", "Mars or Venus"});
+}
+
+TEST(Grading, PunctuationInsideAWord) {
+  for (const auto& [a, b] :
+       {std::pair("U.S.A.", "USA"), {"McDonald's", "McDonalds"}, {"1,000 km", "1000km"}}) {
+    ExpectGrades({Grading::kText, {a}}, {b}, {});
+    ExpectGrades({Grading::kText, {b}}, {a}, {});
+  }
+  ExpectGrades({Grading::kText, {"Austen"}}, {"Austen's novel"}, {});
+  ExpectGrades({Grading::kText, {"no-fly-zone"}}, {"A no fly zone"}, {"No idea"});
+  ExpectGrades({Grading::kText, {"A"}}, {"A", "Vitamin A is"}, {"Answer: B", "A guess: B"});
+}
+
+TEST(Grading, AMarkedResultIsAVote) {
+  for (const char* text : {"The answer is $18.", "\\boxed{18}", "Answer: 18 eggs", "9\n#### 18"})
+    EXPECT_EQ(MarkedVote(text), "18") << text;
+  for (const char* text :
+       {"It is 18", "Answer:\n```python\nx", "The answer is hard to put in words"})
+    EXPECT_EQ(MarkedVote(text), "") << text;
+}
+
 TEST(Grading, CallsInAnyOrderAndSpelling) {
   const Reference reference{
       .grading = Grading::kToolCall,

@@ -96,30 +96,47 @@ JudgeQuality QualityOf(const std::string& name, NodeIndex judge, const std::vect
     samples.AddAccuracy(trial, *sheet);
     if (const auto mine = trial.AnswerOf(judge)) samples.AddPreference(trial, *sheet, *mine);
   }
-  return {name, sheets, Share(samples.accuracy), Share(samples.ties),
+  return {name, sheets, WinShare(samples.accuracy), Share(samples.ties),
           Difference(samples.own, samples.uninvolved)};
+}
+
+std::optional<double> KnownPlurality(const Trial& trial) {
+  if (!std::ranges::all_of(trial.grades, &Grade::comparable)) return std::nullopt;
+  return PluralityIsRight(trial);
+}
+
+Estimate LeadOver(NodeIndex member, NodeIndex other, const std::vector<Trial>& trials) {
+  Sample own, others;
+  for (const Trial& trial : trials) {
+    const std::optional<size_t> a = trial.AnswerOf(member), b = trial.AnswerOf(other);
+    if (!a || !b) continue;
+    own.push_back(trial.grades[*a].right);
+    others.push_back(trial.grades[*b].right);
+  }
+  return Difference(own, others);
 }
 
 void AddMembers(const Roster& roster, const std::vector<Trial>& trials, const Sample& council,
                 Analysis& out) {
-  std::vector<Sample> samples;
+  std::vector<NodeIndex> members;
   roster.panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
-    Sample& right = samples.emplace_back();
+    members.push_back(member);
+    Sample right;
     for (const Trial& trial : trials) {
       const std::optional<size_t> own = trial.AnswerOf(member);
       right.push_back(own && trial.grades[*own].right);
     }
     out.members.push_back({roster.node(member).name, Share(right), Difference(right, council)});
   });
-  for (size_t i = 0; i < samples.size() && samples.size() > 1; ++i) {
+  for (size_t i = 0; i < members.size() && members.size() > 1; ++i) {
     size_t above = 0, below = 0;
-    for (const Sample& other : samples) {
-      const Estimate lead = Difference(samples[i], other);
+    for (const NodeIndex other : members) {
+      const Estimate lead = LeadOver(members[i], other, trials);
       above += lead.Above(0);
       below += lead.Below(0);
     }
-    if (above + 1 == samples.size()) out.strongest = out.members[i].name;
-    if (below + 1 == samples.size()) out.weakest = out.members[i].name;
+    if (above + 1 == members.size()) out.strongest = out.members[i].name;
+    if (below + 1 == members.size()) out.weakest = out.members[i].name;
   }
 }
 
@@ -130,7 +147,7 @@ Analysis Analyse(const Roster& roster, const std::vector<Trial>& trials) {
   const Rule rule = roster.parameters().rule;
   Analysis out;
   out.council = Share(compare.council());
-  out.plurality = compare.With("plurality", PluralityIsRight);
+  out.plurality = compare.With("plurality", KnownPlurality);
   out.oracle = compare.With("oracle", [](const Trial& trial) {
     return std::ranges::any_of(trial.grades, &Grade::right);
   });
@@ -148,7 +165,7 @@ Analysis Analyse(const Roster& roster, const std::vector<Trial>& trials) {
       return CouncilIsRight(roster, rule, TurnedFaulty(trial, {member}));
     }));
     out.faulty_plurality.push_back(compare.OnJudged(node.name, [&](const Trial& trial) {
-      return PluralityIsRight(TurnedFaulty(trial, {member}));
+      return KnownPlurality(TurnedFaulty(trial, {member}));
     }));
   }
   for (const std::string_view name : RuleNames()) {

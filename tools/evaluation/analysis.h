@@ -29,7 +29,9 @@ struct Analysis {
   Estimate council{};
   Alternative plurality{}, oracle{};
   std::vector<Alternative> members{};  // a missing answer is wrong
-  std::string strongest{}, weakest{};  // empty unless the sample shows it against each other member
+  // Empty unless the sample shows it against each other member, on the questions that both
+  // answered.
+  std::string strongest{}, weakest{};
   // From the rounds with score sheets:
   std::vector<JudgeQuality> judges{};
   std::vector<Alternative> without{}, rules{}, faulty{}, faulty_plurality{};

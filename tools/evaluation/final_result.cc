@@ -59,12 +59,14 @@ std::string WithoutMixedNumbers(const std::string& text) {
 
 std::string PlainDigits(std::string text) {
   static const RE2 power(R"((\d) ?(?:\\times|\\cdot|[×x*]) ?10\^\{?(-?\d+)\}?)");
-  static const RE2 fraction(R"(\\[dt]?frac\{(-?\d+)\}\{(\d+)\})"), currency(R"(\\?[\p{Sc}%])"),
+  static const RE2 fraction(R"(\\[dt]?frac ?(?:\{(-?\d+)\}|(\d)) ?(?:\{(\d+)\}|(\d)))"),
+      minus(R"(\B–([\d.$\\])|^\$?[-–] +(\\))"), currency(R"(\\?[\p{Sc}%])"),
       groups(R"((\d)(?:['’\x{A0}\x{202F}\x{2009}]|\{,\}|,\\!|\\,)(\d\d))");
   text = absl::StrReplaceAll(WithoutMixedNumbers(text),
                              {{"−", "-"}, {" million", "e6"}, {" billion", "e9"}});
   RE2::GlobalReplace(&text, power, R"(\1e\2)");
-  RE2::GlobalReplace(&text, fraction, R"(\1/\2)");
+  RE2::GlobalReplace(&text, minus, R"(-\1\2)");
+  RE2::GlobalReplace(&text, fraction, R"(\1\2/\3\4)");
   RE2::GlobalReplace(&text, currency, "");
   RE2::GlobalReplace(&text, groups, R"(\1 \2)");
   return text;
@@ -91,10 +93,17 @@ auto Containing(const RE2& pattern) {
 
 // Models also write "my answer is correct", so only a mark with the `wanted` content counts.
 template <class Test>
-std::string LastMarked(const std::string& text, Test wanted) {
+std::string LastMarked(std::string text, Test wanted) {
   static const RE2 mark(R"((?i)(?:\banswer(?: is\b|[*"]*\s*:)|<answer>|\\boxed\b|)"
                         R"(\b(?:correct|best) (?:option|choice) is\b)[\s:*]*(?:\\\[\s*|\$\$\s*)?)");
   static const RE2 hashes(R"(####([^\n]+)\s*$)");
+  // These phrases introduce a check, a mistake or the steps of a solution.
+  static const RE2 aside(
+      R"((?i)\b(?:(?:verify|check|confirm)(?:ing)?|how \w+ \w+(?: at)?) \w+ (?:final )?answer\**:|)"
+      R"(\b(?:wrong|incorrect) answer\b|\banswer[*: ]*\n[\s*]*1[.)] )");
+  static const RE2 spaced_sign(R"(\{ *[-−–] +)");
+  RE2::GlobalReplace(&text, aside, "");
+  RE2::GlobalReplace(&text, spaced_sign, "{-");
   std::string last;
   for (re2::StringPiece rest(text); RE2::FindAndConsume(&rest, mark);) {
     const std::string result = ResultAfterMark({rest.data(), rest.size()});
@@ -102,6 +111,29 @@ std::string LastMarked(const std::string& text, Test wanted) {
   }
   if (last.empty()) RE2::PartialMatch(text, hashes, &last);
   return last;
+}
+
+// A sentence without its remarks, reasons and conditions, unless only they contain a number.
+std::string MainClause(std::string sentence) {
+  static const RE2 remark(R"( \([^()]*(?:=|\b\pL{2,} )[^()]*\))"),
+      reason(R"(.\b(?:since|because)\b.*)"),
+      condition(R"((?i)^(?:\w+, )?(?:after|before|in|on|at|for|with|over|if|)"
+                R"(when|since|given|out of) .*?, )"),
+      digit(R"(\d)");
+  for (const RE2* clause : {&remark, &condition, &reason}) {
+    std::string rest = sentence;
+    RE2::GlobalReplace(&rest, *clause, "");
+    if (RE2::PartialMatch(rest, digit)) sentence = rest;
+  }
+  return sentence;
+}
+
+// Removes capitals that belong to a unit, a formula or a name: "20°C", "5 A", "N/A", "ΔH", "C++".
+std::string WithoutSymbols(std::string text) {
+  static const RE2 symbol(
+      R"(\S*(?:[\d°^Δ∆]|\\Delta) +[A-Z]\b\S*|\S*(?:[°/^+∆\p{Greek}\p{No}]|\w#|\w-\w)\S*)");
+  RE2::GlobalReplace(&text, symbol, "x");
+  return text;
 }
 
 // The last words of the phrases that are not in `ignored`. Names and numbers come first.
@@ -134,8 +166,8 @@ std::string ChoiceIn(std::string part, const std::vector<std::string>& options) 
   RE2::GlobalReplace(&part, decoration, "");
   if (RE2::PartialMatch(part, hedge)) return "";
   std::set<size_t> chosen;
-  const auto by_letter = [&](const RE2& pattern) {
-    for (const std::string& match : Matches(part, pattern)) {
+  const auto by_letter = [&](const std::string& text, const RE2& pattern) {
+    for (const std::string& match : Matches(text, pattern)) {
       const auto index = static_cast<size_t>(LowerCase(match)[0] - 'a');
       if (index < letters) chosen.insert(index);
     }
@@ -149,8 +181,8 @@ std::string ChoiceIn(std::string part, const std::vector<std::string>& options) 
     }
     return !chosen.empty();
   };
-  const bool found = by_letter(leading) || by_letter(bracketed) || by_text(true) ||
-                     by_text(false) || by_letter(alone);
+  const bool found = by_letter(part, leading) || by_letter(part, bracketed) || by_text(true) ||
+                     by_text(false) || by_letter(WithoutSymbols(part), alone);
   return found && chosen.size() == 1 ? std::string(1, static_cast<char>('A' + *chosen.begin()))
                                      : "";
 }
@@ -194,7 +226,10 @@ std::optional<double> WholeNumber(std::string text) {
 std::optional<double> FinalNumber(const std::string& text) {
   static const RE2 number(Concat("(", kNumberPattern, ")")),
       formula(R"(\\sqrt|\\pi\b|[√π]|\d\^\{?-?\d)");
-  const std::string marked = LastMarked(text, Containing(number));
+  static const RE2 last_line(R"(####([^\n]+)\s*$)");
+  if (std::string last; RE2::PartialMatch(text, last_line, &last) && WholeNumber(last))
+    return WholeNumber(last);
+  const std::string marked = MainClause(LastMarked(text, Containing(number)));
   const std::string result = PlainDigits(marked.substr(marked.rfind('=') + 1));
   if (RE2::PartialMatch(result, formula)) return std::nullopt;
   auto found = Matches(result, number);
@@ -215,7 +250,8 @@ std::string PlainFormula(std::string text) {
           R"(\\(?:left|right|textbf|text|mathbf|[!,;()\[\]$%])|\^\{?\\circ\}?|degrees|[$*%°\s])"),
       root(R"(\\sqrt\{(\w+)\})"), fraction(R"(\\[dt]?frac(\{[^{}]*\}|\d)(\{[^{}]*\}|\d))"),
       sum(R"(\{([^{}]+[-+][^{}]+)\})"), rest(R"(^[a-z]=|[{}]|\.$)");
-  text = absl::StrReplaceAll(WithoutMixedNumbers(text), {{"π", "\\pi"}, {"√", "\\sqrt"}});
+  text = absl::StrReplaceAll(WithoutMixedNumbers(text),
+                             {{"−", "-"}, {"–", "-"}, {"π", "\\pi"}, {"√", "\\sqrt"}});
   RE2::GlobalReplace(&text, unit, R"(\1)");
   RE2::GlobalReplace(&text, decoration, "");
   RE2::GlobalReplace(&text, root, R"(\\sqrt\1)");
@@ -235,6 +271,13 @@ std::string FinalFormula(const std::string& text) {
   if (const auto found = Matches(part, in_prose); !found.empty()) return PlainFormula(found.back());
   const std::optional<double> number = FinalNumber(part);
   return number ? Concat(*number) : PlainFormula(MarkedResult(text));
+}
+
+std::string MarkedVote(const std::string& text) {
+  static const RE2 formula(R"([\d\\])"), name(R"(\s*[^\s`]+(?: [^\s`]+){0,2}\s*)");
+  const std::string marked = MarkedResult(text);
+  if (RE2::PartialMatch(marked, formula)) return FinalFormula(text);
+  return RE2::FullMatch(marked, name) ? std::string(Trim(PlainWords(marked))) : "";
 }
 
 std::vector<std::string> KeyWords(const std::string& question,

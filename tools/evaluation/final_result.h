@@ -28,6 +28,9 @@ std::string PlainFormula(std::string text);
 // The marked formula, or else the one in the last line, in that spelling.
 std::string FinalFormula(const std::string& text);
 
+// The marked result of an unknown kind, in one spelling. Empty if the mark precedes prose or code.
+std::string MarkedVote(const std::string& text);
+
 // One word for each free text: the name or number that it shares with most of the other texts.
 // Words of the question count only if the text has no others.
 std::vector<std::string> KeyWords(const std::string& question,

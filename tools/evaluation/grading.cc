@@ -7,6 +7,7 @@
 #include "node/core/equal_answers.h"
 #include "node/text/text.h"
 #include "tools/evaluation/final_result.h"
+#include "tools/evaluation/free_text.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -34,7 +35,7 @@ std::string YesOrNo(const std::string& text) {
 }
 
 bool IsYesOrNo(const std::string& accepted) {
-  return !YesOrNo(accepted).empty() && Trim(accepted).find(' ') == std::string::npos;
+  return !YesOrNo(accepted).empty() && Trim(PlainWords(accepted)).find(' ') == std::string::npos;
 }
 
 Grade GradeOne(const Reference& reference, const Answer& answer, const ToolOffer& offer,
@@ -70,17 +71,7 @@ Grade GradeOne(const Reference& reference, const Answer& answer, const ToolOffer
       break;
   }
   if (std::ranges::all_of(reference.accepted, IsYesOrNo)) return equal(YesOrNo(text), YesOrNo);
-  const std::string words = PlainWords(text), marked = PlainWords(MarkedResult(text)),
-                    asked = PlainWords(reference.question);
-  const auto is_contained = [&](const std::string& one) {
-    const std::string wanted = PlainWords(one);
-    // A wrong answer can repeat the question's alternatives.
-    if (!IsBlank(marked) && !IsBlank(wanted) && ContainsAny(asked, {wanted}))
-      return ContainsAny(marked, {wanted});
-    return IsBlank(wanted) ? !one.empty() && ContainsAny(text, {one})
-                           : ContainsAny(words, {wanted});
-  };
-  return {any(is_contained), key_word};
+  return {GivesAnswer(text, reference.accepted, reference.question), key_word};
 }
 
 }  // namespace

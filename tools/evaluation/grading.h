@@ -24,6 +24,7 @@ struct Grade {
   bool right = false;
   // The answer's vote for plurality, or empty. It does not depend on the accepted answers.
   std::string result{};
+  bool comparable = true;  // otherwise `result` only identifies the text, and plurality is unknown
 };
 
 // `offer` names the prose arguments.

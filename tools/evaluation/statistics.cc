@@ -43,4 +43,11 @@ Estimate Difference(const Sample& a, const Sample& b) {
           std::min(1.0, centre + radius)};
 }
 
+Estimate WinShare(const Sample& wins) {
+  Sample losses;
+  for (const double win : wins) losses.push_back(1 - win);
+  const Estimate lead = Difference(wins, losses);
+  return {wins.size(), Mean(wins), (1 + lead.low) / 2, (1 + lead.high) / 2};
+}
+
 }  // namespace decentd::evaluation

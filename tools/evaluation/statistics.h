@@ -25,4 +25,7 @@ Estimate Share(const Sample& values);
 // The mean of a - b, with the interval of Bonett and Price for pairs. REQUIRES: equal sizes.
 Estimate Difference(const Sample& a, const Sample& b);
 
+// The share of wins, where a tie counts half. Its interval is that of wins minus losses.
+Estimate WinShare(const Sample& wins);
+
 }  // namespace decentd::evaluation
