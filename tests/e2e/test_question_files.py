@@ -54,6 +54,50 @@ class QuestionFiles(unittest.TestCase):
         columns = ["--question-column", "Frage", "--answer-column", "Lösung"]
         self.assertEqual(self.expected("Frage;Lösung\nq;3,5", *columns), ["number 3,5"])
 
+    def test_exports_of_pandas(self):
+        row = {"Question": "q", "Answer": {"Value": "Oslo", "Aliases": ["Ø"]}}
+        for text in (
+            ",question,answer.aliases,answer.value\n0,q,['Ø'],Oslo",
+            ",question,answer\n0,q,\"{'aliases': array(['Ø'],\n dtype=object), 'value': 'Oslo'}\"",
+            json.dumps({"Data": [row], "Version": 1}, indent=1),
+            json.dumps({name: {"0": cell} for name, cell in row.items()}),
+        ):
+            self.assertEqual(self.expected(text), ["text Oslo | Ø"], text)
+        column = {i: i for i in range(5001)}
+        text = json.dumps({"question": column, "answer": column})
+        self.assertEqual(self.expected(text), [f"number {i}" for i in column])
+        self.assertEqual(self.expected("question;answer\nq;So #### 2,125"), ["number 2,125"])
+
+    def test_a_binary_format_is_named(self):
+        for start, name in (("PK\3\4", "XLSX"), ("\x1f\x8b\x08", "gzip"), ("PAR1", "Parquet")):
+            result = self.check(start + "\0" * 9, encoding="latin-1", run=decentctl, expect=78)
+            self.assertIn(name, result.stderr)
+
+    def test_the_grading_follows_from_the_answer(self):
+        for grading, answers in {
+            "formula": ["(3,4]", "2x+1", "x - y", "(-\\infty, 0)", "\\boxed{1,-2}"],
+            "text": ["C", "C++", "B-52", "a-ha", "1939-45", "5 m/s"],
+        }.items():
+            rows = self.check(json.dumps([{"question": a, "answer": a} for a in answers]))
+            self.assertEqual([row["grading"] for row in rows], [grading] * len(answers))
+        self.assertEqual(self.expected("question,answer\nA) x B) y,B"), ["choice B"])
+
+    def test_other_rows_show_how_a_file_names_options(self):
+        for row, other, letter in (
+            ("O,A,B,A", "x", "B"),
+            ("O,A,B,A", "C", "A"),
+            ("1,2,3,2", "0", "C"),
+            ("1,2,3,2", "x", "B"),
+        ):
+            text = f"question,A,B,C,answer\nq,{row}\n"
+            self.check(text, run=decentctl, expect=78)
+            self.assertEqual(self.expected(f"{text}r,x,y,z,{other}")[0], f"choice {letter}")
+
+    def test_an_input_follows_its_question(self):
+        text = "question,input,answer\nq,i,x"
+        self.assertEqual(self.check(text)[0]["prompt"], "q\n\ni")
+        self.assertEqual(self.check(text, "--question-column", "question")[0]["prompt"], "q")
+
     def test_random_cells_survive_each_dialect(self):
         lot = random.Random(1)
         for separator, end, encoding in (
@@ -85,6 +129,7 @@ class QuestionFiles(unittest.TestCase):
             '{"question":"q","answer":1,"tools":[3]}': [1],
             '{"question":' + "[" * 10000: [1],
             "question,A,B,C,answer\nq,x,,z,A": [2],
+            "question,answer\nq,1\nq,2\nq,x": [3, 4],
             "": [],
         }.items():
             error = self.check(text, run=decentctl, expect=78).stderr

@@ -12,6 +12,9 @@
 #include "node/json/reader.h"
 #include "node/report/json.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/evaluate/choice_notation.h"
+#include "tools/decentctl/commands/evaluate/default_grading.h"
+#include "tools/decentctl/commands/evaluate/python_value.h"
 #include "tools/decentctl/commands/evaluate/rows.h"
 #include "tools/evaluation/final_result.h"
 
@@ -19,8 +22,6 @@ namespace decentd::evaluation {
 namespace {
 
 using Texts = std::vector<std::string>;
-
-constexpr size_t kMaxOptions = 26;
 
 struct BadRow : std::runtime_error {
   template <class... Parts>
@@ -35,9 +36,9 @@ Texts QuestionColumns(const QuestionOptions& options) {
 
 Texts AnswerColumns(const QuestionOptions& options) {
   if (!options.answer_column.empty()) return {ColumnKey(options.answer_column)};
-  return {"correctanswer", "expectedanswer", "expected",  "groundtruth", "answer",
-          "answers",       "answerkey",      "reference", "target",      "ideal",
-          "label",         "solution",       "toolcalls", "answerindex"};
+  return {"correctanswer", "expectedanswer", "expected",     "groundtruth", "answer", "answers",
+          "answerkey",     "reference",      "target",       "ideal",       "label",  "solution",
+          "toolcalls",     "answerindex",    "answer.value", "answers.text"};
 }
 
 // The first of these cells that is not empty, or null.
@@ -64,7 +65,7 @@ Json Unpacked(const Json& cell) {
   if (!cell.is_string()) return cell;
   const std::string text = CellText(cell);
   if (Json value = ParseJson<Json>(text); value.is_structured()) return value;
-  if (const auto list = PythonList(text)) return *list;
+  if (Json value = ParseJson<Json>(PythonAsJson(text)); value.is_structured()) return value;
   if (text.starts_with("{'") || text.starts_with("[{")) {
     throw BadRow("a cell is not valid JSON; save nested columns as JSON Lines: ",
                  OneLine(text, 40));
@@ -79,10 +80,6 @@ Texts CellTexts(const Json& cell) {
 }
 
 std::string Letter(size_t index) { return {static_cast<char>('A' + index)}; }
-
-struct Choices {
-  Texts texts, labels;
-};
 
 Choices ChoicesOf(const Json& cells) {
   const Json list = Unpacked(Cell(cells, {"options", "choices"}));
@@ -107,11 +104,6 @@ Choices ChoicesOf(const Json& cells) {
   return choices;
 }
 
-size_t PositionIn(const Texts& texts, const std::string& text) {
-  const auto found = std::ranges::find(texts, text);
-  return found == texts.end() ? kMaxOptions : static_cast<size_t>(found - texts.begin());
-}
-
 std::vector<ToolCall> ExpectedCalls(const Json& cell, const ToolOffer& offer) {
   if (offer.tools.empty()) throw BadRow("the column 'tools' is missing or empty");
   std::vector<ToolCall> calls;
@@ -129,7 +121,8 @@ std::vector<ToolCall> ExpectedCalls(const Json& cell, const ToolOffer& offer) {
 
 Texts AcceptedAnswers(const Json& cells, const Json& answer) {
   Texts accepted = CellTexts(answer.is_object() ? Cell(answer, {"value", "text"}) : answer);
-  for (const char* key : {"aliases", "normalizedaliases", "answer.aliases"}) {
+  for (const char* key :
+       {"aliases", "normalizedaliases", "answer.aliases", "answer.normalizedaliases"}) {
     const Texts more = CellTexts(Unpacked(Cell(answer.is_object() ? answer : cells, {key})));
     accepted.insert(accepted.end(), more.begin(), more.end());
   }
@@ -146,34 +139,11 @@ Texts AcceptedAnswers(const Json& cells, const Json& answer) {
   return accepted;
 }
 
-Grading GradingFor(const Reference& reference) {
-  const auto all = [&](auto test) { return std::ranges::all_of(reference.accepted, test); };
-  const auto is_letter = [](const std::string& text) {
-    return text.size() == 1 && text >= "A" && text <= "J";
-  };
-  if (!reference.options.empty() || all(is_letter)) return Grading::kChoice;
-  if (all([](const std::string& text) { return WholeNumber(text).has_value(); }))
-    return Grading::kNumber;
-  const auto is_latex = [](const std::string& text) {
-    return ContainsAny(text, {"\\frac", "\\dfrac", "\\sqrt", "\\pi", "\\text", "^"});
-  };
-  return all(is_latex) ? Grading::kFormula : Grading::kText;
-}
-
-std::string InstructionFor(const Reference& reference) {
-  if (!reference.options.empty())
-    return "End your reply with \"The answer is (X)\", where X is the letter of your choice.";
-  if (reference.grading == Grading::kNumber)
-    return "End your reply with \"The answer is N\", where N is a number.";
-  return reference.grading == Grading::kFormula ? "Put your final result into \\boxed{}." : "";
-}
-
 class RowReader {
  public:
   RowReader(const Rows& rows, const QuestionOptions& options)
       : options_(options), separator_(rows.separator) {
-    counts_from_zero_ =
-        std::ranges::any_of(rows.rows, [&](const Row& row) { return ShowsIndexZero(row.cells); });
+    for (const Row& row : rows.rows) ObserveNotation(row.cells);
   }
 
   Question Read(const Row& row) const {
@@ -188,6 +158,11 @@ class RowReader {
     const Choices choices = ChoicesOf(row.cells);
     if (choices.texts.size() > kMaxOptions) throw BadRow("more than ", kMaxOptions, " options");
     std::string& prompt = out.query.messages.back().content;
+    const Json input = Cell(row.cells, {"input"});
+    if (options_.question_column.empty() && !input.empty() &&
+        input != Cell(row.cells, QuestionColumns(options_)) &&
+        ColumnKey(options_.answer_column) != "input")
+      Append(prompt, "\n\n", input.is_string() ? CellText(input) : Dump(input));
     for (const char* key : {"context", "passage", "instruction"}) {
       const std::string text = CellText(Cell(row.cells, {key}));
       if (!text.empty() && !ContainsAny(prompt, {text})) prompt.insert(0, text + "\n\n");
@@ -200,19 +175,19 @@ class RowReader {
     } else if (const Json answer = Cell(row.cells, AnswerColumns(options_)); !answer.is_null()) {
       out.reference.accepted = {answer.is_string() ? CellText(answer) : Dump(answer)};
     }
-    const std::string instruction = options_.instruction.value_or(InstructionFor(out.reference));
-    if (!instruction.empty()) Append(prompt, "\n\n", instruction);
+    out.query = out.WithInstruction(options_.instruction.value_or(InstructionFor(out.reference)));
     return out;
   }
 
  private:
-  bool ShowsIndexZero(const Json& cells) const try {
+  void ObserveNotation(const Json& cells) try {
     const Json answer = Cell(cells, AnswerColumns(options_));
-    if (answer != 0 && answer != "0") return false;
-    const Texts texts = ChoicesOf(cells).texts;
-    return !texts.empty() && PositionIn(texts, "0") == kMaxOptions;
+    const Choices choices = ChoicesOf(cells);
+    if (choices.texts.empty()) return;
+    for (const std::string& text : AcceptedAnswers(cells, answer))
+      notation_.Observe(ReadingsOf(text, answer.is_number(), choices));
   } catch (const BadRow&) {
-    return false;  // Read reports it
+    // Read reports it.
   }
 
   std::vector<ChatMessage> Messages(const Json& cells) const {
@@ -254,16 +229,18 @@ class RowReader {
     out.accepted = AcceptedAnswers(cells, answer);
     if (out.accepted.empty())
       throw BadRow("the answer is missing; --answer-column names its column");
-    out.grading = grade.empty() ? GradingFor(out) : GradingsByName().at(grade);
-    const bool index = counts_from_zero_ || cell == Cell(cells, {"answerindex"});
+    const bool boxed = ContainsAny(Dump(cell), {"\\boxed"}),
+               worked = boxed || ContainsAny(Dump(cell), {"####"});
+    out.grading = grade.empty() ? GradingFor(out, boxed) : GradingsByName().at(grade);
     for (std::string& text : out.accepted) {
-      CheckValue(text, out.grading);
+      CheckValue(text, out.grading, worked);
       if (out.grading == Grading::kChoice)
-        text = LetterOf(text, choices, index, answer.is_number());
+        text = LetterOf(text, choices, cell, Cell(cells, {"answerindex"}));
     }
   }
 
-  void CheckValue(const std::string& text, Grading grading) const {
+  // Spreadsheets do not localise a number inside a `worked` solution.
+  void CheckValue(const std::string& text, Grading grading, bool worked) const {
     static const re2::RE2 grouped(R"(\D*[1-9]\d{0,2}[.,]\d{3}\D*)"),
         failed(R"(#(N/A|[A-Z/0]+[!?]))");
     if (grading != Grading::kExact && re2::RE2::FullMatch(text, failed)) {
@@ -271,36 +248,36 @@ class RowReader {
     }
     if (grading != Grading::kNumber) return;
     if (!WholeNumber(text)) throw BadRow("the answer '", OneLine(text, 60), "' is not a number");
-    if (separator_ == ';' && re2::RE2::FullMatch(text, grouped)) {
+    if (separator_ == ';' && !worked && re2::RE2::FullMatch(text, grouped)) {
       throw BadRow("the answer ", text,
                    " is ambiguous; remove the separator of thousands, or append 0 to the decimals");
     }
   }
 
-  static std::string LetterOf(const std::string& text, const Choices& choices, bool is_index,
-                              bool is_number) {
-    static const re2::RE2 letter_pattern(R"(\(?([A-Za-z])(?:[.)](?: .*)?)?)");
+  std::string LetterOf(const std::string& text, const Choices& choices, const Json& cell,
+                       const Json& index_cell) const {
     const size_t count = choices.texts.empty() ? kMaxOptions : choices.texts.size();
-    size_t position = PositionIn(choices.labels, text), index = 0;
-    std::string letter;
-    if (position >= count && is_index && ParseNumber(text, index)) position = index;
-    if (position >= count && text.size() > 1 && !is_number)
-      position = PositionIn(choices.texts, text);
-    if (position >= count && re2::RE2::FullMatch(text, letter_pattern, &letter)) {
-      position = static_cast<size_t>(LowerCase(letter)[0] - 'a');
+    const auto named = notation_.Options(ReadingsOf(text, cell.is_number(), choices));
+    size_t index = 0;
+    if ((cell == index_cell || named.size() > 1) &&
+        ParseNumber(cell == index_cell ? text : CellText(index_cell), index) && index < count)
+      return Letter(index);
+    if (named.size() == 1) return Letter(*named.begin());
+    if (named.size() > 1) {
+      throw BadRow("the answer '", OneLine(text, 60), "' can mean option ", Letter(*named.begin()),
+                   " or ", Letter(*named.rbegin()),
+                   "; use the column answer_index for positions from 0");
     }
-    if (position >= count && !is_number) position = PositionIn(choices.texts, text);
-    if (position < count) return Letter(position);
     throw BadRow("the answer '", OneLine(text, 60), "' names no option; write a letter from A to ",
                  Letter(count - 1), ", or use the column answer_index for positions from 0");
   }
 
   const QuestionOptions& options_;
   const char separator_;
-  bool counts_from_zero_ = false;  // numbers in the column of answers are positions of options
+  FileNotation notation_;
 };
 
-Digest CheckedDigest(Query query, size_t max_bytes) {
+void CheckQuery(Query query, size_t max_bytes) {
   query.nonce.resize(limits::kNonceBytes);
   query.expiry_unix_ms = int64_t{1} << 42;  // at least as long in bytes as a real one
   const std::string body = EncodeBody(query);
@@ -308,12 +285,26 @@ Digest CheckedDigest(Query query, size_t max_bytes) {
     throw BadRow("the question has ", body.size(), " bytes; the limit is ", max_bytes);
   if (!DecodeQuery(body))
     throw BadRow("nodes would reject this question; check its roles and its tools");
-  return Sha256(body);
+}
+
+bool ShareAnAnswer(const Reference& a, const Reference& b) {
+  return Expected(a) == Expected(b) ||
+         std::ranges::find_first_of(a.accepted, b.accepted) != a.accepted.end();
 }
 
 }  // namespace
 
+Query Question::WithInstruction(const std::string& instruction) const {
+  Query out = query;
+  out.messages.back().content =
+      Concat(reference.question, instruction.empty() ? "" : "\n\n", instruction);
+  return out;
+}
+
 Questions ReadQuestions(std::string text, const QuestionOptions& options) {
+  if (const std::string format = BinaryFormat(text); !format.empty())
+    return {
+        .problems = {Concat("the format is ", format, "; unpack or save it as CSV or JSON Lines")}};
   const Rows rows = ReadRows(std::move(text), [&](const Texts& names) {
     const auto has = [&](const Texts& keys) {
       return std::ranges::find_first_of(names, keys, {}, ColumnKey) != names.end();
@@ -331,19 +322,22 @@ Questions ReadQuestions(std::string text, const QuestionOptions& options) {
   if (rows.windows_1252)
     out.warnings.emplace_back("the file is not UTF-8, and is read as Windows-1252");
   const RowReader reader(rows, options);
-  std::map<Digest, size_t> lines;
+  std::map<Digest, size_t> positions;
   for (const Row& row : rows.rows) {
     try {
       Question question = reader.Read(row);
-      const auto [first, is_new] =
-          lines.emplace(CheckedDigest(question.query, options.max_query_bytes), row.line);
+      CheckQuery(question.query, options.max_query_bytes);
+      const auto [known, is_new] =
+          positions.emplace(Sha256(EncodeBody(question.WithInstruction(""))), out.list.size());
       if (is_new) {
         out.list.push_back(std::move(question));
-      } else {
-        out.warnings.push_back(Concat("line ", row.line,
-                                      ": left out, because it repeats the question of line ",
-                                      first->second));
+        continue;
       }
+      const Question& first = out.list[known->second];
+      if (!ShareAnAnswer(first.reference, question.reference))
+        throw BadRow("the question has another answer in line ", first.line, "; remove one row");
+      out.warnings.push_back(Concat(
+          "line ", row.line, ": left out, because it repeats the question of line ", first.line));
     } catch (const BadRow& problem) {
       out.problems.push_back(Concat("line ", row.line, ": ", problem.what()));
     }

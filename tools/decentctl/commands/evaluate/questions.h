@@ -29,6 +29,9 @@ struct Question {
   nlohmann::ordered_json row{};  // only for a grader
   Query query{};
   Reference reference{};
+  bool other_instruction = false;  // the query is a stored one, which was made for another grading
+
+  Query WithInstruction(const std::string& instruction) const;
 };
 
 struct Questions {

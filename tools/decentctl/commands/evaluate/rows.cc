@@ -4,10 +4,11 @@
 #include <utf8proc.h>
 
 #include <algorithm>
+#include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
@@ -58,6 +59,13 @@ size_t ObjectLength(std::string_view text) {
   return text.size();
 }
 
+Row JsonRow(size_t line, std::string_view text) {
+  Row row{line};
+  row.problem = MessageOf(ReadJson(text, row.cells, {.unique_names = true}));
+  if (row.problem.empty() && !row.cells.is_object()) row.problem = "expected a JSON object";
+  return row;
+}
+
 std::vector<Row> JsonRows(Cursor in) {
   std::vector<Row> rows;
   while (in.Skip(" \t\n[],"), !in.rest.empty()) {
@@ -65,12 +73,49 @@ std::vector<Row> JsonRows(Cursor in) {
       in.Take(in.rest.find('\n'));
       continue;
     }
-    Row& row = rows.emplace_back(Row{in.line});
-    row.problem =
-        MessageOf(ReadJson(in.Take(ObjectLength(in.rest)), row.cells, {.unique_names = true}));
-    if (row.problem.empty() && !row.cells.is_object()) row.problem = "expected a JSON object";
+    const size_t line = in.line;
+    rows.push_back(JsonRow(line, in.Take(ObjectLength(in.rest))));
   }
   return rows;
+}
+
+bool HasColumns(const nlohmann::json& object, const HeaderTest& is_header) {
+  std::vector<std::string> names;
+  for (const auto& member : object.items()) names.push_back(member.key());
+  return is_header(names);
+}
+
+// The rows of {"Data": [ROW, ...]}, or of pandas' {"COLUMN": {"0": CELL, ...}}. Otherwise empty.
+std::map<size_t, nlohmann::json> InnerRows(nlohmann::json object, const HeaderTest& is_header) {
+  std::map<size_t, nlohmann::json> rows;
+  const bool by_column = HasColumns(object, is_header);
+  for (const auto& member : object.items()) {
+    nlohmann::json& value = member.value();
+    if (by_column && value.is_object()) {
+      for (const auto& cell : value.items()) {
+        size_t index = 0;
+        if (!ParseNumber(cell.key(), index)) return {};
+        rows[index][member.key()] = std::move(cell.value());
+      }
+    } else if (by_column) {
+      return {};
+    } else if (value.is_array() && !value.empty() && HasColumns(value[0], is_header)) {
+      for (nlohmann::json& row : value) rows.emplace(rows.size(), std::move(row));
+    }
+  }
+  return rows;
+}
+
+std::vector<Row> DocumentRows(const std::string& text, const HeaderTest& is_header) {
+  constexpr JsonLimits kLimits{.max_members = 1'000'000,
+                               .max_names = 10'000'000,
+                               .max_values = 10'000'000,
+                               .unique_names = true};
+  std::vector<Row> rows = JsonRows({text}), inner;
+  if (rows.size() != 1) return rows;
+  for (const auto& [index, cells] : InnerRows(ParseJson<nlohmann::json>(text, kLimits), is_header))
+    inner.push_back(JsonRow(inner.size() + 1, cells.dump()));
+  return inner.empty() ? rows : inner;
 }
 
 // No value if a quotation mark is not closed at the end of its cell.
@@ -132,7 +177,7 @@ Rows ReadRows(std::string text, const HeaderTest& is_header) {
     re2::RE2::Replace(&text, R"(\n```\s*$)", "");
   }
   if (re2::RE2::PartialMatch(text, R"(^([\s\[]|(#|//).*\n)*\{)")) {
-    out.rows = JsonRows({text});
+    out.rows = DocumentRows(text, is_header);
     return out;
   }
   for (Cursor start{text}; !start.rest.empty() && start.line <= kMaxTitleLines;
@@ -153,19 +198,14 @@ std::string ColumnKey(std::string_view name) {
                              {{" ", ""}, {"\u00A0", ""}, {"\n", ""}, {"_", ""}, {"-", ""}});
 }
 
-std::optional<std::vector<std::string>> PythonList(const std::string& text) {
-  static const re2::RE2 item(R"(\s*('(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*")\s*,?\s*)");
-  if (!text.starts_with('[')) return std::nullopt;
-  re2::StringPiece rest(text);
-  rest.remove_prefix(1);
-  std::vector<std::string> items;
-  for (std::string quoted; re2::RE2::Consume(&rest, item, &quoted);) {
-    // In Python, \xa0 is a character, and not a byte.
-    quoted = absl::StrReplaceAll(quoted, {{"\\\\", "\\\\"}, {"\\x", "\\u00"}});
-    if (!absl::CUnescape(quoted.substr(1, quoted.size() - 2), &items.emplace_back()))
-      return std::nullopt;
+std::string BinaryFormat(std::string_view bytes) {
+  constexpr std::pair<const char*, const char*> kFormats[] = {
+      {"PK\3\4", "XLSX, ODS or ZIP"},    {"\xD0\xCF\x11\xE0", "XLS"}, {"\x1F\x8B", "gzip"},
+      {"\x28\xB5\x2F\xFD", "Zstandard"}, {"PAR1", "Parquet"},         {"ARROW1", "Arrow"}};
+  for (const auto& [start, name] : kFormats) {
+    if (bytes.starts_with(start)) return name;
   }
-  return rest == "]" ? std::optional(items) : std::nullopt;
+  return "";
 }
 
 }  // namespace decentd::evaluation

@@ -1,8 +1,7 @@
-// Reads the rows of JSON Lines, of a JSON list, or of CSV as spreadsheets save it. Pure.
+// Reads the rows of JSON Lines, of a JSON document, or of CSV as spreadsheets save it. Pure.
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,7 +11,7 @@
 namespace decentd::evaluation {
 
 struct Row {
-  size_t line = 0;
+  size_t line = 0;                 // or the position from 1, if one JSON object contains all rows
   nlohmann::ordered_json cells{};  // by the names in the file; cells of CSV are texts
   std::string problem{};           // if set, the row has no cells
 };
@@ -30,7 +29,7 @@ Rows ReadRows(std::string text, const HeaderTest& is_header);
 // The name without case, spaces, '_' and '-'.
 std::string ColumnKey(std::string_view name);
 
-// The texts of a list as Python or NumPy print it, which pandas writes into a cell.
-std::optional<std::vector<std::string>> PythonList(const std::string& text);
+// The name of the binary format with which a file begins, or empty.
+std::string BinaryFormat(std::string_view bytes);
 
 }  // namespace decentd::evaluation
