@@ -31,6 +31,11 @@ class PlantedMembers(FakeModel):
         super().reset()
         self.asked = collections.Counter()
         self.preface = ""
+        self.shared_name = None  # of all models
+
+    def _reply(self, handler, status, body):
+        name = {"model": self.shared_name} if self.shared_name else {}
+        super()._reply(handler, status, body | name)
 
     def answer_to(self, node, request):
         riddle = re.search(r"Riddle (\d+)", text_of(request["messages"][-1]))

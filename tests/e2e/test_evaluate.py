@@ -19,6 +19,31 @@ def found(report, code):
     return [finding["subject"] for finding in report["findings"] if finding["code"] == code]
 
 
+def set_prices(cluster):
+    for config in cluster.directory.rglob("node.yaml"):
+        priced = "    prices: {prompt: 1, completion: 1}\n    timeout: 5m"
+        config.write_text(config.read_text().replace("    timeout: 5m", priced))
+
+
+class WithoutPrices(unittest.TestCase):
+    def test_a_budget_in_usd_waits_for_prices(self):
+        with PlantedMembers() as models, Cluster(models) as cluster:
+            cluster.let_clients_ask()
+            cluster.start()
+            file = write_questions(cluster.directory / "questions", range(3))
+            command = ["evaluate", file, "--max-cost-usd", 5, *cluster.at()]
+            self.assertEqual(decentctl_json(*command, expect=REFUSED)["asked"], 1)
+            other = decentctl_json(*command, "--state", f"{file}.other", expect=REFUSED)
+            self.assertEqual(other["asked"], 0)
+            for node in cluster.nodes:
+                node.stop()
+            set_prices(cluster)
+            cluster.start()
+            cluster.ask("Hello?")
+            self.assertTrue(found(decentctl_json(*command), "incomplete_costs"))
+            self.assertEqual(list(models.asked.values()), [1] * 12)
+
+
 class Evaluate(unittest.TestCase):
     """erin is a witness. alice's clients can have three open rounds, and bob's only one."""
 
@@ -30,9 +55,7 @@ class Evaluate(unittest.TestCase):
             roster.write_text(
                 re.sub(r"(?s)(name: .?erin.*?roles: )\[.*?\]", r"\1[witness]", roster.read_text())
             )
-        for config in cluster.directory.rglob("node.yaml"):
-            priced = "    prices: {prompt: 1, completion: 1}\n    timeout: 5m"
-            config.write_text(config.read_text().replace("    timeout: 5m", priced))
+        set_prices(cluster)
         cluster.let_clients_ask()
         cluster.nodes[0].configure(http={"max_open_rounds": 3})
         cluster.nodes[1].configure(http={"max_open_rounds": 1})
@@ -127,7 +150,8 @@ class Evaluate(unittest.TestCase):
         write_questions(self.file, range(2))
         for grader in ("exit 3", "echo perhaps", "yes"):
             self.evaluate("--grader", grader, run=decentctl, expect=BAD_FILE)
-        self.evaluate("--html", self.file, run=decentctl, expect=USAGE)
+        for page in (self.file, self.file.parent, self.file.parent / "missing/page.html"):
+            self.evaluate("--html", page, run=decentctl, expect=USAGE)
         self.file.write_text(self.file.read_text() + '{"question": "Riddle 9"}\n')
         self.assertIn("line 3:", self.evaluate(run=decentctl, expect=BAD_FILE).stderr)
         self.check_asked_once(0)
@@ -137,6 +161,58 @@ class Evaluate(unittest.TestCase):
         code = "import json; d = json.loads(input()); print(d['row']['wanted'] in d['answer'])"
         report = self.evaluate("--grader", shlex.join([sys.executable, "-c", code]))
         self.assertEqual([one["accuracy"]["value"] for one in report["members"]], [0, 0, 1, 0])
+        self.assertTrue(found(report, "plurality_unknown"))
+        self.assertIsNone(report["plurality"]["accuracy"])
+        self.assertNotIn("plurality", [finding["subject"] for finding in report["findings"]])
+
+    def test_marked_results_vote_if_a_program_names_none(self):
+        write_questions(self.file, range(4))
+        own = self.evaluate("--grader", "echo true")["rounds"]
+        for answer in (answer for one in own for answer in one["answers"]):
+            self.assertEqual(answer["result"], answer["text"][-1])
+
+    def test_another_grading_keeps_the_proofs(self):
+        self.file.write_text("question,answer\nRiddle 1,18 dollars\nRiddle 2,7")
+        self.evaluate()
+        self.file.write_text(self.file.read_text().replace(" dollars", ""))
+        for options in ([], ["--grade", "text"], ["--grader", "echo true"]):
+            self.assertTrue(found(self.evaluate(*options), "other_instruction"))
+        self.check_asked_once(2)
+        self.assertEqual(self.evaluate("--instruction", "Guess.", "--estimate")["remaining"], 2)
+
+    def test_added_rows_keep_the_sample(self):
+        for count in (2, 40):
+            write_questions(self.file, range(count))
+            self.assertNotIn("-0.0 ", self.evaluate("--limit", 2, run=decentctl).stdout)
+        self.check_asked_once(2)
+
+    def test_names_an_outage_and_repeats_its_rounds(self):
+        write_questions(self.file, range(8))
+        options = ["--grader", "echo true"]
+        self.evaluate("--limit", 1)
+        self.models.fail(3, ANSWER, status=401)
+        self.models.fail(2, JUDGE)
+        report = self.evaluate(*options)
+        self.assertEqual(found(report, "missing_answers"), ["dave"])
+        self.assertEqual(found(report, "missing_sheets"), ["carol"])
+        self.assertFalse(found(report, "weakest_member"))
+        for node in range(3):
+            self.models.fail(node, ANSWER)
+        self.assertFalse(found(self.evaluate("--limit", 2, "--retry-failed"), "failed_rounds"))
+        self.models.reset()
+        self.assertFalse(found(self.evaluate("--retry-failed"), "missing_answers"))
+        self.check_asked_once(7)
+
+    def test_names_shared_and_changed_models(self):
+        write_questions(self.file, range(2))
+        report = self.evaluate("--limit", 1)
+        self.assertFalse(found(report, "judges_not_independent") + found(report, "mixed_models"))
+        self.models.shared_name = "new"
+        report = self.evaluate()
+        self.assertTrue(found(report, "judges_not_independent"))
+        self.assertIn("alice", found(report, "mixed_models"))
+        for table in ("members", "judges"):
+            self.assertEqual(report[table][0]["models"], ["fake-0", "new"])
 
     def test_grades_calls_with_and_without_judges(self):
         tools = [{"type": "function", "function": {"name": "shell"}}]

@@ -7,11 +7,30 @@
 #include "node/text/text.h"
 
 namespace decentd::evaluation {
+namespace {
 
-void Budget::Add(const Bill& bill, bool decided) {
+bool LacksPrices(const CheckedBundle& proof) {
+  for (NodeIndex member{0}; member.value < proof.roster.n(); ++member.value) {
+    const Bill bill = BillOf(proof, member);
+    if (!bill.cost_known && (bill.tokens_known || (bill.total_tokens() > 0 && !bill.any_cost)))
+      return true;
+  }
+  return !BillOf(proof).usd();
+}
+
+}  // namespace
+
+void Budget::Expect(const Cost& cost) {
+  estimate_ = cost;
+  unpriced_ = limits_.max_cost_usd && cost.total_tokens && !cost.usd;
+}
+
+void Budget::Add(const CheckedBundle& proof, bool stored) {
+  const Bill bill = BillOf(proof);
+  const bool unpriced = limits_.max_cost_usd && proof.aggregate && LacksPrices(proof);
   spent_ += bill;
-  any_decided_ |= decided;
-  unpriced_ |= decided && bill.tokens_known && !bill.cost_known;
+  any_decided_ |= proof.aggregate && !unpriced;
+  unpriced_ |= unpriced && !stored;
   if (bill.total_tokens() > 0) {
     largest_.total_tokens =
         std::max(largest_.total_tokens, std::optional<double>(bill.total_tokens()));
@@ -20,9 +39,9 @@ void Budget::Add(const Bill& bill, bool decided) {
 }
 
 std::string Budget::Objection(size_t open) const {
-  if (any_decided_ && limits_.max_cost_usd && (unpriced_ || !largest_.usd)) {
-    return "a member reports no cost; use --max-total-tokens, or set the prices of all models and "
-           "name a new --state";
+  if (unpriced_) {
+    return "recent rounds lack costs; replace --max-cost-usd with --max-total-tokens, or set the "
+           "prices of all models and run 'decentctl ask' once";
   }
   if (any_decided_ && limits_.max_total_tokens && !largest_.total_tokens) {
     return "the members report no tokens; use --limit in place of --max-total-tokens";

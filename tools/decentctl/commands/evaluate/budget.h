@@ -14,8 +14,9 @@ class Budget {
   explicit Budget(CostLimits limits) : limits_(limits) {}
 
   // The node's estimate for one question. It applies until a round is decided.
-  void Expect(const Cost& cost) { estimate_ = cost; }
-  void Add(const Bill& bill, bool decided);
+  void Expect(const Cost& cost);
+  // A `stored` round without prices is no objection, because they can have been set since.
+  void Add(const CheckedBundle& proof, bool stored);
 
   // Why this number of questions must not be open concurrently, or empty. Each one counts like the
   // most expensive round so far. Under a limit, the first question runs alone.

@@ -1,7 +1,8 @@
 // decentctl evaluate: asks questions with known answers, and reports whether the council helps.
+#include <unistd.h>
+
 #include <algorithm>
 #include <filesystem>
-#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "tools/decentctl/commands/asking.h"
 #include "tools/decentctl/commands/evaluate/progress_bar.h"
 #include "tools/decentctl/commands/evaluate/run.h"
+#include "tools/decentctl/commands/evaluate/sample.h"
 #include "tools/decentctl/commands/evaluate/summary.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -30,19 +32,15 @@ struct EvaluateOptions : OnlineOptions, QuestionOptions, RunOptions {
   bool check = false, estimate = false, offline = false, no_wait = false, quiet = false;
 };
 
-// Files are often sorted by topic. This order makes each beginning a random sample.
-void Shuffle(std::vector<Question>& questions) {
-  std::multimap<Digest, Question> sorted;
-  for (Question& question : questions) {
-    const Digest lot = Sha256(question.reference.question);
-    sorted.emplace(lot, std::move(question));
-  }
-  questions.clear();
-  for (auto& [lot, question] : sorted) questions.push_back(std::move(question));
+bool CanReplace(const std::filesystem::path& file) {
+  std::error_code error;
+  return !std::filesystem::is_directory(file, error) &&
+         access((file.parent_path() / ".").c_str(), W_OK) == 0;
 }
 
 absl::StatusOr<std::vector<Question>> LoadQuestions(const Context& context,
-                                                    const EvaluateOptions& options) {
+                                                    const EvaluateOptions& options,
+                                                    const StoredTest& is_stored) {
   absl::StatusOr<std::string> text = ReadTextFile(options.file, kMaxQuestionFileBytes);
   if (!text.ok()) return text.status();
   Questions read = ReadQuestions(*std::move(text), options);
@@ -57,8 +55,10 @@ absl::StatusOr<std::vector<Question>> LoadQuestions(const Context& context,
   if (!read.warnings.empty()) context.Warn(listed(read.warnings));
   if (!read.problems.empty())
     return InvalidArgument(listed(read.problems), "\nNo question was asked.");
-  if (!options.check || options.limit > 0) Shuffle(read.list);
-  if (options.limit > 0) read.list.resize(std::min(options.limit, read.list.size()));
+  if (!options.instruction) {
+    for (Question& question : read.list) KeepStoredInstruction(question, is_stored);
+  }
+  if (!options.check || options.limit > 0) DrawSample(read.list, options.limit, is_stored);
   if (!options.grader.empty()) {
     const auto grade =
         RunGrader(options.grader, read.list[0], {Expected(read.list[0].reference), "", "", {}});
@@ -68,7 +68,7 @@ absl::StatusOr<std::vector<Question>> LoadQuestions(const Context& context,
 }
 
 ExitCode PrintQuestions(const Context& context, const EvaluateOptions& options) {
-  const auto questions = LoadQuestions(context, options);
+  const auto questions = LoadQuestions(context, options, [](const Query&) { return false; });
   if (!questions.ok()) return context.Fail(questions.status());
   Json list = Json::array();
   for (const Question& question : *questions) {
@@ -145,11 +145,17 @@ absl::Status PrintResults(const Context& context, const EvaluateOptions& options
 
 ExitCode RunEvaluation(const Context& context, const EvaluateOptions& options, const Roster& roster,
                        absl::Duration timeout) {
-  const auto questions = LoadQuestions(context, options);
+  const auto questions = LoadQuestions(context, options, [&](const Query& query) {
+    return !absl::IsNotFound(Attempt(options.state, roster, query).Signed().status());
+  });
   if (!questions.ok()) return context.Fail(questions.status());
   const auto lock =
       options.offline || options.estimate ? llm::Descriptor() : LockLedger(options.state);
   if (!lock.ok()) return context.Fail(lock.status());
+  if (!options.html.empty() && !CanReplace(options.html)) {
+    return context.Fail(ExitCode::kUsage, Concat("--html: cannot write ", options.html,
+                                                 "; name a file in a writable folder"));
+  }
   Run run(roster, options, options.grader);
   if (absl::Status loaded = run.Load(*questions); !loaded.ok()) return context.Fail(loaded);
   if (options.offline && run.rounds().empty()) {
@@ -247,7 +253,8 @@ void AddRunOptions(CLI::App* command, EvaluateOptions& options) {
   command->add_option(
       "--state", options.state,
       "Folder for the proofs, from which a later run continues (default: FILE.evaluation)");
-  command->add_flag("--retry-failed", options.retry_failed, "Ask again if the stored round failed");
+  command->add_flag("--retry-failed", options.retry_failed,
+                    "Ask again if the stored round failed, or a member failed in it");
   auto* check =
       command->add_flag("--check", options.check, "Print how the rows are read, and do not ask");
   auto* estimate =

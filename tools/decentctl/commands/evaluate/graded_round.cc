@@ -2,6 +2,7 @@
 
 #include <poll.h>
 
+#include <algorithm>
 #include <csignal>
 #include <utility>
 #include <variant>
@@ -13,7 +14,9 @@
 #include "node/proof/causes.h"
 #include "node/proof/delivery.h"
 #include "node/report/json.h"
+#include "node/report/selection_json.h"
 #include "node/text/text.h"
+#include "tools/evaluation/final_result.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -45,7 +48,38 @@ absl::StatusOr<std::string> OutputOf(const std::string& command, std::string inp
   return InvalidArgument(child.Failure(), ": ", LastOneLine(child.error_text(), 300));
 }
 
+Contribution ContributionOf(const CheckedBundle& bundle, NodeIndex member, Phase phase) {
+  Contribution out{member, phase};
+  const Propose* propose = ProposalOf(bundle, phase, member);
+  if (propose == nullptr) {
+    out.absence = "late or unreachable";
+    out.failed = bundle.query.wait_for_all && !bundle.verdict.unjudged();
+  } else if (const auto* answer = std::get_if<Answer>(&propose->payload)) {
+    out.model = answer->model;
+  } else if (const auto* sheet = std::get_if<Sheet>(&propose->payload)) {
+    out.model = sheet->scorer.substr(0, sheet->scorer.rfind(' '));  // "MODEL PROMPT"
+  } else {
+    const auto& abstain = std::get<Abstain>(propose->payload);
+    out.absence = abstain.detail.empty() ? "abstained" : abstain.detail;
+    out.failed = abstain.reason != AbstainReason::kNotConfigured;
+  }
+  return out;
+}
+
+// For a grader that names no result.
+Grade WithOwnVote(bool right, const Reference& reference, const Answer& answer) {
+  const std::string identity = ResultOf(answer.text, answer.tool_calls).Hex().substr(0, 16);
+  if (!answer.tool_calls.empty()) return {right, identity};
+  const std::string vote = reference.options.empty() ? MarkedVote(answer.text)
+                                                     : FinalChoice(answer.text, reference.options);
+  return {right, vote.empty() ? identity : vote, /*comparable=*/!vote.empty()};
+}
+
 }  // namespace
+
+bool GradedRound::disturbed() const {
+  return !trial.decided || std::ranges::any_of(contributions, &Contribution::failed);
+}
 
 absl::StatusOr<Grade> RunGrader(const std::string& command, const Question& question,
                                 const Answer& answer) {
@@ -64,11 +98,9 @@ absl::StatusOr<Grade> RunGrader(const std::string& command, const Question& ques
                            R"(expected true, false or {"right": true, "result": "..."}, found ')",
                            OneLine(*output, 100), "'");
   }
-  Grade grade{right == true || right == 1,
-              ResultOf(answer.text, answer.tool_calls).Hex().substr(0, 16)};
-  if (!result.is_null())
-    grade.result = result.is_string() ? result.get<std::string>() : Dump(result);
-  return grade;
+  const bool is_right = right == true || right == 1;
+  if (result.is_null()) return WithOwnVote(is_right, question.reference, answer);
+  return Grade{is_right, result.is_string() ? result.get<std::string>() : Dump(result)};
 }
 
 absl::StatusOr<GradedRound> GradeRound(const Question& question, const CheckedBundle& bundle,
@@ -94,6 +126,15 @@ absl::StatusOr<GradedRound> GradeRound(const Question& question, const CheckedBu
   }
   trial.input.round = bundle.round;
   out.failure = trial.decided ? WhyWithheld(bundle) : WhyFailed(bundle);
+  for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
+    bundle.roster.panel(phase).ForEach([&](NodeIndex member) {
+      if (WasAsked(bundle, phase, member))
+        out.contributions.push_back(ContributionOf(bundle, member, phase));
+    });
+  }
+  Json panels;
+  AddPanels(bundle, panels);
+  out.judges_share_model = panels["independent_judges"] == false;
   return out;
 }
 

@@ -13,6 +13,15 @@
 
 namespace decentd::evaluation {
 
+// An answer or a score sheet that the round expected from a member.
+struct Contribution {
+  NodeIndex member;
+  Phase phase;
+  std::string model{};
+  std::string absence{};  // why it is missing, or empty
+  bool failed = false;    // a repetition could supply it
+};
+
 struct GradedRound {
   const Question* question = nullptr;
   Trial trial{};
@@ -21,7 +30,10 @@ struct GradedRound {
   std::string failure{};  // why the client receives no answer, or empty
   Bill bill{};
   std::optional<double> seconds{};
+  std::vector<Contribution> contributions{};
+  bool judges_share_model = false;
 
+  bool disturbed() const;  // the round failed, or a member failed in it
   bool right() const { return failure.empty() && trial.grades[*winner].right; }
 };
 

@@ -52,7 +52,6 @@ absl::Status Run::Load(const std::vector<Question>& questions) {
 
 absl::Status Run::Load(const Question& question) {
   Attempt attempt(options_.state, roster_, question.query);
-  bool wanted = true;
   for (;; attempt = attempt.Next()) {
     const absl::StatusOr<CheckedBundle> proof = attempt.Proof(roster_);
     if (absl::IsNotFound(proof.status())) break;
@@ -60,13 +59,20 @@ absl::Status Run::Load(const Question& question) {
     absl::StatusOr<GradedRound> round = GradeRound(question, *proof, grader_);
     if (!round.ok()) return round.status();
     round->seconds = attempt.Seconds();
-    budget_.Add(round->bill, round->trial.decided);
-    wanted = options_.retry_failed && !round->trial.decided;
-    rounds_[&question] = *std::move(round);
+    budget_.Add(*proof, /*stored=*/true);
+    Keep(*std::move(round));
   }
+  const auto kept = rounds_.find(&question);
+  const bool wanted = kept == rounds_.end() || (options_.retry_failed && kept->second.disturbed());
   const bool begun = attempt.Signed().ok();
   if (wanted || begun) tasks_.push_back({&question, attempt, begun});
   return absl::OkStatus();
+}
+
+// A repetition that fails does not replace a decided round.
+void Run::Keep(GradedRound round) {
+  GradedRound& kept = rounds_[round.question];
+  if (round.winner || !kept.winner) kept = std::move(round);
 }
 
 std::optional<Run::Task> Run::NextTask() {
@@ -138,14 +144,14 @@ std::optional<Stop> Run::Finish(const Task& task, const CheckedBundle& proof, co
   absl::StatusOr<GradedRound> graded =
       saved.ok() ? GradeRound(*task.question, proof, grader_) : saved;
   const std::lock_guard lock(mutex_);
-  budget_.Add(BillOf(proof), proof.aggregate.has_value());
+  budget_.Add(proof, /*stored=*/false);
   if (!graded.ok()) return Stop{ExitCode::kError, MessageOf(graded.status())};
   graded->seconds = seconds;
-  const GradedRound& round = rounds_[task.question] = *std::move(graded);
-  failed_in_a_row_ = round.trial.decided ? 0 : failed_in_a_row_ + 1;
+  Keep(*graded);
+  failed_in_a_row_ = graded->trial.decided ? 0 : failed_in_a_row_ + 1;
   if (failed_in_a_row_ < kMaxFailedInARow) return std::nullopt;
   return Stop{ExitCode::kFailedAsAgreed,
-              Concat(failed_in_a_row_, " consecutive rounds failed (", round.failure,
+              Concat(failed_in_a_row_, " consecutive rounds failed (", graded->failure,
                      "); correct the cause, and add --retry-failed")};
 }
 

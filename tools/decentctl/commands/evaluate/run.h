@@ -59,6 +59,7 @@ class Run {
  private:
   bool halted() const { return stop_ && stop_->halts; }
   absl::Status Load(const Question& question);
+  void Keep(GradedRound round);
   std::optional<Task> NextTask();
   std::variant<CheckedBundle, Stop> ProofOf(const Task& task, const Asker& asker,
                                             const Progress& progress);

@@ -7,6 +7,7 @@
 #include "node/report/json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -68,7 +69,7 @@ Conclusion Against(const Alternative& other, const std::string& words) {
             absl::StrFormat(
                 "This sample shows no difference between the council and %s. The council could be "
                 "%.1f points better or %.1f worse.",
-                words, -100 * gap.low, 100 * gap.high)};
+                words, 100 * std::abs(gap.low), 100 * std::abs(gap.high))};
   }
   const std::string how = gap.Below(0) ? "better" : "worse";
   return {"council_" + how, other.name,
@@ -84,17 +85,20 @@ void ConcludeOnMembers(Results& results) {
   const auto like_chance = [](const Estimate& accuracy, double chance) {
     return accuracy.questions >= kMinForDoubt && !accuracy.Above(chance);
   };
-  Sample guesses;
-  for (const GradedRound* round : results.rounds) {
-    const size_t options = round->question->reference.options.size();
-    guesses.push_back(options == 0 ? 0 : 1 / static_cast<double>(options));
-  }
   add(!analysis.strongest.empty(), "strongest_member", analysis.strongest,
       " answers better than each other member.");
   add(!analysis.weakest.empty(), "weakest_member", analysis.weakest,
       " answers worse than each other member.");
   for (const Alternative& member : analysis.members) {
-    add(Mean(guesses) > 0 && like_chance(member.accuracy, Mean(guesses)), "answers_like_chance",
+    Sample right, guesses;
+    for (const GradedRound* round : results.rounds) {
+      const auto own = round->trial.AnswerOf(*results.roster.FindName(member.name));
+      if (!own) continue;
+      const size_t options = round->question->reference.options.size();
+      right.push_back(round->trial.grades[*own].right);
+      guesses.push_back(options == 0 ? 0 : 1 / static_cast<double>(options));
+    }
+    add(Mean(guesses) > 0 && like_chance(Share(right), Mean(guesses)), "answers_like_chance",
         member.name, "'s answers are not measurably better than guesses.");
   }
   for (const JudgeQuality& judge : analysis.judges) {
@@ -110,13 +114,48 @@ void ConcludeOnMembers(Results& results) {
   }
 }
 
+void CountAttendance(Results& results) {
+  for (const GradedRound* round : results.rounds) {
+    for (const Contribution& one : round->contributions) {
+      Attendance& sum = results.attendance[{results.roster.node(one.member).name, one.phase}];
+      if (!one.model.empty()) sum.models.insert(PrintableLine(one.model));
+      if (one.absence.empty()) continue;
+      ++sum.missing;
+      if (!sum.failed) sum.cause = PrintableLine(OneLine(one.absence, 120));
+      sum.failed |= one.failed;
+    }
+  }
+}
+
+void ConcludeOnAttendance(Results& results) {
+  for (const auto& [key, sum] : results.attendance) {
+    const std::string& name = key.first;
+    const bool answers = key.second == Phase::kAnswer;
+    const std::string what = Concat(name, answers ? "'s answers" : "'s score sheets");
+    if (sum.missing > 0) {
+      results.conclusions.push_back(
+          {answers ? "missing_answers" : "missing_sheets", name,
+           Concat(what, " are missing in ", FormatCount(sum.missing, "round"), " (", sum.cause,
+                  ").", answers ? " Its accuracy counts them as wrong." : "",
+                  sum.failed ? " --retry-failed repeats these rounds." : "")});
+    }
+    if (sum.models.size() > 1) {
+      results.conclusions.push_back(
+          {"mixed_models", name,
+           Concat(what, " come from several models: ", Join(sum.models, ", "),
+                  ". After a change of model, name a new --state.")});
+    }
+  }
+}
+
 // Circumstances that change the meaning of the figures.
 void ConcludeOnRounds(Results& results) {
-  size_t failed = 0, unjudged = 0, missing = 0, unread = 0, cut = 0, unpriced = 0;
+  size_t failed = 0, unjudged = 0, shared = 0, reused = 0, unread = 0, cut = 0, unpriced = 0;
   for (const GradedRound* round : results.rounds) {
     failed += !round->failure.empty();
     unjudged += round->trial.decided && round->trial.input.sheets.empty();
-    missing += results.analysis.members.size() - round->answers.size();
+    shared += round->judges_share_model;
+    reused += round->question->other_instruction;
     unpriced += results.spent.any_cost && !round->bill.cost_known;
     for (const Grade& grade : round->trial.grades) unread += !grade.right && grade.result.empty();
     for (const Answer& answer : round->answers) cut += answer.finish_reason == "length";
@@ -131,7 +170,13 @@ void ConcludeOnRounds(Results& results) {
       "They count as wrong for the council.");
   add(unjudged, "unjudged_rounds", "Rounds without judges",
       "Tables that need scores leave them out.");
-  add(missing, "missing_answers", "Missing answers", "They count as wrong for their members.");
+  add(results.rounds.size() - results.analysis.plurality.accuracy.questions, "plurality_unknown",
+      "Rounds in which plurality is unknown",
+      "Plurality leaves them out. Let the grader print a \"result\" for each answer.");
+  add(shared, "judges_not_independent", "Rounds in which judges share a model",
+      "These judges are not independent, and can make the same mistake.");
+  add(reused, "other_instruction", "Stored rounds with the instruction of another grading",
+      "To ask them again, name a new --state.");
   add(unread, "unreadable_answers", "Answers without a recognised result", "They count as wrong.");
   add(cut, "cut_answers", "Answers that reached the token limit", "They are graded as they are.");
   add(unpriced, "incomplete_costs", "Rounds with an unreported cost",
@@ -179,10 +224,13 @@ void Summarise(Results& results) {
   const auto best = std::ranges::max_element(analysis.members, {},
                                              [](const auto& one) { return one.accuracy.value; });
   if (!trials.empty() && best != analysis.members.end()) {
-    results.conclusions = {Against(*best, "its best member, " + best->name),
-                           Against(analysis.plurality, "plurality")};
+    results.conclusions = {Against(*best, "its best member, " + best->name)};
   }
+  if (analysis.plurality.accuracy.questions > 0)
+    results.conclusions.push_back(Against(analysis.plurality, "plurality"));
+  CountAttendance(results);
   ConcludeOnMembers(results);
+  ConcludeOnAttendance(results);
   ConcludeOnRounds(results);
 }
 
@@ -202,6 +250,13 @@ Json ResultsAsJson(const Results& results) {
   json.update(Json(results.analysis));
   for (size_t i = 0; i < results.efforts.size(); ++i) {
     (i == 0 ? json["council"] : json["members"][i - 1]).update(EffortJson(results.efforts[i]));
+  }
+  for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
+    for (Json& member : json[phase == Phase::kAnswer ? "members" : "judges"]) {
+      const auto found = results.attendance.find({member["name"].get<std::string>(), phase});
+      member["models"] =
+          found == results.attendance.end() ? Json::array() : Json(found->second.models);
+    }
   }
   json["rounds"] = Json::array();
   for (const GradedRound* round : results.rounds)

@@ -1,8 +1,11 @@
 // The results of an evaluation, and their three forms of output. Pure.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "nlohmann/json.hpp"
@@ -25,6 +28,14 @@ struct Effort {
   std::optional<double> median_seconds{}, p95_seconds{};
 };
 
+// Of one member's answers, or of its score sheets. The texts are printable.
+struct Attendance {
+  std::set<std::string> models{};
+  size_t missing = 0;
+  std::string cause{};  // of one absence
+  bool failed = false;
+};
+
 struct Results {
   const Roster& roster;
   std::string file;
@@ -33,10 +44,11 @@ struct Results {
   Bill spent;  // also for rounds that were repeated
   Analysis analysis{};
   std::vector<Effort> efforts{};  // the council, then the members of the analysis
+  std::map<std::pair<std::string, Phase>, Attendance> attendance{};  // by member
   std::vector<Conclusion> conclusions{};
 };
 
-// Computes the last three members from the others.
+// Computes the last four members from the others.
 void Summarise(Results& results);
 
 nlohmann::ordered_json ResultsAsJson(const Results& results);

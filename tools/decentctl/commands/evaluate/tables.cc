@@ -68,6 +68,17 @@ Table EffortTable(const std::vector<Effort>& efforts) {
   return table;
 }
 
+Table ModelTable(const Results& results) {
+  Table table{"Models", "As the members report them.", {"", "answers", "scores"}};
+  for (const auto& [key, sum] : results.attendance) {
+    if (sum.models.empty()) continue;
+    if (table.lines.empty() || table.lines.back().cells[0] != key.first)
+      table.lines.push_back({{key.first, "-", "-"}});
+    table.lines.back().cells[key.second == Phase::kAnswer ? 1 : 2] = Join(sum.models, ", ");
+  }
+  return table;
+}
+
 Table JudgeTable(const std::vector<JudgeQuality>& judges) {
   Table table{"Judges",
               "On questions with a right and a wrong answer. A tie counts half. A fair judge "
@@ -99,6 +110,7 @@ std::vector<Table> TablesOf(const Results& results) {
   std::vector<Table> tables = {
       AccuracyTable(a),
       EffortTable(results.efforts),
+      ModelTable(results),
       JudgeTable(a.judges),
       Compared("Without one member", "The same rounds without this member's answer and scores.",
                a.without),

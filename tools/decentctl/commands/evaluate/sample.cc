@@ -1,0 +1,33 @@
+#include "tools/decentctl/commands/evaluate/sample.h"
+
+#include <map>
+#include <utility>
+
+#include "tools/decentctl/commands/evaluate/default_grading.h"
+
+namespace decentd::evaluation {
+
+void KeepStoredInstruction(Question& question, const StoredTest& is_stored) {
+  if (!question.reference.options.empty() || is_stored(question.query)) return;
+  for (const auto& [name, grading] : GradingsByName()) {
+    Query other = question.WithInstruction(InstructionFor({grading}));
+    if (!is_stored(other)) continue;
+    question.query = std::move(other);
+    question.other_instruction = true;
+    return;
+  }
+}
+
+void DrawSample(std::vector<Question>& questions, size_t limit, const StoredTest& is_stored) {
+  std::multimap<std::pair<bool, Digest>, Question> sorted;
+  for (Question& question : questions) {
+    const std::pair rank(!is_stored(question.query), Sha256(question.reference.question));
+    sorted.emplace(rank, std::move(question));
+  }
+  questions.clear();
+  for (auto& [rank, question] : sorted) {
+    if (limit == 0 || questions.size() < limit) questions.push_back(std::move(question));
+  }
+}
+
+}  // namespace decentd::evaluation
