@@ -39,6 +39,7 @@ TEST(UpMembers, AnyPrintableNameReachesTheServerUnchanged) {
   for (int i = 0; i < 200; ++i) {
     std::string name = pieces[random() % (pieces.size() - 1)];
     while (random() % 4 != 0) name += pieces[random() % pieces.size()];
+    if (name.find_first_of(", ", name.find("openai/")) != name.npos) continue;  // can be a list
     const auto members = MembersOf({name + "@http://host/v1"});
     ASSERT_EQ(members.ok(), name.find('\n') == name.npos) << name << members.status();
     if (!members.ok()) continue;

@@ -10,6 +10,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import time
 import unittest
 
 import small_model
@@ -148,6 +149,8 @@ class Up(unittest.TestCase):
         rejected(USAGE, "NAME@URL", "openai/x@127.0.0.1:9")
         rejected(USAGE, "NAME@URL", "openai/x@localhost/v1")
         rejected(USAGE, "model 1", ",".join(THREE))
+        for separator, first in itertools.product(" ,", (THREE[0], urls[0], "scripted")):
+            rejected(USAGE, "model 1", first + separator + urls[1])
         rejected(USAGE, "model 2", THREE[0], "x@http://me:secret-word@127.0.0.1:9")
         rejected(USAGE, "32", *["scripted"] * 33)
         rejected(USAGE, "--dir", *THREE, "--dir", "")
@@ -193,6 +196,75 @@ class Up(unittest.TestCase):
         report = home.up(other, "ollama/Fake:latest", THREE[0], "--reuse-keys")
         self.assertEqual((report["roster_epoch"], report["withstands"]["models"]), (2, 0))
         self.assertEqual(config.with_name("node.yaml.1").read_text(), edited)
+
+    def test_a_key_stays_with_its_server_across_other_lists(self):
+        home = self.home
+        one, other = (f"fake@{server.url_of(0)}" for server in home.servers[:2])
+        for variable in "DECENTD_API_KEY", "DECENTD_API_KEY_1":
+            key = {variable: "secret-a"}
+            for model in one, "scripted":
+                home.up(model, **key)
+                self.assertIn(variable, home.run("up", other, expect=CONFIGURATION, **key).stderr)
+        self.assertEqual(home.servers[1].requests, [])
+        home.up(other, "--reuse-keys", **key)
+        home.up("scripted")
+        home.up(other, **key)
+
+    def test_a_wrong_key_is_reported_at_a_restart(self):
+        home = self.home
+        (pid,) = pids(home.up(THREE[0]))
+        self.assertEqual(home.run("up").stderr, "")
+        self.assertIn("warning: alice", home.run("up", OPENAI_API_KEY="none").stderr)
+        self.assertEqual(secrets_of(pid), [KEYS["OPENAI_API_KEY"]])
+        home.run("down")
+        for status in 401, 400:
+            home.servers[0].fail(0, ANSWER, "API key not valid", status)
+            for models in [], THREE[:1]:
+                home.run("up", *models, expect=CONFIGURATION)
+        self.assertEqual(home.daemons(), set())
+
+    def test_a_silent_model_does_not_delay_a_restart(self):
+        home = self.home
+        home.up(THREE[0])
+        home.run("down")
+        home.servers[0].hold(0, ANSWER)
+        began = time.monotonic()
+        self.assertIn(f"warning: {THREE[0]}", home.run("up").stderr)
+        self.assertLess(time.monotonic() - began, 50)  # a new model has 60 s
+
+    def test_an_edited_roster_applies_and_earlier_proofs_verify(self):
+        home = self.home
+        roster = pathlib.Path(home.up(*THREE)["roster"])
+        steps = [(1, 1, [], 2), (2, 7, [], 7), (7, 7, THREE[:1], 8), (8, 9, THREE, 10)]
+        for seconds, (before, written, models, after) in enumerate(steps, 30):
+            home.ask("--save", f"proof{before}")
+            if before == 1:
+                home.run("down")
+            edit(roster, f"patience_min: {seconds}s", f"patience_min: {seconds + 1}s")
+            edit(roster, f"epoch: {before}", f"epoch: {written}")
+            report = home.up(*models)
+            self.assertEqual((report["roster_epoch"], home.up()), (after, report))
+        for epoch, *_ in steps:
+            self.assertEqual(home.json("verify", f"proof{epoch}")["roster_epoch"], epoch)
+
+    def test_models_with_paths_as_names(self):
+        url = self.home.servers[0].url_of(0)
+        for form, faulty in ("/my m/{}/", 1), ("/m/{}/model.gguf", 1), ("/{}/llama.gguf", 0):
+            report = self.home.up(*(f"{form.format(name)}@{url}" for name in "abc"), "--no-test")
+            self.assertEqual(report["withstands"]["models"], faulty, form)
+
+    def test_advice_names_the_folder_of_the_last_council(self):
+        home = self.home
+        self.addCleanup(home.run, "down", "--dir", "other")
+        option = f"--dir '{home.up('scripted', '--dir', 'other')['directory']}'"
+        self.assertIn(f"down {option}", home.run("down", expect=CONFIGURATION).stderr)
+        home.council.mkdir(parents=True)
+        self.assertIn(f"down {option}", home.run("down").stderr)
+        home.run("down", "--dir", "other")
+        for command in ["ask", "Why?"], ["status"], ["rounds", "ls"]:
+            self.assertIn(f"up {option}", home.run(*command, expect=5).stderr)
+        elsewhere = home.run("status", "--node", f"127.0.0.1:{home.base + 305}", expect=5)
+        self.assertNotIn(option, elsewhere.stderr)
 
     def test_stale_pid_files_harm_no_other_process(self):
         home = self.home

@@ -9,6 +9,7 @@
 #include "node/config/files.h"
 #include "node/config/node_config.h"
 #include "node/config/roster_file.h"
+#include "tools/decentctl/commands/up/folder.h"
 
 namespace decentd {
 namespace {
@@ -135,7 +136,9 @@ absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
 }
 
 ExitCode FailOfCouncil(const absl::Status& status, const Context& context) {
-  if (IsUnreachable(status)) return context.Fail(ExitCode::kUnreachable, status);
+  if (IsUnreachable(status)) {
+    return context.Fail(ExitCode::kUnreachable, up::WithAdviceToStart(MessageOf(status)));
+  }
   switch (status.code()) {
     case absl::StatusCode::kNotFound:
       return context.Fail(ExitCode::kNotFound, status);

@@ -9,6 +9,7 @@
 #include "node/proof/delivery.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/ask_cost.h"
+#include "tools/decentctl/commands/up/folder.h"
 #include "tools/decentctl/passphrase.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/live_view.h"
@@ -71,7 +72,7 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure) {
     case FetchFailure::Kind::kRefused:
       return {ExitCode::kRefused, "all reachable nodes rejected the question: " + reason};
     case FetchFailure::Kind::kUnreachable:
-      return {ExitCode::kUnreachable, "no node is reachable: " + reason};
+      return {ExitCode::kUnreachable, up::WithAdviceToStart("no node is reachable: " + reason)};
     case FetchFailure::Kind::kGivenUp:
       return {ExitCode::kGivenUp, reason + "; ask the question again"};
     case FetchFailure::Kind::kTimedOut:

@@ -27,8 +27,6 @@ constexpr const char* kQuestion = "What is the capital of France? Answer in one 
 constexpr const char* kRight = "The capital of France is Paris.";
 constexpr const char* kAbsurd = "The capital of France is a green seven that sings on Tuesdays.";
 
-// The first call can load the model. An unreachable server should not delay the check for a phase.
-constexpr milliseconds kFirstReply{60'000};
 constexpr size_t kQuestionWords = 3'000;        // a conversation with some history
 constexpr uint32_t kUsualAnswerTokens = 1'024;  // if max_tokens is not set
 
@@ -98,8 +96,8 @@ uint32_t AnswerTokens(const NodeConfig& config) {
 class Examination {
  public:
   Examination(Models& models, const NodeConfig& config, const Roster& roster,
-              std::ostream& progress)
-      : models_(models), config_(config), roster_(roster), progress_(progress) {}
+              std::ostream& progress, milliseconds limit)
+      : models_(models), config_(config), roster_(roster), progress_(progress), limit_(limit) {}
 
   Findings Try() {
     if ((!config_.answer_model || AskAnswer()) && config_.judge_model) AskJudge();
@@ -141,7 +139,7 @@ class Examination {
   bool AskAnswer() {
     const auto reply = Ask<Answer>(1, [&](size_t, AnswerDone done) {
       AnswerRequest request{MakeRound(0), Asking(kQuestion)};
-      request.schedule.time_limit = std::min(kFirstReply, TimeLimit(roster_.parameters().answer));
+      request.schedule.time_limit = std::min(limit_, TimeLimit(roster_.parameters().answer));
       models_.Answer(std::move(request), std::move(done));
     });
     if (const auto* abstain = std::get_if<Abstain>(&reply[0].result)) {
@@ -161,7 +159,7 @@ class Examination {
                            {{NodeIndex{0}, Sha256(kRight), kRight},
                             {NodeIndex{1}, Sha256(kAbsurd), kAbsurd}},
                            roster_.parameters().criteria};
-      request.schedule.time_limit = std::min(kFirstReply, TimeLimit(roster_.parameters().sheet));
+      request.schedule.time_limit = std::min(limit_, TimeLimit(roster_.parameters().sheet));
       models_.Judge(std::move(request), std::move(done));
     });
     if (const auto* abstain = std::get_if<Abstain>(&reply[0].result)) {
@@ -239,11 +237,12 @@ class Examination {
   const NodeConfig& config_;
   const Roster& roster_;
   std::ostream& progress_;
+  const milliseconds limit_;  // for the short calls
   Findings findings_;
 };
 
 Findings Examine(const NodeConfig& config, const Roster& roster, std::ostream& progress,
-                 Findings (Examination::*run)()) {
+                 milliseconds limit, Findings (Examination::*run)()) {
   absl::StatusOr<llm::ModelsConfig> models_config = MakeModelsConfig(config, ProcessEnvironment());
   if (models_config.ok()) models_config->waits_for_servers = false;
   const absl::StatusOr<std::unique_ptr<Models>> models =
@@ -252,18 +251,18 @@ Findings Examine(const NodeConfig& config, const Roster& roster, std::ostream& p
     return {{State::kFailure, "models", std::string(models.status().message()),
              "correct 'models' in node.yaml"}};
   }
-  return (Examination(**models, config, roster, progress).*run)();
+  return (Examination(**models, config, roster, progress, limit).*run)();
 }
 
 }  // namespace
 
 Findings AskModels(const NodeConfig& config, const Roster& roster, std::ostream& progress) {
-  return Examine(config, roster, progress, &Examination::Run);
+  return Examine(config, roster, progress, kFirstReply, &Examination::Run);
 }
 
-Findings TryModels(const NodeConfig& config, const Roster& roster) {
+Findings TryModels(const NodeConfig& config, const Roster& roster, milliseconds limit) {
   std::ostream silent(nullptr);
-  return Examine(config, roster, silent, &Examination::Try);
+  return Examine(config, roster, silent, limit, &Examination::Try);
 }
 
 }  // namespace decentd::doctor

@@ -84,7 +84,8 @@ absl::Status SetOwners(const Site& site, size_t nodes) {
   struct stat user {};
   absl::Status status = absl::ErrnoToStatus(stat(site.common.c_str(), &user) == 0 ? 0 : errno,
                                             "cannot read /council");
-  for (const fs::path& path : {site.RosterFile(), site.CompleteFile(), site.common / "client"}) {
+  for (const fs::path& path :
+       {site.RosterFile(), site.AppliedRosterFile(), site.CompleteFile(), site.common / "client"}) {
     status.Update(GiveAway(path, user.st_uid, user.st_gid));
   }
   for (size_t i = 0; i < nodes; ++i) {

@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "absl/strings/str_split.h"
 #include "node/config/providers.h"
 #include "node/config/units.h"
 #include "node/config/yaml_document.h"
@@ -35,8 +36,22 @@ absl::Status UnknownForm(const std::string& argument) {
                          Join(providers, ", "));
 }
 
+// A server's own name for a model can contain spaces and commas, so a separator alone is no list.
+bool IsList(const std::string& argument) {
+  std::vector<std::string> words = absl::StrSplit(LowerCase(argument), absl::ByAnyChar(",; \t\n"));
+  words.pop_back();
+  return std::ranges::any_of(words, [](const std::string& word) {
+    return word == "scripted" || word.starts_with("local/") || ContainsAny(word, {"@http"}) ||
+           ProviderOfModel(word) != nullptr;
+  });
+}
+
 absl::StatusOr<Member> ParseMember(const std::string& argument, const Site& site,
                                    const Environment& environment) {
+  if (IsList(argument)) {
+    return InvalidArgument(
+        "found a comma, semicolon or space; pass each model as a separate argument");
+  }
   const std::string lower = LowerCase(argument);
   if (lower == "scripted") return Member{Member::Kind::kScripted};
   for (size_t i = 0; i < kLocalModels.size(); ++i) {
@@ -53,9 +68,6 @@ absl::StatusOr<Member> ParseMember(const std::string& argument, const Site& site
     if (!ContainsAny(argument, {"/@"}) &&
         argument.find_first_of(":./", argument.find('@')) != argument.npos)
       return UnknownForm(argument);
-    if (ContainsAny(argument, {",", " "})) {
-      return InvalidArgument("found a comma or a space; pass each model as a separate argument");
-    }
     member = {Member::Kind::kProvider, argument, ProviderUrl(*provider, environment),
               provider->key_env};
   } else {

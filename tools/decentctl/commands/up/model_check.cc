@@ -1,6 +1,7 @@
 #include "tools/decentctl/commands/up/model_check.h"
 
 #include <algorithm>
+#include <chrono>
 #include <future>
 #include <set>
 #include <string>
@@ -12,6 +13,13 @@
 
 namespace decentd::up {
 namespace {
+
+constexpr std::chrono::seconds kReplyAtRestart{3};
+
+// Each rejection of a key in rejection_table.cc has advice that names the setting.
+bool IsRejectedKey(const doctor::Finding& finding) {
+  return ContainsAny(finding.detail, {"HTTP 401", "api_key_env"});
+}
 
 absl::Status OneError(const std::set<std::string>& problems) {
   if (problems.empty()) return absl::OkStatus();
@@ -41,15 +49,18 @@ absl::Status CheckModelKeys(const std::vector<NodeConfig>& nodes) {
 }
 
 absl::Status TestModels(const std::vector<NodeConfig>& nodes, const Roster& roster,
-                        const Context& context) {
+                        const Context& context, ModelTest test) {
+  const bool restart = test == ModelTest::kRestart;
+  const std::chrono::milliseconds limit = restart ? kReplyAtRestart : doctor::kFirstReply;
   std::vector<std::string> labels;
   std::vector<std::future<doctor::Findings>> tests;
   for (auto node = nodes.begin(); node != nodes.end(); ++node) {
     const auto is_equal = [&](const NodeConfig& other) { return HaveEqualServers(*node, other); };
     if (ServersOf(*node).empty() || std::any_of(nodes.begin(), node, is_equal)) continue;
     labels.push_back(PrintableLine(ModelLabel(*node)));
-    tests.push_back(std::async(std::launch::async,
-                               [node, &roster] { return doctor::TryModels(*node, roster); }));
+    tests.push_back(std::async(std::launch::async, [node, &roster, limit] {
+      return doctor::TryModels(*node, roster, limit);
+    }));
   }
   if (!tests.empty()) context.err << "Testing " << Join(labels, ", ") << " ..." << std::endl;
   std::set<std::string> problems;
@@ -62,7 +73,14 @@ absl::Status TestModels(const std::vector<NodeConfig>& nodes, const Roster& rost
       }
       if (finding.state == doctor::State::kWarning) context.Warn(text);
       if (finding.state != doctor::State::kFailure) continue;
-      problems.insert(text);
+      if (!restart) {
+        problems.insert(text);
+      } else if (IsRejectedKey(finding)) {
+        problems.insert(text + ". To start anyway, add --no-test");
+      } else {
+        context.Warn(Concat(text, ". This test waits only ", kReplyAtRestart.count(),
+                            " s, and the node starts anyway"));
+      }
       break;
     }
   }

@@ -10,12 +10,19 @@
 
 namespace decentd::up {
 
+enum class ModelTest {
+  kFirstUse,
+  // An outage of one provider must not prevent or delay a restart. The test is short, and only a
+  // rejected API key is an error.
+  kRestart,
+};
+
 // Both functions return FAILED_PRECONDITION with one line for each failing model.
 
 // Whether all API keys are available. Sends no request.
 absl::Status CheckModelKeys(const std::vector<NodeConfig>& nodes);
 // Tests the different models behind HTTP concurrently, and prints the warnings.
 absl::Status TestModels(const std::vector<NodeConfig>& nodes, const Roster& roster,
-                        const Context& context);
+                        const Context& context, ModelTest test = ModelTest::kFirstUse);
 
 }  // namespace decentd::up

@@ -118,6 +118,10 @@ class Planner {
     if (Exists(site_.CompleteFile())) {
       absl::StatusOr<Roster> stored = LoadRoster(site_.RosterFile());
       if (!stored.ok()) return stored.status();
+      absl::StatusOr<Roster> applied =
+          Exists(site_.AppliedRosterFile()) ? LoadRoster(site_.AppliedRosterFile()) : stored;
+      if (!applied.ok()) return applied.status();
+      if (applied->cluster_id() != stored->cluster_id()) replaced_.push_back(*std::move(applied));
       entries_ = stored->nodes();
       stored_ = *std::move(stored);
     } else if (Exists(site_.Config(0)) || Exists(site_.Folder(0) / "identity.binding")) {
@@ -140,8 +144,15 @@ class Planner {
     if (const std::string problem = Roster::Problem(entries_, parameters); !problem.empty()) {
       return InvalidArgument(site_.RosterFile().string(), ": ", problem);
     }
-    const Roster roster((stored_ ? stored_->epoch() : 0) + new_epoch_, entries_, parameters);
-    if (new_epoch_ || moved_) PlanRosterFiles(roster);
+    uint32_t epoch = stored_ ? stored_->epoch() : 1;
+    // Nodes can have adopted an edited roster only if the operator has raised its epoch.
+    if (stored_ && new_epoch_ && (replaced_.empty() || replaced_.back().epoch() < epoch)) {
+      replaced_.push_back(*stored_);
+    }
+    if (!replaced_.empty()) epoch = std::max(epoch, replaced_.back().epoch() + 1);
+    const Roster roster(epoch, entries_, parameters);
+    if (!stored_ || !replaced_.empty() || moved_) PlanRosterFiles(roster);
+    Write(site_.AppliedRosterFile(), RenderRoster(roster));
     if (absl::Status status = PlanClient(); !status.ok()) return status;
     Write(site_.CompleteFile(), "");
     return Plan{roster, std::move(nodes_), std::move(keys_), std::move(files_)};
@@ -259,7 +270,7 @@ class Planner {
       if (!loaded.ok()) return loaded.status();
       client = std::move(loaded->config);
       const bool other_port = site_.containers && client.nodes != ClientAddresses();
-      if (!new_epoch_ && !moved_ && !other_port) return absl::OkStatus();
+      if (replaced_.empty() && !moved_ && !other_port) return absl::OkStatus();
     } else {
       client.roster = site_.client.parent_path() == site_.common ? "../roster.yaml" : "roster.yaml";
       if (!site_.secrets.empty()) client.api_key_file = "../secrets/api_key";
@@ -267,10 +278,10 @@ class Planner {
       if (!Exists(key)) keys_.push_back({key, NewEd25519Signer()});
     }
     client.nodes = ClientAddresses();
-    if (stored_ && new_epoch_) {
-      const std::string name = Concat(kEarlierRosters, "/", stored_->epoch(), ".yaml");
+    for (const Roster& earlier : replaced_) {
+      const std::string name = Concat(kEarlierRosters, "/", earlier.epoch(), ".yaml");
       client.earlier_rosters.push_back(name);
-      Write(site_.client / name, RenderRoster(*stored_));
+      Write(site_.client / name, RenderRoster(earlier));
     }
     Write(site_.ClientFile(), RenderClientConfig(client));
     return absl::OkStatus();
@@ -280,6 +291,7 @@ class Planner {
   const bool moved_;  // to another port base
   bool new_epoch_ = false;
   std::optional<Roster> stored_;
+  std::vector<Roster> replaced_;  // ascending by epoch
   std::vector<RosterNode> entries_;
   std::vector<PlannedNode> nodes_;
   std::vector<PlannedKey> keys_;

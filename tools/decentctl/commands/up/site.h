@@ -42,6 +42,8 @@ struct Site {
   fs::path Folder(size_t node) const { return nodes / Concat("node", node + 1); }
   fs::path Config(size_t node) const { return Folder(node) / "node.yaml"; }
   fs::path RosterFile() const { return common / "roster.yaml"; }
+  // A copy from the last start. It reveals edits, and still verifies the earlier proofs.
+  fs::path AppliedRosterFile() const { return common / "roster.applied"; }
   fs::path ClientFile() const { return client / "client.yaml"; }
   fs::path CompleteFile() const { return common / "complete"; }  // exists if a council exists
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <string_view>
 #include <vector>
 
 #include "tools/decentctl/view/terminal_text.h"
@@ -11,12 +12,27 @@
 namespace decentd::up {
 namespace {
 
-// Providers offer the same model under names with different prefixes.
+// Whether different models have a file or folder with this name, such as "model-q4.gguf".
+bool IsCommonName(std::string_view name) {
+  constexpr std::string_view kWords[] = {"checkpoint", "consolidated", "final",  "ggml",   "gguf",
+                                         "hf",         "latest",       "main",   "merged", "model",
+                                         "pytorch",    "snapshots",    "weights"};
+  return std::ranges::count(kWords, name.substr(0, name.find_first_of(".-_"))) > 0;
+}
+
+// Providers offer the same model under names with different prefixes, and servers in different
+// folders. Empty for a witness.
 std::string WeightsOf(const NodeConfig& config) {
-  std::string name = LowerCase(ModelLabel(config));
-  name.erase(0, name.rfind('/') + 1);
-  if (name.ends_with(":latest")) name.erase(name.rfind(':'));
   const auto servers = ServersOf(config);
+  std::string label = LowerCase(ModelLabel(config));
+  std::vector<std::string_view> parts = Split(label, '/');
+  std::erase(parts, "");
+  if (parts.empty()) return label;
+  auto first = parts.end() - 1;
+  while (first != parts.begin() && IsCommonName(*first)) --first;
+  parts.erase(parts.begin(), first);
+  std::string name = Join(parts, "/");
+  if (name.ends_with(":latest")) name.erase(name.rfind(':'));
   return name == "default" && !servers.empty() ? servers.front()->url : name;
 }
 

@@ -8,12 +8,12 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/str_replace.h"
 #include "node/config/client_config.h"
 #include "node/config/providers.h"
 #include "tools/cluster/find_program.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/commands/up/folder.h"
+#include "tools/decentctl/commands/up/key_servers.h"
 #include "tools/decentctl/commands/up/model_check.h"
 #include "tools/decentctl/commands/up/processes.h"
 #include "tools/decentctl/commands/up/summary.h"
@@ -28,28 +28,6 @@ struct UpArguments {
   int port_base = 0;  // 0: the stored one
   bool no_test = false, reuse_keys = false, json = false;
 };
-
-absl::StatusOr<fs::path> CouncilFolder(const UpArguments& arguments) {
-  fs::path folder = arguments.directory;
-  if (folder.empty()) {
-    folder = UserDirectory(ProcessEnvironment(), "XDG_DATA_HOME", ".local/share");
-    if (folder.empty()) return InvalidArgument("found no home folder; set --dir");
-    folder /= "quickstart";
-  }
-  std::error_code error;
-  fs::path whole = fs::absolute(folder, error);
-  if (!error) whole = fs::weakly_canonical(whole, error);
-  if (error) return InvalidArgument("cannot use ", folder.string(), ": ", error.message());
-  return (whole / "").parent_path();
-}
-
-std::string ShellWord(const std::string& text) {
-  const bool plain = std::ranges::all_of(text, [](char c) {
-    return absl::ascii_isalnum(c) || c == '/' || c == '.' || c == '-' || c == '_';
-  });
-  return plain ? text
-               : Concat("'", PrintableText(absl::StrReplaceAll(text, {{"'", "'\\''"}})), "'");
-}
 
 // Returns whether commands without --config now use this client. A client.yaml of the user has
 // priority.
@@ -85,13 +63,14 @@ class Starter {
     const auto members = ParseMembers(use_default ? DefaultModels() : arguments_.models, site_,
                                       ProcessEnvironment());
     if (!members.ok()) return context_.Fail(ExitCode::kUsage, members.status());
-    const absl::StatusOr<Plan> plan = MakePlan(site_, *members);
+    absl::StatusOr<Plan> plan = MakePlan(site_, *members);
     status = plan.ok() ? Check(*plan) : plan.status();
     if (lock_ == nullptr && (status.ok() || Exists(processes_.folder))) {
       status.Update(Lock());
       if (lock_ != nullptr && Exists(site_.nodes)) return Run();  // another command was faster
     }
 
+    if (status.ok() && !plan->files.empty()) plan->files.push_back(KeyServers(site_).Record());
     if (status.ok()) status = CommitPlan(*plan, *lock_);
     if (status.ok()) status = FinishChange();
     for (size_t i = 0; status.ok() && i < plan->nodes.size(); ++i) {
@@ -128,31 +107,38 @@ class Starter {
            (!arguments_.models.empty() && processes_.HasOtherKeys(node, plan.nodes[node].config));
   }
 
-  // After a change of the list's order, a numbered variable can contain another server's key.
-  absl::Status CheckReceiver(size_t node, const NodeConfig& next) const {
-    const absl::StatusOr<LoadedNodeConfig> stored = LoadNodeConfig(site_.Config(node));
-    if (arguments_.reuse_keys || !stored.ok()) return absl::OkStatus();
-    const auto before = ServersOf(stored->config), after = ServersOf(next);
-    const std::string variable = Concat(kSharedKey, "_", node + 1);
-    if (before.empty() || after.empty() || before[0]->api_key_env != variable ||
-        after[0]->api_key_env != variable ||
-        AuthorityOf(before[0]->url) == AuthorityOf(after[0]->url)) {
-      return absl::OkStatus();
+  absl::Status CheckReceivers(const Plan& plan) const {
+    const std::string moves = KeyServers(site_).Moves(plan);
+    if (moves.empty()) return absl::OkStatus();
+    if (!arguments_.reuse_keys) {
+      return InvalidArgument(moves,
+                             "; unset it, or add --reuse-keys if it contains this server's key");
     }
-    return InvalidArgument(variable, " was the key for ", AuthorityOf(before[0]->url),
-                           ", and would now go to ", AuthorityOf(after[0]->url),
-                           "; unset it, or add --reuse-keys if it contains this server's key");
+    context_.Warn(moves);
+    return absl::OkStatus();
+  }
+
+  // Without a list, the variable can be meant for the council's clients, such as
+  // OPENAI_API_KEY=none.
+  void WarnOfUnusedKey(size_t node, const NodeConfig& config) const {
+    if (!processes_.HasOtherKeys(node, config)) return;
+    context_.Warn(Concat(config.name,
+                         " keeps its API key, which differs from the one in your environment; to "
+                         "replace it, repeat the list of models, or first run ",
+                         Down()));
   }
 
   // Does not change the council. The checks that cost no money come first.
   absl::Status Check(const Plan& plan) const {
-    absl::Status status;
+    absl::Status status = CheckReceivers(plan);
     std::vector<NodeConfig> starting, changed, unchanged;
     for (size_t i = 0; i < plan.nodes.size(); ++i) {
-      if (!NeedsStart(plan, i)) continue;
       const PlannedNode& node = plan.nodes[i];
+      if (!NeedsStart(plan, i)) {
+        WarnOfUnusedKey(i, node.config);
+        continue;
+      }
       starting.push_back(node.config);
-      status.Update(CheckReceiver(i, node.config));
       if (arguments_.no_test || UsesLocalModel(node.config, site_)) continue;
       const bool other_keys = processes_.Node(i).Pid() && processes_.HasOtherKeys(i, node.config);
       (node.new_model || node.new_key || other_keys ? changed : unchanged).push_back(node.config);
@@ -160,20 +146,14 @@ class Starter {
     if (status.ok()) status = CheckModelKeys(starting);
     if (status.ok()) status = processes_.CheckPorts(plan, site_);
     if (status.ok()) status = TestModels(changed, plan.roster, context_);
+    if (status.ok()) status = TestModels(unchanged, plan.roster, context_, ModelTest::kRestart);
     if (!status.ok()) return status;
-    // An outage of one provider must not prevent the restart of an existing council.
-    status = TestModels(unchanged, plan.roster, context_);
-    if (!status.ok()) context_.Warn(MessageOf(status));
     std::set<size_t> local = LocalModelsOf(plan, site_);
     std::erase_if(local, [&](size_t model) { return processes_.Model(model).Pid().has_value(); });
     return InstallLocalModels(local, context_.err);
   }
 
-  std::string Down() const {
-    return Concat("decentctl down", CouncilFolder({}).value_or("") == processes_.folder
-                                        ? ""
-                                        : " --dir " + ShellWord(processes_.folder));
-  }
+  std::string Down() const { return CommandFor("down", processes_.folder); }
 
   static std::string UrlOf(const PlannedNode& node) {
     return Concat(node.config.http.tls_key.empty() ? "http://" : "https://",
@@ -223,22 +203,30 @@ class Starter {
 };
 
 ExitCode RunUp(const UpArguments& arguments, const Context& context) {
-  const absl::StatusOr<fs::path> folder = CouncilFolder(arguments);
+  const absl::StatusOr<fs::path> folder = CouncilFolder(arguments.directory);
   return folder.ok() ? Starter(arguments, *folder, context).Run() : context.Fail(folder.status());
 }
 
+bool RunsIn(const fs::path& folder) {
+  return std::ranges::any_of(Processes{folder}.All(),
+                             [](const auto& one) { return one.Pid().has_value(); });
+}
+
 ExitCode RunDown(const UpArguments& arguments, const Context& context) {
-  const absl::StatusOr<fs::path> folder = CouncilFolder(arguments);
+  const absl::StatusOr<fs::path> folder = CouncilFolder(arguments.directory);
   if (!folder.ok()) return context.Fail(folder.status());
+  const fs::path last = LastFolder();
+  if (!last.empty() && !RunsIn(*folder) && RunsIn(last)) {
+    context.Warn("a council runs in another folder; to stop it, run " + CommandFor("down", last));
+  }
   if (!Exists(*folder)) {
     return context.Fail(ExitCode::kConfiguration,
                         Concat("no council in ", ShellWord(*folder), "; set --dir as for 'up'"));
   }
   const auto lock = LockedFolder::Open(*folder, context.err);
   if (!lock.ok()) return context.Fail(lock.status());
-  const std::vector<BackgroundProcess> all = Processes{*folder}.All();
-  const bool ran = std::ranges::any_of(all, [](const auto& one) { return one.Pid().has_value(); });
-  if (absl::Status status = StopProcesses(all); !status.ok()) {
+  const bool ran = RunsIn(*folder);
+  if (absl::Status status = StopProcesses(Processes{*folder}.All()); !status.ok()) {
     return context.Fail(ExitCode::kError, status);
   }
   context.out << (ran ? "Stopped the council" : "No node was running") << ". All files remain in "
@@ -287,7 +275,7 @@ void AddUpCommands(CLI::App& app, Context& context) {
       ->check(CLI::Range(1024, 65000));
   start->add_flag("--no-test", arguments->no_test, "Do not send test requests to the models");
   start->add_flag("--reuse-keys", arguments->reuse_keys,
-                  "Send DECENTD_API_KEY_N to another server than before");
+                  "Send DECENTD_API_KEY or DECENTD_API_KEY_N to another server than before");
   start->add_option("--bin", arguments->bin, "Folder of decentd (default: near this program)");
   AddJsonFlag(start, arguments->json);
   SetExamples(start, {"decentctl up openai/MODEL anthropic/MODEL ollama/MODEL",

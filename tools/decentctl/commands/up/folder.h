@@ -1,0 +1,23 @@
+// Finds the folder of a council, and names it in advice.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+#include "tools/decentctl/commands/up/site.h"
+
+namespace decentd::up {
+
+// The absolute path for --dir. An empty one selects the default.
+absl::StatusOr<fs::path> CouncilFolder(fs::path folder);
+// The folder of the last `up`, or an empty path.
+fs::path LastFolder();
+
+std::string ShellWord(const std::string& text);
+// Such as "decentctl down --dir /tmp/council".
+std::string CommandFor(std::string_view verb, const fs::path& folder);
+// Adds the command that starts the council of the last `up`, if `error` names one of its nodes.
+std::string WithAdviceToStart(const std::string& error);
+
+}  // namespace decentd::up
