@@ -1,5 +1,5 @@
 # The council of deploy/compose: containers from deploy/compose.yaml. Source this file; it uses
-# say.sh, council.sh and the caller's variables.
+# say.sh, council.sh, folder.sh and the caller's variables.
 #
 #   $dir/settings          the options of the last run
 #   $dir/compose.env       the settings of docker-compose
@@ -274,7 +274,10 @@ show_status() {
 
 # Deletes only the files of these scripts, because $dir can contain others.
 remove_files() {
-  rm -rf "${dir:?}"/{secrets,client,run,logs,rounds} \
-    "$dir"/{settings,compose.env,compose.more.yaml,roster.yaml,complete,unfinished} \
-    "$dir"/decentd.pending{,.next}
+  if has_any complete unfinished secrets/alice_passphrase; then
+    rm -rf "${dir:?}"/{secrets,client,roster.yaml,roster.applied,complete,unfinished} \
+      "$dir"/rounds/*.bundle
+  fi
+  rm -f "$dir"/{compose.env,compose.more.yaml}
+  remove_leftovers
 }

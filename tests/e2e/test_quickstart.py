@@ -47,14 +47,15 @@ class Quickstart(unittest.TestCase):
         self.url = f"http://127.0.0.1:{self.base + HTTP_PORTS[0]}"
         self.addCleanup(self.run_it, "stop", expect=None)
 
-    def run_it(self, *arguments, expect=0, root=ROOT):
+    def run_it(self, *arguments, expect=0, root=ROOT, script="quickstart", **variables):
         """Runs deploy/quickstart from another directory, and returns its output and errors."""
         proxy = DEAD_PROXY if root == ROOT else {}  # release 31b3fe3 uses it for loopback
         done = subprocess.run(
-            [root / "deploy" / "quickstart", *arguments, "--dir", self.directory],
+            [root / "deploy" / script, *arguments, "--dir", self.directory],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
             timeout=5 * PATIENCE_SECONDS, check=False, cwd="/",
-            env={**os.environ, **proxy, "XDG_CONFIG_HOME": str(self.directory.parent)})
+            env={**os.environ, **proxy, "XDG_CONFIG_HOME": str(self.directory.parent),
+                 **variables})
         if expect is not None:
             self.assertEqual(done.returncode, expect, done.stdout)
         return done.stdout
@@ -179,6 +180,41 @@ class Quickstart(unittest.TestCase):
         self.assertIn(str(port), output)
         self.assertIn(str(os.getpid()), output)
         self.assertFalse((self.directory / "nodes").exists())
+        self.run_it("clean")
+        self.assertFalse(self.directory.exists())
+
+    def test_clean_keeps_the_files_of_others(self):
+        self.directory = self.directory.with_name("project")
+        (self.programs / "docker").write_text('#!/bin/sh\n[ "$2" != inspect ]\n')
+        (self.programs / "docker").chmod(0o755)
+        path = f"{self.programs}:{os.environ['PATH']}"
+
+        def create(*names, text=""):
+            for name in names:
+                (self.directory / name).parent.mkdir(parents=True, exist_ok=True)
+                (self.directory / name).write_text(text)
+
+        create("logs/a.log", "nodes/a", "run/a", "secrets/a", "client/a", "settings", text="mine")
+        before = set(self.directory.rglob("*"))
+        self.start(expect=1)
+        for script, stop in ("quickstart", "stop"), ("compose", "down"):
+            for command in stop, "clean":
+                self.run_it(command, script=script, expect=1, PATH=path)
+            create("lock", "logs/build.log")  # of a failed start
+            self.run_it("clean", script=script, PATH=path)
+            self.assertEqual(set(self.directory.rglob("*")), before)
+        shutil.rmtree(self.directory)
+        create("lock", "complete", "roster.applied", "secrets/api_key", "rounds/a.bundle")
+        self.run_it("clean", script="compose", PATH=path)
+        self.assertFalse(self.directory.exists())
+
+    def test_the_key_follows_the_only_url(self):
+        for _ in range(2):
+            url = self.enterContext(FakeModel()).url_of(0)
+            output = self.run_it("--no-install", "--no-question", "--bin", self.programs,
+                                 "--port-base", str(self.base), "--model", url,
+                                 "--model-name", "fake-0", DECENTD_API_KEY="secret")
+        self.assertIn("warning: DECENTD_API_KEY", output)
 
     def test_stop_does_not_end_another_process_with_a_stored_pid(self):
         other = subprocess.Popen(["sleep", "1000"])
