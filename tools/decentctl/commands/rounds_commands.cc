@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/report/json.h"
 #include "node/config/files.h"
+#include "node/core/candidates.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/compat/fields.h"
@@ -26,13 +27,17 @@ struct RoundsOptions : OnlineOptions {
 };
 
 std::string WinnerOf(const RoundSummary& round, const Roster* roster) {
+  if (round.winner && IsCandidate(*round.winner)) {
+    return absl::StrCat("answer ", CandidatePosition(*round.winner) + 1);
+  }
   return round.winner ? RoundProgress(roster).NodeName(*round.winner) : "-";
 }
 
 // The API's object with the winner's name from the trusted roster.
 Json ToJson(const RoundSummary& round, const Roster* roster) {
   Json json = ToJson(round);
-  json["winner"] = round.winner ? Json(WinnerOf(round, roster)) : Json();
+  // As in release 0.1, the first answer of a judgement is "node 128".
+  json["winner"] = round.winner ? Json(RoundProgress(roster).NodeName(*round.winner)) : Json();
   AddOldSummaryFields(json);
   return json;
 }
@@ -137,6 +142,21 @@ std::variant<FetchedBundle, ExitCode> Fetch(const Context& context, const Rounds
                    PrintableLine(reported->waiting_for)));
 }
 
+std::string ContentOf(const ChatMessage& message) {
+  std::string text;
+  size_t from = 0;
+  for (const Image& image : message.images) {
+    absl::StrAppend(&text, message.content.substr(from, image.position - from), "[picture: ",
+                    image.media_type, ", ", FormatBytes(image.bytes.size()), "]");
+    from = image.position;
+  }
+  text += message.content.substr(from);
+  for (const ToolCall& call : message.tool_calls) {
+    absl::StrAppend(&text, text.empty() ? "" : "\n", "calls ", call.name, " ", call.arguments);
+  }
+  return PrintableText(text);
+}
+
 ExitCode Show(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   const auto fetched = Fetch(context, options, setup, /*show=*/true);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
@@ -148,7 +168,7 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
     return ExitCodeOf(bundle);
   }
   for (const ChatMessage& message : bundle.query.messages) {
-    context.out << PrintableLine(message.role) << ": " << PrintableText(message.content) << "\n\n";
+    context.out << PrintableLine(message.role) << ": " << ContentOf(message) << "\n\n";
   }
   if (const std::string answers = DescribeAnswers(bundle); !answers.empty()) {
     context.out << answers << "\n";
