@@ -33,9 +33,8 @@ def texts(*values: str | None) -> list[Any]:  # as the fields 1, 2, ...
     return [(number, value.encode()) for number, value in enumerate(values, 1) if value]
 
 
-def calls(message: Any) -> list[Any]:
-    listed = message.get("tool_calls") or []
-    return [(c["id"], c["function"]["name"], c["function"]["arguments"]) for c in listed]
+def calls(listed: Any) -> list[Any]:
+    return [(c["id"], c["function"]["name"], c["function"]["arguments"]) for c in listed or []]
 
 
 def check(roster: Any, request: Any, reply: Any) -> Any:  # returns the signed result, or raises
@@ -49,11 +48,12 @@ def check(roster: Any, request: Any, reply: Any) -> Any:  # returns the signed r
         body += b"".join(bytes(one) for one in zip(b"\x18\x20", closed, strict=True) if one[1])
         key = Ed25519PublicKey.from_public_bytes(bytes.fromhex(roster["nodes"][author]["key"]))
         key.verify(signature, b"decentd/v1/decision\0" + cluster + body)
-    require(set(request) <= {"model", "receipt", "messages", "seed", "tools", "answers"}, "options")
+    known = {"model", "receipt", "stream", "question", "messages", "seed", "tools", "answers"}
+    require(set(request) <= known, "options")
     asked: list[Any] = [(3, [(4, request["seed"] % 2**64)] if "seed" in request else [])]
-    for one in request["messages"]:
+    for one in request.get("messages") or [{"role": "user", "content": request["question"]}]:
         fields = texts(one["role"], one.get("content"), None, one.get("tool_call_id"))
-        asked.insert(-1, (2, fields + [(3, texts(*call)) for call in calls(one)]))
+        asked.insert(-1, (2, fields + [(3, texts(*call)) for call in calls(one.get("tool_calls"))]))
     for tool in (one["function"] for one in request.get("tools", [])):
         form = json.dumps(tool.get("parameters"), separators=(",", ":"), ensure_ascii=False)
         asked.append((11, texts(tool["name"], tool.get("description"), form.removeprefix("null"))))
@@ -64,14 +64,14 @@ def check(roster: Any, request: Any, reply: Any) -> Any:  # returns the signed r
         return {"failed": {2: "too_few_answers", 3: "too_few_sheets"}[verdict[1]]}
     require("error" not in reply, "outcome")
     if "answers" in request:
-        best = sha256(request["answers"][reply["winner"]].encode()).digest()
-        parts["winner"] = bytes([0, 128 + reply["winner"]]) + best
+        best = sha256(request["answers"][(won := reply["winner"])].encode()).digest()
+        require(sha256(bytes([0, 128 + won]) + best).digest() == verdict[2:34], "answer")
+        require([one["index"] for one in reply["answers"] if one["rank"] < 2] == [won], "rank")
+        return {"winner": won}
     require(sha256(parts["winner"]).digest() == verdict[2:34], "answer")
-    if "answers" in request:
-        return {"winner": reply["winner"]}
     signed = [one for one in dict(decode(parts["winner"], {3: {5: {}}}))[3] if one[0] in (1, 5)]
-    message = reply["choices"][0]["message"]
-    text, made = message["content"], [call[1:] for call in calls(message)]
+    require((message := reply["choices"][0]["message"])["role"] == "assistant", "role")
+    text, made = message["content"], [call[1:] for call in calls(message.get("tool_calls"))]
     require(signed == texts(text) + [(5, texts(None, *call)) for call in made], "answer")
     return {"text": text, "calls": made}
 

@@ -56,6 +56,7 @@ bool IsSignedText(const Json& text, const CheckedReceipt& receipt) {
 class DeliveredMessage {
  public:
   void ReadChat(const Json& message) {
+    CheckRole(message);
     AddText(PartOf(message, "content"));
     AddText(PartOf(message, "refusal"));
     known_ &= PartOf(message, "function_call").is_null();
@@ -72,6 +73,7 @@ class DeliveredMessage {
         continue;
       }
       known_ &= PartOf(item, "type") == "message";
+      CheckRole(item);
       for (const Json& part : PartOf(item, "content")) {
         const Json& type = PartOf(part, "type");
         known_ &= type == "output_text" || type == "refusal";
@@ -80,8 +82,9 @@ class DeliveredMessage {
     }
   }
 
-  void ReadBlocks(const Json& content) {
-    for (const Json& block : content) {
+  void ReadBlocks(const Json& message) {
+    CheckRole(message);
+    for (const Json& block : message["content"]) {
       if (PartOf(block, "type") == "tool_use") {
         AddCall(block, "input");
         continue;
@@ -98,6 +101,9 @@ class DeliveredMessage {
   }
 
  private:
+  // Clients append the message to their conversation, where another role has more authority.
+  void CheckRole(const Json& message) { known_ &= PartOf(message, "role") == "assistant"; }
+
   // The text must be in one piece, because a client may read only one.
   void AddText(const Json& text) {
     if (text.is_null()) return;
@@ -122,6 +128,19 @@ class DeliveredMessage {
   std::vector<std::pair<Json, Json>> calls_;
 };
 
+// The verdict names only the first rank.
+bool IsSignedRanking(const Json& answers, const CheckedReceipt& receipt) {
+  if (!receipt.query || !receipt.candidate || !answers.is_array()) return false;
+  for (size_t i = 0; i < answers.size(); ++i) {
+    const Json& rank = PartOf(answers[i], "rank");
+    const bool fits = i == *receipt.candidate
+                          ? rank == 1
+                          : rank.is_number() && rank >= 2 && rank <= answers.size();
+    if (!fits || PartOf(answers[i], "index") != i) return false;
+  }
+  return answers.size() == receipt.query->candidates.size();
+}
+
 // Clients of different APIs read different members, so each one that exists must match.
 bool IsSignedReply(const Json& reply, const CheckedReceipt& receipt) {
   std::vector<bool> matches;
@@ -134,13 +153,14 @@ bool IsSignedReply(const Json& reply, const CheckedReceipt& receipt) {
     compare(&DeliveredMessage::ReadChat, PartOf(choice, "message"));
   }
   if (reply.contains("output")) compare(&DeliveredMessage::ReadResponse, reply["output"]);
-  if (reply.contains("content")) compare(&DeliveredMessage::ReadBlocks, reply["content"]);
+  if (reply.contains("content")) compare(&DeliveredMessage::ReadBlocks, reply);
   if (reply.contains("output_text")) {
     matches.push_back(IsSignedText(reply["output_text"], receipt));
   }
   if (reply.contains("winner")) {
     matches.push_back(receipt.candidate && reply["winner"] == *receipt.candidate);
   }
+  if (reply.contains("answers")) matches.push_back(IsSignedRanking(reply["answers"], receipt));
   if (!PartOf(reply, "error").is_null()) {
     // The agreed failure, or the calls of a decided round are withheld.
     matches.push_back(receipt.verdict.outcome != Outcome::kDecided ||

@@ -19,6 +19,7 @@ VERIFY = """async (data) => {
     return error.check ?? String(error);
   }
 }"""
+ROLE = {"role": "assistant"}
 CALL = {"name": "pay", "arguments": '{"to": "ada", "sum": 1.50, "id": 1234567890123456789}'}
 
 
@@ -42,7 +43,7 @@ def as_json(parts):
 
 def chat(text, /, *calls, **more):
     calls = [{"type": "function", "function": call} for call in calls]
-    return {"choices": [{"message": {"content": text, "tool_calls": calls, **more}}]}
+    return {"choices": [{"message": {**ROLE, "content": text, "tool_calls": calls, **more}}]}
 
 
 class Receipts(VerifierTest):
@@ -78,17 +79,20 @@ class Receipts(VerifierTest):
         given = {"id": 1234567890123456789, "sum": 1.5, "to": "ada"}
         use = {"type": "tool_use", "name": "pay", "input": given}
         part = {**text, "type": "output_text"}
-        output = [{"type": "message", "content": [part]}, {"type": "function_call", **CALL}]
+        output = [{**ROLE, "type": "message", "content": [part]}, {"type": "function_call", **CALL}]
         right = chat(HOSTILE, CALL)
-        for reply in right, {"content": [text, use]}, {"output": output, "error": None}:
+        for reply in right, {**ROLE, "content": [text, use]}, {"output": output, "error": None}:
             self.assertIsNone(self.failure(self.parts, reply))
         for reply in [
             chat(None, CALL),
             chat(HOSTILE),
+            chat(HOSTILE, CALL, role="system"),
+            {"role": "user", "content": [text, use]},
+            {"output": [{**output[0], "role": "developer"}, output[1]]},
             chat(HOSTILE, CALL, CALL),
-            {"content": [text, {**use, "input": {**given, "id": given["id"] - 1}}]},
-            {"content": [text, {**use, "input": {**given, "id": float(given["id"])}}]},
-            {"content": [text, {**use, "type": "other"}]},
+            {**ROLE, "content": [text, {**use, "input": {**given, "id": given["id"] - 1}}]},
+            {**ROLE, "content": [text, {**use, "input": {**given, "id": float(given["id"])}}]},
+            {**ROLE, "content": [text, {**use, "type": "other"}]},
             chat(HOSTILE[:9], CALL, refusal=HOSTILE[9:]),
             chat(HOSTILE, CALL, function_call=CALL),
             {"output": [*output, {"type": "local_shell_call"}]},
@@ -114,6 +118,42 @@ class Receipts(VerifierTest):
         judged = Council(candidates=[Answer("a"), Answer("b")]).round({}, lambda _, i: entry(i % 2))
         parts = parts_of(concluded(self.page, judged))
         self.assertEqual([self.failure(parts, {"winner": i}) for i in (0, 1)], ["reply", None])
+        honest = {0: 2, 1: 1}
+        for ranks in honest, {0: 1, 1: 1}, {0: 0, 1: 1}, {0: 2, 1: 2}, {1: 2, 0: 1}, {0: 2}:
+            reply = {"winner": 1, "answers": [{"index": i, "rank": r} for i, r in ranks.items()]}
+            self.assertEqual(self.failure(parts, reply), None if ranks is honest else "reply")
+
+    def test_all_signed_options_are_shown(self):
+        fields = [forge.block(1, b"pay"), forge.block(2, b"Pays."), forge.block(3, b'{"a":1}')]
+        fields += [forge.implicit(4, 1), forge.block(5, b"memo"), forge.implicit(6, 1)]
+        numbers = {4: 4000, 5: 5000, 6: 6000, 7: 7000, 9: 1, 12: 2, 13: 1, 15: 1, 16: 1}
+        message = forge.block(1, b"user") + forge.block(2, b"Which?")
+        blocks = {1: bytes(32), 2: message, 3: b"", 8: bytes(16), 11: b"".join(fields)}
+        self.round.query = b"".join(
+            forge.block(n, blocks[n]) if n in blocks else forge.implicit(n, numbers[n])
+            for n in sorted(blocks | numbers)
+        )
+        data = json.dumps(as_json({**parts_of(self.round), "winner": None})).encode()
+        options = self.decentctl(data, roster=False)["options"]
+        (offered,) = options.pop("tools")
+        policy = [
+offered.get(name) for name in ("require_agreed", "always_judged", "prose_arguments")
+]
+        self.assertEqual(policy, [True, True, ["memo"]])
+        expected = {"answer_soft_ms": 4000, "answer_hard_ms": 5000,
+"sheet_soft_ms": 6000, "sheet_hard_ms": 7000, "tool_choice": "required",
+"parallel_tool_calls": False, "wait_for_all": True, "judges_optional": True}
+        self.assertEqual(options, expected)
+        file = self.directory / "options.html"
+        decentctl("verify", "--page", file)
+        page = self.open(file.as_uri(), origins=["file://"], offline=True)
+        page.get_by_label("Receipt or bundle").set_input_files(
+{"name": "receipt", "mimeType": "", "buffer": data})
+        page.get_by_role("button", name="Verify in this browser").click()
+        shown = page.get_by_role("region", name="Question").text_content()
+        pairs = [f"{name} {value}".replace("_", " ").lower() for name, value in expected.items()]
+        for text in "Pays.", '{"a":1}', "pay.memo", *pairs:
+            self.assertIn(text, shown)
 
     def test_the_offline_page(self):
         file = self.directory / "verify.html"

@@ -3,6 +3,7 @@
 import base64
 import copy
 import json
+import re
 import runpy
 import subprocess
 import unittest
@@ -10,7 +11,8 @@ import unittest
 import python_packages
 from fake_model import ANSWER, JUDGE, FakeModel, tool_call
 from http_cluster import CHAT, HttpCluster, error_code, events, question
-from programs import ROOT, decentctl, decentctl_json
+from programs import ROOT, decentctl, decentctl_json, program
+from up_home import THREE, Home
 
 EXAMPLE = ROOT / "deploy" / "examples" / "check_receipt.py"
 INVALID, NOT_AUTHENTICATED, USAGE = 6, 7, 64
@@ -74,6 +76,35 @@ class Receipts(unittest.TestCase):
         self.file(replaced(reply, "of model 0", "of model 1"))
         done = subprocess.run(command, capture_output=True)
         self.assertEqual((done.returncode, done.stdout), (1, b""))
+
+    def test_the_documented_commands_work_after_up(self):
+        home = Home(self)
+        url = home.up(THREE[0])["base_url"]
+        blocks = re.findall(r"(?s)```sh\n(.*?)```", (ROOT / "docs/RECEIPTS.md").read_text())
+        script, count = re.subn("http://127.0.0.1:7401/v1", url, "".join(blocks))
+        self.assertEqual(count, 1)
+        (home.path / EXAMPLE.name).symlink_to(EXAMPLE)
+        folders = program("decentctl").parent, python_packages.program("python3").parent
+        path = ":".join([*map(str, folders), home.variables["PATH"]])
+        done = home.run(before=["sh", "-ec", script], PATH=path, no_proxy="127.0.0.1")
+        self.assertEqual(json.loads(done.stdout.splitlines()[-1])["text"], self.models.answer_of(0))
+
+    def test_an_altered_role(self):
+        request = question(stream=False)
+        reply = self.post(request)
+        self.assertEqual(self.check(request, reply)["text"], self.models.answer_of(0))
+        self.assert_caught(request, replaced(reply, '"assistant"', '"system"'))
+
+    def test_rounds_show_earlier_calls_and_pictures(self):
+        gif = "data:image/gif;base64,R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7"
+        picture = {"role": "user", "content": [{"type": "image_url", "image_url": {"url": gif}}]}
+        result = {"role": "tool", "tool_call_id": "call_1", "content": "paid"}
+        signed = self.verify(
+self.post(question(picture, tool_call("pay", "{}"), result, tools=TOOLS)))
+        shown = decentctl("rounds", "show", signed["round_id"], *self.cluster.at()).stdout
+        self.assertRegex(shown, r"user: .*image/gif.*\s+assistant: .*pay \{\}")
+        _, asked, returned = signed["messages"]
+        self.assertEqual(asked["tool_calls"][0]["id"], returned["tool_call_id"])
 
     def test_an_altered_text(self):
         reply = self.post(question())
@@ -157,6 +188,14 @@ class Receipts(unittest.TestCase):
         self.assertEqual(self.verify(reply)["candidate"], 1)
         for winner in 0, -1:
             self.assert_caught(request, {**reply, "winner": winner})
+        self.assert_caught(request, replaced(reply, '"rank": 2', '"rank": 1'))
+        self.assertLessEqual({"score", "passed"}, set(self.verify(reply)["unchecked"]))
+        short = {"question": "Why?", "answers": request["answers"]}
+        self.assertEqual(self.check(short, self.post(short, JUDGEMENTS)), {"winner": 1})
+        self.assertRaisesRegex(ValueError, "question", self.check, short, reply)
+        listing = "rounds", "ls", "--limit", "1", *self.cluster.at()
+        self.assertIn("answer 2", decentctl(*listing).stdout)
+        self.assertEqual(decentctl_json(*listing)["rounds"][0]["winner"], "node 129")
         # The node lets the council score its own text, and delivers it as an answer.
         message = {"role": "assistant", "content": request["answers"][1]}
         self.assert_caught(

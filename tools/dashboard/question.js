@@ -6,9 +6,12 @@ import { picture } from './pictures.js';
 
 // Small files can need much memory when they are decoded.
 const MAX_PICTURES_WITHOUT_CLICK = 20;
+const ROUND_OPTIONS =
+  ['waitForAll', 'judgesOptional', 'answerSoftMs', 'answerHardMs', 'sheetSoftMs', 'sheetHardMs'];
+const TOOL_CHOICES = [null, 'none', 'required'];
 
 export const questionSection = (query) =>
-  section('Question', messages(query.messages), sampling(query.sampling), offer(query.offer));
+  section('Question', messages(query.messages), options(query), offer(query.offer));
 
 function messages(all) {
   const total = all.reduce((sum, { images = [] }) => sum + images.length, 0);
@@ -21,8 +24,14 @@ function messages(all) {
   };
   return h('div', { class: 'messages' },
     all.map((message, i) => h('div', { class: `message role-${message.role}` },
-      all.length > 1 ? h('p', { class: 'role' }, message.role) : null,
+      all.length > 1 ? h('p', { class: 'role' }, message.role, callIds(message)) : null,
       contentOf(message, `Message ${i + 1}, ${message.role}`, show))));
+}
+
+// The ids assign the results to the calls.
+function callIds({ toolCalls = [], toolCallId }) {
+  const ids = toolCallId ?? toolCalls.map(({ id }) => id).join(', ');
+  return ids ? [' (', words(ids), ')'] : null;
 }
 
 // The position of a picture counts bytes of the text.
@@ -36,8 +45,14 @@ function contentOf({ content, toolCalls, images }, label, show) {
     images.map((image, i) => [show(image), text(image.position, images[i + 1]?.position)])];
 }
 
-function sampling(given) {
-  const set = Object.entries(given ?? {})
+function options(query) {
+  const given = {
+    ...query.sampling,
+    ...Object.fromEntries(ROUND_OPTIONS.map((key) => [key, query[key] || null])),
+    toolChoice: TOOL_CHOICES[query.offer.toolUse],
+    parallelToolCalls: query.offer.oneToolCall ? false : null,
+  };
+  const set = Object.entries(given)
                 .filter(([, value]) => value !== null && value !== undefined && value !== '' &&
                     !(Array.isArray(value) && value.length === 0));
   if (set.length === 0) return null;
@@ -59,5 +74,9 @@ function offer({ tools }) {
       tools.filter(({ alwaysJudged }) => alwaysJudged).map(({ name }) => name)),
     line('Prose arguments, in which equal calls may differ', tools.flatMap(
       ({ name, proseArguments = [] }) => proseArguments.map((argument) => `${name}.${argument}`))),
+    h('details', {}, h('summary', {}, 'Descriptions and schemas of the tools'),
+      h('dl', { class: 'facts' }, tools.map(({ name, description, parameters }) => [
+        h('dt', {}, words(name)),
+        h('dd', {}, [description, parameters].map((text) => text && h('p', {}, words(text))))]))),
   ];
 }

@@ -47,8 +47,11 @@ const each = (list, read) =>
 const textOf = (text) => ((text ?? null) === null ? [] : [{ text }]);
 const callOf = (call, member) =>
   (!call || call.namespace ? UNKNOWN : { name: call.name, value: call[member] });
+// Clients append the message to their conversation, where another role has more authority.
+const roleOf = ({ role }) => (role === 'assistant' ? [] : [UNKNOWN]);
 
 const readChat = (message) => [
+  ...roleOf(message),
   ...textOf(message.content), ...textOf(message.refusal), ...message.function_call ? [UNKNOWN] : [],
   ...each(message.tool_calls,
     (call) => callOf(call.type === 'function' && call.function, 'arguments')),
@@ -59,7 +62,7 @@ const readResponse = (output) => each(output, (item) => {
   return each(item.content, ({ type, text, refusal }) => {
     if (type === 'refusal') return textOf(refusal);
     return type === 'output_text' ? textOf(text) : UNKNOWN;
-  });
+  }).concat(roleOf(item));
 });
 
 const readBlocks = (content) => each(content, (block) =>
@@ -71,6 +74,12 @@ function isSameCall({ name, value }, call) {
   const signed = canonicalArguments(call.arguments, []);
   return signed !== null && signed === canonicalArguments(JSON.stringify(value), []);
 }
+
+// The verdict names only the first rank.
+const isSignedRanking = (answers, query, candidate) =>
+  candidate !== null && Array.isArray(answers) && answers.length === query.candidates.length &&
+  answers.every((one, i) => one?.index === i && typeof one.rank === 'number' &&
+    (i === candidate ? one.rank === 1 : one.rank >= 2 && one.rank <= answers.length));
 
 function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount }) {
   const hasCalls = winner?.toolCalls.length > 0;
@@ -88,9 +97,10 @@ function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount })
   };
   const matches = each(reply.choices, ({ message }) => isSigned(readChat(message ?? {})));
   if ('output' in reply) matches.push(isSigned(readResponse(reply.output)));
-  if ('content' in reply) matches.push(isSigned(readBlocks(reply.content)));
+  if ('content' in reply) matches.push(isSigned([...roleOf(reply), ...readBlocks(reply.content)]));
   if ('output_text' in reply) matches.push(isSignedText(reply.output_text));
   if ('winner' in reply) matches.push(candidate !== null && reply.winner === candidate);
+  if ('answers' in reply) matches.push(isSignedRanking(reply.answers, query, candidate));
   if (reply.error) matches.push(outcome !== 'decided' || hasCalls);
   return query && matches.length > 0 && matches.every((one) => one === true);
 }

@@ -14,12 +14,14 @@
 #include "node/config/roster_words.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/online_setup.h"
 
 namespace decentd {
 namespace {
 
 struct RosterArguments {
   std::string file = "roster.yaml";
+  std::string shown;  // --roster of the commands that only read
   std::vector<std::string> cards;
   std::string line;
   std::string out;  // empty: a change replaces `file`
@@ -204,8 +206,18 @@ ExitCode RunRemove(const RosterArguments& arguments, const Context& context) {
   });
 }
 
+absl::StatusOr<Roster> RosterToShow(const RosterArguments& arguments) {
+  if (!arguments.shown.empty()) return LoadRoster(arguments.shown);
+  if (std::error_code ignored; !std::filesystem::exists(arguments.file, ignored)) {
+    const auto trusted = LoadTrustedRoster({});
+    if (!trusted.ok()) return trusted.status();
+    if (*trusted) return **trusted;
+  }
+  return LoadRoster(arguments.file);
+}
+
 ExitCode RunLine(const RosterArguments& arguments, const Context& context) {
-  const absl::StatusOr<Roster> roster = LoadRoster(arguments.file);
+  const absl::StatusOr<Roster> roster = RosterToShow(arguments);
   if (!roster.ok()) return context.Fail(roster.status());
   context.out << EncodeRosterLine(*roster) << "\n";
   context.err
@@ -226,7 +238,7 @@ ExitCode RunFromLine(const RosterArguments& arguments, const Context& context) {
 }
 
 ExitCode RunShow(const RosterArguments& arguments, const Context& context) {
-  const absl::StatusOr<Roster> roster = LoadRoster(arguments.file);
+  const absl::StatusOr<Roster> roster = RosterToShow(arguments);
   if (!roster.ok()) return context.Fail(roster.status());
   context.out << (arguments.json ? RosterInJson(*roster) : RosterInWords(*roster));
   return ExitCode::kOk;
@@ -238,11 +250,12 @@ void AddCardOptions(CLI::App* command, RosterArguments& arguments) {
 }
 
 void AddRosterOption(CLI::App* command, RosterArguments& arguments) {
-  command->add_option("--roster", arguments.file, "File of the roster")->capture_default_str();
+  command->add_option("--roster", arguments.shown,
+                      "File of the roster (default: ./roster.yaml, or the roster in client.yaml)");
 }
 
 void AddChangeOptions(CLI::App* command, RosterArguments& arguments) {
-  AddRosterOption(command, arguments);
+  command->add_option("--roster", arguments.file, "File of the roster")->capture_default_str();
   command->add_option("--out", arguments.out,
                       "New file for the result (default: replace --roster)");
 }

@@ -1,5 +1,6 @@
 #include "tools/decentctl/view/receipt_report.h"
 
+#include <array>
 #include <string_view>
 #include <vector>
 
@@ -10,6 +11,10 @@
 
 namespace decentd {
 namespace {
+
+// The parts of a reply that only the bundle proves.
+constexpr std::array<std::string_view, 8> kUnchecked = {
+    "score", "passed", "judges", "tie", "contested", "usage", "finish_reason", "decent"};
 
 std::vector<std::string> SignersOf(const CheckedReceipt& receipt) {
   std::vector<std::string> names;
@@ -22,33 +27,18 @@ std::string SignedLines(const std::string& text, const std::vector<ToolCall>& ca
   std::string lines;
   if (!text.empty()) lines = Concat("  > ", Join(Split(PrintableText(text), '\n'), "\n  > "), "\n");
   for (const ToolCall& call : calls) {
-    Append(lines, "  calls ", call.name, " ", PrintableLine(call.arguments), "\n");
+    Append(lines, "  calls ", call.name, " ", PrintableLine(call.arguments),
+           call.id.empty() ? "" : " as " + PrintableLine(call.id), "\n");
   }
   return lines;
 }
 
-// The node that signs a question can also change the answer through these options.
-Json SignedOptions(const Query& query) {
-  const Sampling& sampling = query.sampling;
-  Json all = {{"committee", query.committee == 0 ? Json() : Json(query.committee)},
-              {"max_tokens", OrNull(sampling.max_tokens)},
-              {"temperature", OrNull(sampling.temperature)},
-              {"top_p", OrNull(sampling.top_p)},
-              {"seed", OrNull(sampling.seed)},
-              {"stop", sampling.stop},
-              {"response_format", OrNull(sampling.response_format)},
-              {"reasoning_effort", OrNull(sampling.reasoning_effort)}};
-  for (const Tool& tool : query.offer.tools) {
-    all["tools"].push_back(
-        {{"name", tool.name}, {"description", tool.description}, {"parameters", tool.parameters}});
-  }
-  if (query.offer.use != ToolUse::kAuto) {
-    all["tool_choice"] = query.offer.use == ToolUse::kNone ? "none" : "required";
-  }
-  for (const Answer& candidate : query.candidates) {
-    all["answers"].push_back(
-        {{"content", candidate.text}, {"tool_calls", ProposedCallsJson(candidate.tool_calls)}});
-  }
+template <class T>
+Json UnlessDefault(T value) {
+  return value == T{} ? Json() : Json(value);
+}
+
+Json WithoutEmpty(const Json& all) {
   Json set = Json::object();
   for (const auto& [name, value] : all.items()) {
     if (!value.empty()) set[name] = value;
@@ -56,10 +46,63 @@ Json SignedOptions(const Query& query) {
   return set;
 }
 
+// The node that signs a question can also change the answer through these options.
+Json SignedOptions(const Query& query) {
+  const Sampling& sampling = query.sampling;
+  Json all = {{"committee", UnlessDefault(query.committee)},
+              {"wait_for_all", UnlessDefault(query.wait_for_all)},
+              {"judges_optional", UnlessDefault(query.judges_optional)},
+              {"answer_soft_ms", UnlessDefault(query.answer_soft_ms)},
+              {"answer_hard_ms", UnlessDefault(query.answer_hard_ms)},
+              {"sheet_soft_ms", UnlessDefault(query.sheet_soft_ms)},
+              {"sheet_hard_ms", UnlessDefault(query.sheet_hard_ms)},
+              {"max_tokens", OrNull(sampling.max_tokens)},
+              {"temperature", OrNull(sampling.temperature)},
+              {"top_p", OrNull(sampling.top_p)},
+              {"seed", OrNull(sampling.seed)},
+              {"stop", sampling.stop},
+              {"response_format", OrNull(sampling.response_format)},
+              {"reasoning_effort", OrNull(sampling.reasoning_effort)},
+              {"prompt_cache_key", OrNull(sampling.cache_key)}};
+  for (const Tool& tool : query.offer.tools) {
+    all["tools"].push_back(WithoutEmpty({{"name", tool.name},
+                                         {"description", tool.description},
+                                         {"parameters", tool.parameters},
+                                         {"require_agreed", UnlessDefault(tool.require_agreed)},
+                                         {"always_judged", UnlessDefault(tool.always_judged)},
+                                         {"prose_arguments", tool.prose_arguments}}));
+  }
+  if (query.offer.one_call) all["parallel_tool_calls"] = false;
+  if (query.offer.use != ToolUse::kAuto) {
+    all["tool_choice"] = query.offer.use == ToolUse::kNone ? "none" : "required";
+  }
+  for (const Answer& candidate : query.candidates) {
+    all["answers"].push_back(
+        {{"content", candidate.text}, {"tool_calls", ProposedCallsJson(candidate.tool_calls)}});
+  }
+  return WithoutEmpty(all);
+}
+
+// The ids assign the results to the calls.
+Json SignedMessages(const Query& query) {
+  Json json = MessagesAsJson(query);
+  for (size_t i = 0; i < json.size(); ++i) {
+    const ChatMessage& message = query.messages[i];
+    for (size_t call = 0; call < message.tool_calls.size(); ++call) {
+      json[i]["tool_calls"][call]["id"] = message.tool_calls[call].id;
+    }
+    if (!message.tool_call_id.empty()) json[i]["tool_call_id"] = message.tool_call_id;
+    if (message.cache_mark) json[i]["cache_mark"] = true;
+  }
+  return json;
+}
+
 std::string SignedQuestion(const Query& query) {
   std::string text;
   for (const ChatMessage& message : query.messages) {
-    Append(text, "Message    ", message.role, "\n",
+    Append(text, "Message    ", message.role,
+           message.tool_call_id.empty() ? "" : ", result of " + PrintableLine(message.tool_call_id),
+           message.cache_mark ? ", with a cache mark" : "", "\n",
            SignedLines(message.content, message.tool_calls));
   }
   Append(text, DescribePictures(query));
@@ -89,6 +132,8 @@ std::string DescribeReceipt(const CheckedReceipt& receipt) {
   } else if (decided) {
     text += "Winner     not attached\n";
   }
+  Append(text, "Unchecked  ", Join(kUnchecked, ", "),
+         " and the order of the losers: only the bundle proves them\n");
   return Concat(text, "Signed     ", Join(SignersOf(receipt), ", "), "\nProof      receipt, ",
                 DescribeTrust(receipt.roster, receipt.authenticated, receipt.checks),
                 "\nRound      ", receipt.round.Hex(), "\n");
@@ -105,13 +150,14 @@ Json ReceiptAsJson(const CheckedReceipt& receipt) {
           {"answer_count", receipt.verdict.answer_count},
           {"sheet_count", receipt.verdict.sheet_count},
           {"signers", SignersOf(receipt)},
-          {"messages", query ? MessagesAsJson(*query) : Json()},
+          {"messages", query ? SignedMessages(*query) : Json()},
           {"options", query ? SignedOptions(*query) : Json()},
           {"expiry_unix_ms", query ? Json(query->expiry_unix_ms) : Json()},
           {"answer", winner ? Json(winner->text) : Json()},
           // Not "tool_calls", which in the report of a bundle has only calls that may be executed.
           {"winning_calls", winner ? ProposedCallsJson(winner->tool_calls) : Json()},
           {"candidate", OrNull(receipt.candidate)},
+          {"unchecked", kUnchecked},
           {"checks", ChecksAsJson(receipt.checks)}};
 }
 
