@@ -43,7 +43,9 @@ class FakeProviders(FakeModel):
     def answer_to(self, node, request):
         done = sum(message["role"] == "tool" for message in request["messages"])
         if "tools" in request and done < STEPS:
-            return tool_call(request["tools"][0]["function"]["name"], json.dumps({"number": done + 1}))
+            return tool_call(
+                request["tools"][0]["function"]["name"], json.dumps({"number": done + 1})
+            )
         if "JSON" in str(request["messages"][0]):
             request = {**request, "response_format": {}}
         return super().answer_to(node, request)

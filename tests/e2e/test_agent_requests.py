@@ -62,7 +62,9 @@ class Failures(Council):
     def post(self, text="Why?", mishap=None, **body):
         self.models.reset()
         self.models.mishaps.update({(i, ANSWER): [mishap] for i in range(4)})
-        status, _, reply = self.cluster.call("POST", CHAT, question(text, **body), **authorized(KEY))
+        status, _, reply = self.cluster.call(
+            "POST", CHAT, question(text, **body), **authorized(KEY)
+        )
         return status, reply.get("error", {}).get("code")
 
     def test_misleading_words_cost_neither_the_round_nor_native_tools(self):
@@ -98,7 +100,9 @@ class Failures(Council):
         tools = [self.clients[0].tool("step", SCHEMA)]
         for step in range(24):
             self.assertEqual(self.post(f"Step {step}", model="decent-auto", tools=tools)[0], 200)
-        self.assertEqual(self.post("word " * 8000, max_total_tokens=100), (400, "cost_limit_exceeded"))
+        self.assertEqual(
+            self.post("word " * 8000, max_total_tokens=100), (400, "cost_limit_exceeded")
+        )
 
 
 if __name__ == "__main__":

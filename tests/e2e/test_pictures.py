@@ -17,7 +17,11 @@ def after_screenshot(client):
     """A conversation that ends with a picture in a result, and its tools."""
     messages, tools = [user("Look.")], [client.tool("step", SCHEMA)]
     reply = client.ask(messages, tools=tools, wait_for_all=True)
-    return [*messages, *reply.history, client.result(reply.calls[0][0], [client.picture(URL)])], tools
+    return [
+        *messages,
+        *reply.history,
+        client.result(reply.calls[0][0], [client.picture(URL)]),
+    ], tools
 
 
 class OneBlindMember(Council):
@@ -34,7 +38,9 @@ class OneBlindMember(Council):
     def test_a_server_with_a_limit_still_gets_the_newest_picture(self):
         chat, newest = self.clients[0], data_url(PICTURE + b"new")
         for kind in ANSWER, JUDGE:
-            self.models.mishaps[0, kind] = [(400, {"message": "At most 1 image(s) may be provided"})]
+            self.models.mishaps[0, kind] = [
+                (400, {"message": "At most 1 image(s) may be provided"})
+            ]
         messages = [user([chat.picture(URL)]), {"role": "assistant", "content": "A cat."}]
         self.ask(chat, [*messages, user([chat.picture(newest)])], members=3)
         for kind in ANSWER, JUDGE:

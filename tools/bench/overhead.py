@@ -49,7 +49,11 @@ def litellm(models: Any, folder: pathlib.Path) -> Iterator[str]:
     routes = [
         {
             "model_name": f"fake-{i}",
-            "litellm_params": {"model": "openai/fake", "api_base": models.url_of(i), "api_key": "x"},
+            "litellm_params": {
+                "model": "openai/fake",
+                "api_base": models.url_of(i),
+                "api_key": "x",
+            },
         }
         for i in NODES
     ]
@@ -69,7 +73,10 @@ def litellm(models: Any, folder: pathlib.Path) -> Iterator[str]:
             return True
         return False
 
-    with log.open("w") as out, subprocess.Popen(command, env=variables, stdout=out, stderr=out) as proxy:
+    with (
+        log.open("w") as out,
+        subprocess.Popen(command, env=variables, stdout=out, stderr=out) as proxy,
+    ):
         try:
             programs.wait_until(replies, "LiteLLM replies", timeout=300)
             yield url
