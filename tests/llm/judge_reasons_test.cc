@@ -63,6 +63,13 @@ TEST(JudgeReasons, EqualResultsAreMarked) {
   }
 }
 
+TEST(JudgeReasons, AScoreIsNoResult) {
+  const auto notes = [](const ShownAnswer&) { return R"("why", "3")"; };
+  const auto entries = EntriesOf(WithNotes(WithOwn({"3", "It is 3.", "It is 30."}), notes));
+  EXPECT_TRUE(entries[1].same_result);
+  EXPECT_FALSE(entries[2].same_result);
+}
+
 TEST(JudgeReasons, AReasonIsOneBoundedLineWithoutLabels) {
   JudgeRequest request = WithOwn({"a"});
   const std::string mark = JudgedQuestion(*request.conversation, Sha256("secret").View()).mark();

@@ -36,7 +36,7 @@ def post(url, body):
     request = urllib.request.Request(url, json.dumps(body).encode(),
                                      {"Content-Type": "application/json"})
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request,
-                                                                           timeout=600) as reply:
+                                                                           timeout=3600) as reply:
         return json.load(reply)
 
 

@@ -7,6 +7,7 @@
 #include "node/llm/judge/score_parser.h"
 #include "node/llm/output/cut_prompt.h"
 #include "node/text/text.h"
+#include "re2/re2.h"
 
 namespace decentd::llm {
 namespace {
@@ -23,6 +24,13 @@ constexpr uint32_t kMoreTokensBy = 16;      // one step from the default to long
 constexpr uint64_t kMaxTokens = 100'000;    // so that no answer makes the judge write endlessly
 constexpr size_t kShownReplyBytes = 60;     // in an abstention's reason
 constexpr const char* kPlaceholder = "(no answer)";
+
+// Small judges write their score in place of the result. Equal scores are not equal results.
+bool ResultIsScore(const ScoreRow& row, const std::string& answer) {
+  const auto is_result = [&](uint32_t score) { return Concat(score / 1000) == row.result; };
+  return std::ranges::any_of(row.scores, is_result) &&
+         !re2::RE2::PartialMatch(answer, Concat(R"((?:^|\D))", row.result, R"((?:\D|$))"));
+}
 
 }  // namespace
 
@@ -144,6 +152,7 @@ JudgeGroup::Step JudgeGroup::AfterVerdict(const std::string& reply) {
     if (prompt_.order[shown] >= answers.size()) continue;  // only for comparison
     ScoreRow& row = reading.rows[shown];
     row.reason = WithoutLabels(std::move(row.reason), prompt_, shown);
+    if (ResultIsScore(row, prompt_.task.answers[shown].text)) row.result.clear();
     findings_[answers[prompt_.order[shown]]] = {std::move(row)};
   }
   used_reply_ = scores;
