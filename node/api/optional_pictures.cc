@@ -2,27 +2,17 @@
 
 #include <algorithm>
 #include <span>
-#include <variant>
 
 namespace decentd {
-
-bool LacksSight(const Abstain& abstain) { return abstain.detail.starts_with(kPictureUnseen); }
-
-bool FailedWithoutSight(const CheckedBundle& proof) {
-  const auto is_blind = [](const auto& slot) {
-    const auto* abstain = std::get_if<Abstain>(&slot.second.payload);
-    return abstain != nullptr && LacksSight(*abstain);
-  };
-  return proof.verdict.outcome != Outcome::kDecided &&
-         (std::ranges::any_of(proof.answers, is_blind) ||
-          std::ranges::any_of(proof.sheets, is_blind));
-}
 
 bool HasOptionalPictures(const std::vector<ChatMessage>& messages) {
   const auto step = std::span(messages).subspan(LastStep(messages));
   const auto has_picture = [](const ChatMessage& message) { return !message.images.empty(); };
-  return std::ranges::any_of(step, has_picture) &&
-         (step.front().role == "tool" || !has_picture(step.back()));
+  if (std::ranges::none_of(step, has_picture)) return false;
+  // Cache marks divide the client's last message.
+  size_t last = step.size() - 1;
+  while (last > 0 && step[last - 1].cache_mark) --last;
+  return step.front().role == "tool" || std::ranges::none_of(step.subspan(last), has_picture);
 }
 
 void ReplaceOptionalPictures(std::vector<ChatMessage>& messages) {

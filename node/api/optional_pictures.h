@@ -5,14 +5,8 @@
 #include <vector>
 
 #include "node/core/message.h"
-#include "node/proof/verify.h"
 
 namespace decentd {
-
-bool LacksSight(const Abstain& abstain);
-
-// Whether the round has failed, and a member has abstained because of a picture.
-bool FailedWithoutSight(const CheckedBundle& proof);
 
 // Whether the last step has pictures, and they are not the user's question.
 bool HasOptionalPictures(const std::vector<ChatMessage>& messages);

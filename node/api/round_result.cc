@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/api/optional_pictures.h"
 #include "node/proof/causes.h"
 #include "node/proof/delivery.h"
 #include "node/report/selection_json.h"
@@ -17,24 +16,27 @@ constexpr char kRefusalText[] = "The council's models declined to answer this re
 
 bool IsRefusal(const Abstain& abstain) { return abstain.reason == AbstainReason::kDeclined; }
 bool IsTooLong(const Abstain& abstain) { return abstain.detail.starts_with(kConversationTooLong); }
+bool LacksSight(const Abstain& abstain) { return abstain.detail.starts_with(kPictureUnseen); }
 bool IsCutOff(const Abstain& abstain) { return abstain.detail.starts_with(kTokenLimitReached); }
 
-// Whether more workers abstain for this cause than can be faulty, or all that were asked.
-bool WorkersAgree(const CheckedBundle& proof, bool (*has_cause)(const Abstain&)) {
-  const auto count = std::ranges::count_if(proof.answers, [&](const auto& slot) {
+// Whether more members abstain for this cause than can be faulty, or all that were asked.
+bool MembersAgree(const CheckedBundle& proof, bool (*has_cause)(const Abstain&),
+                  Phase phase = Phase::kAnswer) {
+  const auto& slots = phase == Phase::kAnswer ? proof.answers : proof.sheets;
+  const auto count = std::ranges::count_if(slots, [&](const auto& slot) {
     const auto* abstain = std::get_if<Abstain>(&slot.second.payload);
     return abstain != nullptr && has_cause(*abstain);
   });
   return count > proof.roster.faulty_members() ||
-         (count > 0 && count == proof.roster.panel_size(Phase::kAnswer));
+         (count > 0 && count == proof.roster.panel_size(phase));
 }
 
 ApiError AgreedFailure(const CheckedBundle& proof) {
   std::string message = Concat("the round failed: ", WhyFailed(proof));
-  if (WorkersAgree(proof, IsTooLong)) {  // agents then shorten the conversation
+  if (MembersAgree(proof, IsTooLong)) {  // agents then shorten the conversation
     return {.message = std::move(message), .code = "context_length_exceeded"};
   }
-  if (WorkersAgree(proof, LacksSight)) {
+  if (FailedWithoutSight(proof)) {
     return {.message = std::move(message), .code = "unsupported_parameter"};
   }
   return ServerError(502, std::string(OutcomeName(proof.verdict.outcome)), std::move(message));
@@ -49,6 +51,12 @@ RoundResult::Ending EndingOf(const Answer& answer) {
 
 }  // namespace
 
+bool FailedWithoutSight(const CheckedBundle& proof) {
+  const Outcome outcome = proof.verdict.outcome;
+  const Phase phase = outcome == Outcome::kTooFewAnswers ? Phase::kAnswer : Phase::kSheet;
+  return outcome != Outcome::kDecided && MembersAgree(proof, LacksSight, phase);
+}
+
 std::variant<RoundResult, ApiError> ResultOfRound(const std::shared_ptr<const CheckedBundle>& proof,
                                                   Json extras) {
   const auto failed = [&](ApiError error) {
@@ -56,12 +64,12 @@ std::variant<RoundResult, ApiError> ResultOfRound(const std::shared_ptr<const Ch
     error.details = std::move(extras);
     return error;
   };
-  if (proof->verdict.outcome == Outcome::kTooFewAnswers && WorkersAgree(*proof, IsRefusal)) {
+  if (proof->verdict.outcome == Outcome::kTooFewAnswers && MembersAgree(*proof, IsRefusal)) {
     return RoundResult{
         proof, {"assistant", kRefusalText}, RoundResult::Ending::kRefusal, {}, std::move(extras)};
   }
   if (proof->verdict.outcome == Outcome::kTooFewAnswers && proof->query.sampling.max_tokens &&
-      WorkersAgree(*proof, IsCutOff)) {
+      MembersAgree(*proof, IsCutOff)) {
     return RoundResult{
         proof, {"assistant", ""}, RoundResult::Ending::kTokenLimit, {}, std::move(extras)};
   }

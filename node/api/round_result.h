@@ -24,6 +24,9 @@ struct RoundResult {
   Json extras = Json::object();  // members that each format adds to its reply: "decent", "receipt"
 };
 
+// Whether the round has failed, and more members cannot see its picture than can be faulty.
+bool FailedWithoutSight(const CheckedBundle& proof);
+
 // An error if the round has failed, or if the winner's calls are withheld. The error also has the
 // `extras`. A round that has failed because the models refuse the question is a refusal. If they
 // reach the client's token limit before their answers, the result is empty and cut.

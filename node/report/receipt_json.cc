@@ -45,7 +45,8 @@ absl::StatusOr<Receipt> ReadReceipt(const Json& json) {
 // A node can omit the text beside calls if no judge has read it (DeliveredAnswer).
 bool IsSignedText(const Json& text, const CheckedReceipt& receipt) {
   if (!receipt.winner) {
-    return receipt.verdict.outcome == Outcome::kTooFewAnswers && text == kFixedRefusal;
+    return receipt.verdict.outcome == Outcome::kTooFewAnswers &&
+           (text == kFixedRefusal || text == "");
   }
   return text == receipt.winner->text ||
          (text == "" && receipt.verdict.unjudged() && !receipt.winner->tool_calls.empty());

@@ -49,7 +49,8 @@ class FirstRequests(Council):
         marked = {"type": "text", "text": "A book.", "cache_control": {"type": "ephemeral"}}
         parts = [marked, {"type": "text", "text": "It is noon."}]
         for client in self.clients:
-            self.ask(client, [{"role": "system", "content": parts}, user(parts)])
+            messages = [{"role": "system", "content": parts}, user(parts)]
+            self.ask(client, messages, response_format={"type": "json_object"})
             anthropic, deepseek = (self.models.bodies[i, ANSWER][-1] for i in (1, 3))
             self.assertEqual(anthropic["system"][0], marked)
             self.assertEqual(anthropic["messages"][0]["content"][0], marked)
@@ -90,7 +91,10 @@ class Failures(Council):
         self.models.mishaps.update({(i, ANSWER): [cut] * 4 for i in range(4)})
         chat, responses, messages = self.clients
         asked = [user("Hi")]
-        self.assertEqual(chat.ask(asked, max_tokens=1).raw.choices[0].finish_reason, "length")
+        reply = chat.ask(asked, max_tokens=1, receipt=True).raw
+        self.assertEqual(reply.choices[0].finish_reason, "length")
+        (self.cluster.directory / "reply.json").write_text(reply.to_json())
+        self.cluster.verify(self.cluster.directory / "reply.json")
         self.assertEqual(responses.ask(asked, max_output_tokens=1).raw.status, "incomplete")
         for stream in False, True:
             self.assertEqual(messages.ask(asked, stream).raw.stop_reason, "max_tokens")

@@ -35,6 +35,13 @@ class OneBlindMember(Council):
             self.ask(client, [user([client.picture(URL)]), user("What is it?")], members=3)
             self.assertEqual(self.models.bodies[3, ANSWER] + self.models.bodies[3, JUDGE], [])
 
+    def test_it_cannot_remove_a_picture_alone(self):
+        messages, tools = after_screenshot(self.clients[0])
+        self.models.mishaps[0, ANSWER] = [401]
+        with self.assertRaises(Exception) as failed:
+            self.clients[0].ask(messages, tools=tools, wait_for_all=True)
+        self.assertEqual(failed.exception.code, "too_few_answers")
+
     def test_a_server_with_a_limit_still_gets_the_newest_picture(self):
         chat, newest = self.clients[0], data_url(PICTURE + b"new")
         for kind in ANSWER, JUDGE:
@@ -59,14 +66,18 @@ class TwoBlindMembers(Council):
                 reply = self.ask(client, messages, tools=tools, stream=stream)
                 report = reply.extras["decent"]
                 self.assertIn("pictures", report["ignored"])
-                self.assertIn(report["round_id"][:16], reply.raw.id)
+                if client.path == "/v1/responses":
+                    stored = client.sdk.responses.retrieve(reply.raw.id)
+                    self.assertEqual(stored.decent["round_id"], report["round_id"])
                 self.assertEqual(report["usage"]["total_tokens"], self.models.bill["tokens"])
 
     def test_a_question_about_a_picture_is_rejected_and_the_chat_can_go_on(self):
         messages = [user([self.clients[0].picture(URL)])]
-        body = {"model": "decent", "messages": messages, "wait_for_all": True}
-        status, _, reply = self.cluster.call("POST", CHAT, body, **authorized(KEY))
-        self.assertEqual((status, reply["error"]["code"]), (400, "unsupported_parameter"))
+        marked = self.clients[0].picture(URL) | {"cache_control": {"type": "ephemeral"}}
+        for asked in messages, [user([marked, {"type": "text", "text": "What is it?"}])]:
+            body = {"model": "decent", "messages": asked, "wait_for_all": True}
+            status, _, reply = self.cluster.call("POST", CHAT, body, **authorized(KEY))
+            self.assertEqual((status, reply["error"]["code"]), (400, "unsupported_parameter"))
         reply = self.clients[0].ask([*messages, user("Then guess.")], model="decent-auto")
         self.assertIn(reply.text, map(self.models.answer_of, range(4)))
 

@@ -90,6 +90,18 @@ TEST_F(OpenAiTest, AStoppedServerDoesNotCostTheWholeDeadline) {
   EXPECT_GT(call.deadline - Clock::now(), milliseconds(10'000));
 }
 
+TEST_F(OpenAiTest, TheLimitOfTheOperatorDoesNotCountAsThatOfTheClient) {
+  Serve([](const auto&, int) {
+    return Response{200, R"({"choices": [{"message": {}, "finish_reason": "length"}]})", "", false};
+  });
+  options_.max_tokens = 100;
+  for (const uint32_t limit : {100u, 101u}) {
+    ModelCall call = CallFor("?");
+    Edit(call).sampling.max_tokens = limit;
+    EXPECT_EQ(AbstainOf(Complete(call)).detail.starts_with(kTokenLimitReached), limit == 100);
+  }
+}
+
 TEST_F(OpenAiTest, AShortKeyIsHiddenOnlyInErrors) {
   Serve([](const auto&, int number) {
     const std::string error = R"({"error": {"message": "invalid api key: none"}})";

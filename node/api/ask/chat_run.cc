@@ -62,9 +62,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     }
     ChatRequest& request = std::get<ChatRequest>(read);
     std::vector<ChatMessage> messages = std::exchange(request.messages, {});
-    const bool may_repeat = request.automatic || HasOptionalPictures(messages);
-    OnExchange([this, key, request, may_repeat]() mutable {
-      may_repeat_ = may_repeat;
+    const bool pictures = HasOptionalPictures(messages);
+    OnExchange([this, key, request, pictures]() mutable {
+      optional_pictures_ = pictures;
       key_ = key;
       request_ = std::move(request);
     });
@@ -100,7 +100,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     Charge(*failed);
     with_pictures_ = BillOf(*failed);
     if (committee_round_) with_pictures_ += BillOf(*std::exchange(committee_round_, nullptr));
-    request_.ignored.emplace_back("pictures");
+    if (announced_ && !alias_) alias_ = failed->round;
     ShowProgress("Too few members can see the picture, so a note replaces it.\n");
     OnWorker([this, failed, request = request_]() mutable {
       request.messages = failed->query.messages;
@@ -146,7 +146,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   // the result. Progress cannot wait, so it gets an alias. Clients reject an id that changes.
   void StartStream() {
     exchange_->StartStream(kStillOpen);
-    if (!may_repeat_) return Announce(*round_);
+    if (!request_.automatic) return Announce(*round_);
     if (request_.with_progress) Announce(alias_.emplace(RoundId{Sha256(round_->Hex())}));
   }
 
@@ -217,6 +217,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   Json Report(const CheckedBundle& proof, const Proofs::Bundle& other) const {
     Json report = DecentJson(proof);
     if (!request_.ignored.empty()) report["ignored"] = request_.ignored;
+    if (optional_pictures_ && !HasOptionalPictures(proof.query.messages)) report["ignored"].push_back("pictures");
     Bill bill = BillOf(proof) += with_pictures_;
     if (other) {
       report[other == committee_round_ ? "earlier_round" : "later_round"] = other->round.Hex();
@@ -295,7 +296,8 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   Bill with_pictures_;  // of rounds that failed because of pictures
   std::optional<RoundId> alias_;
   std::optional<ProgressLines> progress_;
-  bool may_repeat_ = false, streaming_ = false, announced_ = false, finished_ = false;
+  bool optional_pictures_ = false;  // in the request
+  bool streaming_ = false, announced_ = false, finished_ = false;
   std::unique_ptr<Subscription> subscription_;
 };
 

@@ -169,7 +169,8 @@ void OrderRoles(const Requirements& needs, Turns& turns) {
       turns.push_back(TextTurn("assistant", "I have the results."));
     }
     // The API divides a client's message at its cache marks.
-    const bool joins = alternate || (!turns.empty() && turns.back().blocks.back().cache_mark);
+    const bool joins = alternate || before == "system" ||
+                       (!turns.empty() && turns.back().blocks.back().cache_mark);
     if (joins && before == turn.role && before != "tool" && turns.back().calls.empty() &&
         turn.calls.empty()) {
       AppendTurn(std::move(turn), turns.back());

@@ -25,15 +25,20 @@ bool EndsInBlanks(std::string_view text) {
 }
 
 // `wrong_part` is the problem of a reply that is not empty.
-std::string TokenLimitWords(const RawReply& reply, std::string_view wrong_part) {
-  std::string limit = "its token limit";
-  if (reply.token_limit > 0) limit = Concat("its limit of ", reply.token_limit, " tokens");
+std::string TokenLimitWords(const Sampling& asked, const RawReply& reply,
+                            std::string_view wrong_part) {
+  // A client can raise only its own limit, so the API must not recognise that of the operator.
+  const bool of_client =
+      asked.max_tokens && (reply.token_limit == 0 || reply.token_limit >= *asked.max_tokens);
+  std::string limit =
+      Concat(of_client ? kTokenLimitReached : "the node's model reached ",
+             reply.token_limit > 0 ? Concat("its limit of ", reply.token_limit, " tokens")
+                                   : "its token limit");
   if (const auto used = reply.usage.completion_tokens) Append(limit, " (", *used, " used)");
   if (!wrong_part.empty()) {
-    return Concat(kTokenLimitReached, limit, " before its reply was complete: ", wrong_part,
-                  "; raise max_tokens");
+    return Concat(limit, " before its reply was complete: ", wrong_part, "; raise max_tokens");
   }
-  return Concat(kTokenLimitReached, limit,
+  return Concat(limit,
                 " before it wrote an answer, mostly by thinking; raise max_tokens (answers) or "
                 "extra_tokens (judgements)");
 }
@@ -92,7 +97,7 @@ std::optional<ReplyProblem> CleanCalls(const Conversation& conversation, RawRepl
     // Without a call, the server may not have given the tools to the model.
     const bool by_limit = is_empty || has_calls || EndsInCall(offer, completion.text);
     return ReplyProblem{by_limit ? ProblemKind::kTokenLimit : ProblemKind::kWrongCall,
-                        TokenLimitWords(reply, is_empty ? "" : wrong)};
+                        TokenLimitWords(conversation.sampling, reply, is_empty ? "" : wrong)};
   }
   if (!wrong.empty()) return ReplyProblem{ProblemKind::kWrongCall, wrong};
   if (!has_calls && (reply.ending == Ending::kToolCall ||
@@ -172,7 +177,7 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
   if (end != std::string::npos) completion.finish_reason = "stop";
   const std::string wrong = wants_json ? TakeRequestedJson(sampling, completion.text) : "";
   if (wrong.empty()) return completion;
-  return cut ? ReplyProblem{ProblemKind::kTokenLimit, TokenLimitWords(reply, wrong)}
+  return cut ? ReplyProblem{ProblemKind::kTokenLimit, TokenLimitWords(sampling, reply, wrong)}
              : ReplyProblem{ProblemKind::kWrongJson, wrong};
 }
 

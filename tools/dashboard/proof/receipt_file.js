@@ -86,7 +86,7 @@ function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount })
   // A node can omit the text beside calls if no judge has read it.
   const isSignedText = (text) =>
     text === (outcome === 'too_few_answers' ? REFUSAL : winner?.text) ||
-    (text === '' && hasCalls && sheetCount === 0);
+    (text === '' && (outcome === 'too_few_answers' || (hasCalls && sheetCount === 0)));
   const isSigned = (pieces) => {
     const texts = pieces.filter((one) => 'text' in one);
     const calls = pieces.filter((one) => !('text' in one));
