@@ -43,6 +43,7 @@ def build_on(suite, goal, then=":"):
     options += [
         "--env=CCACHE_DIR=/system/ccache",
         "--env=LDFLAGS=-fuse-ld=mold",
+        "--sysctl=net.ipv6.conf.all.disable_ipv6=0",  # a test of links needs ::1
     ]
     script = f"/build_clone file:///system/origin.git /system {goal}; {then}; exit"
     subprocess.run(["docker", "run", *options, builder(suite), "bash", "-ec", script], check=True)
