@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # /// script
-# dependencies = ["litellm[proxy]==1.113.5"]
+# dependencies = ["litellm[proxy]==1.112.2"]
 # ///
 """Compares a round of four nodes with its eight model calls, sent directly and through LiteLLM.
 
