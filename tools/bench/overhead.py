@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # /// script
-# dependencies = ["litellm[proxy]==1.112.2"]
+# dependencies = ["litellm[proxy]==1.108.22"]
 # ///
 """Compares a round of four nodes with its eight model calls, sent directly and through LiteLLM.
 
