@@ -48,6 +48,10 @@ target_link_libraries(simulate_soak PRIVATE sim CLI11::CLI11 nlohmann_json::nloh
 add_test(NAME sim_swarm_test COMMAND simulate --seeds 2000)
 set_tests_properties(sim_swarm_test PROPERTIES LABELS sim TIMEOUT 1800 PROCESSORS 2)
 
+# A faulty sponsor begins a round after all other rounds have ended.
+add_test(NAME sim_late_round_test COMMAND simulate --seed 24793 --nodes 4 --focus parts)
+set_tests_properties(sim_late_round_test PROPERTIES LABELS sim TIMEOUT 300)
+
 # Few, for a round costs as the cube of n; tests/sim/run --large runs more.
 add_test(NAME sim_large_test COMMAND simulate --nodes 31 --first-seed 3 --seeds 3)
 add_test(NAME sim_largest_test COMMAND simulate --nodes 64 --first-seed 6 --seeds 1

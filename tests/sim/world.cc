@@ -59,13 +59,15 @@ void World::Run() {
   }
   const int64_t healed = plan_.HealedAt();
   const int64_t latest = healed + Patience();
-  int64_t end = latest;
-  for (int64_t look = healed; scheduler_.RunNext(end) || scheduler_.now_ms() < end;) {
-    if (end != latest || scheduler_.now_ms() < look) continue;
-    look = scheduler_.now_ms() + 100;
-    if (AllRecorded()) end = scheduler_.now_ms() + kLingerMs;
-  }
-  timed_out_ = !AllRecorded();
+  do {  // a faulty sponsor can begin another round while the run lingers
+    int64_t end = latest;
+    for (int64_t look = healed; scheduler_.RunNext(end) || scheduler_.now_ms() < end;) {
+      if (end != latest || scheduler_.now_ms() < look) continue;
+      look = scheduler_.now_ms() + 100;
+      if (AllRecorded()) end = scheduler_.now_ms() + kLingerMs;
+    }
+    timed_out_ = !AllRecorded();
+  } while (timed_out_ && scheduler_.now_ms() < latest);
   Tell([&](Observer& o) { o.OnEnd(*this); });
 }
 
