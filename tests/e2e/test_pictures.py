@@ -37,10 +37,10 @@ class OneBlindMember(Council):
 
     def test_it_cannot_remove_a_picture_alone(self):
         messages, tools = after_screenshot(self.clients[0])
-        self.models.mishaps[0, ANSWER] = [401]
+        self.models.mishaps[0, JUDGE] = [401]
         with self.assertRaises(Exception) as failed:
             self.clients[0].ask(messages, tools=tools, wait_for_all=True)
-        self.assertEqual(failed.exception.code, "too_few_answers")
+        self.assertEqual(failed.exception.code, "too_few_sheets")
 
     def test_a_server_with_a_limit_still_gets_the_newest_picture(self):
         chat, newest = self.clients[0], data_url(PICTURE + b"new")
@@ -80,6 +80,10 @@ class TwoBlindMembers(Council):
             self.assertEqual((status, reply["error"]["code"]), (400, "unsupported_parameter"))
         reply = self.clients[0].ask([*messages, user("Then guess.")], model="decent-auto")
         self.assertIn(reply.text, map(self.models.answer_of, range(4)))
+
+
+class TextCouncil(TwoBlindMembers):
+    names = (BLIND,) * 4
 
 
 if __name__ == "__main__":
