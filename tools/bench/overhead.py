@@ -14,6 +14,7 @@ import importlib
 import json
 import os
 import pathlib
+import secrets
 import statistics
 import subprocess
 import sys
@@ -30,12 +31,14 @@ cluster, environment, fake_model, ports, programs = map(
 )
 NODES = range(4)
 WARM_UP = 20
+KEY = f"sk-{secrets.token_hex(32)}"  # LiteLLM requires one
+HEADERS = {"Content-Type": "application/json", "Authorization": f"Bearer {KEY}"}
 
 
 def post(base: str, body: dict[str, Any]) -> None:
     url = urllib.parse.urlsplit(f"{base}/chat/completions")
     with contextlib.closing(http.client.HTTPConnection(url.netloc, timeout=60)) as connection:
-        connection.request("POST", url.path, json.dumps(body), {"Content-Type": "application/json"})
+        connection.request("POST", url.path, json.dumps(body), HEADERS)
         reply = connection.getresponse()
         text = reply.read()
     if reply.status != 200:
@@ -64,10 +67,11 @@ def litellm(models: Any, folder: pathlib.Path) -> Iterator[str]:
     command = [packages.python.with_name("litellm"), "--config", config]
     command += ["--host=127.0.0.1", f"--port={port}"]
     variables = os.environ | {"LITELLM_LOCAL_MODEL_COST_MAP": "True", "LITELLM_LOG": "ERROR"}
+    variables["LITELLM_MASTER_KEY"] = KEY
 
     def replies() -> bool:
         if proxy.poll() is not None:
-            raise ValueError(f"LiteLLM has ended:\n{log.read_text()}")
+            raise ValueError(f"LiteLLM has ended:\n{log.read_text()[-2000:]}")
         with contextlib.suppress(ConnectionError):
             post(url, models.last_question)
             return True
