@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <span>
+#include <string>
+#include <utility>
 
 namespace decentd {
 
@@ -18,9 +20,13 @@ bool HasOptionalPictures(const std::vector<ChatMessage>& messages) {
 void ReplaceOptionalPictures(std::vector<ChatMessage>& messages) {
   if (!HasOptionalPictures(messages)) return;
   for (ChatMessage& message : std::span(messages).subspan(LastStep(messages))) {
-    for (; !message.images.empty(); message.images.pop_back()) {
-      message.content.insert(message.images.back().position, kMissingPart);
+    const std::string text = std::exchange(message.content, {});
+    size_t copied = 0;
+    for (const Image& image : std::exchange(message.images, {})) {
+      message.content.append(text, copied, image.position - copied) += kMissingPart;
+      copied = image.position;
     }
+    message.content.append(text, copied);
   }
 }
 

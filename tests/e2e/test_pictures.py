@@ -3,7 +3,7 @@
 import json
 import unittest
 
-from fake_model import ANSWER, JUDGE
+from fake_model import ANSWER, JUDGE, tool_call
 from http_cluster import CHAT, KEY, authorized
 from provider_rules import PROVIDERS
 from sdk_clients import data_url, user
@@ -84,6 +84,18 @@ class TwoBlindMembers(Council):
 
 class TextCouncil(TwoBlindMembers):
     names = (BLIND,) * 4
+
+    def test_a_round_that_is_not_awaited_has_notes_at_the_places_of_the_pictures(self):
+        chat = self.clients[0]
+        parts = [
+            chat.picture(URL) if one == "." else {"type": "text", "text": one} for one in "a.b..c"
+        ]
+        messages = [user("Look."), tool_call("step", "{}"), chat.result("call_1", parts)]
+        body = {"messages": messages, "wait_for_all": True}
+        _, _, begun = self.cluster.call("POST", "/v1/rounds", body, **authorized(KEY))
+        self.cluster.wait_decided(begun["id"])
+        sent = self.models.bodies[0, ANSWER][-1]["messages"][-1]["content"]
+        self.assertRegex(sent, r"^a(\[.+\])\nb\1\1\nc$")
 
 
 if __name__ == "__main__":

@@ -217,7 +217,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   Json Report(const CheckedBundle& proof, const Proofs::Bundle& other) const {
     Json report = DecentJson(proof);
     if (!request_.ignored.empty()) report["ignored"] = request_.ignored;
-    if (optional_pictures_ && !HasOptionalPictures(proof.query.messages)) report["ignored"].push_back("pictures");
+    if (optional_pictures_ && !HasOptionalPictures(proof.query.messages)) {
+      report["ignored"].push_back("pictures");
+    }
     Bill bill = BillOf(proof) += with_pictures_;
     if (other) {
       report[other == committee_round_ ? "earlier_round" : "later_round"] = other->round.Hex();
