@@ -27,6 +27,7 @@ struct ChatRequest : Conversation {
   uint32_t committee = 0;  // that the model stands for
   bool automatic = false;  // all members are asked too if the committee is not enough
   bool judges_optional = false;
+  bool asks_about_picture = false;  // the client's last message has one, so no note may replace it
   std::vector<Answer> candidates;   // to judge, instead of asking for answers
   std::optional<double> min_score;  // of a judgement that serves as a gate
   CostLimits cost_limits;

@@ -79,6 +79,7 @@ void MessageDraft::AddPicture(const Param& part, std::string_view base64) {
              PictureType(bytes).empty()) {
     LeaveOut(part, "send PNG, JPEG, GIF or WebP in base64, because the node fetches no URL");
   } else {
+    if (is_new_ && builder_ != nullptr) builder_->NoteQuestionsPicture();
     std::string type = PictureType(bytes);
     message.images.push_back(
         {std::move(type), std::move(bytes), static_cast<uint32_t>(message.content.size())});
@@ -147,8 +148,14 @@ void MessageBuilder::AddCall(ToolCall call) {
   messages_.back().tool_calls.push_back(std::move(call));
 }
 
-std::vector<ChatMessage> MessageBuilder::Finish(const char* to_continue, const Param& cache_hint) {
-  if (context_.only_counts) return std::move(messages_);
+void MessageBuilder::Finish(const char* to_continue, const Param& cache_hint,
+                            ChatRequest& request) {
+  if (!context_.only_counts) EndWithQuestion(to_continue, cache_hint);
+  request.messages = std::move(messages_);
+  request.asks_about_picture = asks_about_picture_;
+}
+
+void MessageBuilder::EndWithQuestion(const char* to_continue, const Param& cache_hint) {
   PutResultsBehindCalls(messages_);
   if (messages_.empty() || ends_with_call_) {
     const bool has_last = list_.Peek().is_array() && !list_.Peek().empty();
@@ -159,7 +166,6 @@ std::vector<ChatMessage> MessageBuilder::Finish(const char* to_continue, const P
   if (messages_.back().role == "system") messages_.back().role = "user";
   if (messages_.back().role == "assistant") Add({"user", to_continue});
   messages_.back().cache_mark |= IsCacheMark(cache_hint, context_.roster.parameters().version3);
-  return std::move(messages_);
 }
 
 void MessageBuilder::CountBytes(size_t bytes) {

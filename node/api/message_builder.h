@@ -54,11 +54,14 @@ class MessageBuilder {
   // For formats in which the calls of one turn are separate items.
   void AddCall(ToolCall call);
 
-  // If the last message is an answer, `to_continue` follows it as the user's message.
-  // `cache_hint`: for the whole conversation.
-  std::vector<ChatMessage> Finish(const char* to_continue, const Param& cache_hint);
+  void NoteQuestionsPicture() { asks_about_picture_ = true; }
+
+  // Moves the messages into `request`. If the last one is an answer, `to_continue` follows it as
+  // the user's message. `cache_hint`: for the whole conversation.
+  void Finish(const char* to_continue, const Param& cache_hint, ChatRequest& request);
 
  private:
+  void EndWithQuestion(const char* to_continue, const Param& cache_hint);
   void CountBytes(size_t bytes);
   void CheckLength(size_t length, size_t limit, const char* unit) const;
 
@@ -75,6 +78,7 @@ class MessageBuilder {
   std::map<std::string, OpenCalls> open_;
   size_t calls_ = 0, bytes_ = 0;
   bool ends_with_call_ = false;  // in the order of the client
+  bool asks_about_picture_ = false;
 };
 
 }  // namespace decentd

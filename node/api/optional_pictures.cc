@@ -7,18 +7,17 @@
 
 namespace decentd {
 
-bool HasOptionalPictures(const std::vector<ChatMessage>& messages) {
-  const auto step = std::span(messages).subspan(LastStep(messages));
-  const auto has_picture = [](const ChatMessage& message) { return !message.images.empty(); };
-  if (std::ranges::none_of(step, has_picture)) return false;
-  // Cache marks divide the client's last message.
-  size_t last = step.size() - 1;
-  while (last > 0 && step[last - 1].cache_mark) --last;
-  return step.front().role == "tool" || std::ranges::none_of(step.subspan(last), has_picture);
+bool HasNewPictures(const std::vector<ChatMessage>& messages) {
+  return std::ranges::any_of(std::span(messages).subspan(LastStep(messages)),
+                             [](const ChatMessage& message) { return !message.images.empty(); });
 }
 
-void ReplaceOptionalPictures(std::vector<ChatMessage>& messages) {
-  if (!HasOptionalPictures(messages)) return;
+bool BeginsWithResult(const std::vector<ChatMessage>& messages) {
+  const size_t step = LastStep(messages);
+  return step < messages.size() && messages[step].role == "tool";
+}
+
+void ReplaceNewPictures(std::vector<ChatMessage>& messages) {
   for (ChatMessage& message : std::span(messages).subspan(LastStep(messages))) {
     const std::string text = std::exchange(message.content, {});
     size_t copied = 0;

@@ -8,9 +8,11 @@
 
 namespace decentd {
 
-// Whether the last step has pictures, and they are not the user's question.
-bool HasOptionalPictures(const std::vector<ChatMessage>& messages);
+// New pictures are those of the last step.
+bool HasNewPictures(const std::vector<ChatMessage>& messages);
+void ReplaceNewPictures(std::vector<ChatMessage>& messages);
 
-void ReplaceOptionalPictures(std::vector<ChatMessage>& messages);
+// Whether the last step begins with a tool's result. Agents can put its pictures beside it.
+bool BeginsWithResult(const std::vector<ChatMessage>& messages);
 
 }  // namespace decentd

@@ -12,8 +12,10 @@ namespace {
 
 std::vector<ChatMessage> MessagesOf(const std::string& json) {
   const testing::TestCluster cluster(4);
-  return ReadChatMessages(JsonRequest::Read(R"({"messages":)" + json + "}").root(),
-                          {cluster.roster()});
+  ChatRequest request;
+  ReadChatMessages(JsonRequest::Read(R"({"messages":)" + json + "}").root(), {cluster.roster()},
+                   request);
+  return request.messages;
 }
 
 TEST(ChatMessages, OneSystemMessageStandsAtTheBeginning) {

@@ -78,8 +78,9 @@ class TwoBlindMembers(Council):
             body = {"model": "decent", "messages": asked, "wait_for_all": True}
             status, _, reply = self.cluster.call("POST", CHAT, body, **authorized(KEY))
             self.assertEqual((status, reply["error"]["code"]), (400, "unsupported_parameter"))
-        reply = self.clients[0].ask([*messages, user("Then guess.")], model="decent-auto")
-        self.assertIn(reply.text, map(self.models.answer_of, range(4)))
+        for earlier in messages[0], user([marked]):
+            reply = self.clients[0].ask([earlier, user("Then guess.")], model="decent-auto")
+            self.assertIn(reply.text, map(self.models.answer_of, range(4)))
 
 
 class TextCouncil(TwoBlindMembers):

@@ -80,7 +80,7 @@ ChatRequest ReadMessagesRequest(const Param& body, const RequestContext& context
     if (body[hosted].Peek().empty()) continue;
     body[hosted].Unsupported("send the whole conversation, and run the tools in the client");
   }
-  request.messages = ReadTurns(body, context);
+  ReadTurns(body, context, request);
   request.offer = ReadAnthropicTools(body);
   request.sampling.max_tokens = ReadTokenLimit(body["max_tokens"]);
   request.sampling.stop = ReadStopStrings(body["stop_sequences"]);

@@ -10,6 +10,6 @@ namespace decentd {
 ChatRequest ReadMessagesRequest(const Param& body, const RequestContext& context);
 
 // The body's "system" and "messages".
-std::vector<ChatMessage> ReadTurns(const Param& body, const RequestContext& context);
+void ReadTurns(const Param& body, const RequestContext& context, ChatRequest& request);
 
 }  // namespace decentd

@@ -119,7 +119,7 @@ bool AnswersCalls(const Param& turn) {
 
 }  // namespace
 
-std::vector<ChatMessage> ReadTurns(const Param& body, const RequestContext& context) {
+void ReadTurns(const Param& body, const RequestContext& context, ChatRequest& request) {
   const Param list = body["messages"];
   const std::vector<Param> turns = list.Items();
   if (turns.empty()) list.Refuse("must be a list of at least one message", "missing_parameter");
@@ -133,7 +133,7 @@ std::vector<ChatMessage> ReadTurns(const Param& body, const RequestContext& cont
   for (const Param& turn : turns) {
     ReadTurn(turn, &turn == &turns.back() && !AnswersCalls(turn), context, messages);
   }
-  return messages.Finish(kContinuePrefill, body["cache_control"]);
+  messages.Finish(kContinuePrefill, body["cache_control"], request);
 }
 
 }  // namespace decentd

@@ -62,7 +62,8 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     }
     ChatRequest& request = std::get<ChatRequest>(read);
     std::vector<ChatMessage> messages = std::exchange(request.messages, {});
-    const bool pictures = HasOptionalPictures(messages);
+    const bool pictures =
+        HasNewPictures(messages) && (BeginsWithResult(messages) || !request.asks_about_picture);
     OnExchange([this, key, request, pictures]() mutable {
       optional_pictures_ = pictures;
       key_ = key;
@@ -104,7 +105,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     ShowProgress("Too few members can see the picture, so a note replaces it.\n");
     OnWorker([this, failed, request = request_]() mutable {
       request.messages = failed->query.messages;
-      ReplaceOptionalPictures(request.messages);
+      ReplaceNewPictures(request.messages);
       AskCouncil(access_.roster(), std::move(request));
     });
   }
@@ -200,7 +201,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     if (!proof->aggregate) {
       access_.repeated->Forget(*key_);
       if (CommitteeSuffices()) return Deliver(committee_round_, proof);
-      if (FailedWithoutSight(*proof) && HasOptionalPictures(proof->query.messages))
+      if (FailedWithoutSight(*proof) && optional_pictures_ && HasNewPictures(proof->query.messages))
         return AskWithoutPictures(proof);
     }
     Deliver(proof, committee_round_);
@@ -217,7 +218,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   Json Report(const CheckedBundle& proof, const Proofs::Bundle& other) const {
     Json report = DecentJson(proof);
     if (!request_.ignored.empty()) report["ignored"] = request_.ignored;
-    if (optional_pictures_ && !HasOptionalPictures(proof.query.messages)) {
+    if (optional_pictures_ && !HasNewPictures(proof.query.messages)) {
       report["ignored"].push_back("pictures");
     }
     Bill bill = BillOf(proof) += with_pictures_;

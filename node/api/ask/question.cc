@@ -260,10 +260,7 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
   Query query;
   query.messages = std::move(request.messages);
   // If the route does not wait, it cannot repeat a question that the models cannot see.
-  const size_t step = LastStep(query.messages);
-  if (!request.reply && step < query.messages.size() && query.messages[step].role == "tool") {
-    ReplaceOptionalPictures(query.messages);
-  }
+  if (!request.reply && BeginsWithResult(query.messages)) ReplaceNewPictures(query.messages);
   query.sampling = std::move(request.sampling);
   query.offer = required;
   query.candidates = std::move(request.candidates);

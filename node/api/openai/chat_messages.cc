@@ -69,7 +69,7 @@ ChatMessage ReadChatMessage(const Param& message, MessageDraft draft) {
   return std::move(draft.message);
 }
 
-std::vector<ChatMessage> ReadChatMessages(const Param& body, const RequestContext& context) {
+void ReadChatMessages(const Param& body, const RequestContext& context, ChatRequest& request) {
   const Param list = body["messages"];
   if (!list.Peek().is_array() || list.Peek().empty()) {
     list.Refuse("must be a list of at least one message", "missing_parameter");
@@ -80,7 +80,7 @@ std::vector<ChatMessage> ReadChatMessages(const Param& body, const RequestContex
     messages.Add(ReadChatMessage(item, {ReadRole(item), &item == &items.back(), context, &messages}),
                  item["tool_call_id"]);
   }
-  return messages.Finish(kRepeatOrContinue, body["cache_control"]);
+  messages.Finish(kRepeatOrContinue, body["cache_control"], request);
 }
 
 }  // namespace decentd

@@ -24,6 +24,6 @@ std::string ReadArguments(const Param& arguments);
 ChatMessage ReadChatMessage(const Param& message, MessageDraft draft);
 
 // The body's "messages".
-std::vector<ChatMessage> ReadChatMessages(const Param& body, const RequestContext& context);
+void ReadChatMessages(const Param& body, const RequestContext& context, ChatRequest& request);
 
 }  // namespace decentd

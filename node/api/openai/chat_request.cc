@@ -73,7 +73,7 @@ ChatRequest ReadChatParams(const Param& body, const RequestContext& context,
 
 ChatRequest ReadChatRequest(const Param& body, const RequestContext& context) {
   ChatRequest request = ReadChatParams(body, context);
-  request.messages = ReadChatMessages(body, context);
+  ReadChatMessages(body, context, request);
   const ChatHead head{request.model, context.now};
   request.reply = [head](const RoundResult& result) { return Dump(ChatCompletion(head, result)); };
   if (body["stream"].Bool()) {

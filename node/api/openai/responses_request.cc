@@ -43,7 +43,7 @@ void ReadItem(const Param& item, bool is_last, const RequestContext& context,
   }
 }
 
-std::vector<ChatMessage> ReadInput(const Param& body, const RequestContext& context) {
+void ReadInput(const Param& body, const RequestContext& context, ChatRequest& request) {
   const Param input = body["input"];
   MessageBuilder messages(input, context);
   messages.Add({"system", body["instructions"].String()});
@@ -56,7 +56,7 @@ std::vector<ChatMessage> ReadInput(const Param& body, const RequestContext& cont
   } else {
     input.Refuse("must be a string or a list of items", "missing_parameter");
   }
-  return messages.Finish(kRepeatOrContinue, body["cache_control"]);
+  messages.Finish(kRepeatOrContinue, body["cache_control"], request);
 }
 
 std::string ReadTextFormat(const Param& format) {
@@ -79,7 +79,7 @@ ChatRequest ReadResponsesRequest(const Param& body, const RequestContext& contex
   if (body["background"].Bool()) body["background"].Unsupported("use POST /v1/rounds");
   ResponseHead head(body.Peek(), context.now);
   head.only_official = !request.with_report;
-  request.messages = ReadInput(body, context);
+  ReadInput(body, context, request);
   request.note = InstructionsNote(body["instructions"].Text());
   request.offer = ReadTools(body, &head.namespaced);
   request.sampling.max_tokens = ReadTokenLimit(body["max_output_tokens"]);

@@ -24,7 +24,7 @@ ChatRequest ReadOwnRequest(const Param& body, const RequestContext& context) {
     if (body["messages"]) question.Refuse("replaces 'messages'; give only one of them");
     request.messages.push_back({"user", question.Name()});
   } else {
-    request.messages = ReadChatMessages(body, context);
+    ReadChatMessages(body, context, request);
   }
   return request;
 }
