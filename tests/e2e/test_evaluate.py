@@ -152,8 +152,9 @@ class Evaluate(unittest.TestCase):
             self.evaluate("--grader", grader, run=decentctl, expect=BAD_FILE)
         for page in (self.file, self.file.parent, self.file.parent / "missing/page.html"):
             self.evaluate("--html", page, run=decentctl, expect=USAGE)
-        self.file.write_text(self.file.read_text() + '{"question": "Riddle 9"}\n')
-        self.assertIn("line 3:", self.evaluate(run=decentctl, expect=BAD_FILE).stderr)
+        self.file.write_text(self.file.read_text() + '{"question": "Riddle 9"}\n{"question": \n')
+        problems = self.evaluate(run=decentctl, expect=BAD_FILE).stderr
+        self.assertEqual(re.findall(r"line (\d+)", problems), ["3", "4"])
         self.check_asked_once(0)
 
     def test_a_program_grades(self):

@@ -61,7 +61,11 @@ size_t ObjectLength(std::string_view text) {
 
 Row JsonRow(size_t line, std::string_view text) {
   Row row{line};
-  row.problem = MessageOf(ReadJson(text, row.cells, {.unique_names = true}));
+  row.problem = MessageOf(ReadJson(Trim(text), row.cells, {.unique_names = true}));
+  // The reader counts from the row's beginning.
+  if (!re2::RE2::Replace(&row.problem, "^line 1, ", "")) {
+    re2::RE2::Replace(&row.problem, "^line", "this row's line");
+  }
   if (row.problem.empty() && !row.cells.is_object()) row.problem = "expected a JSON object";
   return row;
 }
