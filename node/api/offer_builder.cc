@@ -30,7 +30,10 @@ void OfferBuilder::Add(const Param& source, std::string name, std::string descri
 
 ToolOffer OfferBuilder::Finish(const Param& body, const ToolChoice& choice) {
   if (!choice.only.empty()) {
-    std::erase_if(offer_.tools, [&](const Tool& tool) { return !choice.only.contains(tool.name); });
+    for (Tool& tool : std::exchange(offer_.tools, {})) {
+      (choice.only.contains(tool.name) ? offer_.tools : offer_.other_tools)
+          .push_back(std::move(tool));
+    }
     if (offer_.tools.empty()) body["tool_choice"].Refuse("names no function in 'tools'");
   }
   if (offer_.tools.empty()) {

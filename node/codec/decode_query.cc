@@ -87,24 +87,36 @@ std::optional<ChatMessage> ReadMessage(types::v1::ChatMessage* proto) {
                      *std::move(images)};
 }
 
+bool HasPolicy(const Tool& tool) {
+  return tool.require_agreed || !tool.prose_arguments.empty() || tool.always_judged;
+}
+
 std::optional<ToolOffer> ReadOffer(types::v1::Query* proto) {
   ToolOffer offer;
-  if (static_cast<size_t>(proto->tools_size()) > limits::kMaxTools) return std::nullopt;
   std::set<std::string> names;
-  for (types::v1::Tool& tool : *proto->mutable_tools()) {
-    if (!fields::IsToolName(tool.name()) || !names.insert(tool.name()).second) return std::nullopt;
-    const std::vector<std::string> prose(tool.prose_arguments().begin(),
-                                         tool.prose_arguments().end());
-    if (prose.size() > limits::kMaxProseArguments) return std::nullopt;
-    offer.tools.push_back({std::move(*tool.mutable_name()), std::move(*tool.mutable_description()),
-                           std::move(*tool.mutable_parameters()), tool.require_agreed(), prose,
-                           tool.always_judged()});
+  for (auto [from, to] : {std::pair(proto->mutable_tools(), &offer.tools),
+                          std::pair(proto->mutable_other_tools(), &offer.other_tools)}) {
+    for (types::v1::Tool& tool : *from) {
+      if (!fields::IsToolName(tool.name()) || !names.insert(tool.name()).second ||
+          names.size() > limits::kMaxTools) {
+        return std::nullopt;
+      }
+      const std::vector<std::string> prose(tool.prose_arguments().begin(),
+                                           tool.prose_arguments().end());
+      if (prose.size() > limits::kMaxProseArguments) return std::nullopt;
+      to->push_back({std::move(*tool.mutable_name()), std::move(*tool.mutable_description()),
+                     std::move(*tool.mutable_parameters()), tool.require_agreed(), prose,
+                     tool.always_judged()});
+    }
   }
+  if (std::ranges::any_of(offer.other_tools, HasPolicy)) return std::nullopt;
   const int use = proto->tool_use();
   if (use < types::v1::TOOL_USE_AUTO || use > types::v1::TOOL_USE_REQUIRED) return std::nullopt;
   offer.use = static_cast<ToolUse>(use);
   offer.one_call = proto->one_tool_call();
-  if (offer.tools.empty() && (offer.use != ToolUse::kAuto || offer.one_call)) return std::nullopt;
+  if (offer.tools.empty() && (offer.use != ToolUse::kAuto || offer.one_call || !names.empty())) {
+    return std::nullopt;
+  }
   return offer;
 }
 
@@ -161,13 +173,10 @@ std::optional<Query> DecodeQuery(std::string_view body) {
 }
 
 bool FitsRoster(const Query& query, const Roster& roster) {
-  const auto has_policy = [](const Tool& tool) {
-    return tool.require_agreed || !tool.prose_arguments.empty() || tool.always_judged;
-  };
   const auto is_plain = [](const ChatMessage& m) { return !m.cache_mark && m.images.empty(); };
   return roster.parameters().version3 ||
          (!query.wait_for_all && !query.judges_optional &&
-          std::ranges::none_of(query.offer.tools, has_policy) &&
+          std::ranges::none_of(query.offer.tools, HasPolicy) && query.offer.other_tools.empty() &&
           query.sampling.reasoning_effort.empty() && query.sampling.cache_key.empty() &&
           query.messages.size() <= roster.max_query_messages() &&
           std::ranges::all_of(query.messages, is_plain));

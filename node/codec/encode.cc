@@ -81,6 +81,15 @@ struct PayloadWriter {
   }
 };
 
+void SetTool(const Tool& tool, types::v1::Tool* out) {
+  out->set_name(tool.name);
+  out->set_description(tool.description);
+  out->set_parameters(tool.parameters);
+  out->set_require_agreed(tool.require_agreed);
+  out->set_always_judged(tool.always_judged);
+  for (const std::string& name : tool.prose_arguments) out->add_prose_arguments(name);
+}
+
 struct VoteWriter {
   ProtoVote* out;
   void Set(ProtoVote::Type type, const Slot& slot, uint32_t round, uint32_t value) const {
@@ -174,15 +183,8 @@ std::string EncodeBody(const Query& value) {
   proto.set_sheet_soft_ms(value.sheet_soft_ms);
   proto.set_sheet_hard_ms(value.sheet_hard_ms);
   proto.set_committee(value.committee);
-  for (const Tool& tool : value.offer.tools) {
-    types::v1::Tool* t = proto.add_tools();
-    t->set_name(tool.name);
-    t->set_description(tool.description);
-    t->set_parameters(tool.parameters);
-    t->set_require_agreed(tool.require_agreed);
-    t->set_always_judged(tool.always_judged);
-    for (const std::string& name : tool.prose_arguments) t->add_prose_arguments(name);
-  }
+  for (const Tool& tool : value.offer.tools) SetTool(tool, proto.add_tools());
+  for (const Tool& tool : value.offer.other_tools) SetTool(tool, proto.add_other_tools());
   proto.set_tool_use(static_cast<types::v1::ToolUse>(value.offer.use));
   proto.set_one_tool_call(value.offer.one_call);
   for (const Answer& candidate : value.candidates) {

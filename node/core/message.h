@@ -75,6 +75,8 @@ struct ToolOffer {
   std::vector<Tool> tools{};
   ToolUse use = ToolUse::kAuto;
   bool one_call = false;  // at most one call in each answer
+  // Only under rosters of version 3: the client's tools that this step must not call.
+  std::vector<Tool> other_tools{};
 };
 
 struct Sampling {

@@ -38,9 +38,9 @@ def entry(*scores, reason="", partial=False, same_result=False):
     return block(2, packed) + text_field(4, reason) + marks
 
 
-def tool(name, require_agreed=False, prose=(), always_judged=False):
+def tool(name, require_agreed=False, prose=(), always_judged=False, place=11):
     names = b"".join(block(5, one.encode()) for one in prose) + implicit(6, int(always_judged))
-    return block(11, text_field(1, name) + implicit(4, int(require_agreed)) + names)
+    return block(place, text_field(1, name) + implicit(4, int(require_agreed)) + names)
 
 
 def image(position=0, media_type="image/png", data=b"PNG"):
@@ -70,6 +70,7 @@ class Council:
     question: str = "Which?"
     committee: int = 0
     tools: bytes = b""
+    other_tools: bytes = b""
     candidates: list = field(default_factory=list)
     wait_for_all: bool = False
     judges_optional: bool = False
@@ -85,7 +86,7 @@ class Council:
                 implicit(10, self.committee) + self.tools,
                 *(block(14, one.encode()) for one in self.candidates),
                 implicit(15, int(self.wait_for_all)),
-                implicit(16, int(self.judges_optional)),
+                implicit(16, int(self.judges_optional)) + self.other_tools,
             ]
         )
 

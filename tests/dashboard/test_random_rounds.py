@@ -211,6 +211,7 @@ class RandomRounds(VerifierTest):
             ("query_signature", {"tools": tool("pay", require_agreed=True)}),
             ("query_signature", {"tools": tool("pay", prose=[""])}),
             ("query_signature", {"tools": tool("pay", always_judged=True)}),
+            ("query_signature", {"tools": tool("pay"), "other_tools": tool("look", place=17)}),
             ("query_signature", {"judges_optional": True}),
             ("query_signature", {"question": "", "images": image()}),
             ("query_signature", {"question": "?" * 512 * 1024}),
@@ -223,6 +224,18 @@ class RandomRounds(VerifierTest):
             self.check(failing, version=1, **options)
             self.check(failing, version=2, roster={"patience": (5000, 2)}, **options)
             self.check(None, version=3, **options)
+
+    def test_other_tools_are_plain_and_stand_beside_offered_ones(self):
+        many = b"".join(tool(f"t{i}", place=17) for i in range(511))
+        self.check(None, version=3, tools=tool("pay"), other_tools=many)
+        for tools, others in [
+            (b"", tool("look", place=17)),
+            (tool("pay"), tool("pay", place=17)),
+            (tool("pay"), tool("", place=17)),
+            (tool("pay"), tool("look", always_judged=True, place=17)),
+            (tool("pay"), many + tool("look", place=17)),
+        ]:
+            self.check("query_signature", version=3, tools=tools, other_tools=others)
 
     def test_limits_of_version_3(self):
         self.check(None, {"reason": "é" * 200})

@@ -129,6 +129,7 @@ class Receipts(VerifierTest):
         numbers = {4: 4000, 5: 5000, 6: 6000, 7: 7000, 9: 1, 12: 2, 13: 1, 15: 1, 16: 1}
         message = forge.block(1, b"user") + forge.block(2, b"Which?")
         blocks = {1: bytes(32), 2: message, 3: b"", 8: bytes(16), 11: b"".join(fields)}
+        blocks[17] = forge.block(1, b"look") + forge.block(2, b"Looks.")
         self.round.query = b"".join(
             forge.block(n, blocks[n]) if n in blocks else forge.implicit(n, numbers[n])
             for n in sorted(blocks | numbers)
@@ -136,23 +137,25 @@ class Receipts(VerifierTest):
         data = json.dumps(as_json({**parts_of(self.round), "winner": None})).encode()
         options = self.decentctl(data, roster=False)["options"]
         (offered,) = options.pop("tools")
+        self.assertEqual([one["description"] for one in options.pop("other_tools")], ["Looks."])
         policy = [
-offered.get(name) for name in ("require_agreed", "always_judged", "prose_arguments")
-]
+            offered.get(name) for name in ("require_agreed", "always_judged", "prose_arguments")
+        ]
         self.assertEqual(policy, [True, True, ["memo"]])
-        expected = {"answer_soft_ms": 4000, "answer_hard_ms": 5000,
-"sheet_soft_ms": 6000, "sheet_hard_ms": 7000, "tool_choice": "required",
-"parallel_tool_calls": False, "wait_for_all": True, "judges_optional": True}
+        expected = {"answer_soft_ms": 4000, "answer_hard_ms": 5000, "sheet_soft_ms": 6000}
+        expected |= {"sheet_hard_ms": 7000, "tool_choice": "required", "parallel_tool_calls": False}
+        expected |= {"wait_for_all": True, "judges_optional": True}
         self.assertEqual(options, expected)
         file = self.directory / "options.html"
         decentctl("verify", "--page", file)
         page = self.open(file.as_uri(), origins=["file://"], offline=True)
         page.get_by_label("Receipt or bundle").set_input_files(
-{"name": "receipt", "mimeType": "", "buffer": data})
+            {"name": "receipt", "mimeType": "", "buffer": data}
+        )
         page.get_by_role("button", name="Verify in this browser").click()
         shown = page.get_by_role("region", name="Question").text_content()
         pairs = [f"{name} {value}".replace("_", " ").lower() for name, value in expected.items()]
-        for text in "Pays.", '{"a":1}', "pay.memo", *pairs:
+        for text in "Pays.", "Looks.", '{"a":1}', "pay.memo", *pairs:
             self.assertIn(text, shown)
 
     def test_the_offline_page(self):

@@ -155,6 +155,17 @@ class FourFormats(Council):
             self.assertEqual(written, read)
             self.assertGreater(len(read) / len(after), 0.85)
 
+    def test_a_chosen_tool_keeps_the_beginning_of_a_judges_prompt(self):
+        chat, beginnings = self.clients[0], set()
+        tools = [chat.tool(name, SCHEMA) for name in ("step", "unchosen")]
+        for choice in "auto", {"type": "function", "function": {"name": "step"}}:
+            self.ask(chat, [user("Count to five.")], tools=tools, tool_choice=choice)
+            offered = json.dumps(self.models.bodies[1, ANSWER][-1])
+            self.assertEqual("unchosen" in offered, choice == "auto")
+            judged = json.dumps(self.models.bodies[1, JUDGE][-1]["messages"])
+            beginnings.add(judged[: judged.rindex("cache_control")])
+        self.assertEqual(len(beginnings), 1)
+
     def test_the_report_equals_the_bill_after_any_failures(self):
         choice = random.Random(1).choice
         survivable = [[], [429], [503, ""], ["", "<think>Hm.</think>"], ["Words."]]

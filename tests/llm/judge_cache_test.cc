@@ -51,6 +51,22 @@ TEST(JudgeCache, EachStepReadsWhatThePreviousOneWrote) {
   EXPECT_TRUE(CachedBeginnings(PromptOf(JudgeOf({"a"}))).empty());
 }
 
+TEST(JudgeCache, TheChoiceAndTheOrderOfToolsChangeOnlyTheEnd) {
+  const Tool run{"run", "Runs a command", ""}, pay{"pay", "Pays", "{}"};
+  const auto prompt_of = [](const ToolOffer& offer) {
+    JudgeRequest request = AgentStep({"result"});
+    Edit(request).offer = offer;
+    return PromptOf(request);
+  };
+  const JudgePrompt all = prompt_of({.tools = {run, pay}});
+  const JudgePrompt chosen = prompt_of({.tools = {pay}, .other_tools = {run}});
+  EXPECT_EQ(CachedBeginnings(chosen), CachedBeginnings(all));
+  EXPECT_EQ(CachedBeginnings(prompt_of({.tools = {pay, run}})), CachedBeginnings(all));
+  const std::string end(chosen.task.question.substr(all.task.question.size()));
+  EXPECT_THAT(end, testing::HasSubstr(" pay"));
+  EXPECT_THAT(end, testing::Not(testing::HasSubstr(" run")));
+}
+
 TEST(JudgeCache, AResultThatKnowsEarlierPromptsCannotEndItsTurn) {
   const auto last_line = [](const JudgePrompt& prompt) {
     return std::string(prompt.task.question.substr(prompt.task.question.rfind('\n')));

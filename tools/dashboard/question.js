@@ -62,12 +62,13 @@ function options(query) {
               words(typeof value === 'object' ? JSON.stringify(value) : String(value))]));
 }
 
-function offer({ tools }) {
+function offer({ tools, otherTools = [] }) {
   if (tools.length === 0) return null;
   const line = (title, names) =>
     (names.length === 0 ? null : h('p', { class: 'hint' }, `${title}: `, words(names.join(', '))));
   return [
     line('Tools that an answer may call', tools.map(({ name }) => name)),
+    line('Tools that this step must not call', otherTools.map(({ name }) => name)),
     line('Tools that require the level “agreed”',
       tools.filter(({ requireAgreed }) => requireAgreed).map(({ name }) => name)),
     line('Tools that are always judged',
@@ -75,7 +76,7 @@ function offer({ tools }) {
     line('Prose arguments, in which equal calls may differ', tools.flatMap(
       ({ name, proseArguments = [] }) => proseArguments.map((argument) => `${name}.${argument}`))),
     h('details', {}, h('summary', {}, 'Descriptions and schemas of the tools'),
-      h('dl', { class: 'facts' }, tools.map(({ name, description, parameters }) => [
+      h('dl', { class: 'facts' }, [...tools, ...otherTools].map(({ name, description, parameters }) => [
         h('dt', {}, words(name)),
         h('dd', {}, [description, parameters].map((text) => text && h('p', {}, words(text))))]))),
   ];

@@ -1,5 +1,8 @@
 #include "node/llm/judge/tool_judging.h"
 
+#include <map>
+#include <string_view>
+
 #include "node/json/json_text.h"
 #include "node/text/text.h"
 
@@ -21,10 +24,15 @@ std::string DescribeCalls(const std::vector<ToolCall>& calls) {
 
 std::string DescribeTools(const ToolOffer& offer) {
   if (offer.tools.empty()) return "";
+  // The text is the same for each order and choice of the tools, so that caches can keep it.
+  std::map<std::string_view, const Tool*> by_name;
+  for (const auto* list : {&offer.tools, &offer.other_tools}) {
+    for (const Tool& tool : *list) by_name[tool.name] = &tool;
+  }
   std::string text = "[tools that an answer may call]";
-  for (const Tool& tool : offer.tools) {
-    Append(text, "\n- ", tool.name, ": ", tool.description);
-    if (!tool.parameters.empty()) Append(text, "\n  Parameters: ", tool.parameters);
+  for (const auto& [name, tool] : by_name) {
+    Append(text, "\n- ", name, ": ", tool->description);
+    if (!tool->parameters.empty()) Append(text, "\n  Parameters: ", tool->parameters);
   }
   return text;
 }
@@ -33,6 +41,11 @@ std::string DescribeToolUse(const ToolOffer& offer) {
   if (offer.tools.empty()) return "";
   std::string text;
   if (offer.use == ToolUse::kNone) text += "\n[this time, an answer must not call a tool]";
+  if (!offer.other_tools.empty()) {
+    text += "\n[this time, an answer may call only:";
+    for (const Tool& tool : offer.tools) Append(text, " ", tool.name);
+    text += "]";
+  }
   if (offer.use == ToolUse::kRequired) text += "\n[an answer must call a tool]";
   if (offer.one_call) text += "\n[an answer may contain at most one call]";
   return std::string(Trim(text));

@@ -9,7 +9,9 @@ import {
 } from './limits.js';
 import * as pb from './protobuf.js';
 import { PHASE_ANSWER, PHASE_SHEET, hasRole } from './roster.js';
-import { IMAGES, TOOLS, TOOL_CALLS, readMessage, readOffer, readToolCalls } from './tools.js';
+import {
+  IMAGES, TOOLS, TOOL_CALLS, hasPolicy, readMessage, readOffer, readToolCalls,
+} from './tools.js';
 import { decodeVerdict } from './verdict.js';
 
 const USAGE = pb.schema({
@@ -40,6 +42,7 @@ const QUERY = pb.schema({
   nonce: [8, pb.bytes], expiryUnixMs: [9, pb.int64], committee: [10, pb.uint32],
   tools: [11, TOOLS], toolUse: [12, pb.enumeration], oneToolCall: [13, pb.bool],
   candidates: [14, pb.repeated(ANSWER)], waitForAll: [15, pb.bool], judgesOptional: [16, pb.bool],
+  otherTools: [17, TOOLS],
 });
 const PROPOSE = pb.schema({
   roundId: [1, pb.bytes], phase: [2, pb.enumeration],
@@ -132,9 +135,8 @@ export function decodeQuery(roster, body) {
   const offer = readOffer(query);
   if (offer === null) return null;
   const { waitForAll = false, judgesOptional = false } = query;
-  const hasPolicy =
-    offer.tools.some((tool) => tool.requireAgreed || tool.proseArguments || tool.alwaysJudged);
-  if (!roster.version3 && (waitForAll || judgesOptional || hasPolicy)) return null;
+  const hasNewTools = offer.tools.some(hasPolicy) || offer.otherTools;
+  if (!roster.version3 && (waitForAll || judgesOptional || hasNewTools)) return null;
   const candidates = readCandidates(query.candidates);
   if (candidates === null) return null;
   const sampling = readSampling(query.sampling);

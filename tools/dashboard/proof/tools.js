@@ -51,13 +51,15 @@ export function readMessage({ role = '', content = '', toolCalls, toolCallId = '
   };
 }
 
-export function readOffer({ tools = [], toolUse = 0, oneToolCall = false }) {
-  const names = tools.map(({ name = '' }) => name);
-  if (tools.length > MAX_TOOLS || !names.every(isToolName)) return null;
-  if (new Set(names).size < names.length || toolUse > 2) return null;
+export const hasPolicy = (tool) => tool.requireAgreed || tool.proseArguments || tool.alwaysJudged;
+
+export function readOffer({ tools = [], otherTools = [], toolUse = 0, oneToolCall = false }) {
+  const names = [...tools, ...otherTools].map(({ name = '' }) => name);
+  if (names.length > MAX_TOOLS || !names.every(isToolName)) return null;
+  if (new Set(names).size < names.length || toolUse > 2 || otherTools.some(hasPolicy)) return null;
   if (tools.some(({ proseArguments = [] }) => proseArguments.length > MAX_PROSE_ARGUMENTS)) {
     return null;
   }
-  if (tools.length === 0 && (toolUse !== 0 || oneToolCall)) return null;
-  return { tools, toolUse, oneToolCall };
+  if (tools.length === 0 && (toolUse !== 0 || oneToolCall || names.length > 0)) return null;
+  return { tools, toolUse, oneToolCall, ...(otherTools.length > 0 && { otherTools }) };
 }

@@ -64,13 +64,16 @@ Json SignedOptions(const Query& query) {
               {"response_format", OrNull(sampling.response_format)},
               {"reasoning_effort", OrNull(sampling.reasoning_effort)},
               {"prompt_cache_key", OrNull(sampling.cache_key)}};
-  for (const Tool& tool : query.offer.tools) {
-    all["tools"].push_back(WithoutEmpty({{"name", tool.name},
-                                         {"description", tool.description},
-                                         {"parameters", tool.parameters},
-                                         {"require_agreed", UnlessDefault(tool.require_agreed)},
-                                         {"always_judged", UnlessDefault(tool.always_judged)},
-                                         {"prose_arguments", tool.prose_arguments}}));
+  for (const auto& [key, tools] : {std::pair("tools", &query.offer.tools),
+                                   std::pair("other_tools", &query.offer.other_tools)}) {
+    for (const Tool& tool : *tools) {
+      all[key].push_back(WithoutEmpty({{"name", tool.name},
+                                       {"description", tool.description},
+                                       {"parameters", tool.parameters},
+                                       {"require_agreed", UnlessDefault(tool.require_agreed)},
+                                       {"always_judged", UnlessDefault(tool.always_judged)},
+                                       {"prose_arguments", tool.prose_arguments}}));
+    }
   }
   if (query.offer.one_call) all["parallel_tool_calls"] = false;
   if (query.offer.use != ToolUse::kAuto) {
