@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+
 #include "tests/selection/council.h"
 #include "tools/evaluation/final_result.h"
 
@@ -74,6 +76,52 @@ TEST(Grading, APartOfAResultIsNotTheResult) {
                {"1+\\frac{\\sqrt{5}}{2}"});
 }
 
+TEST(Grading, HedgesAndDenialsChooseNoOption) {
+  ExpectGrades({Grading::kChoice, {"B"}, "", {"Rome", "Paris", "Oslo"}},
+               {"The answer is B since A is in Italy.", "The answer is not (C). It is (B).",
+                "(A) is in Italy.\n(B) is in France.\n\n**Final Answer**\n(B)"},
+               {"The answer is A or B.", "The answer is either A or B.", "It isn't B",
+                "The answer is not (B). It is (C).", "The answer is A as B is in France."});
+}
+
+TEST(Grading, YesAndNo) {
+  const std::vector<std::string> yes = {"7 has no other divisors, so yes.",
+                                        "It has no divisors.\n\n**Yes**",
+                                        "Yes. Is 8 prime? No.",
+                                        "That is not false.",
+                                        "Is it even? No. The answer is yes",
+                                        "TRUE"},
+                                 no = {
+                                     "That is not true. It is Canberra.", "It isn't true",
+                                     "Is this true or false? If it were true, 1 = 2. It is false.",
+                                     "No it is not", "**No** - never"};
+  ExpectGrades({Grading::kText, {"True"}}, yes, no);
+  ExpectGrades({Grading::kText, {"no"}}, no, yes);
+  for (const char* text : {"No idea", "True or false?", "Nobody knows", "A no-fly zone"})
+    EXPECT_EQ(FinalYesOrNo(text), "") << text;
+}
+
+TEST(Grading, NestedGroupsOfAFormula) {
+  const std::vector<std::vector<std::string>> spellings = {
+      {R"(\frac{x^{2}}{2})", R"(\dfrac{x^2}2)", "x^2/2"},
+      {R"(\frac{\sqrt{x+1}}{2})", R"(\tfrac{\sqrt{x + 1}}{2})", "√(x+1)/2"},
+      {R"(\frac{\sqrt{3}}{2})", R"(\sin 60^\circ = \frac{\sqrt3}{2})"},
+      {R"(\sqrt{\frac{3}{2}})"},
+      {R"(\frac{1}{2}\pi)"},
+      {R"(\frac{1}{2\pi})", "1/(2π)"},
+      {"x^{2n}"},
+      {"x^2n"},
+      {R"(\frac{\frac{1}{x}}{y})"},
+      {R"(\frac{1}{\frac{x}{y}})"},
+      {R"(\text{(E)})", R"(\text{E})"},
+      {std::string(100'000, '{') + "x"}};
+  std::set<std::string> values;
+  for (const auto& equal : spellings) {
+    EXPECT_TRUE(values.insert(PlainFormula(equal[0])).second) << equal[0];
+    for (const std::string& text : equal) EXPECT_EQ(PlainFormula(text), PlainFormula(equal[0]));
+  }
+}
+
 TEST(Grading, ASymbolIsNoChoice) {
   for (const char* text :
        {"At 20°C the volume is", "Final Answer: N/A", "So ΔH is", "It draws 5 A",
@@ -90,7 +138,7 @@ TEST(Grading, NumbersBesideTheResult) {
         "Here is how to get the answer:\n1. Count 9\nShe makes $18.",
         "Answer:\n1. Count 9\nShe makes $18.", "The answer is 18.\n\nTo verify the answer: 9 * 2",
         "**Answer:** After 3 days, she has $18.", "Answer: After 18 days, she is done.",
-        "Answer:\n- 18", "Pages 3–18"}) {
+        "Answer:\n- 18", "Pages 3–18", "### Final Answer\n\nShe sold **18** clips in 2 months."}) {
     EXPECT_EQ(FinalNumber(text), 18) << text;
   }
   ExpectGrades(

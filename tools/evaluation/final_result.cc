@@ -12,6 +12,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "node/text/text.h"
+#include "tools/evaluation/latex_groups.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -94,8 +95,10 @@ auto Containing(const RE2& pattern) {
 // Models also write "my answer is correct", so only a mark with the `wanted` content counts.
 template <class Test>
 std::string LastMarked(std::string text, Test wanted) {
-  static const RE2 mark(R"((?i)(?:\banswer(?: is\b|[*"]*\s*:)|<answer>|\\boxed\b|)"
-                        R"(\b(?:correct|best) (?:option|choice) is\b)[\s:*]*(?:\\\[\s*|\$\$\s*)?)");
+  static const RE2 mark(
+      R"((?i)(?:\banswer(?: is\b|[*"]*\s*:)|<answer>|\\boxed\b|)"
+      R"(\b(?:correct|best) (?:option|choice) is\b|(?m:^[#* ]*final answer[* ]*$)))"
+      R"([\s:*]*(?:\\\[\s*|\$\$\s*)?)");
   static const RE2 hashes(R"(####([^\n]+)\s*$)");
   // These phrases introduce a check, a mistake or the steps of a solution.
   static const RE2 aside(
@@ -156,14 +159,17 @@ std::vector<std::string> PhraseEnds(const std::string& text, const std::string& 
   return names;
 }
 
-std::string ChoiceIn(std::string part, const std::vector<std::string>& options) {
-  static const RE2 decoration(R"(\\[a-z]+|\\[()]|[*_$`"{}\[\]]|\b(?i:option|choice)\b)"),
+// Empty if the text offers alternatives, as in "A or B". No value if it has no clear choice.
+std::optional<std::string> ChoiceIn(std::string part, const std::vector<std::string>& options) {
+  static const RE2 decoration(R"(\\[a-z]+|\\[()]|[*_$`"{}\[\]]|\b(?i:option|choice|either)\b)"),
+      denied(R"((?:\b[Nn]ot|n['’]t) +(?:\([A-Z]\)|[A-HJ-Z]\b))"),
       hedge(R"(^\W*[A-Z]\)?\s*(?:or|and|,|/)\s*\(?[A-HJ-Z]\b)"),
-      leading(R"((?m)^\s*\(?([A-Za-z])(?:\)|[.:,] |\.?\s*$| - | is\b| because\b).*)"),
+      leading(R"((?m)^\s*\(?([A-Za-z])(?:\)|[.:,] |\.?\s*$| - | (?:is|because|since|as)\b).*)"),
       bracketed(R"(\(([A-Z])\))"), alone(R"(\b([B-HJ-Z]\b|[AI]\W*$))");
   const size_t letters = options.empty() ? 26 : options.size();
   const std::string words = PlainWords(part);
   RE2::GlobalReplace(&part, decoration, "");
+  RE2::GlobalReplace(&part, denied, "");
   if (RE2::PartialMatch(part, hedge)) return "";
   std::set<size_t> chosen;
   const auto by_letter = [&](const std::string& text, const RE2& pattern) {
@@ -183,8 +189,8 @@ std::string ChoiceIn(std::string part, const std::vector<std::string>& options) 
   };
   const bool found = by_letter(part, leading) || by_letter(part, bracketed) || by_text(true) ||
                      by_text(false) || by_letter(WithoutSymbols(part), alone);
-  return found && chosen.size() == 1 ? std::string(1, static_cast<char>('A' + *chosen.begin()))
-                                     : "";
+  if (!found || chosen.size() > 1) return std::nullopt;
+  return std::string(1, static_cast<char>('A' + *chosen.begin()));
 }
 
 }  // namespace
@@ -240,24 +246,39 @@ std::optional<double> FinalNumber(const std::string& text) {
 
 std::string FinalChoice(const std::string& text, const std::vector<std::string>& options) {
   const std::string marked =
-      LastMarked(text, [&](const auto& part) { return !ChoiceIn(part, options).empty(); });
-  return ChoiceIn(marked.empty() ? text : marked, options);
+      LastMarked(text, [&](const auto& part) { return ChoiceIn(part, options).has_value(); });
+  return ChoiceIn(marked.empty() ? text : marked, options).value_or("");
+}
+
+std::string FinalYesOrNo(const std::string& text) {
+  // The word is no verdict in "no doubt" and "true or false".
+  static const RE2 both(R"(\b(?:true|yes)(?: or |/)(?:false|no)\b|[*_])"),
+      verdict(R"(((?:\bnot |n['’]t )?\b(?:yes|true|false)\b|)"
+              R"(\bno(?: *(?:[^\pL\pN -]|$)| (?:-|(?:it|he|she|they|there|the|i|you)\b))))"),
+      negative(R"(^no\b|false)"), denied(R"(^(?:not|n['’]t) )");
+  const std::string marked = MarkedResult(text);
+  for (std::string part : {LowerCase(marked), LowerCase(text)}) {
+    RE2::GlobalReplace(&part, both, "");
+    const std::vector<std::string> found = Matches(part, verdict);
+    if (found.empty()) continue;
+    const std::string& word = Trim(part).starts_with(found[0]) ? found[0] : found.back();
+    return RE2::PartialMatch(word, negative) == RE2::PartialMatch(word, denied) ? "yes" : "no";
+  }
+  return "";
 }
 
 std::string PlainFormula(std::string text) {
   static const RE2 unit(R"((\S)\s*\\(?:text|mbox)\{ [^}]*\}(?:\^\d)?)"),
       decoration(
           R"(\\(?:left|right|textbf|text|mathbf|[!,;()\[\]$%])|\^\{?\\circ\}?|degrees|[$*%°\s])"),
-      root(R"(\\sqrt\{(\w+)\})"), fraction(R"(\\[dt]?frac(\{[^{}]*\}|\d)(\{[^{}]*\}|\d))"),
-      sum(R"(\{([^{}]+[-+][^{}]+)\})"), rest(R"(^[a-z]=|[{}]|\.$)");
+      rest(R"(^(?:[a-z](?:\(\w*\))?|\\(?:sin|cos|tan|log)[^=]*)=|\.$)"), option(R"(^\(([A-Z])\)$)");
   text = absl::StrReplaceAll(WithoutMixedNumbers(text),
                              {{"−", "-"}, {"–", "-"}, {"π", "\\pi"}, {"√", "\\sqrt"}});
   RE2::GlobalReplace(&text, unit, R"(\1)");
   RE2::GlobalReplace(&text, decoration, "");
-  RE2::GlobalReplace(&text, root, R"(\\sqrt\1)");
-  RE2::GlobalReplace(&text, sum, R"({(\1)})");
-  RE2::GlobalReplace(&text, fraction, R"(\1/\2)");
+  text = WithoutBraces(text);
   RE2::GlobalReplace(&text, rest, "");
+  RE2::Replace(&text, option, R"(\1)");
   const std::optional<double> number = WholeNumber(text);
   return number ? Concat(*number) : text;
 }

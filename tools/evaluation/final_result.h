@@ -23,6 +23,9 @@ std::optional<double> FinalNumber(const std::string& text);
 // A capital letter, or empty if the text chooses no option or several. `options` may be unknown.
 std::string FinalChoice(const std::string& text, const std::vector<std::string>& options);
 
+// "yes", "no" or empty: the marked verdict, or else the one that begins the text, or else the last.
+std::string FinalYesOrNo(const std::string& text);
+
 // One spelling for a formula in LaTeX. It does not recognise equal values of different formulas.
 std::string PlainFormula(std::string text);
 // The marked formula, or else the one in the last line, in that spelling.

@@ -24,20 +24,6 @@ std::string CallsResult(const std::vector<ToolCall>& calls, const ToolOffer& off
   return names.empty() ? "no call" : Join(names, ", ");
 }
 
-// The first word that answers a closed question: "Yes, there is no doubt" does not mean "no".
-std::string YesOrNo(const std::string& text) {
-  const std::string words = PlainWords(MarkedResult(text) + " " + text);
-  for (const std::string_view word : Split(words, ' ')) {
-    if (word == "yes" || word == "true") return "yes";
-    if (word == "no" || word == "false") return "no";
-  }
-  return "";
-}
-
-bool IsYesOrNo(const std::string& accepted) {
-  return !YesOrNo(accepted).empty() && Trim(PlainWords(accepted)).find(' ') == std::string::npos;
-}
-
 Grade GradeOne(const Reference& reference, const Answer& answer, const ToolOffer& offer,
                const std::string& key_word) {
   const std::string& text = answer.text;
@@ -70,7 +56,7 @@ Grade GradeOne(const Reference& reference, const Answer& answer, const ToolOffer
     case Grading::kText:
       break;
   }
-  if (std::ranges::all_of(reference.accepted, IsYesOrNo)) return equal(YesOrNo(text), YesOrNo);
+  if (IsClosed(reference)) return equal(FinalYesOrNo(text), FinalYesOrNo);
   return {GivesAnswer(text, reference.accepted, reference.question), key_word};
 }
 
@@ -82,6 +68,13 @@ const std::map<std::string, Grading>& GradingsByName() {
       {"formula", Grading::kFormula}, {"text", Grading::kText},
       {"exact", Grading::kExact},     {"tool_call", Grading::kToolCall}};
   return names;
+}
+
+bool IsClosed(const Reference& reference) {
+  return reference.grading == Grading::kText && !reference.accepted.empty() &&
+         std::ranges::all_of(reference.accepted, [](const std::string& text) {
+           return Trim(PlainWords(text)).find(' ') == text.npos && !FinalYesOrNo(text).empty();
+         });
 }
 
 std::vector<Grade> GradeAnswers(const Reference& reference, const std::vector<Answer>& answers,

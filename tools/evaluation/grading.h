@@ -31,4 +31,7 @@ struct Grade {
 std::vector<Grade> GradeAnswers(const Reference& reference, const std::vector<Answer>& answers,
                                 const ToolOffer& offer = {});
 
+// Whether the right answer is yes, no, true or false.
+bool IsClosed(const Reference& reference);
+
 }  // namespace decentd::evaluation

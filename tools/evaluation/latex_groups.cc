@@ -1,0 +1,54 @@
+#include "tools/evaluation/latex_groups.h"
+
+#include <re2/re2.h>
+
+#include "node/text/text.h"
+
+namespace decentd::evaluation {
+namespace {
+
+constexpr int kMaxGroupDepth = 32;  // deeper groups stay as they are
+
+std::string ReadGroup(re2::StringPiece& rest, int depth);
+
+// A group or one symbol. It gets parentheses unless it matches `plain`.
+std::string ReadArgument(re2::StringPiece& rest, int depth, const re2::RE2& plain) {
+  static const re2::RE2 open(R"(\{)"), symbol(R"((\\pi|\w))");
+  std::string text;
+  if (!re2::RE2::Consume(&rest, open)) return re2::RE2::Consume(&rest, symbol, &text) ? text : "";
+  text = ReadGroup(rest, depth + 1);
+  return re2::RE2::FullMatch(text, plain) ? text : Concat("(", text, ")");
+}
+
+// Consumes the closing brace. The outermost group has none.
+std::string ReadGroup(re2::StringPiece& rest, int depth) {
+  static const re2::RE2 token(R"((?s)(\\[dt]?frac|\\sqrt|\C))"),
+      factor(R"(-?(?:\\sqrt)?(?:[\d.]+|\pL|\\pi|\([^()]*\))(?:\^\w+)?)"),
+      product(R"(-?(?:[^-+/()]|\([^()]*\))*)");
+  std::string text;
+  for (std::string next; re2::RE2::Consume(&rest, token, &next);) {
+    if (depth >= kMaxGroupDepth) {
+      text += next;
+    } else if (next == "}") {
+      if (depth > 0) break;
+    } else if (next == "{") {
+      text += ReadGroup(rest, depth + 1);
+    } else if (next.ends_with("frac")) {
+      text += ReadArgument(rest, depth, product);
+      Append(text, "/", ReadArgument(rest, depth, factor));
+    } else {
+      text += next;
+      if (next == "\\sqrt" || next == "^" || next == "_") text += ReadArgument(rest, depth, factor);
+    }
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string WithoutBraces(std::string_view formula) {
+  re2::StringPiece rest(formula.data(), formula.size());
+  return ReadGroup(rest, 0);
+}
+
+}  // namespace decentd::evaluation
