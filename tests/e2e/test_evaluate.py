@@ -125,6 +125,28 @@ class Evaluate(unittest.TestCase):
         self.assertEqual(self.evaluate()["asked"], 2)
         self.check_asked_once(2)
 
+    def test_the_budget_applies_to_stored_questions_that_no_node_accepted(self):
+        write_questions(self.file, range(4))
+        self.models.stall()
+        command = [program("decentctl"), "evaluate", self.file, "-q"]
+        command += self.cluster.at(self.cluster.nodes[1])
+        with subprocess.Popen(command, env=environment()) as first:
+            try:
+                wait_until(lambda: len(self.stored("query")) == 4, "all questions are stored")
+                wait_until(lambda: self.models.asked, "one question is accepted")
+            finally:
+                first.kill()
+        self.models.release()
+        self.assertEqual(self.evaluate("--max-total-tokens", 1, expect=REFUSED)["asked"], 1)
+        self.check_asked_once(1)
+
+    def test_proofs_of_other_options_cause_a_warning(self):
+        write_questions(self.file, [1])
+        self.evaluate()
+        for options, warns in ([], False), (["--no-wait"], True):
+            result = self.evaluate("--estimate", *options, run=decentctl)
+            self.assertEqual(self.file.name in result.stderr, warns)
+
     def test_edits_and_damage_cost_no_second_round(self):
         write_questions(self.file, [1])
         self.evaluate()

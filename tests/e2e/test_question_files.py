@@ -42,7 +42,7 @@ class QuestionFiles(unittest.TestCase):
 
     def test_a_passage_precedes_its_question(self):
         (row,) = self.check('{"context": "p", "question": "q", "answers": {"text": ["yes"]}}')
-        self.assertEqual(row["prompt"], "p\n\nq")
+        self.assertRegex(row["prompt"], r"^p\n\nq\n\n.*yes.*no")
 
     def test_options_in_csv(self):
         for text in (
@@ -68,6 +68,11 @@ class QuestionFiles(unittest.TestCase):
         self.assertEqual(self.expected(text), [f"number {i}" for i in column])
         self.assertEqual(self.expected("question;answer\nq;So #### 2,125"), ["number 2,125"])
 
+    def test_a_doubtful_column_is_named(self):
+        for columns, warns in ("reference,solution", True), ("answer,solution", False):
+            result = self.check(f"question,{columns}\nq,x,y", run=decentctl)
+            self.assertEqual("--answer-column" in result.stderr, warns)
+
     def test_a_binary_format_is_named(self):
         for start, name in (("PK\3\4", "XLSX"), ("\x1f\x8b\x08", "gzip"), ("PAR1", "Parquet")):
             result = self.check(start + "\0" * 9, encoding="latin-1", run=decentctl, expect=78)
@@ -75,7 +80,7 @@ class QuestionFiles(unittest.TestCase):
 
     def test_the_grading_follows_from_the_answer(self):
         for grading, answers in {
-            "formula": ["(3,4]", "2x+1", "x - y", "(-\\infty, 0)", "\\boxed{1,-2}"],
+            "formula": ["(3,4]", "2x+1", "x - y", "(-\\infty, 0)", "\\boxed{1,-2}", "-1,0,1"],
             "text": ["C", "C++", "B-52", "a-ha", "1939-45", "5 m/s"],
         }.items():
             rows = self.check(json.dumps([{"question": a, "answer": a} for a in answers]))
@@ -129,6 +134,10 @@ class QuestionFiles(unittest.TestCase):
             '{"question":"q","answer":1,"tools":[3]}': [1],
             '{"question":' + "[" * 10000: [1],
             "question,A,B,C,answer\nq,x,,z,A": [2],
+            "question,A,B,C,D,E,answer\nq,x,y,,,z,B": [2],
+            'question,answer\nq,"2,3"': [2],
+            '{"question":"q","answer":"f(x=1)","tools":[{"name":"f"}]}': [1],
+            '{"question":"q","answer":"x","function":[{"name":"f"}]}': [1],
             "question,answer\nq,1\nq,2\nq,x": [3, 4],
             "": [],
         }.items():

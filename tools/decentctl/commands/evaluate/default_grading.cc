@@ -12,8 +12,8 @@ namespace {
 using re2::RE2;
 
 bool IsFormula(const std::string& text, bool boxed) {
-  static const RE2 latex(R"(\\(?:[dt]?frac|sqrt|pi|text|infty|left|begin|cup|cdot|pm)|\^)"),
-      word(R"(\pL{3})"), tuple(R"(\$?[(\[].*,.*[)\]]\$?)"),
+  static const RE2 latex(R"(\\(?:[dt]?frac|sqrt|pi|text|infty|left|begin|cup|cdot|pm|math)|\^)"),
+      word(R"(\pL{3})"), tuple(R"(\$?[(\[].*,.*[)\]]\$?|(?:-?\d[\w./]*, ?)+-?\d[\w./]*)"),
       term(R"([\da-z)] ?[+=<>] ?[-\da-z(]|(?:\b|\d)[a-z] ?- ?(?:\d|[a-z]\b)|)"
            R"(\d ?- ?\d*[a-z]\b|\d[xyz]\b)");
   if (RE2::PartialMatch(text, latex)) return true;
@@ -37,6 +37,8 @@ Grading GradingFor(const Reference& reference, bool boxed) {
 std::string InstructionFor(const Reference& reference) {
   if (!reference.options.empty())
     return "End your reply with \"The answer is (X)\", where X is the letter of your choice.";
+  if (IsClosed(reference))
+    return R"(End your reply with "The answer is yes" or "The answer is no".)";
   if (reference.grading == Grading::kNumber)
     return "End your reply with \"The answer is N\", where N is a number.";
   return reference.grading == Grading::kFormula ? "Put your final result into \\boxed{}." : "";

@@ -162,6 +162,10 @@ ExitCode RunEvaluation(const Context& context, const EvaluateOptions& options, c
     return context.Fail(ExitCode::kNotFound,
                         options.state + " has no proofs for these questions, options and roster");
   }
+  if (run.rounds().empty() && HasProofs(options.state)) {
+    context.Warn(options.state + " has only proofs of other questions, options or rosters; the " +
+                 "report and the budget leave them out");
+  }
   std::optional<Stop> stop;
   if (options.estimate || (!options.offline && !run.remaining().empty())) {
     const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);

@@ -4,9 +4,11 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cmath>
 #include <cstring>
+#include <filesystem>
 #include <utility>
 
 #include "node/codec/peer_codec.h"
@@ -23,6 +25,12 @@ absl::StatusOr<llm::Descriptor> LockLedger(const std::string& folder) {
   const char* cause = errno == EWOULDBLOCK ? "another evaluation uses it" : std::strerror(errno);
   return absl::UnavailableError(
       Concat("cannot use ", folder, ": ", cause, "; --state names another folder"));
+}
+
+bool HasProofs(const std::string& folder) {
+  std::error_code error;
+  return std::ranges::any_of(std::filesystem::directory_iterator(folder, error),
+                             [](const auto& file) { return file.path().extension() == ".bundle"; });
 }
 
 Attempt::Attempt(const std::string& folder, const Roster& roster, const Query& query)

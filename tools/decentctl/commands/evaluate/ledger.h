@@ -20,6 +20,8 @@ namespace decentd::evaluation {
 // Creates the folder, and excludes other processes while the result exists.
 absl::StatusOr<llm::Descriptor> LockLedger(const std::string& folder);
 
+bool HasProofs(const std::string& folder);
+
 class Attempt {
  public:
   Attempt(const std::string& folder, const Roster& roster, const Query& query);  // the first one

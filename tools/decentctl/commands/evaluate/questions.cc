@@ -95,7 +95,9 @@ Choices ChoicesOf(const Json& cells) {
     const std::string letter = LowerCase(Letter(i));
     const Json text = Cell(cells, {letter, "option" + letter, "choice" + letter,
                                    Concat("option", i + 1), Concat("choice", i + 1)});
-    if (text.is_null() && i > choices.texts.size()) break;
+    // Columns with later letters, such as Q, can have other meanings.
+    if (text.is_null() && i > choices.texts.size() && (choices.texts.empty() || letter >= "j"))
+      break;
     if (text.is_null()) continue;
     if (i > choices.texts.size())
       throw BadRow("the option ", Letter(choices.texts.size()), " is empty");
@@ -155,6 +157,8 @@ class RowReader {
       if (!offer.ok()) throw BadRow("", offer.status().message());
       ApplyToolPolicy(options_.tool_policy, out.query.offer = *std::move(offer));
     }
+    if (out.query.offer.tools.empty() && Unpacked(Cell(row.cells, {"function"})).is_structured())
+      throw BadRow("the tools are in the column 'function'; rename it to 'tools'");
     const Choices choices = ChoicesOf(row.cells);
     if (choices.texts.size() > kMaxOptions) throw BadRow("more than ", kMaxOptions, " options");
     std::string& prompt = out.query.messages.back().content;
@@ -234,6 +238,7 @@ class RowReader {
     out.grading = grade.empty() ? GradingFor(out, boxed) : GradingsByName().at(grade);
     for (std::string& text : out.accepted) {
       CheckValue(text, out.grading, worked);
+      if (grade.empty()) CheckUnambiguous(text, out.grading, offer);
       if (out.grading == Grading::kChoice)
         text = LetterOf(text, choices, cell, Cell(cells, {"answerindex"}));
     }
@@ -251,6 +256,20 @@ class RowReader {
     if (separator_ == ';' && !worked && re2::RE2::FullMatch(text, grouped)) {
       throw BadRow("the answer ", text,
                    " is ambiguous; remove the separator of thousands, or append 0 to the decimals");
+    }
+  }
+
+  // Only spreadsheets with other separators write decimal commas.
+  void CheckUnambiguous(const std::string& text, Grading grading, const ToolOffer& offer) const {
+    static const re2::RE2 pair(R"(-?[1-9]\d*,[1-9]\d?)");
+    if (grading == Grading::kNumber && (separator_ == 0 || separator_ == ',') &&
+        re2::RE2::FullMatch(text, pair)) {
+      throw BadRow("the answer ", text, " is ambiguous; write a decimal point, or for two values ",
+                   "a space after the comma");
+    }
+    for (const Tool& tool : offer.tools) {
+      if (!text.starts_with(tool.name + "(") && !text.starts_with("[" + tool.name + "(")) continue;
+      throw BadRow(R"(expected the call as {"name": ..., "arguments": {...}})");
     }
   }
 
@@ -321,6 +340,14 @@ Questions ReadQuestions(std::string text, const QuestionOptions& options) {
   }
   if (rows.windows_1252)
     out.warnings.emplace_back("the file is not UTF-8, and is read as Windows-1252");
+  Texts answers;  // in the order of preference
+  for (const std::string& key : AnswerColumns(options)) {
+    if (!Cell(rows.rows[0].cells, {key}).is_null()) answers.push_back(key);
+  }
+  if (answers.size() > 1 && !ContainsAny(answers[0], {"answer", "expected", "truth"})) {
+    out.warnings.push_back(Concat("the column '", answers[0], "' counts as the answer, not '",
+                                  answers[1], "'; --answer-column names another one"));
+  }
   const RowReader reader(rows, options);
   std::map<Digest, size_t> positions;
   for (const Row& row : rows.rows) {

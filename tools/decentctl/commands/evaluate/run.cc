@@ -16,7 +16,7 @@ namespace {
 
 constexpr size_t kMaxFailedInARow = 5;
 
-enum class Fate { kOpen, kLost, kUnknown };
+enum class Fate { kOpen, kUnsent, kLost, kUnknown };
 
 // Whether a stored query can still lead to a proof. An unreachable node could have one.
 Fate FateOf(const CouncilClients& nodes, const Envelope& query) {
@@ -24,8 +24,10 @@ Fate FateOf(const CouncilClients& nodes, const Envelope& query) {
   Fate fate = Fate::kLost;
   for (const auto& node : nodes) {
     const auto round = node->GetRound({Sha256(query.body)});
-    if (round.ok() ? round->state != RoundSummary::State::kUndecided : !expired) return Fate::kOpen;
-    if (!round.ok() && !absl::IsNotFound(round.status())) fate = Fate::kUnknown;
+    if (round.ok() && round->state != RoundSummary::State::kUndecided) return Fate::kOpen;
+    if (round.ok() || fate == Fate::kUnknown) continue;
+    if (!expired) fate = Fate::kUnsent;  // sending it again starts no second round
+    if (expired && !absl::IsNotFound(round.status())) fate = Fate::kUnknown;
   }
   return fate;
 }
@@ -46,7 +48,6 @@ absl::Status Run::Load(const std::vector<Question>& questions) {
   for (const Question& question : questions) {
     if (absl::Status loaded = Load(question); !loaded.ok()) return loaded;
   }
-  std::ranges::stable_partition(tasks_, &Task::begun);
   return absl::OkStatus();
 }
 
@@ -64,8 +65,7 @@ absl::Status Run::Load(const Question& question) {
   }
   const auto kept = rounds_.find(&question);
   const bool wanted = kept == rounds_.end() || (options_.retry_failed && kept->second.disturbed());
-  const bool begun = attempt.Signed().ok();
-  if (wanted || begun) tasks_.push_back({&question, attempt, begun});
+  if (wanted || attempt.Signed().ok()) tasks_.push_back({&question, attempt});
   return absl::OkStatus();
 }
 
@@ -112,11 +112,6 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
                        task.attempt.Path(".query")),
                 /*halts=*/false};
   }
-  if (fate == Fate::kLost) {
-    const std::lock_guard lock(mutex_);
-    const std::string objection = budget_.Objection(1);
-    if (!objection.empty()) return Stop{ExitCode::kRefused, objection, /*halts=*/false};
-  }
   if (fate == Fate::kLost || absl::IsNotFound(query.status())) {
     query = asker.Sign(task.question->query);
     if (absl::Status saved = query.ok() ? task.attempt.Save(*query) : query.status(); !saved.ok())
@@ -156,6 +151,11 @@ std::optional<Stop> Run::Finish(const Task& task, const CheckedBundle& proof, co
 }
 
 std::optional<Stop> Run::AskAll(const Asker& asker, const Progress& progress) {
+  for (Task& task : tasks_) {
+    const absl::StatusOr<Envelope> query = task.attempt.Signed();
+    task.begun = query.ok() && FateOf(asker.nodes, *query) == Fate::kOpen;
+  }
+  std::ranges::stable_partition(tasks_, &Task::begun);
   const auto work = [&] {
     while (const std::optional<Task> task = NextTask()) {
       const auto result = ProofOf(*task, asker, progress);

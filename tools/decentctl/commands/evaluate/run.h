@@ -37,7 +37,7 @@ class Run {
   struct Task {
     const Question* question;
     Attempt attempt;
-    bool begun;  // by an earlier run, so the budget has already allowed it
+    bool begun = false;  // a node has its round, so the budget cannot prevent its cost
   };
   // Calls do not overlap. `note` is empty if a question has ended.
   using Progress = std::function<void(const std::string& note)>;

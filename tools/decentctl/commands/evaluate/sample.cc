@@ -9,8 +9,10 @@ namespace decentd::evaluation {
 
 void KeepStoredInstruction(Question& question, const StoredTest& is_stored) {
   if (!question.reference.options.empty() || is_stored(question.query)) return;
-  for (const auto& [name, grading] : GradingsByName()) {
-    Query other = question.WithInstruction(InstructionFor({grading}));
+  std::vector<Reference> kinds = {{Grading::kText, {"yes"}}};
+  for (const auto& [name, grading] : GradingsByName()) kinds.push_back({grading});
+  for (const Reference& kind : kinds) {
+    Query other = question.WithInstruction(InstructionFor(kind));
     if (!is_stored(other)) continue;
     question.query = std::move(other);
     question.other_instruction = true;

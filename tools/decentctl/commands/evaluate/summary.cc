@@ -167,7 +167,8 @@ void ConcludeOnRounds(Results& results) {
   add(results.questions - results.rounds.size(), "incomplete", "Questions without a round",
       "They are left out.");
   add(failed, "failed_rounds", "Rounds that failed or withheld their call",
-      "They count as wrong for the council.");
+      "They count as wrong for the council. Tables that need scores leave out failed rounds, and "
+      "compare with the council on the remaining ones.");
   add(unjudged, "unjudged_rounds", "Rounds without judges",
       "Tables that need scores leave them out.");
   add(results.rounds.size() - results.analysis.plurality.accuracy.questions, "plurality_unknown",

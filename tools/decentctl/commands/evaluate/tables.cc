@@ -31,7 +31,7 @@ Table Compared(const char* title, const char* explanation,
               explanation,
               {"", "right, %", "against the council", "difference", "questions"},
               {},
-              "council"};
+              "council on the same questions"};
   for (const auto& [name, accuracy, gap] : alternatives) {
     if (accuracy.questions == 0) continue;
     const char* shown = gap.Above(0) ? "better" : gap.Below(0) ? "worse" : "not shown";
