@@ -51,6 +51,16 @@ class Replay(unittest.TestCase):
         for name in ("accuracy.svg", "faulty-judges.svg"):
             self.assertIn("guarded_duels", ElementTree.parse(folder / name).getroot().itertext())
 
+    def test_rows_of_another_shape_are_rejected(self):
+        file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "rows"
+        five = {key: TEXTS[key] + TEXTS[key][:1] for key in ("text", "p", "ok")}
+        for bad in TEXTS | five, TEXTS | {"alone": SHEETS[:3]}, CALLS | {"p": [0], "meta": 1}:
+            file.write_text(f"{json.dumps(TEXTS)}\n{json.dumps(bad)}")
+            command = [sys.executable, ROOT / "tools/selection/replay.py", file]
+            result = subprocess.run(command, capture_output=True, text=True)
+            self.assertEqual((result.returncode, result.stdout), (1, ""))
+            self.assertIn("row 2", result.stderr)
+
 
 if __name__ == "__main__":
     unittest.main()

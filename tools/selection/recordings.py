@@ -1,6 +1,7 @@
 """Reads recorded answers and scores. docs/EVALUATION.md names the sources and the fields."""
 
 import gzip
+import itertools
 import json
 import pathlib
 import re
@@ -29,7 +30,7 @@ SPLIT = pathlib.Path(__file__).with_name("split.txt")
 def read_lines(path: pathlib.Path) -> list[Json]:
     data = gzip.decompress(path.read_bytes()) if path.suffix == ".gz" else path.read_bytes()
     rows = (json.loads(line) for line in data.splitlines() if line.strip())
-    return [row for row in rows if "meta" not in row]
+    return [row for row in rows if list(row) != ["meta"]]
 
 
 def answers_of(clone: pathlib.Path, folder: str) -> list[list[str]]:
@@ -51,6 +52,24 @@ def scores_of(folder: pathlib.Path, best: int) -> dict[str, list[list[int]]]:
     return judges
 
 
+def boxed_part(reference: str) -> str:
+    """Some references of the source continue behind their box, as in '2} \\pmod{3'."""
+    depths = itertools.accumulate((c == "{") - (c == "}") for c in reference)
+    return next((reference[:i] for i, depth in enumerate(depths) if depth < 0), reference)
+
+
+def checked(number: int, row: Json) -> Json:
+    """Texts need four models. Councils for calls are drawn from at least four."""
+    models = len(row["ok"])
+    lists = [row[key] for key in ("text", "p", "turns") if key in row]
+    if "text" in row:
+        lists += [row["alone"], row["together"], *row["alone"], *row["together"], MODELS]
+        lists += row.get("guests") or []
+    if models < len(MODELS) or any(len(one) != models for one in lists):
+        raise ValueError(f"row {number}: expected lists for 4 models; calls can have more")
+    return row | {"id": str(row["id"])}
+
+
 def read_set(clone: pathlib.Path, name: str) -> Iterator[Json]:
     folder, first, prompt, best, grading = SETS[name]
     questions = read_lines(clone / "Datasets" / folder / "test.jsonl")
@@ -65,6 +84,8 @@ def read_set(clone: pathlib.Path, name: str) -> Iterator[Json]:
         if part == "-":
             continue
         reference, has_guests = question["reference"], texts_of_guests[i : i + 1] == [texts[i]]
+        if grading == "formula":
+            reference = boxed_part(reference)
         yield {
             "id": f"{name}-{i}",
             "set": name,
@@ -82,7 +103,7 @@ def read_set(clone: pathlib.Path, name: str) -> Iterator[Json]:
 def read(path: pathlib.Path) -> list[Json]:
     """A clone of LLM-PeerReview, or a file with graded rows."""
     if not path.is_dir():
-        return read_lines(path)
+        return [checked(number, row) for number, row in enumerate(read_lines(path), 1)]
     rows = [row for name in SETS for row in read_set(path, name)]
     requests = (
         {"grading": r["grading"], "question": r["q"], "accepted": r["ans"], "texts": r["text"]}
