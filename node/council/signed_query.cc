@@ -28,7 +28,6 @@ absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const D
     query.sampling.reasoning_effort.clear();
     query.sampling.cache_key.clear();
     query.judges_optional = false;
-    query.offer.other_tools.clear();
     // The caller applies the requirements to the proof (node/proof/delivery.h).
     for (Tool& tool : query.offer.tools) tool = {tool.name, tool.description, tool.parameters};
   }

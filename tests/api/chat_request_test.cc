@@ -180,6 +180,11 @@ TEST(ChatRequest, ReadsToolsAndTheirConversation) {
        {{"mode", "auto"},
         {"tools", Json::array({{{"type", "function"}, {"function", {{"name", "a"}}}}})}}}};
   EXPECT_EQ(Parsed(body).offer.tools.at(0).name, "a");
+  EXPECT_EQ(Parsed(body).offer.other_tools.at(0).name, "b");
+  body["tool_choice"]["allowed_tools"]["tools"] = Json::array();
+  EXPECT_EQ(Parsed(body).offer.use, ToolUse::kNone);
+  body["tool_choice"]["allowed_tools"]["mode"] = "required";
+  EXPECT_EQ(RefusalOfText(body.dump()).param, "tool_choice");
   Json other = Minimal();
   other["tools"] = Json::array({{{"type", "web_search"}}});
   EXPECT_TRUE(Parsed(other).offer.tools.empty()) << "agents offer tools of one provider";

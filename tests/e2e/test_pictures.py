@@ -35,6 +35,14 @@ class OneBlindMember(Council):
             self.ask(client, [user([client.picture(URL)]), user("What is it?")], members=3)
             self.assertEqual(self.models.bodies[3, ANSWER] + self.models.bodies[3, JUDGE], [])
 
+    def test_a_round_that_is_not_awaited_keeps_the_picture_of_its_question(self):
+        chat = self.clients[0]
+        step = [user("Look."), tool_call("step", "{}"), chat.result("call_1", "Done.")]
+        body = {"messages": [*step, user([chat.picture(URL)])], "wait_for_all": True}
+        _, _, begun = self.cluster.call("POST", "/v1/rounds", body, **authorized(KEY))
+        self.cluster.wait_decided(begun["id"])
+        self.assertIn(URL, json.dumps(self.models.bodies[0, ANSWER][-1]))
+
     def test_it_cannot_remove_a_picture_alone(self):
         messages, tools = after_screenshot(self.clients[0])
         self.models.mishaps[0, JUDGE] = [401]

@@ -150,7 +150,7 @@ class FourFormats(Council):
                     "",
                     text[: list(re.finditer(marks, text))[i].end()],
                 )
-                for text, i in ((before, -1), (after, 0))
+                for text, i in ((before, -1), (after, -2))
             )
             self.assertEqual(written, read)
             self.assertGreater(len(read) / len(after), 0.85)
@@ -165,6 +165,15 @@ class FourFormats(Council):
             judged = json.dumps(self.models.bodies[1, JUDGE][-1]["messages"])
             beginnings.add(judged[: judged.rindex("cache_control")])
         self.assertEqual(len(beginnings), 1)
+
+    def test_a_stored_response_repeats_the_choice_of_tools(self):
+        client, step = self.clients[1], {"type": "function", "name": "step"}
+        tools = [client.tool(name, SCHEMA) for name in ("step", "unchosen")]
+        for choice in step, {"type": "allowed_tools", "mode": "auto", "tools": [step]}:
+            reply = self.ask(client, [user("Count to five.")], tools=tools, tool_choice=choice)
+            stored = client.sdk.responses.retrieve(reply.raw.id).to_dict()
+            self.assertEqual(stored["tool_choice"], choice)
+            self.assertEqual([tool["name"] for tool in stored["tools"]], ["step", "unchosen"])
 
     def test_the_report_equals_the_bill_after_any_failures(self):
         choice = random.Random(1).choice

@@ -41,11 +41,12 @@ TEST(JudgeCache, EachStepReadsWhatThePreviousOneWrote) {
     results.push_back(Concat("</think> result ", step));
     const JudgePrompt after = PromptOf(AgentStep(results));
     const std::vector<std::string> cached = CachedBeginnings(after);
-    ASSERT_EQ(cached.size(), 2u);
-    EXPECT_EQ(cached[0], CachedBeginnings(before).back());
+    ASSERT_EQ(cached.size(), 3u);
+    EXPECT_EQ(cached[0], CachedBeginnings(PromptOf(AgentStep({}))).front());
+    EXPECT_EQ(cached[1], CachedBeginnings(before).back());
     EXPECT_THAT(cached[0], testing::HasSubstr("Runs a command"));
     EXPECT_THAT(cached[0], testing::HasSubstr("json_object"));
-    EXPECT_THAT(cached[1], testing::HasSubstr(Concat("result ", step)));
+    EXPECT_THAT(cached[2], testing::HasSubstr(Concat("result ", step)));
     EXPECT_NE(before.form.labels, after.form.labels);
   }
   EXPECT_TRUE(CachedBeginnings(PromptOf(JudgeOf({"a"}))).empty());

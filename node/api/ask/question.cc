@@ -260,9 +260,12 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
   Query query;
   query.messages = std::move(request.messages);
   // If the route does not wait, it cannot repeat a question that the models cannot see.
-  if (!request.reply && BeginsWithResult(query.messages)) ReplaceNewPictures(query.messages);
+  if (!request.reply && !request.asks_about_picture && BeginsWithResult(query.messages)) {
+    ReplaceNewPictures(query.messages);
+  }
   query.sampling = std::move(request.sampling);
   query.offer = required;
+  if (!roster.parameters().version3) query.offer.other_tools.clear();
   query.candidates = std::move(request.candidates);
   query.committee = request.committee;
   query.wait_for_all = request.wait_for_all;

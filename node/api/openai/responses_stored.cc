@@ -46,11 +46,21 @@ Json RepeatedParams(const Query& query) {
                  {"top_p", OrNull(query.sampling.top_p)},
                  {"parallel_tool_calls", !query.offer.one_call},
                  {"tool_choice", kChoices[static_cast<size_t>(query.offer.use)]}};
-  for (const Tool& tool : query.offer.tools) {
-    params["tools"].push_back({{"type", "function"},
-                               {"name", tool.name},
-                               {"description", OrNull(tool.description)},
-                               {"parameters", llm::BoundedObject(tool.parameters)}});
+  Json allowed;
+  for (const auto* tools : {&query.offer.tools, &query.offer.other_tools}) {
+    for (const Tool& tool : *tools) {
+      Json function = {{"type", "function"}, {"name", tool.name}};
+      if (tools == &query.offer.tools) allowed.push_back(function);
+      function["description"] = OrNull(tool.description);
+      function["parameters"] = llm::BoundedObject(tool.parameters);
+      params["tools"].push_back(std::move(function));
+    }
+  }
+  if (!query.offer.other_tools.empty() && query.offer.use != ToolUse::kNone) {
+    Json& choice = params["tool_choice"];
+    choice = allowed.size() == 1 && query.offer.use == ToolUse::kRequired
+                 ? allowed[0]
+                 : Json{{"type", "allowed_tools"}, {"mode", choice}, {"tools", allowed}};
   }
   if (Json format = llm::BoundedObject(query.sampling.response_format); format.is_object()) {
     const Json schema = format.value("json_schema", Json());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <optional>
 #include <utility>
 
 #include "node/llm/answering.h"
@@ -65,16 +66,19 @@ JudgedQuestion::JudgedQuestion(const Conversation& conversation, std::string_vie
   }
   text_ = TurnRule(mark_);
   turns_[0] = {"client", mark_};
-  if (!conversation.offer.tools.empty())
-    AddTurn("client", DescribeTools(conversation.offer), secret);
-  if (!format.empty()) AddTurn("client", format, secret);
   std::string last, previous_step;
+  if (!conversation.offer.tools.empty())
+    last = AddTurn("client", DescribeTools(conversation.offer), secret);
+  if (!format.empty()) last = AddTurn("client", format, secret);
+  std::optional<std::string> instructions;
   for (const ChatMessage& message : messages) {
+    if (message.role != "system" && !instructions) instructions = last;
     if (message.role == "assistant") previous_step = last;
     last = AddTurn(message.role, DescribeMessage(message, WithPictures(message)), secret);
   }
-  // The server reads the previous step from its cache, and writes this one.
-  if (continued) cached_ = {previous_step, last};
+  // The server reads the previous step from its cache, and writes this one. After many steps
+  // without judges, it finds only the tools and instructions.
+  if (continued) cached_ = {instructions.value_or(""), previous_step, last};
   // These rules can change with each step.
   if (const std::string rules = DescribeToolUse(conversation.offer); !rules.empty()) {
     AddTurn("client", rules, secret);
