@@ -25,8 +25,9 @@ struct ShownAnswer {
   std::string text;
 };
 
-// After a label, the name of the list with an answer's reason and result.
-inline constexpr std::string_view kNotesSuffix = "_reason_and_result";
+// After a label, the name of the list with an answer's reason and result. Prompts call the result a
+// claim, because small models take "result" for that of their own judgement.
+inline constexpr std::string_view kNotesSuffix = "_reason_and_claim";
 
 // A place in the text of a message where a block ends. Caches of providers compare whole blocks.
 struct BlockEnd {

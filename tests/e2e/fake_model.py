@@ -15,7 +15,7 @@ from fake_formats import CHAT, MESSAGES, OLLAMA, RESPONSES, as_chat, from_chat
 from programs import PATIENCE_SECONDS
 
 ANSWER, JUDGE = "answer", "judge"
-NOTES = "_reason_and_result"  # after a label in a judge's reply
+NOTES = "_reason_and_claim"  # after a label in a judge's reply
 
 
 class FakeModel:
@@ -249,7 +249,7 @@ def tool_call(name, arguments):
 
 def schema_in_prompt(request):
     """The schema of the verdict that the last message shows, or None."""
-    rows = re.findall(rf'"(\w+){NOTES}": \["REASON", "RESULT"\], "\1": \[(.*?)\]',
+    rows = re.findall(rf'"(\w+){NOTES}": \["REASON", "CLAIM"\], "\1": \[(.*?)\]',
                       text_of(request["messages"][-1]))
     properties = {label + suffix: {"minItems": scores.count("N")}
                   for label, scores in rows for suffix in (NOTES, "")}

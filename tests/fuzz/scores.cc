@@ -27,7 +27,7 @@ void ReadVerdict(std::string_view reply) {
 Target Scores() {
   Target target{
       ReadVerdict,
-      {R"({"KQZT_reason_and_result": ["it is \u00e9 \ud83d\ude00", "4"], "KQZT": [17, 12], "WXYB": [3, 4.5]})",
+      {R"({"KQZT_reason_and_claim": ["it is \u00e9 \ud83d\ude00", "4"], "KQZT": [17, 12], "WXYB": [3, 4.5]})",
        R"({'KQZT': {facts: {"score": "17 of 20", "reason": "a"}, logic: 2,}, /* c */ "WXYB": [3/20, 1e1]})",
        R"(<think>KQZT: 1, 2</think>[{"id": "KQZT", "scores": [5, 6]}, ["WXYB", 7, 8]])",
        "| id | facts | logic |\n|---|---|---|\n| KQZT | 17 | 12 |\n| **WXYB** | 3 | 4 |",

@@ -143,7 +143,7 @@ TEST(JudgePrompt, UnknownCriteriaAreExplainedByTheirName) {
 TEST(JudgeSchema, AsksForEveryMarkOfEveryAnswerAndNoMore) {
   const auto schema = nlohmann::json::parse(JudgeSchema({"KQZT", "BRLW"}, 5));
   EXPECT_EQ(schema["required"],
-            (nlohmann::json{"KQZT_reason_and_result", "KQZT", "BRLW_reason_and_result", "BRLW"}));
+            (nlohmann::json{"KQZT_reason_and_claim", "KQZT", "BRLW_reason_and_claim", "BRLW"}));
   EXPECT_EQ(schema["additionalProperties"], false);
   const auto& marks = schema["properties"]["BRLW"];
   EXPECT_EQ(marks["minItems"], 5);

@@ -53,12 +53,13 @@ TEST(JudgeReasons, EqualResultsAreMarked) {
     return EntriesOf(WithNotes(WithOwn({"a", "b"}), notes))[1].same_result;
   };
   EXPECT_TRUE(same("New York", " **new  york**."));
+  EXPECT_TRUE(same("Paris", "CLAIM: Paris"));
   for (const char* result : {"1648", "A", "no", "false", "北京", "0", "17/20"}) {
     EXPECT_TRUE(same(result, result)) << result;
   }
   for (const char* other : {"-15", "1.5", ".15", "15%", ""}) EXPECT_FALSE(same("15", other));
-  for (const char* none : {"", " ", "RESULT", "<result>", "N/A", "...", "Correct.", "no result",
-                           "The answer is correct"}) {
+  for (const char* none : {"", " ", "CLAIM", "no solution", "RESULT", "<result>", "N/A", "...",
+                           "Correct.", "no result", "The answer is correct"}) {
     EXPECT_FALSE(same(none, none)) << none;
   }
 }
@@ -89,14 +90,14 @@ TEST(JudgeReasons, AReasonIsOneBoundedLineWithoutLabels) {
 
 TEST(JudgeReasons, OnlyTheFinalVerdictGivesTheReason) {
   const ScoreForm form{{"KQZT"}, {"a", "b"}, {}};
-  const std::string draft = R"({"KQZT_reason_and_result": ["draft", "5"], "KQZT": [3, 4]})";
+  const std::string draft = R"({"KQZT_reason_and_claim": ["draft", "5"], "KQZT": [3, 4]})";
   for (const std::string verdict :
-       {R"({"KQZT_reason_and_result": ["final", 4], "KQZT": [3, 4]})",
+       {R"({"KQZT_reason_and_claim": ["final", 4], "KQZT": [3, 4]})",
         R"({"KQZT": {"reason": "final", "result": "4", "scores": [3, 4]}})"}) {
     for (const std::string& reply :
          {Concat("<think>", std::string(200'000, 'x'), draft, "</think>", verdict),
           Concat(verdict, "\nIt asks for ", draft),
-          Concat(verdict, "\n", R"({"KQZT_reason_and_result": ["later", "6"]})")}) {
+          Concat(verdict, "\n", R"({"KQZT_reason_and_claim": ["later", "6"]})")}) {
       EXPECT_EQ(ReadScores(reply, form).rows, (std::vector{ScoreRow{{3000, 4000}, "final", "4"}}));
     }
   }

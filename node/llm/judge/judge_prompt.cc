@@ -101,8 +101,8 @@ JudgePrompt MakeJudgePrompt(const PromptSet& prompts, const JudgeRequest& reques
   }
   for (size_t i = 0; i < count; ++i) {
     Append(answers, i == 0 ? "" : "\n", Fenced(labels[i], texts[i]));
-    Append(form, i == 0 ? "{" : ", ", "\"", labels[i], kNotesSuffix, "\": [\"", kReasonPlaceholder,
-           "\", \"RESULT\"], \"", labels[i], "\": [", scores, "]");
+    Append(form, i == 0 ? "{" : ", ", "\"", labels[i], kNotesSuffix, R"(": ["REASON", "CLAIM"], ")",
+           labels[i], "\": [", scores, "]");
     prompt.task.answers.push_back({labels[i], std::move(texts[i])});
   }
   form += "}";

@@ -34,7 +34,7 @@ std::string WithoutMarkers(std::string text);
 
 // The JSON schema of a reply: {"KQZT": [a number from 0 to 20 for each criterion], ...}. The names
 // of criteria would multiply the number of tokens, which determines the duration of a judgement.
-// "KQZT_reason_and_result": ["...", "..."] precedes each list. The secret label then
+// "KQZT_reason_and_claim": ["...", "..."] precedes each list. The secret label then
 // stands between a reason and the scores, so a quotation in the reason cannot continue with scores.
 std::string JudgeSchema(const std::vector<std::string>& labels, size_t criteria);
 

@@ -25,7 +25,7 @@ std::string ComparableResult(const std::string& result) {
   static const re2::RE2 spaces(R"(\s+)");
   static const re2::RE2 no_result(
       R"([\pP\s<>]*(?:(?:(?:the|this|final|no|not|is|an?) )*)"
-      R"((?:result|reason|answer|string|text|n|n/?a|none|null|unknown|unclear|applicable|empty|)"
+      R"((?:result|claim|solution|reason|answer|string|text|n|n/?a|none|null|unknown|unclear|applicable|empty|)"
       R"((?:in)?correct|(?:in)?accurate|right|wrong|good|bad|ok|pass|fail|same)(?: |\b))*)"
       R"([\pP\s<>]*)");
   std::string text = LowerCase(result);

@@ -50,8 +50,9 @@ bool HasLetter(std::string_view text) {
 
 std::string NoteText(std::string_view escaped) {
   static const re2::RE2 separators(R"([\x{2028}\x{2029}])");  // of lines and paragraphs
-  if (escaped == kReasonPlaceholder || escaped == "null") return "";
+  static const re2::RE2 placeholder(R"(^(?:REASON|CLAIM)(?:: *|$)|^null$)");
   std::string text = OneLine(Trim(Unescaped(escaped)), std::string::npos);
+  re2::RE2::Replace(&text, placeholder, "");
   re2::RE2::GlobalReplace(&text, separators, " ");
   return text;
 }
@@ -223,7 +224,7 @@ class JsonScores {
       if (value.members.size() == 2) notes_[*answer].result = value.members[1].value.text;
     } else if (place.answer && !place.criterion && value.is_scalar()) {
       if (name == "reason") notes_[*place.answer].reason = value.text;
-      if (name == "result") notes_[*place.answer].result = value.text;
+      if (name == "result" || name == "claim") notes_[*place.answer].result = value.text;
     }
   }
 

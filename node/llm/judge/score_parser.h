@@ -11,8 +11,6 @@
 
 namespace decentd::llm {
 
-inline constexpr std::string_view kReasonPlaceholder = "REASON";
-
 // The verdict about one answer. The texts are one line of UTF-8 each, and can be empty.
 struct ScoreRow {
   std::vector<uint32_t> scores;  // milli-points, by criterion
@@ -53,7 +51,7 @@ struct ScoreReading {
 // and rows without JSON (score_lines.h). Accepts numbers as 17, 17.0, "17", 17/20 and "17 of 20",
 // and rejects numbers out of range. Contradicting scores elsewhere in the reply are an error.
 // A reason and a result count only in the JSON value that has the answer's scores:
-//   {"KQZT_reason_and_result": ["...", "..."], "KQZT": [17, 12, ...], ...}
+//   {"KQZT_reason_and_claim": ["...", "..."], "KQZT": [17, 12, ...], ...}
 //   {"KQZT": {"reason": "...", "result": "...", "scores": ...}, ...}
 ScoreReading ReadScores(std::string_view reply, const ScoreForm& form);
 
