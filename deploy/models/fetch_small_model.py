@@ -69,13 +69,17 @@ def add_tokenizer(writer, source, splitting):
     vocabulary.add_to_gguf(writer, quiet=True)
 
 
-def add_tensors(writer, source, config, weights):
-    names = gguf.get_tensor_name_map(gguf.MODEL_ARCH.LLAMA, config["num_hidden_layers"])
-    heads = {"q_proj": config["num_attention_heads"], "k_proj": config["num_key_value_heads"]}
+def read_tensors(source):
     files = map(gguf.utility.SafetensorsLocal, sorted(source.glob("*.safetensors")))
     for name, tensor in (item for file in files for item in file.tensors.items()):
         values = gguf.dequantize(tensor.mmap_bytes(), gguf.GGMLQuantizationType[tensor.dtype])
-        values = values.reshape(tensor.shape)
+        yield name, values.reshape(tensor.shape)
+
+
+def add_tensors(writer, tensors, config, weights):
+    names = gguf.get_tensor_name_map(gguf.MODEL_ARCH.LLAMA, config["num_hidden_layers"])
+    heads = {"q_proj": config["num_attention_heads"], "k_proj": config["num_key_value_heads"]}
+    for name, values in tensors:
         if count := heads.get(name.split(".")[-2]):
             # llama.cpp rotates neighbouring values of a head; the source rotates its two halves.
             halves = values.reshape(count, 2, -1, values.shape[1])
@@ -92,7 +96,11 @@ def convert(source, target, name, weights, splitting):
     writer = gguf.GGUFWriter(target, config["model_type"])
     add_parameters(writer, config, name, weights)
     add_tokenizer(writer, source, splitting)
-    add_tensors(writer, source, config, weights)
+    add_tensors(writer, read_tensors(source), config, weights)
+    write(writer)
+
+
+def write(writer):
     writer.write_header_to_file()
     writer.write_kv_data_to_file()
     writer.write_tensors_to_file()

@@ -85,6 +85,14 @@ class CountedJudge(FakeModel):
 
 @unittest.skipIf(MISSING, MISSING)
 class RealServer(unittest.TestCase):
+    @classmethod
+    def start_llama_cpp(cls, *model):
+        port = str(free_ports(1)[0])
+        cls.variables = {"LLAMACPP_BASE_URL": f"127.0.0.1:{port}"}
+        command = [SERVERS / "llama.cpp/bin/llama-server", *model, "--host", "127.0.0.1"]
+        command += ["--port", port, "--threads", "1", "--parallel", "1", "--ctx-size", "8192"]
+        cls.enterClassContext(serving(command, f"http://127.0.0.1:{port}/health"))
+
     def council(self, models=None, **real):
         """One member. `real`: the settings of `answer` or `judge`. The other model is fake."""
         models = self.enterContext(models or FakeModel())
@@ -122,24 +130,7 @@ class RealServer(unittest.TestCase):
 class LlamaCpp(RealServer):
     @classmethod
     def setUpClass(cls):
-        port = str(free_ports(1)[0])
-        cls.variables = {"LLAMACPP_BASE_URL": f"127.0.0.1:{port}"}
-        command = [
-            SERVERS / "llama.cpp/bin/llama-server",
-            "--model",
-            MODEL,
-            "--host",
-            "127.0.0.1",
-            "--port",
-            port,
-            "--threads",
-            "1",
-            "--parallel",
-            "1",
-            "--ctx-size",
-            "8192",
-        ]
-        cls.enterClassContext(serving(command, f"http://127.0.0.1:{port}/health"))
+        cls.start_llama_cpp("--model", MODEL)
 
     def test_answers(self):
         self.check_answers("llamacpp/default")
