@@ -44,6 +44,10 @@ class QuestionFiles(unittest.TestCase):
         (row,) = self.check('{"context": "p", "question": "q", "answers": {"text": ["yes"]}}')
         self.assertRegex(row["prompt"], r"^p\n\nq\n\n.*yes.*no")
 
+    def test_a_grader_gets_the_question_unchanged(self):
+        (row,) = self.check("question,answer\nq,yes", "--grader", "echo true")
+        self.assertEqual(row["prompt"], "q")
+
     def test_options_in_csv(self):
         for text in (
             "question,options,answer\nq,\"['x' \"\"y's\"\"\n 'z']\",y's",
@@ -80,8 +84,8 @@ class QuestionFiles(unittest.TestCase):
 
     def test_the_grading_follows_from_the_answer(self):
         for grading, answers in {
-            "formula": ["(3,4]", "2x+1", "x - y", "(-\\infty, 0)", "\\boxed{1,-2}", "-1,0,1"],
-            "text": ["C", "C++", "B-52", "a-ha", "1939-45", "5 m/s"],
+            "formula": ["(3,4]", "2x+1", "x - y", "(-\\infty, 0)", "\\boxed{-2,1}", "-1,0,1"],
+            "text": ["C", "C++", "B-52", "a-ha", "1939-45", "5 m/s", "8,848m"],
         }.items():
             rows = self.check(json.dumps([{"question": a, "answer": a} for a in answers]))
             self.assertEqual([row["grading"] for row in rows], [grading] * len(answers))

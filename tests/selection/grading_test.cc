@@ -90,11 +90,18 @@ TEST(Grading, YesAndNo) {
                                         "Yes. Is 8 prime? No.",
                                         "That is not false.",
                                         "Is it even? No. The answer is yes",
-                                        "TRUE"},
+                                        "TRUE",
+                                        "### Yes\nSome say no.",
+                                        "So yes. There are no $5 fees, and no \"official\" rule."},
                                  no = {
-                                     "That is not true. It is Canberra.", "It isn't true",
+                                     "That is not true. It is Canberra.",
+                                     "It isn't true",
                                      "Is this true or false? If it were true, 1 = 2. It is false.",
-                                     "No it is not", "**No** - never"};
+                                     "No it is not",
+                                     "No we cannot",
+                                     "The answer is no for all n.",
+                                     "The answer is no since it is true that x",
+                                     "**No** - never"};
   ExpectGrades({Grading::kText, {"True"}}, yes, no);
   ExpectGrades({Grading::kText, {"no"}}, no, yes);
   for (const char* text : {"No idea", "True or false?", "Nobody knows", "A no-fly zone"})
@@ -109,6 +116,11 @@ TEST(Grading, NestedGroupsOfAFormula) {
       {R"(\sqrt{\frac{3}{2}})"},
       {R"(\frac{1}{2}\pi)"},
       {R"(\frac{1}{2\pi})", "1/(2π)"},
+      {R"(\sqrt[3]{x+1})"},
+      {R"(\sqrt[3]{x}+1)"},
+      {R"(e^{\theta})", R"(e^\theta)"},
+      {R"(\frac{1}{5!})", "1/5!"},
+      {R"(\frac{1}{x_{1}})", "1/x_1"},
       {"x^{2n}"},
       {"x^2n"},
       {R"(\frac{\frac{1}{x}}{y})"},

@@ -252,16 +252,18 @@ std::string FinalChoice(const std::string& text, const std::vector<std::string>&
 
 std::string FinalYesOrNo(const std::string& text) {
   // The word is no verdict in "no doubt" and "true or false".
-  static const RE2 both(R"(\b(?:true|yes)(?: or |/)(?:false|no)\b|[*_])"),
-      verdict(R"(((?:\bnot |n['’]t )?\b(?:yes|true|false)\b|)"
-              R"(\bno(?: *(?:[^\pL\pN -]|$)| (?:-|(?:it|he|she|they|there|the|i|you)\b))))"),
+  static const RE2 ignored(R"(\b(?:true|yes)(?: or |/)(?:false|no)\b|[*_]|^[^\pL\pN]+)"),
+      marked_no(R"(^\W*no\b)"),
+      verdict(R"(((?:\bnot |n['’]t )?\b(?:yes|true|false)\b|\bno(?:["'”]? *(?:[.,;:!)}\n–—]|$)|)"
+              R"( (?:[-(]|(?:it|he|she|they|we|there|the|this|that|i|you|because|since|as)\b))))"),
       negative(R"(^no\b|false)"), denied(R"(^(?:not|n['’]t) )");
-  const std::string marked = MarkedResult(text);
-  for (std::string part : {LowerCase(marked), LowerCase(text)}) {
-    RE2::GlobalReplace(&part, both, "");
+  std::string marked = LowerCase(MarkedResult(text));
+  RE2::Replace(&marked, marked_no, "no,");
+  for (std::string part : {marked, LowerCase(text)}) {
+    RE2::GlobalReplace(&part, ignored, "");
     const std::vector<std::string> found = Matches(part, verdict);
     if (found.empty()) continue;
-    const std::string& word = Trim(part).starts_with(found[0]) ? found[0] : found.back();
+    const std::string& word = part.starts_with(found[0]) ? found[0] : found.back();
     return RE2::PartialMatch(word, negative) == RE2::PartialMatch(word, denied) ? "yes" : "no";
   }
   return "";

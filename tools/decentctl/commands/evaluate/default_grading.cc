@@ -13,7 +13,7 @@ using re2::RE2;
 
 bool IsFormula(const std::string& text, bool boxed) {
   static const RE2 latex(R"(\\(?:[dt]?frac|sqrt|pi|text|infty|left|begin|cup|cdot|pm|math)|\^)"),
-      word(R"(\pL{3})"), tuple(R"(\$?[(\[].*,.*[)\]]\$?|(?:-?\d[\w./]*, ?)+-?\d[\w./]*)"),
+      word(R"(\pL{3})"), tuple(R"(\$?[(\[].*,.*[)\]]\$?|(?:-?\d[\d./]*i?, ?)+-?\d[\d./]*i?)"),
       term(R"([\da-z)] ?[+=<>] ?[-\da-z(]|(?:\b|\d)[a-z] ?- ?(?:\d|[a-z]\b)|)"
            R"(\d ?- ?\d*[a-z]\b|\d[xyz]\b)");
   if (RE2::PartialMatch(text, latex)) return true;
@@ -29,6 +29,9 @@ Grading GradingFor(const Reference& reference, bool boxed) {
   const bool lettered = all([](const auto& text) { return RE2::FullMatch(text, letter); });
   if (!reference.options.empty() || (lettered && RE2::PartialMatch(reference.question, listed)))
     return Grading::kChoice;
+  static const RE2 pair(R"(-?\d+,\d\d?)");  // LaTeX has no decimal commas
+  if (boxed && all([](const auto& text) { return RE2::FullMatch(text, pair); }))
+    return Grading::kFormula;
   if (all([](const auto& text) { return WholeNumber(text).has_value(); })) return Grading::kNumber;
   return all([&](const auto& text) { return IsFormula(text, boxed); }) ? Grading::kFormula
                                                                        : Grading::kText;

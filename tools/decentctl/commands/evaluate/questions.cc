@@ -179,7 +179,10 @@ class RowReader {
     } else if (const Json answer = Cell(row.cells, AnswerColumns(options_)); !answer.is_null()) {
       out.reference.accepted = {answer.is_string() ? CellText(answer) : Dump(answer)};
     }
-    out.query = out.WithInstruction(options_.instruction.value_or(InstructionFor(out.reference)));
+    // A grader expects its own form of answers.
+    const Reference& kind =
+        options_.grader.empty() ? out.reference : Reference{.options = choices.texts};
+    out.query = out.WithInstruction(options_.instruction.value_or(InstructionFor(kind)));
     return out;
   }
 
