@@ -182,7 +182,10 @@ TEST(ChatRequest, ReadsToolsAndTheirConversation) {
   EXPECT_EQ(Parsed(body).offer.tools.at(0).name, "a");
   EXPECT_EQ(Parsed(body).offer.other_tools.at(0).name, "b");
   body["tool_choice"]["allowed_tools"]["tools"] = Json::array();
-  EXPECT_EQ(Parsed(body).offer.use, ToolUse::kNone);
+  for (const char* mode : {"auto", "none"}) {
+    body["tool_choice"]["allowed_tools"]["mode"] = mode;
+    EXPECT_EQ(Parsed(body).offer.use, ToolUse::kNone);
+  }
   body["tool_choice"]["allowed_tools"]["mode"] = "required";
   EXPECT_EQ(RefusalOfText(body.dump()).param, "tool_choice");
   Json other = Minimal();

@@ -40,8 +40,8 @@ ToolChoice ReadFunctionChoice(const Param& param) {
   if (allowed["tools"].Peek().is_array()) {
     mode = allowed["mode"].Text();
     for (const Param& tool : allowed["tools"].Items()) choice.only.insert(ChosenName(tool));
-    if (choice.only.empty() && mode != "auto") param.Refuse("must allow at least one function");
-    if (choice.only.empty()) mode = "none";
+    if (choice.only.empty() && mode == "auto") mode = "none";
+    if (choice.only.empty() && mode != "none") param.Refuse("must allow at least one function");
   } else if (std::string name = ChosenName(param); !name.empty()) {
     mode = "required";
     choice.only.insert(std::move(name));
