@@ -7,13 +7,25 @@
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/proof/causes.h"
+#include "node/proof/delivery.h"
 #include "tools/decentctl/commands/ask_cost.h"
 #include "tools/decentctl/commands/asking.h"
+#include "tools/decentctl/commands/question_input.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/bundle_report.h"
 
 namespace decentd {
 namespace {
+
+// Only the winning answer. It can be a patch, so a program gets its exact bytes.
+std::string QuietAnswer(const AskOptions& options, const CheckedBundle& bundle) {
+  if (bundle.verdict.outcome != Outcome::kDecided || !WhyWithheld(bundle).empty()) return "";
+  if (isatty(STDOUT_FILENO) != 0) return DescribeAnswers(bundle);
+  std::string text = TextWithCalls(DeliveredAnswer(bundle));
+  // A shell's `read` skips a last line without a line break.
+  if (options.answer_files.empty() && !text.ends_with('\n')) text += '\n';
+  return text;
+}
 
 ExitCode Report(const Context& context, const AskOptions& options, const FetchedBundle& fetched) {
   const CheckedBundle& bundle = fetched.bundle;
@@ -29,12 +41,9 @@ ExitCode Report(const Context& context, const AskOptions& options, const Fetched
     return ExitCodeFor(context, options, bundle);
   }
   const bool decided = bundle.verdict.outcome == Outcome::kDecided;
-  // With --quiet, scripts expect only the winning answer.
-  const std::string answers = decided || !options.quiet ? DescribeAnswers(bundle) : "";
-  // A given answer can be a patch, which needs its exact bytes.
-  const bool exact = decided && options.quiet && !options.answer_files.empty() &&
-                     isatty(STDOUT_FILENO) == 0;
-  context.out << (exact ? WinningAnswer(bundle)->text : answers);
+  const std::string answers =
+      options.quiet ? QuietAnswer(options, bundle) : DescribeAnswers(bundle);
+  context.out << answers;
   if (!options.quiet) {
     if (!answers.empty()) context.out << "\n";
     context.out << DescribeRound(bundle);
@@ -51,7 +60,9 @@ ExitCode Report(const Context& context, const AskOptions& options, const Fetched
 // The options of ask and judge.
 void AddRoundOptions(CLI::App* command, AskOptions& options) {
   command->add_option("question", options.question, "The question, or '-' for standard input");
-  command->add_option("--file", options.file, "File with the question");
+  command->add_option("--file", options.file,
+                      "File with the question, or with text that follows it");
+  command->add_flag("--stdin", options.read_stdin, "Append standard input to the question");
   AddOnlineOptions(command, options);
   command
       ->add_option("--timeout", options.timeout, "Maximum time to wait, for example 90s, 5m or 1h")
@@ -94,7 +105,10 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
 }  // namespace
 
 ExitCode RunAsk(Context& context, const AskOptions& options) {
+  const bool warned = WarnOfUnreadInput(context, options);
   const ProofOrExit result = AskForProof(context, options);
+  // A slow writer, such as `git diff`, fills the pipe only during the round.
+  if (!warned) WarnOfUnreadInput(context, options);
   if (const auto* code = std::get_if<ExitCode>(&result)) return *code;
   return Report(context, options, std::get<FetchedBundle>(result));
 }
@@ -133,7 +147,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "decentctl ask --committee 4 \"Name a prime above 100.\"",
                "decentctl ask --estimate --file question.txt",
                "decentctl ask --file question.txt --system \"Answer in one sentence.\"",
-               "git diff | decentctl ask - --timeout 10m --json",
+               "git diff | decentctl ask \"Review this\" --stdin --timeout 10m",
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
   SetAction(ask, context, [&context, options] { return RunAsk(context, *options); });
   AddJudgeCommand(app, context);

@@ -87,7 +87,7 @@ ProofOrExit AskForProof(const Context& context, const AskOptions& options) {
   if (!timeout.ok()) {
     return context.Fail(ExitCode::kUsage, "--timeout: " + std::string(timeout.status().message()));
   }
-  absl::StatusOr<Query> query = MakeQuery(options, context.in);
+  absl::StatusOr<Query> query = MakeQuery(context, options);
   if (!query.ok()) return context.Fail(ExitCode::kUsage, query.status());
   absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
   if (!setup.ok()) return context.Fail(setup.status());

@@ -1,62 +1,33 @@
 #include "tools/decentctl/commands/query_options.h"
 
-#include <iterator>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "node/api/openai/chat_tools.h"
-#include "node/config/encoding.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/council/pictures.h"
+#include "tools/decentctl/commands/question_input.h"
+#include "tools/decentctl/commands/tool_list.h"
 
 namespace decentd {
 namespace {
 
-absl::StatusOr<std::string> Question(const AskOptions& options, std::istream& in) {
-  if (options.question.empty() == options.file.empty()) {
-    return absl::InvalidArgumentError(
-        "expected one question; pass it as an argument, as '-' for standard input, or with --file");
-  }
-  std::string text;
-  if (!options.file.empty()) {
-    absl::StatusOr<std::string> read = ReadTextFile(options.file, limits::kMaxQueryBytes);
-    if (!read.ok()) return read.status();
-    text = *std::move(read);
-  } else if (options.question == "-") {
-    for (char block[4096]; in && text.size() <= limits::kMaxQueryBytes;) {
-      text.append(block, in.read(block, sizeof block).gcount());
-    }
-    if (text.size() > limits::kMaxQueryBytes) {
-      return absl::InvalidArgumentError(
-          absl::StrCat("the question is too long: the limit is ", limits::kMaxQueryBytes, " bytes"));
-    }
-    absl::StatusOr<std::string> decoded = ToUtf8(std::move(text));
-    if (!decoded.ok()) return decoded.status();
-    text = *std::move(decoded);
-  } else {
-    text = options.question;
-  }
-  while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
-  if (text.empty()) return absl::InvalidArgumentError("the question is empty");
-  return text;
-}
-
-absl::StatusOr<ToolOffer> Tools(const AskOptions& options) {
+absl::StatusOr<ToolOffer> Tools(const Context& context, const AskOptions& options) {
   const std::string& file = options.tools;
   absl::StatusOr<std::string> text = options.tools_json.empty() ? "[]" : options.tools_json;
   if (!file.empty()) text = ReadTextFile(file);
   if (!text.ok()) return text.status();
-  absl::StatusOr<ToolOffer> offer = ParseTools(*text);
-  if (!offer.ok()) {
+  absl::StatusOr<ToolList> list = ReadToolList(*text);
+  if (!list.ok()) {
     return absl::InvalidArgumentError(
-        absl::StrCat(file.empty() ? "tools" : file, ": ", offer.status().message()));
+        absl::StrCat(file.empty() ? "tools" : file, ": ", list.status().message()));
   }
+  for (const std::string& warning : list->warnings) context.Warn(warning);
   std::vector<std::string> names;
-  for (const Tool& tool : offer->tools) names.push_back(tool.name);
+  for (const Tool& tool : list->offer.tools) names.push_back(tool.name);
   if (absl::Status valid = CheckToolPolicy(options.tool_policy, names); !valid.ok()) return valid;
-  ApplyToolPolicy(options.tool_policy, *offer);
-  return offer;
+  ApplyToolPolicy(options.tool_policy, list->offer);
+  return std::move(list->offer);
 }
 
 absl::StatusOr<std::vector<Answer>> Candidates(const AskOptions& options) {
@@ -79,10 +50,10 @@ absl::StatusOr<std::vector<Answer>> Candidates(const AskOptions& options) {
 
 }  // namespace
 
-absl::StatusOr<Query> MakeQuery(const AskOptions& options, std::istream& in) {
-  const absl::StatusOr<std::string> question = Question(options, in);
+absl::StatusOr<Query> MakeQuery(const Context& context, const AskOptions& options) {
+  const absl::StatusOr<std::string> question = ReadQuestionText(options, context.in);
   if (!question.ok()) return question.status();
-  absl::StatusOr<ToolOffer> offer = Tools(options);
+  absl::StatusOr<ToolOffer> offer = Tools(context, options);
   if (!offer.ok()) return offer.status();
   absl::StatusOr<std::vector<Answer>> candidates = Candidates(options);
   if (!candidates.ok()) return candidates.status();

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <istream>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,6 +16,7 @@ namespace decentd {
 
 struct AskOptions : OnlineOptions {
   std::string question, file, system, tools;
+  bool read_stdin = false;
   std::string timeout = "30m";
   std::optional<uint32_t> max_tokens;
   std::optional<double> temperature, top_p;
@@ -34,8 +34,8 @@ struct AskOptions : OnlineOptions {
   std::vector<std::string> images;  // files
 };
 
-// Reads the files that the options name. `in`: the question, if the options name it "-".
-absl::StatusOr<Query> MakeQuery(const AskOptions& options, std::istream& in);
+// Reads the files and the input that the options name. Warns of tools that are left out.
+absl::StatusOr<Query> MakeQuery(const Context& context, const AskOptions& options);
 
 // Runs `ask`, or `judge` if the options have answers.
 ExitCode RunAsk(Context& context, const AskOptions& options);

@@ -1,0 +1,102 @@
+#include "tools/decentctl/commands/question_input.h"
+
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <iostream>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "node/config/encoding.h"
+#include "node/config/files.h"
+#include "node/core/limits.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+absl::StatusOr<std::string> ReadStandardInput(std::istream& in) {
+  std::string bytes;
+  for (char block[4096]; in && bytes.size() <= limits::kMaxQueryBytes;) {
+    bytes.append(block, static_cast<size_t>(in.read(block, sizeof block).gcount()));
+  }
+  if (bytes.size() > limits::kMaxQueryBytes) {
+    return InvalidArgument("the question is too long: the limit is ", limits::kMaxQueryBytes,
+                           " bytes");
+  }
+  if (bytes.starts_with("\xEF\xBB\xBF")) bytes.erase(0, 3);
+  return ToUtf8(std::move(bytes));
+}
+
+absl::Status CheckQuestionPart(const std::string& source, std::string_view text) {
+  if (text.empty()) return InvalidArgument(source, " is empty");
+  size_t number = 0;
+  for (const std::string_view line : Split(text, '\n')) {
+    ++number;
+    if (IsValidUtf8(line)) continue;
+    return InvalidArgument("line ", number, " of ", source,
+                           " is not UTF-8; convert the text, for example with iconv");
+  }
+  return absl::OkStatus();
+}
+
+// An option can also name standard input as a file, such as /dev/stdin.
+bool OptionsReadInput(const AskOptions& options, const struct stat& input) {
+  if (options.read_stdin || options.question == "-") return true;
+  std::vector<std::string> files = {options.file, options.tools};
+  files.insert(files.end(), options.answer_files.begin(), options.answer_files.end());
+  files.insert(files.end(), options.images.begin(), options.images.end());
+  return std::ranges::any_of(files, [&](const std::string& file) {
+    struct stat named {};
+    return stat(file.c_str(), &named) == 0 && named.st_dev == input.st_dev &&
+           named.st_ino == input.st_ino;
+  });
+}
+
+}  // namespace
+
+absl::StatusOr<std::string> ReadQuestionText(const AskOptions& options, std::istream& in) {
+  std::vector<std::pair<std::string, absl::StatusOr<std::string>>> parts;
+  if (options.question == "-") {
+    parts.emplace_back("standard input", ReadStandardInput(in));
+  } else if (!options.question.empty()) {
+    parts.emplace_back("the question", options.question);
+  }
+  if (!options.file.empty()) {
+    parts.emplace_back(options.file, ReadTextFile(options.file, limits::kMaxQueryBytes));
+  }
+  if (options.read_stdin && options.question != "-") {
+    parts.emplace_back("standard input", ReadStandardInput(in));
+  }
+  if (parts.empty()) {
+    return InvalidArgument("expected a question; pass it as an argument, with --file or --stdin");
+  }
+  std::string question;
+  for (auto& [source, text] : parts) {
+    if (!text.ok()) return text.status();
+    text->erase(text->find_last_not_of("\r\n") + 1);
+    if (absl::Status valid = CheckQuestionPart(source, *text); !valid.ok()) return valid;
+    Append(question, question.empty() ? "" : "\n\n", *text);
+  }
+  return question;
+}
+
+bool WarnOfUnreadInput(const Context& context, const AskOptions& options) {
+  struct stat input {};
+  int waiting = 0;
+  // A terminal is a character device. Its waiting bytes are the user's next command.
+  if (&context.in != &std::cin || fstat(STDIN_FILENO, &input) != 0 || S_ISCHR(input.st_mode) ||
+      ioctl(STDIN_FILENO, FIONREAD, &waiting) != 0 || waiting <= 0 ||
+      OptionsReadInput(options, input)) {
+    return false;
+  }
+  context.Warn(
+      "standard input has text that the models do not see; add --stdin to send it, or "
+      "</dev/null to hide this warning");
+  return true;
+}
+
+}  // namespace decentd

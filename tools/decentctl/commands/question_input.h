@@ -1,0 +1,19 @@
+// The text of a question: an argument, a file and standard input, in any combination.
+#pragma once
+
+#include <istream>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "tools/decentctl/commands/query_options.h"
+
+namespace decentd {
+
+// Joins the parts with empty lines. INVALID_ARGUMENT names a part that is empty or is not text.
+absl::StatusOr<std::string> ReadQuestionText(const AskOptions& options, std::istream& in);
+
+// Warns and returns true if standard input has bytes that the options do not read. Never blocks,
+// and leaves the bytes to the next reader, such as a shell's `while read`.
+bool WarnOfUnreadInput(const Context& context, const AskOptions& options);
+
+}  // namespace decentd
