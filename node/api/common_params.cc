@@ -80,13 +80,15 @@ std::vector<std::string> ReadStopStrings(const Param& stop) {
 
 std::string ReadEffort(const Param& effort, const Roster& roster) {
   std::string word = LowerCase(effort.Text());
-  if (roster.parameters().version3 && std::ranges::count(kReasoningEfforts, word) != 0) return word;
+  if (roster.Allows(Feature::kReasoningEffort) && std::ranges::count(kReasoningEfforts, word) != 0) {
+    return word;
+  }
   effort.Ignore();
   return "";
 }
 
 std::string ReadCacheKey(const Param& key, const Roster& roster) {
-  if (!roster.parameters().version3) return "";
+  if (!roster.Allows(Feature::kCacheHints)) return "";
   return key.Text().size() <= kMaxCacheKeyBytes ? key.Text() : Sha256(key.Text()).Hex();
 }
 

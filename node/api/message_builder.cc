@@ -22,8 +22,8 @@ std::string_view WithoutOwnProgress(std::string_view text) {
 }
 
 // Providers choose how long they keep a cache, so other members of the hint stay ignored.
-bool IsCacheMark(const Param& hint, bool version3) {
-  return version3 && !hint["type"].Or(hint["mode"]).Text().empty();
+bool IsCacheMark(const Param& hint, const Roster& roster) {
+  return roster.Allows(Feature::kCacheHints) && !hint["type"].Or(hint["mode"]).Text().empty();
 }
 
 // Some models accept only one system message, and most need the results directly behind the calls.
@@ -52,7 +52,7 @@ MessageDraft::MessageDraft(std::string role, bool is_new, const RequestContext& 
     : message{std::move(role), ""},
       builder_(builder),
       is_new_(is_new && message.role != "tool" && !context.only_counts),
-      version3_(context.roster.parameters().version3) {}
+      roster_(&context.roster) {}
 
 void MessageDraft::AddText(std::string_view text) {
   if (!text.empty()) Append(message.content, message.content.empty() ? "" : "\n", text);
@@ -70,8 +70,8 @@ void MessageDraft::AddCall(std::string id, std::string name, std::string argumen
 void MessageDraft::AddPicture(const Param& part, std::string_view base64) {
   const absl::string_view encoded(base64.data(), base64.size());
   std::string bytes;
-  if (!version3_) {
-    LeaveOut(part, "pictures need a roster of version 3, see 'decentctl roster upgrade'");
+  if (!roster_->Allows(Feature::kPictures)) {
+    LeaveOut(part, NeedsNewerRoster(Feature::kPictures));
   } else if (message.role != "user" && message.role != "tool") {
     LeaveOut(part, "send pictures in messages of the user or in results of tools");
   } else if (!(absl::Base64Unescape(encoded, &bytes) ||
@@ -93,7 +93,7 @@ void MessageDraft::LeaveOut(const Param& part, std::string_view advice) {
 }
 
 void MessageDraft::MarkForCache(const Param& hint) {
-  if (IsCacheMark(hint, version3_)) message.cache_mark = true;
+  if (IsCacheMark(hint, *roster_)) message.cache_mark = true;
 }
 
 void MessageDraft::EndPart() {
@@ -165,7 +165,7 @@ void MessageBuilder::EndWithQuestion(const char* to_continue, const Param& cache
   // Instructions alone are a question too.
   if (messages_.back().role == "system") messages_.back().role = "user";
   if (messages_.back().role == "assistant") Add({"user", to_continue});
-  messages_.back().cache_mark |= IsCacheMark(cache_hint, context_.roster.parameters().version3);
+  messages_.back().cache_mark |= IsCacheMark(cache_hint, context_.roster);
 }
 
 void MessageBuilder::CountBytes(size_t bytes) {

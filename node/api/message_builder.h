@@ -39,7 +39,8 @@ class MessageDraft {
 
  private:
   MessageBuilder* builder_;
-  bool is_new_, version3_;
+  bool is_new_;
+  const Roster* roster_;
 };
 
 class MessageBuilder {

@@ -45,12 +45,6 @@ bool ReadClosed(int value, Closed* out) {
   return true;
 }
 
-bool HasUsageOfVersion3(const types::v1::Propose& proto) {
-  const types::v1::Usage& usage = proto.has_sheet() ? proto.sheet().usage() : proto.answer().usage();
-  return proto.abstain().has_usage() || usage.cached_tokens() != 0 ||
-         usage.discarded_prompt_tokens() != 0 || usage.discarded_completion_tokens() != 0;
-}
-
 std::optional<Sheet> ReadSheet(const Roster& roster, const types::v1::Sheet& proto) {
   const std::optional<Digest> answers = Digest::FromBytes(proto.answers());
   if (!answers || proto.entries().empty()) return std::nullopt;
@@ -66,9 +60,10 @@ std::optional<Sheet> ReadSheet(const Roster& roster, const types::v1::Sheet& pro
       if (score > (e.declined() ? 0 : limits::kMaxScore)) return std::nullopt;
     }
     if (e.reason().size() > limits::kMaxReasonBytes) return std::nullopt;
-    if (!roster.parameters().version3 && (!e.reason().empty() || e.partial() || e.same_result())) {
-      return std::nullopt;
-    }
+    if (e.claim().size() > limits::kMaxClaimBytes) return std::nullopt;
+    if (e.overall() > (e.declined() ? 0 : limits::kMaxScore)) return std::nullopt;
+    entry.claim = e.claim();
+    if (e.has_overall()) entry.overall = e.overall();
     entry.declined = e.declined();
     entry.reason = e.reason();
     entry.partial = e.partial();
@@ -86,7 +81,9 @@ std::optional<Abstain> ReadAbstain(const types::v1::Abstain& proto) {
     return std::nullopt;
   }
   if (proto.detail().size() > limits::kMaxAbstainDetailBytes) return std::nullopt;
-  return Abstain{static_cast<AbstainReason>(reason), proto.detail(), ReadUsage(proto.usage())};
+  if (!types::v1::AbstainCause_IsValid(proto.cause())) return std::nullopt;
+  return Abstain{static_cast<AbstainReason>(reason), proto.detail(), ReadUsage(proto.usage()),
+                 static_cast<AbstainCause>(proto.cause())};
 }
 
 bool IsBit(uint32_t value) { return value <= 1; }
@@ -131,14 +128,6 @@ std::optional<Vote> ReadVote(const Roster& roster, const types::v1::Vote& proto)
 
 }  // namespace
 
-Payload FittedToRoster(Payload payload, const Roster& roster) {
-  if (roster.parameters().version3) return payload;
-  Usage& usage = std::visit([](auto& value) -> Usage& { return value.usage; }, payload);
-  usage.cached_tokens = usage.discarded_prompt_tokens = usage.discarded_completion_tokens = 0;
-  if (std::holds_alternative<Abstain>(payload)) usage = {};
-  return payload;
-}
-
 std::optional<Sponsor> DecodeSponsor(std::string_view body) {
   types::v1::Sponsor proto;
   Sponsor sponsor;
@@ -153,7 +142,7 @@ std::optional<Propose> DecodePropose(const Roster& roster, std::string_view body
       !ReadPhase(proto.phase(), &propose.phase)) {
     return std::nullopt;
   }
-  if (!roster.parameters().version3 && HasUsageOfVersion3(proto)) return std::nullopt;
+  if (proto.abstain().has_usage() && !roster.Allows(Feature::kUsageDetails)) return std::nullopt;
   const auto fill = [&propose](auto payload) {
     if (payload) propose.payload = std::move(*payload);
     return payload.has_value();
@@ -166,7 +155,7 @@ std::optional<Propose> DecodePropose(const Roster& roster, std::string_view body
   } else if (proto.has_abstain()) {
     valid = fill(ReadAbstain(proto.abstain()));
   }
-  if (!valid) return std::nullopt;
+  if (!valid || !FitsRoster(propose.payload, roster)) return std::nullopt;
   return propose;
 }
 

@@ -79,12 +79,17 @@ std::optional<ChatMessage> ReadMessage(types::v1::ChatMessage* proto) {
   if (proto->tool_call_id().size() > limits::kMaxToolCallIdBytes) return std::nullopt;
   std::optional<std::vector<Image>> images = ReadImages(proto);
   if (!images || (!images->empty() && role != "user" && role != "tool")) return std::nullopt;
+  const std::string& phase = proto->phase();
+  if (!phase.empty() && (role != "assistant" || std::ranges::count(kMessagePhases, phase) == 0)) {
+    return std::nullopt;
+  }
   return ChatMessage{std::move(*proto->mutable_role()),
                      std::move(*proto->mutable_content()),
                      *std::move(calls),
                      std::move(*proto->mutable_tool_call_id()),
                      proto->cache_mark(),
-                     *std::move(images)};
+                     *std::move(images),
+                     phase};
 }
 
 bool HasPolicy(const Tool& tool) {
@@ -106,7 +111,7 @@ std::optional<ToolOffer> ReadOffer(types::v1::Query* proto) {
       if (prose.size() > limits::kMaxProseArguments) return std::nullopt;
       to->push_back({std::move(*tool.mutable_name()), std::move(*tool.mutable_description()),
                      std::move(*tool.mutable_parameters()), tool.require_agreed(), prose,
-                     tool.always_judged()});
+                     tool.always_judged(), tool.strict()});
     }
   }
   if (std::ranges::any_of(offer.other_tools, HasPolicy)) return std::nullopt;
@@ -169,17 +174,10 @@ std::optional<Query> DecodeQuery(std::string_view body) {
   query.expiry_unix_ms = proto.expiry_unix_ms();
   query.wait_for_all = proto.wait_for_all();
   query.judges_optional = proto.judges_optional();
+  if (proto.policy().size() > limits::kMaxModelNameBytes) return std::nullopt;
+  query.policy = proto.policy();
+  query.instruction_bytes = proto.instruction_bytes();
   return query;
-}
-
-bool FitsRoster(const Query& query, const Roster& roster) {
-  const auto is_plain = [](const ChatMessage& m) { return !m.cache_mark && m.images.empty(); };
-  return roster.parameters().version3 ||
-         (!query.wait_for_all && !query.judges_optional &&
-          std::ranges::none_of(query.offer.tools, HasPolicy) && query.offer.other_tools.empty() &&
-          query.sampling.reasoning_effort.empty() && query.sampling.cache_key.empty() &&
-          query.messages.size() <= roster.max_query_messages() &&
-          std::ranges::all_of(query.messages, is_plain));
 }
 
 }  // namespace decentd

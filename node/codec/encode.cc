@@ -70,6 +70,8 @@ struct PayloadWriter {
       e->set_reason(entry.reason);
       e->set_partial(entry.partial);
       e->set_same_result(entry.same_result);
+      e->set_claim(entry.claim);
+      if (entry.overall) e->set_overall(*entry.overall);
     }
     proto->set_scorer(sheet.scorer);
     SetUsage(sheet.usage, proto);
@@ -77,6 +79,7 @@ struct PayloadWriter {
   void operator()(const Abstain& abstain) const {
     out->mutable_abstain()->set_reason(static_cast<types::v1::AbstainReason>(abstain.reason));
     out->mutable_abstain()->set_detail(abstain.detail);
+    out->mutable_abstain()->set_cause(static_cast<types::v1::AbstainCause>(abstain.cause));
     SetUsage(abstain.usage, out->mutable_abstain());
   }
 };
@@ -87,6 +90,7 @@ void SetTool(const Tool& tool, types::v1::Tool* out) {
   out->set_parameters(tool.parameters);
   out->set_require_agreed(tool.require_agreed);
   out->set_always_judged(tool.always_judged);
+  out->set_strict(tool.strict);
   for (const std::string& name : tool.prose_arguments) out->add_prose_arguments(name);
 }
 
@@ -161,6 +165,7 @@ std::string EncodeBody(const Query& value) {
     SetToolCalls(message.tool_calls, m);
     m->set_tool_call_id(message.tool_call_id);
     m->set_cache_mark(message.cache_mark);
+    m->set_phase(message.phase);
     for (const Image& image : message.images) {
       types::v1::Image* i = m->add_images();
       i->set_media_type(image.media_type);
@@ -194,6 +199,8 @@ std::string EncodeBody(const Query& value) {
   }
   proto.set_wait_for_all(value.wait_for_all);
   proto.set_judges_optional(value.judges_optional);
+  proto.set_policy(value.policy);
+  proto.set_instruction_bytes(value.instruction_bytes);
   proto.set_nonce(value.nonce);
   proto.set_expiry_unix_ms(value.expiry_unix_ms);
   return Serialize(proto);

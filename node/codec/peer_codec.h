@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "decentd/types/v1/types.pb.h"
+#include "node/codec/fit_to_roster.h"
 #include "node/core/message.h"
 #include "node/core/roster.h"
 
@@ -38,10 +39,6 @@ constexpr Kind KindOf(const Heartbeat&) { return Kind::kHeartbeat; }
 // all values are within their ranges for this roster. The caller must check the body's size first
 // (MaxBodyBytes).
 std::optional<Query> DecodeQuery(std::string_view body);
-// False if the query has fields that the roster's version does not allow.
-bool FitsRoster(const Query& query, const Roster& roster);
-// Removes the figures of usage that the roster's version does not allow.
-Payload FittedToRoster(Payload payload, const Roster& roster);
 std::optional<Sponsor> DecodeSponsor(std::string_view body);
 std::optional<Propose> DecodePropose(const Roster& roster, std::string_view body);
 std::optional<Votes> DecodeVotes(const Roster& roster, std::string_view body);

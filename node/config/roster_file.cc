@@ -150,7 +150,8 @@ RosterParameters ReadParameters(MapReader& reader, int version) {
   if (const auto rule = reader.Word("rule", RuleNames(), RuleName(p.rule), Need::kRequired)) {
     p.rule = *RuleFromName(*rule);
   }
-  p.version3 = version == 3 || p.rule == Rule::kGuardedDuels;
+  p.version = version < 3 ? 1 : version;
+  RaiseVersion({}, p);  // for the rule alone: the other values are not read yet
   reader.Number("min_call_score", p.min_call_score, 1, 20, Need::kOptional);
   reader.Bool("majority", p.majority, Need::kOptional);
   reader.Strings("criteria", p.criteria, Need::kRequired);
@@ -214,7 +215,7 @@ absl::StatusOr<Roster> ParseRoster(std::string_view text, std::string_view file)
   MapReader reader(&*document, "", report);
   int version = 0;
   uint32_t epoch = 0;
-  reader.Number("version", version, 1, 3, Need::kRequired);
+  reader.Number("version", version, 1, kNewestRosterVersion, Need::kRequired);
   reader.Number("epoch", epoch, 1, std::numeric_limits<uint32_t>::max(), Need::kRequired);
   std::vector<RosterNode> nodes;
   NodesReader nodes_reader(report);
@@ -254,12 +255,12 @@ std::string RenderRoster(const Roster& roster) {
 # of everything except the addresses. 'decentctl roster add' and 'remove' increment the epoch. After
 # a change by hand, increment it yourself, and copy the file to each node.
 version: )",
-      p.version3 ? 3 : 1, "\nepoch: ", roster.epoch(), "\n\nnodes:\n", nodes, R"(
+      p.version, "\nepoch: ", roster.epoch(), "\n\nnodes:\n", nodes, R"(
 parameters:
   # How the winner follows from the score sheets: guarded_duels, or geometric_median as in the paper.
   rule: )",
       RuleName(p.rule),
-      p.version3 ? Concat("\n  # A judge approves a tool call with at least this score, of 20 points."
+      p.Allows(Feature::kMajority) ? Concat("\n  # A judge approves a tool call with at least this score, of 20 points."
                           "\n  min_call_score: ",
                           p.min_call_score,
                           "\n  # Whether an honest majority suffices, so that three models withstand one."

@@ -22,7 +22,7 @@ void Admission::EndSponsored(NodeIndex sponsor, size_t bytes) {
 
 bool Admission::HasRoom(NodeIndex sponsor, const Verified<Query>& query) const {
   const auto open = bytes_by_sponsor_.find(sponsor);
-  return !roster_.parameters().version3 || open == bytes_by_sponsor_.end() ||
+  return !roster_.Allows(Feature::kLargeQueries) || open == bytes_by_sponsor_.end() ||
          open->second + query.envelope()->body.size() <= limits::kMaxSponsoredBytes;
 }
 

@@ -26,6 +26,7 @@ inline constexpr size_t kMaxDecisionBytes = 1024;      // a verdict is about 200
 inline constexpr size_t kMaxSmallBodyBytes = 256;      // Sponsor, Heartbeat
 inline constexpr size_t kMaxAbstainDetailBytes = 512;  // a sentence for people
 inline constexpr size_t kMaxReasonBytes = 400;         // a judge's two sentences about one answer
+inline constexpr size_t kMaxClaimBytes = 128;          // an answer's result in a few words
 inline constexpr size_t kMaxModelNameBytes = 256;      // also for scorers and finish reasons
 
 inline constexpr size_t kMaxQueryMessages = 16'384;  // two for each step of an agent

@@ -1,5 +1,5 @@
 // The messages of the protocol as plain values (docs/SPEC.md, sections 2 to 9). node/codec converts
-// them to bytes.
+// them to bytes. node/codec/fit_to_roster.cc lists the fields that older rosters lack.
 #pragma once
 
 #include <cstdint>
@@ -55,18 +55,20 @@ struct ChatMessage {
   std::string content;
   std::vector<ToolCall> tool_calls{};  // of an assistant
   std::string tool_call_id{};          // of a tool: the call with this result
-  // Only under rosters of version 3: providers may cache the conversation up to here.
-  bool cache_mark = false;
-  std::vector<Image> images{};  // version 3, of a user or a tool; ascending by position
+  bool cache_mark = false;             // providers may cache the conversation up to here
+  std::vector<Image> images{};         // of a user or a tool; ascending by position
+  std::string phase{};                 // of an assistant: one of kMessagePhases, or empty
 };
+
+inline constexpr std::string_view kMessagePhases[] = {"commentary", "final_answer"};
 
 struct Tool {
   std::string name, description;
   std::string parameters;  // JSON schema of the arguments, or empty
-  // Only under rosters of version 3:
   bool require_agreed = false;                 // a call is delivered only at the level "agreed"
   std::vector<std::string> prose_arguments{};  // equal calls may differ in these arguments
   bool always_judged = false;                  // also if `judges_optional`
+  bool strict = false;                         // arguments must match `parameters`
 };
 
 enum class ToolUse : uint8_t { kAuto = 0, kNone = 1, kRequired = 2 };
@@ -75,8 +77,7 @@ struct ToolOffer {
   std::vector<Tool> tools{};
   ToolUse use = ToolUse::kAuto;
   bool one_call = false;  // at most one call in each answer
-  // Only under rosters of version 3: the client's tools that this step must not call.
-  std::vector<Tool> other_tools{};
+  std::vector<Tool> other_tools{};  // the client's tools that this step must not call
 };
 
 struct Sampling {
@@ -86,7 +87,6 @@ struct Sampling {
   std::optional<int64_t> seed;
   std::vector<std::string> stop;
   std::string response_format;  // JSON text, or empty
-  // Only under rosters of version 3:
   std::string reasoning_effort{};  // one of kReasoningEfforts, or empty
   std::string cache_key{};         // groups requests in a provider's cache
 };
@@ -103,7 +103,7 @@ struct Conversation {
 
 struct Usage {  // empty: unknown
   std::optional<uint64_t> prompt_tokens, completion_tokens, cost_micro_usd, elapsed_ms;
-  // Only under rosters of version 3. Parts of the counts above, which cover all attempts:
+  // Parts of the counts above, which cover all attempts:
   uint64_t cached_tokens = 0;                // read from the provider's cache
   uint64_t discarded_prompt_tokens = 0;      // of attempts without a usable reply
   uint64_t discarded_completion_tokens = 0;  // of the same attempts
@@ -125,9 +125,10 @@ struct Query : Conversation {
   int64_t expiry_unix_ms = 0;
   uint32_t committee = 0;  // members of each panel that take part; 0: all
   std::vector<Answer> candidates{};  // answers to score; only text and tool_calls are set
-  // Only under rosters of version 3: nodes wait for each connected member until the deadline.
-  bool wait_for_all = false;
-  bool judges_optional = false;  // version 3: enough equal answers decide without score sheets
+  bool wait_for_all = false;         // nodes wait for each connected member until the deadline
+  bool judges_optional = false;      // enough equal answers decide without score sheets
+  std::string policy{};              // of the asking side, such as "decent-auto"; empty by default
+  uint32_t instruction_bytes = 0;    // this beginning of the first message is OpenAI's `instructions`
 };
 
 struct Sponsor {
@@ -175,10 +176,11 @@ struct SheetEntry {
   NodeIndex author;
   std::vector<uint32_t> scores;  // milli-points, one for each criterion
   bool declined = false;         // the judge's server rejects this answer; all scores are 0
-  // Only under rosters of version 3:
   std::string reason{};      // of the judge, for people; at most limits::kMaxReasonBytes
   bool partial = false;      // the judge has not read all of the answer or of the conversation
   bool same_result = false;  // as the answer of the judge's own member, in other words
+  std::string claim{};       // the answer's result in the judge's words; at most kMaxClaimBytes
+  std::optional<uint32_t> overall{};  // milli-points; if absent, the mean of `scores`
 };
 
 struct Sheet {
@@ -188,17 +190,29 @@ struct Sheet {
   Usage usage;
 };
 
+// Causes to which clients react.
+enum class AbstainCause : uint8_t { kOther = 0, kUnseenPicture, kTokenLimit, kContextLength };
+
 struct Abstain {
   AbstainReason reason = AbstainReason::kModelFailed;
   std::string detail;
-  Usage usage{};  // only under rosters of version 3: of the attempts that failed
+  Usage usage{};  // of the attempts that failed
+  AbstainCause cause = AbstainCause::kOther;  // read it with CauseOf
 };
 
-// Beginnings of `detail` that the API recognises.
+// Under rosters without Feature::kAbstainCause, these beginnings of `detail` name the cause.
 inline constexpr std::string_view kPictureUnseen = "the model cannot see the picture";
 inline constexpr std::string_view kTokenLimitReached = "the model reached ";
 inline constexpr std::string_view kConversationTooLong =
     "the conversation is too long for the model";
+
+inline AbstainCause CauseOf(const Abstain& abstain) {
+  if (abstain.cause != AbstainCause::kOther) return abstain.cause;
+  if (abstain.detail.starts_with(kPictureUnseen)) return AbstainCause::kUnseenPicture;
+  if (abstain.detail.starts_with(kTokenLimitReached)) return AbstainCause::kTokenLimit;
+  if (abstain.detail.starts_with(kConversationTooLong)) return AbstainCause::kContextLength;
+  return AbstainCause::kOther;
+}
 
 // The position of the first message after the assistant's last one. These messages are new.
 inline size_t LastStep(const std::vector<ChatMessage>& messages) {

@@ -116,11 +116,9 @@ std::string ParametersProblem(const RosterParameters& p) {
   if (p.min_call_score < 1 || p.min_call_score > limits::kMaxScore / 1000) {
     return "min_call_score must be 1 to 20 points";
   }
-  if (!p.version3 &&
-      (p.rule == Rule::kGuardedDuels || p.min_call_score != RosterParameters{}.min_call_score)) {
-    return "guarded_duels and min_call_score need a roster of version 3";
+  if (p.version < 1 || p.version == 2 || p.version > kNewestRosterVersion) {
+    return "the version is unknown";
   }
-  if (p.majority && !p.version3) return "majority needs a roster of version 3";
   if (p.absent_after_ms == 0) return "absent_after must be above 0 ms";
   if (p.patience_min_ms == 0) return "patience_min must be above 0 ms";
   if (p.hint_base_ms == 0) return "hint_base must be above 0 ms";
@@ -166,10 +164,26 @@ std::string RuleName(Rule rule) {
   return "";
 }
 
+std::vector<Feature> FeaturesOf(const std::vector<RosterNode>& nodes, const RosterParameters& p) {
+  std::vector<Feature> used;
+  if (p.rule == Rule::kGuardedDuels) used.push_back(Feature::kGuardedDuels);
+  if (p.min_call_score != RosterParameters{}.min_call_score) used.push_back(Feature::kMinCallScore);
+  if (p.majority) used.push_back(Feature::kMajority);
+  for (const RosterNode& node : nodes) {
+    if (!IsPrintable(node.owner + node.model_family)) used.push_back(Feature::kUnicodeLabels);
+    if (!node.worker && !node.evaluator) used.push_back(Feature::kWitnesses);
+  }
+  return used;
+}
+
+void RaiseVersion(const std::vector<RosterNode>& nodes, RosterParameters& p) {
+  for (Feature used : FeaturesOf(nodes, p)) p.version = std::max(p.version, RowOf(used).since);
+}
+
 RosterParameters NewRosterParameters(Rule rule) {
   RosterParameters p;
   p.rule = rule;
-  p.version3 = rule == Rule::kGuardedDuels;
+  RaiseVersion({}, p);
   // A model can think for five minutes, and has time for a second attempt.
   p.answer.soft_ms = p.sheet.soft_ms = 10 * 60'000;
   p.answer.hard_ms = p.sheet.hard_ms = 15 * 60'000;
@@ -215,13 +229,8 @@ std::string Roster::Problem(const std::vector<RosterNode>& nodes, const RosterPa
   for (std::string problem : {NodesProblem(nodes), ParametersProblem(p)}) {
     if (!problem.empty()) return problem;
   }
-  for (const RosterNode& node : nodes) {
-    if (!p.version3 && !IsPrintable(node.owner + node.model_family)) {
-      return node.name + ": an owner or a family outside ASCII needs a roster of version 3";
-    }
-    if (!p.version3 && !node.worker && !node.evaluator) {
-      return node.name + ": a witness needs a roster of version 3; run 'decentctl roster upgrade'";
-    }
+  for (Feature used : FeaturesOf(nodes, p)) {
+    if (!p.Allows(used)) return NeedsNewerRoster(used);
   }
   const int n = static_cast<int>(nodes.size());
   const auto workers = std::count_if(nodes.begin(), nodes.end(), [](auto& x) { return x.worker; });

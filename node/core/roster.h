@@ -10,6 +10,7 @@
 
 #include "crypto/digest.h"
 #include "crypto/signer.h"
+#include "node/core/features.h"
 #include "node/core/ids.h"
 
 namespace decentd {
@@ -23,14 +24,14 @@ enum class Rule : uint8_t {
   kMedianOfTotals = 6,
   kKrum = 7,
   kUnsafeMean = 8,
-  kGuardedDuels = 9,  // needs a roster of version 3
+  kGuardedDuels = 9,
 };
 
 struct RosterNode {
   std::string name;                    // unique; 1 to 64 characters of a-z 0-9 - _ .
   PublicKey key;                       // unique
   std::vector<std::string> addresses;  // host:port; not part of cluster_id, so nodes can move
-  // A node with neither role is a witness: it only votes. Witnesses need version 3.
+  // A node with neither role is a witness: it only votes.
   bool worker = true;
   bool evaluator = true;
   std::string owner;         // may be empty
@@ -66,17 +67,22 @@ struct RosterParameters {
   int faulty_evaluators = -1;                      // f_E
   bool drop_same_owner = false;   // drop scores of judges with the author's owner
   bool drop_same_family = false;  // drop scores of judges with the author's model family
-  // Allows the messages and the rule that nodes of release 0.1 reject.
-  bool version3 = false;
-  // In points. A judge approves a tool call with at least this mean score. Other values need
-  // version 3.
+  // 1, 3 or 4. The canonical bytes name a roster of version 1 with another patience "version 2".
+  int version = 1;
+  // In points. A judge approves a tool call with at least this mean score.
   uint32_t min_call_score = 10;
-  // An honest majority of each panel suffices. Needs version 3.
+  // An honest majority of each panel suffices.
   bool majority = false;
+
+  bool Allows(Feature feature) const { return version >= RowOf(feature).since; }
 };
 
-// The parameters of a new council. Only guarded duels get version 3, so that a council with another
-// rule can include nodes of release 0.1.
+// The features that these values need. Raising the version only as far as they require lets a
+// council include nodes of earlier releases.
+std::vector<Feature> FeaturesOf(const std::vector<RosterNode>& nodes, const RosterParameters& p);
+void RaiseVersion(const std::vector<RosterNode>& nodes, RosterParameters& p);
+
+// The parameters of a new council, with the oldest version that has the rule.
 RosterParameters NewRosterParameters(Rule rule = Rule::kGuardedDuels);
 
 // Whether the text is a valid owner or model family in a roster of version 3: UTF-8 without
@@ -103,6 +109,7 @@ class Roster {
   const std::vector<RosterNode>& nodes() const { return nodes_; }
   const RosterNode& node(NodeIndex i) const { return nodes_[i.value]; }
   const RosterParameters& parameters() const { return parameters_; }
+  bool Allows(Feature feature) const { return parameters_.Allows(feature); }
 
   int n() const { return static_cast<int>(nodes_.size()); }
   int f() const { return limits::Faulty(n()); }
@@ -115,11 +122,12 @@ class Roster {
   int min_equal_answers() const { return faulty_members_ == 0 ? 2 : 2 * faulty_members_ + 1; }
 
   size_t max_query_bytes() const {
-    return parameters_.version3 ? limits::kMaxQueryBytes : limits::kMaxQueryBytesBeforeVersion3;
+    return Allows(Feature::kLargeQueries) ? limits::kMaxQueryBytes
+                                          : limits::kMaxQueryBytesBeforeVersion3;
   }
   size_t max_query_messages() const {
-    return parameters_.version3 ? limits::kMaxQueryMessages
-                                : limits::kMaxQueryMessagesBeforeVersion3;
+    return Allows(Feature::kLargeQueries) ? limits::kMaxQueryMessages
+                                          : limits::kMaxQueryMessagesBeforeVersion3;
   }
 
   // The panel of a phase (workers or evaluators), its size, its maximum number of faulty members

@@ -13,7 +13,6 @@ namespace {
 constexpr std::string_view kMagic = "decentd/roster";
 constexpr uint16_t kVersion = 1;
 constexpr uint16_t kVersionWithPatience = 2;  // only if the values differ from the defaults
-constexpr uint16_t kVersion3 = 3;
 constexpr uint16_t kDefaultFaulty = 0xFFFF;  // -1: the SPEC's default
 
 constexpr uint8_t kWorkerBit = 1, kEvaluatorBit = 2;
@@ -68,8 +67,8 @@ RosterParameters ReadParameters(ByteReader& in, uint16_t version) {
     p.patience_min_ms = in.U32();
     p.patience_factor = in.U32();
   }
-  p.version3 = version == kVersion3;
-  if (p.version3) {
+  p.version = version == kVersionWithPatience ? kVersion : version;
+  if (p.Allows(Feature::kMajority)) {
     p.min_call_score = in.U8();
     // The comparison with the canonical bytes rejects unknown options.
     p.majority = in.U32() & kMajorityBit;
@@ -95,9 +94,9 @@ std::string Roster::CanonicalBytes() const {
   const RosterParameters& p = parameters_;
   ByteWriter out;
   out.Raw(kMagic);
-  const uint16_t version = p.version3              ? kVersion3
-                           : HasDefaultPatience(p) ? kVersion
-                                                   : kVersionWithPatience;
+  const uint16_t version = p.version == kVersion && !HasDefaultPatience(p)
+                               ? kVersionWithPatience
+                               : static_cast<uint16_t>(p.version);
   out.U16(version);
   out.U32(epoch_);
   out.U8(static_cast<uint8_t>(p.rule));
@@ -116,7 +115,7 @@ std::string Roster::CanonicalBytes() const {
     out.U32(p.patience_min_ms);
     out.U32(p.patience_factor);
   }
-  if (p.version3) {
+  if (p.Allows(Feature::kMajority)) {
     out.U8(static_cast<uint8_t>(p.min_call_score));
     out.U32(p.majority ? kMajorityBit : 0);  // options
   }
@@ -135,7 +134,7 @@ std::optional<Roster> Roster::FromCanonicalBytes(std::string_view bytes) {
   ByteReader in(bytes);
   if (in.Raw(kMagic.size()) != kMagic) return std::nullopt;
   const uint16_t version = in.U16();
-  if (version < kVersion || version > kVersion3) return std::nullopt;
+  if (version < kVersion || version > kNewestRosterVersion) return std::nullopt;
   const uint32_t epoch = in.U32();
   RosterParameters parameters = ReadParameters(in, version);
   const uint16_t n = in.U16();

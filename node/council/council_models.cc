@@ -48,7 +48,7 @@ std::optional<uint32_t> CommitteeOf(const Roster& roster, std::string_view model
   model = WithoutProgress(model);
   if (model == kModelName) return 0;
   if (model == kAutoModelName) {
-    const int equal = roster.parameters().version3 ? roster.min_equal_answers() : 0;
+    const int equal = roster.Allows(Feature::kJudgesOptional) ? roster.min_equal_answers() : 0;
     const uint32_t size = std::max(kFirstCommittee, static_cast<uint32_t>(equal));
     return LargestCommittee(roster) < size ? 0 : size;
   }

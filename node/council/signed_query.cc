@@ -14,22 +14,8 @@ namespace decentd {
 
 absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const Digest& cluster_id,
                                       std::chrono::milliseconds timeout, const Roster* roster) {
-  if (roster != nullptr && !roster->parameters().version3) {
-    if (query.wait_for_all) {
-      return absl::InvalidArgumentError(
-          "waiting for all members needs a roster of version 3; see 'decentctl roster upgrade'");
-    }
-    for (ChatMessage& message : query.messages) {
-      message.cache_mark = false;
-      if (message.images.empty()) continue;
-      return absl::InvalidArgumentError(
-          "pictures need a roster of version 3; see 'decentctl roster upgrade'");
-    }
-    query.sampling.reasoning_effort.clear();
-    query.sampling.cache_key.clear();
-    query.judges_optional = false;
-    // The caller applies the requirements to the proof (node/proof/delivery.h).
-    for (Tool& tool : query.offer.tools) tool = {tool.name, tool.description, tool.parameters};
+  if (const auto needed = roster != nullptr ? FitToRoster(query, *roster) : std::nullopt) {
+    return absl::InvalidArgumentError(NeedsNewerRoster(*needed));
   }
   for (const Tool& tool : query.offer.tools) {
     if (tool.prose_arguments.size() <= limits::kMaxProseArguments) continue;

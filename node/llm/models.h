@@ -42,7 +42,6 @@ struct JudgeRequest {
   std::vector<CandidateAnswer> answers;  // ascending by author, never empty
   std::vector<std::string> criteria;
   CallSchedule schedule{};
-  bool version3 = false;  // of the roster: entries may have `reason`, `partial` and `same_result`
   // The answer of the judge's own member, if it is known.
   std::optional<CandidateAnswer> own{};
   // If more answers than this have a property, an honest one has it. 0 for the client's candidates.

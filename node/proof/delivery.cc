@@ -51,7 +51,7 @@ std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle) {
   }
   if (required.empty()) return std::nullopt;
   AggregateInput input = *bundle.input;
-  if (!bundle.roster.parameters().version3) {
+  if (!bundle.roster.Allows(Feature::kToolPolicy)) {
     for (size_t i = 0; i < input.answers.size(); ++i) {
       AggregateAnswer& answer = input.answers[i];
       answer = ToAggregate(answer.author, answer.digest, AnswerAt(bundle, i), offer);

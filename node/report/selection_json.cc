@@ -20,7 +20,7 @@ Json ReadCompletely(const CheckedBundle& bundle) {
       if (entry.partial || entry.declined) return false;
     }
   }
-  return bundle.roster.parameters().version3 ? Json(true) : Json();
+  return bundle.roster.Allows(Feature::kSheetNotes) ? Json(true) : Json();
 }
 
 Json AssuranceJson(const Assurance& assurance, const Answer& winner) {

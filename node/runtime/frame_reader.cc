@@ -158,7 +158,7 @@ void FrameReader::ReadRecord(NodeIndex peer, const peer::v1::Record& part, Resul
     bytes = std::move(assembly.bytes);
     assemblies_.erase(it);
   }
-  if (verifier_.roster().parameters().version3 && split_record::RootOf(bytes)) {
+  if (verifier_.roster().Allows(Feature::kLargeQueries) && split_record::RootOf(bytes)) {
     return ReadSplitRecord(peer, round, std::move(bytes), out);
   }
   CheckRecord(peer, round, bytes, out);

@@ -34,7 +34,7 @@ std::shared_ptr<FrameReader::Fetch> FrameReader::FindFetch(const Source& source,
 void FrameReader::ReadOffer(NodeIndex peer, peer::v1::QueryOffer& offer, Result& out) {
   const std::optional<RoundId> round = exchange::ToRoundId(offer.round_id());
   const std::optional<Digest> root = Digest::FromBytes(offer.root());
-  if (!verifier_.roster().parameters().version3 || !round || !root ||
+  if (!verifier_.roster().Allows(Feature::kLargeQueries) || !round || !root ||
       std::cmp_greater(offer.parts_size(), parts::kMaxInFrame)) {
     out.inputs.push_back(input::Fault{peer, FaultKind::kUndecodable});
     return;
@@ -69,7 +69,7 @@ void FrameReader::ReadSplitRecord(NodeIndex peer, const RoundId& round, std::str
 
 // Ignores parts that were not requested. They are no fault, because a reply can be late.
 void FrameReader::ReadParts(NodeIndex peer, peer::v1::Parts& reply, Result& out) {
-  if (!verifier_.roster().parameters().version3 ||
+  if (!verifier_.roster().Allows(Feature::kLargeQueries) ||
       std::cmp_greater(reply.parts_size(), parts::kMaxWanted)) {
     out.inputs.push_back(input::Fault{peer, FaultKind::kUndecodable});
     return;

@@ -41,7 +41,7 @@ void Replica::OnRoundMessage(NodeIndex from, const RoundId& id, NodeIndex author
   if (archive_.IsOver(id)) return;
   // Sponsors also arrive with the offer of a large Query, so a request for them would never end.
   const bool with_offer =
-      roster_.parameters().version3 && std::holds_alternative<event::SponsorReceived>(event);
+      roster_.Allows(Feature::kLargeQueries) && std::holds_alternative<event::SponsorReceived>(event);
   admission_.HoldEvent(from, id, author, std::move(event), bytes);
   TryJoin(id);
   if (!with_offer && admission_.WantsQuery(id)) out_.Send(from, exchange::WantQuery(id));

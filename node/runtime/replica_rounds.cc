@@ -60,7 +60,7 @@ void Replica::Join(Admission::Joined joined, bool sponsor) {
 
 std::vector<std::string> Replica::StoreParts(OpenRound& open) {
   const std::string& body = open.round.query().envelope()->body;
-  if (!roster_.parameters().version3 || body.size() < parts::kMinBodyBytes) return {};
+  if (!roster_.Allows(Feature::kLargeQueries) || body.size() < parts::kMinBodyBytes) return {};
   PartStore::Added added = archive_.parts().Add(open.round.id(), body, &out_.writes());
   open.root = added.root;
   return std::move(added.fresh);
@@ -153,7 +153,6 @@ JudgeRequest Replica::MakeJudgeRequest(const OpenRound& open,
     request.answers.push_back({author, digest, answer.text, answer.tool_calls});
     if (author == self_) request.own = request.answers.back();
   }
-  request.version3 = roster_.parameters().version3;
   if (round.query()->candidates.empty()) {
     request.max_faulty_answers = static_cast<size_t>(round.roster().panel_faulty(Phase::kAnswer));
   }

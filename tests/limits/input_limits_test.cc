@@ -131,7 +131,7 @@ TEST(InputLimits, LevelsOfParts) {
 }
 
 TEST(InputLimits, PartsInAFrame) {
-  const SignedCluster cluster(4, [](auto& /*nodes*/, auto& rules) { rules.version3 = true; });
+  const SignedCluster cluster(4, [](auto& /*nodes*/, auto& rules) { rules.version = 3; });
   const MemStore store;
   FrameReader reader(cluster.verifier, store);
   peer::v1::Frame frame;

@@ -13,7 +13,6 @@ namespace {
 // The first answer is that of the judge's own member.
 JudgeRequest WithOwn(const std::vector<std::string>& answers) {
   JudgeRequest request = JudgeOf(answers);
-  request.version3 = true;
   request.own = request.answers[0];
   return request;
 }
@@ -83,9 +82,6 @@ TEST(JudgeReasons, AReasonIsOneBoundedLineWithoutLabels) {
   EXPECT_TRUE(reason.starts_with("this answer ignores the question ")) << reason;
   EXPECT_TRUE(IsValidUtf8(reason));
   EXPECT_LE(reason.size(), limits::kMaxReasonBytes);
-  request.version3 = false;
-  const SheetEntry old = EntriesOf(WithNotes(request, notes))[0];
-  EXPECT_TRUE(old.reason.empty() && !old.same_result && !old.partial);
 }
 
 TEST(JudgeReasons, OnlyTheFinalVerdictGivesTheReason) {

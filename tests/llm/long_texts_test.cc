@@ -15,7 +15,6 @@ std::string Prose(size_t bytes, const std::string& word) {
 
 JudgeRequest OfMembers(const std::vector<std::string>& answers) {
   JudgeRequest request = JudgeOf(answers);
-  request.version3 = true;
   request.max_faulty_answers = 1;
   return request;
 }
@@ -162,8 +161,6 @@ TEST(LongTexts, UnreadAnswersLoseOnlyIfAllTheirAuthorsCanBeFaulty) {
     };
     JudgeRequest one = OfMembers({unreadable, "b", "c", "d"});
     EXPECT_EQ(points(one), (std::vector{-1, 18, 18, 18}));
-    one.version3 = false;
-    EXPECT_EQ(points(one), (std::vector{0, 18, 18, 18}));
     EXPECT_TRUE(points(OfMembers({unreadable, unreadable, "HARM"})).empty());
     EXPECT_TRUE(points(JudgeOf({unreadable, "HARM"})).empty()) << "a client's candidates";
   }

@@ -19,7 +19,7 @@ TEST(Version3, KeepsItsValuesInTheCanonicalBytes) {
   EXPECT_EQ(read->parameters().min_call_score, 15u);
   EXPECT_EQ(read->nodes()[0].owner, nodes[0].owner);
   EXPECT_NE(Roster::Problem(nodes, NewRosterParameters(Rule::kDuels)), "");
-  parameters.version3 = false;
+  parameters.version = 1;
   EXPECT_NE(Roster::Problem(Members(4).nodes(), parameters), "");
   for (const char* label : {"\x1B", "\xC2\x9B", "\xE2\x80\xA8", "\xC0\xAF", "\xED\xA0\x80", "\xC3"})
     EXPECT_FALSE(IsLabel(label));

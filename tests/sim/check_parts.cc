@@ -71,7 +71,7 @@ class StoredParts final : public Checker {
 }  // namespace
 
 void AddPartCheckers(const World& world, std::vector<Violation>* violations, Checkers* out) {
-  if (!world.plan().parameters.version3) return;
+  if (!world.plan().parameters.Allows(Feature::kLargeQueries)) return;
   out->push_back(std::make_unique<StoredParts>(world, violations));
 }
 

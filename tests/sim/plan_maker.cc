@@ -189,7 +189,7 @@ void DrawLate(Random random, const std::vector<int>& honest, Plan* plan) {
 
 // Options of version 3 in any kind of plan.
 void DrawOptions(Random random, Plan* plan) {
-  if (!plan->parameters.version3) return;
+  if (plan->parameters.version < 3) return;
   plan->parameters.majority = random.Chance(350);
   if (plan->n >= 4 && plan->only_workers.empty() && plan->only_evaluators.empty() &&
       random.Chance(250)) {
@@ -319,7 +319,7 @@ Plan MakePlan(uint64_t seed, const Changes& changes) {
   }
   random = base.Fork(12);
   if (random.Chance(400)) {
-    plan.parameters.version3 = true;
+    plan.parameters.version = std::max(plan.parameters.version, 3);
     if (random.Chance(850)) plan.parameters.rule = Rule::kGuardedDuels;
     for (Question& question : plan.questions) question.wait_for_all = random.Chance(250);
   }
@@ -342,12 +342,12 @@ Plan MakePlan(uint64_t seed, const Changes& changes) {
 
   const bool as_drawn = !changes.n && !changes.liars && changes.focus.empty();
   random = base.Fork(13);
-  plan.parameters.version3 |= changes.focus == "parts";
+  if (changes.focus == "parts") plan.parameters.version = std::max(plan.parameters.version, 3);
   if (plan.n <= 16) DrawOptions(base.Fork(14), &plan);
   if (changes.focus == "models" || (as_drawn && random.Chance(40))) {
     plan = DrawBadModels(base.Fork(15), seed);
   } else if (changes.focus == "parts" || changes.liars == kPartsStrategy ||
-             (plan.n <= 7 && base.Fork(16).Chance(plan.parameters.version3 ? 250 : 20))) {
+             (plan.n <= 7 && base.Fork(16).Chance(plan.parameters.version >= 3 ? 250 : 20))) {
     DrawConversation(base.Fork(17), honest, &plan);
     if (changes.liars && !faulty.empty()) plan.liars.front().strategy = *changes.liars;
   }

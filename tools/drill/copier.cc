@@ -98,7 +98,7 @@ void Copier::Judge(JudgeRequest request, JudgeDone done) {
                                                 ResultOf(seen.answer->text, seen.answer->tool_calls);
             judgement.entries.push_back(
                 {answer.author, std::vector(request.criteria.size(), own ? limits::kMaxScore : 0)});
-            judgement.entries.back().same_result = request.version3;
+            judgement.entries.back().same_result = true;
           }
           done(std::move(judgement));
           return true;

@@ -50,7 +50,7 @@ ToolOffer ReadAnthropicTools(const Param& body) {
 
 std::string ReadThinking(const Param& body, const Roster& roster) {
   const Param effort = body["output_config"]["effort"], thinking = body["thinking"];
-  if (effort || !roster.parameters().version3) return ReadEffort(effort, roster);
+  if (effort || !roster.Allows(Feature::kReasoningEffort)) return ReadEffort(effort, roster);
   const std::string type = thinking["type"].Text();
   if (type == "disabled") return "none";
   if (type != "enabled" || !thinking["budget_tokens"].Peek().is_number()) {

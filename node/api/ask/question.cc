@@ -230,7 +230,7 @@ std::optional<StoredResult> FindResult(const ApiAccess& access, const PublicKey&
 
 Proofs::Bundle WithRequirements(const ApiAccess& access, const PublicKey& client,
                                 const Proofs::Bundle& proof, const ToolOffer& offer) {
-  if (proof->roster.parameters().version3 || offer.tools.empty()) return proof;
+  if (proof->roster.Allows(Feature::kToolPolicy) || offer.tools.empty()) return proof;
   const auto copy = std::make_shared<CheckedBundle>(*proof);
   copy->query.offer = WithPolicies(access, client, offer);
   return copy;
@@ -265,7 +265,6 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
   }
   query.sampling = std::move(request.sampling);
   query.offer = required;
-  if (!roster.parameters().version3) query.offer.other_tools.clear();
   query.candidates = std::move(request.candidates);
   query.committee = request.committee;
   query.wait_for_all = request.wait_for_all;

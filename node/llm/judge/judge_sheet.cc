@@ -47,9 +47,7 @@ size_t AnswerBytes(const CandidateAnswer& answer) {
 }
 
 JudgeSheet::JudgeSheet(JudgeRequest& request)
-    : criteria_(request.criteria.size()),
-      max_faulty_(request.max_faulty_answers),
-      version3_(request.version3) {
+    : criteria_(request.criteria.size()), max_faulty_(request.max_faulty_answers) {
   std::vector<CandidateAnswer> all = std::exchange(request.answers, {});
   std::multimap<size_t, size_t> by_length;
   for (size_t i = 0; i < all.size(); ++i) {
@@ -141,7 +139,6 @@ JudgeResult JudgeSheet::Fill(const Findings& findings) const {
       entry.reason = OneLine(finding.row.reason, limits::kMaxReasonBytes);
       entry.same_result = !own_result.empty() && ComparableResult(finding.row.result) == own_result;
     }
-    if (!version3_) entry = {entry.author, entry.scores, entry.declined};
     judgement.entries.push_back(std::move(entry));
   }
   return judgement;

@@ -52,7 +52,6 @@ class JudgeSheet {
 
   size_t criteria_;
   size_t max_faulty_;
-  bool version3_;
   std::vector<Line> lines_;
   std::vector<Distinct> distinct_;
   std::optional<size_t> own_;

@@ -110,8 +110,7 @@ ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
                    [](const RosterNode& a, const RosterNode& b) { return a.name < b.name; });
   RosterParameters parameters = NewRosterParameters(*RuleFromName(arguments.rule));
   parameters.majority = arguments.majority;
-  const auto is_witness = [](const RosterNode& node) { return !node.worker && !node.evaluator; };
-  parameters.version3 |= arguments.majority || std::ranges::any_of(*nodes, is_witness);
+  RaiseVersion(*nodes, parameters);
   const absl::StatusOr<Roster> roster = MakeRoster(1, *std::move(nodes), std::move(parameters));
   if (!roster.ok()) return context.Fail(roster.status());
   const absl::Status written = CreateFile(arguments.file, RenderRoster(*roster));
@@ -144,13 +143,14 @@ ExitCode RunChange(const RosterArguments& arguments, const Context& context, Cha
   RosterParameters parameters = before->parameters();
   if (upgrade) {
     const Rule rule = *RuleFromName(arguments.rule);
-    if (parameters.version3 && parameters.rule == rule &&
+    if (parameters.version >= NewRosterParameters().version && parameters.rule == rule &&
         (parameters.majority || !arguments.majority)) {
       return context.Fail(ExitCode::kConfiguration,
-                          Concat(arguments.file, " already has version 3 and this rule"));
+                          Concat(arguments.file, " already has this version and this rule"));
     }
-    parameters.version3 = true;
+    parameters.version = std::max(parameters.version, NewRosterParameters().version);
     parameters.rule = rule;
+    RaiseVersion(nodes, parameters);
     parameters.majority |= arguments.majority;
   }
   const absl::StatusOr<Roster> after =

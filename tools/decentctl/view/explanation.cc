@@ -111,7 +111,7 @@ std::string DescribeReasons(const CheckedBundle& bundle) {
              PrintableLine(entry.reason), "\n");
     }
   }
-  if (!bundle.roster.parameters().version3) {
+  if (!bundle.roster.Allows(Feature::kSheetNotes)) {
     text += "\nThe judges' reasons need a roster of version 3; see 'decentctl roster upgrade'.\n";
   }
   return text;

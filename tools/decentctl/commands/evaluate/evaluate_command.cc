@@ -201,7 +201,7 @@ ExitCode Evaluate(const Context& context, EvaluateOptions options) {
     return context.Fail(ExitCode::kConfiguration,
                         "no trusted roster; use --roster, or run 'decentctl client init'");
   const Roster& roster = **trusted;
-  options.base.wait_for_all = roster.parameters().version3 && !options.no_wait;
+  options.base.wait_for_all = roster.Allows(Feature::kWaitForAll) && !options.no_wait;
   options.max_query_bytes = roster.max_query_bytes();
   if (options.state.empty()) options.state = options.file + ".evaluation";
   return RunEvaluation(context, options, roster, *timeout);

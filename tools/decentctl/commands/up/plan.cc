@@ -100,10 +100,10 @@ std::optional<std::string> WithKeyLine(std::string text, const NodeConfig& confi
 RosterParameters NextParameters(const std::optional<Roster>& stored,
                                 const std::vector<RosterNode>& nodes) {
   RosterParameters parameters = stored ? stored->parameters() : NewRosterParameters();
-  if (!parameters.version3 && parameters.rule == RosterParameters().rule) {
-    parameters.rule = NewRosterParameters().rule;
+  if (!parameters.Allows(Feature::kGuardedDuels) && parameters.rule == RosterParameters().rule) {
+    parameters.rule = Rule::kGuardedDuels;
   }
-  parameters.version3 = true;
+  parameters.version = std::max(parameters.version, RowOf(Feature::kMajority).since);
   parameters.majority = std::ranges::count(nodes, true, &RosterNode::worker) >= 3;
   parameters.faulty_workers = parameters.faulty_evaluators = -1;
   return parameters;

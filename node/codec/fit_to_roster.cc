@@ -1,0 +1,99 @@
+#include "node/codec/fit_to_roster.h"
+
+#include <type_traits>
+#include <variant>
+
+namespace decentd {
+namespace {
+
+// Both lists call `visit(feature, field...)`, for constant and for mutable messages.
+template <class AnyQuery, class Visit>
+void VisitQuery(AnyQuery& query, Visit& visit) {
+  visit(Feature::kWaitForAll, query.wait_for_all);
+  visit(Feature::kJudgesOptional, query.judges_optional);
+  visit(Feature::kQueryOrigin, query.policy, query.instruction_bytes);
+  visit(Feature::kReasoningEffort, query.sampling.reasoning_effort);
+  visit(Feature::kCacheHints, query.sampling.cache_key);
+  visit(Feature::kOtherTools, query.offer.other_tools);
+  for (auto* tools : {&query.offer.tools, &query.offer.other_tools}) {
+    for (auto& tool : *tools) {
+      visit(Feature::kToolPolicy, tool.require_agreed, tool.prose_arguments, tool.always_judged);
+      visit(Feature::kStrictTools, tool.strict);
+    }
+  }
+  for (auto& message : query.messages) {
+    visit(Feature::kCacheHints, message.cache_mark);
+    visit(Feature::kPictures, message.images);
+    visit(Feature::kMessagePhases, message.phase);
+  }
+}
+
+template <class AnyPayload, class Visit>
+void VisitPayload(AnyPayload& payload, Visit& visit) {
+  auto& usage = *std::visit([](auto& value) { return &value.usage; }, payload);
+  visit(Feature::kUsageDetails, usage.cached_tokens, usage.discarded_prompt_tokens,
+        usage.discarded_completion_tokens);
+  if (auto* abstain = std::get_if<Abstain>(&payload)) {
+    visit(Feature::kUsageDetails, usage.prompt_tokens, usage.completion_tokens,
+          usage.cost_micro_usd, usage.elapsed_ms);
+    visit(Feature::kAbstainCause, abstain->cause);
+  }
+  if (auto* sheet = std::get_if<Sheet>(&payload)) {
+    for (auto& entry : sheet->entries) {
+      visit(Feature::kSheetNotes, entry.reason, entry.partial, entry.same_result);
+      visit(Feature::kClaims, entry.claim, entry.overall);
+    }
+  }
+}
+
+template <class Field>
+bool IsSet(const Field& field) {
+  if constexpr (requires { field.empty(); }) {
+    return !field.empty();
+  } else {
+    return field != Field{};
+  }
+}
+
+// Visits fields, and clears those that the roster does not allow unless they are constant.
+struct Fitter {
+  const Roster& roster;
+  bool fits = true;
+  std::optional<Feature> needed{};
+
+  template <class... Fields>
+  void operator()(Feature feature, Fields&... fields) {
+    if (roster.Allows(feature) || !(IsSet(fields) || ...)) return;
+    fits = false;
+    if (RowOf(feature).if_missing == IfMissing::kReject) needed = feature;
+    if constexpr (!(std::is_const_v<Fields> || ...)) ((fields = Fields{}), ...);
+  }
+};
+
+}  // namespace
+
+bool FitsRoster(const Query& query, const Roster& roster) {
+  Fitter fitter{roster};
+  VisitQuery(query, fitter);
+  return fitter.fits && query.messages.size() <= roster.max_query_messages();
+}
+
+bool FitsRoster(const Payload& payload, const Roster& roster) {
+  Fitter fitter{roster};
+  VisitPayload(payload, fitter);
+  return fitter.fits;
+}
+
+std::optional<Feature> FitToRoster(Query& query, const Roster& roster) {
+  Fitter fitter{roster};
+  VisitQuery(query, fitter);
+  return fitter.needed;
+}
+
+Payload FittedToRoster(Payload payload, const Roster& roster) {
+  Fitter fitter{roster};
+  VisitPayload(payload, fitter);
+  return payload;
+}
+
+}  // namespace decentd
