@@ -7,8 +7,8 @@
 #include <variant>
 
 #include "node/api/error_reply.h"
+#include "node/proof/bill.h"
 #include "node/proof/verify.h"
-#include "node/report/bill.h"
 #include "node/report/json.h"
 
 namespace decentd {

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "node/proof/verify.h"
-#include "node/report/bill.h"
+#include "node/proof/bill.h"
 
 namespace decentd {
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "node/report/bill.h"
+#include "node/proof/bill.h"
 #include "node/report/json.h"
 #include "node/json/reader.h"
 

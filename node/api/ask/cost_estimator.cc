@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "node/council/council_models.h"
-#include "node/report/bill.h"
+#include "node/proof/bill.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
 

@@ -2,7 +2,7 @@
 
 #include "node/api/reply_format.h"
 #include "node/core/candidates.h"
-#include "node/report/bill.h"
+#include "node/proof/bill.h"
 #include "node/text/text.h"
 
 namespace decentd {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "node/council/cost.h"
-#include "node/report/bill.h"
+#include "node/proof/bill.h"
 
 namespace decentd::evaluation {
 

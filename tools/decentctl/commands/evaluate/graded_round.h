@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "node/proof/bill.h"
 #include "node/proof/verify.h"
-#include "node/report/bill.h"
 #include "tools/decentctl/commands/evaluate/questions.h"
 #include "tools/evaluation/trial.h"
 

@@ -1,4 +1,4 @@
-#include "node/report/bill.h"
+#include "node/proof/bill.h"
 
 #include <algorithm>
 #include <variant>
