@@ -36,12 +36,6 @@ compose() {
     --profile small-model "${files[@]}" "$@"
 }
 
-# node_name NUMBER: as in tools/decentctl/commands/up/site.h.
-node_name() {
-  local names=(- alice bob carol dave)
-  echo "${names[$1]:-node$1}"
-}
-
 # Includes former members, whose volumes remain.
 nodes_with_volumes() {
   local count=4

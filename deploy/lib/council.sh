@@ -16,19 +16,40 @@ find_program() {
   return 1
 }
 
-# Converts $models to arguments of decentctl up. Each URL takes the next of $model_names. A single
-# URL is the model of four members.
+# Converts $models to arguments of decentctl up. Each URL takes the next of $model_names, and the
+# first --scripted becomes four members.
+#
+# A single URL has the meaning of release 0.1, and sets only_url: it is the model of four members, it
+# replaces an earlier --scripted, and its server can be down.
 resolve_models() {
-  local i urls=0
-  for i in "${!models[@]}"; do
-    [[ ${models[i]} =~ ^https?:// ]] || continue
-    [[ -n ${model_names[urls]-} ]] ||
-      fail "each --model URL requires a --model-name, the name of the model on that server"
-    models[i]=${model_names[urls]}@${models[i]}
-    urls=$((urls + 1))
+  local model urls=0 scripted='' words=("${models[@]}")
+  models=() only_url=
+  for model in "${words[@]}"; do
+    if [[ $model == --scripted ]]; then
+      [[ -n $scripted ]] || models+=(scripted{,,,})
+      scripted=1
+    elif [[ $model =~ ^https?:// ]]; then
+      [[ -n ${model_names[urls]-} ]] ||
+        fail "each --model URL requires a --model-name, the name of the model on that server"
+      only_url=${model_names[urls++]}@$model
+      models+=("$only_url")
+    else
+      models+=("$model")
+    fi
   done
   ((urls == ${#model_names[@]})) || fail "each --model-name requires a --model URL"
-  ((urls != 1 || ${#models[@]} != 1)) || models+=("${models[0]}"{,,})
+  ((urls == 1 && ${#models[@]} == (scripted ? 5 : 1))) || only_url=
+  [[ -n $only_url ]] || return 0
+  [[ ${words[-1]} != --scripted ]] || fail "--scripted would replace --model URL; remove one of them"
+  [[ -z $scripted ]] || say "--model URL replaces --scripted"
+  models=("$only_url"{,,,})
+  options+=(--no-test)
+}
+
+# node_name NUMBER: as in tools/decentctl/commands/up/site.h.
+node_name() {
+  local names=(- alice bob carol dave)
+  echo "${names[$1]:-node$1}"
 }
 
 # Prints a hint if a proxy is configured, because a proxy cannot reach loopback.
