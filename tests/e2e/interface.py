@@ -1,13 +1,18 @@
 """Lists the flags, JSON fields and metrics of a release, as one line for each."""
 
 import json
+import pathlib
 import re
+import tempfile
+import unittest
 
 from fake_model import ANSWER
 from http_client import get
-from http_cluster import HttpClient
+from http_cluster import CHAT, HttpClient, question
 from node import NAMES
-from releases import WITH_GRPC
+from planted_members import write_questions
+from releases import BEFORE_UP, WITH_GRPC
+from up_home import THREE, Home
 
 TYPES = {
     dict: "object",
@@ -133,10 +138,47 @@ def http_replies(council):
         yield path, client.call("GET", path.replace("ID", round_id))[2]
 
 
+def outputs_since_up(release, council, models):
+    """The commands, routes and fields that 37bc397 added."""
+    client, folder = HttpClient(council.nodes[0]), council.directory
+    for node in council.nodes:
+        models.call_tool(node.index, "pay", to="erin")
+    tool = {"name": "pay", "parameters": {"type": "object"}}
+    tools = [{"type": "function", "function": tool}]
+    for name, path, body in (
+        ("call", CHAT, question(tools=tools)),
+        ("receipt", CHAT, question(receipt=True, user_age=7)),
+        ("/v1/messages", "/v1/messages", question(max_tokens=99)),
+        ("stored response", "/v1/responses", {"model": "decent", "input": "Why?"}),
+    ):
+        status, _, reply = client.call("POST", path, body)
+        assert status == 200, reply
+        if name == "receipt":
+            (folder / "receipt.json").write_text(json.dumps(reply))
+        if name == "stored response":
+            reply = client.call("GET", f"{path}/{reply['id']}")[2]
+        yield name, reply
+    receipt = release.json("verify", folder / "receipt.json", *council.at())
+    yield "verify receipt", receipt
+    yield "explain", release.json("explain", receipt["round_id"], *council.at())
+    with tempfile.TemporaryDirectory() as own:
+        evaluate = ["evaluate", write_questions(pathlib.Path(own) / "questions.jsonl", range(2))]
+        yield "evaluate --estimate", release.json(*evaluate, "--estimate", *council.at())
+        yield "evaluate", release.json(*evaluate, *council.at())
+    cleanups = unittest.TestCase()
+    try:
+        yield "up", Home(cleanups, release.program("decentctl")).up(*THREE)
+    finally:
+        cleanups.doCleanups()
+
+
 def interface(release, council, models):
     """REQUIRES: the council's nodes run `release`."""
     models.fail(3, ANSWER)  # for the fields of an abstention
     lines = flags(release, "decentd") | flags(release, "decentctl")
-    for name, document in (*command_outputs(release, council), *http_replies(council)):
+    documents = [*command_outputs(release, council), *http_replies(council)]
+    if council.release not in BEFORE_UP:
+        documents += outputs_since_up(release, council, models)
+    for name, document in documents:
         lines.update(fields(f"json {name} $", document))
     return lines | metrics(council.nodes[0].metrics)

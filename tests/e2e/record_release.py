@@ -1,25 +1,35 @@
-"""Writes a release's interface and a small council to tests/previous:
+"""Writes a release's interface, a small council and a user's home folder to tests/previous:
 
-tests/previous/build && python3 tests/e2e/record_release.py COMMIT
+tests/previous/build COMMIT && python3 tests/e2e/record_release.py COMMIT
 """
 
 import json
 import sys
 import tarfile
+import unittest
 
+import stored_home
 from fake_model import FakeModel
 from interface import interface
-from releases import PREVIOUS, RELEASES, OldCouncil
+from releases import BEFORE_UP, PREVIOUS, RELEASES, OldCouncil
+from up_home import Home
 
 
 def without_logs(member):
+    """Also without links, because they contain paths of this machine."""
     name = member.name.rpartition("/")[2]
     member.uid = member.gid = 0
     member.uname = member.gname = ""
-    return None if name == "daemon.log" or name.startswith("LOG") else member
+    is_log = name in ("daemon.log", "logs") or name.startswith("LOG")
+    return None if is_log or member.issym() else member
 
 
-def record(release):
+def save(folder, path):
+    with tarfile.open(path, "w:xz") as archive:
+        archive.add(folder, ".", filter=without_logs)
+
+
+def record_council(release):
     with FakeModel() as models, OldCouncil(release, models) as council:
         council.start()
         lines = interface(release, council, models)
@@ -32,9 +42,21 @@ def record(release):
         for node in council.nodes[1:]:
             node.stop()
         (council.directory / "places.json").write_text(json.dumps(council.places(models)))
-        with tarfile.open(PREVIOUS / f"{release.name}.council.tar.xz", "w:xz") as archive:
-            archive.add(council.directory, ".", filter=without_logs)
+        save(council.directory, PREVIOUS / f"{release.name}.council.tar.xz")
+
+
+def record_home(release):
+    cleanups = unittest.TestCase()
+    try:
+        home = Home(cleanups, release.program("decentctl"))
+        stored_home.use(home)
+        save(home.path, stored_home.archive_of(release))
+    finally:
+        cleanups.doCleanups()
 
 
 if __name__ == "__main__":
-    record({release.name: release for release in RELEASES}[sys.argv[1]])
+    chosen = {release.name: release for release in RELEASES}[sys.argv[1]]
+    record_council(chosen)
+    if chosen not in BEFORE_UP:
+        record_home(chosen)

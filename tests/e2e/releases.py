@@ -9,6 +9,7 @@ import subprocess
 import tarfile
 
 from cluster import Cluster, set_deadlines
+from node import NAMES
 from ports import free_ports
 from programs import PATIENCE_SECONDS, ROOT, environment, program
 
@@ -27,7 +28,7 @@ class Release:
         commit = re.search(rf"(?m)^{self.name}\w+", (PREVIOUS / "releases").read_text())[0]
         cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
         path = cache / "decentd" / "previous" / commit / name
-        assert path.is_file(), f"{path} is missing; run tests/previous/build"
+        assert path.is_file(), f"{path} is missing; run tests/previous/build {self.name}"
         return path
 
     def run(self, *arguments, expect=0, name="decentctl"):
@@ -46,14 +47,27 @@ class Release:
         return json.loads(self.run(*arguments, "--json", expect=expect).stdout)
 
 
-WITH_GRPC, WITH_HTTP, PRESENT = Release("31b3fe3"), Release("b12bbe7"), Release(None)
-RELEASES = (WITH_GRPC, WITH_HTTP)
+WITH_GRPC, WITH_HTTP, WITH_UP = Release("31b3fe3"), Release("b12bbe7"), Release("37bc397")
+PRESENT = Release(None)
+RELEASES = (WITH_GRPC, WITH_HTTP, WITH_UP)
+BEFORE_UP = (WITH_GRPC, WITH_HTTP)
+# tests/run builds only the programs of NEWEST. older_releases.py needs the others.
+*OLDER, NEWEST = RELEASES
 
 
 def edit(path, old, new):
     text = path.read_text()
     assert old in text, f"{path} lacks {old}"
     path.write_text(text.replace(old, new))
+
+
+def move_places(folder, places):
+    """Replaces the stored addresses in all YAML files. `places` can end before the stored list."""
+    stored = json.loads((folder / "places.json").read_text())
+    moved = dict(zip(stored[: len(places)], places, strict=True))
+    pattern = re.compile(f"(?:{'|'.join(map(re.escape, moved))})(?![0-9])")
+    for path in folder.rglob("*.yaml"):
+        path.write_text(pattern.sub(lambda found: moved[found[0]], path.read_text()))
 
 
 class OldCouncil(Cluster):
@@ -144,8 +158,19 @@ class StoredCouncil(OldCouncil):
         self._choose_addresses()
         with tarfile.open(PREVIOUS / f"{self.release.name}.council.tar.xz") as archive:
             archive.extractall(self.directory)
-        stored = json.loads((self.directory / "places.json").read_text())
-        moved = dict(zip(stored, self.places(models), strict=True))
-        pattern = re.compile("|".join(map(re.escape, moved)))
-        for path in self.directory.rglob("*.yaml"):
-            path.write_text(pattern.sub(lambda found: moved[found[0]], path.read_text()))
+        move_places(self.directory, self.places(models))
+
+
+class StoredSettings(StoredCouncil):
+    """The first n nodes of a stored council, without their databases."""
+
+    def _create(self, models, deadlines):
+        super()._create(models, deadlines)
+        for name in NAMES[len(self.nodes) :]:
+            entry = rf"  - name: {name}\n(    .*\n)+"
+            self.roster.write_text(re.sub(entry, "", self.roster.read_text()))
+        set_deadlines(self.roster, deadlines)
+        for node in self.nodes:
+            shutil.copy(self.roster, node.directory / "roster.yaml")
+            shutil.rmtree(node.data)
+            (node.directory / "identity.binding").unlink()

@@ -1,7 +1,11 @@
-"""The files and the decentctl of 31b3fe3 with present nodes. Needs tests/previous/build."""
+"""The files and the gRPC clients of 31b3fe3 with present nodes.
+
+older_releases.py repeats these tests with the decentctl of that release.
+"""
 
 import hashlib
 import json
+import re
 import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -10,29 +14,13 @@ from bundle import Bundle
 from fake_model import ANSWER, FakeModel
 from http_client import get
 from http_cluster import CHAT, HttpClient, question
-from programs import UNREACHABLE, wait_until
-from releases import PRESENT, WITH_GRPC, OldCouncil, edit
+from programs import PATIENCE_SECONDS, ROOT, wait_until
+from releases import PRESENT, WITH_GRPC, StoredSettings, edit
 
 REFUSED = 4
-RULES = (
-    "duels",
-    "geometric_median",
-    "centred_geometric_median",
-    "coordinate_median",
-    "trimmed_mean",
-    "median_of_totals",
-    "krum",
-    "unsafe_mean",
-)
-
-
-def restricted(new, old):
-    """`new` with only the fields of `old`, and with its empty texts instead of null."""
-    if isinstance(old, dict):
-        return {key: restricted(new[key], inner) for key, inner in old.items()}
-    if isinstance(old, list):
-        return [restricted(*pair) for pair in zip(new, old, strict=True)]
-    return "" if (new, old) == (None, "") else new
+NOT_FOUND = 5  # of gRPC
+SERVICE = "decentd.client.v1.Council"
+PROTO = "decentd/client/v1/client.proto"
 
 
 def bytes_field(number, data):
@@ -45,15 +33,38 @@ def call_grpc(address, method, message):
     curl = "curl -sS --noproxy * --http2-prior-knowledge -D - --data-binary @- -H te:trailers"
     command = [*curl.split(), "-H", "content-type:application/grpc", f"http://{address}/{method}"]
     frame = len(message).to_bytes(5, "big") + message
-    return subprocess.run(command, input=frame, capture_output=True, check=True).stdout
+    return subprocess.check_output(
+        command, input=frame, stderr=subprocess.PIPE, timeout=PATIENCE_SECONDS
+    )
+
+
+def call_council(address, method, request=b""):
+    """Returns gRPC's status, and the encoded messages of the reply."""
+    rest = call_grpc(address, f"{SERVICE}/{method}", request)
+    status = int(re.findall(rb"grpc-status: (\d+)\r", rest)[-1])
+    rest, messages = rest.partition(b"\r\n\r\n")[2], []
+    while rest.startswith(b"\0"):
+        end = 5 + int.from_bytes(rest[:5], "big")
+        messages.append(rest[5:end])
+        rest = rest[end:]
+    return status, messages
+
+
+def submission(proof):
+    """The request that submits the query of a proof."""
+    kind, _, query = max(Bundle(proof).envelopes, key=lambda envelope: envelope[1])
+    signature = proof[: proof.index(query)][-68:-4]
+    by_client = bytes([8, kind, 16, 255, 255, 255, 255, 15])
+    return bytes_field(1, by_client + bytes_field(3, query) + bytes_field(4, signature))
 
 
 class OldClients(unittest.TestCase):
     maxDiff = None
+    council_type, clients = StoredSettings, (PRESENT,)
 
     def create(self, **how):
         self.models = self.enterContext(FakeModel())
-        self.council = self.enterContext(OldCouncil(WITH_GRPC, self.models, **how))
+        self.council = self.enterContext(self.council_type(WITH_GRPC, self.models, **how))
         self.alice = self.council.nodes[0]
         self.config = self.alice.directory / "node.yaml"
         for node in self.council.nodes:
@@ -62,42 +73,16 @@ class OldClients(unittest.TestCase):
     def ask(self, release, *options, expect=0):
         return release.run("ask", "Why?", "--quiet", *self.council.at(), *options, expect=expect)
 
-    def compare(self, *command, expect=0):
-        old, new = (
-            release.json(*command, *self.council.at(), expect=expect)
-            for release in (WITH_GRPC, PRESENT)
-        )
-        for changed in ("signed_by", "node", "proof_from", "checks"):
-            old.pop(changed, None)
-        if old.get("replayed_rule") == "duels":  # b12bbe7 shows other scores for the losers
-            for answer in old["answers"][1:]:
-                del answer["replayed_score"]
-        self.assertEqual(restricted(new, old), old)
-        return old
+    def read(self, node, method, request=b""):
+        """The reply over gRPC in protobuf's text format. The messages of a stream are joined."""
+        status, messages = call_council(node.clients, method, request)
+        self.assertEqual(status, 0)
+        folder = ROOT / "proto"
+        kind = re.search(rf"rpc {method}\(.*\b(\w+)\);", (folder / PROTO).read_text())[1]
+        decode = ["protoc", "-I", folder, f"--decode=decentd.client.v1.{kind}", PROTO]
+        return "".join(subprocess.check_output(decode, input=one).decode() for one in messages)
 
-    def test_unchanged_files_serve_both_clients_with_equal_values(self):
-        self.create()
-        self.models.fail(3, ANSWER)
-        self.models.lie(2)
-        self.council.start()
-        self.assertEqual(self.alice.log_text().count("max_waiting_model_calls"), 1)
-        for release in (WITH_GRPC, PRESENT):
-            self.assertEqual(self.ask(release).stdout.strip(), self.models.answer_of(0))
-            self.ask(release, "--node", f"insecure://{self.alice.clients}")
-        for node in (1, 2):
-            self.models.fail(node, ANSWER)
-        failure = self.ask(WITH_GRPC, expect=None).returncode
-        failed, decided = self.compare("rounds", "ls", "--limit", "2")["rounds"]
-        self.assertEqual(failed["state"], "failed")
-        self.compare("rounds", "show", failed["round_id"], expect=failure)
-        self.compare("rounds", "show", decided["round_id"][:12])
-        for rule in RULES:
-            self.compare("replay", self.council.export(decided["round_id"]), "--rule", rule)
-        self.assertEqual(WITH_GRPC.json("status", *self.council.at())["nodes"][0]["reachable"], 4)
-        self.assertEqual(len(WITH_GRPC.json("peers", *self.council.at())["peers"]), 3)
-        self.assertEqual(self.alice.stop(), 0)
-
-    def test_both_clients_list_evidence(self):
+    def node_with_evidence(self):
         self.create(deadlines={"soft": "3s", "hard": "15m"})
         *honest, dave = self.council.nodes
         dave.daemon, dave.daemon_arguments = "decentd-drill", ["--attack", "fork"]
@@ -105,15 +90,37 @@ class OldClients(unittest.TestCase):
         dave.start()
         for node in honest:
             wait_until(lambda node=node: self.council.is_linked(node, {"dave"}), "a link to dave")
-        self.ask(WITH_GRPC)
-        node = wait_until(lambda: next(filter(self.council.evidence, honest), None), "evidence")
-        at = [*self.council.at(), "--node", node.clients]
-        old = WITH_GRPC.json("evidence", "ls", *at)["evidence"][0]
-        new = PRESENT.json("evidence", "ls", *at)["evidence"]
-        self.assertIn(old, [restricted(one, old) for one in new])
-        path = self.council.directory / "evidence"
-        WITH_GRPC.run("evidence", "export", old["id"], "--out", path, *at)
-        self.assertEqual(path.stat().st_size, old["bytes"])
+        self.ask(self.clients[0])
+        return wait_until(lambda: next(filter(self.council.evidence, honest), None), "evidence")
+
+    def test_a_round_over_grpc(self):
+        self.create(n=1)
+        with StoredSettings(WITH_GRPC, self.models, n=1) as twin:  # for a query that alice lacks
+            twin.start()
+            round_id = twin.ask("Why?")["round_id"]
+            request = submission(twin.export(round_id).read_bytes())
+        self.council.start()
+        self.read(self.alice, "Submit", request)
+        named = bytes_field(1, bytes.fromhex(round_id))
+        events = re.findall(r"type: TYPE_(\w+)", self.read(self.alice, "Watch", named))
+        self.assertEqual((events[0], events[-1]), ("ADMITTED", "CERTIFIED"))
+        for method, request in ("GetRound", named), ("ListRounds", b""):
+            reply = self.read(self.alice, method, request)
+            self.assertRegex(reply, r'(?s)STATE_DECIDED.*question: "Why\?".*winner: 0')
+        proof = self.council.export(round_id).read_bytes()
+        self.assertIn(proof, call_council(self.alice.clients, "GetBundle", named)[1][0])
+        unknown = bytes_field(1, bytes(32))
+        self.assertEqual(call_council(self.alice.clients, "GetRound", unknown)[0], NOT_FOUND)
+
+    def test_status_peers_and_evidence_over_grpc(self):
+        node = self.node_with_evidence()
+        self.assertRegex(self.read(node, "GetStatus"), rf'(?s)^name: "{node.name}".*quorum: 3')
+        peers = re.findall(r'name: "(\w+)"', self.read(node, "ListPeers"))
+        self.assertEqual(peers, [one.name for one in self.council.nodes if one is not node])
+        first = self.council.evidence(node)[0]["id"]
+        self.assertIn(f'id: "{first}"', self.read(node, "ListEvidence"))
+        one = self.read(node, "ListEvidence", bytes_field(1, first.encode()))
+        self.assertRegex(one, r'(?s)author: 3.*data: "')
 
     def test_a_question_survives_a_restart_without_a_gateway(self):
         self.create(n=1)
@@ -122,7 +129,7 @@ class OldClients(unittest.TestCase):
         self.council.start()
         self.models.hold(0, ANSWER)
         with ThreadPoolExecutor() as pool:
-            asking = pool.submit(self.ask, WITH_GRPC)
+            asking = pool.submit(self.ask, self.clients[0])
             self.models.wait_for_held(0, ANSWER)
             self.council.upgrade(self.alice)
             self.models.release()
@@ -132,7 +139,7 @@ class OldClients(unittest.TestCase):
     def test_allowed_keys_and_limits_hold(self):
         self.create(n=1)
         friend = self.council.directory / "friend"
-        key = WITH_GRPC.run(
+        key = self.clients[0].run(
             "client",
             "init",
             "--dir",
@@ -145,7 +152,7 @@ class OldClients(unittest.TestCase):
         self.alice.configure(clients={"allowed_keys": f"[{key}]", "requests_per_minute": 1})
         self.council.start()
         self.assertEqual(get(f"http://{self.alice.clients}{CHAT}", body=question())[0], 403)
-        for release in (WITH_GRPC, PRESENT):
+        for release in self.clients:
             self.assertIn("allowed_keys", self.ask(release, expect=REFUSED).stderr)
             release.run("ask", "Why?", "--config", friend / "client.yaml")
             release.run("ask", "Why?", "--config", friend / "client.yaml", expect=REFUSED)
@@ -162,9 +169,10 @@ class OldClients(unittest.TestCase):
             [get(f"http://{at}{CHAT}", body=question())[0] for at in addresses], [401, 403, 404]
         )
         self.assertEqual(get(f"http://{self.alice.metrics}/metrics")[0], 200)
-        for release in (WITH_GRPC, PRESENT):
+        for release in self.clients:
             self.ask(release)
-        WITH_GRPC.run("status", "--node", self.alice.http, expect=UNREACHABLE)
+        self.assertEqual(call_council(self.alice.clients, "GetStatus")[0], 0)
+        self.assertRaises(subprocess.CalledProcessError, call_council, self.alice.http, "GetStatus")
 
     def test_behind_a_proxy_any_host_can_read_but_not_chat(self):
         self.create(n=1)
@@ -180,19 +188,13 @@ class OldClients(unittest.TestCase):
     def test_grpc_reports_health_and_rejects_tools(self):
         self.create(n=1)
         self.council.start()
-        service = "decentd.client.v1.Council"
         tools = self.council.directory / "tools.json"
         tools.write_text(json.dumps([{"type": "function", "function": {"name": "pay"}}]))
         for options, status in ([], 0), (["--tools", tools], 3):
             asked = self.council.ask("Why?", options=options)
-            proof = self.council.export(asked["round_id"]).read_bytes()
-            kind, _, query = max(Bundle(proof).envelopes, key=lambda envelope: envelope[1])
-            signature = proof[: proof.index(query)][-68:-4]
-            by_client = bytes([8, kind, 16, 255, 255, 255, 255, 15])
-            envelope = by_client + bytes_field(3, query) + bytes_field(4, signature)
-            reply = call_grpc(self.alice.clients, f"{service}/Submit", bytes_field(1, envelope))
-            self.assertIn(b"grpc-status: %d\r" % status, reply)
-        request, serving = bytes_field(1, service.encode()), b"\0\2\x08\1"
+            request = submission(self.council.export(asked["round_id"]).read_bytes())
+            self.assertEqual(call_council(self.alice.clients, "Submit", request)[0], status)
+        request, serving = bytes_field(1, SERVICE.encode()), b"\0\2\x08\1"
         wait_until(
             lambda: (
                 serving in call_grpc(self.alice.clients, "grpc.health.v1.Health/Check", request)
@@ -213,12 +215,12 @@ class OldClients(unittest.TestCase):
         )
         self.alice.configure(clients={"tls_certificate": certificate, "tls_key": key})
         self.council.start()
-        for release in (WITH_GRPC, PRESENT):
+        for release in self.clients:
             self.assertNotEqual(
                 release.run("status", *self.council.at(), expect=None).returncode, 0
             )
         edit(self.council.client_config, "tls: false", f"tls: true\ntls_authority: {certificate}")
-        for release in (WITH_GRPC, PRESENT):
+        for release in self.clients:
             self.ask(release)
             self.ask(release, "--node", f"tls://{self.alice.clients}")
 

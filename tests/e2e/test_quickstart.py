@@ -15,9 +15,9 @@ import unittest
 import python_packages
 from fake_model import FakeModel
 from http_client import ask, check_dashboard, get
-from ports import free_base
-from programs import DEAD_PROXY, PATIENCE_SECONDS, ROOT, program
-from releases import RELEASES
+from ports import free_base, free_ports
+from programs import DEAD_PROXY, PATIENCE_SECONDS, ROOT, program, wait_until
+from releases import NEWEST
 from up_home import PORTS, Home, extract_deploy
 
 HTTP_PORTS = (301, 302, 303, 304)  # differences from --port-base
@@ -35,7 +35,7 @@ def runs(pid):
     return stat.rpartition(")")[2].split()[0] != "Z"
 
 
-class Quickstart(unittest.TestCase):
+class WithScript(unittest.TestCase):
     def setUp(self):
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="decentd-e2e-")) / "a council"
         self.addCleanup(shutil.rmtree, self.directory.parent)
@@ -72,53 +72,19 @@ class Quickstart(unittest.TestCase):
         """The number of proofs. Each question adds one after its verification."""
         return len(list((self.directory / "rounds").glob("*.bundle")))
 
-    def test_from_start_to_clean(self):
-        first = self.start()
-        self.assertEqual(self.proofs(), 1)
-        (url,) = re.findall(r"export OPENAI_BASE_URL=(\S+)/v1 ", first)
-        self.assertEqual(url, self.url)
-        for offset in HTTP_PORTS:
-            check_dashboard(f"http://127.0.0.1:{self.base + offset}")
-        pids = self.pids()
-        self.assertEqual(set(pids), {"node1", "node2", "node3", "node4"})
-        with self.subTest("README.md"):
-            self.check_readme()
-
-        self.start("--no-question")
-        self.assertEqual(self.pids(), pids, "a second start must not restart the nodes")
-        os.kill(pids["node4"], signal.SIGTERM)  # three of four nodes are enough
-        self.run_it("ask", "What is 2 + 2?")
-        self.assertEqual(self.proofs(), 2)
-        status = self.run_it("status")
-        for shown in ("alice", "What is 2 + 2?", self.url):
-            self.assertIn(shown, status)
-        os.kill(pids["node3"], signal.SIGKILL)
-        self.run_it("ask", "Are two nodes enough?", expect=1)
-        self.run_it("stop")
-        self.assertEqual(self.pids(), {})
-        for pid in pids.values():
-            self.assertFalse(runs(pid))
-
-        settings = self.directory / "settings"
-        # The council remembers the directory of its programs only if --bin named it, because a
-        # build directory can move.
-        self.assertIn(f"given_bin={self.programs}\n", settings.read_text())
-        settings.write_text(re.sub("given_bin=.*", "bin_dir=/moved/build/release",
-                                   settings.read_text()))
-        self.assertNotIn("/moved/", self.run_it("status", expect=None))
-        self.run_it("status", "--bin", self.programs)
-        self.run_it("clean")
-        self.assertFalse(self.directory.exists())
-
     def models(self):
         """The models that answer a question."""
         _, _, text = get(f"{self.url}/v1/chat/completions", body={
             "model": "decent", "messages": [{"role": "user", "content": "Who are you?"}]})
         return sorted(re.findall(r'"model": "(fake-\d)"', json.dumps(json.loads(text)["decent"]["agents"])))
 
+
+class Upgrade(WithScript):
+    releases = [NEWEST]
+
     def test_councils_of_the_releases_continue_and_take_several_models(self):
         server = self.enterContext(FakeModel())
-        for release in RELEASES:
+        for release in self.releases:
             source = self.directory.parent / release.name
             extract_deploy(release, source)
             options = ["--no-install", "--port-base", str(self.base),
@@ -140,6 +106,51 @@ class Quickstart(unittest.TestCase):
             self.assertIn("An old question?", self.run_it("status"))
             self.run_it("ask", "A new question?")
             self.run_it("clean")
+
+
+class Quickstart(WithScript):
+    def test_from_start_to_clean(self):
+        first = self.start()
+        self.assertEqual(self.proofs(), 1)
+        (url,) = re.findall(r"export OPENAI_BASE_URL=(\S+)/v1 ", first)
+        self.assertEqual(url, self.url)
+        self.assertRegex(first, rf"dashboard +{url}/\n")
+        for offset in HTTP_PORTS:
+            check_dashboard(f"http://127.0.0.1:{self.base + offset}")
+        pids = self.pids()
+        self.assertEqual(set(pids), {"node1", "node2", "node3", "node4"})
+        with self.subTest("README.md"):
+            self.check_readme()
+
+        self.start("--no-question")
+        self.assertEqual(self.pids(), pids, "a second start must not restart the nodes")
+        os.kill(pids["node4"], signal.SIGTERM)  # three of four nodes are enough
+        self.run_it("ask", "What is 2 + 2?")
+        self.assertEqual(self.proofs(), 2)
+        status = self.run_it("status")
+        for shown in ("alice", "What is 2 + 2?", self.url):
+            self.assertIn(shown, status)
+        self.assertIn(f"alice: process {pids['node1']}, log {self.directory}/logs/node1.log, "
+                      f"{self.url}/\n", status)
+        wait_until(lambda: "dave: stopped\n" in self.run_it("status"), "status shows the stop")
+        os.kill(pids["node3"], signal.SIGKILL)
+        self.run_it("ask", "Are two nodes enough?", expect=1)
+        self.assertEqual(re.findall(r"stopped (node\d)", self.run_it("stop"))[:2], ["node1", "node2"])
+        self.assertEqual(self.pids(), {})
+        self.assertEqual(self.run_it("status").count(": stopped\n"), 4)
+        for pid in pids.values():
+            self.assertFalse(runs(pid))
+
+        settings = self.directory / "settings"
+        # The council remembers the directory of its programs only if --bin named it, because a
+        # build directory can move.
+        self.assertIn(f"given_bin={self.programs}\n", settings.read_text())
+        settings.write_text(re.sub("given_bin=.*", "bin_dir=/moved/build/release",
+                                   settings.read_text()))
+        self.assertNotIn("/moved/", self.run_it("status", expect=None))
+        self.run_it("status", "--bin", self.programs)
+        self.run_it("clean")
+        self.assertFalse(self.directory.exists())
 
     def test_the_commands_of_the_first_steps(self):
         home = Home(self)
@@ -207,6 +218,39 @@ class Quickstart(unittest.TestCase):
         create("lock", "complete", "roster.applied", "secrets/api_key", "rounds/a.bundle")
         self.run_it("clean", script="compose", PATH=path)
         self.assertFalse(self.directory.exists())
+
+    def test_the_only_url_can_be_down(self):
+        url = f"http://127.0.0.1:{free_ports(1)[0]}/v1"
+        options = ["--no-install", "--no-question", "--bin", self.programs,
+                   "--port-base", str(self.base)]
+        self.run_it(*options, f"m@{url}", expect=1)
+        self.run_it(*options, "--model", url, "--model-name", "m")
+        self.assertEqual(len(self.pids()), 4)
+
+    def test_the_only_url_replaces_scripted(self):
+        url = self.enterContext(FakeModel()).url_of(0)
+        self.start("--no-question", "--scripted")
+        self.assertEqual(len(self.pids()), 4)
+        self.start("--no-question", "--model", url, "--model-name", "fake-0")
+        self.assertEqual(len(self.pids()), 4)
+        self.assertEqual(self.models(), ["fake-0"] * 4)
+        self.start("--model", url, "--model-name", "fake-0", "--scripted", expect=1)
+
+    def test_compose_passes_the_same_models(self):
+        # The stand-in for Docker prints the command that sets up the council, and fails.
+        self.directory = self.directory.with_name("project")
+        (self.programs / "docker").write_text(
+            '#!/bin/sh\ncase $* in *setup-containers*) echo "$*" >&2; exit 1;;\n'
+            '"volume inspect"*) exit 1;; esac\n')
+        (self.programs / "docker").chmod(0o755)
+        url = "http://127.0.0.1:9/v1"
+        for options, expected in (
+                (["--scripted", "--scripted"], "--" + " scripted" * 4),
+                (["--scripted", "--model", url, "--model-name", "m"], "--no-test --" + f" m@{url}" * 4),
+                (["a/b", "--scripted"], "-- a/b" + " scripted" * 4)):
+            output = self.run_it("up", "--port", str(self.base + 1), *options, script="compose",
+                                 expect=1, PATH=f"{self.programs}:{os.environ['PATH']}")
+            self.assertIn(f"--port {self.base + 1} {expected}\n", output)
 
     def test_the_key_follows_the_only_url(self):
         for _ in range(2):

@@ -1,12 +1,15 @@
 """The recorded councils and interfaces of earlier releases. Their programs are not needed."""
 
+import json
 import pathlib
 import tempfile
 import unittest
 
-from fake_model import FakeModel
+import stored_home
+from fake_model import ANSWER, FakeModel
 from interface import interface
-from releases import PRESENT, PREVIOUS, WITH_GRPC, WITH_HTTP, StoredCouncil
+from releases import PRESENT, PREVIOUS, WITH_GRPC, WITH_HTTP, WITH_UP, StoredCouncil
+from up_home import THREE
 
 # The releases contradict each other here, and the later one stands (docs/UPGRADING.md).
 CONTRADICTIONS = {
@@ -49,6 +52,33 @@ class StoredReleases(unittest.TestCase):
 
     def test_b12bbe7(self):
         self.check(WITH_HTTP)
+
+    def test_37bc397(self):
+        self.check(WITH_UP)
+
+    def test_the_home_folder_of_37bc397(self):
+        home = stored_home.restore(self, WITH_UP)
+        settings = home.settings()
+        council = home.json("up")
+        self.assertEqual(home.settings(), settings)
+        self.assertEqual([node["model"] for node in council["nodes"]], [*THREE, None])
+        self.assertEqual(
+            {node["name"]: stored_home.proof_digests(home, node) for node in council["nodes"]},
+            json.loads((home.path / "proofs.json").read_text()),
+        )
+
+        receipt = home.json("verify", "reply.json")
+        witness = council["nodes"][3]["url"]
+        shown = home.json("rounds", "show", receipt["round_id"], "--node", witness)
+        self.assertEqual(shown["answer"], home.servers[0].answer_of(0))
+        self.assertIn(json.dumps(stored_home.LARGE_QUESTION), json.dumps(receipt["messages"]))
+        self.assertIn("image/png", json.dumps(receipt["messages"]))
+
+        home.servers[0].requests.clear()
+        self.assertEqual(home.json("evaluate", "questions.jsonl")["asked"], stored_home.QUESTIONS)
+        self.assertEqual(
+            home.servers[0].requests.count((0, ANSWER)), stored_home.QUESTIONS - stored_home.ASKED
+        )
 
     def test_old_flags_choose_the_same_addresses(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))

@@ -31,7 +31,8 @@ def extract_deploy(release, folder):
 class Home:
     """Three providers have a fake server each. Everything ends with the test."""
 
-    def __init__(self, test):
+    def __init__(self, test, decentctl=None):
+        self.decentctl = decentctl or program("decentctl")
         self.path = pathlib.Path(tempfile.mkdtemp(prefix="up ", dir=memory_directory()))
         test.addCleanup(shutil.rmtree, self.path)
         self.council = self.path / ".local/share/decentd/quickstart"
@@ -48,7 +49,7 @@ class Home:
 
     def run(self, *arguments, expect=0, before=(), **variables):
         done = subprocess.run(
-            [*before, program("decentctl"), *map(str, arguments)],
+            [*before, self.decentctl, *map(str, arguments)],
             env={**self.variables, **variables},
             cwd=self.path,
             stdin=subprocess.DEVNULL,

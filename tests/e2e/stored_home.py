@@ -1,0 +1,89 @@
+"""The home folder of a user of a release, after `up`, `ask`, a receipt and a killed `evaluate`."""
+
+import base64
+import hashlib
+import json
+import subprocess
+import tarfile
+
+from fake_model import ANSWER
+from http_client import get
+from http_cluster import CHAT, question
+from planted_members import write_questions
+from programs import wait_until
+from releases import PREVIOUS, move_places
+from up_home import PORTS, THREE, Home
+
+PICTURE = b"\x89PNG\r\n\x1a\n" + bytes(range(256))
+# Nodes store it in about ten parts.
+LARGE_QUESTION = "".join(f"Line {number} of a long report.\n" for number in range(1_200))
+QUESTIONS, ASKED = 5, 3  # of `evaluate`; it has no proof of the last asked question
+
+
+def archive_of(release):
+    return PREVIOUS / f"{release.name}.home.tar.xz"
+
+
+def places(home):
+    """The addresses in the YAML files. They differ in each run."""
+    servers = [server.url_of(0).partition("/node")[0] for server in home.servers]
+    return [str(home.path), *servers, *(f"127.0.0.1:{home.base + port}" for port in PORTS)]
+
+
+def proof_digests(home, node):
+    """The SHA-256 of each proof of a node from `up --json`, by round."""
+    digests, file = {}, home.path / "exported"
+    for one in home.json("rounds", "ls", "--node", node["url"])["rounds"]:
+        home.run("rounds", "export", one["id"], "--node", node["url"], "--out", file)
+        digests[one["id"]] = hashlib.sha256(file.read_bytes()).hexdigest()
+        file.unlink()
+    return digests
+
+
+def _interrupt_evaluation(home):
+    home.run("evaluate", write_questions(home.path / "questions.jsonl", range(ASKED - 1)).name)
+    file = write_questions(home.path / "questions.jsonl", range(QUESTIONS))
+    for index, server in enumerate(home.servers):
+        server.hold(index, ANSWER)
+    command = [home.decentctl, "evaluate", file.name, "--concurrency", "1", "--quiet"]
+    with subprocess.Popen(command, env=home.variables, cwd=home.path) as evaluation:
+        try:
+            home.servers[0].wait_for_held(0, ANSWER)
+        finally:
+            evaluation.kill()
+    for server in home.servers:
+        server.release()
+
+
+def use(home):
+    """Leaves a stopped council, and files for comparisons."""
+    council = home.up(*THREE)
+    url = f"data:image/png;base64,{base64.b64encode(PICTURE).decode()}"
+    content = [
+        {"type": "text", "text": LARGE_QUESTION},
+        {"type": "image_url", "image_url": {"url": url}},
+    ]
+    request = question({"role": "user", "content": content}, receipt=True)
+    status, _, reply = get(council["nodes"][0]["url"] + CHAT, body=request)
+    assert status == 200, reply
+    (home.path / "reply.json").write_text(reply)
+    _interrupt_evaluation(home)
+
+    def is_complete(node):
+        rounds = home.json("rounds", "ls", "--node", node["url"])["rounds"]
+        return [one["status"] for one in rounds] == ["decided"] * (1 + ASKED)
+
+    wait_until(lambda: all(map(is_complete, council["nodes"])), "each node has each proof")
+    proofs = {node["name"]: proof_digests(home, node) for node in council["nodes"]}
+    (home.path / "proofs.json").write_text(json.dumps(proofs))
+    (home.path / "places.json").write_text(json.dumps(places(home)))
+    home.run("down")
+
+
+def restore(test, release):
+    """The stored folder with new addresses, for the programs under test."""
+    home = Home(test)
+    with tarfile.open(archive_of(release)) as archive:
+        archive.extractall(home.path)
+    move_places(home.path, places(home))
+    return home
