@@ -48,11 +48,12 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
   request.committee = ExistingCommittee(context.roster, council);
   request.model = Utf8Prefix(model ? model.Text() : council, limits::kMaxModelNameBytes);
   request.automatic = request.judges_optional = WithoutProgress(council) == kAutoModelName;
+  // Clients can have fields of their own with these names, so other types are ignored.
   request.with_progress =
-      body["progress"].Bool(context.progress || WithoutProgress(council) != council);
-  request.with_report = body["decent"].Bool(true);
-  request.with_receipt = body["receipt"].Bool();
-  request.wait_for_all = body["wait_for_all"].Bool();
+      body["progress"].Flag(context.progress || WithoutProgress(council) != council);
+  request.with_report = body["decent"].Flag(true);
+  request.with_receipt = body["receipt"].Flag();
+  request.wait_for_all = ReadSwitch(body["wait_for_all"], Feature::kWaitForAll, context.roster);
   request.cost_limits = {ReadCostLimit(body["max_total_tokens"]),
                          ReadCostLimit(body["max_cost_usd"])};
   request.sampling.temperature = body["temperature"].Number(2);
@@ -76,6 +77,10 @@ std::vector<std::string> ReadStopStrings(const Param& stop) {
     stop.Refuse(Concat("must have at most ", limits::kMaxStopStrings, " strings"));
   }
   return stop.Strings();
+}
+
+bool ReadSwitch(const Param& flag, Feature feature, const Roster& roster) {
+  return (flag.Peek() == false || roster.Allows(feature)) && flag.Flag();
 }
 
 std::string ReadEffort(const Param& effort, const Roster& roster) {

@@ -20,6 +20,7 @@ std::optional<uint32_t> ReadTokenLimit(const Param& limit);
 std::vector<std::string> ReadStopStrings(const Param& stop);
 
 // Hints never make a request fail. If the roster cannot carry them, they are empty and ignored.
+bool ReadSwitch(const Param& flag, Feature feature, const Roster& roster);
 std::string ReadEffort(const Param& effort, const Roster& roster);
 std::string ReadCacheKey(const Param& key, const Roster& roster);
 

@@ -52,6 +52,10 @@ const std::string& Param::Text() const {
   return Peek().is_string() ? Use().get_ref<const std::string&>() : empty;
 }
 
+bool Param::Flag(bool otherwise) const {
+  return Peek().is_boolean() ? Use().get<bool>() : otherwise;
+}
+
 const std::string& Param::String() const {
   if (*this && !Peek().is_string()) Refuse("must be a string");
   return Text();

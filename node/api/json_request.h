@@ -40,6 +40,8 @@ class Param {
 
   // Empty for an absent value. Another type than a string is ignored.
   const std::string& Text() const;
+  // `otherwise` for an absent value. Another type than a boolean is ignored.
+  bool Flag(bool otherwise = false) const;
 
   // These methods accept an absent value, and throw Refused for another type or range.
   const std::string& String() const;

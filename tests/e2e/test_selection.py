@@ -220,7 +220,6 @@ class OlderRoster(Requirements, Council):
         self.ask("shell", expect=WITHHELD)
 
     def test_what_the_query_cannot_carry_is_refused(self):
-        self.assertEqual(self.chat(wait_for_all=True)["error"]["type"], "invalid_request_error")
         self.assertEqual(
             error_code(self.post("/v1/rounds", question(tools=tools("wire")))), "assurance_required"
         )

@@ -78,8 +78,7 @@ ToolOffer ReadTools(const Param& body, NamespacedTools* namespaced) {
     }
   }
   ToolChoice choice = ReadFunctionChoice(body["tool_choice"]);
-  const Param parallel = body["parallel_tool_calls"];
-  choice.one_call = parallel.Peek().is_boolean() && !parallel.Bool();
+  choice.one_call = !body["parallel_tool_calls"].Flag(true);
   return offer.Finish(body, choice);
 }
 
