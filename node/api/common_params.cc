@@ -1,9 +1,9 @@
 #include "node/api/common_params.h"
 
-#include <algorithm>
 #include <cmath>
 
 #include "crypto/digest.h"
+#include "node/api/thinking.h"
 #include "node/core/limits.h"
 #include "node/council/council_models.h"
 #include "node/json/bounded_json.h"
@@ -59,6 +59,7 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
   request.sampling.temperature = body["temperature"].Number(2);
   request.sampling.top_p = body["top_p"].Number(1);
   if (request.sampling.top_p == 0) request.sampling.top_p = kSmallestTopP;
+  request.sampling.reasoning_effort = ReadThinking(body, context.roster);
   return request;
 }
 
@@ -81,15 +82,6 @@ std::vector<std::string> ReadStopStrings(const Param& stop) {
 
 bool ReadSwitch(const Param& flag, Feature feature, const Roster& roster) {
   return (flag.Peek() == false || roster.Allows(feature)) && flag.Flag();
-}
-
-std::string ReadEffort(const Param& effort, const Roster& roster) {
-  std::string word = LowerCase(effort.Text());
-  if (roster.Allows(Feature::kReasoningEffort) && std::ranges::count(kReasoningEfforts, word) != 0) {
-    return word;
-  }
-  effort.Ignore();
-  return "";
 }
 
 std::string ReadCacheKey(const Param& key, const Roster& roster) {

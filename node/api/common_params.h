@@ -11,8 +11,8 @@
 
 namespace decentd {
 
-// The model, `temperature`, `top_p`, and decentd's own parameters. If `council` is not empty, it
-// names the council instead of the model.
+// The model, `temperature`, `top_p`, thinking, and decentd's own parameters. If `council` is not
+// empty, it names the council instead of the model.
 ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
                              std::string_view council = "");
 
@@ -21,7 +21,6 @@ std::vector<std::string> ReadStopStrings(const Param& stop);
 
 // Hints never make a request fail. If the roster cannot carry them, they are empty and ignored.
 bool ReadSwitch(const Param& flag, Feature feature, const Roster& roster);
-std::string ReadEffort(const Param& effort, const Roster& roster);
 std::string ReadCacheKey(const Param& key, const Roster& roster);
 
 // The text of JSON that each answering node parses again. `source`: its place in the request.

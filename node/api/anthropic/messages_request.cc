@@ -12,9 +12,6 @@
 namespace decentd {
 namespace {
 
-// Budgets of tokens for thinking, from which these efforts begin.
-constexpr double kMediumBudget = 4'096, kHighBudget = 16'384;
-
 ToolChoice ReadAnthropicChoice(const Param& param) {
   if (!param) return {};
   ToolChoice choice{.one_call = param["disable_parallel_tool_use"].Bool()};
@@ -48,19 +45,6 @@ ToolOffer ReadAnthropicTools(const Param& body) {
   return offer.Finish(body, ReadAnthropicChoice(body["tool_choice"]));
 }
 
-std::string ReadThinking(const Param& body, const Roster& roster) {
-  const Param effort = body["output_config"]["effort"], thinking = body["thinking"];
-  if (effort || !roster.Allows(Feature::kReasoningEffort)) return ReadEffort(effort, roster);
-  const std::string type = thinking["type"].Text();
-  if (type == "disabled") return "none";
-  if (type != "enabled" || !thinking["budget_tokens"].Peek().is_number()) {
-    thinking.Ignore();  // each model keeps its default
-    return "";
-  }
-  const double budget = thinking["budget_tokens"].Use().get<double>();
-  return budget < kMediumBudget ? "low" : budget < kHighBudget ? "medium" : "high";
-}
-
 std::string ReadOutputFormat(const Param& format) {
   if (!format) return "";
   if (format["type"].Text() != "json_schema") format.Refuse("must have the type json_schema");
@@ -84,7 +68,6 @@ ChatRequest ReadMessagesRequest(const Param& body, const RequestContext& context
   request.offer = ReadAnthropicTools(body);
   request.sampling.max_tokens = ReadTokenLimit(body["max_tokens"]);
   request.sampling.stop = ReadStopStrings(body["stop_sequences"]);
-  request.sampling.reasoning_effort = ReadThinking(body, context.roster);
   request.sampling.response_format =
       ReadOutputFormat(body["output_config"]["format"].Or(body["output_format"]));
   request.reply = [model = request.model](const RoundResult& result) {

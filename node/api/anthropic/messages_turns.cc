@@ -5,6 +5,7 @@
 
 #include "node/api/anthropic/messages_request.h"
 #include "node/api/message_builder.h"
+#include "node/api/thinking.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -130,7 +131,9 @@ void ReadTurns(const Param& body, const RequestContext& context, ChatRequest& re
     system.EndPart();
   }
   messages.Add(std::move(system.message));
+  std::string& effort = request.sampling.reasoning_effort;
   for (const Param& turn : turns) {
+    if (effort != "none") ReadEffort(turn["output_config"]["effort"], context.roster, effort);
     ReadTurn(turn, &turn == &turns.back() && !AnswersCalls(turn), context, messages);
   }
   messages.Finish(kContinuePrefill, body["cache_control"], request);

@@ -65,8 +65,6 @@ ChatRequest ReadChatParams(const Param& body, const RequestContext& context,
   sampling.seed = ReadSeed(body["seed"]);
   sampling.stop = ReadStopStrings(body["stop"]);
   sampling.response_format = ReadResponseFormat(body["response_format"]);
-  sampling.reasoning_effort =
-      ReadEffort(body["reasoning_effort"].Or(body["reasoning"]["effort"]), context.roster);
   sampling.cache_key = ReadCacheKey(body["prompt_cache_key"], context.roster);
   return request;
 }

@@ -84,7 +84,6 @@ ChatRequest ReadResponsesRequest(const Param& body, const RequestContext& contex
   request.offer = ReadTools(body, &head.namespaced);
   request.sampling.max_tokens = ReadTokenLimit(body["max_output_tokens"]);
   request.sampling.response_format = ReadTextFormat(body["text"]["format"]);
-  request.sampling.reasoning_effort = ReadEffort(body["reasoning"]["effort"], context.roster);
   request.sampling.cache_key = ReadCacheKey(body["prompt_cache_key"], context.roster);
   if (body["stream"].Bool()) request.stream = MakeResponseStream(head);
   request.reply = [head = std::move(head)](const RoundResult& result) {
