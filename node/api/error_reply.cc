@@ -52,6 +52,7 @@ ApiError TransportError(int status, std::string message) {
   ApiError error{.status = status, .message = std::move(message)};
   if (status == 408) error.code = "request_timeout";
   if (status == 413) error.code = "request_too_large";
+  if (status == 415) error.code = "unsupported_media_type";
   if (status == 503) error.retry_after = kRetrySeconds;
   if (status >= 500) error.type = "server_error";
   return error;

@@ -13,6 +13,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "node/text/text.h"
 
 namespace decentd {
 namespace {
@@ -22,6 +23,7 @@ namespace http = boost::beast::http;
 
 constexpr size_t kReadBytes = 64 * 1024;  // by one read, beside the headers
 constexpr size_t kDrainBytes = 16 * 1024;
+constexpr size_t kQuotedBytes = 64;
 constexpr char kTlsHandshake = 0x16;  // the first byte of each TLS connection (RFC 8446, 5.1)
 
 std::string Text(boost::beast::string_view view) { return {view.data(), view.size()}; }
@@ -165,6 +167,19 @@ void HttpConnection::OnBody(Error error) {
         request_, 503, "the node is receiving too many large requests; retry later"));
   }
   if (!parser_->is_done()) return late_ ? RefuseUnread(error, "body") : ReadSomeBody();
+  // Some clients name a character set in this header, and send plain text.
+  const std::string encoding = Text(parser_->get()[http::field::content_encoding]);
+  if (!encoding.empty() && LowerCase(encoding) != "identity" &&
+      !IsValidUtf8(parser_->get().body())) {
+    parser_.reset();
+    CountBody(0);
+    HttpReply reply = shared_->handler.describe(
+        request_, 415,
+        absl::StrCat("Content-Encoding '", OneLine(encoding, kQuotedBytes),
+                     "' is not supported; send the body without compression"));
+    reply.headers.emplace_back("Accept-Encoding", "identity");  // RFC 9110, 12.5.3
+    return Send(reply);
+  }
   request_.body = std::move(parser_->get().body());
   Handle();
 }
