@@ -126,6 +126,7 @@ void MessageBuilder::Add(ChatMessage message, const Param& call_id) {
     if (!last.content.empty() && !message.content.empty()) last.content += "\n\n";
     last.content += message.content;
     last.cache_mark |= message.cache_mark;
+    if (last.phase.empty()) last.phase = std::move(message.phase);
   } else {
     messages_.push_back(std::move(message));
   }

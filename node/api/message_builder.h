@@ -15,6 +15,9 @@ namespace decentd {
 
 class MessageBuilder;
 
+// Begins the result of a tool if the client marks it as an error.
+inline constexpr char kCallFailed[] = "[The call failed.]";
+
 // The parts of one message, in their order.
 class MessageDraft {
  public:
@@ -54,6 +57,10 @@ class MessageBuilder {
   void Add(ChatMessage message);
   // For formats in which the calls of one turn are separate items.
   void AddCall(ToolCall call);
+
+  bool empty() const { return messages_.empty(); }
+  // `id`: as the client wrote it.
+  bool HasCall(const std::string& id) const { return open_.contains(id); }
 
   void NoteQuestionsPicture() { asks_about_picture_ = true; }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "node/api/common_params.h"
 #include "node/api/http_options.h"
@@ -11,21 +12,28 @@
 
 namespace decentd {
 
-void OfferBuilder::Add(const Param& source, std::string name, std::string description,
-                       const Param& schema) {
-  if (name.empty() || name.size() > limits::kMaxToolNameBytes ||
-      std::ranges::any_of(name, [](char c) { return c <= ' ' || c > '~'; })) {
+void OfferBuilder::ReadSchema(const Param& source, const Param& schema, const Param& strict,
+                              Tool& tool) const {
+  if (schema && !schema.Peek().is_object())
+    source.Refuse("must have a JSON schema as its parameters");
+  if (schema) tool.parameters = SchemaText(schema.Use(), source);
+  tool.strict =
+      roster_ == nullptr ? strict.Flag() : ReadSwitch(strict, Feature::kStrictTools, *roster_);
+}
+
+void OfferBuilder::Add(const Param& source, Tool tool, bool replaces) {
+  if (tool.name.empty() || tool.name.size() > limits::kMaxToolNameBytes ||
+      std::ranges::any_of(tool.name, [](char c) { return c <= ' ' || c > '~'; })) {
     source.Refuse(Concat("must have a name of 1 to ", limits::kMaxToolNameBytes,
                          " ASCII characters without spaces"));
   }
-  if (!names_.insert(name).second) source.Refuse("has the same name as an earlier tool");
-  if (names_.size() > limits::kMaxTools) {
+  const auto [place, is_new] = places_.emplace(tool.name, offer_.tools.size());
+  if (!is_new && !replaces) source.Refuse("has the same name as an earlier tool");
+  if (places_.size() > limits::kMaxTools) {
     source.Refuse(Concat("exceeds the limit of ", limits::kMaxTools, " tools"));
   }
-  if (schema && !schema.Peek().is_object())
-    source.Refuse("must have a JSON schema as its parameters");
-  offer_.tools.push_back(
-      {std::move(name), std::move(description), schema ? SchemaText(schema.Use(), source) : ""});
+  if (roster_ != nullptr && !roster_->Allows(Feature::kStrictTools)) tool.strict = false;
+  (is_new ? offer_.tools.emplace_back() : offer_.tools[place->second]) = std::move(tool);
 }
 
 ToolOffer OfferBuilder::Finish(const Param& body, const ToolChoice& choice) {
@@ -42,10 +50,13 @@ ToolOffer OfferBuilder::Finish(const Param& body, const ToolChoice& choice) {
   }
   offer_.use = choice.use;
   offer_.one_call = choice.one_call;
+  std::vector<std::string> names;
+  names.reserve(places_.size());
+  for (const auto& place : places_) names.push_back(place.first);
   ToolPolicy policy;
   for (const auto& [name, list] : kToolPolicyLists) {
     policy.*list = body[name].Strings();
-    const absl::Status status = CheckToolPolicy(policy, {names_.begin(), names_.end()});
+    const absl::Status status = CheckToolPolicy(policy, names);
     if (!status.ok()) body[name].Refuse(Concat("is invalid: ", status.message()));
   }
   ApplyToolPolicy(policy, offer_);

@@ -1,11 +1,14 @@
 // Collects the tools of a request in any format. The methods throw Refused. Pure.
 #pragma once
 
+#include <cstddef>
+#include <map>
 #include <set>
 #include <string>
 
 #include "node/api/json_request.h"
 #include "node/core/message.h"
+#include "node/core/roster.h"
 
 namespace decentd {
 
@@ -17,15 +20,22 @@ struct ToolChoice {
 
 class OfferBuilder {
  public:
-  // `source`: the place of the tool, for errors.
-  void Add(const Param& source, std::string name, std::string description, const Param& schema);
+  // `roster`: null if the caller fits the offer to a roster later.
+  explicit OfferBuilder(const Roster* roster) : roster_(roster) {}
+
+  // Sets the tool's schema, if it is present, and `strict`. `source`: the place of the tool.
+  void ReadSchema(const Param& source, const Param& schema, const Param& strict, Tool& tool) const;
+
+  // `replaces`: an earlier tool with this name is no error.
+  void Add(const Param& source, Tool tool, bool replaces = false);
 
   // Applies the choice, and the lists of the body's ToolPolicy.
   ToolOffer Finish(const Param& body, const ToolChoice& choice);
 
  private:
+  const Roster* roster_;
   ToolOffer offer_;
-  std::set<std::string> names_;
+  std::map<std::string, size_t> places_;  // in offer_.tools
 };
 
 }  // namespace decentd

@@ -1,8 +1,10 @@
 #include "node/api/anthropic/messages_request.h"
 
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "node/api/anthropic/client_tools.h"
 #include "node/api/anthropic/messages_reply.h"
 #include "node/api/common_params.h"
 #include "node/api/offer_builder.h"
@@ -27,20 +29,24 @@ ToolChoice ReadAnthropicChoice(const Param& param) {
   return choice;
 }
 
-ToolOffer ReadAnthropicTools(const Param& body) {
-  OfferBuilder offer;
-  for (const Param& tool : body["tools"].Items()) {
-    tool.ExpectObject();
-    // Other types have no schema, because only Anthropic's models know them.
-    if (tool["type"] && LowerCase(tool["type"].String()) != "custom") {
-      tool.Ignore();
+ToolOffer ReadAnthropicTools(const Param& body, const Roster& roster) {
+  OfferBuilder offer(&roster);
+  for (const Param& source : body["tools"].Items()) {
+    source.ExpectObject();
+    const std::string type = LowerCase(source["type"].String());
+    std::optional<Tool> tool =
+        !source["type"] || type == "custom" ? Tool{} : AnthropicClientTool(type);
+    if (!tool) {
+      source.Ignore();  // for example, a tool that Anthropic runs
       continue;
     }
-    std::string description = tool["description"].String();
-    for (const Param& example : tool["input_examples"].Items()) {
-      Append(description, "\nExample of the arguments: ", Dump(example.Use()));
+    tool->name = source["name"].Text();
+    tool->description += source["description"].String();
+    for (const Param& example : source["input_examples"].Items()) {
+      Append(tool->description, "\nExample of the arguments: ", Dump(example.Use()));
     }
-    offer.Add(tool, tool["name"].Text(), std::move(description), tool["input_schema"]);
+    offer.ReadSchema(source, source["input_schema"], source["strict"], *tool);
+    offer.Add(source, *std::move(tool));
   }
   return offer.Finish(body, ReadAnthropicChoice(body["tool_choice"]));
 }
@@ -65,7 +71,7 @@ ChatRequest ReadMessagesRequest(const Param& body, const RequestContext& context
     body[hosted].Unsupported("send the whole conversation, and run the tools in the client");
   }
   ReadTurns(body, context, request);
-  request.offer = ReadAnthropicTools(body);
+  request.offer = ReadAnthropicTools(body, context.roster);
   request.sampling.max_tokens = ReadTokenLimit(body["max_tokens"]);
   request.sampling.stop = ReadStopStrings(body["stop_sequences"]);
   request.sampling.response_format =

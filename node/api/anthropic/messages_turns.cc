@@ -60,6 +60,8 @@ void ReadBlock(const Param& block, MessageDraft& draft) {
     draft.AddText(block["title"].String());
     draft.AddText(block["source"].String());
     ReadBlocks(block["content"], draft);
+  } else if (type == "compaction") {
+    draft.AddText(block["content"].String());  // the summary of an earlier provider
   } else if (type == "tool_reference") {
     draft.AddText(Concat("You can call the tool ", block["tool_name"].Name(), "."));
   } else if (type == "tool_use") {
@@ -85,7 +87,7 @@ ChatMessage ReadToolResult(const Param& block, const RequestContext& context) {
   draft.message.tool_call_id = block["tool_use_id"].String();
   draft.MarkForCache(block["cache_control"]);
   const std::string status = block["status"].String();
-  if (block["is_error"].Bool() || status == "failed") draft.AddText("[The call failed.]");
+  if (block["is_error"].Bool() || status == "failed") draft.AddText(kCallFailed);
   if (status == "running") draft.AddText("[The call is still running.]");
   ReadBlocks(block["content"], draft);
   return std::move(draft.message);

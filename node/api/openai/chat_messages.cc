@@ -3,10 +3,13 @@
 #include <string_view>
 #include <utility>
 
+#include "node/api/openai/tool_forms.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
+
+constexpr std::string_view kEncryptedStart = "gAAAA";  // of a Fernet token
 
 // Empty unless the URL is "data:TYPE;base64,DATA".
 std::string_view Base64OfUrl(std::string_view url) {
@@ -24,6 +27,11 @@ void ReadPart(const Param& part, MessageDraft& draft) {
   draft.MarkForCache(part["prompt_cache_breakpoint"].Or(part["cache_control"]));
   const Param text = part[type == "refusal" ? "refusal" : "text"];
   if (text.Peek().is_string()) return draft.AddText(text.Text());
+  // Codex sends the task of an agent in this part. Only OpenAI's models encrypt it.
+  if (const Param task = part["encrypted_content"]; type == "encrypted_content") {
+    if (!task.Text().starts_with(kEncryptedStart)) return draft.AddText(task.Text());
+    return draft.LeaveOut(part, "another provider has encrypted it, so send it as text");
+  }
   if (type != "image_url" && type != "input_image") {
     return draft.LeaveOut(part, Concat("send text or a picture instead of '", type, "'"));
   }
@@ -50,7 +58,11 @@ void ReadContent(const Param& content, MessageDraft& draft) {
   }
 }
 
-std::string ReadArguments(const Param& arguments) {
+std::string ReadArguments(const Param& call) {
+  const Param arguments = call["arguments"];
+  if (call["input"] && (!arguments || arguments.Peek() == "")) {
+    return ArgumentsOfInput(call["input"].Use());
+  }
   return !arguments || arguments.Peek().is_string() ? arguments.Text() : Dump(arguments.Use());
 }
 
@@ -61,10 +73,10 @@ ChatMessage ReadChatMessage(const Param& message, MessageDraft draft) {
   if (draft.message.role != "assistant") return std::move(draft.message);
   draft.AddText(message["refusal"].Text());
   for (const Param& call : message["tool_calls"].Items()) {
-    const Param function = call["function"];
-    if (!function.Peek().is_object()) call.Refuse("must be the call of a function");
+    const Param function = call["function"].Or(call["custom"]);
+    if (!function.Peek().is_object()) call.Refuse("must be the call of a function or custom tool");
     call["type"].Use();
-    draft.AddCall(call["id"].Text(), function["name"].Name(), ReadArguments(function["arguments"]));
+    draft.AddCall(call["id"].Text(), function["name"].Name(), ReadArguments(function));
   }
   return std::move(draft.message);
 }

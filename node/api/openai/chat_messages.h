@@ -17,8 +17,9 @@ std::string ReadRole(const Param& message);
 // A text or a list of parts, of both APIs.
 void ReadContent(const Param& content, MessageDraft& draft);
 
-// A JSON text. Some clients send an object instead.
-std::string ReadArguments(const Param& arguments);
+// The JSON text of a call's `arguments`, or of a custom tool's `input`. Some clients send an object
+// instead of a text.
+std::string ReadArguments(const Param& call);
 
 // All of a chat's message except its role.
 ChatMessage ReadChatMessage(const Param& message, MessageDraft draft);

@@ -19,14 +19,19 @@ const char* TextMember(const RoundResult& result) {
 }
 
 // `index`: chunks number the calls.
-Json ToolCalls(const ChatMessage& message, bool index) {
+Json ToolCalls(const ToolForms& forms, const ChatMessage& message, bool index) {
   Json calls = Json::array();
   for (const ToolCall& call : message.tool_calls) {
     Json json = Json::object();
     if (index) json["index"] = calls.size();
     json["id"] = call.id;
-    json["type"] = "function";
-    json["function"] = {{"name", call.name}, {"arguments", call.arguments}};
+    const ToolForm form = FormOfCall(forms, call);
+    const std::string text =
+        form.type == "custom" ? InputOfArguments(call.arguments) : call.arguments;
+    const bool as_custom = form.type == "custom" && !form.is_flat;
+    const char* type = as_custom ? "custom" : "function";
+    json["type"] = type;
+    json[type] = {{"name", call.name}, {as_custom ? "input" : "arguments", text}};
     calls.push_back(std::move(json));
   }
   return calls;
@@ -85,7 +90,7 @@ class ChatStream final : public StreamFormat {
       events += Event(Chunk({{TextMember(result), part}}));
     }
     if (!result.message.tool_calls.empty()) {
-      events += Event(Chunk({{"tool_calls", ToolCalls(result.message, true)}}));
+      events += Event(Chunk({{"tool_calls", ToolCalls(head_.forms, result.message, true)}}));
     }
     Json last = Chunk(Json::object(), FinishReason(result.ending));
     last.update(result.extras);
@@ -127,7 +132,9 @@ class ChatStream final : public StreamFormat {
 Json ChatCompletion(const ChatHead& head, const RoundResult& result) {
   Json message = {{"role", "assistant"}, {"content", nullptr}, {"refusal", nullptr}};
   message[TextMember(result)] = OrNull(result.message.content);
-  if (!result.message.tool_calls.empty()) message["tool_calls"] = ToolCalls(result.message, false);
+  if (!result.message.tool_calls.empty()) {
+    message["tool_calls"] = ToolCalls(head.forms, result.message, false);
+  }
   Json json = ChatObject(head, result.proof->round, "chat.completion");
   json["choices"].push_back({{"index", 0},
                              {"message", std::move(message)},

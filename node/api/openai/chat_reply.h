@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "node/api/openai/tool_forms.h"
 #include "node/api/reply_format.h"
 
 namespace decentd {
@@ -12,6 +13,7 @@ namespace decentd {
 struct ChatHead {
   std::string model;
   int64_t created = 0;  // seconds since 1970
+  ToolForms forms{};
 };
 
 Json ChatCompletion(const ChatHead& head, const RoundResult& result);

@@ -2,6 +2,8 @@
 
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "node/api/common_params.h"
 #include "node/api/openai/chat_messages.h"
@@ -48,13 +50,29 @@ std::string ReadResponseFormat(const Param& format) {
   format.Refuse("must have the type text, json_object, or json_schema with a json_schema object");
 }
 
+// Cursor defines a custom tool without the inner object. It then treats the input as the arguments
+// of a function, in replies and in earlier calls.
+void WrapFlatInputs(const ToolForms& forms, std::vector<ChatMessage>& messages) {
+  for (ChatMessage& message : messages) {
+    for (ToolCall& call : message.tool_calls) {
+      const ToolForm form = FormOfCall(forms, call);
+      if (form.type == "custom" && form.is_flat &&
+          InputOfArguments(call.arguments) == call.arguments) {
+        call.arguments = ArgumentsOfInput(call.arguments);
+      }
+    }
+  }
+}
+
 }  // namespace
 
 ChatRequest ReadChatParams(const Param& body, const RequestContext& context,
-                           std::string_view council) {
+                           std::string_view council, ToolForms* forms) {
   ChatRequest request = ReadCommonParams(body, context, council);
   RefuseUnsupported(body);
-  request.offer = ReadTools(body, nullptr);
+  ToolReader tools(body, ToolReader::Api::kChat, &context.roster);
+  request.offer = tools.Finish();
+  if (forms != nullptr) *forms = tools.forms();
   Sampling& sampling = request.sampling;
   const auto tokens = ReadTokenLimit(body["max_tokens"]);
   const auto completion = ReadTokenLimit(body["max_completion_tokens"]);
@@ -70,9 +88,11 @@ ChatRequest ReadChatParams(const Param& body, const RequestContext& context,
 }
 
 ChatRequest ReadChatRequest(const Param& body, const RequestContext& context) {
-  ChatRequest request = ReadChatParams(body, context);
+  ToolForms forms;
+  ChatRequest request = ReadChatParams(body, context, "", &forms);
   ReadChatMessages(body, context, request);
-  const ChatHead head{request.model, context.now};
+  WrapFlatInputs(forms, request.messages);
+  const ChatHead head{request.model, context.now, std::move(forms)};
   request.reply = [head](const RoundResult& result) { return Dump(ChatCompletion(head, result)); };
   if (body["stream"].Bool()) {
     request.stream = MakeChatStream(head, body["stream_options"]["include_usage"].Bool());

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "node/api/offer_builder.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
 
@@ -10,26 +9,35 @@ namespace decentd {
 namespace {
 
 // Only the chat format has the inner object.
-Param FunctionOf(const Param& tool) {
-  return tool["function"].Peek().is_object() ? tool["function"] : tool;
+Param DefinitionOf(const Param& tool) {
+  for (const char* inner : {"function", "custom"}) {
+    if (tool[inner].Peek().is_object()) return tool[inner];
+  }
+  return tool;
 }
 
-void ReadFunction(const Param& tool, const std::string& name_space, OfferBuilder& offer,
-                  NamespacedTools* namespaced) {
-  tool.ExpectObject();
-  const Param function = FunctionOf(tool);
-  // Some agents always offer tools that only one provider has, such as web_search.
-  const std::string type = LowerCase(tool["type"].Text());
-  if (type.empty() ? function["name"].Text().empty() : type != "function") return tool.Ignore();
-  const NamespacedTool name{name_space, function["name"].Text()};
-  offer.Add(tool, name.FullName(), function["description"].Text(),
-            function["parameters"].Or(function["input_schema"]));
-  if (!name_space.empty()) namespaced->emplace(name.FullName(), name);
+void AddParagraph(std::string& text, std::string_view paragraph) {
+  if (!paragraph.empty()) Append(text, text.empty() ? "" : "\n\n", paragraph);
+}
+
+// Most servers cannot enforce a grammar, so the models read it.
+std::string GrammarText(const Param& format) {
+  if (format["type"].Text() != "grammar") return "";
+  const Param grammar = format["grammar"].Or(format);
+  return Concat("The input must match this ", grammar["syntax"].Text(), " grammar:\n",
+                grammar["definition"].Text());
+}
+
+// The same types can also name tools that OpenAI runs.
+bool RunsInClient(const Param& tool, const std::string& type) {
+  if (type == "tool_search") return tool["execution"].Text() == "client";
+  return !tool["environment"] || tool["environment"]["type"].Text() == "local";
 }
 
 std::string ChosenName(const Param& tool) {
-  tool["type"].Use();
-  return NamespacedTool{tool["namespace"].Text(), FunctionOf(tool)["name"].Text()}.FullName();
+  const std::string& type = tool["type"].Text();
+  if (FindBuiltInTool(type) != nullptr) return type;
+  return ToolForm{tool["namespace"].Text(), DefinitionOf(tool)["name"].Text()}.FullName();
 }
 
 ToolChoice ReadFunctionChoice(const Param& param) {
@@ -58,28 +66,76 @@ ToolChoice ReadFunctionChoice(const Param& param) {
 
 }  // namespace
 
-std::string NamespacedTool::FullName() const {
-  if (name_space.empty() || name.empty()) return name;
-  return Concat(name_space, name_space.ends_with("__") ? "" : "__", name);
+ToolReader::ToolReader(const Param& body, Api api, const Roster* roster)
+    : body_(body), api_(api), offer_(roster) {
+  AddList(body["tools"], /*replaces=*/false);
 }
 
-ToolOffer ReadTools(const Param& body, NamespacedTools* namespaced) {
-  const std::vector<Param> tools = body["tools"].Items();
-  if (tools.empty()) return {};
-  OfferBuilder offer;
-  for (const Param& tool : tools) {
-    if (namespaced == nullptr || tool["type"].Text() != "namespace" ||
+std::vector<std::string> ToolReader::AddFromItem(const Param& list) {
+  return AddList(list, /*replaces=*/true);
+}
+
+std::vector<std::string> ToolReader::AddList(const Param& list, bool replaces) {
+  std::vector<std::string> names;
+  for (const Param& tool : list.Items()) {
+    if (api_ == Api::kChat || tool["type"].Text() != "namespace" ||
         !tool["tools"].Peek().is_array()) {
-      ReadFunction(tool, "", offer, namespaced);
+      names.push_back(Add(tool, "", "", replaces));
       continue;
     }
+    // The first function has the description of the namespace, which can be long.
+    std::string_view about = tool["description"].Text();
     for (const Param& member : tool["tools"].Items()) {
-      if (member.Peek().is_object()) ReadFunction(member, tool["name"].Text(), offer, namespaced);
+      if (!member.Peek().is_object()) continue;
+      names.push_back(Add(member, tool["name"].Text(), about, replaces));
+      if (!names.back().empty()) about = "";
     }
   }
-  ToolChoice choice = ReadFunctionChoice(body["tool_choice"]);
-  choice.one_call = !body["parallel_tool_calls"].Flag(true);
-  return offer.Finish(body, choice);
+  std::erase(names, "");
+  return names;
+}
+
+std::string ToolReader::Add(const Param& source, const std::string& name_space,
+                            std::string_view about_group, bool replaces) {
+  source.ExpectObject();
+  const Param definition = DefinitionOf(source);
+  ToolForm form{name_space, definition["name"].Text(), LowerCase(source["type"].Text()),
+                &definition.Peek() == &source.Peek()};
+  if (form.type.empty() && !form.name.empty()) form.type = "function";
+  const BuiltInTool* built_in = api_ == Api::kResponses ? FindBuiltInTool(form.type) : nullptr;
+  const Param schema = definition["parameters"].Or(definition["input_schema"]);
+  Tool tool;
+  if (form.type == "function" || (form.type == "custom" && schema)) {  // the latter is Anthropic's
+    form.type = "function";
+    offer_.ReadSchema(source, schema, definition["strict"], tool);
+  } else if (form.type == "custom") {
+    tool.parameters = kCustomToolSchema;
+    tool.strict = true;
+  } else if (built_in != nullptr && RunsInClient(source, form.type)) {
+    form = {"", form.type, form.type};
+    tool = {"", built_in->description, built_in->schema};
+    tool.strict = true;
+    if (tool.parameters.empty()) offer_.ReadSchema(source, schema, definition["strict"], tool);
+  } else {
+    source.Ignore();  // some agents always offer tools that a provider runs, such as web_search
+    return "";
+  }
+  AddParagraph(tool.description, definition["description"].Text());
+  if (form.type == "custom") AddParagraph(tool.description, GrammarText(definition["format"]));
+  if (!about_group.empty()) {
+    AddParagraph(tool.description, Concat("About all tools of ", name_space, ": ", about_group));
+  }
+  std::string name = tool.name = form.FullName();
+  offer_.Add(source, std::move(tool), replaces);
+  forms_.insert_or_assign(name, std::move(form));
+  return name;
+}
+
+ToolOffer ToolReader::Finish() {
+  if (forms_.empty() && body_["tools"].Peek().empty()) return {};
+  ToolChoice choice = ReadFunctionChoice(body_["tool_choice"]);
+  choice.one_call = !body_["parallel_tool_calls"].Flag(true);
+  return offer_.Finish(body_, choice);
 }
 
 absl::StatusOr<ToolOffer> ParseTools(std::string_view json) {
@@ -89,7 +145,8 @@ absl::StatusOr<ToolOffer> ParseTools(std::string_view json) {
   }
   if (!body["tools"].is_array()) return InvalidArgument("expected a JSON list of tools");
   try {
-    return ReadTools(JsonRequest(std::move(body)).root(), nullptr);
+    JsonRequest request(std::move(body));
+    return ToolReader(request.root(), ToolReader::Api::kChat, nullptr).Finish();
   } catch (const Refused& refused) {
     return InvalidArgument(refused.error.message);
   }

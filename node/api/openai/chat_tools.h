@@ -1,31 +1,46 @@
 // The tools that a request in one of OpenAI's formats offers. Pure.
 #pragma once
 
-#include <map>
+#include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/core/message.h"
+#include "node/api/offer_builder.h"
+#include "node/api/openai/tool_forms.h"
 
 namespace decentd {
 
-class Param;
+// The methods throw Refused.
+class ToolReader {
+ public:
+  enum class Api : uint8_t { kChat, kResponses };  // the second has namespaces and built-in tools
 
-// Codex groups the tools of each MCP server in a namespace. For models, they are functions with the
-// name of the namespace as prefix.
-struct NamespacedTool {
-  std::string name_space, name;
+  // Reads the body's `tools`. `roster`: as for OfferBuilder.
+  ToolReader(const Param& body, Api api, const Roster* roster);
 
-  std::string FullName() const;
+  // Tools that an item of the conversation adds or defines again. Returns their names for models.
+  std::vector<std::string> AddFromItem(const Param& list);
+
+  // Applies `tool_choice` and `parallel_tool_calls`.
+  ToolOffer Finish();
+
+  const ToolForms& forms() const { return forms_; }
+
+ private:
+  std::vector<std::string> AddList(const Param& list, bool replaces);
+  // Returns the function's name, or an empty text if the tool is ignored.
+  std::string Add(const Param& source, const std::string& name_space, std::string_view about_group,
+                  bool replaces);
+
+  Param body_;
+  Api api_;
+  OfferBuilder offer_;
+  ToolForms forms_;
 };
-using NamespacedTools = std::map<std::string, NamespacedTool>;  // by their full names
 
-// `tools`, `tool_choice` and `parallel_tool_calls`. `namespaced`: null if the format has no
-// namespaces. Throws Refused.
-ToolOffer ReadTools(const Param& body, NamespacedTools* namespaced);
-
-// A list of tools as in `tools`. INVALID_ARGUMENT names the problem.
+// A list of tools as in a chat's `tools`. INVALID_ARGUMENT names the problem.
 absl::StatusOr<ToolOffer> ParseTools(std::string_view json);
 
 }  // namespace decentd

@@ -38,4 +38,8 @@ ClientFormat ResponsesFormat() {
           {{"GET", "/v1/responses/{id}", StoredResponse}}};
 }
 
+ClientFormat CompactionFormat() {
+  return {&OpenAiVendor(), "/v1/responses/compact", ReadCompactRequest};
+}
+
 }  // namespace decentd

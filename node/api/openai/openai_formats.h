@@ -10,5 +10,6 @@ const Vendor& OpenAiVendor();
 
 ClientFormat ChatCompletionsFormat();
 ClientFormat ResponsesFormat();
+ClientFormat CompactionFormat();
 
 }  // namespace decentd

@@ -5,15 +5,17 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "node/api/client_format.h"
 #include "node/api/message_builder.h"
-#include "node/api/openai/chat_tools.h"
+#include "node/api/openai/tool_forms.h"
 
 namespace decentd {
 
-// Throws Refused.
+// These functions throw Refused.
 ChatRequest ReadResponsesRequest(const Param& body, const RequestContext& context);
+ChatRequest ReadCompactRequest(const Param& body, const RequestContext& context);
 
 // --- Replies.
 
@@ -22,11 +24,15 @@ struct ResponseHead {
   ResponseHead(const Json& request, int64_t created);
 
   Json members;
-  NamespacedTools namespaced;
+  ToolForms forms;
+  bool compacts = false;       // the answer is a summary, and becomes an item "compaction"
   bool only_official = false;  // the client has declined decentd's own fields
 };
 
+// These functions throw Refused if a compaction has no complete summary.
 Json WholeResponse(const ResponseHead& head, const RoundResult& result);
+Json CompactedResponse(const RoundResult& result, int64_t created);
+
 std::unique_ptr<StreamFormat> MakeResponseStream(ResponseHead head);
 
 // --- Earlier responses. Their only storage is the proof of their round, so each node has them.
@@ -34,6 +40,9 @@ std::unique_ptr<StreamFormat> MakeResponseStream(ResponseHead head);
 
 // A ChatRequest::note by which later requests separate `instructions` from the input.
 std::string InstructionsNote(const std::string& instructions);
+
+// The query's messages without `instructions`.
+std::vector<ChatMessage> InputOfQuery(const Query& query);
 
 // Adds the input and the output of the response `id`, without its instructions.
 void AddPreviousResponse(const Param& id, const RequestContext& context, MessageBuilder& messages);

@@ -1,7 +1,9 @@
 #include <string>
 #include <utility>
 
+#include "node/api/openai/compaction.h"
 #include "node/api/openai/responses.h"
+#include "node/json/bounded_json.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -28,7 +30,27 @@ Json ContentPart(const std::string& text, bool is_refusal) {
           {"text", text}};
 }
 
+Json CallItem(const ToolCall& call, const ToolForm& form, const std::string& id) {
+  const bool is_custom = form.type == "custom";
+  Json item = {{"type", Concat(form.type, is_custom ? "_tool_call" : "_call")},
+               {"id", Concat(is_custom ? "ctc_" : "fc_", id)},
+               {"call_id", call.id},
+               {"status", "completed"}};
+  if (const BuiltInTool* tool = FindBuiltInTool(form.type)) {
+    item.update(llm::BoundedObject(tool->defaults));
+    const Json arguments = llm::BoundedObject(call.arguments);
+    item[tool->member].update(arguments.is_object() ? arguments : Json::object());
+    return item;
+  }
+  item["name"] = form.name;
+  if (!form.name_space.empty()) item["namespace"] = form.name_space;
+  item[is_custom ? "input" : "arguments"] =
+      is_custom ? InputOfArguments(call.arguments) : call.arguments;
+  return item;
+}
+
 Json OutputItems(const ResponseHead& head, const RoundResult& result) {
+  if (head.compacts) return Json::array({CompactionItem(result)});
   const std::string id = result.proof->round.Hex();
   Json items = Json::array();
   if (!result.message.content.empty()) {
@@ -41,16 +63,18 @@ Json OutputItems(const ResponseHead& head, const RoundResult& result) {
   }
   for (size_t i = 0; i < result.message.tool_calls.size(); ++i) {
     const ToolCall& call = result.message.tool_calls[i];
-    Json item = {{"type", "function_call"},     {"id", Concat("fc_", id, "_", i)},
-                 {"call_id", call.id},          {"name", call.name},
-                 {"arguments", call.arguments}, {"status", "completed"}};
-    if (const auto found = head.namespaced.find(call.name); found != head.namespaced.end()) {
-      item["namespace"] = found->second.name_space;
-      item["name"] = found->second.name;
-    }
-    items.push_back(std::move(item));
+    items.push_back(CallItem(call, FormOfCall(head.forms, call), Concat(id, "_", i)));
   }
   return items;
+}
+
+Json ResponseUsage(const Bill& usage) {
+  return {
+      {"input_tokens", usage.prompt_tokens},
+      {"input_tokens_details", {{"cached_tokens", usage.cached_tokens}, {"cache_write_tokens", 0}}},
+      {"output_tokens", usage.completion_tokens},
+      {"output_tokens_details", {{"reasoning_tokens", 0}}},
+      {"total_tokens", usage.total_tokens()}};
 }
 
 class ResponseStream final : public StreamFormat {
@@ -79,10 +103,10 @@ class ResponseStream final : public StreamFormat {
   }
 
   std::string Decided(const RoundResult& result) override {
-    EndProgress();
     Json response = WholeResponse(head_, result);
+    EndProgress();
     for (const Json& item : response["output"]) {
-      item["type"] == "message" ? AddMessage(item) : AddCall(item);
+      item["type"] == "message" ? AddMessage(item) : AddItem(item);
     }
     const bool complete = response["status"] == "completed";
     return End(complete ? "response.completed" : "response.incomplete", std::move(response));
@@ -157,11 +181,19 @@ class ResponseStream final : public StreamFormat {
     EndItem(item);
   }
 
-  void AddCall(const Json& item) {
-    BeginItem(Unfinished(item, "arguments"), nullptr);
-    AddToItem("response.function_call_arguments.delta", {{"delta", item["arguments"]}});
-    AddToItem("response.function_call_arguments.done",
-              {{"name", item["name"]}, {"arguments", item["arguments"]}});
+  void AddItem(const Json& item) {
+    if (item["type"] == "function_call") {
+      BeginItem(Unfinished(item, "arguments"), nullptr);
+      AddToItem("response.function_call_arguments.delta", {{"delta", item["arguments"]}});
+      AddToItem("response.function_call_arguments.done",
+                {{"name", item["name"]}, {"arguments", item["arguments"]}});
+    } else if (item["type"] == "custom_tool_call") {
+      BeginItem(Unfinished(item, "input"), nullptr);
+      AddToItem("response.custom_tool_call_input.delta", {{"delta", item["input"]}});
+      AddToItem("response.custom_tool_call_input.done", {{"input", item["input"]}});
+    } else {
+      BeginItem(item, nullptr);
+    }
     EndItem(item);
   }
 
@@ -213,13 +245,19 @@ Json WholeResponse(const ResponseHead& head, const RoundResult& result) {
   if (!complete)
     json["incomplete_details"]["reason"] = cut ? "max_output_tokens" : "content_filter";
   json["output"] = OutputItems(head, result);
-  const Bill& usage = result.usage;
-  json["usage"] = {
-      {"input_tokens", usage.prompt_tokens},
-      {"input_tokens_details", {{"cached_tokens", usage.cached_tokens}, {"cache_write_tokens", 0}}},
-      {"output_tokens", usage.completion_tokens},
-      {"output_tokens_details", {{"reasoning_tokens", 0}}},
-      {"total_tokens", usage.total_tokens()}};
+  json["usage"] = ResponseUsage(result.usage);
+  json.update(result.extras);
+  return json;
+}
+
+Json CompactedResponse(const RoundResult& result, int64_t created) {
+  Json output = KeptItems(InputOfQuery(result.proof->query), result.proof->round);
+  output.push_back(CompactionItem(result));
+  Json json = {{"id", Concat("resp_", result.proof->round.Hex())},
+               {"object", "response.compaction"},
+               {"created_at", created},
+               {"output", std::move(output)},
+               {"usage", ResponseUsage(result.usage)}};
   json.update(result.extras);
   return json;
 }

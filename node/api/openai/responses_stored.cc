@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/api/openai/compaction.h"
 #include "node/api/openai/responses.h"
 #include "node/council/council_models.h"
 #include "node/json/bounded_json.h"
@@ -49,11 +50,14 @@ Json RepeatedParams(const Query& query) {
   Json allowed;
   for (const auto* tools : {&query.offer.tools, &query.offer.other_tools}) {
     for (const Tool& tool : *tools) {
-      Json function = {{"type", "function"}, {"name", tool.name}};
-      if (tools == &query.offer.tools) allowed.push_back(function);
-      function["description"] = OrNull(tool.description);
-      function["parameters"] = llm::BoundedObject(tool.parameters);
-      params["tools"].push_back(std::move(function));
+      const std::string type = FormOfStoredTool(tool).type;
+      Json json = {{"type", type}};
+      if (FindBuiltInTool(type) == nullptr) json["name"] = tool.name;
+      if (tools == &query.offer.tools) allowed.push_back(json);
+      if (json.contains("name")) json["description"] = OrNull(tool.description);
+      if (type == "function") json["parameters"] = llm::BoundedObject(tool.parameters);
+      if (type == "function" && tool.strict) json["strict"] = true;
+      params["tools"].push_back(std::move(json));
     }
   }
   if (!query.offer.other_tools.empty() && query.offer.use != ToolUse::kNone) {
@@ -80,19 +84,27 @@ std::string InstructionsNote(const std::string& instructions) {
   return note;
 }
 
+std::vector<ChatMessage> InputOfQuery(const Query& query) {
+  std::vector<ChatMessage> input = query.messages;
+  if (const size_t bytes = InstructionsOf(query).size(); bytes != 0) {
+    input.front().content.erase(0, bytes + 2);  // with the empty line before the next message
+    if (input.front().content.empty()) input.erase(input.begin());
+  }
+  return input;
+}
+
 void AddPreviousResponse(const Param& id, const RequestContext& context, MessageBuilder& messages) {
   const std::optional<StoredResult> previous = FindResponse(id.Text(), context);
   if (!previous) {
     id.Refuse("names no response that this node has; send the conversation as 'input'",
               "previous_response_not_found");
   }
-  const Query& query = previous->result.proof->query;
-  std::vector<ChatMessage> earlier = query.messages;
-  if (const size_t bytes = InstructionsOf(query).size(); bytes != 0) {
-    earlier.front().content.erase(0, bytes + 2);  // with the empty line before the next message
-  }
+  const RoundResult& result = previous->result;
+  const bool compacted = HasSummary(result);
+  std::vector<ChatMessage> earlier = InputOfQuery(result.proof->query);
+  if (compacted) earlier = KeptMessages(std::move(earlier));
   for (ChatMessage& message : earlier) messages.Add(std::move(message));
-  messages.Add(previous->result.message);
+  messages.Add(compacted ? SummaryMessage(result.message.content) : result.message);
 }
 
 void AddReferencedItem(const Param& reference, const RequestContext& context,
@@ -104,8 +116,14 @@ void AddReferencedItem(const Param& reference, const RequestContext& context,
       return messages.Add({"assistant", answer->content});
     }
   }
+  if (const std::optional<RoundId> round = RoundInId(id, "cmp_")) {
+    if (const auto answer = context.find_answer(*round)) {
+      return messages.Add(SummaryMessage(answer->content));
+    }
+  }
   const size_t last = id.rfind('_');
-  if (const std::optional<RoundId> round = RoundInId(id.substr(0, last), "fc_")) {
+  const std::string_view prefix = id.starts_with("ctc_") ? "ctc_" : "fc_";
+  if (const std::optional<RoundId> round = RoundInId(id.substr(0, last), prefix)) {
     const auto answer = context.find_answer(*round);
     size_t index = 0;
     if (answer && ParseNumber(id.substr(last + 1), index) && index < answer->tool_calls.size()) {
@@ -125,8 +143,11 @@ Json StoredResponse(const std::string& id, std::string_view, const RequestContex
                    .param = "id",
                    .code = "response_not_found"}};
   }
-  return WholeResponse({RepeatedParams(stored->result.proof->query), stored->created},
-                       stored->result);
+  const Query& query = stored->result.proof->query;
+  ResponseHead head(RepeatedParams(query), stored->created);
+  for (const Tool& tool : query.offer.tools) head.forms.emplace(tool.name, FormOfStoredTool(tool));
+  head.compacts = HasSummary(stored->result);
+  return WholeResponse(head, stored->result);
 }
 
 }  // namespace decentd

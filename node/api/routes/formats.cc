@@ -36,10 +36,8 @@ HttpReply ModelsReply(const Roster& roster, const Call& call) {
 
 const std::vector<ClientFormat>& ClientFormats() {
   static const std::vector<ClientFormat> formats = {
-      ChatCompletionsFormat(),
-      ResponsesFormat(),
-      MessagesFormat(),
-      JudgementsFormat(),
+      ChatCompletionsFormat(), ResponsesFormat(),  CompactionFormat(),
+      MessagesFormat(),        JudgementsFormat(),
   };
   return formats;
 }

@@ -1,0 +1,93 @@
+#include "node/api/openai/compaction.h"
+
+#include <string_view>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+constexpr std::string_view kSummaryMark = "decentd-summary:";  // clients store it in their items
+constexpr std::string_view kSummaryHead =
+    "[Your own summary of the conversation so far, which replaces your earlier steps:]\n";
+
+Json InputParts(const ChatMessage& message) {
+  Json parts = Json::array();
+  size_t done = 0;
+  const auto add_text_until = [&](size_t end) {
+    if (end == done) return;
+    parts.push_back({{"type", "input_text"}, {"text", message.content.substr(done, end - done)}});
+    done = end;
+  };
+  for (const Image& image : message.images) {
+    add_text_until(image.position);
+    const std::string url =
+        Concat("data:", image.media_type, ";base64,", absl::Base64Escape(image.bytes));
+    parts.push_back({{"type", "input_image"}, {"image_url", url}, {"detail", "auto"}});
+    if (done < message.content.size() && message.content[done] == '\n') ++done;  // joins the parts
+  }
+  add_text_until(message.content.size());
+  return parts;
+}
+
+}  // namespace
+
+bool HasSummary(const RoundResult& result) {
+  return result.proof->query.messages.back().content == kAskForSummary &&
+         result.ending == RoundResult::Ending::kComplete && !IsBlank(result.message.content);
+}
+
+Json CompactionItem(const RoundResult& result) {
+  if (!HasSummary(result)) {
+    ApiError error = ServerError(
+        502, "compaction_failed",
+        Concat("the council has written no complete summary: ",
+               result.ending == RoundResult::Ending::kTokenLimit ? "the token limit was reached"
+                                                                 : "the models declined",
+               "; keep the conversation"));
+    error.round = result.proof->round;
+    error.details = result.extras;
+    throw Refused{std::move(error)};
+  }
+  return {{"type", "compaction"},
+          {"id", Concat("cmp_", result.proof->round.Hex())},
+          {"encrypted_content", Concat(kSummaryMark, result.message.content)}};
+}
+
+ChatMessage SummaryMessage(const std::string& summary) {
+  return {"user", Concat(kSummaryHead, summary)};
+}
+
+ChatMessage ReadCompactionItem(const Param& item) {
+  const std::string& content = item["encrypted_content"].Text();
+  if (!content.starts_with(kSummaryMark)) {
+    item.Unsupported(
+        "only the provider that wrote this summary can read it, so start a new "
+        "conversation");
+  }
+  return SummaryMessage(content.substr(kSummaryMark.size()));
+}
+
+std::vector<ChatMessage> KeptMessages(std::vector<ChatMessage> input) {
+  std::erase_if(input, [](const ChatMessage& message) {
+    return (message.role != "user" && message.role != "system") ||
+           message.content == kAskForSummary || message.content.starts_with(kSummaryHead);
+  });
+  return input;
+}
+
+Json KeptItems(std::vector<ChatMessage> input, const RoundId& round) {
+  Json items = Json::array();
+  for (const ChatMessage& message : KeptMessages(std::move(input))) {
+    items.push_back({{"type", "message"},
+                     {"id", Concat("msg_", round.Hex(), "_", items.size())},
+                     {"status", "completed"},
+                     {"role", message.role == "user" ? "user" : "developer"},
+                     {"content", InputParts(message)}});
+  }
+  return items;
+}
+
+}  // namespace decentd

@@ -1,0 +1,35 @@
+// Compaction in /v1/responses: a round writes a summary, which replaces the answers, calls and
+// results in later requests. The item contains the summary, so it outlives the round. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "node/api/json_request.h"
+#include "node/api/round_result.h"
+
+namespace decentd {
+
+// The last message of the round's question.
+inline constexpr char kAskForSummary[] =
+    "The conversation must become shorter. Your next reply will replace all answers, tool calls "
+    "and results above. Write a summary from which you can continue the work: the task, what is "
+    "done, decisions, important facts with exact names and values, and the next steps. Do not "
+    "call a tool, and do not continue the task. Reply with the summary only.";
+
+// Whether the round was asked for a summary, and has a complete one.
+bool HasSummary(const RoundResult& result);
+
+// Throws Refused unless HasSummary, because the client would lose its conversation.
+Json CompactionItem(const RoundResult& result);
+
+// The summary as a message for models. The second function reads an item "compaction", and throws
+// Refused if another provider has written it.
+ChatMessage SummaryMessage(const std::string& summary);
+ChatMessage ReadCompactionItem(const Param& item);
+
+// The messages of a compaction's input that stay beside the summary, and the same as items.
+std::vector<ChatMessage> KeptMessages(std::vector<ChatMessage> input);
+Json KeptItems(std::vector<ChatMessage> input, const RoundId& round);
+
+}  // namespace decentd
