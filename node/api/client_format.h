@@ -37,7 +37,8 @@ struct ChatRequest : Conversation {
       note;  // at most 8 bytes that the format finds again at the start of the query's nonce
 
   bool with_report = true, with_receipt = false, with_progress = false;
-  std::vector<std::string> ignored;                      // parameters without an effect
+  std::vector<std::string> ignored;  // parameters without an effect
+  // `reply` and the stream's Decided throw Refused if the format cannot use the result.
   std::function<std::string(const RoundResult&)> reply;  // null if the route does not wait
   std::shared_ptr<StreamFormat> stream;                  // if set, it replaces `reply`
 };

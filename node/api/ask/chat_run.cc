@@ -239,7 +239,12 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     Json extras = Json::object();
     if (request_.with_report) extras["decent"] = Report(*proof, other);
     if (request_.with_receipt) extras["receipt"] = ReceiptJson(*proof);
-    Finish(ResultOfRound(proof, std::move(extras)));
+    try {
+      Finish(ResultOfRound(proof, std::move(extras)));
+    } catch (const Refused& refused) {  // the format cannot use this result
+      access_.repeated->Forget(*key_);
+      Finish(refused.error);
+    }
   }
 
   // If the client sends the same request again, it joins the round.
