@@ -12,8 +12,10 @@ Json Account(const std::string& account) { return account.empty() ? Json() : Par
 }  // namespace
 
 std::string RoundJson(const RoundSummary& round, const std::string& account,
-                      const std::vector<StoredEvidence>& evidence, const Roster& roster) {
+                      const std::vector<StoredEvidence>& evidence, const Roster& roster,
+                      const std::vector<std::string>& ignored) {
   Json json = ToJson(round);
+  if (!ignored.empty()) json["ignored"] = ignored;
   json["decent"] = Account(account);
   json["evidence"] = Json::array();
   for (const StoredEvidence& one : evidence) {

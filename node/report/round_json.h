@@ -12,7 +12,8 @@ namespace decentd {
 
 // `evidence`: of this round. `account`: the object "decent" as JSON, empty while there is none.
 std::string RoundJson(const RoundSummary& round, const std::string& account,
-                      const std::vector<StoredEvidence>& evidence, const Roster& roster);
+                      const std::vector<StoredEvidence>& evidence, const Roster& roster,
+                      const std::vector<std::string>& ignored = {});
 enum class Expand : uint8_t {
   kNothing,
   kResult,  // "result": the account without its agents, for lists that are looked at all the time

@@ -84,13 +84,14 @@ std::optional<RoundId> RoundOf(const Call& call) {
 }
 
 // Replies with the round as soon as the node has accepted the question.
-Submitted ReplyWithRound(const ApiAccess& access, const std::shared_ptr<HttpExchange>& exchange) {
-  return [&access, exchange](const RoundId& id, const std::optional<ApiError>& error) {
+Submitted ReplyWithRound(const ApiAccess& access, const std::shared_ptr<HttpExchange>& exchange,
+                         const std::vector<std::string>& ignored = {}) {
+  return [&access, exchange, ignored](const RoundId& id, const std::optional<ApiError>& error) {
     if (error) return exchange->Reply(ErrorReply(*error));
     const absl::StatusOr<RoundSummary> round = access.council.GetRound(id);
     if (!round.ok()) return exchange->Reply(ErrorReply(OfRound(round.status(), id)));
     exchange->Reply({.status = 202,
-                     .body = RoundJson(*round, "", {}, access.roster()),
+                     .body = RoundJson(*round, "", {}, access.roster(), ignored),
                      .headers = {{"Location", absl::StrCat("/v1/rounds/", id.Hex())}}});
   };
 }
@@ -120,7 +121,8 @@ void RoundReplies::Create(const Call& call) const {
   if (const auto* error = std::get_if<ApiError>(&parsed)) {
     return call.exchange->Reply(ErrorReply(*error));
   }
-  const Submitted reply = ReplyWithRound(access_, call.exchange);
+  const Submitted reply =
+      ReplyWithRound(access_, call.exchange, std::get<ChatRequest>(parsed).ignored);
   if (const auto round = access_.repeated->Find(key)) return reply(*round, std::nullopt);
   Ask(access_, roster, call.client, std::get<ChatRequest>(std::move(parsed)), call.exchange,
       [&access = access_, key, reply](const RoundId& round, const std::optional<ApiError>& error) {
