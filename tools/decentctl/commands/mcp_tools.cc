@@ -22,9 +22,19 @@ Json TextSchema(const char* description) {
   return {{"type", "string"}, {"description", description}};
 }
 
+// Without annotations, agents must assume that a tool is destructive. A question starts a round,
+// which costs money and reaches the members' providers.
+Json Annotations(bool asks) {
+  return {{"readOnlyHint", !asks},
+          {"destructiveHint", false},
+          {"idempotentHint", !asks},
+          {"openWorldHint", asks}};
+}
+
 Json ToolJson(const char* name, const char* description, Json properties, Json required) {
   return {{"name", name},
           {"description", description},
+          {"annotations", Annotations(properties.contains("question"))},
           {"inputSchema",
            {{"type", "object"},
             {"properties", std::move(properties)},
