@@ -1,14 +1,21 @@
 // decentctl mcp: a server of the Model Context Protocol over standard input and output
 // (modelcontextprotocol.io, revisions 2024-11-05 to 2026-07-28).
+#include <poll.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <chrono>
+#include <condition_variable>
+#include <cstdlib>
 #include <future>
 #include <istream>
 #include <limits>
 #include <list>
+#include <map>
 #include <memory>
 #include <mutex>
-#include <set>
+#include <ostream>
 #include <string>
 #include <utility>
 
@@ -24,11 +31,13 @@ namespace {
 
 constexpr char kStatelessProtocol[] = "2026-07-28";  // each request names it, without `initialize`
 constexpr char kNewestProtocol[] = "2025-06-18";
-constexpr const char* kOlderProtocols[] = {"2024-11-05", "2025-03-26"};
+constexpr char kBatchProtocol[] = "2025-03-26";  // the only one with batches
+constexpr const char* kOlderProtocols[] = {"2024-11-05", kBatchProtocol};
 constexpr int kMethodNotFound = -32601, kInvalidParams = -32602, kParseError = -32700;
 constexpr int kInvalidRequest = -32600, kInternalError = -32603, kUnsupportedProtocol = -32022;
 constexpr size_t kMaxMcpLineBytes = 4 << 20;
-constexpr size_t kMaxMcpCalls = 256;  // concurrent
+constexpr size_t kMaxMcpCalls = 256;  // concurrent, and messages of one batch
+constexpr int kPipedWithinMs = 200;
 constexpr std::chrono::seconds kProgressEvery{5};
 
 // Null if `object` has no such member, or is no object.
@@ -42,6 +51,30 @@ Json ProtocolOf(const Json& params) {
 
 Json ServerInfo() { return {{"name", "decentctl"}, {"version", DECENTD_VERSION}}; }
 
+Json ResultMessage(const Json& id, const Json& params, Json result) {
+  if (!ProtocolOf(params).is_null()) {
+    result["resultType"] = "complete";
+    result["_meta"]["io.modelcontextprotocol/serverInfo"] = ServerInfo();
+  }
+  return {{"jsonrpc", "2.0"}, {"id", id}, {"result", std::move(result)}};
+}
+
+Json ErrorMessage(const Json& id, int code, const std::string& message,
+                  const Json& data = nullptr) {
+  Json error = {{"code", code}, {"message", message}};
+  if (!data.is_null()) error["data"] = data;
+  return {{"jsonrpc", "2.0"}, {"id", id}, {"error", std::move(error)}};
+}
+
+// Whether the client has written all its input, or does so immediately, as a script does. An agent
+// keeps the input open until it shuts the server down.
+bool InputIsPiped() {
+  struct stat file = {};
+  if (fstat(STDIN_FILENO, &file) == 0 && S_ISREG(file.st_mode)) return true;
+  pollfd input{STDIN_FILENO, POLLRDHUP, 0};
+  return poll(&input, 1, kPipedWithinMs) > 0;
+}
+
 class McpServer {
  public:
   McpServer(Context& context, const OnlineOptions& online) : context_(context), online_(online) {}
@@ -50,126 +83,197 @@ class McpServer {
     std::istream& in = context_.in;
     std::string buffer(kMaxMcpLineBytes + 1, '\0');
     while (in.getline(buffer.data(), std::ssize(buffer)).gcount() > 0) {
+      std::unique_lock lock(mutex_);
       if (!in.fail()) {
-        Read(std::string_view(buffer).substr(0, in.gcount() - (in.eof() ? 0 : 1)));
+        ReadLine(std::string_view(buffer).substr(0, in.gcount() - (in.eof() ? 0 : 1)));
         continue;
       }
-      Fail(nullptr, kParseError, absl::StrCat("a line exceeds ", kMaxMcpLineBytes, " bytes"));
+      Write(ErrorMessage(nullptr, kParseError,
+                         absl::StrCat("a line exceeds ", kMaxMcpLineBytes, " bytes")));
+      lock.unlock();
       in.clear();
       in.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
     }
+    ShutDown();
   }
 
  private:
-  void Read(std::string_view line) {
+  // The replies to one line of the input. They are written together when the last one is known.
+  struct Replies {
+    bool is_batch = false;
+    size_t missing = 1;  // the line itself while it is read, and its running calls
+    Json messages = Json::array();
+  };
+  struct AwaitedCall {
+    Json id;
+    std::shared_ptr<Replies> replies;
+  };
+
+  void ReadLine(std::string_view line) {
     if (line.find_first_not_of(" \t\r") == std::string::npos) return;
-    Json message;
-    const absl::Status status = ReadJson(line, message);
-    const Json method = FieldOf(message, "method"), params = FieldOf(message, "params");
-    if (!message.is_object()) {
-      Fail(nullptr, kParseError,
-           absl::StrCat("expected one JSON object in each line", status.ok() ? "" : ": ",
-                        status.message()));
-    } else if (method == "notifications/cancelled") {
-      std::lock_guard lock(mutex_);
-      awaited_.erase(Dump(FieldOf(params, "requestId")));  // the round itself continues
-    } else if (message.contains("id") && message.contains("method")) {  // no notification
-      Answer(message["id"], method, params);
+    Json json;
+    const absl::Status status = ReadJson(line, json);
+    const auto replies = std::make_shared<Replies>();
+    if (json.is_object()) {
+      Read(json, replies);
+    } else if (!json.is_array() || !has_batches_) {
+      Write(ErrorMessage(
+          nullptr, kParseError,
+          absl::StrCat("expected one JSON object in each line, or under revision ", kBatchProtocol,
+                       " a list of them", status.ok() ? "" : ": ", status.message())));
+    } else if (json.empty() || json.size() > kMaxMcpCalls) {
+      Write(ErrorMessage(nullptr, kInvalidRequest,
+                         absl::StrCat("a batch must have 1 to ", kMaxMcpCalls, " messages")));
+    } else {
+      replies->is_batch = true;
+      for (const Json& message : json) Read(message, replies);
     }
+    Release(*replies);
   }
 
-  void Answer(const Json& id, const Json& method, const Json& params) {
+  void Read(const Json& message, const std::shared_ptr<Replies>& replies) {
+    const Json id = FieldOf(message, "id"), method = FieldOf(message, "method");
+    const Json params = FieldOf(message, "params");
+    if (method == "notifications/cancelled") {
+      return EndCall(Dump(FieldOf(params, "requestId")), nullptr);  // the round itself continues
+    }
+    if (message.contains("result") || message.contains("error")) return;  // a reply
+    if (!method.is_null() && !message.contains("id")) return;             // a notification
+    Json reply = method.is_null()
+                     ? ErrorMessage(id, kInvalidRequest, "expected an object with a method")
+                     : Answer(id, method, params, replies);
+    if (!reply.is_null()) replies->messages.push_back(std::move(reply));
+  }
+
+  // Null if the reply follows later.
+  Json Answer(const Json& id, const Json& method, const Json& params,
+              const std::shared_ptr<Replies>& replies) {
     const Json capabilities = {{"tools", Json::object()}};
     const Json supported = Json::array({kStatelessProtocol});
     const Json protocol = ProtocolOf(params);
     if (!protocol.is_null() && protocol != kStatelessProtocol) {
-      Fail(id, kUnsupportedProtocol, "unsupported protocol version",
-           {{"supported", supported}, {"requested", protocol}});
-    } else if (method == "initialize") {
+      return ErrorMessage(id, kUnsupportedProtocol, "unsupported protocol version",
+                          {{"supported", supported}, {"requested", protocol}});
+    }
+    if (method == "initialize") {
+      if (replies->is_batch) return ErrorMessage(id, kInvalidRequest, "send initialize alone");
       const Json version = FieldOf(params, "protocolVersion");
       const bool known =
           std::ranges::any_of(kOlderProtocols, [&](const char* one) { return version == one; });
-      Reply(id, params,
-            {{"protocolVersion", known ? version : Json(kNewestProtocol)},
-             {"capabilities", capabilities},
-             {"serverInfo", ServerInfo()}});
-    } else if (method == "server/discover") {
-      Reply(id, params,
-            {{"supportedVersions", supported},
-             {"capabilities", capabilities},
-             {"ttlMs", 0},
-             {"cacheScope", "public"}});
-    } else if (method == "ping") {
-      Reply(id, params, Json::object());
-    } else if (method == "tools/list") {
-      Reply(id, params, {{"tools", McpTools()}, {"ttlMs", 0}, {"cacheScope", "public"}});
-    } else if (method == "tools/call") {
-      StartCall(id, params);
-    } else {
-      Fail(id, kMethodNotFound, absl::StrCat("unknown method ", Dump(method)));
+      has_batches_ = version == kBatchProtocol;
+      return ResultMessage(id, params,
+                           {{"protocolVersion", known ? version : Json(kNewestProtocol)},
+                            {"capabilities", capabilities},
+                            {"serverInfo", ServerInfo()}});
     }
+    if (method == "server/discover") {
+      return ResultMessage(id, params,
+                           {{"supportedVersions", supported},
+                            {"capabilities", capabilities},
+                            {"ttlMs", 0},
+                            {"cacheScope", "public"}});
+    }
+    if (method == "ping") return ResultMessage(id, params, Json::object());
+    if (method == "tools/list") {
+      return ResultMessage(id, params,
+                           {{"tools", McpTools()}, {"ttlMs", 0}, {"cacheScope", "public"}});
+    }
+    if (method == "tools/call") return StartCall(id, params, replies);
+    return ErrorMessage(id, kMethodNotFound, absl::StrCat("unknown method ", Dump(method)));
   }
 
-  // Other requests are answered while the council works.
-  void StartCall(const Json& id, const Json& params) {
+  // Other requests are answered while the council works. Returns null, or an error.
+  Json StartCall(const Json& id, const Json& params, const std::shared_ptr<Replies>& replies) {
     const Json tools = McpTools(), name = FieldOf(params, "name");
     const auto tool =
         std::find_if(tools.begin(), tools.end(), [&](const Json& t) { return t["name"] == name; });
-    if (tool == tools.end()) return Fail(id, kInvalidParams, "unknown tool " + Dump(name));
+    if (tool == tools.end()) return ErrorMessage(id, kInvalidParams, "unknown tool " + Dump(name));
     std::erase_if(calls_, [](const std::future<void>& call) {
       return call.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
     });
-    std::lock_guard lock(mutex_);
     if (calls_.size() >= kMaxMcpCalls) {
-      return Fail(id, kInternalError, absl::StrCat("more than ", kMaxMcpCalls, " concurrent calls"));
+      return ErrorMessage(id, kInternalError,
+                          absl::StrCat("more than ", kMaxMcpCalls, " concurrent calls"));
     }
-    if (!awaited_.insert(Dump(id)).second) return Fail(id, kInvalidRequest, "this id is in use");
+    if (!awaited_.emplace(Dump(id), AwaitedCall{id, replies}).second) {
+      return ErrorMessage(id, kInvalidRequest, "this id is in use");
+    }
+    ++replies->missing;
+    ++starting_;
+    ++running_;
     calls_.push_back(std::async(std::launch::async, &McpServer::Call, this, id, params, *tool));
+    return nullptr;
   }
 
+  // On a thread of its own.
   void Call(const Json& id, const Json& params, const Json& tool) {
+    const bool piped = InputIsPiped();
+    std::unique_lock lock(mutex_);
+    piped_ |= piped;
+    --starting_;
+    changed_.notify_all();
     std::future<Json> result =
         std::async(std::launch::async, CallMcpTool, online_, tool, FieldOf(params, "arguments"));
     const Json token = FieldOf(FieldOf(params, "_meta"), "progressToken");
-    int progress = 0;
-    do {
-      std::lock_guard lock(mutex_);
-      if (token.is_null() || !awaited_.contains(Dump(id))) continue;
-      Write({{"jsonrpc", "2.0"},
-             {"method", "notifications/progress"},
-             {"params", {{"progressToken", token}, {"progress", progress++}}}});
-    } while (result.wait_for(kProgressEvery) != std::future_status::ready);
-    std::lock_guard lock(mutex_);
-    if (awaited_.erase(Dump(id)) == 0) return;
+    bool ready = false;
+    for (int progress = 0; !ready; ++progress) {
+      if (!token.is_null() && awaited_.contains(Dump(id))) {
+        Write({{"jsonrpc", "2.0"},
+               {"method", "notifications/progress"},
+               {"params", {{"progressToken", token}, {"progress", progress}}}});
+      }
+      lock.unlock();
+      ready = result.wait_for(kProgressEvery) == std::future_status::ready;
+      lock.lock();
+    }
+    --running_;
     try {
-      Reply(id, params, result.get());
+      EndCall(Dump(id), ResultMessage(id, params, result.get()));
     } catch (const std::exception& error) {  // a bug
-      Fail(id, kInternalError, error.what());
+      EndCall(Dump(id), ErrorMessage(id, kInternalError, error.what()));
     }
   }
 
-  void Reply(const Json& id, const Json& params, Json result) {
-    if (!ProtocolOf(params).is_null()) {
-      result["resultType"] = "complete";
-      result["_meta"]["io.modelcontextprotocol/serverInfo"] = ServerInfo();
+  // `reply`: null for a cancelled call.
+  void EndCall(const std::string& key, Json reply) {
+    const auto call = awaited_.extract(key);
+    if (call.empty()) return;
+    Replies& replies = *call.mapped().replies;
+    if (!reply.is_null()) replies.messages.push_back(std::move(reply));
+    Release(replies);
+    changed_.notify_all();
+  }
+
+  void Release(Replies& replies) {
+    if (--replies.missing != 0 || replies.messages.empty()) return;
+    Write(replies.is_batch ? replies.messages : replies.messages.front());
+  }
+
+  // The end of the input is the protocol's request to exit. Only a script still reads the replies.
+  void ShutDown() {
+    std::unique_lock lock(mutex_);
+    changed_.wait(lock, [&] { return starting_ == 0 && (!piped_ || awaited_.empty()); });
+    while (!awaited_.empty()) {
+      const Json id = awaited_.begin()->second.id;
+      EndCall(Dump(id), ErrorMessage(id, kInternalError,
+                                     "the input was closed during the call; its round continues, "
+                                     "see 'decentctl rounds ls'"));
     }
-    Write({{"jsonrpc", "2.0"}, {"id", id}, {"result", std::move(result)}});
+    // A thread that waits for a round cannot be interrupted.
+    const ExitCode code = context_.out ? ExitCode::kOk : ExitCode::kError;
+    if (running_ != 0) std::_Exit(static_cast<int>(code));
   }
-  void Fail(const Json& id, int code, const std::string& message, const Json& data = nullptr) {
-    Json error = {{"code", code}, {"message", message}};
-    if (!data.is_null()) error["data"] = data;
-    Write({{"jsonrpc", "2.0"}, {"id", id}, {"error", std::move(error)}});
-  }
-  void Write(const Json& message) {
-    std::lock_guard lock(mutex_);
-    context_.out << message.dump(-1, ' ', false, Json::error_handler_t::replace) << std::endl;
-  }
+
+  void Write(const Json& message) { context_.out << Dump(message) << std::endl; }
 
   Context& context_;
   const OnlineOptions online_;
-  std::recursive_mutex mutex_;          // guards context_.out and awaited_
-  std::set<std::string> awaited_;       // ids of calls that are neither answered nor cancelled
-  std::list<std::future<void>> calls_;  // the last member: its destructor waits for the calls
+  std::mutex mutex_;  // guards context_.out and the members below
+  std::condition_variable changed_;
+  std::map<std::string, AwaitedCall> awaited_;  // neither answered nor cancelled, by their ids
+  size_t running_ = 0, starting_ = 0;           // calls; the latter still test the input
+  bool has_batches_ = false, piped_ = false;
+  std::list<std::future<void>> calls_;  // the last member: its destructor waits for the threads
 };
 
 }  // namespace
