@@ -11,6 +11,7 @@
 
 #include "node/api/anthropic/messages_reply.h"
 #include "node/api/openai/openai_formats.h"
+#include "node/api/openai/tool_forms.h"
 #include "node/codec/peer_codec.h"
 #include "node/codec/verifier.h"
 #include "node/council/signed_query.h"
@@ -76,7 +77,11 @@ class Formats : public ::testing::TestWithParam<std::string> {
   }
 
   const testing::TestCluster old_{4};
-  const Roster new_{1, old_.roster().nodes(), NewRosterParameters()};
+  const Roster new_{1, old_.roster().nodes(), [] {
+                      auto parameters = NewRosterParameters();
+                      parameters.version = kNewestRosterVersion;
+                      return parameters;
+                    }()};
 };
 
 TEST_P(Formats, ReadTheSameConversation) {
@@ -162,6 +167,58 @@ TEST_P(Formats, ErrorsOfLengthHaveTheWordsThatAgentsLookFor) {
   EXPECT_THAT(VendorOf(request).error({.code = "context_length_exceeded"}).dump(), has_words);
 }
 
+TEST_P(Formats, AStrictToolNeedsItsRoster) {
+  Json body = kBodies[GetParam()];
+  Json& tool = body["tools"][0];
+  (tool.contains("function") ? tool["function"] : tool)["strict"] = true;
+  EXPECT_TRUE(std::get<ChatRequest>(Read(new_, body)).offer.tools[0].strict);
+  const auto old = std::get<ChatRequest>(Read(old_.roster(), body));
+  EXPECT_FALSE(old.offer.tools[0].strict);
+  EXPECT_THAT(old.ignored, ::testing::Contains(HasSubstr("strict")));
+}
+
+TEST_F(Formats, AnAnswerKeepsAKnownPhase) {
+  const auto request = std::get<ChatRequest>(ReadRequest(ResponsesFormat().read, R"({
+    "model": "decent", "input": [{"role": "user", "content": "Hi"},
+      {"role": "assistant", "content": "Wait.", "phase": "commentary"},
+      {"role": "assistant", "content": "4", "phase": "partial_answer"},
+      {"role": "assistant", "content": "42", "phase": "final_answer"},
+      {"role": "user", "content": "Why?", "phase": "commentary"}]})",
+                                                         {new_}));
+  std::vector<std::string> phases;
+  for (const ChatMessage& message : request.messages) phases.push_back(message.phase);
+  EXPECT_THAT(phases, ::testing::ElementsAre("", "commentary", "", "final_answer", ""));
+  EXPECT_THAT(request.ignored, ::testing::ElementsAre("input[].phase"));
+}
+
+TEST_F(Formats, AnySequenceOfItemsIsRejectedOrAValidQuery) {
+  const Json items = Json::parse(R"([{"role": "user", "content": "Hi"},
+    {"role": "assistant", "content": "Wait.", "phase": "commentary"},
+    {"type": "agent_message", "content": [{"type": "encrypted_content"}]},
+    {"type": "additional_tools", "tools": [{"type": "custom", "name": "a"}, {"type": "shell"}]},
+    {"type": "tool_search_call", "call_id": "s"}, {"type": "shell_call", "call_id": "s"},
+    {"type": "tool_search_output", "call_id": "s", "tools": [{"name": "a", "strict": true}]},
+    {"type": "shell_call_output", "call_id": "s", "output": [1]},
+    {"type": "custom_tool_call", "name": "a", "input": ""},
+    {"type": "function_call_output", "name": "a b"}, {"type": "compaction_trigger"},
+    {"type": "compaction", "encrypted_content": "decentd-summary:"},
+    {"type": "configuration_update", "reasoning": {"effort": "max"}}])");
+  std::mt19937 random(35);
+  int accepted = 0;
+  for (int i = 0; i < 400; ++i) {
+    Json body = {{"model", "decent"}, {"input", Json::array()}};
+    while (random() % 5 != 0) body["input"].push_back(items[random() % items.size()]);
+    const Roster& roster = i % 2 == 0 ? new_ : old_.roster();
+    const ClientFormat format = i % 3 == 0 ? CompactionFormat() : ResponsesFormat();
+    const auto read = ReadRequest(format.read, body.dump(), {roster});
+    if (const auto* request = std::get_if<ChatRequest>(&read)) {
+      ASSERT_EQ(Accepted(roster, *request), absl::OkStatus()) << body;
+      ++accepted;
+    }
+  }
+  EXPECT_GT(accepted, 100);
+}
+
 TEST_F(Formats, OddRequestsOfTheEarlierReleaseAreAccepted) {
   Json bodies = Json::parse(R"([
     {"input": [{"role": "user", "content": "Hi"}, {"type": "function_call", "name": "f"},
@@ -187,6 +244,15 @@ TEST_F(Formats, OddRequestsOfTheEarlierReleaseAreAccepted) {
 INSTANTIATE_TEST_SUITE_P(All, Formats,
                          ::testing::Values("/v1/chat/completions", "/v1/responses",
                                            "/v1/messages"));
+
+TEST(CustomTools, TheInputIsTheOneTextAmongTheArguments) {
+  EXPECT_EQ(InputOfArguments(ArgumentsOfInput("a\n\"")), "a\n\"");
+  EXPECT_EQ(InputOfArguments(R"({"patch":"a"})"), "a");
+  EXPECT_EQ(InputOfArguments(R"({"why":"b","input":"a"})"), "a");
+  for (const char* other : {"{}", R"({"input":1})", R"({"a":"a","b":"b"})", R"(["a"])", "a"}) {
+    EXPECT_EQ(InputOfArguments(other), other);
+  }
+}
 
 TEST(MessagesReply, ArgumentsKeepTheirDigitsAndCannotAddACall) {
   RoundResult result{std::make_shared<CheckedBundle>(ProvenRound(testing::TestCluster(4)))};
