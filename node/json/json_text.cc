@@ -7,6 +7,7 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
 #include "nlohmann/json.hpp"
 #include "node/json/reader.h"
 #include "node/json/loose_json.h"
@@ -122,6 +123,19 @@ std::string WithArgumentsAsText(std::string_view json, std::string_view name) {
     left = re2::StringPiece(json.data(), json.size());
   }
   return result.append(json);
+}
+
+std::string WithFiniteNumbers(std::string json) {
+  if (!ContainsAny(json, {"NaN", "Infinity"})) return json;
+  std::string finite;
+  for (std::string_view left = json; !left.empty();) {
+    const size_t quote = std::min(left.find('"'), left.size()), end = AfterString(left, quote);
+    finite += absl::StrReplaceAll({left.data(), quote},
+                                  {{"NaN", "null"}, {"-Infinity", "null"}, {"Infinity", "null"}});
+    finite += left.substr(quote, end - quote);
+    left.remove_prefix(end);
+  }
+  return finite;
 }
 
 std::string PlainJson(std::string_view json) {

@@ -33,6 +33,9 @@ std::string Unescaped(std::string_view text);
 // value of a member of this name with its text, as in OpenAI's API.
 std::string WithArgumentsAsText(std::string_view json, std::string_view name = "arguments");
 
+// Python writes NaN, Infinity and -Infinity, which JSON lacks. Replaces them by null.
+std::string WithFiniteNumbers(std::string json);
+
 // The same JSON without white space between its values, and without escapes that hide characters.
 // REQUIRES: valid JSON.
 std::string PlainJson(std::string_view json);

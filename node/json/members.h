@@ -48,14 +48,14 @@ const Json& ItemsAt(const Json& json, JsonPath path) {
   return at.is_array() ? at : kNoItems;
 }
 
-// A whole number below 10^15, also in the spellings 120.0 and "120".
+// A count below 10^15, also in the spelling "120". Estimates such as 37.25 are rounded up.
 template <class Json>
 std::optional<uint64_t> CountAt(const Json& json, JsonPath path) {
   const Json& at = ValueAt(json, path);
   double count = at.is_number() ? at.template get<double>() : -1;
   if (at.is_string() && !ParseNumber(TextAt(at, {}), count)) return std::nullopt;
-  if (!(count >= 0 && count < 1e15) || count != std::floor(count)) return std::nullopt;
-  return static_cast<uint64_t>(count);
+  if (!(count >= 0 && count < 1e15)) return std::nullopt;
+  return static_cast<uint64_t>(std::ceil(count));
 }
 
 }  // namespace decentd

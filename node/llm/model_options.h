@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -56,6 +57,7 @@ enum class Quirk : uint8_t {
   kNoFormWithTools,
   // Sampling
   kNoEffort,
+  kNoThoughtsWithTools,   // tools need the effort "none"
   kNoSamplingWithEffort,  // no temperature and top_p while the model thinks
   kNoGreedyTopP,          // no top_p at temperature 0
   kNeedsTokenLimit,
@@ -78,11 +80,13 @@ struct Requirements {
   std::optional<uint64_t> max_tokens{};
   uint64_t thinking_tokens = 0;  // added to each token limit that does not exceed it
   uint64_t context_tokens = 0;   // the minimum, with kSetsContext
+  std::set<std::pair<std::string, bool>> omitted_efforts{};  // true: in requests with tools
 
   bool Has(Quirk quirk) const { return quirks.contains(quirk); }
   void Add(const Requirements& more) {
     quirks.insert(more.quirks.begin(), more.quirks.end());
     fields.insert(more.fields.begin(), more.fields.end());
+    omitted_efforts.insert(more.omitted_efforts.begin(), more.omitted_efforts.end());
     if (!more.efforts.empty()) efforts = more.efforts;
     if (more.max_tokens && (!max_tokens || more.max_tokens < max_tokens)) {
       max_tokens = more.max_tokens;

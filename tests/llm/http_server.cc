@@ -107,7 +107,7 @@ void HttpServer::Serve(int socket) {
       std::lock_guard lock(mutex_);
       ++hang_ups_;
       changed_.notify_all();
-    } else {
+    } else if (response.status != 0) {
       const std::string bytes =
           "HTTP/1.1 " + std::to_string(response.status) +
           " X\r\nConnection: close\r\nContent-Length: " + std::to_string(response.body.size()) +

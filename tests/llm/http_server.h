@@ -19,7 +19,7 @@ class HttpServer {
     std::string body;
   };
   struct Response {
-    int status = 200;
+    int status = 200;  // 0: closes the connection without a reply
     std::string body;
     std::string headers;  // more of them, each ended by \r\n
     bool hang = false;    // never replies

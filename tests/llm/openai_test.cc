@@ -85,6 +85,18 @@ TEST_F(OpenAiTest, ALikelihoodIsAskedForInAllWaysThatServersKnow) {
   EXPECT_EQ(std::get<CallFailure>(Complete(call)).kind, FailureKind::kNoLikelihood);
 }
 
+TEST_F(OpenAiTest, AnImpossibleTokenHasTheLowestLikelihood) {
+  Serve([](const auto& request, int) {
+    const char* reply = R"({"choices":[{"logprobs":{"content":[
+        {"bytes":[52],"logprob":-Infinity},{"logprob":-0.5}]}}]})";
+    const bool tokenizes = request.head.starts_with("POST /tokenize ");
+    return Response{200, tokenizes ? R"({"tokens":[7]})" : reply, "", false};
+  });
+  ModelCall call = CallFor("2+3?");
+  call.likelihood_of = "4";
+  EXPECT_EQ(std::get<Completion>(Complete(call)).log_probabilities, std::vector({-100.0, -0.5}));
+}
+
 TEST_F(OpenAiTest, OperatorsLimitBoundsTheClients) {
   options_.max_tokens = 100;
   options_.temperature = 0.7;
@@ -265,15 +277,17 @@ TEST(ReplyBodyTest, DeepJsonExceedsALimitInEachForm) {
   }
 }
 
-TEST_F(OpenAiTest, WholeCountsOfTokensAreReadInEachSpelling) {
+TEST_F(OpenAiTest, CountsOfTokensAreReadInEachSpelling) {
   const auto read = [&](const std::string& count) {
     const std::string body =
         R"({"choices":[{"message":{"content":"x"}}],"usage":{"prompt_tokens":)" + count + "}}";
     Serve([body](const auto&, int) { return Response{200, body, "", false}; });
     return std::get<Completion>(Complete()).usage.prompt_tokens;
   };
-  for (const char* count : {"120.0", "1.2e2", "\"120\""}) EXPECT_EQ(read(count), 120u) << count;
-  for (const char* count : {"120.5", "-1", "1e30", "\"many\"", "true", "[1]"}) {
+  for (const char* count : {"120.0", "1.2e2", "\"120\"", "119.25"}) {
+    EXPECT_EQ(read(count), 120u) << count;
+  }
+  for (const char* count : {"NaN", "-1", "1e30", "\"many\"", "true", "[1]"}) {
     EXPECT_EQ(read(count), std::nullopt) << count;
   }
 }

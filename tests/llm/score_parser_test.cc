@@ -16,6 +16,14 @@ ScoreForm Form(const std::vector<std::string>& shown = {}) {
   return form;
 }
 
+TEST(ScoreParser, ARemarkCannotHideAnotherScaleOrScore) {
+  for (const std::string score : {"7 (out of 10)", "7 (of ten)", "7 (percent)", "7/10 (fine)",
+                                  "7 (or 12)", "7-8", "7, 8", "1,000", "7 (scale 0-10)"}) {
+    const std::string reply = R"({"KQZT":[")" + score + R"(",3],"BRLW":[20,0]})";
+    EXPECT_NE(ReadScores(reply, Form()).problem, ScoreProblem::kNone) << score;
+  }
+}
+
 TEST(ScoreParser, ReadsEveryFormThatModelsWrite) {
   for (
       const char* reply : {
@@ -25,6 +33,8 @@ TEST(ScoreParser, ReadsEveryFormThatModelsWrite) {
           R"({"answers":[{"label":"kqzt","first_thing":17,"second":3},
                {"label":"brlw","first_thing":20,"second":0}]})",
           R"([["KQZT",17,3],["BRLW",20,0]])",
+          R"x({"KQZT":["17 (one slip)","3/20 - 2 steps are wrong"],"BRLW":["20: right",0]})x",
+          R"x({"KQZT":["17,0","3 points"],"BRLW":["20 (out of 20)","0,00 (wrong)"]})x",
           R"([{"answer":"KQZT","criterion":"first_thing","score":17},
                {"answer":"KQZT","criterion":"second","score":3},
                {"answer":"BRLW","criterion":"first_thing","score":20},

@@ -46,7 +46,9 @@ TEST(ServerError, AnOrdinaryWordRejectsNoParameter) {
 TEST(ServerError, EachRowOfTheTableIsReachedByItsExample) {
   for (const RejectionRow& row : RejectionTable()) {
     const SentRequest sent{
-        {{"max_tokens", 1'000}, {"stop", "x"}, {"parallel_tool_calls", false}}, {row.with}, 1'000};
+        {{"max_tokens", 1'000}, {"stop", "x"}, {"parallel_tool_calls", false}, {"reasoning", 1}},
+        {row.with},
+        1'000};
     const Diagnosis found = Diagnose(row.example, sent);
     EXPECT_EQ(found.row, &row) << row.example.words << " / " << found.row->example.words;
     EXPECT_EQ(found.remedy.steps.empty(), row.kind != ProblemKind::kRejected) << row.example.words;
@@ -61,6 +63,16 @@ TEST(ServerError, NoWordsOverruleACode) {
     EXPECT_EQ(kind(529, "overloaded_error"), ProblemKind::kRateLimited) << row.example.words;
     EXPECT_EQ(kind(400, "content_filter"), ProblemKind::kContentFilter) << row.example.words;
     EXPECT_EQ(kind(400, "context_length_exceeded"), ProblemKind::kPromptTooLong);
+  }
+}
+
+TEST(ServerError, NoWordsOverruleAParameter) {
+  const SentRequest sent{{{"temperature", 0.5}, {"max_tokens", 1'000}, {"stop", "x"}},
+                         {Trait::kTools, Trait::kForm, Trait::kImages}};
+  const std::vector<Requirements> omitted = {{.fields = {{"temperature", ""}}}};
+  for (const RejectionRow& row : RejectionTable()) {
+    const Remedy remedy = Diagnose({400, row.example.words, {}, "temperature"}, sent).remedy;
+    EXPECT_TRUE(remedy.lasting && remedy.steps == omitted) << row.example.words;
   }
 }
 

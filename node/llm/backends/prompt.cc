@@ -101,9 +101,11 @@ std::string AcceptedEffort(const std::string& wanted, const Requirements& needs)
   return needs.efforts.back();
 }
 
-void FitSampling(const Requirements& needs, Sampling& sampling) {
-  const std::string& effort = sampling.reasoning_effort =
-      AcceptedEffort(sampling.reasoning_effort, needs);
+void FitSampling(const Requirements& needs, bool sends_tools, Sampling& sampling) {
+  std::string& effort = sampling.reasoning_effort;
+  effort = sends_tools && needs.Has(Quirk::kNoThoughtsWithTools) ? "none"
+                                                                 : AcceptedEffort(effort, needs);
+  if (needs.omitted_efforts.contains({effort, sends_tools})) effort.clear();
   if (needs.Has(Quirk::kNoSamplingWithEffort) && !effort.empty() && effort != "none") {
     sampling.temperature = sampling.top_p = std::nullopt;
   }
@@ -134,11 +136,11 @@ Prompt MakePrompt(const ModelCall& call, Sampling sampling, Requirements needs) 
   Prompt prompt;
   prompt.sampling = std::move(sampling);
   prompt.needs = std::move(needs);
-  FitSampling(prompt.needs, prompt.sampling);
   const ToolOffer& offer = call.conversation->offer;
   std::string instructions = FitForm(!offer.tools.empty(), prompt);
   if (call.judge) instructions.clear();  // its prompt shows the form
   const std::string tools = FitTools(offer, prompt);
+  FitSampling(prompt.needs, !prompt.tools.empty(), prompt.sampling);
   Append(instructions, instructions.empty() || tools.empty() ? "" : "\n\n", tools);
   prompt.turns = MakeTurns(call, instructions, prompt.needs);
   return prompt;

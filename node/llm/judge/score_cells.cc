@@ -7,6 +7,7 @@
 #include "node/core/limits.h"
 #include "node/llm/judge/judge_labels.h"
 #include "node/text/text.h"
+#include "re2/re2.h"
 
 namespace decentd::llm {
 namespace {
@@ -22,16 +23,31 @@ std::string FoldedName(std::string_view name) {
 }
 
 std::optional<ScoreNumber> ReadScoreNumber(std::string_view text) {
-  text = Trim(text);
+  static const re2::RE2 decimal_comma(R"(^(\d\d?),(\d\d?)\b)");
+  static const re2::RE2 same_scale(R"(\(?((/|of|outof)20)?(points?|pts)?\)?\.?)");
+  std::string spelled(Trim(text));
+  re2::RE2::Replace(&spelled, decimal_comma, R"(\1.\2)");
+  text = spelled;
   ScoreNumber number;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number.value);
   if (error != std::errc() || !std::isfinite(number.value)) return std::nullopt;
   const std::string unit = Squeezed(text.substr(static_cast<size_t>(end - text.data())));
-  if (unit.empty() || unit == "/20" || unit == "of20" || unit == "outof20") return number;
+  if (re2::RE2::FullMatch(unit, same_scale)) return number;
   number.other_scale =
       unit == "%" || unit.starts_with('/') || unit.starts_with("of") || unit.starts_with("outof");
   if (!number.other_scale) return std::nullopt;
   return number;
+}
+
+std::optional<ScoreNumber> ReadScoreWithRemark(std::string_view text) {
+  static const re2::RE2 parts(R"((?s)(.+?)(?:\(|[-\x{2013}\x{2014}:;,]\s+)((?:\d+\s+)?\pL.*))");
+  static const re2::RE2 scale(R"((?i)%|percent|scale|out of|(/|\bof|\bor|\bmax\w*)\s*(\d|ten\b))");
+  std::string score, remark;
+  if (re2::RE2::FullMatch({text.data(), text.size()}, parts, &score, &remark) &&
+      !re2::RE2::PartialMatch(remark, scale)) {
+    return ReadScoreNumber(score);
+  }
+  return ReadScoreNumber(text);
 }
 
 void ScoreCells::Set(size_t answer, size_t criterion, const ScoreNumber& number) {

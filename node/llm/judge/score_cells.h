@@ -19,8 +19,11 @@ struct ScoreNumber {
 // A criterion's or member's name without its spaces, hyphens, underscores and capitals.
 std::string FoldedName(std::string_view name);
 
-// Reads "17", "17.0", "17/20" and "17 of 20".
+// Reads "17", "17.0", "17,0", "17 points", "17/20" and "17 of 20".
 std::optional<ScoreNumber> ReadScoreNumber(std::string_view text);
+
+// Also reads "17 (one slip)" and "17 - one slip", unless the remark can name another scale.
+std::optional<ScoreNumber> ReadScoreWithRemark(std::string_view text);
 
 class ScoreCells {
  public:

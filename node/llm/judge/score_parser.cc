@@ -252,7 +252,8 @@ class JsonScores {
 
   void Take(std::string_view text, Place place, const char* end) {
     if (criteria_.size() == 1) place.criterion = 0;
-    const std::optional<ScoreNumber> number = ReadScoreNumber(text);
+    const std::optional<ScoreNumber> number =
+        place.criterion ? ReadScoreWithRemark(text) : ReadScoreNumber(text);
     if (!number || !place.answer || IsQuoted(text, end)) return;
     if (place.criterion) {
       cells_->Set(*place.answer, *place.criterion, *number);

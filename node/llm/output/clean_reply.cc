@@ -129,11 +129,11 @@ Ending ReadEnding(const std::string& reason, Ending unknown) {
   } kEndings[] = {
       {"^(|stop(_sequence|_token)?|end(_turn|_of_text)?|eos(_token)?|completed?|finish(ed)?|done)$",
        Ending::kWhole},
-      {"length|max_|token_limit|context_window|error_limit", Ending::kCut},
+      {"malformed|unexpected_tool|too_many_tool|schema_enforcement", Ending::kInvalid},
+      {"length|max_|token_limit|context_window|error_limit|continuation", Ending::kCut},
       {"filter|safety|refus|recitation|blocklist|prohibited|spii|sensitive|toxic|guardrail|"
-       "language|censor",
+       "language|censor|escalation|armor|jailbreak|^pup_",
        Ending::kFiltered},
-      {"^malformed", Ending::kBroken},
       {"tool|function_call", Ending::kToolCall}};
   for (const auto& row : kEndings) {
     if (re2::RE2::PartialMatch(LowerCase(reason), row.words)) return row.ending;
@@ -162,6 +162,12 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
     return ReplyProblem{ProblemKind::kTemporary,
                         Concat("the model server broke its reply off (finish_reason ",
                                OneLine(reply.reason, 40), ")")};
+  }
+  if (reply.ending == Ending::kInvalid) {
+    const bool has_tools = !call.conversation->offer.tools.empty();
+    return ReplyProblem{has_tools ? ProblemKind::kWrongCall : ProblemKind::kFailedReply,
+                        Concat("the model server rejected the model's output (finish_reason ",
+                               OneLine(reply.reason, 60), ")")};
   }
   const bool cut = reply.ending == Ending::kCut;
   Completion completion{std::move(spoken.text), reply.model, cut ? "length" : "stop", reply.usage};

@@ -10,7 +10,8 @@
 
 namespace decentd::llm {
 
-enum class Ending : uint8_t { kWhole, kCut, kFiltered, kToolCall, kBroken };
+// kInvalid: the server's own check rejected the model's output.
+enum class Ending : uint8_t { kWhole, kCut, kFiltered, kToolCall, kInvalid, kBroken };
 
 // Reads the finish reasons of all providers, because gateways forward them.
 Ending ReadEnding(const std::string& reason, Ending unknown = Ending::kBroken);
@@ -41,6 +42,10 @@ enum class ProblemKind : uint8_t {
   kTokenLimit,     // the reply's token limit ended it before any answer
   kPermanent,
 };
+
+inline bool IsPassing(ProblemKind kind) {
+  return kind == ProblemKind::kTemporary || kind == ProblemKind::kRateLimited;
+}
 
 struct ReplyProblem {
   ProblemKind kind;

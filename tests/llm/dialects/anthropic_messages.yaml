@@ -35,3 +35,31 @@ examples:
     exchange:
       - body: {content: [{type: text, text: First}], stop_reason: refusal, stop_details: {explanation: Harmful.}}
     result: {failure: refused, names: [Harmful.]}
+
+  - about: A limit of spending has the status of a rate limit.
+    calls: 2
+    exchange:
+      - status: 429
+        body: {error: {type: rate_limit_error, message: Ask sales., details: {error_code: enforced_spend_limit_reached}}}
+      - status: 429
+        headers: {retry-after: 0}
+        body: {error: {type: rate_limit_error, message: Ask sales., details: {error_code: contract_spend_limit_reached}}}
+    result: {failure: other, names: [Ask sales.]}
+
+  - about: The account is the cause, and not the content.
+    exchange:
+      - {status: 400, body: {error: {message: Appeal., details: {error_code: organization_on_hold}}}}
+    result: {failure: other, names: [Appeal.]}
+
+  - about: Too many values in the request.
+    exchange:
+      - {status: 400, body: {error: {message: No., details: {error_code: request_json_values_limit_exceeded}}}}
+    result: {failure: prompt_too_long}
+
+  - about: Output that misses its schema is no temporary failure.
+    call: {tools: [run]}
+    exchange:
+      - &missed {body: {content: [{type: tool_use, name: run, input: {}}], stop_reason: schema_enforcement_failed}}
+      - *missed
+      - *missed
+    result: {failure: no_reply}

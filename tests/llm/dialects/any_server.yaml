@@ -215,3 +215,108 @@ examples:
     exchange: [*blind, answer: Canberra.]
     result: {text: Canberra.}
     learnt: ["messages: notes in place of pictures"]
+
+  - about: A server closes a silent request.
+    calls: 2
+    exchange:
+      - {status: 0, body: ""}
+      - {request: {stream: true}, answer: Canberra.}
+      - {request: {stream: true}, answer: Canberra.}
+    result: {text: Canberra.}
+    learnt: ["stream: on"]
+
+  - about: The parameter decides, whatever the words are.
+    calls: 2
+    call: {temperature: 0.2, tools: [run]}
+    exchange:
+      - {status: 400, body: {error: {message: Function tools cannot be used like this., param: temperature}}}
+      - &cold {request: {temperature: null, tools: &run [{type: function, function: {name: run,
+               description: Does run, parameters: {type: object, properties: {}}}}]}, answer: Canberra.}
+      - *cold
+    result: {text: Canberra.}
+    learnt: ["temperature: omitted"]
+
+  - about: An unusual value is omitted only for its own call.
+    each_call: [{temperature: 1.8}, {temperature: 0.5}]
+    exchange:
+      - {status: 400, body: {error: {message: The value is too long., param: temperature}}}
+      - {request: {temperature: null}, answer: Canberra.}
+      - {request: {temperature: 0.5}, answer: Canberra.}
+    result: {text: Canberra.}
+
+  - about: A rejected level of effort stays omitted. Other levels are sent.
+    each_call: [{effort: max}, {effort: max}, {effort: low}]
+    exchange:
+      - {status: 400, body: {error: {message: No., param: reasoning_effort}}}
+      - {request: {reasoning_effort: null}, answer: Canberra.}
+      - {request: {reasoning_effort: null}, answer: Canberra.}
+      - {request: {reasoning_effort: low}, answer: Canberra.}
+    result: {text: Canberra.}
+    learnt: ["reasoning_effort: max omitted"]
+
+  - about: A model thinks by default, but cannot think beside tools.
+    each_call: [{tools: [run]}, {tools: [run], effort: high}, {effort: high}]
+    exchange:
+      - {status: 400, body: {error: {message: Tools are unsupported while thinking., param: reasoning_effort}}}
+      - {request: {reasoning_effort: none, tools: *run}, answer: Canberra.}
+      - {request: {reasoning_effort: none, tools: *run}, answer: Canberra.}
+      - {request: {reasoning_effort: high}, answer: Canberra.}
+    result: {text: Canberra.}
+    learnt: ["reasoning_effort: none beside tools"]
+
+  - about: A code and a parameter without known words.
+    call: {max_tokens: 500}
+    exchange:
+      - {status: 400, body: {error: {message: No., param: max_tokens, code: unsupported_parameter}}}
+      - {request: {max_completion_tokens: 500}, answer: Canberra.}
+    result: {text: Canberra.}
+    learnt: ["max_tokens: sent as max_completion_tokens"]
+
+  - about: A header forbids the repetition.
+    calls: 2
+    exchange:
+      - {status: 429, headers: {x-should-retry: false}, body: {error: {message: Ask your admin.}}}
+      - {status: 500, headers: {x-should-retry: false}, body: {error: {message: Ask your admin.}}}
+    result: {failure: other, names: [Ask your admin.]}
+
+  - about: A header requests the repetition.
+    exchange:
+      - {status: 400, headers: {x-should-retry: true}, body: {error: {message: Not ready.}}}
+      - answer: Canberra.
+    result: {text: Canberra.}
+
+  - about: Python's numbers that JSON lacks. In a text, they are words.
+    exchange:
+      - body: '{"choices":[{"message":{"content":"NaN \" -Infinity"},"logprobs":[-Infinity,NaN,Infinity]}]}'
+    result: {text: 'NaN " -Infinity'}
+
+  # github.com/router-for-me/CLIProxyAPI/issues/1666
+  - about: The quota of a subscription, by its code.
+    exchange:
+      - {status: 429, body: {error: {type: usage_limit_reached, message: Come back., resets_in_seconds: 90000}}}
+    result: {failure: other, names: [Come back.]}
+
+  # github.com/QwenLM/qwen-code/issues/7841
+  - about: The quota of a subscription, by its words.
+    exchange:
+      - {status: 429, body: {error: {message: Your quota has been exhausted. The quota will reset at noon.}}}
+    result: {failure: other, names: [noon]}
+
+  # github.com/Gitlawb/openclaude/pull/249
+  - about: An account without any quota for the model.
+    exchange:
+      - {status: 429, body: {error: {message: "Quota exceeded for requests, limit: 0"}}}
+    result: {failure: other, names: ["limit: 0"]}
+
+  # github.com/anomalyco/opencode/pull/35920
+  - about: A long conversation, in words that resemble those for the limit of the reply.
+    call: {max_tokens: 9000}
+    exchange:
+      - {status: 400, body: {error: {message: tokens in request more than max tokens allowed}}}
+    result: {failure: prompt_too_long}
+
+  # github.com/earendil-works/pi/issues/6262
+  - about: A conversation that is too long for a model of ds4.
+    exchange:
+      - {status: 400, body: {error: {message: "Prompt has 9,000 tokens, but the configured context size is 8,000 tokens"}}}
+    result: {failure: prompt_too_long}

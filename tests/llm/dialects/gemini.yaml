@@ -48,3 +48,38 @@ examples:
         answer: Canberra.
     result: {text: Canberra.}
     learnt: ["max_tokens: at most 8193"]
+
+  - about: A call that the server cannot read is no refusal.
+    call: {tools: [run]}
+    exchange:
+      - &malformed {answer: null, finish_reason: "function_call_filter: MALFORMED_FUNCTION_CALL"}
+      - answer: Canberra.
+    result: {text: Canberra.}
+
+  - about: Three such replies are enough. A call that the server rejects never counts.
+    call: {tools: [run]}
+    exchange:
+      - *malformed
+      - body: {choices: [{message: {tool_calls: [{function: {name: run}}]}, finish_reason: UNEXPECTED_TOOL_CALL}]}
+      - {answer: null, finish_reason: MALFORMED_RESPONSE}
+    result: {failure: no_reply}
+
+  - about: Other filters.
+    calls: 3
+    exchange:
+      - {answer: Can, finish_reason: MODEL_ARMOR}
+      - {answer: Can, finish_reason: ESCALATION}
+      - {answer: Can, finish_reason: PUP_LIMITED_DISABLED}
+    result: {failure: refused}
+
+  - about: The server's own token limit.
+    exchange: [{answer: Can, finish_reason: CONTINUATION}]
+    result: {text: Can, finish_reason: length}
+
+  - about: The quota of a day does not return after the named delay.
+    exchange:
+      - status: 429
+        body:
+          - error: {code: 429, status: RESOURCE_EXHAUSTED, message: Quota exceeded., details: [
+                {violations: [{quotaId: GenerateRequestsPerDayPerProjectPerModel-FreeTier}]}, {retryDelay: 0.02s}]}
+    result: {failure: other, names: [Quota exceeded.]}

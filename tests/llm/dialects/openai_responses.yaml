@@ -18,3 +18,37 @@ examples:
       - body: {status: incomplete, incomplete_details: {reason: content_filter}, output: []}
       - body: {status: failed, output: [], error: {code: bio_policy, message: Stopped.}}
     result: {failure: refused}
+
+  - about: The last event lacks the items of the stream.
+    call: {tools: [run]}
+    exchange:
+      - body: |
+          data: {"type":"response.created","response":{"status":"in_progress","output":[]}}
+          data: {"type":"response.output_text.delta","delta":"Wait."}
+          data: {"type":"response.output_item.done","item":{"type":"message","content":[{"text":"Wait."}]}}
+          data: {"type":"response.output_item.done","item":{"type":"function_call","name":"run","arguments":"{}"}}
+          data: {"type":"response.completed","response":{"status":"completed","output":[]}}
+    result: {text: Wait., calls: ["run {}"]}
+
+  - about: A stream has only parts of the text. Without its last event, it is no answer.
+    exchange:
+      - body: |
+          data: {"type":"response.output_item.done","item":{"type":"message","content":[{"text":"Sydney"}]}}
+      - body: |
+          data: {"type":"response.created","response":{"status":"in_progress","output":[]}}
+          data: {"type":"response.output_text.delta","delta":"Can"}
+          data: {"type":"response.output_text.delta","delta":"berra."}
+          data: {"type":"response.completed","response":{"status":"completed","output":null}}
+    result: {text: Canberra.}
+
+  - about: The code names an earlier picture as the cause.
+    call: {picture: true, with_call: true}
+    exchange:
+      - body: {status: failed, output: [], error: {code: invalid_base64_image, message: No.}}
+      - body: &canberra {status: completed, output: [{type: message, content: [{text: Canberra.}]}]}
+    result: {text: Canberra.}
+
+  - about: A response fails because of the account's region.
+    exchange:
+      - body: {status: failed, output: [], error: {code: data_residency_mismatch, message: Wrong region.}}
+    result: {failure: other, names: [Wrong region.]}

@@ -108,7 +108,7 @@ std::string ExecRequest(const ModelCall& call, bool images) {
 CallResult ParseExecReply(std::string_view output, const ModelCall& call,
                           const std::string& model) {
   if (IsBlank(output)) return Unusable("empty; expected a JSON object", output);
-  const Ordered reply = ParseJson<Ordered>(WithArgumentsAsText(output));
+  const Ordered reply = ParseJson<Ordered>(WithFiniteNumbers(WithArgumentsAsText(output)));
   if (!reply.is_object()) return Unusable("not a JSON object in UTF-8", output);
   RawReply raw{TextAt(reply, {"text"}), ReadChatCalls(nlohmann::json(reply))};
   raw.usage.prompt_tokens = CountAt(reply, {"usage", "prompt_tokens"});

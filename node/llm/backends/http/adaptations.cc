@@ -26,6 +26,7 @@ constexpr std::pair<Quirk, const char*> kLearntQuirks[] = {
     {Quirk::kNoSchema, "response_format: json_object in place of a schema"},
     {Quirk::kNoForm, "response_format: omitted"},
     {Quirk::kNoEffort, "reasoning_effort: omitted"},
+    {Quirk::kNoThoughtsWithTools, "reasoning_effort: none beside tools"},
     {Quirk::kStream, "stream: on"},
     {Quirk::kOnlyResponses, "backend: responses"},
 };
@@ -42,6 +43,9 @@ std::set<std::string> DescribeChanges(Requirements needs) {
   for (const auto& [from, to] : needs.fields) {
     const bool omitted = to.empty() || needs.fields.contains(to);
     changes.insert(omitted ? from + ": omitted" : Concat(from, ": sent as ", to));
+  }
+  for (const auto& [effort, with_tools] : needs.omitted_efforts) {
+    changes.insert(Concat("reasoning_effort: ", effort, " omitted", with_tools ? " beside tools" : ""));
   }
   if (needs.thinking_tokens > 0) {
     changes.insert(Concat("max_tokens: raised above ", needs.thinking_tokens));

@@ -57,10 +57,6 @@ bool NeedsAbilities(const Conversation& conversation) {
          });
 }
 
-bool IsPassing(ProblemKind kind) {
-  return kind == ProblemKind::kTemporary || kind == ProblemKind::kRateLimited;
-}
-
 }  // namespace
 
 Attempts::Attempts(const ModelCall& call, const OpenAiBackend& options, FormatFinder formats,
@@ -120,7 +116,8 @@ void Attempts::Spend(const Usage& usage) {
   AddUsage(usage, spent_);
 }
 
-void Attempts::ReadBroken(const HttpReply& part) {
+void Attempts::ReadBroken(const HttpReply& part, bool by_server) {
+  if (by_server && IsBlank(part.body)) stream_ = stream_.value_or(true);
   Json body;
   ReadReplyBody(*format_, part.body, body).IgnoreError();
   if (const TokenCounts tokens = format_->count(body); tokens.prompt && tokens.completion) {
@@ -316,7 +313,7 @@ void Attempts::Remember(const Completion& completion) {
   Adaptations& learnt = memory_.learnt;
   learnt.Merge(trial_);
   learnt.Add({.context_tokens = sent_.context_tokens}, "");
-  if (stream_ == true) learnt.Add({{Quirk::kStream}}, "a gateway timed out");
+  if (stream_ == true) learnt.Add({{Quirk::kStream}}, "the server ended a silent request");
   // One reply that lost its text can be chance.
   if (!lost_text_.empty() && std::exchange(memory_.lost_text, true))
     learnt.Add({{Quirk::kNoForm}}, lost_text_);

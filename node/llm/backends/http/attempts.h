@@ -46,8 +46,8 @@ class Attempts {
   // Fails if the model cannot serve the call.
   std::variant<Request, CallFailure> Next();
   Outcome Read(const HttpReply& reply);
-  // Counts the tokens that a broken reply has reported.
-  void ReadBroken(const HttpReply& part);
+  // Counts the tokens that a broken reply has reported. `by_server`: it closed the connection.
+  void ReadBroken(const HttpReply& part, bool by_server);
 
   // Of all replies. Only the tokens of the last one are not marked as discarded.
   const std::optional<Usage>& spent() const { return spent_; }
@@ -76,7 +76,7 @@ class Attempts {
 
   Adaptations own_;             // only for this call
   Adaptations trial_;           // for all calls of the model, if this one succeeds
-  std::optional<bool> stream_;  // true after a gateway's timeout; false if the server rejected this
+  std::optional<bool> stream_;  // true after a silent request; false if the server rejected this
   std::string lost_text_;       // the problem that ended the use of a form
   std::string rejected_;        // the server's words in the latest rejection
   std::optional<LikelihoodRun> likelihood_;

@@ -248,7 +248,8 @@ class HttpBackend final : public Backend {
   }
 
   void EndBrokenTransfer(Queue::Call& call, HttpPost& post, CURLcode code) {
-    call.work.attempts->ReadBroken(post.TakeReply());
+    call.work.attempts->ReadBroken(post.TakeReply(),
+                                   post.connected() && code != CURLE_OPERATION_TIMEDOUT);
     call.spent = call.work.attempts->spent();
     if (!call.spent && !post.connected()) call.spent = Unbilled();
     if (post.connected() && code == CURLE_OPERATION_TIMEDOUT) {

@@ -1,4 +1,4 @@
-// Statuses and codes with one meaning come first, then words, then the remaining statuses.
+// Statuses and codes with one meaning come first, then parameters, words and other statuses.
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,12 +25,19 @@ std::vector<RejectionRow> MakeRejectionTable() {
       "input token count|maximum number of tokens|(request|input is) too large|max_new_tokens|"
       "must have less than|exceeded model token limit";
   const std::string too_long_code =
-      "context_length_exceeded|exceed_context_size_error|string_above_max_length|request_too_large";
+      "context_length_exceeded|exceed_context_size_error|string_above_max_length|context_exceeded|"
+      "request_(\\w*too_large\\w*|json_values_limit_exceeded)";
+  const std::string unknown_code = "(unsupported|unknown)_parameter";
+  const std::string value_code = R"(invalid_(value|type)|\w+_(above_max|below_min)_\w+)";
+  const std::string effort = R"(reasoning([._]effort)?|output_config\.effort)";
+  const std::string only_responses =
+      "(only|use|supported).{0,30}(v1/responses|responses api)|not a chat model|"
+      "not (supported|accessible).{0,20}chat/completions";
   const std::string unknown_field =
       "unsupported|not support|unrecognized|unknown|not permitted|extra |tokens.? instead";
   const std::string never =  // rejects a feature, and not only one value
       unknown_field + "|unexpected|not allowed|deprecated|unavailable|not enabled|cannot both|"
-      "only the default|may only be|(with|for) this model|requires --|support tool use";
+      "may only be|(with|for) this model|requires --|support tool use";
   const std::string schema = "schema|structured output|grammar|guided";
   const std::string tools = "tool|function[ _]call|for function|functions";
   const std::string order =
@@ -44,11 +51,17 @@ std::vector<RejectionRow> MakeRejectionTable() {
     {.status = "413", .kind = kPromptTooLong, .example = {413, "", {"rate_limit_exceeded"}}},
     {.status = "429", .words = {"request too large"}, .kind = kPromptTooLong,
      .example = {429, "request too large for tokens per minute"}},
+    // These limits last longer than any delay that the error names.
+    {.code = "\\w*(spend|usage)_limit_(reached|exceeded)|usage_not_included|linked_\\w*billing\\w*",
+     .kind = kPermanent, .advice = kAddCredit,
+     .example = {429, "", {"enforced_spend_limit_reached"}, "", true}},
+    {.status = "429", .code = ".*perday.*", .kind = kPermanent,
+     .example = {429, "", {"generaterequestsperdayperprojectpermodel"}, "", true}},
     {.status = "429", .with_delay = true, .kind = kRateLimited,
      .example = {429, "", {"insufficient_quota"}, "", true}},
     {.status = "451", .kind = kContentFilter, .example = {451}},
-    {.code = "content_filter|(image_)?content_policy_violation|responsibleaipolicyviolation|"
-             "invalid_prompt|bio_policy|misalignment_policy_violation|data_?inspection_?failed|"
+    {.code = "content_filter|\\w+_?policy_?violation|(bio|cyber)_policy|invalid_prompt|"
+             "data_?inspection_?failed|"
              "censorship_blocked|1301|1026|1027",
      .kind = kContentFilter, .example = {400, "", {"1301"}}},
     {.status = "402", .words = {limit}, .remedy = AffordableLimit,
@@ -58,35 +71,62 @@ std::vector<RejectionRow> MakeRejectionTable() {
              "arrearage|1113|1008",
      .kind = kPermanent, .advice = kAddCredit, .example = {429, "", {"insufficient_quota"}}},
     {.status = "401", .kind = kPermanent, .advice = kCheckKey, .example = {401}},
-    {.code = "invalid_api_key|authentication_error|1004", .kind = kPermanent, .advice = kCheckKey,
-     .example = {200, "", {"1004"}}},
-    {.code = "model_not_found|invalid_model", .kind = kPermanent,
-     .example = {400, "", {"invalid_model"}}},
+    {.code = "invalid_api_key|api_key_invalid|authentication_error|1004", .kind = kPermanent,
+     .advice = kCheckKey, .example = {200, "", {"1004"}}},
+    {.code = "model_not_found|invalid_model|organization_on_hold|region_not_supported|"
+             "ip_not_in_allowed_range|inference_geo_required|data_residency_mismatch|"
+             "cmek_key_(disabled|network_blocked)",
+     .kind = kPermanent, .example = {400, "", {"invalid_model"}}},
     {.code = "json_validate_failed", .kind = kFailedReply,
      .example = {400, "", {"json_validate_failed"}}},
     {.code = "tool_use_failed", .kind = kWrongCall, .example = {400, "", {"tool_use_failed"}}},
     {.code = "invalid_function_parameters", .with = kTools, .steps = {kPlainToolSchemas, kNoTools},
      .example = {400, "function 'list_flagged_mail'", {"invalid_function_parameters"}}},
-    {.status = invalid, .words = {R"((tools|input|messages)[.\[]\d\S*\.name\b)", "pattern|length|char"},
-     .with = kTools, .steps = {kPlainToolNames, kNoTools},
-     .example = {400, "'tools[0].name': maximum length 64", {"string_above_max_length"}}},
-    {.code = "string_above_max_length", .words = {R"(tools\[)"}, .with = kTools, .steps = {kNoTools},
-     .example = {400, "'tools[0].description' is too long", {"string_above_max_length"}}},
+    {.code = "available_tools_limit_exceeded", .with = kTools, .steps = {kNoTools},
+     .example = {400, "", {"available_tools_limit_exceeded"}}},
+    {.code = R"((\w+_)?image(_\w+)?|media_processing_failed)", .with = kImages,
+     .steps = {kOnlyNewImages, kNoImages}, .example = {200, "", {"invalid_base64_image"}}},
+    {.status = invalid, .parameter = R"((tools|input|messages)\b.*\.name)", .with = kTools,
+     .steps = {kPlainToolNames, kNoTools},
+     .example = {400, "", {"string_above_max_length"}, "tools.function.name"}},
+    {.code = "\\w+_above_max_length", .parameter = "tools.*", .with = kTools, .steps = {kNoTools},
+     .example = {400, "", {"array_above_max_length"}, "tools"}},
+    {.code = value_code, .parameter = "[^.]+", .remedy = ChangeParameter,
+     .example = {400, "", {"array_above_max_length"}, "stop"}},
     {.code = too_long_code, .words = {reply_counts}, .remedy = HalveLimit,
      .example = {400, "1000 in the completion", {"context_length_exceeded"}}},
     {.code = too_long_code, .kind = kPromptTooLong,
      .example = {400, "", {"context_length_exceeded"}}},
-    {.code = "array_above_max_length", .remedy = ChangeNamedField,
-     .example = {400, "array too long", {"array_above_max_length"}, "stop"}},
-    {.code = "array_above_max_length", .words = {"tools"}, .with = kTools, .steps = {kNoTools},
-     .example = {400, "invalid 'tools': array too long", {"array_above_max_length"}}},
-    {.status = "429", .words = {"per.day|daily"}, .kind = kPermanent,
-     .example = {429, "free-models-per-day"}},
+    {.status = "429", .words = {"per.day|daily|quota.{0,20}exhausted.*will reset|limit: 0\\b"},
+     .kind = kPermanent, .example = {429, "free-models-per-day"}},
     {.code = "rate_limit\\w*|resource_exhausted|\\w*overloaded\\w*|throttling.*",
      .kind = kRateLimited, .example = {529, "", {"overloaded_error"}}},
     {.status = "429", .words = {"insufficient balance|spending limit|余额不足"},
      .kind = kPermanent, .advice = kAddCredit, .example = {429, "monthly spending limit"}},
     {.status = "429", .kind = kRateLimited, .example = {429, "insufficient quota", {"21008"}}},
+
+    // Parameters. One client's unusual value must not cost the next client the parameter.
+    {.status = invalid, .parameter = effort, .words = {only_responses}, .steps = {kOnlyResponses},
+     .lasting = true, .example = {400, "use /v1/responses instead", {}, "reasoning_effort"}},
+    {.code = unknown_code, .parameter = effort, .with = kEffort, .steps = {kNoEffort},
+     .lasting = true, .example = {400, "", {"unsupported_parameter"}, "reasoning.effort"}},
+    {.status = invalid, .parameter = effort, .lasting = true, .remedy = ChangeEffort,
+     .example = {400, "", {}, "reasoning"}},
+    {.status = invalid, .parameter = "tool_choice.*", .with = kForcedCall, .steps = {kNoForcedCall},
+     .lasting = true, .example = {400, "", {}, "tool_choice"}},
+    {.status = invalid, .parameter = R"((response_|text\.|output_config\.)format.*)", .with = kForm,
+     .steps = simpler_form, .example = {400, "", {}, "text.format.schema"}},
+    {.code = "integer_above_max_value", .parameter = limit, .remedy = LowerLimit,
+     .example = {400, "", {"integer_above_max_value"}, "max_tokens"}},
+    {.code = "integer_below_min_value", .parameter = limit, .remedy = RaiseToMinimum,
+     .example = {400, "", {"integer_below_min_value"}, "max_tokens"}},
+    {.code = unknown_code, .parameter = ".+", .lasting = true, .remedy = ChangeNamedField,
+     .example = {400, "", {"unsupported_parameter"}, "max_tokens"}},
+    {.status = invalid, .lasting = true, .remedy = ChangeUsualParameter,
+     .example = {400, "", {}, "parallel_tool_calls"}},
+    {.status = invalid, .words = {never}, .lasting = true, .remedy = ChangeParameter,
+     .example = {400, "not supported", {}, "stop"}},
+    {.status = invalid, .remedy = ChangeParameter, .example = {400, "", {}, "stop"}},
 
     // These errors quote the model's output, which can contain any words.
     {.words = {"failed to (call a function|parse (input at pos|tool call))|error parsing tool call"},
@@ -112,10 +152,7 @@ std::vector<RejectionRow> MakeRejectionTable() {
      .example = {400, "failed to generate json"}},
     {.words = {"unexpected endpoint|requires more system memory"}, .kind = kPermanent,
      .example = {200, "unexpected endpoint or method"}},
-    {.status = "400|404",
-     .words = {"(only|use|supported).{0,30}(v1/responses|responses api)|not a chat model|"
-               "not (supported|accessible).{0,20}chat/completions"},
-     .steps = {kOnlyResponses}, .lasting = true,
+    {.status = "400|404", .words = {only_responses}, .steps = {kOnlyResponses}, .lasting = true,
      .example = {404, "this model is only supported in v1/responses"}},
     {.status = "404", .words = {"not found|not exist"}, .kind = kPermanent,
      .example = {404, "model 'tool-vision' not found"}},
@@ -126,6 +163,8 @@ std::vector<RejectionRow> MakeRejectionTable() {
     // Lengths. The prompt and the reply share the context.
     {.status = invalid, .words = {limit, unknown_field}, .lasting = true,
      .remedy = ChangeNamedField, .example = {400, "unsupported parameter: 'max_tokens'"}},
+    {.words = {"tokens in request more than"}, .kind = kPromptTooLong,
+     .example = {400, "tokens in request more than max tokens allowed"}},
     {.words = {too_long, reply_counts}, .remedy = HalveLimit,
      .example = {400, "max_tokens exceeds the context length"}},
     {.words = {too_long}, .kind = kPromptTooLong, .example = {400, "prompt is too long"}},

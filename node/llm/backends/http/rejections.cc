@@ -1,10 +1,12 @@
 #include "node/llm/backends/http/rejections.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <mutex>
 #include <utility>
 
+#include "node/json/members.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
 
@@ -20,14 +22,15 @@ const re2::RE2& Compiled(const std::string& pattern) {
 }
 
 bool MeetsConditions(const RejectionRow& row, const ErrorFacts& error, const SentRequest& sent) {
-  const auto is_code = [&](const std::string& code) {
-    return re2::RE2::FullMatch(code, Compiled(row.code));
+  const auto is = [](const std::string& text, const std::string& pattern) {
+    return pattern.empty() || re2::RE2::FullMatch(text, Compiled(pattern));
   };
+  const auto is_code = [&](const std::string& code) { return is(code, row.code); };
   const auto occurs = [&](const std::string& words) {
     return re2::RE2::PartialMatch(error.words, Compiled(words));
   };
   return sent.Has(row.with) && (!row.with_delay || error.names_delay) &&
-         (row.status.empty() || re2::RE2::FullMatch(Concat(error.status), Compiled(row.status))) &&
+         is(Concat(error.status), row.status) && is(error.parameter, row.parameter) &&
          (row.code.empty() || std::ranges::any_of(error.codes, is_code)) &&
          std::ranges::all_of(row.words, occurs);
 }
@@ -53,10 +56,59 @@ std::string NamedField(const std::string& words, const SentRequest& sent) {
   return "";
 }
 
+// The optional member of the body that contains the error's parameter, or empty.
+std::string RejectedField(const ErrorFacts& error, const SentRequest& sent) {
+  const std::string name = error.parameter.substr(0, error.parameter.find('.'));
+  return IsOptionalField(name, sent) ? name : "";
+}
+
+ProblemKind KindAfterHeaders(const RejectionRow& row, const ErrorFacts& error) {
+  using enum ProblemKind;
+  if (IsPassing(row.kind)) {
+    if (error.should_retry == "false") return kPermanent;
+    return error.names_delay ? kRateLimited : row.kind;
+  }
+  const bool unexplained = (row.kind == kRefused || row.kind == kPermanent) && row.code.empty() &&
+                           row.words.empty() && row.advice.empty();
+  return unexplained && error.should_retry == "true" ? kTemporary : row.kind;
+}
+
 }  // namespace
 
+std::optional<Remedy> ChangeParameter(const ErrorFacts& error, const SentRequest& sent) {
+  const std::string name = RejectedField(error, sent);
+  // Token limits have their own remedies.
+  if (name.empty() || name.ends_with("_tokens")) return std::nullopt;
+  return ChangeNamedField(error, sent);
+}
+
+std::optional<Remedy> ChangeUsualParameter(const ErrorFacts& error, const SentRequest& sent) {
+  const std::string name = RejectedField(error, sent);
+  const auto& value = ValueAt(sent.fields, {name.c_str()});
+  bool usual = name != "stop" && name != "prompt_cache_key";  // any text of a client
+  if (name == "temperature") usual = value <= 1;
+  if (name == "top_p") usual = value > 0;
+  if (name == "seed") usual = value > 0 && value <= INT32_MAX;
+  return usual ? ChangeParameter(error, sent) : std::nullopt;
+}
+
+// A server can reject one level, or each level beside tools, also the model's default.
+std::optional<Remedy> ChangeEffort(const ErrorFacts& error, const SentRequest& sent) {
+  Remedy remedy;
+  if (!sent.effort.empty()) {
+    remedy.steps.push_back({.omitted_efforts = {{sent.effort, sent.Has(Trait::kTools)}}});
+  } else if (const std::string name = RejectedField(error, sent); !name.empty()) {
+    remedy.steps.push_back({.fields = {{name, ""}}});  // of extra_body
+  }
+  if (sent.Has(Trait::kTools)) {
+    remedy.steps.insert(remedy.steps.end(), {Requirements{{Quirk::kNoThoughtsWithTools}},
+                                             Requirements{{Quirk::kNoTools}}});
+  }
+  return remedy.steps.empty() ? std::nullopt : std::optional(remedy);
+}
+
 std::optional<Remedy> ChangeNamedField(const ErrorFacts& error, const SentRequest& sent) {
-  std::string name = IsOptionalField(error.parameter, sent) ? error.parameter : "";
+  std::string name = RejectedField(error, sent);
   // "unknown field `seed`, expected one of `model`, `top_p`": the list names accepted members.
   if (name.empty()) name = NamedField(error.words.substr(0, error.words.find("one of")), sent);
   if (name.empty()) return std::nullopt;
@@ -83,9 +135,9 @@ Diagnosis Diagnose(const ErrorFacts& error, const SentRequest& sent) {
     if (!remedy) continue;
     for (const Quirk step : row.steps) remedy->steps.push_back({{step}});
     remedy->lasting |= row.lasting;
-    return {&row, *std::move(remedy)};
+    return {&row, KindAfterHeaders(row, error), *std::move(remedy)};
   }
-  return {&RejectionTable().back(), {}};
+  return {&RejectionTable().back(), ProblemKind::kPermanent, {}};
 }
 
 }  // namespace decentd::llm

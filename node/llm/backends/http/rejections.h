@@ -15,8 +15,9 @@ struct ErrorFacts {
   long status = 400;
   std::string words{};  // without quotations of the conversation
   std::vector<std::string> codes{};
-  std::string parameter{};  // the member of the body that the error's own field names
+  std::string parameter{};  // the rejected member, without indices: "tools.function.name"
   bool names_delay = false;
+  std::string should_retry{};  // the header x-should-retry
 };
 
 struct Remedy {
@@ -29,6 +30,7 @@ struct RejectionRow {
   // Conditions:
   std::string status{};              // the whole number
   std::string code{};                // one whole code
+  std::string parameter{};           // the whole path
   std::vector<std::string> words{};  // each occurs in the message
   Trait with = Trait::kAny;
   bool with_delay = false;
@@ -46,12 +48,18 @@ const std::vector<RejectionRow>& RejectionTable();
 
 struct Diagnosis {
   const RejectionRow* row;
+  ProblemKind kind;  // that of the row, unless a header contradicts it
   Remedy remedy;
 };
 
 Diagnosis Diagnose(const ErrorFacts& error, const SentRequest& sent);
 
-// The remedies for a rejected member of the body, and for an unnamed one.
+// The remedies for the error's parameter. If a server rejects a usual value, it lacks the
+// parameter.
+std::optional<Remedy> ChangeParameter(const ErrorFacts& error, const SentRequest& sent);
+std::optional<Remedy> ChangeUsualParameter(const ErrorFacts& error, const SentRequest& sent);
+std::optional<Remedy> ChangeEffort(const ErrorFacts& error, const SentRequest& sent);
+// The remedies for a member of the body that the error names anywhere, and for an unnamed one.
 std::optional<Remedy> ChangeNamedField(const ErrorFacts& error, const SentRequest& sent);
 std::optional<Remedy> OmitOptionalField(const ErrorFacts& error, const SentRequest& sent);
 

@@ -36,7 +36,7 @@ void AddChunk(const WireFormat& format, Json chunk, Json& whole) {
 }
 
 absl::Status ReadChunk(const WireFormat& format, std::string_view text, Json& chunk) {
-  return ReadJson(WithArgumentsAsText(text, format.arguments_name), chunk);
+  return ReadJson(WithFiniteNumbers(WithArgumentsAsText(text, format.arguments_name)), chunk);
 }
 
 // Each line has one chunk, except comments, other fields of server-sent events and [DONE].

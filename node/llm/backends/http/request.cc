@@ -173,6 +173,7 @@ ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
   Prompt prompt = MakePrompt(call, std::move(sampling), std::move(needs));
   prompt.model = options.model;
   SentRequest sent{{}, TraitsOf(prompt), prompt.sampling.max_tokens.value_or(0)};
+  sent.effort = prompt.sampling.reasoning_effort;
   if (prompt.needs.Has(Quirk::kSetsContext)) {
     sent.context_tokens = prompt.needs.context_tokens = std::min<uint64_t>(
         std::max(learnt.context_tokens, ContextFor(prompt)), options.max_context_tokens);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <set>
+#include <string>
 
 #include "nlohmann/json.hpp"
 #include "node/llm/backends/wire_format.h"
@@ -30,6 +31,7 @@ struct SentRequest {
   nlohmann::ordered_json fields{};  // the body without the conversation
   std::set<Trait> traits{};
   uint64_t token_limit = 0, context_tokens = 0;  // 0: not set
+  std::string effort{};
 
   bool Has(Trait trait) const { return trait == Trait::kAny || traits.contains(trait); }
 };

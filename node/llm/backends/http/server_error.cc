@@ -10,6 +10,7 @@
 #include "node/llm/backends/http/reply_body.h"
 #include "node/llm/backends/http/retry_delay.h"
 #include "node/text/text.h"
+#include "re2/re2.h"
 
 namespace decentd::llm {
 namespace {
@@ -44,18 +45,27 @@ std::string ErrorWords(const Json& json, int depth = 0) {
 }
 
 // Codes as text: "429", "context_length_exceeded", "resource_exhausted".
-std::vector<std::string> Codes(const Json& error) {
-  std::vector<std::string> codes;
-  const Json forwarded = ParseJson<Json>(TextAt(error, {"metadata", "raw"}));
-  for (const Json* part :
-       {&error, &ValueAt(error, {"innererror"}), &ValueAt(forwarded, {"error"})}) {
-    for (const char* name : {"code", "type", "status", "status_code", "error_type"}) {
-      const Json& code = ValueAt(*part, {name});
-      if (code.is_string()) codes.push_back(LowerCase(code.get<std::string>()));
-      if (code.is_number_integer()) codes.push_back(code.dump());
-    }
+void AddCodes(const Json& error, std::vector<std::string>& codes) {
+  for (const Json& item : ItemsAt(error, {})) AddCodes(item, codes);
+  for (const char* name :
+       {"code", "type", "status", "status_code", "error_type", "error_code", "reason", "quotaId"}) {
+    const Json& code = ValueAt(error, {name});
+    if (code.is_string()) codes.push_back(LowerCase(code.get<std::string>()));
+    if (code.is_number_integer()) codes.push_back(code.dump());
   }
-  return codes;
+  for (const char* name : {"innererror", "details", "violations"}) {
+    if (const Json* inner = MemberAt(error, {name})) AddCodes(*inner, codes);
+  }
+}
+
+// "tools[0].name" and "tools.0.name" become "tools.name". Without `param`, the words have the path.
+std::string ParameterPath(std::string param, const std::string& words) {
+  static const re2::RE2 path(R"(\b((?:tools|input|messages)[.\[]+\d[\w.\[\]]*))");
+  static const re2::RE2 index(R"(\.?\[\d+\]|\.\d+\b|\.$)");
+  if (param.empty()) re2::RE2::PartialMatch(words, path, &param);
+  param.resize(std::min(param.size(), kMaxWordsBytes));
+  re2::RE2::GlobalReplace(&param, index, "");
+  return param;
 }
 
 // The status that a body states where the reply's own says 200.
@@ -84,16 +94,22 @@ ServerError ReadServerError(const HttpReply& reply, const Json& body, const Sent
   std::string shown = ErrorWords(error);
   if (IsBlank(shown)) shown = reply.body.substr(0, kMaxReadBytes);
   const std::string said = IsBlank(shown) ? "no message" : OneLine(shown, kMaxWordsBytes);
-  const std::string path = TextAt(error, {"param"});  // such as "messages[0].role"
-  ErrorFacts facts{status, OwnWords(LowerCase(shown), messages), Codes(error),
-                   path.substr(0, path.find_first_of(".["))};
-  if (sent.fields.contains(facts.parameter)) Append(facts.words, " ", facts.parameter);
+  ErrorFacts facts{status, OwnWords(LowerCase(shown), messages)};
+  const Json forwarded = ParseJson<Json>(TextAt(error, {"metadata", "raw"}));
+  std::string param;
+  for (const Json* part : {&error, &ValueAt(forwarded, {"error"})}) {
+    AddCodes(*part, facts.codes);
+    if (param.empty()) param = TextAt(*part, {"param"});
+  }
+  if (param == "None") param.clear();  // LiteLLM
+  facts.parameter = ParameterPath(param, facts.words);
+  if (!param.empty()) Append(facts.words, " ", facts.parameter);
+  facts.should_retry = LowerCase(reply.Header("x-should-retry"));
   const auto delay = RetryDelay(reply, error, status == 429 || status == 503 ? facts.words : "");
   facts.names_delay = delay.has_value();
 
-  auto [row, remedy] = Diagnose(facts, sent);
-  ReplyProblem problem{row->kind, ""};
-  if (delay && row->kind == ProblemKind::kTemporary) problem.kind = ProblemKind::kRateLimited;
+  auto [row, kind, remedy] = Diagnose(facts, sent);
+  ReplyProblem problem{kind, ""};
   if (status != 200) {
     problem.detail = Concat("HTTP ", status, " from the model server: ", said);
   } else if (IsBlank(reply.body)) {

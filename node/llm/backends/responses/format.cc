@@ -16,6 +16,7 @@ using Json = nlohmann::json;
 using Ordered = nlohmann::ordered_json;
 
 constexpr uint32_t kMinOutputTokens = 16;
+constexpr char kOpenText[] = "open_text";  // streamed, and in no finished item
 
 Ordered TakeContent(PromptTurn& turn) {
   if (turn.is_plain() || turn.role == "assistant") return turn.TakeText();
@@ -82,13 +83,24 @@ WireRequest Write(Prompt prompt) {
   return {std::move(body), TakeInput(prompt)};
 }
 
-// The last event of a stream repeats the whole response.
+// The last event of a stream should repeat the whole response, but some servers omit its output.
 void JoinChunk(Json chunk, Json& whole) {
   const std::string type = TextAt(chunk, {"type"});
   if (type == "error") {
     whole["error"] = std::move(chunk);
   } else if (ValueAt(chunk, {"response"}).is_object()) {
-    whole = std::move(chunk["response"]);
+    Json streamed = std::exchange(whole, std::move(chunk["response"]));
+    if (!ItemsAt(whole, {"output"}).empty()) return;
+    for (const char* name : {"output", kOpenText}) {
+      if (streamed.contains(name)) whole[name] = std::move(streamed[name]);
+    }
+  } else if (type == "response.output_text.delta") {
+    AppendToMember(whole, kOpenText, TextAt(chunk, {"delta"}));
+  } else if (type == "response.output_item.done") {
+    whole.emplace("status", "in_progress");
+    if (!whole["output"].is_array()) whole["output"] = Json::array();
+    whole["output"].push_back(ValueAt(chunk, {"item"}));
+    if (!ItemsAt(chunk, {"item", "content"}).empty()) whole.erase(kOpenText);
   } else if (whole.empty() && !type.starts_with("response.")) {
     whole = std::move(chunk);
   }
@@ -110,6 +122,7 @@ std::optional<RawReply> Read(const Json& body) {
       reply.refusal += TextAt(part, {"refusal"});
     }
   }
+  if (reply.text.empty()) reply.text = TextAt(body, {kOpenText});
   if (reply.text.empty() && !reply.calls.empty()) reply.text = std::move(commentary);
   reply.reason = TextAt(body, {"incomplete_details", "reason"});
   if (reply.reason.empty()) reply.reason = TextAt(body, {"status"});
