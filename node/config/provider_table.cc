@@ -13,6 +13,8 @@ const std::vector<Provider>& Providers() {
   constexpr std::string_view kProfiles = "pydantic-ai 2.82.0, profiles, providers and models";
   constexpr std::string_view kLiteLlm = "litellm 1.114.2, llms, types and the list of models";
   constexpr std::string_view kPrecaution = "a precaution without a source";
+  constexpr std::string_view kGemini3Guide =
+      "https://docs.cloud.google.com/vertex-ai/generative-ai/docs/start/gemini-3-prompting-guide";
   // clang-format off
   static const auto* const providers = new std::vector<Provider>{
     {"openai", "responses", "https://api.openai.com/v1",
@@ -24,6 +26,8 @@ const std::vector<Provider>& Providers() {
       {{"gpt-5.[6-9]*", "gpt-[6-9]*"}, {{kCacheBreakpoints}}, kOpenAiTypes},
       {{"*-pro", "*-pro-2*", "*-codex*", "*-cyber"}, {{kOnlyResponses}}, kOpenAiTypes},
       {{"gpt-[34]*", "chatgpt-*", "gpt-5-chat*"}, {{kNoEffort}}, kProfiles},
+      {{"gpt-[34]*", "chatgpt-*", "o[1-9]*", "gpt-5", "gpt-5-*", "gpt-5.[12]*"},
+       {{kNoPhase}}, kOpenAiTypes},
       {{"gpt-5.[1-4]*"}, {{kNoSamplingWithEffort}}, kProfiles},
       {{"o[1-9]*", "gpt-5", "gpt-5-*", "gpt-5.[5-9]*", "gpt-[6-9]*", "*-pro", "*-pro-2*",
         "*-codex*", "gpt-5.?-chat*"},
@@ -46,6 +50,8 @@ const std::vector<Provider>& Providers() {
       {{"*"}, {{kNoPrefill}}, kPrecaution, {"*-4-5*"}},
       {{"*-4-5*"}, {.efforts = {"low", "medium", "high"}, .max_tokens = 64'000}, kProfiles},
       {{"*-4-6*"}, {.efforts = {"low", "medium", "high", "max"}}, kProfiles},
+      {{"*-opus-4-[678]*", "*-sonnet-4-6*"}, {{kAdaptiveThinking}},
+       "https://docs.aws.amazon.com/bedrock/latest/userguide/claude-messages-adaptive-thinking.html"},
       {{"*-haiku-4*", "*-sonnet-4-5*"}, {{kNoEffort}}, kProfiles},
       {{"claude-*-5-[1-9]"}, {{kNoForcedCall}}, kProfiles, {"*-haiku-*"}}}},
 
@@ -53,6 +59,8 @@ const std::vector<Provider>& Providers() {
      "GEMINI_BASE_URL", "GEMINI_API_KEY", "gemini-flash-latest", {
       {{"*gemini*"}, {{kThoughtSignature}},
        "https://docs.cloud.google.com/vertex-ai/generative-ai/docs/thought-signatures"},
+      {{"*gemini-[3-9]*", "*gemini-*-latest"}, {{kDefaultTemperature}}, kGemini3Guide,
+       {"*gemini-[12]*"}},
       {{"*"}, {{kPlainToolSchemas}}, kLiteLlm},
       {{"*"}, {{kNoFormWithTools, kSchemaInPrefix}, {{"seed", ""}, {"prompt_cache_key", ""}},
                {"low", "medium", "high"}}, kPrecaution},
@@ -89,6 +97,8 @@ const std::vector<Provider>& Providers() {
      "OPENROUTER_BASE_URL", "OPENROUTER_API_KEY", "openai/gpt-oss-120b", {
       {{"*"}, {{kReportsCost}}, kProfiles},
       {{"anthropic/*"}, {{kCacheControl, kNoSchemaBounds}}, kProfiles},
+      {{"anthropic/*"}, {{kCompiledSchemas}}, kPrecaution},
+      {{"google/gemini-[3-9]*"}, {{kDefaultTemperature}}, kGemini3Guide},
       {{"anthropic/*", "openai/*", "google/*"}, {{kSchemaInPrefix}}, kPrecaution}}},
 
     {"ollama", "ollama", "http://127.0.0.1:11434", "OLLAMA_HOST", "", "llama3.2"},

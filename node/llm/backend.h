@@ -29,6 +29,8 @@ struct ShownAnswer {
 // claim, because small models take "result" for that of their own judgement.
 inline constexpr std::string_view kNotesSuffix = "_reason_and_claim";
 
+inline constexpr double kJudgeTemperature = 0;
+
 // A place in the text of a message where a block ends. Caches of providers compare whole blocks.
 struct BlockEnd {
   size_t position = 0;

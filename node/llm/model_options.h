@@ -38,6 +38,7 @@ enum class Quirk : uint8_t {
   kNoToolImages,       // pictures of results follow in a message of the user
   kOnlyNewImages,      // those after the last message of the assistant
   kNoImages,
+  kNoPhase,  // of the assistant's earlier messages
   // Tools
   kNoTools,            // the prompt describes them
   kNoForcedCall,       // the prompt requests the call
@@ -45,6 +46,7 @@ enum class Quirk : uint8_t {
   kPlainToolSchemas,   // only the keywords of OpenAPI 3.0
   kBareToolSchemas,    // of these keywords, no bounds and defaults
   kPlainToolNames,     // at most 64 letters, digits, "_" and "-"
+  kNoStrictTools,      // only the node checks the arguments
   kTextBesideCalls,    // an empty text in place of null
   kReasoningField,     // each message of the assistant has `reasoning_content`
   kThoughtSignature,   // each call has Google's placeholder for calls of other models
@@ -55,10 +57,13 @@ enum class Quirk : uint8_t {
   kNoSchema,       // only "any JSON object"
   kNoForm,
   kNoFormWithTools,
+  kCompiledSchemas,  // the server limits the rate of new schemas, so judges send none
   // Sampling
   kNoEffort,
   kNoThoughtsWithTools,   // tools need the effort "none"
   kNoSamplingWithEffort,  // no temperature and top_p while the model thinks
+  kAdaptiveThinking,      // the model thinks only if the request enables it
+  kDefaultTemperature,    // a low temperature harms the model, so judges set none
   kNoGreedyTopP,          // no top_p at temperature 0
   kNeedsTokenLimit,
   kSetsContext,  // each request states the context length

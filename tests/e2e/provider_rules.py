@@ -139,6 +139,11 @@ def check_anthropic(body):
         waiting = [block["id"] for block in content if block["type"] == "tool_use"]
 
 
+def check_older_anthropic(body):
+    assert body.pop("temperature", None) is None or "thinking" not in body
+    check_anthropic(body)
+
+
 def check_ollama(body):
     types = ollama._types
     types.ChatRequest.model_validate(body)
@@ -146,7 +151,7 @@ def check_ollama(body):
     assert set(body) - set(types.ChatRequest.model_fields) == {"truncate", "shift"}
     assert set(body["options"]) <= set(types.Options.model_fields)
     for message in body["messages"]:
-        assert set(message) <= set(types.Message.model_fields)
+        assert set(message) <= {*types.Message.model_fields, "tool_call_id"}  # as api/types.go
         types.Message.model_validate({**message, "images": None})
 
 
@@ -169,4 +174,5 @@ PROVIDERS = {
     "mistral/mistral-small-latest": (CHAT, "MISTRAL_BASE_URL", check_mistral),
     "xai/grok-4.7": (CHAT, "XAI_BASE_URL", check_xai),
     "groq/openai/gpt-oss-120b": (CHAT, "GROQ_API_BASE", check_chat),
+    "anthropic/claude-sonnet-4-6": (MESSAGES, "ANTHROPIC_BASE_URL", check_older_anthropic),
 }

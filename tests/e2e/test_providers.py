@@ -208,8 +208,45 @@ class FourFormats(Council):
         self.assertTrue(exhausted)
 
 
+class ModelsWithOwnRules(Council):
+    names = (
+        "anthropic/claude-sonnet-4-6",
+        "anthropic/claude-sonnet-5-5",
+        "gemini/gemini-flash-latest",
+        "deepseek/deepseek-flash",
+    )
+
+    def test_an_effort_enables_thinking(self):
+        for effort in "high", "none":
+            self.ask(self.clients[0], [user("Why?")], reasoning_effort=effort, temperature=0.5)
+            old, new = (self.models.bodies[node, ANSWER][-1] for node in (0, 1))
+            expected = {"type": "adaptive"} if effort == "high" else None
+            self.assertEqual(old.get("thinking"), expected)
+            self.assertEqual("temperature" in old, effort == "none")
+            self.assertNotIn("thinking", new)
+
+    def test_judges_of_anthropic_send_no_schema(self):
+        self.ask(self.clients[0], [user("Why?")])
+        for node in 0, 1:
+            self.assertNotIn("output_config", self.models.bodies[node, JUDGE][-1])
+
+    def test_gemini_judges_at_its_own_temperature(self):
+        self.ask(self.clients[0], [user("Why?")])
+        self.assertNotIn("temperature", self.models.bodies[2, JUDGE][-1])
+
+    def test_config_show_names_the_values_that_are_sent(self):
+        self.ask(self.clients[0], [user("Why?")])
+        for node in self.cluster.nodes:
+            done = decentctl("config", "show", "--dir", node.directory, "--json")
+            shown = json.loads(done.stdout)
+            for kind, path in (JUDGE, "judge.temperature"), (ANSWER, "answer.max_tokens"):
+                sent = self.models.bodies[node.index, kind][-1].get(path.partition(".")[2])
+                expected = "the server's default" if sent is None else f"{sent:g}"
+                self.assertEqual(shown[f"models.{path}"]["value"], expected, (node.index, path))
+
+
 class ChatProviders(Council):
-    names = list(PROVIDERS)[4:]
+    names = list(PROVIDERS)[4:8]
 
     def test_the_first_request_is_right(self):
         self.run_loop(self.clients[0], seed=7)

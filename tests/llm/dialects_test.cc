@@ -72,6 +72,7 @@ ModelCall CallOf(const YAML::Node& settings) {
   for (const YAML::Node& message : settings["messages"]) {
     Edit(call).messages.push_back(
         {message["role"].Scalar(), message["content"].as<std::string>("")});
+    Edit(call).messages.back().phase = message["phase"].as<std::string>("");
     for (const YAML::Node& name : message["calls"]) {
       Edit(call).messages.back().tool_calls.push_back({"1", name.Scalar(), "{}"});
     }
@@ -97,6 +98,7 @@ ModelCall CallOf(const YAML::Node& settings) {
       settings["parameters"] ? ToJson(settings["parameters"]).dump() : "";
   for (const YAML::Node& name : settings["tools"]) {
     Edit(call).offer.tools.push_back({name.Scalar(), "Does " + name.Scalar(), parameters});
+    Edit(call).offer.tools.back().strict = settings["strict"].as<bool>(false);
   }
   if (settings["effort"]) Edit(call).sampling.reasoning_effort = settings["effort"].Scalar();
   if (settings["picture"]) Edit(call).messages[0].images = {{"image/png", "PNG"}};

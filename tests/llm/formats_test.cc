@@ -39,16 +39,17 @@ TEST_F(OpenAiTest, EachFieldReachesEachFormatOrIsListed) {
        [](auto& asked) {
          asked.messages[2].images = {{"image/png", "PNG"}};
        }},
+      {"strict", [](auto& asked) { asked.offer.tools[0].strict = true; }},
       {"required", [](auto& asked) { asked.offer.use = ToolUse::kRequired; }},
       {"none", [](auto& asked) { asked.offer.use = ToolUse::kNone; }},
       {"one_call", [](auto& asked) { asked.offer.one_call = true; }}};
   // A new field of Sampling does not compile here.
   [[maybe_unused]] const auto [limit, temperature, top_p, seed, stop, form, effort, key] =
       Sampling{};
-  // The cleaning step enforces stop and one_call.
+  // The cleaning step enforces stop, one_call and strict.
   const std::set<std::string> not_sent = {
-      "responses seed",   "responses stop",    "anthropic seed", "anthropic cache_key",
-      "ollama cache_key", "ollama cache_mark", "ollama one_call"};
+      "responses seed",   "responses stop",    "anthropic seed",  "anthropic cache_key",
+      "ollama cache_key", "ollama cache_mark", "ollama one_call", "ollama strict"};
   ModelCall plain;
   Edit(plain) = {
       {{"user", "Go."}, {"assistant", "", {{"1", "run", "{}"}}}, {"tool", "ok", {}, "1"}},
@@ -84,6 +85,24 @@ TEST_F(OpenAiTest, TheOperatorsFieldsCountForTheRequirements) {
   Edit(call).messages.push_back({"assistant", "Answer: "});
   EXPECT_FALSE(BodyOf(call).contains("temperature"));
   EXPECT_EQ(BodyOf(call)["messages"][1]["content"][0]["text"], "Answer:");
+}
+
+TEST_F(OpenAiTest, ResultsFollowTheOrderOfTheirCalls) {
+  ModelCall call;
+  Edit(call).messages = {
+      {"user", "Go."},
+      {"assistant", "", {{"z", "run", "{}"}, {"y", "run", "{}"}, {"x", "run", "{}"}}},
+      {"tool", "third", {}, "x"},
+      {"tool", "first", {}, "z"}};
+  for (const WireFormat* format : WireFormats()) {
+    options_.format = format->name;
+    EXPECT_THAT(BodyOf(call).dump(), testing::ContainsRegex("first.*no result.*third"));
+  }
+  options_.format = "ollama";
+  const ordered_json messages = BodyOf(call)["messages"];
+  for (size_t i = 0; i < 3; ++i) {
+    EXPECT_EQ(messages[1]["tool_calls"][i].at("id"), messages[2 + i].at("tool_call_id"));
+  }
 }
 
 TEST_F(OpenAiTest, TheCostFollowsEachWayOfCounting) {

@@ -65,6 +65,10 @@ TEST(ToolJudging, CallsMustFollowTheOffer) {
   EXPECT_EQ(CallProblem(offer, {}), "");
   EXPECT_EQ(CallProblem(offer, {call, call}), "");
   EXPECT_NE(CallProblem({}, {call}), "");
+  ToolOffer typed{{{"run", "", R"({"properties":{"a":{"type":"string"}}})"}}};
+  EXPECT_EQ(CallProblem(typed, {{"", "run", R"({"a":1})"}}), "");
+  typed.tools[0].strict = true;
+  EXPECT_NE(CallProblem(typed, {{"", "run", R"({"a":1})"}}), "");
   EXPECT_NE(CallProblem(offer, {{"", "other", "{}"}}), "");
   EXPECT_NE(CallProblem(offer, {{"", "run", "[]"}}), "");
   // The judge and the client could read different values.

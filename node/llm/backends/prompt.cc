@@ -40,17 +40,19 @@ std::string FitTools(const ToolOffer& offer, Prompt& prompt) {
   const Requirements& needs = prompt.needs;
   prompt.use = offer.use;
   prompt.one_call = offer.one_call;
+  const bool plain = needs.Has(Quirk::kPlainToolSchemas);
+  // A plain schema lacks `additionalProperties`, which strict tools require.
+  const bool strict = !plain && !needs.Has(Quirk::kNoStrictTools);
   for (const Tool& tool : offer.tools) {
     Ordered schema = BoundedObject(tool.parameters);
     if (schema.is_null()) schema = {{"type", "object"}, {"properties", Ordered::object()}};
-    prompt.tools.push_back({tool.name, tool.description, std::move(schema)});
+    prompt.tools.push_back({tool.name, tool.description, std::move(schema), strict && tool.strict});
   }
   if (needs.Has(Quirk::kNoTools)) {
     std::string text = offer.use == ToolUse::kNone ? "" : ToolsAsText(prompt);
     prompt.tools.clear();
     return text;
   }
-  const bool plain = needs.Has(Quirk::kPlainToolSchemas);
   for (PromptTool& tool : prompt.tools) {
     if (plain) MakePlainSchema(tool.schema);
     if (plain || needs.Has(Quirk::kObjectToolSchemas)) MakeObjectSchema(tool.schema);
@@ -129,6 +131,7 @@ Ordered PromptTool::ToJson(const char* schema_name) const {
   Ordered json = {{"name", name}};
   if (!description.empty()) json["description"] = description;
   json[schema_name] = schema;
+  if (strict) json["strict"] = true;
   return json;
 }
 

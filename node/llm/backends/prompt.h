@@ -24,6 +24,7 @@ struct PromptTurn {
   std::vector<PromptBlock> blocks;  // the first one is a text, which can be empty
   std::vector<ToolCall> calls{};    // with ids of 9 letters and digits, which all servers accept
   ToolCall result_of{};             // of a tool; without arguments
+  std::string phase{};              // of an assistant
 
   // Whether the turn has no picture and no cache mark.
   bool is_plain() const;
@@ -34,6 +35,7 @@ struct PromptTurn {
 struct PromptTool {
   std::string name, description;
   nlohmann::ordered_json schema;
+  bool strict = false;
 
   nlohmann::ordered_json ToJson(const char* schema_name) const;
 };

@@ -46,7 +46,8 @@ std::vector<PromptBlock> BlocksOf(const ChatMessage& message, std::vector<BlockE
   return blocks;
 }
 
-Turns ConversationTurns(const ModelCall& call, bool plain_names) {
+Turns ConversationTurns(const ModelCall& call, const Requirements& needs) {
+  const bool plain_names = needs.Has(Quirk::kPlainToolNames) && !needs.Has(Quirk::kNoTools);
   const std::vector<ChatMessage>& messages = call.conversation->messages;
   Turns turns;
   if (!call.system_prompt.empty()) turns.push_back(TextTurn("system", call.system_prompt));
@@ -56,6 +57,7 @@ Turns ConversationTurns(const ModelCall& call, bool plain_names) {
     std::vector<BlockEnd> ends;
     if (call.judge && &message == &messages.back()) ends = call.judge->blocks;
     PromptTurn turn{message.role, BlocksOf(message, std::move(ends)), message.tool_calls};
+    if (!needs.Has(Quirk::kNoPhase)) turn.phase = message.phase;
     for (const ToolCall& each : turn.calls) open[each.id].clear();
     for (ToolCall& each : turn.calls) {
       if (plain_names) each.name = PlainToolName(each.name);
@@ -108,6 +110,18 @@ void AddMissingResults(Turns& turns) {
     turns.push_back(std::move(turn));
   }
   CloseCalls(open, turns);
+}
+
+// Most chat templates omit the ids, so the model relates results to calls by their order.
+void SortResults(Turns& turns) {
+  const auto is_result = [](const PromptTurn& turn) { return turn.role == "tool"; };
+  for (auto end = turns.begin(); end != turns.end();) {
+    const auto begin = std::find_if(end, turns.end(), is_result);
+    end = std::find_if_not(begin, turns.end(), is_result);
+    std::stable_sort(begin, end, [](const PromptTurn& a, const PromptTurn& b) {
+      return a.result_of.id < b.result_of.id;
+    });
+  }
 }
 
 void WriteCallsAsText(PromptTurn& turn) {
@@ -200,10 +214,10 @@ void LimitCacheMarks(size_t limit, Turns& turns) {
 
 std::vector<PromptTurn> MakeTurns(const ModelCall& call, const std::string& instructions,
                                   const Requirements& needs) {
-  Turns turns =
-      ConversationTurns(call, needs.Has(Quirk::kPlainToolNames) && !needs.Has(Quirk::kNoTools));
+  Turns turns = ConversationTurns(call, needs);
   if (turns.empty()) return turns;
   AddMissingResults(turns);
+  SortResults(turns);
   if (needs.Has(Quirk::kNoImages) || needs.Has(Quirk::kOnlyNewImages))
     HideImages(call.asked->messages, !needs.Has(Quirk::kNoImages), turns);
   // These servers cache only marked prompts, and clients of other APIs set no marks.

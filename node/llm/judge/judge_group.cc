@@ -69,7 +69,7 @@ ModelCall JudgeGroup::Call() {
   call.asked = request.conversation;
   Conversation& conversation = *prompt_.conversation;
   conversation.sampling.max_tokens = TokenLimit();
-  conversation.sampling.temperature = 0;
+  conversation.sampling.temperature = kJudgeTemperature;
   conversation.sampling.cache_key = request.conversation->sampling.cache_key;
   call.conversation = prompt_.conversation;
   prompt_.task.without_form = without_form_;

@@ -81,11 +81,16 @@ std::string CallProblem(const ToolOffer& offer, const std::vector<ToolCall>& cal
       return Concat("the model's arguments for ", call.name,
                     " are not a JSON object with unique names: ", OneLine(call.arguments, 80));
     }
-    // Clients convert wrong types, and tell the model about wrong values.
-    if (const std::string missing =
-            MissingArgument(SchemaOf(offer, call.name), ParseJson<Json>(call.arguments));
-        !missing.empty()) {
+    const Json schema = SchemaOf(offer, call.name), arguments = ParseJson<Json>(call.arguments);
+    if (const std::string missing = MissingArgument(schema, arguments); !missing.empty()) {
       return Concat("the model called ", call.name, " without the required argument ", missing);
+    }
+    // For other tools, clients convert wrong types, and tell the model about wrong values.
+    const auto tool = std::ranges::find(offer.tools, call.name, &Tool::name);
+    if (tool == offer.tools.end() || !tool->strict) continue;
+    if (const std::string violation = SchemaViolation(schema, arguments); !violation.empty()) {
+      return Concat("the model's arguments for ", call.name,
+                    " do not match the strict schema: ", violation);
     }
   }
   return "";

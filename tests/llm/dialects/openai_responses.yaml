@@ -52,3 +52,14 @@ examples:
     exchange:
       - body: {status: failed, output: [], error: {code: data_residency_mismatch, message: Wrong region.}}
     result: {failure: other, names: [Wrong region.]}
+
+  - about: Earlier messages keep their phase, until the server rejects it.
+    call: {messages: [{role: user, content: Go.}, {role: assistant, content: Wait., phase: commentary}]}
+    exchange:
+      - request: {input: [&go {type: message, role: user, content: Go.},
+                          {type: message, role: assistant, content: Wait., phase: commentary}]}
+        status: 400
+        body: {error: {message: No., param: "input[1].phase", code: unknown_parameter}}
+      - {request: {input: [*go, {type: message, role: assistant, content: Wait.}]}, body: *canberra}
+    result: {text: Canberra.}
+    learnt: ["messages: phase omitted"]

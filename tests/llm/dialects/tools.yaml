@@ -282,3 +282,41 @@ examples:
       - answer: '<tool_call>{"name": "get_weather", "arguments": {}}</tool_call>'
       - answer: '<tool_call>{"name": "get_weather", "arguments": {"note": "days"}}</tool_call>'
     result: {failure: no_reply, names: [get_weather, days]}
+
+  - about: A strict tool is forwarded, and its arguments are checked.
+    call: &strict {tools: [run], strict: true, parameters: &unit {properties: {unit: {enum: [C, F]}}}}
+    exchange:
+      - &centigrade
+        request: {tools: [{type: function, function: {name: run, description: Does run, parameters: *unit, strict: true}}]}
+        body: &wrong_unit {choices: [{message: {tool_calls: [{function: {name: run, arguments: '{"unit":"Centigrade"}'}}]}}]}
+      - body: &right_unit {choices: [{message: {tool_calls: [{function: {name: run, arguments: '{"unit":"C"}'}}]}}]}
+    result: {calls: ['run {"unit":"C"}']}
+
+  - about: Arguments that violate a strict schema are never an answer, also not from the text.
+    call: *strict
+    exchange:
+      - *centigrade
+      - *centigrade
+      - answer: '<tool_call>{"name":"run","arguments":{"unit":"Centigrade"}}</tool_call>'
+    result: {failure: no_reply, names: [/unit]}
+
+  - about: A server without strict tools keeps its tools, and the node still checks.
+    call: *strict
+    exchange:
+      - {status: 400, body: {error: {message: "tools.0.function.strict: Extra inputs are not permitted"}}}
+      - request: {tools: [{type: function, function: {name: run, description: Does run, parameters: *unit}}]}
+        body: *wrong_unit
+      - body: *right_unit
+    result: {calls: ['run {"unit":"C"}']}
+    learnt: ["tools: strict omitted"]
+
+  - about: A schema that cannot be strict costs only its own call the server's check.
+    call: *strict
+    calls: 2
+    exchange:
+      - {status: 400, body: {error: {message: No., code: invalid_function_parameters}}}
+      - {request: {tools: [{type: function, function: {name: run, description: Does run, parameters: *unit}}]},
+         body: *right_unit}
+      - {status: 400, body: {error: {message: Provider returned error}}}
+      - body: *right_unit
+    result: {calls: ['run {"unit":"C"}']}

@@ -2,9 +2,11 @@
 #include <algorithm>
 #include <memory>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "node/config/node_check.h"
+#include "node/llm/compose/formats.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/node_files.h"
 
@@ -15,10 +17,34 @@ struct ConfigArguments : NodeFiles {
   bool json = false;
 };
 
+// A provider's requirements, extra_body and the judge can replace the sampling settings.
+void ShowSentSampling(const std::string& section, const ModelBackend& backend,
+                      const JudgeConfig* judge, std::vector<Setting>& settings) {
+  const auto* server = std::get_if<OpenAiBackend>(&backend);
+  if (server == nullptr) return;
+  auto sent = llm::SentSettings(*server, judge != nullptr);
+  if (judge != nullptr) {
+    sent.emplace("max_tokens", "set for each judgement");
+    if (judge->method == JudgeMethod::kLikelihood) sent["temperature"] = "0";
+  }
+  for (Setting& setting : settings) {
+    for (const char* name : {"temperature", "seed", "max_tokens"}) {
+      if (setting.path != section + name) continue;
+      setting.value = sent.contains(name) ? sent[name] : "the server's default";
+    }
+  }
+}
+
 ExitCode RunShow(const ConfigArguments& arguments, const Context& context) {
   const absl::StatusOr<LoadedNodeConfig> loaded = LoadNodeSettings(arguments);
   if (!loaded.ok()) return context.Fail(loaded.status());
   std::vector<Setting> settings = loaded->settings;
+  if (const auto& answer = loaded->config.answer_model) {
+    ShowSentSampling("models.answer.", *answer, nullptr, settings);
+  }
+  if (const auto& judge = loaded->config.judge_model) {
+    ShowSentSampling("models.judge.", judge->backend, &*judge, settings);
+  }
   for (Setting& secret : SecretSettings(loaded->config, ProcessEnvironment())) {
     settings.push_back(std::move(secret));
   }

@@ -19,6 +19,8 @@ constexpr std::pair<Quirk, const char*> kLearntQuirks[] = {
     {Quirk::kTextBesideCalls, "messages: empty texts in place of null"},
     {Quirk::kReasoningField, "messages: reasoning_content added"},
     {Quirk::kThoughtSignature, "messages: thought_signature added"},
+    {Quirk::kNoPhase, "messages: phase omitted"},
+    {Quirk::kNoStrictTools, "tools: strict omitted"},
     {Quirk::kNoTools, "tools: described in the prompt"},
     {Quirk::kNoForcedCall, "tool_choice: described in the prompt"},
     {Quirk::kPlainToolSchemas, "tools: schemas with fewer keywords"},

@@ -80,7 +80,8 @@ std::vector<RejectionRow> MakeRejectionTable() {
     {.code = "json_validate_failed", .kind = kFailedReply,
      .example = {400, "", {"json_validate_failed"}}},
     {.code = "tool_use_failed", .kind = kWrongCall, .example = {400, "", {"tool_use_failed"}}},
-    {.code = "invalid_function_parameters", .with = kTools, .steps = {kPlainToolSchemas, kNoTools},
+    {.code = "invalid_function_parameters", .with = kTools,
+     .steps = {kNoStrictTools, kPlainToolSchemas, kNoTools},
      .example = {400, "function 'list_flagged_mail'", {"invalid_function_parameters"}}},
     {.code = "available_tools_limit_exceeded", .with = kTools, .steps = {kNoTools},
      .example = {400, "", {"available_tools_limit_exceeded"}}},
@@ -112,6 +113,10 @@ std::vector<RejectionRow> MakeRejectionTable() {
      .lasting = true, .example = {400, "", {"unsupported_parameter"}, "reasoning.effort"}},
     {.status = invalid, .parameter = effort, .lasting = true, .remedy = ChangeEffort,
      .example = {400, "", {}, "reasoning"}},
+    {.status = invalid, .parameter = R"(tools\b.*\.strict)", .with = kStrictTools,
+     .steps = {kNoStrictTools}, .lasting = true, .example = {400, "", {}, "tools.custom.strict"}},
+    {.status = invalid, .parameter = "input.phase", .with = kPhase, .steps = {kNoPhase},
+     .lasting = true, .example = {400, "", {}, "input.phase"}},
     {.status = invalid, .parameter = "tool_choice.*", .with = kForcedCall, .steps = {kNoForcedCall},
      .lasting = true, .example = {400, "", {}, "tool_choice"}},
     {.status = invalid, .parameter = R"((response_|text\.|output_config\.)format.*)", .with = kForm,
@@ -206,7 +211,7 @@ std::vector<RejectionRow> MakeRejectionTable() {
      .example = {422, "content: input should be a valid string"}},
 
     // Sampling that the server can name together with tools.
-    {.status = invalid, .words = {"not support thinking|not support the effort|"
+    {.status = invalid, .words = {"not support thinking|not support the effort|adaptive|"
                                   "(parameter|argument|field).{0,20}reasoning.?effort"},
      .with = kEffort, .steps = {kNoEffort}, .lasting = true,
      .example = {400, "unsupported parameter: 'reasoning.effort'"}},
@@ -218,6 +223,10 @@ std::vector<RejectionRow> MakeRejectionTable() {
      .remedy = ChangeNamedField, .example = {400, "parallel_tool_calls is not supported"}},
 
     // Schemas and tools. Tools move into the prompt only as the last step.
+    {.status = failed, .words = {R"(\bstrict\b)", never}, .with = kStrictTools,
+     .steps = {kNoStrictTools}, .lasting = true, .example = {400, "unknown field `strict`"}},
+    {.status = failed, .words = {tools + "|" + schema}, .with = kStrictTools,
+     .steps = {kNoStrictTools, kPlainToolSchemas, kNoTools}, .example = {400, "grammar too large"}},
     {.status = failed, .words = {"function_?declarations|tools.{0,40}parameters", never},
      .with = kTools, .steps = {kPlainToolSchemas, kNoTools}, .lasting = true,
      .example = {400, "unknown name exclusiveminimum at tools[0].function_declarations[0]"}},
@@ -267,6 +276,8 @@ std::vector<RejectionRow> MakeRejectionTable() {
     // The remaining statuses. 424 is TGI's, and 498 is Groq's.
     {.status = "200", .code = "invalid_.*|.*not_found.*|permission.*", .kind = kPermanent,
      .example = {200, "", {"invalid_request_error"}}},
+    {.status = "400|422", .with = kStrictTools, .steps = {kNoStrictTools}, .example = {400}},
+    {.status = "400|422", .with = kPhase, .steps = {kNoPhase}, .example = {400}},
     {.status = "400|422", .kind = kRefused, .example = {400, "provider returned error"}},
     {.status = "501|505", .kind = kPermanent, .example = {501}},
     {.status = "200|202|409|421|424|425|498|499|5..", .kind = kTemporary,

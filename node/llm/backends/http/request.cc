@@ -20,11 +20,12 @@ using Ordered = nlohmann::ordered_json;
 Sampling JudgeSampling(const OpenAiBackend& options, const ModelCall& call,
                        const Requirements& needs) {
   Sampling sampling = call.conversation->sampling;
-  if (options.temperature) sampling.temperature = options.temperature;
+  if (options.temperature || needs.Has(Quirk::kDefaultTemperature))
+    sampling.temperature = options.temperature;
   const JudgeTask& task = *call.judge;
   const bool is_auto = options.structured_output == StructuredOutput::kAuto;
   if (task.schema.empty() || options.structured_output == StructuredOutput::kOff ||
-      (is_auto && task.without_form)) {
+      (is_auto && (task.without_form || needs.Has(Quirk::kCompiledSchemas)))) {
     return sampling;
   }
   // The schema contains the labels, which change with each prompt.
@@ -109,6 +110,7 @@ std::set<Trait> TraitsOf(const Prompt& prompt) {
   };
   add(Trait::kTools, !prompt.tools.empty());
   add(Trait::kForcedCall, !prompt.tools.empty() && prompt.use == ToolUse::kRequired);
+  add(Trait::kStrictTools, std::ranges::any_of(prompt.tools, &PromptTool::strict));
   add(Trait::kForm, !prompt.form.is_null());
   add(Trait::kEffort, !prompt.sampling.reasoning_effort.empty());
   add(Trait::kUnstreamed, !prompt.needs.Has(Quirk::kStream));
@@ -116,6 +118,7 @@ std::set<Trait> TraitsOf(const Prompt& prompt) {
   for (const PromptTurn& turn : prompt.turns) {
     add(opened ? Trait::kLateSystem : Trait::kSystem, turn.role == "system");
     opened |= turn.role != "system";
+    add(Trait::kPhase, !turn.phase.empty());
     add(Trait::kCalls, !turn.calls.empty() || turn.role == "tool");
     add(Trait::kNullText, !turn.calls.empty() && turn.blocks[0].text.empty() &&
                               !prompt.needs.Has(Quirk::kTextBesideCalls));
@@ -160,6 +163,11 @@ ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
   Ordered extra =
       options.extra_body.empty() ? Ordered::object() : ParseJson<Ordered>(options.extra_body);
   if (format.name != "openai") TakeChatFields(extra, sampling);
+  if (format.name == "anthropic" && needs.Has(Quirk::kAdaptiveThinking) &&
+      !needs.Has(Quirk::kNoEffort) && !sampling.reasoning_effort.empty() &&
+      sampling.reasoning_effort != "none") {
+    extra.emplace("thinking", Ordered{{"type", "adaptive"}});
+  }
   if (!options.provider.empty()) AvoidUsualRejections(extra, sampling, needs);
   if (sampling.max_tokens) {
     sampling.max_tokens = FittedLimit(*sampling.max_tokens, needs);

@@ -18,6 +18,8 @@ enum class Trait : uint8_t {
   kCalls,  // in the conversation
   kNullText,
   kForcedCall,
+  kStrictTools,
+  kPhase,
   kSystem,
   kLateSystem,
   kImages,

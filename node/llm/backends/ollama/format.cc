@@ -18,14 +18,18 @@ Ordered TakeMessages(Prompt& prompt) {
   Ordered messages = Ordered::array();
   for (PromptTurn& turn : prompt.turns) {
     Ordered message = {{"role", turn.role}};
-    if (turn.role == "tool") message["tool_name"] = turn.result_of.name;
+    if (turn.role == "tool") {
+      message["tool_name"] = turn.result_of.name;
+      message["tool_call_id"] = turn.result_of.id;
+    }
     message["content"] = turn.TakeText();
     for (const PromptBlock& block : turn.blocks) {
       if (block.image != nullptr) message["images"].push_back(Base64Of(*block.image));
     }
     for (const ToolCall& call : turn.calls) {
       message["tool_calls"].push_back(
-          {{"function", {{"name", call.name}, {"arguments", ArgumentsObject(call)}}}});
+          {{"id", call.id},
+           {"function", {{"name", call.name}, {"arguments", ArgumentsObject(call)}}}});
     }
     messages.push_back(std::move(message));
   }
@@ -107,7 +111,7 @@ const WireFormat& Format() {
       .models_route = {"/v1/models", true},
       .needs = {.quirks = {Quirk::kSetsContext, Quirk::kNoForcedCall, Quirk::kPlainToolSchemas,
                            Quirk::kBareToolSchemas, Quirk::kNoToolImages, Quirk::kDescribedForm,
-                           Quirk::kNoFormWithTools},
+                           Quirk::kNoFormWithTools, Quirk::kNoPhase},
                 .efforts = {"none", "low", "medium", "high"}},
       .write = Write,
       .join = JoinChunk,

@@ -130,7 +130,7 @@ const WireFormat& Format() {
       .name = "openai",
       .route = {"/chat/completions"},
       .models_route = {"/models"},
-      .needs = {{Quirk::kNoToolImages}},
+      .needs = {{Quirk::kNoToolImages, Quirk::kNoPhase}},
       .write = Write,
       .join = JoinChunk,
       .read = Read,

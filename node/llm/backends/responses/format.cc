@@ -47,6 +47,7 @@ Ordered TakeInput(Prompt& prompt) {
                        {"output", std::move(content)}});
     } else if (content != "" || turn.calls.empty()) {
       input.push_back({{"type", "message"}, {"role", turn.role}, {"content", std::move(content)}});
+      if (!turn.phase.empty()) input.back()["phase"] = turn.phase;
     }
     for (ToolCall& call : turn.calls) {
       input.push_back({{"type", "function_call"},
@@ -76,7 +77,7 @@ WireRequest Write(Prompt prompt) {
   }
   AddToolChoice(prompt, body);
   for (const PromptTool& tool : prompt.tools) {
-    // Strict schemas have no optional arguments.
+    // Without this member, the server makes all arguments required.
     body["tools"].push_back({{"type", "function"}, {"strict", false}});
     body["tools"].back().update(tool.ToJson("parameters"));
   }
