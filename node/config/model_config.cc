@@ -202,6 +202,7 @@ ExecBackend ReadExec(MapReader& reader) {
   reader.String("model", backend.model, Need::kOptional);
   reader.Duration("timeout", backend.timeout_ms, 1, kMaxTimeoutMs, Need::kOptional);
   reader.Bool("images", backend.images, Need::kOptional);
+  reader.Bool("verbatim", backend.verbatim, Need::kOptional);
   reader.Size("output_limit", backend.output_limit, 1, 64u << 20, Need::kOptional);
   reader.Number("concurrency", backend.concurrency, 1, 1'024, Need::kOptional);
   return backend;

@@ -39,6 +39,7 @@ enum class Quirk : uint8_t {
   kOnlyNewImages,      // those after the last message of the assistant
   kNoImages,
   kNoPhase,  // of the assistant's earlier messages
+  kVerbatim,  // no repair of the conversation
   // Tools
   kNoTools,            // the prompt describes them
   kNoForcedCall,       // the prompt requests the call
@@ -137,6 +138,7 @@ struct ExecBackend {
   size_t output_limit = kMaxModelReplyBytes;
   uint32_t concurrency = 1;
   bool images = false;  // whether the program reads messages with pictures
+  bool verbatim = false;  // the node neither repairs the conversation nor cleans the reply
   friend bool operator==(const ExecBackend&, const ExecBackend&) = default;
 };
 

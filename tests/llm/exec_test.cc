@@ -222,5 +222,28 @@ TEST(Exec, NoMoreProgramsAtOnceThanAllowedAndTheRestWaits) {
   EXPECT_FALSE(promises[0].IsSet());
 }
 
+TEST(ExecVerbatim, TheProgramReadsAndWritesTheTextsAsTheyAre) {
+  const TestFile input("input", "");
+  const std::string text = "<think>a</think><answer>b</answer> END.";
+  ExecBackend options;
+  options.command = {"sh", "-c", R"(cat > "$0"; echo "$1")", input.path(),
+                     json{{"text", text}, {"finish_reason", "filtered"}}.dump()};
+  options.verbatim = true;
+  ModelCall call = CallFor("?");
+  Edit(call).messages.push_back({"assistant", "", {{"1", "run", "ls -l"}}});
+  Edit(call).sampling.response_format = R"({"type":"json_object"})";
+  Edit(call).sampling.stop = {"END"};
+  const auto backend = MakeExec(options, 1).value();
+  const auto completion = std::get<Completion>(CompleteNow(*backend, call));
+  EXPECT_EQ(completion.text, text);
+  EXPECT_EQ(completion.finish_reason, "filtered");
+  const json messages = json::parse(std::ifstream(input.path()))["messages"];
+  ASSERT_EQ(messages.size(), 2u);
+  EXPECT_EQ(messages[1]["tool_calls"][0]["function"]["arguments"], "ls -l");
+
+  Edit(call).offer = {{{"run", "", ""}}, ToolUse::kRequired};
+  EXPECT_EQ(AbstainOf(CompleteNow(*backend, call, 2)).reason, AbstainReason::kReplyUnusable);
+}
+
 }  // namespace
 }  // namespace decentd::llm

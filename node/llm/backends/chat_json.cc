@@ -73,7 +73,8 @@ Ordered TakeChatMessages(Prompt& prompt) {
         json["extra_content"]["google"]["thought_signature"] = "skip_thought_signature_validator";
       }
       // Servers parse the arguments for their templates.
-      if (!CheckJson(call.arguments).ok()) call.arguments = ArgumentsObject(call).dump();
+      if (!needs.Has(Quirk::kVerbatim) && !CheckJson(call.arguments).ok())
+        call.arguments = ArgumentsObject(call).dump();
       json["function"] = {{"name", call.name}, {"arguments", std::move(call.arguments)}};
       message["tool_calls"].push_back(std::move(json));
     }

@@ -216,10 +216,14 @@ std::vector<PromptTurn> MakeTurns(const ModelCall& call, const std::string& inst
                                   const Requirements& needs) {
   Turns turns = ConversationTurns(call, needs);
   if (turns.empty()) return turns;
-  AddMissingResults(turns);
-  SortResults(turns);
   if (needs.Has(Quirk::kNoImages) || needs.Has(Quirk::kOnlyNewImages))
     HideImages(call.asked->messages, !needs.Has(Quirk::kNoImages), turns);
+  if (needs.Has(Quirk::kVerbatim)) {
+    MoveToolImages(turns);
+    return turns;
+  }
+  AddMissingResults(turns);
+  SortResults(turns);
   // These servers cache only marked prompts, and clients of other APIs set no marks.
   if (needs.Has(Quirk::kCacheControl) && IsLikelyContinued(*call.conversation)) {
     turns.back().blocks.back().cache_mark = true;

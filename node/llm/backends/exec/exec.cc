@@ -78,7 +78,8 @@ class ProgramRunner final : public Backend {
         calls_.End(*call, *std::move(unseen));
         continue;
       }
-      auto child = ChildProcess::Start(options_.command, ExecRequest(call->call, options_.images),
+      auto child = ChildProcess::Start(options_.command,
+                                       ExecRequest(call->call, options_.images, options_.verbatim),
                                        options_.output_limit);
       if (child.ok()) {
         call->work = {*std::move(child),
@@ -122,7 +123,7 @@ class ProgramRunner final : public Backend {
       return Failure(AbstainReason::kModelFailed, Concat("the model program ended with ", failure,
                                                          why.empty() ? "" : ": ", why));
     }
-    return ParseExecReply(child.output(), call.call, model_);
+    return ParseExecReply(child.output(), call.call, model_, options_.verbatim);
   }
 
   void Wait() {

@@ -12,6 +12,7 @@
 #include "node/json/members.h"
 #include "node/llm/backends/chat_json.h"
 #include "node/llm/output/clean_reply.h"
+#include "node/llm/output/tool_reply.h"
 #include "node/text/text.h"
 
 namespace decentd::llm {
@@ -80,9 +81,10 @@ std::string ProgramVerdict(Ordered reply, const JudgeTask& task) {
 
 }  // namespace
 
-std::string ExecRequest(const ModelCall& call, bool images) {
-  Prompt prompt = MakePrompt(call, call.conversation->sampling,
-                             {{images ? Quirk::kNoToolImages : Quirk::kNoImages}});
+std::string ExecRequest(const ModelCall& call, bool images, bool verbatim) {
+  Requirements needs{{images ? Quirk::kNoToolImages : Quirk::kNoImages}};
+  if (verbatim) needs.quirks.insert(Quirk::kVerbatim);
+  Prompt prompt = MakePrompt(call, call.conversation->sampling, std::move(needs));
   Ordered request = {{"type", call.judge.has_value() ? "judge" : "answer"},
                      {"round", call.round.Hex()},
                      {"messages", nullptr},  // set last, because a growing object is copied
@@ -105,8 +107,8 @@ std::string ExecRequest(const ModelCall& call, bool images) {
   return request.dump(-1, ' ', false, Ordered::error_handler_t::replace) + "\n";
 }
 
-CallResult ParseExecReply(std::string_view output, const ModelCall& call,
-                          const std::string& model) {
+CallResult ParseExecReply(std::string_view output, const ModelCall& call, const std::string& model,
+                          bool verbatim) {
   if (IsBlank(output)) return Unusable("empty; expected a JSON object", output);
   const Ordered reply = ParseJson<Ordered>(WithFiniteNumbers(WithArgumentsAsText(output)));
   if (!reply.is_object()) return Unusable("not a JSON object in UTF-8", output);
@@ -136,7 +138,14 @@ CallResult ParseExecReply(std::string_view output, const ModelCall& call,
   raw.model = TextAt(reply, {"model"});
   if (raw.model.empty()) raw.model = model;
   raw.reason = TextAt(reply, {"finish_reason"});
-  return CleanOnlyReply(call, std::move(raw));
+  if (!verbatim) return CleanOnlyReply(call, std::move(raw));
+  Completion completion{std::move(raw.text), raw.model, raw.reason.empty() ? "stop" : raw.reason,
+                        raw.usage};
+  // Judges would decline an answer with forbidden calls.
+  std::string problem = TakeToolCalls(*call.conversation, std::move(raw.calls), &completion);
+  if (problem.empty()) return completion;
+  return CallFailure{
+      {AbstainReason::kReplyUnusable, std::move(problem)}, FailureKind::kNoReply, raw.usage};
 }
 
 }  // namespace decentd::llm

@@ -12,6 +12,7 @@
 //
 // "sampling" can also have "reasoning_effort" and "prompt_cache_key", and "usage" "cached_tokens".
 // With the setting `images`, a message with pictures has a list of parts as in OpenAI's API.
+// With the setting `verbatim`, "text" and "finish_reason" count as they are (docs/MODELS.md).
 //
 // If the client offers functions, the object also has "tools", "tool_choice" and
 // "parallel_tool_calls" as in OpenAI's API. The reply can then have
@@ -41,9 +42,10 @@
 
 namespace decentd::llm {
 
-std::string ExecRequest(const ModelCall& call, bool images = false);
+std::string ExecRequest(const ModelCall& call, bool images = false, bool verbatim = false);
 
 // `model` is the default for replies without a model.
-CallResult ParseExecReply(std::string_view output, const ModelCall& call, const std::string& model);
+CallResult ParseExecReply(std::string_view output, const ModelCall& call, const std::string& model,
+                          bool verbatim = false);
 
 }  // namespace decentd::llm

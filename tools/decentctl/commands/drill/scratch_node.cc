@@ -73,6 +73,7 @@ Json ToJson(const ExecBackend& backend) {
                {"output_limit", FormatSize(backend.output_limit)},
                {"concurrency", backend.concurrency}};
   AddText(json, "model", backend.model);
+  json["verbatim"] = backend.verbatim;
   json["images"] = backend.images;
   return json;
 }
