@@ -45,6 +45,7 @@ std::variant<Answer, Abstain> FinishAnswer(CallResult result) {
     Abstain abstain = std::move(failure->abstain);
     if (failure->kind == FailureKind::kPromptTooLong) {
       abstain.detail = Concat(kConversationTooLong, ": ", abstain.detail);
+      abstain.cause = AbstainCause::kContextLength;
     }
     abstain.usage = Discarded(failure->usage);
     return Bounded(std::move(abstain));

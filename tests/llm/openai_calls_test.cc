@@ -5,6 +5,7 @@
 #include <mutex>
 #include <thread>
 
+#include "node/llm/answering.h"
 #include "node/llm/compose/make_models.h"
 #include "tests/llm/openai_testing.h"
 
@@ -98,7 +99,21 @@ TEST_F(OpenAiTest, TheLimitOfTheOperatorDoesNotCountAsThatOfTheClient) {
   for (const uint32_t limit : {100u, 101u}) {
     ModelCall call = CallFor("?");
     Edit(call).sampling.max_tokens = limit;
-    EXPECT_EQ(AbstainOf(Complete(call)).detail.starts_with(kTokenLimitReached), limit == 100);
+    const Abstain abstain = AbstainOf(Complete(call));
+    EXPECT_EQ(abstain.cause, limit == 100 ? AbstainCause::kTokenLimit : AbstainCause::kOther);
+    EXPECT_EQ(abstain.detail.starts_with(kTokenLimitReached), limit == 100);
+  }
+}
+
+TEST_F(OpenAiTest, AnAbstentionNamesItsCauseAlsoForOldRosters) {
+  Serve([](const auto&, int) { return Response{413, "", "", false}; });
+  options_.images = false;
+  ModelCall call = CallFor("?");
+  for (const AbstainCause cause : {AbstainCause::kContextLength, AbstainCause::kUnseenPicture}) {
+    const auto abstain = std::get<Abstain>(FinishAnswer(Complete(call)));
+    EXPECT_EQ(abstain.cause, cause);
+    EXPECT_EQ(CauseOf({abstain.reason, abstain.detail}), cause);
+    Edit(call).messages[0].images = {{"image/png", "PNG"}};
   }
 }
 

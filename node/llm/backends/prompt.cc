@@ -152,8 +152,10 @@ Prompt MakePrompt(const ModelCall& call, Sampling sampling, Requirements needs) 
 std::optional<CallFailure> UnseenPicture(const ModelCall& call) {
   const std::vector<ChatMessage>& messages = call.asked->messages;
   for (size_t i = LastStep(messages); i < messages.size(); ++i) {
-    if (!messages[i].images.empty())
-      return Failure(AbstainReason::kNotConfigured, Concat(kPictureUnseen, " in the question"));
+    if (messages[i].images.empty()) continue;
+    return CallFailure{{.reason = AbstainReason::kNotConfigured,
+                        .detail = Concat(kPictureUnseen, " in the question"),
+                        .cause = AbstainCause::kUnseenPicture}};
   }
   return std::nullopt;
 }

@@ -25,8 +25,7 @@ bool EndsInBlanks(std::string_view text) {
 }
 
 // `wrong_part` is the problem of a reply that is not empty.
-std::string TokenLimitWords(const Sampling& asked, const RawReply& reply,
-                            std::string_view wrong_part) {
+ReplyProblem CutReply(const Sampling& asked, const RawReply& reply, std::string_view wrong_part) {
   // A client can raise only its own limit, so the API must not recognise that of the operator.
   const bool of_client =
       asked.max_tokens && (reply.token_limit == 0 || reply.token_limit >= *asked.max_tokens);
@@ -35,12 +34,12 @@ std::string TokenLimitWords(const Sampling& asked, const RawReply& reply,
              reply.token_limit > 0 ? Concat("its limit of ", reply.token_limit, " tokens")
                                    : "its token limit");
   if (const auto used = reply.usage.completion_tokens) Append(limit, " (", *used, " used)");
-  if (!wrong_part.empty()) {
-    return Concat(limit, " before its reply was complete: ", wrong_part, "; raise max_tokens");
-  }
-  return Concat(limit,
-                " before it wrote an answer, mostly by thinking; raise max_tokens (answers) or "
-                "extra_tokens (judgements)");
+  limit += !wrong_part.empty()
+               ? Concat(" before its reply was complete: ", wrong_part, "; raise max_tokens")
+               : " before it wrote an answer, mostly by thinking; raise max_tokens (answers) or "
+                 "extra_tokens (judgements)";
+  return {ProblemKind::kTokenLimit, std::move(limit),
+          of_client ? AbstainCause::kTokenLimit : AbstainCause::kOther};
 }
 
 // Whether the markup of a thought belongs to the arguments of a call, for example to the content of
@@ -96,8 +95,9 @@ std::optional<ReplyProblem> CleanCalls(const Conversation& conversation, RawRepl
   if (reply.ending == Ending::kCut && (is_empty || !wrong.empty())) {
     // Without a call, the server may not have given the tools to the model.
     const bool by_limit = is_empty || has_calls || EndsInCall(offer, completion.text);
-    return ReplyProblem{by_limit ? ProblemKind::kTokenLimit : ProblemKind::kWrongCall,
-                        TokenLimitWords(conversation.sampling, reply, is_empty ? "" : wrong)};
+    ReplyProblem problem = CutReply(conversation.sampling, reply, is_empty ? "" : wrong);
+    if (!by_limit) problem.kind = ProblemKind::kWrongCall;
+    return problem;
   }
   if (!wrong.empty()) return ReplyProblem{ProblemKind::kWrongCall, wrong};
   if (!has_calls && (reply.ending == Ending::kToolCall ||
@@ -183,13 +183,12 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
   if (end != std::string::npos) completion.finish_reason = "stop";
   const std::string wrong = wants_json ? TakeRequestedJson(sampling, completion.text) : "";
   if (wrong.empty()) return completion;
-  return cut ? ReplyProblem{ProblemKind::kTokenLimit, TokenLimitWords(sampling, reply, wrong)}
-             : ReplyProblem{ProblemKind::kWrongJson, wrong};
+  return cut ? CutReply(sampling, reply, wrong) : ReplyProblem{ProblemKind::kWrongJson, wrong};
 }
 
 CallFailure FailureOf(ReplyProblem problem) {
   const auto failure = [&](AbstainReason reason, FailureKind kind) {
-    return CallFailure{{reason, std::move(problem.detail)}, kind};
+    return CallFailure{{reason, std::move(problem.detail), {}, problem.cause}, kind};
   };
   switch (problem.kind) {
     case ProblemKind::kFailedReply:

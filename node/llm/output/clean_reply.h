@@ -50,6 +50,7 @@ inline bool IsPassing(ProblemKind kind) {
 struct ReplyProblem {
   ProblemKind kind;
   std::string detail;  // for people, on one line
+  AbstainCause cause = AbstainCause::kOther;
 };
 
 // Removes thoughts, reads and checks tool calls, applies `stop`, and extracts the requested JSON. A
