@@ -66,12 +66,18 @@ TEST(LooseJson, RemarksAreStringsWordsAndComments) {
   EXPECT_EQ(remarks, "a:b;c:true;/*d*/;");
 }
 
-TEST(LooseJson, TheTimeForHostileTextsIsBounded) {
+TEST(LooseJson, HostileTextsUseUpTheStepsOfTheSearch) {
   for (const char* part : {"{", "[", "{\"a\":[", "{\"", "\",", "[\",\"", "{a:/*", "{a:'}"}) {
     std::string text;
     while (text.size() < 64 * 1024) text += part;
-    FindLooseJson(text);
+    const bool is_closed = text[0] == '"' || text.back() == '}';
+    EXPECT_EQ(FindLooseJson(text).complete, is_closed) << part;
   }
+  // Each opening would be read to the end of the text. The search stops before the last object.
+  std::string comments;
+  while (comments.size() < 64 * 1024) comments += "{/* ";
+  EXPECT_TRUE(FindLooseJson(comments + "{}").values.empty());
+  EXPECT_EQ(FindLooseJson("{/* {}").values.size(), 1u);
 }
 
 }  // namespace
