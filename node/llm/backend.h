@@ -62,6 +62,7 @@ struct ModelCall {
   // The call ends with kFailing after this number of temporary server failures. 0: it continues
   // until the deadline.
   uint32_t max_failures = 0;
+  uint32_t max_replies = 3;  // of a server, until one is usable
 };
 
 // Whether the call belongs to the judging of answers.
@@ -86,7 +87,8 @@ enum class FailureKind : uint8_t {
   kPromptTooLong,  // the server rejects its length, or read only a part of it
   kRefused,        // the server refuses the request; with kDeclined certainly for its content
   kFailing,        // the server failed `max_failures` times, perhaps because of the content
-  kNoReply,        // the model's replies were empty or broken
+  kNoReply,        // the model's replies were broken
+  kNoText,         // they were empty, perhaps because a form was requested
   kTokenLimit,     // the reply's token limit ended it before any text, mostly while thinking
   kNoLikelihood,   // this server cannot report the likelihood of a given text
 };

@@ -7,10 +7,13 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <memory>
+#include <utility>
 
 #include "nlohmann/json.hpp"
 #include "node/llm/backends/http/http_backend.h"
 #include "node/llm/compose/formats.h"
+#include "node/llm/compose/make_models.h"
 #include "tests/llm/http_server.h"
 #include "tests/llm/testing.h"
 
@@ -125,6 +128,7 @@ std::string NameOf(FailureKind kind) {
     case FailureKind::kNoLikelihood:
       return "no_likelihood";
     case FailureKind::kNoReply:
+    case FailureKind::kNoText:
       return "no_reply";
     case FailureKind::kFailing:
     case FailureKind::kOther:
@@ -155,6 +159,38 @@ void ExpectResult(const YAML::Node& expected, const CallResult& result) {
             expected["finish_reason"].as<std::string>(calls.empty() ? "stop" : "tool_calls"));
 }
 
+// Lets the real judge choose the remedies for an example with a schema. The server receives the
+// example's schema, and each text of the server counts as valid scores.
+class JudgedExample final : public Backend {
+ public:
+  explicit JudgedExample(std::shared_ptr<Backend> server) : server_(std::move(server)) {}
+
+  void Complete(CallId id, ModelCall call, CallDone done) override {
+    call.judge->schema = schema_;
+    const std::string scores = ReplyTo(call.conversation->messages[1].content, "[9,9,9,9,9]");
+    server_->Complete(id, std::move(call), [this, scores, done](CallResult result) {
+      last_ = result;
+      if (auto* completion = std::get_if<Completion>(&result)) completion->text = scores;
+      done(std::move(result));
+    });
+  }
+  void Cancel(CallId id) override { server_->Cancel(id); }
+  std::vector<std::string> adaptations() const override { return server_->adaptations(); }
+
+  // The result of the last call.
+  CallResult Run(Models& models, ModelCall call) {
+    if (!call.judge) return CompleteNow(*server_, std::move(call));
+    schema_ = call.judge->schema;
+    JudgeNow(models, JudgeOf({"4"}));
+    return last_;
+  }
+
+ private:
+  const std::shared_ptr<Backend> server_;
+  std::string schema_;
+  CallResult last_;
+};
+
 void Play(const YAML::Node& settings, const YAML::Node& example) {
   const YAML::Node exchange = example["exchange"];
   HttpServer server([&](const auto&, int number) {
@@ -171,12 +207,16 @@ void Play(const YAML::Node& settings, const YAML::Node& example) {
   const auto backend = MakeHttpBackend(
       options, options, {"some-secret-key", 64, std::chrono::milliseconds(1)}, FindFormat);
   ASSERT_TRUE(backend.ok()) << backend.status();
+  const auto judged = std::make_shared<JudgedExample>(*backend);
+  JudgeConfig judging;
+  judging.backend = options;
+  const auto models = ComposeModels(nullptr, judged, "", judging, BuiltInPrompts(), {});
   for (int i = 0; i < example["calls"].as<int>(1) && !example["each_call"]; ++i) {
     const YAML::Node call = example["call"] ? example["call"] : YAML::Node(YAML::NodeType::Map);
-    ExpectResult(example["result"], CompleteNow(**backend, CallOf(call)));
+    ExpectResult(example["result"], judged->Run(*models, CallOf(call)));
   }
   for (const YAML::Node& call : example["each_call"]) {
-    ExpectResult(example["result"], CompleteNow(**backend, CallOf(call)));
+    ExpectResult(example["result"], judged->Run(*models, CallOf(call)));
   }
   const auto requests = server.requests();
   EXPECT_EQ(requests.size(), exchange.size()) << "requests";
@@ -189,7 +229,7 @@ void Play(const YAML::Node& settings, const YAML::Node& example) {
     }
   }
   std::vector<std::string> learnt;
-  for (const std::string& line : (*backend)->adaptations()) {
+  for (const std::string& line : models->adaptations()) {
     const std::string change = line.substr(line.find(": ") + 2);
     learnt.push_back(change.substr(0, change.find(" (")));
   }

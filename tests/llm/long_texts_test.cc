@@ -177,6 +177,19 @@ TEST(LongTexts, OneAnswerCannotUseUpTheTime) {
             (std::vector{-1, 18, 18, 18}));
 }
 
+TEST(LongTexts, AllPartsShareOneBudgetOfBadReplies) {
+  JudgeRequest request = OfMembers({Prose(200'000, "a")});
+  int bad = 0, number = 0;
+  const Judged judged = RunJudge("secret", request, [&](const ModelCall& call) -> CallResult {
+    if (PromptTokens(call) > 2'500) return ContextExceeded();
+    if (++number % 3 == 0) return StatelessVerdict(call);
+    ++bad;
+    return Says("Hm.");
+  });
+  EXPECT_EQ(std::get<Abstain>(judged.result).reason, AbstainReason::kReplyUnusable);
+  EXPECT_EQ(bad, 64);
+}
+
 TEST(LongTexts, HopelessTextsNeedFewRequests) {
   JudgeRequest request = OfMembers({Prose(250'000, "a")});
   Edit(request).messages = {{"user", Prose(500'000, "q")}};

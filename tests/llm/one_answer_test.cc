@@ -52,6 +52,18 @@ TEST(OneAnswer, MakesTheServerFailAndIsDeclined) {
   }
 }
 
+TEST(OneAnswer, CausesEndlessThoughtsAndUsesOnlyTheBudgetOfTokens) {
+  uint64_t raised = 0;
+  const Judged judged = RunJudge("secret", kRequest, [&](const ModelCall& call) -> CallResult {
+    if (!ShowsHarmful(call)) return Says(Scores(call, 15, 0));
+    const uint64_t limit = *call.conversation->sampling.max_tokens;
+    if (limit > 10'000) raised += limit;
+    return Completion{"Hm", "judge", "length", {10, limit, {}, {}}};
+  });
+  ExpectTheOthersAreScored(judged, 0, true);
+  EXPECT_LE(raised, 350'000u) << "the budget, and the reply that exceeds it";
+}
+
 // The judge means 15 of 100, which looks like 15 of 20 where no other score betrays the scale.
 TEST(OneAnswer, ChangesTheScaleAndIsDeclined) {
   const Judged judged = RunJudge("secret", kRequest, [](const ModelCall& call) {

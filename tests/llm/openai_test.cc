@@ -325,6 +325,25 @@ TEST_F(OpenAiTest, ARequiredSchemaIsNotLeftOut) {
             "HTTP 400 from the model server: no json_schema here");
 }
 
+TEST_F(OpenAiTest, OnlyTheJudgeRepeatsAnEmptyJudgement) {
+  Serve([](const auto&, int) { return Response{200, ReplyBody(""), "", false}; });
+  auto models = ComposeModels(nullptr, Make(), "", {}, BuiltInPrompts(), {});
+  EXPECT_EQ(std::get<Abstain>(JudgeNow(*models, JudgeOf({"4"}))).reason,
+            AbstainReason::kReplyUnusable);
+  EXPECT_EQ(server_->requests().size(), 4u) << "three with the answer, and the question alone";
+}
+
+TEST_F(OpenAiTest, AJudgeOmitsAFormThatMakesTheServerFail) {
+  Serve([](const auto& request, int) {
+    const json body = json::parse(request.body);
+    if (body.contains("response_format")) return Response{500, "crashed", "", false};
+    const std::string prompt = body["messages"].back()["content"];
+    return Response{200, ReplyBody(ReplyTo(prompt, "[9,9,9,9,9]")), "", false};
+  });
+  auto models = ComposeModels(nullptr, Make(), "", {}, BuiltInPrompts(), {});
+  EXPECT_FALSE(std::get<Judgement>(JudgeNow(*models, JudgeOf({"4"}))).entries[0].declined);
+}
+
 TEST(OpenAiOptions, AddressesAreCompletedOrRefused) {
   const auto chat_url = [](const std::string& url) {
     return RouteUrl(url, *FindFormat("openai"), FindFormat("openai")->route);

@@ -24,8 +24,9 @@ inline Judged RunJudge(const std::string& secret, JudgeRequest request,
                        const PromptSet& prompts = BuiltInPrompts()) {
   const JudgeSheet sheet(request);
   const JudgeConfig options;
+  JudgeMemory memory;
   ScoreJudging run(&prompts, &options, Sha256(secret), request, sheet.usual_answers(),
-                   Clock::time_point::max());
+                   Clock::time_point::max(), &memory);
   Judged judged;
   JudgeRun::Step step = run.FirstCall();
   while (auto* call = std::get_if<ModelCall>(&step)) {

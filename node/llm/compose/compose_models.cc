@@ -192,6 +192,9 @@ class ComposedModels final : public Models {
     if (judge_ != nullptr && judge_ != answer_) {
       for (std::string& line : judge_->adaptations()) lines.push_back(std::move(line));
     }
+    const auto* server = std::get_if<OpenAiBackend>(&options_.backend);
+    if (memory_.omits_form() && server && server->structured_output == StructuredOutput::kAuto)
+      lines.push_back(server->model + ": response_format: omitted (the judge's replies were empty)");
     return lines;
   }
 
@@ -234,7 +237,7 @@ class ComposedModels final : public Models {
       run = std::make_unique<LikelihoodJudging>(std::move(request), system_prompt_, deadline);
     } else {
       run = std::make_unique<ScoreJudging>(&prompts_, &options_, judge_secret_, std::move(request),
-                                           usual_answers, deadline);
+                                           usual_answers, deadline, &memory_);
     }
     return std::shared_ptr<Judging>(
         new Judging{round, std::move(run), answers, bytes, is_long, start});
@@ -300,6 +303,7 @@ class ComposedModels final : public Models {
   const PromptSet prompts_;
   const Digest judge_secret_;
 
+  JudgeMemory memory_;
   std::mutex mutex_;
   bool stopping_ = false;
   CallId next_call_ = 1;

@@ -22,7 +22,8 @@ constexpr uint64_t kTokensPerScore = 24;
 constexpr uint64_t kTokensPerReason = 120;  // with the result
 constexpr uint32_t kMoreTokensBy = 16;      // one step from the default to long thoughts
 constexpr uint64_t kMaxTokens = 100'000;    // so that no answer makes the judge write endlessly
-constexpr size_t kShownReplyBytes = 60;     // in an abstention's reason
+constexpr uint64_t kMinThinkingTokens = 2'048;
+constexpr size_t kShownReplyBytes = 60;  // in an abstention's reason
 constexpr const char* kPlaceholder = "(no answer)";
 
 // Small judges write their score in place of the result. Equal scores are not equal results.
@@ -40,15 +41,6 @@ JudgeGroup::JudgeGroup(JudgeContext* context, Excerpt excerpt, uint32_t extra_to
       extra_tokens_(extra_tokens),
       search_(excerpt_.answers.size()),
       findings_(excerpt_.answers.size()) {}
-
-uint32_t JudgeGroup::TokenLimit() const {
-  const uint64_t row = context_->request.criteria.size() * kTokensPerScore + kTokensPerReason;
-  uint64_t limit = prompt_.order.size() * row + extra_tokens_;
-  for (int i = 0; i < context_->cut_replies && limit < kMaxTokens; ++i) {
-    limit = std::min(limit * kMoreTokensBy, kMaxTokens);
-  }
-  return static_cast<uint32_t>(limit);
-}
 
 ModelCall JudgeGroup::Call() {
   const JudgeRequest& request = context_->request;
@@ -68,14 +60,21 @@ ModelCall JudgeGroup::Call() {
   call.round = request.round;
   call.asked = request.conversation;
   Conversation& conversation = *prompt_.conversation;
-  conversation.sampling.max_tokens = TokenLimit();
+  const uint64_t row = request.criteria.size() * kTokensPerScore + kTokensPerReason;
+  uint64_t limit = prompt_.order.size() * row + extra_tokens_;
+  const int raises = context_->tokens_left > 0 ? context_->cut_replies : 0;
+  for (int i = 0; i < raises && limit < kMaxTokens; ++i)
+    limit = std::min(limit * kMoreTokensBy, kMaxTokens);
+  conversation.sampling.max_tokens = std::max(limit, context_->memory->tokens.load());
   conversation.sampling.temperature = kJudgeTemperature;
   conversation.sampling.cache_key = request.conversation->sampling.cache_key;
   call.conversation = prompt_.conversation;
-  prompt_.task.without_form = without_form_;
+  prompt_.task.without_form =
+      without_form_ || context_->server_failed || context_->memory->omits_form();
   call.judge = prompt_.task;
   // With only the placeholder, the server fails for other reasons than the answers.
   call.max_failures = answers.empty() ? 0 : kMaxServerFailures;
+  call.max_replies = 1;
   call.round_started_unix_ms = request.schedule.round_started_unix_ms;
   call.deadline = context_->deadline;
   return call;
@@ -99,7 +98,7 @@ JudgeGroup::Step JudgeGroup::AfterFailure(CallFailure failure) {
     case FailureKind::kTokenLimit:
       return AfterCut(failure.usage);
     case FailureKind::kFailing:
-      server_failed_ = true;
+      context_->server_failed = true;
       [[fallthrough]];
     case FailureKind::kRefused:
       if (failure.abstain.reason == AbstainReason::kDeclined ||
@@ -107,6 +106,9 @@ JudgeGroup::Step JudgeGroup::AfterFailure(CallFailure failure) {
         return Refused(failure.abstain);
       }
       break;  // shorter prompts help more than a search
+    case FailureKind::kNoText:
+      lost_text_ |= !std::exchange(without_form_, true);
+      [[fallthrough]];
     case FailureKind::kNoReply:
       return Unusable(std::move(failure.abstain.detail));
     case FailureKind::kPromptTooLong:
@@ -123,6 +125,10 @@ JudgeGroup::Step JudgeGroup::AfterReply(const Completion& completion) {
   context_->model = completion.model;
   reply_ = OneLine(completion.text, kShownReplyBytes);
   if (completion.finish_reason == "length") return AfterCut(completion.usage);
+  if (std::exchange(lost_text_, false)) ++context_->memory->lost_texts;
+  if (const uint64_t used = completion.usage.completion_tokens.value_or(0);
+      used >= kMinThinkingTokens)
+    context_->memory->tokens = std::clamp(2 * used, context_->memory->tokens.load(), kMaxTokens);
   const uint64_t tokens = completion.usage.prompt_tokens.value_or(0);
   if (suspect_tokens_) {
     if (IgnoresPadding(*suspect_tokens_, tokens)) {
@@ -156,29 +162,32 @@ JudgeGroup::Step JudgeGroup::AfterVerdict(const std::string& reply) {
     findings_[answers[prompt_.order[shown]]] = {std::move(row)};
   }
   used_reply_ = scores;
-  const bool placeholder = answers.empty();
-  search_.Accepted();
-  // The server works again, so it may have been restarted.
-  if (placeholder && std::exchange(server_failed_, false) && !std::exchange(repeated_, true)) {
+  // The server works again, so its restart or the form may have been the cause.
+  if (answers.empty() && context_->server_failed) {
     search_.Again();
+  } else {
+    search_.Accepted();
   }
   return Continue();
 }
 
 JudgeGroup::Step JudgeGroup::AfterCut(const Usage& usage) {
-  const uint64_t written = usage.completion_tokens.value_or(TokenLimit());
-  if (written < TokenLimit() * 9 / 10 && usage.prompt_tokens.value_or(0) > 2 * written &&
+  const uint64_t limit = *prompt_.conversation->sampling.max_tokens;
+  const uint64_t written = usage.completion_tokens.value_or(limit);
+  context_->tokens_left -= std::min(written, context_->tokens_left);
+  if (written < limit * 9 / 10 && usage.prompt_tokens.value_or(0) > 2 * written &&
       excerpt_.bytes() > kLongPromptBytes / 4) {
     return TooLong("the prompt leaves no room for the reply; raise the server's context length");
   }
-  std::string problem = Concat("it was cut at its limit of ", TokenLimit(), " tokens");
   ++context_->cut_replies;
   without_form_ = false;
-  return Unusable(std::move(problem));
+  return Unusable(Concat("it was cut at its limit of ", limit, " tokens"));
 }
 
 JudgeGroup::Step JudgeGroup::Unusable(std::string problem) {
   problem_ = std::move(problem);
+  if (--context_->calls_left <= 0)
+    return GiveUp({AbstainReason::kReplyUnusable, Concat("too many unusable replies: ", problem_)});
   const int in_search = search_.step().scores ? kMaxUnusableRows : kMaxUnusableProbes;
   if (++unusable_ < (searching_ ? in_search : kMaxUnusable)) return Call();
   std::string detail = Concat("the judge's reply cannot be used: ", problem_);
@@ -202,7 +211,7 @@ JudgeGroup::Step JudgeGroup::Refused(const Abstain& cause) {
 JudgeGroup::Step JudgeGroup::Continue() {
   unusable_ = 0;
   problem_.clear();
-  zero_to_one_ = without_form_ = false;
+  zero_to_one_ = without_form_ = lost_text_ = false;
   suspect_tokens_.reset();
   if (search_.done()) return std::nullopt;
   return Call();

@@ -2,6 +2,7 @@
 // unusable reply, the next prompt has new labels and states the problem.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -18,14 +19,26 @@ namespace decentd::llm {
 // and proxies have their own errors.
 inline constexpr size_t kLongPromptBytes = 8'192;
 
+// The needs of a model, as its earlier judgements show them. Thread-safe.
+struct JudgeMemory {
+  std::atomic<uint64_t> tokens = 0;  // the minimum token limit
+  std::atomic<int> lost_texts = 0;   // of replies in a requested form; one can be chance
+  bool omits_form() const { return lost_texts > 1; }
+};
+
 // The state that all groups of one judgement share.
 struct JudgeContext {
   const PromptSet* prompts = nullptr;
   Digest secret;  // the node's own (judge_labels.h)
   JudgeRequest request;
   Clock::time_point deadline;
+  JudgeMemory* memory = nullptr;
   uint32_t calls = 0;
-  int cut_replies = 0;  // that reached their token limit
+  // The budget for unusable replies, and for the tokens of cut ones.
+  int calls_left = 64 * static_cast<int>(request.answers.size());
+  uint64_t tokens_left = 250'000;
+  int cut_replies = 0;         // that reached their token limit
+  bool server_failed = false;  // some servers fail because of the requested form
   std::string model{};
   std::optional<Usage> usage{};
 };
@@ -35,7 +48,7 @@ class JudgeGroup {
   // `extra_tokens` are for thoughts. REQUIRES: the context outlives the group.
   JudgeGroup(JudgeContext* context, Excerpt excerpt, uint32_t extra_tokens);
 
-  ModelCall FirstCall() { return Call(); }
+  ModelCall Call();
   // Without another call, findings() is complete.
   std::optional<ModelCall> Next(CallResult result);
 
@@ -45,9 +58,6 @@ class JudgeGroup {
 
  private:
   using Step = std::optional<ModelCall>;
-
-  ModelCall Call();
-  uint32_t TokenLimit() const;
 
   Step AfterFailure(CallFailure failure);
   Step AfterReply(const Completion& completion);
@@ -65,18 +75,16 @@ class JudgeGroup {
 
   RefusalSearch search_;
   std::vector<Finding> findings_;
-  JudgePrompt prompt_;          // of the latest call
-  bool searching_ = false;      // for the answers to blame
-  bool server_failed_ = false;  // at the latest prompt with answers
-  bool repeated_ = false;       // the prompt with all answers, after the server had failed
-  bool other_scale_ = false;    // the judge left the scale for several answers together
+  JudgePrompt prompt_;        // of the latest call
+  bool searching_ = false;    // for the answers to blame
+  bool other_scale_ = false;  // the judge left the scale for several answers together
   bool too_long_ = false;
 
   // State of the search's current step:
   int unusable_ = 0;
   std::string problem_;       // of the latest one
   bool zero_to_one_ = false;  // the latest one had only scores of 0 and 1
-  bool without_form_ = false;
+  bool without_form_ = false, lost_text_ = false;
   std::optional<uint64_t> suspect_tokens_;  // of a prompt that the server may have cut
 
   bool used_reply_ = false;  // the scores of the latest reply count

@@ -34,9 +34,9 @@ void AddPart(const ScoreRow& part, ScoreRow& whole) {
 
 ScoreJudging::ScoreJudging(const PromptSet* prompts, const JudgeConfig* options,
                            const Digest& secret, JudgeRequest request, size_t usual_answers,
-                           Clock::time_point deadline)
+                           Clock::time_point deadline, JudgeMemory* memory)
     : options_(options),
-      context_{prompts, secret, std::move(request), deadline},
+      context_{prompts, secret, std::move(request), deadline, memory},
       usual_answers_(usual_answers),
       findings_{std::vector<Finding>(context_.request.answers.size())} {}
 
@@ -74,7 +74,7 @@ JudgeRun::Step ScoreJudging::StartTask() {
     size_t extra = options_->extra_tokens;
     if (task_.short_reply) extra = std::min(extra, bytes / kBytesPerExtraToken);
     group_ = std::make_unique<JudgeGroup>(&context_, std::move(excerpt), extra);
-    return group_->FirstCall();
+    return group_->Call();
   }
   findings_.scorer = Scorer();
   findings_.usage = context_.usage;
@@ -108,10 +108,11 @@ void ScoreJudging::EndTask() {
     return tasks_.push_back(rest);  // the token limit alone can be the cause
   }
   const bool slow = cause.reason == AbstainReason::kModelTimedOut;
-  if (too_long || slow) too_long_[rest.answers] = bytes;
   const bool by_length =
       too_long || (bytes > kLongPromptBytes && (slow || DependsOnContent(cause.reason)));
-  if (by_length && Clock::now() < context_.deadline && Divide(rest)) return;
+  if (by_length || slow) too_long_[rest.answers] = bytes;
+  const bool may_go_on = context_.calls_left > 0 && Clock::now() < context_.deadline;
+  if (by_length && may_go_on && Divide(rest)) return;
   for (const size_t answer : rest.answers) findings_.answers[answer].failure = cause;
 }
 

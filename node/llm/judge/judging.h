@@ -20,10 +20,11 @@ namespace decentd::llm {
 class ScoreJudging final : public JudgeRun {
  public:
   // `secret` is the node's own (judge_labels.h). The first `usual_answers` are scored before the
-  // outliers (judge_sheet.h), which get half of the remaining time. REQUIRES: prompts and options
+  // outliers (judge_sheet.h), which get half of the remaining time. REQUIRES: the pointers
   // outlive the run, and the request has criteria and usual answers, sorted by length.
   ScoreJudging(const PromptSet* prompts, const JudgeConfig* options, const Digest& secret,
-               JudgeRequest request, size_t usual_answers, Clock::time_point deadline);
+               JudgeRequest request, size_t usual_answers, Clock::time_point deadline,
+               JudgeMemory* memory);
 
   ModelCall FirstCall() override;
   Step Next(CallResult result) override;

@@ -32,6 +32,7 @@ void RefusalSearch::Accepted() {
 }
 
 void RefusalSearch::Again() {
+  question_accepted_ = true;
   suspects_.clear();
   Choose();
 }

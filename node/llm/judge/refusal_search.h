@@ -25,7 +25,7 @@ class RefusalSearch {
   // prompt that showed no other answer.
   bool Refused();
   void Accepted();
-  // Shows all open answers together once more. REQUIRES: the question was accepted.
+  // In place of Accepted for the question alone: shows all open answers together once more.
   void Again();
 
  private:

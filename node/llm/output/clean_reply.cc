@@ -194,8 +194,9 @@ CallFailure FailureOf(ReplyProblem problem) {
     case ProblemKind::kFailedReply:
     case ProblemKind::kWrongJson:
     case ProblemKind::kWrongCall:
-    case ProblemKind::kNoText:
       return failure(AbstainReason::kReplyUnusable, FailureKind::kNoReply);
+    case ProblemKind::kNoText:
+      return failure(AbstainReason::kReplyUnusable, FailureKind::kNoText);
     case ProblemKind::kTokenLimit:
       return failure(AbstainReason::kReplyUnusable, FailureKind::kTokenLimit);
     case ProblemKind::kContentFilter:

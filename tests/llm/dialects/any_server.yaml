@@ -320,3 +320,13 @@ examples:
     exchange:
       - {status: 400, body: {error: {message: "Prompt has 9,000 tokens, but the configured context size is 8,000 tokens"}}}
     result: {failure: prompt_too_long}
+
+  - about: A server fails because of a judge's form. The question alone follows, and then the answers.
+    call: {schema: {type: object}}
+    exchange:
+      - &crash {request: {response_format: {type: json_schema}}, status: 500, body: crashed}
+      - *crash
+      - *crash
+      - &formless {request: {response_format: null}, answer: "{}"}
+      - *formless
+    result: {text: "{}"}

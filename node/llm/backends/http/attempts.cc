@@ -18,8 +18,6 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr uint32_t kMaxFailedReplies = 3;        // each costs tokens
-constexpr uint32_t kMaxJudgesFailedReplies = 2;  // another prompt helps more
 constexpr uint32_t kMaxRejections = 32;
 constexpr WireRoute kTokenizeRoute{"/tokenize", true};
 
@@ -85,7 +83,7 @@ Attempts::Request Attempts::Render(SentRequest& sent) const {
       options_.format == "openai" && !likelihood_ &&
       (learnt.Has(Quirk::kOnlyResponses) || options_.requirements.Has(Quirk::kOnlyResponses));
   const WireFormat* format = formats_(moved ? "responses" : options_.format);
-  ModelRequest request = MakeRequest(*format, options_, call_, learnt, memory_.judge_tokens);
+  ModelRequest request = MakeRequest(*format, options_, call_, learnt);
   sent = std::move(request.sent);
   if (likelihood_) request.body = likelihood_->Request(std::move(request.body));
   return {format, likelihood_ && likelihood_->asks_tokenizer() ? kTokenizeRoute : format->route,
@@ -236,15 +234,15 @@ Attempts::Outcome Attempts::Clean(RawReply reply, const TokenCounts& tokens) {
       problem->kind = ProblemKind::kFailedReply;
     return AfterProblem({std::move(*problem)});
   }
-  Remember(std::get<Completion>(cleaned));
+  memory_.learnt.Merge(trial_);
+  memory_.learnt.Add({.context_tokens = sent_.context_tokens}, "");
+  if (stream_ == true) memory_.learnt.Add({{Quirk::kStream}}, "the server ended a silent request");
   return std::get<Completion>(std::move(cleaned));
 }
 
 Attempts::Outcome Attempts::AfterProblem(ServerError error) {
   const ProblemKind kind = error.problem.kind;
   CallFailure failure = FailureOf(std::move(error.problem));
-  // The requested form causes failures of some servers.
-  if (kind == ProblemKind::kTemporary && std::exchange(server_failed_, true)) OmitJudgesForm();
   if (IsPassing(kind))
     return Later{std::move(failure), kind == ProblemKind::kRateLimited, error.delay};
   if (kind == ProblemKind::kRejected && Adapt(error.remedy, error.words)) return Again{};
@@ -252,21 +250,16 @@ Attempts::Outcome Attempts::AfterProblem(ServerError error) {
     if (RaiseContext()) return Again{};
     Append(failure.abstain.detail, " (max_context_tokens: ", options_.max_context_tokens, ")");
   }
-  if (failure.kind != FailureKind::kNoReply) return failure;
+  const bool bad_reply = failure.kind == FailureKind::kNoReply || kind == ProblemKind::kNoText;
+  if (!bad_reply || ++failed_replies_ >= call_.max_replies) return failure;
 
   // Some servers ignore the tool choice or the form, and some models need them in the prompt.
   if (kind == ProblemKind::kWrongJson) own_.Add({{Quirk::kNoSchema}}, "");
   if (kind == ProblemKind::kWrongCall &&
-      (failed_replies_ > 0 || call_.conversation->offer.use != ToolUse::kAuto)) {
+      (failed_replies_ > 1 || call_.conversation->offer.use != ToolUse::kAuto)) {
     own_.Add({{Quirk::kNoTools}}, "");
   }
-  if (kind != ProblemKind::kFailedReply && OmitJudgesForm()) {
-    lost_text_ = failure.abstain.detail;
-    return Again{};
-  }
-  if (++failed_replies_ < (call_.judge ? kMaxJudgesFailedReplies : kMaxFailedReplies))
-    return Again{};
-  return failure;
+  return Again{};
 }
 
 bool Attempts::Adapt(const Remedy& remedy, const std::string& words) {
@@ -276,8 +269,9 @@ bool Attempts::Adapt(const Remedy& remedy, const std::string& words) {
     bool lasting = remedy.lasting;
     if (step.Has(Quirk::kNoSchemaBounds) || step.Has(Quirk::kNoSchema) ||
         step.Has(Quirk::kNoForm)) {
-      if (call_.judge && options_.structured_output == StructuredOutput::kJsonSchema) continue;
-      lasting = call_.judge.has_value();  // a client's form says nothing about the next client's
+      // A client's form says nothing about the next client's.
+      lasting = call_.conversation->sampling.response_format.empty();
+      if (lasting && options_.structured_output == StructuredOutput::kJsonSchema) continue;
     }
     // One client's schema or conversation must not cost the others their native tools.
     if (step.Has(Quirk::kNoTools) &&
@@ -297,31 +291,6 @@ bool Attempts::Adapt(const Remedy& remedy, const std::string& words) {
 bool Attempts::RaiseContext() {
   return sent_.context_tokens > 0 &&
          Adapt({{Requirements{.context_tokens = 2 * sent_.context_tokens}}}, "");
-}
-
-bool Attempts::OmitJudgesForm() {
-  if (!call_.judge || !sent_.Has(Trait::kForm) ||
-      options_.structured_output == StructuredOutput::kJsonSchema) {
-    return false;
-  }
-  own_.Add({{Quirk::kNoForm}}, "");
-  return true;
-}
-
-void Attempts::Remember(const Completion& completion) {
-  constexpr uint64_t kMinThinkingTokens = 2'048, kMaxCountedTokens = 50'000;
-  Adaptations& learnt = memory_.learnt;
-  learnt.Merge(trial_);
-  learnt.Add({.context_tokens = sent_.context_tokens}, "");
-  if (stream_ == true) learnt.Add({{Quirk::kStream}}, "the server ended a silent request");
-  // One reply that lost its text can be chance.
-  if (!lost_text_.empty() && std::exchange(memory_.lost_text, true))
-    learnt.Add({{Quirk::kNoForm}}, lost_text_);
-  // A judge that thought for long gets enough tokens in the first request of later calls.
-  const uint64_t used = std::min(completion.usage.completion_tokens.value_or(0), kMaxCountedTokens);
-  if (call_.judge && completion.finish_reason != "length" && used >= kMinThinkingTokens) {
-    memory_.judge_tokens = std::max(memory_.judge_tokens, static_cast<uint32_t>(2 * used));
-  }
 }
 
 }  // namespace decentd::llm

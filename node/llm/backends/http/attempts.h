@@ -20,8 +20,6 @@ namespace decentd::llm {
 struct ModelMemory {
   Adaptations learnt;
   bool knows_abilities = false;
-  bool lost_text = false;     // of a reply in a requested form
-  uint32_t judge_tokens = 0;  // the minimum token limit of judgements
 };
 
 class Attempts {
@@ -62,12 +60,10 @@ class Attempts {
   Outcome ReadError(const HttpReply& reply, const nlohmann::json& body);
   Outcome Clean(RawReply reply, const TokenCounts& tokens);
   Outcome AfterProblem(ServerError error);
-  void Remember(const Completion& completion);
 
   // These functions return whether the next request differs from the last one.
   bool Adapt(const Remedy& remedy, const std::string& words);
   bool RaiseContext();
-  bool OmitJudgesForm();
 
   const ModelCall& call_;
   const OpenAiBackend& options_;
@@ -77,11 +73,9 @@ class Attempts {
   Adaptations own_;             // only for this call
   Adaptations trial_;           // for all calls of the model, if this one succeeds
   std::optional<bool> stream_;  // true after a silent request; false if the server rejected this
-  std::string lost_text_;       // the problem that ended the use of a form
   std::string rejected_;        // the server's words in the latest rejection
   std::optional<LikelihoodRun> likelihood_;
   bool asks_abilities_ = false;
-  bool server_failed_ = false;
   uint32_t failed_replies_ = 0, rejections_ = 0;
   std::optional<Usage> spent_;
 

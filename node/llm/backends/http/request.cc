@@ -140,7 +140,7 @@ void RenameFields(const std::map<std::string, std::string>& names, Ordered& fiel
 }  // namespace
 
 ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
-                         const ModelCall& call, const Requirements& learnt, uint32_t judge_tokens) {
+                         const ModelCall& call, const Requirements& learnt) {
   Requirements needs = format.needs;
   needs.Add(options.requirements);
   if (options.max_completion_tokens && format.name == "openai")
@@ -155,7 +155,6 @@ ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
     needs.quirks.erase(Quirk::kStream);
   } else if (call.judge) {
     sampling = JudgeSampling(options, call, needs);
-    if (sampling.max_tokens) sampling.max_tokens = std::max(*sampling.max_tokens, judge_tokens);
   } else {
     sampling = AnswerSampling(options, call.conversation->sampling);
   }

@@ -43,9 +43,8 @@ struct ModelRequest {
   SentRequest sent;
 };
 
-// Only `learnt` requirements change extra_body. `judge_tokens`: the minimum limit of judgements.
+// Only `learnt` requirements change extra_body.
 ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
-                         const ModelCall& call, const Requirements& learnt = {},
-                         uint32_t judge_tokens = 0);
+                         const ModelCall& call, const Requirements& learnt = {});
 
 }  // namespace decentd::llm
