@@ -1,8 +1,10 @@
 #include "storage/rocksdb_format.h"
 
 #include <cctype>
+#include <cerrno>
 #include <filesystem>
 #include <memory>
+#include <system_error>
 
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
@@ -109,10 +111,19 @@ absl::StatusOr<Found> Inspect(const RocksDbOptions& options, const rocksdb::Opti
   return Found::kOurs;
 }
 
+bool IsDiskFull(const rocksdb::Status& status) {
+  // RocksDB has no code for a quota. It also drops the code of a full disk if it wraps the error,
+  // as RocksDB 9 does for its file of options. The system's text for the error stays at the end.
+  const auto ends_with = [&](int error) {
+    return status.ToString().ends_with(": " + std::generic_category().message(error));
+  };
+  return status.IsNoSpace() || (status.IsIOError() && (ends_with(EDQUOT) || ends_with(ENOSPC)));
+}
+
 absl::Status ToStatus(const rocksdb::Status& status, absl::string_view doing,
                       const std::string& path) {
   if (status.ok()) return absl::OkStatus();
-  if (status.IsNoSpace()) {
+  if (IsDiskFull(status)) {
     const bool at_start = doing == "open" || doing == "create";
     return absl::ResourceExhaustedError(absl::StrCat(
         "the disk of the database ", path, " is full: free space, and ",

@@ -33,7 +33,11 @@ enum class Found { kNothing, kNew, kOurs };
 // FAILED_PRECONDITION for anything else. The message says what was found and what to do.
 absl::StatusOr<Found> Inspect(const RocksDbOptions& options, const rocksdb::Options& tuned);
 
-// Converts NoSpace to RESOURCE_EXHAUSTED, corruption to DATA_LOSS, and other errors to INTERNAL.
+// Whether the disk is full, or a quota is reached.
+bool IsDiskFull(const rocksdb::Status& status);
+
+// Converts a full disk to RESOURCE_EXHAUSTED, corruption to DATA_LOSS, and other errors to
+// INTERNAL.
 absl::Status ToStatus(const rocksdb::Status& status, absl::string_view doing,
                       const std::string& path);
 

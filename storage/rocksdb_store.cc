@@ -233,7 +233,9 @@ absl::Status RocksDbStore::Write(rocksdb::DB& database, rocksdb::WriteBatch& bat
   const rocksdb::Status status = database.Write(synced, &batch);
   if (status.ok()) return absl::OkStatus();
   needs_reopen_ = true;
-  if (status.IsNoSpace() && !file_system_->uncertain()) return ToStatus(status, "write to", path_);
+  if (rocksdb_format::IsDiskFull(status) && !file_system_->uncertain()) {
+    return ToStatus(status, "write to", path_);
+  }
   fatal_ = absl::DataLossError(absl::StrCat(
       "a write to the database ", path_, " failed (", status.ToString(),
       "), and the last batch may be on disk or not: check the disk and restart; until then, all "
