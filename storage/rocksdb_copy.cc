@@ -17,6 +17,7 @@
 #include "storage/rocksdb_format.h"
 #include "storage/rocksdb_open.h"
 #include "storage/rocksdb_options.h"
+#include "storage/table_format.h"
 
 namespace decentd {
 namespace {
@@ -80,12 +81,15 @@ absl::Status RepairRocksDb(const RocksDbOptions& options, const WriteBatch& mark
   }
   const auto lock = DirectoryLock::Acquire(options.path, options.program);
   if (!lock.ok()) return lock.status();
+  const rocksdb::Options tuned = TunedRocksDbOptions(rocksdb::Env::Default(), options.warn);
+  if (absl::Status status = CheckTablesBeforeRepair(options.path, tuned); !status.ok()) {
+    return status;
+  }
   const std::string under_way = options.path + "/" + kRepairName;
   const int fd = open(under_way.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600);
   if (fd < 0) return absl::ErrnoToStatus(errno, absl::StrCat("cannot create ", under_way));
   close(fd);
   if (absl::Status synced = SyncDirectory(options.path); !synced.ok()) return synced;
-  const rocksdb::Options tuned = TunedRocksDbOptions(rocksdb::Env::Default(), options.warn);
   const rocksdb::Status status = rocksdb::RepairDB(options.path, tuned);
   if (!status.ok()) return ToStatus(status, "repair", options.path);
   absl::Status marked = Mark(options.path, mark, options.format_version);

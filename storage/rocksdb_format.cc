@@ -12,6 +12,7 @@
 #include "rocksdb/db.h"
 #include "storage/directory_lock.h"
 #include "storage/rocksdb_open.h"
+#include "storage/table_format.h"
 
 namespace decentd::rocksdb_format {
 namespace {
@@ -51,6 +52,7 @@ absl::StatusOr<Found> Inspect(const RocksDbOptions& options, const rocksdb::Opti
   std::error_code error;
   if (!fs::exists(path, error)) return Found::kNothing;
   if (!fs::is_directory(path, error)) return Foreign(path, "is not a directory");
+  if (absl::Status status = CheckTableFormats(path); !status.ok()) return status;
   if (!fs::exists(fs::path(path) / "CURRENT", error)) {
     fs::directory_iterator entries(path, error);
     if (error) {

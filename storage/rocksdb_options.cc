@@ -96,6 +96,9 @@ rocksdb::Options TunedRocksDbOptions(rocksdb::Env* environment,
       rocksdb::NewCompactOnDeletionCollectorFactory(1024, 512));
 
   rocksdb::BlockBasedTableOptions table;
+  // Debian 12's RocksDB 7.8 must be able to read the tables. RocksDB 9 writes format 6 by default.
+  table.format_version = 5;
+  table.checksum = rocksdb::kXXH3;
   table.block_cache = rocksdb::NewLRUCache(8 * kMiB);
   table.cache_index_and_filter_blocks = true;
   table.block_size = 16 * 1024;
