@@ -17,7 +17,9 @@
 #include "storage/rocksdb_format.h"
 #include "storage/rocksdb_open.h"
 #include "storage/rocksdb_options.h"
+#include "storage/sync_record.h"
 #include "storage/table_format.h"
+#include "storage/wal_rollback.h"
 
 namespace decentd {
 namespace {
@@ -28,8 +30,12 @@ using rocksdb_format::ToStatus;
 // Opens the copy as a database, writes the mark, syncs and closes the database. Writes the format
 // `version` if the database has none. 0: the database must have one.
 absl::Status Mark(const std::string& directory, const WriteBatch& mark, uint32_t version) {
+  // The mark stays in the log, so its loss must be detected.
+  const auto file_system = WalRollbackFileSystem::For(directory, nullptr);
+  if (!file_system.ok()) return file_system.status();
+  const std::unique_ptr<rocksdb::Env> environment = rocksdb::NewCompositeEnv(*file_system);
   std::unique_ptr<rocksdb::DB> copy;
-  rocksdb::Status status = OpenRocksDatabase(TunedRocksDbOptions(rocksdb::Env::Default(), nullptr),
+  rocksdb::Status status = OpenRocksDatabase(TunedRocksDbOptions(environment.get(), nullptr),
                                              directory, RocksDbAccess::kReadWrite, copy);
   if (!status.ok()) return ToStatus(status, "open", directory);
   rocksdb::WriteBatch batch;
@@ -81,6 +87,10 @@ absl::Status RepairRocksDb(const RocksDbOptions& options, const WriteBatch& mark
   }
   const auto lock = DirectoryLock::Acquire(options.path, options.program);
   if (!lock.ok()) return lock.status();
+  return Salvage(options, mark, Tables::kAllReadable);
+}
+
+absl::Status Salvage(const RocksDbOptions& options, const WriteBatch& mark, Tables tables) {
   const rocksdb::Options tuned = TunedRocksDbOptions(rocksdb::Env::Default(), options.warn);
   if (absl::Status status = CheckTablesBeforeRepair(options.path, tuned); !status.ok()) {
     return status;
@@ -90,8 +100,14 @@ absl::Status RepairRocksDb(const RocksDbOptions& options, const WriteBatch& mark
   if (fd < 0) return absl::ErrnoToStatus(errno, absl::StrCat("cannot create ", under_way));
   close(fd);
   if (absl::Status synced = SyncDirectory(options.path); !synced.ok()) return synced;
-  const rocksdb::Status status = rocksdb::RepairDB(options.path, tuned);
-  if (!status.ok()) return ToStatus(status, "repair", options.path);
+  const std::string record = options.path + "/" + kSyncRecordName;
+  if (unlink(record.c_str()) != 0 && errno != ENOENT) {
+    return absl::ErrnoToStatus(errno, absl::StrCat("cannot remove ", record));
+  }
+  if (tables == Tables::kAllReadable) {
+    const rocksdb::Status status = rocksdb::RepairDB(options.path, tuned);
+    if (!status.ok()) return ToStatus(status, "repair", options.path);
+  }
   absl::Status marked = Mark(options.path, mark, options.format_version);
   if (!marked.ok()) return marked;
   if (unlink(under_way.c_str()) != 0) {

@@ -12,6 +12,7 @@
 #include "rocksdb/db.h"
 #include "storage/directory_lock.h"
 #include "storage/rocksdb_open.h"
+#include "storage/sync_record.h"
 #include "storage/table_format.h"
 
 namespace decentd::rocksdb_format {
@@ -22,7 +23,7 @@ namespace fs = std::filesystem;
 // Files that an interrupted first start can leave before a database exists.
 bool MayPrecedeADatabase(const std::string& name) {
   return name == kDirectoryLockName || name == "LOCK" || name == "IDENTITY" ||
-         name == "lost+found" || absl::StartsWith(name, "LOG") ||
+         name == kSyncRecordName || name == "lost+found" || absl::StartsWith(name, "LOG") ||
          absl::StartsWith(name, "MANIFEST-") || absl::EndsWith(name, ".dbtmp") ||
          absl::EndsWith(name, ".log");
 }

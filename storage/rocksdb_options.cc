@@ -60,8 +60,8 @@ rocksdb::Options TunedRocksDbOptions(rocksdb::Env* environment,
 
   // An incomplete record at the end of a log was never acknowledged and is dropped. Any other
   // damage is an error. The modes that continue after damage would silently lose this node's
-  // earlier statements. One kind of damage looks like an incomplete record: a wrong record length
-  // in the last 32 KiB of a log.
+  // earlier statements. The SyncRecord detects damage that looks like an incomplete record.
+  // RocksDB's track_and_verify_wals_in_manifest does not cover the log that is being written.
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
   options.paranoid_checks = true;
   // All data is in the synced log, so a flush would only slow the shutdown.

@@ -21,6 +21,7 @@
 #include "storage/rocksdb_format.h"
 #include "storage/rocksdb_open.h"
 #include "storage/rocksdb_options.h"
+#include "storage/sync_record.h"
 #include "storage/wal_rollback.h"
 
 namespace decentd {
@@ -54,16 +55,25 @@ class FailureListener final : public rocksdb::EventListener {
   std::atomic<bool> failed_ = false;
 };
 
+absl::Status LostWritesError(const std::string& path, const LostWrites& lost) {
+  return absl::DataLossError(absl::StrCat(
+      "the database ", path, " has lost writes: ", lost.cause,
+      ". Voting with it could contradict what this key signed before. Put the intact file back, or ",
+      lost.only_logs ? "" : "run 'decentctl db repair' and ",
+      "start once with --accept-lost-database (docs/OPERATIONS.md, \"Lost database\"); nothing was "
+      "changed"));
+}
+
 class RocksDbStore final : public DiskStore {
  public:
-  RocksDbStore(std::string path, DirectoryLock lock, const RocksDbOptions& options)
+  RocksDbStore(std::string path, DirectoryLock lock, const RocksDbOptions& options,
+               std::shared_ptr<WalRollbackFileSystem> file_system)
       : path_(std::move(path)),
         lock_(std::move(lock)),
         warn_([this, warn = options.warn](const std::string& line) {
           if (warn && !repeats_) warn(line);
         }),
-        file_system_(std::make_shared<WalRollbackFileSystem>(
-            options.file_system ? options.file_system : rocksdb::FileSystem::Default())),
+        file_system_(std::move(file_system)),
         environment_(rocksdb::NewCompositeEnv(file_system_)),
         format_version_(options.format_version),
         listener_(std::make_shared<FailureListener>()) {}
@@ -147,6 +157,9 @@ absl::Status RocksDbStore::Reopen() {
                      " was full, and the database cannot be reopened during a read: try again"));
   }
   database_.reset();
+  const auto lost = FindLostWrites(path_);
+  if (!lost.ok()) return lost.status();
+  if (*lost) return fatal_ = LostWritesError(path_, **lost);
   file_system_->Reset();
   listener_->TakeFailed();
   // Writers retry while the disk is full. RocksDB's warnings about it are passed on once.
@@ -340,9 +353,21 @@ absl::StatusOr<std::unique_ptr<DiskStore>> OpenRocksDbStore(const RocksDbOptions
         absl::StrCat("a repair of the database ", options.path,
                      " was interrupted: repeat the repair, or restore a backup"));
   }
+  const auto lost = FindLostWrites(options.path);
+  if (!lost.ok()) return lost.status();
+  if (*lost) {
+    if (!(*lost)->only_logs || !options.accept_lost_log) {
+      return LostWritesError(options.path, **lost);
+    }
+    const absl::Status status = Salvage(options, *options.accept_lost_log, Tables::kOfManifest);
+    if (!status.ok()) return status;
+  }
   const auto found = rocksdb_format::Inspect(options, reading);
   if (!found.ok()) return found.status();
-  auto store = std::make_unique<RocksDbStore>(options.path, *std::move(lock), options);
+  auto file_system = WalRollbackFileSystem::For(options.path, options.file_system);
+  if (!file_system.ok()) return file_system.status();
+  auto store = std::make_unique<RocksDbStore>(options.path, *std::move(lock), options,
+                                              *std::move(file_system));
   if (absl::Status status =
           store->Start(*found == rocksdb_format::Found::kNothing);
       !status.ok()) {

@@ -3,9 +3,10 @@
 // WriteSynced returns:
 // - OK: the batch is in the synced write-ahead log. It survives a crash of the machine, if the disk
 //   keeps acknowledged data.
-// - RESOURCE_EXHAUSTED: the disk is full. The log was truncated to its length before the batch and
-//   synced, so the batch is not visible, also after a restart. Reads continue. Each later call
-//   tries again, and the first call that finds space reopens the database.
+// - RESOURCE_EXHAUSTED: the disk is full, or a quota is reached. The log was truncated to its
+//   length before the batch and synced, so the batch is not visible, also after a restart. Reads
+//   continue. Each later call tries again, and the first call that finds space reopens the
+//   database.
 // - DATA_LOSS: any other failure, such as an I/O error or a log that cannot be truncated. The batch
 //   is not visible now, but may be visible after a restart, completely and never in part. All
 //   further writes return this error. Reads continue. The caller must send nothing that depends on
@@ -16,6 +17,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -40,6 +42,8 @@ struct RocksDbOptions {
   std::function<void(const std::string&)> warn;
   // Null: the system's. Tests use this to inject faults.
   std::shared_ptr<rocksdb::FileSystem> file_system;
+  // If set, a database whose write-ahead log lost writes is opened, and gets these puts as a mark.
+  std::optional<WriteBatch> accept_lost_log;
 };
 
 // Thread-safe.
@@ -60,12 +64,13 @@ class DiskStore : public Store {
 
 // FAILED_PRECONDITION if another process uses the database, the format is not supported, or the
 // directory contains other data. RESOURCE_EXHAUSTED if the disk is full. DATA_LOSS if the database
-// is damaged. Each message says what to do.
+// is damaged or has lost acknowledged writes (sync_record.h). Each message says what to do.
 absl::StatusOr<std::unique_ptr<DiskStore>> OpenRocksDbStore(const RocksDbOptions& options);
 
 // Repairs a damaged database. Data that cannot be read is lost. The puts of `mark` are added at the
 // end. If the repair is interrupted, OpenRocksDbStore rejects the database until the repair is
-// repeated. FAILED_PRECONDITION if a process uses the database.
+// repeated. FAILED_PRECONDITION if a process uses the database, or if the repair would drop an
+// intact table.
 absl::Status RepairRocksDb(const RocksDbOptions& options, const WriteBatch& mark);
 
 }  // namespace decentd

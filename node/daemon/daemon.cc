@@ -193,6 +193,9 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   RocksDbOptions database;
   database.path = config.data_directory;
   database.warn = [logger](const std::string& line) { logger->warn("database: {}", line); };
+  if (options.accept_lost_database) {
+    database.accept_lost_log = RepairMark(absl::ToUnixMillis(absl::Now()));
+  }
   absl::StatusOr<std::unique_ptr<DiskStore>> store = OpenRocksDbStore(database);
   if (!store.ok()) return store.status();
   absl::StatusOr<uint64_t> boot = BindDatabase(options, *roster, **store);

@@ -2,10 +2,15 @@
 #pragma once
 
 #include <atomic>
+#include <cerrno>
+#include <chrono>
+#include <condition_variable>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "rocksdb/file_system.h"
@@ -31,7 +36,28 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
     state_->suffix = std::move(suffix);
     state_->fault = fault;
   }
+  // Reports "no space" as RocksDB reports a system error for which it has no code.
+  void ReportFullAs(int error) { state_->error = error; }
   int syncs() const { return state_->syncs; }
+
+  // The content of the SyncRecord that would survive a power loss.
+  std::string DurableRecord() const {
+    const std::lock_guard lock(state_->mutex);
+    return state_->durable_record;
+  }
+  bool WaitUntilTheRecordIsDurable() const {
+    std::unique_lock lock(state_->mutex);
+    return state_->record_synced.wait_for(lock, std::chrono::minutes(1),
+                                          [&] { return state_->durable_record == state_->record; });
+  }
+
+  rocksdb::IOStatus NewRandomRWFile(const std::string& name, const rocksdb::FileOptions& options,
+                                    std::unique_ptr<rocksdb::FSRandomRWFile>* result,
+                                    rocksdb::IODebugContext* debug) override {
+    rocksdb::IOStatus status = target()->NewRandomRWFile(name, options, result, debug);
+    if (status.ok()) *result = std::make_unique<Record>(name, std::move(*result), state_);
+    return status;
+  }
 
   rocksdb::IOStatus NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                                     std::unique_ptr<rocksdb::FSWritableFile>* result,
@@ -46,6 +72,49 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
     std::atomic<Fault> fault = Fault::kNone;
     std::string suffix;  // changes only while no file is written
     std::atomic<int> syncs = 0;
+    std::atomic<int> error = 0;
+    std::mutex mutex;
+    std::condition_variable record_synced;
+    std::string record, durable_record;
+
+    Fault Of(std::string_view name) const {
+      const Fault current = fault;
+      return current != Fault::kNone && name.ends_with(suffix) ? current : Fault::kNone;
+    }
+    rocksdb::IOStatus Full() const {
+      return error == 0 ? rocksdb::IOStatus::NoSpace("test")
+                        : rocksdb::IOStatus::IOError("While appending to file: test",
+                                                     std::generic_category().message(error));
+    }
+  };
+
+  class Record final : public rocksdb::FSRandomRWFileOwnerWrapper {
+   public:
+    Record(std::string name, std::unique_ptr<rocksdb::FSRandomRWFile> target,
+           std::shared_ptr<State> state)
+        : FSRandomRWFileOwnerWrapper(std::move(target)),
+          name_(std::move(name)),
+          state_(std::move(state)) {}
+
+    rocksdb::IOStatus Write(uint64_t offset, const rocksdb::Slice& data,
+                            const rocksdb::IOOptions& options,
+                            rocksdb::IODebugContext* debug) override {
+      if (state_->Of(name_) == Fault::kFullAtOnce) return state_->Full();
+      const std::lock_guard lock(state_->mutex);
+      state_->record = data.ToString();
+      return target()->Write(offset, data, options, debug);
+    }
+    rocksdb::IOStatus Sync(const rocksdb::IOOptions& /*options*/,
+                           rocksdb::IODebugContext* /*debug*/) override {
+      const std::lock_guard lock(state_->mutex);
+      state_->durable_record = state_->record;
+      state_->record_synced.notify_all();
+      return rocksdb::IOStatus::OK();
+    }
+
+   private:
+    const std::string name_;
+    const std::shared_ptr<State> state_;
   };
 
   class File final : public rocksdb::FSWritableFileOwnerWrapper {
@@ -62,10 +131,10 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
         case Fault::kFullHalfway: {
           const rocksdb::Slice half(data.data(), data.size() / 2);
           target()->Append(half, options, debug).PermitUncheckedError();
-          return rocksdb::IOStatus::NoSpace("test");
+          return state_->Full();
         }
         case Fault::kFullAtOnce:
-          return rocksdb::IOStatus::NoSpace("test");
+          return state_->Full();
         default:
           return target()->Append(data, options, debug);
       }
@@ -80,7 +149,7 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
       ++state_->syncs;
       switch (Current()) {
         case Fault::kFullAtSync:
-          return rocksdb::IOStatus::NoSpace("test");
+          return state_->Full();
         case Fault::kErrorAtSync:
         case Fault::kErrorAndNoReturn:
           return rocksdb::IOStatus::IOError("test");
@@ -95,12 +164,7 @@ class FaultyFileSystem final : public rocksdb::FileSystemWrapper {
     }
 
    private:
-    Fault Current() const {
-      const Fault fault = state_->fault;
-      return fault != Fault::kNone && std::string_view(name_).ends_with(state_->suffix)
-                 ? fault
-                 : Fault::kNone;
-    }
+    Fault Current() const { return state_->Of(name_); }
     const std::string name_;
     const std::shared_ptr<State> state_;
   };

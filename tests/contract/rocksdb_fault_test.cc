@@ -3,6 +3,7 @@
 #include <sys/mount.h>
 
 #include <atomic>
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <random>
@@ -92,6 +93,39 @@ TEST_F(RocksDbFault, OnAFullDiskNothingOfTheBatchIsVisibleNowOrAfterARestart) {
     EXPECT_TRUE(Has(*restarted, "after" + name));
     EXPECT_FALSE(Has(*restarted, "failed" + name));
   }
+}
+
+TEST_F(RocksDbFault, AQuotaIsAFullDisk) {
+  for (const int error : {EDQUOT, ENOSPC}) {
+    faults_->ReportFullAs(error);
+    for (const Fault fault : {Fault::kFullAtOnce, Fault::kFullHalfway, Fault::kFullAtSync}) {
+      ASSERT_TRUE(Put("before").ok());
+      faults_->Set(fault);
+      for (int attempt = 0; attempt < 2; ++attempt) {  // the second one reopens the database
+        const absl::Status status = Put("failed");
+        EXPECT_EQ(status.code(), absl::StatusCode::kResourceExhausted) << status;
+      }
+      faults_->Set(Fault::kNone);
+      ASSERT_TRUE(Put("after").ok());
+      EXPECT_TRUE(Has("before"));
+      EXPECT_FALSE(Has(*Crashed(), "failed"));
+    }
+  }
+}
+
+TEST_F(RocksDbFault, AWriteFailsIfItCannotBeRecordedAsSynced) {
+  ASSERT_TRUE(Put("before").ok());
+  faults_->Set(Fault::kFullAtOnce, "SYNCED_FILES");
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    EXPECT_EQ(Put("failed").code(), absl::StatusCode::kResourceExhausted);
+    const auto restarted = Crashed();
+    ASSERT_NE(restarted, nullptr);
+    EXPECT_TRUE(Has(*restarted, "before"));
+    EXPECT_FALSE(Has(*restarted, "failed"));
+  }
+  faults_->Set(Fault::kNone);
+  EXPECT_TRUE(Put("after").ok());
+  EXPECT_TRUE(Has(*Crashed(), "after"));
 }
 
 TEST_F(RocksDbFault, TheFirstWriteOfAFreshDatabaseMayFailToo) {

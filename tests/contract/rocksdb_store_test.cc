@@ -159,13 +159,16 @@ TEST_F(RocksDbStoreTest, ARecordCutShortAtTheEndOfTheLogIsDroppedAndAllBeforeItK
   Put(*store, "b", std::string(1000, 'b'));
   const fs::path log = NewestLog();
   const auto whole = fs::file_size(log);
+  fs::copy_file(path_ + "/SYNCED_FILES", directory_ / "synced");
   Put(*store, "c", std::string(100'000, 'c'));
   const auto longer = fs::file_size(log);
-  // A copy of the directory, like after a crash.
+  // A copy of the directory, like after a crash before the last write was synced.
   for (const uintmax_t size : {whole + 1, whole + 3, whole + 50, longer - 40'000, longer - 1}) {
     const std::string copy = directory_ / ("torn" + std::to_string(size));
     fs::copy(path_, copy, fs::copy_options::recursive);
     fs::resize_file(fs::path(copy) / log.filename(), size);
+    fs::copy_file(directory_ / "synced", copy + "/SYNCED_FILES",
+                  fs::copy_options::overwrite_existing);
     RocksDbOptions options;
     options.path = copy;
     auto torn = OpenRocksDbStore(options);

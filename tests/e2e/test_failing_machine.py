@@ -49,6 +49,7 @@ FILES = [
     ("data/client.key", {}, "missing empty"),
     ("data/control.sock", {}, "missing empty directory"),
     ("data/IN_USE_BY", {}, "missing empty"),
+    ("data/SYNCED_FILES", {}, "missing empty"),
     ("data/LOCK", {}, "missing empty"),
     ("data/IDENTITY", {}, "missing empty"),
     ("data/OPTIONS-*", {}, "missing empty directory"),
