@@ -108,6 +108,50 @@ TEST(Grading, YesAndNo) {
     EXPECT_EQ(FinalYesOrNo(text), "") << text;
 }
 
+TEST(Grading, AnIdiomIsNoVerdict) {
+  for (const char* text : {"The answer is no doubt yes", "Answer: no question, it is true",
+                           "The answer is no other than yes"})
+    EXPECT_EQ(FinalYesOrNo(text), "yes") << text;
+  EXPECT_EQ(FinalYesOrNo("The answer is no doubt no."), "no");
+  EXPECT_EQ(FinalYesOrNo("The answer is no one knows"), "");
+}
+
+TEST(Grading, ARejectedOptionIsNoSecondChoice) {
+  ExpectGrades({Grading::kChoice, {"B"}, "", {"Rome", "Lima", "Oslo", "Bern"}},
+               {"The answer is B, D is wrong", "The answer is (B), (D) is clearly incorrect.",
+                "The answer is B and A isn't", "The answer is B, A, C and D are wrong",
+                "The answer is B, D does not fit", "Answer: B is false"},
+               {"The answer is B, D", "The answer is B, D is also right",
+                "The answer is B and D are correct", "The answer is D, B is wrong"});
+}
+
+// Public reports of other graders: openai/simple-evals 33, UKGovernmentBEIS/inspect_ai 5055,
+// NVIDIA-NeMo/Skills 1526, EvolvingLMMs-Lab/lmms-eval 1434 and aniri15/OPD-V 2.
+TEST(Grading, ChoicesThatOtherGradersMisread) {
+  for (const char* text :
+       {"Answer:\n\nAnswer: D", "ANSWER: $D$", "Based on this, the correct answer is (D).",
+        "\\boxed{\\langle H\\rangle \\ll \\Delta E}\n**Answer: D**", "The correct answer is d.",
+        "I considered (A), but it is incorrect. Final answer: D."})
+    EXPECT_EQ(FinalChoice(text, {"1", "2", "3", "4", "5"}), "D") << text;
+}
+
+TEST(Grading, EquationsWithOtherSubjectsDiffer) {
+  const Reference sine{Grading::kFormula, {"\\sin x=1"}};
+  ExpectGrades(sine, {"\\boxed{\\sin(x) = 1}", "1"}, {"\\boxed{\\cos x=1}", "\\sin 2x=1"});
+  ExpectGrades({Grading::kFormula, {"y=2x"}}, {"f(x) = 2x", "2x"}, {"z=2x"});
+  const auto same_vote = [&](const char* a, const char* b) {
+    const auto grades = GradeAnswers(sine, {selection::Text(a), selection::Text(b)});
+    return grades[0].result == grades[1].result;
+  };
+  EXPECT_TRUE(same_vote("\\sin x=1", "1"));
+  EXPECT_FALSE(same_vote("\\sin x=1", "\\cos x=1"));
+}
+
+TEST(Grading, PatternsAndListsOfRequiredParts) {
+  ExpectGrades({Grading::kRegex, {"(?i)paris", "^7$"}}, {"PARISIAN", "7"}, {"17", ""});
+  ExpectGrades({.accepted = {"red", "blue"}, .needs_all = true}, {"Blue and red."}, {"red"});
+}
+
 TEST(Grading, NestedGroupsOfAFormula) {
   const std::vector<std::vector<std::string>> spellings = {
       {R"(\frac{x^{2}}{2})", R"(\dfrac{x^2}2)", "x^2/2"},
@@ -129,8 +173,10 @@ TEST(Grading, NestedGroupsOfAFormula) {
       {std::string(100'000, '{') + "x"}};
   std::set<std::string> values;
   for (const auto& equal : spellings) {
-    EXPECT_TRUE(values.insert(PlainFormula(equal[0])).second) << equal[0];
-    for (const std::string& text : equal) EXPECT_EQ(PlainFormula(text), PlainFormula(equal[0]));
+    EXPECT_TRUE(values.insert(PlainEquation(equal[0]).value).second) << equal[0];
+    for (const std::string& text : equal) {
+      EXPECT_EQ(PlainEquation(text).value, PlainEquation(equal[0]).value);
+    }
   }
 }
 

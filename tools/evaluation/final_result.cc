@@ -163,12 +163,17 @@ std::vector<std::string> PhraseEnds(const std::string& text, const std::string& 
 std::optional<std::string> ChoiceIn(std::string part, const std::vector<std::string>& options) {
   static const RE2 decoration(R"(\\[a-z]+|\\[()]|[*_$`"{}\[\]]|\b(?i:option|choice|either)\b)"),
       denied(R"((?:\b[Nn]ot|n['’]t) +(?:\([A-Z]\)|[A-HJ-Z]\b))"),
+      rejected(R"((?:[,;]| and| but| while) +(?:\(?[A-Z]\)? +(?:is|was|does|would|can|seems)|)"
+               R"(\(?[A-Z]\)?(?:(?:,|,? and) \(?[A-Z]\)?)+ +(?:are|were|do)))"
+               R"((?:n['’]t|not| (?:be |\w+ly |all |both )?(?:not|wrong|incorrect|false|)"
+               R"(ruled out|too \w+|(?:a )?distractors?))\b[^.;\n]*)"),
       hedge(R"(^\W*[A-Z]\)?\s*(?:or|and|,|/)\s*\(?[A-HJ-Z]\b)"),
       leading(R"((?m)^\s*\(?([A-Za-z])(?:\)|[.:,] |\.?\s*$| - | (?:is|because|since|as)\b).*)"),
       bracketed(R"(\(([A-Z])\))"), alone(R"(\b([B-HJ-Z]\b|[AI]\W*$))");
   const size_t letters = options.empty() ? 26 : options.size();
   const std::string words = PlainWords(part);
   RE2::GlobalReplace(&part, decoration, "");
+  RE2::GlobalReplace(&part, rejected, "");
   RE2::GlobalReplace(&part, denied, "");
   if (RE2::PartialMatch(part, hedge)) return "";
   std::set<size_t> chosen;
@@ -253,11 +258,12 @@ std::string FinalChoice(const std::string& text, const std::vector<std::string>&
 std::string FinalYesOrNo(const std::string& text) {
   // The word is no verdict in "no doubt" and "true or false".
   static const RE2 ignored(R"(\b(?:true|yes)(?: or |/)(?:false|no)\b|[*_]|^[^\pL\pN]+)"),
-      marked_no(R"(^\W*no\b)"),
+      marked_no(R"(^\W*no\b)"), idiom(R"(\bno (?:doubt|question|one|idea|(?:less|other) than)\b)"),
       verdict(R"(((?:\bnot |n['’]t )?\b(?:yes|true|false)\b|\bno(?:["'”]? *(?:[.,;:!)}\n–—]|$)|)"
               R"( (?:[-(]|(?:it|he|she|they|we|there|the|this|that|i|you|because|since|as)\b))))"),
       negative(R"(^no\b|false)"), denied(R"(^(?:not|n['’]t) )");
   std::string marked = LowerCase(MarkedResult(text));
+  RE2::GlobalReplace(&marked, idiom, "");
   RE2::Replace(&marked, marked_no, "no,");
   for (std::string part : {marked, LowerCase(text)}) {
     RE2::GlobalReplace(&part, ignored, "");
@@ -269,37 +275,49 @@ std::string FinalYesOrNo(const std::string& text) {
   return "";
 }
 
-std::string PlainFormula(std::string text) {
+bool Equation::HasOtherSubject(const Equation& other) const {
+  const bool variables = subject.size() == 1 && other.subject.size() == 1;
+  const bool functions = subject.starts_with('\\') && other.subject.starts_with('\\');
+  return (variables || functions) && subject != other.subject;
+}
+
+Equation PlainEquation(std::string text) {
   static const RE2 unit(R"((\S)\s*\\(?:text|mbox)\{ [^}]*\}(?:\^\d)?)"),
       decoration(
           R"(\\(?:left|right|textbf|text|mathbf|[!,;()\[\]$%])|\^\{?\\circ\}?|degrees|[$*%°\s])"),
-      rest(R"(^(?:[a-z](?:\(\w*\))?|\\(?:sin|cos|tan|log)[^=]*)=|\.$)"), option(R"(^\(([A-Z])\)$)");
+      subject(R"(^([a-z](?:\(\w*\))?|\\(?:arc)?(?:sin|cos|tan|cot|sec|csc|log|ln)[^=]*)=)"),
+      brackets(R"([()])"), option(R"(^\(([A-Z])\)$)");
   text = absl::StrReplaceAll(WithoutMixedNumbers(text),
                              {{"−", "-"}, {"–", "-"}, {"π", "\\pi"}, {"√", "\\sqrt"}});
   RE2::GlobalReplace(&text, unit, R"(\1)");
   RE2::GlobalReplace(&text, decoration, "");
   text = WithoutBraces(text);
-  RE2::GlobalReplace(&text, rest, "");
+  Equation out;
+  if (RE2::PartialMatch(text, subject, &out.subject)) text.erase(0, out.subject.size() + 1);
+  RE2::GlobalReplace(&out.subject, brackets, "");
+  if (text.ends_with('.')) text.pop_back();
   RE2::Replace(&text, option, R"(\1)");
   const std::optional<double> number = WholeNumber(text);
-  return number ? Concat(*number) : text;
+  out.value = number ? Concat(*number) : text;
+  return out;
 }
 
-std::string FinalFormula(const std::string& text) {
+Equation FinalEquation(const std::string& text) {
   static const RE2 formula(R"([\d\\π]|^\W*\w\W*$)"), prose(R"((?:^|\s)[A-Za-z]{3})"),
       in_prose(R"((?:\$|\\\()([^$]*?\\[a-z][^$]*?)(?:\$|\\\)))");
   std::string part = LastMarked(text, Containing(formula));
   if (part.empty()) part = text.substr(Trim(text).rfind('\n') + 1);
-  if (!RE2::PartialMatch(part, prose) || ContainsAny(part, {"\\text"})) return PlainFormula(part);
-  if (const auto found = Matches(part, in_prose); !found.empty()) return PlainFormula(found.back());
+  if (!RE2::PartialMatch(part, prose) || ContainsAny(part, {"\\text"})) return PlainEquation(part);
+  if (const auto found = Matches(part, in_prose); !found.empty())
+    return PlainEquation(found.back());
   const std::optional<double> number = FinalNumber(part);
-  return number ? Concat(*number) : PlainFormula(MarkedResult(text));
+  return number ? Equation{"", Concat(*number)} : PlainEquation(MarkedResult(text));
 }
 
 std::string MarkedVote(const std::string& text) {
   static const RE2 formula(R"([\d\\])"), name(R"(\s*[^\s`]+(?: [^\s`]+){0,2}\s*)");
   const std::string marked = MarkedResult(text);
-  if (RE2::PartialMatch(marked, formula)) return FinalFormula(text);
+  if (RE2::PartialMatch(marked, formula)) return FinalEquation(text).value;
   return RE2::FullMatch(marked, name) ? std::string(Trim(PlainWords(marked))) : "";
 }
 

@@ -26,10 +26,18 @@ std::string FinalChoice(const std::string& text, const std::vector<std::string>&
 // "yes", "no" or empty: the marked verdict, or else the one that begins the text, or else the last.
 std::string FinalYesOrNo(const std::string& text);
 
+struct Equation {
+  std::string subject{};  // a variable or a function before "=", or empty
+  std::string value{};
+
+  // True for x and y, and for the sine and the cosine. y and f(x) can be the same.
+  bool HasOtherSubject(const Equation& other) const;
+};
+
 // One spelling for a formula in LaTeX. It does not recognise equal values of different formulas.
-std::string PlainFormula(std::string text);
+Equation PlainEquation(std::string text);
 // The marked formula, or else the one in the last line, in that spelling.
-std::string FinalFormula(const std::string& text);
+Equation FinalEquation(const std::string& text);
 
 // The marked result of an unknown kind, in one spelling. Empty if the mark precedes prose or code.
 std::string MarkedVote(const std::string& text);

@@ -1,5 +1,7 @@
 #include "tools/evaluation/grading.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <cmath>
 #include <optional>
@@ -25,9 +27,12 @@ std::string CallsResult(const std::vector<ToolCall>& calls, const ToolOffer& off
 }
 
 Grade GradeOne(const Reference& reference, const Answer& answer, const ToolOffer& offer,
-               const std::string& key_word) {
+               const std::string& vote) {
   const std::string& text = answer.text;
   const auto any = [&](auto matches) { return std::ranges::any_of(reference.accepted, matches); };
+  const auto enough = [&](auto matches) {
+    return reference.needs_all ? std::ranges::all_of(reference.accepted, matches) : any(matches);
+  };
   const auto equal = [&](const std::string& result, auto plain) {
     return Grade{!result.empty() && any([&](const auto& one) { return plain(one) == result; }),
                  result};
@@ -37,8 +42,17 @@ Grade GradeOne(const Reference& reference, const Answer& answer, const ToolOffer
       return equal(FinalChoice(text, reference.options), Trim);
     case Grading::kExact:
       return equal(std::string(Trim(text)), Trim);
-    case Grading::kFormula:
-      return equal(FinalFormula(text), PlainFormula);
+    case Grading::kFormula: {
+      const Equation given = FinalEquation(text);
+      const auto is_same = [&](const std::string& one) {
+        const Equation wanted = PlainEquation(one);
+        return wanted.value == given.value && !wanted.HasOtherSubject(given);
+      };
+      return {!given.value.empty() && any(is_same), vote};
+    }
+    case Grading::kRegex:
+      return {enough([&](const std::string& one) { return re2::RE2::PartialMatch(text, one); }),
+              vote};
     case Grading::kNumber: {
       const std::optional<double> number = FinalNumber(text);
       if (!number) return {};
@@ -57,21 +71,38 @@ Grade GradeOne(const Reference& reference, const Answer& answer, const ToolOffer
       break;
   }
   if (IsClosed(reference)) return equal(FinalYesOrNo(text), FinalYesOrNo);
-  return {GivesAnswer(text, reference.accepted, reference.question), key_word};
+  if (!reference.needs_all)
+    return {GivesAnswer(text, reference.accepted, reference.question), vote};
+  return {enough([&](const std::string& one) { return GivesAnswer(text, {one}, ""); }), vote};
+}
+
+// "x = 1" votes with "1", unless another answer says "y = 1".
+std::vector<std::string> FormulaVotes(const std::vector<Answer>& answers) {
+  std::vector<Equation> equations(answers.size());
+  std::ranges::transform(answers, equations.begin(), FinalEquation, &Answer::text);
+  std::vector<std::string> votes;
+  for (const Equation& own : equations) {
+    const bool disputed = std::ranges::any_of(equations, [&](const Equation& other) {
+      return other.value == own.value && other.HasOtherSubject(own);
+    });
+    votes.push_back(disputed ? Concat(own.subject, "=", own.value) : own.value);
+  }
+  return votes;
 }
 
 }  // namespace
 
 const std::map<std::string, Grading>& GradingsByName() {
   static const std::map<std::string, Grading> names = {
-      {"choice", Grading::kChoice},   {"number", Grading::kNumber},
-      {"formula", Grading::kFormula}, {"text", Grading::kText},
-      {"exact", Grading::kExact},     {"tool_call", Grading::kToolCall}};
+      {"choice", Grading::kChoice}, {"number", Grading::kNumber}, {"formula", Grading::kFormula},
+      {"text", Grading::kText},     {"exact", Grading::kExact},   {"tool_call", Grading::kToolCall},
+      {"regex", Grading::kRegex}};
   return names;
 }
 
 bool IsClosed(const Reference& reference) {
   return reference.grading == Grading::kText && !reference.accepted.empty() &&
+         !reference.needs_all &&
          std::ranges::all_of(reference.accepted, [](const std::string& text) {
            return Trim(PlainWords(text)).find(' ') == text.npos && !FinalYesOrNo(text).empty();
          });
@@ -80,7 +111,8 @@ bool IsClosed(const Reference& reference) {
 std::vector<Grade> GradeAnswers(const Reference& reference, const std::vector<Answer>& answers,
                                 const ToolOffer& offer) {
   std::vector<std::string> keys(answers.size());
-  if (reference.grading == Grading::kText) {
+  if (reference.grading == Grading::kFormula) keys = FormulaVotes(answers);
+  if (reference.grading == Grading::kText || reference.grading == Grading::kRegex) {
     std::ranges::transform(answers, keys.begin(), &Answer::text);
     keys = KeyWords(reference.question, keys);
   }

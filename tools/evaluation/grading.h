@@ -9,7 +9,7 @@
 
 namespace decentd::evaluation {
 
-enum class Grading { kChoice, kNumber, kFormula, kText, kExact, kToolCall };
+enum class Grading { kChoice, kNumber, kFormula, kText, kExact, kToolCall, kRegex };
 const std::map<std::string, Grading>& GradingsByName();
 
 struct Reference {
@@ -18,6 +18,7 @@ struct Reference {
   std::string question{};
   std::vector<std::string> options{};
   std::vector<ToolCall> calls{};  // in any order; empty if a right answer calls no tool
+  bool needs_all = false;         // for texts and patterns: one accepted answer is not enough
 };
 
 struct Grade {
