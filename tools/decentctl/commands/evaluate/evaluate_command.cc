@@ -14,6 +14,7 @@
 #include "node/text/text.h"
 #include "tools/decentctl/commands/ask_cost.h"
 #include "tools/decentctl/commands/asking.h"
+#include "tools/decentctl/commands/evaluate/choice_notation.h"
 #include "tools/decentctl/commands/evaluate/progress_bar.h"
 #include "tools/decentctl/commands/evaluate/run.h"
 #include "tools/decentctl/commands/evaluate/sample.h"
@@ -212,6 +213,24 @@ void AddQuestionOptions(CLI::App* command, EvaluateOptions& options) {
       ->required();
   command->add_option("--question-column", options.question_column, "Column with the questions");
   command->add_option("--answer-column", options.answer_column, "Column with the right answers");
+  const auto add_names = [&](const char* flag, std::vector<std::string>& names, const char* help) {
+    command->add_option(flag, names, help)->delimiter(',')->allow_extra_args(false);
+  };
+  add_names("--option-columns", options.option_columns,
+            "Columns with the options, or one with their list");
+  add_names("--context-columns", options.context_columns, "Columns with text before the question");
+  add_names("--ignore-columns", options.ignored_columns, "Columns to leave out");
+  add_names("--header", options.header, "Names of the columns of CSV without a header");
+  command
+      ->add_option("--answer-notation", options.answer_notation,
+                   "How answers name options (default: follows from the file)")
+      ->check(CLI::IsMember(NotationsByName()));
+  command
+      ->add_option("--answer-lists", options.answer_lists,
+                   "Whether a right answer needs any or all parts of a list")
+      ->check(CLI::IsMember({"any", "all"}));
+  command->add_flag("--skip-bad-rows", options.skip_bad_rows,
+                    "Name the rows that cannot be read, and ask the others");
   auto* grade = command
                     ->add_option("--grade", options.grade,
                                  "How answers are compared (default: follows from each row)")

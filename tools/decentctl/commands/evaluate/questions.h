@@ -15,8 +15,13 @@ namespace decentd::evaluation {
 
 struct QuestionOptions {
   std::string question_column{}, answer_column{};  // empty: the usual names
-  std::string grade{};                             // empty: follows from each row
-  std::string grader{};                            // if set, rows need no answer
+  std::vector<std::string> option_columns{}, context_columns{}, ignored_columns{};
+  std::vector<std::string> header{};  // for CSV without one
+  std::string answer_notation{};      // a name of NotationsByName; empty: follows from the file
+  std::string answer_lists{};         // "any", "all" or empty
+  bool skip_bad_rows = false;
+  std::string grade{};   // empty: follows from each row
+  std::string grader{};  // if set, rows need no answer
   std::string system{};
   std::optional<std::string> instruction{};  // follows each question; the default fits the grading
   ToolPolicy tool_policy{};

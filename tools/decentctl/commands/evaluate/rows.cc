@@ -17,6 +17,7 @@ namespace decentd::evaluation {
 namespace {
 
 constexpr size_t kMaxTitleLines = 50;
+constexpr char kSeparators[] = {',', ';', '\t', '|'};
 
 std::string FromWindows1252(std::string_view bytes) {
   constexpr std::u16string_view kFrom128 = u"€?‚ƒ„…†‡ˆ‰Š‹Œ?Ž??‘’“”•–—˜™š›œ?žŸ";
@@ -145,6 +146,21 @@ std::optional<std::vector<std::string>> CsvRecord(Cursor& in, char separator) {
   return valid ? std::optional(cells) : std::nullopt;
 }
 
+// For a file without a header: the separator that gives most of the first rows `width` cells.
+// 0: as many as the first row has.
+char SeparatorOf(std::string_view text, size_t width) {
+  const auto fitting_rows = [&](char separator) {
+    size_t rows = 0, wanted = width;
+    for (Cursor in{text}; !in.rest.empty() && in.line <= kMaxTitleLines;) {
+      const size_t cells = CsvRecord(in, separator).value_or(std::vector<std::string>()).size();
+      if (wanted == 0) wanted = cells;
+      rows += cells > 1 && cells == wanted;
+    }
+    return std::pair(rows, wanted);
+  };
+  return std::ranges::max(kSeparators, {}, fitting_rows);
+}
+
 std::vector<Row> CsvRows(Cursor in, char separator, const std::vector<std::string>& header) {
   std::set<std::string> names;
   for (const std::string& name : header) {
@@ -172,7 +188,8 @@ std::vector<Row> CsvRows(Cursor in, char separator, const std::vector<std::strin
 
 }  // namespace
 
-Rows ReadRows(std::string text, const HeaderTest& is_header) {
+Rows ReadRows(std::string text, const std::vector<std::string>& header,
+              const HeaderTest& is_header) {
   Rows out{.windows_1252 = !IsValidUtf8(text)};
   if (out.windows_1252) text = FromWindows1252(text);
   text = absl::StrReplaceAll(text, {{"\r\n", "\n"}, {"\r", "\n"}, {"\uFEFF", ""}, {"\x1A", ""}});
@@ -184,22 +201,30 @@ Rows ReadRows(std::string text, const HeaderTest& is_header) {
     out.rows = DocumentRows(text, is_header);
     return out;
   }
+  if (!header.empty()) {
+    const char separator = SeparatorOf(text, header.size());
+    return {CsvRows({text}, separator, header), separator, out.windows_1252, header};
+  }
   for (Cursor start{text}; !start.rest.empty() && start.line <= kMaxTitleLines;
        start.Consume('\n')) {
-    for (const char separator : {',', ';', '\t', '|'}) {
+    for (const char separator : kSeparators) {
       Cursor in = start;
-      const auto header = CsvRecord(in, separator);
-      if (header && is_header(*header))
-        return {CsvRows(in, separator, *header), separator, out.windows_1252};
+      const auto names = CsvRecord(in, separator);
+      if (names && is_header(*names))
+        return {CsvRows(in, separator, *names), separator, out.windows_1252, *names};
     }
     start.Take(start.rest.find('\n'));
   }
+  Cursor in{text};
+  in.Skip(" \n");
+  out.header = CsvRecord(in, SeparatorOf(text, 0)).value_or(std::vector<std::string>());
   return out;
 }
 
 std::string ColumnKey(std::string_view name) {
-  return absl::StrReplaceAll(LowerCase(name),
-                             {{" ", ""}, {"\u00A0", ""}, {"\n", ""}, {"_", ""}, {"-", ""}});
+  std::string key = LowerCase(name);
+  std::erase_if(key, [](char c) { return c == ' ' || c == '\n' || c == '_' || c == '-'; });
+  return ContainsAny(key, {"\u00A0"}) ? absl::StrReplaceAll(key, {{"\u00A0", ""}}) : key;
 }
 
 std::string BinaryFormat(std::string_view bytes) {

@@ -18,13 +18,16 @@ struct Row {
 
 struct Rows {
   std::vector<Row> rows{};
-  char separator = 0;         // 0 for JSON
-  bool windows_1252 = false;  // the text was not UTF-8
+  char separator = 0;                 // 0 for JSON
+  bool windows_1252 = false;          // the text was not UTF-8
+  std::vector<std::string> header{};  // of CSV; without one, the cells of the first row
 };
 
-// The header of CSV is the first row that `is_header` accepts. Without one, there are no rows.
+// The header of CSV is `header`, or else the first row that `is_header` accepts. Without one, there
+// are no rows.
 using HeaderTest = std::function<bool(const std::vector<std::string>&)>;
-Rows ReadRows(std::string text, const HeaderTest& is_header);
+Rows ReadRows(std::string text, const std::vector<std::string>& header,
+              const HeaderTest& is_header);
 
 // The name without case, spaces, '_' and '-'.
 std::string ColumnKey(std::string_view name);
