@@ -29,7 +29,7 @@ Replica::Replica(const Roster& roster, const Options& options, const Signer& sig
       archive_(std::move(archive)),
       evidence_(std::move(evidence)),
       admission_(roster),
-      patience_(roster),
+      waiting_(roster),
       reachability_(roster, options.self, now.monotonic_ms),
       exchange_(roster, archive_, admission_),
       record_fetch_(roster),
@@ -82,6 +82,22 @@ void Replica::FireTimers() {
     if (auto it = rounds_.find(id); it != rounds_.end()) {
       Deliver(it->second, event::TimerFired{key});
     }
+  }
+}
+
+// The round sees an early end of its soft deadline as any other timer.
+void Replica::EndWaits() {
+  for (const RoundId& id : touched_) {
+    const auto it = rounds_.find(id);
+    if (it == rounds_.end()) continue;
+    const Round& round = it->second.round;
+    const Phase phase = round.set(Phase::kAnswer).ended() ? Phase::kSheet : Phase::kAnswer;
+    waiting_.Update(ProgressOf(round, phase), timers_.quorum_ms());
+  }
+  for (const auto& [id, phase] : waiting_.TakeEnded(timers_.quorum_ms())) {
+    const TimerKey soft{TimerType::kSoftDeadline, {phase, NodeIndex{0}}, 0};
+    timers_.Cancel(id, soft);
+    Deliver(rounds_.at(id), event::TimerFired{soft});
   }
 }
 
@@ -138,13 +154,9 @@ int64_t Replica::NextWakeMs() const {
         query_fetch_.NextDueMs(now_ms), reachability_.NextChangeMs(now_ms), exchange_.NextDueMs()}) {
     next = std::min(next, due.value_or(next));
   }
-  for (const auto& [id, open] : rounds_) {
-    next = std::min(next, open.flush_by_ms.value_or(next));
-    if (had_quorum_ && open.wait_end_ms) {
-      next = std::min(next, now_ms + *open.wait_end_ms - timers_.quorum_ms());
-    }
-  }
-  return next;
+  for (const auto& [id, open] : rounds_) next = std::min(next, open.flush_by_ms.value_or(next));
+  const std::optional<int64_t> end_ms = had_quorum_ ? waiting_.NextEndMs() : std::nullopt;
+  return end_ms ? std::min(next, now_ms + *end_ms - timers_.quorum_ms()) : next;
 }
 
 }  // namespace decentd

@@ -24,13 +24,13 @@
 #include "node/runtime/database/evidence_log.h"
 #include "node/runtime/now.h"
 #include "node/runtime/output_builder.h"
-#include "node/runtime/patience.h"
 #include "node/runtime/sync/reachability.h"
 #include "node/runtime/sync/record_fetch.h"
 #include "node/runtime/sync/record_server.h"
 #include "node/runtime/replica_io.h"
 #include "node/runtime/sync/round_exchange.h"
 #include "node/runtime/timers.h"
+#include "node/runtime/waiting.h"
 #include "storage/store.h"
 
 namespace decentd {
@@ -82,10 +82,6 @@ class Replica {
     store::v1::JournalRecord record;     // of the current batch
     std::vector<RoundEvent> events;      // seq = position + 1
     std::optional<int64_t> flush_by_ms;  // for the collected votes
-    std::optional<int64_t> wait_end_ms;  // for missing members, on the clock of the deadlines
-    NodeSet missing_sheets;              // when it was last checked whether the winner is certain
-    NodeSet usable_sheets;               // when enough_sheets was computed
-    bool enough_sheets = true;           // to end the soft deadline early
   };
   using OpenRounds = std::map<RoundId, OpenRound>;
   struct Unsigned {
@@ -100,6 +96,7 @@ class Replica {
   // replica.cc: one batch
   void UpdateUnlinked();
   void FireTimers();
+  void EndWaits();
   void SendHeartbeat();
   void Maintain();
   Output Finish();
@@ -145,11 +142,6 @@ class Replica {
   AnyVerified SignAndJournal(OpenRound& open, const Statement& statement);
   void Halt(const std::string& reason);
 
-  // replica_patience.cc: waiting for missing members
-  void UpdateWait(OpenRound& open);
-  void EndWaits();
-  void NoteForPatience(const OpenRound& open, const Notice& notice);
-
   // replica_closing.cc: the end of a round
   void CloseFinished();
   void CloseCertified(const RoundId& id);
@@ -181,7 +173,7 @@ class Replica {
   EvidenceLog evidence_;
   Admission admission_;
   Timers timers_;
-  Patience patience_;
+  Waiting waiting_;
   Reachability reachability_;
   RoundExchange exchange_;
   RecordFetch record_fetch_, query_fetch_;

@@ -138,7 +138,7 @@ Replica::OpenRounds::iterator Replica::Remove(OpenRounds::iterator it) {
     budget_freed_ = true;
   }
   timers_.CancelRound(id);
-  patience_.Forget(id);
+  waiting_.Forget(id);
   exchange_.Remove(id);
   out_.Call(action::CancelModels{id});
   touched_.erase(id);

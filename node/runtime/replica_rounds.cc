@@ -97,8 +97,9 @@ void Replica::Apply(OpenRound& open, Effects effects) {
     out_.Relay(*evidence.first);
     out_.Relay(*evidence.second);
   }
+  const int64_t now_ms = timers_.quorum_ms();
   for (Notice& notice : effects.notices) {
-    if (!replaying_) NoteForPatience(open, notice);
+    if (!replaying_) waiting_.OnNotice(ProgressOf(open.round, notice.phase), notice, now_ms);
     if (notice.type == Notice::Type::kCertified) notice.detail = CausesOfFailure(open.round);
     AddEvent(open, notice);
   }

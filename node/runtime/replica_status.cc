@@ -41,7 +41,7 @@ void Replica::FillStatus(Now now, NodeStatus* status) const {
   for (uint16_t i = 0; i < roster_.n(); ++i) {
     const NodeIndex node{i};
     (reachable.Has(node) ? roster.reached : roster.missing).push_back(roster_.node(node).name);
-    status->members.push_back(patience_.PaceOf(node));
+    status->members.push_back(waiting_.PaceOf(node));
     if (!reachable.Has(node)) status->members.back().patience_ms = 0;
   }
   const auto oldest = std::ranges::min_element(

@@ -1,6 +1,4 @@
 // Claims of docs/adr/0019-patience.md, in councils of four with a scripted time for each member.
-#include "node/runtime/patience.h"
-
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -8,6 +6,7 @@
 #include <optional>
 
 #include "tests/codec/test_cluster.h"
+#include "tests/runtime/scripted_waiting.h"
 
 namespace decentd {
 namespace {
@@ -62,9 +61,7 @@ class PatienceTest : public ::testing::Test {
     missing.Add(kSlow);
     patience_.OnStarted(round, Phase::kSheet, now_);
     const int64_t gate = now_ += usual_ms;
-    patience_.EndMs(round, Phase::kSheet, missing, now_);
-    patience_.OnWinnerCertain(round, now_);
-    now_ = patience_.EndMs(round, Phase::kSheet, missing, now_);
+    now_ = patience_.EndMs(round, Phase::kSheet, missing, now_, /*certain=*/true);
     const bool delivered = needs_ms && gate - usual_ms + *needs_ms <= now_;
     if (delivered) {
       now_ = gate - usual_ms + *needs_ms;
@@ -73,8 +70,7 @@ class PatienceTest : public ::testing::Test {
     }
     NodeSet usable = all;
     missing.ForEach([&](NodeIndex node) { usable.Remove(node); });
-    patience_.Count(round, Phase::kSheet, all, usable, now_);
-    patience_.OnEnded(round, Phase::kSheet, !delivered, now_);
+    patience_.OnEnded(round, Phase::kSheet, !delivered, now_, all, usable);
     patience_.Forget(round);
     return now_ - gate;
   }
@@ -84,7 +80,7 @@ class PatienceTest : public ::testing::Test {
   }
 
   const testing::TestCluster cluster_{4};
-  Patience patience_{cluster_.roster()};
+  testing::ScriptedWaiting patience_{cluster_.roster()};
   int64_t now_ = 0;
   int questions_ = 0;
   bool included_ = false;  // the fourth member, in both phases of the last question
@@ -194,7 +190,7 @@ TEST_F(PatienceTest, ALongWaitForAnAnswerLeavesTimeForFastScores) {
 TEST(PatienceOfSevenTest, AMemberDoesNotPayForTheWaitsForOthers) {
   constexpr NodeIndex kLate{5}, kLater{6};
   const testing::TestCluster cluster{7};
-  Patience patience{cluster.roster()};
+  testing::ScriptedWaiting patience{cluster.roster()};
   int64_t now = 0;
   bool included = false;
   for (int question = 0; !included && now < 30 * 60'000; ++question) {
@@ -231,7 +227,7 @@ TEST_F(PatienceTest, ThePaceSaysHowOftenAMemberHasNotCountedRecently) {
   for (uint16_t i = 0; i < 4; ++i) all.Add(NodeIndex{i});
   for (uint16_t i = 0; i < 3; ++i) usable.Add(NodeIndex{i});
   const auto count = [&](const NodeSet& counted) {
-    patience_.Count(RoundId{}, Phase::kSheet, all, counted, now_);
+    patience_.OnEnded(RoundId{}, Phase::kSheet, false, now_, all, counted);
     return *patience_.PaceOf(kSlow).missed_sheets;
   };
   EXPECT_FALSE(patience_.PaceOf(kSlow).missed_sheets);
@@ -257,9 +253,7 @@ TEST_F(PatienceTest, AJudgeThatIsNotNeededIsStillIncludedIfOtherNodesEndTheWaits
     missing.Add(kSlow);
     patience_.OnStarted(round, Phase::kSheet, now_);
     now_ += 500;
-    patience_.EndMs(round, Phase::kSheet, missing, now_);
-    patience_.OnWinnerCertain(round, now_);
-    now_ = std::min(now_ + 990, patience_.EndMs(round, Phase::kSheet, missing, now_));
+    now_ = std::min(now_ + 990, patience_.EndMs(round, Phase::kSheet, missing, now_, true));
     patience_.OnEnded(round, Phase::kSheet, /*in_vain=*/true, now_);
     patience_.Forget(round);
   }

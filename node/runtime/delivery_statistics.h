@@ -1,0 +1,28 @@
+// The deliveries of one member in one phase, for status and metrics. No wait depends on them.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+
+namespace decentd {
+
+class DeliveryStatistics {
+ public:
+  void AddTime(double ms) { usual_ms_ = usual_ms_ ? *usual_ms_ + (ms - *usual_ms_) / 8 : ms; }
+  // `cut_at_ms`: the duration of a phase that did not need slower members, which are not counted.
+  void AddRound(bool usable, std::optional<double> cut_at_ms) {
+    if (!usable && cut_at_ms && usual_ms_.value_or(*cut_at_ms) >= *cut_at_ms) return;
+    rounds_ = std::min(rounds_ + 1, kRecentRounds);
+    missed_ = missed_.value_or(0) + ((usable ? 0 : 1) - missed_.value_or(0)) / rounds_;
+  }
+
+  std::optional<double> usual_ms() const { return usual_ms_; }  // since the start of the phase
+  std::optional<double> missed() const { return missed_; }      // a share of the recent rounds
+
+ private:
+  static constexpr int kRecentRounds = 20;
+  int rounds_ = 0;
+  std::optional<double> usual_ms_, missed_;
+};
+
+}  // namespace decentd

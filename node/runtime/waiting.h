@@ -1,0 +1,74 @@
+// Decides when this node stops waiting for the missing members of a phase (docs/SPEC.md, section
+// 6). This is a local policy: it affects latency, never safety. Pure, not thread-safe. All times
+// are on the clock of the deadlines, which only runs while a quorum is reachable.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "node/core/round.h"
+#include "node/council/council.h"
+#include "node/runtime/delivery_statistics.h"
+#include "node/runtime/patience.h"
+
+namespace decentd {
+
+struct PhaseProgress {
+  RoundId round;
+  Phase phase = Phase::kAnswer;
+  NodeSet expected{}, usable{};
+  NodeSet awaited{};  // the missing members, while the end of the soft deadline would exclude them
+  bool wait_for_all = false;
+  bool others_gave_up = false;  // for each awaited member
+  // Only for score sheets. They run the aggregation, so they are called only after a change.
+  std::function<bool()> is_winner_certain{}, has_enough_sheets{};
+};
+
+// The result refers to `round`.
+PhaseProgress ProgressOf(const Round& round, Phase phase);
+
+class Waiting {
+ public:
+  explicit Waiting(const Roster& roster) : roster_(roster), members_(roster.nodes().size()) {}
+
+  void OnNotice(const PhaseProgress& progress, const Notice& notice, int64_t now_ms);
+  // Call it for the current phase after each change. Only the soft deadline ends a wait that has no
+  // end here.
+  void Update(const PhaseProgress& progress, int64_t now_ms);
+  std::optional<int64_t> NextEndMs() const;
+  // The phases whose soft deadline passes early.
+  std::vector<std::pair<RoundId, Phase>> TakeEnded(int64_t now_ms);
+  void Forget(const RoundId& round);
+
+  MemberPace PaceOf(NodeIndex node) const;
+
+ private:
+  struct Member {
+    Patience patience;
+    std::array<DeliveryStatistics, 2> statistics;  // by phase
+  };
+  struct Wait {  // of one phase
+    std::optional<int64_t> started_ms, gate_ms;
+    WaitLimits limits;
+    double waited_ms = 0;
+    std::map<NodeIndex, double> allowed_ms;   // after the gate, for members without a delivery
+    NodeSet checked_awaited, checked_usable;  // when the next two values were computed
+    bool certain_winner = false, enough_sheets = true;
+  };
+
+  WaitLimits LimitsOf(double phase_ms, const Wait& answers) const;
+  void OnEnded(const PhaseProgress& progress, Closed closed, Wait& wait, int64_t now_ms);
+
+  const Roster& roster_;
+  std::vector<Member> members_;                   // by node index
+  std::map<RoundId, std::array<Wait, 2>> waits_;  // by phase
+  std::map<RoundId, std::pair<int64_t, Phase>> ends_;
+  int64_t recovered_ms_ = 0;
+};
+
+}  // namespace decentd
