@@ -10,9 +10,9 @@
 
 #include "node/report/json.h"
 #include "node/report/selection_json.h"
-#include "node/compat/fields.h"
 #include "node/core/candidates.h"
 #include "node/proof/causes.h"
+#include "node/proof/flip_margin.h"
 
 namespace decentd {
 namespace {
@@ -305,7 +305,9 @@ Json DecentJson(const CheckedBundle& bundle) {
   if (!decided) json["unscored_answers"] = UnscoredAnswers(bundle);
   json["pictures"] = PicturesJson(bundle.query);
   SetBill(BillOf(bundle), json);
-  return WithOldReportFields(std::move(json), bundle);
+  json["flip_margin"] =
+      decided ? OrNull(FlipMargin(bundle, verdict.rule, bundle.aggregate->ranking.front())) : Json();
+  return json;
 }
 
 }  // namespace decentd

@@ -5,7 +5,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/council/council_models.h"
-#include "node/compat/fields.h"
 
 namespace decentd {
 namespace {
@@ -294,7 +293,13 @@ Json Written(T value) {  // a copy, because Fields serves both directions
 
 }  // namespace
 
-Json ToJson(const RoundSummary& round) { return WithOldRoundFields(Written(round)); }
+Json ToJson(const RoundSummary& round) {
+  Json json = Written(round);
+  const Json panel = {{"answer", json["workers"]}, {"sheet", json["evaluators"]}};
+  json["panel"] = (round.workers | round.evaluators).Empty() ? Json() : panel;  // of 31b3fe3
+  return json;
+}
+
 Json ToJson(const NodeStatus& status) { return Written(status); }
 Json ToJson(const RosterStatus& roster) { return Written(roster); }
 Json ToJson(const MemberPace& member) { return Written(member); }
@@ -306,7 +311,8 @@ Json ToJson(const StoredEvidence& evidence) {
 }
 
 Json ToJson(const RoundEvent& event) {
-  Json json = WithOldEventFields(Written(event));
+  Json json = Written(event);
+  json["ts"] = event.unix_ms;  // of 31b3fe3
   for (auto field = json.begin(); field != json.end();) {
     field = field->is_null() || *field == false ? json.erase(field) : std::next(field);
   }

@@ -64,6 +64,10 @@ class IncludeDirections(unittest.TestCase):
         self.assert_allowed("node/config/a.h", '#include "node/llm/model_options.h"')
         self.assert_caught("node/api/a.h", '#include "node/llm/model_options.h"')
 
+    def test_reports_do_not_depend_on_the_support_of_earlier_releases(self):
+        self.assert_allowed("node/compat/a.cc", '#include "node/report/json.h"')
+        self.assert_caught("node/report/a.cc", '#include "node/compat/fields.h"')
+
     def test_runtime_sees_only_the_shells_interfaces(self):
         self.assert_allowed("node/runtime/a.cc", '#include "node/transport/links.h"')
         self.assert_allowed("node/runtime/a.cc", '#include "storage/store.h"')

@@ -3,8 +3,8 @@
 #include <map>
 #include <string>
 
-#include "node/compat/fields.h"
 #include "node/core/candidates.h"
+#include "node/proof/flip_margin.h"
 
 namespace decentd {
 namespace {
@@ -101,8 +101,9 @@ void AddOldProofFields(Json& report, const CheckedBundle& bundle) {
 
 void AddOldReplayFields(Json& replay, const CheckedBundle& bundle, Rule rule,
                         const AggregateResult& replayed) {
-  replay = WithOldReportFields(std::move(replay), bundle);
-  replay["replayed_flip_margin"] = FlipMargin(bundle, rule, replayed.ranking.front());
+  replay["flip_margin"] =
+      OrNull(FlipMargin(bundle, bundle.verdict.rule, bundle.aggregate->ranking.front()));
+  replay["replayed_flip_margin"] = OrNull(FlipMargin(bundle, rule, replayed.ranking.front()));
   for (Json& answer : replay["answers"]) CopyField(answer, "agent", "node");
 }
 

@@ -1,4 +1,4 @@
-#include "node/compat/fields.h"
+#include "node/proof/flip_margin.h"
 
 #include <algorithm>
 #include <numeric>
@@ -67,7 +67,7 @@ class Challenge {
 
 }  // namespace
 
-Json FlipMargin(const CheckedBundle& bundle, Rule rule, size_t winner) {
+std::optional<size_t> FlipMargin(const CheckedBundle& bundle, Rule rule, size_t winner) {
   const AggregateInput& input = bundle.input.value();
   if (input.sheets.empty()) return {};
   if (NeedsAllAnswers(rule) && input.answers.size() > kMaxSearchedAnswers) return {};
@@ -78,24 +78,6 @@ Json FlipMargin(const CheckedBundle& bundle, Rule rule, size_t winner) {
     while (margin > 1 && challenge.SucceedsWith(margin - 1)) --margin;
   }
   return margin;
-}
-
-Json WithOldRoundFields(Json round) {
-  const Json panel = {{"answer", round.at("workers")}, {"sheet", round.at("evaluators")}};
-  round["panel"] = panel["answer"].empty() && panel["sheet"].empty() ? Json() : panel;
-  return round;
-}
-
-Json WithOldEventFields(Json event) {
-  event["ts"] = event.at("unix_ms").get<int64_t>();
-  return event;
-}
-
-Json WithOldReportFields(Json report, const CheckedBundle& bundle) {
-  report["flip_margin"] =
-      bundle.aggregate ? FlipMargin(bundle, bundle.verdict.rule, bundle.aggregate->ranking.front())
-                       : Json();
-  return report;
 }
 
 }  // namespace decentd
