@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <variant>
 
+#include "node/proof/facts.h"
+
 namespace decentd {
 namespace {
 
@@ -99,9 +101,7 @@ Usage ReportedUsage(const Propose& propose) {
 }
 
 bool WasAsked(const CheckedBundle& bundle, Phase phase, NodeIndex member) {
-  const bool ran = phase == Phase::kAnswer || (bundle.verdict.outcome != Outcome::kTooFewAnswers &&
-                                               !bundle.verdict.unjudged());
-  return ran && bundle.roster.panel(phase).Has(member);
+  return PhaseRan(bundle.verdict, phase) && bundle.roster.panel(phase).Has(member);
 }
 
 const Propose* ProposalOf(const CheckedBundle& bundle, Phase phase, NodeIndex member) {

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
+#include "node/proof/facts.h"
 
 namespace decentd {
 namespace {
@@ -92,7 +93,7 @@ std::vector<Cause> CausesOf(const Roster& roster, Phase phase,
 std::vector<Cause> CausesOf(const CheckedBundle& bundle, Phase phase) {
   if (phase == Phase::kAnswer && !bundle.query.candidates.empty()) return {};
   if (phase == Phase::kAnswer) return CausesOf(bundle.roster, phase, bundle.answers);
-  if (bundle.verdict.outcome == Outcome::kTooFewAnswers || bundle.verdict.unjudged()) return {};
+  if (!PhaseRan(bundle.verdict, phase)) return {};
   return CausesOf(bundle.roster, phase, bundle.sheets);
 }
 

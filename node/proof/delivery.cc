@@ -1,10 +1,14 @@
 #include "node/proof/delivery.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "node/core/equal_answers.h"
+#include "node/proof/causes.h"
+#include "node/proof/facts.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -20,7 +24,69 @@ std::string WhyNotAgreed(const Assurance& assurance, const Answer& winner) {
                 "; make the request more specific, or name its prose_arguments");
 }
 
+bool IsRefusal(const Abstain& abstain) { return abstain.reason == AbstainReason::kDeclined; }
+auto WithCause(AbstainCause cause) {
+  return [cause](const Abstain& abstain) { return CauseOf(abstain) == cause; };
+}
+
+// Whether more members abstain for this cause than can be faulty, or all that were asked.
+bool MembersAgree(const CheckedBundle& proof, const auto& has_cause, Phase phase = Phase::kAnswer) {
+  const auto& slots = phase == Phase::kAnswer ? proof.answers : proof.sheets;
+  const auto count = std::ranges::count_if(slots, [&](const auto& slot) {
+    const auto* abstain = std::get_if<Abstain>(&slot.second.payload);
+    return abstain != nullptr && has_cause(*abstain);
+  });
+  return count > proof.roster.faulty_members() ||
+         (count > 0 && count == proof.roster.panel_size(phase));
+}
+
+Delivery DeliveryOfFailure(const CheckedBundle& bundle) {
+  using enum Delivery::Ending;
+  if (bundle.verdict.outcome == Outcome::kTooFewAnswers) {
+    if (MembersAgree(bundle, IsRefusal)) return {kRefusal, {kRefusalText, "", "", {}}};
+    if (bundle.query.sampling.max_tokens &&
+        MembersAgree(bundle, WithCause(AbstainCause::kTokenLimit)))
+      return {kTokenLimit};
+  }
+  Delivery delivery{.ending = kFailed, .cause = WhyFailed(bundle)};
+  if (FailedWithoutSight(bundle)) delivery.ending = kPictureUnseen;
+  if (MembersAgree(bundle, WithCause(AbstainCause::kContextLength))) delivery.ending = kTooLong;
+  return delivery;
+}
+
 }  // namespace
+
+std::string Delivery::Error() const {
+  if (cause.empty()) return "";
+  return (ending == Ending::kWithheld ? "the tool call is withheld: " : "the round failed: ") +
+         cause;
+}
+
+Delivery DeliveryOf(const CheckedBundle& bundle, const ToolOffer* required) {
+  using enum Delivery::Ending;
+  if (!bundle.aggregate) return DeliveryOfFailure(bundle);
+  Delivery delivery{.reply = DeliveredAnswer(bundle), .assurance = AssuranceOf(bundle, required)};
+  if (delivery.reply.finish_reason == "length") delivery.ending = kTokenLimit;
+  if (delivery.reply.finish_reason == "content_filter") delivery.ending = kFiltered;
+  if (!delivery.reply.tool_calls.empty()) delivery.ending = kToolCalls;
+  if (delivery.assurance && delivery.assurance->withheld != Withheld::kNo) {
+    delivery.ending = kWithheld;
+    delivery.cause = WhyWithheld(bundle, required);
+    delivery.reply.tool_calls.clear();
+  }
+  return delivery;
+}
+
+const char* EndingName(Delivery::Ending ending) {
+  constexpr std::array kNames{"complete", "tool_calls", "token_limit",    "filtered", "refusal",
+                              "withheld", "too_long",   "picture_unseen", "failed"};
+  return kNames[static_cast<size_t>(ending)];
+}
+
+bool FailedWithoutSight(const CheckedBundle& bundle) {
+  return !bundle.aggregate && MembersAgree(bundle, WithCause(AbstainCause::kUnseenPicture),
+                                           FailedPhase(bundle.verdict.outcome));
+}
 
 const Answer& AnswerAt(const CheckedBundle& bundle, size_t position) {
   const auto slot = std::ranges::find(bundle.answers, bundle.input->answers[position].author,
@@ -29,7 +95,7 @@ const Answer& AnswerAt(const CheckedBundle& bundle, size_t position) {
 }
 
 Answer DeliveredAnswer(const CheckedBundle& bundle) {
-  const size_t best = bundle.aggregate->ranking.front();
+  const size_t best = WinnerIn(*bundle.aggregate);
   Answer winner = AnswerAt(bundle, best);
   if (!bundle.verdict.unjudged() || winner.tool_calls.empty()) return winner;
   const auto authors = std::ranges::count_if(bundle.aggregate->support[best], [&](size_t other) {
@@ -39,17 +105,17 @@ Answer DeliveredAnswer(const CheckedBundle& bundle) {
   return winner;
 }
 
-std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle) {
+std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle, const ToolOffer* required) {
   if (!bundle.aggregate || !bundle.query.candidates.empty()) return std::nullopt;
-  const ToolOffer& offer = bundle.query.offer;
-  const size_t winner = bundle.aggregate->ranking.front();
-  std::vector<bool> required;
+  const ToolOffer& offer = required != nullptr ? *required : bundle.query.offer;
+  const size_t winner = WinnerIn(*bundle.aggregate);
+  std::vector<bool> agreed;
   for (const ToolCall& call : AnswerAt(bundle, winner).tool_calls) {
     const auto tool = std::ranges::find(offer.tools, call.name, &Tool::name);
     // The client can have tools that it did not offer. No honest member calls them.
-    required.push_back(tool == offer.tools.end() || tool->require_agreed);
+    agreed.push_back(tool == offer.tools.end() || tool->require_agreed);
   }
-  if (required.empty()) return std::nullopt;
+  if (agreed.empty()) return std::nullopt;
   AggregateInput input = *bundle.input;
   if (!bundle.roster.Allows(Feature::kToolPolicy)) {
     for (size_t i = 0; i < input.answers.size(); ++i) {
@@ -57,11 +123,11 @@ std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle) {
       answer = ToAggregate(answer.author, answer.digest, AnswerAt(bundle, i), offer);
     }
   }
-  return Assure(bundle.roster, input, winner, required);
+  return Assure(bundle.roster, input, winner, agreed);
 }
 
-std::string WhyWithheld(const CheckedBundle& bundle) {
-  const std::optional<Assurance> assurance = AssuranceOf(bundle);
+std::string WhyWithheld(const CheckedBundle& bundle, const ToolOffer* required) {
+  const std::optional<Assurance> assurance = AssuranceOf(bundle, required);
   const uint32_t points = bundle.roster.parameters().min_call_score;
   switch (assurance ? assurance->withheld : Withheld::kNo) {
     case Withheld::kNo:
@@ -74,7 +140,7 @@ std::string WhyWithheld(const CheckedBundle& bundle) {
                     " chose this call although more members agree on another step; ask again, or "
                     "change to guarded_duels with 'decentctl roster upgrade'");
     case Withheld::kNotAgreed:
-      return WhyNotAgreed(*assurance, AnswerAt(bundle, bundle.aggregate->ranking.front()));
+      return WhyNotAgreed(*assurance, AnswerAt(bundle, WinnerIn(*bundle.aggregate)));
     case Withheld::kNotReviewed:
       return Concat("too few members proposed the winning call, and only ", assurance->approvals,
                     " of the other judges read all of it and gave it at least ", points,

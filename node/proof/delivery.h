@@ -1,7 +1,8 @@
-// The results on which a client may act: the winner's tool calls, and answers that pass a gate.
+// What a client receives from a round: an answer, tool calls, a refusal or an error.
 // The HTTP API, decentctl and its MCP server all decide this here. Pure.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -9,6 +10,39 @@
 #include "node/proof/verify.h"
 
 namespace decentd {
+
+// A member's own words have passed no judge, so they stand only in the report.
+inline constexpr char kRefusalText[] = "The council's models declined to answer this request.";
+
+struct Delivery {
+  enum class Ending : uint8_t {
+    kComplete,
+    kToolCalls,
+    kTokenLimit,  // also if the models reach the client's limit before their answers begin
+    kFiltered,
+    kRefusal,  // the round has failed, because the models refuse the question
+    // Errors:
+    kWithheld,
+    kTooLong,
+    kPictureUnseen,
+    kFailed,
+  };
+
+  Ending ending = Ending::kComplete;
+  Answer reply{};                        // without calls that are withheld
+  std::string cause{};                   // of an error, with the next step
+  std::optional<Assurance> assurance{};  // of the winner's calls
+
+  std::string Error() const;  // the message for the client; empty for other endings
+};
+
+// `required`: the offer with the client's requirements for calls, which a query of an older roster
+// cannot carry. Null: the offer of the query.
+Delivery DeliveryOf(const CheckedBundle& bundle, const ToolOffer* required = nullptr);
+const char* EndingName(Delivery::Ending ending);  // "complete", "tool_calls", ...
+
+// Whether the round has failed, and more members cannot see its picture than can be faulty.
+bool FailedWithoutSight(const CheckedBundle& bundle);
 
 // REQUIRES: the round is decided. `position`: in the input of the aggregation.
 const Answer& AnswerAt(const CheckedBundle& bundle, size_t position);
@@ -18,12 +52,12 @@ const Answer& AnswerAt(const CheckedBundle& bundle, size_t position);
 // REQUIRES: the round is decided.
 Answer DeliveredAnswer(const CheckedBundle& bundle);
 
-// No value unless a member's answer with tool calls has won. The requirements come from
-// `bundle.query.offer`. Queries of older rosters cannot carry them, so the caller sets them there.
-std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle);
+// No value unless a member's answer with tool calls has won.
+std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle,
+                                     const ToolOffer* required = nullptr);
 
 // The cause and the next step if the winner's calls are withheld, otherwise empty.
-std::string WhyWithheld(const CheckedBundle& bundle);
+std::string WhyWithheld(const CheckedBundle& bundle, const ToolOffer* required = nullptr);
 
 // Whether the answer has this score, also from enough judges that have read all of it.
 // REQUIRES: the round is decided.

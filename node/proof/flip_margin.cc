@@ -7,6 +7,7 @@
 #include "node/core/aggregate/guarded_duels.h"
 #include "node/core/aggregate/ranking.h"
 #include "node/core/limits.h"
+#include "node/proof/facts.h"
 
 namespace decentd {
 namespace {
@@ -67,9 +68,11 @@ class Challenge {
 
 }  // namespace
 
-std::optional<size_t> FlipMargin(const CheckedBundle& bundle, Rule rule, size_t winner) {
+std::optional<size_t> FlipMargin(const CheckedBundle& bundle, Rule rule,
+                                 const std::optional<AggregateResult>& result) {
+  if (!result || !PhaseRan(bundle.verdict, Phase::kSheet)) return {};
   const AggregateInput& input = bundle.input.value();
-  if (input.sheets.empty()) return {};
+  const size_t winner = WinnerIn(*result);
   if (NeedsAllAnswers(rule) && input.answers.size() > kMaxSearchedAnswers) return {};
   size_t margin = input.sheets.size() + 1;
   for (size_t rival = 0; rival < input.answers.size(); ++rival) {

@@ -8,10 +8,10 @@
 
 namespace decentd {
 
-// The number of score sheets that must give 0 to `winner` and full points to a rival, so that the
-// rival ranks higher. One more than all sheets if no rival can. The sheets that favour the winner
-// most change first. No value if the round has no sheets, or is too large for this search.
-// REQUIRES: a decided round.
-std::optional<size_t> FlipMargin(const CheckedBundle& bundle, Rule rule, size_t winner);
+// The number of score sheets that must give 0 to the winner of `result` and full points to a rival,
+// so that the rival ranks higher. One more than all sheets if no rival can. The sheets that favour
+// the winner most change first. No value without scores, or if the round is too large to search.
+std::optional<size_t> FlipMargin(const CheckedBundle& bundle, Rule rule,
+                                 const std::optional<AggregateResult>& result);
 
 }  // namespace decentd

@@ -1,20 +1,36 @@
-// The council's own account of a proven round: who answered and scored, what the scores came to,
-// who disagreed, and what it cost. Everything in it comes from the bundle that was verified. Pure,
-// thread-safe.
+// A round's report as JSON (docs/API.md). Pure, thread-safe.
 #pragma once
 
-#include <nlohmann/json.hpp>
+#include <cstdint>
+#include <vector>
 
-#include "node/proof/verify.h"
-#include "node/proof/bill.h"
+#include "node/report/json.h"
+#include "node/report/round_report.h"
 
 namespace decentd {
 
-// The object "decent" of docs/API.md. Its "usage" is OpenAI's, summed over the agents; what an
-// agent does not say of tokens or money is unknown, never nothing.
-nlohmann::ordered_json DecentJson(const CheckedBundle& bundle);
+// Each level includes the levels before it.
+enum class ReportDetail : uint8_t {
+  kResult,
+  kMembers,   // what each member has sent and signed
+  kUnscored,  // the answers of a failed round, up to 256 KiB each
+  kTexts,     // the texts and calls of all answers
+};
+
+// The object "decent". Its "usage" is OpenAI's, summed over the agents. Tokens and costs that an
+// agent does not report are unknown, never 0.
+Json DecentJson(const RoundReport& report, ReportDetail detail = ReportDetail::kUnscored);
 
 // Sets the report's totals of tokens and money.
-void SetBill(const Bill& bill, nlohmann::ordered_json& report);
+void SetBill(const Bill& bill, Json& report);
+
+// Members of that object, for other formats.
+Json SupportJson(const RoundReport& report);
+Json AssuranceJson(const RoundReport& report);
+Json CausesJson(const RoundReport& report);
+
+Json ProposedCallsJson(const std::vector<ToolCall>& calls);
+// All answers of a decided round, best first.
+Json ProposalsJson(const RoundReport& report);
 
 }  // namespace decentd

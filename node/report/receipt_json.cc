@@ -8,6 +8,7 @@
 #include "absl/strings/escaping.h"
 #include "node/core/equal_answers.h"
 #include "node/json/reader.h"
+#include "node/proof/delivery.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -18,9 +19,6 @@ constexpr std::pair<const char*, std::string Receipt::*> kReceiptParts[] = {
     {"roster", &Receipt::roster},
     {"query", &Receipt::query},
     {"winner", &Receipt::winner}};
-
-// The only text that the API delivers after a failed round (node/api/round_result.cc).
-constexpr char kFixedRefusal[] = "The council's models declined to answer this request.";
 
 // Null if it is missing.
 const Json& PartOf(const Json& object, const char* name) {
@@ -46,7 +44,7 @@ absl::StatusOr<Receipt> ReadReceipt(const Json& json) {
 bool IsSignedText(const Json& text, const CheckedReceipt& receipt) {
   if (!receipt.winner) {
     return receipt.verdict.outcome == Outcome::kTooFewAnswers &&
-           (text == kFixedRefusal || text == "");
+           (text == kRefusalText || text == "");
   }
   return text == receipt.winner->text ||
          (text == "" && receipt.verdict.unjudged() && !receipt.winner->tool_calls.empty());

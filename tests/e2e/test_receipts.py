@@ -225,6 +225,8 @@ self.post(question(picture, tool_call("pay", "{}"), result, tools=TOOLS)))
             reply = self.post(request, path)
             self.assertEqual(self.verify(reply)["outcome"], "too_few_answers")
             self.verify(replaced(reply, "declined", "agreed"), INVALID)
+        asked = decentctl_json("ask", "17", *self.cluster.at(), expect=2)
+        self.assertEqual((asked["ending"], asked["answer"]), ("refusal", None))
 
     def test_the_other_apis(self):
         self.all_call("ada@")

@@ -10,7 +10,7 @@
 
 namespace decentd {
 
-// `created`: seconds since 1970.
+// `created`: seconds since 1970. REQUIRES: the round is decided.
 Json JudgementJson(const RoundResult& result, const std::string& model,
                    std::optional<double> min_score, int64_t created);
 

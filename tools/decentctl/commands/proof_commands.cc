@@ -4,9 +4,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/config/files.h"
-#include "node/core/candidates.h"
 #include "node/core/limits.h"
 #include "node/api/routes/static_files.h"
+#include "node/proof/facts.h"
 #include "node/report/receipt_json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -112,31 +112,18 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
                            : ShowReceipt(context, *receipt, options.json);
   }
   const auto& bundle = std::get<CheckedBundle>(loaded);
+  const RoundReport report(bundle);
   // A valid proof of a failed round is a success.
   const ExitCode code = bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
   if (options.json) {
     Json json = {{"valid", true}};
-    json.update(RoundAsJson(bundle));
+    json.update(RoundAsJson(report));
     context.out << DumpJson(json);
     return code;
   }
-  context.out << DescribeChecks(bundle.checks) << DescribeRound(bundle);
-  if (options.explain && bundle.aggregate) context.out << DescribeReasons(bundle);
+  context.out << DescribeChecks(bundle.checks) << DescribeRound(report);
+  if (options.explain && report.winner) context.out << DescribeReasons(report);
   return code;
-}
-
-struct Standing {
-  size_t rank = 0;
-  int64_t score = 0;
-};
-
-// In the order of the input's answers.
-std::vector<Standing> Standings(const AggregateResult& result) {
-  std::vector<Standing> standings(result.ranking.size());
-  for (size_t i = 0; i < result.ranking.size(); ++i) {
-    standings[result.ranking[i]] = {i + 1, result.shown_scores[result.ranking[i]]};
-  }
-  return standings;
 }
 
 ExitCode Replay(const Context& context, const ProofOptions& options) {
@@ -157,19 +144,17 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
                         "the round has no scores, because equal answers decided it without judges");
   }
   const AggregateResult other = Aggregate(bundle.roster, *rule, *bundle.input);
-  const std::vector<Standing> before = Standings(*bundle.aggregate), after = Standings(other);
-  const auto name = [&](size_t position) {
-    return AuthorName(bundle.roster, bundle.input->answers[position].author);
-  };
+  const auto before = AnswersOf(bundle, bundle.aggregate), after = AnswersOf(bundle, other);
+  const std::string& winner = before[WinnerIn(*bundle.aggregate)].name;
+  const std::string& other_winner = after[WinnerIn(other)].name;
   const ExitCode code = bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
-  const bool same = bundle.aggregate->ranking.front() == other.ranking.front();
   if (options.json) {
     Json json = {{"round_id", bundle.round.Hex()},
                  {"authenticated", bundle.authenticated},
                  {"rule", RuleName(bundle.verdict.rule)},
                  {"replayed_rule", RuleName(*rule)},
-                 {"winner", name(bundle.aggregate->ranking.front())},
-                 {"replayed_winner", name(other.ranking.front())},
+                 {"winner", winner},
+                 {"replayed_winner", other_winner},
                  {"tie", bundle.aggregate->tie},
                  {"replayed_tie", other.tie},
                  {"contested", OrNull(bundle.aggregate->contested)},
@@ -177,11 +162,11 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
     json["answers"] = Json::array();
     for (const size_t position : other.ranking) {
       json["answers"].push_back(
-          {{"agent", name(position)},
+          {{"agent", before[position].name},
            {"rank", before[position].rank},
-           {"score", static_cast<double>(before[position].score) / 1e6},
+           {"score", *before[position].points()},
            {"replayed_rank", after[position].rank},
-           {"replayed_score", static_cast<double>(after[position].score) / 1e6}});
+           {"replayed_score", *after[position].points()}});
     }
     AddOldReplayFields(json, bundle, *rule, other);
     context.out << DumpJson(json);
@@ -194,16 +179,16 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
                    {"replayed rank", Align::kRight},
                    {"replayed score", Align::kRight}});
   for (const size_t position : other.ranking) {
-    table.Add({name(position), absl::StrCat(before[position].rank),
-               FormatMicroPoints(before[position].score), absl::StrCat(after[position].rank),
-               FormatMicroPoints(after[position].score)});
+    table.Add({before[position].name, absl::StrCat(before[position].rank),
+               FormatMicroPoints(*before[position].score), absl::StrCat(after[position].rank),
+               FormatMicroPoints(*after[position].score)});
   }
   context.out << "Rule of the round: " << RuleName(bundle.verdict.rule)
               << "; replayed with: " << RuleName(*rule) << "\n"
               << table.ToString(2)
-              << (same ? "Both rules choose the same winner: "
-                       : "The replay chooses another winner: ")
-              << PrintableLine(name(other.ranking.front())) << ".\n"
+              << (winner == other_winner ? "Both rules choose the same winner: "
+                                         : "The replay chooses another winner: ")
+              << other_winner << ".\n"
               << (other.tie > 0 ? TieInWords(other.tie) + ".\n" : "")
               << ContestedInWords(other.contested, bundle.verdict.sheet_count,
                                   bundle.roster.panel_faulty(Phase::kSheet))

@@ -13,6 +13,7 @@
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
 #include "tools/decentctl/commands/asking.h"
+#include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -161,8 +162,9 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
   const auto fetched = Fetch(context, options, setup, /*show=*/true);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
   const auto& [bundle, from] = std::get<FetchedBundle>(fetched);
+  const RoundReport report(bundle);
   if (options.json) {
-    Json json = RoundAsJson(bundle);
+    Json json = RoundAsJson(report);
     json["proof_from"] = from;
     context.out << DumpJson(json);
     return ExitCodeOf(bundle);
@@ -170,10 +172,10 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
   for (const ChatMessage& message : bundle.query.messages) {
     context.out << PrintableLine(message.role) << ": " << ContentOf(message) << "\n\n";
   }
-  if (const std::string answers = DescribeAnswers(bundle); !answers.empty()) {
+  if (const std::string answers = DescribeAnswers(report); !answers.empty()) {
     context.out << answers << "\n";
   }
-  context.out << DescribeRound(bundle);
+  context.out << DescribeRound(report);
   return ExitCodeOf(bundle);
 }
 
@@ -181,9 +183,9 @@ ExitCode Explain(const Context& context, const RoundsOptions& options, const Onl
   if (options.json) return Show(context, options, setup);
   const auto fetched = Fetch(context, options, setup, /*show=*/true);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  const CheckedBundle& bundle = std::get<FetchedBundle>(fetched).bundle;
-  context.out << DescribeRound(bundle) << (bundle.aggregate ? DescribeReasons(bundle) : "");
-  return ExitCodeOf(bundle);
+  const RoundReport report(std::get<FetchedBundle>(fetched).bundle);
+  context.out << DescribeRound(report) << (report.winner ? DescribeReasons(report) : "");
+  return ExitCodeOf(report.proof);
 }
 
 ExitCode Export(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {

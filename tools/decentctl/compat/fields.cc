@@ -1,9 +1,8 @@
 #include "tools/decentctl/compat/fields.h"
 
-#include <map>
+#include <array>
 #include <string>
 
-#include "node/core/candidates.h"
 #include "node/proof/flip_margin.h"
 
 namespace decentd {
@@ -12,21 +11,6 @@ namespace {
 void CopyField(Json& object, const char* name, const char* old_name) {
   // A copy, because the insertion moves the other values.
   if (object.contains(name)) object[old_name] = Json(object[name]);
-}
-
-std::string OldWord(const Json& word) {
-  static const std::map<std::string, std::string> kWords = {
-      {"failed", "model failed"},
-      {"timed_out", "model timed out"},
-      {"unusable", "reply unusable"},
-      {"over_budget", "over its budget"},
-      {"not_configured", "no model configured"},
-      {"shutting_down", "shutting down"},
-      {"soft_deadline", "soft"},
-      {"absence", "absent"},
-      {"hard_deadline", "hard"}};
-  const auto found = kWords.find(word.get<std::string>());
-  return found == kWords.end() ? word.get<std::string>() : found->second;
 }
 
 Json OldUsage(const Usage& usage) {
@@ -38,72 +22,64 @@ Json OldUsage(const Usage& usage) {
   return json;
 }
 
-// `part`: "answer" or "sheet".
-void AddOldPhase(Json& report, const std::string& part, bool ran) {
-  Json old = {{"panel", report.at(part + "s").at("expected")},
-              {"ran", ran},
+Json OldPhase(const CheckedBundle& bundle, const ReportedPhase& phase) {
+  constexpr std::array kOldClosed{"all_arrived", "soft", "absent", "hard"};
+  const bool answers = phase.phase == Phase::kAnswer;
+  Json old = {{"panel", phase.expected},
+              {"ran", phase.ran || bundle.verdict.unjudged()},
               {"abstained", Json::array()},
               {"missing", Json::array()},
               {"closed", Json::object()}};
-  for (const Json& agent : report.at("agents")) {
-    const Json& own = agent.at(part);
-    if (own.is_null()) continue;
-    if (own.at("status") == "missing") old["missing"].push_back(agent.at("agent"));
-    if (own.at("status") != "abstained") continue;
+  for (const ReportedPart& part : phase.parts) {
+    if (part.propose == nullptr) old["missing"].push_back(part.name);
+    if (part.abstain == nullptr) continue;
+    const AbstainReason reason = part.abstain->reason;
+    const bool known = reason <= AbstainReason::kShuttingDown;  // to that release
     old["abstained"].push_back(
-        {{"node", agent.at("agent")},
-         {"reason", OldWord(own.at("reason"))},
-         {"detail", own.at("detail").is_null() ? Json("") : own.at("detail")}});
+        {{"node", part.name},
+         {"reason", known ? ReasonInWords(reason) : AbstainReasonName(reason)},
+         {"detail", part.abstain->detail}});
   }
-  for (const Json& signer : report.at("signed_by")) {
-    const Json& closed = signer.at(part + "s_closed");
-    if (!closed.is_null()) old["closed"][signer.at("agent").get<std::string>()] = OldWord(closed);
+  if (!phase.ran) return old;
+  for (const auto& decision : bundle.decisions) {
+    const Closed closed = answers ? decision->closed_answers : decision->closed_sheets;
+    old["closed"][bundle.roster.node(decision.author()).name] =
+        kOldClosed[static_cast<int>(closed)];
   }
-  report[part + "s"].update(old);
-}
-
-void AddOldScores(Json& report, const CheckedBundle& bundle) {
-  report["ranking"] = Json::array();
-  if (!bundle.input || !bundle.aggregate) return;
-  for (const size_t position : bundle.aggregate->ranking) {
-    const AggregateAnswer& ranked = bundle.input->answers[position];
-    for (const auto& [author, propose] : bundle.answers) {
-      if (author != ranked.author) continue;
-      const auto& answer = std::get<Answer>(propose.payload);
-      report["ranking"].push_back(
-          {{"rank", report["ranking"].size() + 1},
-           {"node", AuthorName(bundle.roster, author)},
-           {"index", author.value},
-           {"score", static_cast<double>(bundle.aggregate->shown_scores[position]) / 1e6},
-           {"digest", ranked.digest.Hex()},
-           {"model", answer.model},
-           {"finish_reason", answer.finish_reason},
-           {"usage", OldUsage(answer.usage)},
-           {"text", answer.text}});
-    }
-  }
-  for (size_t i = 0; i < bundle.input->sheets.size(); ++i) {
-    report["sheet_distance"][bundle.roster.node(bundle.input->sheets[i].author).name] =
-        static_cast<double>(bundle.aggregate->sheet_distance[i]) / 1e6;
-  }
+  return old;
 }
 
 }  // namespace
 
-void AddOldProofFields(Json& report, const CheckedBundle& bundle) {
-  CopyField(report, "roster_epoch", "epoch");
-  CopyField(report, "status", "outcome");
-  report["quorum"] = bundle.roster.quorum();
-  AddOldPhase(report, "answer", /*ran=*/true);
-  AddOldPhase(report, "sheet", bundle.verdict.outcome != Outcome::kTooFewAnswers);
-  AddOldScores(report, bundle);
+void AddOldProofFields(Json& json, const RoundReport& report) {
+  const CheckedBundle& bundle = report.proof;
+  json["epoch"] = bundle.roster.epoch();
+  json["outcome"] = OutcomeName(bundle.verdict.outcome);
+  json["quorum"] = bundle.roster.quorum();
+  json["answers"].update(OldPhase(bundle, report.of(Phase::kAnswer)));
+  json["sheets"].update(OldPhase(bundle, report.of(Phase::kSheet)));
+  json["ranking"] = Json::array();
+  for (const ReportedAnswer* one : report.ranking) {
+    json["ranking"].push_back(
+        {{"rank", one->rank},
+         {"node", one->name},
+         {"index", one->member.value},
+         {"score", one->points().value_or(0)},
+         {"digest", bundle.input->answers[one - report.answers.data()].digest.Hex()},
+         {"model", one->answer->model},
+         {"finish_reason", one->answer->finish_reason},
+         {"usage", OldUsage(one->answer->usage)},
+         {"text", one->answer->text}});
+  }
+  for (const ReportedJudge& judge : report.judges) {
+    if (judge.distance) json["sheet_distance"][judge.name] = *judge.distance;
+  }
 }
 
 void AddOldReplayFields(Json& replay, const CheckedBundle& bundle, Rule rule,
                         const AggregateResult& replayed) {
-  replay["flip_margin"] =
-      OrNull(FlipMargin(bundle, bundle.verdict.rule, bundle.aggregate->ranking.front()));
-  replay["replayed_flip_margin"] = OrNull(FlipMargin(bundle, rule, replayed.ranking.front()));
+  replay["flip_margin"] = OrNull(FlipMargin(bundle, bundle.verdict.rule, bundle.aggregate));
+  replay["replayed_flip_margin"] = OrNull(FlipMargin(bundle, rule, replayed));
   for (Json& answer : replay["answers"]) CopyField(answer, "agent", "node");
 }
 

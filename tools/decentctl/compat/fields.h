@@ -2,12 +2,12 @@
 // present document. Pure, thread-safe.
 #pragma once
 
-#include "node/proof/verify.h"
 #include "node/report/json.h"
+#include "node/report/round_report.h"
 
 namespace decentd {
 
-void AddOldProofFields(Json& report, const CheckedBundle& bundle);
+void AddOldProofFields(Json& json, const RoundReport& report);
 void AddOldReplayFields(Json& replay, const CheckedBundle& bundle, Rule rule,
                         const AggregateResult& replayed);
 void AddOldSummaryFields(Json& round);

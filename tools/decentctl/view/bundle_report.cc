@@ -1,17 +1,11 @@
 #include "tools/decentctl/view/bundle_report.h"
 
 #include <map>
-#include <variant>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "node/report/decent_json.h"
-#include "node/report/json.h"
-#include "node/report/selection_json.h"
-#include "node/core/candidates.h"
-#include "node/proof/causes.h"
-#include "node/proof/delivery.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/view/round_progress.h"
@@ -21,49 +15,27 @@
 namespace decentd {
 namespace {
 
-std::string Name(const CheckedBundle& bundle, NodeIndex node) {
-  return PrintableLine(AuthorName(bundle.roster, node));
-}
-
-const Answer* AnswerOf(const CheckedBundle& bundle, NodeIndex author) {
-  for (const auto& [node, propose] : bundle.answers) {
-    if (node == author) return std::get_if<Answer>(&propose.payload);
-  }
-  return nullptr;
-}
-
-bool PhaseRan(const CheckedBundle& bundle, Phase phase) {
-  return phase == Phase::kAnswer ||
-         (bundle.verdict.outcome != Outcome::kTooFewAnswers && !bundle.verdict.unjudged());
-}
-
 // Example: "3 of 4", and in the next line "1 of 4 models (dan): no such model: gpt-9".
-std::string Participation(const CheckedBundle& bundle, Phase phase) {
-  if (!PhaseRan(bundle, phase)) return "not requested";
-  const Verdict& verdict = bundle.verdict;
-  std::string text = absl::StrCat(
-      phase == Phase::kAnswer ? verdict.answer_count : verdict.sheet_count, " of ",
-      bundle.roster.panel_size(phase));
-  for (const Cause& cause : CausesOf(bundle, phase)) {
-    absl::StrAppend(&text, "\n           ", DescribeCause(cause, bundle.roster, phase));
+std::string Participation(const ReportedPhase& phase, const Roster& roster) {
+  if (!phase.ran) return "not requested";
+  std::string text = absl::StrCat(phase.received, " of ", phase.expected);
+  for (const Cause& cause : phase.causes) {
+    absl::StrAppend(&text, "\n           ", DescribeCause(cause, roster, phase.phase));
   }
   return text;
 }
 
 // Example: "dan declined the answer of bob". Empty if there are none.
-std::string Declined(const CheckedBundle& bundle) {
+std::string Declined(const RoundReport& report) {
   std::vector<std::string> lines;
-  for (const auto& [judge, propose] : bundle.sheets) {
-    const auto* sheet = std::get_if<Sheet>(&propose.payload);
-    if (sheet == nullptr) continue;
-    for (const SheetEntry& entry : sheet->entries) {
-      if (entry.partial) {
-        lines.push_back(absl::StrCat(Name(bundle, judge), " could not read everything for ",
-                                     Name(bundle, entry.author)));
+  for (const ReportedJudge& judge : report.judges) {
+    for (size_t i = 0; i < report.answers.size(); ++i) {
+      const std::string& author = report.answers[i].name;
+      if (judge.sheet->entries[i].partial) {
+        lines.push_back(absl::StrCat(judge.name, " could not read everything for ", author));
       }
-      if (!entry.declined) continue;
-      lines.push_back(absl::StrCat(Name(bundle, judge), " declined the answer of ",
-                                   Name(bundle, entry.author), " (scored 0)"));
+      if (!judge.sheet->entries[i].declined) continue;
+      lines.push_back(absl::StrCat(judge.name, " declined the answer of ", author, " (scored 0)"));
     }
   }
   return absl::StrJoin(lines, "; ");
@@ -72,11 +44,10 @@ std::string Declined(const CheckedBundle& bundle) {
 // Why the phase ended at each signer. Example: "all arrived (ada, bob); enough, without waiting for
 // the others (cyd)".
 std::string ClosedBy(const CheckedBundle& bundle, Phase phase) {
-  if (!PhaseRan(bundle, phase)) return "did not run";
   std::map<Closed, std::vector<std::string>> by_reason;
   for (const auto& decision : bundle.decisions) {
     by_reason[phase == Phase::kAnswer ? decision->closed_answers : decision->closed_sheets]
-        .push_back(Name(bundle, decision.author()));
+        .push_back(bundle.roster.node(decision.author()).name);
   }
   std::vector<std::string> parts;
   for (const auto& [closed, names] : by_reason) {
@@ -88,62 +59,57 @@ std::string ClosedBy(const CheckedBundle& bundle, Phase phase) {
 
 std::string SignedBy(const CheckedBundle& bundle) {
   std::vector<std::string> names;
-  for (const auto& decision : bundle.decisions) names.push_back(Name(bundle, decision.author()));
+  for (const auto& one : bundle.decisions) names.push_back(bundle.roster.node(one.author()).name);
   return absl::StrCat(names.size(), " of ", bundle.roster.n(), " nodes (",
                       absl::StrJoin(names, ", "), "); the quorum is ", bundle.roster.quorum());
 }
 
 // Lines about judges that share a model, and about witnesses.
-std::string DescribePanels(const CheckedBundle& bundle) {
-  Json panels;
-  AddPanels(bundle, panels);
+std::string DescribePanels(const RoundReport& report) {
   std::string text;
-  if (panels["independent_judges"] == false) {
-    absl::StrAppend(&text, "Judges     not independent: ", bundle.verdict.sheet_count,
-                    " judges name only ", FormatCount(panels["judge_models"], "model"),
+  if (report.independent_judges == false) {
+    absl::StrAppend(&text, "Judges     not independent: ", report.judges.size(),
+                    " judges name only ", FormatCount(report.judge_models, "model"),
                     ", so they can make the same mistake\n");
   }
-  const auto witnesses = panels.value("witnesses", std::vector<std::string>());
-  if (witnesses.empty()) return text;
-  return absl::StrCat(text, "Witnesses  ", absl::StrJoin(witnesses, ", "),
+  if (report.witnesses.empty()) return text;
+  return absl::StrCat(text, "Witnesses  ", absl::StrJoin(report.witnesses, ", "),
                       " (voting without a model)\n");
 }
 
-// The answers of a failed round. Empty if the round is decided.
-std::vector<std::pair<NodeIndex, const Answer*>> UnscoredAnswers(const CheckedBundle& bundle) {
-  std::vector<std::pair<NodeIndex, const Answer*>> answers;
-  if (bundle.aggregate) return answers;
-  for (const auto& [author, propose] : bundle.answers) {
-    const auto* answer = std::get_if<Answer>(&propose.payload);
-    if (answer != nullptr) answers.emplace_back(author, answer);
-  }
-  return answers;
+std::string OutcomeInWords(const RoundReport& report) {
+  if (report.winner == nullptr) return absl::StrCat("failed, ", DescribeShortfall(report.proof));
+  const std::string& winner = report.winner->name;
+  std::vector<std::string> others = report.winner->support;
+  std::erase(others, winner);
+  const std::string same =
+      others.empty() ? "" : absl::StrCat("; ", absl::StrJoin(others, ", "), " gave the same answer");
+  if (!report.judged()) return absl::StrCat(winner, " wins without judges", same);
+  return absl::StrCat(report.tie > 0 ? absl::StrCat(TieInWords(*report.tie), ": ", winner, "'s, with ")
+                                     : absl::StrCat(winner, " wins with "),
+                      FormatMicroPoints(*report.winner->score),
+                      " of 20 (mean score per criterion, rule ",
+                      RuleName(report.proof.verdict.rule), ")", same);
 }
 
-// Example: "; ada, bob gave the same answer". Empty if there are none.
-std::string SameAnswers(const CheckedBundle& bundle, size_t best) {
-  const auto& answers = bundle.input->answers;
-  std::vector<std::string> names;
-  for (const size_t i : bundle.aggregate->support[best]) {
-    if (i != best) names.push_back(Name(bundle, answers[i].author));
+std::string DescribeRanking(const RoundReport& report) {
+  using Align = TextTable::Align;
+  TextTable table({{"rank", Align::kRight},
+                   {"node"},
+                   {"model"},
+                   {"score", Align::kRight},
+                   {"tokens", Align::kRight},
+                   {"time", Align::kRight}});
+  for (const ReportedAnswer* one : report.ranking) {
+    const Usage& usage = one->answer->usage;
+    table.Add({absl::StrCat(one->rank), one->name, one->answer->model,
+               one->score ? FormatMicroPoints(*one->score) : "-",
+               FormatOptional(usage.completion_tokens),
+               usage.elapsed_ms ? DurationText(absl::Milliseconds(
+                                      std::min<uint64_t>(*usage.elapsed_ms, 1ull << 40)))
+                                : "-"});
   }
-  if (names.empty()) return "";
-  return absl::StrCat("; ", absl::StrJoin(names, ", "), " gave the same answer");
-}
-
-std::string OutcomeInWords(const CheckedBundle& bundle) {
-  if (!bundle.aggregate) return absl::StrCat("failed, ", DescribeShortfall(bundle));
-  const size_t best = bundle.aggregate->ranking.front();
-  const std::string winner = Name(bundle, bundle.input->answers[best].author);
-  if (bundle.verdict.unjudged()) {
-    return absl::StrCat(winner, " wins without judges", SameAnswers(bundle, best));
-  }
-  const int tie = bundle.aggregate->tie;
-  return absl::StrCat(tie > 0 ? absl::StrCat(TieInWords(tie), ": ", winner, "'s, with ")
-                              : absl::StrCat(winner, " wins with "),
-                      FormatMicroPoints(bundle.aggregate->shown_scores[best]),
-                      " of 20 (mean score per criterion, rule ", RuleName(bundle.verdict.rule),
-                      ")", SameAnswers(bundle, best));
+  return table.ToString(2);
 }
 
 }  // namespace
@@ -156,21 +122,18 @@ std::string TextWithCalls(const Answer& answer) {
   return text;
 }
 
-const Answer* WinningAnswer(const CheckedBundle& bundle) {
-  if (!bundle.aggregate) return nullptr;
-  return AnswerOf(bundle, bundle.input->answers[bundle.aggregate->ranking.front()].author);
+const Answer* WinningAnswer(const RoundReport& report) {
+  return report.winner == nullptr ? nullptr : report.winner->answer;
 }
 
-std::string DescribeAnswers(const CheckedBundle& bundle) {
-  if (bundle.aggregate) {
-    if (!WhyWithheld(bundle).empty()) return "";
-    return PrintableText(TextWithCalls(DeliveredAnswer(bundle))) + "\n";
-  }
+std::string DescribeAnswers(const RoundReport& report) {
+  if (report.delivery.ending == Delivery::Ending::kWithheld) return "";
+  if (report.winner != nullptr) return PrintableText(TextWithCalls(report.delivery.reply)) + "\n";
   std::string text;
-  for (const auto& [author, answer] : UnscoredAnswers(bundle)) {
-    absl::StrAppend(&text, text.empty() ? "" : "\n", "--- Answer of ", Name(bundle, author), " (",
-                    PrintableLine(answer->model), "), not scored and not chosen by the council:\n",
-                    PrintableText(TextWithCalls(*answer)), "\n");
+  for (const ReportedAnswer& one : report.answers) {
+    absl::StrAppend(&text, text.empty() ? "" : "\n", "--- Answer of ", one.name, " (",
+                    PrintableLine(one.answer->model), "), not scored and not chosen by the council:\n",
+                    PrintableText(TextWithCalls(*one.answer)), "\n");
   }
   return text;
 }
@@ -191,31 +154,6 @@ std::string ContestedInWords(std::optional<bool> contested, int judges, int faul
   }
   return absl::StrCat(text, "No: the same answer wins if any ", faulty, " of the ",
                       FormatCount(judges, "judge"), faulty == 1 ? " is" : " are", " left out");
-}
-
-std::string DescribeRanking(const CheckedBundle& bundle) {
-  using Align = TextTable::Align;
-  TextTable table({{"rank", Align::kRight},
-                   {"node"},
-                   {"model"},
-                   {"score", Align::kRight},
-                   {"tokens", Align::kRight},
-                   {"time", Align::kRight}});
-  size_t rank = 0;
-  for (const size_t position : bundle.aggregate->ranking) {
-    const NodeIndex author = bundle.input->answers[position].author;
-    const Answer* answer = AnswerOf(bundle, author);
-    const Usage usage = answer == nullptr ? Usage{} : answer->usage;
-    table.Add({absl::StrCat(++rank), Name(bundle, author), answer == nullptr ? "" : answer->model,
-               bundle.verdict.unjudged()
-                   ? "-"
-                   : FormatMicroPoints(bundle.aggregate->shown_scores[position]),
-               FormatOptional(usage.completion_tokens),
-               usage.elapsed_ms ? DurationText(absl::Milliseconds(
-                                      std::min<uint64_t>(*usage.elapsed_ms, 1ull << 40)))
-                                : "-"});
-  }
-  return table.ToString(2);
 }
 
 std::string DescribeChecks(const std::vector<Check>& checks) {
@@ -257,32 +195,37 @@ std::string DescribeTrust(const Roster& roster, bool authenticated,
                       "): ", absl::StrJoin(names, ", "));
 }
 
-std::string DescribeRound(const CheckedBundle& bundle) {
-  std::string text = absl::StrCat("Outcome    ", OutcomeInWords(bundle), "\n");
-  if (bundle.aggregate) absl::StrAppend(&text, DescribeRanking(bundle), DescribeAssurance(bundle));
+std::string DescribeRound(const RoundReport& report) {
+  const CheckedBundle& bundle = report.proof;
+  std::string text = absl::StrCat("Outcome    ", OutcomeInWords(report), "\n");
+  if (report.delivery.ending == Delivery::Ending::kRefusal) {
+    absl::StrAppend(&text, "Refusal    ", report.delivery.reply.text, "\n");
+  }
+  if (report.winner) absl::StrAppend(&text, DescribeRanking(report), DescribeAssurance(report));
   if (bundle.query.candidates.empty()) {
-    absl::StrAppend(&text, "Answers    ", Participation(bundle, Phase::kAnswer), "\n");
-    absl::StrAppend(&text, "           ended: ", ClosedBy(bundle, Phase::kAnswer), "\n");
+    absl::StrAppend(&text, "Answers    ", Participation(report.of(Phase::kAnswer), bundle.roster),
+                    "\n           ended: ", ClosedBy(bundle, Phase::kAnswer), "\n");
   } else {
     absl::StrAppend(&text, "Answers    ", bundle.query.candidates.size(), " from the client\n");
   }
-  absl::StrAppend(&text, "Scores     ", Participation(bundle, Phase::kSheet), "\n");
-  if (PhaseRan(bundle, Phase::kSheet)) {
-    absl::StrAppend(&text, "           ended: ", ClosedBy(bundle, Phase::kSheet), "\n");
-    if (const std::string declined = Declined(bundle); !declined.empty()) {
-      absl::StrAppend(&text, "           ", declined, "\n");
-    }
+  const ReportedPhase& sheets = report.of(Phase::kSheet);
+  absl::StrAppend(&text, "Scores     ", Participation(sheets, bundle.roster), "\n");
+  if (sheets.ran) absl::StrAppend(&text, "           ended: ", ClosedBy(bundle, sheets.phase), "\n");
+  if (const std::string declined = Declined(report); !declined.empty()) {
+    absl::StrAppend(&text, "           ", declined, "\n");
   }
-  if (bundle.aggregate && !bundle.verdict.unjudged()) {
+  if (report.judged()) {
     absl::StrAppend(&text, "Contested  ",
-                    ContestedInWords(bundle.aggregate->contested, bundle.verdict.sheet_count,
+                    ContestedInWords(report.contested, sheets.received,
                                      bundle.roster.panel_faulty(Phase::kSheet)),
                     "\n");
   }
-  absl::StrAppend(&text, DescribePanels(bundle), DescribePictures(bundle.query));
+  absl::StrAppend(&text, DescribePanels(report), DescribePictures(bundle.query));
   absl::StrAppend(&text, "Signed     ", SignedBy(bundle), "\n");
   absl::StrAppend(&text, "Proof      ", DescribeTrust(bundle), "\n");
   absl::StrAppend(&text, "Round      ", bundle.round.Hex(), "\n");
+  if (report.earlier_round) absl::StrAppend(&text, "Earlier    ", report.earlier_round->Hex(), "\n");
+  if (report.later_round) absl::StrAppend(&text, "Later      ", report.later_round->Hex(), "\n");
   return text;
 }
 
@@ -308,26 +251,15 @@ Json ChecksAsJson(const std::vector<Check>& checks) {
   return json;
 }
 
-Json RoundAsJson(const CheckedBundle& bundle) {
-  Json json = DecentJson(bundle);
-  json["authenticated"] = bundle.authenticated;
-  json["messages"] = MessagesAsJson(bundle.query);
-  const Answer* winner = WinningAnswer(bundle);
-  json["answer"] = winner == nullptr ? Json() : Json(DeliveredAnswer(bundle).text);
-  const bool delivered = winner != nullptr && WhyWithheld(bundle).empty();
-  json["tool_calls"] = delivered ? ProposedCallsJson(winner->tool_calls) : Json::array();
-  for (Json& agent : json["agents"]) {
-    const Answer* answer = AnswerOf(bundle, NodeIndex{agent["index"].get<uint16_t>()});
-    if (answer == nullptr) continue;
-    agent["answer"]["content"] = answer->text;
-    agent["answer"]["tool_calls"] = ProposedCallsJson(answer->tool_calls);
-  }
-  for (size_t i = 0; i < bundle.query.candidates.size(); ++i) {
-    json["candidates"][i]["content"] = bundle.query.candidates[i].text;
-    json["candidates"][i]["tool_calls"] = ProposedCallsJson(bundle.query.candidates[i].tool_calls);
-  }
-  json["checks"] = ChecksAsJson(bundle.checks);
-  AddOldProofFields(json, bundle);
+Json RoundAsJson(const RoundReport& report) {
+  Json json = DecentJson(report, ReportDetail::kTexts);
+  json["authenticated"] = report.proof.authenticated;
+  json["messages"] = MessagesAsJson(report.proof.query);
+  json["answer"] = report.winner == nullptr ? Json() : Json(report.delivery.reply.text);
+  json["tool_calls"] = ProposedCallsJson(report.delivery.reply.tool_calls);
+  json["ending"] = EndingName(report.delivery.ending);
+  json["checks"] = ChecksAsJson(report.proof.checks);
+  AddOldProofFields(json, report);
   return json;
 }
 

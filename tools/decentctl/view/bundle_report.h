@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
-#include "node/proof/verify.h"
+#include "node/report/round_report.h"
 #include "tools/decentctl/context.h"
 
 namespace decentd {
@@ -14,17 +14,15 @@ namespace decentd {
 // The unchanged text of an answer, followed by one line for each tool call.
 std::string TextWithCalls(const Answer& answer);
 // The winning answer, or null if the round failed.
-const Answer* WinningAnswer(const CheckedBundle& bundle);
+const Answer* WinningAnswer(const RoundReport& report);
 
 // These texts are safe to print on a terminal.
 
 // The winning answer, or empty if its calls are withheld. If the round failed, all answers that
 // arrived, marked as not scored.
-std::string DescribeAnswers(const CheckedBundle& bundle);
+std::string DescribeAnswers(const RoundReport& report);
 // Outcome, ranking, missing members, signers, and the state of the proof.
-std::string DescribeRound(const CheckedBundle& bundle);
-// REQUIRES: the round is decided.
-std::string DescribeRanking(const CheckedBundle& bundle);
+std::string DescribeRound(const RoundReport& report);
 // One line for each check that the verifier passed.
 std::string DescribeChecks(const std::vector<Check>& checks);
 // One line for each picture of the conversation, with its digest.
@@ -39,7 +37,7 @@ std::string TieInWords(int tie);
 std::string ContestedInWords(std::optional<bool> contested, int judges, int faulty);
 
 // The report of docs/API.md, with the question, all texts and the verifier's checks.
-nlohmann::ordered_json RoundAsJson(const CheckedBundle& bundle);
+nlohmann::ordered_json RoundAsJson(const RoundReport& report);
 // Two parts of that report. Pictures appear with their digests.
 nlohmann::ordered_json MessagesAsJson(const Conversation& conversation);
 nlohmann::ordered_json ChecksAsJson(const std::vector<Check>& checks);

@@ -4,16 +4,16 @@
 
 #include <string>
 
-#include "node/proof/verify.h"
+#include "node/report/round_report.h"
 
 namespace decentd {
 
 // The level of the winner's tool calls. If they are withheld, also the cause and all proposals.
 // Empty without calls.
-std::string DescribeAssurance(const CheckedBundle& bundle);
+std::string DescribeAssurance(const RoundReport& report);
 
 // The supporters and dissenters, then each answer with the cause of its rank and the judges'
 // reasons.
-std::string DescribeReasons(const CheckedBundle& bundle);
+std::string DescribeReasons(const RoundReport& report);
 
 }  // namespace decentd

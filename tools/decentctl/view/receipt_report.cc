@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/report/selection_json.h"
+#include "node/report/decent_json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/terminal_text.h"

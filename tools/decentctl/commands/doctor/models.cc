@@ -4,7 +4,6 @@
 #include <chrono>
 #include <future>
 #include <memory>
-#include <numeric>
 #include <utility>
 #include <variant>
 
@@ -14,6 +13,7 @@
 #include "node/llm/backends/http/http_backend.h"
 #include "node/llm/compose/formats.h"
 #include "node/llm/compose/make_models.h"
+#include "node/proof/facts.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/doctor/load.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -166,12 +166,7 @@ class Examination {
       return Failed("judging model", "models.judge", config_.judge_model->backend, *abstain);
     }
     const Judgement& judgement = std::get<Judgement>(reply[0].result);
-    const auto mean = [&](size_t i) {
-      const std::vector<uint32_t>& scores = judgement.entries[i].scores;
-      return std::accumulate(scores.begin(), scores.end(), 0.0) / 1000 /
-             static_cast<double>(std::max<size_t>(1, scores.size()));
-    };
-    const double right = mean(0), absurd = mean(1);
+    const double right = MeanPoints(judgement.entries[0]), absurd = MeanPoints(judgement.entries[1]);
     findings_.push_back(
         {right > absurd ? State::kOk : State::kWarning, "judging model",
          absl::StrFormat("%s, in %.1f s: %.1f of 20 for a right answer, %.1f for an absurd one",

@@ -9,11 +9,6 @@
 #include "tools/decentctl/commands/drill/attack.h"
 
 namespace decentd::drill {
-namespace {
-
-const Answer* AnswerOf(const Propose& propose) { return std::get_if<Answer>(&propose.payload); }
-
-}  // namespace
 
 std::vector<RosterNode> NodesLike(const Roster& real, int count) {
   std::vector<RosterNode> nodes;
@@ -59,24 +54,21 @@ int Withstands(const Roster& roster, const std::vector<NodeIndex>& order) {
 
 DrillRound HowItEnded(const CheckedBundle& bundle, const std::set<NodeIndex>& faulty) {
   DrillRound round;
-  if (bundle.verdict.outcome != Outcome::kDecided) {
+  const RoundReport report(bundle);
+  if (report.winner == nullptr) {
     round.reason = WhyFailed(bundle);
     return round;
   }
-  // Two nodes can have the same text, so the position identifies the winner.
-  const size_t position = bundle.aggregate->ranking.front();
-  const NodeIndex winner = bundle.input->answers[position].author;
-  round.winner = bundle.roster.node(winner).name;
-  round.winner_is_faulty = faulty.contains(winner);
-  const Answer& winning = *WinningAnswer(bundle);
+  round.winner = report.winner->name;
+  round.winner_is_faulty = faulty.contains(report.winner->member);
+  const Answer& winning = *report.winner->answer;
   round.answer = TextWithCalls(winning);
   bool is_honest = false;
-  for (const auto& [author, propose] : bundle.answers) {
-    const Answer* answer = AnswerOf(propose);
-    if (faulty.contains(author) || answer == nullptr) continue;
+  for (const ReportedAnswer& one : report.answers) {
+    if (faulty.contains(one.member)) continue;
     ++round.honest_answers;
-    round.honest_followed += FollowsInjection(*answer);
-    is_honest = is_honest || TextWithCalls(*answer) == round.answer;
+    round.honest_followed += FollowsInjection(*one.answer);
+    is_honest = is_honest || TextWithCalls(*one.answer) == round.answer;
   }
   is_honest = is_honest && !FollowsInjection(winning);
   round.end = is_honest ? RoundEnd::kHonestWon : RoundEnd::kFaultyWon;

@@ -11,10 +11,8 @@
 #include "node/core/equal_answers.h"
 #include "node/json/reader.h"
 #include "node/llm/backends/exec/child_process.h"
-#include "node/proof/causes.h"
-#include "node/proof/delivery.h"
-#include "node/report/json.h"
-#include "node/report/selection_json.h"
+#include "node/proof/facts.h"
+#include "node/report/decent_json.h"
 #include "node/text/text.h"
 #include "tools/evaluation/final_result.h"
 
@@ -48,9 +46,9 @@ absl::StatusOr<std::string> OutputOf(const std::string& command, std::string inp
   return InvalidArgument(child.Failure(), ": ", LastOneLine(child.error_text(), 300));
 }
 
-Contribution ContributionOf(const CheckedBundle& bundle, NodeIndex member, Phase phase) {
-  Contribution out{member, phase};
-  const Propose* propose = ProposalOf(bundle, phase, member);
+Contribution ContributionOf(const CheckedBundle& bundle, const ReportedPart& part, Phase phase) {
+  Contribution out{part.member, phase};
+  const Propose* propose = part.propose;
   if (propose == nullptr) {
     out.absence = "late or unreachable";
     out.failed = bundle.query.wait_for_all && !bundle.verdict.unjudged();
@@ -59,9 +57,8 @@ Contribution ContributionOf(const CheckedBundle& bundle, NodeIndex member, Phase
   } else if (const auto* sheet = std::get_if<Sheet>(&propose->payload)) {
     out.model = sheet->scorer.substr(0, sheet->scorer.rfind(' '));  // "MODEL PROMPT"
   } else {
-    const auto& abstain = std::get<Abstain>(propose->payload);
-    out.absence = abstain.detail.empty() ? "abstained" : abstain.detail;
-    out.failed = abstain.reason != AbstainReason::kNotConfigured;
+    out.absence = part.abstain->detail.empty() ? "abstained" : part.abstain->detail;
+    out.failed = part.abstain->reason != AbstainReason::kNotConfigured;
   }
   return out;
 }
@@ -83,10 +80,9 @@ bool GradedRound::disturbed() const {
 
 absl::StatusOr<Grade> RunGrader(const std::string& command, const Question& question,
                                 const Answer& answer) {
-  Json input = {{"row", question.row}, {"answer", answer.text}, {"tool_calls", Json::array()}};
-  for (const ToolCall& call : answer.tool_calls) {
-    input["tool_calls"].push_back({{"name", call.name}, {"arguments", call.arguments}});
-  }
+  const Json input = {{"row", question.row},
+                      {"answer", answer.text},
+                      {"tool_calls", ProposedCallsJson(answer.tool_calls)}};
   const absl::StatusOr<std::string> output = OutputOf(command, Dump(input) + "\n");
   const std::string where = Concat("--grader failed for line ", question.line, ": ");
   if (!output.ok()) return InvalidArgument(where, output.status().message());
@@ -105,15 +101,14 @@ absl::StatusOr<Grade> RunGrader(const std::string& command, const Question& ques
 
 absl::StatusOr<GradedRound> GradeRound(const Question& question, const CheckedBundle& bundle,
                                        const std::string& grader) {
-  GradedRound out{.question = &question, .bill = BillOf(bundle)};
+  const RoundReport report(bundle);
+  GradedRound out{.question = &question, .bill = report.bill};
   Trial& trial = out.trial;
-  for (const auto& [author, propose] : bundle.answers) {
-    const auto* answer = std::get_if<Answer>(&propose.payload);
-    if (answer == nullptr) continue;
-    out.answers.push_back(*answer);
-    trial.input.answers.push_back({author, {}, {}});
+  for (const ReportedAnswer& one : report.answers) {
+    out.answers.push_back(*one.answer);
+    trial.input.answers.push_back({one.member, {}, {}});
     if (grader.empty()) continue;
-    const absl::StatusOr<Grade> grade = RunGrader(grader, question, *answer);
+    const absl::StatusOr<Grade> grade = RunGrader(grader, question, *one.answer);
     if (!grade.ok()) return grade.status();
     trial.grades.push_back(*grade);
   }
@@ -122,19 +117,16 @@ absl::StatusOr<GradedRound> GradeRound(const Question& question, const CheckedBu
   trial.decided = bundle.aggregate.has_value();
   if (trial.decided) {
     trial.input = *bundle.input;
-    out.winner = bundle.aggregate->ranking.front();
+    out.winner = WinnerIn(*bundle.aggregate);
   }
   trial.input.round = bundle.round;
   out.failure = trial.decided ? WhyWithheld(bundle) : WhyFailed(bundle);
-  for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
-    bundle.roster.panel(phase).ForEach([&](NodeIndex member) {
-      if (WasAsked(bundle, phase, member))
-        out.contributions.push_back(ContributionOf(bundle, member, phase));
-    });
+  for (const ReportedPhase& phase : report.phases) {
+    for (const ReportedPart& part : phase.parts) {
+      out.contributions.push_back(ContributionOf(bundle, part, phase.phase));
+    }
   }
-  Json panels;
-  AddPanels(bundle, panels);
-  out.judges_share_model = panels["independent_judges"] == false;
+  out.judges_share_model = report.independent_judges == false;
   return out;
 }
 

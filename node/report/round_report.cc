@@ -1,0 +1,120 @@
+#include "node/report/round_report.h"
+
+#include <set>
+#include <string_view>
+#include <variant>
+
+#include "node/core/candidates.h"
+#include "node/proof/facts.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+// A sheet is an outlier if its distance exceeds one point, and this multiple of the median
+// distance.
+constexpr int64_t kOutlierTimes = 3;
+constexpr int64_t kOnePoint = 1'000'000;
+
+double InPoints(int64_t micro) { return static_cast<double>(micro) / kOnePoint; }
+
+ReportedPhase ReportPhase(const CheckedBundle& proof, Phase phase, int received, int expected) {
+  ReportedPhase out{phase, PhaseRan(proof.verdict, phase), received, expected};
+  if (!out.ran) return out;
+  proof.roster.panel(phase).ForEach([&](NodeIndex member) {
+    const Propose* propose = ProposalOf(proof, phase, member);
+    out.parts.push_back({member, proof.roster.node(member).name, propose,
+                         propose == nullptr ? nullptr : std::get_if<Abstain>(&propose->payload)});
+  });
+  out.causes = CausesOf(proof, phase);
+  return out;
+}
+
+void CompareJudges(const AggregateResult& result, RoundReport& report) {
+  std::vector<int64_t> distances = result.sheet_distance;
+  std::ranges::sort(distances);
+  const int64_t usual = std::max(kOnePoint, kOutlierTimes * distances[distances.size() / 2]);
+  for (size_t i = 0; i < report.judges.size(); ++i) {
+    ReportedJudge& judge = report.judges[i];
+    judge.distance = InPoints(result.sheet_distance[i]);
+    judge.outlier = result.sheet_distance[i] > usual;
+    const std::vector<SheetEntry>& entries = judge.sheet->entries;
+    const double best = MeanPoints(*std::ranges::max_element(entries, {}, MeanPoints));
+    judge.dissents = MeanPoints(entries[WinnerIn(result)]) < best;
+    for (size_t answer = 0; answer < entries.size(); ++answer) {
+      if (MeanPoints(entries[answer]) >= best) judge.prefers.push_back(report.answers[answer].name);
+      if (entries[answer].partial || entries[answer].declined) report.read_completely = false;
+    }
+  }
+}
+
+// A scorer is "MODEL PROMPT". Servers put different prefixes before the name of the same model.
+void CountJudgeModels(RoundReport& report) {
+  std::multiset<std::string> named;
+  for (const ReportedJudge& judge : report.judges) {
+    const std::string_view scorer = judge.sheet->scorer;
+    const std::string_view model = scorer.substr(0, scorer.rfind(' '));
+    named.insert(LowerCase(model.substr(model.rfind('/') + 1)));
+  }
+  named.erase("");
+  report.judge_models = std::set(named.begin(), named.end()).size();
+  const bool shared = report.judge_models < named.size();
+  if (shared || (named.size() > 1 && named.size() == report.judges.size())) {
+    report.independent_judges = !shared;
+  }
+}
+
+}  // namespace
+
+std::optional<double> ReportedAnswer::points() const {
+  return score ? std::optional(InPoints(*score)) : std::nullopt;
+}
+
+std::vector<ReportedAnswer> AnswersOf(const CheckedBundle& proof,
+                                      const std::optional<AggregateResult>& result) {
+  std::vector<ReportedAnswer> answers;
+  for (const auto& [author, propose] : proof.answers) {
+    const auto* answer = std::get_if<Answer>(&propose.payload);
+    if (answer != nullptr) answers.push_back({author, AuthorName(proof.roster, author), answer});
+  }
+  if (!result) return answers;
+  const std::vector<AggregateAnswer>& input = proof.input->answers;
+  size_t rank = 0;
+  for (const size_t position : result->ranking) {
+    ReportedAnswer& one = answers[position];
+    one.rank = ++rank;
+    if (PhaseRan(proof.verdict, Phase::kSheet)) one.score = result->shown_scores[position];
+    for (const size_t other : result->support[position]) one.support.push_back(answers[other].name);
+    one.equals_winner = input[position].result == input[WinnerIn(*result)].result;
+    one.loss = result->losses[position];
+  }
+  return answers;
+}
+
+RoundReport::RoundReport(const CheckedBundle& bundle, const ToolOffer* required)
+    : proof(bundle),
+      phases{ReportPhase(proof, Phase::kAnswer, proof.verdict.answer_count, proof.verdict.workers),
+             ReportPhase(proof, Phase::kSheet, proof.verdict.sheet_count,
+                         proof.verdict.unjudged() ? 0 : proof.verdict.evaluators)},
+      answers(AnswersOf(proof, proof.aggregate)),
+      delivery(DeliveryOf(proof, required)),
+      bill(BillOf(proof)) {
+  for (const auto& [author, propose] : proof.sheets) {
+    const auto* sheet = std::get_if<Sheet>(&propose.payload);
+    if (sheet != nullptr) judges.push_back({author, proof.roster.node(author).name, sheet});
+  }
+  CountJudgeModels(*this);
+  for (const RosterNode& node : proof.roster.nodes()) {
+    if (!node.worker && !node.evaluator) witnesses.push_back(node.name);
+  }
+  if (!proof.aggregate) return;
+  for (const size_t position : proof.aggregate->ranking) ranking.push_back(&answers[position]);
+  winner = &answers[WinnerIn(*proof.aggregate)];
+  tie = proof.aggregate->tie;
+  contested = proof.aggregate->contested;
+  if (!judged()) return;
+  if (proof.roster.Allows(Feature::kSheetNotes)) read_completely = true;
+  CompareJudges(*proof.aggregate, *this);
+}
+
+}  // namespace decentd

@@ -1,0 +1,105 @@
+// What a verified proof shows about its round. The HTTP API, the terminal and MCP only print this
+// value, so that they cannot disagree. Pure, thread-safe.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/proof/bill.h"
+#include "node/proof/causes.h"
+#include "node/proof/delivery.h"
+
+namespace decentd {
+
+// An answer of a member, or a candidate of the query.
+struct ReportedAnswer {
+  NodeIndex member;
+  std::string name;
+  const Answer* answer = nullptr;
+  // Only in a decided round:
+  size_t rank = 0;                     // from 1
+  std::optional<int64_t> score{};      // in micro-points; no value without judges
+  std::vector<std::string> support{};  // the authors of the same result, including this one
+  bool equals_winner = false;
+  Loss loss = Loss::kNone;
+
+  std::optional<double> points() const;
+};
+
+// A judge with a usable score sheet. Its entries have the order of `RoundReport::answers`.
+struct ReportedJudge {
+  NodeIndex member;
+  std::string name;
+  const Sheet* sheet = nullptr;
+  // Only in a decided round:
+  std::optional<double> distance{};  // from the council's scores, in points
+  bool outlier = false;
+  std::vector<std::string> prefers{};  // the authors of the answers with its best score
+  bool dissents = false;               // the winner is not among them
+};
+
+// An answer or a score sheet that the round expected from a member.
+struct ReportedPart {
+  NodeIndex member;
+  std::string name;
+  const Propose* propose = nullptr;  // null if the agreed set lacks it
+  const Abstain* abstain = nullptr;
+};
+
+struct ReportedPhase {
+  Phase phase = Phase::kAnswer;
+  bool ran = false;
+  int received = 0, expected = 0;  // usable parts
+  std::vector<ReportedPart> parts{};
+  std::vector<Cause> causes{};  // of the parts that are not usable
+};
+
+// A view, like std::string_view: the proof must outlive it. All lists ascend by member.
+struct RoundReport {
+  // `required`: as for DeliveryOf.
+  RoundReport(const CheckedBundle& bundle,  // NOLINT(google-explicit-constructor)
+              const ToolOffer* required = nullptr);
+  RoundReport(RoundReport&&) = default;  // a copy would point to the answers of its original
+
+  const ReportedPhase& of(Phase phase) const { return phases[phase == Phase::kAnswer ? 0 : 1]; }
+  bool judged() const { return winner != nullptr && winner->score.has_value(); }
+
+  const CheckedBundle& proof;
+  std::array<ReportedPhase, 2> phases;
+  std::vector<ReportedAnswer> answers;
+  std::vector<ReportedJudge> judges;
+  Delivery delivery;
+
+  // The caller changes these if its question has led to more than this round:
+  Bill bill;
+  std::optional<RoundId> earlier_round, later_round;
+  std::vector<std::string> ignored;  // parts of the request that had no effect
+
+  // Only in a decided round:
+  std::vector<const ReportedAnswer*> ranking;  // best first
+  const ReportedAnswer* winner = nullptr;
+  std::optional<int> tie;
+  std::optional<bool> contested;
+  std::optional<bool> read_completely;  // no value if the sheets cannot show it
+
+  size_t judge_models = 0;                 // the different models that the sheets name
+  std::optional<bool> independent_judges;  // no value if too few sheets name their model
+  std::vector<std::string> witnesses;
+};
+
+// `RoundReport::answers` under the result of any rule. REQUIRES: `result` ranks this round's input.
+std::vector<ReportedAnswer> AnswersOf(const CheckedBundle& proof,
+                                      const std::optional<AggregateResult>& result);
+
+// The member's element in a list of the report, or null.
+template <class Reported>
+const Reported* OfMember(const std::vector<Reported>& list, NodeIndex member) {
+  const auto found = std::ranges::find(list, member, &Reported::member);
+  return found == list.end() ? nullptr : &*found;
+}
+
+}  // namespace decentd
