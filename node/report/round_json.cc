@@ -33,15 +33,7 @@ std::string RoundsJson(const std::vector<RoundSummary>& rounds, Expand expand,
   for (size_t i = 0; i < rounds.size(); ++i) {
     Json json = ToJson(rounds[i]);
     if (expand != Expand::kNothing) {
-      Json account = Account(accounts[i]);
-      if (!account.is_null()) account.erase("unscored_answers");  // up to 256 KiB each
-      if (!account.is_null() && expand == Expand::kResult) {
-        account.erase("agents");
-        account.erase("candidates");
-        account.erase("missing_agents");
-        account.erase("signed_by");
-      }
-      json[expand == Expand::kDecent ? "decent" : "result"] = std::move(account);
+      json[expand == Expand::kDecent ? "decent" : "result"] = Account(accounts[i]);
     }
     data.push_back(std::move(json));
   }

@@ -1,8 +1,7 @@
 #include "node/api/ask/progress.h"
 
 #include "node/api/reply_format.h"
-#include "node/core/candidates.h"
-#include "node/proof/bill.h"
+#include "node/report/round_report.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -15,15 +14,12 @@ std::string NamesIn(const NodeSet& nodes, const Roster& roster) {
   return names;
 }
 
-std::string MissingLine(const CheckedBundle& proof, Phase phase, const char* what) {
-  NodeSet missing;
-  proof.roster.panel(phase).ForEach([&](NodeIndex node) {
-    const Propose* propose = ProposalOf(proof, phase, node);
-    if (WasAsked(proof, phase, node) && (propose == nullptr || !propose->usable()))
-      missing.Add(node);
-  });
-  const std::string names = NamesIn(missing, proof.roster);
-  return names.empty() ? "" : Concat("No ", what, " from ", names, ".\n");
+std::string MissingLine(const ReportedPhase& phase, const char* what) {
+  std::vector<std::string> names;
+  for (const ReportedPart& part : phase.parts) {
+    if (part.propose == nullptr || part.abstain != nullptr) names.push_back(part.name);
+  }
+  return names.empty() ? "" : Concat("No ", what, " from ", Join(names, ", "), ".\n");
 }
 
 }  // namespace
@@ -58,16 +54,15 @@ std::string ProgressLines::Arrived(const RoundEvent& event, NodeSet& missing,
 }
 
 std::string ProgressLines::Last(const CheckedBundle& proof) {
-  const std::string missing =
-      MissingLine(proof, Phase::kAnswer, "answer") + MissingLine(proof, Phase::kSheet, "scores");
-  if (!proof.aggregate) return missing + "The round has ended without a winner.\n";
-  const size_t winner = proof.aggregate->ranking.front();
-  const int64_t tenths = (proof.aggregate->shown_scores[winner] + 50'000) / 100'000;
-  return Concat(missing, "The answer of ",
-                AuthorName(proof.roster, proof.input->answers[winner].author),
-                proof.verdict.unjudged()
-                    ? " has won without judges, because enough members agree.\n"
-                    : Concat(" has won with ", tenths / 10, ".", tenths % 10, " of 20 points.\n"));
+  const RoundReport report(proof);
+  const std::string missing = MissingLine(report.of(Phase::kAnswer), "answer") +
+                              MissingLine(report.of(Phase::kSheet), "scores");
+  if (report.winner == nullptr) return missing + "The round has ended without a winner.\n";
+  const int64_t tenths = (report.winner->score.value_or(0) + 50'000) / 100'000;
+  return Concat(missing, "The answer of ", report.winner->name,
+                report.judged()
+                    ? Concat(" has won with ", tenths / 10, ".", tenths % 10, " of 20 points.\n")
+                    : " has won without judges, because enough members agree.\n");
 }
 
 }  // namespace decentd

@@ -1,8 +1,6 @@
 #include "node/api/ask/proofs.h"
 
 #include "absl/strings/str_cat.h"
-#include "node/report/decent_json.h"
-#include "node/report/json.h"
 
 namespace decentd {
 
@@ -12,14 +10,14 @@ bool Proofs::Verify(const RoundId& round, std::function<void(absl::StatusOr<Bund
 }
 
 bool Proofs::Accounts(std::vector<RoundId> rounds,
-                      std::function<void(std::vector<std::string>)> done) {
-  return Continue(std::make_shared<Job>(Job{std::move(rounds), {}, std::move(done)}));
+                      std::function<void(std::vector<std::string>)> done, ReportDetail detail) {
+  return Continue(std::make_shared<Job>(Job{std::move(rounds), {}, std::move(done), detail}));
 }
 
 bool Proofs::Continue(std::shared_ptr<Job> job) {
   return workers_.Run([this, job] {
     while (job->accounts.size() < job->rounds.size()) {
-      job->accounts.push_back(Account(job->rounds[job->accounts.size()]));
+      job->accounts.push_back(Account(job->rounds[job->accounts.size()], job->detail));
       // Where too much waits it goes on here.
       if (job->accounts.size() < job->rounds.size() && Continue(job)) return;
     }
@@ -48,12 +46,13 @@ absl::StatusOr<Proofs::Bundle> Proofs::Read(const RoundId& round) {
   return checked;
 }
 
-std::string Proofs::Account(const RoundId& round) {
-  if (const auto known = accounts_.Find(round)) return *known;
+std::string Proofs::Account(const RoundId& round, ReportDetail detail) {
+  const RoundId key{Sha256(absl::StrCat(round.Hex(), static_cast<int>(detail)))};
+  if (const auto known = accounts_.Find(key)) return *known;
   const absl::StatusOr<Bundle> bundle = Read(round);
   if (!bundle.ok()) return "";
-  std::string account = Dump(DecentJson(**bundle));
-  accounts_.Add(round, account, account.size());
+  std::string account = Dump(DecentJson(**bundle, detail));
+  accounts_.Add(key, account, account.size());
   return account;
 }
 

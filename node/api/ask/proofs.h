@@ -13,6 +13,7 @@
 #include "node/api/ask/round_cache.h"
 #include "node/api/workers.h"
 #include "node/proof/verify.h"
+#include "node/report/decent_json.h"
 
 namespace decentd {
 
@@ -30,16 +31,18 @@ class Proofs {
   bool Verify(const RoundId& round, std::function<void(absl::StatusOr<Bundle>)> done);
   // The account (node/report/decent_json.h) of each of these rounds; empty where there is no proof
   // that holds. One by one, behind what else waits: a page of rounds keeps nobody's answer back.
-  bool Accounts(std::vector<RoundId> rounds, std::function<void(std::vector<std::string>)> done);
+  bool Accounts(std::vector<RoundId> rounds, std::function<void(std::vector<std::string>)> done,
+                ReportDetail detail = ReportDetail::kMembers);
   // The same for a single round, on the caller's thread: for workers.
   absl::StatusOr<Bundle> Read(const RoundId& round);
-  std::string Account(const RoundId& round);
+  std::string Account(const RoundId& round, ReportDetail detail = ReportDetail::kUnscored);
 
  private:
   struct Job {
     std::vector<RoundId> rounds;
     std::vector<std::string> accounts;
     std::function<void(std::vector<std::string>)> done;
+    ReportDetail detail;
   };
 
   bool Continue(std::shared_ptr<Job> job);

@@ -169,7 +169,9 @@ void RoundReplies::List(const Call& call) const {
   if (page.expand == Expand::kNothing) return send({});
   std::vector<RoundId> ids;
   for (const RoundSummary& round : *rounds) ids.push_back(round.id);
-  if (!access_.proofs->Accounts(std::move(ids), send)) {
+  const auto detail =
+      page.expand == Expand::kResult ? ReportDetail::kResult : ReportDetail::kMembers;
+  if (!access_.proofs->Accounts(std::move(ids), send, detail)) {
     call.exchange->Reply(ErrorReply(TooManyWait()));
   }
 }

@@ -10,6 +10,7 @@
 #include "node/text/text.h"
 #include "tools/decentctl/commands/asking.h"
 #include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/mcp_summary.h"
 
 namespace decentd {
 namespace {
@@ -79,36 +80,6 @@ AskOptions AskOptionsOf(const OnlineOptions& online, const Json& arguments) {
   return options;
 }
 
-// The parts of the report for the calling model. All of it would fill the context of the model.
-Json Summary(const Json& report) {
-  Json summary = {{"answer", report["answer"]},
-                  {"winner", report["winner"]},
-                  {"score", report["robust_score"]},
-                  {"faulty_judges_could_have_decided_this", report["contested"]},
-                  {"proof_verified", report["authenticated"]},
-                  {"round_id", report["round_id"]}};
-  for (const char* name : {"support", "read_completely"}) summary[name] = report[name];
-  if (!report["assurance"].is_null()) {
-    for (const char* name : {"tool_calls", "assurance"}) summary[name] = report[name];
-    for (const Json& agent : report["agents"]) {
-      if (report["assurance"]["delivered"] == true || !agent["answer"].contains("tool_calls"))
-        continue;
-      summary["proposals"].push_back(
-          {{"agent", agent["agent"]}, {"tool_calls", agent["answer"]["tool_calls"]}});
-    }
-  }
-  if (report["winner"].is_null()) summary["causes"] = report["causes"];
-  if (report.contains("candidates")) {
-    summary["answers"] = Json::array();
-    for (const Json& candidate : report["candidates"]) {
-      summary["answers"].push_back({{"answer", candidate["content"]},
-                                    {"rank", candidate["rank"]},
-                                    {"score", candidate["robust_score"]}});
-    }
-  }
-  return summary;
-}
-
 Json ToolResult(const std::string& text, bool is_error) {
   return {{"content", Json::array({{{"type", "text"}, {"text", text}}})}, {"isError", is_error}};
 }
@@ -159,12 +130,12 @@ Json CallMcpTool(const OnlineOptions& online, const Json& tool, Json arguments) 
   if (fetched == nullptr) return ToolResult(err.str() + out.str(), true);
   const ExitCode code =
       asks ? ExitCodeFor(context, options, fetched->bundle) : ExitCodeOf(fetched->bundle);
-  const Json report = RoundAsJson(fetched->bundle);
-  Json summary = Summary(report);
+  const RoundReport report(fetched->bundle);
+  Json summary = McpSummary(report);
   const bool stopped =
       code == ExitCode::kCallWithheld || (arguments.contains("min_score") && code != ExitCode::kOk);
   if (stopped) summary["error"] = err.str();
-  Json result = ToolResult(DumpJson(summary), stopped || report["winner"].is_null());
+  Json result = ToolResult(DumpJson(summary), stopped || report.winner == nullptr);
   result["structuredContent"] = std::move(summary);
   return result;
 }

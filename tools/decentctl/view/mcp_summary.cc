@@ -1,0 +1,37 @@
+#include "tools/decentctl/view/mcp_summary.h"
+
+#include "node/report/decent_json.h"
+
+namespace decentd {
+
+Json McpSummary(const RoundReport& report) {
+  const Delivery& delivery = report.delivery;
+  const bool decided = report.winner != nullptr;
+  Json summary = {{"answer", decided ? Json(delivery.reply.text) : Json()},
+                  {"winner", decided ? Json(report.winner->name) : Json()},
+                  {"score", decided ? OrNull(report.winner->points()) : Json()},
+                  {"faulty_judges_could_have_decided_this", OrNull(report.contested)},
+                  {"proof_verified", report.proof.authenticated},
+                  {"round_id", report.proof.round.Hex()},
+                  {"support", SupportJson(report)},
+                  {"read_completely", OrNull(report.read_completely)},
+                  {"ending", EndingName(delivery.ending)}};
+  if (delivery.assurance) {
+    summary["tool_calls"] = ProposedCallsJson(delivery.reply.tool_calls);
+    summary["assurance"] = AssuranceJson(report);
+  }
+  if (!decided) summary["causes"] = CausesJson(report);
+  for (const ReportedAnswer& one : report.answers) {
+    if (delivery.ending == Delivery::Ending::kWithheld) {
+      summary["proposals"].push_back(
+          {{"agent", one.name}, {"tool_calls", ProposedCallsJson(one.answer->tool_calls)}});
+    } else if (!report.proof.query.candidates.empty()) {
+      summary["answers"].push_back({{"answer", one.answer->text},
+                                    {"rank", decided ? Json(one.rank) : Json()},
+                                    {"score", OrNull(one.points())}});
+    }
+  }
+  return summary;
+}
+
+}  // namespace decentd
