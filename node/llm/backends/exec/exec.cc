@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "node/llm/backends/call_queue.h"
-#include "node/llm/backends/exec/child_process.h"
+#include "node/process/child_process.h"
 #include "node/llm/backends/exec/exec_wire.h"
 #include "node/llm/backends/prompt.h"
 #include "node/text/text.h"

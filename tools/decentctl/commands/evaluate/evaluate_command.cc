@@ -150,8 +150,7 @@ ExitCode RunEvaluation(const Context& context, const EvaluateOptions& options, c
     return !absl::IsNotFound(Attempt(options.state, roster, query).Signed().status());
   });
   if (!questions.ok()) return context.Fail(questions.status());
-  const auto lock =
-      options.offline || options.estimate ? llm::Descriptor() : LockLedger(options.state);
+  const auto lock = options.offline || options.estimate ? Descriptor() : LockLedger(options.state);
   if (!lock.ok()) return context.Fail(lock.status());
   if (!options.html.empty() && !CanReplace(options.html)) {
     return context.Fail(ExitCode::kUsage, Concat("--html: cannot write ", options.html,

@@ -10,7 +10,7 @@
 #include "absl/time/clock.h"
 #include "node/core/equal_answers.h"
 #include "node/json/reader.h"
-#include "node/llm/backends/exec/child_process.h"
+#include "node/process/child_process.h"
 #include "node/proof/facts.h"
 #include "node/report/decent_json.h"
 #include "node/text/text.h"
@@ -28,9 +28,9 @@ absl::StatusOr<std::string> OutputOf(const std::string& command, std::string inp
   sigaddset(&broken_pipe, SIGPIPE);
   pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);
   const auto started =
-      llm::ChildProcess::Start({"/bin/sh", "-c", command}, std::move(input), kMaxGraderOutput);
+      ChildProcess::Start({"/bin/sh", "-c", command}, std::move(input), kMaxGraderOutput);
   if (!started.ok()) return started.status();
-  llm::ChildProcess& child = **started;
+  ChildProcess& child = **started;
   const absl::Time deadline = absl::Now() + absl::Minutes(kMaxGraderMinutes);
   while (!child.ended()) {
     if (absl::Now() > deadline)

@@ -18,9 +18,9 @@
 
 namespace decentd::evaluation {
 
-absl::StatusOr<llm::Descriptor> LockLedger(const std::string& folder) {
+absl::StatusOr<Descriptor> LockLedger(const std::string& folder) {
   const bool exists = mkdir(folder.c_str(), 0700) == 0 || errno == EEXIST;
-  llm::Descriptor lock(exists ? open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1);
+  Descriptor lock(exists ? open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1);
   if (lock.open() && flock(lock.get(), LOCK_EX | LOCK_NB) == 0) return lock;
   const char* cause = errno == EWOULDBLOCK ? "another evaluation uses it" : std::strerror(errno);
   return absl::UnavailableError(

@@ -12,13 +12,13 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "node/llm/backends/exec/child_process.h"
+#include "node/process/child_process.h"
 #include "node/proof/verify.h"
 
 namespace decentd::evaluation {
 
 // Creates the folder, and excludes other processes while the result exists.
-absl::StatusOr<llm::Descriptor> LockLedger(const std::string& folder);
+absl::StatusOr<Descriptor> LockLedger(const std::string& folder);
 
 bool HasProofs(const std::string& folder);
 

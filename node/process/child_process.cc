@@ -1,4 +1,4 @@
-#include "node/llm/backends/exec/child_process.h"
+#include "node/process/child_process.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -15,7 +15,7 @@
 
 extern char** environ;
 
-namespace decentd::llm {
+namespace decentd {
 namespace {
 
 constexpr size_t kMaxKeptErrorBytes = 4096;  // the last lines contain the reason of a failure
@@ -185,4 +185,4 @@ std::string ChildProcess::Failure() const {
   return "";
 }
 
-}  // namespace decentd::llm
+}  // namespace decentd

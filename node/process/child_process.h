@@ -13,7 +13,7 @@
 
 #include "absl/status/statusor.h"
 
-namespace decentd::llm {
+namespace decentd {
 
 // Owns a file descriptor.
 class Descriptor {
@@ -82,4 +82,4 @@ class ChildProcess {
   int wait_status_ = 0;
 };
 
-}  // namespace decentd::llm
+}  // namespace decentd

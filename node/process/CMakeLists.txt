@@ -1,0 +1,1 @@
+decentd_library(process DEPS text absl::status absl::statusor)
