@@ -79,8 +79,18 @@ class IncludeDirections(unittest.TestCase):
         self.assert_allowed("storage/a.cc", '#include "absl/status/status.h"')
 
     def test_main_tools_and_tests_wire_everything(self):
-        for path in ("node/main.cc", "tools/decentctl/a.cc", "tests/sim/a.cc"):
+        for path in ("node/main.cc", "tools/drill/a.cc", "tests/sim/a.cc"):
             self.assert_allowed(path, '#include "node/transport/grpc_links.h"')
+
+    def test_decentctl_is_a_client_of_the_node(self):
+        path = "tools/decentctl/commands/a.cc"
+        for header in ("node/client/ask.h", "node/report/round_report.h", "node/api/parse_tools.h",
+                       "node/process/child_process.h", "tools/decentctl/view/b.h"):
+            self.assert_allowed(path, f'#include "{header}"')
+        for header in ("node/api/openai/chat_tools.h", "node/llm/backends/exec/exec.h",
+                       "node/runtime/replica.h", "node/transport/links.h", "node/core/round.h",
+                       "node/compat/settings.h", "tools/drill/copier.h", "tests/sim/world.h"):
+            self.assert_caught(path, f'#include "{header}"')
 
     def test_a_new_module_must_say_what_it_may_include(self):
         self.assert_caught("node/attic/a.cc", '#include "node/core/ids.h"')

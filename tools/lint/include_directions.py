@@ -48,6 +48,13 @@ MAY_INCLUDE = {
     "node/daemon/": ANYTHING,
     "node/": ANYTHING,         # main.cc
     "tools/cluster/": (*SHARED, "node/client/", "node/config/"),
+    "tools/decentctl/": (*REPORT, "node/client/", "node/config/", "node/process/", "node/version.h",
+                         "node/api/parse_tools.h", "tools/cluster/", "tools/evaluation/",
+                         # `doctor` calls the models as a node does.
+                         "node/daemon/model_config.h", "node/llm/compose/",
+                         "node/llm/backends/http/http_backend.h",
+                         # `database` reads the files of a stopped node.
+                         "node/runtime/database/", "storage/"),
     "tools/": ANYTHING,
     "tests/": ANYTHING,
 }

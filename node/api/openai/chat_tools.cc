@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "node/api/parse_tools.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
 

@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "node/api/offer_builder.h"
 #include "node/api/openai/tool_forms.h"
 
@@ -39,8 +38,5 @@ class ToolReader {
   OfferBuilder offer_;
   ToolForms forms_;
 };
-
-// A list of tools as in a chat's `tools`. INVALID_ARGUMENT names the problem.
-absl::StatusOr<ToolOffer> ParseTools(std::string_view json);
 
 }  // namespace decentd

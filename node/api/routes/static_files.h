@@ -6,13 +6,9 @@
 #include <vector>
 
 #include "node/http/http.h"
+#include "node/text/embedded_file.h"
 
 namespace decentd {
-
-struct EmbeddedFile {
-  std::string_view path;  // "index.html", "proof/verify.js", "openapi.json"
-  std::string_view content;
-};
 
 // All of them. Written by cmake/Embed.cmake.
 const std::vector<EmbeddedFile>& EmbeddedFiles();

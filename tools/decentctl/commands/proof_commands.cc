@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
-#include "node/api/routes/static_files.h"
+#include "node/text/embedded_file.h"
 #include "node/proof/facts.h"
 #include "node/report/receipt_json.h"
 #include "node/text/text.h"

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "node/api/openai/chat_tools.h"
+#include "node/api/parse_tools.h"
 #include "node/json/reader.h"
 #include "node/report/json.h"
 #include "node/text/text.h"

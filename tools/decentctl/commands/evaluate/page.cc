@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
-#include "node/api/routes/static_files.h"
+#include "node/text/embedded_file.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/evaluate/tables.h"
 #include "tools/decentctl/view/bundle_report.h"
