@@ -22,6 +22,7 @@ decentd_library(core
     candidates.cc
     canonical_arguments.cc
     certain_winner.cc
+    conclusion.cc
     equal_answers.cc
     fault.cc
     roster.cc

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "node/core/candidates.h"
-#include "node/core/equal_answers.h"
 
 namespace decentd {
 namespace {
@@ -225,7 +224,7 @@ void Round::Heard(NodeIndex author, Effects& out) {
 
 void Round::Advance(Effects& out) {
   if (answers_.ended() && !answers_done_) EndAnswers(out);
-  if (sheets_.ended() && !verdict_) EndSheets(out);
+  if (sheets_.ended() && !verdict_) SayDecision(Conclude(roster_, *query_, Sets()).verdict, out);
   CountDecisions(out);
 }
 
@@ -238,30 +237,10 @@ void Round::EndAnswers(Effects& out) {
       usable_answers_.push_back(author);
     }
   }
-  if (static_cast<int>(usable_answers_.size()) < roster_.minimum(Phase::kAnswer)) {
-    SayDecision(BaseVerdict(Outcome::kTooFewAnswers), out);
-    return;
-  }
-  if (query_->judges_optional && NeedsNoJudges(roster_, *query_, MakeInput())) return Decide(out);
+  const Verdict verdict = Conclude(roster_, *query_, Sets()).verdict;
+  if (verdict.outcome != Outcome::kTooFewSheets) return SayDecision(verdict, out);
   sheets_.Enter([this](const Propose& propose) { return ValidSheet(propose); }, out);
   out.start_sheet = roster_.panel(Phase::kSheet).Has(self_);
-}
-
-void Round::EndSheets(Effects& out) {
-  if (sheets_.usable().Size() < roster_.minimum(Phase::kSheet)) {
-    SayDecision(BaseVerdict(Outcome::kTooFewSheets), out);
-    return;
-  }
-  Decide(out);
-}
-
-void Round::Decide(Effects& out) {
-  const AggregateInput input = MakeInput();
-  const AggregateResult result = Aggregate(roster_, roster_.parameters().rule, input);
-  Verdict verdict = BaseVerdict(Outcome::kDecided);
-  verdict.winner = input.answers[result.ranking.front()].digest;
-  verdict.result = result.digest;
-  SayDecision(std::move(verdict), out);
 }
 
 bool Round::ValidSheet(const Propose& propose) const {
@@ -278,33 +257,27 @@ const Answer& Round::AnswerOf(NodeIndex author) const {
   return std::get<Answer>((*answers_.broadcast(author)->payload())->payload);
 }
 
-AggregateInput Round::MakeInput() const {
-  AggregateInput input;
+AgreedSets Round::Sets() const {
+  AgreedSets sets{id_};
   for (const auto& [author, digest] : agreed_answers_) {
-    if (!std::ranges::binary_search(usable_answers_, author)) continue;
-    input.answers.push_back(ToAggregate(author, digest, AnswerOf(author), query_->offer));
+    const bool usable = std::ranges::binary_search(usable_answers_, author);
+    sets.answers.push_back({author, digest, usable ? &AnswerOf(author) : nullptr});
   }
+  for (const auto& [author, digest] : sheets_.ended() ? sheets_.agreed() : SlotSet{}) {
+    const Propose& propose = **sheets_.broadcast(author)->payload();
+    sets.sheets.push_back({author, digest, std::get_if<Sheet>(&propose.payload)});
+  }
+  return sets;
+}
+
+AggregateInput Round::MakeInput() const {
+  AggregateInput input = InputOf(*query_, Sets());
+  input.sheets.clear();
   sheets_.usable().ForEach([&](NodeIndex author) {
     const Propose& propose = **sheets_.broadcast(author)->payload();
     input.sheets.push_back({author, std::get<Sheet>(propose.payload).entries});
   });
-  input.sheets_digest = DigestOfSet(sheets_.ended() ? sheets_.agreed() : SlotSet{});
-  input.round = id_;
   return input;
-}
-
-Verdict Round::BaseVerdict(Outcome outcome) const {
-  Verdict verdict;
-  verdict.outcome = outcome;
-  verdict.answers = answers_digest_;
-  verdict.answer_count = static_cast<uint16_t>(usable_answers_.size());
-  const bool sheets = sheets_.ended();
-  verdict.sheets = DigestOfSet(sheets ? sheets_.agreed() : SlotSet{});
-  verdict.sheet_count = static_cast<uint16_t>(sheets ? sheets_.usable().Size() : 0);
-  verdict.workers = static_cast<uint16_t>(roster_.panel_size(Phase::kAnswer));
-  verdict.evaluators = static_cast<uint16_t>(roster_.panel_size(Phase::kSheet));
-  verdict.rule = roster_.parameters().rule;
-  return verdict;
 }
 
 void Round::SayDecision(Verdict verdict, Effects& out) {

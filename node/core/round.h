@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-#include "node/core/aggregate.h"
+#include "node/core/conclusion.h"
 #include "node/core/effect.h"
 #include "node/core/event.h"
 #include "node/core/roster.h"
@@ -98,12 +98,10 @@ class Round {
   void Heard(NodeIndex author, Effects& out);
   void Advance(Effects& out);
   void EndAnswers(Effects& out);
-  void EndSheets(Effects& out);
   void SayDecision(Verdict verdict, Effects& out);
   void CountDecisions(Effects& out);
   bool ValidSheet(const Propose& propose) const;
-  void Decide(Effects& out);
-  Verdict BaseVerdict(Outcome outcome) const;
+  AgreedSets Sets() const;  // without sheets until their phase has ended
   // Adds new votes of both phases to pending_. Drops all statements if the round is silent.
   void Collect(Effects& out);
   bool IsAwaited(const Vote& vote) const;

@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/codec/verifier.h"
 #include "node/core/candidates.h"
-#include "node/core/equal_answers.h"
+#include "node/core/conclusion.h"
 #include "node/proof/bundle.h"
 
 namespace decentd {
@@ -73,8 +73,9 @@ class BundleChecker {
     if (absl::Status s = CheckDecisions(decisions_needed); !s.ok()) return s;
     if (absl::Status s = CheckSets(); !s.ok()) return s;
     if (absl::Status s = CheckSheets(); !s.ok()) return s;
-    if (absl::Status s = CheckVerdict(); !s.ok()) return s;
-    return CheckAggregate();
+    Conclusion expected = Conclude(out_.roster, out_.query, std::move(sets_));
+    if (absl::Status s = CheckVerdict(expected.verdict); !s.ok()) return s;
+    return CheckAggregate(std::move(expected));
   }
 
  private:
@@ -197,90 +198,73 @@ class BundleChecker {
     return absl::OkStatus();
   }
 
-  // Also collects the input of the aggregation, which excludes abstentions.
+  // Also collects the agreed sets.
   absl::Status CheckSheets() {
     constexpr const char* kCheck = "sheets";
-    for (size_t i = 0; i < out_.answers.size(); ++i) {
-      if (const auto* answer = std::get_if<Answer>(&out_.answers[i].second.payload)) {
-        const auto& [author, digest] = answer_set_[i];
-        input_.answers.push_back(ToAggregate(author, digest, *answer, out_.query.offer));
-      }
+    sets_.round = out_.round;
+    std::vector<NodeIndex> authors;
+    for (const auto& [author, propose] : out_.answers) {
+      sets_.answers.push_back({author, answer_set_[sets_.answers.size()].second,
+                               std::get_if<Answer>(&propose.payload)});
+      if (propose.usable()) authors.push_back(author);
     }
-    input_.sheets_digest = out_.verdict.sheets;
+    size_t scored = 0;
     for (const auto& [author, propose] : out_.sheets) {
       const auto* sheet = std::get_if<Sheet>(&propose.payload);
+      sets_.sheets.push_back({author, sheet_set_[sets_.sheets.size()].second, sheet});
       if (sheet == nullptr) continue;
       const std::string what = SlotName(out_.roster, {Phase::kSheet, author});
       if (sheet->answers != out_.verdict.answers) {
         return Failed(kCheck, what + " is for another set of answers");
       }
-      const bool fits = std::equal(sheet->entries.begin(), sheet->entries.end(),
-                                   input_.answers.begin(), input_.answers.end(),
-                                   [](const SheetEntry& entry, const AggregateAnswer& answer) {
-                                     return entry.author == answer.author;
-                                   });
-      if (!fits) return Failed(kCheck, what + " does not score exactly the answers of the set");
-      input_.sheets.push_back({author, sheet->entries});
+      if (!std::ranges::equal(sheet->entries, authors, {}, &SheetEntry::author)) {
+        return Failed(kCheck, what + " does not score exactly the answers of the set");
+      }
+      ++scored;
     }
-    Passed(kCheck, absl::StrCat(input_.sheets.size(), " scored sheets for ", input_.answers.size(),
-                                " answers"));
+    Passed(kCheck, absl::StrCat(scored, " scored sheets for ", authors.size(), " answers"));
     return absl::OkStatus();
   }
 
-  absl::Status CheckVerdict() {
+  // All but the winner and the result of a decided round.
+  absl::Status CheckVerdict(Verdict expected) {
     constexpr const char* kCheck = "verdict";
-    const Roster& roster = out_.roster;
-    const size_t answers = input_.answers.size();
-    const size_t sheets = input_.sheets.size();
-    Verdict expected = out_.verdict;
-    expected.answer_count = static_cast<uint16_t>(answers);
-    expected.sheet_count = static_cast<uint16_t>(sheets);
-    expected.workers = static_cast<uint16_t>(roster.panel_size(Phase::kAnswer));
-    expected.evaluators = static_cast<uint16_t>(roster.panel_size(Phase::kSheet));
-    expected.rule = roster.parameters().rule;
-    expected.outcome = Outcome::kDecided;
-    const bool unjudged = NeedsNoJudges(roster, out_.query, input_);
-    if (answers < static_cast<size_t>(roster.minimum(Phase::kAnswer))) {
-      expected.outcome = Outcome::kTooFewAnswers;
-    } else if (!unjudged && sheets < static_cast<size_t>(roster.minimum(Phase::kSheet))) {
-      expected.outcome = Outcome::kTooFewSheets;
+    if (expected.sheets != out_.verdict.sheets) {
+      return Failed(kCheck, absl::StrCat("phase S does not run ",
+                                         expected.unjudged() ? "if equal answers decide"
+                                                             : "with too few answers",
+                                         ", but there are sheets"));
     }
-    if (expected.outcome != Outcome::kDecided) expected.winner = expected.result = Digest{};
+    if (expected.outcome == Outcome::kDecided) {
+      expected.winner = out_.verdict.winner;
+      expected.result = out_.verdict.result;
+    }
     if (expected != out_.verdict) {
       return Failed(kCheck, absl::StrCat("it says \"", Describe(out_.verdict),
                                          "\", the bundle holds \"", Describe(expected), "\""));
-    }
-    if (out_.verdict.outcome == Outcome::kTooFewAnswers && !out_.sheets.empty()) {
-      return Failed(kCheck, "phase S does not run with too few answers, but there are sheets");
-    }
-    if (unjudged && !out_.sheets.empty()) {
-      return Failed(kCheck, "phase S does not run if equal answers decide, but there are sheets");
     }
     Passed(kCheck, Describe(out_.verdict));
     return absl::OkStatus();
   }
 
-  absl::Status CheckAggregate() {
+  absl::Status CheckAggregate(Conclusion expected) {
     constexpr const char* kCheck = "aggregate";
-    if (out_.verdict.outcome != Outcome::kDecided) {
+    if (!expected.aggregate) {
       Passed(kCheck, "nothing to aggregate");
       return absl::OkStatus();
     }
-    input_.round = out_.round;
-    AggregateResult result = Aggregate(out_.roster, out_.verdict.rule, input_);
-    const AggregateAnswer& winner = input_.answers[result.ranking.front()];
-    if (winner.digest != out_.verdict.winner) {
-      return Failed(kCheck, absl::StrCat("the sheets make ",
-                                         SlotName(out_.roster, {Phase::kAnswer, winner.author}),
-                                         " win, the verdict names ", out_.verdict.winner.Hex()));
+    const NodeIndex author = expected.input->answers[expected.aggregate->ranking.front()].author;
+    const std::string winner = SlotName(out_.roster, {Phase::kAnswer, author});
+    if (expected.verdict.winner != out_.verdict.winner) {
+      return Failed(kCheck, absl::StrCat("the sheets make ", winner, " win, the verdict names ",
+                                         out_.verdict.winner.Hex()));
     }
-    if (result.digest != out_.verdict.result) {
+    if (expected.verdict.result != out_.verdict.result) {
       return Failed(kCheck, "the scores computed from the sheets are not those of the verdict");
     }
-    Passed(kCheck, absl::StrCat("recomputed bit for bit: ",
-                                SlotName(out_.roster, {Phase::kAnswer, winner.author}), " wins"));
-    out_.input = std::move(input_);
-    out_.aggregate = std::move(result);
+    Passed(kCheck, absl::StrCat("recomputed bit for bit: ", winner, " wins"));
+    out_.input = std::move(expected.input);
+    out_.aggregate = std::move(expected.aggregate);
     return absl::OkStatus();
   }
 
@@ -297,7 +281,7 @@ class BundleChecker {
   const Roster full_;  // all panels, as the statements were signed
   Statements statements_;
   SlotSet answer_set_, sheet_set_;
-  AggregateInput input_;
+  AgreedSets sets_;
 };
 
 }  // namespace

@@ -1,0 +1,62 @@
+#include "node/core/conclusion.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/core/equal_answers.h"
+
+namespace decentd {
+namespace {
+
+Digest DigestOfSlots(const auto& slots) {
+  SlotSet set;
+  for (const auto& slot : slots) set.emplace_back(slot.author, slot.digest);
+  return DigestOfSet(set);
+}
+
+uint16_t CountUsable(const auto& slots) {
+  return static_cast<uint16_t>(
+      std::ranges::count_if(slots, [](const auto& slot) { return slot.payload != nullptr; }));
+}
+
+}  // namespace
+
+AggregateInput InputOf(const Query& query, const AgreedSets& sets) {
+  AggregateInput input{{}, {}, DigestOfSlots(sets.sheets), sets.round};
+  for (const auto& [author, digest, answer] : sets.answers) {
+    if (answer == nullptr) continue;
+    input.answers.push_back(ToAggregate(author, digest, *answer, query.offer));
+  }
+  for (const auto& [author, digest, sheet] : sets.sheets) {
+    if (sheet != nullptr) input.sheets.push_back({author, sheet->entries});
+  }
+  return input;
+}
+
+Conclusion Conclude(const Roster& roster, const Query& query, AgreedSets sets) {
+  Conclusion out;
+  Verdict& verdict = out.verdict;
+  verdict.answers = DigestOfSlots(sets.answers);
+  verdict.answer_count = CountUsable(sets.answers);
+  verdict.workers = static_cast<uint16_t>(roster.panel_size(Phase::kAnswer));
+  verdict.evaluators = static_cast<uint16_t>(roster.panel_size(Phase::kSheet));
+  verdict.rule = roster.parameters().rule;
+  if (verdict.answer_count < roster.minimum(Phase::kAnswer)) {
+    verdict.outcome = Outcome::kTooFewAnswers;
+    sets.sheets.clear();
+  } else if (query.judges_optional && NeedsNoJudges(roster, query, InputOf(query, sets))) {
+    sets.sheets.clear();
+  } else if (CountUsable(sets.sheets) < roster.minimum(Phase::kSheet)) {
+    verdict.outcome = Outcome::kTooFewSheets;
+  }
+  verdict.sheets = DigestOfSlots(sets.sheets);
+  verdict.sheet_count = CountUsable(sets.sheets);
+  if (verdict.outcome != Outcome::kDecided) return out;
+  const AggregateInput& input = out.input.emplace(InputOf(query, sets));
+  const AggregateResult& result = out.aggregate.emplace(Aggregate(roster, verdict.rule, input));
+  verdict.winner = input.answers[result.ranking.front()].digest;
+  verdict.result = result.digest;
+  return out;
+}
+
+}  // namespace decentd
