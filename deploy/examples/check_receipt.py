@@ -68,10 +68,16 @@ def check(roster: Any, request: Any, reply: Any) -> Any:  # returns the signed r
         require(sha256(bytes([0, 128 + won]) + best).digest() == verdict[2:34], "answer")
         require([one["index"] for one in reply["answers"] if one["rank"] < 2] == [won], "rank")
         return {"winner": won}
-    require(sha256(parts["winner"]).digest() == verdict[2:34], "answer")
-    signed = [one for one in dict(decode(parts["winner"], {3: {5: {}}}))[3] if one[0] in (1, 5)]
     require((message := reply["choices"][0]["message"])["role"] == "assistant", "role")
     text, made = message["content"], [call[1:] for call in calls(message.get("tool_calls"))]
+    require(sha256(parts["roster"]).digest() == cluster, "roster")
+    if parts["roster"][14:16] >= bytes([0, 4]):  # from version 4 on, the verdict signs the reply
+        require(sha256(data := parts.get("delivery", b"")).digest() == verdict[107:], "answer")
+        sent = [one.encode() for one in sum(made, (text or "",))]  # a withheld reply has none
+        require(data[62 + data[61] :] == b"".join(len(s).to_bytes(4) + s for s in sent), "answer")
+        return {"text": text, "calls": made}
+    require(sha256(parts["winner"]).digest() == verdict[2:34], "answer")
+    signed = [one for one in dict(decode(parts["winner"], {3: {5: {}}}))[3] if one[0] in (1, 5)]
     require(signed == texts(text) + [(5, texts(None, *call)) for call in made], "answer")
     return {"text": text, "calls": made}
 

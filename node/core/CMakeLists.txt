@@ -7,6 +7,7 @@ decentd_library(aggregate
     aggregate/geometric_rules.cc
     aggregate/guarded_duels.cc
     aggregate/krum.cc
+    aggregate/members_first.cc
     aggregate/order_rules.cc
     aggregate/ranking.cc
     aggregate/score_table.cc
@@ -25,6 +26,7 @@ decentd_library(core
     conclusion.cc
     equal_answers.cc
     fault.cc
+    reply.cc
     roster.cc
     roster_encoding.cc
     round.cc

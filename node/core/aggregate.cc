@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "node/core/aggregate/guarded_duels.h"
+#include "node/core/aggregate/members_first.h"
 #include "node/core/aggregate/ranking.h"
 #include "node/core/aggregate/rules.h"
 #include "node/core/aggregate/score_table.h"
@@ -33,6 +34,7 @@ std::vector<Score> ScoresBy(Rule rule, const ScoreTable& table) {
     case Rule::kUnsafeMean:
       return UnsafeMeanScores(table);
     case Rule::kGuardedDuels:
+    case Rule::kMembersFirst:
       break;
   }
   Require(false, "an aggregation rule is one of the enum");
@@ -54,22 +56,40 @@ Digest TextDigest(const Answer& answer) {
 
 namespace {
 
-AggregateResult ByGuardedDuels(const Roster& roster, const AggregateInput& input,
-                               const aggregate::ScoreTable& table) {
-  const aggregate::GuardedDuels duels(roster, input, table);
+// The parts that guarded_duels and members_first share.
+AggregateResult ByOrder(Rule rule, const auto& order, const AggregateInput& input,
+                        const aggregate::ScoreTable& table) {
   AggregateResult result;
-  result.ranking = duels.ranking();
+  result.ranking = order.ranking();
   const size_t winner = result.ranking.front();
   result.shown_scores = aggregate::ShownScores(Rule::kMedianOfTotals, table,
                                                aggregate::MedianOfTotalsScores(table), winner);
   std::set<Digest> best{input.answers[winner].result};
   for (size_t i = 0; i < input.answers.size(); ++i) {
-    result.losses.push_back(duels.LossOf(i));
+    result.losses.push_back(order.LossOf(i));
     if (result.losses.back() == Loss::kLot) best.insert(input.answers[i].result);
   }
   result.tie = best.size() > 1 ? static_cast<int>(best.size()) : 0;
+  result.digest = aggregate::ResultDigest(rule, order.scores(), result.ranking);
+  return result;
+}
+
+AggregateResult ByGuardedDuels(const Roster& roster, const AggregateInput& input,
+                               const aggregate::ScoreTable& table) {
+  const aggregate::GuardedDuels duels(roster, input, table);
+  AggregateResult result = ByOrder(Rule::kGuardedDuels, duels, input, table);
   if (table.faulty() > 0) result.contested = !duels.IsSettled(table.faulty());
-  result.digest = aggregate::ResultDigest(Rule::kGuardedDuels, duels.scores(), result.ranking);
+  return result;
+}
+
+AggregateResult ByMembersFirst(const Roster& roster, const AggregateInput& given) {
+  const AggregateInput input = aggregate::AsReadBy(Rule::kMembersFirst, given);
+  const aggregate::ScoreTable table(roster, input);
+  const aggregate::MembersFirst order(roster, input, table);
+  AggregateResult result = ByOrder(Rule::kMembersFirst, order, input, table);
+  if (table.faulty() > 0) result.contested = !order.ResultStays(static_cast<int>(table.faulty()));
+  result.sheet_distance = aggregate::SheetDistances(table, result.shown_scores);
+  for (size_t i = 0; i < input.answers.size(); ++i) result.support.push_back(order.SupportOf(i));
   return result;
 }
 
@@ -121,7 +141,7 @@ AggregateResult ByEqualAnswers(const Roster& roster, Rule rule, const AggregateI
   result.losses[result.ranking.front()] = Loss::kNone;
   result.shown_scores.assign(scores.size(), 0);
   result.contested = false;
-  result.support = aggregate::Support(input);
+  result.support = aggregate::Support(aggregate::AsReadBy(rule, input));
   result.digest = aggregate::ResultDigest(rule, scores, result.ranking);
   return result;
 }
@@ -130,6 +150,7 @@ AggregateResult ByEqualAnswers(const Roster& roster, Rule rule, const AggregateI
 
 AggregateResult Aggregate(const Roster& roster, Rule rule, const AggregateInput& input) {
   if (input.sheets.empty()) return ByEqualAnswers(roster, rule, input);
+  if (rule == Rule::kMembersFirst) return ByMembersFirst(roster, input);
   const aggregate::ScoreTable table(roster, input);
   AggregateResult result = rule == Rule::kGuardedDuels ? ByGuardedDuels(roster, input, table)
                                                        : ByScores(rule, input, table);

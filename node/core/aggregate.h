@@ -21,6 +21,8 @@ struct AggregateAnswer {
   Digest result = text;         // ResultOf
   std::vector<Digest> calls{};  // CallDigest of each tool call, without prose arguments
   bool always_judged = false;   // it calls a tool with this mark, or one that is not offered
+  // Of a structured answer: a JSON value, or one with a repeated name, on which parsers disagree.
+  enum class Form : uint8_t { kText, kValue, kInvalid } form = Form::kText;
 };
 
 // SHA-256 of the text. With tool calls: of the digests of the text and of each call's name and
@@ -38,17 +40,18 @@ struct AggregateInput {
   std::vector<AggregateAnswer> answers;
   std::vector<AggregateSheet> sheets;
   Digest sheets_digest;  // H(S); part of the random order of equal scores
-  RoundId round{};       // guarded duels take the random order from this value instead
+  RoundId round{};       // the newer rules take the random order from this value instead
 };
 
-// Why guarded duels rank an answer behind the winner.
+// Why guarded_duels and members_first rank an answer behind the winner.
 enum class Loss : uint8_t {
   kNone,        // the winner, and all answers under other rules
-  kOutvoted,    // more members share other tool calls, or call nothing
+  kOutvoted,    // more members share another result, or call nothing
   kUnapproved,  // the judges approve other tool calls, but not these
   kScores,
   kSupport,  // equal scores; more members gave the winner's result
   kLot,      // equal scores and equal support
+  kInvalid,  // its JSON has a repeated name
 };
 
 struct AggregateResult {
@@ -63,7 +66,7 @@ struct AggregateResult {
   int tie = 0;
   // True if faulty judges could have decided the round. False if the honest judges alone would have
   // chosen the same text, provided that at most f_E judges are faulty (docs/SPEC.md, section 8).
-  // Only known for both kinds of duels with f_E > 0; otherwise empty.
+  // Only known for the rules with duels and f_E > 0; otherwise empty.
   std::optional<bool> contested;
   // One value for each sheet: the mean difference between its mean criterion and the shown score,
   // over all answers, in micro-points. Large values indicate unusual judges.

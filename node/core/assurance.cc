@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "node/core/aggregate/members_first.h"
 #include "node/core/aggregate/support.h"
 
 namespace decentd {
@@ -16,10 +17,21 @@ std::string_view WithheldName(Withheld withheld) {
                     "not_reviewed"}[static_cast<size_t>(withheld)];
 }
 
+std::vector<bool> RequireAgreed(const ToolOffer& offer, const Answer& answer) {
+  std::vector<bool> required;
+  for (const ToolCall& call : answer.tool_calls) {
+    const auto tool = std::ranges::find(offer.tools, call.name, &Tool::name);
+    // The client can have tools that it did not offer. No honest member calls them.
+    required.push_back(tool == offer.tools.end() || tool->require_agreed);
+  }
+  return required;
+}
+
 Assurance Assure(const Roster& roster, const AggregateInput& input, size_t answer,
                  const std::vector<bool>& require_agreed) {
-  const aggregate::Standing standing = aggregate::Standings(roster, input)[answer];
-  const std::vector<size_t> proposers = aggregate::Proposers(input)[answer];
+  const AggregateInput read = aggregate::AsReadBy(roster.parameters().rule, input);
+  const aggregate::Standing standing = aggregate::Standings(roster, read)[answer];
+  const std::vector<size_t> proposers = aggregate::Proposers(read)[answer];
   Assurance out;
   out.approvals = standing.approvals;
   out.min_proposers = aggregate::MinShared(roster);
@@ -46,7 +58,8 @@ bool IsVouchedFor(const Roster& roster, const AggregateInput& input, size_t answ
     const SheetEntry& entry = sheet.entries[answer];
     return !entry.partial && !entry.declined && aggregate::Reaches(entry, points);
   };
-  return std::ranges::count_if(input.sheets, vouches) >=
+  const AggregateInput read = aggregate::AsReadBy(roster.parameters().rule, input);
+  return std::ranges::count_if(read.sheets, vouches) >=
          std::min(roster.faulty_members() + 1, roster.panel_size(Phase::kSheet));
 }
 

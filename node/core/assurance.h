@@ -13,7 +13,7 @@ namespace decentd {
 enum class Level : uint8_t {
   kNone,
   kReviewed,  // f + 1 judges other than the author read everything and approved it
-  kAgreed,    // f + 1 members proposed it
+  kAgreed,    // f + 1 members proposed it; under members_first, in the same list
 };
 std::string_view LevelName(Level level);
 
@@ -32,6 +32,9 @@ struct Assurance {
   size_t min_proposers = 0, min_approvals = 0;  // for the two levels
   Withheld withheld = Withheld::kNo;
 };
+
+// For each call of the answer, whether a client receives it only at the level "agreed".
+std::vector<bool> RequireAgreed(const ToolOffer& offer, const Answer& answer);
 
 // `require_agreed`: for each call of the answer. REQUIRES: a member's answer with calls.
 Assurance Assure(const Roster& roster, const AggregateInput& input, size_t answer,

@@ -16,18 +16,35 @@ class ArgumentsReader {
  public:
   explicit ArgumentsReader(std::string_view json) : rest_(json) {}
 
+  // Also returns a value if a name is repeated.
   std::optional<std::string> Read(const std::vector<std::string>& prose) {
-    Expect(Token("{"));
-    std::string value = Object(1, prose);
+    std::string value = Token("{") ? Object(1, prose) : Value(0);
     Span(kSpace);
     if (!ok_ || !rest_.empty()) return std::nullopt;
     return value;
+  }
+  bool repeated() const { return repeated_; }
+
+  std::string Respell() {
+    std::string out;
+    for (Span(kSpace); !rest_.empty(); Span(kSpace)) {
+      if (Take("\"")) {
+        out += Escaped(String());
+      } else if (rest_[0] == '-' || (rest_[0] >= '0' && rest_[0] <= '9')) {
+        out += Number();
+      } else {
+        out += Next(1);
+      }
+    }
+    return out;
   }
 
  private:
   static constexpr std::string_view kSpace = " \t\r\n";
   static constexpr size_t kMaxExponentDigits = 9;
   static constexpr int64_t kExactDigits = 15;  // of a double
+  static constexpr int64_t kMaxLeadingZeros = 20;
+  static constexpr std::string_view kEscapes = "\"\\bfnrt/", kCharacters = "\"\\\b\f\n\r\t/";
 
   bool Expect(bool condition) {
     ok_ = ok_ && condition;
@@ -51,6 +68,20 @@ class ArgumentsReader {
     return '"' + std::to_string(text.size()) + ':' + text;
   }
 
+  static std::string Escaped(const std::string& text) {
+    std::string out = "\"";
+    for (const char c : text) {
+      if (const size_t known = kCharacters.find(c); known < kCharacters.size() && c != '/') {
+        out += {'\\', kEscapes[known]};
+      } else if (static_cast<uint8_t>(c) < ' ') {
+        out += {'\\', 'u', '0', '0', "01"[c >> 4], "0123456789abcdef"[c & 15]};
+      } else {
+        out += c;
+      }
+    }
+    return out + '"';
+  }
+
   std::string Value(int depth) {
     if (Token("{")) return Object(depth + 1, {});
     if (Take("[")) return List(depth + 1);
@@ -67,7 +98,7 @@ class ArgumentsReader {
       Expect((members.empty() || Take(",")) && Token("\""));
       std::string name = String();
       Expect(Token(":"));
-      Expect(members.emplace(std::move(name), Value(depth)).second);
+      if (!members.emplace(std::move(name), Value(depth)).second) repeated_ = true;
     }
     std::string out = "{";
     for (const auto& [name, value] : members) {
@@ -87,7 +118,6 @@ class ArgumentsReader {
   }
 
   std::string String() {
-    constexpr std::string_view kEscapes = "\"\\/bfnrt", kCharacters = "\"\\/\b\f\n\r\t";
     std::string out;
     while (!Take("\"") && Expect(rest_.size() > 1 && static_cast<uint8_t>(rest_[0]) >= ' ')) {
       if (Take("\\u")) {
@@ -137,7 +167,7 @@ class ArgumentsReader {
     return std::stoll(std::string(digits)) * (negative ? -1 : 1);
   }
 
-  // The value is 0.DIGITS times ten to the power of `point`.
+  // The normal spelling. The value is 0.DIGITS times ten to the power of `point`.
   std::string Number() {
     const std::string sign = Take("-") ? "-" : "";
     std::string digits(Digits());
@@ -151,19 +181,41 @@ class ArgumentsReader {
     point -= static_cast<int64_t>(first);
     // Many parsers keep 9007199254740993, but round 9007199254740993.0.
     const bool rounded = point > kExactDigits && rest_.size() != after_integer;
-    return sign + digits.substr(first, digits.find_last_not_of('0') + 1 - first) +
-           (rounded ? '~' : 'e') + std::to_string(point);
+    digits = digits.substr(first, digits.find_last_not_of('0') + 1 - first);
+    if (rounded || point < -kMaxLeadingZeros) {
+      if (digits.size() > 1) digits.insert(1, ".");
+      return sign + digits + 'e' + std::to_string(point - 1);
+    }
+    if (point <= 0) return sign + "0." + std::string(static_cast<size_t>(-point), '0') + digits;
+    const auto whole = static_cast<size_t>(point);
+    if (whole < digits.size()) return sign + digits.insert(whole, ".");
+    return sign + digits + std::string(whole - digits.size(), '0');
   }
 
   std::string_view rest_;
-  bool ok_ = true;
+  bool ok_ = true, repeated_ = false;
 };
 
 }  // namespace
 
 std::optional<std::string> CanonicalArguments(std::string_view json,
                                               const std::vector<std::string>& prose) {
-  return ArgumentsReader(json).Read(prose);
+  ArgumentsReader reader(json);
+  std::optional<std::string> value = reader.Read(prose);
+  return value && !reader.repeated() && value->starts_with('{') ? value : std::nullopt;
 }
+
+std::optional<std::string> CanonicalValue(std::string_view json) {
+  ArgumentsReader reader(json);
+  std::optional<std::string> value = reader.Read({});
+  return reader.repeated() ? std::nullopt : value;
+}
+
+bool HasRepeatedName(std::string_view json) {
+  ArgumentsReader reader(json);
+  return reader.Read({}) && reader.repeated();
+}
+
+std::string NormalSpelling(std::string_view json) { return ArgumentsReader(json).Respell(); }
 
 }  // namespace decentd

@@ -1,6 +1,6 @@
-// One form for all spellings of a tool call's arguments (docs/SPEC.md, section 8). The verdict
-// depends on it, so it uses no JSON library: their versions accept different texts, and they round
-// numbers. Pure.
+// One form for all spellings of a tool call's arguments, or of a structured answer (docs/SPEC.md,
+// section 8). The verdict depends on it, so it uses no JSON library: their versions accept
+// different texts, and they round numbers. Pure.
 #pragma once
 
 #include <optional>
@@ -16,5 +16,15 @@ namespace decentd {
 // digits, or more than limits::kMaxArgumentsDepth levels.
 std::optional<std::string> CanonicalArguments(std::string_view json,
                                               const std::vector<std::string>& prose);
+
+// The same for any JSON value.
+std::optional<std::string> CanonicalValue(std::string_view json);
+
+// Whether the text has no canonical value only because an object repeats a name.
+bool HasRepeatedName(std::string_view json);
+
+// The same value without white space and needless escapes, with plain numbers such as 4410 for
+// 4.41e3. Members keep their order. REQUIRES: the text has a canonical value.
+std::string NormalSpelling(std::string_view json);
 
 }  // namespace decentd

@@ -7,7 +7,9 @@
 #include <variant>
 
 #include "node/core/aggregate/guarded_duels.h"
+#include "node/core/aggregate/members_first.h"
 #include "node/core/aggregate/support.h"
+#include "node/core/assurance.h"
 #include "node/core/candidates.h"
 #include "node/core/limits.h"
 
@@ -41,11 +43,32 @@ AggregateInput WithSheetsFor(const auto& favoured, const Roster& roster, Aggrega
   return input;
 }
 
+Level LevelOf(const Roster& roster, const AggregateInput& input, size_t answer) {
+  const std::vector<bool> required(input.answers[answer].calls.size());
+  return Assure(roster, input, answer, required).level;
+}
+
+// Whether a judge rejects the winner for a better answer, or if the winner would be outvoted
+// with only this judge's claims and scores. Preferences for a judge's own words are neither.
+bool Objects(const Roster& roster, const AggregateInput& input, const AggregateSheet& sheet,
+             size_t winner) {
+  AggregateInput alike = input;
+  for (AggregateSheet& other : alike.sheets) other.entries = sheet.entries;
+  const aggregate::ScoreTable table(roster, alike);
+  if (aggregate::MembersFirst(roster, alike, table).LossOf(winner) == Loss::kOutvoted) return true;
+  if (aggregate::Reaches(sheet.entries[winner], roster.parameters().min_call_score)) return false;
+  for (size_t rival = 0; rival < table.answers(); ++rival) {
+    if (aggregate::FindsFault(table, 0, winner, rival)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
-bool IsWinnerCertain(const Roster& roster, const AggregateInput& input,
+bool IsWinnerCertain(const Roster& roster, const AggregateInput& given,
                      const std::vector<NodeIndex>& missing) {
   const Rule rule = roster.parameters().rule;
+  const AggregateInput input = aggregate::AsReadBy(rule, given);
   if (rule == Rule::kKrum || input.answers.empty() || input.sheets.empty() ||
       input.answers.size() > kMaxAnswers) {
     return false;
@@ -59,6 +82,14 @@ bool IsWinnerCertain(const Roster& roster, const AggregateInput& input,
       roster, input, missing);
   // The missing sheets can also decide whether a client receives the winner's calls.
   if (!aggregate::Standings(roster, against)[best].approved) return false;
+  const AggregateInput approving =
+      WithSheetsFor([](const AggregateAnswer&) { return true; }, roster, input, missing);
+  if (LevelOf(roster, approving, best) > LevelOf(roster, input, best)) return false;
+  if (rule == Rule::kMembersFirst) {
+    const aggregate::ScoreTable table(roster, input);
+    return aggregate::MembersFirst(roster, input, table)
+        .WinnerStays(static_cast<int>(missing.size()));
+  }
   if (rule == Rule::kGuardedDuels) {
     const aggregate::ScoreTable table(roster, against);
     const aggregate::GuardedDuels duels(roster, against, table);
@@ -75,9 +106,10 @@ bool IsWinnerCertain(const Roster& roster, const AggregateInput& input,
   });
 }
 
-bool HasEnoughSheets(const Roster& roster, const AggregateInput& input) {
-  if (std::ssize(input.sheets) > 2 * roster.panel_faulty(Phase::kSheet)) return true;
+bool HasEnoughSheets(const Roster& roster, const AggregateInput& given) {
+  if (std::ssize(given.sheets) > 2 * roster.panel_faulty(Phase::kSheet)) return true;
   const Rule rule = roster.parameters().rule;
+  const AggregateInput input = aggregate::AsReadBy(rule, given);
   const AggregateResult result = Aggregate(roster, rule, input);
   const size_t best = result.ranking.front();
   const auto most_judges = [&](const auto& holds) {
@@ -87,6 +119,10 @@ bool HasEnoughSheets(const Roster& roster, const AggregateInput& input) {
     return !aggregate::Reaches(sheet.entries[best], roster.parameters().min_call_score);
   };
   if (!aggregate::Standings(roster, input)[best].approved && !most_judges(rejects)) return false;
+  if (rule == Rule::kMembersFirst) {
+    return most_judges(
+        [&](const AggregateSheet& sheet) { return !Objects(roster, input, sheet, best); });
+  }
   // Between equal scores, the support decides. The sheet of an author can still raise it.
   const auto has_no_say = [&](const AggregateAnswer& answer) {
     return IsCandidate(answer.author) || !roster.panel(Phase::kSheet).Has(answer.author) ||

@@ -12,9 +12,10 @@ namespace decentd {
 // REQUIRES: the answer phase has ended with enough answers.
 bool IsWinnerCertain(const Round& round);
 
-// Assumes that the missing judges give one rival the maximum, and all other answers no points.
-// Geometric medians have rare exceptions. With Krum, the winner is never certain, because any sheet
-// can change which judge is chosen.
+// False if the missing sheets can change the winner's text, withhold its calls, or raise their
+// level. Under members_first, true is proven. Otherwise, it assumes that the missing judges give
+// one rival the maximum, and all other answers no points. Geometric medians have rare exceptions.
+// With Krum, the winner is never certain, because any sheet can change which judge is chosen.
 bool IsWinnerCertain(const Roster& roster, const AggregateInput& input,
                      const std::vector<NodeIndex>& missing);
 

@@ -21,11 +21,13 @@ uint16_t CountUsable(const auto& slots) {
 
 }  // namespace
 
-AggregateInput InputOf(const Query& query, const AgreedSets& sets) {
+AggregateInput InputOf(const Roster& roster, const Query& query, const AgreedSets& sets) {
+  const bool structured =
+      roster.parameters().rule == Rule::kMembersFirst && !query.sampling.response_format.empty();
   AggregateInput input{{}, {}, DigestOfSlots(sets.sheets), sets.round};
   for (const auto& [author, digest, answer] : sets.answers) {
     if (answer == nullptr) continue;
-    input.answers.push_back(ToAggregate(author, digest, *answer, query.offer));
+    input.answers.push_back(ToAggregate(author, digest, *answer, query.offer, structured));
   }
   for (const auto& [author, digest, sheet] : sets.sheets) {
     if (sheet != nullptr) input.sheets.push_back({author, sheet->entries});
@@ -44,7 +46,7 @@ Conclusion Conclude(const Roster& roster, const Query& query, AgreedSets sets) {
   if (verdict.answer_count < roster.minimum(Phase::kAnswer)) {
     verdict.outcome = Outcome::kTooFewAnswers;
     sets.sheets.clear();
-  } else if (query.judges_optional && NeedsNoJudges(roster, query, InputOf(query, sets))) {
+  } else if (query.judges_optional && NeedsNoJudges(roster, query, InputOf(roster, query, sets))) {
     sets.sheets.clear();
   } else if (CountUsable(sets.sheets) < roster.minimum(Phase::kSheet)) {
     verdict.outcome = Outcome::kTooFewSheets;
@@ -52,10 +54,17 @@ Conclusion Conclude(const Roster& roster, const Query& query, AgreedSets sets) {
   verdict.sheets = DigestOfSlots(sets.sheets);
   verdict.sheet_count = CountUsable(sets.sheets);
   if (verdict.outcome != Outcome::kDecided) return out;
-  const AggregateInput& input = out.input.emplace(InputOf(query, sets));
+  const AggregateInput& input = out.input.emplace(InputOf(roster, query, sets));
   const AggregateResult& result = out.aggregate.emplace(Aggregate(roster, verdict.rule, input));
   verdict.winner = input.answers[result.ranking.front()].digest;
   verdict.result = result.digest;
+  if (!roster.Allows(Feature::kSignedReply)) return out;
+  std::vector<const Answer*> answers;
+  for (const auto& slot : sets.answers) {
+    if (slot.payload != nullptr) answers.push_back(slot.payload);
+  }
+  out.reply = ReplyOf(roster, query, answers, input, result);
+  verdict.result = Sha256(out.reply->Encode());
   return out;
 }
 

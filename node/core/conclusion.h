@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/core/aggregate.h"
+#include "node/core/reply.h"
 #include "node/core/verdict.h"
 
 namespace decentd {
@@ -29,9 +30,10 @@ struct Conclusion {
   // Empty unless the round is decided:
   std::optional<AggregateInput> input{};
   std::optional<AggregateResult> aggregate{};
+  std::optional<CouncilReply> reply{};  // only with Feature::kSignedReply
 };
 
-AggregateInput InputOf(const Query& query, const AgreedSets& sets);
+AggregateInput InputOf(const Roster& roster, const Query& query, const AgreedSets& sets);
 
 // `roster` has the panels of the round. Sheets are ignored if phase S does not run. Without sheets,
 // the outcome is kTooFewSheets exactly if phase S must run.

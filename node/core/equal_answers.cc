@@ -25,13 +25,20 @@ Digest ResultOf(const std::string& text, const std::vector<ToolCall>& calls) {
 }
 
 AggregateAnswer ToAggregate(NodeIndex author, const Digest& slot, const Answer& answer,
-                            const ToolOffer& offer) {
+                            const ToolOffer& offer, bool structured) {
   AggregateAnswer out{author, slot, TextDigest(answer), ResultOf(answer.text, answer.tool_calls)};
   for (const ToolCall& call : answer.tool_calls) {
     const auto tool = std::ranges::find(offer.tools, call.name, &Tool::name);
     out.calls.push_back(tool == offer.tools.end() ? CallDigest(call)
                                                   : CallDigest(call, tool->prose_arguments));
     out.always_judged |= tool == offer.tools.end() || tool->always_judged;
+  }
+  if (!structured || !answer.tool_calls.empty()) return out;
+  if (const std::optional<std::string> value = CanonicalValue(answer.text)) {
+    out.result = Sha256("value " + *value);
+    out.form = AggregateAnswer::Form::kValue;
+  } else if (HasRepeatedName(answer.text)) {
+    out.form = AggregateAnswer::Form::kInvalid;
   }
   return out;
 }

@@ -17,9 +17,9 @@ Digest CallDigest(const ToolCall& call, const std::vector<std::string>& prose = 
 // equal for texts that differ only in white space at their ends.
 Digest ResultOf(const std::string& text, const std::vector<ToolCall>& calls);
 
-// `offer` names the prose arguments.
+// `offer` names the prose arguments. If `structured`, equal JSON values are equal results.
 AggregateAnswer ToAggregate(NodeIndex author, const Digest& slot, const Answer& answer,
-                            const ToolOffer& offer);
+                            const ToolOffer& offer, bool structured = false);
 
 // Whether the answers of `input` decide the round, so that phase S does not run.
 bool NeedsNoJudges(const Roster& roster, const Query& query, const AggregateInput& input);

@@ -34,6 +34,8 @@ enum class Feature : uint8_t {
   kQueryOrigin,  // policy and instruction_bytes
   kClaims,       // claim and overall
   kAbstainCause,
+  kMembersFirst,
+  kSignedReply,  // node/core/reply.h
 };
 
 // What happens to a question or a roster that uses a feature which its version lacks.
@@ -68,6 +70,8 @@ inline constexpr FeatureRow kFeatures[] = {
     {Feature::kQueryOrigin, 4, IfMissing::kDrop, "the name of a policy"},
     {Feature::kClaims, 4, IfMissing::kDrop, "a judge's claim and overall score"},
     {Feature::kAbstainCause, 4, IfMissing::kDrop, "the cause of an abstention"},
+    {Feature::kMembersFirst, 4, IfMissing::kReject, "members_first"},
+    {Feature::kSignedReply, 4, IfMissing::kDrop, "a signed reply"},
 };
 
 constexpr const FeatureRow& RowOf(Feature feature) {

@@ -14,7 +14,7 @@
 namespace decentd {
 namespace {
 
-constexpr std::array<std::pair<Rule, std::string_view>, 9> kRuleNames{{
+constexpr std::array<std::pair<Rule, std::string_view>, 10> kRuleNames{{
     {Rule::kGeometricMedian, "geometric_median"},
     {Rule::kCentredGeometricMedian, "centred_geometric_median"},
     {Rule::kDuels, "duels"},
@@ -24,6 +24,7 @@ constexpr std::array<std::pair<Rule, std::string_view>, 9> kRuleNames{{
     {Rule::kKrum, "krum"},
     {Rule::kUnsafeMean, "unsafe_mean"},
     {Rule::kGuardedDuels, "guarded_duels"},
+    {Rule::kMembersFirst, "members_first"},
 }};
 
 bool IsNodeName(std::string_view name) {
@@ -167,6 +168,7 @@ std::string RuleName(Rule rule) {
 std::vector<Feature> FeaturesOf(const std::vector<RosterNode>& nodes, const RosterParameters& p) {
   std::vector<Feature> used;
   if (p.rule == Rule::kGuardedDuels) used.push_back(Feature::kGuardedDuels);
+  if (p.rule == Rule::kMembersFirst) used.push_back(Feature::kMembersFirst);
   if (p.min_call_score != RosterParameters{}.min_call_score) used.push_back(Feature::kMinCallScore);
   if (p.majority) used.push_back(Feature::kMajority);
   for (const RosterNode& node : nodes) {

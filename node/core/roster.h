@@ -25,6 +25,7 @@ enum class Rule : uint8_t {
   kKrum = 7,
   kUnsafeMean = 8,
   kGuardedDuels = 9,
+  kMembersFirst = 10,
 };
 
 struct RosterNode {

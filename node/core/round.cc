@@ -271,7 +271,7 @@ AgreedSets Round::Sets() const {
 }
 
 AggregateInput Round::MakeInput() const {
-  AggregateInput input = InputOf(*query_, Sets());
+  AggregateInput input = InputOf(roster_, *query_, Sets());
   input.sheets.clear();
   sheets_.usable().ForEach([&](NodeIndex author) {
     const Propose& propose = **sheets_.broadcast(author)->payload();

@@ -32,7 +32,7 @@ struct Verdict {
   uint16_t answer_count = 0, sheet_count = 0;  // |A|, |S|: without Abstains
   uint16_t workers = 0, evaluators = 0;        // |W|, |E|
   Rule rule = Rule::kGeometricMedian;
-  Digest result;      // of the aggregation; zero unless decided
+  Digest result;      // of the aggregation, or of the CouncilReply; zero unless decided
 
   // Equal answers decided the round, and phase S did not run.
   bool unjudged() const { return outcome == Outcome::kDecided && sheet_count == 0; }

@@ -23,7 +23,7 @@ constexpr NamedLevel kLevels[] = {{"debug", LogLevel::kDebug, spdlog::level::deb
                                   {"warn", LogLevel::kWarn, spdlog::level::warn},
                                   {"error", LogLevel::kError, spdlog::level::err}};
 
-spdlog::level::level_enum Level(LogLevel level) {
+spdlog::level::level_enum SpdlogLevel(LogLevel level) {
   for (const NamedLevel& one : kLevels) {
     if (one.configured == level) return one.level;
   }
@@ -36,7 +36,7 @@ std::shared_ptr<spdlog::logger> MakeLogger(const LogConfig& config, const std::s
   auto sink =
       std::make_shared<LimitedSink>(std::make_shared<DroppingSink>(STDERR_FILENO), LogLimit{});
   auto logger = std::make_shared<spdlog::logger>(node, std::move(sink));
-  logger->set_level(Level(config.level));
+  logger->set_level(SpdlogLevel(config.level));
   logger->flush_on(spdlog::level::info);
   logger->set_formatter(config.format == LogFormat::kJson ? JsonLines(node) : TextLines(node));
   return logger;

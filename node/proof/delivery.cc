@@ -95,6 +95,7 @@ const Answer& AnswerAt(const CheckedBundle& bundle, size_t position) {
 }
 
 Answer DeliveredAnswer(const CheckedBundle& bundle) {
+  if (bundle.reply) return bundle.reply->answer;
   const size_t best = WinnerIn(*bundle.aggregate);
   Answer winner = AnswerAt(bundle, best);
   if (!bundle.verdict.unjudged() || winner.tool_calls.empty()) return winner;
@@ -109,12 +110,7 @@ std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle, const ToolOffe
   if (!bundle.aggregate || !bundle.query.candidates.empty()) return std::nullopt;
   const ToolOffer& offer = required != nullptr ? *required : bundle.query.offer;
   const size_t winner = WinnerIn(*bundle.aggregate);
-  std::vector<bool> agreed;
-  for (const ToolCall& call : AnswerAt(bundle, winner).tool_calls) {
-    const auto tool = std::ranges::find(offer.tools, call.name, &Tool::name);
-    // The client can have tools that it did not offer. No honest member calls them.
-    agreed.push_back(tool == offer.tools.end() || tool->require_agreed);
-  }
+  const std::vector<bool> agreed = RequireAgreed(offer, AnswerAt(bundle, winner));
   if (agreed.empty()) return std::nullopt;
   AggregateInput input = *bundle.input;
   if (!bundle.roster.Allows(Feature::kToolPolicy)) {

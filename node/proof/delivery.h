@@ -47,8 +47,8 @@ bool FailedWithoutSight(const CheckedBundle& bundle);
 // REQUIRES: the round is decided. `position`: in the input of the aggregation.
 const Answer& AnswerAt(const CheckedBundle& bundle, size_t position);
 
-// The winner. If no judge has read it, the text beside its calls remains only if enough members
-// share this text. A faulty member could otherwise copy the calls, and add any text.
+// The reply that the verdict signs (node/core/reply.h). Under older rosters, it is the winner. If
+// no judge has read it, the text beside its calls remains only if enough members share this text.
 // REQUIRES: the round is decided.
 Answer DeliveredAnswer(const CheckedBundle& bundle);
 

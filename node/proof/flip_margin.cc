@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "node/core/aggregate/guarded_duels.h"
+#include "node/core/aggregate/members_first.h"
 #include "node/core/aggregate/ranking.h"
 #include "node/core/limits.h"
 #include "node/proof/facts.h"
@@ -16,7 +17,7 @@ namespace {
 constexpr size_t kMaxSearchedAnswers = 32;
 
 bool NeedsAllAnswers(Rule rule) {
-  return rule == Rule::kGuardedDuels || rule == Rule::kKrum ||
+  return rule == Rule::kGuardedDuels || rule == Rule::kMembersFirst || rule == Rule::kKrum ||
          rule == Rule::kCentredGeometricMedian;
 }
 
@@ -53,8 +54,9 @@ class Challenge {
     }
     const aggregate::ScoreTable table(roster_, input);
     const std::vector<size_t> ranking =
-        rule_ == Rule::kGuardedDuels ? aggregate::GuardedDuels(roster_, input, table).ranking()
-                                     : aggregate::Rank(input, aggregate::ScoresBy(rule_, table));
+        rule_ == Rule::kGuardedDuels   ? aggregate::GuardedDuels(roster_, input, table).ranking()
+        : rule_ == Rule::kMembersFirst ? aggregate::MembersFirst(roster_, input, table).ranking()
+                                       : aggregate::Rank(input, aggregate::ScoresBy(rule_, table));
     return std::ranges::find(ranking, rival_) < std::ranges::find(ranking, winner_);
   }
 
@@ -71,7 +73,7 @@ class Challenge {
 std::optional<size_t> FlipMargin(const CheckedBundle& bundle, Rule rule,
                                  const std::optional<AggregateResult>& result) {
   if (!result || !PhaseRan(bundle.verdict, Phase::kSheet)) return {};
-  const AggregateInput& input = bundle.input.value();
+  const AggregateInput input = aggregate::AsReadBy(rule, bundle.input.value());
   const size_t winner = WinnerIn(*result);
   if (NeedsAllAnswers(rule) && input.answers.size() > kMaxSearchedAnswers) return {};
   size_t margin = input.sheets.size() + 1;

@@ -119,6 +119,21 @@ absl::Status CheckAttachedWinner(const std::string& body, CheckedReceipt& out) {
   return absl::OkStatus();
 }
 
+// The winner's own answer can have a withheld call, or a text that the council left out.
+absl::Status CheckAttachedReply(const std::string& bytes, CheckedReceipt& out) {
+  const bool is_signed = out.roster.Allows(Feature::kSignedReply);
+  if (is_signed && !out.candidate) out.winner.reset();
+  if (bytes.empty()) return absl::OkStatus();
+  const std::optional<CouncilReply> reply = CouncilReply::Decode(bytes);
+  if (!is_signed || !reply || Sha256(bytes) != out.verdict.result) {
+    return InvalidArgument("delivery: the verdict does not name the attached reply");
+  }
+  out.winner = reply->answer;
+  out.withheld = reply->withheld;
+  out.checks.push_back({"delivery", Concat("reply digest ", out.verdict.result.Hex())});
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 Receipt MakeReceipt(const CheckedBundle& bundle) {
@@ -143,6 +158,7 @@ Receipt MakeReceipt(const CheckedBundle& bundle) {
   for (const BundleSlot& slot : parts.slots) {
     if (Sha256(slot.proposal->body) == bundle.verdict.winner) receipt.winner = slot.proposal->body;
   }
+  if (bundle.reply) receipt.delivery = bundle.reply->Encode();
   return receipt;
 }
 
@@ -158,6 +174,7 @@ absl::StatusOr<CheckedReceipt> VerifyReceipt(const Receipt& receipt, const Roste
   if (absl::Status s = CheckSigners(decoded->decisions, out); !s.ok()) return s;
   if (absl::Status s = CheckAttachedQuery(receipt.query, out); !s.ok()) return s;
   if (absl::Status s = CheckAttachedWinner(receipt.winner, out); !s.ok()) return s;
+  if (absl::Status s = CheckAttachedReply(receipt.delivery, out); !s.ok()) return s;
   return out;
 }
 

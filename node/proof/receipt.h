@@ -18,9 +18,10 @@ inline constexpr std::string_view kReceiptMark = "decentd receipt";
 // Not verified. An empty attachment is absent.
 struct Receipt {
   std::string bytes{};
-  std::string roster{};  // canonical bytes
-  std::string query{};   // body of the Query
-  std::string winner{};  // body of the winning Propose
+  std::string roster{};    // canonical bytes
+  std::string query{};     // body of the Query
+  std::string winner{};    // body of the winning Propose
+  std::string delivery{};  // the CouncilReply, if the verdict signs it
 };
 
 struct CheckedReceipt {
@@ -31,17 +32,19 @@ struct CheckedReceipt {
   std::vector<NodeIndex> signers{};
   // As far as the attachments show them:
   std::optional<Query> query{};
+  // If the verdict signs the reply: only from this attachment, and empty if calls are withheld.
   std::optional<Answer> winner{};
-  std::optional<size_t> candidate{};  // the winner's position among the candidates of the query
+  std::optional<Withheld> withheld{};  // known only from a signed reply
+  std::optional<size_t> candidate{};   // the winner's position among the candidates of the query
   std::vector<Check> checks{};
 };
 
 // With all attachments that the round has.
 Receipt MakeReceipt(const CheckedBundle& bundle);
 
-// Runs the checks encoding, roster and decisions, then query and winner if they are attached. The
-// first failure returns INVALID_ARGUMENT with the message "check: detail". If `trusted` is null,
-// the attached roster is used.
+// Runs the checks encoding, roster and decisions, then query, winner and delivery if their parts
+// are attached. The first failure returns INVALID_ARGUMENT with the message "check: detail". If
+// `trusted` is null, the attached roster is used.
 absl::StatusOr<CheckedReceipt> VerifyReceipt(const Receipt& receipt, const Roster* trusted);
 
 }  // namespace decentd

@@ -265,6 +265,7 @@ class BundleChecker {
     Passed(kCheck, absl::StrCat("recomputed bit for bit: ", winner, " wins"));
     out_.input = std::move(expected.input);
     out_.aggregate = std::move(expected.aggregate);
+    out_.reply = std::move(expected.reply);
     return absl::OkStatus();
   }
 

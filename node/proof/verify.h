@@ -11,6 +11,7 @@
 #include "crypto/signer.h"
 #include "node/core/aggregate.h"
 #include "node/core/message.h"
+#include "node/core/reply.h"
 #include "node/core/roster.h"
 #include "node/core/verdict.h"
 #include "node/core/verified.h"
@@ -38,6 +39,7 @@ class CheckedBundle {
   Verdict verdict;
   std::optional<AggregateInput> input;       // of the aggregation; empty unless decided
   std::optional<AggregateResult> aggregate;  // computed by the verifier
+  std::optional<CouncilReply> reply;         // if the verdict signs it
   std::string bytes;
   std::vector<Check> checks;
 

@@ -21,7 +21,7 @@ void AddUsage(const Usage& usage, Json& json) {
 }
 
 void AddStanding(const ReportedAnswer& answer, Json& json) {
-  constexpr std::array kLosses{"", "outvoted", "unapproved", "scores", "support", "lot"};
+  constexpr std::array kLosses{"", "outvoted", "unapproved", "scores", "support", "lot", "invalid"};
   json["robust_score"] = OrNull(answer.points());
   json["rank"] = answer.rank > 0 ? Json(answer.rank) : Json();
   json["support"] = answer.rank > 0 ? Json(answer.support.size()) : Json();

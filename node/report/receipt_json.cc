@@ -18,7 +18,8 @@ constexpr std::pair<const char*, std::string Receipt::*> kReceiptParts[] = {
     {"bytes", &Receipt::bytes},
     {"roster", &Receipt::roster},
     {"query", &Receipt::query},
-    {"winner", &Receipt::winner}};
+    {"winner", &Receipt::winner},
+    {"delivery", &Receipt::delivery}};
 
 // Null if it is missing.
 const Json& PartOf(const Json& object, const char* name) {
@@ -46,6 +47,7 @@ bool IsSignedText(const Json& text, const CheckedReceipt& receipt) {
     return receipt.verdict.outcome == Outcome::kTooFewAnswers &&
            (text == kRefusalText || text == "");
   }
+  if (receipt.withheld) return receipt.withheld == Withheld::kNo && text == receipt.winner->text;
   return text == receipt.winner->text ||
          (text == "" && receipt.verdict.unjudged() && !receipt.winner->tool_calls.empty());
 }
@@ -163,7 +165,8 @@ bool IsSignedReply(const Json& reply, const CheckedReceipt& receipt) {
   if (!PartOf(reply, "error").is_null()) {
     // The agreed failure, or the calls of a decided round are withheld.
     matches.push_back(receipt.verdict.outcome != Outcome::kDecided ||
-                      (receipt.winner && !receipt.winner->tool_calls.empty()));
+                      (receipt.withheld ? receipt.withheld != Withheld::kNo
+                                        : receipt.winner && !receipt.winner->tool_calls.empty()));
   }
   return receipt.query && !matches.empty() && std::ranges::count(matches, false) == 0;
 }
@@ -176,6 +179,7 @@ Json ReceiptJson(const CheckedBundle& bundle) {
   for (const auto& [name, part] : kReceiptParts) {
     json[name] = OrNull(absl::Base64Escape(receipt.*part));
   }
+  if (!bundle.reply) json.erase("delivery");
   return json;
 }
 

@@ -12,6 +12,7 @@
 
 #include "node/core/aggregate/geometric_median.h"
 #include "tests/aggregate/panel.h"
+#include "tests/selection/noisy_council.h"
 
 namespace decentd::aggregate {
 namespace {
@@ -126,9 +127,24 @@ std::string MedianBits() {
   return out.str();
 }
 
+// The verdict's result also covers the reply.
+std::string MembersFirstRounds() {
+  std::ostringstream out;
+  IntegerGenerator random(1);
+  for (int round = 0; round < 60; ++round) {
+    const selection::NoisyCouncil council = selection::RandomNoisyCouncil(random);
+    const Conclusion conclusion = Conclude(council.roster, council.query, council.Sets());
+    out << "round " << round << (*conclusion.aggregate->contested ? ", contested\n" : "\n");
+    PrintLine(out, "ranking", conclusion.aggregate->ranking);
+    out << "  result  " << conclusion.verdict.result.Hex() << '\n';
+  }
+  return out.str();
+}
+
 std::map<std::string, std::string> Transcripts() {
   std::map<std::string, std::string> files{{"inputs.txt", Inputs()}, {"bits.txt", MedianBits()}};
   for (Rule rule : AllRules()) files[RuleName(rule) + ".txt"] = Outputs(rule);
+  files["members_first.txt"] = MembersFirstRounds();
   return files;
 }
 

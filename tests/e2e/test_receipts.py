@@ -65,7 +65,7 @@ class Receipts(unittest.TestCase):
             self.models.call_tool(node, "pay", to=to)
 
     def test_the_example_is_a_short_program(self):
-        self.assertLessEqual(len(EXAMPLE.read_text().splitlines()), 80)
+        self.assertLessEqual(len(EXAMPLE.read_text().splitlines()), 90)
         request = question({"role": "system", "content": "Kurz."}, "Wie groß? " * 10_000, seed=-1)
         reply = self.post(request)
         files = [self.file(self.roster, "roster.json"), self.file(request, "request.json")]

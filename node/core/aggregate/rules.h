@@ -76,7 +76,7 @@ std::vector<Score> DuelScores(const ScoreTable& table,
 // REQUIRES: `winner` wins by duels, `rivals` are all answers with other texts, and f_E > 0.
 bool DuelsContested(const ScoreTable& table, size_t winner, const std::vector<size_t>& rivals);
 
-// Calls the function of the rule. REQUIRES: a valid rule other than guarded duels.
+// Calls the function of the rule. REQUIRES: a valid rule below guarded duels.
 std::vector<Score> ScoresBy(Rule rule, const ScoreTable& table);
 
 // Twice the median: the sum of the two middle values. REQUIRES: not empty.

@@ -1,5 +1,7 @@
 #include "node/core/aggregate/score_table.h"
 
+#include <numeric>
+
 #include "node/core/bytes.h"
 #include "node/core/candidates.h"
 #include "node/core/check.h"
@@ -91,13 +93,20 @@ std::vector<size_t> ScoreTable::CountJudgesOf(size_t answer) const {
   return counted;
 }
 
-std::vector<size_t> ScoreTable::CountedForPair(size_t a, size_t b, size_t missing) const {
-  std::vector<size_t> all, untied;
+std::vector<size_t> ScoreTable::UntiedToPair(size_t a, size_t b) const {
+  std::vector<size_t> untied;
   for (size_t e = 0; e < judges_; ++e) {
-    all.push_back(e);
     if (TieOf(e, a) == Tie::kNone && TieOf(e, b) == Tie::kNone) untied.push_back(e);
   }
-  return untied.size() >= 2 * faulty_ + 1 + missing ? untied : all;
+  return untied;
+}
+
+std::vector<size_t> ScoreTable::CountedForPair(size_t a, size_t b, size_t missing) const {
+  std::vector<size_t> judges = UntiedToPair(a, b);
+  if (judges.size() >= 2 * faulty_ + 1 + missing) return judges;
+  judges.resize(judges_);
+  std::iota(judges.begin(), judges.end(), 0);
+  return judges;
 }
 
 }  // namespace decentd::aggregate

@@ -37,6 +37,8 @@ class ScoreTable {
   // 2 f_E + 1 judges remain.
   const std::vector<size_t>& Counted(size_t answer) const { return counted_[answer]; }
 
+  std::vector<size_t> UntiedToPair(size_t a, size_t b) const;  // without ties to either answer
+
   // The judges who compare two answers, ascending. These are all judges without ties to either
   // answer, or all judges if fewer than 2 f_E + 1 + `missing` have no ties.
   std::vector<size_t> CountedForPair(size_t a, size_t b, size_t missing = 0) const;

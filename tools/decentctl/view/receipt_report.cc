@@ -129,7 +129,10 @@ std::string DescribeReceipt(const CheckedReceipt& receipt) {
            receipt.candidate ? Concat("answer ", *receipt.candidate + 1, " of the client")
                              : "the answer of a member",
            "\n", SignedLines(receipt.winner->text, receipt.winner->tool_calls));
-    if (!receipt.winner->tool_calls.empty()) {
+    if (receipt.withheld.value_or(Withheld::kNo) != Withheld::kNo) {
+      Append(text, "Withheld   the calls must not be executed: ", WithheldName(*receipt.withheld),
+             "\n");
+    } else if (!receipt.withheld && !receipt.winner->tool_calls.empty()) {
       text += "Assurance  not known: only the bundle shows whether these calls may be delivered\n";
     }
   } else if (decided) {
@@ -159,6 +162,7 @@ Json ReceiptAsJson(const CheckedReceipt& receipt) {
           {"answer", winner ? Json(winner->text) : Json()},
           // Not "tool_calls", which in the report of a bundle has only calls that may be executed.
           {"winning_calls", winner ? ProposedCallsJson(winner->tool_calls) : Json()},
+          {"delivered", receipt.withheld ? Json(receipt.withheld == Withheld::kNo) : Json()},
           {"candidate", OrNull(receipt.candidate)},
           {"unchecked", kUnchecked},
           {"checks", ChecksAsJson(receipt.checks)}};

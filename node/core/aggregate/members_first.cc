@@ -1,0 +1,223 @@
+#include "node/core/aggregate/members_first.h"
+
+#include <algorithm>
+#include <limits>
+#include <numeric>
+#include <string>
+#include <tuple>
+
+#include "node/core/aggregate/ranking.h"
+#include "node/core/aggregate/support.h"
+#include "node/core/candidates.h"
+#include "node/core/limits.h"
+
+namespace decentd::aggregate {
+namespace {
+
+// In milli-points. Capable judges give right answers at least 15 points, and differ by at most 3.
+constexpr int64_t kFaultless = 15'000, kNoise = 3'000;
+
+// The first part of a score.
+constexpr int64_t kContender = 0, kOutvoted = -1, kInvalid = -2;
+
+using Form = AggregateAnswer::Form;
+
+}  // namespace
+
+AggregateInput AsReadBy(Rule rule, AggregateInput input) {
+  if (rule != Rule::kMembersFirst) return input;
+  for (AggregateAnswer& answer : input.answers) {
+    std::string list;
+    for (const Digest& call : answer.calls) list += call.View();
+    std::ranges::fill(answer.calls, Sha256(list));
+  }
+  for (AggregateSheet& sheet : input.sheets) {
+    for (SheetEntry& entry : sheet.entries) {
+      if (entry.overall) std::ranges::fill(entry.scores, *entry.overall);
+    }
+  }
+  return input;
+}
+
+bool FindsFault(const ScoreTable& table, size_t sheet, size_t answer, size_t rival) {
+  const auto criteria = static_cast<int64_t>(table.criteria());
+  const int64_t total = table.Total(sheet, answer);
+  return total < kFaultless * criteria && table.Total(sheet, rival) > total + kNoise * criteria;
+}
+
+MembersFirst::MembersFirst(const Roster& roster, const AggregateInput& input,
+                           const ScoreTable& table)
+    : input_(input),
+      table_(table),
+      min_shared_(MinShared(roster)),
+      min_judges_(std::min(static_cast<int>(min_shared_), roster.minimum(Phase::kSheet))) {
+  const size_t count = input.answers.size();
+  const std::vector<Digest> lots = LotsOfAuthors(input);
+  for (size_t i = 0; i < count; ++i) {
+    size_t first = i, chosen = i;
+    for (size_t j = 0; j < count; ++j) {
+      if (!IsCopy(i, j)) continue;
+      first = std::min(first, j);
+      if (lots[j] > lots[chosen]) chosen = j;
+    }
+    chosen_.push_back(chosen);
+    lots_.push_back(lots[first]);
+    equal_.push_back(static_cast<size_t>(
+        std::ranges::count(input.answers, input.answers[i].result, &AggregateAnswer::result)));
+  }
+  const std::vector<bool> outvoted = Outvoted(0, 0);
+  for (size_t i = 0; i < count; ++i) {
+    const bool invalid = input.answers[i].form == Form::kInvalid;
+    scores_.push_back({invalid ? kInvalid : outvoted[i] ? kOutvoted : kContender});
+  }
+  for (size_t i = 0; i < count; ++i) {
+    for (size_t j = 0; j < count; ++j) {
+      scores_[i].second += j == chosen_[j] && j != chosen_[i] &&
+                           scores_[j].first == scores_[i].first && Beats(chosen_[i], j, {});
+    }
+  }
+  ranking_.resize(count);
+  std::iota(ranking_.begin(), ranking_.end(), 0);
+  std::ranges::sort(ranking_, [&](size_t a, size_t b) {
+    return std::tie(scores_[a], lots_[a], lots[a]) > std::tie(scores_[b], lots_[b], lots[b]);
+  });
+}
+
+bool MembersFirst::IsCopy(size_t a, size_t b) const {
+  const AggregateAnswer &one = input_.answers[a], &other = input_.answers[b];
+  return one.text == other.text ||
+         (one.result == other.result && one.calls.empty() && one.form == Form::kText);
+}
+
+bool MembersFirst::HaveSameResult(size_t a, size_t b, int more_sheets) const {
+  const AggregateAnswer &one = input_.answers[a], &other = input_.answers[b];
+  if (!one.calls.empty() || !other.calls.empty()) return one.calls == other.calls;
+  if (one.form == Form::kInvalid || other.form == Form::kInvalid) return a == b;
+  // A CLAIM names only the main part of a value, so it must not join another value to a shared one.
+  if ((one.form == Form::kValue && equal_[a] >= min_shared_) ||
+      (other.form == Form::kValue && equal_[b] >= min_shared_)) {
+    return one.result == other.result;
+  }
+  // Faulty members can copy any essay. Copies count by themselves only with two honest authors.
+  if (a == b || (one.result == other.result && equal_[a] > min_shared_)) return true;
+  const auto sheets = std::ranges::count_if(input_.sheets, [&](const AggregateSheet& sheet) {
+    const std::string& claim = sheet.entries[chosen_[a]].claim;
+    return !claim.empty() && claim == sheet.entries[chosen_[b]].claim;
+  });
+  return sheets + more_sheets >= min_judges_;
+}
+
+std::vector<size_t> MembersFirst::Supports(int more_sheets) const {
+  std::vector<size_t> supports(chosen_.size());
+  for (size_t i = 0; i < supports.size(); ++i) {
+    for (size_t j = 0; j < supports.size(); ++j) supports[i] += HaveSameResult(i, j, more_sheets);
+  }
+  return supports;
+}
+
+std::vector<bool> MembersFirst::Outvoted(int own, int others) const {
+  const std::vector<AggregateAnswer>& answers = input_.answers;
+  std::vector<bool> outvoted(answers.size());
+  if (IsCandidate(answers.front().author)) return outvoted;
+  const auto texts = static_cast<size_t>(std::ranges::count_if(answers, [](const auto& answer) {
+    return answer.calls.empty() && answer.form != Form::kInvalid;
+  }));
+  const auto weight = [&](size_t a, size_t rival, const std::vector<size_t>& supports) {
+    const bool calls_nothing = answers[a].calls.empty() && !answers[rival].calls.empty();
+    const size_t members = calls_nothing ? texts : supports[a];
+    return members < min_shared_ ? 1 : members;
+  };
+  const std::vector<size_t> of_own = Supports(own), of_others = Supports(others);
+  for (size_t i = 0; i < answers.size(); ++i) {
+    const bool lone_call = !answers[i].calls.empty() && of_own[i] < min_shared_;
+    for (size_t j = 0; j < answers.size() && !outvoted[i]; ++j) {
+      if (IsCopy(i, j) || answers[j].form == Form::kInvalid ||
+          weight(j, i, of_others) <= weight(i, j, of_own)) {
+        continue;
+      }
+      int faults = own;
+      for (size_t e = 0; e < table_.judges(); ++e) {
+        faults += FindsFault(table_, e, chosen_[j], chosen_[i]);
+      }
+      outvoted[i] = lone_call || faults < min_judges_;
+    }
+  }
+  return outvoted;
+}
+
+// Twice the median of a's lead. The number of sheets decides whether tied judges take part.
+int64_t MembersFirst::WorstDuel(size_t a, size_t b, Doubt doubt) const {
+  const int64_t worst = -static_cast<int64_t>(limits::kMaxScore * table_.criteria());
+  const auto median = [&](const std::vector<size_t>& judges) {
+    if (std::ssize(judges) <= doubt.removed) return 2 * worst;
+    std::vector<int64_t> leads(static_cast<size_t>(doubt.added), worst);
+    for (const size_t e : judges) leads.push_back(table_.Total(e, a) - table_.Total(e, b));
+    std::ranges::sort(leads);
+    leads.resize(leads.size() - static_cast<size_t>(doubt.removed));
+    return DoubledMedian(std::move(leads));
+  };
+  const std::vector<size_t> untied = table_.UntiedToPair(a, b);
+  std::vector<size_t> all(table_.judges());
+  std::iota(all.begin(), all.end(), 0);
+  const auto spare = std::ssize(untied) - static_cast<int64_t>(2 * table_.faulty() + 1);
+  constexpr int64_t kUnused = std::numeric_limits<int64_t>::max();
+  return std::min(spare + doubt.added >= 0 ? median(untied) : kUnused,
+                  spare < doubt.removed ? median(all) : kUnused);
+}
+
+bool MembersFirst::Beats(size_t a, size_t b, Doubt doubt) const {
+  const int64_t lead = WorstDuel(a, b, doubt);
+  return lead > 0 || (lead == 0 && lots_[a] > lots_[b]);
+}
+
+std::vector<size_t> MembersFirst::SupportOf(size_t answer) const {
+  std::vector<size_t> support;
+  for (size_t j = 0; j < chosen_.size(); ++j) {
+    if (input_.answers[j].result == input_.answers[answer].result || HaveSameResult(answer, j, 0)) {
+      support.push_back(j);
+    }
+  }
+  return support;
+}
+
+Loss MembersFirst::LossOf(size_t answer) const {
+  const size_t winner = ranking_.front();
+  if (answer == winner) return Loss::kNone;
+  if (scores_[answer].first == kInvalid) return Loss::kInvalid;
+  if (scores_[answer].first == kOutvoted) return Loss::kOutvoted;
+  const bool tied =
+      scores_[answer] == scores_[winner] || WorstDuel(winner, chosen_[answer], {}) == 0;
+  return tied ? Loss::kLot : Loss::kScores;
+}
+
+// Collects the winner, and each possible contender that a collected answer may fail to beat. Each
+// collected contender wins more duels than all others, so one of them wins the round.
+bool MembersFirst::Stays(Doubt doubt, const std::function<bool(size_t)>& may_win) const {
+  const size_t winner = ranking_.front();
+  const std::vector<bool> surely_outvoted = Outvoted(doubt.added, -doubt.removed);
+  std::vector<size_t> rest, leaders{winner};
+  for (size_t i = 0; i < chosen_.size(); ++i) {
+    if (i == winner || i != chosen_[i] || surely_outvoted[i]) continue;
+    if (scores_[i].first != kInvalid || scores_[winner].first == kInvalid) rest.push_back(i);
+  }
+  if (std::ranges::all_of(rest, may_win)) return true;
+  if (Outvoted(-doubt.removed, doubt.added)[winner]) return false;
+  for (size_t next = 0; next < leaders.size(); ++next) {
+    const auto unbeaten = std::ranges::partition(
+        rest, [&](size_t rival) { return Beats(leaders[next], rival, doubt); });
+    leaders.insert(leaders.end(), unbeaten.begin(), unbeaten.end());
+    rest.erase(unbeaten.begin(), unbeaten.end());
+  }
+  return std::ranges::all_of(leaders, may_win);
+}
+
+bool MembersFirst::ResultStays(int removed) const {
+  const std::vector<size_t> support = SupportOf(ranking_.front());
+  return Stays({removed, 0}, [&](size_t i) { return std::ranges::binary_search(support, i); });
+}
+
+bool MembersFirst::WinnerStays(int added) const {
+  return Stays({0, added}, [&](size_t i) { return i == ranking_.front(); });
+}
+
+}  // namespace decentd::aggregate

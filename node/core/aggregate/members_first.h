@@ -1,0 +1,67 @@
+// The rule members_first (docs/SPEC.md, section 8). Judges are noisy, and prefer their own words.
+// Scores alone therefore let one lie beat two equal honest answers in a third of all rounds. This
+// rule first counts the members behind each result. Judges can overrule the count only if they
+// find a clear fault. Duels of their scores rank the answers that remain.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "node/core/aggregate.h"
+#include "node/core/aggregate/rules.h"
+
+namespace decentd::aggregate {
+
+// The input as the rule and its levels of assurance read it. Under members_first, `overall`
+// replaces the criteria, and two calls match only as parts of the same list.
+AggregateInput AsReadBy(Rule rule, AggregateInput input);
+
+// Whether the judge of this sheet finds fault with `answer` in comparison with `rival`.
+bool FindsFault(const ScoreTable& table, size_t sheet, size_t answer, size_t rival);
+
+// REQUIRES: `input` comes from AsReadBy. The arguments of the constructor outlive the object.
+class MembersFirst {
+ public:
+  MembersFirst(const Roster& roster, const AggregateInput& input, const ScoreTable& table);
+
+  const std::vector<Score>& scores() const { return scores_; }
+  const std::vector<size_t>& ranking() const { return ranking_; }
+  std::vector<size_t> SupportOf(size_t answer) const;  // with the answer and its copies
+  Loss LossOf(size_t answer) const;
+
+  // True is proven: an answer of the winner's support wins without any `removed` sheets.
+  bool ResultStays(int removed) const;
+  // True is proven: the winner or a copy of it wins with any `added` further sheets.
+  bool WinnerStays(int added) const;
+
+ private:
+  // At most this many sheets are left out, or join with unknown content.
+  struct Doubt {
+    int removed = 0, added = 0;
+  };
+
+  bool IsCopy(size_t a, size_t b) const;
+  bool HaveSameResult(size_t a, size_t b, int more_sheets) const;
+  std::vector<size_t> Supports(int more_sheets) const;
+  // Which answers are outvoted if `own` more sheets confirm their claims and the faults of their
+  // rivals, and `others` more sheets confirm the claims of their rivals.
+  std::vector<bool> Outvoted(int own, int others) const;
+  int64_t WorstDuel(size_t a, size_t b, Doubt doubt) const;
+  bool Beats(size_t a, size_t b, Doubt doubt) const;
+  bool Stays(Doubt doubt, const std::function<bool(size_t)>& may_win) const;
+
+  const AggregateInput& input_;
+  const ScoreTable& table_;
+  size_t min_shared_;
+  int min_judges_;
+  // For each answer:
+  std::vector<size_t> equal_;   // the number of answers with an equal result
+  std::vector<size_t> chosen_;  // the copy whose entries count for all copies
+  std::vector<Digest> lots_;    // equal for copies, so that a copy adds no chance
+  std::vector<Score> scores_;
+  std::vector<size_t> ranking_;
+};
+
+}  // namespace decentd::aggregate
