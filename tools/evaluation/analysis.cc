@@ -170,7 +170,9 @@ Analysis Analyse(const Roster& roster, const std::vector<Trial>& trials) {
   }
   for (const std::string_view name : RuleNames()) {
     const Rule other = *RuleFromName(name);
-    if (other == rule) continue;
+    // Sheets of older rosters lack the claims that members_first needs.
+    if (other == rule || (other == Rule::kMembersFirst && !roster.Allows(Feature::kClaims)))
+      continue;
     out.rules.push_back(compare.OnJudged(std::string(name), [&](const Trial& trial) {
       return CouncilIsRight(roster, other, trial);
     }));

@@ -31,6 +31,7 @@ void CopyAnswer(Trial& trial, size_t from, size_t to) {
   answers[to].text = answers[from].text;
   answers[to].result = answers[from].result;
   answers[to].calls = answers[from].calls;
+  answers[to].form = answers[from].form;
   trial.grades[to] = trial.grades[from];
   for (AggregateSheet& sheet : trial.input.sheets) {
     sheet.entries[to] = sheet.entries[from];
@@ -100,6 +101,7 @@ Trial TurnedFaulty(Trial trial, const std::vector<NodeIndex>& members, bool broa
       entry = {entry.author,
                std::vector<uint32_t>(entry.scores.size(), full ? limits::kMaxScore : 0)};
       entry.same_result = trial.grades[i].result == trial.grades[favoured].result;
+      entry.claim = entry.same_result ? trial.grades[favoured].result : "";
     }
   }
   return trial;

@@ -25,7 +25,7 @@ std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer) {
   if (!report.judged()) return "lost because more members gave the winning result";
   switch (answer.loss) {
     case Loss::kOutvoted:
-      return "lost because more members agree on another step, whatever the scores are";
+      return "lost because more members agree on another result";
     case Loss::kUnapproved:
       return "lost because too few judges approved its calls";
     case Loss::kScores:
@@ -34,6 +34,8 @@ std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer) {
       return "lost to an equally good result that more members gave";
     case Loss::kLot:
       return "lost to an equally good answer by lot";
+    case Loss::kInvalid:
+      return "lost because its JSON has a repeated name";
     case Loss::kNone:
       break;
   }

@@ -116,7 +116,7 @@ Finding ComparePeerClocks(const absl::StatusOr<NodeStatus>& status) {
 
 Finding CheckRule(const Roster& roster) {
   const std::string rule = RuleName(roster.parameters().rule);
-  if (roster.parameters().rule == Rule::kGuardedDuels) return {State::kOk, "rule", rule, ""};
+  if (roster.parameters().rule >= Rule::kGuardedDuels) return {State::kOk, "rule", rule, ""};
   return {State::kWarning, "rule",
           absl::StrCat("with ", rule, ", one member's answer can win against a result that the "
                        "others share; nodes withhold such a tool call"),
