@@ -7,6 +7,8 @@ decentd_test(selection_test
           analysis_test.cc grading_test.cc
   DEPS agreed_property evaluation proof nlohmann_json::nlohmann_json)
 
+decentd_test(members_first_test SOURCES claim_test.cc members_first_test.cc DEPS llm)
+
 # Builds the property test with one changed file. The linker prefers it to the library's version.
 function(decentd_agreed_bug name source right wrong)
   set(path ${PROJECT_SOURCE_DIR}/node/core/${source})

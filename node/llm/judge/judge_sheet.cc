@@ -1,7 +1,5 @@
 #include "node/llm/judge/judge_sheet.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <map>
 #include <string>
@@ -10,6 +8,7 @@
 #include "node/core/equal_answers.h"
 #include "node/core/limits.h"
 #include "node/llm/answering.h"
+#include "node/llm/judge/claim.h"
 #include "node/llm/output/tool_reply.h"
 #include "node/text/text.h"
 
@@ -17,22 +16,7 @@ namespace decentd::llm {
 namespace {
 
 constexpr size_t kShortAnswerBytes = 1'000;  // fits into the context of every model
-
-// Without capitals and decoration. Empty for placeholders and grades, which weak models write for
-// answers with different results.
-std::string ComparableResult(const std::string& result) {
-  static const re2::RE2 decoration(R"(^[\s"'`*]+|[\s"'`*.\x{3002}]+$)");
-  static const re2::RE2 spaces(R"(\s+)");
-  static const re2::RE2 no_result(
-      R"([\pP\s<>]*(?:(?:(?:the|this|final|no|not|is|an?) )*)"
-      R"((?:result|claim|solution|reason|answer|string|text|n|n/?a|none|null|unknown|unclear|applicable|empty|)"
-      R"((?:in)?correct|(?:in)?accurate|right|wrong|good|bad|ok|pass|fail|same)(?: |\b))*)"
-      R"([\pP\s<>]*)");
-  std::string text = LowerCase(result);
-  re2::RE2::GlobalReplace(&text, decoration, "");
-  re2::RE2::GlobalReplace(&text, spaces, " ");
-  return re2::RE2::FullMatch(text, no_result) ? "" : text;
-}
+constexpr size_t kSelfClaimBytes = 64;       // such an answer is its own CLAIM
 
 }  // namespace
 
@@ -60,7 +44,8 @@ JudgeSheet::JudgeSheet(JudgeRequest& request)
   for (const auto& [bytes, i] : by_length) {
     const auto [position, is_new] = positions.emplace(JudgedDigest(all[i]), distinct_.size());
     if (is_new) {
-      distinct_.push_back({bytes, 0});
+      const bool is_claim = bytes <= kSelfClaimBytes && all[i].tool_calls.empty();
+      distinct_.push_back({bytes, 0, is_claim ? ComparableClaim(all[i].text) : ""});
       request.answers.push_back(std::move(all[i]));
     }
     ++distinct_[position->second].authors;
@@ -122,7 +107,7 @@ JudgeResult JudgeSheet::Fill(const Findings& findings) const {
     return Bounded(*std::move(abstain));
   }
   const std::string own_result = own_ && !findings.answers[*own_].failure
-                                     ? ComparableResult(findings.answers[*own_].row.result)
+                                     ? ComparableClaim(findings.answers[*own_].row.result)
                                      : "";
   Judgement judgement{{}, findings.scorer, findings.usage.value_or(Usage{}), findings.divided};
   for (const Line& line : lines_) {
@@ -137,7 +122,9 @@ JudgeResult JudgeSheet::Fill(const Findings& findings) const {
       entry.declined = false;
       entry.scores = finding.row.scores;
       entry.reason = OneLine(finding.row.reason, limits::kMaxReasonBytes);
-      entry.same_result = !own_result.empty() && ComparableResult(finding.row.result) == own_result;
+      entry.claim = ComparableClaim(finding.row.result);
+      entry.same_result = !own_result.empty() && entry.claim == own_result;
+      if (entry.claim.empty()) entry.claim = distinct_[*line.judged_as].claim;
     }
     judgement.entries.push_back(std::move(entry));
   }

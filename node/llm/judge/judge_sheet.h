@@ -45,6 +45,7 @@ class JudgeSheet {
   struct Distinct {
     size_t bytes = 0;
     size_t authors = 0;
+    std::string claim{};  // counts if the judge names none
   };
 
   size_t CountUsual() const;
