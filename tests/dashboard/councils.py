@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 import forge
 from forge import ANSWERS, CLIENT, SHEETS, Slot, block, implicit, number, sha256, varint
 
-DUELS, GUARDED_DUELS = 3, 9
+DUELS, GUARDED_DUELS, MEMBERS_FIRST = 3, 9, 10
 FIRST_CANDIDATE = 128
 
 
@@ -20,10 +20,11 @@ def text_field(tag, text):
 class Answer:
     text: str = ""
     calls: list = field(default_factory=list)  # (name, arguments)
+    more: bytes = b""  # the fields 2 to 4
 
     def encode(self):
         calls = [text_field(2, name) + text_field(3, arguments) for name, arguments in self.calls]
-        return text_field(1, self.text) + b"".join(block(5, call) for call in calls)
+        return text_field(1, self.text) + self.more + b"".join(block(5, call) for call in calls)
 
     def digest(self):
         text = sha256(self.text.encode())
@@ -31,11 +32,11 @@ class Answer:
         return sha256(text + calls) if calls else text
 
 
-def entry(*scores, reason="", partial=False, same_result=False):
+def entry(*scores, reason="", partial=False, same_result=False, more=b""):
     """An entry of a sheet without its author. `scores`: points for each criterion."""
     packed = b"".join(varint(round(1000 * score)) for score in scores)
     marks = implicit(5, int(partial)) + implicit(6, int(same_result))
-    return block(2, packed) + text_field(4, reason) + marks
+    return block(2, packed) + text_field(4, reason) + marks + more
 
 
 def tool(name, require_agreed=False, prose=(), always_judged=False, place=11):
@@ -74,6 +75,7 @@ class Council:
     candidates: list = field(default_factory=list)
     wait_for_all: bool = False
     judges_optional: bool = False
+    structured: bool = False
     images: bytes = b""
     earlier: bytes = b""  # messages
 
@@ -82,6 +84,7 @@ class Council:
             [
                 block(1, _public(CLIENT)) + self.earlier,
                 block(2, text_field(1, "user") + text_field(2, self.question) + self.images),
+                block(3, text_field(6, '{"type":"json_object"}')) * self.structured,
                 block(8, bytes(16)) + number(9, 2**41),
                 implicit(10, self.committee) + self.tools,
                 *(block(14, one.encode()) for one in self.candidates),

@@ -35,6 +35,7 @@ _COMPUTE = """async (data) => {
   const { aggregate } = await module('aggregate');
   const { candidateSlot } = await module('candidates');
   const { inputOf } = await module('input');
+  const { encodeReply, replyOf } = await module('reply');
   const { sha256 } = await module('digest');
   const { toHex } = await module('bytes');
   const bundle = await decodeBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
@@ -47,9 +48,11 @@ _COMPUTE = """async (data) => {
         { author, digest: await sha256(body), value: decodePropose(roster, body) });
   }
   const panels = await panelsOf(roster, roundId, query);
-  const input = await inputOf({ roundId, query, panels, answers, sheets });
+  const input = await inputOf({ roster, roundId, query, panels, answers, sheets });
   const result = await aggregate(roster, roster.rule, input);
-  return [toHex(result.digest), toHex(input.answers[result.ranking[0]].digest)];
+  const signed = roster.version4
+    ? await sha256(encodeReply(replyOf({ roster, query, answers, input }, result))) : result.digest;
+  return [toHex(signed), toHex(input.answers[result.ranking[0]].digest)];
 }"""
 
 

@@ -198,7 +198,7 @@ class Encodings(ProofTest):
         for what, old, new, good in [
                 ("epoch 7", b"roster\0\3\0\0\0\1", b"roster\0\3\0\0\0\7", True),
                 ("version", b"roster\0\3", b"roster\0\2", False),
-                ("rule 10", b"\x09\0\5", b"\x0a\0\5", False),
+                ("rule 11", b"\x09\0\5", b"\x0b\0\5", False),
                 ("no criteria", b"\x09\0\5", b"\x09\0\0", False),
                 ("a criterion twice", b"factual_contradiction", b"logical_inconsistency", False),
                 ("another criterion", b"factual_contradiction", b"factual contradiction", True),

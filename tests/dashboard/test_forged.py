@@ -60,7 +60,7 @@ class Forged(ProofTest):
                                                        "result": bytes(32)}),
                 ("aggregate", {"winner": sha256(self.forgery().slots[1].proposal)}),
                 ("aggregate", {"result": sha256(b"other scores")}), ("decisions", {"outcome": 2}),
-                ("decisions", {"rule": 10}), ("decisions", {"outcome": 0})]:
+                ("decisions", {"rule": 11}), ("decisions", {"outcome": 0})]:
             with self.subTest(check=check, changed=list(changed)):
                 forged = self.forgery()
                 forged.verdict = dataclasses.replace(true, **changed)

@@ -21,7 +21,7 @@ COMPUTE = """async ([panel, base]) => {
   const [, { faulty }] = await panelsOf(roster, new Uint8Array(32), { committee: 0, candidates: [] });
   const input = {
     answers: panel.answers.map(
-        ({ author, digest }) => ({ author, digest: fromHex(digest), text: digest })),
+        ({ author, digest }) => ({ author, digest: fromHex(digest), text: digest, calls: [] })),
     sheets: panel.sheets.map(
         ({ author, scores }) => ({ author, entries: scores.map((one) => ({ scores: one })) })),
     sheetsDigest: fromHex(panel.sheetsDigest), faulty,
@@ -106,7 +106,7 @@ class Golden(BrowserTest):
             with self.subTest(name):
                 self.assertEqual(text, (GOLDEN / f"{name}.txt").read_text())
         # All files have been compared.
-        self.assertEqual({path.stem for path in GOLDEN.glob("*.txt")}, {*found, "inputs"})
+        self.assertEqual({path.stem for path in GOLDEN.glob("*.txt")}, {*found, "inputs", "members_first"})
 
     def test_a_rounding_error_does_not_move_the_median(self):
         # The angle at the first point is 120 degrees, so the pull of the others is 1. With

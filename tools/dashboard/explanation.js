@@ -6,7 +6,8 @@ import { h, notice, words } from './dom.js';
 import { plural } from './format.js';
 
 const LOSSES = {
-  outvoted: 'Outvoted: more members share other tool calls, or call no tool.',
+  outvoted: 'Outvoted: more members share another result, or call no tool.',
+  invalid: 'Invalid: its JSON has a repeated name, which programs read differently.',
   unapproved: 'Not approved: the judges approved other tool calls, but not these.',
   scores: 'Lost by scores: the winner did better when the scores were compared in pairs.',
   support: 'Lost by support: it tied with an answer that more members share.',

@@ -15,6 +15,7 @@ const CHECKS = {
   decisions: 'more nodes than can be faulty signed the same verdict',
   query: 'the verdict is for the question, if it is attached',
   winner: 'the verdict names the answer, if it is attached',
+  delivery: 'the verdict names what the council delivers, if it is attached',
   reply: 'the node delivered no other text, call or winner',
 };
 
@@ -39,11 +40,13 @@ export function receiptView(bytes) {
   return { roundId: toHex(roundId), view: [view, result] };
 }
 
-function signedSections({ query, winner, candidate, outcome, answerCount, sheetCount, signers }) {
+function signedSections(signed) {
+  const { query, winner, candidate, outcome, answerCount, sheetCount, signers, delivery } = signed;
   const decided = outcome === 'decided';
   const facts = [
     ['Outcome', outcome.replaceAll('_', ' ')],
     candidate !== null && ['Winner', `answer ${candidate + 1} of the client`],
+    delivery?.withheld && ['Calls', `withheld: ${delivery.withheld.replaceAll('_', ' ')}`],
     ['Answers', answerCount],
     ['Score sheets', decided && sheetCount === 0 ? 'none: decided without judges' : sheetCount],
     query?.committee > 0 && ['Committee', plural(query.committee, 'member')],
@@ -59,7 +62,7 @@ function signedSections({ query, winner, candidate, outcome, answerCount, sheetC
       h('ol', {}, query.candidates.map((one, i) => h('li', {}, shown(one, `Answer ${i + 1}`))))),
     section('Result',
       winner ? shown(winner, 'Winner') : decided && h('p', {}, 'The winner is not attached.'),
-      winner?.toolCalls.length > 0 && notice('warn', h('p', { 'data-assurance': 'unknown' },
+      !delivery && winner?.toolCalls.length > 0 && notice('warn', h('p', { 'data-assurance': 'unknown' },
         'These calls ranked first. Only the bundle shows whether they may be delivered.')),
       h('dl', { class: 'facts' },
         facts.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]))),

@@ -17,6 +17,7 @@ const DESCRIPTIONS = {
   krum: 'the score sheet that is closest to the others',
   unsafe_mean: 'the mean; a single faulty judge can choose the winner',
   guarded_duels: 'duels in which shared tool calls come first, and support breaks ties',
+  members_first: 'the result of the most members, unless judges find fault with it; then duels',
 };
 
 /** Calls onProgress({done, total}) before each rule. */

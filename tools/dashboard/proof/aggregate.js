@@ -1,37 +1,41 @@
 // Computes the ranking from the agreed answers and score sheets (docs/SPEC.md, section 8). The
 // integers and the digest are equal to those of the nodes.
 import { GuardedDuels } from './guarded_duels.js';
+import { MembersFirst, asReadBy } from './members_first.js';
 import { rank, resultDigest, sheetDistances, shownScores } from './ranking.js';
 import { RULES } from './roster.js';
 import { duelsContested, scoresBy } from './rules.js';
 import { ScoreTable } from './score_table.js';
+import { supportOf } from './support.js';
 import { byEqualAnswers } from './unjudged.js';
 
 const MEDIAN_OF_TOTALS = RULES.indexOf('median_of_totals');
+const ORDERS = { guarded_duels: GuardedDuels, members_first: MembersFirst };
 
 // `input`: see inputOf; at least one answer. `rule` is a number, and can differ
 // from the rule of the roster. Resolves to {scores, ranking, shownScores, tie, contested, losses,
-// sheetDistance, digest}. Scores, losses and distances are in the order of the input; `ranking` has
+// support, sheetDistance, digest}. Scores, losses and distances are in the order of the input; `ranking` has
 // positions in the input, best first. `tie` is the number of different answers in the lot, 0
 // if there is only one. `contested`: whether faulty judges can have decided the round, null if
 // unknown (node/core/aggregate.h).
-export async function aggregate(roster, rule, input) {
-  if (input.sheets.length === 0) return byEqualAnswers(roster, rule, input);
+export async function aggregate(roster, rule, given) {
+  const input = asReadBy(RULES[rule], given), support = supportOf(input);
+  if (input.sheets.length === 0) return { support, ...await byEqualAnswers(roster, rule, input) };
   const table = await ScoreTable.of(roster, input);
-  const result = RULES[rule] === 'guarded_duels' ? await byGuardedDuels(roster, input, table)
-                                                 : await byScores(rule, input, table);
+  const order = await ORDERS[RULES[rule]]?.of(roster, input, table);
+  const result = order ? byOrder(order, input, table) : await byScores(rule, input, table);
   return {
     ...result,
+    support: support.map((plain, i) => order?.supportOf?.(i) ?? plain),
     sheetDistance: sheetDistances(table, result.shownScores),
     digest: await resultDigest(rule, result.scores, result.ranking),
   };
 }
 
-async function byGuardedDuels(roster, input, table) {
-  const duels = await GuardedDuels.of(roster, input, table);
-  const { scores, ranking } = duels;
+function byOrder(order, input, table) {
+  const { scores, ranking } = order;
   const winner = ranking[0];
-  const losses = input.answers.map((_, i) => duels.lossOf(i));
+  const losses = input.answers.map((_, i) => order.lossOf(i));
   const best = new Set(input.answers.filter((_, i) => i === winner || losses[i] === 'lot')
       .map(({ result }) => result)).size;
   return {
@@ -39,7 +43,7 @@ async function byGuardedDuels(roster, input, table) {
     ranking,
     shownScores: shownScores(MEDIAN_OF_TOTALS, table, scoresBy(MEDIAN_OF_TOTALS, table), winner),
     tie: best > 1 ? best : 0,
-    contested: table.faulty > 0 ? !duels.isSettled(table.faulty) : null,
+    contested: table.faulty > 0 ? !order.isSettled(table.faulty) : null,
     losses,
   };
 }

@@ -1,5 +1,6 @@
 // The assurance of the tool calls of a round's winner, and whether a client receives them
 // (docs/SPEC.md, section 8; node/core/assurance.h). Applies under all rules.
+import { asReadBy } from './members_first.js';
 import { minShared, proposersOf, proposesCalls, standingsOf } from './support.js';
 
 function whyWithheld(standing, calls) {
@@ -11,7 +12,8 @@ function whyWithheld(standing, calls) {
 
 // The object `assurance` of a round's report (docs/API.md) for the answer at this position. Null
 // unless it is a member's answer with calls.
-export function assuranceOf(roster, input, answer) {
+export function assuranceOf(roster, given, answer) {
+  const input = asReadBy(given.rule, given);
   if (!proposesCalls(input.answers[answer])) return null;
   const standing = standingsOf(roster, input)[answer];
   const proposers = proposersOf(input)[answer];

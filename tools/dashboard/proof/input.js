@@ -2,9 +2,9 @@
 // (docs/SPEC.md, section 8; node/core/equal_answers.cc).
 import { toHex } from './bytes.js';
 import { textDigest } from './candidates.js';
-import { canonicalArguments } from './canonical_arguments.js';
+import { canonicalArguments, canonicalValue, hasRepeatedName } from './canonical_arguments.js';
 import { digestOfSet, sha256 } from './digest.js';
-import { PHASE_SHEET } from './roster.js';
+import { PHASE_SHEET, RULES } from './roster.js';
 
 const keyOf = async (text) => toHex(await sha256(new TextEncoder().encode(text)));
 
@@ -27,13 +27,21 @@ async function resultKey({ text, toolCalls }) {
   return keyOf(calls.length === 0 ? `text ${trimmed(text)}` : `calls ${calls}`);
 }
 
-async function answerOf({ author, digest, value: { answer } }, { tools }) {
+async function resultOf(answer, structured) {
+  const isJson = structured && answer.toolCalls.length === 0;
+  const value = isJson ? canonicalValue(answer.text) : null;
+  if (value !== null) return { result: await keyOf(`value ${value}`), form: 'value' };
+  const form = isJson && hasRepeatedName(answer.text) ? 'invalid' : 'text';
+  return { result: await resultKey(answer), form };
+}
+
+async function answerOf({ author, digest, value: { answer } }, { tools }, structured) {
   const toolOf = (call) => tools.find(({ name }) => name === call.name);
   return {
     author,
     digest,
     text: toHex(await textDigest(answer)),
-    result: await resultKey(answer),
+    ...await resultOf(answer, structured),
     alwaysJudged: answer.toolCalls.some((call) => !toolOf(call) || toolOf(call).alwaysJudged),
     calls: await Promise.all(answer.toolCalls.map(async (call) => ({
       name: call.name,
@@ -46,21 +54,27 @@ async function answerOf({ author, digest, value: { answer } }, { tools }) {
 
 // `answers` and `sheets` are the agreed sets as [{author, digest, value}]. Resolves to:
 //
-//   answers  [{author, digest, text, result, alwaysJudged, calls: [{name, key, requireAgreed}]}]
-//   sheets   [{author, entries: [{scores, partial, sameResult}]}], with an entry for each answer
+//   answers  [{author, digest, text, result, form, alwaysJudged,
+//              calls: [{name, key, requireAgreed}]}]
+//   sheets   [{author, entries: [{scores, partial, sameResult, claim, overall}]}], with an entry for
+//            each answer
 //   panel    the judges of the round, of which at most `faulty` (f_E) are faulty
-//   roundId, sheetsDigest
+//   minSheets, roundId, sheetsDigest, and `rule`: the name of the roster's rule
 //
 // Both lists are ascending by author, without abstentions. `text` is equal for equal bytes,
 // `result` for equal results, and `key` for calls that differ at most in prose arguments.
-export async function inputOf({ roundId, query, panels, answers, sheets }) {
+export async function inputOf({ roster, roundId, query, panels, answers, sheets }) {
+  const rule = RULES[roster.rule];
+  const structured = rule === 'members_first' && query.sampling.responseFormat !== '';
   return {
-    answers: await Promise.all(
-        answers.filter(({ value }) => value.answer).map((slot) => answerOf(slot, query.offer))),
+    answers: await Promise.all(answers.filter(({ value }) => value.answer)
+        .map((slot) => answerOf(slot, query.offer, structured))),
     sheets: sheets.filter(({ value }) => value.sheet)
         .map(({ author, value }) => ({ author, entries: value.sheet.entries })),
     panel: panels[PHASE_SHEET].members,
     faulty: panels[PHASE_SHEET].faulty,
+    minSheets: panels[PHASE_SHEET].minimum,
+    rule,
     roundId,
     sheetsDigest: await digestOfSet(sheets),
   };

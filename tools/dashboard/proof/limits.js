@@ -9,6 +9,7 @@ export const MAX_LIFETIME_MS = 365n * 24n * 60n * 60n * 1000n;
 export const MAX_MODEL_NAME_BYTES = 256;
 export const MAX_ABSTAIN_DETAIL_BYTES = 512;
 export const MAX_REASON_BYTES = 400;
+export const MAX_CLAIM_BYTES = 128;
 export const maxQueryMessages = ({ version3 }) => (version3 ? 16384 : 1024);
 export const MAX_FIELDS = 256 * 1024;
 export const MAX_STOP_STRINGS = 16;

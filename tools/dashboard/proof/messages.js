@@ -3,8 +3,8 @@
 // body.
 import { DIGEST_BYTES } from './digest.js';
 import {
-  KEY_BYTES, MAX_ABSTAIN_DETAIL_BYTES, MAX_BINARY_ROUND, MAX_CANDIDATES, MAX_DEADLINE_MS,
-  MAX_MODEL_NAME_BYTES, MAX_NODES, MAX_REASON_BYTES, MAX_SCORE,
+  KEY_BYTES, MAX_ABSTAIN_DETAIL_BYTES, MAX_BINARY_ROUND, MAX_CANDIDATES, MAX_CLAIM_BYTES,
+  MAX_DEADLINE_MS, MAX_MODEL_NAME_BYTES, MAX_NODES, MAX_REASON_BYTES, MAX_SCORE,
   MAX_STOP_STRINGS, NONCE_BYTES, maxQueryMessages, maxVotesBodies,
 } from './limits.js';
 import * as pb from './protobuf.js';
@@ -30,6 +30,7 @@ const QUERY = pb.schema({
   messages: [2, pb.repeated(pb.message(pb.schema({
     role: [1, pb.string], content: [2, pb.string], toolCalls: [3, TOOL_CALLS],
     toolCallId: [4, pb.string], cacheMark: [5, pb.bool], images: [6, IMAGES],
+    phase: [7, pb.string],
   })))],
   sampling: [3, pb.message(pb.schema({
     maxTokens: [1, pb.optional(pb.uint32)], temperature: [2, pb.optional(pb.double)],
@@ -42,7 +43,7 @@ const QUERY = pb.schema({
   nonce: [8, pb.bytes], expiryUnixMs: [9, pb.int64], committee: [10, pb.uint32],
   tools: [11, TOOLS], toolUse: [12, pb.enumeration], oneToolCall: [13, pb.bool],
   candidates: [14, pb.repeated(ANSWER)], waitForAll: [15, pb.bool], judgesOptional: [16, pb.bool],
-  otherTools: [17, TOOLS],
+  otherTools: [17, TOOLS], policy: [18, pb.string], instructionBytes: [19, pb.uint32],
 });
 const PROPOSE = pb.schema({
   roundId: [1, pb.bytes], phase: [2, pb.enumeration],
@@ -52,11 +53,13 @@ const PROPOSE = pb.schema({
     entries: [2, pb.repeated(pb.message(pb.schema({
       author: [1, pb.uint32], scores: [2, pb.packed(pb.uint32)], declined: [3, pb.bool],
       reason: [4, pb.string], partial: [5, pb.bool], sameResult: [6, pb.bool],
+      claim: [7, pb.string], overall: [8, pb.optional(pb.uint32)],
     })))],
     scorer: [3, pb.string], usage: [4, pb.message(USAGE)],
   }))],
   abstain: [5, pb.message(pb.schema({
     reason: [1, pb.enumeration], detail: [2, pb.string], usage: [3, pb.message(USAGE)],
+    cause: [4, pb.enumeration],
   }))],
 });
 const VOTES = pb.schema({
@@ -75,6 +78,7 @@ export const ABSTAIN_REASONS = [
   '', 'model failed', 'model timed out', 'reply unusable', 'over its budget',
   'no model configured', 'shutting down', 'queue timed out', 'content declined',
 ];
+const ABSTAIN_CAUSES = ['', 'unseen_picture', 'token_limit', 'context_length'];
 export const CLOSED = ['all_arrived', 'soft_deadline', 'absence', 'hard_deadline'];
 
 const utf8Bytes = (text) => new TextEncoder().encode(text).length;
@@ -144,6 +148,10 @@ export function decodeQuery(roster, body) {
   const hasHints = sampling.reasoningEffort || sampling.cacheKey ||
       query.messages.some((message) => message.cacheMark || message.images);
   if (!roster.version3 && hasHints) return null;
+  const { policy, instructionBytes } = query;
+  const needsVersion4 = policy || instructionBytes || query.messages.some(({ phase }) => phase) ||
+      [...query.tools ?? [], ...query.otherTools ?? []].some(({ strict }) => strict);
+  if ((needsVersion4 && !roster.version4) || !isName(policy)) return null;
   const { answerSoftMs = 0, answerHardMs = 0, sheetSoftMs = 0, sheetHardMs = 0 } = query;
   if (!areDeadlines(answerSoftMs, answerHardMs) || !areDeadlines(sheetSoftMs, sheetHardMs)) {
     return null;
@@ -155,6 +163,7 @@ export function decodeQuery(roster, body) {
     clientKey: query.clientKey, messages, sampling, answerSoftMs, answerHardMs, sheetSoftMs,
     sheetHardMs, nonce: query.nonce, expiryUnixMs: plain(expiryUnixMs), committee,
     offer, candidates, waitForAll, judgesOptional,
+    ...(policy && { policy }), ...(instructionBytes && { instructionBytes }),
   };
 }
 
@@ -176,24 +185,28 @@ function readSheet(roster, { answers, entries = [], scorer = '', usage }) {
   let last = -1;
   const read = [];
   for (const { author = 0, scores = [], declined = false, ...notes } of entries) {
-    const { reason = '', partial = false, sameResult = false } = notes;
+    const { reason = '', partial = false, sameResult = false, claim = '', overall = null } = notes;
     const isCandidate = author >= MAX_NODES && author < MAX_NODES + MAX_CANDIDATES;
     if (!isCandidate && !isAuthor(roster, PHASE_ANSWER, author)) return null;
     if (author <= last) return null;
     if (scores.length !== roster.criteria.length) return null;
-    if (scores.some((score) => score > (declined ? 0 : MAX_SCORE))) return null;
-    if (utf8Bytes(reason) > MAX_REASON_BYTES) return null;
+    if ([overall, ...scores].some((score) => score > (declined ? 0 : MAX_SCORE))) return null;
+    if (utf8Bytes(reason) > MAX_REASON_BYTES || utf8Bytes(claim) > MAX_CLAIM_BYTES) return null;
     if (!roster.version3 && (reason !== '' || partial || sameResult)) return null;
-    read.push({ author, scores, declined, reason, partial, sameResult });
+    if (!roster.version4 && (claim !== '' || overall !== null)) return null;
+    read.push({ author, scores, declined, reason, partial, sameResult, claim, overall });
     last = author;
   }
   return { answers, entries: read, scorer, usage: readUsage(usage) };
 }
 
-function readAbstain({ reason = 0, detail = '', usage }) {
+function readAbstain({ reason = 0, detail = '', usage, cause = 0 }) {
   if (reason < 1 || reason >= ABSTAIN_REASONS.length) return null;
-  if (utf8Bytes(detail) > MAX_ABSTAIN_DETAIL_BYTES) return null;
-  return { reason: ABSTAIN_REASONS[reason], detail, ...(usage && { usage: readUsage(usage) }) };
+  if (utf8Bytes(detail) > MAX_ABSTAIN_DETAIL_BYTES || cause >= ABSTAIN_CAUSES.length) return null;
+  return {
+    reason: ABSTAIN_REASONS[reason], detail, ...(usage && { usage: readUsage(usage) }),
+    ...(cause && { cause: ABSTAIN_CAUSES[cause] }),
+  };
 }
 
 // {roundId, phase}, and one of answer, sheet and abstain.
@@ -205,7 +218,7 @@ export function decodePropose(roster, body) {
   const { usage = {} } = answer ?? sheet ?? {};
   const needsVersion3 = abstain?.usage || usage.cachedTokens || usage.discardedPromptTokens ||
       usage.discardedCompletionTokens;
-  if (needsVersion3 && !roster.version3) return null;
+  if ((needsVersion3 && !roster.version3) || (abstain?.cause && !roster.version4)) return null;
   const made = (name, payload) => payload && { roundId, phase, [name]: payload };
   if (answer) return phase === PHASE_ANSWER ? made('answer', readAnswer(answer)) : null;
   if (sheet) return phase === PHASE_SHEET ? made('sheet', readSheet(roster, sheet)) : null;

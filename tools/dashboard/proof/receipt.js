@@ -6,6 +6,7 @@ import { requireEd25519, verifySignature } from './ed25519.js';
 import { ProofError } from './errors.js';
 import { MAX_BODY_BYTES, SIGNATURE_BYTES } from './limits.js';
 import { CLOSED, decodePropose, decodeQuery } from './messages.js';
+import { decodeReply } from './reply.js';
 import { decodeRoster } from './roster.js';
 import { DECIDED, OUTCOMES, decodeVerdict } from './verdict.js';
 
@@ -79,8 +80,9 @@ async function checkedWinner(body, { roster, query, roundId, verdict }) {
 }
 
 /**
- * `parts`: {bytes, roster, query, winner} as bytes; attachments can be null. `trusted`: a cluster id
- * in lower-case hex, or null. Resolves to the signed values, or throws a ProofError.
+ * `parts`: {bytes, roster, query, winner, delivery} as bytes; attachments can be null. `trusted`: a
+ * cluster id in lower-case hex, or null. Resolves to the signed values, or throws a ProofError.
+ * `delivery` of the result is the signed reply, or null.
  */
 export async function verifyReceipt(parts, trusted) {
   await requireEd25519();
@@ -101,8 +103,17 @@ export async function verifyReceipt(parts, trusted) {
   }
   const best = await checkedWinner(parts.winner, { roster, query, roundId, verdict });
   if (best.winner) checks.winner = `slot digest ${toHex(verdict.winner)}`;
+  let delivery = null;
+  if (parts.delivery) {
+    delivery = roster.version4 && equal(await sha256(parts.delivery), verdict.result) &&
+      decodeReply(parts.delivery);
+    ensure(delivery, 'delivery', 'the verdict does not name the attached reply');
+    checks.delivery = `reply digest ${toHex(verdict.result)}`;
+  }
+  // The winner's own answer can have a withheld call, or a text that the council left out.
+  if (roster.version4 && best.candidate === null) best.winner = delivery;
   return {
-    authenticated, query, ...best, roundId: round, outcome: OUTCOMES[verdict.outcome],
+    authenticated, query, ...best, delivery, roundId: round, outcome: OUTCOMES[verdict.outcome],
     answerCount: verdict.answerCount, sheetCount: verdict.sheetCount,
     signers: decisions.map(({ author }) => roster.nodes[author].name),
     checks: Object.entries(checks).map(([name, detail]) => ({ name, detail })),

@@ -4,7 +4,7 @@ import { canonicalArguments } from './canonical_arguments.js';
 import { ProofError } from './errors.js';
 import { RECEIPT_MARK, ensure, verifyReceipt } from './receipt.js';
 
-const PARTS = ['bytes', 'roster', 'query', 'winner'];
+const PARTS = ['bytes', 'roster', 'query', 'winner', 'delivery'];
 const ENCODINGS = { 0xFF: 'utf-16le', 0xFE: 'utf-16be' };  // by the first byte of the mark
 // The only text that the API delivers after a failed round.
 const REFUSAL = "The council's models declined to answer this request.";
@@ -81,12 +81,13 @@ const isSignedRanking = (answers, query, candidate) =>
   answers.every((one, i) => one?.index === i && typeof one.rank === 'number' &&
     (i === candidate ? one.rank === 1 : one.rank >= 2 && one.rank <= answers.length));
 
-function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount }) {
-  const hasCalls = winner?.toolCalls.length > 0;
-  // A node can omit the text beside calls if no judge has read it.
-  const isSignedText = (text) =>
-    text === (outcome === 'too_few_answers' ? REFUSAL : winner?.text) ||
-    (text === '' && (outcome === 'too_few_answers' || (hasCalls && sheetCount === 0)));
+function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount, delivery }) {
+  // Without a signed reply, any calls can be withheld, and the text beside them can be left out.
+  const hasCalls = !delivery && winner?.toolCalls.length > 0;
+  const withheld = Boolean(delivery?.withheld);
+  const isSignedText = (text) => !withheld &&
+    (text === (outcome === 'too_few_answers' ? REFUSAL : winner?.text) ||
+      (text === '' && (outcome === 'too_few_answers' || (hasCalls && sheetCount === 0))));
   const isSigned = (pieces) => {
     const texts = pieces.filter((one) => 'text' in one);
     const calls = pieces.filter((one) => !('text' in one));
@@ -101,7 +102,7 @@ function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount })
   if ('output_text' in reply) matches.push(isSignedText(reply.output_text));
   if ('winner' in reply) matches.push(candidate !== null && reply.winner === candidate);
   if ('answers' in reply) matches.push(isSignedRanking(reply.answers, query, candidate));
-  if (reply.error) matches.push(outcome !== 'decided' || hasCalls);
+  if (reply.error) matches.push(outcome !== 'decided' || hasCalls || withheld);
   return query && matches.length > 0 && matches.every((one) => one === true);
 }
 

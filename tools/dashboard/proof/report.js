@@ -5,14 +5,13 @@
 // Nodes are indices in the roster. `scores`, `shownScores` and `sheetDistance` have the author's
 // index as key, and `ranking` lists authors, best first. `declined` of a sheet lists the authors
 // whose answers the judge's server refused (scores of 0). `partial` lists the authors whose answers
-// it scored without reading everything. `reasons`, `losses` and `support` (the authors of the same
-// result) also have the author's index as key. `aggregate` and `input` are null unless the round is
-// decided.
+// it scored without reading everything. `reasons`, `claims`, `overall`, `losses` and `support` (the
+// authors of the same result) also have the author's index as key. `aggregate` and `input` are null
+// unless the round is decided.
 import { aggregate } from './aggregate.js';
 import { assuranceOf } from './assurance.js';
 import { fromHex, toHex } from './bytes.js';
 import { PHASE_ANSWER, PHASE_SHEET, RULES, authorName } from './roster.js';
-import { supportOf } from './support.js';
 import { DECIDED, OUTCOMES, isZero } from './verdict.js';
 
 const byAuthor = (items, values) =>
@@ -23,7 +22,7 @@ function rosterOf({ roster, clusterId }) {
     clusterId, epoch: roster.epoch, n: roster.n, f: roster.f, quorum: roster.quorum,
     rule: RULES[roster.rule], criteria: roster.criteria, deadlines: roster.deadlines,
     dropSameOwner: roster.dropSameOwner, dropSameFamily: roster.dropSameFamily,
-    version3: roster.version3, minCallScore: roster.minCallScore,
+    version3: roster.version3, version4: roster.version4, minCallScore: roster.minCallScore,
     majority: roster.majority, faultyMembers: roster.faultyMembers,
     nodes: roster.nodes.map(({ index, name, key, worker, evaluator, owner, modelFamily }) => (
       { index, name, key: toHex(key), worker, evaluator, owner, modelFamily })),
@@ -54,6 +53,10 @@ function sheetOf(checked, { author, digest, value: { sheet, abstain } }) {
     partial: sheet ? sheet.entries.filter((e) => e.partial).map((e) => e.author) : [],
     reasons: Object.fromEntries(
         (sheet?.entries ?? []).filter((e) => e.reason !== '').map((e) => [e.author, e.reason])),
+    claims: Object.fromEntries(
+        (sheet?.entries ?? []).filter((e) => e.claim !== '').map((e) => [e.author, e.claim])),
+    overall: Object.fromEntries(
+        (sheet?.entries ?? []).filter((e) => e.overall !== null).map((e) => [e.author, e.overall])),
     scorer: sheet?.scorer ?? null, usage: sheet?.usage ?? {}, abstain: abstain ?? null,
     distance: result && row >= 0 ? result.sheetDistance[row] : null,
   };
@@ -83,7 +86,7 @@ function aggregateOf(roster, rule, input, result) {
     tie: result.tie,
     contested: result.contested,
     losses: byAuthor(input.answers, result.losses),
-    support: byAuthor(input.answers, supportOf(input).map(authorsAt)),
+    support: byAuthor(input.answers, result.support.map(authorsAt)),
     assurance: assuranceOf(roster, input, result.ranking[0]),
     sheetDistance: byAuthor(input.sheets, result.sheetDistance),
     digest: toHex(result.digest),
@@ -91,11 +94,12 @@ function aggregateOf(roster, rule, input, result) {
 }
 
 // The text that a client receives. Without judges, a text beside calls needs an honest author.
-function deliveredText({ roster, input, answers, aggregate: { ranking: [best] } }) {
+function deliveredText({ roster, input, answers, reply, aggregate: { ranking: [best], support } }) {
+  if (reply) return reply.text;
   const usable = answers.map(({ value }) => value.answer).filter(Boolean);
   const { text, toolCalls } = usable[best];
   if (input.sheets.length > 0 || toolCalls.length === 0) return text;
-  const authors = supportOf(input)[best].filter((other) => usable[other].text === text);
+  const authors = support[best].filter((other) => usable[other].text === text);
   return authors.length > roster.faultyMembers ? text : '';
 }
 
@@ -139,8 +143,10 @@ export async function compareRules({ roster, input }, onProgress = () => {}) {
     answers: input.answers.map((answer) => ({ ...answer, digest: fromHex(answer.digest) })),
   };
   const compared = [];
-  for (let rule = 1; rule < RULES.length; ++rule) {
-    onProgress({ done: rule - 1, total: RULES.length - 1 });
+  // Sheets of older rosters lack the claims that members_first needs.
+  const total = RULES.indexOf(roster.version4 ? 'members_first' : 'guarded_duels');
+  for (let rule = 1; rule <= total; ++rule) {
+    onProgress({ done: rule - 1, total });
     await new Promise((resolve) => { setTimeout(resolve); });
     const made = aggregateOf(roster, rule, exact, await aggregate(roster, rule, exact));
     compared.push({ ...made, winner: made.ranking[0] });

@@ -10,7 +10,7 @@ import {
 
 export const RULES = [
   '', 'geometric_median', 'centred_geometric_median', 'duels', 'coordinate_median', 'trimmed_mean',
-  'median_of_totals', 'krum', 'unsafe_mean', 'guarded_duels',
+  'median_of_totals', 'krum', 'unsafe_mean', 'guarded_duels', 'members_first',
 ];
 export const PHASE_ANSWER = 0;
 export const PHASE_SHEET = 1;
@@ -18,7 +18,7 @@ export const PHASE_SHEET = 1;
 const MAGIC = 'decentd/roster';
 const VERSION = 1;
 const VERSION_WITH_PATIENCE = 2;  // only if the values differ from the defaults
-const VERSION_3 = 3;
+const VERSION_3 = 3, VERSION_4 = 4;
 const DEFAULT_MIN_CALL_SCORE = 10;  // points
 const DEFAULT_PATIENCE = [30_000, 3];  // minimum in milliseconds, factor
 const DEFAULT_FAULTY = 0xFFFF;
@@ -77,8 +77,8 @@ export async function decodeRoster(bytes) {
   const in_ = new ByteReader(bytes, refuse);
   if (!equal(in_.raw(MAGIC.length), new ByteWriter().ascii(MAGIC).bytes())) refuse();
   const version = in_.u16();
-  if (version < VERSION || version > VERSION_3) refuse();
-  const version3 = version === VERSION_3;
+  if (version < VERSION || version > VERSION_4) refuse();
+  const version3 = version >= VERSION_3, version4 = version >= VERSION_4;  // or a later one
   const epoch = in_.u32();
   const rule = in_.u8();
   const criteria = [];
@@ -107,6 +107,7 @@ export async function decodeRoster(bytes) {
       patience[0] > 0 && minCallScore >= 1 && minCallScore <= MAX_SCORE / 1000 &&
       options <= MAJORITY &&
       (version3 || RULES[rule] !== 'guarded_duels') &&
+      (version4 || RULES[rule] !== 'members_first') &&
       rule >= 1 && rule < RULES.length && areCriteria(criteria) &&
       areDeadlines(deadlines.answer) && areDeadlines(deadlines.sheet) && absentAfterMs > 0 &&
       hintBaseMs > 0 && longestLifetimeMs > 0n && longestLifetimeMs <= MAX_LIFETIME_MS &&
@@ -117,7 +118,8 @@ export async function decodeRoster(bytes) {
       isFaulty(faultyEvaluators, n, evaluators, majority);
   if (!isValid) refuse();
   const roster = {
-    epoch, rule, criteria, deadlines, absentAfterMs, hintBaseMs, version3, minCallScore, majority,
+    epoch, rule, criteria, deadlines, absentAfterMs, hintBaseMs, version3, version4,
+    minCallScore, majority,
     longestLifetimeMs: Number(longestLifetimeMs),  // exact, because it is at most a year
     roundsPerSponsor, faultyWorkers, faultyEvaluators,
     dropSameOwner: (drops & 1) !== 0, dropSameFamily: (drops & 2) !== 0,

@@ -11,7 +11,7 @@ export const TOOL_CALLS = pb.repeated(pb.message(pb.schema({
 export const TOOLS = pb.repeated(pb.message(pb.schema({
   name: [1, pb.string], description: [2, pb.string], parameters: [3, pb.string],
   requireAgreed: [4, pb.bool], proseArguments: [5, pb.repeated(pb.string)],
-  alwaysJudged: [6, pb.bool],
+  alwaysJudged: [6, pb.bool], strict: [7, pb.bool],
 })));
 export const IMAGES = pb.repeated(pb.message(pb.schema({
   mediaType: [1, pb.string], data: [2, pb.bytes], position: [3, pb.uint32],
@@ -38,7 +38,8 @@ function readImages(images, role, content) {
   return ['user', 'tool'].includes(role) && read.every(isValid) ? read : null;
 }
 
-export function readMessage({ role = '', content = '', toolCalls, toolCallId = '', images }) {
+export function readMessage({ role = '', content = '', toolCalls, toolCallId = '', images, phase }) {
+  if (phase && (role !== 'assistant' || !['commentary', 'final_answer'].includes(phase))) return null;
   const pictures = images && readImages(images, role, content);
   if (pictures === null) return null;
   const calls = readToolCalls(toolCalls, true);

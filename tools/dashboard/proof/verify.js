@@ -18,6 +18,7 @@ import { ProofError } from './errors.js';
 import { inputOf } from './input.js';
 import { MAX_NODES } from './limits.js';
 import { makeReport } from './report.js';
+import { encodeReply, replyOf } from './reply.js';
 import { PHASE_ANSWER, PHASE_SHEET, authorName, decodeRoster, panelsOf } from './roster.js';
 import { Statements, areEchoes } from './statements.js';
 import { needsNoJudges } from './unjudged.js';
@@ -259,7 +260,9 @@ class BundleChecker {
       throw new ProofError('aggregate', `the sheets make ${what} win, the verdict names ` +
           toHex(this.verdict.winner));
     }
-    if (!equal(result.digest, this.verdict.result)) {
+    this.reply = this.roster.version4 ? replyOf(this, result) : null;
+    const signed = this.reply ? await sha256(encodeReply(this.reply)) : result.digest;
+    if (!equal(signed, this.verdict.result)) {
       throw new ProofError('aggregate',
           'the scores computed from the sheets are not those of the verdict');
     }
