@@ -28,7 +28,7 @@ inline Answer Calls(const std::string& commands) {
 }
 
 inline Roster Members(size_t n) {
-  RosterParameters parameters = NewRosterParameters();
+  RosterParameters parameters = NewRosterParameters(Rule::kGuardedDuels);
   parameters.criteria = {"quality"};
   return {1, aggregate::PanelNodes(n, n, aggregate::Roles::kBoth), parameters};
 }

@@ -51,8 +51,8 @@ class HonestMajority final : public RecordChecker {
     const std::string round = "round " + Short(record.round);
     if (!record.aggregate) return Fail(round + " has no winner");
     const Plan& plan = world_.plan();
-    // If honest judges see no difference, the honest answers must be in the set.
-    if (plan.models.judging == ModelPlan::Judging::kTies &&
+    // Unless honest judges notice the lie, the honest answers must be in the set.
+    if (plan.models.judging != ModelPlan::Judging::kNotices &&
         CommonAnswers(record) <= std::ssize(plan.bad_models)) {
       return;
     }

@@ -41,6 +41,7 @@ std::optional<Reply> SeededModels::Judge(const JudgeRequest& request) {
   if (plan_.judging == Judging::kSilent) return std::nullopt;
   reply.after_ms += plan_.slower_judge_ms;
   const bool garbage = random_.Chance(plan_.garbage_permille);
+  const bool joins = random_.Fork(1'000).Chance(500);  // claims that all results are equal
   Sheet sheet{{}, {}, "simulated", {}};
   for (const CandidateAnswer& candidate : request.answers) {
     SheetEntry entry{candidate.author, {}};
@@ -53,6 +54,11 @@ std::optional<Reply> SeededModels::Judge(const JudgeRequest& request) {
     if (plan_.judging == Judging::kTies) std::ranges::fill(entry.scores, 18'000u);
     if (plan_.judging == Judging::kNotices) std::ranges::fill(entry.scores, common ? 18'000 : 17'000);
     if (plan_.judging == Judging::kLies) std::ranges::fill(entry.scores, common ? 0 : 20'000);
+    if (plan_.judging == Judging::kFooled) {
+      entry.overall = common ? static_cast<uint32_t>(random_.Between(15'000, 20'000)) : 20'000;
+      entry.claim = common ? "right" : "wrong";
+    }
+    if (plan_.judging == Judging::kLies && joins) entry.claim = "right";
     // A fork, so that declined answers do not change the other random numbers of a run.
     entry.declined = random_.Fork(candidate.author.value).Chance(plan_.declines_permille);
     if (entry.declined) std::ranges::fill(entry.scores, 0u);

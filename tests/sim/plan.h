@@ -61,7 +61,8 @@ struct ModelPlan {
   int fails_permille = 0, garbage_permille = 0, silent_permille = 0;
   int declines_permille = 0;  // of the answers that a judge's server sees
   int agrees_permille = 0;    // gives kCommonAnswer
-  enum class Judging { kNoisy, kTies, kNotices, kLies, kSilent } judging = Judging::kNoisy;
+  // kFooled: names the claims, but likes each lie better than kCommonAnswer.
+  enum class Judging { kNoisy, kTies, kNotices, kFooled, kLies, kSilent } judging = Judging::kNoisy;
   int64_t slower_judge_ms = 0;
 };
 

@@ -231,13 +231,18 @@ Plan DrawBadModels(Random random, uint64_t seed) {
   const int members = std::array{3, 3, 3, 4, 5}[random.Below(5)];
   plan.n = members + (members == 3 && random.Chance(700));
   if (plan.n > members) plan.only_workers = plan.only_evaluators = {members};
-  RosterParameters& p = plan.parameters = NewRosterParameters();
+  RosterParameters& p = plan.parameters = NewRosterParameters(Rule::kGuardedDuels);
   p.majority = true;
   p.patience_min_ms = 1'000;
   p.answer.soft_ms = p.sheet.soft_ms = 20'000;
   p.answer.hard_ms = p.sheet.hard_ms = 30'000;
   plan.models = {.longest_ms = 100, .agrees_permille = 1000};
   plan.models.judging = random.Chance(500) ? Judging::kTies : Judging::kNotices;
+  if (random.Fork(1).Chance(500)) {
+    p.rule = Rule::kMembersFirst;
+    RaiseVersion({}, p);
+    plan.models.judging = Judging::kFooled;
+  }
   std::vector<int> all(static_cast<size_t>(members));
   std::iota(all.begin(), all.end(), 0);
   if (random.Chance(600)) {
@@ -321,6 +326,8 @@ Plan MakePlan(uint64_t seed, const Changes& changes) {
   if (random.Chance(400)) {
     plan.parameters.version = std::max(plan.parameters.version, 3);
     if (random.Chance(850)) plan.parameters.rule = Rule::kGuardedDuels;
+    if (base.Fork(18).Chance(400)) plan.parameters.rule = Rule::kMembersFirst;
+    RaiseVersion({}, plan.parameters);
     for (Question& question : plan.questions) question.wait_for_all = random.Chance(250);
   }
   random = base.Fork(8);
