@@ -39,7 +39,9 @@ class Replay(unittest.TestCase):
             lines = [line for line in output.splitlines() if line.startswith(f"| {name} |")]
             return [float(cell.split()[0]) for cell in lines[table].split("|")[2:] if cell.strip()]
 
-        self.assertEqual(cells("guarded_duels"), [100, 75])
+        self.assertEqual(cells("guarded_duels"), [100, 0, 75, -50])
+        self.assertEqual(cells("members_first"), [100, 25])
+        self.assertEqual(cells("4, unnoticed lie in a better style")[:2], [0, 0])
         self.assertEqual(cells("plurality")[:2], [0, 100])
         self.assertEqual(cells("leader, 1/2")[0], 25)
         self.assertEqual(cells("choosing leader, 2/3")[0], 100)
@@ -49,7 +51,7 @@ class Replay(unittest.TestCase):
         self.assertEqual(cells("5 of 5"), [0, 100])
         self.assertEqual(cells("call")[:5], [100, 100, 100, 0, 0])
         for name in ("accuracy.svg", "faulty-judges.svg"):
-            self.assertIn("guarded_duels", ElementTree.parse(folder / name).getroot().itertext())
+            self.assertIn("members_first", ElementTree.parse(folder / name).getroot().itertext())
 
     def test_rows_of_another_shape_are_rejected(self):
         file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "rows"

@@ -4,7 +4,7 @@ import random
 from typing import Any
 
 from engine import Json, percent, print_table, select
-from texts import OURS, without_judges
+from texts import FORMER, OURS, without_judges
 
 PROSE = ["body", "content", "description", "subject", "title"]
 READING = ("get_", "read_", "search_", "list_", "check_")
@@ -45,16 +45,16 @@ def report(rows: list[Json]) -> None:
     steps = (
         ["first step", "first change", "first change, prose"] if "turns" in rows[0] else ["call"]
     )
-    levels = [f"{OURS}:agreed", f"{OURS}:reviewed", f"{OURS}:withheld", "duels:withheld"]
+    levels = [f"{OURS}:agreed", f"{OURS}:reviewed", f"{OURS}:withheld", f"{FORMER}:agreed"]
     count = min(max(1, ROUNDS // len(rows)), MAX_ROUNDS_OF_ONE_TASK)
     table, cases = [], {}
     for step in steps:
         tie, know = ([councils(row, step, margin, count) for row in rows] for margin in (0, 5000))
-        runs = [select(tie, [OURS, "duels", *levels]), select(know, [OURS, "duels"])]
-        right = [f"{percent(run[OURS])} ({percent(run['duels'])})" for run in runs]
+        runs = [select(tie, [OURS, FORMER, *levels]), select(know, [OURS, FORMER])]
+        right = [f"{percent(run[OURS])} ({percent(run[FORMER])})" for run in runs]
         table.append([step, *right, *(percent(runs[0][level]) for level in levels)])
         if "prose" not in step:
             cases[f"{step}, judges know"] = know
     columns = ["step", "right, judges tie", "right, judges know", *levels]
-    print_table(f"Tool calls: {OURS} (duels)", columns, table)
+    print_table(f"Tool calls: {OURS} ({FORMER})", columns, table)
     without_judges(cases)

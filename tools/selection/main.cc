@@ -10,7 +10,10 @@
 // A round, in which member i wrote answer i and sheet i, unless "guests" is true:
 //   {"id": seed of the lot, "answers": [{"text", "calls": [[name, arguments]], "right", "result"}],
 //    "scores": [[milli-points of each answer]], "prose": [argument], "guests": false,
-//    "marks": whether judges recognise their own result, "faulty": [member], "broad": false}
+//    "marks": whether judges name the results, "mute": [judge without claims],
+//    "faulty": [member], "broad": false}
+// Three members have the option `majority`.
+#include <algorithm>
 #include <exception>
 #include <iostream>
 #include <stdexcept>
@@ -33,7 +36,7 @@ size_t FirstJudge(const Json& round) {
   return round.value("guests", false) ? round.at("answers").size() : 0;
 }
 
-Roster MakeRoster(const Json& round) {
+Roster MakeRoster(const Json& round, Rule rule = Rule::kMembersFirst) {
   const size_t first_judge = FirstJudge(round);
   std::vector<RosterNode> nodes(first_judge + round.at("scores").size());
   for (size_t i = 0; i < nodes.size(); ++i) {
@@ -42,7 +45,9 @@ Roster MakeRoster(const Json& round) {
     nodes[i].worker = i < round.at("answers").size();
     nodes[i].evaluator = i >= first_judge;
   }
-  RosterParameters parameters = NewRosterParameters();
+  RosterParameters parameters = NewRosterParameters(Rule::kMembersFirst);
+  parameters.rule = rule;
+  parameters.majority = nodes.size() == 3;
   parameters.criteria = {"quality"};
   return {1, nodes, parameters};
 }
@@ -66,12 +71,15 @@ Trial MakeTrial(const Json& round) {
   }
   size_t judge = FirstJudge(round);
   const bool marks = round.value("marks", true);
+  const auto mute = round.value("mute", std::vector<size_t>());
   for (const Json& scores : round.at("scores")) {
     const std::string own = marks && judge < trial.grades.size() ? trial.grades[judge].result : "";
+    const bool claims = marks && std::ranges::count(mute, judge) == 0;
     AggregateSheet sheet{{static_cast<uint16_t>(judge++)}, {}};
     for (size_t i = 0; i < trial.grades.size(); ++i) {
       sheet.entries.push_back({input.answers[i].author, {scores.at(i).get<uint32_t>()}});
       sheet.entries.back().same_result = !own.empty() && own == trial.grades[i].result;
+      sheet.entries.back().claim = claims ? trial.grades[i].result : "";
     }
     input.sheets.push_back(sheet);
   }
@@ -81,8 +89,12 @@ Trial MakeTrial(const Json& round) {
   return TurnedFaulty(trial, faulty, round.value("broad", false));
 }
 
-double Measure(const std::string& method, const Roster& roster, const Trial& trial) {
-  if (const auto rule = RuleFromName(method)) return CouncilIsRight(roster, *rule, trial);
+double Measure(const std::string& method, const Json& round, const Trial& trial) {
+  // "RULE:agreed", "RULE:reviewed" and "RULE:withheld" concern the winner's calls.
+  const std::vector<std::string_view> parts = Split(method, ':');
+  const Rule rule = RuleFromName(parts[0]).value_or(Rule::kMembersFirst);
+  const Roster roster = MakeRoster(round, rule);
+  if (method == RuleName(rule)) return CouncilIsRight(roster, rule, trial);
   if (method == "plurality") return PluralityIsRight(trial);
   const size_t members = trial.grades.size(), two_thirds = (2 * members + 2) / 3;
   if (method == "leader, 1/2") return LeaderIsRight(trial, (members + 1) / 2, false);
@@ -94,12 +106,9 @@ double Measure(const std::string& method, const Roster& roster, const Trial& tri
     Trial shortened = trial;
     if (NeedsNoJudges(roster, query, trial.input)) shortened.input.sheets.clear();
     return method == "unjudged" ? shortened.input.sheets.empty()
-                                : CouncilIsRight(roster, Rule::kGuardedDuels, shortened);
+                                : CouncilIsRight(roster, rule, shortened);
   }
-  // "RULE:agreed", "RULE:reviewed" or "RULE:withheld", about the winner's calls.
-  const std::vector<std::string_view> parts = Split(method, ':');
-  const size_t winner =
-      Aggregate(roster, RuleFromName(parts[0]).value(), trial.input).ranking.front();
+  const size_t winner = Aggregate(roster, rule, trial.input).ranking.front();
   const std::vector<bool> required(trial.input.answers[winner].calls.size(), false);
   if (required.empty()) return 0;
   const Assurance assurance = Assure(roster, trial.input, winner, required);
@@ -130,11 +139,10 @@ Json Reply(const std::string& command, const Json& request) {
     return Analyse(MakeRoster(request.at(0)), trials);
   }
   if (command != "select") throw std::invalid_argument("unknown command " + command);
-  const Roster roster = MakeRoster(request);
   const Trial trial = MakeTrial(request);
   Json values;
   for (const auto& method : request.at("methods").get<std::vector<std::string>>())
-    values[method] = Measure(method, roster, trial);
+    values[method] = Measure(method, request, trial);
   return values;
 }
 

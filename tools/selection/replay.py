@@ -12,6 +12,7 @@ import sys
 import calls
 import faulty_worker
 import figures
+import lies
 import recordings
 import texts
 
@@ -28,6 +29,7 @@ def replay(path: pathlib.Path, options: argparse.Namespace) -> None:
         calls.report(rows)
         return
     accuracy, curves = texts.accuracy(rows), texts.faulty_judges(rows)
+    lies.report(rows)
     texts.judging(rows)
     texts.equal_answers(rows)
     if pyplot:

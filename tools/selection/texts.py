@@ -6,8 +6,9 @@ from typing import Any
 from engine import Json, Samples, call, gap, interval, percent, print_table, select, share
 from recordings import FULL
 
-OURS, PAPERS = "guarded_duels", "geometric_median"
-METHODS = [OURS, PAPERS, "plurality", "leader, 2/3", "leader, 1/2", "choosing leader, 2/3"]
+OURS, FORMER, PAPERS = "members_first", "guarded_duels", "geometric_median"
+LEADERS = ["leader, 2/3", "leader, 1/2", "choosing leader, 2/3"]
+METHODS = [OURS, FORMER, PAPERS, "plurality", *LEADERS]
 HONEST_JUDGES = 8
 MILLI_POINTS = 20000 // FULL  # whole numbers keep equal differences equal
 
@@ -76,21 +77,21 @@ def accuracy(rows: list[Json]) -> dict[str, Samples]:
 def judging(rows: list[Json]) -> None:
     settings: dict[str, Json] = {
         "4 that compare answers": {},
-        "the same, without marks": {"marks": False},
+        "the same, without claims": {"marks": False},
         "4 that see one answer": {"scores": "alone"},
-        "the same again, without marks": {"scores": "alone", "marks": False},
+        "the same again, without claims": {"scores": "alone", "marks": False},
         "7 that compare answers": {"guests": 3},
     }
     table = []
     for name, setting in settings.items():
         runs = [
-            select(councils(rows, attack, **setting), [OURS, "duels"])
+            select(councils(rows, attack, **setting), [OURS, FORMER])
             for attack in ("", "copy", "broad")
         ]
-        cells = [f"{percent(run[OURS])} ({percent(run['duels'])})" for run in runs]
+        cells = [f"{percent(run[OURS])} ({percent(run[FORMER])})" for run in runs]
         table.append([name, str(len(runs[0][OURS])), *cells])
     columns = ["judges", "questions", "no fault", "attack", "broad attack"]
-    print_table(f"Judging: {OURS} (duels)", columns, table)
+    print_table(f"Judging: {OURS} ({FORMER})", columns, table)
     table = []
     for scores in ("together", "alone"):
         (analysis,) = call("analyse", [[round_of(row, row[scores]) for row in rows]])
