@@ -1,5 +1,7 @@
 decentd_library(transport
   SOURCES
+    connection_watch.cc
+    frame_parser.cc
     grpc_links.cc
     grpc_log.cc
     outbox.cc

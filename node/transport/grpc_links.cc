@@ -20,6 +20,9 @@ namespace {
 
 using std::chrono::steady_clock;
 
+// Of one dialled stream. gRPC checks the size of a message only when all of it has arrived.
+constexpr size_t kMaxChannelBufferBytes = size_t{32} << 20;
+
 EncodedFrame Greeting(const LinkOptions& options) {
   peer::v1::Frame frame;
   peer::v1::Hello& hello = *frame.mutable_hello();
@@ -138,6 +141,10 @@ class GrpcLinks::Impl final {
     arguments.SetSslTargetNameOverride(kTlsName);
     arguments.SetMaxReceiveMessageSize(kMaxMessageBytes);
     arguments.SetMaxSendMessageSize(-1);
+    arguments.SetResourceQuota(grpc::ResourceQuota().Resize(kMaxChannelBufferBytes));
+    // gRPC inflates a message before it checks the size.
+    arguments.SetInt(GRPC_COMPRESSION_CHANNEL_ENABLED_ALGORITHMS_BITSET, 1 << GRPC_COMPRESS_NONE);
+    arguments.SetInt(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
     // Each attempt uses its own connection, so its outcome belongs to this attempt. This file
     // decides when to dial again.
     arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);

@@ -28,7 +28,7 @@ EncodedFrame FrameEncoder::Encode(const FramePtr& frame) {
 
 bool Outbox::Push(EncodedFrame frame) {
   const size_t size = frame.bytes.size();
-  if (size > max_bytes_ - bytes_) return false;
+  if (size > max_bytes_ - bytes_ || frames_.size() == kMaxFrames) return false;
   bytes_ += size;
   frames_.push_back(std::move(frame));
   return true;

@@ -40,6 +40,8 @@ class Outbox {
   // The maximum size of merged frames. Large enough to save system calls, and small enough that
   // control frames do not wait long.
   static constexpr size_t kMergedBytes = 256 * 1024;
+  // A tiny frame needs several times its size in memory.
+  static constexpr size_t kMaxFrames = 65'536;
 
   explicit Outbox(size_t max_bytes) : max_bytes_(max_bytes) {}
 

@@ -1,12 +1,10 @@
 #include "node/transport/peer_link.h"
 
-#include <grpcpp/support/proto_buffer_reader.h>
-
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "node/core/limits.h"
 #include "node/log/log.h"
+#include "node/transport/frame_parser.h"
 
 namespace decentd {
 namespace {
@@ -14,11 +12,6 @@ namespace {
 using std::chrono::steady_clock;
 
 constexpr size_t kMaxControlWaiting = 3;
-
-bool Parse(grpc::ByteBuffer& message, peer::v1::Frame& frame) {
-  grpc::ProtoBufferReader reader(&message);
-  return frame.ParseFromZeroCopyStream(&reader) && reader.status().ok();
-}
 
 // Ends a call with a status and deletes itself.
 class Refusal final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer> {
@@ -82,25 +75,19 @@ grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>* PeerLink::Accept(
 }
 
 void PeerLink::OnMessage(const StreamPtr& stream, grpc::ByteBuffer message) {
-  const size_t size = message.Length();
-  counters_.bytes_received += size;
-  peer::v1::Frame frame;
-  std::string problem;
-  if (size > limits::kMaxFrameBytes) {
-    problem = absl::StrCat("a frame of ", size, " bytes; the limit is ", limits::kMaxFrameBytes);
-  } else if (!Parse(message, frame) || frame.kind_case() == peer::v1::Frame::KIND_NOT_SET) {
-    problem = absl::StrCat("an undecodable frame of ", size, " bytes");
-  }
+  counters_.bytes_received += message.Length();
+  absl::StatusOr<peer::v1::Frame> frame = ParseFrame(message);
+  message.Clear();
   Actions actions;
   bool read_next = true;
   {
     std::lock_guard lock(mutex_);
     if (stopping_ || (stream != live_ && stream != dialling_ && stream != accepted_)) {
       // This side is closing the stream.
-    } else if (!problem.empty()) {
-      Misuse(stream, problem, actions);
+    } else if (!frame.ok()) {
+      Misuse(stream, std::string(frame.status().message()), actions);
     } else {
-      read_next = OnFrame(stream, std::move(frame), actions);
+      read_next = OnFrame(stream, *std::move(frame), actions);
     }
   }
   actions.Run();

@@ -1,8 +1,8 @@
 #include "node/transport/peer_listener.h"
 
+#include <linux/tcp.h>
 #include <netdb.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -72,16 +72,25 @@ bool PeerListener::Bind(const std::string& host) {
   return !sockets_.empty();
 }
 
-void PeerListener::Start(std::function<void(int, int)> serve) {
-  thread_ = std::jthread(
-      [sockets = sockets_, serve = std::move(serve)](const std::stop_token& stop) mutable {
-        while (!stop.stop_requested()) {
-          poll(sockets.data(), sockets.size(), -1);
-          for (const pollfd& listener : sockets) {
-            if ((listener.revents & POLLIN) != 0) AcceptOne(listener.fd, serve);
-          }
-        }
-      });
+void PeerListener::Start(std::function<void(int, int)> serve, std::function<bool()> check,
+                         std::chrono::milliseconds interval) {
+  thread_ = std::jthread([sockets = sockets_, serve = std::move(serve), check = std::move(check),
+                          interval](const std::stop_token& stop) mutable {
+    std::chrono::steady_clock::time_point check_at;
+    bool checks = false;
+    while (!stop.stop_requested()) {
+      poll(sockets.data(), sockets.size(), checks ? static_cast<int>(interval.count()) : -1);
+      if (const auto now = std::chrono::steady_clock::now(); now >= check_at) {
+        checks = check();
+        check_at = now + interval;
+      }
+      for (const pollfd& listener : sockets) {
+        if ((listener.revents & POLLIN) == 0) continue;
+        AcceptOne(listener.fd, serve);
+        checks = true;
+      }
+    }
+  });
 }
 
 void PeerListener::Stop() {

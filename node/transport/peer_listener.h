@@ -4,6 +4,7 @@
 
 #include <poll.h>
 
+#include <chrono>
 #include <functional>
 #include <string>
 #include <thread>
@@ -21,8 +22,10 @@ class PeerListener {
   // Listens at all addresses of host:port. Both 0.0.0.0 and [::] mean IPv4 and IPv6. Returns the
   // port, or 0 if no address can be used.
   int Listen(const std::string& address);
-  // Passes each new socket to `serve`, on another thread. The sockets do not block.
-  void Start(std::function<void(int listener, int socket)> serve);
+  // Passes each new socket to `serve`, on another thread. The sockets do not block. This thread
+  // also calls `check` at the interval, until it returns false and again after the next socket.
+  void Start(std::function<void(int listener, int socket)> serve, std::function<bool()> check,
+             std::chrono::milliseconds interval);
   // Afterwards, `serve` is not running, and the port is free.
   void Stop();
 

@@ -1,8 +1,10 @@
 #include "node/transport/peer_server.h"
 
 #include <grpcpp/security/server_credentials.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <chrono>
 #include <list>
 #include <mutex>
 #include <optional>
@@ -15,6 +17,7 @@
 #include "decentd/peer/v1/peer.grpc.pb.h"
 #include "node/core/limits.h"
 #include "node/log/log.h"
+#include "node/transport/connection_watch.h"
 #include "node/transport/grpc_log.h"
 #include "node/transport/peer_authenticator.h"
 #include "node/transport/peer_listener.h"
@@ -24,6 +27,11 @@ namespace decentd {
 namespace {
 
 using RawService = peer::v1::Peer::WithRawCallbackMethod_Link<peer::v1::Peer::Service>;
+
+// A fast link delivers about 10 MiB in this time.
+constexpr std::chrono::milliseconds kWatchInterval{25};
+// Of all accepted connections. It limits what peers send ahead while this node does not read.
+constexpr size_t kMaxServerBufferBytes = size_t{96} << 20;
 
 class RefusedCall final : public PeerServer::Call {
  public:
@@ -66,6 +74,11 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
     // Larger than the maximum frame, so that slightly longer frames get a clear error.
     builder.SetMaxReceiveMessageSize(kMaxMessageBytes);
     builder.SetMaxSendMessageSize(-1);
+    builder.SetResourceQuota(grpc::ResourceQuota().Resize(kMaxServerBufferBytes));
+    // gRPC inflates a message before it checks the size. The first lines give the caller a reason.
+    builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_DEFLATE, false);
+    builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_GZIP, false);
+    builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
     // One stream and its replacement. Connections without calls are closed.
     builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, 4);
     builder.AddChannelArgument(GRPC_ARG_MAX_CONNECTION_IDLE_MS, 30'000);
@@ -82,12 +95,8 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
           ": another program uses this port, or the address does not belong to this machine; "
           "change the listen address, or stop the other program"));
     }
-    listener_.Start([this](int listener, int socket) {
-      grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
-      connection.listener_fd = listener;  // newer versions of gRPC require it
-      connection.fd = socket;
-      acceptor_->HandleNewConnection(&connection);
-    });
+    listener_.Start([this](int listener, int socket) { Serve(listener, socket); },
+                    [this] { return CheckConnections(); }, kWatchInterval);
     return absl::OkStatus();
   }
 
@@ -132,7 +141,11 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
       reason = absl::StrCat("the caller uses the identity key of ", Name(*opened),
                             ": each node needs its own key");
     } else {
-      return opened->accept(*peer, context);
+      Call* call = opened->accept(*peer, context);
+      if (const auto* stream = dynamic_cast<AcceptedStream*>(call)) {
+        watch_.AddStream(stream->address(), stream->reads());
+      }
+      return call;
     }
     lock.unlock();
     // Without the port, which differs in each connection.
@@ -150,6 +163,25 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
     Accept accept;
   };
   class OpenDoor;
+
+  void Serve(int listener, int socket) {
+    if (!watch_.Add(socket)) {
+      close(socket);
+      return;
+    }
+    grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
+    connection.listener_fd = listener;  // newer versions of gRPC require it
+    connection.fd = socket;
+    acceptor_->HandleNewConnection(&connection);
+  }
+  bool CheckConnections() {
+    for (const std::string& host : watch_.Check()) {
+      Log(*options_.log, spdlog::level::warn, {"message too long", host, ""},
+          absl::StrCat("closed a connection from ", host, ": it sent a message or headers far ",
+                       "above the limit of ", limits::kMaxFrameBytes, " bytes"));
+    }
+    return !watch_.empty();
+  }
 
   static const std::string& Name(const Opened& opened) {
     return opened.roster.node(opened.self).name;
@@ -171,6 +203,7 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
   std::list<Opened> opened_;  // the oldest first
   std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
   std::unique_ptr<grpc::Server> server_;
+  ConnectionWatch watch_;
   PeerListener listener_;
 };
 

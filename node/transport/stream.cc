@@ -84,6 +84,7 @@ void Stream::ReadNext() {
     std::lock_guard lock(mutex_);
     open = !closing_since_;
   }
+  ++*reads_;
   if (open) StartReadOperation(&reading_);
   DropHold();
 }
@@ -96,6 +97,7 @@ void Stream::ReadDone(bool ok) {
     ++holds_;
     if (ok) {
       deliver = !closing_since_;
+      if (deliver) ++*reads_;
       message.Swap(&reading_);
     } else {
       MarkClosing();

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "node/core/limits.h"
+#include "node/transport/connection_watch.h"
 #include "node/transport/link_policy.h"
 #include "node/transport/outbox.h"
 
@@ -83,6 +84,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   // Starts to read the next message. Must be called once after the start and once after each
   // OnMessage.
   void ReadNext();
+  std::shared_ptr<const ReadCount> reads() const { return reads_; }
 
   // Closes the stream and drops its queue. An accepted stream still writes its control frames, and
   // its caller receives the status. The other side of a dialled stream sees a cancellation.
@@ -120,6 +122,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
 
   const StreamContext context_;
   const std::string address_;
+  const std::shared_ptr<ReadCount> reads_ = std::make_shared<ReadCount>(0);
   StreamPtr self_;  // gRPC has a raw pointer until Done
 
   mutable std::mutex mutex_;

@@ -102,6 +102,14 @@ TEST(Outbox, ControlFramesOvertakeAndOutliveTheClearingOfFrames) {
   EXPECT_TRUE(outbox.empty());
 }
 
+TEST(Outbox, TinyFramesHaveALimitInNumber) {
+  Outbox outbox(64 << 20);
+  const EncodedFrame frame = EncodeFrame(EnvelopesFrame("a"));
+  size_t frames = 0;
+  while (frames < 100'000 && outbox.Push(frame)) ++frames;
+  EXPECT_EQ(frames, 65'536u);
+}
+
 TEST(FrameEncoder, ABroadcastFrameIsEncodedOnceAndShared) {
   FrameEncoder encoder;
   const auto frame =
