@@ -50,6 +50,10 @@ absl::Status GrpcClientServer::Start(const HttpOptions& options, const ApiNode& 
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 10'000);
   builder.SetMaxReceiveMessageSize(
       static_cast<int>(limits::kMaxQueryBytesBeforeVersion3 + kEnvelopeBytes));
+  // gRPC inflates a message before it checks the size. The first lines give the client a reason.
+  builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_DEFLATE, false);
+  builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_GZIP, false);
+  builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
   builder.SetResourceQuota(
       grpc::ResourceQuota("clients").Resize(kMaxBufferBytes).SetMaxThreads(kMaxThreads));
   builder.RegisterService(service_.get());

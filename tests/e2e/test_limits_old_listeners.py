@@ -1,6 +1,7 @@
 """Clients exceed the limits of the listeners that old configurations have."""
 
 import contextlib
+import gzip
 import resource
 import socket
 import struct
@@ -26,6 +27,7 @@ class StalledClient:
         self._connection = connection
         self._next, self._window = 1, 65_535
         self.accepted, self.ended = set(), set()
+        self.trailers = b""
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
         self._send(SETTINGS, 0, 0, struct.pack(">HI", INITIAL_WINDOW, 0))
@@ -51,10 +53,11 @@ class StalledClient:
             self._window += int.from_bytes(data)
         elif kind == RESET or (kind == HEADERS and flags & END_STREAM):
             self.ended.add(stream)
+            self.trailers += data
         elif kind == HEADERS:
             self.accepted.add(stream)
 
-    def _begin(self, method):
+    def _begin(self, method, **more):
         stream, self._next = self._next, self._next + 2
         headers = {
             ":method": "POST",
@@ -63,15 +66,18 @@ class StalledClient:
             ":path": f"/decentd.client.v1.Council/{method}",
             "content-type": "application/grpc",
             "te": "trailers",
+            **more,
         }
         block = "".join(f"\0{len(k):c}{k}{len(v):c}{v}" for k, v in headers.items())
         self._send(HEADERS, END_HEADERS, stream, block.encode())
         return stream
 
-    def call(self, method, round_id):
+    def call(self, method, round_id, compressed=False):
         """Whether the server begins to reply."""
-        stream = self._begin(method)
-        self._send(DATA, END_STREAM, stream, b"\0\0\0\0\x22\x0a\x20" + bytes.fromhex(round_id))
+        stream = self._begin(method, **({"grpc-encoding": "gzip"} if compressed else {}))
+        message = b"\x0a\x20" + bytes.fromhex(round_id)
+        message = gzip.compress(message) if compressed else message
+        self._send(DATA, END_STREAM, stream, struct.pack(">?I", compressed, len(message)) + message)
         while stream not in self.accepted | self.ended:
             self._receive()
         return stream in self.accepted
@@ -122,6 +128,14 @@ class OldListeners(unittest.TestCase):
         self.assertEqual(
             [client.call("GetBundle", round_id) for _ in range(9)], [True] * 8 + [False]
         )
+
+    def test_compressed_grpc_calls(self):
+        round_id = self.cluster.chat()[2]["decent"]["round_id"]
+        client = StalledClient(self.connect(self.grpc))
+        self.assertFalse(client.call("GetBundle", round_id, compressed=True))
+        self.assertIn(b"grpc-status\x0212", client.trailers)  # UNIMPLEMENTED
+        self.assertIn(b"gzip", client.trailers)
+        self.assertTrue(client.call("GetBundle", round_id))
 
     def test_grpc_buffers(self):
         clients, sent = [StalledClient(self.connect(self.grpc)) for _ in range(2)], 0
