@@ -1,5 +1,6 @@
 """Requests and model replies at the limits of docs/LIMITS.md, and beyond them."""
 
+import gzip
 import itertools
 import json
 import re
@@ -141,6 +142,25 @@ class Replies(unittest.TestCase):
         self.assertEqual(self.ask(itertools.repeat(b"[" * MIB))[0], 502)
         self.assertEqual(self.ask([text.ljust(4 * MIB + 1)])[0], 502)
         self.assertEqual(self.ask([text.ljust(4 * MIB)])[0], 200)
+
+    def test_size_of_a_replys_headers(self):
+        self.start()
+        for count, status in (257, 502), (250, 200):
+            headers = members(count, "h" * 1015)
+            self.server.reply = lambda _, headers=headers: (200, headers, completion())
+            self.assertEqual(self.cluster.chat()[0], status)
+
+    def test_compression_of_a_reply(self):
+        self.start()
+        once = gzip.compress(json.dumps(completion()).encode())
+        for encoding, body, status in (
+            ("gzip, gzip", gzip.compress(once), 502),
+            ("gzip", gzip.compress(b" " * 64 * MIB), 502),
+            ("gzip", once, 200),
+        ):
+            reply = 200, {"Content-Encoding": encoding}, [body]
+            self.server.reply = lambda _, reply=reply: reply
+            self.assertEqual(self.cluster.chat()[0], status, encoding)
 
     def test_size_of_an_answer(self):
         self.start()

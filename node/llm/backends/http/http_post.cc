@@ -7,6 +7,7 @@
 #include <new>
 #include <utility>
 
+#include "absl/strings/str_split.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/text/text.h"
 
@@ -14,6 +15,8 @@ namespace decentd::llm {
 namespace {
 
 constexpr long kConnectTimeoutMs = 10'000;  // leaves time for a retry elsewhere
+// With interim replies and trailers. Before version 8.3, libcurl keeps any number of headers.
+constexpr size_t kMaxHeaderBytes = size_t{256} << 10;
 
 }  // namespace
 
@@ -70,8 +73,7 @@ HttpPost::HttpPost(CURLM* multi, const Options& options, std::string body, void*
       may_use_proxy_ = may_use_proxy_ || std::getenv(name) != nullptr;
     }
   }
-  // An empty list requests all encodings that libcurl can decompress.
-  curl_easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, options.decompress ? "" : nullptr);
+  curl_easy_setopt(easy, CURLOPT_ACCEPT_ENCODING, options.decompress ? "gzip, deflate" : nullptr);
   curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(options.timeout.count()));
   curl_easy_setopt(easy, CURLOPT_POSTFIELDS, body_.data());
   curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body_.size()));
@@ -118,14 +120,34 @@ bool HttpPost::FitReply() {
 }
 
 size_t HttpPost::ReceiveHeader(char* data, size_t size, size_t count, void* self) {
-  HttpReply& reply = static_cast<HttpPost*>(self)->reply_;
+  auto* post = static_cast<HttpPost*>(self);
   const std::string_view line(data, size * count);
   if (line.starts_with("HTTP/")) {  // the next headers after "100 Continue" or those of a proxy
-    reply.headers.clear();
+    post->reply_.headers.clear();
   } else if (const size_t colon = line.find(':'); colon != std::string_view::npos) {
-    reply.headers[LowerCase(line.substr(0, colon))] = Trim(line.substr(colon + 1));
+    const std::string name = LowerCase(line.substr(0, colon));
+    const std::string_view value = line.substr(colon + 1);
+    post->reply_.headers[name] = Trim(value);
+    if (name == "content-encoding" || name == "transfer-encoding") post->CheckEncodings(value);
   }
-  return line.size();
+  post->header_bytes_ += line.size();
+  if (post->header_bytes_ > kMaxHeaderBytes) {
+    post->refusal_ = Concat("the reply's headers are longer than ", kMaxHeaderBytes, " bytes");
+  }
+  return post->refusal_.empty() ? line.size() : 0;  // 0 ends the transfer
+}
+
+// libcurl also inflates what it has not requested, and checks no timeout meanwhile. gzip expands a
+// packet at most a thousand times. Brotli, zstd and nested encodings expand it to gigabytes.
+void HttpPost::CheckEncodings(std::string_view list) {
+  for (const auto& part : absl::StrSplit(LowerCase(list), ',')) {
+    const std::string_view name = Trim(std::string_view(part.data(), part.size()));
+    if (name == "gzip" || name == "x-gzip" || name == "deflate") ++encodings_;
+    if (encodings_ > 1 || name == "br" || name == "zstd") {
+      refusal_ = "the reply has a compression that was not requested; only one layer of gzip or "
+                 "deflate is read";
+    }
+  }
 }
 
 HttpReply HttpPost::TakeReply() {
@@ -146,6 +168,7 @@ bool HttpPost::connected() const {
 }
 
 std::string HttpPost::Error(CURLcode code) const {
+  if (!refusal_.empty()) return refusal_;
   std::string error = error_[0] != '\0' ? error_ : curl_easy_strerror(code);
   if (error.find("wrong version number") != std::string::npos) {
     error += "; the server does not use TLS, so try http:// in the address";

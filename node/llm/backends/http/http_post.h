@@ -5,6 +5,7 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "curl/curl.h"
@@ -51,12 +52,16 @@ class HttpPost {
  private:
   static size_t Receive(char* data, size_t size, size_t count, void* self);
   static size_t ReceiveHeader(char* data, size_t size, size_t count, void* self);
+  void CheckEncodings(std::string_view list);
 
   CURLM* const multi_;
   const WireFormat& format_;
   const size_t max_reply_bytes_;
   const std::string body_;
   HttpReply reply_;
+  size_t header_bytes_ = 0;
+  int encodings_ = 0;
+  std::string refusal_;  // why the headers ended the transfer
   bool may_use_proxy_ = false;
   char error_[CURL_ERROR_SIZE] = {};
   std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers_;
