@@ -1,12 +1,17 @@
 #include "node/core/admission.h"
 
 #include <algorithm>
+#include <utility>
+
+#include "node/core/query_weight.h"
 
 namespace decentd {
 namespace {
 
 // Accepted difference between the clocks of honest nodes.
 constexpr int64_t kClockMarginMs = 5 * 60 * 1000;
+// A smaller query needs less disk space than the rest of its round, and never waits for space.
+constexpr size_t kMinLimitedBytes = 8 << 10;
 
 }  // namespace
 
@@ -20,10 +25,22 @@ void Admission::EndSponsored(NodeIndex sponsor, size_t bytes) {
   bytes_by_sponsor_[sponsor] -= bytes;
 }
 
-bool Admission::HasRoom(NodeIndex sponsor, const Verified<Query>& query) const {
+size_t Admission::SponsoredBytes(NodeIndex sponsor) const {
   const auto open = bytes_by_sponsor_.find(sponsor);
-  return !roster_.Allows(Feature::kLargeQueries) || open == bytes_by_sponsor_.end() ||
-         open->second + query.envelope()->body.size() <= limits::kMaxSponsoredBytes;
+  return open == bytes_by_sponsor_.end() ? 0 : open->second;
+}
+
+bool Admission::MayStore(NodeIndex sponsor, size_t weight, bool own) const {
+  const auto stored = stored_.find(sponsor);
+  return weight < kMinLimitedBytes || stored == stored_.end() ||
+         stored->second.HasMoreThan(own ? kStoredAtOnce / 2 : 0, now_ms_);
+}
+
+bool Admission::Advance(int64_t now_ms) {
+  const int64_t before = std::exchange(now_ms_, now_ms);
+  return std::ranges::any_of(stored_, [&](const auto& one) {
+    return !one.second.HasAny(before) && one.second.HasAny(now_ms);
+  });
 }
 
 uint32_t Admission::Sponsored(NodeIndex sponsor) const {
@@ -53,9 +70,7 @@ void Admission::Forget(const RoundId& round) {
   auto it = waiting_.find(round);
   if (it == waiting_.end()) return;
   bytes_ -= it->second.bytes;
-  if (it->second.query) {
-    query_bytes_[it->second.opener] -= it->second.query->envelope()->body.size();
-  }
+  query_bytes_[it->second.opener] -= it->second.weight;
   by_opener_[it->second.opener].erase(it->second.age);
   waiting_.erase(it);
 }
@@ -64,9 +79,9 @@ void Admission::HoldQuery(NodeIndex from, const Verified<Query>& query) {
   const RoundId round{query.body_digest()};
   Entry& entry = Open(from, round);
   if (entry.query) return;
-  const size_t bytes = query.envelope()->body.size();
-  MakeRoomForQuery(entry.opener, round, bytes);
-  query_bytes_[entry.opener] += bytes;
+  entry.weight = QueryWeight(query);
+  MakeRoomForQuery(entry.opener, round, entry.weight);
+  query_bytes_[entry.opener] += entry.weight;
   entry.query = query;
 }
 
@@ -117,7 +132,8 @@ std::optional<Admission::Joined> Admission::TryJoin(const RoundId& round, int64_
     if (expiry <= now_unix_ms || expiry > latest) return std::nullopt;
   }
   for (NodeIndex candidate : entry.sponsors) {
-    if (HasBudget(candidate) && HasRoom(candidate, *entry.query)) {
+    if (HasBudget(candidate) && SponsoredBytes(candidate) + entry.weight <= kRunningBytes &&
+        MayStore(candidate, entry.weight)) {
       sponsor = candidate;
       break;
     }

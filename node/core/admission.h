@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "node/core/allowance.h"
 #include "node/core/event.h"
 #include "node/core/ids.h"
 #include "node/core/roster.h"
@@ -17,6 +18,10 @@ namespace decentd {
 
 class Admission {
  public:
+  // The weight of the queries of one sponsor whose rounds run at the same time: the largest query
+  // and some usual ones. Further rounds wait.
+  static constexpr size_t kRunningBytes = limits::kMaxQueryBytes + (4u << 20);
+
   explicit Admission(const Roster& roster) : roster_(roster) {}
 
   // The start of a joined round.
@@ -38,13 +43,20 @@ class Admission {
   // Returns the round of a query that this node sponsors, with all waiting events.
   Joined TakeWith(const Verified<Query>& query, NodeIndex self);
 
-  // Counts the open rounds of a sponsor, and the bytes of their queries. The caller reports each
-  // begin and end.
+  // Counts the open rounds of a sponsor, and the QueryWeight of their queries. The caller reports
+  // each begin and end.
   void BeginSponsored(NodeIndex sponsor, size_t bytes = 0);
   void EndSponsored(NodeIndex sponsor, size_t bytes = 0);
   uint32_t Sponsored(NodeIndex sponsor) const;
+  size_t SponsoredBytes(NodeIndex sponsor) const;
   bool HasBudget(NodeIndex sponsor) const;
-  bool HasRoom(NodeIndex sponsor, const Verified<Query>& query) const;
+
+  // Limits the rate at which the queries of a sponsor fill the disk. A node applies a lower limit
+  // to its `own` queries, so that it reaches this limit before its peers do.
+  bool MayStore(NodeIndex sponsor, size_t weight, bool own = false) const;
+  void OnStored(NodeIndex sponsor, size_t new_bytes) { stored_[sponsor].Use(new_bytes, now_ms_); }
+  // Sets the monotonic time. Returns true if a sponsor may store queries again.
+  bool Advance(int64_t now_ms);
 
   // All waiting rounds. The caller retries them when a budget has room again.
   std::vector<RoundId> Waiting() const;
@@ -68,11 +80,15 @@ class Admission {
     NodeIndex opener;
     uint64_t age = 0;
     std::optional<Verified<Query>> query;
+    size_t weight = 0;  // of the query
     NodeSet authors;
     std::vector<NodeIndex> sponsors;
     std::vector<Event> events;
     size_t bytes = 0;
   };
+
+  static constexpr int64_t kStoredAtOnce = 256 << 20;
+  static constexpr int64_t kStoredPerMs = 300;  // about 1 GiB in an hour
 
   Entry& Open(NodeIndex from, const RoundId& round);
   void MakeRoomForQuery(NodeIndex opener, const RoundId& keep, size_t bytes);
@@ -83,6 +99,8 @@ class Admission {
   std::map<NodeIndex, size_t> query_bytes_;  // by the peer that opened the round
   std::map<NodeIndex, uint32_t> open_by_sponsor_;
   std::map<NodeIndex, size_t> bytes_by_sponsor_;
+  std::map<NodeIndex, Allowance<kStoredAtOnce, kStoredPerMs>> stored_;
+  int64_t now_ms_ = 0;
   uint64_t next_age_ = 0;
   size_t bytes_ = 0;
 };

@@ -125,6 +125,7 @@ void Driver::Step(std::unique_lock<std::mutex>& lock) {
   }
   mailbox_.erase(mailbox_.begin(), mailbox_.begin() + static_cast<std::ptrdiff_t>(count));
   lock.unlock();
+  const uint64_t query_bytes = replica_->large_query_bytes();
   Output output = replica_->Process(std::move(batch), Clock());
   for (ModelCall& call : output.model_calls) Call(call);
   stepped_ = SteadyClock::now();
@@ -135,6 +136,7 @@ void Driver::Step(std::unique_lock<std::mutex>& lock) {
   }
   if (held_.empty()) PublishSnapshot();  // otherwise Commit publishes it
   lock.lock();
+  RewardAssembly(replica_->large_query_bytes() - query_bytes);
 }
 
 // No action runs before the writes of all held outputs are durable.

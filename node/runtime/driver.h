@@ -17,6 +17,7 @@
 
 #include "node/council/council.h"
 #include "node/codec/verifier.h"
+#include "node/core/allowance.h"
 #include "node/llm/models.h"
 #include "node/log/log.h"
 #include "node/runtime/board.h"
@@ -103,6 +104,7 @@ class Driver final : public LinkReceiver, public Council {
 
   // driver_inputs.cc
   void Push(std::optional<NodeIndex> from, std::vector<Input> inputs, size_t bytes);
+  void RewardAssembly(uint64_t query_bytes);  // REQUIRES: mutex_ is held
 
   // driver_outputs.cc
   void Do(Action& action);
@@ -138,6 +140,8 @@ class Driver final : public LinkReceiver, public Council {
   };
   std::vector<Queued> mailbox_;
   std::map<NodeIndex, size_t> mailbox_bytes_;
+  // The work of assembling each peer's large Queries: 256 MiB at once, and about 16 MiB in a second.
+  std::map<NodeIndex, Allowance<256 << 20, 16 << 10>> assembly_;
   std::string disk_problem_;
   std::map<uint64_t, std::function<void(absl::StatusOr<RoundId>)>> submissions_;
   uint64_t next_ticket_ = 1;

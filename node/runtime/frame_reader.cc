@@ -4,12 +4,19 @@
 #include <utility>
 
 #include "node/codec/peer_codec.h"
+#include "node/core/query_weight.h"
 #include "node/proof/bundle.h"
 #include "node/proof/verify.h"
 #include "node/runtime/database/journal.h"
 #include "node/runtime/database/split_record.h"
 
 namespace decentd {
+namespace {
+
+// Enough to block the peer. The rest of such a frame is not read.
+constexpr size_t kMaxFaultsInFrame = 1'024;
+
+}  // namespace
 
 FrameReader::Result FrameReader::Read(NodeIndex peer, peer::v1::Frame frame) {
   using Kind = peer::v1::Frame;
@@ -19,11 +26,11 @@ FrameReader::Result FrameReader::Read(NodeIndex peer, peer::v1::Frame frame) {
       ReadEnvelopes(peer, frame.envelopes(), out);
       break;
     case Kind::kHave:
-      out.bytes = frame.ByteSizeLong();
+      out.bytes = frame.SpaceUsedLong();
       out.inputs.push_back(input::Have{peer, std::move(*frame.mutable_have())});
       break;
     case Kind::kWant:
-      out.bytes = frame.ByteSizeLong();
+      out.bytes = frame.SpaceUsedLong();
       out.inputs.push_back(input::Want{peer, std::move(*frame.mutable_want())});
       break;
     case Kind::kCertificate:
@@ -72,18 +79,23 @@ void FrameReader::ReadEnvelopes(NodeIndex peer, const peer::v1::Envelopes& envel
   if (!envelopes.linked().empty()) {
     out.inputs.push_back(input::PeerLinks{peer, journal::DecodeNodes(envelopes.linked())});
   }
+  size_t faults = 0;
   for (const types::v1::Envelope& proto : envelopes.envelopes()) {
+    if (faults == kMaxFaultsInFrame) return;
     std::optional<Envelope> envelope = FromProto(proto);
     if (!envelope) {
+      ++faults;
       out.inputs.push_back(input::Fault{peer, FaultKind::kUndecodable});
       continue;
     }
     const size_t bytes = envelope->body.size();
     auto verified = verifier_.Verify(*std::move(envelope));
     if (auto* fault = std::get_if<FaultKind>(&verified)) {
+      ++faults;
       out.inputs.push_back(input::Fault{peer, *fault});
     } else {
-      out.bytes += bytes;
+      const auto* query = std::get_if<Verified<Query>>(&std::get<AnyVerified>(verified));
+      out.bytes += query != nullptr ? QueryWeight(*query) : bytes;
       out.inputs.push_back(input::Message{peer, std::get<AnyVerified>(std::move(verified))});
     }
   }

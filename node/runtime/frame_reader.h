@@ -27,6 +27,7 @@ class FrameReader {
   struct Result {
     std::vector<Input> inputs;  // a frame that is not valid gives an input::Fault
     size_t bytes = 0;           // approximate memory of the inputs
+    size_t work = 0;            // for assembling and checking large Queries, in bytes
   };
   Result Read(NodeIndex peer, peer::v1::Frame frame);
 

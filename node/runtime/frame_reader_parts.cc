@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "node/core/query_weight.h"
 #include "node/runtime/database/split_record.h"
 #include "node/runtime/frame_reader.h"
 #include "node/runtime/sync/exchange.h"
@@ -100,7 +101,7 @@ void FrameReader::Continue(const Source& source, const std::shared_ptr<Fetch>& f
 
 bool FrameReader::Assemble(const Source& source, Fetch& fetch, Result& out) {
   const auto [from, only_query] = source;
-  std::optional<parts::Joined> joined = fetch.parts->Join();
+  std::optional<parts::Joined> joined = fetch.parts->Join(out.work);
   if (joined && !joined->missing.empty()) {
     const std::lock_guard lock(mutex_);
     fetch.wanted = std::move(joined->missing);
@@ -109,13 +110,13 @@ bool FrameReader::Assemble(const Source& source, Fetch& fetch, Result& out) {
   fetch.parts.reset();
   // An empty body fails the checks below.
   std::string body = joined ? std::move(joined->body) : "";
+  out.work += body.size();
   if (!only_query) {
     CheckRecord(from, fetch.round, split_record::Complete(fetch.rest, std::move(body)).value_or(""),
                 out);
     return true;
   }
   body.shrink_to_fit();
-  const size_t bytes = body.size();
   auto verified = verifier_.Verify({Kind::kQuery, kClientAuthor, std::move(body), fetch.rest});
   auto* query = std::get_if<Verified<Query>>(std::get_if<AnyVerified>(&verified));
   if (query == nullptr) {
@@ -123,7 +124,7 @@ bool FrameReader::Assemble(const Source& source, Fetch& fetch, Result& out) {
   } else if (query->body_digest() != fetch.round.digest) {
     out.inputs.push_back(input::Fault{from, FaultKind::kUndecodable});
   } else {
-    out.bytes += bytes;
+    out.bytes += QueryWeight(*query);
     out.inputs.push_back(input::Message{from, std::move(*query)});
   }
   return true;

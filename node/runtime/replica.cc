@@ -44,10 +44,13 @@ Output Replica::Process(std::vector<Input> inputs, Now now) {
   // If this process was paused, a quorum before the pause does not cover the pause.
   timers_.Advance(now.monotonic_ms, had_quorum_ && reachability_.HasQuorum(now.monotonic_ms));
   now_ = now;
+  budget_freed_ |= admission_.Advance(now.monotonic_ms) || !deferred_.empty();
   for (Input& in : inputs) {
     std::visit([this](auto& one) { On(one); }, in);
   }
-  for (auto& [peer, part] : record_server_.TakeReplies()) out_.Send(peer, std::move(part));
+  for (auto& [peer, part] : record_server_.TakeReplies(now.monotonic_ms)) {
+    out_.Send(peer, std::move(part));
+  }
   UpdateUnlinked();
   FireTimers();
   SendHeartbeat();

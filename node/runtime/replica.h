@@ -62,6 +62,8 @@ class Replica {
   // Memory used for rounds that this node has not joined.
   Admission::Held held() const { return admission_.held(); }
   size_t open_rounds() const { return rounds_.size(); }
+  // The size of all large Queries of the rounds that this node has joined or taken over.
+  uint64_t large_query_bytes() const { return large_query_bytes_; }
   // Counted since the start, by the faulty node.
   const std::map<NodeIndex, std::map<FaultKind, uint64_t>>& faults() const { return faults_; }
 
@@ -84,6 +86,14 @@ class Replica {
     std::optional<int64_t> flush_by_ms;  // for the collected votes
   };
   using OpenRounds = std::map<RoundId, OpenRound>;
+  // A client's question that waits. It is not decoded meanwhile, which halves its memory.
+  struct Deferred {
+    RoundId id;
+    std::shared_ptr<const Envelope> query;
+    size_t weight;
+    int64_t expiry_unix_ms;
+    std::vector<uint64_t> tickets;
+  };
   struct Unsigned {
     RoundId round;
     Statement statement;
@@ -114,13 +124,18 @@ class Replica {
   void On(input::LinkDown& in);
   void On(input::Fault& in);
   void On(input::ModelFinished& in);
-  void On(input::Submit& in);
   void On(input::Halt& in) { Halt(in.reason); }
   void On(input::GiveUp& in);
   void OnRoundMessage(NodeIndex from, const RoundId& id, NodeIndex author, Event event,
                       size_t bytes);
   void CountFault(NodeIndex peer, FaultKind kind);
   absl::Status MaySubmit(const Verified<Query>& query) const;
+
+  // replica_questions.cc: the questions of this node's clients
+  void On(input::Submit& in);
+  bool MustDefer(size_t weight, bool first) const;  // `first`: no earlier question waits
+  void StartDeferred();
+  void Reject(const Deferred& question, const absl::Status& why);
 
   // replica_rounds.cc: open rounds, from joining to signing
   void TryJoin(const RoundId& id);
@@ -180,6 +195,8 @@ class Replica {
   RecordServer record_server_;
 
   OpenRounds rounds_;
+  std::vector<Deferred> deferred_;  // the oldest first; they count as sponsored
+  uint64_t large_query_bytes_ = 0;
   std::map<NodeIndex, std::map<FaultKind, uint64_t>> faults_;
   std::optional<NodeSet> unlinked_;  // as the rounds know it; not set after a replay
   std::string halted_;               // why this node stopped voting, or empty

@@ -2,6 +2,7 @@
 #include <string>
 #include <utility>
 
+#include "node/core/query_weight.h"
 #include "node/proof/bundle.h"
 #include "node/proof/causes.h"
 #include "node/runtime/database/keys.h"
@@ -40,6 +41,7 @@ void Replica::CloseFinished() {
     // Rounds that waited for the budget of a sponsor join and sign within this batch.
     if (std::exchange(budget_freed_, false)) {
       for (const RoundId& id : admission_.Waiting()) TryJoin(id);
+      StartDeferred();
     }
     SignStatements();
   }
@@ -134,7 +136,7 @@ Replica::OpenRounds::iterator Replica::Remove(OpenRounds::iterator it) {
   const std::string prefix = keys::OfRound(keys::kJournal, id);
   if (open.next_record > 0) out_.writes().DeleteRange(prefix, PrefixEnd(prefix));
   if (open.sponsor) {
-    admission_.EndSponsored(*open.sponsor, open.round.query().envelope()->body.size());
+    admission_.EndSponsored(*open.sponsor, QueryWeight(open.round.query()));
     budget_freed_ = true;
   }
   timers_.CancelRound(id);

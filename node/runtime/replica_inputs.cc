@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/codec/peer_codec.h"
+#include "node/core/query_weight.h"
 #include "node/runtime/sync/exchange.h"
 #include "node/runtime/database/message_event.h"
 #include "node/runtime/replica.h"
@@ -74,7 +75,8 @@ void Replica::On(input::Want& in) {
   if (!in.want.parts().empty()) {
     record_server_.OnWant(in.from, std::move(in.want));
   } else if (auto it = rounds_.find(*id); it != rounds_.end()) {
-    out_.Send(in.from, exchange::Serve(it->second.round, in.want, it->second.root));
+    out_.Send(in.from, exchange_.Serve(in.from, it->second.round, in.want, it->second.root,
+                                       now_.monotonic_ms));
   } else if (!archive_.HasRecord(*id)) {
     return;
   } else if (in.want.record()) {
@@ -135,20 +137,6 @@ void Replica::On(input::ModelFinished& in) {
   Deliver(open, event::ModelFinished{in.phase, std::move(in.payload)});
 }
 
-void Replica::On(input::Submit& in) {
-  const RoundId id{in.query.body_digest()};
-  absl::StatusOr<RoundId> result = id;
-  if (!rounds_.contains(id) && !archive_.IsOver(id)) {
-    if (absl::Status status = MaySubmit(in.query); !status.ok()) {
-      result = status;
-    } else {
-      // Messages of the round may have arrived before its query.
-      Join(admission_.TakeWith(in.query, self_), /*sponsor=*/true);
-    }
-  }
-  out_.Then(action::Submitted{in.ticket, std::move(result)});
-}
-
 absl::Status Replica::MaySubmit(const Verified<Query>& query) const {
   const int64_t expiry = query->expiry_unix_ms;
   const int64_t latest =
@@ -177,7 +165,8 @@ absl::Status Replica::MaySubmit(const Verified<Query>& query) const {
   if (!admission_.HasBudget(self_)) {
     return budget("sponsored by", roster_.parameters().rounds_per_sponsor, "the roster");
   }
-  if (!admission_.HasRoom(self_, query)) {
+  if (roster_.Allows(Feature::kLargeQueries) &&
+      admission_.SponsoredBytes(self_) + QueryWeight(query) > limits::kMaxSponsoredBytes) {
     return absl::ResourceExhaustedError(
         absl::StrCat("the open conversations of this node are too large together (limit ",
                      limits::kMaxSponsoredBytes >> 20, " MiB); retry when a round has ended"));
@@ -189,6 +178,9 @@ absl::Status Replica::MaySubmit(const Verified<Query>& query) const {
 }
 
 void Replica::On(input::GiveUp& in) {
+  for (const Deferred& one : std::exchange(deferred_, {})) {
+    Reject(one, absl::UnavailableError(in.reason));
+  }
   for (auto it = rounds_.begin(); it != rounds_.end();) it = GiveUp(it, in.reason);
 }
 

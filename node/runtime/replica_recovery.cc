@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/codec/peer_codec.h"
+#include "node/core/query_weight.h"
 #include "node/runtime/database/journal.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/message_event.h"
@@ -112,7 +113,7 @@ absl::Status Replica::ReplayRound(const Store& store, const RoundId& id,
         open->started_unix_ms = record.unix_ms();
         if (record.has_sponsor()) {
           open->sponsor = NodeIndex{static_cast<uint16_t>(record.sponsor())};
-          admission_.BeginSponsored(*open->sponsor, query->envelope()->body.size());
+          admission_.BeginSponsored(*open->sponsor, QueryWeight(*query));
         }
         Apply(*open, open->round.Start(open->sponsor == self_));
       } else if (open == nullptr) {

@@ -4,6 +4,7 @@
 
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
+#include "node/core/query_weight.h"
 #include "node/runtime/database/journal.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/message_event.h"
@@ -32,11 +33,14 @@ void Replica::Join(Admission::Joined joined, bool sponsor) {
   open.sponsor = joined.sponsor;
   open.started_unix_ms = now_.unix_ms;
   if (joined.sponsor) {
-    admission_.BeginSponsored(*joined.sponsor, joined.query.envelope()->body.size());
+    admission_.BeginSponsored(*joined.sponsor, QueryWeight(joined.query));
     open.record.set_sponsor(joined.sponsor->value);
   }
   EndQueryFetch(id);
   std::vector<std::string> fresh = StoreParts(open);
+  size_t new_bytes = open.root ? 0 : joined.query.envelope()->body.size();
+  for (const std::string& part : fresh) new_bytes += part.size();
+  if (joined.sponsor) admission_.OnStored(*joined.sponsor, new_bytes);
   if (open.root) {
     journal::AppendQueryWithoutBody(joined.query, &open.record);
     // The other nodes offer a large Query only on request.
@@ -63,6 +67,7 @@ std::vector<std::string> Replica::StoreParts(OpenRound& open) {
   if (!roster_.Allows(Feature::kLargeQueries) || body.size() < parts::kMinBodyBytes) return {};
   PartStore::Added added = archive_.parts().Add(open.round.id(), body, &out_.writes());
   open.root = added.root;
+  large_query_bytes_ += body.size();
   return std::move(added.fresh);
 }
 

@@ -7,7 +7,7 @@ target_sources(replica_test PRIVATE few_models_test.cc parts_test.cc)
 decentd_test(database_check_test SOURCES database_check_test.cc DEPS runtime_world)
 decentd_test(runtime_mistakes_test SOURCES mistakes_test.cc DEPS runtime_world)
 foreach(test archive binding board driver evidence_log exchange frame_reader journal lone_replica
-             lone_replica_exchange patience reachability record_fetch round_exchange seat_table timers
-             waiting)
+             lone_replica_exchange patience peer_limits reachability record_fetch round_exchange seat_table
+             timers waiting)
   decentd_test(${test}_test SOURCES ${test}_test.cc DEPS runtime)
 endforeach()

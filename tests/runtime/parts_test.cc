@@ -215,7 +215,8 @@ TEST_F(LongConversation, TheOpenRoundsOfASponsorHaveALimitInBytes) {
   for (int node = 1; node < 4; ++node) world_.Crash(node);
   for (int i = 0; i < 5; ++i) {
     world_.Submit(0, std::string(limits::kMaxQueryBytes - 1'000, 'x'));
-    EXPECT_EQ(absl::IsResourceExhausted(world_.submitted->status()), i == 4);
+    // The second to the fourth wait for the first.
+    EXPECT_EQ(world_.submitted && absl::IsResourceExhausted(world_.submitted->status()), i == 4);
   }
 }
 

@@ -190,7 +190,9 @@ std::vector<FramePtr> Serve(const Round& round, const peer::v1::Want& want,
     if (!root) packer.Add(*round.query().envelope());
     for (const auto& [author, sponsor] : round.sponsors()) packer.Add(*sponsor.envelope());
   }
-  for (const peer::v1::SlotWanted& wanted : want.slots()) {
+  // Compare names each slot and each author once. Further entries would only cause work.
+  for (int i = 0; i < std::min<int>(want.slots_size(), 2 * limits::kMaxNodes); ++i) {
+    const peer::v1::SlotWanted& wanted = want.slots(i);
     if (wanted.author() >= limits::kMaxNodes || wanted.phase() > 1) continue;
     const Slot slot{static_cast<Phase>(wanted.phase()),
                     NodeIndex{static_cast<uint16_t>(wanted.author())}};
@@ -202,7 +204,8 @@ std::vector<FramePtr> Serve(const Round& round, const peer::v1::Want& want,
       packer.AddCertificate(round, slot, *broadcast);
     }
   }
-  for (const peer::v1::VotesRange& range : want.votes()) {
+  for (int i = 0; i < std::min<int>(want.votes_size(), limits::kMaxNodes); ++i) {
+    const peer::v1::VotesRange& range = want.votes(i);
     if (range.author() >= limits::kMaxNodes) continue;
     const auto votes = round.votes().find(NodeIndex{static_cast<uint16_t>(range.author())});
     if (votes == round.votes().end()) continue;

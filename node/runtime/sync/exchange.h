@@ -10,11 +10,16 @@
 #include <vector>
 
 #include "decentd/peer/v1/peer.pb.h"
+#include "node/core/allowance.h"
 #include "node/core/round.h"
 
 namespace decentd::exchange {
 
 using FramePtr = std::shared_ptr<const peer::v1::Frame>;
+
+// For the replies to one peer, whose small requests can have large replies: 16 MiB at once, and
+// about as much in each second.
+using ReplyAllowance = Allowance<16 << 20, 16 << 10>;
 
 // The round that a message names, or nothing if the bytes are no round id.
 std::optional<RoundId> ToRoundId(std::string_view bytes);

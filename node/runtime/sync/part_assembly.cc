@@ -12,11 +12,16 @@ void PartAssembly::Add(const Digest& digest, std::string part) {
   if (held_.emplace(digest, std::move(part)).second) bytes_ += size;
 }
 
-std::optional<parts::Joined> PartAssembly::Join() {
+std::optional<parts::Joined> PartAssembly::Join(size_t& work) {
+  constexpr size_t kLookupCost = 64, kReadCost = 512, kCopiesForOneRead = 16;
   std::optional<parts::Joined> joined = parts::Join(root_, [&](const Digest& digest) {
     const auto found = held_.find(digest);
-    if (found != held_.end()) return std::optional(found->second);
+    if (found != held_.end()) {
+      work += kLookupCost + found->second.size() / kCopiesForOneRead;
+      return std::optional(found->second);
+    }
     std::optional<std::string> part = parts::Read(store_, digest);
+    work += kReadCost + (part ? part->size() : 0);
     if (part) Add(digest, *part);
     return part;
   });

@@ -20,7 +20,8 @@ class PartAssembly {
 
   void Add(const Digest& digest, std::string part);
   // As parts::Join. Also returns no value if the parts need more memory than any Query.
-  std::optional<parts::Joined> Join();
+  // Adds its cost to `work`, in bytes that could be read or hashed in the same time.
+  std::optional<parts::Joined> Join(size_t& work);
 
  private:
   const Store& store_;

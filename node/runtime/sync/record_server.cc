@@ -31,22 +31,30 @@ void RecordServer::OnWant(NodeIndex peer, peer::v1::Want want) {
   wants_.insert_or_assign(key, std::move(want));
 }
 
-std::vector<std::pair<NodeIndex, exchange::FramePtr>> RecordServer::TakeReplies() {
+std::vector<std::pair<NodeIndex, exchange::FramePtr>> RecordServer::TakeReplies(int64_t now_ms) {
   std::vector<std::pair<NodeIndex, exchange::FramePtr>> replies;
-  for (const auto& [key, want] : std::exchange(wants_, {})) {
-    exchange::FramePtr reply = want.parts().empty() ? RecordFor(want) : PartsFor(want);
+  for (auto& [key, want] : std::exchange(wants_, {})) {
+    exchange::ReplyAllowance& allowance = read_[key];
+    if (!allowance.HasAny(now_ms)) {
+      wants_.emplace(key, std::move(want));
+      continue;
+    }
+    size_t read = 0;
+    exchange::FramePtr reply = want.parts().empty() ? RecordFor(want, read) : PartsFor(want, read);
+    allowance.Use(read, now_ms);
     if (reply) replies.emplace_back(key.first, std::move(reply));
   }
   return replies;
 }
 
-exchange::FramePtr RecordServer::RecordFor(const peer::v1::Want& want) const {
+exchange::FramePtr RecordServer::RecordFor(const peer::v1::Want& want, size_t& read) const {
   const auto record = store_.Get(keys::OfRound(keys::kBundle, *exchange::ToRoundId(want.round_id())));
   if (!record.ok()) return nullptr;  // not written yet, or discarded; the peer requests it again
+  read += record->size();
   return exchange::RecordPart(want, *record);
 }
 
-exchange::FramePtr RecordServer::PartsFor(const peer::v1::Want& want) const {
+exchange::FramePtr RecordServer::PartsFor(const peer::v1::Want& want, size_t& read) const {
   auto frame = std::make_shared<peer::v1::Frame>();
   peer::v1::Parts* reply = frame->mutable_parts();
   reply->set_round_id(want.round_id());
@@ -59,6 +67,7 @@ exchange::FramePtr RecordServer::PartsFor(const peer::v1::Want& want) const {
     bytes += part->size();
     reply->add_parts(*std::move(part));
   }
+  read += bytes;
   return bytes > 0 ? frame : nullptr;
 }
 

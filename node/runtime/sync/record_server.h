@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <utility>
 #include <vector>
@@ -33,18 +34,21 @@ class RecordServer {
   // REQUIRES: its round id decodes.
   void OnWant(NodeIndex peer, peer::v1::Want want);
   // The replies to these requests: at most one of each kind for each peer, because reading is
-  // expensive.
-  std::vector<std::pair<NodeIndex, exchange::FramePtr>> TakeReplies();
+  // expensive. A request beyond the peer's allowance stays until a later call.
+  std::vector<std::pair<NodeIndex, exchange::FramePtr>> TakeReplies(int64_t now_ms);
 
  private:
   Frames Name(size_t max_rounds) const;
-  exchange::FramePtr PartsFor(const peer::v1::Want& want) const;
-  exchange::FramePtr RecordFor(const peer::v1::Want& want) const;
+  // Both add the bytes that they read to `read`.
+  exchange::FramePtr PartsFor(const peer::v1::Want& want, size_t& read) const;
+  exchange::FramePtr RecordFor(const peer::v1::Want& want, size_t& read) const;
 
   const Archive& archive_;
   const Store& store_;
   size_t named_ = 0;  // records that were added before the latest NameRecent
   std::map<std::pair<NodeIndex, bool>, peer::v1::Want> wants_;
+  // Separate for records and open rounds, so that a peer that catches up still receives questions.
+  std::map<std::pair<NodeIndex, bool>, exchange::ReplyAllowance> read_;
 };
 
 }  // namespace decentd

@@ -14,6 +14,7 @@ constexpr int64_t kUnchangedMs = 3000;
 // Two nodes that each lack something answer each other, at most this often.
 constexpr int64_t kAnswerAgainMs = 200;
 constexpr size_t kFrameBytes = 1u << 20;  // a frame is sent when it has reached this size
+constexpr size_t kReplyOverhead = 512;    // the memory of a frame beyond its encoding
 
 }  // namespace
 
@@ -47,7 +48,9 @@ RoundExchange::Frames RoundExchange::HaveAll() const {
 
 bool RoundExchange::Answer(NodeIndex peer, const peer::v1::HaveBatch& theirs, int64_t now_ms,
                            Frames* replies) {
+  exchange::ReplyAllowance& allowance = replies_[peer];
   const auto want = [&](peer::v1::Want message) {
+    allowance.Use(message.ByteSizeLong() + kReplyOverhead, now_ms);
     auto frame = std::make_shared<peer::v1::Frame>();
     *frame->mutable_want() = std::move(message);
     replies->push_back(std::move(frame));
@@ -57,6 +60,7 @@ bool RoundExchange::Answer(NodeIndex peer, const peer::v1::HaveBatch& theirs, in
   for (const peer::v1::Have& have : theirs.open()) {
     const std::optional<RoundId> id = exchange::ToRoundId(have.round_id());
     if (!id) return false;
+    if (!allowance.HasAny(now_ms)) break;
     if (const auto it = rounds_.find(*id); it != rounds_.end()) {
       Entry& entry = it->second;
       if (auto lacks = exchange::Compare(roster_, *entry.round, have)) want(*std::move(lacks));
@@ -82,6 +86,16 @@ bool RoundExchange::Answer(NodeIndex peer, const peer::v1::HaveBatch& theirs, in
   std::ranges::move(Haves(more), std::back_inserter(*replies));
   if (!finished.empty()) replies->push_back(exchange::NameFinished(finished));
   return true;
+}
+
+RoundExchange::Frames RoundExchange::Serve(NodeIndex peer, const Round& round,
+                                           const peer::v1::Want& want,
+                                           const std::optional<Digest>& root, int64_t now_ms) {
+  exchange::ReplyAllowance& allowance = replies_[peer];
+  if (!allowance.HasAny(now_ms)) return {};
+  Frames frames = exchange::Serve(round, want, root);
+  for (const auto& frame : frames) allowance.Use(frame->ByteSizeLong() + kReplyOverhead, now_ms);
+  return frames;
 }
 
 RoundExchange::Frames RoundExchange::Haves(const std::vector<const Round*>& rounds) const {

@@ -40,6 +40,10 @@ class RoundExchange {
   // that does not decode, and ignores the rest.
   [[nodiscard]] bool Answer(NodeIndex peer, const peer::v1::HaveBatch& theirs, int64_t now_ms,
                             Frames* replies);
+  // As exchange::Serve. Both functions omit replies beyond the peer's allowance. The next
+  // comparison repeats the request.
+  Frames Serve(NodeIndex peer, const Round& round, const peer::v1::Want& want,
+               const std::optional<Digest>& root, int64_t now_ms);
 
  private:
   struct Entry {
@@ -55,6 +59,7 @@ class RoundExchange {
   const Archive& archive_;
   const Admission& admission_;
   std::map<RoundId, Entry> rounds_;
+  std::map<NodeIndex, exchange::ReplyAllowance> replies_;
 };
 
 }  // namespace decentd
