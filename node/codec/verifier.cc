@@ -11,6 +11,7 @@
 #include "node/codec/peer_codec.h"
 #include "node/core/bytes.h"
 #include "node/core/check.h"
+#include "node/core/query_weight.h"
 
 namespace decentd {
 namespace {
@@ -38,6 +39,9 @@ size_t MemoryOf(const AnyVerified& value) {
                            const size_t body = verified.envelope()->body.size();
                            if constexpr (std::is_same_v<std::decay_t<decltype(*verified)>, Votes>) {
                              return body + verified->votes.size() * sizeof(Vote);
+                           }
+                           if constexpr (std::is_same_v<std::decay_t<decltype(*verified)>, Query>) {
+                             return body + QueryWeight(verified);
                            }
                            return 2 * body;
                          },

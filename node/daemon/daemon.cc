@@ -180,6 +180,10 @@ void BlockStopSignals() {
 absl::Status RunDaemon(const DaemonOptions& options) {
   // By default, each thread can have its own arena, which wastes memory.
   mallopt(M_ARENA_MAX, 2);
+  // By default, this threshold grows to 32 MiB, and the freed copies of large questions stay in the
+  // process.
+  mallopt(M_MMAP_THRESHOLD, 1 << 20);
+  mallopt(M_TRIM_THRESHOLD, 8 << 20);
   const NodeConfig& config = options.config;
   const auto logger = MakeLogger(config.log, config.name);
 
