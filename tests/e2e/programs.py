@@ -53,7 +53,7 @@ def program(name):
 
 
 @functools.cache
-def _has_sanitizer(path):
+def has_sanitizer(path):
     with open(path, "rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as content:
         return any(content.find(symbol) >= 0 for symbol in (b"__asan_init", b"__tsan_init"))
 
@@ -62,7 +62,7 @@ def capped(name):
     """The first words of a command that runs a program with at most MAX_DATA_BYTES. Programs with a
     sanitizer have no cap, because they reserve terabytes."""
     path = str(program(name))
-    return [path] if _has_sanitizer(path) else ["prlimit", f"--data={MAX_DATA_BYTES}:", path]
+    return [path] if has_sanitizer(path) else ["prlimit", f"--data={MAX_DATA_BYTES}:", path]
 
 
 def environment():
