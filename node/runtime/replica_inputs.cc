@@ -4,7 +4,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/codec/peer_codec.h"
-#include "node/core/query_weight.h"
 #include "node/runtime/sync/exchange.h"
 #include "node/runtime/database/message_event.h"
 #include "node/runtime/replica.h"
@@ -164,12 +163,6 @@ absl::Status Replica::MaySubmit(const Verified<Query>& query) const {
   }
   if (!admission_.HasBudget(self_)) {
     return budget("sponsored by", roster_.parameters().rounds_per_sponsor, "the roster");
-  }
-  if (roster_.Allows(Feature::kLargeQueries) &&
-      admission_.SponsoredBytes(self_) + QueryWeight(query) > limits::kMaxSponsoredBytes) {
-    return absl::ResourceExhaustedError(
-        absl::StrCat("the open conversations of this node are too large together (limit ",
-                     limits::kMaxSponsoredBytes >> 20, " MiB); retry when a round has ended"));
   }
   if (admission_.Sponsored(self_) >= options_.max_own_rounds) {
     return budget("from clients of", options_.max_own_rounds, "node.yaml");

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
 #include "node/core/query_weight.h"
 #include "node/runtime/replica.h"
 
@@ -13,8 +14,27 @@ namespace {
 
 // Larger questions begin in their order of arrival, so that none is overtaken for ever.
 constexpr size_t kMaxOvertakingBytes = size_t{256} << 10;
-// Peers join a round only before its question expires.
-constexpr int64_t kTimeToJoinMs = 5'000;
+
+// Peers join a round only if they receive its question before it expires.
+int64_t TimeToJoinMs(size_t weight) {
+  constexpr int64_t kLeastMs = 5'000, kBytesPerMs = 512;  // a slow link
+  return kLeastMs + static_cast<int64_t>(weight) / kBytesPerMs;
+}
+
+// The weight of the own questions that expired before any peer voted in their rounds. Such a round
+// stays for days, and uses no room at the peers.
+size_t StrandedBytes(const auto& rounds, NodeIndex self, int64_t now_unix_ms) {
+  const auto is_own = [self](const auto& votes) { return votes.first == self; };
+  size_t bytes = 0;
+  for (const auto& [id, open] : rounds) {
+    const Round& round = open.round;
+    if (open.sponsor == self && round.query()->expiry_unix_ms <= now_unix_ms &&
+        std::ranges::all_of(round.votes(), is_own)) {
+      bytes += QueryWeight(round.query());
+    }
+  }
+  return bytes;
+}
 
 }  // namespace
 
@@ -29,6 +49,12 @@ void Replica::On(input::Submit& in) {
     const size_t weight = QueryWeight(in.query);
     if (absl::Status status = MaySubmit(in.query); !status.ok()) {
       result = status;
+    } else if (const size_t sum = admission_.SponsoredBytes(self_) + weight;
+               roster_.Allows(Feature::kLargeQueries) && sum > limits::kMaxSponsoredBytes &&
+               sum - StrandedBytes(rounds_, self_, now_.unix_ms) > limits::kMaxSponsoredBytes) {
+      result = absl::ResourceExhaustedError(
+          absl::StrCat("the open conversations of this node are too large together (limit ",
+                       limits::kMaxSponsoredBytes >> 20, " MiB); retry when a round has ended"));
     } else if (MustDefer(weight, /*first=*/deferred_.empty())) {
       admission_.BeginSponsored(self_, weight);
       deferred_.push_back({id, in.query.envelope(), weight, in.query->expiry_unix_ms, {in.ticket}});
@@ -41,26 +67,23 @@ void Replica::On(input::Submit& in) {
   out_.Then(action::Submitted{in.ticket, std::move(result)});
 }
 
-// A round whose question has expired does not count. If no peer has joined it, it stays for days.
 bool Replica::MustDefer(size_t weight, bool first) const {
   if (!first && weight > kMaxOvertakingBytes) return true;
   if (!admission_.MayStore(self_, weight, /*own=*/true)) return true;
   if (admission_.SponsoredBytes(self_) + weight <= Admission::kRunningBytes) return false;
   size_t running = weight;
   for (const auto& [id, open] : rounds_) {
-    const Verified<Query>& query = open.round.query();
-    if (open.sponsor == self_ && query->expiry_unix_ms > now_.unix_ms)
-      running += QueryWeight(query);
+    if (open.sponsor == self_) running += QueryWeight(open.round.query());
   }
-  return running > Admission::kRunningBytes;
+  return running - StrandedBytes(rounds_, self_, now_.unix_ms) > Admission::kRunningBytes;
 }
 
 void Replica::StartDeferred() {
   for (Deferred& one : std::exchange(deferred_, {})) {
     const bool known = rounds_.contains(one.id) || archive_.IsOver(one.id);
-    if (!known && one.expiry_unix_ms < now_.unix_ms + kTimeToJoinMs) {
+    if (!known && one.expiry_unix_ms < now_.unix_ms + TimeToJoinMs(one.weight)) {
       Reject(one, absl::ResourceExhaustedError(
-                      "the question expired while it waited for other large questions of this "
+                      "the question would expire while it waits for other large questions of this "
                       "node; retry later, or ask another node"));
     } else if (!known && MustDefer(one.weight, /*first=*/deferred_.empty())) {
       deferred_.push_back(std::move(one));

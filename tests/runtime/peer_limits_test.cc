@@ -85,6 +85,18 @@ TEST_F(PeerLimits, AClientsQuestionWaitsUntilItCanBeginOrExpires) {
   EXPECT_FALSE(IsOpen(RoundId{hasty.body_digest()}));
 }
 
+TEST_F(PeerLimits, AnExpiredRoundThatPeersRunKeepsItsRoom) {
+  for (int i = 0; i < kRunning; ++i) {
+    const Verified<Query> query = Large(i, 60'000);
+    const RoundId id{query.body_digest()};
+    const vote::Echo echo{{Phase::kAnswer, At(1)}, Sha256("an answer")};
+    Step({input::Submit{query, 1}, From(1, signed_.Voted(1, id, 0, {echo}))});
+  }
+  now_ms_ += 60'000;
+  Step({input::Submit{Large(100), 2}});
+  EXPECT_FALSE(submitted_);
+}
+
 TEST_F(PeerLimits, AWaitingQuestionIsRejectedIfTheNodeLeavesItsRoster) {
   for (int i = 0; i <= kRunning; ++i) Step({input::Submit{Large(i), 1}});
   EndAllRounds();
