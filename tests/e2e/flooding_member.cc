@@ -41,7 +41,7 @@ class Flood {
         stream_(roster_, roster_.node(NodeIndex{0}).addresses.front(),
                 MakeTlsIdentity(*key_).value(), compression) {}
 
-  bool End() { return stream_.End().error_code() != grpc::StatusCode::DEADLINE_EXCEEDED; }
+  void End() { std::cout << stream_.End().error_message() << "\n"; }
 
   void LongMessage() { stream_.Write(Zeros(kMoreThanTheMemory)); }
 
@@ -147,7 +147,8 @@ int Main(const std::vector<std::string>& arguments) {
   }
   Flood flood(arguments[0], arguments[1] == "compressed" ? GRPC_COMPRESS_GZIP : GRPC_COMPRESS_NONE);
   std::invoke(kinds.at(arguments[1]), flood);
-  return flood.End() ? 0 : 1;
+  flood.End();
+  return 0;
 }
 
 }  // namespace
