@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/api/ask/progress.h"
 #include "node/api/ask/question.h"
-#include "node/api/optional_pictures.h"
+#include "node/council/optional_pictures.h"
 #include "node/council/council_models.h"
 #include "node/proof/delivery.h"
 #include "node/report/decent_json.h"

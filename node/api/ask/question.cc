@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
-#include "node/api/optional_pictures.h"
+#include "node/council/optional_pictures.h"
 #include "node/council/signed_query.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"

@@ -1,4 +1,4 @@
-#include "node/api/optional_pictures.h"
+#include "node/council/optional_pictures.h"
 
 #include <algorithm>
 #include <span>
