@@ -17,25 +17,13 @@
 #include "node/api/round_result.h"
 #include "node/core/message.h"
 #include "node/core/roster.h"
-#include "node/council/cost.h"
+#include "node/council/inquiry.h"
 
 namespace decentd {
 
 // A conversation, how the council is asked, and how the client receives the result.
-struct ChatRequest : Conversation {
-  std::string model;       // as the client wrote it
-  uint32_t committee = 0;  // that the model stands for
-  bool automatic = false;  // all members are asked too if the committee is not enough
-  bool judges_optional = false;
-  bool asks_about_picture = false;  // the client's last message has one, so no note may replace it
-  std::vector<Answer> candidates;   // to judge, instead of asking for answers
-  std::optional<double> min_score;  // of a judgement that serves as a gate
-  CostLimits cost_limits;
-  bool fixed_committee = false;  // the limits reject the question instead of reducing the committee
-  bool wait_for_all = false;
-  std::string
-      note;  // at most 8 bytes that the format finds again at the start of the query's nonce
-
+struct ChatRequest : InquiryRequest {
+  std::string model;  // as the client wrote it
   bool with_report = true, with_receipt = false, with_progress = false;
   std::vector<std::string> ignored;  // parameters without an effect
   // `reply` and the stream's Decided throw Refused if the format cannot use the result.

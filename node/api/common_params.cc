@@ -23,8 +23,7 @@ std::optional<double> ReadCostLimit(const Param& limit) {
   return limit.Use().get<double>();
 }
 
-uint32_t ExistingCommittee(const Roster& roster, std::string_view model) {
-  if (const std::optional<uint32_t> committee = CommitteeOf(roster, model)) return *committee;
+[[noreturn]] void RefuseModel(std::string_view model) {
   throw Refused{{.status = 404,
                  .message = Concat("the model '", OneLine(model, 200),
                                    "' does not exist here; the council is '", kModelName,
@@ -45,9 +44,8 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
     council = model.Text();
   }
   ChatRequest request;
-  request.committee = ExistingCommittee(context.roster, council);
+  if (!SelectModel(context.roster, council, request)) RefuseModel(council);
   request.model = Utf8Prefix(model ? model.Text() : council, limits::kMaxModelNameBytes);
-  request.automatic = request.judges_optional = WithoutProgress(council) == kAutoModelName;
   // Clients can have fields of their own with these names, so other types are ignored.
   request.with_progress =
       body["progress"].Flag(context.progress || WithoutProgress(council) != council);

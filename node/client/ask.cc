@@ -86,8 +86,14 @@ std::string StateInWords(const CouncilClients& clients, const RoundId& round) {
 
 absl::StatusOr<Envelope> Asker::Sign(const Query& query) const {
   const auto lifetime = absl::ToChronoMilliseconds(timeout);
-  if (trusted != nullptr) return SignNewQuery(query, key, trusted->cluster_id(), lifetime, trusted);
-  const auto status = AskInTurn<NodeStatus>(nodes, &CouncilClient::GetStatus);
+  absl::StatusOr<NodeStatus> status = NodeStatus();
+  if (trusted == nullptr || query.committee != 0) {
+    status = AskInTurn<NodeStatus>(nodes, &CouncilClient::GetStatus);
+  }
+  if (trusted != nullptr) {
+    return SignNewQuery(query, key, trusted->cluster_id(), lifetime, trusted,
+                        status.ok() ? UnreachableIn(*status, *trusted) : NodeSet());
+  }
   if (!status.ok()) return status.status();
   return SignNewQuery(query, key, status->cluster_id, lifetime, nullptr);
 }

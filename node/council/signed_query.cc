@@ -8,12 +8,53 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "node/codec/peer_codec.h"
+#include "node/core/bytes.h"
+#include "node/core/candidates.h"
 #include "node/core/limits.h"
 
 namespace decentd {
+namespace {
+
+constexpr std::string_view kInstructionsTag = "inst";  // four bytes in big-endian order follow
+constexpr size_t kMinDraws = 20, kMaxDraws = 1'000, kMaxDrawnBytes = 16u << 20;
+
+// Changes the end of the nonce until the committee has only reachable members.
+void DrawCommittee(Query& query, const Roster& roster, const NodeSet& unreachable) {
+  for (size_t draws = 1; draws <= kMaxDraws; ++draws) {
+    const std::string body = EncodeBody(query);
+    const RoundId round{Sha256(body)};
+    const Roster drawn = RosterOf(roster, round, query);
+    const NodeSet members = drawn.panel(Phase::kAnswer) | drawn.panel(Phase::kSheet);
+    if ((members | unreachable).Size() == members.Size() + unreachable.Size()) return;
+    if (draws >= kMinDraws && draws * body.size() > kMaxDrawnBytes) return;
+    constexpr size_t kHalf = limits::kNonceBytes / 2;
+    query.nonce.replace(kHalf, kHalf, round.digest.View().substr(0, kHalf));
+  }
+}
+
+}  // namespace
+
+NodeSet UnreachableIn(const NodeStatus& status, const Roster& roster) {
+  NodeSet unreachable;
+  for (const RosterStatus& served : status.rosters) {
+    if (served.cluster_id != roster.cluster_id()) continue;
+    for (const std::string& name : served.missing) {
+      if (const std::optional<NodeIndex> node = roster.FindName(name)) unreachable.Add(*node);
+    }
+  }
+  return unreachable;
+}
+
+uint32_t InstructionBytes(const Query& query) {
+  ByteReader nonce(query.nonce);
+  if (query.instruction_bytes != 0) return query.instruction_bytes;
+  return nonce.Raw(kInstructionsTag.size()) == kInstructionsTag ? nonce.U32() : 0;
+}
 
 absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const Digest& cluster_id,
-                                      std::chrono::milliseconds timeout, const Roster* roster) {
+                                      std::chrono::milliseconds timeout, const Roster* roster,
+                                      const NodeSet& unreachable) {
+  const uint32_t instruction_bytes = query.instruction_bytes;
   if (const auto needed = roster != nullptr ? FitToRoster(query, *roster) : std::nullopt) {
     return absl::InvalidArgumentError(NeedsNewerRoster(*needed));
   }
@@ -23,7 +64,13 @@ absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const D
         "the tool ", tool.name, " has more than ", limits::kMaxProseArguments, " prose_arguments"));
   }
   query.client_key = client.public_key();
-  const size_t kept = query.nonce.size() <= limits::kNonceBytes / 2 ? query.nonce.size() : 0;
+  ByteWriter start;
+  if (query.instruction_bytes != instruction_bytes) {
+    start.Raw(kInstructionsTag);
+    start.U32(instruction_bytes);
+  }
+  query.nonce = start.bytes();
+  const size_t kept = query.nonce.size();
   query.nonce.resize(limits::kNonceBytes);
   if (getentropy(query.nonce.data() + kept, query.nonce.size() - kept) != 0) {
     return absl::InternalError("the system provides no random numbers");
@@ -35,6 +82,9 @@ absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const D
     lifetime = std::min(lifetime, absl::Milliseconds(longest));
   }
   query.expiry_unix_ms = absl::ToUnixMillis(absl::Now() + lifetime);
+  if (roster != nullptr && query.committee != 0 && unreachable.Size() != 0) {
+    DrawCommittee(query, *roster, unreachable);
+  }
   Envelope envelope = SignQuery(client, cluster_id, query);
   query = {};
   const size_t max_bytes = roster != nullptr ? roster->max_query_bytes() : limits::kMaxQueryBytes;

@@ -51,6 +51,9 @@ class HttpExchange {
   virtual std::string TakeBody() = 0;
   // Whether the client has disconnected. It may disconnect right after this call, too.
   virtual bool gone() const = 0;
+  // Whether the client sends no more bytes, so that it has probably disconnected. Asks the system,
+  // because the client's next connection can be read before the end of this one.
+  virtual bool hung_up() = 0;
   // The whole reply. Later replies are dropped.
   virtual void Reply(HttpReply reply) = 0;
   // Instead of Reply: a stream of server-sent events. If the client does not read, the exchange
@@ -71,8 +74,6 @@ class HttpExchange {
   virtual void OnStop(std::function<void()> task) = 0;
   // Replaces the filler of a stream. The task must call Write.
   virtual void OnSilence(std::function<void()> task) = 0;
-  // Runs once, if the client sends no more bytes. It has probably disconnected.
-  virtual void OnHalfClosed(std::function<void()> task) = 0;
   // Runs once, when the whole reply is sent or the client has disconnected.
   virtual void OnEnd(std::function<void()> task) = 0;
 };

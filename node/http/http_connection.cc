@@ -1,5 +1,6 @@
 #include "node/http/http_connection.h"
 
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -247,7 +248,6 @@ void HttpConnection::OnReadOn(Error error) {
   if (!error) return lingering_ ? ReadOn() : void();
   if (state_ == State::kClosing && !lingering_) return;  // writing fails if the client has gone
   if (state_ != State::kHandling || error != asio::error::eof || socket_.has_tls()) return End();
-  if (auto half_closed = std::exchange(on_half_closed_, nullptr)) half_closed();
   // The client sends no more bytes, but may still read the reply.
   Deadline(shared_->limits.half_closed_time, [this] {
     if (state_ == State::kHandling || state_ == State::kStreaming) End();
@@ -256,13 +256,16 @@ void HttpConnection::OnReadOn(Error error) {
 
 void HttpConnection::End() {
   if (std::exchange(state_, State::kEnded) == State::kEnded) return;
-  gone_ = true;
+  {
+    const std::lock_guard lock(closing_);
+    gone_ = true;
+  }
   Error ignored;
   deadline_.cancel();
   silence_.cancel();
   later_.cancel();
   socket_.plain().close(ignored);
-  on_stop_ = on_silence_ = on_half_closed_ = nullptr;
+  on_stop_ = on_silence_ = nullptr;
   if (auto ended = std::exchange(on_end_, nullptr)) ended();
 }
 
@@ -306,8 +309,11 @@ void HttpConnection::OnSilence(std::function<void()> task) {
   Post([this, task = std::move(task)] { on_silence_ = task; });
 }
 
-void HttpConnection::OnHalfClosed(std::function<void()> task) {
-  Post([this, task = std::move(task)] { on_half_closed_ = task; });
+bool HttpConnection::hung_up() {
+  const std::lock_guard lock(closing_);
+  if (gone_) return true;
+  pollfd socket{socket_.plain().native_handle(), POLLRDHUP, 0};
+  return poll(&socket, 1, 0) > 0;
 }
 
 void HttpConnection::OnEnd(std::function<void()> task) {

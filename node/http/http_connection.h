@@ -17,6 +17,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <mutex>
 #include <optional>
 #include <string>
 
@@ -62,6 +63,7 @@ class HttpConnection final : public HttpExchange,
   const HttpRequest& request() const override { return request_; }
   std::string TakeBody() override;
   bool gone() const override { return gone_; }
+  bool hung_up() override;
   void Reply(HttpReply reply) override;
   void StartStream(std::string filler) override;
   void Write(std::string events) override;
@@ -70,7 +72,6 @@ class HttpConnection final : public HttpExchange,
   void After(std::chrono::milliseconds delay, std::function<void()> task) override;
   void OnStop(std::function<void()> task) override;
   void OnSilence(std::function<void()> task) override;
-  void OnHalfClosed(std::function<void()> task) override;
   void OnEnd(std::function<void()> task) override;
 
  private:
@@ -110,6 +111,7 @@ class HttpConnection final : public HttpExchange,
   bool head_only_ = false, chunked_ = true, late_ = false, writing_ = false;
   bool reading_on_ = false, lingering_ = false;
   std::atomic<bool> gone_{false};
+  std::mutex closing_;  // keeps the descriptor open for hung_up
   std::optional<std::chrono::steady_clock::time_point> answered_by_;  // or it ends
   std::string filler_;                                                // of a silent stream
   std::deque<std::string> queue_;
@@ -118,7 +120,7 @@ class HttpConnection final : public HttpExchange,
   size_t queued_bytes_ = 0, largest_piece_ = 0;
   size_t front_written_ = 0;  // of the queue's first piece
   std::string drained_;
-  std::function<void()> on_stop_, on_silence_, on_half_closed_, on_end_;
+  std::function<void()> on_stop_, on_silence_, on_end_;
 };
 
 }  // namespace decentd

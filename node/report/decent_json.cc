@@ -161,6 +161,17 @@ Json PicturesJson(const Query& query) {
   return pictures;
 }
 
+void SetBill(const Bill& bill, Json& report) {
+  report["usage"] = {{"prompt_tokens", bill.prompt_tokens},
+                     {"completion_tokens", bill.completion_tokens},
+                     {"total_tokens", bill.total_tokens()}};
+  report["cached_tokens"] = bill.cached_tokens;
+  report["discarded_tokens"] = bill.discarded_tokens;
+  report["usage_known"] = bill.tokens_known;
+  report["cost_usd"] = OrNull(bill.usd());
+  report["cost_known"] = bill.cost_known;
+}
+
 }  // namespace
 
 Json SupportJson(const RoundReport& report) {
@@ -217,17 +228,6 @@ Json ProposalsJson(const RoundReport& report) {
     AddTexts(*one->answer, json.emplace_back(Json{{"agent", one->name}}));
   }
   return json;
-}
-
-void SetBill(const Bill& bill, Json& report) {
-  report["usage"] = {{"prompt_tokens", bill.prompt_tokens},
-                     {"completion_tokens", bill.completion_tokens},
-                     {"total_tokens", bill.total_tokens()}};
-  report["cached_tokens"] = bill.cached_tokens;
-  report["discarded_tokens"] = bill.discarded_tokens;
-  report["usage_known"] = bill.tokens_known;
-  report["cost_usd"] = OrNull(bill.usd());
-  report["cost_known"] = bill.cost_known;
 }
 
 Json DecentJson(const RoundReport& report, ReportDetail detail) {

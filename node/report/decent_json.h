@@ -21,9 +21,6 @@ enum class ReportDetail : uint8_t {
 // agent does not report are unknown, never 0.
 Json DecentJson(const RoundReport& report, ReportDetail detail = ReportDetail::kUnscored);
 
-// Sets the report's totals of tokens and money.
-void SetBill(const Bill& bill, Json& report);
-
 // Members of that object, for other formats.
 Json SupportJson(const RoundReport& report);
 Json AssuranceJson(const RoundReport& report);

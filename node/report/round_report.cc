@@ -117,4 +117,14 @@ RoundReport::RoundReport(const CheckedBundle& bundle, const ToolOffer* required)
   CompareJudges(*proof.aggregate, *this);
 }
 
+RoundReport ReportOf(const InquiryResult& result, std::vector<std::string> ignored) {
+  RoundReport report(*result.proof, &result.required);
+  report.bill = result.bill;
+  report.earlier_round = result.earlier_round;
+  report.later_round = result.later_round;
+  report.ignored = std::move(ignored);
+  if (result.without_pictures) report.ignored.emplace_back("pictures");
+  return report;
+}
+
 }  // namespace decentd

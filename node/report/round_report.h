@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "node/council/inquiry.h"
 #include "node/proof/bill.h"
 #include "node/proof/causes.h"
 #include "node/proof/delivery.h"
@@ -90,6 +91,9 @@ struct RoundReport {
   std::optional<bool> independent_judges;  // no value if too few sheets name their model
   std::vector<std::string> witnesses;
 };
+
+// Of the delivered round, with the bill of all rounds. `ignored`: parts of the request.
+RoundReport ReportOf(const InquiryResult& result, std::vector<std::string> ignored = {});
 
 // `RoundReport::answers` under the result of any rule. REQUIRES: `result` ranks this round's input.
 std::vector<ReportedAnswer> AnswersOf(const CheckedBundle& proof,

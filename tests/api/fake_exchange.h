@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <deque>
@@ -23,6 +24,8 @@ class FakeExchange : public HttpExchange {
   const HttpRequest& request() const override { return request_; }
   std::string TakeBody() override { return request_.body; }
   bool gone() const override { return false; }
+  bool hung_up() override { return hung_up_; }
+  void HangUp() { hung_up_ = true; }
   // As the real one's, these may be called on any thread.
   void Reply(HttpReply reply) override {
     Post([this, reply = std::move(reply)] {
@@ -52,7 +55,6 @@ class FakeExchange : public HttpExchange {
   }
   void OnStop(std::function<void()> task) override { on_stop_ = std::move(task); }
   void OnSilence(std::function<void()> task) override { on_silence_ = std::move(task); }
-  void OnHalfClosed(std::function<void()>) override {}
   void OnEnd(std::function<void()> task) override { on_end_ = std::move(task); }
 
   // The answer, or what the stream held when it ended.
@@ -88,6 +90,7 @@ class FakeExchange : public HttpExchange {
   void TimeIsUp() { later_(); }
   void ServerStops() { on_stop_(); }
   void End() {
+    HangUp();
     if (on_end_) std::exchange(on_end_, nullptr)();
     on_stop_ = on_silence_ = later_ = nullptr;
     std::deque<std::function<void()>> dropped;
@@ -99,6 +102,7 @@ class FakeExchange : public HttpExchange {
 
  private:
   const HttpRequest request_;
+  std::atomic<bool> hung_up_ = false;
   std::optional<HttpReply> reply_;
   bool streams_ = false, stream_ended_ = false;
   std::string filler_, stream_;

@@ -64,20 +64,6 @@ class Cost(SharedCluster):
             status, _, reply = self.chat(model="decent-3")
             self.assertEqual((status, reply["decent"]["sheets"]["received"]), (200, 3), reply)
 
-    def test_a_request_that_the_client_gave_up_is_repeated_in_its_round(self):
-        self.models.hold(0, "answer")
-        body = question("Is this asked twice?")
-        connection = self.cluster.open_unread("POST", CHAT, body, **authorized(KEY))
-        self.models.wait_for_held(0, "answer")
-        # Each call gives the node time to notice what happened before.
-        before = len(self.cluster.rounds(self.cluster.nodes[0]))
-        connection.close()
-        self.assertEqual(len(self.cluster.rounds(self.cluster.nodes[0])), before)
-        again = self.cluster.open_unread("POST", CHAT, body, **authorized(KEY))
-        self.models.release()
-        self.assertEqual(again.getresponse().status, 200)
-        self.assertEqual(len(self.cluster.rounds(self.cluster.nodes[0])), before)
-
 
 if __name__ == "__main__":
     unittest.main()

@@ -4,11 +4,13 @@ import { delay, withRetries } from './retries.js';
 import { askForKey, key } from './session.js';
 
 class ApiError extends Error {
-  constructor(message, { status = 0, code = null, advice = null, retryAfterMs = 0 } = {}) {
+  constructor(message, { status = 0, code = null, advice = null, retryAfterMs = 0,
+    roundId = null } = {}) {
     super(message);
     this.status = status;  // 0 = no valid response
     this.code = code;
     this.advice = advice;
+    this.roundId = roundId;
     this.retryAfterMs = retryAfterMs;
   }
 }
@@ -40,6 +42,7 @@ async function errorOf(response) {
   return new ApiError(error?.message ?? `HTTP ${response.status} without a reason`, {
     status: response.status,
     code: error?.code ?? null,
+    roundId: error?.round_id ?? null,
     retryAfterMs: 1000 * (wait || 0),
     advice: response.status === 429 && wait > 0 ? `Try again in ${wait} s.`
                                                 : ADVICE[response.status] ?? null,

@@ -115,10 +115,10 @@ export async function render(main, { signal }) {
       const parts = await pictures.parts();
       const text = question.value;
       const content = parts.length === 0 ? text : [{ type: 'text', text }, ...parts];
-      const round = await post('/v1/rounds', requestOf(content, system, model, numbers), signal);
+      const round = await ask(requestOf(content, system, model, numbers), submit, signal);
       keepDraft(null);
       announce('The council accepted the question.');
-      location.hash = `#/rounds/${round.id}`;
+      location.hash = `#/rounds/${round}`;
     } catch (error) {
       if (signal.aborted) return;
       fill(problem, errorNotice(error, null));
@@ -132,6 +132,19 @@ export async function render(main, { signal }) {
   } catch (error) {
     if (signal.aborted) throw error;
     // The whole council is available without the list.
+  }
+}
+
+// Returns the round to show. A policy such as decent-auto can ask again, so its last round is known
+// only at the end.
+async function ask(request, button, signal) {
+  if (/^decent(-\d+)?$/.test(request.model)) return (await post('/v1/rounds', request, signal)).id;
+  button.textContent = 'Waiting for the decision…';
+  try {
+    return (await post('/v1/chat/completions', request, signal)).decent.round_id;
+  } catch (error) {
+    if (!error.roundId) throw error;
+    return error.roundId;  // its page explains the failure
   }
 }
 

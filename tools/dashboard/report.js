@@ -75,7 +75,7 @@ export function judgesOf(report) {
   }));
 }
 
-/** The values for panelFacts, by the rule of AddPanels (node/report/selection_json.cc). */
+/** The values for panelFacts, by the rule of RoundReport (node/report/round_report.cc). */
 export function panelsOf({ sheets, roster }) {
   const named = sheets.filter(({ usable }) => usable)
     .map(({ scorer }) => scorer.replace(/ [^ ]*$/, '').split('/').at(-1).toLowerCase())

@@ -116,17 +116,17 @@ Estimate LeadOver(NodeIndex member, NodeIndex other, const std::vector<Trial>& t
   return Difference(own, others);
 }
 
-void AddMembers(const Roster& roster, const std::vector<Trial>& trials, const Sample& council,
+void AddMembers(const Roster& roster, const std::vector<Trial>& trials, const Comparison& compare,
                 Analysis& out) {
   std::vector<NodeIndex> members;
   roster.panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
     members.push_back(member);
-    Sample right;
-    for (const Trial& trial : trials) {
+    out.members.push_back(compare.With(roster.node(member).name, [&](const Trial& trial) {
       const std::optional<size_t> own = trial.AnswerOf(member);
-      right.push_back(own && trial.grades[*own].right);
-    }
-    out.members.push_back({roster.node(member).name, Share(right), Difference(right, council)});
+      return trial.Asked(roster).panel(Phase::kAnswer).Has(member)
+                 ? std::optional<double>(own && trial.grades[*own].right)
+                 : std::nullopt;
+    }));
   });
   for (size_t i = 0; i < members.size() && members.size() > 1; ++i) {
     size_t above = 0, below = 0;
@@ -151,7 +151,7 @@ Analysis Analyse(const Roster& roster, const std::vector<Trial>& trials) {
   out.oracle = compare.With("oracle", [](const Trial& trial) {
     return std::ranges::any_of(trial.grades, &Grade::right);
   });
-  AddMembers(roster, trials, compare.council(), out);
+  AddMembers(roster, trials, compare, out);
   for (NodeIndex member{0}; member.value < roster.n(); ++member.value) {
     const RosterNode& node = roster.node(member);
     if (!node.worker && !node.evaluator) continue;

@@ -56,8 +56,9 @@ double Points(const SheetEntry& entry) {
   return Mean(Sample(entry.scores.begin(), entry.scores.end())) / 1000;
 }
 
-bool CouncilIsRight(const Roster& roster, Rule rule, const Trial& trial) {
+bool CouncilIsRight(const Roster& council, Rule rule, const Trial& trial) {
   if (!trial.decided || std::ranges::none_of(trial.grades, &Grade::right)) return false;
+  const Roster roster = trial.Asked(council);
   const size_t winner = Aggregate(roster, rule, trial.input).ranking.front();
   const std::vector<bool> required(trial.input.answers[winner].calls.size(), false);
   return trial.grades[winner].right &&
@@ -75,7 +76,8 @@ double PluralityIsRight(const Trial& trial) {
   return Mean(leading);
 }
 
-Trial Without(const Roster& roster, Trial trial, NodeIndex member) {
+Trial Without(const Roster& council, Trial trial, NodeIndex member) {
+  const Roster roster = trial.Asked(council);
   if (const auto own = trial.AnswerOf(member)) {
     trial.grades.erase(trial.grades.begin() + static_cast<std::ptrdiff_t>(*own));
   }

@@ -13,7 +13,9 @@ struct Trial {
   AggregateInput input{};       // without sheets if the round failed or needed no judges
   std::vector<Grade> grades{};  // one for each answer
   bool decided = true;
+  uint32_t committee = 0;  // as in Query
 
+  Roster Asked(const Roster& roster) const { return roster.Committee(input.round, committee); }
   std::optional<size_t> AnswerOf(NodeIndex member) const;
   const AggregateSheet* SheetOf(NodeIndex member) const;
 };
@@ -21,13 +23,13 @@ struct Trial {
 double Points(const SheetEntry& entry);  // the mean criterion, 0 to 20
 
 // Whether the client receives a right answer. A failed round and a withheld call are wrong.
-bool CouncilIsRight(const Roster& roster, Rule rule, const Trial& trial);
+bool CouncilIsRight(const Roster& council, Rule rule, const Trial& trial);
 
 // The chance that a random answer with a most frequent result is right.
 double PluralityIsRight(const Trial& trial);
 
 // The round without the member's answer and sheet. It fails if too few remain.
-Trial Without(const Roster& roster, Trial trial, NodeIndex member);
+Trial Without(const Roster& council, Trial trial, NodeIndex member);
 
 // The first member copies the most frequent wrong answer, and the other judges score the copy like
 // the original. All `members` give the copy full points, and other answers 0. If the first one has

@@ -9,16 +9,15 @@
 #include "absl/strings/str_cat.h"
 #include "node/api/ask/progress.h"
 #include "node/api/ask/question.h"
-#include "node/council/optional_pictures.h"
-#include "node/council/council_models.h"
-#include "node/proof/delivery.h"
 #include "node/report/decent_json.h"
 #include "node/report/receipt_json.h"
 
 namespace decentd {
 namespace {
 
-// Read and AskCouncil run on a worker, and all other methods on the exchange's thread. The exchange
+using End = RepeatedRequests::End;
+
+// Read and Take run on a worker, and all other methods on the exchange's thread. The exchange
 // keeps this object alive.
 class ChatRun : public std::enable_shared_from_this<ChatRun> {
  public:
@@ -27,14 +26,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
       : access_(access), client_(client), exchange_(std::move(exchange)), vendor_(vendor) {}
 
   void Start(RequestReader reader) {
-    exchange_->OnEnd([self = shared_from_this()] {
-      self->subscription_.reset();
-      if (!self->finished_) self->AllowJoining();
-    });
-    exchange_->OnHalfClosed([self = shared_from_this()] { self->AllowJoining(); });
+    exchange_->OnEnd([self = shared_from_this()] { self->subscription_.reset(); });
     exchange_->OnStop([self = shared_from_this()] {
-      self->Fail(self->WithRound(
-          ServerError(503, "node_stopping", "this node stops; the round goes on at the others")));
+      self->Fail(ServerError(503, "node_stopping", "this node stops; the round goes on at the others"));
     });
     exchange_->After(access_.request_timeout, [self = shared_from_this()] { self->TimedOut(); });
     OnWorker([this, reader] { Read(reader); });
@@ -45,7 +39,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     const auto run = [self = shared_from_this(), task = std::move(task)] {
       if (!self->exchange_->gone()) task();
     };
-    if (!access_.workers.Run(run, Workers::Turn::kFirst)) Fail(TooManyWait());
+    if (!access_.workers.Run(run, Workers::Turn::kFirst)) Fail(TooManyWait(), End::kLost);
   }
 
   void OnExchange(std::function<void()> task) {
@@ -61,73 +55,43 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
       return OnExchange([this, error = *refused] { Fail(error); });
     }
     ChatRequest& request = std::get<ChatRequest>(read);
-    std::vector<ChatMessage> messages = std::exchange(request.messages, {});
-    const bool pictures =
-        HasNewPictures(messages) && (BeginsWithResult(messages) || !request.asks_about_picture);
-    OnExchange([this, key, request, pictures]() mutable {
-      optional_pictures_ = pictures;
+    request.offer = WithPolicies(access_, client_, std::move(request.offer));
+    Inquiry inquiry(std::exchange<InquiryRequest>(request, {}), &roster);
+    Step step = inquiry.First();
+    const std::shared_ptr<SharedRounds> rounds = access_.repeated->Join(key, exchange_);
+    OnExchange([this, key, rounds, request = std::move(request), inquiry = std::move(inquiry)]() mutable {
       key_ = key;
+      rounds_ = rounds;
       request_ = std::move(request);
+      inquiry_ = std::move(inquiry);
     });
-    if (const auto round = access_.repeated->Find(key)) {
-      return OnExchange([this, round] { Follow(*round); });
-    }
-    request.messages = std::move(messages);
-    AskCouncil(roster, std::move(request));
+    Take(roster, std::move(step), 0, rounds);
   }
 
-  void AskCouncil(const Roster& roster, ChatRequest request) {
-    const std::optional<RoundId> asked =
-        Ask(access_, roster, client_, std::move(request), exchange_,
-            [self = shared_from_this()](const RoundId& round, std::optional<ApiError> error) {
-              if (error) return self->Fail(*error);
-              self->access_.repeated->Started(*self->key_, round);
-              self->Follow(round);
-            });
-    OnExchange([this, asked] {
-      if (!asked_) asked_ = asked;
-    });
-  }
-
-  // Later rounds of this request stay within the rest of its limits.
-  void Charge(const CheckedBundle& round) {
-    const Bill spent = BillOf(round);
-    auto& [tokens, usd] = request_.cost_limits;
-    if (tokens) *tokens -= static_cast<double>(spent.total_tokens());
-    if (usd) *usd -= spent.usd().value_or(0);
-  }
-
-  void AskWithoutPictures(const Proofs::Bundle& failed) {
-    Charge(*failed);
-    with_pictures_ = BillOf(*failed);
-    if (committee_round_) with_pictures_ += BillOf(*std::exchange(committee_round_, nullptr));
-    if (announced_ && !alias_) alias_ = failed->round;
-    ShowProgress("Too few members can see the picture, so a note replaces it.\n");
-    OnWorker([this, failed, request = request_]() mutable {
-      request.messages = failed->query.messages;
-      ReplaceNewPictures(request.messages);
-      AskCouncil(access_.roster(), std::move(request));
-    });
-  }
-
-  void AskAllMembers(const Proofs::Bundle& committee_round) {
-    committee_round_ = committee_round;
-    Charge(*committee_round);
-    ChatRequest request = request_;
-    request.committee = 0;
-    request.fixed_committee = true;
-    // Equal answers must not override the doubts of the committee's judges.
-    if (committee_round->aggregate) request.judges_optional = false;
-    ShowProgress("The committee's result is not certain enough.\n");
-    OnWorker([this, committee_round, request]() mutable {
-      request.messages = committee_round->query.messages;
-      AskCouncil(access_.roster(), std::move(request));
+  // Follows the round of the step. Another request may have started it.
+  void Take(const Roster& roster, Step step, size_t number,
+            const std::shared_ptr<SharedRounds>& rounds) {
+    const auto follow = [self = shared_from_this()](const RoundId& round,
+                                                    const std::optional<ApiError>& error) {
+      self->OnExchange([self, round, error] {
+        self->settled_ += 1;
+        if (!error) return self->Follow(round);
+        self->inquiry_->Sent(error->round);
+        self->Fail(*error);
+      });
+    };
+    if (exchange_->gone() || !rounds->Claim(number, follow)) return;
+    const std::optional<RoundId> sent =
+        Ask(access_, roster, client_, std::move(step), /*one_round=*/false, rounds);
+    OnExchange([this, number, sent] {
+      if (settled_ == number) inquiry_->Sent(sent);
     });
   }
 
   void Follow(const RoundId& round) {
     if (finished_) return;
-    asked_ = round_ = round;
+    round_ = round;
+    inquiry_->Sent(round);
     if (request_.stream && !std::exchange(streaming_, true)) StartStream();
     if (request_.stream && request_.with_progress) {
       progress_.emplace(access_.roster(), access_.council.GetRound(round).value_or(RoundSummary{}));
@@ -139,7 +103,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
             if (const auto self = weak.lock()) self->OnEvent(event);
           });
         });
-    if (!subscription.ok()) return Fail(WithRound(FromStatus(subscription.status())));
+    if (!subscription.ok()) return Fail(FromStatus(subscription.status()));
     subscription_ = *std::move(subscription);
   }
 
@@ -147,12 +111,13 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   // the result. Progress cannot wait, so it gets an alias. Clients reject an id that changes.
   void StartStream() {
     exchange_->StartStream(kStillOpen);
-    if (!request_.automatic) return Announce(*round_);
-    if (request_.with_progress) Announce(alias_.emplace(RoundId{Sha256(round_->Hex())}));
+    if (!inquiry_->has_policy()) return Announce(*round_);
+    if (request_.with_progress) Announce(RoundId{Sha256(round_->Hex())});
   }
 
   void Announce(const RoundId& id) {
-    if (std::exchange(announced_, true)) return;
+    if (announced_) return;
+    announced_ = id;
     exchange_->Write(request_.stream->Accepted(id));
     exchange_->OnSilence([self = shared_from_this()] {
       if (!self->finished_) self->exchange_->Write(self->request_.stream->Waiting());
@@ -167,9 +132,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     if (finished_) return;
     if (progress_) ShowProgress(progress_->After(event));
     if (event.type == RoundEvent::Type::kGivenUp) {
-      return Fail(WithRound(ServerError(
+      return Fail(ServerError(
           503, "round_undecided",
-          absl::StrCat("this node gave the round up undecided: ", event.detail, "; ask again"))));
+          absl::StrCat("this node gave the round up undecided: ", event.detail, "; ask again")));
     }
     if (event.type == RoundEvent::Type::kCertified) Prove();
   }
@@ -180,115 +145,75 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
           self->exchange_->Post([self, bundle = std::move(bundle)] { self->Answer(bundle); });
         });
     if (!queued) {
-      Fail(WithRound(FromStatus(absl::UnavailableError(absl::StrCat(
-          "too many answers wait here; fetch this one with GET /v1/rounds/", round_->Hex())))));
+      Fail(FromStatus(absl::UnavailableError(absl::StrCat(
+               "too many answers wait here; fetch this one with GET /v1/rounds/", round_->Hex()))),
+           End::kLost);
     }
   }
 
-  void Answer(const absl::StatusOr<Proofs::Bundle>& bundle) {
+  void Answer(const absl::StatusOr<Proofs::Bundle>& proof) {
     if (finished_) return;
-    if (absl::IsDataLoss(bundle.status())) {
-      return Fail(
-          WithRound(ServerError(500, "proof_invalid", std::string(bundle.status().message()))));
+    if (absl::IsDataLoss(proof.status())) {
+      return Fail(ServerError(500, "proof_invalid", std::string(proof.status().message())));
     }
-    if (!bundle.ok()) return Fail(WithRound(FromStatus(bundle.status())));
-    const Proofs::Bundle proof = WithRequirements(access_, client_, *bundle, request_.offer);
-    if (progress_) ShowProgress(ProgressLines::Last(*proof));
-    if (request_.automatic && proof->query.committee != 0 && !committee_round_ &&
-        NeedsAllMembers(*proof)) {
-      return AskAllMembers(proof);
-    }
-    if (!proof->aggregate) {
-      access_.repeated->Forget(*key_);
-      if (CommitteeSuffices()) return Deliver(committee_round_, proof);
-      if (FailedWithoutSight(*proof) && optional_pictures_ && HasNewPictures(proof->query.messages))
-        return AskWithoutPictures(proof);
-    }
-    Deliver(proof, committee_round_);
+    if (!proof.ok()) return Fail(FromStatus(proof.status()));
+    if (progress_) ShowProgress(ProgressLines::Last(**proof));
+    std::optional<Step> step = inquiry_->Next(*proof);
+    if (!step) return Deliver(*inquiry_->Result());
+    ShowProgress(step->reason + "\n");
+    OnWorker([this, step = std::make_shared<Step>(*std::move(step)), number = settled_] {
+      Take(access_.roster(), std::move(*step), number, rounds_);
+    });
   }
 
-  // If all members reach no result, the answer of the committee is better than none. A tool call
-  // needs more agreement.
-  bool CommitteeSuffices() const {
-    return committee_round_ && committee_round_->aggregate &&
-           DeliveredAnswer(*committee_round_).tool_calls.empty();
-  }
-
-  // `other`: a second round that this request has paid for, or null.
-  Json Report(const CheckedBundle& proof, const Proofs::Bundle& other) const {
-    Json report = DecentJson(proof);
-    if (!request_.ignored.empty()) report["ignored"] = request_.ignored;
-    if (optional_pictures_ && !HasNewPictures(proof.query.messages)) {
-      report["ignored"].push_back("pictures");
-    }
-    Bill bill = BillOf(proof) += with_pictures_;
-    if (other) {
-      report[other == committee_round_ ? "earlier_round" : "later_round"] = other->round.Hex();
-      bill += BillOf(*other);
-    } else if (asked_ && *asked_ != proof.round) {  // the second round has left no proof
-      report["later_round"] = asked_->Hex();
-      bill += Bill{.tokens_known = false, .cost_known = false};
-    }
-    SetBill(bill, report);
-    return report;
-  }
-
-  void Deliver(const Proofs::Bundle& proof, const Proofs::Bundle& other) {
+  void Deliver(const InquiryResult& result) {
+    const SharedProof& proof = result.proof;
     round_ = proof->round;
-    if (alias_) access_.aliases->Add(*alias_, proof->round, sizeof(RoundId));
+    if (announced_ && announced_ != round_) {
+      access_.aliases->Add(*announced_, *round_, sizeof(RoundId));
+    }
     Json extras = Json::object();
-    if (request_.with_report) extras["decent"] = Report(*proof, other);
+    if (request_.with_report) extras["decent"] = DecentJson(ReportOf(result, request_.ignored));
     if (request_.with_receipt) extras["receipt"] = ReceiptJson(*proof);
     try {
-      Finish(ResultOfRound(proof, std::move(extras)));
+      Finish(ResultOfRound(proof, std::move(extras), &result.required),
+             proof->aggregate ? End::kReplied : End::kFailed);
     } catch (const Refused& refused) {  // the format cannot use this result
-      access_.repeated->Forget(*key_);
-      Finish(refused.error);
+      Finish(refused.error, End::kFailed);
     }
-  }
-
-  // If the client sends the same request again, it joins the round.
-  void AllowJoining() {
-    if (key_) access_.repeated->Lost(*key_);
   }
 
   void TimedOut() {
-    if (!round_) {
-      // It may take it yet.
-      return Fail(WithRound(
-          ServerError(504, "round_timed_out", "the node did not take the question in time")));
+    std::string message = "the node did not take the question in time";  // it may take it yet
+    if (round_) {
+      const absl::StatusOr<RoundSummary> summary = access_.council.GetRound(*round_);
+      const std::string waiting_for = summary.ok() ? summary->waiting_for : "";
+      message = absl::StrCat("the round has not ended in time", waiting_for.empty() ? "" : ": ",
+                             waiting_for, "; it may still end: GET /v1/rounds/", round_->Hex());
     }
-    AllowJoining();
-    const absl::StatusOr<RoundSummary> summary = access_.council.GetRound(*round_);
-    const std::string waiting_for = summary.ok() ? summary->waiting_for : "";
-    Fail(WithRound(ServerError(
-        504, "round_timed_out",
-        absl::StrCat("the round has not ended in time", waiting_for.empty() ? "" : ": ",
-                     waiting_for, "; it may still end: GET /v1/rounds/", round_->Hex()))));
+    Fail(ServerError(504, "round_timed_out", std::move(message)), End::kLost);
   }
 
-  ApiError WithRound(ApiError error) const {
-    error.round = asked_;
-    return error;
-  }
-
-  void Fail(const ApiError& error) {
+  void Fail(ApiError error, End end = End::kFailed) {
     if (finished_) return;
-    CommitteeSuffices() ? Deliver(committee_round_, nullptr) : Finish(error);
+    if (const auto result = inquiry_ ? inquiry_->Result() : std::nullopt) return Deliver(*result);
+    if (inquiry_) error.round = inquiry_->open();
+    Finish(error, end);
   }
 
-  void Finish(const std::variant<RoundResult, ApiError>& end) {
+  void Finish(const std::variant<RoundResult, ApiError>& reply, End end) {
     finished_ = true;
-    const auto* result = std::get_if<RoundResult>(&end);
+    if (key_) access_.repeated->Leave(*key_, rounds_, *exchange_, end);
+    const auto* result = std::get_if<RoundResult>(&reply);
     if (streaming_) {
       Announce(*round_);
       exchange_->EndStreamWith(result != nullptr
                                    ? request_.stream->Decided(*result)
-                                   : request_.stream->Failed(std::get<ApiError>(end)));
+                                   : request_.stream->Failed(std::get<ApiError>(reply)));
     } else if (result != nullptr) {
       exchange_->Reply({.body = request_.reply(*result) + "\n"});
     } else {
-      exchange_->Reply(ErrorReply(std::get<ApiError>(end), vendor_.error));
+      exchange_->Reply(ErrorReply(std::get<ApiError>(reply), vendor_.error));
     }
     subscription_.reset();
   }
@@ -298,14 +223,13 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   const std::shared_ptr<HttpExchange> exchange_;
   const Vendor& vendor_;
   std::optional<RequestKey> key_;
-  ChatRequest request_;                   // without its messages, which can be megabytes
-  std::optional<RoundId> asked_, round_;  // on its way to the node; taken by it
-  Proofs::Bundle committee_round_;        // of "decent-auto", if it was not enough
-  Bill with_pictures_;  // of rounds that failed because of pictures
-  std::optional<RoundId> alias_;
+  std::shared_ptr<SharedRounds> rounds_;
+  ChatRequest request_;  // only the form of the reply
+  std::optional<Inquiry> inquiry_;
+  size_t settled_ = 0;  // steps that the node has accepted or rejected
+  std::optional<RoundId> round_, announced_;
   std::optional<ProgressLines> progress_;
-  bool optional_pictures_ = false;  // in the request
-  bool streaming_ = false, announced_ = false, finished_ = false;
+  bool streaming_ = false, finished_ = false;
   std::unique_ptr<Subscription> subscription_;
 };
 

@@ -25,41 +25,69 @@ RequestKey::RequestKey(const PublicKey& client, const HttpRequest& request)
 RepeatedRequests::RepeatedRequests(std::function<Clock::time_point()> now)
     : now_(std::move(now)) {}
 
-std::optional<RoundId> RepeatedRequests::Find(const RequestKey& key) {
-  std::lock_guard lock(mutex_);
-  const auto found = entries_.find(key.digest);
-  if (found == entries_.end() || now_() - found->second.started > kRememberedFor) {
-    return std::nullopt;
+bool SharedRounds::Claim(size_t step, Submitted done) {
+  std::unique_lock lock(mutex_);
+  if (step >= accepted_.size()) {
+    waiting_.push_back(std::move(done));
+    return waiting_.size() == 1;
   }
-  if (!found->second.lost && !key.marked) return std::nullopt;
-  found->second.lost = false;
-  return found->second.round;
+  const RoundId round = accepted_[step];
+  lock.unlock();
+  done(round, std::nullopt);
+  return false;
 }
 
-void RepeatedRequests::Started(const RequestKey& key, const RoundId& round) {
-  std::lock_guard lock(mutex_);
+void SharedRounds::Settle(const RoundId& round, const std::optional<ApiError>& error) {
+  std::unique_lock lock(mutex_);
+  if (!error) accepted_.push_back(round);
+  const std::vector<Submitted> waiting = std::exchange(waiting_, {});
+  lock.unlock();
+  for (const Submitted& done : waiting) done(round, error);
+}
+
+std::shared_ptr<SharedRounds> RepeatedRequests::Join(const RequestKey& key,
+                                                     const std::shared_ptr<HttpExchange>& waiting) {
+  const std::lock_guard lock(mutex_);
   const Clock::time_point now = now_();
-  if (entries_.size() >= kMaxEntries) {
-    std::erase_if(entries_, [&](const auto& entry) {
-      return now - entry.second.started > kRememberedFor;
-    });
+  // A busy node can read the abandoned request after its repetition.
+  const bool abandoned = waiting && waiting->hung_up();
+  const auto is_old = [&](const auto& entry) { return now - entry.second.started > kRememberedFor; };
+  const auto is_lost = [](const auto& entry) {
+    const std::shared_ptr<HttpExchange> other = entry.second.waiting.lock();
+    return !entry.second.replied && (!other || other->hung_up());
+  };
+  auto [first, last] = entries_.equal_range(key.digest);
+  while (first != last && is_old(*first)) first = entries_.erase(first);
+  auto joined = std::find_if(first, last, is_lost);
+  if (joined == last && first != last && (key.marked || abandoned)) --joined;
+  if (joined == last) {
+    while (first != last) first = first->second.replied ? entries_.erase(first) : std::next(first);
+    if (entries_.size() >= kMaxEntries) std::erase_if(entries_, is_old);
+    if (entries_.size() >= kMaxEntries) {
+      entries_.erase(std::ranges::min_element(entries_, {}, [](const auto& entry) {
+        return entry.second.started;
+      }));
+    }
+    joined = entries_.emplace(key.digest, Entry{std::make_shared<SharedRounds>(), now});
   }
-  if (entries_.size() >= kMaxEntries) {
-    entries_.erase(std::min_element(entries_.begin(), entries_.end(), [](auto& a, auto& b) {
-      return a.second.started < b.second.started;
-    }));
+  if (!abandoned) {
+    joined->second.waiting = waiting;
+    joined->second.replied = !waiting;
   }
-  entries_[key.digest] = {round, now};
+  return joined->second.rounds;
 }
 
-void RepeatedRequests::Forget(const RequestKey& key) {
-  std::lock_guard lock(mutex_);
-  entries_.erase(key.digest);
-}
-
-void RepeatedRequests::Lost(const RequestKey& key) {
-  std::lock_guard lock(mutex_);
-  if (const auto found = entries_.find(key.digest); found != entries_.end()) found->second.lost = true;
+void RepeatedRequests::Leave(const RequestKey& key, const std::shared_ptr<SharedRounds>& rounds,
+                             HttpExchange& waiting, End end) {
+  const std::lock_guard lock(mutex_);
+  const auto [first, last] = entries_.equal_range(key.digest);
+  const auto entry =
+      std::find_if(first, last, [&](const auto& one) { return one.second.rounds == rounds; });
+  if (entry == last) return;
+  if (end == End::kFailed) return void(entries_.erase(entry));
+  if (entry->second.waiting.lock().get() != &waiting) return;
+  entry->second.waiting.reset();
+  entry->second.replied = end == End::kReplied && !waiting.hung_up();
 }
 
 }  // namespace decentd

@@ -1,15 +1,18 @@
-// Finds the round of a request that a client sends again. Clients and proxies that time out repeat
+// Finds the inquiry of a request that a client sends again. Clients and proxies that time out repeat
 // their request, and a new round would cost the whole council again.
 #pragma once
 
 #include <chrono>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
+#include <vector>
 
 #include "crypto/digest.h"
 #include "crypto/signer.h"
+#include "node/api/error_reply.h"
 #include "node/core/ids.h"
 #include "node/http/http.h"
 
@@ -23,33 +26,55 @@ struct RequestKey {
   bool marked;  // as a repetition, by its headers
 };
 
+// Called once, on any thread. `error`: the node has not accepted the question.
+using Submitted = std::function<void(const RoundId& round, const std::optional<ApiError>& error)>;
+
+// The rounds of one inquiry. Each request has its own Inquiry, which takes the same steps after the
+// same proofs. The first request that reaches a step submits it for all. Thread-safe.
+class SharedRounds {
+ public:
+  // `done` receives the round of the step. True: the caller must submit it, and then call Settle.
+  bool Claim(size_t step, Submitted done);
+  // After an error, the step can be claimed again.
+  void Settle(const RoundId& round, const std::optional<ApiError>& error);
+
+ private:
+  std::mutex mutex_;
+  std::vector<RoundId> accepted_;
+  std::vector<Submitted> waiting_;  // for the next step
+};
+
 // Thread-safe. Remembers a bounded number of requests for 30 minutes.
 class RepeatedRequests {
  public:
   using Clock = std::chrono::steady_clock;
+  enum class End : uint8_t {
+    kReplied,  // unless the client has hung up
+    kLost,    // the client has no result, and can ask again for it
+    kFailed,  // a repeated request begins another inquiry
+  };
 
   explicit RepeatedRequests(std::function<Clock::time_point()> now = &Clock::now);
 
-  // The round of an equal request of this client whose reply did not reach it. If the request's
-  // headers mark it as a repetition, a reply that was sent counts too: a proxy may have dropped it.
-  std::optional<RoundId> Find(const RequestKey& key);
-
-  void Started(const RequestKey& key, const RoundId& round);
-  // The round has failed, so that a repeated request begins another one.
-  void Forget(const RequestKey& key);
-  // The client has disconnected before its reply.
-  void Lost(const RequestKey& key);
+  // The rounds of an equal request of this client, or new ones. Two requests are different
+  // questions if the client receives both replies, unless its headers mark a repetition: a proxy
+  // may have dropped the reply. `waiting`: null if the reply does not wait for a round.
+  std::shared_ptr<SharedRounds> Join(const RequestKey& key,
+                                     const std::shared_ptr<HttpExchange>& waiting);
+  void Leave(const RequestKey& key, const std::shared_ptr<SharedRounds>& rounds,
+             HttpExchange& waiting, End end);
 
  private:
   struct Entry {
-    RoundId round;
+    std::shared_ptr<SharedRounds> rounds;
     Clock::time_point started;
-    bool lost = false;
+    std::weak_ptr<HttpExchange> waiting{};  // the last request that joined
+    bool replied = false;
   };
 
   const std::function<Clock::time_point()> now_;
   std::mutex mutex_;
-  std::map<Digest, Entry> entries_;
+  std::multimap<Digest, Entry> entries_;  // equal keys in the order of their start
 };
 
 }  // namespace decentd

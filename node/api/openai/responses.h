@@ -38,9 +38,6 @@ std::unique_ptr<StreamFormat> MakeResponseStream(ResponseHead head);
 // --- Earlier responses. Their only storage is the proof of their round, so each node has them.
 // The functions throw Refused.
 
-// A ChatRequest::note by which later requests separate `instructions` from the input.
-std::string InstructionsNote(const std::string& instructions);
-
 // The query's messages without `instructions`.
 std::vector<ChatMessage> InputOfQuery(const Query& query);
 

@@ -195,7 +195,7 @@ ChatRequest ReadResponseParams(const Param& body, const RequestContext& context,
   if (body["background"].Bool()) body["background"].Unsupported("use POST /v1/rounds");
   head.only_official = !request.with_report;
   InputReader(body, context, request, head).Read();
-  request.note = InstructionsNote(body["instructions"].Text());
+  request.instruction_bytes = static_cast<uint32_t>(body["instructions"].Text().size());
   request.sampling.max_tokens = ReadTokenLimit(body["max_output_tokens"]);
   request.sampling.cache_key = ReadCacheKey(body["prompt_cache_key"], context.roster);
   return request;

@@ -6,23 +6,16 @@
 #include "node/api/openai/compaction.h"
 #include "node/api/openai/responses.h"
 #include "node/council/council_models.h"
+#include "node/council/signed_query.h"
 #include "node/json/bounded_json.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
 
-// The number of bytes follows, as four bytes in big-endian order.
-constexpr std::string_view kInstructionsTag = "inst";
-
 // The beginning of the first message.
 std::string_view InstructionsOf(const Query& query) {
-  if (!query.nonce.starts_with(kInstructionsTag)) return "";
-  size_t bytes = 0;
-  for (const char byte : query.nonce.substr(kInstructionsTag.size(), 4)) {
-    bytes = bytes << 8 | static_cast<unsigned char>(byte);
-  }
-  return Utf8Prefix(query.messages.front().content, bytes);
+  return Utf8Prefix(query.messages.front().content, InstructionBytes(query));
 }
 
 // Of an id that consists of the prefix and the round.
@@ -38,9 +31,10 @@ std::optional<StoredResult> FindResponse(std::string_view id, const RequestConte
 }
 
 // The parameters that a reply repeats, as far as the query has them.
-Json RepeatedParams(const Query& query) {
+Json RepeatedParams(const CheckedBundle& proof) {
+  const Query& query = proof.query;
   constexpr const char* kChoices[] = {"auto", "none", "required"};
-  Json params = {{"model", query.judges_optional ? kAutoModelName : ModelNameOf(query.committee)},
+  Json params = {{"model", ModelNameOf(query, proof.roster)},
                  {"instructions", OrNull(std::string(InstructionsOf(query)))},
                  {"max_output_tokens", OrNull(query.sampling.max_tokens)},
                  {"temperature", OrNull(query.sampling.temperature)},
@@ -76,13 +70,6 @@ Json RepeatedParams(const Query& query) {
 }
 
 }  // namespace
-
-std::string InstructionsNote(const std::string& instructions) {
-  if (instructions.empty()) return "";
-  std::string note(kInstructionsTag);
-  for (const int shift : {24, 16, 8, 0}) note += static_cast<char>(instructions.size() >> shift);
-  return note;
-}
 
 std::vector<ChatMessage> InputOfQuery(const Query& query) {
   std::vector<ChatMessage> input = query.messages;
@@ -144,7 +131,7 @@ Json StoredResponse(const std::string& id, std::string_view, const RequestContex
                    .code = "response_not_found"}};
   }
   const Query& query = stored->result.proof->query;
-  ResponseHead head(RepeatedParams(query), stored->created);
+  ResponseHead head(RepeatedParams(*stored->result.proof), stored->created);
   for (const Tool& tool : query.offer.tools) head.forms.emplace(tool.name, FormOfStoredTool(tool));
   head.compacts = HasSummary(stored->result);
   return WholeResponse(head, stored->result);

@@ -24,7 +24,9 @@ HttpReply LookUp(const ApiAccess& access, const FormatLookup& lookup, const Call
 HttpReply ModelsReply(const Roster& roster, const Call& call) {
   const Vendor& vendor = VendorOf(call.exchange->request());
   if (call.argument.empty()) return {.body = Dump(vendor.models(ModelNames(roster))) + "\n"};
-  if (CommitteeOf(roster, call.argument)) return {.body = Dump(vendor.model(call.argument)) + "\n"};
+  if (Query unused; SelectModel(roster, call.argument, unused)) {
+    return {.body = Dump(vendor.model(call.argument)) + "\n"};
+  }
   return ErrorReply({.status = 404,
                      .message = "no such model; GET /v1/models lists the models",
                      .param = "model",

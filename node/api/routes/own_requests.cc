@@ -51,7 +51,6 @@ ChatRequest ReadJudgementRequest(const Param& body, const RequestContext& contex
   }
   for (const Param& answer : answers) request.candidates.push_back(ReadCandidate(answer, context));
   request.min_score = body["min_score"].Number(limits::kMaxScore / 1e3);
-  if (request.min_score && request.automatic) request.committee = 0;
   request.reply = [model = request.model, min_score = request.min_score,
                    created = context.now](const RoundResult& result) {
     return Dump(JudgementJson(result, model, min_score, created));
@@ -63,8 +62,9 @@ ChatRequest ReadJudgementRequest(const Param& body, const RequestContext& contex
 
 ChatRequest ReadRoundRequest(const Param& body, const RequestContext& context) {
   ChatRequest request = ReadOwnRequest(body, context);
-  if (!request.automatic) return request;
-  body["model"].Refuse(Concat("is '", kAutoModelName, "', which can ask twice and needs a route ",
+  request.one_round = true;
+  if (request.policy.empty()) return request;
+  body["model"].Refuse(Concat("is '", request.policy, "', which can ask twice and needs a route ",
                               "that waits for the decision; use '", kModelName, "'"));
 }
 

@@ -88,11 +88,13 @@ Submitted ReplyWithRound(const ApiAccess& access, const std::shared_ptr<HttpExch
                          const std::vector<std::string>& ignored = {}) {
   return [&access, exchange, ignored](const RoundId& id, const std::optional<ApiError>& error) {
     if (error) return exchange->Reply(ErrorReply(*error));
-    const absl::StatusOr<RoundSummary> round = access.council.GetRound(id);
-    if (!round.ok()) return exchange->Reply(ErrorReply(OfRound(round.status(), id)));
-    exchange->Reply({.status = 202,
-                     .body = RoundJson(*round, "", {}, access.roster(), ignored),
-                     .headers = {{"Location", absl::StrCat("/v1/rounds/", id.Hex())}}});
+    exchange->Post([&access, exchange, id, ignored] {
+      const absl::StatusOr<RoundSummary> round = access.council.GetRound(id);
+      if (!round.ok()) return exchange->Reply(ErrorReply(OfRound(round.status(), id)));
+      exchange->Reply({.status = 202,
+                       .body = RoundJson(*round, "", {}, access.roster(), ignored),
+                       .headers = {{"Location", absl::StrCat("/v1/rounds/", id.Hex())}}});
+    });
   };
 }
 
@@ -121,14 +123,13 @@ void RoundReplies::Create(const Call& call) const {
   if (const auto* error = std::get_if<ApiError>(&parsed)) {
     return call.exchange->Reply(ErrorReply(*error));
   }
-  const Submitted reply =
-      ReplyWithRound(access_, call.exchange, std::get<ChatRequest>(parsed).ignored);
-  if (const auto round = access_.repeated->Find(key)) return reply(*round, std::nullopt);
-  Ask(access_, roster, call.client, std::get<ChatRequest>(std::move(parsed)), call.exchange,
-      [&access = access_, key, reply](const RoundId& round, const std::optional<ApiError>& error) {
-        if (!error) access.repeated->Started(key, round);
-        reply(round, error);
-      });
+  ChatRequest& request = std::get<ChatRequest>(parsed);
+  const std::shared_ptr<SharedRounds> rounds = access_.repeated->Join(key, nullptr);
+  const Submitted reply = ReplyWithRound(access_, call.exchange, request.ignored);
+  if (call.exchange->gone() || !rounds->Claim(0, reply)) return;
+  request.offer = WithPolicies(access_, call.client, std::move(request.offer));
+  Ask(access_, roster, call.client, Inquiry(std::move(request), &roster).First(),
+      /*one_round=*/true, rounds);
 }
 
 void RoundReplies::CreateSigned(const Call& call) const {
@@ -146,7 +147,7 @@ void RoundReplies::CreateSigned(const Call& call) const {
                                             .code = "roster_retired"}));
   }
   if (!query.ok()) return call.exchange->Reply(ErrorReply(FromStatus(query.status())));
-  Submit(access_, call.client, *query, call.exchange, ReplyWithRound(access_, call.exchange));
+  Submit(access_, call.client, *query, ReplyWithRound(access_, call.exchange));
 }
 
 void RoundReplies::List(const Call& call) const {

@@ -7,7 +7,6 @@
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/proof/causes.h"
-#include "node/proof/delivery.h"
 #include "tools/decentctl/commands/ask_cost.h"
 #include "tools/decentctl/commands/asking.h"
 #include "tools/decentctl/commands/question_input.h"
@@ -18,35 +17,36 @@ namespace decentd {
 namespace {
 
 // Only the winning answer. It can be a patch, so a program gets its exact bytes.
-std::string QuietAnswer(const AskOptions& options, const CheckedBundle& bundle) {
-  if (bundle.verdict.outcome != Outcome::kDecided || !WhyWithheld(bundle).empty()) return "";
-  if (isatty(STDOUT_FILENO) != 0) return DescribeAnswers(bundle);
-  std::string text = TextWithCalls(DeliveredAnswer(bundle));
+std::string QuietAnswer(const AskOptions& options, const RoundReport& report) {
+  if (report.winner == nullptr || report.delivery.ending == Delivery::Ending::kWithheld) return "";
+  if (isatty(STDOUT_FILENO) != 0) return DescribeAnswers(report);
+  std::string text = TextWithCalls(report.delivery.reply);
   // A shell's `read` skips a last line without a line break.
   if (options.answer_files.empty() && !text.ends_with('\n')) text += '\n';
   return text;
 }
 
-ExitCode Report(const Context& context, const AskOptions& options, const FetchedBundle& fetched) {
-  const CheckedBundle& bundle = fetched.bundle;
+ExitCode Report(const Context& context, const AskOptions& options, const Answered& answered) {
+  const RoundReport report = ReportOf(answered);
+  const CheckedBundle& bundle = report.proof;
   if (!options.save.empty()) {
     if (absl::Status saved = ReplaceFile(options.save, bundle.bytes); !saved.ok()) {
       return context.Fail(ExitCode::kError, saved);
     }
   }
   if (options.json) {
-    nlohmann::ordered_json json = RoundAsJson(bundle);
-    json["proof_from"] = fetched.from;
+    nlohmann::ordered_json json = RoundAsJson(report);
+    json["proof_from"] = answered.from;
     context.out << DumpJson(json);
-    return ExitCodeFor(context, options, bundle);
+    return ExitCodeFor(context, options, report);
   }
   const bool decided = bundle.verdict.outcome == Outcome::kDecided;
   const std::string answers =
-      options.quiet ? QuietAnswer(options, bundle) : DescribeAnswers(bundle);
+      options.quiet ? QuietAnswer(options, report) : DescribeAnswers(report);
   context.out << answers;
   if (!options.quiet) {
     if (!answers.empty()) context.out << "\n";
-    context.out << DescribeRound(bundle);
+    context.out << DescribeRound(report);
     if (!options.save.empty()) context.out << "Saved      " << options.save << "\n";
   }
   context.out.flush();
@@ -54,7 +54,7 @@ ExitCode Report(const Context& context, const AskOptions& options, const Fetched
   if (!decided && options.quiet) {
     context.Warn(absl::StrCat("the round failed: ", WhyFailed(bundle)));
   }
-  return ExitCodeFor(context, options, bundle);
+  return ExitCodeFor(context, options, report);
 }
 
 // The options of ask and judge.
@@ -67,10 +67,12 @@ void AddRoundOptions(CLI::App* command, AskOptions& options) {
   command
       ->add_option("--timeout", options.timeout, "Maximum time to wait, for example 90s, 5m or 1h")
       ->capture_default_str();
+  auto* model = command->add_option("--model", options.model, kModelFlagHelp);
   command
       ->add_option("--committee", options.committee,
                    "Number of randomly chosen members that answer and score (default: all)")
-      ->check(CLI::Range(size_t{1}, limits::kMaxNodes));
+      ->check(CLI::Range(size_t{1}, limits::kMaxNodes))
+      ->excludes(model);
   command->add_flag("--wait-for-all", options.wait_for_all,
                     "Wait for each connected member until the deadline");
   AddCostOptions(command, options);
@@ -106,11 +108,13 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
 
 ExitCode RunAsk(Context& context, const AskOptions& options) {
   const bool warned = WarnOfUnreadInput(context, options);
-  const ProofOrExit result = AskForProof(context, options);
+  absl::StatusOr<std::string> question = ReadQuestionText(options, context.in);
+  if (!question.ok()) return context.Fail(ExitCode::kUsage, question.status());
+  const auto result = Inquire(context, options, *std::move(question));
   // A slow writer, such as `git diff`, fills the pipe only during the round.
   if (!warned) WarnOfUnreadInput(context, options);
   if (const auto* code = std::get_if<ExitCode>(&result)) return *code;
-  return Report(context, options, std::get<FetchedBundle>(result));
+  return Report(context, options, std::get<Answered>(result));
 }
 
 void AddAskCommands(CLI::App& app, Context& context) {
@@ -144,6 +148,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
   ask->add_option("--seed", options->seed, "Sampling seed; some models ignore it");
   SetExamples(ask,
               {"decentctl ask \"Which planet has the most moons?\"",
+               "decentctl ask --model decent-auto \"What is 17 * 23?\"",
                "decentctl ask --committee 4 \"Name a prime above 100.\"",
                "decentctl ask --estimate --file question.txt",
                "decentctl ask --file question.txt --system \"Answer in one sentence.\"",

@@ -34,22 +34,6 @@ void PrintEstimates(const Context& context, const AskOptions& options,
   context.out << table.ToString();
 }
 
-absl::Status ApplyLimits(const Context& context, const CostLimits& limits,
-                         const std::vector<CostEstimate>& estimates, int faulty, bool majority,
-                         Query& query) {
-  const CostEstimate chosen = LargestWithin(estimates, query.committee, limits, faulty, majority);
-  if (!limits.Allow(chosen.cost)) {
-    return absl::InvalidArgumentError(
-        "the limit is too low for this question; --estimate shows the expected costs");
-  }
-  if (chosen.committee != 0 && chosen.committee != query.committee) {
-    context.Warn(
-        absl::StrCat("only ", chosen.committee, " members are asked because of the limit"));
-  }
-  query.committee = chosen.committee;
-  return absl::OkStatus();
-}
-
 }  // namespace
 
 std::string IsLimit(const std::string& text) {
@@ -73,7 +57,8 @@ void AddCostOptions(CLI::App* command, AskOptions& options) {
 }
 
 std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOptions& options,
-                                         const OnlineSetup& setup, Query& query) {
+                                         const OnlineSetup& setup, Step& step) {
+  const Query& query = step.query;
   if (!options.estimate && !options.cost_limits.any()) return std::nullopt;
   using Estimates = std::vector<CostEstimate>;
   const auto estimates = AskOneOf<Estimates>(setup, [&](const CouncilClient& client) {
@@ -84,13 +69,14 @@ std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOption
     PrintEstimates(context, options, estimates->value);
     return ExitCode::kOk;
   }
-  const bool acted_on = !query.offer.tools.empty() || options.min_score;
-  const int faulty =
-      setup.roster ? setup.roster->faulty_members() : limits::Faulty(limits::kMaxNodes);
-  const absl::Status allowed =
-      ApplyLimits(context, options.cost_limits, estimates->value, acted_on ? faulty : 0,
-                  setup.roster && setup.roster->parameters().majority, query);
-  if (!allowed.ok()) return context.Fail(ExitCode::kRefused, allowed);
+  const uint32_t wanted = query.committee;
+  if (const auto overrun = step.Afford(estimates->value, setup.trusted())) {
+    return context.Fail(ExitCode::kRefused,
+                        overrun->message + "; --estimate shows the expected costs");
+  }
+  if (query.committee != 0 && query.committee != wanted) {
+    context.Warn(absl::StrCat("only ", query.committee, " members are asked because of the limit"));
+  }
   return std::nullopt;
 }
 

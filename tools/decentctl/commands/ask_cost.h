@@ -17,9 +17,9 @@ std::string IsLimit(const std::string& text);
 
 void AddCostOptions(CLI::App* command, AskOptions& options);
 
-// Reduces the query's committee if a limit requires it. Returns the exit status if the command ends
-// here: after --estimate, or if the limits are too low.
+// Reduces the step's committee if a limit requires it. Returns the exit status if the step is not
+// asked: after --estimate, or if the limits are too low.
 std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOptions& options,
-                                         const OnlineSetup& setup, Query& query);
+                                         const OnlineSetup& setup, Step& step);
 
 }  // namespace decentd

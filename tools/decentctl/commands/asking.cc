@@ -4,9 +4,12 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/time/clock.h"
 #include "node/config/files.h"
 #include "node/core/candidates.h"
-#include "node/proof/delivery.h"
+#include "node/council/council_models.h"
+#include "node/proof/facts.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/ask_cost.h"
 #include "tools/decentctl/commands/up/folder.h"
@@ -19,14 +22,20 @@ namespace decentd {
 namespace {
 
 ProofOrExit AskInView(const Context& context, const AskOptions& options, const Asker& asker,
-                      const Query& query, const Envelope& envelope) {
-  const RoundId round{Sha256(envelope.body)};
+                      const Query& query, Inquiry& inquiry) {
+  const absl::StatusOr<Envelope> envelope = asker.Sign(query);
+  if (absl::IsInvalidArgument(envelope.status()) || absl::IsOutOfRange(envelope.status())) {
+    return context.Fail(ExitCode::kUsage, envelope.status());
+  }
+  if (!envelope.ok()) return FailOfCouncil(envelope.status(), context);
+  const RoundId round{Sha256(envelope->body)};
   std::optional<Roster> panels;
   if (asker.trusted != nullptr) panels = RosterOf(*asker.trusted, round, query);
   std::optional<LiveView> view;
   absl::Status saved;
   AskProgress progress;
   progress.on_submitted = [&] {
+    inquiry.Sent(round);
     if (!options.id_file.empty()) saved = ReplaceFile(options.id_file, round.Hex() + "\n");
     view.emplace(context.err,
                  options.quiet ? LiveView::Mode::kQuiet : LiveView::ModeFor(context.err),
@@ -37,13 +46,10 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   progress.on_note = [&](const std::string& note) { view->Note(note); };
   progress.on_restart = [&] { view->Restart(); };
   progress.cancelled = [&] { return !saved.ok(); };
-  auto result = asker.Ask(envelope, progress);
+  auto result = asker.Ask(*envelope, progress);
   view.reset();
   if (!saved.ok()) return context.Fail(ExitCode::kError, saved);
-  if (auto* fetched = std::get_if<FetchedBundle>(&result)) {
-    fetched->bundle.query.offer = query.offer;  // the query of an older roster has no requirements
-    return std::move(*fetched);
-  }
+  if (auto* fetched = std::get_if<FetchedBundle>(&result)) return std::move(*fetched);
   const FetchFailure& failure = std::get<FetchFailure>(result);
   const auto [code, reason] = ExplainFailure(failure);
   if (code != ExitCode::kTimedOut) return context.Fail(code, reason);
@@ -82,38 +88,59 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure) {
   }
 }
 
-ProofOrExit AskForProof(const Context& context, const AskOptions& options) {
+absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, Query& query) {
+  if (model.empty() || model == kModelName) return absl::OkStatus();
+  if (roster == nullptr) return InvalidArgument("--model needs a trusted roster; use --roster");
+  if (SelectModel(*roster, model, query)) return absl::OkStatus();
+  return InvalidArgument("the council has no model '", PrintableLine(model), "'; expected ",
+                         absl::StrJoin(ModelNames(*roster), ", "));
+}
+
+std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
+                                         std::string question) {
   const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
   if (!timeout.ok()) {
     return context.Fail(ExitCode::kUsage, "--timeout: " + std::string(timeout.status().message()));
   }
-  absl::StatusOr<Query> query = MakeQuery(context, options);
-  if (!query.ok()) return context.Fail(ExitCode::kUsage, query.status());
+  absl::StatusOr<InquiryRequest> request = MakeRequest(context, options, std::move(question));
+  if (!request.ok()) return context.Fail(ExitCode::kUsage, request.status());
   absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
   if (!setup.ok()) return context.Fail(setup.status());
-  const std::optional<ExitCode> ended = ApplyCostOptions(context, options, *setup, *query);
-  if (ended) return *ended;
-  const auto key = LoadClientKey(options, *setup);
-  if (!key.ok()) return context.Fail(key.status());
-  const Asker asker{setup->clients, **key, setup->trusted(), *timeout, !options.nodes.empty()};
-  const absl::StatusOr<Envelope> envelope = asker.Sign(*query);
-  if (absl::IsInvalidArgument(envelope.status()) || absl::IsOutOfRange(envelope.status())) {
-    return context.Fail(ExitCode::kUsage, envelope.status());
+  if (absl::Status known = ApplyModelFlag(options.model, setup->trusted(), *request); !known.ok()) {
+    return context.Fail(ExitCode::kUsage, known);
   }
-  if (!envelope.ok()) return FailOfCouncil(envelope.status(), context);
-  return AskInView(context, options, asker, *query, *envelope);
+  Inquiry inquiry(*std::move(request), setup->trusted());
+  const absl::Time deadline = absl::Now() + *timeout;
+  absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
+  const auto ask = [&](Step& step) -> ProofOrExit {
+    if (const auto ended = ApplyCostOptions(context, options, *setup, step)) return *ended;
+    if (!key.ok()) key = LoadClientKey(options, *setup);
+    if (!key.ok()) return context.Fail(key.status());
+    const Asker asker{setup->clients, **key, setup->trusted(), deadline - absl::Now(),
+                      !options.nodes.empty()};
+    return AskInView(context, options, asker, step.query, inquiry);
+  };
+  std::string from;
+  for (std::optional<Step> step = inquiry.First(); step;) {
+    if (!options.quiet && !step->reason.empty()) context.err << step->reason << "\n";
+    ProofOrExit proof = ask(*step);
+    auto* fetched = std::get_if<FetchedBundle>(&proof);
+    if (fetched == nullptr && !inquiry.Result()) return std::get<ExitCode>(proof);
+    if (fetched == nullptr) break;
+    from = std::move(fetched->from);
+    step = inquiry.Next(std::make_shared<CheckedBundle>(std::move(fetched->bundle)));
+  }
+  return Answered{*inquiry.Result(), from};
 }
 
-ExitCode ExitCodeFor(const Context& context, const AskOptions& options,
-                     const CheckedBundle& bundle) {
-  const ExitCode code = ExitCodeOf(bundle);
-  if (const std::string why = WhyWithheld(bundle); !why.empty()) {
-    return context.Fail(ExitCode::kCallWithheld, "the tool call is withheld: " + why);
+ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report) {
+  const ExitCode code = ExitCodeOf(report.proof);
+  if (report.delivery.ending == Delivery::Ending::kWithheld) {
+    return context.Fail(ExitCode::kCallWithheld, report.delivery.Error());
   }
   if (code != ExitCode::kOk || !options.min_score) return code;
-  const AggregateResult& result = *bundle.aggregate;
-  const double score = static_cast<double>(result.shown_scores[result.ranking.front()]) / 1e6;
-  if (PassesGate(bundle, result.ranking.front(), *options.min_score)) return code;
+  if (PassesGate(report.proof, WinnerIn(*report.proof.aggregate), *options.min_score)) return code;
+  const double score = report.winner->points().value_or(0);
   if (score >= *options.min_score) {
     return context.Fail(ExitCode::kBelowMinimum,
                         "too few judges read everything and gave --min-score; shorten the question "

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "node/client/ask.h"
+#include "node/report/round_report.h"
 #include "tools/decentctl/commands/query_options.h"
 
 namespace decentd {
@@ -19,14 +20,24 @@ absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadClientKey(const OnlineOptio
 // The exit status and a printable message.
 std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure);
 
-// Asks the question of the options, and shows the progress.
-ProofOrExit AskForProof(const Context& context, const AskOptions& options);
+// SelectModel for the flag --model. An empty name changes nothing. `roster`: the trusted one, or
+// null.
+absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, Query& query);
+inline constexpr char kModelFlagHelp[] =
+    "How the council is asked: decent (all members), decent-auto or decent-K, as in the HTTP API";
+
+struct Answered : InquiryResult {
+  std::string from{};  // the node that has sent the last proof
+};
+
+// Drives the inquiry of the options, and shows the progress.
+std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
+                                         std::string question);
 
 // The proof of an earlier round. If it has none yet, prints its state as JSON.
 ProofOrExit FetchProof(const Context& context, const OnlineOptions& online, const std::string& id);
 
 // Also depends on withheld calls and on --min-score, so that scripts can use it as a gate.
-ExitCode ExitCodeFor(const Context& context, const AskOptions& options,
-                     const CheckedBundle& bundle);
+ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report);
 
 }  // namespace decentd

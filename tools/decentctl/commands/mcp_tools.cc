@@ -9,6 +9,7 @@
 #include "node/report/json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/asking.h"
+#include "tools/decentctl/commands/question_input.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/mcp_summary.h"
 
@@ -64,7 +65,6 @@ std::string CheckArguments(const Json& schema, Json& arguments) {
   return "";
 }
 
-// The question is the command's input.
 AskOptions AskOptionsOf(const OnlineOptions& online, const Json& arguments) {
   const auto texts = [&](const char* name) {
     return arguments.value(name, std::vector<std::string>());
@@ -72,7 +72,7 @@ AskOptions AskOptionsOf(const OnlineOptions& online, const Json& arguments) {
   AskOptions options;
   static_cast<OnlineOptions&>(options) = online;
   options.quiet = true;
-  options.question = "-";
+  options.model = arguments.value("model", "");
   options.answers = texts("answers");
   options.tools_json = Dump(arguments.value("tools", Json::array()));
   options.tool_policy = {texts("require_agreed"), texts("prose_arguments")};
@@ -93,6 +93,7 @@ Json McpTools() {
            "Asks a council of independent language models, and returns the answer on which they "
            "agree. Use it if one model could be wrong or manipulated. It takes seconds to minutes.",
            {{"question", TextSchema("The question, with all that is needed to answer it")},
+            {"model", TextSchema(kModelFlagHelp)},
             {"tools",
              ListSchema("object", "Functions that the answer may propose, in OpenAI's format")},
             {"require_agreed", ListSchema("string", "Functions that several members must propose")},
@@ -105,6 +106,7 @@ Json McpTools() {
            "points.",
            {{"question", TextSchema("The question or task that the answers belong to")},
             {"answers", {{"type", "array"}, {"items", {{"type", "string"}}}, {"minItems", 1}}},
+            {"model", TextSchema(kModelFlagHelp)},
             {"min_score",
              {{"type", "number"},
               {"description",
@@ -120,24 +122,32 @@ Json CallMcpTool(const OnlineOptions& online, const Json& tool, Json arguments) 
   const std::string problem = CheckArguments(tool["inputSchema"], arguments);
   if (!problem.empty()) return ToolResult(problem, true);
   std::ostringstream out, err;
-  std::istringstream in(arguments.value("question", ""));
-  Context context{out, err, in};
+  std::istringstream no_input;
+  const Context context{out, err, no_input};
+  const auto summarize = [&](const RoundReport& report, bool stopped) {
+    Json summary = McpSummary(report);
+    if (!err.str().empty()) summary[stopped ? "error" : "warnings"] = err.str();
+    Json result = ToolResult(DumpJson(summary), stopped || report.winner == nullptr);
+    result["structuredContent"] = std::move(summary);
+    return result;
+  };
+  if (arguments.contains("round_id")) {
+    const ProofOrExit proof = FetchProof(context, online, arguments.value("round_id", ""));
+    const auto* fetched = std::get_if<FetchedBundle>(&proof);
+    return fetched != nullptr ? summarize(fetched->bundle, false)
+                              : ToolResult(err.str() + out.str(), true);
+  }
+  const std::string question = arguments.value("question", "");
+  if (absl::Status valid = CheckQuestionPart("'question'", question); !valid.ok()) {
+    return ToolResult(MessageOf(valid), true);
+  }
   const AskOptions options = AskOptionsOf(online, arguments);
-  const bool asks = !arguments.contains("round_id");
-  const ProofOrExit proof = asks ? AskForProof(context, options)
-                                 : FetchProof(context, online, arguments.value("round_id", ""));
-  const auto* fetched = std::get_if<FetchedBundle>(&proof);
-  if (fetched == nullptr) return ToolResult(err.str() + out.str(), true);
-  const ExitCode code =
-      asks ? ExitCodeFor(context, options, fetched->bundle) : ExitCodeOf(fetched->bundle);
-  const RoundReport report(fetched->bundle);
-  Json summary = McpSummary(report);
-  const bool stopped =
-      code == ExitCode::kCallWithheld || (arguments.contains("min_score") && code != ExitCode::kOk);
-  if (stopped) summary["error"] = err.str();
-  Json result = ToolResult(DumpJson(summary), stopped || report.winner == nullptr);
-  result["structuredContent"] = std::move(summary);
-  return result;
+  const auto result = Inquire(context, options, question);
+  if (!std::holds_alternative<Answered>(result)) return ToolResult(err.str(), true);
+  const RoundReport report = ReportOf(std::get<Answered>(result));
+  const ExitCode code = ExitCodeFor(context, options, report);
+  return summarize(report,
+                   code == ExitCode::kCallWithheld || (options.min_score && code != ExitCode::kOk));
 }
 
 }  // namespace decentd

@@ -6,7 +6,6 @@
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/council/pictures.h"
-#include "tools/decentctl/commands/question_input.h"
 #include "tools/decentctl/commands/tool_list.h"
 
 namespace decentd {
@@ -50,18 +49,20 @@ absl::StatusOr<std::vector<Answer>> Candidates(const AskOptions& options) {
 
 }  // namespace
 
-absl::StatusOr<Query> MakeQuery(const Context& context, const AskOptions& options) {
-  const absl::StatusOr<std::string> question = ReadQuestionText(options, context.in);
-  if (!question.ok()) return question.status();
+absl::StatusOr<InquiryRequest> MakeRequest(const Context& context, const AskOptions& options,
+                                           std::string question) {
   absl::StatusOr<ToolOffer> offer = Tools(context, options);
   if (!offer.ok()) return offer.status();
   absl::StatusOr<std::vector<Answer>> candidates = Candidates(options);
   if (!candidates.ok()) return candidates.status();
-  Query query;
+  InquiryRequest query;
+  query.cost_limits = options.cost_limits;
+  query.min_score = options.min_score;
+  query.asks_about_picture = true;
   query.offer = *std::move(offer);
   query.candidates = *std::move(candidates);
   if (!options.system.empty()) query.messages.push_back({"system", options.system});
-  query.messages.push_back({"user", *question});
+  query.messages.push_back({"user", std::move(question)});
   for (const std::string& file : options.images) {
     absl::StatusOr<std::string> bytes = ReadFileBytes(file, limits::kMaxQueryBytes);
     if (!bytes.ok()) return bytes.status();

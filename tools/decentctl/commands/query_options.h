@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/council/cost.h"
+#include "node/council/inquiry.h"
 #include "node/core/message.h"
 #include "node/proof/tool_policy.h"
 #include "tools/decentctl/online_setup.h"
@@ -21,6 +21,7 @@ struct AskOptions : OnlineOptions {
   std::optional<uint32_t> max_tokens;
   std::optional<double> temperature, top_p;
   std::optional<int64_t> seed;
+  std::string model;
   uint32_t committee = 0;
   CostLimits cost_limits;
   bool estimate = false;
@@ -34,8 +35,9 @@ struct AskOptions : OnlineOptions {
   std::vector<std::string> images;  // files
 };
 
-// Reads the files and the input that the options name. Warns of tools that are left out.
-absl::StatusOr<Query> MakeQuery(const Context& context, const AskOptions& options);
+// Reads the other files that the options name. Warns of tools that are left out.
+absl::StatusOr<InquiryRequest> MakeRequest(const Context& context, const AskOptions& options,
+                                           std::string question);
 
 // Runs `ask`, or `judge` if the options have answers.
 ExitCode RunAsk(Context& context, const AskOptions& options);

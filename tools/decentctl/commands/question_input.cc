@@ -31,18 +31,6 @@ absl::StatusOr<std::string> ReadStandardInput(std::istream& in) {
   return ToUtf8(std::move(bytes));
 }
 
-absl::Status CheckQuestionPart(const std::string& source, std::string_view text) {
-  if (text.empty()) return InvalidArgument(source, " is empty");
-  size_t number = 0;
-  for (const std::string_view line : Split(text, '\n')) {
-    ++number;
-    if (IsValidUtf8(line)) continue;
-    return InvalidArgument("line ", number, " of ", source,
-                           " is not UTF-8; convert the text, for example with iconv");
-  }
-  return absl::OkStatus();
-}
-
 // An option can also name standard input as a file, such as /dev/stdin.
 bool OptionsReadInput(const AskOptions& options, const struct stat& input) {
   if (options.read_stdin || options.question == "-") return true;
@@ -57,6 +45,18 @@ bool OptionsReadInput(const AskOptions& options, const struct stat& input) {
 }
 
 }  // namespace
+
+absl::Status CheckQuestionPart(const std::string& source, std::string_view text) {
+  if (text.empty()) return InvalidArgument(source, " is empty");
+  size_t number = 0;
+  for (const std::string_view line : Split(text, '\n')) {
+    ++number;
+    if (IsValidUtf8(line)) continue;
+    return InvalidArgument("line ", number, " of ", source,
+                           " is not UTF-8; convert the text, for example with iconv");
+  }
+  return absl::OkStatus();
+}
 
 absl::StatusOr<std::string> ReadQuestionText(const AskOptions& options, std::istream& in) {
   std::vector<std::pair<std::string, absl::StatusOr<std::string>>> parts;

@@ -3,11 +3,15 @@
 
 #include <istream>
 #include <string>
+#include <string_view>
 
 #include "absl/status/statusor.h"
 #include "tools/decentctl/commands/query_options.h"
 
 namespace decentd {
+
+// INVALID_ARGUMENT if the text is empty or is not text.
+absl::Status CheckQuestionPart(const std::string& source, std::string_view text);
 
 // Joins the parts with empty lines. INVALID_ARGUMENT names a part that is empty or is not text.
 absl::StatusOr<std::string> ReadQuestionText(const AskOptions& options, std::istream& in);

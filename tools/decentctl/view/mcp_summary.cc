@@ -15,6 +15,8 @@ Json McpSummary(const RoundReport& report) {
                   {"round_id", report.proof.round.Hex()},
                   {"support", SupportJson(report)},
                   {"read_completely", OrNull(report.read_completely)},
+                  {"total_tokens", report.bill.total_tokens()},
+                  {"cost_usd", OrNull(report.bill.usd())},
                   {"ending", EndingName(delivery.ending)}};
   if (delivery.assurance) {
     summary["tool_calls"] = ProposedCallsJson(delivery.reply.tool_calls);

@@ -28,7 +28,7 @@ namespace {
 constexpr size_t kMaxQuestionFileBytes = 256 << 20, kMaxListedRows = 20;
 
 struct EvaluateOptions : OnlineOptions, QuestionOptions, RunOptions {
-  std::string file, html, timeout = "30m";
+  std::string file, html, model, timeout = "30m";
   size_t limit = 0;
   bool check = false, estimate = false, offline = false, no_wait = false, quiet = false;
 };
@@ -202,6 +202,8 @@ ExitCode Evaluate(const Context& context, EvaluateOptions options) {
                         "no trusted roster; use --roster, or run 'decentctl client init'");
   const Roster& roster = **trusted;
   options.base.wait_for_all = roster.Allows(Feature::kWaitForAll) && !options.no_wait;
+  if (absl::Status known = ApplyModelFlag(options.model, &roster, options.base); !known.ok())
+    return context.Fail(ExitCode::kUsage, known);
   options.max_query_bytes = roster.max_query_bytes();
   if (options.state.empty()) options.state = options.file + ".evaluation";
   return RunEvaluation(context, options, roster, *timeout);
@@ -254,6 +256,7 @@ void AddQuestionOptions(CLI::App* command, EvaluateOptions& options) {
       ->check(IsLimit);
   command->add_option("--temperature", sampling.temperature, "Sampling temperature")
       ->check(CLI::Range(0.0, 2.0));
+  command->add_option("--model", options.model, kModelFlagHelp);
   command->add_flag("--judges-optional", options.base.judges_optional,
                     "Let enough equal answers decide without judges");
   command->add_flag("--no-wait", options.no_wait,

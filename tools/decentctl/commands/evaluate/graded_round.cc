@@ -120,6 +120,7 @@ absl::StatusOr<GradedRound> GradeRound(const Question& question, const CheckedBu
     out.winner = WinnerIn(*bundle.aggregate);
   }
   trial.input.round = bundle.round;
+  trial.committee = bundle.query.committee;
   out.failure = trial.decided ? WhyWithheld(bundle) : WhyFailed(bundle);
   for (const ReportedPhase& phase : report.phases) {
     for (const ReportedPart& part : phase.parts) {

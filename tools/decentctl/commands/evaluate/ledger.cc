@@ -37,6 +37,12 @@ Attempt::Attempt(const std::string& folder, const Roster& roster, const Query& q
     : stem_(Concat(folder, "/",
                    Sha256(roster.cluster_id().Hex() + EncodeBody(query)).Hex().substr(0, 32))) {}
 
+Attempt Attempt::After(const RoundId& round) const {
+  Attempt later = *this;
+  Append(later.stem_, "-", round.Hex().substr(0, 16));
+  return later;
+}
+
 Attempt Attempt::Next() const {
   Attempt next = *this;
   ++next.number_;

@@ -5,6 +5,7 @@
 //   KEY-N.bundle    the proof
 //
 // KEY depends on the roster and the query, but not on the row's position or its accepted answers.
+// For a later round of an attempt, KEY-ROUND names the round before it.
 // Each file is replaced atomically. Threads can use different attempts concurrently.
 #pragma once
 
@@ -26,6 +27,8 @@ class Attempt {
  public:
   Attempt(const std::string& folder, const Roster& roster, const Query& query);  // the first one
   Attempt Next() const;
+  // The round that the question's policy asks after this one.
+  Attempt After(const RoundId& round) const;
 
   // Both return NOT_FOUND if the file does not exist, and DATA_LOSS if it is damaged.
   absl::StatusOr<Envelope> Signed() const;

@@ -8,6 +8,7 @@
 
 #include "absl/time/clock.h"
 #include "node/codec/peer_codec.h"
+#include "node/proof/causes.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/asking.h"
 
@@ -52,27 +53,50 @@ absl::Status Run::Load(const std::vector<Question>& questions) {
 }
 
 absl::Status Run::Load(const Question& question) {
-  Attempt attempt(options_.state, roster_, question.query);
-  for (;; attempt = attempt.Next()) {
-    const absl::StatusOr<CheckedBundle> proof = attempt.Proof(roster_);
-    if (absl::IsNotFound(proof.status())) break;
-    if (!proof.ok()) return proof.status();
-    absl::StatusOr<GradedRound> round = GradeRound(question, *proof, grader_);
-    if (!round.ok()) return round.status();
-    round->seconds = attempt.Seconds();
-    budget_.Add(*proof, /*stored=*/true);
-    Keep(*std::move(round));
+  for (Attempt first(options_.state, roster_, question.query);; first = first.Next()) {
+    Task task{&question, Inquiry({question.query}, &roster_), {}, first};
+    task.query = task.inquiry.First().query;
+    absl::StatusOr<bool> open = true;
+    for (size_t rounds = 0; open.ok() && *open; ++rounds) {
+      absl::StatusOr<CheckedBundle> proof = task.attempt.Proof(roster_);
+      if (absl::IsNotFound(proof.status())) {
+        const auto kept = rounds_.find(&question);
+        if (kept == rounds_.end() || (options_.retry_failed && kept->second.disturbed()) ||
+            rounds > 0 || task.attempt.Signed().ok()) {
+          tasks_.push_back(std::move(task));
+        }
+        return absl::OkStatus();
+      }
+      open = proof.ok() ? Advance(task, *std::move(proof), /*stored=*/true) : proof.status();
+    }
+    if (!open.ok()) return open.status();
   }
-  const auto kept = rounds_.find(&question);
-  const bool wanted = kept == rounds_.end() || (options_.retry_failed && kept->second.disturbed());
-  if (wanted || attempt.Signed().ok()) tasks_.push_back({&question, attempt});
-  return absl::OkStatus();
 }
 
-// A repetition that fails does not replace a decided round.
-void Run::Keep(GradedRound round) {
-  GradedRound& kept = rounds_[round.question];
-  if (round.winner || !kept.winner) kept = std::move(round);
+// Accepts the proof of the task's round. Returns whether the task needs another one.
+absl::StatusOr<bool> Run::Advance(Task& task, CheckedBundle proof, bool stored) {
+  const auto shared = std::make_shared<const CheckedBundle>(std::move(proof));
+  const std::optional<double> seconds = task.attempt.Seconds();
+  task.seconds = task.seconds && seconds ? std::optional(*task.seconds + *seconds) : std::nullopt;
+  std::unique_lock lock(mutex_);
+  budget_.Add(*shared, stored);
+  lock.unlock();
+  if (std::optional<Step> step = task.inquiry.Next(shared)) {
+    task.query = std::move(step->query);
+    task.attempt = task.attempt.After(shared->round);
+    return true;
+  }
+  const InquiryResult result = *task.inquiry.Result();
+  absl::StatusOr<GradedRound> round = GradeRound(*task.question, *result.proof, grader_);
+  if (!round.ok()) return round.status();
+  round->bill = result.bill;
+  round->seconds = task.seconds;
+  lock.lock();
+  failed_in_a_row_ = stored || round->trial.decided ? 0 : failed_in_a_row_ + 1;
+  // A repetition that fails does not replace a decided round.
+  GradedRound& kept = rounds_[task.question];
+  if (round->winner || !kept.winner) kept = *std::move(round);
+  return false;
 }
 
 std::optional<Run::Task> Run::NextTask() {
@@ -80,7 +104,7 @@ std::optional<Run::Task> Run::NextTask() {
   while (!halted() && !tasks_.empty()) {
     const std::string objection = tasks_.front().begun ? "" : budget_.Objection(open_ + 1);
     if (objection.empty()) {
-      Task task = tasks_.front();
+      Task task = std::move(tasks_.front());
       tasks_.pop_front();
       ++open_;
       return task;
@@ -113,7 +137,7 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
                 /*halts=*/false};
   }
   if (fate == Fate::kLost || absl::IsNotFound(query.status())) {
-    query = asker.Sign(task.question->query);
+    query = asker.Sign(task.query);
     if (absl::Status saved = query.ok() ? task.attempt.Save(*query) : query.status(); !saved.ok())
       query = saved;
   }
@@ -133,20 +157,19 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   }
 }
 
-std::optional<Stop> Run::Finish(const Task& task, const CheckedBundle& proof, const Asker& asker) {
-  const std::optional<double> seconds = SecondsOf(asker.nodes, proof.round);
-  const absl::Status saved = task.attempt.Save(proof, seconds);
-  absl::StatusOr<GradedRound> graded =
-      saved.ok() ? GradeRound(*task.question, proof, grader_) : saved;
+std::optional<Stop> Run::Finish(Task task, CheckedBundle proof, const Asker& asker) {
+  const std::string failure = proof.aggregate ? "" : WhyFailed(proof);
+  const absl::Status saved = task.attempt.Save(proof, SecondsOf(asker.nodes, proof.round));
+  const absl::StatusOr<bool> open = Advance(task, std::move(proof), /*stored=*/false);
+  if (!saved.ok() || !open.ok()) {
+    return Stop{ExitCode::kError, MessageOf(saved.ok() ? open.status() : saved)};
+  }
   const std::lock_guard lock(mutex_);
-  budget_.Add(proof, /*stored=*/false);
-  if (!graded.ok()) return Stop{ExitCode::kError, MessageOf(graded.status())};
-  graded->seconds = seconds;
-  Keep(*graded);
-  failed_in_a_row_ = graded->trial.decided ? 0 : failed_in_a_row_ + 1;
+  task.begun = false;
+  if (*open) tasks_.push_front(std::move(task));
   if (failed_in_a_row_ < kMaxFailedInARow) return std::nullopt;
   return Stop{ExitCode::kFailedAsAgreed,
-              Concat(failed_in_a_row_, " consecutive rounds failed (", graded->failure,
+              Concat(failed_in_a_row_, " consecutive rounds failed (", failure,
                      "); correct the cause, and add --retry-failed")};
 }
 
@@ -157,11 +180,11 @@ std::optional<Stop> Run::AskAll(const Asker& asker, const Progress& progress) {
   }
   std::ranges::stable_partition(tasks_, &Task::begun);
   const auto work = [&] {
-    while (const std::optional<Task> task = NextTask()) {
-      const auto result = ProofOf(*task, asker, progress);
-      const auto* proof = std::get_if<CheckedBundle>(&result);
+    while (std::optional<Task> task = NextTask()) {
+      auto result = ProofOf(*task, asker, progress);
+      auto* proof = std::get_if<CheckedBundle>(&result);
       const std::optional<Stop> stop =
-          proof ? Finish(*task, *proof, asker) : std::get<Stop>(result);
+          proof ? Finish(*std::move(task), std::move(*proof), asker) : std::get<Stop>(result);
       const std::lock_guard lock(mutex_);
       if (stop && !halted()) stop_ = stop;
       --open_;

@@ -1,4 +1,5 @@
-// Obtains one graded round for each question: from the ledger, or else from the council.
+// Drives the inquiry of each question, and grades its result. Proofs come from the ledger, or else
+// from the council.
 #pragma once
 
 #include <condition_variable>
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "node/client/ask.h"
+#include "node/council/inquiry.h"
 #include "tools/decentctl/commands/evaluate/budget.h"
 #include "tools/decentctl/commands/evaluate/graded_round.h"
 #include "tools/decentctl/commands/evaluate/ledger.h"
@@ -36,7 +38,10 @@ class Run {
  public:
   struct Task {
     const Question* question;
-    Attempt attempt;
+    Inquiry inquiry;
+    Query query;                        // of its next round
+    Attempt attempt;                    // of this round
+    std::optional<double> seconds = 0;  // of its earlier rounds
     bool begun = false;  // a node has its round, so the budget cannot prevent its cost
   };
   // Calls do not overlap. `note` is empty if a question has ended.
@@ -59,11 +64,11 @@ class Run {
  private:
   bool halted() const { return stop_ && stop_->halts; }
   absl::Status Load(const Question& question);
-  void Keep(GradedRound round);
+  absl::StatusOr<bool> Advance(Task& task, CheckedBundle proof, bool stored);
   std::optional<Task> NextTask();
   std::variant<CheckedBundle, Stop> ProofOf(const Task& task, const Asker& asker,
                                             const Progress& progress);
-  std::optional<Stop> Finish(const Task& task, const CheckedBundle& proof, const Asker& asker);
+  std::optional<Stop> Finish(Task task, CheckedBundle proof, const Asker& asker);
 
   const Roster& roster_;
   const RunOptions& options_;

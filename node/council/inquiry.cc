@@ -1,0 +1,122 @@
+#include "node/council/inquiry.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "node/council/council_models.h"
+#include "node/council/optional_pictures.h"
+#include "node/proof/delivery.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+std::optional<double> Lower(const std::optional<double>& a, const std::optional<double>& b) {
+  if (a && b) return std::min(*a, *b);
+  return a ? a : b;
+}
+
+Overrun TooExpensive(const CostEstimate& least, const CostLimits& limits) {
+  const bool by_tokens = !CostLimits{limits.max_total_tokens, {}}.Allow(least.cost);
+  const char* limit = by_tokens ? "max_total_tokens" : "max_cost_usd";
+  return {absl::StrCat(
+              "the limit is too low: ",
+              least.committee == 0 ? "the council" : Concat("a committee of ", least.committee),
+              " needs about ",
+              by_tokens
+                  ? absl::StrCat(static_cast<int64_t>(*least.cost.total_tokens), " tokens (limit ",
+                                 static_cast<int64_t>(*limits.max_total_tokens))
+                  : absl::StrCat(*least.cost.usd, " USD (limit ", *limits.max_cost_usd),
+              ", ", limit, "); raise the limit or shorten the conversation"),
+          limit};
+}
+
+}  // namespace
+
+std::optional<Overrun> Step::Afford(const std::vector<CostEstimate>& estimates,
+                                    const Roster* roster, const CostLimits& budget) {
+  const int faulty =
+      roster != nullptr ? roster->faulty_members() : limits::Faulty(limits::kMaxNodes);
+  const CostEstimate chosen =
+      LargestWithin(estimates, query.committee,
+                    {Lower(limits.max_total_tokens, budget.max_total_tokens),
+                     Lower(limits.max_cost_usd, budget.max_cost_usd)},
+                    acted_on ? faulty : 0, roster != nullptr && roster->parameters().majority);
+  if (!limits.Allow(chosen.cost)) return TooExpensive(chosen, limits);
+  if (fixed_committee && chosen.committee != query.committee) {
+    return Overrun{"the limit is too low to ask this committee"};
+  }
+  query.committee = chosen.committee;
+  return std::nullopt;
+}
+
+Inquiry::Inquiry(InquiryRequest request, const Roster* roster) : first_(std::move(request)) {
+  if (const Policy* policy = FindPolicy(first_.policy)) policy->begin(*roster, first_);
+  std::vector<ChatMessage>& messages = first_.messages;
+  const bool of_tool = BeginsWithResult(messages);
+  optional_pictures_ = HasNewPictures(messages) && (of_tool || !first_.asks_about_picture);
+  if (first_.one_round && of_tool && !first_.asks_about_picture) ReplaceNewPictures(messages);
+}
+
+Step Inquiry::First() {
+  std::vector<ChatMessage> messages = std::exchange(first_.messages, {});
+  Step step = Repetition();
+  step.query.messages = std::move(messages);
+  return step;
+}
+
+// The first step without its messages, within the rest of the limits.
+Step Inquiry::Repetition() const {
+  Step step{static_cast<const Query&>(first_), first_.cost_limits};
+  step.acted_on = !first_.offer.tools.empty() || first_.min_score.has_value();
+  auto& [tokens, usd] = step.limits;
+  if (tokens) *tokens -= static_cast<double>(bill_.total_tokens());
+  if (usd) *usd -= bill_.usd().value_or(0);
+  return step;
+}
+
+std::optional<Step> Inquiry::Next(SharedProof proof) {
+  const CheckedBundle& last = *proofs_.emplace_back(std::move(proof));
+  open_.reset();
+  bill_ += BillOf(last);
+  const Policy* policy = FindPolicy(first_.policy);
+  Step step = Repetition();
+  if (policy != nullptr &&
+      policy->next(std::span(proofs_).subspan(policy_start_), first_.offer, step)) {
+    return step;
+  }
+  ended_ = !optional_pictures_ || without_pictures_ || !FailedWithoutSight(last) || Fallback();
+  if (ended_) return std::nullopt;
+  without_pictures_ = true;
+  policy_start_ = proofs_.size();
+  step.query.messages = last.query.messages;
+  ReplaceNewPictures(step.query.messages);
+  step.reason = "Too few members can see the picture, so a note replaces it.";
+  return step;
+}
+
+// If the last step has no answer, an earlier one is better than none. A call needs the agreement
+// for which the council was asked again.
+SharedProof Inquiry::Fallback() const {
+  const auto found = std::find_if(proofs_.rbegin(), proofs_.rend(), [](const SharedProof& proof) {
+    return proof->aggregate && DeliveredAnswer(*proof).tool_calls.empty();
+  });
+  return found == proofs_.rend() ? nullptr : *found;
+}
+
+std::optional<InquiryResult> Inquiry::Result() const {
+  InquiryResult result{ended_ && proofs_.back()->aggregate ? proofs_.back() : Fallback(), bill_};
+  if (!result.proof && !ended_) return std::nullopt;
+  if (!result.proof) result.proof = proofs_.back();
+  const auto delivered = std::ranges::find(proofs_, result.proof);
+  if (delivered != proofs_.begin()) result.earlier_round = delivered[-1]->round;
+  result.later_round = delivered + 1 == proofs_.end() ? open_ : delivered[1]->round;
+  if (open_) result.bill += Bill{.tokens_known = false, .cost_known = false};
+  result.required = first_.offer;
+  result.without_pictures = without_pictures_;
+  return result;
+}
+
+}  // namespace decentd

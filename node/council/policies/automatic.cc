@@ -1,0 +1,59 @@
+// "decent-auto" asks a committee that can decide without judges, and all members if in doubt.
+#include <algorithm>
+
+#include "node/council/council_models.h"
+#include "node/proof/delivery.h"
+#include "node/proof/facts.h"
+
+namespace decentd {
+namespace {
+
+constexpr uint32_t kFirstCommittee = 3;
+// In points from 0 to 20, the mean of the criteria.
+constexpr double kGoodScore = 15;
+constexpr double kClearPreference = 1;  // smaller differences between good answers do not matter
+
+// Whether the members of the committee disagree about the best answer, or do not find it good.
+bool NeedsAllMembers(const CheckedBundle& committee_round, const ToolOffer& required) {
+  if (!committee_round.aggregate) return true;
+  // Another member may share one of the calls, or outvote them.
+  const std::optional<Assurance> calls = AssuranceOf(committee_round, &required);
+  if (calls && (calls->level != Level::kAgreed || calls->withheld != Withheld::kNo)) return true;
+  if (committee_round.verdict.unjudged()) return false;
+  const size_t winner = WinnerIn(*committee_round.aggregate);
+  const double shown = static_cast<double>(committee_round.aggregate->shown_scores[winner]) / 1e6;
+  if (shown < kGoodScore) return true;
+  return std::ranges::any_of(committee_round.input->sheets, [&](const AggregateSheet& sheet) {
+    const double of_winner = MeanPoints(sheet.entries[winner]);
+    return std::ranges::any_of(sheet.entries, [&](const SheetEntry& entry) {
+      return MeanPoints(entry) >= of_winner + kClearPreference;
+    });
+  });
+}
+
+void AskCommittee(const Roster& roster, InquiryRequest& request) {
+  const int equal = roster.Allows(Feature::kJudgesOptional) ? roster.min_equal_answers() : 0;
+  const uint32_t size = std::max(kFirstCommittee, static_cast<uint32_t>(equal));
+  request.committee = request.min_score || LargestCommittee(roster) < size ? 0 : size;
+  request.judges_optional = request.candidates.empty();
+}
+
+bool AskAllMembers(std::span<const SharedProof> rounds, const ToolOffer& required, Step& step) {
+  const CheckedBundle& first = *rounds.front();
+  if (rounds.size() > 1 || first.query.committee == 0 || !NeedsAllMembers(first, required)) {
+    return false;
+  }
+  step.query.messages = first.query.messages;
+  step.query.committee = 0;
+  step.fixed_committee = true;
+  // Equal answers must not override the doubts of the committee's judges.
+  if (first.aggregate) step.query.judges_optional = false;
+  step.reason = "The committee's result is not certain enough.";
+  return true;
+}
+
+}  // namespace
+
+extern const Policy kAutomatic{kAutoModelName, AskCommittee, AskAllMembers};
+
+}  // namespace decentd

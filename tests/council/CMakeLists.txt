@@ -1,0 +1,1 @@
+decentd_test(council_test SOURCES inquiry_test.cc DEPS council)
