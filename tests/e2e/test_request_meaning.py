@@ -143,6 +143,18 @@ class OldRoster(OneNode):
 
 
 class Tools(OneNode):
+    def test_a_value_outside_the_enum_of_a_strict_tool_reaches_no_client(self):
+        for client in self.clients:
+            tool = client.tool("weather", UNIT)
+            tool.get("function", tool)["strict"] = True
+            self.models.call_tool(0, "weather", unit="Centigrade")
+            # The member asks again, and its model then replies with a text.
+            self.assertEqual(client.ask([user("Warm?")], tools=[tool]).calls, [], client.path)
+            self.models.call_tool(0, "weather", unit="celsius")
+            calls = client.ask([user("Warm?")], tools=[tool]).calls
+            self.assertEqual(calls[0][2], {"unit": "celsius"})
+            self.assertTrue(self.offered()["weather"]["strict"])
+
     def test_a_custom_tool_in_responses(self):
         self.models.call_tool(0, "apply_patch", input=PATCH)
         for stream in False, True:
