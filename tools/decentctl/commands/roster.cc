@@ -143,14 +143,13 @@ ExitCode RunChange(const RosterArguments& arguments, const Context& context, Cha
   RosterParameters parameters = before->parameters();
   if (upgrade) {
     const Rule rule = *RuleFromName(arguments.rule);
-    if (parameters.version >= NewRosterParameters().version && parameters.rule == rule &&
+    if (parameters.version == kNewestRosterVersion && parameters.rule == rule &&
         (parameters.majority || !arguments.majority)) {
       return context.Fail(ExitCode::kConfiguration,
                           Concat(arguments.file, " already has this version and this rule"));
     }
-    parameters.version = std::max(parameters.version, NewRosterParameters().version);
+    parameters.version = kNewestRosterVersion;
     parameters.rule = rule;
-    RaiseVersion(nodes, parameters);
     parameters.majority |= arguments.majority;
   }
   const absl::StatusOr<Roster> after =
@@ -302,7 +301,7 @@ void AddRosterCommands(CLI::App& app, Context& context) {
   SetAction(remove, context, [arguments, &context] { return RunRemove(*arguments, context); });
 
   CLI::App* upgrade = roster->add_subcommand(
-      "upgrade", "Change a roster to version 3 and increment its epoch; all nodes need decentd 0.2");
+      "upgrade", "Change a roster to version 4 and increment its epoch; all nodes need decentd 0.3");
   AddChangeOptions(upgrade, *arguments);
   upgrade->add_option("--rule", arguments->rule, "Aggregation rule of the new roster")
       ->capture_default_str()

@@ -103,7 +103,9 @@ RosterParameters NextParameters(const std::optional<Roster>& stored,
   if (!parameters.Allows(Feature::kGuardedDuels) && parameters.rule == RosterParameters().rule) {
     parameters.rule = Rule::kGuardedDuels;
   }
-  parameters.version = std::max(parameters.version, RowOf(Feature::kMajority).since);
+  // All nodes of a new council run this release.
+  parameters.version =
+      stored ? std::max(parameters.version, RowOf(Feature::kMajority).since) : kNewestRosterVersion;
   parameters.majority = std::ranges::count(nodes, true, &RosterNode::worker) >= 3;
   parameters.faulty_workers = parameters.faulty_evaluators = -1;
   return parameters;
