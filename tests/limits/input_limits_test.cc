@@ -183,12 +183,13 @@ TEST(InputLimits, RememberedRequests) {
   ExpectLimit(4'096, [](size_t n) {
     RepeatedRequests requests;
     HttpRequest request;
-    for (size_t i = 0; i < n; ++i) {
-      request.idempotency_key = std::to_string(i);
-      requests.Started({{}, request}, {});
-    }
-    request.idempotency_key = "0";
-    return requests.Find({{}, request}).has_value();
+    const auto join = [&](size_t key) {
+      request.idempotency_key = std::to_string(key);
+      return requests.Join({{}, request}, nullptr);
+    };
+    const auto first = join(0);
+    for (size_t i = 1; i < n; ++i) join(i);
+    return join(0) == first;
   });
 }
 
