@@ -58,6 +58,12 @@ TEST_F(Repeated, AnAbandonedRequestThatIsReadLateJoinsItsRepetition) {
   EXPECT_EQ(Send({}, /*hung_up=*/true).rounds, again.rounds);
 }
 
+TEST_F(Repeated, AClientThatOnlyReadsCanAskTheSameQuestionAgain) {
+  const Client first = Send({}, /*hung_up=*/true);
+  Leave(first, End::kReplied);
+  EXPECT_NE(Send({}, /*hung_up=*/true).rounds, first.rounds);
+}
+
 TEST_F(Repeated, JoinsAfterATimeoutButNotAfterAFailure) {
   const Client first = Send();
   Leave(first, End::kLost);

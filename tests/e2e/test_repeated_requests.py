@@ -42,14 +42,15 @@ class RepeatedRequests(SharedCluster):
 
     def test_a_client_that_disconnects_before_the_node_has_read_its_request(self):
         before = self.round_count()
+        self.models.stall()
+        repeated = []
         for number in range(20):
-            body = question(f"Is question {number} asked twice?", model="decent-1")
-            for node in range(4):
-                self.models.hold(node, ANSWER)
+            body = question(f"Is question {number} asked twice?", stream=True)
             self.cluster.open_unread("POST", CHAT, body).close()
-            again = self.cluster.open_unread("POST", CHAT, body)
-            self.models.release()
-            self.assertEqual(again.getresponse().status, 200)
+            repeated.append(self.cluster.open("POST", CHAT, body)[1])
+        self.models.release()
+        for stream in repeated:
+            self.assertIn(b"[DONE]", stream.read())
         self.assertEqual(self.round_count(), before + 20)
 
     def test_requests_with_one_key_share_both_rounds_and_the_whole_bill(self):

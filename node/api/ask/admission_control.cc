@@ -50,6 +50,10 @@ absl::Status AdmissionControl::Admit(const PublicKey& key, const RoundId& round)
   std::unique_lock lock(mutex_);
   const Clock::time_point now = now_();
   Client& client = clients_.try_emplace(key, Client{rate, now, {}}).first->second;
+  // A client sends a question again while it waits for its turn at the node.
+  if (const auto sent = client.rounds.find(round); sent != client.rounds.end() && !sent->second) {
+    return absl::OkStatus();
+  }
   const double minutes =
       std::chrono::duration<double, std::ratio<60>>(now - client.refilled).count();
   client.tokens = std::min(rate, client.tokens + minutes * rate);

@@ -90,6 +90,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
 
   void Follow(const RoundId& round) {
     if (finished_) return;
+    if (!round_) only_reads_ = exchange_->hung_up();
     round_ = round;
     inquiry_->Sent(round);
     if (request_.stream && !std::exchange(streaming_, true)) StartStream();
@@ -103,7 +104,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
             if (const auto self = weak.lock()) self->OnEvent(event);
           });
         });
-    if (!subscription.ok()) return Fail(FromStatus(subscription.status()));
+    if (!subscription.ok()) return FailToRead(subscription.status());
     subscription_ = *std::move(subscription);
   }
 
@@ -156,7 +157,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     if (absl::IsDataLoss(proof.status())) {
       return Fail(ServerError(500, "proof_invalid", std::string(proof.status().message())));
     }
-    if (!proof.ok()) return Fail(FromStatus(proof.status()));
+    if (!proof.ok()) return FailToRead(proof.status());
     if (progress_) ShowProgress(ProgressLines::Last(**proof));
     std::optional<Step> step = inquiry_->Next(*proof);
     if (!step) return Deliver(*inquiry_->Result());
@@ -175,9 +176,10 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     Json extras = Json::object();
     if (request_.with_report) extras["decent"] = DecentJson(ReportOf(result, request_.ignored));
     if (request_.with_receipt) extras["receipt"] = ReceiptJson(*proof);
+    const End end = !only_reads_ && exchange_->hung_up() ? End::kLost : End::kReplied;
     try {
       Finish(ResultOfRound(proof, std::move(extras), &result.required),
-             proof->aggregate ? End::kReplied : End::kFailed);
+             proof->aggregate ? end : End::kFailed);
     } catch (const Refused& refused) {  // the format cannot use this result
       Finish(refused.error, End::kFailed);
     }
@@ -192,6 +194,12 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
                              waiting_for, "; it may still end: GET /v1/rounds/", round_->Hex());
     }
     Fail(ServerError(504, "round_timed_out", std::move(message)), End::kLost);
+  }
+
+  // The round is paid, so a repeated request joins it unless the node has lost it.
+  void FailToRead(const absl::Status& status) {
+    const bool gone = absl::IsNotFound(status) || absl::IsFailedPrecondition(status);
+    Fail(FromStatus(status), gone ? End::kFailed : End::kLost);
   }
 
   void Fail(ApiError error, End end = End::kFailed) {
@@ -229,6 +237,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   size_t settled_ = 0;  // steps that the node has accepted or rejected
   std::optional<RoundId> round_, announced_;
   std::optional<ProgressLines> progress_;
+  bool only_reads_ = false;  // some clients close their half of the connection after the request
   bool streaming_ = false, finished_ = false;
   std::unique_ptr<Subscription> subscription_;
 };

@@ -59,7 +59,10 @@ std::shared_ptr<SharedRounds> RepeatedRequests::Join(const RequestKey& key,
   auto [first, last] = entries_.equal_range(key.digest);
   while (first != last && is_old(*first)) first = entries_.erase(first);
   auto joined = std::find_if(first, last, is_lost);
-  if (joined == last && first != last && (key.marked || abandoned)) --joined;
+  if (joined == last && first != last) {
+    const auto newest = std::prev(last);
+    if (key.marked || (abandoned && !newest->second.replied)) joined = newest;
+  }
   if (joined == last) {
     while (first != last) first = first->second.replied ? entries_.erase(first) : std::next(first);
     if (entries_.size() >= kMaxEntries) std::erase_if(entries_, is_old);
@@ -70,7 +73,7 @@ std::shared_ptr<SharedRounds> RepeatedRequests::Join(const RequestKey& key,
     }
     joined = entries_.emplace(key.digest, Entry{std::make_shared<SharedRounds>(), now});
   }
-  if (!abandoned) {
+  if (!abandoned || is_lost(*joined)) {
     joined->second.waiting = waiting;
     joined->second.replied = !waiting;
   }
@@ -78,7 +81,7 @@ std::shared_ptr<SharedRounds> RepeatedRequests::Join(const RequestKey& key,
 }
 
 void RepeatedRequests::Leave(const RequestKey& key, const std::shared_ptr<SharedRounds>& rounds,
-                             HttpExchange& waiting, End end) {
+                             const HttpExchange& waiting, End end) {
   const std::lock_guard lock(mutex_);
   const auto [first, last] = entries_.equal_range(key.digest);
   const auto entry =
@@ -87,7 +90,7 @@ void RepeatedRequests::Leave(const RequestKey& key, const std::shared_ptr<Shared
   if (end == End::kFailed) return void(entries_.erase(entry));
   if (entry->second.waiting.lock().get() != &waiting) return;
   entry->second.waiting.reset();
-  entry->second.replied = end == End::kReplied && !waiting.hung_up();
+  entry->second.replied = end == End::kReplied;
 }
 
 }  // namespace decentd

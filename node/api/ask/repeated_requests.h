@@ -49,7 +49,7 @@ class RepeatedRequests {
  public:
   using Clock = std::chrono::steady_clock;
   enum class End : uint8_t {
-    kReplied,  // unless the client has hung up
+    kReplied,
     kLost,    // the client has no result, and can ask again for it
     kFailed,  // a repeated request begins another inquiry
   };
@@ -62,7 +62,7 @@ class RepeatedRequests {
   std::shared_ptr<SharedRounds> Join(const RequestKey& key,
                                      const std::shared_ptr<HttpExchange>& waiting);
   void Leave(const RequestKey& key, const std::shared_ptr<SharedRounds>& rounds,
-             HttpExchange& waiting, End end);
+             const HttpExchange& waiting, End end);
 
  private:
   struct Entry {

@@ -125,8 +125,14 @@ void RoundReplies::Create(const Call& call) const {
   }
   ChatRequest& request = std::get<ChatRequest>(parsed);
   const std::shared_ptr<SharedRounds> rounds = access_.repeated->Join(key, nullptr);
-  const Submitted reply = ReplyWithRound(access_, call.exchange, request.ignored);
-  if (call.exchange->gone() || !rounds->Claim(0, reply)) return;
+  const auto done = [repeated = access_.repeated, key, rounds, exchange = call.exchange,
+                     reply = ReplyWithRound(access_, call.exchange, request.ignored)](
+                        const RoundId& round, const std::optional<ApiError>& error) {
+    // Rejected requests must not displace the rounds that other clients have paid for.
+    if (error) repeated->Leave(key, rounds, *exchange, RepeatedRequests::End::kFailed);
+    reply(round, error);
+  };
+  if (!rounds->Claim(0, done)) return;
   request.offer = WithPolicies(access_, call.client, std::move(request.offer));
   Ask(access_, roster, call.client, Inquiry(std::move(request), &roster).First(),
       /*one_round=*/true, rounds);
