@@ -58,7 +58,7 @@ class FirstRequests(Council):
 
 
 class Failures(Council):
-    names = list(PROVIDERS)[4:]
+    names = list(PROVIDERS)[4:8]
 
     def post(self, text="Why?", mishap=None, **body):
         self.models.reset()

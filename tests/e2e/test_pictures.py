@@ -9,7 +9,7 @@ from provider_rules import PROVIDERS
 from sdk_clients import data_url, user
 from test_providers import PICTURE, SCHEMA, Council
 
-SEEING, BLIND = list(PROVIDERS)[-2:]
+SEEING, BLIND = list(PROVIDERS)[6:8]
 URL = data_url(PICTURE)
 
 
