@@ -59,7 +59,7 @@ TEST(Verdict, RefusesWhatEncodeDoesNotMake) {
   EXPECT_FALSE(Verdict::Decode(bytes.substr(0, bytes.size() - 1)).has_value());
   EXPECT_FALSE(Verdict::Decode(bytes + "x").has_value());
   for (const auto& [position, value] :
-       {std::pair<size_t, char>{0, 2}, {1, 0}, {1, 4}, {106, 0}, {106, 10}}) {
+       {std::pair<size_t, char>{0, 2}, {1, 0}, {1, 4}, {106, 0}, {106, 11}}) {
     std::string other = bytes;
     other[position] = value;
     EXPECT_FALSE(Verdict::Decode(other).has_value()) << position;

@@ -54,7 +54,8 @@ class InquiryTest : public ::testing::Test {
   const Roster& roster() const { return cluster_.roster(); }
 
   const testing::TestCluster cluster_{
-      4, 1, [](auto& /*nodes*/, RosterParameters& p) { p.version = kNewestRosterVersion; }};
+      4, 1, [](auto& /*nodes*/, RosterParameters& p) { p.version = 3; }};
+  const Roster newest_{1, roster().nodes(), NewRosterParameters(Rule::kMembersFirst)};
 };
 
 void AddPicture(InquiryRequest& request) {
@@ -108,7 +109,7 @@ TEST_F(InquiryTest, StepsResultAndBillFollowFromTheProofs) {
     for (const Fate fate : row.fates) {
       ASSERT_TRUE(step);
       const Query& query = step->query;
-      EXPECT_EQ(ModelNameOf(query, roster()), row.model);
+      EXPECT_EQ(ModelNameOf(query, newest_), row.model);
       EXPECT_EQ(step->reason.empty(), steps.empty());
       steps += std::to_string(query.committee) + (query.judges_optional ? "?" : "") +
                (query.messages.at(0).images.empty() ? " " : "+ ");
@@ -173,10 +174,9 @@ TEST_F(InquiryTest, ACommitteeHasNoUnreachableMember) {
 TEST_F(InquiryTest, EachRosterKeepsTheLengthOfTheInstructions) {
   InquiryRequest request = RequestFor("decent");
   request.instruction_bytes = 70'000;
-  const testing::TestCluster older(4);
-  for (const Roster* one : {&roster(), &older.roster()}) {
+  for (const Roster* one : {&roster(), &newest_}) {
     const auto envelope =
-        SignNewQuery(request, older.client(), one->cluster_id(), std::chrono::minutes(1), one);
+        SignNewQuery(request, cluster_.client(), one->cluster_id(), std::chrono::minutes(1), one);
     const Query query = DecodeQuery(envelope.value().body).value();
     EXPECT_TRUE(FitsRoster(query, *one));
     EXPECT_EQ(InstructionBytes(query), request.instruction_bytes);
