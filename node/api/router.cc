@@ -1,5 +1,7 @@
 #include "node/api/router.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 
@@ -23,13 +25,20 @@ bool Fits(std::string_view pattern, std::string_view path, std::string* argument
   }
 }
 
+// A path with a route of its own is no argument of another route, as in OpenAPI.
+bool Serves(const Route& route, const std::vector<Route>& all, std::string_view path,
+            std::string* argument) {
+  return Fits(route.pattern, path, argument) &&
+         (route.pattern == path || std::ranges::find(all, path, &Route::pattern) == all.end());
+}
+
 }  // namespace
 
 const Route* Router::Find(std::string_view method, std::string_view path, bool from_operator,
                           std::string* argument) const {
   for (const Route& route : routes_) {
     if (!from_operator && route.access == Access::kOperator) continue;
-    if (route.method == method && Fits(route.pattern, path, argument)) return &route;
+    if (route.method == method && Serves(route, routes_, path, argument)) return &route;
   }
   return nullptr;
 }
@@ -38,7 +47,7 @@ std::string Router::Allowed(std::string_view path, bool from_operator) const {
   std::string allowed, ignored;
   for (const Route& route : routes_) {
     if (!from_operator && route.access == Access::kOperator) continue;
-    if (!Fits(route.pattern, path, &ignored)) continue;
+    if (!Serves(route, routes_, path, &ignored)) continue;
     absl::StrAppend(&allowed, allowed.empty() ? "" : ", ", route.method,
                     route.method == "GET" ? ", HEAD" : "");
   }
