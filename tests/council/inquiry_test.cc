@@ -53,8 +53,8 @@ class InquiryTest : public ::testing::Test {
   }
   const Roster& roster() const { return cluster_.roster(); }
 
-  const testing::TestCluster cluster_{
-      4, 1, [](auto& /*nodes*/, RosterParameters& p) { p.version = 3; }};
+  const testing::TestCluster cluster_{4, 1,
+                                      [](auto& /*nodes*/, RosterParameters& p) { p.version = 3; }};
   const Roster newest_{1, roster().nodes(), NewRosterParameters(Rule::kMembersFirst)};
 };
 
