@@ -50,7 +50,7 @@ class RocksDbFault : public ::testing::Test {
   // Opens a copy of the current files, like a restart after a crash at this moment.
   std::unique_ptr<Store> Crashed() {
     const std::string copy = directory_ / ("copy" + std::to_string(copies_++));
-    fs::copy(directory_ / "db", copy, fs::copy_options::recursive);
+    CopyAsAfterCrash(directory_ / "db", copy);
     return OpenAt(copy, nullptr);
   }
 

@@ -100,8 +100,7 @@ class RocksDbFiles : public ::testing::Test {
   // The files as a crash of the process would leave them.
   std::string Snapshot(const std::string& from) {
     std::string copy = directory_ / "snapshot";
-    fs::remove_all(copy);
-    fs::copy(from, copy);
+    CopyAsAfterCrash(from, copy);
     return copy;
   }
   // Fails the test if the database opens without an acknowledged vote.

@@ -165,7 +165,7 @@ TEST_F(RocksDbStoreTest, ARecordCutShortAtTheEndOfTheLogIsDroppedAndAllBeforeItK
   // A copy of the directory, like after a crash before the last write was synced.
   for (const uintmax_t size : {whole + 1, whole + 3, whole + 50, longer - 40'000, longer - 1}) {
     const std::string copy = directory_ / ("torn" + std::to_string(size));
-    fs::copy(path_, copy, fs::copy_options::recursive);
+    CopyAsAfterCrash(path_, copy);
     fs::resize_file(fs::path(copy) / log.filename(), size);
     fs::copy_file(directory_ / "synced", copy + "/SYNCED_FILES",
                   fs::copy_options::overwrite_existing);

@@ -1,14 +1,16 @@
-// A temporary directory that the destructor removes.
+// Directories for tests of databases.
 #pragma once
 
 #include <stdlib.h>
 
 #include <cstdio>
 #include <filesystem>
+#include <map>
 #include <string>
 
 namespace decentd {
 
+// The destructor removes the directory.
 class TempDirectory {
  public:
   TempDirectory() {
@@ -28,5 +30,25 @@ class TempDirectory {
  private:
   std::string path_;
 };
+
+// Copies the files of an open database as a crash would leave them. RocksDB writes and deletes
+// files in the background, so the copy is repeated until the folder has not changed meanwhile.
+inline void CopyAsAfterCrash(const std::string& from, const std::string& to) {
+  namespace fs = std::filesystem;
+  const auto listing = [&from] {
+    std::map<fs::path, uintmax_t> sizes;
+    std::error_code deleted;
+    for (const auto& file : fs::directory_iterator(from)) sizes[file] = file.file_size(deleted);
+    return sizes;
+  };
+  for (bool whole = false; !whole;) {
+    const auto before = listing();
+    fs::remove_all(to);
+    std::error_code error;
+    fs::copy(from, to, fs::copy_options::recursive, error);
+    whole = listing() == before && error != std::errc::no_such_file_or_directory;
+    if (whole && error) throw fs::filesystem_error("cannot copy", from, to, error);
+  }
+}
 
 }  // namespace decentd
