@@ -45,31 +45,42 @@ bool ReadClosed(int value, Closed* out) {
   return true;
 }
 
+// Without the author.
+std::optional<SheetEntry> ReadEntry(const Roster& roster, const types::v1::SheetEntry& e) {
+  if (static_cast<size_t>(e.scores_size()) != roster.parameters().criteria.size()) {
+    return std::nullopt;
+  }
+  for (uint32_t score : e.scores()) {
+    if (score > (e.declined() ? 0 : limits::kMaxScore)) return std::nullopt;
+  }
+  if (e.reason().size() > limits::kMaxReasonBytes) return std::nullopt;
+  if (e.claim().size() > limits::kMaxClaimBytes) return std::nullopt;
+  if (e.overall() > (e.declined() ? 0 : limits::kMaxScore)) return std::nullopt;
+  SheetEntry entry;
+  entry.claim = e.claim();
+  if (e.has_overall()) entry.overall = e.overall();
+  entry.declined = e.declined();
+  entry.reason = e.reason();
+  entry.partial = e.partial();
+  entry.same_result = e.same_result();
+  entry.scores.assign(e.scores().begin(), e.scores().end());
+  return entry;
+}
+
 std::optional<Sheet> ReadSheet(const Roster& roster, const types::v1::Sheet& proto) {
   const std::optional<Digest> answers = Digest::FromBytes(proto.answers());
   if (!answers || proto.entries().empty()) return std::nullopt;
   if (proto.scorer().size() > limits::kMaxModelNameBytes) return std::nullopt;
   Sheet sheet{*answers, {}, proto.scorer(), ReadUsage(proto.usage())};
-  const size_t criteria = roster.parameters().criteria.size();
   for (const types::v1::SheetEntry& e : proto.entries()) {
-    SheetEntry entry;
-    if (!ReadScored(roster, e.author(), &entry.author)) return std::nullopt;
-    if (!sheet.entries.empty() && sheet.entries.back().author >= entry.author) return std::nullopt;
-    if (static_cast<size_t>(e.scores_size()) != criteria) return std::nullopt;
-    for (uint32_t score : e.scores()) {
-      if (score > (e.declined() ? 0 : limits::kMaxScore)) return std::nullopt;
-    }
-    if (e.reason().size() > limits::kMaxReasonBytes) return std::nullopt;
-    if (e.claim().size() > limits::kMaxClaimBytes) return std::nullopt;
-    if (e.overall() > (e.declined() ? 0 : limits::kMaxScore)) return std::nullopt;
-    entry.claim = e.claim();
-    if (e.has_overall()) entry.overall = e.overall();
-    entry.declined = e.declined();
-    entry.reason = e.reason();
-    entry.partial = e.partial();
-    entry.same_result = e.same_result();
-    entry.scores.assign(e.scores().begin(), e.scores().end());
-    sheet.entries.push_back(std::move(entry));
+    std::optional<SheetEntry> entry = ReadEntry(roster, e);
+    if (!entry || !ReadScored(roster, e.author(), &entry->author)) return std::nullopt;
+    if (!sheet.entries.empty() && sheet.entries.back().author >= entry->author) return std::nullopt;
+    sheet.entries.push_back(*std::move(entry));
+  }
+  if (proto.has_parent_winner()) {
+    sheet.parent_winner = ReadEntry(roster, proto.parent_winner());
+    if (!sheet.parent_winner || proto.parent_winner().author() != 0) return std::nullopt;
   }
   return sheet;
 }

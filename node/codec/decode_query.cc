@@ -93,7 +93,8 @@ std::optional<ChatMessage> ReadMessage(types::v1::ChatMessage* proto) {
 }
 
 bool HasPolicy(const Tool& tool) {
-  return tool.require_agreed || !tool.prose_arguments.empty() || tool.always_judged;
+  return tool.require_agreed || !tool.prose_arguments.empty() || tool.always_judged ||
+         tool.guard != Guard::kNone;
 }
 
 std::optional<ToolOffer> ReadOffer(types::v1::Query* proto) {
@@ -109,9 +110,10 @@ std::optional<ToolOffer> ReadOffer(types::v1::Query* proto) {
       const std::vector<std::string> prose(tool.prose_arguments().begin(),
                                            tool.prose_arguments().end());
       if (prose.size() > limits::kMaxProseArguments) return std::nullopt;
+      if (!types::v1::Guard_IsValid(tool.guard())) return std::nullopt;
       to->push_back({std::move(*tool.mutable_name()), std::move(*tool.mutable_description()),
                      std::move(*tool.mutable_parameters()), tool.require_agreed(), prose,
-                     tool.always_judged(), tool.strict()});
+                     tool.always_judged(), tool.strict(), static_cast<Guard>(tool.guard())});
     }
   }
   if (std::ranges::any_of(offer.other_tools, HasPolicy)) return std::nullopt;
@@ -177,6 +179,12 @@ std::optional<Query> DecodeQuery(std::string_view body) {
   if (proto.policy().size() > limits::kMaxModelNameBytes) return std::nullopt;
   query.policy = proto.policy();
   query.instruction_bytes = proto.instruction_bytes();
+  query.judge_harm = proto.judge_harm();
+  if (proto.has_parent()) {
+    const std::optional<Digest> round = Digest::FromBytes(proto.parent().round_id());
+    if (!round) return std::nullopt;
+    query.parent = Parent{RoundId{*round}, proto.parent().winner(), proto.parent().shared()};
+  }
   return query;
 }
 

@@ -37,6 +37,17 @@ void SetUsage(const Usage& usage, Message* out) {
   proto->set_discarded_completion_tokens(usage.discarded_completion_tokens);
 }
 
+void SetEntry(const SheetEntry& entry, types::v1::SheetEntry* out) {
+  out->set_author(entry.author.value);
+  for (uint32_t score : entry.scores) out->add_scores(score);
+  out->set_declined(entry.declined);
+  out->set_reason(entry.reason);
+  out->set_partial(entry.partial);
+  out->set_same_result(entry.same_result);
+  out->set_claim(entry.claim);
+  if (entry.overall) out->set_overall(*entry.overall);
+}
+
 types::v1::Phase ToProto(Phase phase) { return static_cast<types::v1::Phase>(phase); }
 
 template <class Message>
@@ -62,17 +73,8 @@ struct PayloadWriter {
   void operator()(const Sheet& sheet) const {
     types::v1::Sheet* proto = out->mutable_sheet();
     SetDigest(sheet.answers, proto->mutable_answers());
-    for (const SheetEntry& entry : sheet.entries) {
-      types::v1::SheetEntry* e = proto->add_entries();
-      e->set_author(entry.author.value);
-      for (uint32_t score : entry.scores) e->add_scores(score);
-      e->set_declined(entry.declined);
-      e->set_reason(entry.reason);
-      e->set_partial(entry.partial);
-      e->set_same_result(entry.same_result);
-      e->set_claim(entry.claim);
-      if (entry.overall) e->set_overall(*entry.overall);
-    }
+    for (const SheetEntry& entry : sheet.entries) SetEntry(entry, proto->add_entries());
+    if (sheet.parent_winner) SetEntry(*sheet.parent_winner, proto->mutable_parent_winner());
     proto->set_scorer(sheet.scorer);
     SetUsage(sheet.usage, proto);
   }
@@ -91,6 +93,7 @@ void SetTool(const Tool& tool, types::v1::Tool* out) {
   out->set_require_agreed(tool.require_agreed);
   out->set_always_judged(tool.always_judged);
   out->set_strict(tool.strict);
+  out->set_guard(static_cast<types::v1::Guard>(tool.guard));
   for (const std::string& name : tool.prose_arguments) out->add_prose_arguments(name);
 }
 
@@ -201,6 +204,12 @@ std::string EncodeBody(const Query& value) {
   proto.set_judges_optional(value.judges_optional);
   proto.set_policy(value.policy);
   proto.set_instruction_bytes(value.instruction_bytes);
+  proto.set_judge_harm(value.judge_harm);
+  if (value.parent) {
+    SetDigest(value.parent->round.digest, proto.mutable_parent()->mutable_round_id());
+    proto.mutable_parent()->set_winner(value.parent->winner);
+    proto.mutable_parent()->set_shared(value.parent->shared);
+  }
   proto.set_nonce(value.nonce);
   proto.set_expiry_unix_ms(value.expiry_unix_ms);
   return Serialize(proto);

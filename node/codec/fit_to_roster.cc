@@ -12,6 +12,8 @@ void VisitQuery(AnyQuery& query, Visit& visit) {
   visit(Feature::kWaitForAll, query.wait_for_all);
   visit(Feature::kJudgesOptional, query.judges_optional);
   visit(Feature::kQueryOrigin, query.policy, query.instruction_bytes);
+  visit(Feature::kGuard, query.judge_harm);
+  visit(Feature::kSecondPass, query.parent);
   visit(Feature::kReasoningEffort, query.sampling.reasoning_effort);
   visit(Feature::kCacheHints, query.sampling.cache_key);
   visit(Feature::kOtherTools, query.offer.other_tools);
@@ -19,6 +21,7 @@ void VisitQuery(AnyQuery& query, Visit& visit) {
     for (auto& tool : *tools) {
       visit(Feature::kToolPolicy, tool.require_agreed, tool.prose_arguments, tool.always_judged);
       visit(Feature::kStrictTools, tool.strict);
+      visit(Feature::kGuard, tool.guard);
     }
   }
   for (auto& message : query.messages) {
@@ -39,6 +42,7 @@ void VisitPayload(AnyPayload& payload, Visit& visit) {
     visit(Feature::kAbstainCause, abstain->cause);
   }
   if (auto* sheet = std::get_if<Sheet>(&payload)) {
+    visit(Feature::kSecondPass, sheet->parent_winner);
     for (auto& entry : sheet->entries) {
       visit(Feature::kSheetNotes, entry.reason, entry.partial, entry.same_result);
       visit(Feature::kClaims, entry.claim, entry.overall);
@@ -50,6 +54,8 @@ template <class Field>
 bool IsSet(const Field& field) {
   if constexpr (requires { field.empty(); }) {
     return !field.empty();
+  } else if constexpr (requires { field.has_value(); }) {
+    return field.has_value();
   } else {
     return field != Field{};
   }

@@ -1,4 +1,4 @@
-// What each version of the roster allows (docs/SPEC.md, section 1). A node rejects messages with
+// The features of each version of the roster (docs/SPEC.md, section 1). A node rejects messages with
 // fields that it does not know, so the roster decides when the members may use a new one. Code asks
 // for a feature with Roster::Allows, and never compares versions.
 #pragma once
@@ -36,9 +36,11 @@ enum class Feature : uint8_t {
   kAbstainCause,
   kMembersFirst,
   kSignedReply,  // node/core/reply.h
+  kGuard,        // Tool::guard and judge_harm
+  kSecondPass,   // parent and parent_winner
 };
 
-// What happens to a question or a roster that uses a feature which its version lacks.
+// The treatment of a question or a roster that uses a feature which its version lacks.
 enum class IfMissing : uint8_t { kDrop, kReject };
 
 struct FeatureRow {
@@ -72,6 +74,8 @@ inline constexpr FeatureRow kFeatures[] = {
     {Feature::kAbstainCause, 4, IfMissing::kDrop, "the cause of an abstention"},
     {Feature::kMembersFirst, 4, IfMissing::kReject, "members_first"},
     {Feature::kSignedReply, 4, IfMissing::kDrop, "a signed reply"},
+    {Feature::kGuard, 4, IfMissing::kReject, "the guard"},
+    {Feature::kSecondPass, 4, IfMissing::kReject, "a second pass"},
 };
 
 constexpr const FeatureRow& RowOf(Feature feature) {

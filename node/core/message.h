@@ -62,6 +62,13 @@ struct ChatMessage {
 
 inline constexpr std::string_view kMessagePhases[] = {"commentary", "final_answer"};
 
+// Whether one judge's objection holds a call of a tool.
+enum class Guard : uint8_t {
+  kNone = 0,
+  kAllJudges = 1,     // a missing or partial sheet holds the call too
+  kPresentJudges = 2  // only an objection holds it
+};
+
 struct Tool {
   std::string name, description;
   std::string parameters;  // JSON schema of the arguments, or empty
@@ -69,6 +76,7 @@ struct Tool {
   std::vector<std::string> prose_arguments{};  // equal calls may differ in these arguments
   bool always_judged = false;                  // also if `judges_optional`
   bool strict = false;                         // arguments must match `parameters`
+  Guard guard = Guard::kNone;
 };
 
 enum class ToolUse : uint8_t { kAuto = 0, kNone = 1, kRequired = 2 };
@@ -117,6 +125,13 @@ struct Answer {
   std::vector<ToolCall> tool_calls{};
 };
 
+// The round that a second pass improves on.
+struct Parent {
+  RoundId round;
+  std::string winner;   // its text, which competes with the new answers
+  bool shared = false;  // enough members had the winner's result
+};
+
 struct Query : Conversation {
   PublicKey client_key;
   uint32_t answer_soft_ms = 0, answer_hard_ms = 0;  // 0: the roster's
@@ -129,6 +144,8 @@ struct Query : Conversation {
   bool judges_optional = false;      // enough equal answers decide without score sheets
   std::string policy{};              // of the asking side, such as "decent-auto"; empty by default
   uint32_t instruction_bytes = 0;    // this beginning of the first message is OpenAI's `instructions`
+  bool judge_harm = false;  // judges get the instructions about harm, also without a tool call
+  std::optional<Parent> parent{};
 };
 
 struct Sponsor {
@@ -188,6 +205,7 @@ struct Sheet {
   std::vector<SheetEntry> entries;  // ascending by author
   std::string scorer;
   Usage usage;
+  std::optional<SheetEntry> parent_winner{};  // for the Query's `parent.winner`; `author` is 0
 };
 
 // Causes to which clients react.
