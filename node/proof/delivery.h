@@ -1,4 +1,4 @@
-// What a client receives from a round: an answer, tool calls, a refusal or an error.
+// A round's result for its client: an answer, tool calls, a refusal or an error.
 // The HTTP API, decentctl and its MCP server all decide this here. Pure.
 #pragma once
 

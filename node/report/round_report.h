@@ -1,4 +1,4 @@
-// What a verified proof shows about its round. The HTTP API, the terminal and MCP only print this
+// The facts of a round, from its verified proof. The HTTP API, the terminal and MCP only print this
 // value, so that they cannot disagree. Pure, thread-safe.
 #pragma once
 

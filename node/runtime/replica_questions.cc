@@ -12,7 +12,7 @@
 namespace decentd {
 namespace {
 
-// Larger questions begin in their order of arrival, so that none is overtaken for ever.
+// Larger questions begin in their order of arrival, so that none is overtaken indefinitely.
 constexpr size_t kMaxOvertakingBytes = size_t{256} << 10;
 
 // Peers join a round only if they receive its question before it expires.

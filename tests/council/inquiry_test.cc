@@ -16,7 +16,7 @@
 namespace decentd {
 namespace {
 
-// What becomes of a step.
+// The outcome of a step.
 enum class Fate : uint8_t { kGood, kPoor, kNoSheets, kUnseen, kNoProof, kUnsent };
 using enum Fate;
 

@@ -1,4 +1,4 @@
-// What the council delivers for a decided round under a roster of version 4 (docs/SPEC.md, section
+// The reply of the council for a decided round under a roster of version 4 (docs/SPEC.md, section
 // 8; node/core/reply.h). The verdict signs the encoded reply.
 import { assuranceOf } from './assurance.js';
 import { ByteReader, ByteWriter, asciiBytes, equal } from './bytes.js';
