@@ -257,7 +257,7 @@ std::string RenderRoster(const Roster& roster) {
 version: )",
       p.version, "\nepoch: ", roster.epoch(), "\n\nnodes:\n", nodes, R"(
 parameters:
-  # How the winner follows from the score sheets: guarded_duels, or geometric_median as in the paper.
+  # How the winner follows from the score sheets: members_first, or geometric_median as in the paper.
   rule: )",
       RuleName(p.rule),
       p.Allows(Feature::kMajority) ? Concat("\n  # A judge approves a tool call with at least this score, of 20 points."

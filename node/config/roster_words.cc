@@ -37,7 +37,7 @@ std::vector<std::string> Warnings(const Roster& roster) {
   }
   if (roster.parameters().rule == Rule::kUnsafeMean) {
     warnings.push_back(
-        "with the rule unsafe_mean, a single evaluator can choose the winner; use guarded_duels");
+        "with the rule unsafe_mean, a single evaluator can choose the winner; use members_first");
   }
   return warnings;
 }

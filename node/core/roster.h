@@ -84,7 +84,7 @@ std::vector<Feature> FeaturesOf(const std::vector<RosterNode>& nodes, const Rost
 void RaiseVersion(const std::vector<RosterNode>& nodes, RosterParameters& p);
 
 // The parameters of a new council, with the oldest version that has the rule.
-RosterParameters NewRosterParameters(Rule rule = Rule::kGuardedDuels);
+RosterParameters NewRosterParameters(Rule rule = Rule::kMembersFirst);
 
 // Whether the text is a valid owner or model family in a roster of version 3: UTF-8 without
 // characters that control a terminal or the direction of text.

@@ -134,7 +134,7 @@ std::string WhyWithheld(const CheckedBundle& bundle, const ToolOffer* required) 
     case Withheld::kOutvoted:
       return Concat("the rule ", RuleName(bundle.verdict.rule),
                     " chose this call although more members agree on another step; ask again, or "
-                    "change to guarded_duels with 'decentctl roster upgrade'");
+                    "change to members_first with 'decentctl roster upgrade'");
     case Withheld::kNotAgreed:
       return WhyNotAgreed(*assurance, AnswerAt(bundle, WinnerIn(*bundle.aggregate)));
     case Withheld::kNotReviewed:

@@ -24,4 +24,9 @@ inline double MeanPoints(const SheetEntry& entry) {
   return entry.scores.empty() ? 0 : total / (1e3 * static_cast<double>(entry.scores.size()));
 }
 
+// The judge's score of an answer, from 0 to 20, as the rule reads it (aggregate::AsReadBy).
+inline double PointsUnder(Rule rule, const SheetEntry& entry) {
+  return rule == Rule::kMembersFirst && entry.overall ? *entry.overall / 1e3 : MeanPoints(entry);
+}
+
 }  // namespace decentd

@@ -18,12 +18,6 @@ class FrontEnds(PagesTest):
     deadlines = TEST_DEADLINES
 
     @classmethod
-    def prepare(cls):
-        super().prepare()
-        for roster in cls.cluster.directory.rglob("roster.yaml"):
-            roster.write_text(roster.read_text().replace("version: 3", "version: 4"))
-
-    @classmethod
     def ask_all(cls):
         for node in range(4):
             cls.models.answer_with(node, f"Reply {node}.")

@@ -67,10 +67,17 @@ TEST_F(RosterCommandTest, NamesAnInvalidArgument) {
   }
 }
 
-TEST_F(RosterCommandTest, ANewRosterUsesGuardedDuelsByDefault) {
+TEST_F(RosterCommandTest, ANewRosterUsesMembersFirstByDefault) {
   const std::string card = Card("alice");
-  ASSERT_EQ(Create({card}).exit_code, kOk);
+  EXPECT_THAT(Create({card}).err, HasSubstr("0.3"));
+  EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kMembersFirst);
+  EXPECT_EQ(LoadRoster(path_)->parameters().version, 4);
+  path_ = folder_ / "older.yaml";
+  EXPECT_EQ(Create({card, "--roster-version", "3", "--rule", "members_first"}).exit_code,
+            kConfiguration);
+  ASSERT_EQ(Create({card, "--roster-version", "3"}).exit_code, kOk);
   EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kGuardedDuels);
+  EXPECT_EQ(LoadRoster(path_)->parameters().version, 3);
   path_ = folder_ / "paper.yaml";
   ASSERT_EQ(Create({card, "--rule", "geometric_median"}).exit_code, kOk);
   EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kGeometricMedian);

@@ -71,11 +71,15 @@ class Asking:
 class Cluster:
     """`models`: a FakeModel, or the lines of node.yaml that choose a model for every node.
     `beside`: the parent of the temporary directory. By default it is in memory, if there is room,
-    because a slow disk delays nodes."""
+    because a slow disk delays nodes. `version`, `rule` and `majority`: of the roster, if they
+    differ from the defaults of `roster create`."""
 
     node_type = Node
 
-    def __init__(self, models, n=4, deadlines=None, beside=None):
+    def __init__(self, models, n=4, deadlines=None, beside=None, version=None, rule=None,
+                 majority=False):
+        self._roster_options = [*(["--roster-version", str(version)] if version else []),
+                                *(["--rule", rule] if rule else []), *["--majority"] * majority]
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="decentd-e2e-",
                                                        dir=beside or memory_directory()))
         self.roster = self.directory / "roster.yaml"
@@ -100,7 +104,7 @@ class Cluster:
             set_models(node.directory / "node.yaml", models if isinstance(models, list) else [
                 "backend: openai", f"url: {models.url_of(node.index)}",
                 f"model: fake-{node.index}", "timeout: 5m"])
-        decentctl("roster", "create", "--out", self.roster, *cards)
+        decentctl("roster", "create", "--out", self.roster, *self._roster_options, *cards)
         set_deadlines(self.roster, deadlines)
         for node in self.nodes:
             shutil.copy(self.roster, node.directory / "roster.yaml")

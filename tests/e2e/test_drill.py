@@ -108,8 +108,8 @@ class Drill(unittest.TestCase):
         node = self.node()
         roster = node / "roster.yaml"
         text = roster.read_text()
-        self.assertIn("rule: guarded_duels", text)
-        roster.write_text(text.replace("rule: guarded_duels", "rule: unsafe_mean"))
+        self.assertIn("rule: members_first", text)
+        roster.write_text(text.replace("rule: members_first", "rule: unsafe_mean"))
         report = self.drill(node, "inflate", expect=WINNER_FELL)
         self.assertEqual(report["rule"], "unsafe_mean")
         self.assertFalse(report["held"])

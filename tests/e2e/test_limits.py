@@ -3,7 +3,6 @@
 import gzip
 import itertools
 import json
-import re
 import time
 import unittest
 
@@ -68,12 +67,7 @@ class Requests(SharedCluster):
         )
 
     def test_size_of_a_question_below_version_3(self):
-        self.cluster = self.enterContext(HttpCluster(self.models, n=1))
-        roster = self.cluster.nodes[0].directory / "roster.yaml"
-        text = re.sub(r"(?m)^ *(min_call_score|majority):.*", "", roster.read_text())
-        roster.write_text(
-            text.replace("version: 3", "version: 1").replace("guarded_duels", "duels")
-        )
+        self.cluster = self.enterContext(HttpCluster(self.models, n=1, version=1))
         self.cluster.start()
         self.check(1024, lambda n: question(*["a"] * n))
         self.check(511, lambda n: question("a" * n * KIB))

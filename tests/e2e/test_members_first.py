@@ -43,9 +43,6 @@ class MembersFirst(unittest.TestCase):
         cls.models = cls.enterClassContext(NoisyJudges())
         cls.cluster = cls.enterClassContext(HttpCluster(cls.models))
         cls.cluster.let_clients_ask()
-        for roster in cls.cluster.directory.rglob("roster.yaml"):
-            text = roster.read_text().replace("version: 3", "version: 4")
-            roster.write_text(text.replace("rule: guarded_duels", "rule: members_first"))
         cls.cluster.start()
 
     def chat(self, **parameters):

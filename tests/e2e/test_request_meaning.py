@@ -2,7 +2,6 @@
 
 import gzip
 import json
-import re
 import unittest
 import zlib
 
@@ -32,15 +31,12 @@ WORK = [
 
 @unittest.skipIf(MISSING, MISSING)
 class OneNode(SharedCluster):
-    version, rule = 4, "guarded_duels"
+    version, rule = 4, None
 
     @classmethod
     def make_cluster(cls, models):
-        cluster = HttpCluster(models, n=1)
+        cluster = HttpCluster(models, n=1, version=cls.version, rule=cls.rule)
         cluster.let_clients_ask()
-        for roster in cluster.directory.rglob("roster.yaml"):
-            text = re.sub(r"(?m)^version: \d+", f"version: {cls.version}", roster.read_text())
-            roster.write_text(text.replace("rule: guarded_duels", f"rule: {cls.rule}"))
         return cluster
 
     def setUp(self):

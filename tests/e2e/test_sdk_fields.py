@@ -38,8 +38,6 @@ class Fields(SharedCluster):
     def make_cluster(cls, models):
         cluster = HttpCluster(models, n=1)
         cluster.let_clients_ask()
-        for roster in cluster.directory.rglob("roster.yaml"):
-            roster.write_text(re.sub(r"(?m)^version: \d+", "version: 4", roster.read_text()))
         return cluster
 
     def observe(self, path, body):

@@ -33,19 +33,12 @@ class Council(unittest.TestCase):
     def setUpClass(cls):
         cls.models = cls.enterClassContext(WeakJudges())
         cluster = cls.cluster = cls.enterClassContext(
-            HttpCluster(cls.models, options={"require_agreed": "[wire]"})
+            HttpCluster(cls.models, options={"require_agreed": "[wire]"}, rule=cls.rule)
         )
         cluster.require_keys(
             cluster.nodes[0], {KEY: "", "strict": "require_agreed=pay prose_arguments=pay.memo"}
         )
         cluster.let_clients_ask()
-        if cls.rule != "guarded_duels":
-            for roster in cluster.directory.rglob("roster.yaml"):
-                roster.write_text(
-                    roster.read_text()
-                    .replace("version: 3", "version: 1")
-                    .replace("rule: guarded_duels", f"rule: {cls.rule}")
-                )
         cluster.start()
         cls.at = cluster.at(cluster.nodes[0])
 
@@ -232,7 +225,7 @@ class OlderRoster(Requirements, Council):
         upgraded = self.cluster.directory / "next.yaml"
         decentctl("roster", "upgrade", "--roster", self.cluster.roster, "--out", upgraded)
         shown = decentctl_json("roster", "show", "--roster", upgraded)
-        self.assertEqual((shown["epoch"], shown["rule"]), (2, "guarded_duels"))
+        self.assertEqual((shown["epoch"], shown["rule"]), (2, "members_first"))
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ namespace {
 Roster OlderRoster() { return {1, Members(4).nodes(), aggregate::PanelParameters(1)}; }
 
 TEST(Version3, KeepsItsValuesInTheCanonicalBytes) {
-  RosterParameters parameters = NewRosterParameters();
+  RosterParameters parameters = NewRosterParameters(Rule::kGuardedDuels);
   parameters.min_call_score = 15;
   std::vector<RosterNode> nodes = Members(4).nodes();
   nodes[0].owner = "Müller GmbH";

@@ -26,7 +26,8 @@ struct RosterArguments {
   std::string line;
   std::string out;  // empty: a change replaces `file`
   std::vector<std::string> names;
-  std::string rule = RuleName(NewRosterParameters().rule);
+  std::string rule;  // empty: the default of the version
+  int version = 0;   // 0: not given
   bool majority = false;
   bool json = false;
 };
@@ -39,6 +40,20 @@ constexpr std::string_view kNextAfterChange =
     "1. Give this file to all operators. Each runs 'decentctl roster adopt'.\n"
     "2. When 'decentctl roster status' shows enough nodes, give the file to all clients.\n"
     "3. Each operator runs 'decentctl roster retire'.\n";
+
+Rule ChosenRule(const RosterArguments& arguments) {
+  if (!arguments.rule.empty()) return *RuleFromName(arguments.rule);
+  const RosterParameters chosen{.version = arguments.version};
+  if (arguments.version == 0 || chosen.Allows(Feature::kMembersFirst)) return Rule::kMembersFirst;
+  return chosen.Allows(Feature::kGuardedDuels) ? Rule::kGuardedDuels : Rule::kDuels;
+}
+
+std::string NeededRelease(const Roster& roster) {
+  return roster.Allows(Feature::kMembersFirst)
+             ? "\nVersion 4 needs decentd 0.3 on all members and clients. If some run 0.2, use "
+               "--roster-version 3.\n"
+             : "";
+}
 
 // `argument`: cards, the path of a file with cards, or "-" for standard input.
 absl::StatusOr<std::vector<RosterNode>> ReadCards(const std::string& argument) {
@@ -108,9 +123,10 @@ ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
   // Sorted, because the cluster id depends on the order of the nodes.
   std::stable_sort(nodes->begin(), nodes->end(),
                    [](const RosterNode& a, const RosterNode& b) { return a.name < b.name; });
-  RosterParameters parameters = NewRosterParameters(*RuleFromName(arguments.rule));
+  RosterParameters parameters = NewRosterParameters(ChosenRule(arguments));
   parameters.majority = arguments.majority;
   RaiseVersion(*nodes, parameters);
+  if (arguments.version != 0) parameters.version = arguments.version;
   const absl::StatusOr<Roster> roster = MakeRoster(1, *std::move(nodes), std::move(parameters));
   if (!roster.ok()) return context.Fail(roster.status());
   const absl::Status written = CreateFile(arguments.file, RenderRoster(*roster));
@@ -121,7 +137,7 @@ ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
   if (!written.ok()) return context.Fail(written);
   context.out << RosterInWords(*roster);
   context.err
-      << "\nCreated " << arguments.file
+      << NeededRelease(*roster) << "\nCreated " << arguments.file
       << ".\nNext: check its parameters, because a later change creates a new cluster. Then give "
          "the file to all operators and clients.\n";
   return ExitCode::kOk;
@@ -142,13 +158,18 @@ ExitCode RunChange(const RosterArguments& arguments, const Context& context, Cha
   if (!changed.ok()) return context.Fail(changed);
   RosterParameters parameters = before->parameters();
   if (upgrade) {
-    const Rule rule = *RuleFromName(arguments.rule);
-    if (parameters.version == kNewestRosterVersion && parameters.rule == rule &&
+    const Rule rule = ChosenRule(arguments);
+    const int version = arguments.version == 0 ? kNewestRosterVersion : arguments.version;
+    if (version < parameters.version) {
+      return context.Fail(ExitCode::kConfiguration,
+                          Concat(arguments.file, " already has version ", parameters.version));
+    }
+    if (parameters.version == version && parameters.rule == rule &&
         (parameters.majority || !arguments.majority)) {
       return context.Fail(ExitCode::kConfiguration,
                           Concat(arguments.file, " already has this version and this rule"));
     }
-    parameters.version = kNewestRosterVersion;
+    parameters.version = version;
     parameters.rule = rule;
     parameters.majority |= arguments.majority;
   }
@@ -160,7 +181,7 @@ ExitCode RunChange(const RosterArguments& arguments, const Context& context, Cha
                                    : CreateFile(arguments.out, RenderRoster(*after));
   if (!written.ok()) return context.Fail(written);
   context.out << RosterInWords(*after);
-  context.err << kNextAfterChange;
+  context.err << (upgrade ? NeededRelease(*after) : "") << kNextAfterChange;
   return ExitCode::kOk;
 }
 
@@ -248,6 +269,20 @@ void AddCardOptions(CLI::App* command, RosterArguments& arguments) {
                       "Cards from 'decentctl card', files with cards, or '-' for standard input");
 }
 
+void AddRuleOptions(CLI::App* command, RosterArguments& arguments, const char* default_version) {
+  command
+      ->add_option("--rule", arguments.rule,
+                   "Aggregation rule, which selects the winner (default: members_first, or the "
+                   "newest rule of --roster-version)")
+      ->check(CLI::IsMember(RuleNames()));
+  command
+      ->add_option("--roster-version", arguments.version,
+                   Concat("4 needs decentd 0.3 on all members, and 3 needs 0.2 (default: ",
+                          default_version, ")"))
+      ->check(CLI::IsMember({1, 3, kNewestRosterVersion}));
+  command->add_flag("--majority", arguments.majority, kMajorityHelp);
+}
+
 void AddRosterOption(CLI::App* command, RosterArguments& arguments) {
   command->add_option("--roster", arguments.shown,
                       "File of the roster (default: ./roster.yaml, or the roster in client.yaml)");
@@ -270,10 +305,7 @@ void AddRosterCommands(CLI::App& app, Context& context) {
   CLI::App* create =
       roster->add_subcommand("create", "Create a roster from the cards of the nodes");
   create->add_option("--out", arguments->file, "New file for the roster")->capture_default_str();
-  create->add_option("--rule", arguments->rule, "Aggregation rule, which selects the winner")
-      ->capture_default_str()
-      ->check(CLI::IsMember(RuleNames()));
-  create->add_flag("--majority", arguments->majority, kMajorityHelp);
+  AddRuleOptions(create, *arguments, "the oldest that has the rule");
   AddCardOptions(create, *arguments);
   SetExamples(create, {"decentctl roster create --out roster.yaml alice/node.card bob/node.card",
                        "decentctl roster create \"$ALICE\" \"$BOB\" \"$CAROL\" \"$DAVE\""});
@@ -303,10 +335,7 @@ void AddRosterCommands(CLI::App& app, Context& context) {
   CLI::App* upgrade = roster->add_subcommand(
       "upgrade", "Change a roster to version 4 and increment its epoch; all nodes need decentd 0.3");
   AddChangeOptions(upgrade, *arguments);
-  upgrade->add_option("--rule", arguments->rule, "Aggregation rule of the new roster")
-      ->capture_default_str()
-      ->check(CLI::IsMember(RuleNames()));
-  upgrade->add_flag("--majority", arguments->majority, kMajorityHelp);
+  AddRuleOptions(upgrade, *arguments, "4");
   SetExamples(upgrade, {"decentctl roster upgrade --roster roster.yaml --out next.yaml"});
   SetAction(upgrade, context, [arguments, &context] {
     return RunChange(*arguments, context, [](auto&) { return absl::OkStatus(); }, /*upgrade=*/true);

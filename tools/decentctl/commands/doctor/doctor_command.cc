@@ -116,11 +116,15 @@ Finding ComparePeerClocks(const absl::StatusOr<NodeStatus>& status) {
 
 Finding CheckRule(const Roster& roster) {
   const std::string rule = RuleName(roster.parameters().rule);
-  if (roster.parameters().rule >= Rule::kGuardedDuels) return {State::kOk, "rule", rule, ""};
-  return {State::kWarning, "rule",
-          absl::StrCat("with ", rule, ", one member's answer can win against a result that the "
-                       "others share; nodes withhold such a tool call"),
-          "when all nodes run version 0.2, change to guarded_duels: decentctl roster upgrade"};
+  if (roster.parameters().rule == Rule::kMembersFirst) return {State::kOk, "rule", rule, ""};
+  const char* risk = roster.parameters().rule == Rule::kGuardedDuels
+                         ? "the judges' noise can let one member's text win against a result that "
+                           "the others share"
+                         : "one member's answer can win against a result that the others share; "
+                           "nodes withhold such a tool call";
+  return {State::kWarning, "rule", absl::StrCat("with ", rule, ", ", risk),
+          "when all nodes run version 0.3, change to members_first: 'decentctl roster upgrade', or "
+          "'decentctl up --upgrade' for a council of 'up'"};
 }
 
 void Print(const Findings& findings, std::ostream& out) {

@@ -197,7 +197,7 @@ std::string ToTable(const Report& report) {
   if (report.attack == Attack::kTool) text += OwnAnswers(report);
   absl::StrAppend(&text, Conclusion(report));
   if (report.parameters.rule == Rule::kUnsafeMean) {
-    text += "The rule unsafe_mean tolerates no faulty judge. Use guarded_duels.\n";
+    text += "The rule unsafe_mean tolerates no faulty judge. Use members_first.\n";
   }
   if (!report.directory.empty()) absl::StrAppend(&text, "Files: ", report.directory, "\n");
   return text;

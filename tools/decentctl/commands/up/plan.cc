@@ -103,9 +103,7 @@ RosterParameters NextParameters(const std::optional<Roster>& stored,
   if (!parameters.Allows(Feature::kGuardedDuels) && parameters.rule == RosterParameters().rule) {
     parameters.rule = Rule::kGuardedDuels;
   }
-  // All nodes of a new council run this release.
-  parameters.version =
-      stored ? std::max(parameters.version, RowOf(Feature::kMajority).since) : kNewestRosterVersion;
+  parameters.version = std::max(parameters.version, RowOf(Feature::kMajority).since);
   parameters.majority = std::ranges::count(nodes, true, &RosterNode::worker) >= 3;
   parameters.faulty_workers = parameters.faulty_evaluators = -1;
   return parameters;
@@ -116,7 +114,7 @@ class Planner {
   explicit Planner(const Site& site)
       : site_(site), moved_(!site.containers && site.port_base != StoredPortBase(site)) {}
 
-  absl::StatusOr<Plan> Run(const std::vector<Member>& members) {
+  absl::StatusOr<Plan> Run(const std::vector<Member>& members, bool upgrade) {
     if (Exists(site_.CompleteFile())) {
       absl::StatusOr<Roster> stored = LoadRoster(site_.RosterFile());
       if (!stored.ok()) return stored.status();
@@ -141,8 +139,13 @@ class Planner {
       if (status.ok()) status = PlanEntry(i, member);
       if (!status.ok()) return status;
     }
-    const RosterParameters parameters =
+    RosterParameters parameters =
         new_epoch_ || !stored_ ? NextParameters(stored_, entries_) : stored_->parameters();
+    if (const Rule newest = NewRosterParameters().rule; upgrade && parameters.rule != newest) {
+      parameters.rule = newest;
+      RaiseVersion(entries_, parameters);
+      new_epoch_ = true;
+    }
     if (const std::string problem = Roster::Problem(entries_, parameters); !problem.empty()) {
       return InvalidArgument(site_.RosterFile().string(), ": ", problem);
     }
@@ -322,8 +325,8 @@ int StoredPortBase(const Site& site) {
   return first.ok() ? PortBaseOf(first->config, 0) : kDefaultPortBase;
 }
 
-absl::StatusOr<Plan> MakePlan(const Site& site, const std::vector<Member>& members) {
-  return Planner(site).Run(members);
+absl::StatusOr<Plan> MakePlan(const Site& site, const std::vector<Member>& members, bool upgrade) {
+  return Planner(site).Run(members, upgrade);
 }
 
 absl::Status CommitPlan(const Plan& plan, const LockedFolder& folder) {

@@ -39,8 +39,10 @@ struct Plan {
 // The base of the stored council, or the default.
 int StoredPortBase(const Site& site);
 
-// Only reads. Without `members`, the stored ones remain.
-absl::StatusOr<Plan> MakePlan(const Site& site, const std::vector<Member>& members);
+// Only reads. Without `members`, the stored ones remain. `upgrade`: a stored council gets the
+// version and the rule of a new one.
+absl::StatusOr<Plan> MakePlan(const Site& site, const std::vector<Member>& members,
+                              bool upgrade = false);
 
 // Creates the keys, and commits the files. After a crash between the two, the next plan uses the
 // same keys.

@@ -26,7 +26,7 @@ struct UpArguments {
   std::vector<std::string> models;
   std::string directory, bin;
   int port_base = 0;  // 0: the stored one
-  bool no_test = false, reuse_keys = false, json = false;
+  bool no_test = false, reuse_keys = false, upgrade = false, json = false;
 };
 
 // Returns whether commands without --config now use this client. A client.yaml of the user has
@@ -63,7 +63,7 @@ class Starter {
     const auto members = ParseMembers(use_default ? DefaultModels() : arguments_.models, site_,
                                       ProcessEnvironment());
     if (!members.ok()) return context_.Fail(ExitCode::kUsage, members.status());
-    absl::StatusOr<Plan> plan = MakePlan(site_, *members);
+    absl::StatusOr<Plan> plan = MakePlan(site_, *members, arguments_.upgrade);
     status = plan.ok() ? Check(*plan) : plan.status();
     if (lock_ == nullptr && (status.ok() || Exists(processes_.folder))) {
       status.Update(Lock());
@@ -276,6 +276,8 @@ void AddUpCommands(CLI::App& app, Context& context) {
   start->add_flag("--no-test", arguments->no_test, "Do not send test requests to the models");
   start->add_flag("--reuse-keys", arguments->reuse_keys,
                   "Send DECENTD_API_KEY or DECENTD_API_KEY_N to another server than before");
+  start->add_flag("--upgrade", arguments->upgrade,
+                  "Move the council to roster version 4 and the rule members_first, with all rounds");
   start->add_option("--bin", arguments->bin, "Folder of decentd (default: near this program)");
   AddJsonFlag(start, arguments->json);
   SetExamples(start, {"decentctl up openai/MODEL anthropic/MODEL ollama/MODEL",
