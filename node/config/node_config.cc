@@ -6,6 +6,7 @@
 #include "node/config/files.h"
 #include "node/config/http_config.h"
 #include "node/config/model_config.h"
+#include "node/text/host_port.h"
 #include "node/text/text.h"
 #include "node/config/units.h"
 #include "node/config/yaml_document.h"
@@ -41,6 +42,24 @@ void ReadLog(MapReader reader, LogConfig& log) {
   reader.Finish();
 }
 
+// The error does not repeat the value, which could contain a password.
+void ReadPeers(MapReader reader, NodeConfig& config) {
+  ReadListen(reader, config.peers_listen, reader.Has("proxy") ? Need::kOptional : Need::kRequired);
+  std::string url;
+  reader.String("proxy", url, Need::kOptional);
+  if (!url.empty()) {
+    std::string_view address = url;
+    if (address.ends_with('/')) address.remove_suffix(1);
+    constexpr std::string_view kScheme = "http://";
+    if (address.starts_with(kScheme) && ParseHostPort(address.substr(kScheme.size())).ok()) {
+      config.peers_proxy = address.substr(kScheme.size());
+    } else {
+      reader.ProblemAt("proxy", "expected http://HOST:PORT, without a user, password or path");
+    }
+  }
+  reader.Finish();
+}
+
 NodeConfig ReadNode(MapReader& reader, OldSettings old) {
   NodeConfig config;
   config.old = std::move(old);
@@ -52,9 +71,7 @@ NodeConfig ReadNode(MapReader& reader, OldSettings old) {
   reader.Path("passphrase_file", config.passphrase_file, Need::kOptional);
   reader.Path("data_directory", config.data_directory, Need::kRequired);
   reader.Path("roster", config.roster, Need::kRequired);
-  MapReader peers = reader.Map("peers", Need::kOptional);
-  ReadListen(peers, config.peers_listen, Need::kRequired);
-  peers.Finish();
+  ReadPeers(reader.Map("peers", Need::kOptional), config);
   ReadHttp(reader.Map("http", Need::kOptional),
            config.old.clients_are_http ? Need::kOptional : Need::kRequired, config.http);
   ReadModels(reader.Map("models", Need::kOptional), config);

@@ -47,6 +47,7 @@ struct NodeConfig {
   std::string data_directory = "data";
   std::string roster = "roster.yaml";
   std::string peers_listen = "0.0.0.0:7400";
+  std::string peers_proxy{};  // host:port of an HTTP proxy for calls to peers, or empty
   HttpOptions http;
   std::optional<ModelBackend> answer_model;  // absent: the node abstains as a worker
   std::string system_prompt;               // for conversations without a system message

@@ -84,6 +84,12 @@ struct MemberPace {
   double patience_ms = 0;
 };
 
+// How messages travel between this node and another reachable member.
+struct MemberPath {
+  std::string name{};
+  std::vector<std::string> through{};  // the peers that forward them; empty for a direct link
+};
+
 // What is of one roster is of the present one: of those that take questions the oldest.
 struct NodeStatus {
   std::string name;
@@ -106,6 +112,9 @@ struct NodeStatus {
   int64_t started_unix_ms = 0;
   std::vector<RosterStatus> rosters;  // in the order in which they were adopted
   std::vector<MemberPace> members;    // in the order of the roster
+  std::vector<MemberPath> paths{};    // in the order of the roster
+  // Each of these members is the only connection between some other reachable members.
+  std::vector<std::string> hubs{};
 };
 
 struct StoredEvidence {

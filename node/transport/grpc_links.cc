@@ -30,6 +30,7 @@ EncodedFrame Greeting(const LinkOptions& options) {
   hello.set_protocol_version(kProtocolVersion);
   hello.set_software_version(options.software_version);
   hello.set_boot(options.boot);
+  hello.add_features(kNoticesFeature);
   return EncodeFrame(frame);
 }
 
@@ -242,6 +243,14 @@ std::vector<PeerState> GrpcLinks::States() const { return impl_->States(); }
 
 void GrpcLinks::CountFault(NodeIndex peer) {
   if (PeerLink* link = impl_->Find(peer)) link->CountFault();
+}
+
+bool GrpcLinks::SendNotice(NodeIndex peer, std::string body) {
+  PeerLink* link = impl_->Find(peer);
+  if (link == nullptr || body.size() > kMaxNoticeBytes) return false;
+  peer::v1::Frame frame;
+  frame.mutable_notice()->set_body(std::move(body));
+  return link->Send(EncodeFrame(frame), /*notice=*/true);
 }
 
 void GrpcLinks::SetAddresses(NodeIndex peer, std::vector<std::string> addresses) {

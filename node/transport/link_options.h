@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -22,6 +23,12 @@ inline constexpr uint32_t kProtocolVersion = 2;
 // The padding of a ping that tests the path. It needs more than one packet in all common networks,
 // including those with jumbo frames of 9,000 bytes.
 inline constexpr size_t kProbeBytes = 10'000;
+
+// The names in Hello.features.
+inline constexpr char kPiecesFeature[] = "pieces";
+inline constexpr char kNoticesFeature[] = "notices";
+
+inline constexpr size_t kMaxNoticeBytes = 256 * 1024;
 
 struct LinkTimes {
   using Milliseconds = std::chrono::milliseconds;
@@ -54,6 +61,7 @@ struct LinkOptions {
   TlsIdentity tls;                 // signed by this node's identity key
   uint64_t boot = 0;               // the start counter of this node
   std::string software_version;
+  std::string proxy{};  // host:port of an HTTP proxy for all calls, or empty
   // The maximum size of the frames that wait for one peer.
   size_t queue_bytes = 64u << 20;
   // After more faults than this, the peer is blocked. Each further block takes twice as long.
@@ -63,6 +71,10 @@ struct LinkOptions {
   LinkTimes times;
   std::shared_ptr<spdlog::logger> log;
   LinkReceiver* receiver = nullptr;  // must outlive the links; called before Start returns
+  // Both are optional, and are called like the receiver. The first one follows its OnLinkUp, if the
+  // peer accepts notices.
+  std::function<void(NodeIndex peer)> on_notice_link{};
+  std::function<void(NodeIndex peer, std::string body)> on_notice{};
 };
 
 }  // namespace decentd

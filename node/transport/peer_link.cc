@@ -1,6 +1,7 @@
 #include "node/transport/peer_link.h"
 
 #include <algorithm>
+#include <string_view>
 
 #include "absl/strings/str_cat.h"
 #include "node/log/log.h"
@@ -12,6 +13,11 @@ namespace {
 using std::chrono::steady_clock;
 
 constexpr size_t kMaxControlWaiting = 3;
+
+bool Announces(const peer::v1::Hello& hello, std::string_view feature) {
+  return std::find(hello.features().begin(), hello.features().end(), feature) !=
+         hello.features().end();
+}
 
 // Ends a call with a status and deletes itself.
 class Refusal final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer> {
@@ -139,6 +145,11 @@ bool PeerLink::OnFrame(const StreamPtr& stream, peer::v1::Frame frame, Actions& 
       }
       return true;
     default:
+      if (const size_t size = frame.notice().body().size(); size > kMaxNoticeBytes) {
+        Misuse(stream, absl::StrCat("a notice of ", size, " bytes; the limit is ", kMaxNoticeBytes),
+               actions);
+        return true;
+      }
       // A peer sends other frames only after large frames have arrived in both directions.
       if (!proven_) Prove();
       ++counters_.frames_received;
@@ -225,6 +236,7 @@ void PeerLink::Adopt(const StreamPtr& stream, const peer::v1::Hello& hello, Acti
   live_since_ = last_frame_ = steady_clock::now();
   address_ = stream->address();
   version_ = Printable(hello.software_version(), 64);
+  accepts_notices_ = Announces(hello, kNoticesFeature);
   proven_ = false;
   Ping(live_since_, actions);
   env_.wake();
@@ -239,6 +251,7 @@ void PeerLink::Prove() {
   }
   proven_boot_ = live_boot_;
   events_.push_back({Event::Type::kUp, live_, {}});
+  if (accepts_notices_) events_.push_back({Event::Type::kAcceptsNotices, live_, {}});
   state_ = "linked";
   detail_.clear();
   Log(*env_.options.log, spdlog::level::info, {"linked", name(), ""},
@@ -310,11 +323,18 @@ void PeerLink::Drain() {
       case Event::Type::kUp:
         receiver.OnLinkUp(peer_);
         break;
+      case Event::Type::kAcceptsNotices:
+        if (env_.options.on_notice_link) env_.options.on_notice_link(peer_);
+        break;
       case Event::Type::kDown:
         receiver.OnLinkDown(peer_);
         break;
       case Event::Type::kFrame:
-        receiver.OnFrame(peer_, std::move(event.frame));
+        if (!event.frame.has_notice()) {
+          receiver.OnFrame(peer_, std::move(event.frame));
+        } else if (env_.options.on_notice) {
+          env_.options.on_notice(peer_, std::move(*event.frame.mutable_notice()->mutable_body()));
+        }
         break;
     }
     lock.lock();

@@ -38,7 +38,8 @@ class PeerLink final : public StreamOwner {
   grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>* Accept(
       grpc::CallbackServerContext* context);
 
-  void Send(EncodedFrame frame);
+  // Returns false if the frame is dropped.
+  bool Send(EncodedFrame frame, bool notice = false);
   void CountDropped() { ++counters_.frames_dropped; }
   void CountFault();
   void SetAddresses(std::vector<std::string> addresses);
@@ -53,7 +54,7 @@ class PeerLink final : public StreamOwner {
 
  private:
   struct Event {
-    enum class Type { kUp, kDown, kFrame } type;
+    enum class Type { kUp, kAcceptsNotices, kDown, kFrame } type;
     StreamPtr stream;
     peer::v1::Frame frame;
   };
@@ -108,6 +109,7 @@ class PeerLink final : public StreamOwner {
 
   StreamPtr live_;
   bool proven_ = false;  // large frames arrive on live_, and the receiver knows the link
+  bool accepts_notices_ = false;
   uint64_t live_boot_ = 0, proven_boot_ = 0;
   SteadyTime live_since_, last_frame_, next_ping_, next_probe_, ping_sent_;
   uint64_t ping_id_ = 0;

@@ -145,17 +145,20 @@ void PeerLink::Cut() {
   actions.Run();
 }
 
-void PeerLink::Send(EncodedFrame frame) {
+bool PeerLink::Send(EncodedFrame frame, bool notice) {
   StreamPtr stream;
   {
     std::lock_guard lock(mutex_);
+    if (notice && !(proven_ && accepts_notices_)) return false;
     if (proven_) stream = live_;
     // If this frame is lost, the link fails. The frame therefore replaces a test of the path.
     if (frame.bytes.size() > kLargeFrameBytes) {
       next_probe_ = steady_clock::now() + times_.probe_every;
     }
   }
-  if (!stream || !stream->Send(std::move(frame))) ++counters_.frames_dropped;
+  if (stream && stream->Send(std::move(frame))) return true;
+  ++counters_.frames_dropped;
+  return false;
 }
 
 PeerState PeerLink::State() const {
