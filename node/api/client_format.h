@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "node/api/error_reply.h"
+#include "node/api/http_options.h"
 #include "node/api/json_request.h"
 #include "node/api/reply_format.h"
 #include "node/api/round_result.h"
@@ -21,11 +22,20 @@
 
 namespace decentd {
 
+// The user's code in reply to the question about a withheld call. It is not yet checked.
+struct Approval {
+  RoundId round{};
+  std::string code{};
+  size_t history = 0;  // the number of messages before the question
+};
+
 // A conversation, how the council is asked, and how the client receives the result.
 struct ChatRequest : InquiryRequest {
   std::string model;  // as the client wrote it
   bool with_report = true, with_receipt = false, with_progress = false;
   std::vector<std::string> ignored;  // parameters without an effect
+  OnWithheld on_withheld = OnWithheld::kDefault;
+  std::optional<Approval> approval{};
   // `reply` and the stream's Decided throw Refused if the format cannot use the result.
   std::function<std::string(const RoundResult&)> reply;  // null if the route does not wait
   std::shared_ptr<StreamFormat> stream;                  // if set, it replaces `reply`
@@ -33,7 +43,8 @@ struct ChatRequest : InquiryRequest {
 
 struct StoredResult {
   RoundResult result;
-  int64_t created = 0;  // seconds since 1970
+  int64_t created = 0;        // seconds since 1970
+  bool only_history = false;  // a conversation can continue from it, but clients cannot fetch it
 };
 
 // All that a reader knows in addition to the request.

@@ -3,7 +3,9 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -11,6 +13,17 @@
 #include "node/proof/tool_policy.h"
 
 namespace decentd {
+
+// The reply to a request whose tool call is withheld.
+enum class OnWithheld : uint8_t {
+  kDefault,  // kAsk for a call that the guard holds, otherwise kError
+  kAsk,      // a message that asks the user
+  kError,
+};
+inline std::optional<OnWithheld> ParseOnWithheld(std::string_view name) {
+  if (name == "ask") return OnWithheld::kAsk;
+  return name == "error" ? std::optional(OnWithheld::kError) : std::nullopt;
+}
 
 // The limits of one client. A client is an API key. Without API keys, all clients count as one.
 struct ClientLimits {
@@ -22,6 +35,8 @@ struct ClientLimits {
   uint32_t max_tokens_per_day = 0;
   double max_cost_usd_per_day = 0;
   ToolPolicy tool_policy{};  // of this key, in addition to the node's
+  OnWithheld on_withheld = OnWithheld::kDefault;
+  bool guard_allows_missing_judges = false;
 };
 
 // By their names in requests, in lines of API keys and in node.yaml.
@@ -29,6 +44,7 @@ inline constexpr std::pair<const char*, std::vector<std::string> ToolPolicy::*> 
     {"require_agreed", &ToolPolicy::require_agreed},
     {"prose_arguments", &ToolPolicy::prose_arguments},
     {"always_judged", &ToolPolicy::always_judged},
+    {"guard", &ToolPolicy::guard},
 };
 
 using ApiKeys = std::map<Digest, ClientLimits>;  // by the SHA-256 of each key

@@ -12,6 +12,13 @@
 
 namespace decentd {
 
+// One round can have two replies: the question to the user, and the approved calls. This function
+// turns the id of each reply into the id of the other.
+inline RoundId ApprovedId(RoundId id) {
+  id.digest.bytes.back() ^= 0xFF;
+  return id;
+}
+
 struct RoundResult {
   using Ending = Delivery::Ending;  // never an error
 
@@ -21,6 +28,9 @@ struct RoundResult {
   // Of the winner's last attempt. Agents learn from these tokens how full the context is.
   Bill usage{};
   Json extras = Json::object();  // members that each format adds to its reply: "decent", "receipt"
+  bool approved = false;         // the user has approved the calls, which were withheld
+
+  RoundId id() const { return approved ? ApprovedId(proof->round) : proof->round; }
 };
 
 // The round's Delivery as a result or as an error. The error also has the `extras`.

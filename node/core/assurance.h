@@ -17,8 +17,22 @@ enum class Level : uint8_t {
 };
 std::string_view LevelName(Level level);
 
-enum class Withheld : uint8_t { kNo, kRejected, kOutvoted, kNotAgreed, kNotReviewed };
+enum class Withheld : uint8_t { kNo, kRejected, kOutvoted, kNotAgreed, kNotReviewed, kHeld };
 std::string_view WithheldName(Withheld withheld);  // empty for kNo
+
+// A judge's doubt about the calls of an answer.
+struct Objection {
+  enum class Kind : uint8_t {
+    kScore,  // below min_call_score, or declined
+    // Only under a guard:
+    kPartial,
+    kMissing,   // also if the judge abstains
+    kNotAsked,  // because of a committee, or of a decision without judges
+  };
+  NodeIndex judge{};
+  Kind kind = Kind::kScore;
+  size_t answer = 0;  // the position of the judged answer, which has the same calls
+};
 
 struct Assurance {
   struct Call {
@@ -31,14 +45,21 @@ struct Assurance {
   size_t approvals = 0;
   size_t min_proposers = 0, min_approvals = 0;  // for the two levels
   Withheld withheld = Withheld::kNo;
+  Guard guard = Guard::kNone;
+  std::vector<Objection> objections{};  // at most one of each judge, ascending
 };
 
 // For each call of the answer, whether a client receives it only at the level "agreed".
 std::vector<bool> RequireAgreed(const ToolOffer& offer, const Answer& answer);
 
+// The strictest guard of the offered tools, or of those that the answer calls. A tool that is not
+// offered has the guard of the offer.
+Guard GuardOf(const ToolOffer& offer);
+Guard GuardOf(const ToolOffer& offer, const Answer& answer);
+
 // `require_agreed`: for each call of the answer. REQUIRES: a member's answer with calls.
 Assurance Assure(const Roster& roster, const AggregateInput& input, size_t answer,
-                 const std::vector<bool>& require_agreed);
+                 const std::vector<bool>& require_agreed, Guard guard = Guard::kNone);
 
 // Whether f + 1 judges, or all of a smaller panel, have read the whole answer and the whole
 // conversation, and gave at least this number of points.

@@ -112,9 +112,11 @@ CouncilReply ReplyOf(const Roster& roster, const Query& query, const Answers& an
         Spelling(arguments(winner), PartsOf(support, arguments), min_shared);
   }
   const std::vector<bool> required = RequireAgreed(query.offer, winner);
-  reply.withheld = Assure(roster, input, best, required).withheld;
+  const Guard guard = GuardOf(query.offer, winner);
+  reply.withheld = Assure(roster, input, best, required, guard).withheld;
   // All members read this text in the next step, so it could steer their later calls.
-  const bool needs_authors = input.sheets.empty() || std::ranges::count(required, true) > 0;
+  const bool needs_authors =
+      input.sheets.empty() || guard != Guard::kNone || std::ranges::count(required, true) > 0;
   if (needs_authors && std::ranges::count(texts, winner.text) <= roster.faulty_members()) {
     out.text.clear();
   }
@@ -159,7 +161,7 @@ std::optional<CouncilReply> CouncilReply::Decode(std::string_view bytes) {
   answer.finish_reason = text();
   if (reply.withheld == Withheld::kNo) answer.text = text();
   while (in.ok() && !in.AtEnd()) answer.tool_calls.push_back({"", text(), text()});
-  if (reply.withheld > Withheld::kNotReviewed || reply.Encode() != bytes) return std::nullopt;
+  if (reply.withheld > Withheld::kHeld || reply.Encode() != bytes) return std::nullopt;
   return reply;
 }
 

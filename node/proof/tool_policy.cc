@@ -36,6 +36,7 @@ std::string ToolPart(const std::string& prose) { return prose.substr(0, prose.rf
 std::vector<std::string> ToolPatterns(const ToolPolicy& policy) {
   std::vector<std::string> patterns = policy.require_agreed;
   patterns.insert(patterns.end(), policy.always_judged.begin(), policy.always_judged.end());
+  patterns.insert(patterns.end(), policy.guard.begin(), policy.guard.end());
   for (const std::string& prose : policy.prose_arguments) patterns.push_back(ToolPart(prose));
   return patterns;
 }
@@ -44,7 +45,7 @@ std::vector<std::string> ToolPatterns(const ToolPolicy& policy) {
 
 absl::Status CheckToolPolicy(const ToolPolicy& policy) {
   if (std::max({policy.require_agreed.size(), policy.prose_arguments.size(),
-                policy.always_judged.size()}) > limits::kMaxTools) {
+                policy.always_judged.size(), policy.guard.size()}) > limits::kMaxTools) {
     return InvalidArgument("expected at most ", limits::kMaxTools, " names in one list");
   }
   for (const std::string& prose : policy.prose_arguments) {
@@ -85,6 +86,7 @@ void ApplyToolPolicy(const ToolPolicy& policy, ToolOffer& offer) {
   for (Tool& tool : offer.tools) {
     const auto names = [&](const std::string& pattern) { return NamesTool(pattern, tool.name); };
     tool.always_judged |= std::ranges::any_of(policy.always_judged, names);
+    if (std::ranges::any_of(policy.guard, names)) tool.guard = Guard::kAllJudges;
     const bool required = std::ranges::any_of(policy.require_agreed, names);
     std::set<std::string> prose;
     for (const std::string& entry : policy.prose_arguments) {

@@ -1,4 +1,4 @@
-// The tools whose calls need the level "agreed", as requests, API keys and nodes name them. Pure.
+// The requirements for the calls of tools, as requests, API keys and nodes name them. Pure.
 #pragma once
 
 #include <string>
@@ -15,6 +15,7 @@ struct ToolPolicy {
   std::vector<std::string>
       prose_arguments{};                     // "pay.memo": equal calls may differ in this argument
   std::vector<std::string> always_judged{};  // "shell": equal calls still need judges
+  std::vector<std::string> guard{};          // "shell": one objection holds a call
 };
 
 // INVALID_ARGUMENT names the first entry with a wrong form.

@@ -1,0 +1,47 @@
+#include "node/proof/objections.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "absl/strings/str_cat.h"
+#include "node/proof/causes.h"
+#include "node/proof/facts.h"
+
+namespace decentd {
+namespace {
+
+JudgeObjection DescribeObjection(const CheckedBundle& bundle, const Objection& objection) {
+  const std::string& judge = bundle.roster.node(objection.judge).name;
+  if (objection.kind == Objection::Kind::kNotAsked) {
+    return {judge, "not_asked", {}, judge + " was not asked to judge it"};
+  }
+  if (objection.kind == Objection::Kind::kMissing) {
+    return ProposalOf(bundle, Phase::kSheet, objection.judge) != nullptr
+               ? JudgeObjection{judge, "abstained", {}, judge + " could not judge it"}
+               : JudgeObjection{judge, "missing", {}, judge + " has not judged it in time"};
+  }
+  const SheetEntry& entry =
+      std::ranges::find(bundle.input->sheets, objection.judge, &AggregateSheet::author)
+          ->entries[objection.answer];
+  if (entry.declined) return {judge, "declined", 0, judge + " declines to judge it", entry.reason};
+  const double points = PointsUnder(bundle.verdict.rule, entry);
+  if (objection.kind == Objection::Kind::kPartial) {
+    return {judge, "partial", points, judge + " has not read everything", entry.reason};
+  }
+  return {judge, "score", points,
+          absl::StrCat(judge, " gives it ", std::floor(points * 10) / 10, " of 20 points"),
+          entry.reason};
+}
+
+}  // namespace
+
+std::vector<JudgeObjection> ObjectionsOf(const CheckedBundle& bundle, const Assurance& assurance) {
+  std::vector<JudgeObjection> objections;
+  objections.reserve(assurance.objections.size());
+  for (const Objection& one : assurance.objections) {
+    objections.push_back(DescribeObjection(bundle, one));
+  }
+  return objections;
+}
+
+}  // namespace decentd
