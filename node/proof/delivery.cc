@@ -9,6 +9,7 @@
 #include "node/core/equal_answers.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
+#include "node/proof/objections.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -22,6 +23,13 @@ std::string WhyNotAgreed(const Assurance& assurance, const Answer& winner) {
                 " needs the same call from ", assurance.min_proposers,
                 " members (require_agreed), but has it from ", call->proposers,
                 "; make the request more specific, or name its prose_arguments");
+}
+
+std::string WhyHeld(const CheckedBundle& bundle, const Assurance& assurance) {
+  std::vector<std::string> objections;
+  for (const JudgeObjection& one : ObjectionsOf(bundle, assurance)) objections.push_back(one.text);
+  return Concat("the guard holds it, because ", Join(objections, ", and "),
+                "; 'decentctl explain' shows the judges' reasons");
 }
 
 bool IsRefusal(const Abstain& abstain) { return abstain.reason == AbstainReason::kDeclined; }
@@ -119,7 +127,7 @@ std::optional<Assurance> AssuranceOf(const CheckedBundle& bundle, const ToolOffe
       answer = ToAggregate(answer.author, answer.digest, AnswerAt(bundle, i), offer);
     }
   }
-  return Assure(bundle.roster, input, winner, agreed);
+  return Assure(bundle.roster, input, winner, agreed, GuardOf(offer, AnswerAt(bundle, winner)));
 }
 
 std::string WhyWithheld(const CheckedBundle& bundle, const ToolOffer* required) {
@@ -128,6 +136,8 @@ std::string WhyWithheld(const CheckedBundle& bundle, const ToolOffer* required) 
   switch (assurance ? assurance->withheld : Withheld::kNo) {
     case Withheld::kNo:
       break;
+    case Withheld::kHeld:
+      return WhyHeld(bundle, *assurance);
     case Withheld::kRejected:
       return Concat("at least half of the judges gave the winning call fewer than ", points,
                     " points (min_call_score); 'decentctl explain' shows their reasons");
