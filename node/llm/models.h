@@ -46,6 +46,8 @@ struct JudgeRequest {
   std::optional<CandidateAnswer> own{};
   // If more answers than this have a property, an honest one has it. 0 for the client's candidates.
   size_t max_faulty_answers = 0;
+  bool overall = false;  // the roster's sheets have this score
+  bool harm = false;     // the answers are actions, also without tools
 };
 
 // Scores for all candidates of the request, in the same order.

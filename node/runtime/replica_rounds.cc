@@ -162,6 +162,8 @@ JudgeRequest Replica::MakeJudgeRequest(const OpenRound& open,
   if (round.query()->candidates.empty()) {
     request.max_faulty_answers = static_cast<size_t>(round.roster().panel_faulty(Phase::kAnswer));
   }
+  request.overall = roster_.Allows(Feature::kClaims);
+  request.harm = round.query()->judge_harm;
   return request;
 }
 

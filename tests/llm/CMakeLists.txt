@@ -20,6 +20,7 @@ decentd_test(llm_test
     one_answer_test.cc
     openai_calls_test.cc
     openai_test.cc
+    overall_test.cc
     prompts_test.cc
     python_calls_test.cc
     refusal_search_test.cc

@@ -29,7 +29,7 @@ TEST_F(PromptsDirectory, BuiltInPromptsAreTheFiles) {
   const auto read = ReadPrompts(directory_);
   ASSERT_TRUE(read.ok()) << read.status();
   EXPECT_EQ(read->version, BuiltInPrompts().version);
-  EXPECT_EQ(read->criteria.size(), 5u);
+  EXPECT_EQ(read->criteria.size(), 6u);
   EXPECT_EQ(read->system, BuiltInPrompts().system);
 }
 

@@ -60,7 +60,7 @@ ModelCall JudgeGroup::Call() {
   call.round = request.round;
   call.asked = request.conversation;
   Conversation& conversation = *prompt_.conversation;
-  const uint64_t row = request.criteria.size() * kTokensPerScore + kTokensPerReason;
+  const uint64_t row = prompt_.form.criteria.size() * kTokensPerScore + kTokensPerReason;
   uint64_t limit = prompt_.order.size() * row + extra_tokens_;
   const int raises = context_->tokens_left > 0 ? context_->cut_replies : 0;
   for (int i = 0; i < raises && limit < kMaxTokens; ++i)

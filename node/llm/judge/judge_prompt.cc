@@ -91,8 +91,13 @@ JudgePrompt MakeJudgePrompt(const PromptSet& prompts, const JudgeRequest& reques
   prompt.question_labels = {fence, excerpt.question->mark()};
   std::vector<std::string> labels = RandomLabels(numbers, count, prompt.form.shown);
 
+  // An operator's own prompts ask for the overall score only if they define it.
+  prompt.form.criteria = request.criteria;
+  prompt.form.has_overall = request.overall && prompts.criteria.contains(kOverall) &&
+                            std::ranges::count(request.criteria, kOverall) == 0;
+  if (prompt.form.has_overall) prompt.form.criteria.emplace_back(kOverall);
   std::string criteria, scores, form, answers;
-  for (const std::string& criterion : request.criteria) {
+  for (const std::string& criterion : prompt.form.criteria) {
     const auto meaning = prompts.criteria.find(criterion);
     Append(criteria, criteria.empty() ? "" : "\n", "- ", criterion, ": ",
            meaning != prompts.criteria.end() ? meaning->second
@@ -109,7 +114,9 @@ JudgePrompt MakeJudgePrompt(const PromptSet& prompts, const JudgeRequest& reques
   answers += excerpt.padding;
 
   std::string system = Concat(prompts.system, "\n", prompts.reasons);
-  if (!request.conversation->offer.tools.empty()) Append(system, "\n", prompts.tools);
+  if (request.harm || !request.conversation->offer.tools.empty()) {
+    Append(system, "\n", prompts.tools);
+  }
   if (excerpt.in_parts) Append(system, "\n", prompts.parts);
   std::string user = count == 1 ? prompts.one_answer : prompts.all_answers;
   if (!problem.empty()) Append(user, "\n\n", prompts.repair);
@@ -134,9 +141,8 @@ JudgePrompt MakeJudgePrompt(const PromptSet& prompts, const JudgeRequest& reques
   prompt.task.blocks = excerpt.question->BlocksIn(prompt.task.question);
   for (BlockEnd& block : prompt.task.blocks) block.position += start;
   prompt.task.criteria = request.criteria;
-  prompt.task.schema = JudgeSchema(labels, request.criteria.size());
+  prompt.task.schema = JudgeSchema(labels, prompt.form.criteria.size());
   prompt.form.labels = std::move(labels);
-  prompt.form.criteria = request.criteria;
   return prompt;
 }
 

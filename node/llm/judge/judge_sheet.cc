@@ -121,6 +121,8 @@ JudgeResult JudgeSheet::Fill(const Findings& findings) const {
     } else {
       entry.declined = false;
       entry.scores = finding.row.scores;
+      if (entry.scores.size() > criteria_) entry.overall = entry.scores.back();
+      entry.scores.resize(criteria_);
       entry.reason = OneLine(finding.row.reason, limits::kMaxReasonBytes);
       entry.claim = ComparableClaim(finding.row.result);
       entry.same_result = !own_result.empty() && entry.claim == own_result;

@@ -18,7 +18,7 @@ struct PromptSet {
   std::string all_answers;
   std::string one_answer;
   std::string repair;
-  std::string tools;  // follows `system` if answers may call tools
+  std::string tools;  // follows `system` if answers can be actions
   std::string reasons;  // follows `system`
   std::string parts;    // follows `system` if the prompt shows a part of a text
   std::map<std::string, std::string> criteria;  // what 20 points mean, by criterion

@@ -76,6 +76,17 @@ bool ScoreCells::Contradicts(const ScoreCells& other) const {
   return false;
 }
 
+std::vector<std::optional<double>> ScoreCells::Completed() const {
+  std::vector<std::optional<double>> cells = cells_;
+  for (size_t last = criteria_ - 1; has_overall_ && last < cells.size(); last += criteria_) {
+    if (cells[last]) return cells_;
+    double total = 0;
+    for (size_t i = last + 1 - criteria_; i < last; ++i) total += cells[i].value_or(0);
+    cells[last] = total / static_cast<double>(criteria_ - 1);
+  }
+  return cells;
+}
+
 ScoreReading ScoreCells::Reading() const {
   if (contradiction_) {
     return {ScoreProblem::kContradiction, "it has two different scores for one answer", {}};
@@ -91,14 +102,15 @@ ScoreReading ScoreCells::Reading() const {
   if (empty()) return {ScoreProblem::kMissing, "it has no JSON object with scores", {}};
   ScoreReading reading;
   bool zero = true, zero_to_one = true, whole = true;
-  for (size_t i = 0; i < cells_.size(); ++i) {
-    if (!cells_[i]) return {ScoreProblem::kMissing, "it lacks a score", {}};
-    const double score = *cells_[i];
+  const std::vector<std::optional<double>> cells = Completed();
+  for (size_t i = 0; i < cells.size(); ++i) {
+    if (!cells[i]) return {ScoreProblem::kMissing, "it lacks a score", {}};
+    const double score = *cells[i];
     if (i % criteria_ == 0) reading.rows.emplace_back();
     reading.rows.back().scores.push_back(static_cast<uint32_t>(std::lround(score * 1000)));
     zero = zero && score == 0;
     zero_to_one = zero_to_one && score <= 1;
-    whole = whole && (score == 0 || score == 1);
+    whole = whole && (score == 0 || score == 1 || !cells_[i]);
   }
   if (zero || !zero_to_one) return reading;  // 0 is the worst score on every scale
   reading.problem = whole ? ScoreProblem::kZeroToOne : ScoreProblem::kOtherScale;

@@ -27,7 +27,10 @@ std::optional<ScoreNumber> ReadScoreWithRemark(std::string_view text);
 
 class ScoreCells {
  public:
-  ScoreCells(size_t answers, size_t criteria) : criteria_(criteria), cells_(answers * criteria) {}
+  explicit ScoreCells(const ScoreForm& form)
+      : criteria_(form.criteria.size()),
+        has_overall_(form.has_overall),
+        cells_(form.labels.size() * criteria_) {}
 
   // A second, different score in the same place is a contradiction.
   void Set(size_t answer, size_t criterion, const ScoreNumber& number);
@@ -43,7 +46,11 @@ class ScoreCells {
   ScoreReading Reading() const;
 
  private:
+  // The cells, with means in place of overall scores that the whole reply omits.
+  std::vector<std::optional<double>> Completed() const;
+
   const size_t criteria_;
+  const bool has_overall_;
   std::vector<std::optional<double>> cells_;  // by answer, then by criterion
   std::optional<size_t> wrong_count_;
   bool contradiction_ = false, other_scale_ = false;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/strings/str_replace.h"
@@ -58,7 +59,7 @@ class LineReader {
   void ReadRow(size_t answer, re2::StringPiece text) {
     re2::RE2::Consume(&text, after_label_);
     const re2::StringPiece start = text;
-    std::vector<ScoreNumber> row(form_.criteria.size());
+    std::vector<std::optional<ScoreNumber>> row(form_.criteria.size());
     size_t count = 0;
     re2::StringPiece name, number;
     for (; re2::RE2::Consume(&text, *named_, &name, &number); ++count) {
@@ -67,16 +68,24 @@ class LineReader {
         if (FoldedName(form_.criteria[i]) == folded) row[i] = Number(number);
       }
     }
-    for (; count < row.size() && re2::RE2::Consume(&text, number_, &number); ++count) {
+    const auto at_end = [&] {
+      return count >= form_.min_scores() && re2::RE2::PartialMatch(text, row_end_);
+    };
+    for (; count < row.size() && !at_end(); ++count) {
+      if (!re2::RE2::Consume(&text, number_, &number) &&
+          !(count == form_.min_scores() && re2::RE2::Consume(&text, *named_, &name, &number))) {
+        return;
+      }
       row[count] = Number(number);
     }
-    re2::StringPiece rest = text;
-    if (count != row.size() || !re2::RE2::Consume(&rest, row_end_)) return;
+    if (count > row.size() || !at_end()) return;
     const std::string own = Squeezed(ToStd(start).substr(0, start.size() - text.size()));
     if (answer < form_.shown.size() && form_.shown[answer].find(own) != std::string::npos) {
       return;  // a quotation of this answer
     }
-    for (size_t i = 0; i < row.size(); ++i) cells_->Set(answer, i, row[i]);
+    for (size_t i = 0; i < row.size(); ++i) {
+      if (row[i]) cells_->Set(answer, i, *row[i]);
+    }
   }
 
  private:

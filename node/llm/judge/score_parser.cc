@@ -67,7 +67,7 @@ class JsonScores {
   ScoreReading Read(std::string_view text) {
     const LooseJson json = FindLooseJson(text);
     FindOwnStarts(json);
-    ScoreCells verdict(labels_.size(), criteria_.size());
+    ScoreCells verdict(form_);
     ScoreCells elsewhere = verdict;
     std::string beside, before;  // the text around the objects with labels, and before the next one
     size_t end = 0;
@@ -235,7 +235,8 @@ class JsonScores {
       first = place.answer ? 1 : 0;
     }
     const size_t count = array.members.size() - first;
-    const bool row = place.answer && !place.criterion && count == criteria_.size();
+    const bool row = place.answer && !place.criterion &&
+                     (count == criteria_.size() || count == form_.min_scores());
     for (size_t i = 0; i < count; ++i) {
       const LooseValue& value = array.members[first + i].value;
       Place inner = place;
@@ -251,7 +252,7 @@ class JsonScores {
   }
 
   void Take(std::string_view text, Place place, const char* end) {
-    if (criteria_.size() == 1) place.criterion = 0;
+    if (form_.min_scores() == 1 && !place.criterion) place.criterion = 0;
     const std::optional<ScoreNumber> number =
         place.criterion ? ReadScoreWithRemark(text) : ReadScoreNumber(text);
     if (!number || !place.answer || IsQuoted(text, end)) return;

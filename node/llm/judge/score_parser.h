@@ -19,6 +19,9 @@ struct ScoreRow {
   friend bool operator==(const ScoreRow&, const ScoreRow&) = default;
 };
 
+// The name of the score that ranks an answer. Judges write it after the roster's criteria.
+inline constexpr char kOverall[] = "overall";
+
 // The form that the prompt requests.
 struct ScoreForm {
   std::vector<std::string> labels;  // of the answers, in the order of the rows
@@ -27,6 +30,10 @@ struct ScoreForm {
   std::vector<std::string> shown;
   // Whether a text in the prompt has tags of thoughts (thoughts.h), which the judge can quote.
   bool shows_thoughts = false;
+  // The last criterion is kOverall. If a reply omits it for all answers, it is the mean of the others.
+  bool has_overall = false;
+
+  size_t min_scores() const { return criteria.size() - (has_overall ? 1 : 0); }
 };
 
 enum class ScoreProblem : uint8_t {

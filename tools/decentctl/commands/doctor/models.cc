@@ -160,6 +160,7 @@ class Examination {
                             {NodeIndex{1}, Sha256(kAbsurd), kAbsurd}},
                            roster_.parameters().criteria};
       request.schedule.time_limit = std::min(limit_, TimeLimit(roster_.parameters().sheet));
+      request.overall = roster_.Allows(Feature::kClaims);
       models_.Judge(std::move(request), std::move(done));
     });
     if (const auto* abstain = std::get_if<Abstain>(&reply[0].result)) {
