@@ -1,6 +1,7 @@
 // Decodes the signed bodies (proto/decentd/types/v1/types.proto) and checks their values
 // (docs/SPEC.md, section 2, "What is refused", item 4). All functions return null for an invalid
 // body.
+import { toHex } from './bytes.js';
 import { DIGEST_BYTES } from './digest.js';
 import {
   KEY_BYTES, MAX_ABSTAIN_DETAIL_BYTES, MAX_BINARY_ROUND, MAX_CANDIDATES, MAX_CLAIM_BYTES,
@@ -21,6 +22,7 @@ const USAGE = pb.schema({
   discardedCompletionTokens: [7, pb.uint64],
 });
 const REASONING_EFFORTS = ['none', 'minimal', 'low', 'medium', 'high', 'xhigh', 'max'];
+export const TOOL_USE_NONE = 1;
 const ANSWER = pb.message(pb.schema({
   text: [1, pb.string], model: [2, pb.string], finishReason: [3, pb.string],
   usage: [4, pb.message(USAGE)], toolCalls: [5, TOOL_CALLS],
@@ -44,18 +46,22 @@ const QUERY = pb.schema({
   tools: [11, TOOLS], toolUse: [12, pb.enumeration], oneToolCall: [13, pb.bool],
   candidates: [14, pb.repeated(ANSWER)], waitForAll: [15, pb.bool], judgesOptional: [16, pb.bool],
   otherTools: [17, TOOLS], policy: [18, pb.string], instructionBytes: [19, pb.uint32],
+  judgeHarm: [20, pb.bool],
+  parent: [21, pb.message(pb.schema({
+    roundId: [1, pb.bytes], winner: [2, pb.string], shared: [3, pb.bool],
+  }))],
 });
+const ENTRY = pb.message(pb.schema({
+  author: [1, pb.uint32], scores: [2, pb.packed(pb.uint32)], declined: [3, pb.bool],
+  reason: [4, pb.string], partial: [5, pb.bool], sameResult: [6, pb.bool],
+  claim: [7, pb.string], overall: [8, pb.optional(pb.uint32)],
+}));
 const PROPOSE = pb.schema({
   roundId: [1, pb.bytes], phase: [2, pb.enumeration],
   answer: [3, ANSWER],
   sheet: [4, pb.message(pb.schema({
-    answers: [1, pb.bytes],
-    entries: [2, pb.repeated(pb.message(pb.schema({
-      author: [1, pb.uint32], scores: [2, pb.packed(pb.uint32)], declined: [3, pb.bool],
-      reason: [4, pb.string], partial: [5, pb.bool], sameResult: [6, pb.bool],
-      claim: [7, pb.string], overall: [8, pb.optional(pb.uint32)],
-    })))],
-    scorer: [3, pb.string], usage: [4, pb.message(USAGE)],
+    answers: [1, pb.bytes], entries: [2, pb.repeated(ENTRY)],
+    scorer: [3, pb.string], usage: [4, pb.message(USAGE)], parentWinner: [5, ENTRY],
   }))],
   abstain: [5, pb.message(pb.schema({
     reason: [1, pb.enumeration], detail: [2, pb.string], usage: [3, pb.message(USAGE)],
@@ -128,6 +134,16 @@ function readCandidates(candidates = []) {
   return candidates.map(readAnswer);
 }
 
+// A second pass appends one user message to a question, is judged, and can call no tool.
+function isSecondPass({ parent, messages, candidates, judgesOptional, tools, toolUse }) {
+  return isDigest(parent.roundId) && Boolean(parent.winner) && !candidates && !judgesOptional &&
+      (!tools || toolUse === TOOL_USE_NONE) && messages.at(-1).role === 'user' &&
+      ['user', 'tool'].includes(messages.at(-2)?.role);
+}
+
+// All fields of a valid Query, as they were signed.
+export const queryFields = (body) => pb.parse(QUERY, body);
+
 export function decodeQuery(roster, body) {
   const query = pb.parse(QUERY, body);
   if (query === null || query.clientKey?.length !== KEY_BYTES) return null;
@@ -148,9 +164,11 @@ export function decodeQuery(roster, body) {
   const hasHints = sampling.reasoningEffort || sampling.cacheKey ||
       query.messages.some((message) => message.cacheMark || message.images);
   if (!roster.version3 && hasHints) return null;
-  const { policy, instructionBytes } = query;
-  const needsVersion4 = policy || instructionBytes || query.messages.some(({ phase }) => phase) ||
-      [...query.tools ?? [], ...query.otherTools ?? []].some(({ strict }) => strict);
+  const { policy, instructionBytes, judgeHarm, parent } = query;
+  if (parent && !isSecondPass(query)) return null;
+  const needsVersion4 = policy || instructionBytes || judgeHarm || parent ||
+      query.messages.some(({ phase }) => phase) ||
+      [...query.tools ?? [], ...query.otherTools ?? []].some(({ strict, guard }) => strict || guard);
   if ((needsVersion4 && !roster.version4) || !isName(policy)) return null;
   const { answerSoftMs = 0, answerHardMs = 0, sheetSoftMs = 0, sheetHardMs = 0 } = query;
   if (!areDeadlines(answerSoftMs, answerHardMs) || !areDeadlines(sheetSoftMs, sheetHardMs)) {
@@ -164,6 +182,10 @@ export function decodeQuery(roster, body) {
     sheetHardMs, nonce: query.nonce, expiryUnixMs: plain(expiryUnixMs), committee,
     offer, candidates, waitForAll, judgesOptional,
     ...(policy && { policy }), ...(instructionBytes && { instructionBytes }),
+    ...(judgeHarm && { judgeHarm }),
+    ...(parent && {
+      parent: { round: toHex(parent.roundId), winner: parent.winner, shared: Boolean(parent.shared) },
+    }),
   };
 }
 
@@ -180,24 +202,28 @@ function isAuthor(roster, phase, node) {
   return node < roster.n && hasRole(roster, phase, node);
 }
 
-function readSheet(roster, { answers, entries = [], scorer = '', usage }) {
+function readEntry(roster, { author = 0, scores = [], declined = false, ...notes }) {
+  const { reason = '', partial = false, sameResult = false, claim = '', overall = null } = notes;
+  if (scores.length !== roster.criteria.length) return null;
+  if ([overall, ...scores].some((score) => score > (declined ? 0 : MAX_SCORE))) return null;
+  if (utf8Bytes(reason) > MAX_REASON_BYTES || utf8Bytes(claim) > MAX_CLAIM_BYTES) return null;
+  if (!roster.version3 && (reason !== '' || partial || sameResult)) return null;
+  if (!roster.version4 && (claim !== '' || overall !== null)) return null;
+  return { author, scores, declined, reason, partial, sameResult, claim, overall };
+}
+
+function readSheet(roster, { answers, entries = [], scorer = '', usage, parentWinner }) {
   if (!isDigest(answers) || entries.length === 0 || !isName(scorer)) return null;
-  let last = -1;
-  const read = [];
-  for (const { author = 0, scores = [], declined = false, ...notes } of entries) {
-    const { reason = '', partial = false, sameResult = false, claim = '', overall = null } = notes;
-    const isCandidate = author >= MAX_NODES && author < MAX_NODES + MAX_CANDIDATES;
-    if (!isCandidate && !isAuthor(roster, PHASE_ANSWER, author)) return null;
-    if (author <= last) return null;
-    if (scores.length !== roster.criteria.length) return null;
-    if ([overall, ...scores].some((score) => score > (declined ? 0 : MAX_SCORE))) return null;
-    if (utf8Bytes(reason) > MAX_REASON_BYTES || utf8Bytes(claim) > MAX_CLAIM_BYTES) return null;
-    if (!roster.version3 && (reason !== '' || partial || sameResult)) return null;
-    if (!roster.version4 && (claim !== '' || overall !== null)) return null;
-    read.push({ author, scores, declined, reason, partial, sameResult, claim, overall });
-    last = author;
-  }
-  return { answers, entries: read, scorer, usage: readUsage(usage) };
+  const read = entries.map((entry) => readEntry(roster, entry));
+  if (read.includes(null)) return null;
+  const isScored = ({ author }, i) => (i === 0 || author > read[i - 1].author) &&
+      (author < MAX_NODES ? isAuthor(roster, PHASE_ANSWER, author)
+        : author < MAX_NODES + MAX_CANDIDATES);
+  if (!read.every(isScored)) return null;
+  const sheet = { answers, entries: read, scorer, usage: readUsage(usage) };
+  if (!parentWinner) return sheet;
+  const entry = readEntry(roster, parentWinner);
+  return roster.version4 && entry?.author === 0 ? { ...sheet, parentWinner: entry } : null;
 }
 
 function readAbstain({ reason = 0, detail = '', usage, cause = 0 }) {

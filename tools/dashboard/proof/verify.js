@@ -20,6 +20,7 @@ import { MAX_NODES } from './limits.js';
 import { makeReport } from './report.js';
 import { encodeReply, replyOf } from './reply.js';
 import { PHASE_ANSWER, PHASE_SHEET, authorName, decodeRoster, panelsOf } from './roster.js';
+import { replyOfSecondPass } from './second_pass.js';
 import { Statements, areEchoes } from './statements.js';
 import { needsNoJudges } from './unjudged.js';
 import {
@@ -261,6 +262,7 @@ class BundleChecker {
           toHex(this.verdict.winner));
     }
     this.reply = this.roster.version4 ? replyOf(this, result) : null;
+    if (this.query.parent) this.reply = replyOfSecondPass(this, result, this.reply);
     const signed = this.reply ? await sha256(encodeReply(this.reply)) : result.digest;
     if (!equal(signed, this.verdict.result)) {
       throw new ProofError('aggregate',

@@ -1,0 +1,59 @@
+#include "node/core/second_pass.h"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "node/core/aggregate/support.h"
+
+namespace decentd {
+namespace {
+
+// In milli-points, as in members_first: scores of equally good answers differ by up to 3 points,
+// and an answer without a fault has at least 15.
+constexpr uint32_t kClearMargin = 3'000, kWithoutFault = 15'000;
+
+bool WasRead(const SheetEntry& entry) { return !entry.declined && !entry.partial; }
+
+bool ClearlyPrefers(const SheetEntry& one, const SheetEntry& other) {
+  return WasRead(one) && OverallOf(one) > OverallOf(other) + kClearMargin;
+}
+
+}  // namespace
+
+void SeparateFirstWinner(Sheet& sheet) {
+  if (sheet.entries.empty() || sheet.entries.back().author != kFirstWinner) return;
+  sheet.parent_winner = std::move(sheet.entries.back());
+  sheet.parent_winner->author = {};
+  sheet.entries.pop_back();
+}
+
+uint32_t OverallOf(const SheetEntry& entry) {
+  const uint32_t total = std::accumulate(entry.scores.begin(), entry.scores.end(), 0U);
+  return entry.overall.value_or(total / std::max(1U, static_cast<uint32_t>(entry.scores.size())));
+}
+
+int EnoughJudges(const Roster& roster) {
+  return std::min(static_cast<int>(aggregate::MinShared(roster)), roster.minimum(Phase::kSheet));
+}
+
+Challenge ChallengeOf(const Roster& roster, const Query& query, const AggregateInput& input,
+                      size_t position, std::span<const Sheet* const> sheets) {
+  Challenge out{.needed = EnoughJudges(roster)};
+  const AggregateAnswer& answer = input.answers[position];
+  if (!answer.calls.empty() || answer.form == AggregateAnswer::Form::kInvalid) return out;
+  for (const Sheet* sheet : sheets) {
+    if (!sheet->parent_winner || !WasRead(*sheet->parent_winner)) continue;
+    const SheetEntry &first = *sheet->parent_winner, &fresh = sheet->entries[position];
+    // A CLAIM names only the main part of a structured answer.
+    const bool same_result = !first.claim.empty() && first.claim == fresh.claim &&
+                             query.sampling.response_format.empty();
+    const bool may_replace =
+        !query.parent->shared || same_result || OverallOf(first) < kWithoutFault;
+    out.for_new += may_replace && ClearlyPrefers(fresh, first);
+    out.for_first += ClearlyPrefers(first, fresh);
+  }
+  return out;
+}
+
+}  // namespace decentd

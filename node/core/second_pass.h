@@ -1,0 +1,48 @@
+// The second pass of decent-merge inside its round (docs/SPEC.md, section 8). The judges score the
+// first round's winner among the new answers. It stays unless they clearly prefer the new winner.
+// node/proof/merge.h derives the round's query. Pure.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <string_view>
+
+#include "node/core/aggregate.h"
+#include "node/core/limits.h"
+#include "node/core/reply.h"
+
+namespace decentd {
+
+// The author of the first winner in a request to a judge. It follows all other authors.
+inline constexpr NodeIndex kFirstWinner{limits::kMaxNodes + limits::kMaxCandidates};
+
+// Moves the judge's entry for kFirstWinner to its own field.
+void SeparateFirstWinner(Sheet& sheet);
+
+// In milli-points: `overall`, or else the mean of the criteria, rounded down.
+uint32_t OverallOf(const SheetEntry& entry);
+
+// The number of judges among which one is honest, as far as the round's panel allows.
+int EnoughJudges(const Roster& roster);
+
+// The judges that clearly prefer one of the two winners.
+struct Challenge {
+  int for_new = 0, for_first = 0, needed = 0;
+
+  bool replaces() const { return for_new >= needed && for_new > for_first; }
+};
+
+// Compares the new answer at `position` with the first winner. REQUIRES: the query has a parent.
+Challenge ChallengeOf(const Roster& roster, const Query& query, const AggregateInput& input,
+                      size_t position, std::span<const Sheet* const> sheets);
+
+// The finish reason of a reply without text: the client receives the reply of the first round.
+// Only the client vouches for `parent.winner`, so the second round must not sign this text.
+inline constexpr std::string_view kFirstWinnerStays = "first_winner_stays";
+
+inline bool KeepsFirstWinner(const std::optional<CouncilReply>& reply) {
+  return reply && reply->answer.finish_reason == kFirstWinnerStays;
+}
+
+}  // namespace decentd
