@@ -127,6 +127,16 @@ std::optional<ToolOffer> ReadOffer(types::v1::Query* proto) {
   return offer;
 }
 
+// A second pass appends one user message to a question, is judged, and can call no tool.
+bool IsSecondPass(const Query& query) {
+  const std::vector<ChatMessage>& messages = query.messages;
+  if (messages.size() < 2 || messages.back().role != "user") return false;
+  const std::string& asking = messages[messages.size() - 2].role;
+  return (asking == "user" || asking == "tool") && !query.parent->winner.empty() &&
+         query.candidates.empty() && !query.judges_optional &&
+         (query.offer.tools.empty() || query.offer.use == ToolUse::kNone);
+}
+
 }  // namespace
 
 std::optional<Query> DecodeQuery(std::string_view body) {
@@ -184,6 +194,7 @@ std::optional<Query> DecodeQuery(std::string_view body) {
     const std::optional<Digest> round = Digest::FromBytes(proto.parent().round_id());
     if (!round) return std::nullopt;
     query.parent = Parent{RoundId{*round}, proto.parent().winner(), proto.parent().shared()};
+    if (!IsSecondPass(query)) return std::nullopt;
   }
   return query;
 }

@@ -30,6 +30,7 @@ decentd_library(core
     roster.cc
     roster_encoding.cc
     round.cc
+    second_pass.cc
     set_agreement.cc
     verdict.cc
   DEPS aggregate crypto)

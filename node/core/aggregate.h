@@ -41,6 +41,7 @@ struct AggregateInput {
   std::vector<AggregateSheet> sheets;
   Digest sheets_digest;  // H(S); part of the random order of equal scores
   RoundId round{};       // the newer rules take the random order from this value instead
+  bool second_pass = false;  // the members have read each other, so their number overrules no judge
 };
 
 // Why guarded_duels and members_first rank an answer behind the winner.

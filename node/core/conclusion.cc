@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/core/equal_answers.h"
+#include "node/core/second_pass.h"
 
 namespace decentd {
 namespace {
@@ -19,12 +20,21 @@ uint16_t CountUsable(const auto& slots) {
       std::ranges::count_if(slots, [](const auto& slot) { return slot.payload != nullptr; }));
 }
 
+template <class T>
+std::vector<const T*> UsablePayloads(const std::vector<AgreedSlot<T>>& slots) {
+  std::vector<const T*> payloads;
+  for (const AgreedSlot<T>& slot : slots) {
+    if (slot.payload != nullptr) payloads.push_back(slot.payload);
+  }
+  return payloads;
+}
+
 }  // namespace
 
 AggregateInput InputOf(const Roster& roster, const Query& query, const AgreedSets& sets) {
   const bool structured =
       roster.parameters().rule == Rule::kMembersFirst && !query.sampling.response_format.empty();
-  AggregateInput input{{}, {}, DigestOfSlots(sets.sheets), sets.round};
+  AggregateInput input{{}, {}, DigestOfSlots(sets.sheets), sets.round, query.parent.has_value()};
   for (const auto& [author, digest, answer] : sets.answers) {
     if (answer == nullptr) continue;
     input.answers.push_back(ToAggregate(author, digest, *answer, query.offer, structured));
@@ -59,11 +69,14 @@ Conclusion Conclude(const Roster& roster, const Query& query, AgreedSets sets) {
   verdict.winner = input.answers[result.ranking.front()].digest;
   verdict.result = result.digest;
   if (!roster.Allows(Feature::kSignedReply)) return out;
-  std::vector<const Answer*> answers;
-  for (const auto& slot : sets.answers) {
-    if (slot.payload != nullptr) answers.push_back(slot.payload);
+  const size_t best = result.ranking.front();
+  if (query.parent &&
+      !ChallengeOf(roster, query, input, best, UsablePayloads(sets.sheets)).replaces()) {
+    out.reply = CouncilReply{result.digest};
+    out.reply->answer.finish_reason = kFirstWinnerStays;
+  } else {
+    out.reply = ReplyOf(roster, query, UsablePayloads(sets.answers), input, result);
   }
-  out.reply = ReplyOf(roster, query, answers, input, result);
   verdict.result = Sha256(out.reply->Encode());
   return out;
 }

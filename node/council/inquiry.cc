@@ -111,8 +111,11 @@ std::optional<InquiryResult> Inquiry::Result() const {
   if (!result.proof && !ended_) return std::nullopt;
   if (!result.proof) result.proof = proofs_.back();
   const auto delivered = std::ranges::find(proofs_, result.proof);
-  if (delivered != proofs_.begin()) result.earlier_round = delivered[-1]->round;
-  result.later_round = delivered + 1 == proofs_.end() ? open_ : delivered[1]->round;
+  if (delivered != proofs_.begin()) result.earlier = delivered[-1];
+  if (delivered + 1 != proofs_.end()) result.later = delivered[1];
+  if (result.earlier) result.earlier_round = result.earlier->round;
+  result.later_round = result.later ? result.later->round : open_;
+  result.over_limit = over_limit_;
   if (open_) result.bill += Bill{.tokens_known = false, .cost_known = false};
   result.required = first_.offer;
   result.without_pictures = without_pictures_;

@@ -56,6 +56,8 @@ struct InquiryResult {
   std::optional<RoundId> earlier_round{}, later_round{};  // the rounds before and after it
   ToolOffer required{};           // queries of older rosters cannot carry the tools' requirements
   bool without_pictures = false;  // notes have replaced them
+  SharedProof earlier{}, later{};  // the proofs of these rounds, if they have one
+  bool over_limit = false;         // a further step was too expensive
 };
 
 class Inquiry {
@@ -71,6 +73,8 @@ class Inquiry {
   // The round of the last step, if a node may have it. It is on the bill even without a proof.
   void Sent(const std::optional<RoundId>& round) { open_ = round; }
   const std::optional<RoundId>& open() const { return open_; }
+  // A cost limit or a budget has rejected the last step.
+  void OverLimit() { over_limit_ = true; }
   // Accepts the proof of the last step. No value: the inquiry has ended.
   std::optional<Step> Next(SharedProof proof);
 
@@ -83,7 +87,7 @@ class Inquiry {
   SharedProof Fallback() const;
 
   InquiryRequest first_;
-  bool optional_pictures_ = false, without_pictures_ = false, ended_ = false;
+  bool optional_pictures_ = false, without_pictures_ = false, ended_ = false, over_limit_ = false;
   std::vector<SharedProof> proofs_;
   size_t policy_start_ = 0;  // the policy sees the proofs from here on
   std::optional<RoundId> open_;

@@ -122,6 +122,9 @@ RoundReport ReportOf(const InquiryResult& result, std::vector<std::string> ignor
   report.bill = result.bill;
   report.earlier_round = result.earlier_round;
   report.later_round = result.later_round;
+  report.earlier = result.earlier.get();
+  report.later = result.later.get();
+  report.over_limit = result.over_limit;
   report.ignored = std::move(ignored);
   if (result.without_pictures) report.ignored.emplace_back("pictures");
   return report;

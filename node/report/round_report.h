@@ -78,6 +78,8 @@ struct RoundReport {
   // The caller changes these if its question has led to more than this round:
   Bill bill;
   std::optional<RoundId> earlier_round, later_round;
+  const CheckedBundle *earlier = nullptr, *later = nullptr;  // their proofs, if they have one
+  bool over_limit = false;                                   // a further round was too expensive
   std::vector<std::string> ignored;  // parts of the request that had no effect
 
   // Only in a decided round:

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/codec/peer_codec.h"
+#include "node/core/second_pass.h"
 #include "node/runtime/sync/exchange.h"
 #include "node/runtime/database/message_event.h"
 #include "node/runtime/replica.h"
@@ -125,7 +126,10 @@ void Replica::On(input::ModelFinished& in) {
   auto it = rounds_.find(in.round);
   if (it == rounds_.end()) return;
   OpenRound& open = it->second;
-  if (Sheet* sheet = std::get_if<Sheet>(&in.payload)) sheet->answers = open.round.answers_digest();
+  if (Sheet* sheet = std::get_if<Sheet>(&in.payload)) {
+    sheet->answers = open.round.answers_digest();
+    SeparateFirstWinner(*sheet);
+  }
   // Peers must accept what this node signs, whatever the model returned.
   in.payload = FittedToRoster(std::move(in.payload), roster_);
   const std::string body = EncodeBody(Propose{in.round, in.phase, in.payload});

@@ -5,6 +5,7 @@
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
 #include "node/core/query_weight.h"
+#include "node/core/second_pass.h"
 #include "node/runtime/database/journal.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/message_event.h"
@@ -135,7 +136,11 @@ void Replica::StartModels(OpenRound& open, const Effects& effects) {
     out_.Call(action::PrepareJudge{MakeJudgeRequest(open, {author})});
   }
   if (effects.start_sheet) {
-    out_.Call(action::StartJudge{MakeJudgeRequest(open, round.usable_answers())});
+    JudgeRequest request = MakeJudgeRequest(open, round.usable_answers());
+    if (const std::optional<Parent>& parent = round.query()->parent) {
+      request.answers.push_back({kFirstWinner, Sha256(parent->winner), parent->winner});
+    }
+    out_.Call(action::StartJudge{std::move(request)});
   }
 }
 
@@ -158,6 +163,12 @@ JudgeRequest Replica::MakeJudgeRequest(const OpenRound& open,
             : round.set(Phase::kAnswer).broadcast(author)->payload()->body_digest();
     request.answers.push_back({author, digest, answer.text, answer.tool_calls});
     if (author == self_) request.own = request.answers.back();
+  }
+  if (round.query()->parent) {
+    // The quotations would identify the first winner, and carry instructions to the judge.
+    const auto unquoted = std::make_shared<Conversation>(*request.conversation);
+    unquoted->messages.pop_back();
+    request.conversation = unquoted;
   }
   if (round.query()->candidates.empty()) {
     request.max_faulty_answers = static_cast<size_t>(round.roster().panel_faulty(Phase::kAnswer));

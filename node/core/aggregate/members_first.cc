@@ -118,7 +118,7 @@ std::vector<size_t> MembersFirst::Supports(int more_sheets) const {
 std::vector<bool> MembersFirst::Outvoted(int own, int others) const {
   const std::vector<AggregateAnswer>& answers = input_.answers;
   std::vector<bool> outvoted(answers.size());
-  if (IsCandidate(answers.front().author)) return outvoted;
+  if (IsCandidate(answers.front().author) || input_.second_pass) return outvoted;
   const auto texts = static_cast<size_t>(std::ranges::count_if(answers, [](const auto& answer) {
     return answer.calls.empty() && answer.form != Form::kInvalid;
   }));

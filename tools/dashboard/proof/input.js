@@ -76,6 +76,7 @@ export async function inputOf({ roster, roundId, query, panels, answers, sheets 
     minSheets: panels[PHASE_SHEET].minimum,
     rule,
     roundId,
+    ...(query.parent && { secondPass: true }),
     sheetsDigest: await digestOfSet(sheets),
   };
 }

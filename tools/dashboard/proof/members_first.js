@@ -134,7 +134,7 @@ export class MembersFirst {
   // rivals, and `others` more sheets confirm the claims of their rivals.
   #outvoted(own, others = 0) {
     const { answers, sheets } = this.#input, all = this.#all;
-    if (answers[0].author >= MAX_NODES) return all.map(() => false);
+    if (answers[0].author >= MAX_NODES || this.#input.secondPass) return all.map(() => false);
     const [ofOwn, ofOthers] = [own, others].map(
         (more) => all.map((i) => countIf(all, (j) => this.#haveSameResult(i, j, more))));
     const texts = countIf(answers, (answer) => !hasCalls(answer) && answer.form !== 'invalid');

@@ -11,7 +11,7 @@ export const TOOL_CALLS = pb.repeated(pb.message(pb.schema({
 export const TOOLS = pb.repeated(pb.message(pb.schema({
   name: [1, pb.string], description: [2, pb.string], parameters: [3, pb.string],
   requireAgreed: [4, pb.bool], proseArguments: [5, pb.repeated(pb.string)],
-  alwaysJudged: [6, pb.bool], strict: [7, pb.bool],
+  alwaysJudged: [6, pb.bool], strict: [7, pb.bool], guard: [8, pb.enumeration],
 })));
 export const IMAGES = pb.repeated(pb.message(pb.schema({
   mediaType: [1, pb.string], data: [2, pb.bytes], position: [3, pb.uint32],
@@ -52,7 +52,8 @@ export function readMessage({ role = '', content = '', toolCalls, toolCallId = '
   };
 }
 
-export const hasPolicy = (tool) => tool.requireAgreed || tool.proseArguments || tool.alwaysJudged;
+export const hasPolicy = (tool) =>
+  tool.requireAgreed || tool.proseArguments || tool.alwaysJudged || tool.guard;
 
 export function readOffer({ tools = [], otherTools = [], toolUse = 0, oneToolCall = false }) {
   const names = [...tools, ...otherTools].map(({ name = '' }) => name);
@@ -61,6 +62,7 @@ export function readOffer({ tools = [], otherTools = [], toolUse = 0, oneToolCal
   if (tools.some(({ proseArguments = [] }) => proseArguments.length > MAX_PROSE_ARGUMENTS)) {
     return null;
   }
+  if (tools.some(({ guard }) => guard > 2)) return null;
   if (tools.length === 0 && (toolUse !== 0 || oneToolCall || names.length > 0)) return null;
   return { tools, toolUse, oneToolCall, ...(otherTools.length > 0 && { otherTools }) };
 }
