@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "absl/strings/str_cat.h"
-#include "node/proof/causes.h"
+#include "node/proof/bill.h"
 #include "node/proof/facts.h"
 
 namespace decentd {
