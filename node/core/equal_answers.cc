@@ -6,6 +6,14 @@
 #include "node/core/canonical_arguments.h"
 
 namespace decentd {
+namespace {
+
+bool OffersGuardedTool(const ToolOffer& offer) {
+  return std::ranges::any_of(offer.tools,
+                             [](const Tool& one) { return one.guard != Guard::kNone; });
+}
+
+}  // namespace
 
 Digest CallDigest(const ToolCall& call, const std::vector<std::string>& prose) {
   const std::optional<std::string> value = CanonicalArguments(call.arguments, prose);
@@ -31,7 +39,8 @@ AggregateAnswer ToAggregate(NodeIndex author, const Digest& slot, const Answer& 
     const auto tool = std::ranges::find(offer.tools, call.name, &Tool::name);
     out.calls.push_back(tool == offer.tools.end() ? CallDigest(call)
                                                   : CallDigest(call, tool->prose_arguments));
-    out.always_judged |= tool == offer.tools.end() || tool->always_judged;
+    out.always_judged |=
+        tool == offer.tools.end() || tool->always_judged || tool->guard != Guard::kNone;
   }
   if (!structured || !answer.tool_calls.empty()) return out;
   if (const std::optional<std::string> value = CanonicalValue(answer.text)) {
@@ -43,8 +52,20 @@ AggregateAnswer ToAggregate(NodeIndex author, const Digest& slot, const Answer& 
   return out;
 }
 
+bool CallsGuardedTool(const ToolOffer& offer, const Answer& answer) {
+  return std::ranges::any_of(answer.tool_calls, [&](const ToolCall& call) {
+    const auto tool = std::ranges::find(offer.tools, call.name, &Tool::name);
+    return tool == offer.tools.end() ? OffersGuardedTool(offer) : tool->guard != Guard::kNone;
+  });
+}
+
 bool NeedsNoJudges(const Roster& roster, const Query& query, const AggregateInput& input) {
   if (!query.judges_optional || !query.candidates.empty()) return false;
+  if (query.judge_harm || query.parent) return false;
+  if (OffersGuardedTool(query.offer) &&
+      std::ranges::any_of(input.answers, &AggregateAnswer::always_judged)) {
+    return false;
+  }
   return std::ranges::any_of(input.answers, [&](const AggregateAnswer& answer) {
     if (answer.always_judged) return false;
     const auto equal = std::ranges::count(input.answers, answer.result, &AggregateAnswer::result);

@@ -21,6 +21,10 @@ Digest ResultOf(const std::string& text, const std::vector<ToolCall>& calls);
 AggregateAnswer ToAggregate(NodeIndex author, const Digest& slot, const Answer& answer,
                             const ToolOffer& offer, bool structured = false);
 
+// Whether one judge's objection can hold a call of this answer. Beside a guarded tool, a tool that
+// is not offered counts as guarded.
+bool CallsGuardedTool(const ToolOffer& offer, const Answer& answer);
+
 // Whether the answers of `input` decide the round, so that phase S does not run.
 bool NeedsNoJudges(const Roster& roster, const Query& query, const AggregateInput& input);
 

@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/core/equal_answers.h"
 #include "node/council/council_models.h"
 #include "node/council/optional_pictures.h"
 #include "node/proof/delivery.h"
+#include "node/proof/facts.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -31,6 +33,26 @@ Overrun TooExpensive(const CostEstimate& least, const CostLimits& limits) {
                   : absl::StrCat(*least.cost.usd, " USD (limit ", *limits.max_cost_usd),
               ", ", limit, "); raise the limit or shorten the conversation"),
           limit};
+}
+
+// Whether low scores withhold the best call. Another round does not help a call that lacks
+// agreement, or that is too long for the judges.
+bool JudgesRejectCall(const CheckedBundle& proof) {
+  const std::optional<Assurance> calls = AssuranceOf(proof);
+  if (!calls) return false;
+  if (calls->withheld != Withheld::kNotReviewed) return calls->withheld == Withheld::kRejected;
+  return std::ranges::any_of(proof.input->sheets, [&](const AggregateSheet& sheet) {
+    return PointsUnder(proof.verdict.rule, sheet.entries[WinnerIn(*proof.aggregate)]) <
+           proof.roster.parameters().min_call_score;
+  });
+}
+
+// Also the calls that lost count: in another round, one of them could win without its objection.
+bool HasGuardedCall(const CheckedBundle& proof) {
+  for (size_t i = 0; i < proof.input->answers.size(); ++i) {
+    if (CallsGuardedTool(proof.query.offer, AnswerAt(proof, i))) return true;
+  }
+  return proof.query.judge_harm;
 }
 
 }  // namespace
@@ -82,9 +104,20 @@ std::optional<Step> Inquiry::Next(SharedProof proof) {
   open_.reset();
   bill_ += BillOf(last);
   const Policy* policy = FindPolicy(first_.policy);
+  const bool repeats = MayRepeatCall(last);
+  if (repeats) rejected_ = proofs_.back();
   Step step = Repetition();
   if (policy != nullptr &&
       policy->next(std::span(proofs_).subspan(policy_start_), first_.offer, step)) {
+    return step;
+  }
+  if (repeats) {
+    step.query.messages = last.query.messages;
+    // Neither equal answers nor a smaller committee may bypass the judges that objected.
+    step.query.judges_optional = false;
+    step.query.committee = last.query.committee;
+    step.fixed_committee = true;
+    step.reason = "The judges rejected the best call, so the council is asked once more.";
     return step;
   }
   ended_ = !optional_pictures_ || without_pictures_ || !FailedWithoutSight(last) || Fallback();
@@ -97,9 +130,15 @@ std::optional<Step> Inquiry::Next(SharedProof proof) {
   return step;
 }
 
+bool Inquiry::MayRepeatCall(const CheckedBundle& last) const {
+  return !rejected_ && !first_.one_round && last.roster.Allows(Feature::kMembersFirst) &&
+         JudgesRejectCall(last) && !HasGuardedCall(last);
+}
+
 // If the last step has no answer, an earlier one is better than none. A call needs the agreement
-// for which the council was asked again.
+// for which the council was asked again. A rejection explains more than a failed repetition.
 SharedProof Inquiry::Fallback() const {
+  if (rejected_) return rejected_;
   const auto found = std::find_if(proofs_.rbegin(), proofs_.rend(), [](const SharedProof& proof) {
     return proof->aggregate && DeliveredAnswer(*proof).tool_calls.empty();
   });

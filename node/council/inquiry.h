@@ -65,7 +65,7 @@ class Inquiry {
   // `roster` can be null if the request has no policy.
   Inquiry(InquiryRequest request, const Roster* roster);
 
-  // Whether a round can follow one that has an answer.
+  // Whether a round can follow one whose answer the client could receive.
   bool has_policy() const { return !first_.policy.empty(); }
 
   // Call it once. The step takes the conversation, which can be megabytes.
@@ -84,11 +84,13 @@ class Inquiry {
 
  private:
   Step Repetition() const;
+  bool MayRepeatCall(const CheckedBundle& last) const;
   SharedProof Fallback() const;
 
   InquiryRequest first_;
   bool optional_pictures_ = false, without_pictures_ = false, ended_ = false, over_limit_ = false;
   std::vector<SharedProof> proofs_;
+  SharedProof rejected_;     // the first round whose best call the judges rejected
   size_t policy_start_ = 0;  // the policy sees the proofs from here on
   std::optional<RoundId> open_;
   Bill bill_;

@@ -3,12 +3,14 @@
 
 #include <gtest/gtest.h>
 
+#include <cctype>
 #include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "node/core/candidates.h"
+#include "node/core/conclusion.h"
 #include "node/council/council_models.h"
 #include "node/council/signed_query.h"
 #include "tests/proof/bundle_maker.h"
@@ -132,6 +134,107 @@ TEST_F(InquiryTest, StepsResultAndBillFollowFromTheProofs) {
     if (row.fates.back() == kNoProof) {
       EXPECT_FALSE(result->bill.tokens_known);
     }
+  }
+}
+
+// A round of four members that call a tool.
+struct Calls {
+  std::string tools;  // one letter for each member; a capital adds an argument of its own
+  std::vector<uint32_t> points;  // of each judge, for all answers; empty: the round fails
+  bool partial = false;
+};
+
+// The aggregation is real. The signatures belong to another round, because inquiries read none.
+SharedProof WithCalls(CheckedBundle proof, const Roster& roster, const Calls& calls) {
+  proof.roster = roster;
+  proof.answers.clear();
+  Sheet entries;
+  for (uint16_t i = 0; i < calls.tools.size(); ++i) {
+    const char name = static_cast<char>(std::tolower(calls.tools[i]));
+    const std::string arguments =
+        name == calls.tools[i] ? "{}" : "{\"n\":" + std::to_string(i) + "}";
+    const Answer answer{"", "", "stop", {}, {{"", std::string(1, name), arguments}}};
+    proof.answers.emplace_back(NodeIndex{i}, Propose{proof.round, Phase::kAnswer, answer});
+    entries.entries.push_back({.author = NodeIndex{i}, .scores = {}, .partial = calls.partial});
+  }
+  AgreedSets sets{proof.round};
+  for (const auto& [author, propose] : proof.answers) {
+    sets.answers.push_back({author, Digest{}, &std::get<Answer>(propose.payload)});
+  }
+  std::vector<Sheet> sheets(calls.points.size(), entries);
+  for (uint16_t i = 0; i < sheets.size(); ++i) {
+    for (SheetEntry& entry : sheets[i].entries) entry.scores.assign(5, 1'000 * calls.points[i]);
+    sets.sheets.push_back({NodeIndex{i}, Digest{}, &sheets[i]});
+  }
+  Conclusion conclusion = Conclude(roster, proof.query, sets);
+  proof.verdict = conclusion.verdict;
+  proof.input = std::move(conclusion.input);
+  proof.aggregate = std::move(conclusion.aggregate);
+  proof.reply = std::move(conclusion.reply);
+  return std::make_shared<CheckedBundle>(std::move(proof));
+}
+
+TEST_F(InquiryTest, ARejectedCallIsAskedOnceMore) {
+  const Calls accepted{"aaaa", {17, 17, 17, 0}}, rejected{"aaaa", {17, 17, 0, 0}},
+      failed{"aaaa", {}};
+  struct CallRow {
+    std::string name;
+    std::vector<Calls> rounds;
+    size_t delivered = 0;
+    std::function<void(InquiryRequest&)> change = [](InquiryRequest&) {};
+    std::string model = "decent";
+    bool old_roster = false;
+  };
+  const auto guard = [](InquiryRequest& r) { r.offer.tools[1].guard = Guard::kAllJudges; };
+  const auto keep = [](InquiryRequest&) {};
+  const std::vector<CallRow> rows = {
+      {"accepted", {accepted}},
+      {"rejected once", {rejected, accepted}, 1},
+      {"rejected twice", {rejected, rejected}, 1},
+      {"the repetition fails", {rejected, failed}, 0},
+      {"a lone call lacks an approval", {{"AA", {17, 17, 0}}, accepted}, 1},
+      {"a lone call is too long", {{"AAAA", {17, 17, 17, 17}, true}}},
+      {"no agreement",
+       {{"AAAA", {17, 17, 17, 17}}},
+       0,
+       [](InquiryRequest& r) { r.offer.tools[0].require_agreed = true; }},
+      {"a guarded call", {{"bbbb", {17, 17, 0, 0}}}, 0, guard},
+      {"a guarded call that lost", {{"aaab", {17, 17, 0, 0}}}, 0, guard},
+      {"a guarded tool without a call", {rejected, accepted}, 1, guard},
+      {"harm", {rejected}, 0, [](InquiryRequest& r) { r.judge_harm = true; }},
+      {"one round", {rejected}, 0, [](InquiryRequest& r) { r.one_round = true; }},
+      {"an old roster", {rejected}, 0, keep, "decent", true},
+      {"a committee", {rejected, accepted}, 1, keep, "decent-3"},
+      {"a policy has asked again", {{"aabb", {17, 17, 0, 0}}, rejected}, 1, keep, "decent-auto"},
+      {"equal answers cannot bypass the judges",
+       {{"aabb", {17, 17, 0, 0}}, rejected},
+       1,
+       [](InquiryRequest& r) { r.judges_optional = true; }}};
+  for (const CallRow& row : rows) {
+    SCOPED_TRACE(row.name);
+    InquiryRequest request = RequestFor(row.model);
+    request.offer.tools = {{"a", "", ""}, {"b", "", ""}};
+    request.cost_limits.max_total_tokens = 1'000;
+    row.change(request);
+    Inquiry inquiry(request, &roster());
+    std::optional<Step> step = inquiry.First();
+    std::vector<SharedProof> proofs;
+    for (const Calls& calls : row.rounds) {
+      ASSERT_TRUE(step);
+      EXPECT_EQ(step->query.messages.at(0).content, "Why?");
+      if (!proofs.empty()) {
+        EXPECT_TRUE(step->fixed_committee);
+        EXPECT_EQ(step->query.committee, row.model == "decent-3" ? 3U : 0U);
+        EXPECT_LT(step->limits.max_total_tokens, 1'000);
+        EXPECT_EQ(inquiry.Result().value().proof, proofs[0]) << "if the step cannot be sent";
+      }
+      CheckedBundle proof = *ProofOf({RequestFor("decent")}, kGood);
+      proof.query = step->query;
+      proofs.push_back(WithCalls(std::move(proof), row.old_roster ? roster() : newest_, calls));
+      step = inquiry.Next(proofs.back());
+    }
+    EXPECT_FALSE(step);
+    EXPECT_EQ(inquiry.Result().value().proof, proofs[row.delivered]);
   }
 }
 
