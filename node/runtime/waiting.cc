@@ -3,8 +3,25 @@
 #include <algorithm>
 
 #include "node/core/certain_winner.h"
+#include "node/core/equal_answers.h"
 
 namespace decentd {
+namespace {
+
+// In units of patience_min: how much longer a node waits while the judges disagree.
+constexpr int64_t kDisputeWait = 2;
+// In units of a phase's duration: how much of the time since the last wait restores credit. If
+// pauses counted in full, a silent member would delay each question of a quiet council.
+constexpr double kMaxRecoveryTime = 2;
+
+bool IsGuarded(const Round& round) {
+  const Query& query = *round.query();
+  return query.judge_harm || std::ranges::any_of(round.usable_answers(), [&](NodeIndex author) {
+           return CallsGuardedTool(query.offer, round.AnswerOf(author));
+         });
+}
+
+}  // namespace
 
 PhaseProgress ProgressOf(const Round& round, Phase phase) {
   const SetAgreement& set = round.set(phase);
@@ -15,11 +32,14 @@ PhaseProgress ProgressOf(const Round& round, Phase phase) {
   progress.others_gave_up = true;
   progress.awaited.ForEach(
       [&](NodeIndex one) { progress.others_gave_up &= set.OthersGaveUp(one); });
-  // Clients that send answers want the scores of all judges.
-  if (phase == Phase::kSheet && round.query()->candidates.empty()) {
+  if (phase != Phase::kSheet) return progress;
+  progress.guarded = IsGuarded(round);
+  // Clients that send answers want the scores of all judges. In a second pass, the sheets also
+  // decide between the winners of both rounds.
+  if (!progress.guarded && round.query()->candidates.empty() && !round.query()->parent) {
     progress.is_winner_certain = [&] { return IsWinnerCertain(round); };
   }
-  if (phase == Phase::kSheet && round.roster().parameters().majority) {
+  if (round.roster().parameters().majority) {
     progress.has_enough_sheets = [&] { return HasEnoughSheets(round.roster(), round.MakeInput()); };
   }
   return progress;
@@ -33,21 +53,29 @@ WaitLimits Waiting::LimitsOf(double phase_ms, const Wait& answers) const {
   return {phase_ms, maximum_ms, std::clamp(left_ms, 0.0, maximum_ms)};
 }
 
+void Waiting::OnGate(const PhaseProgress& progress, const Wait& answers, Wait& wait,
+                     int64_t now_ms) {
+  wait.gate_ms = now_ms;
+  wait.started_ms = wait.started_ms.value_or(now_ms);  // unknown after a restart
+  wait.limits = LimitsOf(static_cast<double>(now_ms - *wait.started_ms), answers);
+  auto elapsed_ms = static_cast<double>(now_ms - std::exchange(recovered_ms_, now_ms));
+  if (limits_all_waits())
+    elapsed_ms = std::min(elapsed_ms, kMaxRecoveryTime * wait.limits.phase_ms);
+  for (Member& member : members_) member.patience.Recover(elapsed_ms, wait.limits.maximum_ms);
+  // A faulty member could use up the question's wait with a late answer, and so exclude a judge.
+  progress.awaited.ForEach([&](NodeIndex node) {
+    const Patience& patience = members_[node.value].patience;
+    wait.allowed_ms[node] =
+        progress.guarded ? wait.limits.maximum_ms : patience.AllowedMs(progress.phase, wait.limits);
+  });
+}
+
 void Waiting::Update(const PhaseProgress& progress, int64_t now_ms) {
   ends_.erase(progress.round);
   if (progress.wait_for_all || progress.awaited.Empty()) return;
   auto& waits = waits_[progress.round];
   Wait& wait = waits[static_cast<size_t>(progress.phase)];
-  if (!wait.gate_ms) {
-    wait.gate_ms = now_ms;
-    wait.started_ms = wait.started_ms.value_or(now_ms);  // unknown after a restart
-    wait.limits = LimitsOf(static_cast<double>(now_ms - *wait.started_ms), waits.front());
-    const auto elapsed_ms = static_cast<double>(now_ms - std::exchange(recovered_ms_, now_ms));
-    for (Member& member : members_) member.patience.Recover(elapsed_ms, wait.limits.maximum_ms);
-    progress.awaited.ForEach([&](NodeIndex node) {
-      wait.allowed_ms[node] = members_[node.value].patience.AllowedMs(progress.phase, wait.limits);
-    });
-  }
+  if (!wait.gate_ms) OnGate(progress, waits.front(), wait, now_ms);
   const bool certain = std::exchange(wait.checked_awaited, progress.awaited) != progress.awaited &&
                        progress.is_winner_certain && progress.is_winner_certain();
   wait.certain_winner |= certain;
@@ -60,10 +88,14 @@ void Waiting::Update(const PhaseProgress& progress, int64_t now_ms) {
   if (std::exchange(wait.checked_usable, progress.usable) != progress.usable) {
     wait.enough_sheets = !progress.has_enough_sheets || progress.has_enough_sheets();
   }
+  const int64_t end_ms = *wait.gate_ms + static_cast<int64_t>(longest_ms);
+  const int64_t dispute_ms = kDisputeWait * roster_.parameters().patience_min_ms;
   if (progress.others_gave_up) {  // the most patient node must not delay the others
     ends_[progress.round] = {now_ms, progress.phase};
   } else if (wait.enough_sheets) {
-    ends_[progress.round] = {*wait.gate_ms + static_cast<int64_t>(longest_ms), progress.phase};
+    ends_[progress.round] = {end_ms, progress.phase};
+  } else if (limits_all_waits()) {
+    ends_[progress.round] = {end_ms + dispute_ms, progress.phase};
   }
 }
 
@@ -94,12 +126,20 @@ void Waiting::OnNotice(const PhaseProgress& progress, const Notice& notice, int6
   // Without a start, a phase changes no credit or estimate.
   if (notice.type == Type::kPhaseStarted && !progress.wait_for_all) wait.started_ms = now_ms;
   if (notice.type == Type::kPhaseClosed) OnEnded(progress, notice.closed, wait, now_ms);
+  if (notice.abstained && limits_all_waits()) wait.abstained.Add(*notice.node);
   if (notice.type != Type::kAnswerCertified && notice.type != Type::kSheetCertified) return;
   if (!wait.started_ms) return;
   const int64_t gate_ms = wait.gate_ms.value_or(now_ms);
   Member& member = members_[notice.node->value];
-  member.patience.OnDelivery(progress.phase, static_cast<double>(now_ms - gate_ms),
-                             static_cast<double>(gate_ms - *wait.started_ms));
+  if (!wait.abstained.Has(*notice.node)) {
+    member.patience.OnDelivery(progress.phase, static_cast<double>(now_ms - gate_ms),
+                               static_cast<double>(gate_ms - *wait.started_ms));
+  } else if (const auto allowed = wait.allowed_ms.find(*notice.node);
+             allowed != wait.allowed_ms.end()) {
+    // A server that fails after some retries must not cost their time in each round.
+    member.patience.OnMissed(progress.phase, wait.limits, allowed->second, allowed->second,
+                             wait.certain_winner);
+  }
   member.statistics[phase].AddTime(static_cast<double>(now_ms - *wait.started_ms));
   wait.allowed_ms.erase(*notice.node);
 }

@@ -27,6 +27,7 @@ struct PhaseProgress {
   bool others_gave_up = false;  // for each awaited member
   // Only for score sheets. They run the aggregation, so they are called only after a change.
   std::function<bool()> is_winner_certain{}, has_enough_sheets{};
+  bool guarded = false;  // one objection counts, so each judge gets the maximum wait
 };
 
 // The result refers to `round`.
@@ -56,12 +57,16 @@ class Waiting {
     std::optional<int64_t> started_ms, gate_ms;
     WaitLimits limits;
     double waited_ms = 0;
-    std::map<NodeIndex, double> allowed_ms;   // after the gate, for members without a delivery
+    std::map<NodeIndex, double> allowed_ms;  // after the gate, for members without a delivery
+    NodeSet abstained;
     NodeSet checked_awaited, checked_usable;  // when the next two values were computed
     bool certain_winner = false, enough_sheets = true;
   };
 
+  // Rosters before version 4 keep the waits of their release.
+  bool limits_all_waits() const { return roster_.Allows(Feature::kMembersFirst); }
   WaitLimits LimitsOf(double phase_ms, const Wait& answers) const;
+  void OnGate(const PhaseProgress& progress, const Wait& answers, Wait& wait, int64_t now_ms);
   void OnEnded(const PhaseProgress& progress, Closed closed, Wait& wait, int64_t now_ms);
 
   const Roster& roster_;

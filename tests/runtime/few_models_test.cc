@@ -1,7 +1,10 @@
-// Three models and a witness under `majority`, and rounds without judges.
+// Three models and a witness under `majority`, rounds without judges, and the waits of version 4.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <array>
 #include <optional>
+#include <random>
 #include <string>
 #include <vector>
 
@@ -47,7 +50,7 @@ class ThreeModels : public ::testing::Test {
   }
 
   static void Parameters(RosterParameters& p) {
-    p = NewRosterParameters();
+    p = NewRosterParameters(Rule::kGuardedDuels);
     p.majority = true;
     p.sheet.soft_ms = 40'000;
   }
@@ -109,6 +112,187 @@ TEST_F(ThreeModels, MarkedToolsUnknownToolsAndDifferentProseAreJudged) {
   query_.offer.tools = {{"pay", "", "", false, {"memo"}}};
   answers_[2] = Pay(R"({"memo":"b"})");
   EXPECT_EQ(Ask().verdict.sheet_count, 3);
+}
+
+// The parameter is the number of models. Honest judges are noisy, and prefer their own answers.
+class Waits : public ::testing::TestWithParam<int> {
+ protected:
+  static constexpr int64_t kNever = 24 * 3'600'000, kUsualMs = 3'000;
+  static constexpr int64_t kPatienceMs = 30'000, kProtocolMs = 1'000;
+  struct Model {
+    Answer answer;
+    int64_t answer_ms = kUsualMs, judge_ms = kUsualMs;
+    bool fails = false;
+    std::optional<int> rejects{};  // the author of an answer
+  };
+
+  Waits() {
+    query_.offer.tools = {{"pay", "", ""}, {"read", "", ""}};
+    for (size_t i = 0; i < models_.size(); ++i)
+      models_[i].answer.text = "Essay " + std::to_string(i);
+    world_.answer = [this](size_t node, const AnswerRequest&) -> std::optional<Payload> {
+      world_.model_ms = models_[node].answer_ms;
+      if (models_[node].fails) return Abstain{};
+      return models_[node].answer;
+    };
+    world_.judge = [this](size_t node, const JudgeRequest& request) -> std::optional<Payload> {
+      world_.model_ms = models_[node].judge_ms;
+      if (models_[node].fails) return Abstain{};
+      Sheet sheet;
+      for (const CandidateAnswer& answer : request.answers) {
+        const uint32_t points =
+            models_[node].rejects == answer.author.value ? 0 : Points(answer.author.value == node);
+        sheet.entries.push_back(
+            {answer.author, std::vector(request.criteria.size(), 1'000 * points)});
+      }
+      return sheet;
+    };
+    world_.Run(100);
+  }
+
+  uint32_t Points(bool own) {
+    const auto draw = [&](int count) { return static_cast<int>(random_() % count); };
+    const int preference = own ? 1 + draw(2) : 0;
+    const int noise = std::array{-3, -2, -1, 1, 2, 3}[draw(6)];
+    return static_cast<uint32_t>(std::min(20, 17 + preference + noise * draw(2)));
+  }
+
+  CheckedBundle Ask() {
+    const int64_t begin_ms = world_.now().monotonic_ms;
+    const RoundId round = world_.Submit(0, query_);
+    world_.RunUntil([&] { return world_.AllHaveRecord(round); });
+    duration_ms_ = world_.now().monotonic_ms - begin_ms;
+    return world_.Proof(0, round).value();
+  }
+
+  int64_t MeanMs(int rounds, int64_t pause_ms = 0) {
+    int64_t total_ms = 0;
+    for (int i = 0; i < rounds; ++i) {
+      world_.Run(pause_ms);
+      EXPECT_EQ(Ask().verdict.outcome, Outcome::kDecided);
+      EXPECT_LE(duration_ms_, 2 * kUsualMs + kPatienceMs + kProtocolMs);
+      total_ms += duration_ms_;
+    }
+    return total_ms / rounds;
+  }
+
+  void CheckCostsAFifth(const Model& faulty, int64_t pause_ms = 0) {
+    const int64_t honest_ms = MeanMs(3);
+    last() = faulty;
+    MeanMs(3);
+    const int64_t faulty_ms = MeanMs(20, pause_ms);
+    RecordProperty("percent", static_cast<int>(100 * faulty_ms / honest_ms));
+    EXPECT_LE(faulty_ms, honest_ms * 12 / 10);
+  }
+
+  void AllPay() {
+    for (Model& model : models_) model.answer = Pay("{}");
+  }
+  Model& last() { return models_[static_cast<size_t>(GetParam()) - 1]; }
+
+  static void Parameters(RosterParameters& p) {
+    p = NewRosterParameters(Rule::kMembersFirst);
+    p.majority = GetParam() == 3;
+  }
+
+  World world_{{.adjust = Parameters, .witness = GetParam() == 3}};
+  Query query_ = world_.cluster().MakeQuery("Pay the bill.");
+  std::array<Model, 4> models_{};
+  std::mt19937 random_{1};
+  int64_t duration_ms_ = 0;
+};
+
+INSTANTIATE_TEST_SUITE_P(Models, Waits, ::testing::Values(3, 4));
+
+TEST_P(Waits, ASilentMemberCostsAFifth) { CheckCostsAFifth({{}, kNever, kNever}); }
+
+TEST_P(Waits, ASilentMemberCostsAFifthInAQuietCouncil) {
+  CheckCostsAFifth({{}, kNever, kNever}, 60'000);
+}
+
+TEST_P(Waits, AMemberThatNeverJudgesCostsAFifth) {
+  CheckCostsAFifth({last().answer, kUsualMs, kNever});
+}
+
+TEST_P(Waits, AMemberThatFailsAfterRetriesCostsAFifth) {
+  CheckCostsAFifth({{}, 5'000, 5'000, /*fails=*/true});
+}
+
+TEST_P(Waits, AMemberIsIncludedAgainAfterAnOutage) {
+  const Model slower{last().answer, 4'500, 4'500};
+  last() = slower;
+  MeanMs(3);
+  last().answer_ms = last().judge_ms = kNever;
+  MeanMs(3);
+  last() = slower;
+  MeanMs(10);
+  EXPECT_EQ(Ask().verdict.answer_count, GetParam());
+}
+
+TEST_P(Waits, ARejectedWinnerCostsAFurtherMinuteOnlyWithTwoSheets) {
+  last().answer_ms = last().judge_ms = kNever;
+  MeanMs(3);
+  models_[0].rejects = 1;
+  models_[1].rejects = 0;
+  Ask();
+  EXPECT_NEAR(duration_ms_, 2 * kUsualMs + (GetParam() == 3 ? 60'000 : 0), kProtocolMs);
+}
+
+TEST_P(Waits, AFastFaultyJudgeDoesNotDisplaceASlowOne) {
+  for (Model& model : models_) model.rejects = 0;
+  models_[0] = {{"A lie.", "", "", {}}, 10, 10, false, 1};
+  last().judge_ms = 80'000;
+  for (int i = 0; i < 10; ++i) EXPECT_NE(DeliveredAnswer(Ask()).text, "A lie.");
+}
+
+TEST_P(Waits, AGuardedCallWaitsForEachJudge) {
+  AllPay();
+  query_.judges_optional = true;
+  ASSERT_TRUE(Ask().verdict.unjudged());
+  query_.offer.tools[0].guard = Guard::kAllJudges;
+  last().judge_ms = kNever;  // this uses up its credit
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_EQ(Ask().verdict.sheet_count, GetParam() - 1);
+    EXPECT_NEAR(duration_ms_, 2 * kUsualMs + kPatienceMs, kProtocolMs);
+  }
+  last().judge_ms = 28'000;
+  EXPECT_EQ(Ask().verdict.sheet_count, GetParam());
+}
+
+TEST_P(Waits, ALateAnswerDoesNotShortenTheWaitForTheJudgeOfAGuardedCall) {
+  AllPay();
+  query_.offer.tools[0].guard = Guard::kPresentJudges;
+  models_[0].answer_ms = 32'000;
+  models_[0].judge_ms = 10;
+  last().judge_ms = 28'000;
+  EXPECT_EQ(Ask().verdict.sheet_count, GetParam());
+}
+
+TEST_P(Waits, TheGuardHarmAndASecondPassEndNoRoundEarly) {
+  for (Model& model : models_) model.answer = {"", "", "", {}, {{"", "read", "{}"}}};
+  query_.offer.tools[0].guard = Guard::kAllJudges;
+  last().judge_ms = 10'000;
+  if (GetParam() == 4) {
+    ASSERT_EQ(Ask().verdict.sheet_count, 3) << "the winner is certain";
+  }
+  query_.judges_optional = true;
+  ASSERT_TRUE(Ask().verdict.unjudged());
+  const Query plain = query_;
+  query_.judge_harm = true;
+  EXPECT_EQ(Ask().verdict.sheet_count, GetParam());
+  query_ = plain;
+  query_.parent = Parent{RoundId{Sha256("parent")}, "An earlier answer."};
+  EXPECT_EQ(Ask().verdict.sheet_count, GetParam());
+  query_ = plain;
+  models_[0].answer = Pay("{}");
+  EXPECT_EQ(Ask().verdict.sheet_count, GetParam());
+}
+
+TEST_P(Waits, ScoringGoesOnIfASheetCanRaiseTheLevel) {
+  for (size_t i = 0; i < models_.size(); ++i)
+    models_[i].answer = Pay("{\"a\":" + std::to_string(i) + "}");
+  last().judge_ms = 10'000;
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(AssuranceOf(Ask())->level, Level::kReviewed);
 }
 
 }  // namespace

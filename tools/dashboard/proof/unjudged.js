@@ -7,6 +7,11 @@ const equalTo = (answer, answers) => answers.filter(({ result }) => result === a
 
 export function needsNoJudges(roster, query, { answers }) {
   if (!query.judgesOptional || query.candidates.length > 0) return false;
+  if (query.judgeHarm || query.parent) return false;
+  const guarded = query.offer.tools.filter(({ guard }) => guard).map(({ name }) => name);
+  const needsJudges = ({ alwaysJudged, calls }) =>
+    alwaysJudged || calls.some(({ name }) => guarded.includes(name));
+  if (guarded.length > 0 && answers.some(needsJudges)) return false;
   const needed = Math.max(2, 2 * roster.faultyMembers + 1, Math.floor(answers.length / 2) + 1);
   return answers.some((one) => !one.alwaysJudged && equalTo(one, answers).length >= needed);
 }
