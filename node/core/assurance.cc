@@ -10,9 +10,7 @@
 namespace decentd {
 namespace {
 
-Guard Stricter(Guard a, Guard b) {
-  return a == Guard::kNone || b == Guard::kAllJudges ? b : a;
-}
+Guard Stricter(Guard a, Guard b) { return a == Guard::kNone || b == Guard::kAllJudges ? b : a; }
 
 // An objection against any answer with the same calls counts. Otherwise a faulty member could
 // silence it with a copy of the calls and a persuasive text.
@@ -54,8 +52,9 @@ std::string_view LevelName(Level level) {
 }
 
 std::string_view WithheldName(Withheld withheld) {
-  return std::array{"", "rejected", "outvoted", "not_agreed", "not_reviewed",
-                    "held"}[static_cast<size_t>(withheld)];
+  return std::array{
+      "", "rejected", "outvoted", "not_agreed", "not_reviewed", "held"}[static_cast<size_t>(
+      withheld)];
 }
 
 std::vector<bool> RequireAgreed(const ToolOffer& offer, const Answer& answer) {

@@ -241,6 +241,7 @@ Plan DrawBadModels(Random random, uint64_t seed) {
   if (random.Fork(1).Chance(500)) {
     p.rule = Rule::kMembersFirst;
     RaiseVersion({}, p);
+    p.patience_min_ms = 1'600;  // if judges disagree, twice this time covers the slow judge
     plan.models.judging = Judging::kFooled;
   }
   std::vector<int> all(static_cast<size_t>(members));
