@@ -1,5 +1,6 @@
 // "decent-auto" asks a committee that can decide without judges, and all members if in doubt.
 #include <algorithm>
+#include <vector>
 
 #include "node/council/council_models.h"
 #include "node/proof/delivery.h"
@@ -9,7 +10,7 @@ namespace decentd {
 namespace {
 
 constexpr uint32_t kFirstCommittee = 3;
-// In points from 0 to 20, the mean of the criteria.
+// In points from 0 to 20.
 constexpr double kGoodScore = 15;
 constexpr double kClearPreference = 1;  // smaller differences between good answers do not matter
 
@@ -23,12 +24,20 @@ bool NeedsAllMembers(const CheckedBundle& committee_round, const ToolOffer& requ
   const size_t winner = WinnerIn(*committee_round.aggregate);
   const double shown = static_cast<double>(committee_round.aggregate->shown_scores[winner]) / 1e6;
   if (shown < kGoodScore) return true;
-  return std::ranges::any_of(committee_round.input->sheets, [&](const AggregateSheet& sheet) {
-    const double of_winner = MeanPoints(sheet.entries[winner]);
-    return std::ranges::any_of(sheet.entries, [&](const SheetEntry& entry) {
-      return MeanPoints(entry) >= of_winner + kClearPreference;
-    });
-  });
+  const RosterParameters& parameters = committee_round.roster.parameters();
+  const std::vector<size_t>& support = committee_round.aggregate->support[winner];
+  for (const AggregateSheet& sheet : committee_round.input->sheets) {
+    const double of_winner = PointsUnder(parameters.rule, sheet.entries[winner]);
+    // Among equal results, a preference is noise or style, unless the judge rejects the winner.
+    const bool rejects = of_winner < parameters.min_call_score;
+    for (size_t rival = 0; rival < sheet.entries.size(); ++rival) {
+      if ((rejects || !std::ranges::binary_search(support, rival)) &&
+          PointsUnder(parameters.rule, sheet.entries[rival]) >= of_winner + kClearPreference) {
+        return true;
+      }
+    }
+  }
+  return false;
 }
 
 void AskCommittee(const Roster& roster, InquiryRequest& request) {
