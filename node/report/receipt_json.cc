@@ -1,13 +1,18 @@
 #include "node/report/receipt_json.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <iterator>
+#include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/escaping.h"
 #include "node/core/equal_answers.h"
 #include "node/json/reader.h"
+#include "node/proof/bill.h"
 #include "node/proof/delivery.h"
 #include "node/text/text.h"
 
@@ -142,6 +147,50 @@ bool IsSignedRanking(const Json& answers, const CheckedReceipt& receipt) {
   return answers.size() == receipt.query->candidates.size();
 }
 
+// How the chat, Responses and Messages APIs report each finish reason of a signed reply.
+struct FinishNames {
+  std::string_view chat, incomplete, stop_reason;
+};
+constexpr FinishNames kFinishNames[] = {{"stop", "", "end_turn"},
+                                        {"tool_calls", "", "tool_use"},
+                                        {"length", "max_output_tokens", "max_tokens"},
+                                        {"content_filter", "content_filter", "refusal"}};
+
+bool HasSignedFinish(const Json& reply, const std::string& reason) {
+  const auto* names = std::ranges::find(kFinishNames, reason, &FinishNames::chat);
+  if (names == std::end(kFinishNames)) return false;
+  const auto has = [](const Json& object, const char* member, std::string_view value) {
+    return PartOf(object, member) == OrNull(std::string(value));
+  };
+  for (const Json& choice : PartOf(reply, "choices")) {
+    if (!has(choice, "finish_reason", names->chat)) return false;
+  }
+  if (reply.contains("content") && !has(reply, "stop_reason", names->stop_reason)) return false;
+  return !reply.contains("output") ||
+         (has(reply, "status", names->incomplete.empty() ? "completed" : "incomplete") &&
+          has(PartOf(reply, "incomplete_details"), "reason", names->incomplete));
+}
+
+// Each number in `usage` must be the signed one. Counts that the council does not sign must be 0.
+bool HasSignedCounts(const Json& usage, const Bill& bill, bool input_has_cached) {
+  const std::map<std::string_view, uint64_t> counts{
+      {"prompt_tokens", bill.prompt_tokens},
+      {"input_tokens", bill.prompt_tokens - (input_has_cached ? 0 : bill.cached_tokens)},
+      {"completion_tokens", bill.completion_tokens},
+      {"output_tokens", bill.completion_tokens},
+      {"total_tokens", bill.total_tokens()},
+      {"cached_tokens", bill.cached_tokens},
+      {"cache_read_input_tokens", bill.cached_tokens}};
+  for (const auto& [name, value] : usage.items()) {
+    const auto count = counts.find(name);
+    const bool fits = value.is_object()       ? HasSignedCounts(value, bill, input_has_cached)
+                      : count == counts.end() ? value.is_null() || value == 0
+                                              : value.is_null() || value == count->second;
+    if (!fits) return false;
+  }
+  return true;
+}
+
 // Clients of different APIs read different members, so each one that exists must match.
 bool IsSignedReply(const Json& reply, const CheckedReceipt& receipt) {
   std::vector<bool> matches;
@@ -167,6 +216,12 @@ bool IsSignedReply(const Json& reply, const CheckedReceipt& receipt) {
     matches.push_back(receipt.verdict.outcome != Outcome::kDecided ||
                       (receipt.withheld ? receipt.withheld != Withheld::kNo
                                         : receipt.winner && !receipt.winner->tool_calls.empty()));
+  }
+  if (receipt.withheld == Withheld::kNo && !receipt.candidate &&
+      (!HasSignedFinish(reply, receipt.winner->finish_reason) ||
+       !HasSignedCounts(PartOf(reply, "usage"), LastAttempt(*receipt.winner),
+                        !reply.contains("content")))) {
+    return false;
   }
   return receipt.query && !matches.empty() && std::ranges::count(matches, false) == 0;
 }

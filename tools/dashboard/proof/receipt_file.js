@@ -81,6 +81,33 @@ const isSignedRanking = (answers, query, candidate) =>
   answers.every((one, i) => one?.index === i && typeof one.rank === 'number' &&
     (i === candidate ? one.rank === 1 : one.rank >= 2 && one.rank <= answers.length));
 
+// For each finish reason: `incomplete_details` of Responses, and `stop_reason` of Messages.
+const FINISH_NAMES = {
+  stop: [null, 'end_turn'], tool_calls: [null, 'tool_use'],
+  length: ['max_output_tokens', 'max_tokens'], content_filter: ['content_filter', 'refusal'],
+};
+
+function hasSignedFinish(reply, reason) {
+  const [incomplete, stopReason] = FINISH_NAMES[reason];
+  return each(reply.choices, (choice) => [choice.finish_reason]).every((one) => one === reason) &&
+    (!('content' in reply) || reply.stop_reason === stopReason) &&
+    (!('output' in reply) || (reply.status === (incomplete ? 'incomplete' : 'completed') &&
+      (reply.incomplete_details?.reason ?? null) === incomplete));
+}
+
+// Each number in `usage` must be the signed one. Counts that the council does not sign must be 0.
+function hasSignedCounts(reply, { promptTokens, completionTokens, cachedTokens }) {
+  const prompt = promptTokens ?? 0, completion = completionTokens ?? 0;
+  const counts = new Map(Object.entries({
+    prompt_tokens: prompt, input_tokens: prompt - ('content' in reply ? cachedTokens : 0),
+    completion_tokens: completion, output_tokens: completion, total_tokens: prompt + completion,
+    cached_tokens: cachedTokens, cache_read_input_tokens: cachedTokens,
+  }));
+  const fits = ([name, value]) => (typeof value === 'object' && !Array.isArray(value)
+    ? Object.entries(value ?? {}).every(fits) : value === (counts.get(name) ?? 0));
+  return fits(['usage', reply.usage ?? null]);
+}
+
 function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount, delivery }) {
   // Without a signed reply, any calls can be withheld, and the text beside them can be left out.
   const hasCalls = !delivery && winner?.toolCalls.length > 0;
@@ -103,6 +130,10 @@ function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount, d
   if ('winner' in reply) matches.push(candidate !== null && reply.winner === candidate);
   if ('answers' in reply) matches.push(isSignedRanking(reply.answers, query, candidate));
   if (reply.error) matches.push(outcome !== 'decided' || hasCalls || withheld);
+  if (delivery && !withheld && candidate === null &&
+      !(hasSignedFinish(reply, delivery.finishReason) && hasSignedCounts(reply, delivery.usage))) {
+    return false;
+  }
   return query && matches.length > 0 && matches.every((one) => one === true);
 }
 
