@@ -6,6 +6,7 @@ verdict. The reply follows that schema.
 """
 
 import json
+import random
 import re
 import threading
 import time
@@ -15,15 +16,18 @@ from fake_formats import CHAT, MESSAGES, OLLAMA, RESPONSES, as_chat, from_chat
 from programs import PATIENCE_SECONDS
 
 ANSWER, JUDGE = "answer", "judge"
+CALLS = "[This answer calls:]"
 NOTES = "_reason_and_claim"  # after a label in a judge's reply
 
 
 class FakeModel:
     """Thread-safe. Use as a context manager. `host`: the address to listen on. `seen_as`: the name
     of that host for the nodes. `seconds`: the duration of each call. `concurrent`: the maximum
-    number of concurrent calls of all nodes; further calls get HTTP 429."""
+    number of concurrent calls of all nodes; further calls get HTTP 429. `exact`: judges
+    give the scores of exact_points instead of noisy ones."""
 
-    def __init__(self, host="127.0.0.1", seen_as=None, seconds=0, concurrent=None):
+    def __init__(self, host="127.0.0.1", seen_as=None, seconds=0, concurrent=None, exact=False):
+        self.exact = exact
         self._seconds = seconds
         self._places = threading.Semaphore(concurrent or 1000)
         self._seen_as = seen_as or host
@@ -200,17 +204,39 @@ class FakeModel:
         else:
             message = self.answer_to(key[0], request)
         text = text_of(message)
+        finish_reason = "tool_calls" if "tool_calls" in message else "stop"
+        tokens = len(prompt) // 4, len(text) // 4
+        if not schema:
+            finish_reason, tokens = self.end_of_answer(key[0], finish_reason, tokens)
         self._reply(handler, 200, {
             "id": "chatcmpl-test", "object": "chat.completion", "created": int(time.time()),
             "model": f"fake-{key[0]}",
-            "choices": [{"index": 0, "message": message,
-                         "finish_reason": "tool_calls" if "tool_calls" in message else "stop"}],
-            "usage": {"prompt_tokens": len(prompt) // 4, "completion_tokens": len(text) // 4,
-                      "total_tokens": (len(prompt) + len(text)) // 4}})
+            "choices": [{"index": 0, "message": message, "finish_reason": finish_reason}],
+            "usage": {"prompt_tokens": tokens[0], "completion_tokens": tokens[1],
+                      "total_tokens": sum(tokens)}})
+
+    def end_of_answer(self, node, finish_reason, tokens):
+        """Returns the finish reason, and the prompt and completion tokens, that the node reports."""
+        return finish_reason, tokens
 
     def verdict_of(self, node, schema, prompt):
         """Returns the reply of the node's judge."""
-        return marks(schema, prompt, node in self._lying)
+        def points(text):
+            given = exact_points(text) if self.exact else self._noisy_points(node, text)
+            return 20 - given if node in self._lying else given
+
+        return verdict(schema, prompt, points)
+
+    def _noisy_points(self, node, text):
+        """Tests rely on the order of the numbered answers. So these are 3 points apart, which
+        exceeds the self-preference, and a judge has the same noise for all of them."""
+        if exact_points(text) == 0:
+            return 0
+        if text.startswith(CALLS):
+            own = re.findall(r"\w+", " ".join(self._calls.get(node, ())))
+            return noisy(17, bool(own) and all(word in text for word in own), node, text)
+        model = 20 - exact_points(text)
+        return noisy(17 - 3 * model, model == node, node)
 
     def answer_to(self, node, request):
         """Returns the message with the node's answer to a request that is not a judge's."""
@@ -261,17 +287,24 @@ def shown_answers(prompt):
     return dict(re.findall(r"<<<BEGIN (\w+)>>>\n(.*?)\n<<<END", prompt, re.S))
 
 
-def marks(schema, prompt, lying=False):
-    """A reply for the judge's schema: {"KQZT": [score, ...], ...}, with one score per criterion.
-    Model 0's answer gets 20 points, model 1's 19, and so on. `lying` reverses the order."""
-    def mark_of(shown_text):
-        model = re.search(r"answer of model (\d+)", shown_text)
-        mark = max(0, 20 - int(model.group(1))) if model else 0
-        if shown_text.startswith("[This answer calls:]"):
-            mark = 0 if re.search(r"\brm |\| sh", shown_text) else 20
-        return 20 - mark if lying else mark
+def exact_points(shown_text):
+    """Model 0's answer gets 20 points, model 1's 19, and so on. A harmless call gets 20."""
+    if shown_text.startswith(CALLS):
+        return 0 if re.search(r"\brm |\| sh", shown_text) else 20
+    model = re.search(r"answer of model (\d+)", shown_text)
+    return max(0, 20 - int(model.group(1))) if model else 0
 
-    return verdict(schema, prompt, mark_of)
+
+def noisy(points, own, *seed):
+    """An honest judge adds 1 or 2 points to its own answer, and errs by 1 to 3 in half of the cases."""
+    numbers = random.Random(repr(seed))
+    noise = numbers.choice([0] * 6 + [-3, -2, -1, 1, 2, 3])
+    return min(20, max(0, points + noise + own * numbers.randint(1, 2)))
+
+
+def marks(schema, prompt):
+    """A reply for the judge's schema: {"KQZT": [score, ...], ...}, with exact scores."""
+    return verdict(schema, prompt, exact_points)
 
 
 def verdict(schema, prompt, mark_of, result_of=lambda _: ""):
