@@ -54,8 +54,8 @@ struct InquiryResult {
   SharedProof proof;  // of the round that the client receives; it can have failed
   Bill bill{};        // of all rounds
   std::optional<RoundId> earlier_round{}, later_round{};  // the rounds before and after it
-  ToolOffer required{};           // queries of older rosters cannot carry the tools' requirements
-  bool without_pictures = false;  // notes have replaced them
+  ToolOffer required{};            // queries of older rosters cannot carry the tools' requirements
+  bool without_pictures = false;   // notes have replaced them
   SharedProof earlier{}, later{};  // the proofs of these rounds, if they have one
   bool over_limit = false;         // a further step was too expensive
 };

@@ -34,15 +34,18 @@ void CompareJudges(const AggregateResult& result, RoundReport& report) {
   std::vector<int64_t> distances = result.sheet_distance;
   std::ranges::sort(distances);
   const int64_t usual = std::max(kOnePoint, kOutlierTimes * distances[distances.size() / 2]);
+  const auto points = [&](const SheetEntry& entry) {
+    return PointsUnder(report.proof.verdict.rule, entry);
+  };
   for (size_t i = 0; i < report.judges.size(); ++i) {
     ReportedJudge& judge = report.judges[i];
     judge.distance = InPoints(result.sheet_distance[i]);
     judge.outlier = result.sheet_distance[i] > usual;
     const std::vector<SheetEntry>& entries = judge.sheet->entries;
-    const double best = MeanPoints(*std::ranges::max_element(entries, {}, MeanPoints));
-    judge.dissents = MeanPoints(entries[WinnerIn(result)]) < best;
+    const double best = points(*std::ranges::max_element(entries, {}, points));
+    judge.dissents = points(entries[WinnerIn(result)]) < best;
     for (size_t answer = 0; answer < entries.size(); ++answer) {
-      if (MeanPoints(entries[answer]) >= best) judge.prefers.push_back(report.answers[answer].name);
+      if (points(entries[answer]) >= best) judge.prefers.push_back(report.answers[answer].name);
       if (entries[answer].partial || entries[answer].declined) report.read_completely = false;
     }
   }

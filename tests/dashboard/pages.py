@@ -33,7 +33,7 @@ class PagesTest(BrowserTest):
         super().setUpClass()
         if cls.why_not:
             return
-        cls.models = cls.enterClassContext(FakeModel())
+        cls.models = cls.enterClassContext(FakeModel(exact=True))
         cls.cluster = HttpCluster(cls.models, cls.keys, deadlines=cls.deadlines)
         cls.prepare()
         cls.enterClassContext(cls.cluster)

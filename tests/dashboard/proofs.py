@@ -133,7 +133,7 @@ class ProofTest(VerifierTest):
         if cls.why_not:
             return
         cls.rounds = {}
-        with FakeModel() as models, Cluster(models) as cluster:
+        with FakeModel(exact=True) as models, Cluster(models) as cluster:
             cluster.start()
             cls._ask(cluster, "decided", 0)
             cls._judge(cluster, "judged")

@@ -10,6 +10,8 @@ class SharedCluster(unittest.TestCase):
     """When a test starts, all nodes are running and linked, and all models reply. A test may
     stop nodes and leave them stopped."""
 
+    exact_scores = False
+
     @classmethod
     def make_cluster(cls, models):
         """Subclasses replace this to choose the cluster's options."""
@@ -19,7 +21,7 @@ class SharedCluster(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.models = cls.enterClassContext(FakeModel())
+        cls.models = cls.enterClassContext(FakeModel(exact=cls.exact_scores))
         cls.cluster = cls.enterClassContext(cls.make_cluster(cls.models))
         cls.cluster.start()
 

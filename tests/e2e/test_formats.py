@@ -21,6 +21,8 @@ PICTURE = b"\x89PNG\r\n\x1a\n" + bytes(range(256))
 
 @unittest.skipIf(MISSING, MISSING)
 class Formats(SharedCluster):
+    exact_scores = True
+
     @classmethod
     def make_cluster(cls, models):
         cluster = HttpCluster(models)

@@ -17,6 +17,8 @@ ANSWERS = ["The answer of model 5.", "The answer of model 2.", "Something else."
 
 
 class Judge(SharedCluster):
+    exact_scores = True
+
     @classmethod
     def make_cluster(cls, models):
         cluster = HttpCluster(models)

@@ -80,6 +80,27 @@ class StoredReleases(unittest.TestCase):
             home.servers[0].requests.count((0, ANSWER)), stored_home.QUESTIONS - stored_home.ASKED
         )
 
+    def test_up_moves_the_council_of_37bc397_to_version_4_on_request(self):
+        home = stored_home.restore(self, WITH_UP)
+        doctor = ("doctor", "--dir", home.council / "nodes/node1")
+
+        def state_of_rule():
+            findings = home.json(*doctor, expect=None)["findings"]
+            return next(one["state"] for one in findings if one["subject"] == "rule")
+
+        self.assertEqual(state_of_rule(), "warning")
+        council = home.json("up", "--upgrade")
+        self.assertEqual(council["roster_epoch"], 2)
+        self.assertEqual(home.json("up", "--upgrade"), council)
+        self.assertEqual(
+            {node["name"]: stored_home.proof_digests(home, node) for node in council["nodes"]},
+            json.loads((home.path / "proofs.json").read_text()),
+        )
+        self.assertTrue(home.json("verify", "reply.json")["authenticated"])
+        asked = home.ask()
+        self.assertEqual((asked["rule"], asked["roster_epoch"]), ("members_first", 2))
+        self.assertEqual(state_of_rule(), "ok")
+
     def test_old_flags_choose_the_same_addresses(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         init = ["init", "--name", "a", "--address", "127.0.0.1:7", "--dir"]

@@ -112,7 +112,7 @@ export const tieInWords = (tie) => `${tie} answers tied; one was chosen at rando
 export function contestedInWords(contested, judges, faulty) {
   if (contested === null) {
     return faulty === 0 ? 'Not known: this council tolerates no faulty judge.'
-                        : 'Not known: only the rules duels and guarded_duels can exclude it.';
+                        : 'Not known: only the rules with duels can exclude it.';
   }
   return contested
     ? `Yes: the winner's lead is too small to exclude it, because ${faulty} of the ` +

@@ -2,20 +2,19 @@
 
 import { announce, field, fill, h, select, words } from './dom.js';
 import { microPoints, points } from './format.js';
-import { isOutlier, medianDistance, rankedAnswers, tie } from './report.js';
+import { isOutlier, medianDistance, pointsOf, rankedAnswers, tie } from './report.js';
 
 const TOTAL = 'total';
 
-/** The score for one criterion, or the mean of all criteria, from 0 to 20. */
-function scoreOf(scores, criterion) {
-  if (!scores) return null;
-  if (criterion !== TOTAL) return scores[Number(criterion)] / 1000;
-  return scores.reduce((sum, one) => sum + one, 0) / scores.length / 1000;
+/** The score for one criterion, or the one that the rule reads, from 0 to 20. */
+function scoreOf(report, sheet, author, criterion) {
+  return criterion === TOTAL
+    ? pointsOf(report, sheet, author) : sheet.scores[author][Number(criterion)] / 1000;
 }
 
 export function heatMap(report) {
   const options = [
-    [TOTAL, 'mean of all criteria'],
+    [TOTAL, report.verdict.rule === 'members_first' ? 'overall' : 'mean of all criteria'],
     ...report.criteria.map((name, i) => [String(i), name.replaceAll('_', ' ')])
   ];
   // The keyboard can scroll the box only if it has a tab index.
@@ -70,7 +69,7 @@ function cell(report, answer, sheet, criterion) {
       h('span', { class: 'visually-hidden' }, why),
       h('span', { 'aria-hidden': 'true' }, sheet.abstain ? '∅' : '✕'));
   }
-  const value = scoreOf(sheet.scores[answer.author], criterion);
+  const value = scoreOf(report, sheet, answer.author, criterion);
   const notes = [tied, sheet.declined.includes(answer.author) ? 'declined' : null,
     sheet.partial.includes(answer.author) ? 'in part' : null];
   const element = h('td', { class: `mark${tied ? ' own' : ''}` }, points(value, 1),

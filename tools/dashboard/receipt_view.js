@@ -52,8 +52,8 @@ function signedSections(signed) {
     query?.committee > 0 && ['Committee', plural(query.committee, 'member')],
     query && ['Expiry of the question', fullMoment(query.expiryUnixMs)],
     ['Signed by', words(signers.join(', '))],
-    ['Unchecked', 'score, passed, judges, tie, contested, usage, finish_reason, decent and the ' +
-      'order of the losers: only the bundle proves them'],
+    ['Unchecked', `score, passed, judges, tie, contested, ${delivery ? '' : 'usage, finish_reason, '}` +
+      'decent and the order of the losers: only the bundle proves them'],
   ].filter(Boolean);
   const shown = (answer, label) => longText(withCalls(answer.text, answer.toolCalls), label);
   return [

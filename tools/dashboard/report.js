@@ -42,12 +42,19 @@ export function isOutlier(report, sheet) {
   return sheet.distance > 1_000_000 && sheet.distance > 3 * medianDistance(report);
 }
 
+/** A judge's score of an answer from 0 to 20, as the rule reads it (node/proof/facts.h). */
+export function pointsOf({ verdict }, sheet, author) {
+  const scores = sheet.scores[author];
+  const overall = verdict.rule === 'members_first' ? sheet.overall[author] : undefined;
+  return (overall ?? scores.reduce((sum, one) => sum + one, 0) / scores.length) / 1000;
+}
+
 /** The judges whose highest score is not for the winner: [{sheet, prefers: [names]}]. */
 export function dissenters(report) {
   if (!report.aggregate) return [];
   const winner = rankedAnswers(report)[0].answer;
   const usable = report.answers.filter((answer) => answer.usable);
-  const total = (sheet, answer) => sheet.scores[answer.author].reduce((sum, one) => sum + one, 0);
+  const total = (sheet, answer) => pointsOf(report, sheet, answer.author);
   return report.sheets.filter(({ usable: scored }) => scored)
     .map((sheet) => {
       const best = Math.max(...usable.map((answer) => total(sheet, answer)));
@@ -63,12 +70,11 @@ export const namesOf = (report, authors) => authors.map((author) => answerBy(rep
 export function judgesOf(report) {
   const dissenting = dissenters(report).map(({ sheet }) => sheet);
   const byName = (values, convert) => Object.fromEntries(Object.entries(values).map(
-    ([author, value]) => [answerBy(report, Number(author)).name, convert(value)]));
-  const mean = (scores) => scores.reduce((sum, one) => sum + one, 0) / scores.length / 1000;
+    ([author, value]) => [answerBy(report, Number(author)).name, convert(value, author)]));
   return report.sheets.filter(({ usable }) => usable).map((sheet) => ({
     name: sheet.name,
     dissents: dissenting.includes(sheet),
-    scores: byName(sheet.scores, mean),
+    scores: byName(sheet.scores, (_, author) => pointsOf(report, sheet, author)),
     reasons: byName(sheet.reasons, String),
     partial: namesOf(report, sheet.partial),
     declined: namesOf(report, sheet.declined),

@@ -88,7 +88,9 @@ std::string OutcomeInWords(const RoundReport& report) {
   return absl::StrCat(report.tie > 0 ? absl::StrCat(TieInWords(*report.tie), ": ", winner, "'s, with ")
                                      : absl::StrCat(winner, " wins with "),
                       FormatMicroPoints(*report.winner->score),
-                      " of 20 (mean score per criterion, rule ",
+                      report.proof.verdict.rule == Rule::kMembersFirst
+                          ? " of 20 (rule "
+                          : " of 20 (mean score per criterion, rule ",
                       RuleName(report.proof.verdict.rule), ")", same);
 }
 
@@ -146,7 +148,7 @@ std::string ContestedInWords(std::optional<bool> contested, int judges, int faul
   std::string text = "Could faulty judges have decided this? ";
   if (!contested) {
     return text + (faulty == 0 ? "Not known: this council tolerates no faulty judge"
-                               : "Not known: only the rules duels and guarded_duels can exclude it");
+                               : "Not known: only the rules with duels can exclude it");
   }
   if (*contested) {
     return absl::StrCat(text, "Yes: the winner's lead is too small to exclude it, because ", faulty,

@@ -83,7 +83,7 @@ std::string DescribeReasons(const RoundReport& report) {
     for (const ReportedJudge& judge : report.judges) {
       const SheetEntry& entry = judge.sheet->entries[one - report.answers.data()];
       Append(text, "   ", judge.name, " gave ",
-             FormatMicroPoints(std::llround(MeanPoints(entry) * 1e6)),
+             FormatMicroPoints(std::llround(PointsUnder(report.proof.verdict.rule, entry) * 1e6)),
              entry.declined ? " (declined)" : "", entry.partial ? " (read only a part)" : "",
              entry.reason.empty() ? "" : ": ", PrintableLine(entry.reason), "\n");
     }

@@ -1,6 +1,5 @@
 #include "tools/decentctl/view/receipt_report.h"
 
-#include <array>
 #include <string_view>
 #include <vector>
 
@@ -13,8 +12,12 @@ namespace decentd {
 namespace {
 
 // The parts of a reply that only the bundle proves.
-constexpr std::array<std::string_view, 8> kUnchecked = {
-    "score", "passed", "judges", "tie", "contested", "usage", "finish_reason", "decent"};
+std::vector<std::string> UncheckedParts(const CheckedReceipt& receipt) {
+  std::vector<std::string> parts{"score", "passed", "judges", "tie", "contested"};
+  if (!receipt.withheld) parts.insert(parts.end(), {"usage", "finish_reason"});
+  parts.emplace_back("decent");
+  return parts;
+}
 
 std::vector<std::string> SignersOf(const CheckedReceipt& receipt) {
   std::vector<std::string> names;
@@ -138,7 +141,7 @@ std::string DescribeReceipt(const CheckedReceipt& receipt) {
   } else if (decided) {
     text += "Winner     not attached\n";
   }
-  Append(text, "Unchecked  ", Join(kUnchecked, ", "),
+  Append(text, "Unchecked  ", Join(UncheckedParts(receipt), ", "),
          " and the order of the losers: only the bundle proves them\n");
   return Concat(text, "Signed     ", Join(SignersOf(receipt), ", "), "\nProof      receipt, ",
                 DescribeTrust(receipt.roster, receipt.authenticated, receipt.checks),
@@ -164,7 +167,7 @@ Json ReceiptAsJson(const CheckedReceipt& receipt) {
           {"winning_calls", winner ? ProposedCallsJson(winner->tool_calls) : Json()},
           {"delivered", receipt.withheld ? Json(receipt.withheld == Withheld::kNo) : Json()},
           {"candidate", OrNull(receipt.candidate)},
-          {"unchecked", kUnchecked},
+          {"unchecked", UncheckedParts(receipt)},
           {"checks", ChecksAsJson(receipt.checks)}};
 }
 
