@@ -83,7 +83,9 @@ absl::StatusOr<RosterNode> ParseFields(const std::vector<std::string_view>& part
   const std::optional<PublicKey> key = PublicKey::FromHex(parts[3]);
   if (!key) return InvalidCard("invalid key; expected 64 hexadecimal digits");
   node.key = *key;
-  for (std::string_view address : Split(parts[4], ',')) node.addresses.emplace_back(address);
+  if (!parts[4].empty()) {
+    for (std::string_view address : Split(parts[4], ',')) node.addresses.emplace_back(address);
+  }
   node.worker = parts[5] == "worker" || parts[5] == "worker+evaluator";
   node.evaluator = parts[5] == "evaluator" || parts[5] == "worker+evaluator";
   std::string_view owner = parts[6], family = parts[7];
@@ -102,8 +104,8 @@ absl::StatusOr<RosterNode> ParseFields(const std::vector<std::string_view>& part
 absl::Status CheckNodeFields(const RosterNode& node) {
   absl::Status status = CheckNodeName(node.name);
   if (!status.ok()) return status;
-  if (node.addresses.empty() || node.addresses.size() > kMaxAddresses) {
-    return InvalidArgument("expected 1 to ", kMaxAddresses, " addresses (host:port), found ",
+  if (node.addresses.size() > kMaxAddresses) {
+    return InvalidArgument("expected at most ", kMaxAddresses, " addresses (host:port), found ",
                            node.addresses.size());
   }
   std::set<std::string> seen;
@@ -180,23 +182,27 @@ absl::StatusOr<std::vector<RosterNode>> ParseCards(std::string_view text) {
   for (std::string_view line : Split(text, '\n')) {
     if (!Trim(line).starts_with("#")) Append(cards, line, "\n");
   }
+  if (IsBlank(cards)) return std::vector<RosterNode>();
+  cards = WithoutFormatting(cards);
   std::vector<RosterNode> nodes;
-  std::string_view rest = Trim(cards);
-  while (!rest.empty()) {
-    const size_t next = std::min(rest.find(kCardStart, 1), rest.size());
-    std::string card = FindPastedLine(rest.substr(0, next), kCardStart, kCardSlashes);
-    if (card.empty() && next < rest.size()) {  // the text before the first card
-      rest.remove_prefix(next);
-      continue;
-    }
-    if (card.empty()) card = rest.substr(0, next);
+  std::string_view rest = cards;
+  do {
+    const size_t begin = std::min(rest.find(kCardStart), rest.size());
+    const size_t next = std::min(rest.find(kCardStart, begin + 1), rest.size());
+    const std::string card = FindPastedLine(rest.substr(0, next), kCardStart, kCardSlashes);
     absl::StatusOr<RosterNode> node = ParseCard(card);
     if (!node.ok()) {
       return InvalidArgument(MessageOf(node.status()), " (card number ", nodes.size() + 1, ")");
     }
+    // Otherwise, a card without its beginning would count as text around the others.
+    for (const auto around : {rest.substr(0, begin), rest.substr(0, next).substr(begin + card.size())}) {
+      if (!ContainsAny(around, {"/owner=", "/family="})) continue;
+      return InvalidCard(Concat("the card next to that of ", node->name, " does not begin with ",
+                                kCardStart, "; copy the whole line from 'decentctl card'"));
+    }
     nodes.push_back(*std::move(node));
     rest.remove_prefix(next);
-  }
+  } while (!rest.empty());
   return nodes;
 }
 

@@ -3,6 +3,7 @@
 //
 //   decentd-card/1/alice/<key>/host:port,host:port/worker+evaluator/owner=x/family=y/<sig>/<sum>
 //
+// A node that only dials out has no address.
 // The node signs the text before <sig> (domain "card", cluster_id zero). The signature proves that
 // the node holds the key, and that the card is unchanged. The checksum (pasted_line.h)
 // distinguishes cut and mistyped cards from forged ones. Pure functions, thread-safe.

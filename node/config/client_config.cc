@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "node/config/earlier_rosters.h"
 #include "node/config/files.h"
 #include "node/text/text.h"
 #include "node/config/yaml_document.h"
@@ -51,7 +52,12 @@ std::string WithScheme(const std::string& scheme, const std::string& address) {
 absl::StatusOr<LoadedClientConfig> LoadClientConfig(const std::string& path) {
   const absl::StatusOr<std::string> text = ReadTextFile(path);
   if (!text.ok()) return text.status();
-  return ParseClientConfig(*text, path);
+  absl::StatusOr<LoadedClientConfig> loaded = ParseClientConfig(*text, path);
+  if (!loaded.ok() || loaded->config.roster.empty()) return loaded;
+  for (std::string& earlier : EarlierRosterFiles(loaded->config.roster)) {
+    loaded->config.earlier_rosters.push_back(std::move(earlier));
+  }
+  return loaded;
 }
 
 std::string RenderClientConfig(const ClientConfig& config) {
@@ -105,7 +111,7 @@ absl::StatusOr<std::string> FindClientConfig(const std::string& flag,
     Append(tried, " and ", path);
   }
   return absl::NotFoundError(Concat("found no ", kFileName, " (tried ", tried,
-                                    "); run 'decentctl up' or 'decentctl client init', or set --config or $",
+                                    "); run 'decentctl up', 'decentctl join' or 'decentctl client init', or set --config or $",
                                     kVariable));
 }
 

@@ -33,6 +33,7 @@ std::string WithScheme(const std::string& scheme, const std::string& address);
 // the paths joined to the folder of `file`.
 absl::StatusOr<LoadedClientConfig> ParseClientConfig(std::string_view text,
                                                      const std::string& file);
+// Also adds the rosters that a node has kept beside `roster` to earlier_rosters.
 absl::StatusOr<LoadedClientConfig> LoadClientConfig(const std::string& path);
 
 // The file with comments, for `decentctl client init`.
@@ -44,7 +45,7 @@ std::string UserDirectory(const Environment& environment, const std::string& var
 // $XDG_CONFIG_HOME/decentd or ~/.config/decentd. Empty if there is no home folder.
 std::string UserConfigDirectory(const Environment& environment);
 
-// The link to the client.yaml of the last `decentctl up`. Empty if there is no home folder.
+// The link to the client.yaml of the last `decentctl up` or `join`. Empty without a home folder.
 std::string LocalClientLink(const Environment& environment);
 
 // The first of: `flag` (--config), $DECENTD_CLIENT_CONFIG, ./client.yaml if it exists, client.yaml

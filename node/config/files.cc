@@ -178,6 +178,8 @@ absl::Status ReplaceFile(const std::string& path, std::string_view content) {
   return SyncFolder(FolderOf(path));
 }
 
+absl::Status SyncFolderOf(const std::string& path) { return SyncFolder(FolderOf(path)); }
+
 std::string RelativeTo(const std::string& file, const std::string& path) {
   if (path.empty()) return path;
   const std::filesystem::path folder = std::filesystem::path(file).parent_path();

@@ -35,6 +35,9 @@ absl::Status CreateFile(const std::string& path, std::string_view content, int m
 // Replaces a file atomically and keeps its mode. The new content is durable on return.
 absl::Status ReplaceFile(const std::string& path, std::string_view content);
 
+// Makes the entry of a new folder durable.
+absl::Status SyncFolderOf(const std::string& path);
+
 // Joins a relative `path` to the folder of `file`.
 std::string RelativeTo(const std::string& file, const std::string& path);
 

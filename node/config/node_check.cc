@@ -27,7 +27,7 @@ class Checker {
     const absl::StatusOr<Roster> roster = LoadRoster(config_.roster);
     if (absl::IsNotFound(roster.status())) {
       Problem(MessageOf(roster.status()),
-              "; create one with 'decentctl roster create', or get it from another operator");
+              "; create one with 'decentctl join' or 'decentctl roster create', or get it from another operator");
     } else if (!roster.ok()) {
       Problem(MessageOf(roster.status()));
     } else {

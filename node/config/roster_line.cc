@@ -31,7 +31,7 @@ absl::StatusOr<std::vector<RosterNode>> WithAddresses(std::vector<RosterNode> no
         Concat("addresses of ", of_nodes.size(), " nodes; expected ", nodes.size()));
   }
   for (size_t i = 0; i < nodes.size(); ++i) {
-    if (of_nodes[i].empty()) continue;  // this node only accepts connections
+    if (of_nodes[i].empty()) continue;  // this node only dials out
     for (std::string_view address : Split(of_nodes[i], ',')) {
       const absl::Status status = ParseHostPort(std::string(address)).status();
       if (!status.ok()) return InvalidLine(Concat(nodes[i].name, ": ", MessageOf(status)));
@@ -56,7 +56,9 @@ absl::StatusOr<Roster> ParseRosterLine(std::string_view text) {
   if (text.size() > kMaxTextBytes) {
     return InvalidLine(Concat("too long (limit ", kMaxTextBytes, " bytes)"));
   }
-  const std::string line = FindPastedLine(text, kRosterLineStart, kLineParts - 1);
+  std::string pasted(text);
+  std::erase(pasted, '=');  // the line breaks of quoted-printable
+  const std::string line = FindPastedLine(pasted, kRosterLineStart, kLineParts - 1);
   if (line.empty()) {
     return InvalidLine(Concat(
         "not found; expected the line from 'decentctl roster line', which begins with ",

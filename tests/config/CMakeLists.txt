@@ -11,6 +11,7 @@ decentd_test(config_test
     providers_test.cc
     roster_file_test.cc
     roster_line_test.cc
+    roster_plan_test.cc
     roster_words_test.cc
     units_test.cc
     yaml_document_test.cc

@@ -1,5 +1,6 @@
 #include "node/config/card.h"
 
+#include "absl/strings/str_replace.h"
 #include "crypto/ed25519_signer.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -121,7 +122,7 @@ TEST_F(CardTest, RejectsInvalidFields) {
   };
   EXPECT_THAT(error([](auto& n) { n.name = "Alice"; }), HasSubstr("a-z"));
   EXPECT_THAT(error([](auto& n) { n.name = ""; }), HasSubstr("64"));
-  EXPECT_THAT(error([](auto& n) { n.addresses = {}; }), HasSubstr("8 addresses"));
+  EXPECT_THAT(error([](auto& n) { n.addresses.resize(9); }), HasSubstr("8 addresses"));
   EXPECT_THAT(error([](auto& n) { n.addresses = {"a:1", "a:1"}; }), HasSubstr("a:1"));
   EXPECT_THAT(error([](auto& n) { n.addresses = {"nowhere"}; }), HasSubstr("host:port"));
   EXPECT_THAT(error([](auto& n) { n.addresses = {"0.0.0.0:7400"}; }), HasSubstr("0.0.0.0:7400"));
@@ -143,6 +144,43 @@ TEST_F(CardTest, FindsCardsInPastedText) {
     EXPECT_EQ(nodes->size(), 1u) << text;
   }
   EXPECT_EQ(ParseCards(card + ", " + card)->size(), 2u);
+}
+
+TEST_F(CardTest, ANodeNeedsNoAddress) {
+  RosterNode node = Alice();
+  node.addresses.clear();
+  EXPECT_THAT(ParseCard(Encode(node))->addresses, ::testing::IsEmpty());
+}
+
+TEST_F(CardTest, RevertsTheFormattingOfChats) {
+  RosterNode node = Alice();
+  node.name = "a_b--c";
+  node.owner = "3D";
+  const std::string card = Encode(node);
+  const std::vector<std::pair<std::string, std::string>> changes = {
+      {"_", "\\_"},         {"--", "\u2014"},     {"-", "\u2011"}, {"decentd", "Decentd"},
+      {"/", "\\/"},         {"/", "&#x2F;"},      {"/", "/<wbr>"}, {"-", "-\r\n&gt; "},
+      {"-", "-\u00AD\n| "}, {"decentd", "**decentd"}, {"=", "==\r\n3D"},
+      {"alice.example.org:7400", "<http://alice.example.org:7400|alice.example.org:7400>"},
+      {"alice.example.org", "[alice.example.org](https://alice.example.org)"}};
+  for (const auto& [from, to] : changes) {
+    const std::string changed = absl::StrReplaceAll(card, {{from, to}});
+    const auto nodes = ParseCards(changed + " and mine: " + changed);
+    ASSERT_TRUE(nodes.ok()) << nodes.status() << "\n" << changed;
+    ASSERT_EQ(nodes->size(), 2u) << changed;
+    EXPECT_EQ(Encode(nodes->back()), card);
+  }
+}
+
+TEST_F(CardTest, NoDamageHidesACardAmongOthers) {
+  const std::string card = Encode(Alice());
+  for (size_t i = 0; i < card.size(); ++i) {
+    const std::string damaged = std::string(card).erase(i, 1);
+    EXPECT_FALSE(ParseCards(card + "\n" + damaged + " x\n" + card).ok()) << i;
+    EXPECT_FALSE(ParseCards(damaged + " x\n" + card).ok()) << i;
+    const auto wrapped = ParseCards(card + "\n" + std::string(card).insert(i, "\n"));
+    EXPECT_EQ(wrapped.value_or(std::vector<RosterNode>()).size(), 2u) << i;
+  }
 }
 
 TEST_F(CardTest, AcceptsCommentsAndBrokenLinesInAFile) {

@@ -1,0 +1,109 @@
+#include "node/config/roster_plan.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "node/config/roster_file.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+constexpr size_t kCodeDigits = 32;
+
+auto SignedFields(const RosterNode& node) {
+  return std::tie(node.name, node.key, node.worker, node.evaluator, node.owner, node.model_family);
+}
+
+std::string MemberInWords(const RosterNode& node) {
+  const char* roles = node.worker ? (node.evaluator ? "worker and evaluator" : "worker")
+                                  : (node.evaluator ? "evaluator" : "witness");
+  return Concat(node.name, " (", roles, node.owner.empty() ? "" : ", owner " + node.owner,
+                node.model_family.empty() ? "" : ", family " + node.model_family,
+                node.addresses.empty() ? "" : ", at " + Join(node.addresses, " and "), ", key ",
+                node.key.Hex(), ")");
+}
+
+// Each rule as one line of the file.
+std::vector<std::string> RuleLines(const Roster& roster) {
+  std::vector<std::string> lines = {Concat("version: ", roster.parameters().version),
+                                    "criteria: " + Join(roster.parameters().criteria, " | ")};
+  const std::string text = RenderRoster(roster);
+  for (std::string_view line :
+       Split(std::string_view(text).substr(text.find("\nparameters:")), '\n')) {
+    line = Trim(line);
+    if (line.empty() || line.ends_with(':') || line[0] == '#' || line[0] == '-') continue;
+    lines.emplace_back(line);
+  }
+  return lines;
+}
+
+}  // namespace
+
+absl::StatusOr<Roster> FoundRoster(std::vector<RosterNode> cards, uint32_t epoch) {
+  std::ranges::stable_sort(cards, {}, &RosterNode::name);
+  std::vector<RosterNode> nodes;
+  for (RosterNode& card : cards) {
+    const auto same = std::ranges::find_if(nodes, [&](const RosterNode& node) {
+      return node.name == card.name || node.key == card.key;
+    });
+    if (same == nodes.end()) {
+      nodes.push_back(std::move(card));
+    } else if (SignedFields(*same) != SignedFields(card) || same->addresses != card.addresses) {
+      return InvalidArgument("two different cards of ", same->name, ": ", MemberInWords(*same),
+                             " and ", MemberInWords(card),
+                             "; keep the one that 'decentctl card' prints for this member. Two "
+                             "members need different names");
+    }
+  }
+  RosterParameters parameters = NewRosterParameters();
+  parameters.majority = std::ranges::count(nodes, true, &RosterNode::evaluator) >= 3;
+  return MakeRoster(epoch, std::move(nodes), std::move(parameters));
+}
+
+std::string RosterCode(const Digest& cluster_id) {
+  std::string code;
+  for (size_t i = 0; i < kCodeDigits; i += 4) {
+    Append(code, i == 0 ? "" : "-", cluster_id.Hex().substr(i, 4));
+  }
+  return code;
+}
+
+bool IsRosterCode(std::string_view typed, const Digest& cluster_id) {
+  std::string digits = LowerCase(typed);
+  std::erase_if(digits, [](char c) { return !absl::ascii_isalnum(c); });
+  return digits.size() >= kCodeDigits && cluster_id.Hex().starts_with(digits);
+}
+
+std::vector<std::string> RosterDifferences(const Roster& before, const Roster& after) {
+  std::vector<std::string> lines;
+  for (const RosterNode& node : before.nodes()) {
+    if (!after.FindName(node.name)) lines.push_back("removes " + node.name);
+  }
+  for (const RosterNode& node : after.nodes()) {
+    const std::optional<NodeIndex> old = before.FindName(node.name);
+    if (!old) {
+      lines.push_back("adds " + MemberInWords(node));
+    } else if (SignedFields(before.node(*old)) != SignedFields(node)) {
+      lines.push_back(Concat("replaces ", node.name, " by ", MemberInWords(node)));
+    }
+  }
+  const std::vector<std::string> old_rules = RuleLines(before), new_rules = RuleLines(after);
+  const auto name = [](const std::string& rule) { return rule.substr(0, rule.find(':')); };
+  for (const std::string& rule : old_rules) {
+    if (std::ranges::count(new_rules, name(rule), name) == 0)
+      lines.push_back("resets " + name(rule));
+  }
+  for (const std::string& rule : new_rules) {
+    if (std::ranges::count(old_rules, rule) == 0) lines.push_back("sets " + rule);
+  }
+  // The line of the criteria can hide another division into criteria.
+  if (before.parameters().criteria.size() != after.parameters().criteria.size()) {
+    lines.push_back(Concat("has ", after.parameters().criteria.size(), " criteria"));
+  }
+  return lines;
+}
+
+}  // namespace decentd

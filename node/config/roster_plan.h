@@ -1,0 +1,27 @@
+// Builds the roster of a new council from cards, and describes a change to operators. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "node/core/roster.h"
+
+namespace decentd {
+
+// The result is independent of the order of the cards and of repeated cards. INVALID_ARGUMENT for
+// two different cards of one member, and the errors of MakeRoster.
+absl::StatusOr<Roster> FoundRoster(std::vector<RosterNode> cards, uint32_t epoch = 1);
+
+// The first 128 bits of the cluster id in groups of four digits, for people to compare. A member
+// that wants two rosters with one code needs 2^64 attempts.
+std::string RosterCode(const Digest& cluster_id);
+// Whether `typed` is the code or the whole cluster id. Ignores case, spaces and hyphens.
+bool IsRosterCode(std::string_view typed, const Digest& cluster_id);
+
+// One line for each difference, such as "removes dave". Members that stay keep their addresses.
+std::vector<std::string> RosterDifferences(const Roster& before, const Roster& after);
+
+}  // namespace decentd
