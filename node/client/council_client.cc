@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "node/report/json.h"
+#include "node/report/proposal_json.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/limits.h"
 #include "node/json/reader.h"
@@ -35,11 +36,12 @@ absl::StatusOr<Json> JsonOf(const absl::StatusOr<HttpResponse>& response) {
 }
 
 template <class T>
-absl::StatusOr<std::vector<T>> ListOf(const absl::StatusOr<Json>& json) {
+absl::StatusOr<std::vector<T>> ListOf(const absl::StatusOr<Json>& json,
+                                      absl::StatusOr<T> (*read)(const Json&) = FromJson<T>) {
   if (!json.ok()) return json.status();
   std::vector<T> list;
   for (const Json& one : json->value("data", Json::array())) {
-    absl::StatusOr<T> value = FromJson<T>(one);
+    absl::StatusOr<T> value = read(one);
     if (!value.ok()) return value.status();
     list.push_back(*std::move(value));
   }
@@ -187,6 +189,11 @@ absl::StatusOr<NodeStatus> CouncilClient::GetStatus() const {
 
 absl::StatusOr<std::vector<PeerInfo>> CouncilClient::ListPeers() const {
   return ListOf<PeerInfo>(JsonOf(Perform(address_, options_, {.path = "/v1/peers"})));
+}
+
+absl::StatusOr<std::vector<RosterProposal>> CouncilClient::ListProposals() const {
+  return ListOf(JsonOf(Perform(address_, options_, {.path = "/v1/roster/proposals"})),
+                ProposalFromJson);
 }
 
 absl::StatusOr<std::vector<StoredEvidence>> CouncilClient::ListEvidence() const {

@@ -13,6 +13,7 @@
 #include "node/council/cost.h"
 #include "node/council/council.h"
 #include "node/council/peer_info.h"
+#include "node/council/roster_proposal.h"
 #include "node/client/http_call.h"
 #include "node/core/ids.h"
 #include "node/core/message.h"
@@ -40,6 +41,7 @@ class CouncilClient {
                                                          bool only_judge) const;
   absl::StatusOr<NodeStatus> GetStatus() const;
   absl::StatusOr<std::vector<PeerInfo>> ListPeers() const;
+  absl::StatusOr<std::vector<RosterProposal>> ListProposals() const;  // NOT_FOUND before 0.3
   absl::StatusOr<std::vector<StoredEvidence>> ListEvidence() const;  // without their bytes
   absl::StatusOr<std::string> GetEvidence(const std::string& id) const;
   // Calls `on_event` for each event after `after_seq`, until the last event (OK) or `deadline`.

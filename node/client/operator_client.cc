@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/report/json.h"
+#include "node/report/proposal_json.h"
 #include "node/council/operator_actions.h"
 #include "node/json/reader.h"
 
@@ -59,6 +60,10 @@ absl::StatusOr<std::vector<PeerInfo>> OperatorClient::ListPeers() const {
   return CouncilClient(address_, {}).ListPeers();
 }
 
+absl::StatusOr<std::vector<RosterProposal>> OperatorClient::ListProposals() const {
+  return CouncilClient(address_, {}).ListProposals();
+}
+
 absl::StatusOr<std::string> OperatorClient::SetLogLevel(const std::string& level) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
   const auto reply = Call(address_, "PUT", "/admin/log-level", {{"level", level}}, absl::Seconds(10));
@@ -100,6 +105,32 @@ absl::StatusOr<RosterStatus> OperatorClient::RetireRoster(bool now, bool anyway)
                           kRosterTimeout);
   if (!reply.ok()) return reply.status();
   return FromJson<RosterStatus>(*reply);
+}
+
+absl::StatusOr<RosterProposal> OperatorClient::ProposeRoster(const std::string& line,
+                                                             const std::string& base) const {
+  if (absl::Status status = CheckRuns(); !status.ok()) return status;
+  const auto reply = Call(address_, "POST", "/admin/roster/propose", {{"line", line}, {"base", base}},
+                          kRosterTimeout);
+  return reply.ok() ? ProposalFromJson(*reply) : reply.status();
+}
+
+absl::Status OperatorClient::WithdrawProposal() const {
+  if (absl::Status status = CheckRuns(); !status.ok()) return status;
+  return Call(address_, "POST", "/admin/roster/withdraw", Json::object(), kRosterTimeout).status();
+}
+
+absl::StatusOr<RosterProposal> OperatorClient::ApproveRoster(const std::string& id_or_line) const {
+  if (absl::Status status = CheckRuns(); !status.ok()) return status;
+  const auto reply =
+      Call(address_, "POST", "/admin/roster/approve", {{"id", id_or_line}}, kRosterTimeout);
+  return reply.ok() ? ProposalFromJson(*reply) : reply.status();
+}
+
+absl::Status OperatorClient::SetAddresses(const std::vector<std::string>& addresses) const {
+  if (absl::Status status = CheckRuns(); !status.ok()) return status;
+  return Call(address_, "PUT", "/admin/roster/addresses", {{"addresses", addresses}}, kRosterTimeout)
+      .status();
 }
 
 }  // namespace decentd

@@ -19,6 +19,7 @@ class OperatorClient {
 
   absl::StatusOr<NodeStatus> GetStatus() const;
   absl::StatusOr<std::vector<PeerInfo>> ListPeers() const;
+  absl::StatusOr<std::vector<RosterProposal>> ListProposals() const;
 
   // As OperatorActions.
   absl::StatusOr<std::string> SetLogLevel(const std::string& level) const;
@@ -26,6 +27,10 @@ class OperatorClient {
   absl::StatusOr<std::pair<uint64_t, uint64_t>> Compact() const;
   absl::StatusOr<RosterStatus> AdoptRoster(const std::string& text) const;
   absl::StatusOr<RosterStatus> RetireRoster(bool now, bool anyway) const;
+  absl::StatusOr<RosterProposal> ProposeRoster(const std::string& line, const std::string& base) const;
+  absl::Status WithdrawProposal() const;
+  absl::StatusOr<RosterProposal> ApproveRoster(const std::string& id_or_line) const;
+  absl::Status SetAddresses(const std::vector<std::string>& addresses) const;
 
  private:
   OperatorClient(std::string data_directory, const std::string& socket);

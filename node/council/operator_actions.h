@@ -5,9 +5,11 @@
 #include <functional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "node/council/council.h"
+#include "node/council/roster_proposal.h"
 
 namespace decentd {
 
@@ -23,6 +25,15 @@ struct OperatorActions {
   std::function<absl::StatusOr<RosterStatus>(const std::string& text)> adopt_roster;
   // `now`: abandon its open rounds. `anyway`: even if too few nodes serve the new roster.
   std::function<absl::StatusOr<RosterStatus>(bool now, bool anyway)> retire_roster;
+  // `line`: the roster. `base`: the id of the roster that it changes. Replaces this node's proposal.
+  std::function<absl::StatusOr<RosterProposal>(const std::string& line, const std::string& base)>
+      propose_roster{};
+  std::function<absl::Status()> withdraw_proposal{};
+  // NOT_FOUND for an unknown id. RESOURCE_EXHAUSTED until the previous change has finished.
+  std::function<absl::StatusOr<RosterProposal>(const std::string& id_or_line)> approve_roster{};
+  std::function<absl::Status(const std::vector<std::string>& addresses)> set_addresses{};
+  // For all clients. Does not wait for the disk.
+  std::function<std::vector<RosterProposal>()> proposals{};
 };
 
 // The operator's socket in this data directory. INVALID_ARGUMENT if its path is too long for a

@@ -3,9 +3,14 @@ decentd_library(daemon
     clock_offset.cc
     daemon.cc
     file_limit.cc
+    handover.cc
     logging.cc
     model_config.cc
+    notice.cc
+    notice_board.cc
+    notice_exchange.cc
     operator_actions.cc
+    roster_changes.cc
     seat.cc
     seats.cc
     seats_council.cc

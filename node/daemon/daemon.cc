@@ -46,7 +46,7 @@ sigset_t StopSignals() {
   return signals;
 }
 
-constexpr std::chrono::milliseconds kMaintainEvery{5'000};
+constexpr std::chrono::milliseconds kMaintainEvery{1'000};
 
 // Returns the signal. Until then, calls `maintain` regularly, and notifies systemd's watchdog while
 // `responds` is true.
@@ -113,6 +113,7 @@ absl::StatusOr<std::shared_ptr<const Signer>> ApiSigner(const NodeConfig& config
 }
 
 absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seats& seats,
+                                                  RosterChanges& changes,
                                                   DiskStore& store, Store& budgets,
                                                   Metrics& metrics, OldListeners& old_listeners,
                                                   const std::shared_ptr<spdlog::logger>& logger) {
@@ -129,7 +130,7 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
               .budgets = budgets,
               .peers = [&seats] { return seats.Peers(); },
               .metrics = [&metrics] { return metrics.Text(); },
-              .actions = MakeOperatorActions(seats, store, logger),
+              .actions = MakeOperatorActions(seats, changes, store, logger),
               .answered =
                   [&metrics, logger](const std::string& method, const std::string& route,
                                      int status) {
@@ -220,6 +221,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
       **models, NamesOfBackends(config), [logger](const std::string& model, const Abstain& why) {
         LogAbstention(*logger, model, why);
       });
+  NoticeBoard notices;
   const SeatEnvironment environment{config,
                                     **identity,
                                     *tls,
@@ -231,25 +233,30 @@ absl::Status RunDaemon(const DaemonOptions& options) {
                                     metrics,
                                     logger,
                                     options.wrap_links,
-                                    options.wrap_receiver};
+                                    options.wrap_receiver,
+                                    &notices};
   absl::StatusOr<std::unique_ptr<Seats>> opened = Seats::Open(environment, *roster);
   if (!opened.ok()) return opened.status();
   Seats& seats = **opened;
+  RosterChanges changes(environment, seats, *roster);
 
   metrics.Watch([&seats] { return seats.Status(); }, [&seats] { return seats.Peers(); });
   // Started last, so that the node is ready when clients can connect.
   Keyspace budgets(**store, std::string(keys::kBudget));
   OldListeners old_listeners;
   absl::StatusOr<std::unique_ptr<HttpApi>> api =
-      StartApi(config, seats, **store, budgets, metrics, old_listeners, logger);
+      StartApi(config, seats, changes, **store, budgets, metrics, old_listeners, logger);
   if (!api.ok()) return api.status();
   const Roster present = seats.present();
   logger->info("ready: node {} of {}, cluster {}, peers at port {}, {}", config.name, present.n(),
                present.cluster_id().Hex().substr(0, 16), (*server)->port(), (*api)->url());
 
   NotifyReady("node " + config.name + " of " + std::to_string(present.n()));
-  const int signal =
-      WaitForStopSignal([&seats] { return seats.Status().responding; }, [&seats] { seats.Maintain(); });
+  const auto maintain = [&] {
+    seats.Maintain();
+    changes.Maintain();
+  };
+  const int signal = WaitForStopSignal([&seats] { return seats.Status().responding; }, maintain);
   NotifyStopping();
   logger->info("stops on {}", signal == SIGTERM ? "SIGTERM" : "SIGINT");
   api->reset();

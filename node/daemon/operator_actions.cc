@@ -1,5 +1,6 @@
 #include "node/daemon/operator_actions.h"
 
+#include <functional>
 #include <utility>
 
 #include "absl/time/clock.h"
@@ -9,7 +10,7 @@
 #include "node/runtime/database/binding.h"
 
 namespace decentd {
-OperatorActions MakeOperatorActions(Seats& seats, DiskStore& store,
+OperatorActions MakeOperatorActions(Seats& seats, RosterChanges& changes, DiskStore& store,
                                     std::shared_ptr<spdlog::logger> logger) {
   OperatorActions actions;
   actions.set_log_level = [logger](const std::string& level) -> absl::StatusOr<std::string> {
@@ -40,6 +41,11 @@ OperatorActions MakeOperatorActions(Seats& seats, DiskStore& store,
     return seats.Adopt(*roster);
   };
   actions.retire_roster = [&seats](bool now, bool anyway) { return seats.Retire(now, anyway); };
+  actions.propose_roster = std::bind_front(&RosterChanges::Propose, &changes);
+  actions.withdraw_proposal = std::bind_front(&RosterChanges::Withdraw, &changes);
+  actions.approve_roster = std::bind_front(&RosterChanges::Approve, &changes);
+  actions.set_addresses = std::bind_front(&RosterChanges::SetAddresses, &changes);
+  actions.proposals = std::bind_front(&RosterChanges::Proposals, &changes);
   return actions;
 }
 

@@ -6,13 +6,14 @@
 #include <memory>
 
 #include "node/council/operator_actions.h"
+#include "node/daemon/roster_changes.h"
 #include "node/daemon/seats.h"
 #include "storage/rocksdb_store.h"
 
 namespace decentd {
 
-// `seats` and `store` outlive the actions.
-OperatorActions MakeOperatorActions(Seats& seats, DiskStore& store,
+// The references outlive the actions.
+OperatorActions MakeOperatorActions(Seats& seats, RosterChanges& changes, DiskStore& store,
                                     std::shared_ptr<spdlog::logger> logger);
 
 }  // namespace decentd

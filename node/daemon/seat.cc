@@ -95,11 +95,21 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
   link_options.boot = environment.boot;
   link_options.software_version = environment.version;
   link_options.log = environment.logger;
+  link_options.proxy = config.peers_proxy;
   if (environment.wrap_receiver) seat->receiver_ = environment.wrap_receiver(seat->driver_);
   link_options.receiver = seat->receiver_ ? seat->receiver_.get() : &seat->driver_;
+  if (NoticeBoard* board = environment.notices) {
+    link_options.on_notice_link = [board, &roster](NodeIndex peer) { board->OnLink(roster, peer); };
+    link_options.on_notice = [board, seat = seat.get()](NodeIndex peer, std::string bytes) {
+      if (!board->Receive(seat->roster_, std::move(bytes)) && seat->has_links_) {
+        seat->links_->CountFault(peer);
+      }
+    };
+  }
   absl::StatusOr<std::unique_ptr<GrpcLinks>> links = GrpcLinks::Start(std::move(link_options));
   if (!links.ok()) return links.status();
   seat->links_ = *std::move(links);
+  seat->has_links_ = true;
   if (environment.wrap_links) {
     seat->wrapped_ = environment.wrap_links(*seat->links_, environment.identity, roster, *self);
   }
@@ -122,6 +132,10 @@ void Seat::SetAddresses(const Roster& moved) {
     const NodeIndex peer{i};
     if (peer != self_) links_->SetAddresses(peer, moved.node(peer).addresses);
   }
+}
+
+void Seat::SendNotice(NodeIndex peer, const std::string& bytes) {
+  if (peer != self_) links_->SendNotice(peer, bytes);
 }
 
 void Seat::Stop() {

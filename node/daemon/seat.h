@@ -5,6 +5,7 @@
 
 #include <spdlog/logger.h>
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -17,6 +18,7 @@
 #include "node/codec/verifier.h"
 #include "node/config/node_config.h"
 #include "node/daemon/daemon.h"
+#include "node/daemon/notice_board.h"
 #include "node/llm/models.h"
 #include "node/metrics/metrics.h"
 #include "node/runtime/driver.h"
@@ -41,6 +43,7 @@ struct SeatEnvironment {
   std::shared_ptr<spdlog::logger> logger;
   WrapLinks wrap_links;
   WrapReceiver wrap_receiver;
+  NoticeBoard* notices = nullptr;  // null: the links ignore notices
 };
 
 Retention RetentionOf(const NodeConfig& config);
@@ -61,6 +64,8 @@ class Seat {
   std::vector<PeerInfo> Peers();
   // Uses the addresses of `moved`. REQUIRES: it has the same cluster_id.
   void SetAddresses(const Roster& moved);
+  // Does nothing if the peer has no link or does not accept notices.
+  void SendNotice(NodeIndex peer, const std::string& bytes);
 
   // Stops until the next start. Open rounds stay in the journal. Idempotent.
   void Stop();
@@ -77,6 +82,7 @@ class Seat {
   Driver driver_;
   std::unique_ptr<LinkReceiver> receiver_;  // of wrap_receiver, or null
   std::unique_ptr<GrpcLinks> links_;
+  std::atomic<bool> has_links_ = false;  // links_ is set, for the threads of the links
   std::unique_ptr<Links> wrapped_;
 };
 

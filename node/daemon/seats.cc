@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/config/earlier_rosters.h"
 #include "node/runtime/database/keys.h"
 
 namespace decentd {
@@ -261,6 +262,8 @@ absl::StatusOr<RosterStatus> Seats::Retire(bool now, bool anyway) {
           "; wait for more nodes (decentctl roster status), or use --anyway"));
     }
   }
+  // First the file, so that local clients never have a roster that the node rejects.
+  AdvanceFile(oldest->record.roster, served_now.back()->record.roster);
   if (oldest->record.state == SeatRecord::State::kActive) {
     absl::StatusOr<AdoptedPtr> closing = SetState(oldest, SeatRecord::State::kClosing);
     if (!closing.ok()) return closing.status();
@@ -280,6 +283,40 @@ absl::StatusOr<RosterStatus> Seats::Retire(bool now, bool anyway) {
   return StatusNow(*oldest);
 }
 
+void Seats::Switch() {
+  std::lock_guard changing(changing_);
+  const std::vector<AdoptedPtr> both = served();
+  if (both.size() < 2) return;
+  AdvanceFile(both[0]->record.roster, both[1]->record.roster);
+  switched_epoch_ = both[1]->record.roster.epoch();
+  environment_.logger->info("new questions use {}", Named(both[1]->record.roster));
+}
+
+absl::Status Seats::AbandonNewest() {
+  std::lock_guard changing(changing_);
+  const std::vector<AdoptedPtr> both = served();
+  if (both.size() < 2) return absl::OkStatus();
+  return End(both[1], "this node has abandoned the round's roster");
+}
+
+std::vector<Seats::Served> Seats::Serving() const {
+  std::vector<Served> serving;
+  for (const AdoptedPtr& one : served()) {
+    serving.push_back(
+        {one->record.roster, one->seat, one->record.state == SeatRecord::State::kClosing});
+  }
+  return serving;
+}
+
+// The database decides which rosters the node serves, so a read-only file does not stop a change.
+void Seats::AdvanceFile(const Roster& old, const Roster& next) const {
+  const std::string& file = environment_.config.roster;
+  if (absl::Status status = AdvanceRosterFile(file, old, next); !status.ok()) {
+    environment_.logger->warn("cannot put {} into {}: {}; replace the file yourself", Named(next),
+                              file, std::string(status.message()));
+  }
+}
+
 std::vector<Seats::AdoptedPtr> Seats::all() const {
   std::lock_guard lock(mutex_);
   return adopted_;
@@ -294,6 +331,7 @@ std::vector<Seats::AdoptedPtr> Seats::served() const {
 Seats::AdoptedPtr Seats::Present() const {
   const std::vector<AdoptedPtr> served_now = served();
   for (const AdoptedPtr& one : served_now) {
+    if (one->record.roster.epoch() < switched_epoch_) continue;
     if (one->record.state == SeatRecord::State::kActive) return one;
   }
   return served_now.back();

@@ -38,16 +38,29 @@ class Seats final : public Council {
   // Serves the roster permanently, in addition to the present one. For an adopted roster, only
   // updates its addresses. FAILED_PRECONDITION if the roster cannot be adopted.
   absl::StatusOr<RosterStatus> Adopt(const Roster& roster);
-  // Stops accepting questions for the oldest served roster. With `now`, abandons its open rounds
-  // immediately. Else it ends when no node can have an open round for it. FAILED_PRECONDITION if no
-  // newer roster is served, or if too few nodes serve the newer one and `anyway` is false.
+  // Replaces the roster file, and stops accepting questions for the oldest served roster. With `now`,
+  // abandons its open rounds immediately. Else it ends when no node can have an open round for it.
+  // FAILED_PRECONDITION if no newer roster is served, or if too few nodes serve the newer one and
+  // `anyway` is false.
   absl::StatusOr<RosterStatus> Retire(bool now, bool anyway);
+  // Makes the newer of two rosters the present one, and puts it into the roster file. The older one
+  // still accepts questions.
+  void Switch();
+  // Retires the newer of two rosters, and abandons its open rounds.
+  absl::Status AbandonNewest();
   // Ends closing rosters and deletes old rounds. Call it every few seconds.
   void Maintain();
   // Stops all seats until the next start. Idempotent.
   void Stop();
 
-  // The oldest active roster, which new questions use by default.
+  struct Served {
+    Roster roster;  // with its newest addresses
+    std::shared_ptr<Seat> seat;
+    bool closing = false;
+  };
+  std::vector<Served> Serving() const;  // oldest first
+
+  // The oldest active roster, or the one of Switch. New questions use it by default.
   Roster present() const;
   absl::StatusOr<Verified<Query>> Check(const Envelope& envelope) const;
   std::vector<PeerInfo> Peers() const;
@@ -93,6 +106,7 @@ class Seats final : public Council {
   // Changes the state in memory. Removes the seat if the roster is retired.
   AdoptedPtr Replace(const AdoptedPtr& of, SeatRecord record);
   absl::Status End(const AdoptedPtr& closing, const std::string& reason);
+  void AdvanceFile(const Roster& old, const Roster& next) const;
   void RetainKept(const Adopted& kept);
   void OnHalt(const Seat* found_by, const std::string& reason);
   void SpreadHalts();
@@ -110,6 +124,7 @@ class Seats final : public Council {
   std::mutex changing_;  // held during a change of the rosters
   mutable std::mutex mutex_;
   std::vector<AdoptedPtr> adopted_;  // in the order of adoption
+  std::atomic<uint32_t> switched_epoch_ = 0;
   int64_t next_retain_unix_ms_ = 0;
 };
 

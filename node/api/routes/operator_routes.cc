@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/api/error_reply.h"
 #include "node/report/json.h"
+#include "node/report/proposal_json.h"
 #include "node/json/reader.h"
 
 namespace decentd {
@@ -24,6 +25,7 @@ HttpReply Reply(const absl::StatusOr<Json>& result) {
              .message = error.message,
              .code = exists ? "already_exists" : "failed_precondition"};
   }
+  if (absl::IsNotFound(result.status())) error.code = "not_found";
   return ErrorReply(error);
 }
 
@@ -37,7 +39,13 @@ HttpReply Perform(const Action& action, const std::string& text) {
   }
 }
 
-absl::StatusOr<Json> RosterJson(const absl::StatusOr<RosterStatus>& roster) {
+absl::StatusOr<Json> EmptyObject(const absl::Status& status) {
+  if (!status.ok()) return status;
+  return Json::object();
+}
+
+template <class Value>
+absl::StatusOr<Json> RosterJson(const absl::StatusOr<Value>& roster) {
   if (!roster.ok()) return roster.status();
   return ToJson(*roster);
 }
@@ -79,6 +87,26 @@ std::vector<Route> OperatorRoutes(const OperatorActions& actions, Workers& worke
         return RosterJson(
             actions.retire_roster(body.value("now", false), body.value("anyway", false)));
       }),
+      route("POST", "/admin/roster/propose", [&actions](const Json& body) {
+        return RosterJson(actions.propose_roster(body.at("line").get<std::string>(),
+                                                 body.at("base").get<std::string>()));
+      }),
+      route("POST", "/admin/roster/withdraw",
+            [&actions](const Json&) { return EmptyObject(actions.withdraw_proposal()); }),
+      route("POST", "/admin/roster/approve", [&actions](const Json& body) {
+        return RosterJson(actions.approve_roster(body.at("id").get<std::string>()));
+      }),
+      route("PUT", "/admin/roster/addresses", [&actions](const Json& body) {
+        return EmptyObject(
+            actions.set_addresses(body.at("addresses").get<std::vector<std::string>>()));
+      }),
+      {"GET", "/v1/roster/proposals", Access::kKey, /*slow=*/true, [&actions](const Call& call) {
+         Json list = Json::array();
+         if (actions.proposals) {
+           for (const RosterProposal& one : actions.proposals()) list.push_back(ToJson(one));
+         }
+         call.exchange->Reply(Reply(Json{{"object", "list"}, {"data", list}}));
+       }},
   };
 }
 

@@ -1,4 +1,5 @@
-// The operator's routes: log level, backup, compaction, rosters. Only on the operator's socket.
+// The operator's routes: log level, backup, compaction, rosters. Only on the operator's socket,
+// except the list of proposals.
 #pragma once
 
 #include <vector>

@@ -49,6 +49,7 @@ inline constexpr std::string_view kNotANodes = "k";   // mark of a copy or a rep
 inline constexpr std::string_view kSeat = "s/";       // keyspace -> Seat
 inline constexpr std::string_view kKeyspace = "n/";   // prefix of the keyspaces of later rosters
 inline constexpr std::string_view kBudget = "u/";     // client of the HTTP API -> what it has spent
+inline constexpr std::string_view kNotice = "o/";     // kind, author, cluster_id -> signed notice
 
 inline std::string OfRound(std::string_view prefix, const RoundId& round) {
   return std::string(prefix) + std::string(round.digest.View());

@@ -1,0 +1,139 @@
+#include "node/daemon/notice_exchange.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/config/earlier_rosters.h"
+#include "node/config/roster_file.h"
+#include "node/runtime/database/keys.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+// A full queue drops a notice without ending the link.
+constexpr int64_t kRepeatNoticesMs = 10 * 60'000;
+
+std::string StoreKeyOf(const NoticeSlot& slot) {
+  return Concat(keys::kNotice, static_cast<int>(slot.kind), slot.author.View(),
+                slot.cluster_id.View());
+}
+
+}  // namespace
+
+NoticeExchange::NoticeExchange(const SeatEnvironment& environment, Seats& seats)
+    : environment_(environment), seats_(seats), board_(*environment.notices) {
+  const absl::Status status =
+      environment.store.Scan(keys::kNotice, PrefixEnd(keys::kNotice), false,
+                             [&](std::string_view, std::string_view value) {
+                               absl::StatusOr<SignedNotice> notice = ReadNotice(std::string(value));
+                               if (notice.ok()) board_.Offer(*std::move(notice), /*is_news=*/false);
+                               return true;
+                             });
+  if (!status.ok()) environment.logger->warn("cannot read the notices: {}", MessageOf(status));
+}
+
+absl::Status NoticeExchange::Publish(NoticeKind kind, const Digest& cluster_id,
+                                     std::string_view payload) {
+  const NoticeSlot slot{kind, environment_.identity.public_key(), cluster_id};
+  const NoticePtr last = board_.Find(slot);
+  // The clock continues the sequence after a lost database.
+  const uint64_t sequence =
+      std::max(static_cast<uint64_t>(Driver::Clock().unix_ms), last ? last->sequence + 1 : 0);
+  absl::StatusOr<SignedNotice> notice =
+      ReadNotice(SignNotice(environment_.identity, kind, cluster_id, sequence, payload));
+  if (!notice.ok()) return notice.status();
+  if (notice->bytes.size() > kMaxNoticeBytes) {
+    return InvalidArgument("the roster is too large for the links (limit ", kMaxNoticeBytes,
+                           " bytes); use 'decentctl roster adopt'");
+  }
+  WriteBatch writes;
+  writes.Put(StoreKeyOf(slot), notice->bytes);
+  if (absl::Status status = environment_.store.WriteSynced(writes); !status.ok()) return status;
+  board_.Offer(*std::move(notice), /*is_news=*/true);
+  return absl::OkStatus();
+}
+
+absl::Status NoticeExchange::Move(const PublicKey& member,
+                                  const std::vector<std::string>& addresses) {
+  absl::Status status;
+  std::vector<Roster> moved;
+  for (const Seats::Served& one : seats_.Serving()) {
+    const std::optional<NodeIndex> index = one.roster.FindKey(member);
+    if (!index || one.roster.node(*index).addresses == addresses) continue;
+    std::vector<RosterNode> nodes = one.roster.nodes();
+    nodes[index->value].addresses = addresses;
+    absl::StatusOr<Roster> roster = MakeRoster(one.roster.epoch(), nodes, one.roster.parameters());
+    if (!roster.ok()) return roster.status();
+    moved.push_back(*std::move(roster));
+  }
+  // The links also follow if the file is read-only.
+  for (const Roster& roster : moved) status.Update(seats_.Adopt(roster).status());
+  status.Update(WriteAddresses(environment_.config.roster, member, addresses));
+  return status;
+}
+
+void NoticeExchange::Step(int64_t monotonic_ms) {
+  const NoticeBoard::News news = board_.TakeNews();
+  // After the news, so that it has the seats of all new links.
+  const std::vector<Seats::Served> served = seats_.Serving();
+  const bool repeat = monotonic_ms >= next_repeat_ms_;
+  if (repeat) next_repeat_ms_ = monotonic_ms + kRepeatNoticesMs;
+  unstored_.insert(news.changed.begin(), news.changed.end());
+  if (repeat || !news.changed.empty()) Keep(served);
+  for (const Seats::Served& one : served) Send(one, news, repeat);
+}
+
+// The roster file decides the addresses at a start. An address is therefore stored last: until
+// then, it is news again when a peer repeats it.
+void NoticeExchange::Keep(const std::vector<Seats::Served>& served) {
+  WriteBatch writes;
+  std::vector<NoticePtr> waiting;
+  for (const NoticePtr& notice : board_.All()) {
+    const auto has = [&](const Seats::Served& one) { return notice->slot.BelongsTo(one.roster); };
+    if (std::ranges::none_of(served, has)) {
+      board_.Erase(notice->slot);
+      writes.Delete(StoreKeyOf(notice->slot));
+    } else if (unstored_.contains(notice->slot)) {
+      waiting.push_back(notice);
+    }
+  }
+  const auto apply = [&](const NoticePtr& notice, bool report) {
+    if (notice->slot.kind == NoticeKind::kAddresses) {
+      const absl::Status status = Move(notice->slot.author, notice->addresses);
+      if (!status.ok() && report) {
+        environment_.logger->warn("cannot keep the new address of the member with the key {}: {}",
+                                  notice->slot.author.Hex(), MessageOf(status));
+      }
+      if (!status.ok()) return false;
+    }
+    writes.Put(StoreKeyOf(notice->slot), notice->bytes);
+    return true;
+  };
+  // Twice, because a member can take the address that another one leaves.
+  std::vector<NoticePtr> failed = waiting;
+  for (const bool report : {false, true}) {
+    std::erase_if(failed, [&](const NoticePtr& notice) { return apply(notice, report); });
+  }
+  const absl::Status status =
+      writes.empty() ? absl::OkStatus() : environment_.store.WriteSynced(writes);
+  if (!status.ok()) environment_.logger->warn("cannot store notices: {}", MessageOf(status));
+  unstored_.clear();
+  for (const NoticePtr& notice : status.ok() ? failed : waiting) unstored_.insert(notice->slot);
+}
+
+void NoticeExchange::Send(const Seats::Served& served, const NoticeBoard::News& news,
+                          bool everything) const {
+  const Roster& roster = served.roster;
+  for (const NoticePtr& notice : board_.All()) {
+    if (!notice->slot.BelongsTo(roster)) continue;
+    const bool to_all = everything || news.changed.contains(notice->slot);
+    for (uint16_t i = 0; i < roster.n(); ++i) {
+      if (to_all || news.linked.contains({roster.cluster_id(), NodeIndex{i}})) {
+        served.seat->SendNotice(NodeIndex{i}, notice->bytes);
+      }
+    }
+  }
+}
+
+}  // namespace decentd

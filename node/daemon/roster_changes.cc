@@ -1,0 +1,268 @@
+#include "node/daemon/roster_changes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/config/card.h"
+#include "node/config/roster_file.h"
+#include "node/config/roster_line.h"
+#include "node/config/roster_plan.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+// One approval cannot use up the epochs.
+constexpr uint32_t kMaxEpochStep = 1'000;
+constexpr int64_t kRetryHandoverMs = 30'000;
+
+// The addresses are outside the code that operators compare. A proposal therefore sets only those
+// of new keys.
+absl::StatusOr<Roster> Following(const Roster& base, const Roster& next) {
+  if (next.epoch() <= base.epoch() || next.epoch() - base.epoch() > kMaxEpochStep) {
+    return InvalidArgument("the epoch ", next.epoch(), " must be 1 to ", kMaxEpochStep,
+                           " above the present epoch ", base.epoch());
+  }
+  std::vector<RosterNode> nodes = next.nodes();
+  for (RosterNode& node : nodes) {
+    if (const auto known = base.FindKey(node.key)) node.addresses = base.node(*known).addresses;
+  }
+  return MakeRoster(next.epoch(), std::move(nodes), next.parameters());
+}
+
+bool HasQuorum(const NodeStatus& status) { return status.reachable >= status.n - status.f; }
+
+}  // namespace
+
+RosterChanges::RosterChanges(const SeatEnvironment& environment, Seats& seats,
+                             const Roster& configured)
+    : environment_(environment),
+      self_(environment.identity.public_key()),
+      seats_(seats),
+      exchange_(environment, seats) {
+  // The file shows that the node has switched before the restart.
+  if (HasApproved(self_, seats.present(), configured)) seats.Switch();
+}
+
+NoticePtr RosterChanges::About(NoticeKind kind, const PublicKey& author, const Roster& base) const {
+  NoticePtr notice = environment_.notices->Find({kind, author, base.cluster_id()});
+  return notice && notice->roster ? notice : nullptr;
+}
+
+bool RosterChanges::HasApproved(const PublicKey& member, const Roster& base,
+                                const Roster& next) const {
+  const NoticePtr approval = About(NoticeKind::kApproval, member, base);
+  return approval && approval->roster->cluster_id() == next.cluster_id();
+}
+
+RosterProposal RosterChanges::Report(const Roster& base, const Roster& next) const {
+  RosterProposal report{.id = RosterCode(next.cluster_id()),
+                        .epoch = next.epoch(),
+                        .line = EncodeRosterLine(next),
+                        .changes = RosterDifferences(base, next),
+                        .approvals_needed = base.quorum(),
+                        .approved = HasApproved(self_, base, next),
+                        .removes_this_node = !next.FindKey(self_)};
+  for (const RosterNode& node : base.nodes()) {
+    const NoticePtr proposal = About(NoticeKind::kProposal, node.key, base);
+    if (proposal && proposal->roster->cluster_id() == next.cluster_id()) {
+      report.proposers.push_back(node.name);
+    }
+    if (HasApproved(node.key, base, next)) report.approvals.push_back(node.name);
+  }
+  return report;
+}
+
+std::vector<RosterProposal> RosterChanges::Proposals() const {
+  const Roster present = seats_.present();
+  std::vector<RosterProposal> proposals;
+  // If the copies differ in a newcomer's address, the own approval counts, and then a proposal.
+  std::vector<NoticePtr> notices = {About(NoticeKind::kApproval, self_, present)};
+  for (const NoticeKind kind : {NoticeKind::kProposal, NoticeKind::kApproval}) {
+    for (const RosterNode& node : present.nodes())
+      notices.push_back(About(kind, node.key, present));
+  }
+  for (const NoticePtr& notice : notices) {
+    if (!notice || std::ranges::count(proposals, RosterCode(notice->roster->cluster_id()),
+                                      &RosterProposal::id) > 0) {
+      continue;
+    }
+    const absl::StatusOr<Roster> next = Following(present, *notice->roster);
+    if (next.ok()) proposals.push_back(Report(present, *next));
+  }
+  return proposals;
+}
+
+absl::StatusOr<RosterProposal> RosterChanges::Propose(const std::string& line,
+                                                      const std::string& base) {
+  std::lock_guard lock(mutex_);
+  Step();
+  const Roster present = seats_.present();
+  if (!IsRosterCode(base, present.cluster_id())) {
+    return absl::FailedPreconditionError(
+        Concat("the proposal changes another roster than the node's ", Named(present),
+               "; repeat the command, or put this roster into ", environment_.config.roster));
+  }
+  absl::StatusOr<Roster> next = StorableRoster(line);
+  if (next.ok()) next = Following(present, *next);
+  if (!next.ok()) return next.status();
+  const absl::Status status =
+      exchange_.Publish(NoticeKind::kProposal, present.cluster_id(), EncodeRosterLine(*next));
+  if (!status.ok()) return status;
+  environment_.logger->info("proposed {}", Named(*next));
+  Step();
+  return Report(present, *next);
+}
+
+absl::Status RosterChanges::Withdraw() {
+  std::lock_guard lock(mutex_);
+  const Roster present = seats_.present();
+  if (!About(NoticeKind::kProposal, self_, present)) {
+    return absl::FailedPreconditionError("this node has no proposal");
+  }
+  const absl::Status status = exchange_.Publish(NoticeKind::kProposal, present.cluster_id(), "");
+  Step();
+  return status;
+}
+
+absl::StatusOr<Roster> RosterChanges::Lookup(const std::string& id_or_line,
+                                             const Roster& present) const {
+  if (id_or_line.starts_with(kRosterLineStart)) return StorableRoster(id_or_line);
+  if (IsRosterCode(id_or_line, present.cluster_id())) return present;
+  for (const RosterProposal& proposal : Proposals()) {
+    absl::StatusOr<Roster> roster = ParseRosterLine(proposal.line);
+    if (roster.ok() && IsRosterCode(id_or_line, roster->cluster_id())) return roster;
+  }
+  return absl::NotFoundError(
+      "this node has no proposal with this id; 'decentctl status' lists the proposals. If the node "
+      "has missed it, run 'decentctl join' with the line of another member's 'decentctl roster "
+      "line'");
+}
+
+absl::Status RosterChanges::CheckFirstOfEpoch(const Roster& next, const Roster& present) const {
+  std::vector<RosterStatus> chosen = seats_.Status().rosters;
+  if (const NoticePtr own = About(NoticeKind::kApproval, self_, present)) {
+    chosen.emplace_back().epoch = own->roster->epoch();
+    chosen.back().cluster_id = own->roster->cluster_id();
+  }
+  for (const RosterStatus& one : chosen) {
+    if (one.epoch < next.epoch() || one.cluster_id == next.cluster_id()) continue;
+    return absl::FailedPreconditionError(
+        Concat("this node has already approved ", RosterCode(one.cluster_id), " for epoch ",
+               one.epoch, ". If that roster finds no quorum, propose the change with --epoch ",
+               one.epoch + uint64_t{1}));
+  }
+  return absl::OkStatus();
+}
+
+// A node serves at most two rosters. Those of `roster adopt` are left to the operator.
+absl::Status RosterChanges::MakeRoom(const Roster& next, const Roster& present) {
+  const std::vector<Seats::Served> served = seats_.Serving();
+  if (served.size() < 2 || served[1].roster.cluster_id() == next.cluster_id() ||
+      !HasApproved(self_, served[0].roster, served[1].roster)) {
+    return absl::OkStatus();
+  }
+  if (served[0].roster.cluster_id() == present.cluster_id()) return seats_.AbandonNewest();
+  return absl::ResourceExhaustedError(
+      Concat("the previous change has not finished, because ", Named(served[0].roster),
+             " waits for rounds or members; repeat the command later, or run 'decentctl roster "
+             "retire --now'"));
+}
+
+absl::StatusOr<RosterProposal> RosterChanges::Approve(const std::string& id_or_line) {
+  std::lock_guard lock(mutex_);
+  Step();
+  const Roster present = seats_.present();
+  absl::StatusOr<Roster> next = Lookup(id_or_line, present);
+  if (next.ok() && next->cluster_id() == present.cluster_id()) {
+    RosterProposal done = Report(present, present);
+    done.approved = true;
+    done.approvals_needed = 0;
+    return done;
+  }
+  if (next.ok()) next = Following(present, *next);
+  absl::Status status = next.status();
+  if (status.ok()) status = CheckFirstOfEpoch(*next, present);
+  if (status.ok()) status = MakeRoom(*next, present);
+  // The seat comes first. A notice alone never adopts a roster, because a stolen key can sign one.
+  if (status.ok() && next->FindKey(self_)) status = seats_.Adopt(*next).status();
+  if (status.ok()) {
+    status =
+        exchange_.Publish(NoticeKind::kApproval, present.cluster_id(), EncodeRosterLine(*next));
+  }
+  if (!status.ok()) return status;
+  environment_.logger->info("approved {}", Named(*next));
+  Step();
+  return Report(present, *next);
+}
+
+absl::Status RosterChanges::SetAddresses(const std::vector<std::string>& addresses) {
+  std::lock_guard lock(mutex_);
+  RosterNode node;
+  node.name = environment_.config.name;
+  node.addresses = addresses;
+  absl::Status status = CheckNodeFields(node);
+  if (status.ok()) status = exchange_.Move(self_, addresses);
+  if (status.ok()) status = exchange_.Publish(NoticeKind::kAddresses, {}, Join(addresses, ","));
+  Step();
+  return status;
+}
+
+void RosterChanges::Maintain() {
+  std::lock_guard lock(mutex_);
+  Step();
+}
+
+void RosterChanges::Step() {
+  const int64_t now = Driver::Clock().monotonic_ms;
+  if (now >= next_attempt_ms_) Advance(now);
+  exchange_.Step(now);
+}
+
+void RosterChanges::Advance(int64_t monotonic_ms) {
+  const std::vector<Seats::Served> served = seats_.Serving();
+  if (served.size() < 2 || !HasApproved(self_, served[0].roster, served[1].roster)) {
+    handover_ = {};
+    return;
+  }
+  const Roster &old = served[0].roster, &next = served[1].roster;
+  const NodeStatus of_old = served[0].seat->council().Status();
+  const NodeStatus of_next = served[1].seat->council().Status();
+  const auto has_switched = [&](const PublicKey& member) {
+    return environment_.notices->Find({NoticeKind::kSwitched, member, next.cluster_id()}) !=
+           nullptr;
+  };
+  Handover::Facts facts{.switched = seats_.present().cluster_id() == next.cluster_id(),
+                        .closing = served[0].closing,
+                        .new_has_quorum = HasQuorum(of_next),
+                        .old_has_quorum = HasQuorum(of_old),
+                        .all_switched = true,
+                        .open_rounds = of_old.rounds_open,
+                        .stored_rounds = of_old.rounds_stored};
+  // Two quorums of the old roster share an honest member, so an epoch has only one roster.
+  int supporters = 0;
+  for (const RosterNode& node : old.nodes()) {
+    const std::optional<NodeIndex> stays = next.FindKey(node.key);
+    const bool serves =
+        stays && std::ranges::count(of_next.rosters.front().reached, next.node(*stays).name) > 0;
+    if (serves || HasApproved(node.key, old, next)) ++supporters;
+    if (stays && !has_switched(node.key)) facts.all_switched = false;
+  }
+  facts.accepted = supporters >= old.quorum();
+
+  absl::Status status;
+  if (facts.closing && facts.open_rounds == 0 && !has_switched(self_)) {
+    status = exchange_.Publish(NoticeKind::kSwitched, next.cluster_id(), "");
+  }
+  const Handover::Step step = handover_.Next(facts, monotonic_ms);
+  if (step == Handover::Step::kSwitch) {
+    seats_.Switch();
+  } else if (step != Handover::Step::kWait) {
+    status = seats_.Retire(/*now=*/step == Handover::Step::kEnd, /*anyway=*/true).status();
+  }
+  if (status.ok()) return;
+  environment_.logger->warn("cannot retire {}: {}", Named(old), MessageOf(status));
+  next_attempt_ms_ = monotonic_ms + kRetryHandoverMs;
+}
+
+}  // namespace decentd

@@ -1,0 +1,54 @@
+// Changes of the roster over the links: proposals, approvals, the move to the approved roster, and
+// new addresses (docs/adr/0010-roster-change.md). Only Approve adopts a roster.
+#pragma once
+
+#include <cstdint>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "node/council/roster_proposal.h"
+#include "node/daemon/handover.h"
+#include "node/daemon/notice_exchange.h"
+#include "node/daemon/seats.h"
+
+namespace decentd {
+
+// Thread-safe. The functions of the operator are those of OperatorActions.
+class RosterChanges {
+ public:
+  // `configured` is the roster file's content. The other arguments outlive the object.
+  RosterChanges(const SeatEnvironment& environment, Seats& seats, const Roster& configured);
+
+  absl::StatusOr<RosterProposal> Propose(const std::string& line, const std::string& base);
+  absl::Status Withdraw();
+  absl::StatusOr<RosterProposal> Approve(const std::string& id_or_line);
+  absl::Status SetAddresses(const std::vector<std::string>& addresses);
+  // Does not wait for the disk.
+  std::vector<RosterProposal> Proposals() const;
+
+  // Call it every second.
+  void Maintain();
+
+ private:
+  void Step();
+  void Advance(int64_t monotonic_ms);
+  absl::StatusOr<Roster> Lookup(const std::string& id_or_line, const Roster& present) const;
+  absl::Status CheckFirstOfEpoch(const Roster& next, const Roster& present) const;
+  absl::Status MakeRoom(const Roster& next, const Roster& present);
+  // The notice of a member about a roster that follows `base`, or null.
+  NoticePtr About(NoticeKind kind, const PublicKey& author, const Roster& base) const;
+  bool HasApproved(const PublicKey& member, const Roster& base, const Roster& next) const;
+  RosterProposal Report(const Roster& base, const Roster& next) const;
+
+  const SeatEnvironment& environment_;
+  const PublicKey& self_;
+  Seats& seats_;
+  std::mutex mutex_;
+  NoticeExchange exchange_;
+  Handover handover_;
+  int64_t next_attempt_ms_ = 0;
+};
+
+}  // namespace decentd

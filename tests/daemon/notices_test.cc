@@ -1,0 +1,124 @@
+// Notices of faulty members, and the times of a handover.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <random>
+
+#include "crypto/ed25519_signer.h"
+#include "node/config/roster_line.h"
+#include "node/daemon/handover.h"
+#include "node/daemon/notice_board.h"
+
+namespace decentd {
+namespace {
+
+class NoticeBoardTest : public ::testing::Test {
+ protected:
+  Roster Make(uint32_t epoch, const std::string& criterion = "truth") const {
+    RosterNode node;
+    node.name = "alice";
+    node.key = member_->public_key();
+    RosterParameters parameters = NewRosterParameters();
+    parameters.criteria = {criterion};
+    return Roster(epoch, {node}, parameters);
+  }
+  std::string Proposal(uint64_t sequence, const Roster& next) const {
+    return SignNotice(*member_, NoticeKind::kProposal, roster_.cluster_id(), sequence,
+                      EncodeRosterLine(next));
+  }
+
+  const std::unique_ptr<Ed25519Identity> member_ = NewEd25519Signer();
+  const Roster roster_ = Make(1);
+  NoticeBoard board_;
+};
+
+TEST_F(NoticeBoardTest, KeepsTheSameSingleNoticeInAnyOrder) {
+  std::vector<std::string> sent;
+  for (uint32_t i = 0; i < 12; ++i) sent.push_back(Proposal(i / 3, Make(2 + i)));
+  std::set<std::string> kept;
+  std::mt19937 random(1);
+  for (int run = 0; run < 10; ++run) {
+    NoticeBoard board;
+    std::ranges::shuffle(sent, random);
+    for (const std::string& bytes : sent) ASSERT_TRUE(board.Receive(roster_, bytes));
+    ASSERT_EQ(board.All().size(), 1u);
+    EXPECT_EQ(board.All()[0]->sequence, 3u);
+    kept.insert(board.All()[0]->bytes);
+    EXPECT_EQ(board.TakeNews().changed.size(), 1u);
+    for (const std::string& bytes : sent) ASSERT_TRUE(board.Receive(roster_, bytes));
+    EXPECT_TRUE(board.TakeNews().changed.empty());
+  }
+  EXPECT_EQ(kept.size(), 1u);
+}
+
+TEST_F(NoticeBoardTest, RejectsEachChangedByteAndEachCut) {
+  const std::string bytes = SignNotice(*member_, NoticeKind::kAddresses, {}, 7, "a:1,b:2");
+  for (size_t i = 0; i < bytes.size(); ++i) {
+    std::string changed = bytes;
+    changed[i] ^= 1;
+    EXPECT_FALSE(board_.Receive(roster_, changed)) << i;
+    EXPECT_FALSE(board_.Receive(roster_, bytes.substr(0, i))) << i;
+  }
+  EXPECT_TRUE(board_.All().empty());
+  ASSERT_TRUE(board_.Receive(roster_, bytes));
+  EXPECT_EQ(board_.All()[0]->addresses, (std::vector<std::string>{"a:1", "b:2"}));
+}
+
+TEST_F(NoticeBoardTest, RejectsStrangersOtherRostersAndWrongAddresses) {
+  EXPECT_FALSE(board_.Receive(
+      roster_, SignNotice(*NewEd25519Signer(), NoticeKind::kAddresses, {}, 1, "a:1")));
+  EXPECT_FALSE(board_.Receive(Make(2), Proposal(1, Make(3))));
+  for (const char* wrong : {"a", "a:1,a:1", "a:1\nb: c", "0.0.0.0:1"}) {
+    EXPECT_FALSE(
+        board_.Receive(roster_, SignNotice(*member_, NoticeKind::kAddresses, {}, 1, wrong)));
+  }
+  EXPECT_TRUE(board_.All().empty());
+}
+
+TEST_F(NoticeBoardTest, HidesARosterWhoseFileWouldPreventTheNextStart) {
+  ASSERT_TRUE(board_.Receive(roster_, Proposal(1, Make(2))));
+  EXPECT_TRUE(board_.All()[0]->roster);
+  ASSERT_TRUE(board_.Receive(roster_, Proposal(2, Make(2, std::string(kRosterLineStart)))));
+  EXPECT_FALSE(board_.All()[0]->roster);
+}
+
+using Step = Handover::Step;
+
+// The time of the first step, or -1.
+int64_t FirstStepMs(const Handover::Facts& facts, Step expected) {
+  Handover handover;
+  for (int64_t now = 0; now < 3'600'000; now += 1'000) {
+    const Step step = handover.Next(facts, now);
+    if (step == Step::kWait) continue;
+    EXPECT_EQ(step, expected);
+    return now;
+  }
+  return -1;
+}
+
+TEST(Handover, SwitchesOnlyWithAQuorumOfBothRosters) {
+  EXPECT_EQ(FirstStepMs({.accepted = true}, Step::kSwitch), -1);
+  EXPECT_EQ(FirstStepMs({.new_has_quorum = true}, Step::kSwitch), -1);
+  EXPECT_EQ(FirstStepMs({.accepted = true, .new_has_quorum = true}, Step::kSwitch), 0);
+}
+
+TEST(Handover, WaitsForRoundsAndMembers) {
+  Handover::Facts facts{.switched = true, .new_has_quorum = true, .old_has_quorum = true};
+  EXPECT_EQ(FirstStepMs(facts, Step::kClose), Handover::kQuietMs);
+  facts.open_rounds = 1;
+  EXPECT_EQ(FirstStepMs(facts, Step::kClose), Handover::kMaxActiveMs);
+  facts.closing = facts.all_switched = true;
+  EXPECT_EQ(FirstStepMs(facts, Step::kEnd), -1);
+  facts.old_has_quorum = false;
+  EXPECT_EQ(FirstStepMs(facts, Step::kEnd), Handover::kPatienceMs);
+  facts.new_has_quorum = false;  // the node is cut off
+  EXPECT_EQ(FirstStepMs(facts, Step::kEnd), -1);
+  facts.new_has_quorum = facts.old_has_quorum = true;
+  facts.open_rounds = 0;
+  EXPECT_EQ(FirstStepMs(facts, Step::kEnd), Handover::kQuietMs);
+  facts.all_switched = false;
+  EXPECT_EQ(FirstStepMs(facts, Step::kEnd), Handover::kPatienceMs);
+}
+
+}  // namespace
+}  // namespace decentd
