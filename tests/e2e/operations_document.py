@@ -1,7 +1,8 @@
 """Reads and runs the commands of the pages for operators, and of other documents.
 
 The mark after a block's language names the test that runs it: `council`
-(test_operations_document.py and test_byzantine.py), `machine` and `source` (tests/package),
+(test_operations_document.py and test_byzantine.py), `members` (test_founding.py),
+`machine` and `source` (tests/package),
 `compose` (tests/containers), or `elsewhere` (none).
 """
 
@@ -13,7 +14,7 @@ import subprocess
 from programs import PATIENCE_SECONDS, ROOT, environment, program
 
 PAGES = ["SETUP", "CONFIGURATION", "OPERATIONS", "CONTAINERS", "RUNBOOKS", "LIMITS"]
-PLACES = ["council", "machine", "source", "compose", "elsewhere"]
+PLACES = ["council", "members", "machine", "source", "compose", "elsewhere"]
 _FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$", re.MULTILINE)
 
 

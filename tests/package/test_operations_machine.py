@@ -9,29 +9,22 @@ from machine import Machine, why_no_machine
 from operations_document import blocks
 from packages import BUILD, build
 from programs import ROOT
-from test_package import CONFIG, SCRIPT, ask, use_http
-
-# Replaces the operator's editor: enters the model, and creates the roster.
-EDITOR = f"""#!/bin/sh
-set -e
-sed -i '/^models:/,$c models:\\n  answer:\\n    backend: scripted\\n    file: {SCRIPT}\\n  judge:\\n    backend: scripted\\n    file: {SCRIPT}' "$1"
-runuser -u decentd -- decentctl roster create --out {CONFIG}/roster.yaml --cards {CONFIG}/node.card
-"""
+from test_package import CONFIG, ask, use_http
 
 
 @unittest.skipIf(why_no_machine(), why_no_machine())
 class Commands(unittest.TestCase):
     def test_in_the_documents_order(self):
         with Machine(build()) as machine:
-            machine.file("/usr/local/bin/editor", "root").write_text(EDITOR)
-            machine.run("chmod", "+x", "/usr/local/bin/editor")
             ran = 0
             for block in blocks("machine"):
                 if "accept-lost-database" in block:
                     machine.run("systemctl", "stop", "decentd")
                     machine.run("sh", "-c", "rm -r /var/lib/decentd/*")
+                alone = block.replace("ollama/MODEL", "scripted").replace(
+                    "/tmp/cards.txt", f"{CONFIG}/node.card")
                 with self.subTest(block):
-                    machine.run("bash", "-eu", "-c", block)
+                    machine.run("bash", "-eu", "-c", alone)
                     self.assertEqual(machine.read("systemctl", "is-active", "decentd"), "active")
                 if ran == 0:
                     machine.run("decentctl", "client", "init", "--dir", "/root/client",

@@ -1,6 +1,7 @@
 // decentctl init and card: the key, configuration and card of a node.
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,7 +12,11 @@
 #include "node/config/node_template.h"
 #include "node/text/text.h"
 #include "node/config/units.h"
+#include "tools/cluster/find_program.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/commands/up/folder.h"
+#include "tools/decentctl/commands/up/model_check.h"
+#include "tools/decentctl/commands/up/processes.h"
 #include "tools/decentctl/compat/flags.h"
 #include "tools/decentctl/new_files.h"
 #include "tools/decentctl/passphrase.h"
@@ -31,11 +36,17 @@ struct InitArguments {
   std::string listen, http_listen, more_settings;
   std::string data = "data";
   NewPassphrase passphrase;
+  std::optional<std::string> model{};
+  bool witness = false, no_test = false;
 };
 
 // Derives missing listen addresses from the first address of the node.
 absl::Status ChooseListen(InitArguments& arguments) {
-  const absl::StatusOr<HostPort> first = ParseHostPort(arguments.node.addresses.front());
+  const std::vector<std::string>& addresses = arguments.node.addresses;
+  // No peer dials a node without an address, so it opens no port to the network.
+  if (addresses.empty() && arguments.listen.empty()) arguments.listen = "127.0.0.1:0";
+  const absl::StatusOr<HostPort> first =
+      ParseHostPort(addresses.empty() ? NodeTemplate().peers_listen : addresses.front());
   if (!first.ok()) return first.status();
   if (arguments.listen.empty()) arguments.listen = Concat("0.0.0.0:", first->port);
   if (arguments.http_listen.empty()) {
@@ -59,6 +70,7 @@ absl::Status ChooseListen(InitArguments& arguments) {
 absl::Status Prepare(InitArguments& arguments) {
   RosterNode& node = arguments.node;
   node.worker = node.evaluator = false;
+  if (arguments.witness) arguments.roles = {"witness"};
   for (const std::string& role : arguments.roles) {
     if (role == "worker") {
       node.worker = true;
@@ -69,6 +81,9 @@ absl::Status Prepare(InitArguments& arguments) {
                              Join(arguments.roles, ","), "'");
     }
   }
+  if (arguments.model && !node.worker && !node.evaluator) {
+    return InvalidArgument("a witness has no model; omit --model");
+  }
   if (arguments.data.empty()) return InvalidArgument("--data is empty; expected a folder");
   absl::Status status = CheckNodeFields(node);
   if (status.ok()) status = ChooseListen(arguments);
@@ -77,8 +92,48 @@ absl::Status Prepare(InitArguments& arguments) {
 
 std::string CardFile(const RosterNode& node, const std::string& card) {
   return Concat("# The card of ", node.name,
-                ", without secrets. Send the next line to the operator who creates the roster.\n",
+                ", without secrets. Send the next line to the other members.\n",
                 card, "\n");
+}
+
+// Runs the checks of `up`, and downloads a local model. Returns the model's name for people.
+absl::StatusOr<std::string> TryModel(const up::Member& member, const InitArguments& arguments,
+                                     const Context& context) {
+  const absl::StatusOr<NodeConfig> config = up::ConfigWithOnly(member, 0);
+  if (!config.ok()) return config.status();
+  absl::Status status;
+  if (member.kind == up::Member::Kind::kLocal) {
+    const auto local = up::LocalModelOf(*up::ServersOf(*config).front(), {});
+    status = up::InstallLocalModels({*local}, context.err);
+  } else if (!arguments.no_test) {
+    RosterNode alone;
+    alone.name = arguments.node.name;
+    status = up::CheckModelKeys({*config});
+    if (status.ok()) {
+      status = up::TestModels({*config}, Roster(1, {alone}, NewRosterParameters()), context);
+    }
+  }
+  if (!status.ok()) return status;
+  return up::ModelLabel(*config);
+}
+
+// A copy, because an installation can move.
+absl::Status CopyScript(NewFiles& files) {
+  const std::string name(up::kScriptFile);
+  if (up::Exists(files.PathOf(name))) return absl::OkStatus();
+  const absl::StatusOr<std::string> path = FindSharedFile("examples/" + name);
+  const absl::StatusOr<std::string> script = path.ok() ? ReadTextFile(*path) : path.status();
+  return script.ok() ? files.Made(name, CreateFile(files.PathOf(name), *script)) : script.status();
+}
+
+// Chats read '_' as emphasis, and turn "--" into a dash. One key of four signs without both.
+absl::StatusOr<std::string> NewCard(const RosterNode& node,
+                                    std::unique_ptr<Ed25519Identity>& identity) {
+  while (true) {
+    identity = NewEd25519Signer();
+    absl::StatusOr<std::string> card = EncodeCard(node, *identity);
+    if (!card.ok() || !ContainsAny(Split(*card, '/').end()[-2], {"_", "--"})) return card;
+  }
 }
 
 ExitCode RunInit(InitArguments& arguments, const Context& context) {
@@ -89,27 +144,40 @@ ExitCode RunInit(InitArguments& arguments, const Context& context) {
                     card_path = files.PathOf(kCardName);
   status = files.CheckAbsent({kKeyName, kConfigName, kCardName});
   if (!status.ok()) return context.Fail(status);
+  up::Member member;
+  if (arguments.model) {
+    const auto members = up::ParseMembers({*arguments.model}, {}, ProcessEnvironment());
+    if (!members.ok()) return context.Fail(ExitCode::kUsage, members.status());
+    member = members->front();
+    const absl::StatusOr<std::string> label = TryModel(member, arguments, context);
+    if (!label.ok()) return context.Fail(label.status());
+    std::string& family = arguments.node.model_family;
+    if (family.empty() && CheckLabel(*label).ok()) family = *label;
+  }
   absl::StatusOr<std::string> passphrase = GetNewPassphrase(arguments.passphrase);
   if (!passphrase.ok()) return context.Fail(passphrase.status());
 
   const bool encrypted = !passphrase->empty();
-  const std::unique_ptr<Ed25519Identity> identity = NewEd25519Signer();
-  const absl::StatusOr<std::string> card = EncodeCard(arguments.node, *identity);
+  std::unique_ptr<Ed25519Identity> identity;
+  const absl::StatusOr<std::string> card = NewCard(arguments.node, identity);
   if (!card.ok()) return context.Fail(card.status());
   status = files.MakeDirectory();
   if (status.ok()) {
     status = files.Made(kKeyName, CreateKeyFile(key_path, *identity, std::move(*passphrase)));
   }
+  if (status.ok() && member.kind == up::Member::Kind::kScripted) status = CopyScript(files);
+  // Without --model, the template has examples.
   const NodeTemplate values{.name = arguments.node.name,
                             .peers_listen = arguments.listen,
                             .http_listen = arguments.http_listen,
-                            .worker = arguments.node.worker,
-                            .evaluator = arguments.node.evaluator,
+                            .worker = arguments.node.worker && !arguments.model,
+                            .evaluator = arguments.node.evaluator && !arguments.model,
                             .encrypted_key = encrypted,
                             .data_directory = arguments.data};
   if (status.ok()) {
     status = files.Made(kConfigName,
-                        CreateFile(config_path, arguments.more_settings + RenderNodeConfig(values)));
+                        CreateFile(config_path, arguments.more_settings + RenderNodeConfig(values) +
+                                                    up::ModelsSection(member)));
   }
   if (status.ok()) {
     status = files.Made(kCardName, CreateFile(card_path, CardFile(arguments.node, *card)));
@@ -120,14 +188,14 @@ ExitCode RunInit(InitArguments& arguments, const Context& context) {
   context.out << *card << "\n";
   context.err << "\nCreated " << key_path << " (secret; keep a copy on another machine), "
               << config_path << " and " << card_path << ".\n"
-              << "Next:\n"
-              << "1. Send the card above to the operator who creates the roster ('decentctl roster "
-                 "create').\n"
-              << (values.worker || values.evaluator ? "2. Configure the model in "
-                                                    : "2. Check the addresses in ")
-              << config_path << ".\n"
-              << "3. Save the finished roster as roster.yaml in the same folder.\n"
-              << "4. Run: decentctl config check --dir " << arguments.directory << "\n";
+              << "Next: ";
+  if (values.worker || values.evaluator) {
+    context.err << "configure the model in " << config_path << ", ";
+  }
+  context.err << "send the card above to the other members, and with their cards run:\n"
+              << "  decentctl join"
+              << (arguments.directory == "." ? "" : " --dir " + up::ShellWord(arguments.directory))
+              << " CARD...\n";
   return ExitCode::kOk;
 }
 
@@ -168,24 +236,33 @@ void AddInit(CLI::App& app, Context& context) {
   init->add_option("--name", arguments->node.name, "Name of the node, for example alice")
       ->required();
   init->add_option("--address", arguments->node.addresses,
-                   "Public address for other nodes, host:port. Repeatable")
-      ->required()
+                   "Public address for other nodes, host:port. Repeatable. A node behind NAT needs "
+                   "none")
       ->allow_extra_args(false);
+  CLI::Option* model = init->add_option_function<std::string>(
+      "--model", [arguments](const std::string& value) { arguments->model = value; },
+      "The node's model, in a form of 'decentctl up', such as ollama/NAME or NAME@URL");
+  init->add_flag("--no-test", arguments->no_test, "Do not send test requests to the model");
+  CLI::Option* witness =
+      init->add_flag("--witness", arguments->witness, "The node only votes, and needs no model")
+          ->excludes(model);
   init->add_option("--roles", arguments->roles,
                    "worker (answers), evaluator (scores), worker,evaluator, or witness (only votes)")
       ->delimiter(',')
+      ->excludes(witness)
       ->allow_extra_args(false)
       ->capture_default_str();
   init->add_option("--owner", arguments->node.owner, "Person or organisation that runs the node");
-  init->add_option("--family", arguments->node.model_family, "Family of the node's model");
+  init->add_option("--family", arguments->node.model_family, "Family of the node's model (default: the name in --model)");
   init->add_option("--listen", arguments->listen,
                    "Listen address for other nodes (default: 0.0.0.0 and the port of --address)");
   init->add_option(
       "--http-listen", arguments->http_listen,
-      "Listen address of the HTTP API (default: 127.0.0.1 and the port of --address + 1000)");
+      "Listen address of the HTTP API (default: 127.0.0.1 and 8400, or the port of --address + 1000)");
   AddNewPassphraseOptions(init, arguments->passphrase);
   AddOldInitFlags(init, context, arguments->http_listen, arguments->more_settings);
-  SetExamples(init, {"decentctl init --dir alice --name alice --address alice.example.org:7400",
+  SetExamples(init, {"decentctl init --name alice --model ollama/MODEL",
+                     "decentctl init --name hub --witness --address hub.example.org:7400",
                      "decentctl init --dir judge --name judge --address 10.0.0.5:7400 "
                      "--roles evaluator --owner acme --passphrase",
                      "decentctl init --dir /etc/decentd --data /var/lib/decentd --name alice "

@@ -7,9 +7,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "node/report/json.h"
+#include "node/report/proposal_json.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
 #include "node/core/limits.h"
+#include "tools/decentctl/commands/roster_proposals.h"
 #include "tools/decentctl/node_files.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
@@ -71,22 +73,32 @@ ExitCode RunRetire(const ChangeArguments& arguments, const Context& context) {
   if (!node.ok()) return FailOfNode(node.status(), context);
   const absl::StatusOr<RosterStatus> retired = node->RetireRoster(arguments.now, arguments.anyway);
   const ExitCode shown = ShowRoster(retired, arguments, context);
-  if (shown == ExitCode::kOk) {
-    context.err
-        << "Next: replace the roster file of node.yaml by the new one, for the next start.\n";
+  if (shown != ExitCode::kOk) return shown;
+  const absl::StatusOr<NodeConfig> config = LoadNode(arguments);
+  const absl::StatusOr<Roster> file = config.ok() ? LoadRoster(config->roster) : config.status();
+  if (file.ok() && file->epoch() > retired->epoch) {
+    context.err << config->roster << " contains the new roster.\n";
+  } else {
+    context.Warn("the node could not replace its roster file, see its log; replace it yourself");
   }
   return shown;
 }
 
 ExitCode RunStatus(const Context& context, const OnlineOptions& options, const OnlineSetup& setup) {
-  const auto reply = AskOneOf<NodeStatus>(
-      setup, [](const CouncilClient& client) { return client.GetStatus(); });
+  std::vector<RosterProposal> proposals;
+  const auto reply = AskOneOf<NodeStatus>(setup, [&](const CouncilClient& client) {
+    absl::StatusOr<NodeStatus> status = client.GetStatus();
+    if (status.ok()) proposals = client.ListProposals().value_or(proposals);
+    return status;
+  });
   if (!reply.ok()) return FailOfCouncil(reply.status(), context);
   const auto& [url, status] = *reply;
   if (options.json) {
     Json rosters = Json::array();
     for (const RosterStatus& roster : status.rosters) rosters.push_back(ToJson(roster));
-    context.out << DumpJson({{"node", url}, {"name", status.name}, {"rosters", rosters}});
+    Json json = {{"node", url}, {"name", status.name}, {"rosters", rosters}, {"proposals", Json::array()}};
+    for (const RosterProposal& one : proposals) json["proposals"].push_back(ToJson(one));
+    context.out << DumpJson(json);
     return ExitCode::kOk;
   }
   using Align = TextTable::Align;
@@ -107,7 +119,7 @@ ExitCode RunStatus(const Context& context, const OnlineOptions& options, const O
                roster.missing.empty() ? "-" : absl::StrJoin(roster.missing, ", "),
                served ? absl::StrCat(roster.rounds_open) : "-"});
   }
-  context.out << "Reported by " << url << ":\n" << table.ToString();
+  context.out << "Reported by " << url << ":\n" << table.ToString() << DescribeProposals(proposals);
   return ExitCode::kOk;
 }
 
@@ -115,6 +127,7 @@ ExitCode RunStatus(const Context& context, const OnlineOptions& options, const O
 
 void AddRosterChangeCommands(CLI::App& app, Context& context) {
   CLI::App* roster = app.get_subcommand("roster");
+  AddProposalCommands(*roster, context);
   const auto arguments = std::make_shared<ChangeArguments>();
   const auto add = [&](const char* name, const char* help) {
     CLI::App* command = roster->add_subcommand(name, help);
@@ -129,7 +142,7 @@ void AddRosterChangeCommands(CLI::App& app, Context& context) {
   SetExamples(adopt, {"decentctl roster adopt next.yaml --dir alice"});
   SetAction(adopt, context, [arguments, &context] { return RunAdopt(*arguments, context); });
 
-  CLI::App* retire = add("retire", "Stop accepting questions for the old roster on a running node");
+  CLI::App* retire = add("retire", "Close the old roster on a running node, and replace its file");
   retire->add_flag("--now", arguments->now,
                    "End the old roster immediately and abandon its open rounds");
   retire->add_flag("--anyway", arguments->anyway,

@@ -1,0 +1,271 @@
+"""Members found a council with init and join, and change it with propose and approve."""
+
+import contextlib
+import json
+import os
+import pathlib
+import re
+import shutil
+import signal
+import subprocess
+import tempfile
+import threading
+import unittest
+
+from fake_model import FakeModel
+from operations_document import blocks
+from organisation import Internet, why_no_networks
+from ports import free_ports
+from programs import (
+    DEAD_PROXY,
+    PATIENCE_SECONDS,
+    concurrently,
+    memory_directory,
+    program,
+    wait_until,
+)
+
+USAGE, CONFIGURATION = 64, 78
+QUESTION = "What is the capital of Australia?"
+
+
+class Member:
+    """An operator with a home folder, and optionally a network namespace."""
+
+    def __init__(self, test, name, namespace=None, **variables):
+        self.name = name
+        self.home = pathlib.Path(tempfile.mkdtemp(prefix=name, dir=memory_directory()))
+        self.prefix = ["ip", "netns", "exec", namespace] if namespace else []
+        self.variables = {
+            **{key: value for key, value in os.environ.items() if key.endswith("SAN_OPTIONS")},
+            **DEAD_PROXY,
+            "HOME": str(self.home),
+            "PATH": f"{program('decentctl').parent}:{os.environ['PATH']}",
+            **variables,
+        }
+        self.card = None
+        test.addCleanup(shutil.rmtree, self.home)
+        test.addCleanup(self.kill)
+
+    def execute(self, *command, expect=0, text=""):
+        done = subprocess.run(
+            [*self.prefix, *map(str, command)],
+            env=self.variables,
+            cwd=self.home,
+            input=text,
+            capture_output=True,
+            text=True,
+            timeout=3 * PATIENCE_SECONDS,
+            check=False,
+        )
+        assert expect in (None, done.returncode), f"{done}\n{self.log()}"
+        return done
+
+    def run(self, *arguments, **how):
+        return self.execute("decentctl", *arguments, **how)
+
+    def json(self, *arguments):
+        return json.loads(self.run(*arguments, "--json").stdout)
+
+    def init(self, *options):
+        self.card = self.run("init", "--name", self.name, *options).stdout.strip()
+        return self
+
+    def status(self):
+        return self.json("status")["nodes"][0]
+
+    def states(self):
+        return [roster["state"] for roster in self.status()["rosters"]]
+
+    def proposals(self):
+        return {one["id"]: one for one in self.status()["proposals"]}
+
+    def roster(self):
+        return self.json("roster", "show")
+
+    def wait(self, predicate, what):
+        return wait_until(predicate, f"{self.name}: {what}", explain=self.log)
+
+    def log(self):
+        log = self.home / "logs/node1.log"
+        return log.read_text()[-3000:] if log.exists() else ""
+
+    def kill(self):
+        for process in pathlib.Path("/proc").glob("[0-9]*"):
+            with contextlib.suppress(OSError):
+                if bytes(self.home / "node.yaml") in (process / "cmdline").read_bytes():
+                    os.kill(int(process.name), signal.SIGKILL)
+        self.run("down", "--dir", ".")
+
+
+def local(test, name, public=False):
+    """A member on this machine's loopback. A public one is a witness with an address."""
+    peers, http = free_ports(2)
+    role = ["--witness", "--address", f"127.0.0.1:{peers}"] if public else ["--model", "scripted"]
+    return Member(test, name).init(*role, "--http-listen", f"127.0.0.1:{http}")
+
+
+def found(members):
+    cards = [member.card for member in members]
+    return concurrently(*(lambda m=m: m.json("join", *cards, "--wait", 100) for m in members))
+
+
+@contextlib.contextmanager
+def questions_at(members):
+    """Each member asks one question after another. Yields the epochs of the decided rounds."""
+    epochs, errors, stop = [], [], threading.Event()
+
+    def ask(member):
+        try:
+            while not stop.wait(0.1):
+                epochs.append(member.json("ask", QUESTION, "--timeout", "100s")["roster_epoch"])
+        except AssertionError as error:
+            errors.append(error)
+
+    threads = [threading.Thread(target=ask, args=[member]) for member in members]
+    for thread in threads:
+        thread.start()
+    try:
+        yield epochs
+    finally:
+        stop.set()
+        for thread in threads:
+            thread.join()
+        assert not errors, errors[0]
+
+
+@unittest.skipIf(why_no_networks(), why_no_networks())
+class SeparateNetworks(unittest.TestCase):
+    def test_laptops_and_a_witness_add_and_remove_a_member_without_a_lost_round(self):
+        internet = self.enterContext(Internet())
+        sites = [internet.join(name) for name in ("hub", "alice", "bob", "carol", "erin")]
+        hub, alice, bob, carol, erin = [Member(self, site.name, site.namespace) for site in sites]
+        hub.init("--witness", "--address", f"{sites[0].address}:7400")
+        founders = [hub, *(one.init("--model", "scripted") for one in (alice, bob, carol))]
+        joined = found(founders)
+        self.assertEqual(len({one["code"] for one in joined}), 1)
+        self.assertEqual({member["state"] for member in joined[1]["members"]}, {"reached"})
+        alice.run("ask", QUESTION, "--save", "first.proof")
+
+        with questions_at([alice, bob]) as epochs:
+            erin.init("--model", "scripted")
+            proposal = carol.json("roster", "propose", "--add", erin.card)
+            bob.wait(lambda: proposal["id"] in bob.proposals(), "the hub passes the proposal on")
+            self.assertEqual(carol.states(), ["active"])
+            for member in (hub, alice, carol):
+                member.run("roster", "approve", proposal["id"])
+            self.assertEqual(erin.json("join", proposal["line"])["code"], proposal["id"])
+            # Bob is late, and still asks under the old roster.
+            alice.wait(lambda: 2 in epochs, "the client follows")
+            self.assertEqual(bob.states(), ["active"])
+            bob.run("roster", "approve", proposal["id"])
+
+            proposal = alice.json("roster", "propose", "--remove", "carol")
+            staying = [hub, alice, bob, erin]
+            for member in staying:
+                member.run("roster", "approve", proposal["id"])
+            for member in staying:
+                member.wait(lambda m=member: m.states()[-2:] == ["retired", "active"], "retires")
+            alice.wait(lambda: epochs[-1] == 3, "a question of the last roster")
+        self.assertEqual(set(epochs), {1, 2, 3})
+        self.assertTrue(carol.proposals()[proposal["id"]]["removes_this_node"])
+        self.assertEqual({member.roster()["epoch"] for member in staying}, {3})
+        alice.run("verify", "first.proof")
+
+
+class OneMachine(unittest.TestCase):
+    def test_the_commands_of_the_manual(self):
+        models = self.enterContext(FakeModel())
+        alice = Member(self, "alice", OLLAMA_HOST=models.url_of(0))
+        hub, erin = Member(self, "hub"), local(self, "erin")
+        address = f"127.0.0.1:{free_ports(1)[0]}"
+        init_laptop, init_hub, join, propose, approve, join_later, move = blocks("members")
+
+        def run(member, block):
+            block = block.replace("hub.example.org:7400", address)
+            return member.execute("bash", "-euc", block).stdout
+
+        for member, block in (alice, init_laptop), (hub, init_hub):
+            member.card = run(member, f"{block.strip()} --http-listen 127.0.0.1:{free_ports(1)[0]}")
+        self.assertTrue(models.requests)
+        for member in hub, alice:
+            (member.home / "chat.txt").write_text(f"[9:01] hub: `{hub.card}`\n> {alice.card} Bye!")
+        concurrently(lambda: run(hub, join), lambda: run(alice, join))
+        asked = alice.json("ask", QUESTION, "--save", "proof")
+        self.assertEqual(asked["answer"], models.answer_of(0))
+
+        alice.variables["ERIN"] = erin.card
+        printed = run(alice, propose)
+        erin.variables["LINE"] = re.search(r"join '(.*)'", printed).group(1)
+        for member in hub, alice:
+            member.variables["ID"] = re.search(r"approve (\S+)", printed).group(1)
+            run(member, approve)
+        run(erin, join_later)
+        alice.wait(lambda: alice.roster()["epoch"] == 2, "the file has the new roster")
+        alice.run("verify", "proof")
+
+        # The address reaches a member that is stopped meanwhile, and survives its crash.
+        erin.kill()
+        with open(alice.home / "roster.yaml", "a") as file:
+            file.write("# my comment\n")
+        run(hub, move.replace("new.example.org", "127.0.0.2"))
+        erin.run("join", "--wait", 0)
+        for member in alice, erin:
+            member.wait(lambda one=member: "127.0.0.2:7400" in str(one.roster()), "has the address")
+        self.assertIn("# my comment", (alice.home / "roster.yaml").read_text())
+        alice.run("roster", "address", address, expect=CONFIGURATION)  # the hub has it
+
+    def test_a_failing_model_leaves_no_files(self):
+        alice = Member(self, "alice", OLLAMA_HOST=f"127.0.0.1:{free_ports(1)[0]}")
+        alice.run("init", "--name", "alice", "--model", "ollama/x", expect=CONFIGURATION)
+        alice.run("init", "--name", "alice", "--model", "olama/x", expect=USAGE)
+        alice.run("init", "--name", "alice", "--model", "scripted", "--witness", expect=USAGE)
+        self.assertEqual(list(alice.home.iterdir()), [])
+
+    def test_wrong_and_missing_cards(self):
+        hub, alice, bob = local(self, "hub", public=True), local(self, "alice"), local(self, "bob")
+        for cards in [bob.card], [hub.card, bob.card[:-20]], [hub.card, local(self, "alice").card]:
+            alice.run("join", *cards, expect=CONFIGURATION)
+            self.assertFalse((alice.home / "roster.yaml").exists())
+        self.assertFalse(bob.json("join", hub.card, alice.card, "--no-start")["running"])
+
+        code = hub.json("join", bob.card, alice.card, "--wait", 0)["code"]
+        short = alice.json("join", hub.card, "--wait", 100)
+        self.assertEqual([one["state"] for one in short["members"]], ["reached", "other roster"])
+        self.assertEqual(alice.json("join", bob.card, hub.card, "--wait", 0)["code"], code)
+        self.assertEqual(bob.json("join", "--wait", 100)["code"], code)
+        alice.run("ask", QUESTION)
+        alice.run("join", hub.card, expect=CONFIGURATION)
+        self.assertEqual(alice.roster()["n"], 3)
+
+    def test_split_approvals_and_crashes(self):
+        hub, alice = members = [local(self, "hub", public=True), local(self, "alice")]
+        found(members)
+        first = alice.json("roster", "propose", "--set", "patience_min=11s")["id"]
+        second = hub.json("roster", "propose", "--set", "answer.soft=5m")["id"]
+        alice.run("roster", "approve", first)
+        alice.wait(lambda: second in alice.proposals(), "has both proposals")
+        hub.run("roster", "approve", second)
+        for member in members:
+            member.kill()
+        alice.run("join", "--wait", 0)
+        self.assertEqual(set(alice.proposals()), {first, second})
+        alice.run("roster", "approve", second, expect=CONFIGURATION)
+        hub.run("join")
+        self.assertEqual(alice.json("ask", QUESTION)["roster_epoch"], 1)
+
+        third = hub.json("roster", "propose", "--set", "patience_min=12s", "--epoch", 3)
+        self.assertEqual(len(third["changes"]), 1)
+        for member in members:
+            member.run("roster", "approve", third["id"])
+        alice.wait(lambda: alice.roster()["epoch"] == 3, "has switched")
+        alice.kill()
+        alice.run("join", hub.card)  # from the shell's history
+        for member in members:
+            member.wait(lambda one=member: one.states() == ["retired"] * 2 + ["active"], "retires")
+        self.assertEqual(alice.json("ask", QUESTION)["roster_epoch"], 3)
+        self.assertEqual(alice.proposals(), {})
+
+
+if __name__ == "__main__":
+    unittest.main()
