@@ -1,5 +1,6 @@
 #include "node/config/roster_file.h"
 
+#include <algorithm>
 #include <array>
 #include <limits>
 #include <map>
@@ -68,8 +69,11 @@ class NodesReader {
   }
 
   void ReadAddresses(MapReader& reader, RosterNode& node) {
-    reader.Strings("addresses", node.addresses, Need::kRequired);
     const YamlValue* list = reader.ValueOf("addresses");
+    if (list != nullptr && list->type == YamlValue::Type::kList && list->items.empty()) {
+      return reader.AnyStrings("addresses", node.addresses);  // the node only dials out
+    }
+    reader.Strings("addresses", node.addresses, Need::kRequired);
     if (list == nullptr || node.addresses.size() != list->items.size()) return;
     for (const YamlValue& item : list->items) {
       const absl::StatusOr<HostPort> address = ParseHostPort(item.text);
@@ -192,27 +196,9 @@ std::string RenderList(const std::vector<std::string>& items, std::string_view s
   return text;
 }
 
-std::string RenderNode(const RosterNode& node) {
-  std::vector<std::string> roles;
-  if (node.worker) roles.push_back("worker");
-  if (node.evaluator) roles.push_back("evaluator");
-  if (roles.empty()) roles.push_back("witness");
-  std::string text = Concat("  - name: ", YamlScalar(node.name), "\n    key: \"", node.key.Hex(),
-                            "\"\n    addresses: [", RenderList(node.addresses, ", "),
-                            "]\n    roles: [", RenderList(roles, ", "), "]\n");
-  if (!node.owner.empty()) Append(text, "    owner: ", YamlScalar(node.owner), "\n");
-  if (!node.model_family.empty()) Append(text, "    family: ", YamlScalar(node.model_family), "\n");
-  return text;
-}
-
-}  // namespace
-
-absl::StatusOr<Roster> ParseRoster(std::string_view text, std::string_view file) {
-  if (text.find(kRosterLineStart) != std::string_view::npos) return ParseRosterLine(text);
-  const absl::StatusOr<YamlValue> document = ParseYaml(text, file);
-  if (!document.ok()) return document.status();
+absl::StatusOr<Roster> ReadRoster(const YamlValue& document, std::string_view file) {
   ReadReport report{std::string(file)};
-  MapReader reader(&*document, "", report);
+  MapReader reader(&document, "", report);
   int version = 0;
   uint32_t epoch = 0;
   reader.Number("version", version, 1, kNewestRosterVersion, Need::kRequired);
@@ -240,6 +226,79 @@ absl::StatusOr<Roster> ParseRoster(std::string_view text, std::string_view file)
   return Roster(epoch, std::move(nodes), parameters);
 }
 
+// Creates a missing entry.
+YamlValue& EntryOf(YamlValue& map, std::string_view name) {
+  const auto found = std::ranges::find(map.keys, name, &YamlValue::text);
+  if (found != map.keys.end()) return map.items[found - map.keys.begin()];
+  if (map.type != YamlValue::Type::kMap) map.items.clear();
+  map.type = YamlValue::Type::kMap;
+  map.keys.emplace_back().type = YamlValue::Type::kScalar;
+  map.keys.back().text = name;
+  return map.items.emplace_back();
+}
+
+}  // namespace
+
+std::string RenderRosterNode(const RosterNode& node) {
+  std::vector<std::string> roles;
+  if (node.worker) roles.push_back("worker");
+  if (node.evaluator) roles.push_back("evaluator");
+  if (roles.empty()) roles.push_back("witness");
+  std::string text = Concat("  - name: ", YamlScalar(node.name), "\n    key: \"", node.key.Hex(),
+                            "\"\n    addresses: [", RenderList(node.addresses, ", "),
+                            "]\n    roles: [", RenderList(roles, ", "), "]\n");
+  if (!node.owner.empty()) Append(text, "    owner: ", YamlScalar(node.owner), "\n");
+  if (!node.model_family.empty()) Append(text, "    family: ", YamlScalar(node.model_family), "\n");
+  return text;
+}
+
+absl::StatusOr<Roster> ParseRoster(std::string_view text, std::string_view file) {
+  if (text.find(kRosterLineStart) != std::string_view::npos) return ParseRosterLine(text);
+  const absl::StatusOr<YamlValue> document = ParseYaml(text, file);
+  return document.ok() ? ReadRoster(*document, file) : document.status();
+}
+
+absl::StatusOr<Roster> WithRules(const Roster& roster, const std::vector<std::string>& rules) {
+  absl::StatusOr<YamlValue> document = ParseYaml(RenderRoster(roster), "--set");
+  if (!document.ok()) return document.status();
+  for (const std::string& rule : rules) {
+    const size_t sign = rule.find('=');
+    if (sign == rule.npos) {
+      return InvalidArgument("--set: expected RULE=VALUE, found '", OneLine(rule, 80), "'");
+    }
+    const absl::StatusOr<YamlValue> value = ParseYaml("value: " + rule.substr(sign + 1), "--set");
+    if (!value.ok()) return value.status();
+    const std::string_view path = Trim(std::string_view(rule).substr(0, sign));
+    YamlValue* entry = path == "version" ? &*document : &EntryOf(*document, "parameters");
+    for (const std::string_view name : Split(path, '.')) entry = &EntryOf(*entry, name);
+    *entry = value->items.front();
+  }
+  return ReadRoster(*document, "--set");
+}
+
+absl::StatusOr<Roster> MakeRoster(uint32_t epoch, std::vector<RosterNode> nodes,
+                                  RosterParameters parameters) {
+  const std::string problem = Roster::Problem(nodes, parameters);
+  if (!problem.empty()) return absl::InvalidArgumentError(problem);
+  std::map<std::string, std::string> users;
+  for (const RosterNode& node : nodes) {
+    for (const std::string& address : node.addresses) {
+      const absl::StatusOr<HostPort> parsed = ParseHostPort(address);
+      if (!parsed.ok()) return parsed.status();
+      const auto [user, fresh] = users.emplace(FormatHostPort(*parsed), node.name);
+      if (fresh) continue;
+      return InvalidArgument("the nodes ", user->second, " and ", node.name,
+                             " have the same address ", address, "; each node needs its own");
+    }
+  }
+  if (users.empty() && nodes.size() > 1) {
+    return InvalidArgument(
+        "no member has an address, so the nodes cannot connect; add the card of a machine with an "
+        "open port, for example from 'decentctl init --witness --name NAME --address HOST:PORT'");
+  }
+  return Roster(epoch, std::move(nodes), std::move(parameters));
+}
+
 absl::StatusOr<Roster> LoadRoster(const std::string& path) {
   const absl::StatusOr<std::string> text = ReadTextFile(path);
   if (!text.ok()) return text.status();
@@ -249,7 +308,7 @@ absl::StatusOr<Roster> LoadRoster(const std::string& path) {
 std::string RenderRoster(const Roster& roster) {
   const RosterParameters& p = roster.parameters();
   std::string nodes;
-  for (const RosterNode& node : roster.nodes()) Append(nodes, RenderNode(node));
+  for (const RosterNode& node : roster.nodes()) Append(nodes, RenderRosterNode(node));
   return Concat(
       R"(# The nodes of one decentd cluster. Each node needs the same file. The cluster id is a hash
 # of everything except the addresses. 'decentctl roster add' and 'remove' increment the epoch. After

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "node/core/roster.h"
@@ -16,7 +17,17 @@ namespace decentd {
 absl::StatusOr<Roster> ParseRoster(std::string_view text, std::string_view file);
 absl::StatusOr<Roster> LoadRoster(const std::string& path);
 
+// INVALID_ARGUMENT if the values are no roster, if two nodes share an address, or if several nodes
+// have no address at all.
+absl::StatusOr<Roster> MakeRoster(uint32_t epoch, std::vector<RosterNode> nodes,
+                                  RosterParameters parameters);
+
+// Changes parameters or the version. A rule has the form "answer.soft=5m", with a value of YAML.
+absl::StatusOr<Roster> WithRules(const Roster& roster, const std::vector<std::string>& rules);
+
 // The file with comments. ParseRoster reads it as the same roster.
 std::string RenderRoster(const Roster& roster);
+// The lines of one node in this file.
+std::string RenderRosterNode(const RosterNode& node);
 
 }  // namespace decentd

@@ -9,6 +9,7 @@ namespace decentd {
 void AddUpCommands(CLI::App& app, Context& context);          // up, down
 void AddContainersCommand(CLI::App& app, Context& context);   // setup-containers
 void AddInitCommands(CLI::App& app, Context& context);        // init, card
+void AddJoinCommand(CLI::App& app, Context& context);         // join
 void AddRosterCommands(CLI::App& app, Context& context);      // roster create, add, replace, remove, show
 void AddConfigCommands(CLI::App& app, Context& context);      // config show, check
 void AddClientCommands(CLI::App& app, Context& context);      // client init

@@ -21,6 +21,7 @@ using AddCommands = void (*)(CLI::App& app, Context& context);
 constexpr AddCommands kCommandGroups[] = {
     AddUpCommands,
     AddInitCommands,
+    AddJoinCommand,
     AddRosterCommands,
     AddRosterChangeCommands,
     AddConfigCommands,

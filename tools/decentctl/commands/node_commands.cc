@@ -6,6 +6,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "node/report/json.h"
+#include "node/report/proposal_json.h"
+#include "tools/decentctl/commands/roster_proposals.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
@@ -119,7 +121,11 @@ ExitCode Status(const Context& context, const OnlineOptions& options, const Onli
     for (const PeerInfo& peer : problems) {
       nodes.back()["link_problems"].push_back({{"peer", peer.name}, {"problem", StateOf(peer)}});
     }
-    if (!options.json) context.out << Describe(*status, problems, client->url());
+    const auto proposals = client->ListProposals().value_or(std::vector<RosterProposal>());
+    nodes.back()["proposals"] = Json::array();
+    for (const RosterProposal& one : proposals) nodes.back()["proposals"].push_back(ToJson(one));
+    if (options.json) continue;
+    context.out << Describe(*status, problems, client->url()) << DescribeProposals(proposals);
   }
   AddOldStatusFields(nodes);
   if (options.json) context.out << DumpJson({{"nodes", nodes}});

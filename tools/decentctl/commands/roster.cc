@@ -7,12 +7,12 @@
 #include <utility>
 #include <vector>
 
-#include "node/config/card.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_line.h"
 #include "node/config/roster_words.h"
 #include "node/text/text.h"
+#include "tools/decentctl/cards.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/online_setup.h"
 
@@ -53,68 +53,6 @@ std::string NeededRelease(const Roster& roster) {
              ? "\nVersion 4 needs decentd 0.3 on all members and clients. If some run 0.2, use "
                "--roster-version 3.\n"
              : "";
-}
-
-// `argument`: cards, the path of a file with cards, or "-" for standard input.
-absl::StatusOr<std::vector<RosterNode>> ReadCards(const std::string& argument) {
-  if (argument.find(kCardStart) != std::string::npos) return ParseCards(argument);
-  const std::string path = argument == "-" ? "/dev/stdin" : argument;
-  std::error_code unreadable;  // for example if the text is too long for a path
-  if (!std::filesystem::exists(path, unreadable)) {
-    return InvalidArgument("'", argument.substr(0, 80),
-                           "' is neither a card nor a file; expected the ",
-                           "line from 'decentctl card', which begins with ", kCardStart,
-                           ", or the path of a node.card");
-  }
-  const absl::StatusOr<std::string> text = ReadTextFile(path);
-  if (!text.ok()) return text.status();
-  absl::StatusOr<std::vector<RosterNode>> nodes = ParseCards(*text);
-  if (!nodes.ok()) return InvalidArgument(path, ": ", MessageOf(nodes.status()));
-  if (nodes->empty()) {
-    return InvalidArgument(path, " contains no card; 'decentctl card' prints the card of a node");
-  }
-  return nodes;
-}
-
-absl::StatusOr<std::vector<RosterNode>> ReadCards(const std::vector<std::string>& arguments) {
-  std::vector<RosterNode> nodes;
-  for (size_t i = 0; i < arguments.size(); ++i) {
-    absl::StatusOr<std::vector<RosterNode>> more = ReadCards(arguments[i]);
-    if (!more.ok()) {
-      return absl::Status(more.status().code(),
-                          Concat("argument ", i + 1, ": ", MessageOf(more.status())));
-    }
-    for (RosterNode& node : *more) nodes.push_back(std::move(node));
-  }
-  if (nodes.empty()) {
-    return InvalidArgument(
-        "no card; expected the node.card files from 'decentctl init', or the lines in them");
-  }
-  return nodes;
-}
-
-absl::Status CheckAddresses(const std::vector<RosterNode>& nodes) {
-  for (size_t i = 0; i < nodes.size(); ++i) {
-    for (size_t j = 0; j < i; ++j) {
-      for (const std::string& address : nodes[i].addresses) {
-        const auto& others = nodes[j].addresses;
-        if (std::find(others.begin(), others.end(), address) != others.end()) {
-          return InvalidArgument("the nodes ", nodes[j].name, " and ", nodes[i].name,
-                                 " have the same address ", address, "; each node needs its own");
-        }
-      }
-    }
-  }
-  return absl::OkStatus();
-}
-
-absl::StatusOr<Roster> MakeRoster(uint32_t epoch, std::vector<RosterNode> nodes,
-                                  RosterParameters parameters) {
-  const std::string problem = Roster::Problem(nodes, parameters);
-  if (!problem.empty()) return absl::InvalidArgumentError(problem);
-  const absl::Status addresses = CheckAddresses(nodes);
-  if (!addresses.ok()) return addresses;
-  return Roster(epoch, std::move(nodes), std::move(parameters));
 }
 
 ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {

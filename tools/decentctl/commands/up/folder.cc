@@ -1,10 +1,13 @@
 #include "tools/decentctl/commands/up/folder.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "node/config/client_config.h"
+#include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::up {
@@ -30,9 +33,22 @@ std::string ShellWord(const std::string& text) {
                : Concat("'", PrintableText(absl::StrReplaceAll(text, {{"'", "'\\''"}})), "'");
 }
 
+bool MakeDefaultClient(const Site& site) {
+  const Environment environment = ProcessEnvironment();
+  const fs::path link = LocalClientLink(environment);
+  std::error_code error;
+  if (!link.empty() && MakeFolders(link.parent_path()).ok()) {
+    const std::string next = Concat(link.string(), ".", getpid());
+    fs::create_symlink(site.ClientFile(), next, error);
+    if (!error) fs::rename(next, link, error);
+  }
+  return fs::equivalent(FindClientConfig("", environment).value_or(link), site.ClientFile(), error);
+}
+
 fs::path LastFolder() {
   std::error_code missing;
   const fs::path client = fs::canonical(LocalClientLink(ProcessEnvironment()), missing);
+  if (Exists(client.parent_path() / "node.yaml")) return client.parent_path();  // of `join`
   return client.parent_path().parent_path().parent_path();  // nodes/client/client.yaml
 }
 
@@ -45,7 +61,9 @@ std::string WithAdviceToStart(const std::string& error) {
   const auto client = LoadClientConfig(LocalClientLink(ProcessEnvironment()));
   const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };
   if (!client.ok() || std::ranges::none_of(client->config.nodes, is_named)) return error;
-  return Concat(error, "\n  To start the council, run ", CommandFor("up", LastFolder()));
+  const fs::path folder = LastFolder();
+  return Concat(error, "\n  To start the council, run ",
+                CommandFor(Exists(folder / "node.yaml") ? "join" : "up", folder));
 }
 
 }  // namespace decentd::up

@@ -11,7 +11,10 @@ namespace decentd::up {
 
 // The absolute path for --dir. An empty one selects the default.
 absl::StatusOr<fs::path> CouncilFolder(fs::path folder);
-// The folder of the last `up`, or an empty path.
+// Returns whether commands without --config now use this client. A client.yaml of the user has
+// priority.
+bool MakeDefaultClient(const Site& site);
+// The folder of the last `up` or `join`, or an empty path.
 fs::path LastFolder();
 
 std::string ShellWord(const std::string& text);

@@ -269,12 +269,16 @@ absl::Status Processes::Start(const Plan& plan, const Site& site, const std::str
                         Node(i),
                         {daemon, "--config", site.Config(i)},
                         EnvironmentOf(config, plan),
-                        [&config, &plan] { return NodeIsReady(config, plan.roster); }});
+                        [&config, &plan, &site] {
+                          if (site.only_node.empty()) return NodeIsReady(config, plan.roster);
+                          const absl::Status status = StatusOfNode(config).status();
+                          return status.ok() ? status : absl::UnavailableError(status.message());
+                        }});
   }
   absl::Status status = MakeFolders(folder / "run");
   if (status.ok()) status = MakeFolders(folder / "logs");
   if (status.ok()) status = StartAndWait(services);
-  if (status.ok()) RetireIdleRoster(plan);
+  if (status.ok() && site.only_node.empty()) RetireIdleRoster(plan);
   return status;
 }
 

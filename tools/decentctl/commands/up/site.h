@@ -38,9 +38,13 @@ struct Site {
   // The files of Compose's secrets. If empty, each node has its secrets in its own folder.
   fs::path secrets{};
   int client_port = 0;
+  // For `decentctl join`: the node.yaml of the only member that runs on this machine.
+  fs::path only_node{};
 
   fs::path Folder(size_t node) const { return nodes / Concat("node", node + 1); }
-  fs::path Config(size_t node) const { return Folder(node) / "node.yaml"; }
+  fs::path Config(size_t node) const {
+    return only_node.empty() ? Folder(node) / "node.yaml" : only_node;
+  }
   fs::path RosterFile() const { return common / "roster.yaml"; }
   // A copy from the last start. It reveals edits, and still verifies the earlier proofs.
   fs::path AppliedRosterFile() const { return common / "roster.applied"; }

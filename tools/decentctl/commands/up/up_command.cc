@@ -1,6 +1,4 @@
 // decentctl up and down: a council of daemons on this machine.
-#include <unistd.h>
-
 #include <algorithm>
 #include <memory>
 #include <set>
@@ -28,20 +26,6 @@ struct UpArguments {
   int port_base = 0;  // 0: the stored one
   bool no_test = false, reuse_keys = false, upgrade = false, json = false;
 };
-
-// Returns whether commands without --config now use this client. A client.yaml of the user has
-// priority.
-bool MakeDefaultClient(const Site& site) {
-  const Environment environment = ProcessEnvironment();
-  const fs::path link = LocalClientLink(environment);
-  std::error_code error;
-  if (!link.empty() && MakeFolders(link.parent_path()).ok()) {
-    const std::string next = Concat(link.string(), ".", getpid());
-    fs::create_symlink(site.ClientFile(), next, error);
-    if (!error) fs::rename(next, link, error);
-  }
-  return fs::equivalent(FindClientConfig("", environment).value_or(link), site.ClientFile(), error);
-}
 
 class Starter {
  public:
@@ -257,7 +241,8 @@ namespace decentd {
 void AddUpCommands(CLI::App& app, Context& context) {
   const auto arguments = std::make_shared<up::UpArguments>();
   CLI::App* start = app.add_subcommand("up", "Start a council of your models on this machine");
-  CLI::App* stop = app.add_subcommand("down", "Stop the council of 'up', and keep its files");
+  CLI::App* stop =
+      app.add_subcommand("down", "Stop the nodes of 'up' or 'join', and keep their files");
   for (CLI::App* command : {start, stop}) {
     command
         ->add_option("--dir", arguments->directory,
