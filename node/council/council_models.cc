@@ -6,8 +6,8 @@
 
 namespace decentd {
 
-extern const Policy kAutomatic;
-constexpr const Policy* kPolicies[] = {&kAutomatic};
+extern const Policy kAutomatic, kMerge;
+constexpr const Policy* kPolicies[] = {&kAutomatic, &kMerge};
 
 const Policy* FindPolicy(std::string_view name) {
   const auto* found = std::ranges::find(kPolicies, name, &Policy::name);
@@ -25,7 +25,9 @@ std::string ModelNameOf(uint32_t committee) {
 
 std::vector<std::string> ModelNames(const Roster& roster) {
   std::vector<std::string> names{kModelName};
-  for (const Policy* policy : kPolicies) names.emplace_back(policy->name);
+  for (const Policy* policy : kPolicies) {
+    if (!policy->needs || roster.Allows(*policy->needs)) names.emplace_back(policy->name);
+  }
   for (uint32_t size = LargestCommittee(roster); size > 0; --size) {
     names.push_back(ModelNameOf(size));
   }

@@ -2,6 +2,7 @@
 // define it in a file of policies/, and list it in council_models.cc.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -17,6 +18,7 @@ struct Policy {
   // Returns whether another round follows these. `step` repeats the first one without its messages,
   // and changes only if the result is true. `required`: the tools with their requirements.
   bool (*next)(std::span<const SharedProof> rounds, const ToolOffer& required, Step& step);
+  std::optional<Feature> needs{};  // older rosters do not list the policy
 };
 
 }  // namespace decentd

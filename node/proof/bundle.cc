@@ -166,6 +166,26 @@ std::string EncodeBundle(const Bundle& bundle) {
   return out.bytes();
 }
 
+size_t FirstBundleSize(std::string_view bytes) {
+  ByteReader in(bytes);
+  const auto skip_list = [&in] { return in.Raw(size_t{4} * in.U16()); };
+  in.Raw(kMagic.size());
+  in.Raw(in.U32());  // the roster
+  for (uint32_t envelopes = in.U32(); envelopes > 0 && in.ok(); --envelopes) {
+    in.Raw(1 + 4 + kSignatureBytes);
+    in.Raw(in.U32());
+  }
+  in.U32();  // the query
+  for (uint16_t slots = in.U16(); slots > 0 && in.ok(); --slots) {
+    in.Raw(1 + 2 + 4);
+    skip_list();
+  }
+  skip_list();  // the decisions
+  in.Raw(Digest::kSize);
+  const std::string_view next = in.Raw(kMagic.size());
+  return next == kMagic ? static_cast<size_t>(next.data() - bytes.data()) : bytes.size();
+}
+
 absl::StatusOr<Bundle> DecodeBundle(std::string_view bytes) {
   if (bytes.size() > limits::kMaxBundleBytes) {
     return absl::InvalidArgumentError(absl::StrCat("a bundle has at most ", limits::kMaxBundleBytes,

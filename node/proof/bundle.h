@@ -38,4 +38,8 @@ std::string EncodeBundle(const Bundle& bundle);
 // envelopes.
 absl::StatusOr<Bundle> DecodeBundle(std::string_view bytes);
 
+// The size of the bundle with which the bytes begin, if another one follows it. Otherwise their
+// whole size. Only DecodeBundle checks the bytes.
+size_t FirstBundleSize(std::string_view bytes);
+
 }  // namespace decentd

@@ -76,6 +76,32 @@ function notCanonical() {
       'not in canonical form: expected every envelope once, in order, and used');
 }
 
+// The size of the bundle with which the bytes begin, if another one follows it. Otherwise their
+// whole size. Only decodeBundle checks the bytes.
+export function firstBundleSize(bytes) {
+  const reader = new ByteReader(bytes, fail);
+  const skipList = () => reader.raw(4 * reader.u16());
+  try {
+    reader.raw(MARK.length);
+    reader.block();  // the roster
+    for (let envelopes = reader.u32(); envelopes > 0; --envelopes) {
+      reader.raw(1 + 4 + SIGNATURE_BYTES);
+      reader.block();
+    }
+    reader.u32();  // the query
+    for (let slots = reader.u16(); slots > 0; --slots) {
+      reader.raw(1 + 2 + 4);
+      skipList();
+    }
+    skipList();  // the decisions
+    reader.raw(DIGEST_BYTES);
+    return equal(reader.raw(MARK.length), MARK) ? reader.offset - MARK.length : bytes.length;
+  } catch (error) {
+    if (error instanceof ProofError) return bytes.length;
+    throw error;
+  }
+}
+
 // Resolves to {roster (canonical bytes), query, slots: [{phase, author, proposal, certificate}],
 // decisions, envelopes}. Several references can share an envelope.
 //

@@ -8,15 +8,19 @@
 //
 // The first two resolve to the report of report.js. Do not trust a report from readBundle, or one
 // with `authenticated` = false, because anyone can create a cluster.
+//
+// The bytes can also be the bundles of both passes of decent-merge, one after the other. The report
+// then describes the round whose reply the client receives. With a second pass, it has `merge`.
 import { aggregate } from './aggregate.js';
 import { equal, toHex } from './bytes.js';
-import { decodeBundle } from './bundle.js';
+import { decodeBundle, firstBundleSize } from './bundle.js';
 import { candidateSlot } from './candidates.js';
 import { ZERO_DIGEST, digestOfSet, sha256 } from './digest.js';
 import { requireEd25519 } from './ed25519.js';
 import { ProofError } from './errors.js';
 import { inputOf } from './input.js';
 import { MAX_NODES } from './limits.js';
+import { checkSecondPass, mergeOf } from './merge.js';
 import { makeReport } from './report.js';
 import { encodeReply, replyOf } from './reply.js';
 import { PHASE_ANSWER, PHASE_SHEET, authorName, decodeRoster, panelsOf } from './roster.js';
@@ -48,12 +52,26 @@ export async function verifyBundle(bytes, { trustedClusterId = null, onProgress 
 
 async function check(input, options) {
   const bytes = input instanceof ArrayBuffer ? new Uint8Array(input) : input;
+  const size = firstBundleSize(bytes);
+  const one = await checkBundle(bytes.subarray(0, size), options);
+  if (size === bytes.length) {
+    return { ...makeReport(one), ...(one.query.parent && { merge: mergeOf(one, false) }) };
+  }
+  const other = await checkBundle(bytes.subarray(size), options);
+  const [first, second] = one.query.parent ? [other, one] : [one, other];
+  await checkSecondPass(first, second);
+  const merge = mergeOf(second, true), delivered = merge.status === 'replaced' ? second : first;
+  delivered.passed('parent', `round ${merge.secondRound} quotes round ${merge.firstRound} exactly`);
+  return { ...makeReport(delivered), merge };
+}
+
+async function checkBundle(bytes, options) {
   const bundle = await decodeBundle(bytes);
   const checker = new BundleChecker(bundle, await decodeRoster(bundle.roster), options);
   const digest = toHex(await sha256(bytes));
   checker.passed('encoding', `${bytes.length} bytes, canonical, SHA-256 ${digest}`);
   await checker.run();
-  return makeReport(checker);
+  return checker;
 }
 
 const SHEET_OR_ANSWER = ['answer', 'sheet'];

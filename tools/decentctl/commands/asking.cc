@@ -113,7 +113,10 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   const absl::Time deadline = absl::Now() + *timeout;
   absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
   const auto ask = [&](Step& step) -> ProofOrExit {
-    if (const auto ended = ApplyCostOptions(context, options, *setup, step)) return *ended;
+    if (const auto ended = ApplyCostOptions(context, options, *setup, step)) {
+      if (*ended == ExitCode::kRefused) inquiry.OverLimit();
+      return *ended;
+    }
     if (!key.ok()) key = LoadClientKey(options, *setup);
     if (!key.ok()) return context.Fail(key.status());
     const Asker asker{setup->clients, **key, setup->trusted(), deadline - absl::Now(),

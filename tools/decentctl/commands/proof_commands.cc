@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
+#include "node/council/proof_file.h"
 #include "node/text/embedded_file.h"
 #include "node/proof/facts.h"
 #include "node/report/receipt_json.h"
@@ -32,7 +33,7 @@ struct ProofOptions : TrustOptions {
   bool json = false, explain = false;
 };
 
-using LoadedProof = std::variant<CheckedBundle, CheckedReceipt, ExitCode>;
+using LoadedProof = std::variant<InquiryResult, CheckedReceipt, ExitCode>;
 
 // The verified proof, or the exit status after the error was reported.
 template <class Checked>
@@ -59,7 +60,8 @@ LoadedProof Load(const Context& context, const ProofOptions& options) {
     if (!roster.ok()) return context.Fail(roster.status());
     return Reported(context, options, verify(*roster ? &**roster : nullptr));
   };
-  const absl::StatusOr<std::string> bytes = ReadFileBytes(options.bundle, limits::kMaxBundleBytes);
+  const absl::StatusOr<std::string> bytes =
+      ReadFileBytes(options.bundle, 2 * limits::kMaxBundleBytes);
   if (!bytes.ok()) return context.Fail(ExitCode::kError, bytes.status());
   if (bytes->starts_with(kReceiptMark)) {
     return check([&](const Roster* trusted) { return VerifyReceipt({*bytes}, trusted); });
@@ -71,7 +73,7 @@ LoadedProof Load(const Context& context, const ProofOptions& options) {
   if (text.ok() && Trim(*text).starts_with('{')) {
     return check([&](const Roster* trusted) { return VerifyReceiptJson(*text, trusted); });
   }
-  return check([&](const Roster* trusted) { return VerifyBundle(*bytes, trusted); });
+  return check([&](const Roster* trusted) { return VerifyProofFile(*bytes, trusted); });
 }
 
 ExitCode ShowReceipt(const Context& context, const CheckedReceipt& receipt, bool as_json) {
@@ -111,19 +113,24 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
     return options.explain ? NeedsBundle(context, *receipt)
                            : ShowReceipt(context, *receipt, options.json);
   }
-  const auto& bundle = std::get<CheckedBundle>(loaded);
-  const RoundReport report(bundle);
-  // A valid proof of a failed round is a success.
-  const ExitCode code = bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
+  const RoundReport report = ReportOf(std::get<InquiryResult>(loaded));
+  const CheckedBundle& bundle = report.proof;
   if (options.json) {
     Json json = {{"valid", true}};
     json.update(RoundAsJson(report));
     context.out << DumpJson(json);
-    return code;
+  } else {
+    context.out << DescribeChecks(bundle.checks) << DescribeRound(report);
+    if (options.explain && report.winner) context.out << DescribeReasons(report);
   }
-  context.out << DescribeChecks(bundle.checks) << DescribeRound(report);
-  if (options.explain && report.winner) context.out << DescribeReasons(report);
-  return code;
+  if (bundle.query.parent && report.earlier == nullptr) {
+    return context.Fail(
+        ExitCode::kNotFound,
+        absl::StrCat("the file has only a second pass, so its quotation of the first round is not "
+                     "checked; 'decentctl rounds export ", bundle.round.Hex(), "' saves both rounds"));
+  }
+  // A valid proof of a failed round is a success.
+  return bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
 }
 
 ExitCode Replay(const Context& context, const ProofOptions& options) {
@@ -133,7 +140,7 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
   if (const auto* receipt = std::get_if<CheckedReceipt>(&loaded)) {
     return NeedsBundle(context, *receipt);
   }
-  const auto& bundle = std::get<CheckedBundle>(loaded);
+  const CheckedBundle& bundle = *std::get<InquiryResult>(loaded).proof;
   if (!bundle.input || !bundle.aggregate) {
     return context.Fail(ExitCode::kFailedAsAgreed,
                         absl::StrCat("the round has no scores, because it failed (",

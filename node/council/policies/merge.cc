@@ -1,0 +1,27 @@
+// "decent-merge" asks again with the first round's answers, so that each member can combine them.
+#include "node/proof/merge.h"
+
+#include "node/council/council_models.h"
+
+namespace decentd {
+namespace {
+
+// Signing rejects a parent under an older roster, before the client pays for the first round.
+void RequireSecondPass(const Roster& roster, InquiryRequest& request) {
+  if (!roster.Allows(Feature::kSecondPass)) request.parent.emplace();
+}
+
+bool AskSecondPass(std::span<const SharedProof> rounds, const ToolOffer& /*required*/, Step& step) {
+  const CheckedBundle& last = *rounds.back();
+  if (last.query.parent || WhyNoMerge(last)) return false;
+  step.query = SecondQuery(last);
+  step.fixed_committee = true;
+  step.reason = "Second pass: each member reads the answers, and writes a new one.";
+  return true;
+}
+
+}  // namespace
+
+extern const Policy kMerge{kMergeModelName, RequireSecondPass, AskSecondPass, Feature::kSecondPass};
+
+}  // namespace decentd

@@ -1,0 +1,27 @@
+// The query of a second pass follows from the proof of the first round (docs/MERGE.md). The asking
+// side and the verifiers derive it with the same function, so the asking side cannot choose what
+// the members read. Its text is a part of the protocol: stored proofs depend on each byte. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "node/proof/verify.h"
+
+namespace decentd {
+
+// Why the proof of a round allows no second pass.
+enum class NoMerge : uint8_t { kNoAnswer, kCandidates, kToolCalls, kEqualAnswers, kAllRejected };
+
+// REQUIRES: `first` is no second pass.
+std::optional<NoMerge> WhyNoMerge(const CheckedBundle& first);
+
+// The first query with its parent, and with one more message that quotes the answers.
+// REQUIRES: WhyNoMerge has no value.
+Query SecondQuery(const CheckedBundle& first);
+
+// Whether `second` has exactly this query. An error has the message "parent: detail".
+absl::Status CheckSecondPass(const CheckedBundle& first, const CheckedBundle& second);
+
+}  // namespace decentd

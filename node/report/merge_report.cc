@@ -1,0 +1,83 @@
+#include "node/report/merge_report.h"
+
+#include <array>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "node/council/council_models.h"
+#include "node/proof/facts.h"
+#include "node/proof/merge.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+using StatusAndText = std::pair<const char*, const char*>;
+
+MergeReport OfSecondPass(const CheckedBundle& second, bool quotation_checked) {
+  MergeReport merge{"failed", "The second pass failed, so the first winner stays.",
+                    second.query.parent->round, second.round};
+  merge.quotation_checked = quotation_checked;
+  if (second.aggregate) {
+    std::vector<const Sheet*> sheets;
+    for (const auto& [judge, propose] : second.sheets) {
+      if (const auto* sheet = std::get_if<Sheet>(&propose.payload)) sheets.push_back(sheet);
+    }
+    const Challenge& votes = merge.challenge.emplace(ChallengeOf(
+        second.roster, second.query, *second.input, WinnerIn(*second.aggregate), sheets));
+    merge.status = votes.replaces() ? "replaced" : "kept";
+    merge.text = Concat(votes.replaces() ? "The second pass replaces the first winner: "
+                                         : "The first winner stays: ",
+                        votes.for_new, " of ", sheets.size(),
+                        " judges clearly prefer the best new answer (", votes.needed,
+                        " needed), and ", votes.for_first, " the first winner.");
+  }
+  if (quotation_checked) return merge;
+  Append(merge.text, " Not checked: only the proof of round ", merge.first_round.Hex(),
+         " shows whether its answers and its winner were quoted correctly.");
+  return merge;
+}
+
+StatusAndText WithoutSecondProof(const RoundReport& report) {
+  // In the order of NoMerge.
+  constexpr std::array<StatusAndText, 5> kSkipped{
+      {{"no_answer", "No second pass, because the first round failed."},
+       {"candidates", "No second pass, because the answers are the client's."},
+       {"tool_calls", "No second pass, because tool calls are never merged."},
+       {"equal_answers", "No second pass, because the members wrote equal texts."},
+       {"all_rejected", "No second pass, because the judges rejected all answers."}}};
+  if (const auto why = WhyNoMerge(report.proof)) return kSkipped[static_cast<size_t>(*why)];
+  if (report.later_round) {
+    return {"unfinished", "The second pass has no proof in time, so the first winner stays."};
+  }
+  if (report.over_limit) return {"cost_limit", "No second pass, because a cost limit forbids it."};
+  return {"absent", "This is the first round alone. No second pass is known to this report."};
+}
+
+}  // namespace
+
+std::optional<MergeReport> MergeOf(const RoundReport& report) {
+  const CheckedBundle& proof = report.proof;
+  if (proof.query.parent) return OfSecondPass(proof, report.earlier != nullptr);
+  if (report.later != nullptr && report.later->query.parent) return OfSecondPass(*report.later, true);
+  if (proof.query.policy != kMergeModelName) return std::nullopt;
+  const auto [status, text] = WithoutSecondProof(report);
+  return MergeReport{status, text, proof.round,
+                     WhyNoMerge(proof) ? std::nullopt : report.later_round};
+}
+
+Json MergeJson(const MergeReport& merge) {
+  Json judges;
+  if (const auto& votes = merge.challenge) {
+    judges = {{"for_new", votes->for_new}, {"for_first", votes->for_first}, {"needed", votes->needed}};
+  }
+  return {{"status", merge.status},
+          {"text", merge.text},
+          {"first_round", merge.first_round.Hex()},
+          {"second_round", merge.second_round ? Json(merge.second_round->Hex()) : Json()},
+          {"judges", std::move(judges)},
+          {"quotation_checked", OrNull(merge.quotation_checked)}};
+}
+
+}  // namespace decentd

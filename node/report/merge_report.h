@@ -1,0 +1,28 @@
+// What became of the second pass of a question to decent-merge (docs/MERGE.md). Pure, thread-safe.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "node/core/second_pass.h"
+#include "node/report/json.h"
+#include "node/report/round_report.h"
+
+namespace decentd {
+
+struct MergeReport {
+  std::string status{};  // stable: "replaced", "kept", "equal_answers", ...
+  std::string text{};    // for people, without members' text
+  RoundId first_round{};
+  std::optional<RoundId> second_round{};
+  std::optional<Challenge> challenge{};  // if the second pass is decided
+  // With the proof of the second pass: whether the proof of the first round confirms its query.
+  std::optional<bool> quotation_checked{};
+};
+
+// No value for the rounds of other models.
+std::optional<MergeReport> MergeOf(const RoundReport& report);
+
+Json MergeJson(const MergeReport& merge);
+
+}  // namespace decentd
