@@ -6,6 +6,7 @@
 #include <cmath>
 #include <optional>
 
+#include "absl/strings/str_split.h"
 #include "node/core/equal_answers.h"
 #include "node/text/text.h"
 #include "tools/evaluation/final_result.h"
@@ -24,6 +25,15 @@ std::string CallsResult(const std::vector<ToolCall>& calls, const ToolOffer& off
   }
   std::ranges::sort(names);
   return names.empty() ? "no call" : Join(names, ", ");
+}
+
+// " | " separates the wordings of one finding. Lists have no vote, so plurality is unknown.
+Grade GradeFindings(const std::vector<std::string>& findings, const std::string& text) {
+  const auto found = std::ranges::count_if(findings, [&](const std::string& finding) {
+    return GivesAnswer(text, absl::StrSplit(finding, " | ", absl::SkipWhitespace()), "");
+  });
+  return {found == std::ssize(findings), Concat(found, " of ", findings.size(), " findings"),
+          /*comparable=*/false, static_cast<double>(found) / static_cast<double>(findings.size())};
 }
 
 Grade GradeOne(const Reference& reference, const Answer& answer, const ToolOffer& offer,
@@ -67,6 +77,8 @@ Grade GradeOne(const Reference& reference, const Answer& answer, const ToolOffer
       const std::string result = CallsResult(answer.tool_calls, offer);
       return {result == CallsResult(reference.calls, offer), result};
     }
+    case Grading::kFindings:
+      return GradeFindings(reference.accepted, text);
     case Grading::kText:
       break;
   }
@@ -96,7 +108,7 @@ const std::map<std::string, Grading>& GradingsByName() {
   static const std::map<std::string, Grading> names = {
       {"choice", Grading::kChoice}, {"number", Grading::kNumber}, {"formula", Grading::kFormula},
       {"text", Grading::kText},     {"exact", Grading::kExact},   {"tool_call", Grading::kToolCall},
-      {"regex", Grading::kRegex}};
+      {"regex", Grading::kRegex},   {"findings", Grading::kFindings}};
   return names;
 }
 

@@ -9,12 +9,12 @@
 
 namespace decentd::evaluation {
 
-enum class Grading { kChoice, kNumber, kFormula, kText, kExact, kToolCall, kRegex };
+enum class Grading { kChoice, kNumber, kFormula, kText, kExact, kToolCall, kRegex, kFindings };
 const std::map<std::string, Grading>& GradingsByName();
 
 struct Reference {
   Grading grading = Grading::kText;
-  std::vector<std::string> accepted{};  // for choices: capital letters
+  std::vector<std::string> accepted{};  // for choices: capital letters; for findings: all of them
   std::string question{};
   std::vector<std::string> options{};
   std::vector<ToolCall> calls{};  // in any order; empty if a right answer calls no tool
@@ -26,6 +26,7 @@ struct Grade {
   // The answer's vote for plurality, or empty. It does not depend on the accepted answers.
   std::string result{};
   bool comparable = true;  // otherwise `result` only identifies the text, and plurality is unknown
+  double found = 0;        // for kFindings: the share of them that the answer names
 };
 
 // `offer` names the prose arguments.

@@ -50,7 +50,7 @@ Columns::Columns(const Texts& names, const QuestionOptions& options)
       present(options.answer_column,
               {"correctanswer", "expectedanswer", "expected", "groundtruth", "answer", "answers",
                "answerkey", "finalanswer", "reference", "target", "ideal", "label", "solution",
-               "toolcalls", "answerindex", "answer.value", "answers.text"},
+               "toolcalls", "answerindex", "answer.value", "answers.text", "findings"},
               {"bestanswer",
                "correctanswers",
                "rightanswer",

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "node/codec/peer_codec.h"
 #include "node/config/files.h"
+#include "node/council/council_models.h"
 #include "node/report/json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/ask_cost.h"
@@ -102,9 +103,11 @@ absl::Status ShowEstimate(const Context& context, const EvaluateOptions& options
   if (!estimates.ok()) return estimates.status();
   const Cost each = estimates->front().cost;
   run.budget().Expect(each);
-  const double tokens = each.total_tokens.value_or(0) * count, usd = each.usd.value_or(0) * count;
+  // The estimate of a second pass lacks the tokens of the quoted answers.
+  const size_t rounds = count * (options.base.policy == kMergeModelName ? 2 : 1);
+  const double tokens = each.total_tokens.value_or(0) * rounds, usd = each.usd.value_or(0) * rounds;
   const size_t calls =
-      count * (setup.roster->panel_size(Phase::kAnswer) + setup.roster->panel_size(Phase::kSheet));
+      rounds * (setup.roster->panel_size(Phase::kAnswer) + setup.roster->panel_size(Phase::kSheet));
   if (options.estimate && options.json) {
     context.out << DumpJson({{"stored", run.rounds().size()},
                              {"remaining", count},

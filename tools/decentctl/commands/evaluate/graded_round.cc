@@ -13,6 +13,7 @@
 #include "node/process/child_process.h"
 #include "node/proof/facts.h"
 #include "node/report/decent_json.h"
+#include "node/report/merge_report.h"
 #include "node/text/text.h"
 #include "tools/evaluation/final_result.h"
 
@@ -72,33 +73,6 @@ Grade WithOwnVote(bool right, const Reference& reference, const Answer& answer) 
   return {right, vote.empty() ? identity : vote, /*comparable=*/!vote.empty()};
 }
 
-}  // namespace
-
-bool GradedRound::disturbed() const {
-  return !trial.decided || std::ranges::any_of(contributions, &Contribution::failed);
-}
-
-absl::StatusOr<Grade> RunGrader(const std::string& command, const Question& question,
-                                const Answer& answer) {
-  const Json input = {{"row", question.row},
-                      {"answer", answer.text},
-                      {"tool_calls", ProposedCallsJson(answer.tool_calls)}};
-  const absl::StatusOr<std::string> output = OutputOf(command, Dump(input) + "\n");
-  const std::string where = Concat("--grader failed for line ", question.line, ": ");
-  if (!output.ok()) return InvalidArgument(where, output.status().message());
-  Json reply = ParseJson<Json>(*output);
-  if (!reply.is_object()) reply = {{"right", ParseJson<Json>(LowerCase(*output))}};
-  const Json right = reply["right"], result = reply["result"];
-  if (!right.is_boolean() && !(right == 0) && !(right == 1)) {
-    return InvalidArgument(where,
-                           R"(expected true, false or {"right": true, "result": "..."}, found ')",
-                           OneLine(*output, 100), "'");
-  }
-  const bool is_right = right == true || right == 1;
-  if (result.is_null()) return WithOwnVote(is_right, question.reference, answer);
-  return Grade{is_right, result.is_string() ? result.get<std::string>() : Dump(result)};
-}
-
 absl::StatusOr<GradedRound> GradeRound(const Question& question, const CheckedBundle& bundle,
                                        const std::string& grader) {
   const RoundReport report(bundle);
@@ -128,6 +102,57 @@ absl::StatusOr<GradedRound> GradeRound(const Question& question, const CheckedBu
     }
   }
   out.judges_share_model = report.independent_judges == false;
+  return out;
+}
+
+}  // namespace
+
+bool GradedRound::disturbed() const {
+  return !trial.decided || std::ranges::any_of(contributions, &Contribution::failed) ||
+         (merge && merge->status == "failed");
+}
+
+absl::StatusOr<Grade> RunGrader(const std::string& command, const Question& question,
+                                const Answer& answer) {
+  const Json input = {{"row", question.row},
+                      {"answer", answer.text},
+                      {"tool_calls", ProposedCallsJson(answer.tool_calls)}};
+  const absl::StatusOr<std::string> output = OutputOf(command, Dump(input) + "\n");
+  const std::string where = Concat("--grader failed for line ", question.line, ": ");
+  if (!output.ok()) return InvalidArgument(where, output.status().message());
+  Json reply = ParseJson<Json>(*output);
+  if (!reply.is_object()) reply = {{"right", ParseJson<Json>(LowerCase(*output))}};
+  const Json right = reply["right"], result = reply["result"];
+  if (!right.is_boolean() && !(right == 0) && !(right == 1)) {
+    return InvalidArgument(where,
+                           R"(expected true, false or {"right": true, "result": "..."}, found ')",
+                           OneLine(*output, 100), "'");
+  }
+  const bool is_right = right == true || right == 1;
+  if (result.is_null()) return WithOwnVote(is_right, question.reference, answer);
+  return Grade{is_right, result.is_string() ? result.get<std::string>() : Dump(result)};
+}
+
+absl::StatusOr<GradedRound> GradeResult(const Question& question, const InquiryResult& result,
+                                        const std::string& grader) {
+  const bool replaced = result.proof->query.parent.has_value();
+  absl::StatusOr<GradedRound> out =
+      GradeRound(question, replaced ? *result.earlier : *result.proof, grader);
+  if (!out.ok()) return out;
+  const RoundReport report = ReportOf(result);
+  const std::optional<MergeReport> merge = MergeOf(report);
+  if (!merge || !merge->second_round) out->bill = result.bill;
+  if (!merge) return out;
+  const Answer& reply = report.delivery.reply;
+  absl::StatusOr<Grade> grade = out->delivered();
+  if (replaced) {
+    grade = grader.empty() ? GradeAnswers(question.reference, {reply}, question.query.offer)[0]
+                           : RunGrader(grader, question, reply);
+  }
+  if (!grade.ok()) return grade.status();
+  const CheckedBundle* second = replaced ? result.proof.get() : result.later.get();
+  out->merge = GradedMerge{merge->status, reply.text, *grade,
+                           second != nullptr && merge->second_round ? BillOf(*second) : Bill{}};
   return out;
 }
 

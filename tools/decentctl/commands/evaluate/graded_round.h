@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "node/council/inquiry.h"
 #include "node/proof/bill.h"
-#include "node/proof/verify.h"
 #include "tools/decentctl/commands/evaluate/questions.h"
 #include "tools/evaluation/trial.h"
 
@@ -22,6 +22,15 @@ struct Contribution {
   bool failed = false;    // a repetition could supply it
 };
 
+// The reply of decent-merge.
+struct GradedMerge {
+  std::string status{};  // as in MergeReport
+  std::string text{};
+  Grade grade{};
+  Bill bill{};  // of the second pass
+};
+
+// Of decent-merge, all members but `merge` and `seconds` describe the first round.
 struct GradedRound {
   const Question* question = nullptr;
   Trial trial{};
@@ -32,9 +41,11 @@ struct GradedRound {
   std::optional<double> seconds{};
   std::vector<Contribution> contributions{};
   bool judges_share_model = false;
+  std::optional<GradedMerge> merge{};
 
   bool disturbed() const;  // the round failed, or a member failed in it
-  bool right() const { return failure.empty() && trial.grades[*winner].right; }
+  Grade delivered() const { return failure.empty() ? trial.grades[*winner] : Grade{}; }
+  bool right() const { return delivered().right; }
 };
 
 // Runs the user's shell command for one answer. The texts reach it only on its standard input.
@@ -42,7 +53,7 @@ absl::StatusOr<Grade> RunGrader(const std::string& command, const Question& ques
                                 const Answer& answer);
 
 // `grader`: empty for the built-in gradings. Errors are those of the grader.
-absl::StatusOr<GradedRound> GradeRound(const Question& question, const CheckedBundle& bundle,
-                                       const std::string& grader);
+absl::StatusOr<GradedRound> GradeResult(const Question& question, const InquiryResult& result,
+                                        const std::string& grader);
 
 }  // namespace decentd::evaluation

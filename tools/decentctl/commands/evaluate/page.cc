@@ -59,8 +59,9 @@ std::string RoundHtml(const Roster& roster, const GradedRound& round) {
   const std::string title =
       Concat("Line ", round.question->line, ": ", Shorten(PrintableLine(reference.question), 110));
   std::string html =
-      Concat("<details><summary>", Badge(round.right()), Element("span", title), "</summary>",
-             Element("pre", reference.question), Element("p", "Expected: " + Expected(reference)));
+      Concat("<details><summary>", Badge(round.merge ? round.merge->grade.right : round.right()),
+             Element("span", title), "</summary>", Element("pre", reference.question),
+             Element("p", "Expected: " + Expected(reference)));
   if (!round.failure.empty()) html += Element("p", "No answer: " + round.failure);
   for (size_t i = 0; i < round.answers.size(); ++i) {
     const Grade& grade = round.trial.grades[i];
@@ -69,6 +70,10 @@ std::string RoundHtml(const Roster& roster, const GradedRound& round) {
         ", read as: ", grade.result.empty() ? "no result" : OneLine(grade.result, 80));
     Append(html, "<h3>", Badge(grade.right), Element("span", author), "</h3>",
            Element("pre", TextWithCalls(round.answers[i]), R"( class="answer")"));
+  }
+  if (const auto& merge = round.merge; merge && merge->status == "replaced") {
+    Append(html, "<h3>", Badge(merge->grade.right), Element("span", "second pass"), "</h3>",
+           Element("pre", merge->text, R"( class="answer")"));
   }
   return Concat(html, Element("p", "decentctl explain " + round.trial.input.round.Hex()),
                 "</details>\n");

@@ -87,6 +87,7 @@ AnswerCells TakeAnswer(Cells& cells, const Texts& columns, const QuestionOptions
   }
   row.grade = LowerCase(CellText(cells.Take({"grading"}).value));
   if (row.grade.empty()) row.grade = options.grade;
+  if (row.grade.empty() && row.answer.key == "findings") row.grade = "findings";
   return row;
 }
 
@@ -149,6 +150,10 @@ std::string AnswerReader::Read(const AnswerCells& row, const ToolOffer& offer,
     CheckValue(text, out.grading, worked);
     if (grade.empty()) CheckUnambiguous(text, out.grading, offer);
     if (out.grading == Grading::kChoice) text = OptionLetter(OptionOf(text, row));
+  }
+  if (out.grading == Grading::kFindings) {
+    out.needs_all = true;
+    return "";
   }
   std::string warning = asserted || !answer.is_array() ? "" : ReadList(row, answer, out);
   // Public sets repeat options, also the right one.

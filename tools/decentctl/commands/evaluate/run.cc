@@ -86,10 +86,8 @@ absl::StatusOr<bool> Run::Advance(Task& task, CheckedBundle proof, bool stored) 
     task.attempt = task.attempt.After(shared->round);
     return true;
   }
-  const InquiryResult result = *task.inquiry.Result();
-  absl::StatusOr<GradedRound> round = GradeRound(*task.question, *result.proof, grader_);
+  absl::StatusOr<GradedRound> round = GradeResult(*task.question, *task.inquiry.Result(), grader_);
   if (!round.ok()) return round.status();
-  round->bill = result.bill;
   round->seconds = task.seconds;
   lock.lock();
   failed_in_a_row_ = stored || round->trial.decided ? 0 : failed_in_a_row_ + 1;

@@ -77,6 +77,26 @@ Conclusion Against(const Alternative& other, const std::string& words) {
                           words)};
 }
 
+Conclusion OnMerge(const MergeSummary& merge) {
+  const Estimate& gap = merge.right.difference;
+  const char* code = gap.Above(0)   ? "merge_better"
+                     : gap.Below(0) ? "merge_worse"
+                                    : "merge_no_difference_shown";
+  std::string text = Concat(
+      "The second pass repaired ", FormatCount(merge.repaired, "answer"), " and spoiled ",
+      merge.spoiled, ". ",
+      gap.Above(0)   ? "It is better than the first pass."
+      : gap.Below(0) ? "It is worse than the first pass."
+                     : "This sample shows no difference from the first pass.");
+  if (merge.token_ratio) {
+    Append(text, absl::StrFormat(" Both passes use %.2f times the tokens of the first",
+                                 *merge.token_ratio),
+           merge.extra_usd ? absl::StrFormat(", and %.6f USD more per question.", *merge.extra_usd)
+                           : ".");
+  }
+  return {code, "", text};
+}
+
 void ConcludeOnMembers(Results& results) {
   const Analysis& analysis = results.analysis;
   const auto add = [&](bool holds, const char* code, const std::string& name, const char* text) {
@@ -173,7 +193,7 @@ void ConcludeOnRounds(Results& results) {
       "Tables that need scores leave them out.");
   add(results.rounds.size() - results.analysis.plurality.accuracy.questions, "plurality_unknown",
       "Rounds in which plurality is unknown",
-      "Plurality leaves them out. Let the grader print a \"result\" for each answer.");
+      "Plurality leaves them out. It needs a \"result\" of each answer, which a grader can print.");
   add(shared, "judges_not_independent", "Rounds in which judges share a model",
       "These judges are not independent, and can make the same mistake.");
   add(reused, "other_instruction", "Stored rounds with the instruction of another grading",
@@ -202,15 +222,22 @@ Json GradedJson(const Roster& roster, const GradedRound& round) {
                        {"result", round.trial.grades[i].result},
                        {"right", round.trial.grades[i].right}});
   }
-  return {{"line", round.question->line},
-          {"round_id", round.trial.input.round.Hex()},
-          {"question", round.question->reference.question},
-          {"expected", Expected(round.question->reference)},
-          {"right", round.right()},
-          {"judged", !round.trial.input.sheets.empty()},
-          {"winner", round.winner ? answers[*round.winner]["member"] : Json()},
-          {"failure", round.failure.empty() ? Json() : Json(round.failure)},
-          {"answers", answers}};
+  Json json = {{"line", round.question->line},
+               {"round_id", round.trial.input.round.Hex()},
+               {"question", round.question->reference.question},
+               {"expected", Expected(round.question->reference)},
+               {"right", round.right()},
+               {"judged", !round.trial.input.sheets.empty()},
+               {"winner", round.winner ? answers[*round.winner]["member"] : Json()},
+               {"failure", round.failure.empty() ? Json() : Json(round.failure)},
+               {"answers", answers}};
+  if (const auto& merge = round.merge) {
+    json["merge"] = {{"status", merge->status},
+                     {"text", merge->text},
+                     {"result", merge->grade.result},
+                     {"right", merge->grade.right}};
+  }
+  return json;
 }
 
 }  // namespace
@@ -229,6 +256,8 @@ void Summarise(Results& results) {
   }
   if (analysis.plurality.accuracy.questions > 0)
     results.conclusions.push_back(Against(analysis.plurality, "plurality"));
+  results.merge = SummariseMerge(results.rounds);
+  if (results.merge) results.conclusions.insert(results.conclusions.begin(), OnMerge(*results.merge));
   CountAttendance(results);
   ConcludeOnMembers(results);
   ConcludeOnAttendance(results);
@@ -248,6 +277,7 @@ Json ResultsAsJson(const Results& results) {
   for (const auto& [code, subject, text] : results.conclusions) {
     json["findings"].push_back({{"code", code}, {"subject", subject}, {"text", text}});
   }
+  if (results.merge) json["merge"] = MergeSummaryJson(*results.merge);
   json.update(Json(results.analysis));
   for (size_t i = 0; i < results.efforts.size(); ++i) {
     (i == 0 ? json["council"] : json["members"][i - 1]).update(EffortJson(results.efforts[i]));

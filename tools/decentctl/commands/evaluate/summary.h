@@ -10,6 +10,7 @@
 
 #include "nlohmann/json.hpp"
 #include "tools/decentctl/commands/evaluate/graded_round.h"
+#include "tools/decentctl/commands/evaluate/merge_summary.h"
 #include "tools/evaluation/analysis.h"
 
 namespace decentd::evaluation {
@@ -46,9 +47,10 @@ struct Results {
   std::vector<Effort> efforts{};  // the council, then the members of the analysis
   std::map<std::pair<std::string, Phase>, Attendance> attendance{};  // by member
   std::vector<Conclusion> conclusions{};
+  std::optional<MergeSummary> merge{};
 };
 
-// Computes the last four members from the others.
+// Computes the last five members from the others.
 void Summarise(Results& results);
 
 nlohmann::ordered_json ResultsAsJson(const Results& results);

@@ -56,6 +56,25 @@ Table AccuracyTable(const Analysis& analysis) {
   return table;
 }
 
+Table MergeTable(const std::optional<MergeSummary>& merge) {
+  Table table{"Second pass",
+              "The reply of decent-merge against its first winner. The other tables describe the "
+              "first pass, apart from the council's latency.",
+              {"", "first pass, %", "merged, %", "difference", "questions"}};
+  const auto add = [&](const char* name, const Paired& paired) {
+    if (paired.first.questions == 0) return;
+    table.lines.push_back({{name, ShareText(paired.first), ShareText(paired.merged),
+                            GapText(paired.difference), Concat(paired.first.questions)}});
+  };
+  if (!merge) return table;
+  add("right", merge->right);
+  add("findings named", merge->findings);
+  for (const auto& [status, count] : merge->statuses) {
+    table.lines.push_back({{"status " + status, "", "", "", Concat(count)}});
+  }
+  return table;
+}
+
 Table EffortTable(const std::vector<Effort>& efforts) {
   Table table{"Cost and latency",
               "For one question. The line of a member covers only its answer.",
@@ -108,6 +127,7 @@ std::vector<Table> TablesOf(const Results& results) {
   if (results.rounds.empty()) return {};
   const Analysis& a = results.analysis;
   std::vector<Table> tables = {
+      MergeTable(results.merge),
       AccuracyTable(a),
       EffortTable(results.efforts),
       ModelTable(results),
