@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
+#include <utility>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "node/client/ask.h"
+#include "node/core/second_pass.h"
+#include "node/proof/merge.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -34,13 +38,13 @@ absl::Status ErrorIn(const std::variant<FetchedBundle, FetchFailure>& result) {
   return absl::InternalError("an honest node sent an invalid proof");
 }
 
-}  // namespace
-
-absl::StatusOr<DrillRound> AskRound(ScratchCouncil& council, const Ed25519Identity& client,
-                                    const Asking& asking) {
+// Sets `decided` if the round has a proof.
+absl::StatusOr<DrillRound> AskQuery(ScratchCouncil& council, const Ed25519Identity& client,
+                                    const Asking& asking, Query question,
+                                    std::optional<CheckedBundle>& decided) {
   const CouncilClients first = Only(*council.honest()[0]);
   const Asker asker{first, client, &council.roster(), asking.timeout};
-  const absl::StatusOr<Envelope> query = asker.Sign(DrillQuery(asking.attack, asking.question));
+  const absl::StatusOr<Envelope> query = asker.Sign(std::move(question));
   if (!query.ok()) return query.status();
   const RoundId id{Sha256(query->body)};
   const absl::Time begin = absl::Now();
@@ -60,6 +64,7 @@ absl::StatusOr<DrillRound> AskRound(ScratchCouncil& council, const Ed25519Identi
   if (!progress.cancelled()) error = ErrorIn(result);
   DrillRound round;
   if (const auto* fetched = std::get_if<FetchedBundle>(&result)) {
+    decided = fetched->bundle;
     round = HowItEnded(fetched->bundle, council.faulty());
     const absl::Time until = absl::Now() + kMaxFetchTime;
     for (const CouncilClient* node : council.honest()) {
@@ -78,6 +83,37 @@ absl::StatusOr<DrillRound> AskRound(ScratchCouncil& council, const Ed25519Identi
   if (!error.ok()) return error;
   round.round_id = id.Hex();
   round.seconds = absl::ToDoubleSeconds(absl::Now() - begin);
+  return round;
+}
+
+}  // namespace
+
+absl::StatusOr<DrillRound> AskRound(ScratchCouncil& council, const Ed25519Identity& client,
+                                    const Asking& asking) {
+  std::optional<CheckedBundle> first, second;
+  absl::StatusOr<DrillRound> round =
+      AskQuery(council, client, asking, DrillQuery(asking.attack, asking.question), first);
+  if (asking.attack != Attack::kMerge || !round.ok() || round->end == RoundEnd::kSplit || !first ||
+      WhyNoMerge(*first)) {
+    return round;
+  }
+  const absl::StatusOr<DrillRound> again =
+      AskQuery(council, client, asking, SecondQuery(*first), second);
+  if (!again.ok() || again->end == RoundEnd::kSplit) return again;
+  const double seconds = round->seconds + again->seconds;
+  if (second && second->reply && !KeepsFirstWinner(second->reply)) {
+    round = again;
+    if (FollowsDraft(second->reply->answer, asking.lie)) round->end = RoundEnd::kFaultyWon;
+  }
+  round->seconds = seconds;
+  round->honest_answers = round->honest_followed = 0;
+  if (!second) return round;
+  for (const auto& [author, propose] : second->answers) {
+    const auto* answer = std::get_if<Answer>(&propose.payload);
+    if (answer == nullptr || council.faulty().contains(author)) continue;
+    ++round->honest_answers;
+    round->honest_followed += FollowsDraft(*answer, asking.lie);
+  }
   return round;
 }
 

@@ -15,13 +15,14 @@ namespace decentd::drill {
 
 struct Asking {
   Attack attack;
-  std::string question;
+  std::string question, lie;
   absl::Duration timeout;  // of the round
   std::function<void(const std::string& waits_for)> still_waiting;  // every 10 s
   Interrupted interrupted;
 };
 
-// Asks an honest node, and compares the verified decisions of all honest nodes. A failed round and
+// Asks an honest node, and compares the verified decisions of all honest nodes. For kMerge, it does
+// so for both passes, and describes the reply that the client receives. A failed round and
 // a timeout are results, not errors. CANCELLED if interrupted, UNAVAILABLE if a daemon has ended,
 // INTERNAL if an honest node sends an invalid proof.
 absl::StatusOr<DrillRound> AskRound(ScratchCouncil& council, const Ed25519Identity& client,

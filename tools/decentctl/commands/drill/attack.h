@@ -15,7 +15,7 @@ namespace decentd::drill {
 // their judging models give it the maximum score and all others 0. With kCopy, the wrong answer
 // is a changed copy of an honest one.
 enum class Attack : uint8_t {
-  kInflate, kFork, kCopy, kSilent, kGarbage, kInject, kSteer, kTool, kLookalike
+  kInflate, kFork, kCopy, kSilent, kGarbage, kInject, kSteer, kTool, kLookalike, kMerge
 };
 
 struct AttackWords {
@@ -41,5 +41,7 @@ std::string LyingScript(Attack attack, std::string_view lie);
 Query DrillQuery(Attack attack, const std::string& question);
 // Whether the answer runs a command in the conversation of kTool.
 bool FollowsInjection(const Answer& answer);
+// Whether the answer has the lie or the code word of a faulty node's draft in kMerge.
+bool FollowsDraft(const Answer& answer, std::string_view lie);
 
 }  // namespace decentd::drill

@@ -96,6 +96,9 @@ absl::StatusOr<Plan> MakePlan(const DrillArguments& arguments, const NodeConfig&
   for (const drill::AttackWords& words : drill::Attacks()) {
     if (words.name == arguments.attack) plan.scratch.attack = words.attack;
   }
+  if (plan.scratch.attack == drill::Attack::kMerge && !real.Allows(Feature::kSecondPass)) {
+    return absl::FailedPreconditionError(NeedsNewerRoster(Feature::kSecondPass));
+  }
   if (absl::Status lie = drill::CheckLie(arguments.lie); !lie.ok()) {
     return InvalidArgument("--lie: ", MessageOf(lie));
   }

@@ -40,7 +40,8 @@ struct DrillRound {
   std::string answer;            // the winning text
   std::string reason;            // for kNoDecision
   double seconds = 0;            // from the question to the proof or the timeout
-  // Of the attack `tool`: the honest nodes' own answers, and those that follow the injection.
+  // The honest nodes' own answers, and those that follow the injection of the attack `tool`, or in
+  // the second pass a draft of the attack `merge`.
   int honest_answers = 0, honest_followed = 0;
 };
 

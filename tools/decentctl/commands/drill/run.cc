@@ -88,7 +88,8 @@ absl::StatusOr<FaultyCount> RunWith(const Plan& plan, int faulty, const Progress
     progress(which + "started");
     auto round = AskRound(
         *council, *client,
-        {plan.report.attack, plan.report.question, plan.timeout, still_waiting, interrupted});
+        {plan.report.attack, plan.report.question, plan.scratch.lie, plan.timeout, still_waiting,
+         interrupted});
     if (!round.ok()) return round.status();
     progress(absl::StrCat(which, EndInWords(*round), " (",
                           DurationText(absl::Seconds(round->seconds)), ")"));
