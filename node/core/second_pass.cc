@@ -37,9 +37,9 @@ int EnoughJudges(const Roster& roster) {
   return std::min(static_cast<int>(aggregate::MinShared(roster)), roster.minimum(Phase::kSheet));
 }
 
-Challenge ChallengeOf(const Roster& roster, const Query& query, const AggregateInput& input,
+Preferences PreferencesOf(const Roster& roster, const Query& query, const AggregateInput& input,
                       size_t position, std::span<const Sheet* const> sheets) {
-  Challenge out{.needed = EnoughJudges(roster)};
+  Preferences out{.needed = EnoughJudges(roster)};
   const AggregateAnswer& answer = input.answers[position];
   if (!answer.calls.empty() || answer.form == AggregateAnswer::Form::kInvalid) return out;
   for (const Sheet* sheet : sheets) {

@@ -27,14 +27,14 @@ uint32_t OverallOf(const SheetEntry& entry);
 int EnoughJudges(const Roster& roster);
 
 // The judges that clearly prefer one of the two winners.
-struct Challenge {
+struct Preferences {
   int for_new = 0, for_first = 0, needed = 0;
 
   bool replaces() const { return for_new >= needed && for_new > for_first; }
 };
 
 // Compares the new answer at `position` with the first winner. REQUIRES: the query has a parent.
-Challenge ChallengeOf(const Roster& roster, const Query& query, const AggregateInput& input,
+Preferences PreferencesOf(const Roster& roster, const Query& query, const AggregateInput& input,
                       size_t position, std::span<const Sheet* const> sheets);
 
 // The finish reason of a reply without text: the client receives the reply of the first round.

@@ -24,7 +24,7 @@ MergeReport OfSecondPass(const CheckedBundle& second, bool quotation_checked) {
     for (const auto& [judge, propose] : second.sheets) {
       if (const auto* sheet = std::get_if<Sheet>(&propose.payload)) sheets.push_back(sheet);
     }
-    const Challenge& votes = merge.challenge.emplace(ChallengeOf(
+    const Preferences& votes = merge.preferences.emplace(PreferencesOf(
         second.roster, second.query, *second.input, WinnerIn(*second.aggregate), sheets));
     merge.status = votes.replaces() ? "replaced" : "kept";
     merge.text = Concat(votes.replaces() ? "The second pass replaces the first winner: "
@@ -69,7 +69,7 @@ std::optional<MergeReport> MergeOf(const RoundReport& report) {
 
 Json MergeJson(const MergeReport& merge) {
   Json judges;
-  if (const auto& votes = merge.challenge) {
+  if (const auto& votes = merge.preferences) {
     judges = {{"for_new", votes->for_new}, {"for_first", votes->for_first}, {"needed", votes->needed}};
   }
   return {{"status", merge.status},

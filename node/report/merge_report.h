@@ -15,7 +15,7 @@ struct MergeReport {
   std::string text{};    // for people, without members' text
   RoundId first_round{};
   std::optional<RoundId> second_round{};
-  std::optional<Challenge> challenge{};  // if the second pass is decided
+  std::optional<Preferences> preferences{};  // if the second pass is decided
   // With the proof of the second pass: whether the proof of the first round confirms its query.
   std::optional<bool> quotation_checked{};
 };

@@ -4,7 +4,7 @@ import { toHex } from './bytes.js';
 import { sha256 } from './digest.js';
 import { ProofError } from './errors.js';
 import { TOOL_USE_NONE, queryFields } from './messages.js';
-import { challengeOf, enoughJudges, overallOf } from './second_pass.js';
+import { preferencesOf, enoughJudges, overallOf } from './second_pass.js';
 import { countIf, minShared } from './support.js';
 
 const MAX_DRAFTS = 8, MAX_COMMENTS = 8;
@@ -43,7 +43,7 @@ function draftsOf({ roster, input, aggregate }) {
   }).slice(0, MAX_DRAFTS);
 }
 
-function allowsSecondPass(first) {
+export function allowsSecondPass(first) {
   const { query, input, aggregate } = first;
   if (query.parent || query.candidates.length > 0 || !aggregate) return false;
   const winner = input.answers[aggregate.ranking[0]];
@@ -58,7 +58,7 @@ function prefixOf(bytes, limit) {
   return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes.subarray(0, end));
 }
 
-async function quotationOf(first) {
+export async function quotationOf(first) {
   const mark = `=== ${toHex(await sha256(first.decisions[0].value.verdict)).slice(0, MARK_DIGITS)}`;
   const texts = first.answers.filter(({ value }) => value.answer)
       .map(({ value }) => new TextEncoder().encode(value.answer.text));
@@ -111,7 +111,7 @@ export async function checkSecondPass(first, second) {
 
 // {status, firstRound, secondRound, judges, quotationChecked}, as `merge` in the report of a node.
 export function mergeOf(second, quotationChecked) {
-  const judges = second.aggregate && challengeOf(second, second.aggregate.ranking[0]);
+  const judges = second.aggregate && preferencesOf(second, second.aggregate.ranking[0]);
   return {
     status: !judges ? 'failed' : judges.replaces ? 'replaced' : 'kept',
     firstRound: second.query.parent.round, secondRound: toHex(second.roundId), judges,

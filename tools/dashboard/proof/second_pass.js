@@ -18,7 +18,7 @@ const clearlyPrefers = (one, other) =>
 
 // {forNew, forFirst, needed, replaces}: the judges that clearly prefer the answer at `position`, or
 // the first winner.
-export function challengeOf({ roster, query, input, sheets }, position) {
+export function preferencesOf({ roster, query, input, sheets }, position) {
   const { calls, form } = input.answers[position];
   const pairs = calls.length > 0 || form === 'invalid' ? [] : sheets
       .map(({ value }) => value.sheet)
@@ -35,7 +35,7 @@ export function challengeOf({ roster, query, input, sheets }, position) {
 
 // The reply that the verdict of a second pass signs. `reply` is that of the round's own winner.
 export function replyOfSecondPass(checked, result, reply) {
-  if (challengeOf(checked, result.ranking[0]).replaces) return reply;
+  if (preferencesOf(checked, result.ranking[0]).replaces) return reply;
   return {
     result: reply.result, withheld: null, text: '', toolCalls: [], finishReason: FIRST_WINNER_STAYS,
     usage: { promptTokens: null, completionTokens: null, cachedTokens: 0 },
