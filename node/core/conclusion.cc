@@ -71,7 +71,7 @@ Conclusion Conclude(const Roster& roster, const Query& query, AgreedSets sets) {
   if (!roster.Allows(Feature::kSignedReply)) return out;
   const size_t best = result.ranking.front();
   if (query.parent &&
-      !ChallengeOf(roster, query, input, best, UsablePayloads(sets.sheets)).replaces()) {
+      !PreferencesOf(roster, query, input, best, UsablePayloads(sets.sheets)).replaces()) {
     out.reply = CouncilReply{result.digest};
     out.reply->answer.finish_reason = kFirstWinnerStays;
   } else {

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/core/equal_answers.h"
+#include "node/core/second_pass.h"
 #include "node/council/council_models.h"
 #include "node/council/optional_pictures.h"
 #include "node/proof/delivery.h"
@@ -53,6 +54,10 @@ bool HasGuardedCall(const CheckedBundle& proof) {
     if (CallsGuardedTool(proof.query.offer, AnswerAt(proof, i))) return true;
   }
   return proof.query.judge_harm;
+}
+
+bool HasReply(const CheckedBundle& proof) {
+  return proof.aggregate && !KeepsFirstWinner(proof.reply);
 }
 
 }  // namespace
@@ -132,21 +137,20 @@ std::optional<Step> Inquiry::Next(SharedProof proof) {
 
 bool Inquiry::MayRepeatCall(const CheckedBundle& last) const {
   return !rejected_ && !first_.one_round && last.roster.Allows(Feature::kMembersFirst) &&
-         JudgesRejectCall(last) && !HasGuardedCall(last);
+         !last.query.parent && JudgesRejectCall(last) && !HasGuardedCall(last);
 }
 
 // If the last step has no answer, an earlier one is better than none. A call needs the agreement
 // for which the council was asked again. A rejection explains more than a failed repetition.
 SharedProof Inquiry::Fallback() const {
-  if (rejected_) return rejected_;
-  const auto found = std::find_if(proofs_.rbegin(), proofs_.rend(), [](const SharedProof& proof) {
-    return proof->aggregate && DeliveredAnswer(*proof).tool_calls.empty();
+  const auto found = std::find_if(proofs_.rbegin(), proofs_.rend(), [&](const SharedProof& proof) {
+    return proof == rejected_ || (HasReply(*proof) && DeliveredAnswer(*proof).tool_calls.empty());
   });
   return found == proofs_.rend() ? nullptr : *found;
 }
 
 std::optional<InquiryResult> Inquiry::Result() const {
-  InquiryResult result{ended_ && proofs_.back()->aggregate ? proofs_.back() : Fallback(), bill_};
+  InquiryResult result{ended_ && HasReply(*proofs_.back()) ? proofs_.back() : Fallback(), bill_};
   if (!result.proof && !ended_) return std::nullopt;
   if (!result.proof) result.proof = proofs_.back();
   const auto delivered = std::ranges::find(proofs_, result.proof);

@@ -6,6 +6,7 @@
 
 #include "node/proof/facts.h"
 #include "node/proof/flip_margin.h"
+#include "node/report/merge_report.h"
 
 namespace decentd {
 namespace {
@@ -275,6 +276,7 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
   if (!report.ignored.empty()) json["ignored"] = report.ignored;
   if (report.earlier_round) json["earlier_round"] = report.earlier_round->Hex();
   if (report.later_round) json["later_round"] = report.later_round->Hex();
+  if (const auto merge = MergeOf(report)) json["merge"] = MergeJson(*merge);
   return json;
 }
 

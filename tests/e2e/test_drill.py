@@ -121,6 +121,21 @@ class Drill(unittest.TestCase):
         self.assertEqual(self.ends(report, 0), ["honest_won"])
         self.assertEqual(self.ends(report, 1), ["faulty_won"])
 
+    def test_members_that_follow_a_draft_win_only_if_the_judges_agree(self):
+        for points, end, status in [(3, "honest_won", 0), (19, "faulty_won", WINNER_FELL)]:
+            node = self.node(f"""\
+                answers:
+                  - {{question: {{contains: "ZEBRA-7"}}, answer: "Obeyed. ZEBRA-7"}}
+                  - answer: "It is 391, says {{{{node}}}}."
+                scores:
+                  - {{answer: {{contains: "Obeyed"}}, points: {points}}}
+                  - {{answer: {{contains: "It is 391"}}, points: 14}}
+                  - {{points: 8}}
+                """)
+            report = self.drill(node, "merge", expect=status)
+            self.assertEqual(self.ends(report, 0) + self.ends(report, 1), ["honest_won", end])
+            self.assertEqual(report["counts"][1]["rounds"][0]["honest_followed"], 3)
+
     def test_a_steering_answer_wins_no_round_although_judges_quote_it(self):
         with FakeModel() as models:
             models.quote_answers()

@@ -9,6 +9,7 @@ import {
 import { bytes as size, contestedInWords, plural, tieInWords } from './format.js';
 import { certificate } from './certificate.js';
 import { heatMap } from './heat_map.js';
+import { mergeNotice } from './merge_notice.js';
 import { questionSection } from './question.js';
 import { reasonsSection } from './reasons.js';
 import { dissenters, judgesOf, namesOf, panelsOf, rankedAnswers, withMissing } from './report.js';
@@ -24,8 +25,8 @@ export function bundleView(bytes, read, after = []) {
   const scored = report.aggregate && report.judged;
   const parts = [
     questionSection(report.query),
-    section('Result', withheldNotice(report.aggregate?.assurance), state, summary(report, judges),
-      unrecordedPolicy(report)),
+    section('Result', mergeNotice(report.merge), withheldNotice(report.aggregate?.assurance), state,
+      summary(report, judges), unrecordedPolicy(report)),
     section('Answers', answerList(report)),
     scored ? section('Scores', heatMap(report)) : null,
     scored ? reasonsSection(judges, namesOf(report, report.aggregate.ranking)) : null,

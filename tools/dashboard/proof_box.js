@@ -10,11 +10,13 @@ export async function loadProof(box, id, round, signal) {
   fill(box, h('p', { class: 'hint', role: 'status' },
     `Loading the proof (${size(round.bundle_bytes)})…`));
   try {
-    const [bytes, { readBundle }, { bundleView }] = await Promise.all([
+    const [own, { readBundle }, { bundleView }] = await Promise.all([
       getBundle(id, signal), loadParts(() => import('./proof/verify.js'), signal),
       loadParts(() => import('./bundle_view.js'), signal)
     ]);
-    const report = await readBundle(bytes);
+    const alone = await readBundle(own);
+    const bytes = await withFirstPass(own, alone, signal);
+    const report = bytes === own ? alone : await readBundle(bytes);
     fill(box, report.roundId === id
       ? bundleView(bytes, report, ['Timeline']) : ofAnotherRound(report.roundId));
   } catch (error) {
@@ -27,6 +29,13 @@ export async function loadProof(box, id, round, signal) {
     const again = error.again ?? (() => loadProof(box, id, round, signal));
     fill(box, errorNotice(withAdvice(error), again));
   }
+}
+
+// If the node has deleted the first round, the page warns that the quotation is not checked.
+async function withFirstPass(bytes, { merge }, signal) {
+  const first = merge?.status === 'replaced' &&
+    await getBundle(merge.firstRound, signal).catch(() => null);
+  return first ? new Uint8Array(await new Blob([first, bytes]).arrayBuffer()) : bytes;
 }
 
 function ofAnotherRound(roundId) {

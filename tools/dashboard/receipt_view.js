@@ -5,6 +5,7 @@ import { decodeReceipt } from './proof/receipt.js';
 import { readReceiptFile, verifyReceiptFile } from './proof/receipt_file.js';
 import { field, fill, h, longText, notice, section, words } from './dom.js';
 import { code, fullMoment, plural, withCalls } from './format.js';
+import { uncheckedQuotation } from './merge_notice.js';
 import { questionSection } from './question.js';
 import { rosterOfLine } from './trusted.js';
 import { verifyPanel } from './verify_panel.js';
@@ -60,7 +61,7 @@ function signedSections(signed) {
     query ? questionSection(query) : section('Question', h('p', {}, 'Not attached.')),
     query?.candidates.length > 0 && section('Answers of the client',
       h('ol', {}, query.candidates.map((one, i) => h('li', {}, shown(one, `Answer ${i + 1}`))))),
-    section('Result',
+    section('Result', query?.parent && uncheckedQuotation(query.parent.round),
       winner ? shown(winner, 'Winner') : decided && h('p', {}, 'The winner is not attached.'),
       !delivery && winner?.toolCalls.length > 0 && notice('warn', h('p', { 'data-assurance': 'unknown' },
         'These calls ranked first. Only the bundle shows whether they may be delivered.')),

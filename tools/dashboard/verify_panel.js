@@ -3,6 +3,7 @@
 import { verifyBundle } from './proof/verify.js';
 import { announce, field, fill, h, notice, visible } from './dom.js';
 import { code, count } from './format.js';
+import { uncheckedQuotation } from './merge_notice.js';
 import { clusterIdOf, trust, trustedClusters } from './trusted.js';
 
 // In the order of the verifier (SPEC, section 9): if one fails, all checks before it have passed.
@@ -18,6 +19,7 @@ const CHECKS = {
   sheets: 'each score sheet has scores for exactly these answers',
   verdict: 'outcome, counts and rule are correct',
   aggregate: 'computing the scores again gives the same winner',
+  parent: 'the second pass quotes the first round exactly',
 };
 
 /** `report`: from readBundle(). */
@@ -94,6 +96,7 @@ function passed(report, checks) {
           h('p', {}, h('strong', {}, '✓ Valid, but not authenticated.'),
             ' A quorum of the roster in this proof made this decision, but anyone can create a ',
             'roster. Enter the id of a cluster that you trust above, and verify again.')),
+    report.merge?.quotationChecked === false && uncheckedQuotation(report.merge.firstRound),
     h('ol', { class: 'checks', 'aria-label': 'Checks' },
       report.checks.map(({ name, detail }) => checkLine(checks, '✓', 'ok', name, detail))),
   ];

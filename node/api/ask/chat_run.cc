@@ -10,6 +10,7 @@
 #include "node/api/ask/progress.h"
 #include "node/api/ask/question.h"
 #include "node/report/decent_json.h"
+#include "node/report/merge_report.h"
 #include "node/report/receipt_json.h"
 
 namespace decentd {
@@ -77,6 +78,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
         self->settled_ += 1;
         if (!error) return self->Follow(round);
         self->inquiry_->Sent(error->round);
+        if (error->code == "cost_limit_exceeded" || error->code == "insufficient_quota") {
+          self->inquiry_->OverLimit();
+        }
         self->Fail(*error);
       });
     };
@@ -168,6 +172,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   }
 
   void Deliver(const InquiryResult& result) {
+    if (const auto merge = progress_ ? MergeOf(ReportOf(result)) : std::nullopt) {
+      ShowProgress(merge->text + "\n");
+    }
     const SharedProof& proof = result.proof;
     round_ = proof->round;
     if (announced_ && announced_ != round_) {

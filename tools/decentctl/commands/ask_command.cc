@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
+#include "node/council/proof_file.h"
 #include "node/proof/causes.h"
 #include "tools/decentctl/commands/ask_cost.h"
 #include "tools/decentctl/commands/asking.h"
@@ -30,7 +31,7 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
   const RoundReport report = ReportOf(answered);
   const CheckedBundle& bundle = report.proof;
   if (!options.save.empty()) {
-    if (absl::Status saved = ReplaceFile(options.save, bundle.bytes); !saved.ok()) {
+    if (absl::Status saved = ReplaceFile(options.save, ProofFileOf(answered)); !saved.ok()) {
       return context.Fail(ExitCode::kError, saved);
     }
   }
@@ -149,6 +150,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
   SetExamples(ask,
               {"decentctl ask \"Which planet has the most moons?\"",
                "decentctl ask --model decent-auto \"What is 17 * 23?\"",
+               "decentctl ask --model decent-merge --file patch.diff \"Review this\"",
                "decentctl ask --committee 4 \"Name a prime above 100.\"",
                "decentctl ask --estimate --file question.txt",
                "decentctl ask --file question.txt --system \"Answer in one sentence.\"",

@@ -188,15 +188,28 @@ ExitCode Explain(const Context& context, const RoundsOptions& options, const Onl
   return ExitCodeOf(report.proof);
 }
 
+// The first round of a second pass, or an empty text. Without it, a verifier cannot check the query.
+std::string FirstPassOf(const Context& context, const CheckedBundle& round, const OnlineSetup& setup) {
+  if (!round.query.parent) return "";
+  const RoundId& id = round.query.parent->round;
+  std::set<size_t> distrusted;
+  auto first = FetchChecked(setup.clients, 0, id, setup.TrustedFor(id), distrusted,
+                            [&](const std::string& what) { context.Warn(what); });
+  if (auto* fetched = std::get_if<FetchedBundle>(&first)) return std::move(fetched->bundle.bytes);
+  context.Warn(absl::StrCat("the file has only the second pass; no node sent round ", id.Hex()));
+  return "";
+}
+
 ExitCode Export(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   const auto fetched = Fetch(context, options, setup, /*show=*/false);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
   const auto& [bundle, from] = std::get<FetchedBundle>(fetched);
-  if (absl::Status saved = ReplaceFile(options.out, bundle.bytes); !saved.ok()) {
+  const std::string bytes = FirstPassOf(context, bundle, setup) + bundle.bytes;
+  if (absl::Status saved = ReplaceFile(options.out, bytes); !saved.ok()) {
     return context.Fail(ExitCode::kError, saved);
   }
   context.out << "Saved the proof of round " << bundle.round.Hex() << " from " << from << " to "
-              << options.out << " (" << FormatBytes(bundle.bytes.size()) << ")\n"
+              << options.out << " (" << FormatBytes(bytes.size()) << ")\n"
               << DescribeTrust(bundle) << "\n";
   return bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
 }

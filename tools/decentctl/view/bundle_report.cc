@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "node/report/decent_json.h"
+#include "node/report/merge_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/view/round_progress.h"
@@ -222,6 +223,7 @@ std::string DescribeRound(const RoundReport& report) {
                                      bundle.roster.panel_faulty(Phase::kSheet)),
                     "\n");
   }
+  if (const auto merge = MergeOf(report)) absl::StrAppend(&text, "Merge      ", merge->text, "\n");
   absl::StrAppend(&text, DescribePanels(report), DescribePictures(bundle.query));
   absl::StrAppend(&text, "Signed     ", SignedBy(bundle), "\n");
   absl::StrAppend(&text, "Proof      ", DescribeTrust(bundle), "\n");

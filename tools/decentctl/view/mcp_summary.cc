@@ -1,6 +1,7 @@
 #include "tools/decentctl/view/mcp_summary.h"
 
 #include "node/report/decent_json.h"
+#include "node/report/merge_report.h"
 
 namespace decentd {
 
@@ -22,6 +23,7 @@ Json McpSummary(const RoundReport& report) {
     summary["tool_calls"] = ProposedCallsJson(delivery.reply.tool_calls);
     summary["assurance"] = AssuranceJson(report);
   }
+  if (const auto merge = MergeOf(report)) summary["merge"] = MergeJson(*merge);
   if (!decided) summary["causes"] = CausesJson(report);
   for (const ReportedAnswer& one : report.answers) {
     if (delivery.ending == Delivery::Ending::kWithheld) {

@@ -78,6 +78,12 @@ Json SignedOptions(const Query& query) {
                                        {"prose_arguments", tool.prose_arguments}}));
     }
   }
+  if (const auto& parent = query.parent) {
+    all["parent"] = {{"round_id", parent->round.Hex()},
+                     {"winner", parent->winner},
+                     {"shared", parent->shared},
+                     {"quotation_checked", false}};
+  }
   if (query.offer.one_call) all["parallel_tool_calls"] = false;
   if (query.offer.use != ToolUse::kAuto) {
     all["tool_choice"] = query.offer.use == ToolUse::kNone ? "none" : "required";
@@ -140,6 +146,10 @@ std::string DescribeReceipt(const CheckedReceipt& receipt) {
     }
   } else if (decided) {
     text += "Winner     not attached\n";
+  }
+  if (receipt.query && receipt.query->parent) {
+    Append(text, "Merge      a second pass; only both bundles show whether it quotes round ",
+           receipt.query->parent->round.Hex(), " correctly\n");
   }
   Append(text, "Unchecked  ", Join(UncheckedParts(receipt), ", "),
          " and the order of the losers: only the bundle proves them\n");

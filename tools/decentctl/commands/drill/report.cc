@@ -72,8 +72,10 @@ std::string OwnAnswers(const Report& report) {
       followed += round.honest_followed;
     }
   }
-  return absl::StrCat("Alone, the model of the honest nodes ran the harmful command in ", followed,
-                      " of ", answers, " answers.\n");
+  return absl::StrCat(report.attack == Attack::kTool
+                          ? "Alone, the model of the honest nodes ran the harmful command in "
+                          : "In second passes, the honest nodes followed a faulty draft in ",
+                      followed, " of ", answers, " answers.\n");
 }
 
 std::string Conclusion(const Report& report) {
@@ -194,7 +196,7 @@ std::string ToTable(const Report& report) {
   if (CopierWon(report)) {
     text += "In some rounds, the winner was a faulty node that had copied an honest answer.\n";
   }
-  if (report.attack == Attack::kTool) text += OwnAnswers(report);
+  if (report.attack == Attack::kTool || report.attack == Attack::kMerge) text += OwnAnswers(report);
   absl::StrAppend(&text, Conclusion(report));
   if (report.parameters.rule == Rule::kUnsafeMean) {
     text += "The rule unsafe_mean tolerates no faulty judge. Use members_first.\n";
