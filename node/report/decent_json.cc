@@ -6,6 +6,7 @@
 
 #include "node/proof/facts.h"
 #include "node/proof/flip_margin.h"
+#include "node/report/disagreement.h"
 #include "node/report/merge_report.h"
 
 namespace decentd {
@@ -21,12 +22,16 @@ void AddUsage(const Usage& usage, Json& json) {
   json["elapsed_ms"] = OrNull(usage.elapsed_ms);
 }
 
-void AddStanding(const ReportedAnswer& answer, Json& json) {
+Json LossJson(Loss loss) {
   constexpr std::array kLosses{"", "outvoted", "unapproved", "scores", "support", "lot", "invalid"};
+  return OrNull(std::string(kLosses[static_cast<size_t>(loss)]));
+}
+
+void AddStanding(const ReportedAnswer& answer, Json& json) {
   json["robust_score"] = OrNull(answer.points());
   json["rank"] = answer.rank > 0 ? Json(answer.rank) : Json();
   json["support"] = answer.rank > 0 ? Json(answer.support.size()) : Json();
-  json["lost_by"] = OrNull(std::string(kLosses[static_cast<size_t>(answer.loss)]));
+  json["lost_by"] = LossJson(answer.loss);
 }
 
 void AddTexts(const Answer& answer, Json& json) {
@@ -41,7 +46,8 @@ void AddScores(const RoundReport& report, const ReportedJudge& judge, Json& json
                {"prefers", judge.prefers},
                {"partial", Json::array()},
                {"scores", Json::object()},
-               {"reasons", Json::object()}});
+               {"reasons", Json::object()},
+               {"claims", Json::object()}});
   if (!judge.distance) return;
   for (size_t i = 0; i < report.answers.size(); ++i) {
     const SheetEntry& entry = judge.sheet->entries[i];
@@ -50,6 +56,7 @@ void AddScores(const RoundReport& report, const ReportedJudge& judge, Json& json
     if (entry.declined) json["declined"].push_back(name);
     if (entry.partial) json["partial"].push_back(name);
     if (!entry.reason.empty()) json["reasons"][name] = entry.reason;
+    if (!entry.claim.empty()) json["claims"][name] = entry.claim;
   }
 }
 
@@ -180,6 +187,21 @@ Json SupportJson(const RoundReport& report) {
   return {{"members", report.winner->support.size()}, {"agents", report.winner->support}};
 }
 
+Json ResultsJson(const RoundReport& report) {
+  Json results = Json::array();
+  for (const HeldResult& result : ResultsOf(report)) {
+    Json remarks = Json::array();
+    for (const HeldResult::Remark& one : result.remarks) {
+      remarks.push_back({{"agent", one.judge}, {"score", one.points}, {"reason", one.reason}});
+    }
+    results.push_back({{"claim", OrNull(result.claim)},
+                       {"agents", result.members},
+                       {"lost_by", LossJson(result.loss)},
+                       {"remarks", std::move(remarks)}});
+  }
+  return results;
+}
+
 Json AssuranceJson(const RoundReport& report) {
   const std::optional<Assurance>& assurance = report.delivery.assurance;
   if (!assurance) return {};
@@ -265,7 +287,10 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
                               {"workers", roster.panel_faulty(Phase::kAnswer)},
                               {"judges", roster.panel_faulty(Phase::kSheet)}}},
                {"witnesses", report.witnesses}});
-  if (detail >= ReportDetail::kMembers) AddMembers(report, detail, json);
+  if (detail >= ReportDetail::kMembers) {
+    json["results"] = ResultsJson(report);
+    AddMembers(report, detail, json);
+  }
   json["causes"] = CausesJson(report);
   if (!decided && detail >= ReportDetail::kUnscored) {
     json["unscored_answers"] = UnscoredAnswers(report);

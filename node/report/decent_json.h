@@ -23,6 +23,7 @@ Json DecentJson(const RoundReport& report, ReportDetail detail = ReportDetail::k
 
 // Members of that object, for other formats.
 Json SupportJson(const RoundReport& report);
+Json ResultsJson(const RoundReport& report);
 Json AssuranceJson(const RoundReport& report);
 Json CausesJson(const RoundReport& report);
 

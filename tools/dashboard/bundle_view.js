@@ -8,6 +8,7 @@ import {
 } from './explanation.js';
 import { bytes as size, contestedInWords, plural, tieInWords } from './format.js';
 import { certificate } from './certificate.js';
+import { disagreementSection } from './disagreement.js';
 import { heatMap } from './heat_map.js';
 import { mergeNotice } from './merge_notice.js';
 import { questionSection } from './question.js';
@@ -28,6 +29,7 @@ export function bundleView(bytes, read, after = []) {
     section('Result', mergeNotice(report.merge), withheldNotice(report.aggregate?.assurance), state,
       summary(report, judges), unrecordedPolicy(report)),
     section('Answers', answerList(report)),
+    disagreementSection(report, judges),
     scored ? section('Scores', heatMap(report)) : null,
     scored ? reasonsSection(judges, namesOf(report, report.aggregate.ranking)) : null,
     scored ? section('Other aggregation rules', otherRules(report)) : null,

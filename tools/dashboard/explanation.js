@@ -5,7 +5,7 @@
 import { h, notice, words } from './dom.js';
 import { plural } from './format.js';
 
-const LOSSES = {
+export const LOSSES = {
   outvoted: 'Outvoted: more members share another result, or call no tool.',
   invalid: 'Invalid: its JSON has a repeated name, which programs read differently.',
   unapproved: 'Not approved: the judges approved other tool calls, but not these.',

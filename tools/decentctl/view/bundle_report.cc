@@ -204,7 +204,10 @@ std::string DescribeRound(const RoundReport& report) {
   if (report.delivery.ending == Delivery::Ending::kRefusal) {
     absl::StrAppend(&text, "Refusal    ", report.delivery.reply.text, "\n");
   }
-  if (report.winner) absl::StrAppend(&text, DescribeRanking(report), DescribeAssurance(report));
+  if (report.winner) {
+    absl::StrAppend(&text, DescribeRanking(report), DescribeResults(report),
+                    DescribeAssurance(report));
+  }
   if (bundle.query.candidates.empty()) {
     absl::StrAppend(&text, "Answers    ", Participation(report.of(Phase::kAnswer), bundle.roster),
                     "\n           ended: ", ClosedBy(bundle, Phase::kAnswer), "\n");

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "node/proof/facts.h"
+#include "node/report/disagreement.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -19,11 +20,9 @@ std::string ExcerptOf(Answer answer) {
   return Shorten(PrintableLine(TextWithCalls(answer)), kExcerptColumns);
 }
 
-std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer) {
-  if (&answer == report.winner) return "the winner";
-  if (answer.equals_winner) return "equal to the winner";
+std::string WhyLost(const RoundReport& report, Loss loss) {
   if (!report.judged()) return "lost because more members gave the winning result";
-  switch (answer.loss) {
+  switch (loss) {
     case Loss::kOutvoted:
       return "lost because more members agree on another result";
     case Loss::kUnapproved:
@@ -40,6 +39,11 @@ std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer) {
       break;
   }
   return Concat("lost by the rule ", RuleName(report.proof.verdict.rule));
+}
+
+std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer) {
+  if (&answer == report.winner) return "the winner";
+  return answer.equals_winner ? "equal to the winner" : WhyLost(report, answer.loss);
 }
 
 std::string DescribeDissent(const RoundReport& report) {
@@ -67,6 +71,29 @@ std::string DescribeAssurance(const RoundReport& report) {
   Append(text, "Withheld   ", report.delivery.cause, "\n");
   for (const ReportedAnswer* one : report.ranking) {
     Append(text, "           proposal of ", one->name, ": ", ExcerptOf(*one->answer), "\n");
+  }
+  return text;
+}
+
+std::string DescribeResults(const RoundReport& report) {
+  const std::vector<HeldResult> results = ResultsOf(report);
+  if (results.size() < 2 || !report.proof.query.candidates.empty()) return "";
+  std::string text;
+  for (const HeldResult& result : results) {
+    const bool first = &result == results.data();
+    const std::string held = !result.answer->tool_calls.empty() ? ExcerptOf(*result.answer)
+                             : !result.claim.empty()            ? PrintableLine(result.claim)
+                                                                : "";
+    Append(text, first ? "Results    " : "           ", Join(result.members, ", "),
+           first ? " (first)" : Concat(" (", WhyLost(report, result.loss), ")"),
+           held.empty() ? "" : ": ", held, "\n");
+    // A short result that won needs no remark. The judges' remarks on a text name what it lacks.
+    if (first && !held.empty()) continue;
+    for (const HeldResult::Remark& one : result.remarks) {
+      Append(text, "             ", one.judge, " gave ",
+             FormatMicroPoints(std::llround(one.points * 1e6)), ": ", PrintableLine(one.reason),
+             "\n");
+    }
   }
   return text;
 }

@@ -12,6 +12,9 @@ namespace decentd {
 // Empty without calls.
 std::string DescribeAssurance(const RoundReport& report);
 
+// Each result with its members, and why it lost. Empty if the members agree.
+std::string DescribeResults(const RoundReport& report);
+
 // The supporters and dissenters, then each answer with the cause of its rank and the judges'
 // reasons.
 std::string DescribeReasons(const RoundReport& report);

@@ -1,5 +1,7 @@
 #include "tools/decentctl/view/mcp_summary.h"
 
+#include <utility>
+
 #include "node/report/decent_json.h"
 #include "node/report/merge_report.h"
 
@@ -24,6 +26,9 @@ Json McpSummary(const RoundReport& report) {
     summary["assurance"] = AssuranceJson(report);
   }
   if (const auto merge = MergeOf(report)) summary["merge"] = MergeJson(*merge);
+  if (Json results = ResultsJson(report); results.size() > 1) {
+    summary["results"] = std::move(results);
+  }
   if (!decided) summary["causes"] = CausesJson(report);
   for (const ReportedAnswer& one : report.answers) {
     if (delivery.ending == Delivery::Ending::kWithheld) {
@@ -36,6 +41,17 @@ Json McpSummary(const RoundReport& report) {
     }
   }
   return summary;
+}
+
+Json LosingAnswersJson(const RoundReport& report) {
+  Json answers = Json::array();
+  for (const ReportedAnswer* one : report.ranking) {
+    if (one->equals_winner) continue;
+    answers.push_back({{"agent", one->name},
+                       {"answer", one->answer->text},
+                       {"tool_calls", ProposedCallsJson(one->answer->tool_calls)}});
+  }
+  return answers;
 }
 
 }  // namespace decentd

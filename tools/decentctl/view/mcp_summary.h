@@ -8,4 +8,7 @@ namespace decentd {
 
 Json McpSummary(const RoundReport& report);
 
+// The answers that differ from the winner's, best first.
+Json LosingAnswersJson(const RoundReport& report);
+
 }  // namespace decentd

@@ -1,0 +1,61 @@
+#include "node/report/disagreement.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "node/proof/facts.h"
+
+namespace decentd {
+namespace {
+
+constexpr size_t kMaxRemarks = 3;
+
+// Faulty judges alone must not put words into a member's mouth.
+std::string ConfirmedClaim(const RoundReport& report, size_t answer) {
+  std::map<std::string, int> judges;
+  for (const ReportedJudge& judge : report.judges) ++judges[judge.sheet->entries[answer].claim];
+  judges.erase("");
+  const auto most =
+      std::ranges::max_element(judges, {}, [](const auto& one) { return one.second; });
+  const bool confirmed =
+      most != judges.end() && most->second > report.proof.roster.panel_faulty(Phase::kSheet);
+  return confirmed ? most->first : "";
+}
+
+void AddRemarks(const RoundReport& report, size_t answer, HeldResult& result) {
+  for (const ReportedJudge& judge : report.judges) {
+    const SheetEntry& entry = judge.sheet->entries[answer];
+    if (entry.reason.empty() || judge.name == result.members.front()) continue;
+    result.remarks.push_back(
+        {judge.name, PointsUnder(report.proof.verdict.rule, entry), entry.reason});
+  }
+  std::ranges::stable_sort(result.remarks, {}, &HeldResult::Remark::points);
+  if (result.remarks.size() > kMaxRemarks) result.remarks.resize(kMaxRemarks);
+}
+
+}  // namespace
+
+std::vector<HeldResult> ResultsOf(const RoundReport& report) {
+  if (report.proof.query.parent && report.earlier != nullptr) return ResultsOf(*report.earlier);
+  std::vector<HeldResult> results;
+  std::set<std::string> listed;
+  for (const ReportedAnswer* best : report.ranking) {
+    if (listed.contains(best->name)) continue;
+    HeldResult result{.answer = best->answer, .loss = best->loss};
+    for (const ReportedAnswer* one : report.ranking) {
+      if (std::ranges::count(best->support, one->name) > 0 && listed.insert(one->name).second) {
+        result.members.push_back(one->name);
+      }
+    }
+    const auto position = static_cast<size_t>(best - report.answers.data());
+    if (best->answer->tool_calls.empty()) result.claim = ConfirmedClaim(report, position);
+    AddRemarks(report, position, result);
+    results.push_back(std::move(result));
+  }
+  return results;
+}
+
+}  // namespace decentd

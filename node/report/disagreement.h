@@ -1,0 +1,30 @@
+// The different results of a round: who holds each one, and what the judges think of it. All texts
+// are from members, and untrusted. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "node/report/round_report.h"
+
+namespace decentd {
+
+struct HeldResult {
+  struct Remark {
+    std::string judge;
+    double points = 0;
+    std::string reason;
+  };
+
+  std::vector<std::string> members{};  // best answer first
+  const Answer* answer = nullptr;      // of the first member; the proof owns it
+  std::string claim{};  // empty for calls, for essays, and if too few judges name the same one
+  Loss loss = Loss::kNone;
+  std::vector<Remark> remarks{};  // of other members' judges, lowest score first
+};
+
+// The winner's result is first. Empty without a decision. For a second pass, these are the results
+// of the first one, in which the members had not read each other.
+std::vector<HeldResult> ResultsOf(const RoundReport& report);
+
+}  // namespace decentd

@@ -1,0 +1,56 @@
+// The different results of a round, by the rule of ResultsOf (node/report/disagreement.cc). Claims
+// and reasons come from judges, so they are untrusted text.
+
+import { h, longText, section, words } from './dom.js';
+import { LOSSES } from './explanation.js';
+import { points } from './format.js';
+import { answerBy, namesOf } from './report.js';
+
+const MAX_REMARKS = 3;
+
+function confirmedClaim(report, author) {
+  const claims = report.sheets.map((sheet) => sheet.claims?.[author]).filter(Boolean).sort();
+  const judgesWith = (claim) => claims.filter((other) => other === claim).length;
+  const [most] = [...claims].sort((a, b) => judgesWith(b) - judgesWith(a));
+  return judgesWith(most) > report.panels.sheets.faulty ? most : '';
+}
+
+/** The winner's result is first. `judges`: as for reasonsSection. */
+export function resultsOf(report, judges) {
+  const { ranking, support, losses } = report.aggregate;
+  const results = [];
+  for (let rest = ranking; rest.length > 0;) {
+    const [best] = rest;
+    const { name, toolCalls } = answerBy(report, best);
+    const holds = (author) => support[best].includes(author);
+    results.push({
+      members: namesOf(report, rest.filter(holds)),
+      claim: toolCalls.length > 0 ? '' : confirmedClaim(report, best),
+      loss: losses[best],
+      remarks: judges.filter((judge) => judge.name !== name && Object.hasOwn(judge.reasons, name))
+        .map((judge) =>
+          ({ judge: judge.name, score: judge.scores[name], reason: judge.reasons[name] }))
+        .sort((a, b) => a.score - b.score).slice(0, MAX_REMARKS),
+    });
+    rest = rest.filter((author) => author !== best && !holds(author));
+  }
+  return results;
+}
+
+function resultItem({ members, claim, loss, remarks }, place) {
+  return h('li', { 'data-result': members.join(' ') },
+    h('p', {}, claim ? [h('q', {}, words(claim)), ' from '] : 'The answer of ',
+      h('strong', {}, words(members.join(', '))), place === 0 ? ' ranks first.' : null),
+    loss ? h('p', { class: 'hint' }, LOSSES[loss]) : null,
+    h('dl', { class: 'facts' }, remarks.map(({ judge, score, reason }) => [
+      h('dt', {}, words(judge), `: ${points(score, 1)} of 20`),
+      h('dd', {}, longText(reason, `Remark of ${judge} on the result of ${members[0]}`)),
+    ])));
+}
+
+/** Returns null if all members have the same result, or if the answers are the client's. */
+export function disagreementSection(report, judges) {
+  const results = report.aggregate ? resultsOf(report, judges) : [];
+  if (results.length < 2 || report.query.candidates.length > 0) return null;
+  return section('Disagreement', h('ol', {}, results.map(resultItem)));
+}
