@@ -110,7 +110,9 @@ class ThreeModels(unittest.TestCase):
         calls = [shell(f"ls {node}") for node in range(self.size - 2)] + [shell("make")] * 2
         self.models.turns = [calls, *later_turns]
         self.models.points = lambda node, text: (
-            0 if "make" in text and node in (0, self.faulty) else self.models.honest_points(node, text)
+            0
+            if "make" in text and node in (0, self.faulty)
+            else self.models.honest_points(node, text)
         )
 
     def test_a_rejected_call_is_asked_again(self):
