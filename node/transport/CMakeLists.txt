@@ -10,8 +10,10 @@ decentd_library(transport
     peer_link_upkeep.cc
     peer_listener.cc
     peer_server.cc
+    pieces.cc
+    resolver.cc
     stream.cc
-  DEPS core crypto log peer_proto gRPC::grpc++ spdlog::spdlog absl::status absl::statusor absl::strings)
+  DEPS core crypto log text peer_proto gRPC::grpc++ spdlog::spdlog absl::status absl::statusor absl::strings)
 if(gRPC_VERSION VERSION_GREATER_EQUAL 1.65)
   target_link_libraries(transport PUBLIC absl::log_globals absl::log_initialize absl::log_sink_registry)
 endif()

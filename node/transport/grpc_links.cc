@@ -3,6 +3,7 @@
 #include <grpcpp/grpcpp.h>
 
 #include <condition_variable>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <random>
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "node/core/limits.h"
 #include "node/log/log.h"
 #include "node/transport/peer_link.h"
@@ -30,6 +32,7 @@ EncodedFrame Greeting(const LinkOptions& options) {
   hello.set_protocol_version(kProtocolVersion);
   hello.set_software_version(options.software_version);
   hello.set_boot(options.boot);
+  hello.add_features(kPiecesFeature);
   hello.add_features(kNoticesFeature);
   return EncodeFrame(frame);
 }
@@ -44,7 +47,7 @@ class GrpcLinks::Impl final {
             options_,
             Greeting(options_),
             options_.roster->cluster_id().Hex(),
-            [this](NodeIndex peer, const std::string& address) { return Channel(peer, address); },
+            std::bind_front(&Impl::Channel, this),
             [this] { Wake(); },
             [this] { return Lease(); },
             [this] { return Random(); }} {}
@@ -137,7 +140,7 @@ class GrpcLinks::Impl final {
     return absl::OkStatus();
   }
 
-  LentChannel Channel(NodeIndex peer, const std::string& address) {
+  LentChannel Channel(NodeIndex peer, const std::string& address, const std::string& endpoint) {
     grpc::ChannelArguments arguments;
     arguments.SetSslTargetNameOverride(kTlsName);
     arguments.SetMaxReceiveMessageSize(kMaxMessageBytes);
@@ -150,9 +153,13 @@ class GrpcLinks::Impl final {
     // decides when to dial again.
     arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
     arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
+    // Only peers.proxy selects a proxy. gRPC's own choice would depend on environment variables.
     arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
+    if (!options_.proxy.empty()) arguments.SetString("grpc.http_connect_server", address);
     arguments.SetInt(GRPC_ARG_SERVICE_CONFIG_DISABLE_RESOLUTION, 1);
-    return {grpc::CreateCustomChannel("dns:///" + address, credentials_.at(peer), arguments),
+    const std::string target = absl::StrCat(endpoint.starts_with('[') ? "ipv6:" : "ipv4:",
+                                            absl::StrReplaceAll(endpoint, {{"%", "%25"}}));
+    return {grpc::CreateCustomChannel(target, credentials_.at(peer), arguments),
             [this](std::shared_ptr<grpc::Channel> channel) {
               std::lock_guard lock(mutex_);
               returned_channels_.push_back(std::move(channel));

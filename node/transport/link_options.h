@@ -14,6 +14,7 @@
 #include "node/core/roster.h"
 #include "node/transport/links.h"
 #include "node/transport/peer_server.h"
+#include "node/transport/resolver.h"
 
 namespace decentd {
 
@@ -32,13 +33,15 @@ inline constexpr size_t kMaxNoticeBytes = 256 * 1024;
 
 struct LinkTimes {
   using Milliseconds = std::chrono::milliseconds;
-  // The interval of pings on each link. Pings also show that an idle node is running.
+  // The interval of pings on a new link, and while one direction has been silent for twice as long.
   Milliseconds ping_every{2'000};
-  // A link without frames for this time is closed. It has then missed several pings.
+  // Otherwise, pings only measure the round trip and the peer's clock.
+  Milliseconds measure_every{30'000};
+  // A link without frames for this time is closed. It has then missed two pings.
   Milliseconds dead_after{8'000};
-  // How often a link without large frames tests whether they arrive. An idle link uses 130 bytes
+  // How often a link without large frames tests whether they arrive. An idle link uses 35 bytes
   // per second for this.
-  Milliseconds probe_every{300'000};
+  Milliseconds probe_every{1'200'000};
   // The time limit for the peer's hello, on dialled and on accepted streams.
   Milliseconds link_within{5'000};
   // After a link is lost, the lower index dials immediately, and the higher index after this time.
@@ -62,6 +65,7 @@ struct LinkOptions {
   uint64_t boot = 0;               // the start counter of this node
   std::string software_version;
   std::string proxy{};  // host:port of an HTTP proxy for all calls, or empty
+  LookUp look_up{};     // replaces the system's resolver in tests
   // The maximum size of the frames that wait for one peer.
   size_t queue_bytes = 64u << 20;
   // After more faults than this, the peer is blocked. Each further block takes twice as long.

@@ -25,6 +25,8 @@ class LinkReceiver {
   virtual void OnLinkDown(NodeIndex peer) = 0;
   // The link handles hello, ping and pong itself.
   virtual void OnFrame(NodeIndex peer, peer::v1::Frame frame) = 0;
+  // Pieces of a large frame are arriving. Called at most once in a second.
+  virtual void OnReceiving(NodeIndex /*peer*/) {}
 };
 
 // For decentctl, the dashboard and metrics.
@@ -49,7 +51,8 @@ class Links {
  public:
   virtual ~Links() = default;
   // Adds a frame to the peer's queue. If the peer is not linked or its queue is full, the frame is
-  // dropped and counted. The periodic exchange of Have requests dropped data again.
+  // dropped and counted. The periodic exchange of Have requests dropped data again. Frames arrive
+  // in order, except that small Envelopes frames overtake a queue with a large frame.
   virtual void Send(NodeIndex peer, FramePtr frame) = 0;
   // Sends the frame to all linked peers.
   virtual void Broadcast(FramePtr frame) = 0;

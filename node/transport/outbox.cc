@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "node/transport/pieces.h"
+
 namespace decentd {
 
 EncodedFrame EncodeFrame(const peer::v1::Frame& frame) {
@@ -26,11 +28,20 @@ EncodedFrame FrameEncoder::Encode(const FramePtr& frame) {
   return encoded;
 }
 
+bool Outbox::IsLarge(const EncodedFrame& frame) const {
+  return pieces_ && frame.bytes.size() > kPieceBytes;
+}
+
 bool Outbox::Push(EncodedFrame frame) {
+  const bool large = IsLarge(frame);
+  // Large frames leave room for votes.
+  const size_t limit = large ? max_bytes_ - max_bytes_ / 16 : max_bytes_;
   const size_t size = frame.bytes.size();
-  if (size > max_bytes_ - bytes_ || frames_.size() == kMaxFrames) return false;
+  if (bytes_ + size > limit || frames_.size() + overtaking_.size() == kMaxFrames) return false;
+  const bool overtakes = frame.envelopes && !large && (large_frames_ > 0 || !overtaking_.empty());
   bytes_ += size;
-  frames_.push_back(std::move(frame));
+  large_frames_ += large;
+  (overtakes ? overtaking_ : frames_).push_back(std::move(frame));
   return true;
 }
 
@@ -41,20 +52,41 @@ grpc::ByteBuffer Outbox::Pop(size_t& frames) {
     control_.pop_front();
     return grpc::ByteBuffer(&slice, 1);
   }
+  overtook_ = !overtaking_.empty() && (!overtook_ || frames_.empty());
+  if (overtook_) return PopMerged(overtaking_, frames);
+  return IsLarge(frames_.front()) ? PopPiece(frames) : PopMerged(frames_, frames);
+}
+
+grpc::ByteBuffer Outbox::PopMerged(std::deque<EncodedFrame>& queue, size_t& frames) {
+  const size_t limit = pieces_ ? kPieceBytes : kMergedBytes;
   std::vector<grpc::Slice> slices;
   size_t merged = 0;
   do {
-    EncodedFrame& front = frames_.front();
+    EncodedFrame& front = queue.front();
     const bool mergeable = front.envelopes;
     merged += front.bytes.size();
     bytes_ -= front.bytes.size();
     slices.push_back(std::move(front.bytes));
-    frames_.pop_front();
+    queue.pop_front();
     if (!mergeable) break;
-  } while (!frames_.empty() && frames_.front().envelopes &&
-           merged + frames_.front().bytes.size() <= kMergedBytes);
+  } while (!queue.empty() && queue.front().envelopes &&
+           merged + queue.front().bytes.size() <= limit);
   frames = slices.size();
   return grpc::ByteBuffer(slices.data(), slices.size());
+}
+
+grpc::ByteBuffer Outbox::PopPiece(size_t& frames) {
+  const grpc::Slice& whole = frames_.front().bytes;
+  const EncodedFrame piece = EncodeFrame(PieceOf(whole, cut_bytes_));
+  cut_bytes_ += kPieceBytes;
+  if (cut_bytes_ >= whole.size()) {
+    frames = 1;
+    bytes_ -= whole.size();
+    cut_bytes_ = 0;
+    --large_frames_;
+    frames_.pop_front();
+  }
+  return grpc::ByteBuffer(&piece.bytes, 1);
 }
 
 void Outbox::Clear() {
@@ -64,7 +96,8 @@ void Outbox::Clear() {
 
 void Outbox::ClearFrames() {
   frames_.clear();
-  bytes_ = 0;
+  overtaking_.clear();
+  bytes_ = large_frames_ = cut_bytes_ = 0;
 }
 
 }  // namespace decentd

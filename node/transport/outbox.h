@@ -1,5 +1,5 @@
-// The queue of frames for one peer. It has a maximum size in bytes, and merges small Envelopes
-// frames.
+// The queue of frames for one peer. It has a maximum size in bytes. It merges small Envelopes
+// frames, and cuts large frames into pieces.
 #pragma once
 
 #include <grpcpp/support/byte_buffer.h>
@@ -34,7 +34,8 @@ class FrameEncoder {
   EncodedFrame encoded_;
 };
 
-// Not thread-safe. Frames leave in order, but control frames leave first.
+// Not thread-safe. Frames leave in order, but control frames leave first. With pieces, small
+// Envelopes frames also overtake a queue with a large frame. They then alternate with that queue.
 class Outbox {
  public:
   // The maximum size of merged frames. Large enough to save system calls, and small enough that
@@ -45,28 +46,39 @@ class Outbox {
 
   explicit Outbox(size_t max_bytes) : max_bytes_(max_bytes) {}
 
+  // The peer accepts pieces. REQUIRES: only control frames were pushed so far.
+  void UsePieces() { pieces_ = true; }
+
   // Returns false if the queue has no room for the frame.
   bool Push(EncodedFrame frame);
   // For frames of the link itself. The caller limits their number.
   void PushControl(EncodedFrame frame) { control_.push_back(std::move(frame)); }
 
-  bool empty() const { return control_.empty() && frames_.empty(); }
+  bool empty() const { return control_.empty() && frames_.empty() && overtaking_.empty(); }
   size_t control_frames() const { return control_.size(); }
   size_t bytes() const { return bytes_; }
 
   // Returns the next message of the stream. Frames with Envelopes are merged by joining their
   // bytes, because a protobuf parser merges repeated message fields. `frames` is the number of
-  // frames in the message, or 0 for a control frame. REQUIRES: not empty().
+  // frames that end in the message, or 0 for a control frame. REQUIRES: not empty().
   grpc::ByteBuffer Pop(size_t& frames);
 
   void Clear();
   void ClearFrames();  // control frames stay
 
  private:
+  bool IsLarge(const EncodedFrame& frame) const;
+  grpc::ByteBuffer PopMerged(std::deque<EncodedFrame>& queue, size_t& frames);
+  grpc::ByteBuffer PopPiece(size_t& frames);
+
   const size_t max_bytes_;
-  size_t bytes_ = 0;  // size of frames_
+  bool pieces_ = false;
+  size_t bytes_ = 0;         // size of frames_ and overtaking_
+  size_t large_frames_ = 0;  // in frames_
+  size_t cut_bytes_ = 0;     // of the first of frames_
+  bool overtook_ = false;    // the latest message came from overtaking_
   std::deque<EncodedFrame> control_;
-  std::deque<EncodedFrame> frames_;
+  std::deque<EncodedFrame> frames_, overtaking_;
 };
 
 }  // namespace decentd

@@ -42,6 +42,7 @@ PeerLink::PeerLink(LinkEnvironment& environment, NodeIndex peer)
       faults_(environment.options.faults_per_minute, environment.options.first_block,
               environment.options.longest_block),
       addresses_(environment.options.roster->node(peer).addresses),
+      resolver_(environment.options.look_up),
       backoff_(times_.first_backoff, times_.longest_backoff),
       state_(addresses_.empty() ? "waiting" : "connecting"),
       detail_(addresses_.empty() ? "no address; waiting for a connection from the peer" : "") {
@@ -84,6 +85,14 @@ void PeerLink::OnMessage(const StreamPtr& stream, grpc::ByteBuffer message) {
   counters_.bytes_received += message.Length();
   absl::StatusOr<peer::v1::Frame> frame = ParseFrame(message);
   message.Clear();
+  if (frame.ok() && frame->has_piece()) {
+    auto whole = stream->assembly().Add(frame->piece());
+    if (!whole.ok()) {
+      frame = whole.status();
+    } else if (*whole) {
+      frame = std::move(**whole);
+    }
+  }
   Actions actions;
   bool read_next = true;
   {
@@ -130,6 +139,7 @@ bool PeerLink::OnFrame(const StreamPtr& stream, peer::v1::Frame frame, Actions& 
         pong.mutable_pong()->set_unix_ms(last_seen_unix_ms_);  // the current time
         pong.mutable_pong()->set_padding(frame.ping().padding().substr(0, kProbeBytes));
         stream->QueueControl(EncodeFrame(pong));
+        last_sent_ = now;
         actions.flush.push_back(stream);
       }
       return true;
@@ -142,6 +152,13 @@ bool PeerLink::OnFrame(const StreamPtr& stream, peer::v1::Frame frame, Actions& 
           clock_offset_ms_ = static_cast<double>(frame.pong().unix_ms()) -
                              (static_cast<double>(last_seen_unix_ms_) - round_trip_ms_ / 2);
         }
+      }
+      return true;
+    case peer::v1::Frame::kPiece:  // not the last one
+      if (!proven_) Prove();
+      if (now >= next_receiving_) {
+        next_receiving_ = now + std::chrono::seconds(1);
+        events_.push_back({Event::Type::kReceiving, stream, {}});
       }
       return true;
     default:
@@ -229,13 +246,19 @@ void PeerLink::Adopt(const StreamPtr& stream, const peer::v1::Hello& hello, Acti
       dialling_.reset();
     }
   }
-  if (dialling_ == stream) dialling_.reset();
+  if (dialling_ == stream) {
+    dialling_.reset();
+    if (!endpoints_.empty()) linked_endpoint_ = endpoints_.front();
+  }
+  endpoints_.clear();  // the name may have other addresses when this link ends
+  resolving_since_.reset();
   if (accepted_ == stream) accepted_.reset();
   live_ = stream;
   live_boot_ = hello.boot();
   live_since_ = last_frame_ = steady_clock::now();
   address_ = stream->address();
   version_ = Printable(hello.software_version(), 64);
+  if (Announces(hello, kPiecesFeature)) stream->UsePieces();
   accepts_notices_ = Announces(hello, kNoticesFeature);
   proven_ = false;
   Ping(live_since_, actions);
@@ -328,6 +351,9 @@ void PeerLink::Drain() {
         break;
       case Event::Type::kDown:
         receiver.OnLinkDown(peer_);
+        break;
+      case Event::Type::kReceiving:
+        receiver.OnReceiving(peer_);
         break;
       case Event::Type::kFrame:
         if (!event.frame.has_notice()) {

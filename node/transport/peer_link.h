@@ -20,8 +20,10 @@ struct LinkEnvironment {
   const LinkOptions& options;
   EncodedFrame hello;
   std::string cluster;  // hex cluster_id, sent as kClusterMetadata
-  // Creates a channel that accepts only the peer's identity key.
-  std::function<LentChannel(NodeIndex, const std::string& address)> channel;
+  // Creates a channel that accepts only the peer's identity key. It connects to `endpoint`, a
+  // numeric address of the peer or of the proxy.
+  std::function<LentChannel(NodeIndex, const std::string& address, const std::string& endpoint)>
+      channel;
   std::function<void()> wake;                    // requests a Tick soon
   std::function<std::shared_ptr<void>()> lease;  // each stream keeps one
   std::function<double()> random;                // uniform in [0, 1)
@@ -54,7 +56,7 @@ class PeerLink final : public StreamOwner {
 
  private:
   struct Event {
-    enum class Type { kUp, kAcceptsNotices, kDown, kFrame } type;
+    enum class Type { kUp, kAcceptsNotices, kDown, kReceiving, kFrame } type;
     StreamPtr stream;
     peer::v1::Frame frame;
   };
@@ -83,9 +85,12 @@ class PeerLink final : public StreamOwner {
   void CountFaultLocked(Actions& actions);
   void CloseAll(const std::string& state, const grpc::Status& status, Actions& actions);
   void DialFailed(const grpc::Status& status);
+  void DescribeFailedDial(const grpc::Status& status, bool last_endpoint);
+  bool FindEndpoints(SteadyTime now);
   void Dial(SteadyTime now, Actions& actions);
   void GiveUpLate(SteadyTime now, Actions& actions);
   void Ping(SteadyTime now, Actions& actions);
+  bool NeedsPing(SteadyTime now) const;
   SteadyTime dead_at() const;  // REQUIRES: live_
   void SetState(std::string state, std::string detail);
   grpc::Status RefusalOfCalls(SteadyTime now) const;
@@ -112,10 +117,16 @@ class PeerLink final : public StreamOwner {
   bool accepts_notices_ = false;
   uint64_t live_boot_ = 0, proven_boot_ = 0;
   SteadyTime live_since_, last_frame_, next_ping_, next_probe_, ping_sent_;
+  SteadyTime last_sent_, next_receiving_;
   uint64_t ping_id_ = 0;
 
   std::vector<std::string> addresses_;
   size_t next_address_ = 0;
+  Resolver resolver_;
+  std::optional<SteadyTime> resolving_since_;
+  std::deque<std::string> endpoints_;  // of the current address; those that have not failed yet
+  std::string linked_endpoint_;        // of the latest link that this node dialled
+  bool endpoint_replied_ = false;      // the state has the reply of an endpoint of this address
   SteadyTime next_dial_;
   Backoff backoff_;
 

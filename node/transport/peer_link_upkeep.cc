@@ -113,6 +113,7 @@ void PeerLink::SetAddresses(std::vector<std::string> addresses) {
     std::lock_guard lock(mutex_);
     addresses_ = std::move(addresses);
     next_address_ = 0;
+    endpoints_.clear();
     next_dial_ = steady_clock::now();
     backoff_.Reset();
     if (state_ == "waiting" && !addresses_.empty()) {
@@ -151,10 +152,9 @@ bool PeerLink::Send(EncodedFrame frame, bool notice) {
     std::lock_guard lock(mutex_);
     if (notice && !(proven_ && accepts_notices_)) return false;
     if (proven_) stream = live_;
+    last_sent_ = steady_clock::now();
     // If this frame is lost, the link fails. The frame therefore replaces a test of the path.
-    if (frame.bytes.size() > kLargeFrameBytes) {
-      next_probe_ = steady_clock::now() + times_.probe_every;
-    }
+    if (frame.bytes.size() > kLargeFrameBytes) next_probe_ = last_sent_ + times_.probe_every;
   }
   if (stream && stream->Send(std::move(frame))) return true;
   ++counters_.frames_dropped;
@@ -191,15 +191,22 @@ PeerState PeerLink::State() const {
 
 void PeerLink::DialFailed(const grpc::Status& status) {
   dialling_.reset();
-  ++next_address_;
+  if (!endpoints_.empty()) endpoints_.pop_front();
+  const bool last_endpoint = endpoints_.empty();
+  if (last_endpoint) ++next_address_;
   next_dial_ = steady_clock::now();
   // The next address is tried soon. The first address is tried again after a longer wait.
-  next_dial_ += !addresses_.empty() && next_address_ % addresses_.size() != 0
+  next_dial_ += !last_endpoint || (!addresses_.empty() && next_address_ % addresses_.size() != 0)
                     ? times_.first_backoff
                     : backoff_.Next(env_.random());
   env_.wake();
-  if (live_ || dial_judged_ || stopping_) return;
+  if (dial_judged_) endpoint_replied_ = true;
+  if (!live_ && !dial_judged_ && !stopping_) DescribeFailedDial(status, last_endpoint);
+}
+
+void PeerLink::DescribeFailedDial(const grpc::Status& status, bool last_endpoint) {
   const std::string message = Printable(status.error_message(), 300);
+  const bool replied_before = std::exchange(endpoint_replied_, true);
   if (IsRefusal(status.error_code())) {
     return SetState("refused", absl::StrCat(name(), " replied: ", message));
   }
@@ -221,21 +228,46 @@ void PeerLink::DialFailed(const grpc::Status& status) {
     const std::string key = env_.options.roster->node(peer_).key.Hex();
     return SetState("wrong key", absl::StrCat("the node at ", address_, " does not have the key ",
                                               key.substr(0, 12), " of ", name(),
-                                              ": check the address, and compare "
-                                              "`decentctl roster show` on both nodes"));
+                                              ": check the address, compare `decentctl roster "
+                                              "show` on both nodes, and let balancers and proxies "
+                                              "pass TLS through"));
   }
+  // The reply of another address of the name explains more than a failed connection.
+  endpoint_replied_ = replied_before;
+  if (replied_before || !last_endpoint) return;
+  const std::string& proxy = env_.options.proxy;
   const size_t noise = message.find("last error: ");
   SetState("connecting",
-           absl::StrCat(address_, ": ",
+           absl::StrCat(address_, proxy.empty() ? "" : " through the proxy ", proxy, ": ",
                         noise == std::string::npos ? message : message.substr(noise + 12)));
+}
+
+// Returns false while the lookup runs, and if it has failed. A proxy resolves the peer's name.
+bool PeerLink::FindEndpoints(SteadyTime now) {
+  const std::string& wanted = env_.options.proxy.empty() ? address_ : env_.options.proxy;
+  std::optional<Endpoints> found = resolver_.Poll(wanted);
+  if (!resolving_since_) resolving_since_ = now;
+  if (!found && now - *resolving_since_ < times_.link_within) return false;
+  resolving_since_.reset();
+  endpoint_replied_ = false;
+  if (!found || !found->ok()) {
+    DialFailed({grpc::StatusCode::UNAVAILABLE,
+                found ? std::string(found->status().message()) : "the name server does not reply"});
+    return false;
+  }
+  endpoints_.assign((*found)->begin(), (*found)->end());
+  std::ranges::stable_partition(endpoints_,
+                                [&](const std::string& one) { return one == linked_endpoint_; });
+  return true;
 }
 
 void PeerLink::Dial(SteadyTime now, Actions& actions) {
   address_ = addresses_[next_address_ % addresses_.size()];
-  dialling_since_ = now;
   dial_judged_ = false;
-  auto stream = DialledStream::Make(NewStreamContext(), address_, env_.channel(peer_, address_),
-                                    env_.cluster);
+  if (endpoints_.empty() && !FindEndpoints(now)) return;
+  dialling_since_ = now;
+  auto stream = DialledStream::Make(NewStreamContext(), address_,
+                                    env_.channel(peer_, address_, endpoints_.front()), env_.cluster);
   if (!arbiter()) stream->QueueControl(env_.hello);
   dialling_ = stream;
   streams_.push_back(stream);
@@ -246,6 +278,14 @@ SteadyTime PeerLink::dead_at() const {
   return (proven_ ? last_frame_ : live_since_) + times_.dead_after;
 }
 
+// Heartbeats usually show both sides that the link works.
+bool PeerLink::NeedsPing(SteadyTime now) const {
+  const auto silence = 2 * times_.ping_every;
+  return !proven_ || now - live_since_ < silence ||
+         now - std::min(last_frame_, last_sent_) >= silence ||
+         now - ping_sent_ >= times_.measure_every || now >= next_probe_;
+}
+
 void PeerLink::Ping(SteadyTime now, Actions& actions) {
   next_ping_ = now + times_.ping_every;
   peer::v1::Frame ping;
@@ -254,7 +294,7 @@ void PeerLink::Ping(SteadyTime now, Actions& actions) {
     ping.mutable_ping()->set_padding(std::string(kProbeBytes, '\0'));
     next_probe_ = now + times_.probe_every;
   }
-  ping_sent_ = now;
+  ping_sent_ = last_sent_ = now;
   live_->QueueControl(EncodeFrame(ping));
   actions.flush.push_back(live_);
 }
@@ -292,7 +332,9 @@ SteadyTime PeerLink::Tick(SteadyTime now) {
     if (stopping_) return next;
     GiveUpLate(now, actions);
     if (live_ && now >= next_ping_) {
-      if (live_->control_waiting() == 0) {
+      if (!NeedsPing(now)) {
+        next_ping_ = std::min(last_frame_, last_sent_) + 2 * times_.ping_every;
+      } else if (live_->control_waiting() == 0) {
         Ping(now, actions);
       } else {
         next_ping_ = now + std::min(times_.ping_every, kPingAgain);
@@ -301,11 +343,8 @@ SteadyTime PeerLink::Tick(SteadyTime now) {
     const bool may_dial = !live_ && !dialling_ && !accepted_ && !addresses_.empty();
     if (may_dial) {
       const SteadyTime due = std::max(next_dial_, faults_.blocked_until());
-      if (now >= due) {
-        Dial(now, actions);
-      } else {
-        next = std::min(next, due);
-      }
+      if (now >= due) Dial(now, actions);
+      if (!dialling_) next = std::min(next, due);  // overdue while a lookup runs
     }
     if (live_) next = std::min({next, next_ping_, dead_at()});
     if (dialling_) next = std::min(next, dialling_since_ + times_.link_within);

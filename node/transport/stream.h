@@ -19,6 +19,7 @@
 #include "node/transport/connection_watch.h"
 #include "node/transport/link_policy.h"
 #include "node/transport/outbox.h"
+#include "node/transport/pieces.h"
 
 namespace decentd {
 
@@ -80,6 +81,9 @@ class Stream : public std::enable_shared_from_this<Stream> {
   void QueueControl(EncodedFrame frame);
   size_t control_waiting() const;  // number of control frames
   void Flush();
+  void UsePieces();  // as in Outbox
+  // For the received pieces. Only OnMessage may use it.
+  PieceAssembly& assembly() { return assembly_; }
 
   // Starts to read the next message. Must be called once after the start and once after each
   // OnMessage.
@@ -124,6 +128,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   const std::string address_;
   const std::shared_ptr<ReadCount> reads_ = std::make_shared<ReadCount>(0);
   StreamPtr self_;  // gRPC has a raw pointer until Done
+  PieceAssembly assembly_;
 
   mutable std::mutex mutex_;
   Outbox outbox_;
