@@ -65,6 +65,7 @@ class Driver final : public LinkReceiver, public Council {
   void OnLinkUp(NodeIndex peer) override;
   void OnLinkDown(NodeIndex peer) override;
   void OnFrame(NodeIndex peer, peer::v1::Frame frame) override;
+  void OnReceiving(NodeIndex peer) override { Push(peer, {input::Receiving{peer}}, 0); }
 
   // Council
   void Submit(Verified<Query> query, std::function<void(absl::StatusOr<RoundId>)> done) override;

@@ -77,7 +77,8 @@ void FrameReader::Forget(NodeIndex peer) {
 void FrameReader::ReadEnvelopes(NodeIndex peer, const peer::v1::Envelopes& envelopes,
                                 Result& out) const {
   if (!envelopes.linked().empty()) {
-    out.inputs.push_back(input::PeerLinks{peer, journal::DecodeNodes(envelopes.linked())});
+    out.inputs.push_back(
+        input::PeerLinks{peer, journal::DecodeNodes(envelopes.linked()), envelopes.forwards()});
   }
   size_t faults = 0;
   for (const types::v1::Envelope& proto : envelopes.envelopes()) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/codec/peer_codec.h"
+#include "node/core/limits.h"
 
 namespace decentd {
 namespace {
@@ -19,18 +20,18 @@ void OutputBuilder::Send(std::optional<NodeIndex> peer, std::vector<action::Fram
   for (action::FramePtr& frame : frames) Send(peer, std::move(frame));
 }
 
-void OutputBuilder::Relay(const Envelope& envelope) {
-  if (relayed_ && relayed_->ByteSizeLong() > kRelayFrameBytes) {
-    Send(std::nullopt, std::exchange(relayed_, nullptr));
-  }
-  if (!relayed_) relayed_ = std::make_shared<peer::v1::Frame>();
-  ToProto(envelope, relayed_->mutable_envelopes()->add_envelopes());
+void OutputBuilder::Relay(const Envelope& envelope, std::optional<NodeIndex> peer) {
+  Relayed& relayed = relayed_[peer];
+  if (relayed.bytes > kRelayFrameBytes) Send(peer, std::exchange(relayed, {}).frame);
+  if (!relayed.frame) relayed.frame = std::make_shared<peer::v1::Frame>();
+  ToProto(envelope, relayed.frame->mutable_envelopes()->add_envelopes());
+  relayed.bytes += envelope.body.size() + limits::kEnvelopeBytes;
 }
 
 Output OutputBuilder::Take() {
-  if (relayed_) {
-    output_.actions.insert(output_.actions.begin(),
-                           action::Send{std::nullopt, std::exchange(relayed_, nullptr)});
+  auto position = output_.actions.begin();
+  for (auto& [peer, relayed] : std::exchange(relayed_, {})) {
+    position = output_.actions.insert(position, action::Send{peer, std::move(relayed.frame)}) + 1;
   }
   return std::exchange(output_, {});
 }

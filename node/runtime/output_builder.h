@@ -1,6 +1,7 @@
 // Collects the output of one batch of a replica. Not thread-safe.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -19,16 +20,21 @@ class OutputBuilder {
   // `peer` not set: to all peers.
   void Send(std::optional<NodeIndex> peer, action::FramePtr frame);
   void Send(std::optional<NodeIndex> peer, std::vector<action::FramePtr> frames);
-  // Sends the envelope to all peers. The envelopes of a batch share frames, and the last of these
-  // frames is the first action.
-  void Relay(const Envelope& envelope);
+  // Sends the envelope in the same way. The envelopes of a batch share frames, and the last of
+  // these frames are the first actions.
+  void Relay(const Envelope& envelope, std::optional<NodeIndex> peer = std::nullopt);
 
   // The output so far; the builder is empty afterwards.
   Output Take();
 
  private:
+  struct Relayed {
+    std::shared_ptr<peer::v1::Frame> frame{};
+    size_t bytes = 0;
+  };
+
   Output output_;
-  std::shared_ptr<peer::v1::Frame> relayed_;  // not among the actions yet
+  std::map<std::optional<NodeIndex>, Relayed> relayed_;  // not among the actions yet
 };
 
 }  // namespace decentd

@@ -30,7 +30,8 @@ Replica::Replica(const Roster& roster, const Options& options, const Signer& sig
       evidence_(std::move(evidence)),
       admission_(roster),
       waiting_(roster),
-      reachability_(roster, options.self, now.monotonic_ms),
+      reachability_(roster, options.self, now.monotonic_ms, options.gossips),
+      forwarding_(roster, options.self, reachability_),
       exchange_(roster, archive_, admission_),
       record_fetch_(roster),
       query_fetch_(roster, /*retries=*/false),
@@ -106,13 +107,16 @@ void Replica::EndWaits() {
 
 // Also relays the heartbeats of other nodes, to peers that have no link with them.
 void Replica::SendHeartbeat() {
-  const std::optional<uint64_t> counter = reachability_.TakeHeartbeat(now_.monotonic_ms);
-  if (!counter) return;
-  auto frame = std::make_shared<peer::v1::Frame>();
-  ToProto(SignStatement(signer_, roster_, self_, Heartbeat{options_.boot, *counter}),
-          frame->mutable_envelopes()->add_envelopes());
-  frame->mutable_envelopes()->set_linked(journal::EncodeNodes(reachability_.linked()));
-  out_.Send(std::nullopt, std::move(frame));
+  if (!rounds_.empty()) reachability_.OnOpenRound(now_.monotonic_ms);
+  if (!reachability_.TakeTick(now_.monotonic_ms)) return;
+  if (const std::optional<uint64_t> counter = reachability_.TakeHeartbeat(now_.monotonic_ms)) {
+    auto frame = std::make_shared<peer::v1::Frame>();
+    ToProto(SignStatement(signer_, roster_, self_, Heartbeat{options_.boot, *counter}),
+            frame->mutable_envelopes()->add_envelopes());
+    frame->mutable_envelopes()->set_linked(journal::EncodeNodes(reachability_.linked()));
+    frame->mutable_envelopes()->set_forwards(options_.gossips);
+    out_.Send(std::nullopt, std::move(frame));
+  }
   for (const auto& [peer, heartbeats] : reachability_.TakeRelays()) {
     auto relayed = std::make_shared<peer::v1::Frame>();
     for (const auto& other : heartbeats) {
@@ -151,7 +155,7 @@ Output Replica::Finish() {
 int64_t Replica::NextWakeMs() const {
   // The time of the latest batch, so that everything which became due since then stays due.
   const int64_t now_ms = now_.monotonic_ms;
-  int64_t next = std::min(reachability_.next_heartbeat_ms(), next_maintenance_ms_);
+  int64_t next = std::min(reachability_.next_tick_ms(), next_maintenance_ms_);
   for (const std::optional<int64_t>& due :
        {timers_.NextDueMs(had_quorum_), record_fetch_.NextDueMs(now_ms),
         query_fetch_.NextDueMs(now_ms), reachability_.NextChangeMs(now_ms), exchange_.NextDueMs()}) {

@@ -24,6 +24,7 @@
 #include "node/runtime/database/evidence_log.h"
 #include "node/runtime/now.h"
 #include "node/runtime/output_builder.h"
+#include "node/runtime/sync/forwarding.h"
 #include "node/runtime/sync/reachability.h"
 #include "node/runtime/sync/record_fetch.h"
 #include "node/runtime/sync/record_server.h"
@@ -42,6 +43,9 @@ class Replica {
     uint64_t boot = 1;               // start counter of the database
     uint32_t max_own_rounds = 1024;  // open rounds that clients of this node submitted
     Retention retention;
+    // False only in simulations of release 37bc397. Such a node forwards no message of a round, and
+    // counts each member without a link as absent.
+    bool gossips = true;
   };
 
   // Restores the replica from the store, and replays the journals of the open rounds. The caller
@@ -116,7 +120,8 @@ class Replica {
   void On(input::Certificate& in);
   void On(input::Have& in);
   void On(input::Want& in);
-  void On(input::PeerLinks& in) { reachability_.OnPeerLinks(in.from, in.linked); }
+  void On(input::PeerLinks& in) { reachability_.OnReport(in.from, {in.linked, in.forwards}); }
+  void On(input::Receiving& in);
   void On(input::Record& in);
   void On(input::RecordPart& in);
   void On(input::QueryOffered& in);
@@ -138,13 +143,14 @@ class Replica {
   void Reject(const Deferred& question, const absl::Status& why);
 
   // replica_rounds.cc: open rounds, from joining to signing
-  void TryJoin(const RoundId& id);
-  void Join(Admission::Joined joined, bool sponsor);  // `sponsor`: submitted here
+  // `from`: the peer whose message allows the join. `sponsor`: submitted here.
+  void TryJoin(const RoundId& id, std::optional<NodeIndex> from = std::nullopt);
+  void Join(Admission::Joined joined, bool sponsor, std::optional<NodeIndex> from = std::nullopt);
   // Stores a large Query in parts, and returns those that are new.
   std::vector<std::string> StoreParts(OpenRound& open);
   void EndQueryFetch(const RoundId& id);
-  // Passes the event to the round, and journals it if the round accepts it.
-  void Deliver(OpenRound& open, const Event& event);
+  // Passes the event to the round. If the round accepts it, journals it and returns true.
+  bool Deliver(OpenRound& open, const Event& event);
   // Does what a step of the round requested.
   void Apply(OpenRound& open, Effects effects);
   void AddEvent(OpenRound& open, const Notice& notice);
@@ -156,6 +162,12 @@ class Replica {
   void FlushDue(OpenRound& open);
   AnyVerified SignAndJournal(OpenRound& open, const Statement& statement);
   void Halt(const std::string& reason);
+
+  // replica_forwarding.cc: for peers without a link to the author; `from` has the data already
+  void Receive(OpenRound& open, const Event& event, std::optional<NodeIndex> from);  // delivers it
+  void OfferQuery(const OpenRound& open, std::vector<std::string> fresh,
+                  std::optional<NodeIndex> from);
+  void NameToDependants(const Round& round, const Bundle& bundle);
 
   // replica_closing.cc: the end of a round
   void CloseFinished();
@@ -190,6 +202,7 @@ class Replica {
   Timers timers_;
   Waiting waiting_;
   Reachability reachability_;
+  Forwarding forwarding_;
   RoundExchange exchange_;
   RecordFetch record_fetch_, query_fetch_;
   RecordServer record_server_;
@@ -198,6 +211,7 @@ class Replica {
   std::vector<Deferred> deferred_;  // the oldest first; they count as sponsored
   uint64_t large_query_bytes_ = 0;
   std::map<NodeIndex, std::map<FaultKind, uint64_t>> faults_;
+  std::map<NodeIndex, int64_t> receiving_until_ms_;  // a large frame of the peer is on its way
   std::optional<NodeSet> unlinked_;  // as the rounds know it; not set after a replay
   std::string halted_;               // why this node stopped voting, or empty
   int64_t next_maintenance_ms_ = 0;

@@ -92,6 +92,7 @@ void Replica::TakeOver(const input::Record& record) {
 void Replica::Close(OpenRounds::iterator it, const Verdict& verdict, const SlotSet& answers,
                     Bundle bundle) {
   const auto& [id, open] = *it;
+  NameToDependants(open.round, bundle);
   store::v1::RoundSummary summary;
   summary.set_round_id(std::string(id.digest.View()));
   summary.set_started_unix_ms(open.started_unix_ms);

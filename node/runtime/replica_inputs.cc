@@ -11,6 +11,11 @@
 #include "node/runtime/database/texts.h"
 
 namespace decentd {
+namespace {
+
+constexpr int64_t kReceivingMs = 3'000;  // the transport reports pieces once in a second
+
+}  // namespace
 
 void Replica::On(input::Message& in) {
   if (const auto* query = std::get_if<Verified<Query>>(&in.message)) {
@@ -18,9 +23,9 @@ void Replica::On(input::Message& in) {
     if (rounds_.contains(id) || archive_.IsOver(id)) return;
     admission_.HoldQuery(in.from, *query);
     EndQueryFetch(id);
-    TryJoin(id);
+    TryJoin(id, in.from);
   } else if (const auto* heartbeat = std::get_if<Verified<Heartbeat>>(&in.message)) {
-    reachability_.OnHeartbeat(*heartbeat, now_.monotonic_ms);
+    reachability_.OnHeartbeat(in.from, *heartbeat, now_.monotonic_ms);
   } else {
     std::visit(
         [&](const auto& message) {
@@ -36,7 +41,7 @@ void Replica::On(input::Message& in) {
 void Replica::OnRoundMessage(NodeIndex from, const RoundId& id, NodeIndex author, Event event,
                              size_t bytes) {
   if (auto it = rounds_.find(id); it != rounds_.end()) {
-    Deliver(it->second, event);
+    Receive(it->second, event, from);
     return;
   }
   if (archive_.IsOver(id)) return;
@@ -44,8 +49,18 @@ void Replica::OnRoundMessage(NodeIndex from, const RoundId& id, NodeIndex author
   const bool with_offer =
       roster_.Allows(Feature::kLargeQueries) && std::holds_alternative<event::SponsorReceived>(event);
   admission_.HoldEvent(from, id, author, std::move(event), bytes);
-  TryJoin(id);
-  if (!with_offer && admission_.WantsQuery(id)) out_.Send(from, exchange::WantQuery(id));
+  TryJoin(id, from);
+  // Votes overtake a large frame, which is probably the Query. A request would repeat the upload.
+  const bool on_its_way = now_.monotonic_ms < receiving_until_ms_[from];
+  if (!with_offer && !on_its_way && admission_.WantsQuery(id)) {
+    out_.Send(from, exchange::WantQuery(id));
+  }
+}
+
+void Replica::On(input::Receiving& in) {
+  receiving_until_ms_[in.from] = now_.monotonic_ms + kReceivingMs;
+  record_fetch_.OnReceiving(in.from, now_.monotonic_ms);
+  query_fetch_.OnReceiving(in.from, now_.monotonic_ms);
 }
 
 // Certificates are sent only on request, so a certificate of a closed round is obsolete.

@@ -41,6 +41,11 @@ struct Want {
 struct PeerLinks {
   NodeIndex from;
   NodeSet linked;
+  bool forwards = false;
+};
+// Pieces of a large frame are arriving from the peer.
+struct Receiving {
+  NodeIndex from;
 };
 // A complete record that this node asked for.
 struct Record {
@@ -91,7 +96,7 @@ struct GiveUp {
 using Input = std::variant<input::Message, input::Certificate, input::Have, input::Want,
                            input::PeerLinks, input::Record, input::RecordPart, input::LinkUp,
                            input::LinkDown, input::Fault, input::ModelFinished, input::Submit, input::Halt,
-                           input::GiveUp, input::QueryOffered>;
+                           input::GiveUp, input::QueryOffered, input::Receiving>;
 
 namespace action {
 using FramePtr = std::shared_ptr<const peer::v1::Frame>;

@@ -20,13 +20,13 @@ constexpr int64_t kFirstHaveMs = 500;  // most rounds finish earlier
 
 }  // namespace
 
-void Replica::TryJoin(const RoundId& id) {
+void Replica::TryJoin(const RoundId& id, std::optional<NodeIndex> from) {
   if (auto joined = admission_.TryJoin(id, now_.unix_ms, archive_.watermark())) {
-    Join(*std::move(joined), /*sponsor=*/false);
+    Join(*std::move(joined), /*sponsor=*/false, from);
   }
 }
 
-void Replica::Join(Admission::Joined joined, bool sponsor) {
+void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeIndex> from) {
   const RoundId id{joined.query.body_digest()};
   OpenRound& open = rounds_.try_emplace(id, roster_, self_, joined.query).first->second;
   exchange_.Add(open.round, now_.monotonic_ms + kFirstHaveMs);
@@ -44,9 +44,10 @@ void Replica::Join(Admission::Joined joined, bool sponsor) {
   if (joined.sponsor) admission_.OnStored(*joined.sponsor, new_bytes);
   if (open.root) {
     journal::AppendQueryWithoutBody(joined.query, &open.record);
-    // The other nodes offer a large Query only on request.
     if (sponsor) {
       out_.Send(std::nullopt, exchange::OfferQuery(open.round, *open.root, std::move(fresh)));
+    } else {
+      OfferQuery(open, std::move(fresh), from);
     }
   } else {
     journal::AppendQuery(joined.query, &open.record);
@@ -59,7 +60,7 @@ void Replica::Join(Admission::Joined joined, bool sponsor) {
     if (const auto* s = std::get_if<event::SponsorReceived>(&event)) {
       out_.Relay(*s->sponsor.envelope());
     }
-    Deliver(open, event);
+    Receive(open, event, std::nullopt);
   }
 }
 
@@ -76,13 +77,15 @@ void Replica::EndQueryFetch(const RoundId& id) {
   if (query_fetch_.Forget(id)) out_.Then(action::DropRecord{id, /*only_query=*/true});
 }
 
-void Replica::Deliver(OpenRound& open, const Event& event) {
+bool Replica::Deliver(OpenRound& open, const Event& event) {
   Effects effects = open.round.Step(event);
-  if (effects.accepted) {
+  const bool accepted = effects.accepted;
+  if (accepted) {
     journal::Append(event, &open.record);
     exchange_.OnChange(open.round.id());
   }
   Apply(open, std::move(effects));
+  return accepted;
 }
 
 void Replica::Apply(OpenRound& open, Effects effects) {

@@ -5,6 +5,7 @@
 
 #include "node/runtime/replica.h"
 #include "node/runtime/database/texts.h"
+#include "node/runtime/sync/paths.h"
 
 namespace decentd {
 
@@ -44,6 +45,16 @@ void Replica::FillStatus(Now now, NodeStatus* status) const {
     status->members.push_back(waiting_.PaceOf(node));
     if (!reachable.Has(node)) status->members.back().patience_ms = 0;
   }
+  const auto names = [this](const NodeSet& nodes) {
+    std::vector<std::string> all;
+    nodes.ForEach([&](NodeIndex node) { all.push_back(roster_.node(node).name); });
+    return all;
+  };
+  const Paths paths = FindPaths(reachability_, self_, now.monotonic_ms);
+  for (const auto& [node, through] : paths.through) {
+    status->paths.push_back({roster_.node(node).name, names(through)});
+  }
+  status->hubs = names(paths.hubs);
   const auto oldest = std::ranges::min_element(
       rounds_, {}, [](const auto& entry) { return entry.second.started_unix_ms; });
   if (oldest == rounds_.end()) return;

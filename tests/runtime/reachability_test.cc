@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <vector>
+
 #include "tests/core/signed.h"
 
 namespace decentd::testing {
@@ -20,7 +22,7 @@ class ReachabilityTest : public ::testing::Test {
   const int64_t absent_after_ = signed_.roster().parameters().absent_after_ms;
 
   bool Beat(int node, uint64_t boot, uint64_t counter, int64_t now) {
-    return reach_.OnHeartbeat(signed_.Say(node, Heartbeat{boot, counter}), now);
+    return reach_.OnHeartbeat(At(2), signed_.Say(node, Heartbeat{boot, counter}), now);
   }
 };
 
@@ -58,7 +60,7 @@ TEST_F(ReachabilityTest, TheNewestHeartbeatOfEachIsRelayedOnceToPeersWithoutItsL
   NodeSet links;
   links.Add(At(0));
   links.Add(At(1));
-  reach_.OnPeerLinks(At(3), links);
+  reach_.OnReport(At(3), {links, true});
   Beat(1, 1, 1, kStart);
   Beat(1, 1, 2, kStart);
   Beat(2, 1, 1, kStart);
@@ -69,13 +71,37 @@ TEST_F(ReachabilityTest, TheNewestHeartbeatOfEachIsRelayedOnceToPeersWithoutItsL
   EXPECT_THAT(reach_.TakeRelays(), IsEmpty());
 }
 
-TEST_F(ReachabilityTest, AHeartbeatIsDueEverySecondAndForANewLink) {
-  EXPECT_EQ(reach_.TakeHeartbeat(kStart), 1u);
-  EXPECT_EQ(reach_.TakeHeartbeat(kStart), std::nullopt);
-  EXPECT_EQ(reach_.next_heartbeat_ms(), kStart + Reachability::kHeartbeatMs);
+TEST_F(ReachabilityTest, ATickIsDueEverySecondAndForANewLink) {
+  EXPECT_TRUE(reach_.TakeTick(kStart));
+  EXPECT_FALSE(reach_.TakeTick(kStart));
+  EXPECT_EQ(reach_.next_tick_ms(), kStart + Reachability::kHeartbeatMs);
   reach_.OnLinkUp(At(1), kStart + 10);
-  EXPECT_EQ(reach_.TakeHeartbeat(kStart + 10), 2u);
-  EXPECT_EQ(reach_.TakeHeartbeat(kStart + Reachability::kHeartbeatMs), std::nullopt);
+  EXPECT_TRUE(reach_.TakeTick(kStart + 10));
+  EXPECT_FALSE(reach_.TakeTick(kStart + Reachability::kHeartbeatMs));
+}
+
+TEST_F(ReachabilityTest, AnIdleNodeOmitsHeartbeatsUnlessItsLinksChange) {
+  std::vector<int> seconds;
+  for (int second = 0; second < 26; ++second) {
+    const int64_t now = kStart + 1'000 * second;
+    if (second == 4) reach_.OnLinkUp(At(1), now);
+    if (second == 8) reach_.OnLinkDown(At(1), now);
+    if (second == 12) reach_.OnOpenRound(now);
+    if (reach_.TakeHeartbeat(now)) seconds.push_back(second);
+  }
+  EXPECT_EQ(seconds, (std::vector{0, 3, 4, 7, 8, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 24}));
+}
+
+TEST_F(ReachabilityTest, OnlyAHeartbeatAfterTheEndOfItsLinkKeepsANodePresent) {
+  reach_.OnLinkUp(At(1), kStart);
+  Beat(1, 1, 1, kStart);
+  reach_.OnLinkDown(At(1), kStart);
+  const int64_t later = kStart + absent_after_;
+  Beat(1, 1, 1, later);
+  EXPECT_TRUE(reach_.Unlinked(later).Has(At(1))) << "a repeated heartbeat";
+  Beat(1, 1, 2, later);
+  EXPECT_FALSE(reach_.Unlinked(later + Reachability::kWindowMs).Has(At(1)));
+  EXPECT_TRUE(reach_.Unlinked(later + Reachability::kWindowMs + 1).Has(At(1)));
 }
 
 TEST_F(ReachabilityTest, UnlinkedIsWhoHasHadNoLinkForAbsentAfter) {

@@ -39,6 +39,17 @@ TEST_F(RecordFetchTest, APeerIsAskedForOneRecordAtATimeInTheOrderItNamesThem) {
   EXPECT_THAT(Due(), ElementsAre(Ask{At(5), Id(3)}));
 }
 
+TEST_F(RecordFetchTest, PiecesExtendTheWaitForAPartUpToItsMaximum) {
+  Name(5, 1);
+  EXPECT_THAT(Due(), ElementsAre(Ask{At(5), Id(1)}));
+  const int64_t end_ms = now_ms_ + RecordFetch::kMaxWaitMs;
+  for (; now_ms_ < end_ms; now_ms_ += RecordFetch::kGiveUpMs / 2) {
+    ASSERT_THAT(Due(), IsEmpty());
+    fetch_.OnReceiving(At(5), now_ms_);
+  }
+  EXPECT_THAT(Due(), ElementsAre(Ask{At(5), Id(1)}));
+}
+
 TEST_F(RecordFetchTest, ARecordIsAskedOfFPlusOnePeersAtATime) {
   for (int peer = 1; peer < 7; ++peer) Name(peer, 1);
   Name(4, 2);

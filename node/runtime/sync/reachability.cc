@@ -8,25 +8,32 @@ namespace {
 constexpr int64_t kNever = std::numeric_limits<int64_t>::min() / 2;
 }  // namespace
 
-Reachability::Reachability(const Roster& roster, NodeIndex self, int64_t now_ms)
+Reachability::Reachability(const Roster& roster, NodeIndex self, int64_t now_ms, bool gossips)
     : roster_(roster),
       self_(self),
+      gossips_(gossips),
       heard_ms_(roster.n(), kNever),
       unlinked_ms_(roster.n(), now_ms) {}
 
 void Reachability::OnLinkUp(NodeIndex peer, int64_t now_ms) {
   linked_.Add(peer);
   heard_ms_[peer.value] = now_ms;
-  next_heartbeat_ms_ = now_ms;
+  relays_.erase(peer);
+  next_tick_ms_ = next_idle_heartbeat_ms_ = now_ms;
 }
 
 void Reachability::OnLinkDown(NodeIndex peer, int64_t now_ms) {
   linked_.Remove(peer);
-  peer_links_.erase(peer);
-  unlinked_ms_[peer.value] = now_ms;
+  reports_.erase(peer);
+  unlinked_ms_[peer.value] = next_idle_heartbeat_ms_ = now_ms;
 }
 
-bool Reachability::OnHeartbeat(const Verified<Heartbeat>& heartbeat, int64_t now_ms) {
+void Reachability::OnReport(NodeIndex peer, const Report& report) {
+  if (linked_.Has(peer)) reports_[peer] = report;
+}
+
+bool Reachability::OnHeartbeat(NodeIndex from, const Verified<Heartbeat>& heartbeat,
+                               int64_t now_ms) {
   const NodeIndex author = heartbeat.author();
   if (author == self_) return false;
   auto [it, first] = latest_.try_emplace(author, *heartbeat);
@@ -37,6 +44,7 @@ bool Reachability::OnHeartbeat(const Verified<Heartbeat>& heartbeat, int64_t now
   it->second = *heartbeat;
   heard_ms_[author.value] = now_ms;
   fresh_[author] = heartbeat.envelope();
+  if (gossips_ && from != author && !linked_.Has(author)) relays_[author] = from;
   return true;
 }
 
@@ -52,11 +60,17 @@ bool Reachability::HasQuorum(int64_t now_ms) const {
   return Reachable(now_ms).Size() >= roster_.n() - roster_.f();
 }
 
+std::optional<NodeIndex> Reachability::RelayOf(NodeIndex node, int64_t now_ms) const {
+  const auto relay = relays_.find(node);
+  if (relay == relays_.end() || now_ms - heard_ms_[node.value] > kWindowMs) return std::nullopt;
+  return relay->second;
+}
+
 NodeSet Reachability::Unlinked(int64_t now_ms) const {
   NodeSet nodes;
   for (uint16_t i = 0; i < roster_.n(); ++i) {
     const NodeIndex node{i};
-    if (node == self_ || linked_.Has(node)) continue;
+    if (node == self_ || linked_.Has(node) || RelayOf(node, now_ms)) continue;
     if (now_ms - unlinked_ms_[i] >= roster_.parameters().absent_after_ms) nodes.Add(node);
   }
   return nodes;
@@ -77,9 +91,16 @@ std::optional<int64_t> Reachability::NextChangeMs(int64_t now_ms) const {
   return next;
 }
 
+bool Reachability::TakeTick(int64_t now_ms) {
+  if (now_ms < next_tick_ms_) return false;
+  next_tick_ms_ = now_ms + kHeartbeatMs;
+  return true;
+}
+
 std::optional<uint64_t> Reachability::TakeHeartbeat(int64_t now_ms) {
-  if (now_ms < next_heartbeat_ms_) return std::nullopt;
-  next_heartbeat_ms_ = now_ms + kHeartbeatMs;
+  const bool idle = gossips_ && now_ms >= busy_until_ms_;
+  if (idle && now_ms < next_idle_heartbeat_ms_) return std::nullopt;
+  next_idle_heartbeat_ms_ = now_ms + kIdleHeartbeatMs;
   return ++heartbeats_;
 }
 
@@ -87,7 +108,9 @@ std::map<NodeIndex, Reachability::Heartbeats> Reachability::TakeRelays() {
   std::map<NodeIndex, Heartbeats> relays;
   for (const auto& [author, envelope] : fresh_) {
     linked_.ForEach([&, author = author, envelope = envelope](NodeIndex peer) {
-      if (peer != author && !peer_links_[peer].Has(author)) relays[peer].push_back(envelope);
+      const auto report = reports_.find(peer);
+      const bool direct = report != reports_.end() && report->second.linked.Has(author);
+      if (peer != author && !direct) relays[peer].push_back(envelope);
     });
   }
   fresh_.clear();

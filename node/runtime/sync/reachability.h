@@ -17,30 +17,46 @@ namespace decentd {
 class Reachability {
  public:
   static constexpr int64_t kHeartbeatMs = 1000;  // interval of a node's own heartbeats
+  // The interval is longer if the node has had no open round for kIdleAfterMs.
+  static constexpr int64_t kIdleHeartbeatMs = 3000, kIdleAfterMs = 10'000;
   static constexpr int64_t kWindowMs = 5000;     // a node without a newer heartbeat is unreachable
 
-  // The roster must outlive this object.
-  Reachability(const Roster& roster, NodeIndex self, int64_t now_ms);
+  // What a peer reports with its heartbeats.
+  struct Report {
+    NodeSet linked{};
+    bool forwards = false;
+  };
+
+  // The roster must outlive this object. `gossips`: as in Replica::Options.
+  Reachability(const Roster& roster, NodeIndex self, int64_t now_ms, bool gossips = true);
 
   void OnLinkUp(NodeIndex peer, int64_t now_ms);
   void OnLinkDown(NodeIndex peer, int64_t now_ms);
-  void OnPeerLinks(NodeIndex peer, const NodeSet& linked) { peer_links_[peer] = linked; }
+  void OnReport(NodeIndex peer, const Report& report);
+  void OnOpenRound(int64_t now_ms) { busy_until_ms_ = now_ms + kIdleAfterMs; }
   // Returns true if the heartbeat is newer than the latest one of its author.
-  bool OnHeartbeat(const Verified<Heartbeat>& heartbeat, int64_t now_ms);
+  bool OnHeartbeat(NodeIndex from, const Verified<Heartbeat>& heartbeat, int64_t now_ms);
 
   // This node, and all nodes with a link or a new heartbeat within the window.
   NodeSet Reachable(int64_t now_ms) const;
   // True if n - f nodes are reachable, including this node.
   bool HasQuorum(int64_t now_ms) const;
-  // The nodes without a link for at least the roster's absent_after.
+  // The peer that has relayed the latest heartbeat of the node, if this happened within the window
+  // and after the node's own link ended.
+  std::optional<NodeIndex> RelayOf(NodeIndex node, int64_t now_ms) const;
+  // The nodes without a link for at least the roster's absent_after, and without a relay.
   NodeSet Unlinked(int64_t now_ms) const;
   // When time alone changes one of these results next, or nothing.
   std::optional<int64_t> NextChangeMs(int64_t now_ms) const;
 
-  // The counter of the heartbeat that this node signs and sends now, or nothing if none is due. A
-  // link that comes up makes one due.
+  // True once in kHeartbeatMs, and for a link that came up. The caller then sends the results of
+  // TakeHeartbeat and TakeRelays.
+  bool TakeTick(int64_t now_ms);
+  int64_t next_tick_ms() const { return next_tick_ms_; }
+  // The counter of the heartbeat that this node signs now, or nothing if an idle node omits it.
   std::optional<uint64_t> TakeHeartbeat(int64_t now_ms);
-  int64_t next_heartbeat_ms() const { return next_heartbeat_ms_; }
+  bool gossips() const { return gossips_; }
+  const std::map<NodeIndex, Report>& reports() const { return reports_; }  // of linked peers
   const NodeSet& linked() const { return linked_; }
   // The newest heartbeats of other nodes since the previous call, for each peer that has no link with
   // their authors. Peers report their links.
@@ -50,14 +66,16 @@ class Reachability {
  private:
   const Roster& roster_;
   const NodeIndex self_;
+  const bool gossips_;
   NodeSet linked_;
-  std::map<NodeIndex, NodeSet> peer_links_;
+  std::map<NodeIndex, Report> reports_;
+  std::map<NodeIndex, NodeIndex> relays_;  // by node without a link
   std::vector<int64_t> heard_ms_;     // by node; kNever without a sign of life
   std::vector<int64_t> unlinked_ms_;  // by node: since when it has no link
   std::map<NodeIndex, Heartbeat> latest_;
   std::map<NodeIndex, std::shared_ptr<const Envelope>> fresh_;
   uint64_t heartbeats_ = 0;
-  int64_t next_heartbeat_ms_ = 0;
+  int64_t next_tick_ms_ = 0, next_idle_heartbeat_ms_ = 0, busy_until_ms_ = 0;
 };
 
 }  // namespace decentd

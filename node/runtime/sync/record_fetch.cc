@@ -26,6 +26,11 @@ void RecordFetch::OnPart(NodeIndex peer, const RoundId& round) {
   if (it != peers_.end() && it->second.asked == round) it->second.part_due = true;
 }
 
+void RecordFetch::OnReceiving(NodeIndex peer, int64_t now_ms) {
+  Peer& by = peers_[peer];
+  by.give_up_at_ms = std::min(now_ms + kGiveUpMs, by.asked_ms + kMaxWaitMs);
+}
+
 void RecordFetch::OnInvalid(NodeIndex peer, int64_t now_ms) {
   Peer& by = peers_[peer];
   by.trusted_from_ms = now_ms + kMistrustMs;
@@ -57,7 +62,7 @@ std::vector<RecordFetch::Ask> RecordFetch::Due(int64_t now_ms) {
   // Try peers that timed out last.
   std::vector<std::pair<int64_t, NodeIndex>> order;
   for (auto& [index, by] : peers_) {
-    if (by.asked && !by.part_due && now_ms - by.asked_ms >= kGiveUpMs) {
+    if (by.asked && !by.part_due && now_ms >= by.give_up_at_ms) {
       const RoundId round = *by.asked;
       EndAsk(by);
       if (retries_) Queue(by, round, /*urgent=*/false);
@@ -72,6 +77,7 @@ std::vector<RecordFetch::Ask> RecordFetch::Due(int64_t now_ms) {
     if (!by.asked && now_ms >= by.trusted_from_ms) Begin(by);
     if (!by.asked || !std::exchange(by.part_due, false)) continue;
     by.asked_ms = now_ms;
+    by.give_up_at_ms = now_ms + kGiveUpMs;
     asks.push_back({index, *by.asked});
   }
   return asks;
@@ -82,7 +88,7 @@ std::optional<int64_t> RecordFetch::NextDueMs(int64_t now_ms) const {
   const auto due = [&](int64_t at) { next = std::min(next.value_or(at), at); };
   for (const auto& [index, by] : peers_) {
     if (by.asked) {
-      due(by.asked_ms + kGiveUpMs);
+      due(by.give_up_at_ms);
     } else if (!by.named.empty() && by.trusted_from_ms > now_ms) {
       due(by.trusted_from_ms);
     }

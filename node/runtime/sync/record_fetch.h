@@ -18,9 +18,9 @@ namespace decentd {
 
 class RecordFetch {
  public:
-  // A peer that sends no part for this long is asked for another record. A link without any message
-  // ends earlier, so a slow link loses nothing.
-  static constexpr int64_t kGiveUpMs = 10'000;
+  // A peer that sends no part for this long is asked for another record. Pieces of a large frame
+  // extend the wait, but only up to a maximum, because they may belong to another frame.
+  static constexpr int64_t kGiveUpMs = 10'000, kMaxWaitMs = 300'000;
   // Honest peers store only records that verify, and checking a record can take seconds. A peer
   // that sent an invalid record is therefore not asked again for this long.
   static constexpr int64_t kMistrustMs = 600'000;
@@ -41,6 +41,7 @@ class RecordFetch {
   void OnNamed(NodeIndex peer, const RoundId& round, bool urgent);
   // The peer sent a part, and more parts are missing.
   void OnPart(NodeIndex peer, const RoundId& round);
+  void OnReceiving(NodeIndex peer, int64_t now_ms);
   void OnInvalid(NodeIndex peer, int64_t now_ms);
   void OnLinkDown(NodeIndex peer);
   // This node has the record now, or does not need it. Returns true if a peer was asked for it.
@@ -56,7 +57,7 @@ class RecordFetch {
     std::map<int64_t, RoundId> named;  // by place in the queue; urgent records have negative places
     std::map<RoundId, int64_t> place;
     std::optional<RoundId> asked;
-    int64_t asked_ms = 0;
+    int64_t asked_ms = 0, give_up_at_ms = 0;
     bool part_due = false;
     int64_t gave_up_ms = 0;
     int64_t trusted_from_ms = 0;

@@ -11,7 +11,10 @@ namespace decentd {
 // It learns only here that the round is finished. Rounds are named repeatedly, because a limit may
 // have dropped the earlier frame.
 RecordServer::Frames RecordServer::NameRecent() {
+  constexpr size_t kRepetitions = 3, kThenOnceIn = 60;  // a full list has 35 KB
   const size_t added = archive_.records_added();
+  unchanged_calls_ = added == named_ ? unchanged_calls_ + 1 : 0;
+  if (unchanged_calls_ > kRepetitions && unchanged_calls_ % kThenOnceIn != 0) return {};
   return Name(std::max(kMaxNamed, added - std::exchange(named_, added)));
 }
 

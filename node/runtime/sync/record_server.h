@@ -27,7 +27,8 @@ class RecordServer {
 
   // Names the newest finished rounds, at most kMaxNamed: for a peer whose link came up.
   Frames NameNewest() const { return Name(kMaxNamed); }
-  // The same for all peers, and all rounds that finished since the previous call.
+  // The same for all peers, and all rounds that finished since the previous call. Without new
+  // rounds, most calls return no frame.
   Frames NameRecent();
 
   // Keeps the latest request of each peer for a record, and for parts of an open round.
@@ -46,6 +47,7 @@ class RecordServer {
   const Archive& archive_;
   const Store& store_;
   size_t named_ = 0;  // records that were added before the latest NameRecent
+  size_t unchanged_calls_ = 0;
   std::map<std::pair<NodeIndex, bool>, peer::v1::Want> wants_;
   // Separate for records and open rounds, so that a peer that catches up still receives questions.
   std::map<std::pair<NodeIndex, bool>, exchange::ReplyAllowance> read_;
