@@ -4,9 +4,11 @@ endif()
 
 set(sim_sources
   adversaries.cc
+  bad_relays.cc
   check_agreement.cc
   check_clocks.cc
   check_parts.cc
+  check_paths.cc
   check_patience.cc
   check_sets.cc
   check_stores.cc
@@ -26,6 +28,7 @@ set(sim_sources
   phase_clock.cc
   plan.cc
   plan_maker.cc
+  plan_paths.cc
   puppets.cc
   run_digest.cc
   signatures.cc

@@ -214,6 +214,7 @@ const std::map<std::string, Make>& Makers() {
       {"forges", MakeForger},
       {"forges certificates", MakeCertificateForger},
       {kPartsStrategy, MakePartSpoiler},
+      {kRelayStrategy, MakeBadRelays},
       {"divides", MakeDivider},
       {"delivers sometimes", MakeSometimes},
       {"late", MakeLate},

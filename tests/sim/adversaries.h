@@ -68,6 +68,9 @@ const std::vector<std::string>& LateStrategies();
 // REQUIRES: one of these names.
 std::unique_ptr<Adversary> MakeAdversary(const std::string& strategy, AdversaryHandle handle);
 
+// bad_relays.cc; only for plans with missing links
+inline constexpr char kRelayStrategy[] = "bad relay";
+std::unique_ptr<Adversary> MakeBadRelays(AdversaryHandle handle);
 // divides.cc
 std::unique_ptr<Adversary> MakeDivider(AdversaryHandle handle);
 // forged_certificates.cc

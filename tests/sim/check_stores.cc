@@ -162,6 +162,7 @@ Checkers MakeCheckers(const World& world, std::vector<Violation>* violations) {
   AddPatienceCheckers(world, violations, &checkers);
   AddStoreCheckers(world, violations, &checkers);
   AddPartCheckers(world, violations, &checkers);
+  AddPathCheckers(world, violations, &checkers);
   AddWinnerCheckers(world, violations, &checkers);
   return checkers;
 }

@@ -48,6 +48,7 @@ void AddAgreementCheckers(const World& world, std::vector<Violation>* violations
 void AddClockCheckers(const World& world, std::vector<Violation>* violations, Checkers* out);
 void AddPatienceCheckers(const World& world, std::vector<Violation>* violations, Checkers* out);
 void AddPartCheckers(const World& world, std::vector<Violation>* violations, Checkers* out);
+void AddPathCheckers(const World& world, std::vector<Violation>* violations, Checkers* out);
 void AddWinnerCheckers(const World& world, std::vector<Violation>* violations, Checkers* out);
 void AddStoreCheckers(const World& world, std::vector<Violation>* violations, Checkers* out);
 

@@ -149,8 +149,9 @@ int Main(int argc, char** argv) {
                  "as many liars as there may be, all of this kind, instead of those drawn")
       ->check(CLI::IsMember(Strategies()));
   app.add_option("--focus", arguments.changes.focus,
-                 "parts: long conversations in each run; models: bad models under majority")
-      ->check(CLI::IsMember({"parts", "models"}));
+                 "parts: long conversations in each run; models: bad models under majority; "
+                 "paths: members without a direct link")
+      ->check(CLI::IsMember({"parts", "models", "paths"}));
   app.add_option("--without", arguments.without, "with --seed: parts of its plan to leave out")
       ->delimiter(',');
   app.add_flag("--trace", arguments.trace, "with --seed: print what happens");

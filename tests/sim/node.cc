@@ -54,6 +54,7 @@ absl::Status Node::Start() {
   options.self = self();
   options.boot = ++boot_;
   options.retention = options_.keep.retention;
+  options.gossips = options_.gossips;
   Output first;
   auto replica = Replica::Recover(cluster_.roster(), options, cluster_.signer(self()), *verifier_,
                                   disk_, Clock(), &first);

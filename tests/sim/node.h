@@ -41,6 +41,7 @@ class Node {
     int64_t longest_sync_ms = 3;
     Random random;
     KeepPlan keep;
+    bool gossips = true;
   };
 
   Node(const Cluster& cluster, Scheduler& scheduler, Outside& outside, SimModels& models,

@@ -85,6 +85,12 @@ std::string Plan::Describe() const {
   if (!only_evaluators.empty()) out << "  only evaluators " << List(only_evaluators) << "\n";
   if (parameters.majority) out << "  majority\n";
   if (!bad_models.empty()) out << "  bad models " << List(bad_models) << "\n";
+  if (!old_nodes.empty()) out << "  old nodes " << List(old_nodes) << "\n";
+  if (!missing_links.empty()) {
+    out << "  no links";
+    for (const auto& [a, b] : missing_links) out << " " << a << "-" << b;
+    out << "\n";
+  }
   if (keep.retention.bytes != 0) out << "  nodes keep " << keep.retention.bytes << " bytes\n";
   out << "  links " << links.shortest_ms << " to " << links.longest_ms << " ms, lost "
       << links.lost_permille << " and twice " << links.twice_permille << " of 1000\n"

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "node/core/roster.h"
@@ -80,6 +81,10 @@ struct Plan {
   std::vector<int> only_workers, only_evaluators;  // a node in both lists is a witness
   // If there are any, nothing else goes wrong, and all other models give kCommonAnswer.
   std::vector<int> bad_models;
+  std::vector<std::pair<int, int>> missing_links{};  // these pairs never link
+  std::vector<int> old_nodes{};                      // see Replica::Options::gossips
+  // Paths of new, honest nodes connect the honest members, and their models are punctual.
+  bool only_relays_fail = false;
   bool real_signatures = false;
   int64_t longest_sync_ms = 3;
   LinkPlan links;
@@ -106,7 +111,7 @@ struct Changes {
   std::optional<int> n;
   std::optional<std::string> liars;  // as many as there may be, and this is what all of them do
   std::set<std::string> without;     // parts by name: q0, f2, l0
-  std::string focus{};               // "parts" or "models": each seed gets such a plan
+  std::string focus{};               // "parts", "models" or "paths": each seed gets such a plan
 };
 
 // The plan of a seed. Strategies: those of adversaries.h that may be drawn.

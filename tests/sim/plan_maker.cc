@@ -5,6 +5,7 @@
 
 #include "tests/sim/adversaries.h"
 #include "tests/sim/plan.h"
+#include "tests/sim/plan_paths.h"
 #include "tests/sim/random.h"
 
 namespace decentd::sim {
@@ -143,6 +144,7 @@ void DrawLiars(Random random, const std::vector<int>& nodes, Plan* plan) {
   std::vector<std::string> strategies;
   std::ranges::set_difference(Strategies(), LateStrategies(), std::back_inserter(strategies));
   std::erase(strategies, kPartsStrategy);
+  std::erase(strategies, kRelayStrategy);
   const auto draw = [&] { return strategies[random.Below(strategies.size())]; };
   if (random.Chance(500)) {
     plan->liars.push_back({draw(), nodes});  // a coalition
@@ -358,6 +360,15 @@ Plan MakePlan(uint64_t seed, const Changes& changes) {
              (plan.n <= 7 && base.Fork(16).Chance(plan.parameters.version >= 3 ? 250 : 20))) {
     DrawConversation(base.Fork(17), honest, &plan);
     if (changes.liars && !faulty.empty()) plan.liars.front().strategy = *changes.liars;
+  }
+
+  random = base.Fork(40);
+  if (changes.focus == "paths" || (as_drawn && plan.n <= 7 && random.Chance(60))) {
+    if (!plan.bad_models.empty() || (!changes.liars && random.Chance(500))) {
+      plan = DrawRelayPlan(random.Fork(1), seed, changes.n);
+    } else {
+      DrawMissingLinks(random.Fork(2), &plan);
+    }
   }
 
   const auto left_out = [&](char part, size_t i) {

@@ -78,7 +78,7 @@ void Puppets::OnSend(Node& node, std::optional<NodeIndex> to, const action::Fram
 
 void Puppets::SendChanged(int from, int to, const action::FramePtr& frame) {
   if (!frame->has_envelopes()) {
-    if (const action::FramePtr other = ChangeFrame(frame)) handle_.Send(from, to, other);
+    if (const action::FramePtr other = ChangeFrame(frame)) Transmit(from, to, other);
     return;
   }
   auto changed = std::make_shared<Frame>(*frame);
@@ -87,7 +87,7 @@ void Puppets::SendChanged(int from, int to, const action::FramePtr& frame) {
     if (envelopes[i].author() != static_cast<uint32_t>(from)) continue;
     if (!Change(from, to, &envelopes[i])) envelopes.DeleteSubrange(i, 1);
   }
-  if (!envelopes.empty()) handle_.Send(from, to, std::move(changed));
+  if (!envelopes.empty()) Transmit(from, to, std::move(changed));
 }
 
 }  // namespace decentd::sim

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "tests/sim/adversaries.h"
@@ -28,6 +29,10 @@ class Puppets : public Adversary, private Node::Outside {
   virtual bool Change(int /*from*/, int /*to*/, WireEnvelope*) { return true; }
   // The same for a frame without envelopes; null: dropped.
   virtual action::FramePtr ChangeFrame(const action::FramePtr& frame) { return frame; }
+  // Sends a frame after these changes.
+  virtual void Transmit(int from, int to, action::FramePtr frame) {
+    handle_.Send(from, to, std::move(frame));
+  }
   virtual std::unique_ptr<SimModels> MakeModels(int node);
   void Resign(int from, Kind kind, std::string body, WireEnvelope* envelope) const;
   // Every Votes in the frame that decodes.

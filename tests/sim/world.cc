@@ -34,17 +34,19 @@ World::World(const Plan& plan, SignatureCounts* counts)
   for (int i = 0; i < plan.n; ++i) {
     const Random random = Random(plan.seed).Fork(1000 + static_cast<uint64_t>(i));
     models_.push_back(std::make_unique<SeededModels>(plan.ModelsOf(i), Index(i), random.Fork(1)));
+    const bool gossips = std::ranges::count(plan.old_nodes, i) == 0;
     nodes_.push_back(adversary_of_[static_cast<size_t>(i)] != nullptr
                          ? nullptr
                          : std::make_unique<Node>(cluster_, scheduler_, outside, *models_.back(),
                                                   Node::Options{Index(i), plan.longest_sync_ms,
-                                                                random.Fork(2), plan.keep}));
+                                                                random.Fork(2), plan.keep, gossips}));
   }
 }
 
 World::~World() = default;
 
 void World::Run() {
+  for (const auto& [a, b] : plan_.missing_links) network_.Block(a, b, true);
   for (auto& adversary : adversaries_) adversary->Begin();
   for (int i = 0; i < plan_.n; ++i) {
     if (honest(i)) Start(i);
