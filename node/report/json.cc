@@ -90,6 +90,10 @@ class FieldWriter {
       Json list = Json::array();
       for (const auto& one : value) list.push_back(ToJson(one));
       return list;
+    } else if constexpr (std::is_same_v<T, std::vector<MemberPath>>) {
+      Json list = Json::array();
+      for (const auto& one : value) list.push_back({{"name", one.name}, {"through", one.through}});
+      return list;
     } else {
       return value;
     }
@@ -146,6 +150,11 @@ class FieldReader {
       for (const Json& one : json) {
         auto item = FromJson<typename T::value_type>(one);
         if (item.ok()) value.push_back(*std::move(item));
+      }
+    } else if constexpr (std::is_same_v<T, std::vector<MemberPath>>) {
+      for (const Json& one : json) {
+        value.push_back({one.at("name").get<std::string>(),
+                         one.at("through").get<std::vector<std::string>>()});
       }
     } else {
       value = json.get<T>();
@@ -241,6 +250,8 @@ void Fields(Io& io, NodeStatus& status) {
   io("started_unix_ms", status.started_unix_ms);
   io("rosters", status.rosters);
   io("members", status.members);
+  io("paths", status.paths);
+  io("hubs", status.hubs);
 }
 
 template <class Io>

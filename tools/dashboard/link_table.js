@@ -76,6 +76,7 @@ function stateCell(node) {
     h('span', { class: `badge status-${node.up ? 'decided' : 'failed'}` },
       h('span', { 'aria-hidden': 'true' }, node.up ? '▲' : '▼'), node.up ? ' up' : ' down'),
     node.state === 'unstable' ? h('span', { class: 'flag' }, ' ▲ unstable') : null,
+    node.through?.length > 0 ? h('p', {}, 'through ', words(node.through.join(', '))) : null,
     node.detail ? h('p', { class: 'hint' }, words(node.detail)) : null,
     node.up || !node.last_seen_unix_ms
       ? null

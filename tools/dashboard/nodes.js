@@ -3,7 +3,7 @@
 import { agentRates } from './agent_rates.js';
 import { agentTable } from './agent_table.js';
 import { getOnce, listRounds, poll } from './api.js';
-import { announce, errorNotice, field, fill, h, section, select } from './dom.js';
+import { announce, errorNotice, field, fill, h, notice, section, select, words } from './dom.js';
 import { plural } from './format.js';
 import { linkTable } from './link_table.js';
 import { rosterSection, selfSection } from './node_sections.js';
@@ -14,7 +14,7 @@ let chosen = '50';
 
 export async function render(main, { signal }) {
   const parts =
-    Object.fromEntries(['problem', 'self', 'roster'].map((name) => [name, h('div', {})]));
+    Object.fromEntries(['problem', 'self', 'hubs', 'roster'].map((name) => [name, h('div', {})]));
   const nodes = linkTable();
   const agents = agentTable();
   const covered = h('p', { class: 'hint', role: 'status' }, COUNTING);
@@ -27,7 +27,7 @@ export async function render(main, { signal }) {
     section('Links',
       h('p', { class: 'hint' },
         'The links of this node. Other nodes can have links that this node does not have.'),
-      nodes.element),
+      parts.hubs, nodes.element),
     section('Members', h('div', { class: 'filters' }, field('Number of latest rounds', chooser)),
       covered, agents.element),
     parts.roster);
@@ -77,8 +77,14 @@ export async function render(main, { signal }) {
     try {
       const [list, roster] =
         await Promise.all([getOnce('/v1/nodes', signal), getOnce('/v1/roster', signal)]);
-      nodes.update(list.data.map((node, i) => ({ ...node, pace: list.node.members?.[i] })));
-      const up = list.data.filter((node) => node.up).map(({ name }) => name).join(', ');
+      const rows = list.data.map((node, i) => {
+        const through = list.node.paths?.find(({ name }) => name === node.name)?.through ?? [];
+        return { ...node, up: node.up || through.length > 0, through, pace: list.node.members?.[i] };
+      });
+      nodes.update(rows);
+      const hubs = list.node.hubs ?? [];
+      replace(parts.hubs, hubs, () => hubs.map(hubWarning));
+      const up = rows.filter((node) => node.up).map(({ name }) => name).join(', ');
       if (before !== null && before !== up) announce(`Nodes that are up: ${up}.`);
       before = up;
       replace(parts.self, list.node, () => selfSection(list.node));
@@ -91,6 +97,12 @@ export async function render(main, { signal }) {
       fail(error);
     }
   }, PAUSE_MS, signal);
+}
+
+function hubWarning(name) {
+  return notice('warn', h('p', {}, words(name),
+    ' is the only connection between some members, so it can stop them or make their answers ' +
+    'late. Give another member an address that all members can reach.'));
 }
 
 /** Draws again only if the data changed, to keep selected text and open details. */

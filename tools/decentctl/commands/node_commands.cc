@@ -74,6 +74,15 @@ std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
     absl::StrAppend(&text, "  link       ", PrintableLine(peer.name), ": ",
                     PrintableLine(StateOf(peer)), "\n");
   }
+  for (const MemberPath& path : s.paths) {
+    if (path.through.empty()) continue;
+    absl::StrAppend(&text, "  path       ", PrintableLine(path.name), ": through ",
+                    PrintableLine(absl::StrJoin(path.through, ", ")), "\n");
+  }
+  for (const std::string& hub : s.hubs) {
+    absl::StrAppend(&text, "  warning    ", PrintableLine(hub),
+                    " is the only connection between some members; see 'decentctl doctor'\n");
+  }
   absl::StrAppend(&text, "  voting     ",
                   s.voting ? "yes" : absl::StrCat("no: ", PrintableLine(s.not_voting_because)),
                   "\n");

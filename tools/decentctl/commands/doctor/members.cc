@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::doctor {
@@ -30,7 +31,35 @@ bool IsOffline(const NodeStatus& status, const std::string& name) {
   });
 }
 
+// "through alice, bob", or empty if the member has a direct link or no path.
+std::string PathTo(const NodeStatus& status, const std::string& name) {
+  const auto path = std::ranges::find(status.paths, name, &MemberPath::name);
+  if (path == status.paths.end() || path->through.empty()) return "";
+  return absl::StrCat("through ", PrintableLine(absl::StrJoin(path->through, ", ")));
+}
+
 }  // namespace
+
+Findings CheckLinks(const NodeStatus& status, const std::vector<PeerInfo>& peers) {
+  Findings findings;
+  for (const PeerInfo& peer : peers) {
+    if (peer.epoch != status.epoch || peer.state == "linked") continue;
+    const std::string path = PathTo(status, peer.name);
+    const bool expected = !path.empty() && peer.state == "waiting";  // the peer has no address
+    findings.push_back(
+        {expected ? State::kOk : State::kWarning, absl::StrCat("link to ", PrintableLine(peer.name)),
+         absl::StrCat(path, path.empty() ? "" : "; the direct link is ", peer.state,
+                      peer.detail.empty() ? "" : ": ", peer.detail),
+         expected ? "" : "see 'DecentdPeerUnlinked' in docs/RUNBOOKS.md"});
+  }
+  for (const std::string& hub : status.hubs) {
+    findings.push_back({State::kWarning, absl::StrCat("hub ", PrintableLine(hub)),
+                        "this node is the only connection between some members, so it can stop "
+                        "them or make their answers late",
+                        "give another member an address that all members can reach"});
+  }
+  return findings;
+}
 
 Findings CheckOldestRound(const NodeStatus& status, absl::Time now) {
   constexpr absl::Duration kLong = absl::Seconds(10);
@@ -58,11 +87,13 @@ Findings CheckMembers(const NodeStatus& status) {
     const double no_scores = member.missed_sheets.value_or(0);
     if (std::max(no_answer, no_scores) >= kOften) {
       const bool both = std::min(no_answer, no_scores) >= kOften;
-      warn(absl::StrFormat("its %s missing in %.0f%% of the recent rounds",
+      const std::string path = PathTo(status, member.name);
+      warn(absl::StrFormat("its %s missing in %.0f%% of the recent rounds%s",
                            both                    ? "answers and scores are"
                            : no_answer > no_scores ? "answers are"
                                                    : "scores are",
-                           std::max(no_answer, no_scores) * 100),
+                           std::max(no_answer, no_scores) * 100,
+                           path.empty() ? "" : "; the cause may also be its path " + path),
            "test both models with 'decentctl doctor --deep'; if one is too slow, reduce its "
            "reasoning effort, or raise patience_factor in the roster");
       continue;

@@ -1,11 +1,16 @@
-// Finds members whose models slow the council down or do not work.
+// Finds members whose links or models slow the council down or do not work.
 #pragma once
 
+#include <vector>
+
 #include "node/council/council.h"
+#include "node/council/peer_info.h"
 #include "tools/decentctl/commands/doctor/finding.h"
 
 namespace decentd::doctor {
 
+// Describes the missing links and the paths that replace them. Warns if one node connects others.
+Findings CheckLinks(const NodeStatus& status, const std::vector<PeerInfo>& peers);
 // Warns about members that often do not count, and about those for which all others wait.
 Findings CheckMembers(const NodeStatus& status);
 // Whether a question has waited for members for a long time.

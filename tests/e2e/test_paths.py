@@ -1,0 +1,102 @@
+"""Councils in which members lack direct links, dial through a proxy, or have a slow uplink."""
+
+import base64
+import json
+import random
+import time
+import unittest
+
+from cluster import Cluster
+from connect_proxy import ConnectProxy
+from fake_model import ANSWER, FakeModel
+from http_cluster import HttpClient
+from ports import free_ports
+from programs import decentctl, wait_until
+
+
+def set_addresses(cluster, dialler, addresses):
+    """Changes where one node dials. It finds closed ports for nodes that `addresses` omits."""
+    roster = dialler.directory / "roster.yaml"
+    text = roster.read_text()
+    for node in cluster.nodes:
+        if node is not dialler:
+            closed = f"127.0.0.1:{free_ports(1)[0]}"
+            text = text.replace(node.address, addresses.get(node.name, closed))
+    roster.write_text(text)
+
+
+def paths_of(node):
+    return {path["name"]: path["through"] for path in (node.status() or {}).get("paths", [])}
+
+
+class MissingLinks(unittest.TestCase):
+    def check(self, dials, paths, hubs):
+        """`dials`: whom each node can dial. `paths` and `hubs`: as the last node sees them."""
+        with FakeModel() as models, Cluster(models) as cluster:
+            first, *_, last = cluster.nodes
+            for node, targets in zip(cluster.nodes, dials, strict=True):
+                reachable = [cluster.nodes[i] for i in targets]
+                set_addresses(cluster, node, {one.name: one.address for one in reachable})
+                node.start()
+            cluster.wait_reachable(4, cluster.nodes)
+            wait_until(
+                lambda: paths_of(last) == paths and last.status()["hubs"] == hubs,
+                "the last node knows its paths",
+                explain=lambda: str(last.status()),
+            )
+
+            models.hold(last.index, ANSWER)
+            asking = cluster.ask_in_background("Why?", first)
+            models.wait_for_held(last.index, ANSWER)
+            time.sleep(3)  # longer than absent_after
+            models.release()
+            self.assertEqual(asking.result()["missing_agents"], [])
+
+            text = decentctl("status", *cluster.at(last)).stdout
+            for name, through in paths.items():
+                self.assertEqual(f"{name}: through {', '.join(through)}" in text, bool(through))
+            report = json.loads(
+                decentctl("doctor", "--dir", last.directory, "--json", expect=None).stdout
+            )
+            subjects = [finding["subject"] for finding in report["findings"]]
+            self.assertEqual([one[4:] for one in subjects if one.startswith("hub ")], hubs)
+            cluster.check_unharmed()
+
+    def test_two_members_behind_nat(self):
+        paths = {"alice": [], "bob": [], "carol": ["alice", "bob"]}
+        self.check([[1], [0], [0, 1], [0, 1]], paths, [])
+
+    def test_all_but_one_member_behind_nat(self):
+        paths = {"alice": [], "bob": ["alice"], "carol": ["alice"]}
+        self.check([[], [0], [0], [0]], paths, ["alice"])
+
+    def test_a_line(self):
+        paths = {"alice": ["carol"], "bob": ["carol"], "carol": []}
+        self.check([[], [0], [1], [2]], paths, ["bob", "carol"])
+
+
+class Proxy(unittest.TestCase):
+    def test_a_large_question_passes_a_slow_proxy_without_a_lost_link(self):
+        with FakeModel() as models, Cluster(models) as cluster:
+            alice, *others = cluster.nodes
+            # Only the proxy knows these names.
+            names = {node.name: f"{node.name}.test:7400" for node in others}
+            routes = {names[node.name]: int(node.address.split(":")[1]) for node in others}
+            set_addresses(cluster, alice, names)
+            for node in others:
+                set_addresses(cluster, node, {one.name: one.address for one in others})
+            with ConnectProxy(routes) as proxy:
+                alice.configure(peers={"proxy": proxy.url})
+                cluster.start()
+                size = 400_000
+                proxy.upload_rate = size / 10  # a link without frames ends after 8 s
+                question = base64.b64encode(random.Random(1).randbytes(size * 3 // 4)).decode()
+                status, _, reply = HttpClient(alice).chat(question)
+                self.assertEqual(status, 200, reply)
+                for link in cluster.peers(alice).values():
+                    self.assertEqual((link["state"], link["losses"]), ("linked", 0))
+                    self.assertLess(link["bytes_sent"], 1.5 * size)
+
+
+if __name__ == "__main__":
+    unittest.main()
