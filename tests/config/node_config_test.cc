@@ -155,6 +155,10 @@ TEST(NodeConfigFile, ErrorsHaveTheLineAndTheSetting) {
   EXPECT_THAT(ConfigError("log: {levle: info}\n"), HasSubstr("'level'"));
   EXPECT_THAT(ConfigError("retention: {age: 30}\n"), HasSubstr("retention.age"));
   EXPECT_THAT(ConfigError("peers: {}\n"), HasSubstr("'peers.listen'"));
+  for (const std::string proxy : {"p:1", "https://p:1", "http://p", "http://u:secret@p:1"}) {
+    EXPECT_THAT(ConfigError("peers: {proxy: '" + proxy + "'}\n"),
+                ::testing::AllOf(HasSubstr("peers.proxy"), ::testing::Not(HasSubstr("secret"))));
+  }
   EXPECT_THAT(ConfigError("models: {answer: {}}\n"),
               HasSubstr("'models.answer.backend'"));
   EXPECT_THAT(ConfigError("models: {answer: {backend: opnai}}\n"),

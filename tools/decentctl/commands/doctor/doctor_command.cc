@@ -82,18 +82,6 @@ Finding CheckRunning(const absl::StatusOr<NodeStatus>& status) {
   return {State::kOk, "node", absl::StrCat("runs and votes; ", reach), ""};
 }
 
-Findings CheckLinks(const absl::StatusOr<NodeStatus>& status, const OperatorClient& node) {
-  Findings findings;
-  if (!status.ok()) return findings;
-  for (const PeerInfo& peer : node.ListPeers().value_or(std::vector<PeerInfo>())) {
-    if (peer.epoch != status->epoch || peer.state == "linked") continue;
-    findings.push_back({State::kWarning, absl::StrCat("link to ", PrintableLine(peer.name)),
-                        absl::StrCat(peer.state, peer.detail.empty() ? "" : ": ", peer.detail),
-                        "see 'DecentdPeerUnlinked' in docs/RUNBOOKS.md"});
-  }
-  return findings;
-}
-
 Finding ComparePeerClocks(const absl::StatusOr<NodeStatus>& status) {
   constexpr double kWarnMs = 2'000, kFailMs = 60'000;
   if (!status.ok() || !status->clock_offset_ms) {
@@ -143,8 +131,9 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
   const auto node = OperatorClient::For(config->data_directory);
   const absl::StatusOr<NodeStatus> status = node.ok() ? node->GetStatus() : node.status();
   findings.push_back(CheckRunning(status));
-  if (node.ok()) AddFindings(CheckLinks(status, *node), &findings);
   if (status.ok()) {
+    const auto peers = node->ListPeers().value_or(std::vector<PeerInfo>());
+    AddFindings(doctor::CheckLinks(*status, peers), &findings);
     AddFindings(doctor::CheckMembers(*status), &findings);
     AddFindings(doctor::CheckOldestRound(*status, absl::Now()), &findings);
   }
@@ -153,7 +142,9 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
   findings.push_back(doctor::CheckClock());
   findings.push_back(ComparePeerClocks(status));
   const absl::StatusOr<Roster> roster = LoadRoster(config->roster);
-  if (roster.ok()) AddFindings(doctor::CheckPorts(*roster, config->name), &findings);
+  if (roster.ok() && config->peers_proxy.empty()) {
+    AddFindings(doctor::CheckPorts(*roster, config->name), &findings);
+  }
   if (roster.ok()) findings.push_back(CheckRule(*roster));
   if (config->judge_model && config->judge_model->method == JudgeMethod::kPerAnswer) {
     findings.push_back({State::kWarning, "judging method",
