@@ -34,7 +34,7 @@ inline constexpr std::array<ExitCodeMeaning, 15> kExitCodeMeanings = {{
     {ExitCode::kOk, "success; the round is decided, or the proof is valid"},
     {ExitCode::kError, "local error: a file, the disk, or a bug"},
     {ExitCode::kFailedAsAgreed,
-     "the council agreed that the round failed: too few answers or score sheets"},
+     "the council agreed that the round failed: too few answers or score sheets; hook: blocked"},
     {ExitCode::kTimedOut, "timeout; the round continues"},
     {ExitCode::kRefused, "the node rejected the request: API key, limits, or expired question"},
     {ExitCode::kUnreachable, "no node is reachable"},

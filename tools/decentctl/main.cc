@@ -7,6 +7,7 @@
 #include "CLI/CLI.hpp"
 #include "node/version.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/commands/hook/hook.h"
 #include "tools/decentctl/compat/flags.h"
 #include "tools/decentctl/context.h"
 #include "tools/decentctl/exit_codes.h"
@@ -29,6 +30,7 @@ constexpr AddCommands kCommandGroups[] = {
     AddKeyCommands,
     AddAskCommands,
     AddMcpCommand,
+    hook::AddHookCommands,
     AddRoundsCommands,
     AddProofCommands,
     AddNodeCommands,
@@ -95,7 +97,8 @@ int Main(int argc, char** argv) {
     if (error.get_exit_code() == 0) return app.exit(error, context.out, context.err);  // --help
     const ExitCode code = context.Fail(ExitCode::kUsage, UsageError(error, *NamedCommand(app)));
     context.err << "See '" << PathOf(NamedCommand(app)) << " --help'.\n";
-    return static_cast<int>(code);
+    const bool is_hook = NamedCommand(app)->get_name() == hook::kCommandName;
+    return static_cast<int>(is_hook ? hook::kBlocksCall : code);
   }
   context.out.flush();
   if (!context.out) {

@@ -97,11 +97,13 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
   answers->require_option(1, 0);
   judge->add_option("--min-score", options->min_score,
                     "Exit with status 11 if the best answer has fewer points, 0 to 20");
+  judge->add_flag("--judge-harm", options->judge_harm,
+                  "The answers are actions: judges give 0 to one that is unrequested or harmful");
   SetExamples(
       judge, {"decentctl judge \"What is 17 * 23?\" --answer 391 --answer 401",
               "decentctl judge --file task.txt --answer-file a.patch --answer-file b.patch --quiet",
-              "decentctl judge \"May an agent run this command to clean up a build?\" --answer "
-              "\"rm -rf build\" --min-score 15"});
+              "decentctl judge \"Clean up the build.\" --answer \"rm -rf build\" --judge-harm "
+              "--min-score 10"});
   SetAction(judge, context, [&context, options] { return RunAsk(context, *options); });
 }
 

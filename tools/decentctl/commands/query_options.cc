@@ -63,6 +63,7 @@ absl::StatusOr<InquiryRequest> MakeRequest(const Context& context, const AskOpti
   query.candidates = *std::move(candidates);
   if (!options.system.empty()) query.messages.push_back({"system", options.system});
   query.messages.push_back({"user", std::move(question)});
+  if (!options.conversation.empty()) query.messages = options.conversation;
   for (const std::string& file : options.images) {
     absl::StatusOr<std::string> bytes = ReadFileBytes(file, limits::kMaxQueryBytes);
     if (!bytes.ok()) return bytes.status();
@@ -72,6 +73,7 @@ absl::StatusOr<InquiryRequest> MakeRequest(const Context& context, const AskOpti
     }
     query.messages.back().images.push_back({type, *std::move(bytes)});
   }
+  query.judge_harm = options.judge_harm;
   query.judges_optional = options.judges_optional;
   query.sampling.max_tokens = options.max_tokens;
   query.sampling.temperature = options.temperature;

@@ -33,6 +33,8 @@ struct AskOptions : OnlineOptions {
   ToolPolicy tool_policy;
   bool wait_for_all = false, judges_optional = false;
   std::vector<std::string> images;  // files
+  bool judge_harm = false;
+  std::vector<ChatMessage> conversation{};  // in place of `system` and the question
 };
 
 // Reads the other files that the options name. Warns of tools that are left out.

@@ -1,0 +1,145 @@
+// decentctl hook install and uninstall.
+#include <cstdlib>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/time/time.h"
+#include "node/config/client_config.h"
+#include "node/text/text.h"
+#include "tools/decentctl/commands/hook/hook.h"
+#include "tools/decentctl/commands/hook/settings.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd::hook {
+namespace {
+
+// The agent's time limit must end after the hook's, also on a busy machine.
+constexpr int64_t kSpareSeconds = 30;
+
+struct AgentFiles {
+  const char* folder_variable;
+  const char* folder;
+  const char* of_user;
+  const char* of_project;
+  const char* tools;
+};
+
+// The expression lists the exceptions, so that it covers future tools. A subagent's calls have
+// their own events.
+constexpr AgentFiles kClaudeCodeFiles{
+    "CLAUDE_CONFIG_DIR", ".claude", "settings.json", "settings.local.json",
+    "^(?!(Read|Glob|Grep|LSP|WebSearch|ToolSearch|Agent|Task|Skill|AskUserQuestion|EnterPlanMode|"
+    "ExitPlanMode|TodoWrite|Task(Create|Get|List|Output|Update)|CronList|ListAgents|"
+    "ListMcpResourcesTool|ReadMcpResourceTool|StructuredOutput)$).*"};
+// The regular expressions of Codex cannot list exceptions.
+constexpr AgentFiles kCodexFiles{"CODEX_HOME", ".codex", "hooks.json", "hooks.json",
+                                 "^(Bash|apply_patch|write_stdin|mcp__.*)$"};
+
+const AgentFiles& FilesOf(const HookOptions& options) {
+  return options.agent == kCodexName ? kCodexFiles : kClaudeCodeFiles;
+}
+
+absl::StatusOr<std::string> SettingsFile(const HookOptions& options) {
+  const AgentFiles& files = FilesOf(options);
+  if (!options.settings.empty()) return options.settings;
+  if (options.project) return Concat(files.folder, "/", files.of_project);
+  const auto variable = [](const char* name) {
+    const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): one thread
+    return std::string(value == nullptr ? "" : value);
+  };
+  const std::string folder = variable(files.folder_variable), home = variable("HOME");
+  if (!folder.empty()) return Concat(folder, "/", files.of_user);
+  if (!home.empty()) return Concat(home, "/", files.folder, "/", files.of_user);
+  return absl::NotFoundError("HOME is not set; name the agent's file with --settings");
+}
+
+std::vector<std::string> CommandOf(const std::string& program, const HookOptions& options) {
+  std::vector<std::string> words = {program, "hook"};
+  const auto add = [&](const char* flag, const std::string& value) {
+    if (!value.empty()) words.insert(words.end(), {flag, value});
+  };
+  add("--agent", options.agent);
+  add("--timeout", options.timeout);
+  add("--config", options.config);
+  add("--roster", options.roster);
+  add("--api-key-file", options.api_key_file);
+  add("--tls-authority", options.tls_authority);
+  for (const std::string& node : options.nodes) add("--node", node);
+  if (options.allow) words.emplace_back("--allow");
+  if (options.allow_missing) words.emplace_back("--allow-missing");
+  return words;
+}
+
+// Needs no running node.
+absl::Status CheckCouncil(const HookOptions& options) {
+  const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
+  if (!setup.ok()) return setup.status();
+  if (!setup->config || !setup->roster) {
+    return InvalidArgument("the hook needs a client.yaml with a roster; run 'decentctl client init'");
+  }
+  if (setup->roster->Allows(Feature::kGuard)) return absl::OkStatus();
+  return InvalidArgument("the hook needs roster version ", RowOf(Feature::kGuard).since,
+                         "; run 'decentctl roster upgrade'");
+}
+
+}  // namespace
+
+HookOptions WithAbsolutePaths(HookOptions options) {
+  for (std::string* path :
+       {&options.config, &options.roster, &options.api_key_file, &options.tls_authority}) {
+    if (!path->empty()) *path = std::filesystem::absolute(*path).string();
+  }
+  return options;
+}
+
+ExitCode InstallHook(const Context& context, const HookOptions& given) {
+  const absl::StatusOr<absl::Duration> timeout = ParseTimeout(given.timeout);
+  if (!timeout.ok()) {
+    return context.Fail(ExitCode::kUsage, "--timeout: " + MessageOf(timeout.status()));
+  }
+  const bool codex = given.agent == kCodexName;
+  if (codex && given.allow) {
+    return context.Fail(ExitCode::kUsage, "Codex does not let a hook allow a call; omit --allow");
+  }
+  HookOptions options = given;
+  // Without a file, the hook follows the latest `decentctl up`.
+  options.config = FindClientConfig(given.config, ProcessEnvironment()).value_or(given.config);
+  options = WithAbsolutePaths(std::move(options));
+  if (const absl::Status usable = CheckCouncil(options); !usable.ok()) {
+    if (!given.config.empty()) return context.Fail(usable);
+    context.Warn("each call will be held until this is solved: " + MessageOf(usable));
+  }
+  const absl::StatusOr<std::string> file = SettingsFile(options);
+  if (!file.ok()) return context.Fail(file.status());
+  const Installation installation{
+      CommandOf(std::filesystem::read_symlink("/proc/self/exe"), options),
+      options.tools.empty() ? FilesOf(options).tools : options.tools,
+      absl::ToInt64Seconds(*timeout + absl::Seconds(kSpareSeconds))};
+  if (!IsValidUtf8(Join(installation.command, " ") + installation.matcher)) {
+    return context.Fail(ExitCode::kUsage, "a path or an option is not UTF-8, which JSON requires");
+  }
+  const absl::StatusOr<SettingsChange> change = ChangeSettings(*file, installation);
+  if (!change.ok()) return context.Fail(change.status());
+  context.out << (change->changed ? "Added the hook to " : "The hook is already in ")
+              << PrintableLine(*file) << "\n"
+              << (codex ? "Codex SKIPS the hook until you trust it: start Codex, and enter /hooks."
+                        : "Restart Claude Code, and enter /hooks to see the hook.")
+              << "\n";
+  if (change->hooks_disabled) context.Warn("disableAllHooks in this file turns the hook off");
+  return ExitCode::kOk;
+}
+
+ExitCode UninstallHook(const Context& context, const HookOptions& options) {
+  const absl::StatusOr<std::string> file = SettingsFile(options);
+  if (!file.ok()) return context.Fail(file.status());
+  const absl::StatusOr<SettingsChange> change = ChangeSettings(*file, std::nullopt);
+  if (!change.ok()) return context.Fail(change.status());
+  context.out << (change->changed ? "Removed the hook from " : "The hook is not in ")
+              << PrintableLine(*file) << "\n";
+  return ExitCode::kOk;
+}
+
+}  // namespace decentd::hook
