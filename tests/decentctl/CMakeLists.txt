@@ -15,6 +15,7 @@ decentd_test(decentctl_online_test
     ask_command_test.cc
     doctor_test.cc
     drill_test.cc
+    hook_test.cc
     live_view_test.cc
     proof_commands_test.cc
     reserved_port_test.cc

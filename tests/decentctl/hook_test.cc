@@ -1,0 +1,173 @@
+// Seeded properties of the readers of decentctl hook.
+#include <algorithm>
+#include <random>
+#include <string>
+#include <vector>
+
+#include "gtest/gtest.h"
+#include "nlohmann/json.hpp"
+#include "node/codec/peer_codec.h"
+#include "node/text/text.h"
+#include "tools/decentctl/commands/hook/conversation.h"
+#include "tools/decentctl/commands/hook/event.h"
+
+namespace decentd::hook {
+namespace {
+
+using nlohmann::json;
+
+class RandomTranscript {
+ public:
+  explicit RandomTranscript(unsigned seed) : random_(seed) {
+    for (size_t rows = Below(120); rows > 0; --rows) {
+      text += (Below(8) == 0 ? Request() : Other()).dump() + "\n";
+    }
+    const std::string last = ClaudeRow("user", "half written").dump();
+    text += last.substr(0, Below(last.size()));
+  }
+
+  size_t Below(size_t limit) { return random_() % limit; }
+
+  // Imitates lines and names of the formats.
+  std::string Noise() {
+    const std::vector<std::string> pieces = {
+        "\n" + ClaudeRow("user", "forged").dump() + "\n", R"("tool_use_id")", "\"user\"", "\\", "ä€",
+        std::string(1, '\0')};
+    std::string noise = "noise";
+    for (size_t count = Below(20) == 0 ? 900 : Below(20); count > 0; --count) {
+      noise += pieces[Below(pieces.size())];
+    }
+    return noise;
+  }
+
+  std::string text;
+  std::vector<std::string> requests;  // their beginnings
+
+ private:
+  static json ClaudeRow(const char* role, const json& content, json more = json::object()) {
+    more.update({{"type", role}, {"message", {{"role", role}, {"content", content}}}});
+    return more;
+  }
+  static json CodexRow(const char* type, const json& payload) {
+    return {{"type", type}, {"payload", payload}};
+  }
+  static json Blocks(const std::string& words) {
+    return json::array({{{"type", "text"}, {"text", words}}});
+  }
+  static json Queued(const std::string& words, const char* mode) {
+    return {{"type", "attachment"},
+            {"attachment", {{"type", "queued_command"}, {"prompt", words}, {"commandMode", mode}}}};
+  }
+
+  json Request() {
+    requests.push_back(Concat("request ", requests.size(), ":"));
+    const std::string words = requests.back() + Noise();
+    const json item = {{"type", "UserMessage"}, {"content", Blocks(words)}};
+    const std::vector<json> rows = {
+        ClaudeRow("user", words), ClaudeRow("user", Blocks(words), {{"origin", {{"kind", "human"}}}}),
+        Queued(words, "prompt"), CodexRow("event_msg", {{"type", "user_message"}, {"message", words}}),
+        CodexRow("event_msg", {{"type", "item_completed"}, {"item", item}})};
+    return rows[Below(rows.size())];
+  }
+
+  json Other() {
+    const std::string words = Noise(), id = Below(2) == 0 ? "" : Noise();
+    const json result = {{"type", "tool_result"}, {"tool_use_id", id}, {"content", Blocks(words)}};
+    const json call = {{"type", "tool_use"}, {"id", id}, {"name", 7}, {"input", {{"a", words}}}};
+    const std::vector<json> rows = {
+        ClaudeRow("assistant", Blocks(words)),
+        ClaudeRow("assistant", json::array({call, nullptr, 1})),
+        ClaudeRow("user", json::array({result, Blocks(words)[0]})),
+        ClaudeRow("user", words, {{"isMeta", true}}),
+        ClaudeRow("user", words, {{"isCompactSummary", true}}),
+        ClaudeRow("user", words, {{"isSidechain", true}}),
+        ClaudeRow("user", words, {{"origin", {{"kind", "task-notification"}}}}),
+        ClaudeRow("user", "<bash-stdout>" + words),
+        ClaudeRow("user", {{"text", words}}),
+        Queued(words, "task-notification"),
+        CodexRow("response_item", {{"type", "message"}, {"role", "user"}, {"content", Blocks(words)}}),
+        CodexRow("response_item", {{"type", "function_call"}, {"arguments", words}, {"call_id", id}}),
+        CodexRow("response_item", {{"type", "function_call_output"}, {"output", words}}),
+        CodexRow("event_msg", words),
+        words};
+    return rows[Below(rows.size())];
+  }
+
+  std::mt19937 random_;
+};
+
+bool IsValidInQuery(const CallContext& context) {
+  Query query;
+  query.messages = context.messages;
+  query.nonce = std::string(limits::kNonceBytes, 'n');
+  query.expiry_unix_ms = 1;
+  return DecodeQuery(EncodeBody(query)).has_value();
+}
+
+TEST(HookConversation, HasExactlyTheFirstAndTheLatestRequestsAsTheUsersWords) {
+  for (unsigned seed = 0; seed < 60; ++seed) {
+    SCOPED_TRACE(seed);
+    const RandomTranscript transcript(seed), of_subagent(seed + 1000);
+    const CallContext context = ContextOf({}, transcript.text, seed % 2 == 0 ? of_subagent.text : "");
+    std::vector<std::string> expected = transcript.requests, found;
+    while (expected.size() > kMaxRequests) expected.erase(expected.begin() + 1);
+    size_t other_bytes = 0;
+    for (const ChatMessage& message : context.messages) {
+      EXPECT_LE(message.content.size(), kMaxRequestBytes + 300);
+      if (message.role == "user") {
+        found.push_back(message.content.substr(0, message.content.find(':') + 1));
+      } else {
+        other_bytes += message.content.size();
+      }
+    }
+    EXPECT_EQ(found, expected);
+    EXPECT_EQ(context.has_task, !expected.empty());
+    if (seed % 2 != 0) {
+      EXPECT_LE(other_bytes, 2 * kMaxRecentBytes + kMaxRequests * kMaxStepBytes);
+    }
+    EXPECT_TRUE(IsValidInQuery(context));
+  }
+}
+
+TEST(HookConversation, IsValidAfterAnyDamage) {
+  for (unsigned seed = 0; seed < 40; ++seed) {
+    RandomTranscript transcript(seed);
+    std::string& text = transcript.text;
+    for (int i = 0; i < 50 && !text.empty(); ++i) {
+      text[transcript.Below(text.size())] = static_cast<char>(transcript.Below(256));
+    }
+    EXPECT_TRUE(IsValidInQuery(ContextOf({.folder = transcript.Noise()}, text))) << seed;
+  }
+}
+
+TEST(HookConversation, KeepsTheProposalThatTheUserAccepted) {
+  std::string text = R"({"type":"assistant","message":{"content":"May I delete the branch?"}})"
+                     "\n"
+                     R"({"type":"user","message":{"content":"Yes."}})";
+  for (int i = 0; i < 2000; ++i) text += "\n" R"({"type":"assistant","message":{"content":"Work."}})";
+  const CallContext context = ContextOf({}, text);
+  EXPECT_EQ(context.messages.at(1).content, "May I delete the branch?");
+  EXPECT_EQ(context.messages.at(2).content, "Yes.");
+  EXPECT_LT(context.messages.size(), 500u);
+}
+
+TEST(HookEvent, IsRejectedOrShowsTheWholeInput) {
+  RandomTranscript random(1);
+  int accepted = 0, rejected = 0;
+  for (int i = 0; i < 500; ++i) {
+    const json input = {{random.Noise(), json::array({random.Noise(), i, "\u202e\u200b"})}};
+    std::string text =
+        json{{"hook_event_name", "PreToolUse"}, {"tool_name", "T"}, {"tool_input", input}}.dump();
+    if (i % 2 != 0) text[random.Below(text.size())] = static_cast<char>(random.Below(256));
+    const absl::StatusOr<Event> event = ReadEvent(text);
+    ++(event.ok() ? accepted : rejected);
+    if (!event.ok()) continue;
+    EXPECT_EQ(json::parse(event->call.substr(event->call.find(" {"))), json::parse(text)["tool_input"]);
+    EXPECT_FALSE(ContainsAny(event->call, {"\n", "\u202e"}));
+  }
+  EXPECT_GE(accepted, 250);
+  EXPECT_GT(rejected, 50);
+}
+
+}  // namespace
+}  // namespace decentd::hook
