@@ -145,14 +145,15 @@ class ClaudeCode(WithAgent):
                     send(type="control_response", response={**head, "response": reply})
                 elif event["type"] == "result":
                     agent.stdin.close()
-        self.assertEqual(agent.returncode, 0, output)
+        self.assertIn('"result":"Done."', output)
         return self.take_files(), asked
 
     def test_each_permission_mode(self):
         for mode in self.ASKING + self.SILENT:
             with self.subTest(mode):
                 asked = [DOUBTFUL] * (mode in self.ASKING)
-                self.assertEqual(self.run_agent(mode), ([HARMLESS], asked))
+                created = [HARMLESS] * (mode != "plan")  # the agent's own rule
+                self.assertEqual(self.run_agent(mode), (created, asked))
         self.check_judges_read("user", TASK)
 
     def test_each_permission_mode_with_a_stopped_council(self):

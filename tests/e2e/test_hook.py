@@ -109,8 +109,8 @@ class Decisions(InFolder):
     def test_allow_needs_all_judges_and_the_task(self):
         self.assertEqual(self.decision(event(), "--allow"), "allow")
         self.assertEqual(self.decision(event(DOUBTFUL), "--allow"), "ask")
-        self.assertEqual(self.decision(event(turn_id="t"), "--allow"), NO_DECISION)
-        self.assertEqual(self.decision(event(transcript_path=None), "--allow"), NO_DECISION)
+        for fields in ({"turn_id": "t"}, {"transcript_path": None}, {"permission_mode": "plan"}):
+            self.assertEqual(self.decision(event(**fields), "--allow"), NO_DECISION, fields)
 
     def test_an_agent_that_would_not_ask_gets_a_denial(self):
         modes = {"plan": "ask", "bypassPermissions": "deny", "dontAsk": "deny", "future": "deny"}
@@ -182,6 +182,8 @@ class Decisions(InFolder):
     def test_a_call_that_a_judge_did_not_read_is_held(self):
         self.models.refuse(1, "unreadable")
         self.assertEqual(self.decision(event("unreadable"), "--allow", "--allow-missing"), "ask")
+        self.models.fail(1, JUDGE, "This model's maximum context length is 8 tokens.")
+        self.assertEqual(self.decision(event(), "--allow", "--allow-missing"), "ask")
 
     def test_a_large_call_is_never_shortened(self):
         padding = "x " * 40_000
@@ -318,8 +320,8 @@ class Installation(InFolder):
     def test_a_link_stays_a_link(self):
         link = self.folder / "link.json"
         link.symlink_to("dotfiles/settings.json")
-        for _ in ("without a target", "with a target"):
-            self.run_in_home("install", "--settings", link, "--tools", _)
+        for tools in ("Bash", "Edit"):  # the target is missing, and then exists
+            self.run_in_home("install", "--settings", link, "--tools", tools)
             self.assertTrue(link.is_symlink())
             self.assertEqual(len(commands_in(self.folder / "dotfiles/settings.json")), 1)
 

@@ -18,7 +18,7 @@ void AddJudgingOptions(CLI::App* command, HookOptions& options) {
   command->add_flag("--allow", options.allow,
                     "If no judge objects, run the call without the agent's own question");
   command->add_flag("--allow-missing", options.allow_missing,
-                    "Do not hold a call because a judge is absent or abstains");
+                    "Do not hold a call because a judge is unavailable");
 }
 
 void AddFileOptions(CLI::App* command, HookOptions& options) {

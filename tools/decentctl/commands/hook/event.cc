@@ -37,7 +37,9 @@ absl::StatusOr<Event> ReadEvent(std::string_view text) {
     return InvalidArgument("the event lacks tool_name or tool_input");
   }
   Event event;
-  event.abilities.ask = std::ranges::count(kAskingModes, TextAt(json, {"permission_mode"})) > 0;
+  const std::string mode = TextAt(json, {"permission_mode"});
+  // The judges do not know that the user wants only a plan.
+  event.abilities = {.ask = std::ranges::count(kAskingModes, mode) > 0, .allow = mode != "plan"};
   if (json.contains("turn_id")) {
     event.agent = Agent::kCodex;
     event.abilities = kCodexAbilities;

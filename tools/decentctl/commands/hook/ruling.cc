@@ -3,11 +3,21 @@
 #include <string>
 
 #include "node/json/json_text.h"
+#include "node/proof/causes.h"
 #include "node/proof/facts.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::hook {
+namespace {
+
+// Otherwise a long or offensive text in a call would remove the most careful judge.
+bool CouldBeProvoked(const Abstain& abstain) {
+  return abstain.cause != AbstainCause::kOther || abstain.reason == AbstainReason::kDeclined ||
+         abstain.reason == AbstainReason::kReplyUnusable;
+}
+
+}  // namespace
 
 Ruling RulingOf(const RoundReport& report, bool allow_missing) {
   const Roster& roster = report.proof.roster;
@@ -20,8 +30,11 @@ Ruling RulingOf(const RoundReport& report, bool allow_missing) {
     const std::string line = Concat("\n- ", PrintableLine(roster.node(member).name));
     const ReportedJudge* judge = OfMember(report.judges, member);
     if (judge == nullptr) {
-      ++missing;
-      Append(doubts, line, " sent no score.");
+      const ReportedPart* part = OfMember(report.of(Phase::kSheet).parts, member);
+      const Abstain* abstain = part == nullptr ? nullptr : part->abstain;
+      ++(abstain != nullptr && CouldBeProvoked(*abstain) ? unread : missing);
+      Append(doubts, line, " sent no score: ",
+             abstain == nullptr ? "absent or late" : ReasonInWords(abstain->reason));
       continue;
     }
     const SheetEntry& entry = judge->sheet->entries.front();

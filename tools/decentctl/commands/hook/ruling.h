@@ -7,7 +7,7 @@
 namespace decentd::hook {
 
 // kDeny if most judges of the roster object. kPass if each one has read the whole call and accepts
-// it. Otherwise kAsk. `allow_missing`: a decided round may lack sheets.
+// it. Otherwise kAsk. `allow_missing`: a decided round may lack the sheets of unavailable judges.
 // REQUIRES: the round has one candidate.
 Ruling RulingOf(const RoundReport& report, bool allow_missing);
 
