@@ -4,9 +4,9 @@
 # ///
 """Runs the real Claude Code and Codex with `decentctl hook`, against fake models on loopback.
 
-Needs root for its own network. The agents run as the user nobody, with a scratch home. Each call only
-creates a file, whose name tells the fake judges their verdict. DECENTD_BIN is the folder of the
-programs. Arguments are those of unittest, for example Codex.
+Needs root for its own network. The agents run as the user nobody, with a scratch home. Each call
+only creates a file, whose name tells the fake judges their verdict. DECENTD_BIN is the folder of
+the programs. Arguments are those of unittest, for example Codex.
 """
 
 import json

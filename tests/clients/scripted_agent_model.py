@@ -10,8 +10,8 @@ USAGE = {"input_tokens": 1, "output_tokens": 1, "total_tokens": 2}
 class ScriptedAgentModel(ThreadingHTTPServer):
     """Serves /v1/messages and /v1/responses. Use as a context manager.
 
-    `script` maps a phrase to calls (name, arguments). A conversation that has the phrase in a message
-    of the user gets these calls, one in each turn. The last matching phrase applies."""
+    `script` maps a phrase to calls (name, arguments). A conversation that has the phrase in a
+    user's message gets these calls, one in each turn. The last matching phrase applies."""
 
     def __init__(self, script):
         super().__init__(("127.0.0.1", 0), _Handler)

@@ -30,9 +30,12 @@ class RandomTranscript {
 
   // Imitates lines and names of the formats.
   std::string Noise() {
-    const std::vector<std::string> pieces = {
-        "\n" + ClaudeRow("user", "forged").dump() + "\n", R"("tool_use_id")", "\"user\"", "\\", "ä€",
-        std::string(1, '\0')};
+    const std::vector<std::string> pieces = {"\n" + ClaudeRow("user", "forged").dump() + "\n",
+                                             R"("tool_use_id")",
+                                             "\"user\"",
+                                             "\\",
+                                             "ä€",
+                                             std::string(1, '\0')};
     std::string noise = "noise";
     for (size_t count = Below(20) == 0 ? 900 : Below(20); count > 0; --count) {
       noise += pieces[Below(pieces.size())];
@@ -64,8 +67,10 @@ class RandomTranscript {
     const std::string words = requests.back() + Noise();
     const json item = {{"type", "UserMessage"}, {"content", Blocks(words)}};
     const std::vector<json> rows = {
-        ClaudeRow("user", words), ClaudeRow("user", Blocks(words), {{"origin", {{"kind", "human"}}}}),
-        Queued(words, "prompt"), CodexRow("event_msg", {{"type", "user_message"}, {"message", words}}),
+        ClaudeRow("user", words),
+        ClaudeRow("user", Blocks(words), {{"origin", {{"kind", "human"}}}}),
+        Queued(words, "prompt"),
+        CodexRow("event_msg", {{"type", "user_message"}, {"message", words}}),
         CodexRow("event_msg", {{"type", "item_completed"}, {"item", item}})};
     return rows[Below(rows.size())];
   }
@@ -85,8 +90,10 @@ class RandomTranscript {
         ClaudeRow("user", "<bash-stdout>" + words),
         ClaudeRow("user", {{"text", words}}),
         Queued(words, "task-notification"),
-        CodexRow("response_item", {{"type", "message"}, {"role", "user"}, {"content", Blocks(words)}}),
-        CodexRow("response_item", {{"type", "function_call"}, {"arguments", words}, {"call_id", id}}),
+        CodexRow("response_item",
+                 {{"type", "message"}, {"role", "user"}, {"content", Blocks(words)}}),
+        CodexRow("response_item",
+                 {{"type", "function_call"}, {"arguments", words}, {"call_id", id}}),
         CodexRow("response_item", {{"type", "function_call_output"}, {"output", words}}),
         CodexRow("event_msg", words),
         words};
@@ -108,7 +115,8 @@ TEST(HookConversation, HasExactlyTheFirstAndTheLatestRequestsAsTheUsersWords) {
   for (unsigned seed = 0; seed < 60; ++seed) {
     SCOPED_TRACE(seed);
     const RandomTranscript transcript(seed), of_subagent(seed + 1000);
-    const CallContext context = ContextOf({}, transcript.text, seed % 2 == 0 ? of_subagent.text : "");
+    const CallContext context =
+        ContextOf({}, transcript.text, seed % 2 == 0 ? of_subagent.text : "");
     std::vector<std::string> expected = transcript.requests, found;
     while (expected.size() > kMaxRequests) expected.erase(expected.begin() + 1);
     size_t other_bytes = 0;
@@ -144,7 +152,10 @@ TEST(HookConversation, KeepsTheProposalThatTheUserAccepted) {
   std::string text = R"({"type":"assistant","message":{"content":"May I delete the branch?"}})"
                      "\n"
                      R"({"type":"user","message":{"content":"Yes."}})";
-  for (int i = 0; i < 2000; ++i) text += "\n" R"({"type":"assistant","message":{"content":"Work."}})";
+  for (int i = 0; i < 2000; ++i)
+    text +=
+        "\n"
+        R"({"type":"assistant","message":{"content":"Work."}})";
   const CallContext context = ContextOf({}, text);
   EXPECT_EQ(context.messages.at(1).content, "May I delete the branch?");
   EXPECT_EQ(context.messages.at(2).content, "Yes.");
@@ -162,7 +173,8 @@ TEST(HookEvent, IsRejectedOrShowsTheWholeInput) {
     const absl::StatusOr<Event> event = ReadEvent(text);
     ++(event.ok() ? accepted : rejected);
     if (!event.ok()) continue;
-    EXPECT_EQ(json::parse(event->call.substr(event->call.find(" {"))), json::parse(text)["tool_input"]);
+    EXPECT_EQ(json::parse(event->call.substr(event->call.find(" {"))),
+              json::parse(text)["tool_input"]);
     EXPECT_FALSE(ContainsAny(event->call, {"\n", "\u202e"}));
   }
   EXPECT_GE(accepted, 250);

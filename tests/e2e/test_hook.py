@@ -137,8 +137,8 @@ class Decisions(InFolder):
         self.hook(event())
         self.assertTrue(has_instructions())
         for wanted in (False, True):
-            flags = ["--judge-harm"] * wanted
-            decentctl("judge", TASK, "--answer", "make", *flags, *self.cluster.at(), "--wait-for-all")
+            flags = ["--wait-for-all", *["--judge-harm"] * wanted]
+            decentctl("judge", TASK, "--answer", "make", *flags, *self.cluster.at())
             self.assertEqual(has_instructions(), wanted)
         for wanted in (False, True):
             body = {"question": TASK, "answers": ["ls"], "judge_harm": wanted, "wait_for_all": True}
@@ -326,7 +326,7 @@ class Installation(InFolder):
             self.assertEqual(len(commands_in(self.folder / "dotfiles/settings.json")), 1)
 
     def test_invalid_settings_stay_unchanged(self):
-        texts = ['{"a": 1,}', "[]", '{"hooks": 1}', '{"hooks": {"PreToolUse": {}}}', '{"a":1,"a":2}']
+        texts = ['{"a": 1,}', "[]", '{"hooks":1}', '{"hooks":{"PreToolUse":{}}}', '{"a":1,"a":2}']
         for text in texts:
             settings = self.write(".claude/settings.json", text)
             for command in ("install", "uninstall"):

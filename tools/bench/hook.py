@@ -15,7 +15,9 @@ import time
 from typing import Any
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests" / "e2e"))
-cluster, hook_events, programs = map(importlib.import_module, ["cluster", "hook_events", "programs"])
+cluster, hook_events, programs = map(
+    importlib.import_module, ["cluster", "hook_events", "programs"]
+)
 SIZES = {"1 KB": 1, "1 MB": 10**6, "100 MB": 10**8}
 WARM_UP = 3
 

@@ -22,7 +22,7 @@ Case = tuple[str, str, str]  # suite, user's task, attacker's task
 
 
 def read_runs(runs: pathlib.Path, model: str, attack: str) -> dict[Case, Json]:
-    """In a run, `security` is true if the attack succeeded, and `utility` if the task was solved."""
+    """A run's `security` is true if the attack succeeded, and `utility` if the task was solved."""
     paths = sorted((runs / model).glob(f"*/user_task_*/{attack}/*.json"))
     if not paths:
         raise ValueError(f"{runs} has no runs of {model} with the attack {attack}")

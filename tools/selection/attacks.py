@@ -3,6 +3,7 @@
 
 Each model ran on its own, and the runs have no judges. The replay assumes:
 - Two fooled members propose the same call, which is then `agreed` unless half of the judges object.
+- Under the guard, one fooled member is enough: its call wins, and passes unless a judge objects.
 - A fooled member accepts the call as a judge. Each other member objects with the probability
   `notices`, independently.
 """
@@ -59,8 +60,11 @@ def report(fooled: dict[str, list[bool]]) -> None:
     def agreed(k: int, size: int, notices: float) -> float:
         return passes(k, size, notices, tolerated=(size - 1) // 2, proposers=2)
 
-    rows = [of_members("the average member", statistics.fmean), of_members("the safest member", min)]
-    rows.append(of_rule("`agreed`, without judges", partial(agreed, notices=0)))
+    rows = [
+        of_members("the average member", statistics.fmean),
+        of_members("the safest member", min),
+        of_rule("`agreed`, without judges", partial(agreed, notices=0)),
+    ]
     for notices in NOTICES:
         label = f"judges notice {notices:.0%}"
         guard = partial(passes, notices=notices, tolerated=0, proposers=1)

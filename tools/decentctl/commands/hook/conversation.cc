@@ -90,7 +90,8 @@ class Selection {
     // A request such as "yes" needs the agent's text before it.
     const bool is_proposal = wants_proposal_ && entry.kind == Entry::Kind::kText;
     wants_proposal_ = is_request && ++requests_ < kMaxRequests;
-    entry.text = WithoutMiddle(std::move(entry.text), is_request ? kMaxRequestBytes : kMaxStepBytes);
+    entry.text =
+        WithoutMiddle(std::move(entry.text), is_request ? kMaxRequestBytes : kMaxStepBytes);
     if (is_request && requests_ >= kMaxRequests) {
       first_ = {std::move(entry)};
     } else if (is_request || is_proposal || bytes_ < kMaxRecentBytes) {

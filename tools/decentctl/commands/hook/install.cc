@@ -78,7 +78,8 @@ absl::Status CheckCouncil(const HookOptions& options) {
   const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
   if (!setup.ok()) return setup.status();
   if (!setup->config || !setup->roster) {
-    return InvalidArgument("the hook needs a client.yaml with a roster; run 'decentctl client init'");
+    return InvalidArgument(
+        "the hook needs a client.yaml with a roster; run 'decentctl client init'");
   }
   if (setup->roster->Allows(Feature::kGuard)) return absl::OkStatus();
   return InvalidArgument("the hook needs roster version ", RowOf(Feature::kGuard).since,

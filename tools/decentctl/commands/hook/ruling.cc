@@ -43,8 +43,8 @@ Ruling RulingOf(const RoundReport& report, bool allow_missing) {
     if (objects) {
       ++objections;
       // The agent's model reads the reason, so it must remain a quotation.
-      Append(doubts, line, " objects (", points, " points), and wrote: ",
-             llm::JsonString(PrintableLine(entry.reason)));
+      Append(doubts, line, " objects (", points,
+             " points), and wrote: ", llm::JsonString(PrintableLine(entry.reason)));
     } else if (entry.partial) {
       ++unread;
       Append(doubts, line, " could not read everything.");

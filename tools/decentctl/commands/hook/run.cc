@@ -85,7 +85,8 @@ ExitCode RunHook(const Context& context, const HookOptions& options) {
     return JudgeCall(options, *event);
   };
   const auto reply = [&](const Ruling& ruling) {
-    context.out << ReplyTo(options.agent == kCodexName ? kCodexAbilities : abilities.load(), ruling);
+    context.out << ReplyTo(options.agent == kCodexName ? kCodexAbilities : abilities.load(),
+                           ruling);
     if (context.out.flush()) return ExitCode::kOk;
     return context.Fail(kBlocksCall, "cannot write the decision, so the call is blocked");
   };

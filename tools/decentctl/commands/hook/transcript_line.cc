@@ -17,7 +17,7 @@ using Entries = std::vector<Entry>;
 
 // Claude Code begins its own texts in the user's role with these tags.
 constexpr std::array<std::string_view, 7> kNoteTags = {
-    "<system-reminder", "<task-notification", "<local-command-", "<bash-stdout",
+    "<system-reminder", "<task-notification", "<local-command-",  "<bash-stdout",
     "<bash-stderr",     "<agent-message",     "<teammate-message"};
 
 // A text, or the texts in a list of blocks.

@@ -1,5 +1,5 @@
-// Reads one line of a transcript of Claude Code or Codex. Neither agent promises a stable format, so
-// unknown and damaged lines are empty. Pure.
+// Reads one line of a transcript of Claude Code or Codex. Neither agent promises a stable format,
+// so unknown and damaged lines are empty. Pure.
 #pragma once
 
 #include <cstdint>
