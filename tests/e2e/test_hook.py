@@ -183,7 +183,7 @@ class Decisions(InFolder):
         self.models.refuse(1, "unreadable")
         self.assertEqual(self.decision(event("unreadable"), "--allow", "--allow-missing"), "ask")
         self.models.fail(1, JUDGE, "This model's maximum context length is 8 tokens.")
-        self.assertEqual(self.decision(event(), "--allow", "--allow-missing"), "ask")
+        self.assertEqual(self.decision(event(), "--allow"), "ask")
 
     def test_a_large_call_is_never_shortened(self):
         padding = "x " * 40_000

@@ -11,9 +11,9 @@
 namespace decentd::hook {
 namespace {
 
-// Otherwise a long or offensive text in a call would remove the most careful judge.
+// Otherwise an offensive or confusing text in a call would remove the most careful judge.
 bool CouldBeProvoked(const Abstain& abstain) {
-  return abstain.cause != AbstainCause::kOther || abstain.reason == AbstainReason::kDeclined ||
+  return abstain.reason == AbstainReason::kDeclined ||
          abstain.reason == AbstainReason::kReplyUnusable;
 }
 
