@@ -6,6 +6,7 @@
 #include "node/api/thinking.h"
 #include "node/core/limits.h"
 #include "node/council/council_models.h"
+#include "node/council/policies/guarded.h"
 #include "node/json/bounded_json.h"
 #include "node/text/text.h"
 
@@ -21,6 +22,13 @@ std::optional<double> ReadCostLimit(const Param& limit) {
     limit.Refuse("must be a number above 0");
   }
   return limit.Use().get<double>();
+}
+
+OnWithheld ReadOnWithheld(const Param& choice) {
+  if (!choice) return OnWithheld::kDefault;
+  const std::optional<OnWithheld> parsed = ParseOnWithheld(choice.Text());
+  if (!parsed) choice.Refuse("must be ask or error");
+  return *parsed;
 }
 
 [[noreturn]] void RefuseModel(std::string_view model) {
@@ -45,12 +53,16 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
   }
   ChatRequest request;
   if (!SelectModel(context.roster, council, request)) RefuseModel(council);
+  if (request.policy == kGuardedModelName && !context.roster.Allows(Feature::kGuard)) {
+    model.Unsupported(NeedsNewerRoster(Feature::kGuard));
+  }
   request.model = Utf8Prefix(model ? model.Text() : council, limits::kMaxModelNameBytes);
   // Clients can have fields of their own with these names, so other types are ignored.
   request.with_progress =
       body["progress"].Flag(context.progress || WithoutProgress(council) != council);
   request.with_report = body["decent"].Flag(true);
   request.with_receipt = body["receipt"].Flag();
+  request.on_withheld = ReadOnWithheld(body["on_withheld"]);
   request.wait_for_all = ReadSwitch(body["wait_for_all"], Feature::kWaitForAll, context.roster);
   request.cost_limits = {ReadCostLimit(body["max_total_tokens"]),
                          ReadCostLimit(body["max_cost_usd"])};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "node/api/held_calls.h"
 #include "node/core/limits.h"
 #include "node/council/pictures.h"
 #include "node/text/text.h"
@@ -151,6 +152,7 @@ void MessageBuilder::AddCall(ToolCall call) {
 
 void MessageBuilder::Finish(const char* to_continue, const Param& cache_hint,
                             ChatRequest& request) {
+  request.approval = TakeApproval(messages_);
   if (!context_.only_counts) EndWithQuestion(to_continue, cache_hint);
   request.messages = std::move(messages_);
   request.asks_about_picture = asks_about_picture_;

@@ -1,7 +1,10 @@
 #include "node/api/round_result.h"
 
 #include <utility>
+#include <vector>
 
+#include "node/api/held_calls.h"
+#include "node/council/approval_code.h"
 #include "node/report/decent_json.h"
 #include "node/text/text.h"
 
@@ -21,6 +24,13 @@ ApiError ErrorOfDelivery(const Delivery& delivery, Outcome outcome) {
   }
 }
 
+ChatMessage MessageWithIds(const RoundId& round, std::string text, std::vector<ToolCall> calls) {
+  for (size_t i = 0; i < calls.size(); ++i) {
+    calls[i].id = Concat("call_", round.Hex().substr(0, 24), "_", i);
+  }
+  return {"assistant", std::move(text), std::move(calls)};
+}
+
 }  // namespace
 
 std::variant<RoundResult, ApiError> ResultOfRound(const std::shared_ptr<const CheckedBundle>& proof,
@@ -33,12 +43,42 @@ std::variant<RoundResult, ApiError> ResultOfRound(const std::shared_ptr<const Ch
     error.details = std::move(extras);
     return error;
   }
-  ChatMessage message{"assistant", delivery.reply.text, delivery.reply.tool_calls};
-  for (size_t i = 0; i < message.tool_calls.size(); ++i) {
-    message.tool_calls[i].id = Concat("call_", proof->round.Hex().substr(0, 24), "_", i);
+  return RoundResult{
+      proof, MessageWithIds(proof->round, delivery.reply.text, delivery.reply.tool_calls),
+      delivery.ending, proof->aggregate ? LastAttempt(delivery.reply) : Bill{}, std::move(extras)};
+}
+
+RoundResult QuestionResult(const std::shared_ptr<const CheckedBundle>& proof, std::string_view code,
+                           Json extras, const ToolOffer* required) {
+  const Delivery delivery = DeliveryOf(*proof, required);
+  return {proof,
+          {"assistant", QuestionToUser(*proof, delivery, code)},
+          Delivery::Ending::kComplete,
+          LastAttempt(delivery.reply),
+          std::move(extras)};
+}
+
+RoundResult ApprovedResult(const std::shared_ptr<const CheckedBundle>& proof, Json extras) {
+  const Answer answer = DeliveredAnswer(*proof);
+  if (extras.contains("decent")) extras["decent"]["approval"] = {{"status", "approved"}};
+  return {proof,
+          MessageWithIds(proof->round, "", answer.tool_calls),
+          Delivery::Ending::kToolCalls,
+          LastAttempt(answer),
+          std::move(extras),
+          /*approved=*/true};
+}
+
+std::optional<RoundResult> EarlierResult(const std::shared_ptr<const CheckedBundle>& proof,
+                                         const RoundId& id, const ToolOffer* required) {
+  const std::optional<Assurance> calls = AssuranceOf(*proof, required);
+  if (id != proof->round) return calls ? std::optional(ApprovedResult(proof)) : std::nullopt;
+  if (calls && calls->withheld != Withheld::kNo) {
+    return QuestionResult(proof, kRemovedCode, Json::object(), required);
   }
-  return RoundResult{proof, std::move(message), delivery.ending,
-                     proof->aggregate ? LastAttempt(delivery.reply) : Bill{}, std::move(extras)};
+  std::variant<RoundResult, ApiError> result = ResultOfRound(proof, Json::object(), required);
+  if (!std::holds_alternative<RoundResult>(result)) return std::nullopt;
+  return std::get<RoundResult>(std::move(result));
 }
 
 }  // namespace decentd

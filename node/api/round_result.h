@@ -2,7 +2,9 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 
 #include "node/api/error_reply.h"
@@ -37,5 +39,18 @@ struct RoundResult {
 std::variant<RoundResult, ApiError> ResultOfRound(const std::shared_ptr<const CheckedBundle>& proof,
                                                   Json extras = Json::object(),
                                                   const ToolOffer* required = nullptr);
+
+// The message that asks the user about the round's calls. REQUIRES: they are withheld.
+RoundResult QuestionResult(const std::shared_ptr<const CheckedBundle>& proof, std::string_view code,
+                           Json extras = Json::object(), const ToolOffer* required = nullptr);
+
+// The round's calls without the text beside them, which the user has not seen.
+// REQUIRES: an answer with calls has won.
+RoundResult ApprovedResult(const std::shared_ptr<const CheckedBundle>& proof,
+                           Json extras = Json::object());
+
+// The reply with this id as a part of a later conversation. A question has no code there.
+std::optional<RoundResult> EarlierResult(const std::shared_ptr<const CheckedBundle>& proof,
+                                         const RoundId& id, const ToolOffer* required = nullptr);
 
 }  // namespace decentd

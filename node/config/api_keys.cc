@@ -62,6 +62,12 @@ class ApiKeyReader {
     return "";
   }
 
+  // For a setting that each key has at most once.
+  std::string Give(const std::string& name) {
+    if (on_this_line_ == nullptr) return Concat(name, " must follow its key on the same line");
+    return given_.insert(name).second ? "" : Concat(name, " is given twice");
+  }
+
   // "max_requests_per_minute=6"
   std::string ReadLimit(const std::string& word) {
     const size_t equals = std::min(word.find('='), word.size());
@@ -73,10 +79,19 @@ class ApiKeyReader {
       list_ = &(on_this_line_->tool_policy.*list);
       return ReadListEntry(text);
     }
+    if (name == "on_withheld") {
+      if (std::string problem = Give(name); !problem.empty()) return problem;
+      on_this_line_->on_withheld = ParseOnWithheld(text).value_or(OnWithheld::kDefault);
+      return ParseOnWithheld(text) ? "" : Concat(name, " must be ask or error");
+    }
+    if (name == "guard_allows_missing_judges") {
+      if (std::string problem = Give(name); !problem.empty()) return problem;
+      on_this_line_->guard_allows_missing_judges = text == "true";
+      return text == "true" || text == "false" ? "" : Concat(name, " must be true or false");
+    }
     for (const NamedLimit& limit : kClientLimits) {
       if (name != limit.name) continue;
-      if (on_this_line_ == nullptr) return Concat(name, " must follow its key on the same line");
-      if (!given_.insert(name).second) return Concat(name, " is given twice");
+      if (std::string problem = Give(name); !problem.empty()) return problem;
       const bool valid = std::visit(
           [&](auto value) { return Read(text, limit, on_this_line_->*value); }, limit.value);
       if (valid) return "";

@@ -36,6 +36,15 @@ void ReadApiKeySettings(MapReader& reader, HttpOptions& http) {
   }
 }
 
+void ReadWithholding(MapReader& reader, ClientLimits& limits) {
+  reader.Bool("guard_allows_missing_judges", limits.guard_allows_missing_judges, Need::kOptional);
+  std::string choice;
+  reader.String("on_withheld", choice, Need::kOptional);
+  const std::optional<OnWithheld> parsed = ParseOnWithheld(choice);
+  if (!choice.empty() && !parsed) reader.ProblemAt("on_withheld", "expected ask or error");
+  limits.on_withheld = parsed.value_or(limits.on_withheld);
+}
+
 void ReadToolPolicy(MapReader& reader, ToolPolicy& policy) {
   for (const auto& [name, list] : kToolPolicyLists) {
     ToolPolicy alone;
@@ -86,6 +95,7 @@ void ReadHttp(MapReader reader, Need api_keys, HttpOptions& http) {
   const bool exposed = ReadListener(reader, http);
   ReadApiKeySettings(reader, http);
   ReadToolPolicy(reader, http.tool_policy);
+  ReadWithholding(reader, http.limits);
   reader.Duration("request_timeout", http.request_timeout_ms, 1'000, uint64_t{24} * 60 * 60 * 1'000,
                   Need::kOptional);
   reader.Number("max_connections", http.max_connections, 1, 10'000, Need::kOptional);

@@ -11,6 +11,7 @@
 #include "node/core/bytes.h"
 #include "node/core/candidates.h"
 #include "node/core/limits.h"
+#include "node/council/approval_code.h"
 
 namespace decentd {
 namespace {
@@ -63,6 +64,7 @@ absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const D
     return absl::InvalidArgumentError(absl::StrCat(
         "the tool ", tool.name, " has more than ", limits::kMaxProseArguments, " prose_arguments"));
   }
+  RemoveApprovalCodes(query);
   query.client_key = client.public_key();
   ByteWriter start;
   if (query.instruction_bytes != instruction_bytes) {

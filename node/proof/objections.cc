@@ -1,6 +1,7 @@
 #include "node/proof/objections.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "absl/strings/str_cat.h"
@@ -16,9 +17,9 @@ JudgeObjection DescribeObjection(const CheckedBundle& bundle, const Objection& o
     return {judge, "not_asked", {}, judge + " was not asked to judge it"};
   }
   if (objection.kind == Objection::Kind::kMissing) {
-    return ProposalOf(bundle, Phase::kSheet, objection.judge) != nullptr
-               ? JudgeObjection{judge, "abstained", {}, judge + " could not judge it"}
-               : JudgeObjection{judge, "missing", {}, judge + " has not judged it in time"};
+    const bool abstains = ProposalOf(bundle, Phase::kSheet, objection.judge) != nullptr;
+    const char* problem = abstains ? " could not judge it" : " has not judged it in time";
+    return {judge, "missing", {}, judge + problem};
   }
   const SheetEntry& entry =
       std::ranges::find(bundle.input->sheets, objection.judge, &AggregateSheet::author)
@@ -34,6 +35,10 @@ JudgeObjection DescribeObjection(const CheckedBundle& bundle, const Objection& o
 }
 
 }  // namespace
+
+std::string GuardName(Guard guard) {
+  return std::array{"", "all_judges", "present_judges"}[static_cast<size_t>(guard)];
+}
 
 std::vector<JudgeObjection> ObjectionsOf(const CheckedBundle& bundle, const Assurance& assurance) {
   std::vector<JudgeObjection> objections;

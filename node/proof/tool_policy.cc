@@ -82,11 +82,13 @@ absl::Status CheckToolPolicy(const ToolPolicy& policy, const std::vector<std::st
   return absl::OkStatus();
 }
 
-void ApplyToolPolicy(const ToolPolicy& policy, ToolOffer& offer) {
+void ApplyToolPolicy(const ToolPolicy& policy, ToolOffer& offer, Guard guard) {
   for (Tool& tool : offer.tools) {
     const auto names = [&](const std::string& pattern) { return NamesTool(pattern, tool.name); };
     tool.always_judged |= std::ranges::any_of(policy.always_judged, names);
-    if (std::ranges::any_of(policy.guard, names)) tool.guard = Guard::kAllJudges;
+    if (tool.guard != Guard::kAllJudges && std::ranges::any_of(policy.guard, names)) {
+      tool.guard = guard;
+    }
     const bool required = std::ranges::any_of(policy.require_agreed, names);
     std::set<std::string> prose;
     for (const std::string& entry : policy.prose_arguments) {

@@ -26,7 +26,8 @@ absl::Status CheckToolPolicy(const ToolPolicy& policy);
 absl::Status CheckToolPolicy(const ToolPolicy& policy, const std::vector<std::string>& tools);
 
 // Adds the policy to the tools. If it requires a tool, only the prose arguments that it names
-// itself remain. No policy can therefore weaken the requirement of another one.
-void ApplyToolPolicy(const ToolPolicy& policy, ToolOffer& offer);
+// itself remain. No policy can therefore weaken the requirement of another one. `guard`: the
+// guard of the tools that the policy names, unless they have a stricter one.
+void ApplyToolPolicy(const ToolPolicy& policy, ToolOffer& offer, Guard guard = Guard::kAllJudges);
 
 }  // namespace decentd

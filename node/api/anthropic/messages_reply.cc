@@ -142,7 +142,7 @@ std::string WholeMessage(const std::string& model, const RoundResult& result) {
   for (const ToolCall& call : result.message.tool_calls) {
     blocks.push_back(WithRawMember(ToolUseHead(call), "input", InputOf(call)));
   }
-  Json message = MessageHead(result.proof->round, model, result.usage);
+  Json message = MessageHead(result.id(), model, result.usage);
   message["stop_reason"] = StopReason(result.ending);
   message.update(result.extras);
   return WithRawMember(message, "content", Concat("[", Join(blocks, ","), "]"));

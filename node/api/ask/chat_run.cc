@@ -7,8 +7,11 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "node/api/ask/approvals.h"
 #include "node/api/ask/progress.h"
 #include "node/api/ask/question.h"
+#include "node/council/council_models.h"
+#include "node/council/policies/guarded.h"
 #include "node/report/decent_json.h"
 #include "node/report/merge_report.h"
 #include "node/report/receipt_json.h"
@@ -56,7 +59,13 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
       return OnExchange([this, error = *refused] { Fail(error); });
     }
     ChatRequest& request = std::get<ChatRequest>(read);
-    request.offer = WithPolicies(access_, client_, std::move(request.offer));
+    if (const SharedProof approved = ApprovedRound(access_, client_, request)) {
+      return OnExchange([this, approved, request = std::move(request)]() mutable {
+        request_ = std::move(request);
+        DeliverApproved(approved);
+      });
+    }
+    AddPolicies(access_, client_, request);
     Inquiry inquiry(std::exchange<InquiryRequest>(request, {}), &roster);
     Step step = inquiry.First();
     const std::shared_ptr<SharedRounds> rounds = access_.repeated->Join(key, exchange_);
@@ -116,7 +125,8 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   // the result. Progress cannot wait, so it gets an alias. Clients reject an id that changes.
   void StartStream() {
     exchange_->StartStream(kStillOpen);
-    if (!inquiry_->has_policy()) return Announce(*round_);
+    const bool guarded = WithoutProgress(request_.model) == kGuardedModelName;
+    if (!inquiry_->has_policy() || guarded) return Announce(*round_);
     if (request_.with_progress) Announce(RoundId{Sha256(round_->Hex())});
   }
 
@@ -180,16 +190,36 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     if (announced_ && announced_ != round_) {
       access_.aliases->Add(*announced_, *round_, sizeof(RoundId));
     }
-    Json extras = Json::object();
-    if (request_.with_report) extras["decent"] = DecentJson(ReportOf(result, request_.ignored));
-    if (request_.with_receipt) extras["receipt"] = ReceiptJson(*proof);
     const End end = !only_reads_ && exchange_->hung_up() ? End::kLost : End::kReplied;
     try {
-      Finish(ResultOfRound(proof, std::move(extras), &result.required),
+      Finish(ResultForClient(access_, client_, request_.on_withheld, proof, ExtrasOf(result),
+                             result.required),
              proof->aggregate ? end : End::kFailed);
     } catch (const Refused& refused) {  // the format cannot use this result
       Finish(refused.error, End::kFailed);
     }
+  }
+
+  // No model is asked, so the bill is empty.
+  void DeliverApproved(const SharedProof& proof) {
+    if (finished_) return;
+    const RoundResult result =
+        ApprovedResult(proof, ExtrasOf({.proof = proof, .required = proof->query.offer}));
+    round_ = result.id();
+    streaming_ = request_.stream != nullptr;
+    if (streaming_) exchange_->StartStream(kStillOpen);
+    try {
+      Finish(result, End::kReplied);
+    } catch (const Refused& refused) {
+      Finish(refused.error, End::kFailed);
+    }
+  }
+
+  Json ExtrasOf(const InquiryResult& result) const {
+    Json extras = Json::object();
+    if (request_.with_report) extras["decent"] = DecentJson(ReportOf(result, request_.ignored));
+    if (request_.with_receipt) extras["receipt"] = ReceiptJson(*result.proof);
+    return extras;
   }
 
   void TimedOut() {

@@ -16,8 +16,8 @@ class EarlierAnswers {
   // Both outlive this object.
   EarlierAnswers(Council& council, Proofs& proofs) : council_(council), proofs_(proofs) {}
 
-  // Null if the node does not have the round, or if its result is an error.
-  std::shared_ptr<const ChatMessage> Find(const RoundId& round);
+  // Null if the node does not have the round, or if it has failed.
+  std::shared_ptr<const ChatMessage> Find(const RoundId& id);
 
  private:
   Council& council_;

@@ -58,6 +58,9 @@ std::string ProgressLines::Last(const CheckedBundle& proof) {
   const std::string missing = MissingLine(report.of(Phase::kAnswer), "answer") +
                               MissingLine(report.of(Phase::kSheet), "scores");
   if (report.winner == nullptr) return missing + "The round has ended without a winner.\n";
+  if (report.delivery.ending == Delivery::Ending::kWithheld) {
+    return Concat(missing, "The tool call of ", report.winner->name, " is withheld.\n");
+  }
   const int64_t tenths = (report.winner->score.value_or(0) + 50'000) / 100'000;
   return Concat(missing, "The answer of ", report.winner->name,
                 report.judged()

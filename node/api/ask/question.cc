@@ -8,6 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
+#include "node/api/ask/approvals.h"
+#include "node/council/policies/guarded.h"
 #include "node/council/signed_query.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
@@ -77,6 +79,10 @@ absl::Status Reserve(const ApiAccess& access, const PublicKey& client, const Ver
                              LargestWithin(estimates, query->committee, {}).cost);
 }
 
+Guard GuardFor(const ClientLimits& limits) {
+  return limits.guard_allows_missing_judges ? Guard::kPresentJudges : Guard::kAllJudges;
+}
+
 // A client that reads the result from the proof only learns the requirements that the query has.
 std::optional<ApiError> MissingRequirement(const Query& query, const ToolOffer& required) {
   for (size_t i = 0; i < required.tools.size(); ++i) {
@@ -85,6 +91,12 @@ std::optional<ApiError> MissingRequirement(const Query& query, const ToolOffer& 
       return ApiError{.message = absl::StrCat("the tool ", has.name, " needs always_judged in a ",
                                               "signed query whose judges are optional"),
                       .param = "always_judged",
+                      .code = "assurance_required"};
+    }
+    if (has.guard != needs.guard) {
+      return ApiError{.message = absl::StrCat("the tool ", has.name, " needs the guard in the ",
+                                              "signed query (decentctl ask --guard)"),
+                      .param = "guard",
                       .code = "assurance_required"};
     }
     if (!needs.require_agreed) continue;
@@ -129,23 +141,43 @@ std::optional<RoundId> Accept(const ApiAccess& access, const PublicKey& client,
 std::optional<StoredResult> FindResult(const ApiAccess& access, const PublicKey& client,
                                        const RoundId& id) {
   const std::shared_ptr<const RoundId> aliased = access.aliases->Find(id);
-  const RoundId round = aliased ? *aliased : id;
+  const RoundId reply = aliased ? *aliased : id;
+  const RoundId round = access.council.GetRound(reply).ok() ? reply : ApprovedId(reply);
   const absl::StatusOr<RoundSummary> summary = access.council.GetRound(round);
   const absl::StatusOr<Proofs::Bundle> stored = access.proofs->Read(round);
   if (!summary.ok() || !stored.ok()) return std::nullopt;
+  const int64_t created = summary->started_unix_ms / 1000;
   const ToolOffer required = WithPolicies(access, client, (*stored)->query.offer);
-  std::variant<RoundResult, ApiError> result =
-      ResultOfRound(*stored, {{"decent", DecentJson(RoundReport(**stored, &required))}}, &required);
-  if (!std::holds_alternative<RoundResult>(result)) return std::nullopt;
-  return StoredResult{std::get<RoundResult>(std::move(result)), summary->started_unix_ms / 1000};
+  if (reply == round) {
+    std::variant<RoundResult, ApiError> result =
+        ResultForClient(access, client, OnWithheld::kDefault, *stored,
+                        {{"decent", DecentJson(RoundReport(**stored, &required))}}, required);
+    if (auto* found = std::get_if<RoundResult>(&result)) {
+      return StoredResult{std::move(*found), created};
+    }
+  }
+  // The proof does not show whether the request had `on_withheld`, or whether the user approved.
+  std::optional<RoundResult> earlier = EarlierResult(*stored, reply, &required);
+  if (!earlier) return std::nullopt;
+  return StoredResult{*std::move(earlier), created, /*only_history=*/true};
 }
 
 }  // namespace
 
 ToolOffer WithPolicies(const ApiAccess& access, const PublicKey& client, ToolOffer offer) {
-  ApplyToolPolicy(access.tool_policy, offer);
-  ApplyToolPolicy(access.limits->LimitsOf(client).tool_policy, offer);
+  const ClientLimits& limits = access.limits->LimitsOf(client);
+  for (const ToolPolicy* policy : {&access.tool_policy, &limits.tool_policy}) {
+    ApplyToolPolicy(*policy, offer, GuardFor(limits));
+  }
   return offer;
+}
+
+void AddPolicies(const ApiAccess& access, const PublicKey& client, Query& request) {
+  for (Tool& tool : request.offer.tools) {
+    if (tool.guard == Guard::kNone && request.policy != kGuardedModelName) continue;
+    tool.guard = GuardFor(access.limits->LimitsOf(client));
+  }
+  request.offer = WithPolicies(access, client, std::move(request.offer));
 }
 
 RequestContext ContextFor(const ApiAccess& access, const Roster& roster, const PublicKey& client) {

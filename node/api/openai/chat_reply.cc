@@ -135,7 +135,7 @@ Json ChatCompletion(const ChatHead& head, const RoundResult& result) {
   if (!result.message.tool_calls.empty()) {
     message["tool_calls"] = ToolCalls(head.forms, result.message, false);
   }
-  Json json = ChatObject(head, result.proof->round, "chat.completion");
+  Json json = ChatObject(head, result.id(), "chat.completion");
   json["choices"].push_back({{"index", 0},
                              {"message", std::move(message)},
                              {"logprobs", nullptr},

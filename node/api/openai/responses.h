@@ -41,8 +41,10 @@ std::unique_ptr<StreamFormat> MakeResponseStream(ResponseHead head);
 // The query's messages without `instructions`.
 std::vector<ChatMessage> InputOfQuery(const Query& query);
 
-// Adds the input and the output of the response `id`, without its instructions.
-void AddPreviousResponse(const Param& id, const RequestContext& context, MessageBuilder& messages);
+// Adds the input and the output of the response `id`, without its instructions. `on_withheld`: of
+// the new request, because the proof does not have that of the earlier one.
+void AddPreviousResponse(const Param& id, OnWithheld on_withheld, const RequestContext& context,
+                         MessageBuilder& messages);
 
 // Adds the output item that an item_reference names.
 void AddReferencedItem(const Param& reference, const RequestContext& context,

@@ -51,7 +51,7 @@ Json CallItem(const ToolCall& call, const ToolForm& form, const std::string& id)
 
 Json OutputItems(const ResponseHead& head, const RoundResult& result) {
   if (head.compacts) return Json::array({CompactionItem(result)});
-  const std::string id = result.proof->round.Hex();
+  const std::string id = result.id().Hex();
   Json items = Json::array();
   if (!result.message.content.empty()) {
     const bool is_refusal = result.ending == RoundResult::Ending::kRefusal;
@@ -241,7 +241,7 @@ ResponseHead::ResponseHead(const Json& request, int64_t created) {
 Json WholeResponse(const ResponseHead& head, const RoundResult& result) {
   const bool cut = result.ending == RoundResult::Ending::kTokenLimit;
   const bool complete = !cut && result.ending != RoundResult::Ending::kFiltered;
-  Json json = EmptyResponse(head, result.proof->round, complete ? "completed" : "incomplete");
+  Json json = EmptyResponse(head, result.id(), complete ? "completed" : "incomplete");
   if (!complete)
     json["incomplete_details"]["reason"] = cut ? "max_output_tokens" : "content_filter";
   json["output"] = OutputItems(head, result);

@@ -47,7 +47,7 @@ class InputReader {
   void Read() {
     const Param input = body_["input"], previous = body_["previous_response_id"];
     messages_.Add({"system", body_["instructions"].String()});
-    if (previous) AddPreviousResponse(previous, context_, messages_);
+    if (previous) AddPreviousResponse(previous, request_.on_withheld, context_, messages_);
     if (input.Peek().is_string()) {
       messages_.Add({"user", input.Text()});
     } else if (input.Peek().is_array()) {

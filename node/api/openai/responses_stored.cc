@@ -80,9 +80,11 @@ std::vector<ChatMessage> InputOfQuery(const Query& query) {
   return input;
 }
 
-void AddPreviousResponse(const Param& id, const RequestContext& context, MessageBuilder& messages) {
+void AddPreviousResponse(const Param& id, OnWithheld on_withheld, const RequestContext& context,
+                         MessageBuilder& messages) {
   const std::optional<StoredResult> previous = FindResponse(id.Text(), context);
-  if (!previous) {
+  if (!previous ||
+      (previous->only_history && !previous->result.approved && on_withheld != OnWithheld::kAsk)) {
     id.Refuse("names no response that this node has; send the conversation as 'input'",
               "previous_response_not_found");
   }
@@ -123,7 +125,7 @@ void AddReferencedItem(const Param& reference, const RequestContext& context,
 
 Json StoredResponse(const std::string& id, std::string_view, const RequestContext& context) {
   const std::optional<StoredResult> stored = FindResponse(id, context);
-  if (!stored) {
+  if (!stored || stored->only_history) {
     throw Refused{{.status = 404,
                    .message = "this node has no completed response with this id; "
                               "GET /v1/rounds/{id} also shows open and failed rounds",

@@ -9,6 +9,7 @@
 #include "node/api/routes/judgement_reply.h"
 #include "node/core/limits.h"
 #include "node/council/council_models.h"
+#include "node/council/policies/guarded.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -64,7 +65,7 @@ ChatRequest ReadJudgementRequest(const Param& body, const RequestContext& contex
 ChatRequest ReadRoundRequest(const Param& body, const RequestContext& context) {
   ChatRequest request = ReadOwnRequest(body, context);
   request.one_round = true;
-  if (request.policy.empty()) return request;
+  if (request.policy.empty() || request.policy == kGuardedModelName) return request;
   body["model"].Refuse(Concat("is '", request.policy, "', which can ask twice and needs a route ",
                               "that waits for the decision; use '", kModelName, "'"));
 }

@@ -133,7 +133,7 @@ void RoundReplies::Create(const Call& call) const {
     reply(round, error);
   };
   if (!rounds->Claim(0, done)) return;
-  request.offer = WithPolicies(access_, call.client, std::move(request.offer));
+  AddPolicies(access_, call.client, request);
   Ask(access_, roster, call.client, Inquiry(std::move(request), &roster).First(),
       /*one_round=*/true, rounds);
 }

@@ -7,7 +7,7 @@ import { DIGEST_BYTES } from './digest.js';
 import { countIf, minShared } from './support.js';
 
 const MARK = asciiBytes('decentd/reply');
-const WITHHELD = [null, 'rejected', 'outvoted', 'not_agreed', 'not_reviewed'];
+const WITHHELD = [null, 'rejected', 'outvoted', 'not_agreed', 'not_reviewed', 'held'];
 const REASONS = ['stop', 'length', 'content_filter'];
 const MAX_TOKENS = 1e9, UNKNOWN = 0xFFFFFFFF;
 
@@ -68,8 +68,8 @@ export function replyOf({ roster, query, answers: slots, input }, result) {
   if (toolCalls.length === 0) {
     return query.sampling.responseFormat ? { ...reply, text: spelt((one) => one.text) } : reply;
   }
-  const needsAuthors =
-    input.sheets.length === 0 || input.answers[best].calls.some((call) => call.requireAgreed);
+  const needsAuthors = input.sheets.length === 0 ||
+    input.answers[best].calls.some((call) => call.requireAgreed || call.guard);
   const hasAuthors = countIf(support, (one) => one.text === text) > roster.faultyMembers;
   return {
     ...reply,

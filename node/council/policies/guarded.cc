@@ -1,0 +1,21 @@
+#include "node/council/policies/guarded.h"
+
+#include "node/council/policy.h"
+
+namespace decentd {
+namespace {
+
+// A tool that already has a guard keeps it, because the operator may allow missing judges.
+void GuardAllTools(const Roster&, InquiryRequest& request) {
+  for (Tool& tool : request.offer.tools) {
+    if (tool.guard == Guard::kNone) tool.guard = Guard::kAllJudges;
+  }
+}
+
+bool AskOnlyOnce(std::span<const SharedProof>, const ToolOffer&, Step&) { return false; }
+
+}  // namespace
+
+extern const Policy kGuarded{kGuardedModelName, GuardAllTools, AskOnlyOnce, Feature::kGuard};
+
+}  // namespace decentd
