@@ -6,8 +6,8 @@
 
 namespace decentd {
 
-extern const Policy kAutomatic, kMerge;
-constexpr const Policy* kPolicies[] = {&kAutomatic, &kMerge};
+extern const Policy kAutomatic, kGuarded, kMerge;
+constexpr const Policy* kPolicies[] = {&kAutomatic, &kGuarded, &kMerge};
 
 const Policy* FindPolicy(std::string_view name) {
   const auto* found = std::ranges::find(kPolicies, name, &Policy::name);

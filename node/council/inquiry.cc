@@ -21,6 +21,12 @@ std::optional<double> Lower(const std::optional<double>& a, const std::optional<
   return a ? a : b;
 }
 
+// A committee would leave out judges who can hold a call.
+bool NeedsAllJudges(const Query& query) {
+  return GuardOf(query.offer) != Guard::kNone && query.offer.use != ToolUse::kNone &&
+         query.candidates.empty();
+}
+
 Overrun TooExpensive(const CostEstimate& least, const CostLimits& limits) {
   const bool by_tokens = !CostLimits{limits.max_total_tokens, {}}.Allow(least.cost);
   const char* limit = by_tokens ? "max_total_tokens" : "max_cost_usd";
@@ -64,8 +70,9 @@ bool HasReply(const CheckedBundle& proof) {
 
 std::optional<Overrun> Step::Afford(const std::vector<CostEstimate>& estimates,
                                     const Roster* roster, const CostLimits& budget) {
-  const int faulty =
-      roster != nullptr ? roster->faulty_members() : limits::Faulty(limits::kMaxNodes);
+  const int faulty = NeedsAllJudges(query) ? static_cast<int>(limits::kMaxNodes)
+                     : roster != nullptr   ? roster->faulty_members()
+                                           : limits::Faulty(limits::kMaxNodes);
   const CostEstimate chosen =
       LargestWithin(estimates, query.committee,
                     {Lower(limits.max_total_tokens, budget.max_total_tokens),
@@ -81,6 +88,7 @@ std::optional<Overrun> Step::Afford(const std::vector<CostEstimate>& estimates,
 
 Inquiry::Inquiry(InquiryRequest request, const Roster* roster) : first_(std::move(request)) {
   if (const Policy* policy = FindPolicy(first_.policy)) policy->begin(*roster, first_);
+  if (NeedsAllJudges(first_)) first_.committee = 0;
   std::vector<ChatMessage>& messages = first_.messages;
   const bool of_tool = BeginsWithResult(messages);
   optional_pictures_ = HasNewPictures(messages) && (of_tool || !first_.asks_about_picture);

@@ -6,6 +6,7 @@
 
 #include "node/proof/facts.h"
 #include "node/proof/flip_margin.h"
+#include "node/proof/objections.h"
 #include "node/report/disagreement.h"
 #include "node/report/merge_report.h"
 
@@ -212,13 +213,22 @@ Json AssuranceJson(const RoundReport& report) {
                      {"proposers", call.proposers},
                      {"require_agreed", call.require_agreed}});
   }
+  Json objections = Json::array();
+  for (const JudgeObjection& one : ObjectionsOf(report.proof, *assurance)) {
+    objections.push_back({{"agent", one.judge},
+                          {"kind", one.kind},
+                          {"points", OrNull(one.points)},
+                          {"reason", OrNull(one.reason)}});
+  }
   return {{"level", LevelName(assurance->level)},
           {"delivered", assurance->withheld == Withheld::kNo},
           {"withheld", OrNull(std::string(WithheldName(assurance->withheld)))},
           {"approvals", assurance->approvals},
           {"min_approvals", assurance->min_approvals},
           {"min_proposers", assurance->min_proposers},
-          {"calls", std::move(calls)}};
+          {"calls", std::move(calls)},
+          {"guard", OrNull(GuardName(assurance->guard))},
+          {"objections", std::move(objections)}};
 }
 
 Json CausesJson(const RoundReport& report) {

@@ -91,6 +91,10 @@ TEST(HttpConfig, AnApiKeyCanHaveItsOwnLimits) {
            {one + " require_agreed=pay;send", ":1: "},
            {one + " require_agreed=\"pay\"", ":1: "},
            {one + " require_agreed=pay,\nsend", ":2: "},
+           {one + " guard=true", ":1: "},
+           {one + " on_withheld=yes", "on_withheld"},
+           {one + " on_withheld=ask on_withheld=error", "on_withheld"},
+           {one + " guard_allows_missing_judges=yes", "guard_allows_missing_judges"},
            {one + " prose_arguments=memo", ":1: "},
            {one + " max_requests_per_minute=many", "1000000"},
            {one + " max_requests_per_minute=", "max_requests_per_minute"},
@@ -115,7 +119,8 @@ TEST(HttpConfig, HasToolPoliciesForTheNodeAndForEachKey) {
   EXPECT_EQ(loaded->config.http.tool_policy.prose_arguments, Names{"pay.memo"});
   EXPECT_TRUE(ParseHttp("http: {require_agreed: []}").ok());
   for (const std::string wrong : {"require_agreed: pay, send", "require_agreed: {pay: true}",
-                                  "require_agreed: true", "prose_arguments: [memo]"}) {
+                                  "require_agreed: true", "prose_arguments: [memo]",
+                                  "guard: true", "on_withheld: never"}) {
     EXPECT_FALSE(ParseHttp("http:\n  " + wrong).ok()) << wrong;
   }
   const TemporaryFolder folder;

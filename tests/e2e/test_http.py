@@ -27,7 +27,8 @@ class Http(SharedCluster):
 
     def test_a_chat_returns_the_answer_and_the_report(self):
         self.assertEqual([m["id"] for m in self.cluster.call("GET", "/v1/models")[2]["data"]],
-                         ["decent", "decent-auto", "decent-merge", "decent-3", "decent-2", "decent-1"])
+                         ["decent", "decent-auto", "decent-guarded", "decent-merge",
+                          "decent-3", "decent-2", "decent-1"])
         status, _, reply = self.cluster.chat()
         self.assertEqual(status, 200, reply)
         self.assertEqual((reply["object"], reply["model"]), ("chat.completion", "decent"))

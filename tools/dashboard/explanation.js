@@ -19,13 +19,22 @@ const WITHHELD = {
   outvoted: 'More members share other tool calls, or call no tool.',
   not_agreed: 'A call requires the level “agreed”, and too few members proposed it.',
   not_reviewed: 'Too few members proposed them, and too few judges read and approved all of them.',
+  held: 'The guard holds them, because a judge objects or has not judged all of them.',
+};
+
+const OBJECTIONS = {
+  declined: 'declined to judge them',
+  partial: 'has not read everything',
+  missing: 'has sent no scores',
+  not_asked: 'was not asked',
 };
 
 export const lossInWords = (loss) =>
   (loss ? h('p', { class: 'loss', 'data-loss': loss }, LOSSES[loss] ?? words(loss)) : null);
 
 export const withheldBadge = (assurance) => (assurance?.withheld
-  ? h('span', { class: 'badge status-undecided after' }, 'withheld') : null);
+  ? h('span', { class: 'badge status-undecided after' },
+    assurance.withheld === 'held' ? 'held' : 'withheld') : null);
 
 /** The title of the first answer. An answer whose calls are withheld has not won. */
 export const firstPlace = (assurance) => (assurance?.withheld ? 'Ranked first' : 'Winner');
@@ -56,6 +65,12 @@ function assuranceInWords(assurance) {
   ];
 }
 
+const objectionsInWords = (objections) =>
+  h('ul', { class: 'plain', 'aria-label': 'Objections' }, objections.map((one) =>
+    h('li', { 'data-objection': one.kind }, words(one.agent), ' ',
+      OBJECTIONS[one.kind] ?? `gave them ${Math.floor(one.points * 10) / 10} of 20 points`,
+      one.reason ? [': ', words(one.reason)] : null)));
+
 function partialInWords(judges) {
   return [
     'These judges have not read all of an answer or of the conversation:',
@@ -76,6 +91,7 @@ export function explainingFacts({ support, answers, assurance, judges }) {
     ['Same result',
       [`${support.length} of ${plural(answers, 'answer')}: `, words(support.join(', '))]],
     assurance && ['Tool calls', assuranceInWords(assurance)],
+    assurance?.objections?.length > 0 && ['Objections', objectionsInWords(assurance.objections)],
     incomplete.length > 0 && ['Read in part', partialInWords(incomplete)],
   ].filter(Boolean);
 }

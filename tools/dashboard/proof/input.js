@@ -1,5 +1,6 @@
 // Makes the input of the aggregation, and decides which tool calls and answers are equal
 // (docs/SPEC.md, section 8; node/core/equal_answers.cc).
+import { strictestGuard } from './assurance.js';
 import { toHex } from './bytes.js';
 import { textDigest } from './candidates.js';
 import { canonicalArguments, canonicalValue, hasRepeatedName } from './canonical_arguments.js';
@@ -48,6 +49,7 @@ async function answerOf({ author, digest, value: { answer } }, { tools }, struct
       key: await callKey(call, toolOf(call)?.proseArguments),
       // The client can have tools that it did not offer. No honest member calls them.
       requireAgreed: !toolOf(call) || Boolean(toolOf(call).requireAgreed),
+      guard: strictestGuard(toolOf(call) ? [toolOf(call)] : tools),
     }))),
   };
 }
@@ -55,7 +57,7 @@ async function answerOf({ author, digest, value: { answer } }, { tools }, struct
 // `answers` and `sheets` are the agreed sets as [{author, digest, value}]. Resolves to:
 //
 //   answers  [{author, digest, text, result, form, alwaysJudged,
-//              calls: [{name, key, requireAgreed}]}]
+//              calls: [{name, key, requireAgreed, guard}]}]
 //   sheets   [{author, entries: [{scores, partial, sameResult, claim, overall}]}], with an entry for
 //            each answer
 //   panel    the judges of the round, of which at most `faulty` (f_E) are faulty

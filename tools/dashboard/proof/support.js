@@ -66,7 +66,7 @@ function minSharing(sharing, members) {
   return each + some > members ? SOME_CALLS : NO_CALL;
 }
 
-const reaches = ({ scores }, points) =>
+export const reaches = ({ scores }, points) =>
   scores.reduce((sum, score) => sum + score, 0) >= 1000 * points * scores.length;
 
 // For each answer, its tool calls as the other members see them: {outvoted, rejected, approved,

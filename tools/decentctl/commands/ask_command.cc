@@ -132,6 +132,10 @@ void AddAskCommands(CLI::App& app, Context& context) {
                   "Tool whose calls more members must propose than can be faulty; repeatable")
       ->delimiter(',')
       ->allow_extra_args(false);
+  ask->add_option("--guard", options->tool_policy.guard,
+                  "Tool whose calls the objection of one judge holds; repeatable")
+      ->delimiter(',')
+      ->allow_extra_args(false);
   ask->add_option("--prose-arguments", options->tool_policy.prose_arguments,
                   "TOOL.ARGUMENT in which equal calls may differ; repeatable")
       ->delimiter(',')

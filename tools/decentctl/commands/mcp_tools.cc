@@ -75,7 +75,7 @@ AskOptions AskOptionsOf(const OnlineOptions& online, const Json& arguments) {
   options.model = arguments.value("model", "");
   options.answers = texts("answers");
   options.tools_json = Dump(arguments.value("tools", Json::array()));
-  options.tool_policy = {texts("require_agreed"), texts("prose_arguments")};
+  options.tool_policy = {texts("require_agreed"), texts("prose_arguments"), {}, texts("guard")};
   if (arguments.contains("min_score")) options.min_score = arguments["min_score"].get<double>();
   return options;
 }
@@ -101,6 +101,7 @@ Json McpTools() {
             {"losing_answers",
              {{"type", "boolean"}, {"description", "Also return the answers that lost"}}},
             {"require_agreed", ListSchema("string", "Functions that several members must propose")},
+            {"guard", ListSchema("string", "Functions whose calls one objection holds")},
             {"prose_arguments",
              ListSchema("string", "FUNCTION.ARGUMENT in which equal calls may differ")}},
            {"question"}),

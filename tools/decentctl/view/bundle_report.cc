@@ -81,6 +81,9 @@ std::string DescribePanels(const RoundReport& report) {
 std::string OutcomeInWords(const RoundReport& report) {
   if (report.winner == nullptr) return absl::StrCat("failed, ", DescribeShortfall(report.proof));
   const std::string& winner = report.winner->name;
+  if (report.delivery.ending == Delivery::Ending::kWithheld) {
+    return absl::StrCat("no call is delivered; the call of ", winner, " ranks first, but is withheld");
+  }
   std::vector<std::string> others = report.winner->support;
   std::erase(others, winner);
   const std::string same =

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "node/proof/facts.h"
+#include "node/proof/objections.h"
 #include "node/report/disagreement.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -42,6 +43,9 @@ std::string WhyLost(const RoundReport& report, Loss loss) {
 }
 
 std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer) {
+  if (report.delivery.ending == Delivery::Ending::kWithheld && answer.equals_winner) {
+    return "its calls are withheld";
+  }
   if (&answer == report.winner) return "the winner";
   return answer.equals_winner ? "equal to the winner" : WhyLost(report, answer.loss);
 }
@@ -67,6 +71,10 @@ std::string DescribeAssurance(const RoundReport& report) {
              FormatCount(proposers, "member"), " (agreed needs ", assurance->min_proposers,
              "), approved by ", FormatCount(assurance->approvals, "other judge"),
              " (reviewed needs ", assurance->min_approvals, ")\n");
+  for (const JudgeObjection& one : ObjectionsOf(report.proof, *assurance)) {
+    Append(text, "Objection  ", one.text, one.reason.empty() ? "" : ": ", PrintableLine(one.reason),
+           "\n");
+  }
   if (assurance->withheld == Withheld::kNo) return text;
   Append(text, "Withheld   ", report.delivery.cause, "\n");
   for (const ReportedAnswer* one : report.ranking) {

@@ -24,6 +24,8 @@ Json McpSummary(const RoundReport& report) {
   if (delivery.assurance) {
     summary["tool_calls"] = ProposedCallsJson(delivery.reply.tool_calls);
     summary["assurance"] = AssuranceJson(report);
+    // A model reads this summary, and a faulty judge could write instructions for it.
+    for (Json& objection : summary["assurance"]["objections"]) objection.erase("reason");
   }
   if (const auto merge = MergeOf(report)) summary["merge"] = MergeJson(*merge);
   if (Json results = ResultsJson(report); results.size() > 1) {

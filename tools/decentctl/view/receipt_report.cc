@@ -3,6 +3,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/proof/objections.h"
 #include "node/report/decent_json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -75,6 +76,7 @@ Json SignedOptions(const Query& query) {
                                        {"parameters", tool.parameters},
                                        {"require_agreed", UnlessDefault(tool.require_agreed)},
                                        {"always_judged", UnlessDefault(tool.always_judged)},
+                                       {"guard", OrNull(GuardName(tool.guard))},
                                        {"prose_arguments", tool.prose_arguments}}));
     }
   }
