@@ -38,7 +38,7 @@ int EnoughJudges(const Roster& roster) {
 }
 
 Preferences PreferencesOf(const Roster& roster, const Query& query, const AggregateInput& input,
-                      size_t position, std::span<const Sheet* const> sheets) {
+                          size_t position, std::span<const Sheet* const> sheets) {
   Preferences out{.needed = EnoughJudges(roster)};
   const AggregateAnswer& answer = input.answers[position];
   if (!answer.calls.empty() || answer.form == AggregateAnswer::Form::kInvalid) return out;

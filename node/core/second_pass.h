@@ -14,6 +14,11 @@
 
 namespace decentd {
 
+// The client's own messages: without the last one of a second pass, which quotes the first answers.
+inline std::span<const ChatMessage> AskedMessages(const Query& query) {
+  return std::span(query.messages).first(query.messages.size() - (query.parent ? 1 : 0));
+}
+
 // The author of the first winner in a request to a judge. It follows all other authors.
 inline constexpr NodeIndex kFirstWinner{limits::kMaxNodes + limits::kMaxCandidates};
 
@@ -35,7 +40,7 @@ struct Preferences {
 
 // Compares the new answer at `position` with the first winner. REQUIRES: the query has a parent.
 Preferences PreferencesOf(const Roster& roster, const Query& query, const AggregateInput& input,
-                      size_t position, std::span<const Sheet* const> sheets);
+                          size_t position, std::span<const Sheet* const> sheets);
 
 // The finish reason of a reply without text: the client receives the reply of the first round.
 // Only the client vouches for `parent.winner`, so the second round must not sign this text.

@@ -27,11 +27,11 @@ MergeReport OfSecondPass(const CheckedBundle& second, bool quotation_checked) {
     const Preferences& votes = merge.preferences.emplace(PreferencesOf(
         second.roster, second.query, *second.input, WinnerIn(*second.aggregate), sheets));
     merge.status = votes.replaces() ? "replaced" : "kept";
-    merge.text = Concat(votes.replaces() ? "The second pass replaces the first winner: "
-                                         : "The first winner stays: ",
-                        votes.for_new, " of ", sheets.size(),
-                        " judges clearly prefer the best new answer (", votes.needed,
-                        " needed), and ", votes.for_first, " the first winner.");
+    merge.text =
+        Concat(votes.replaces() ? "The second pass replaces the first winner: "
+                                : "The first winner stays: ",
+               votes.for_new, " of ", sheets.size(), " judges clearly prefer the best new answer (",
+               votes.needed, " needed), and ", votes.for_first, " the first winner.");
   }
   if (quotation_checked) return merge;
   Append(merge.text, " Not checked: only the proof of round ", merge.first_round.Hex(),
@@ -60,7 +60,8 @@ StatusAndText WithoutSecondProof(const RoundReport& report) {
 std::optional<MergeReport> MergeOf(const RoundReport& report) {
   const CheckedBundle& proof = report.proof;
   if (proof.query.parent) return OfSecondPass(proof, report.earlier != nullptr);
-  if (report.later != nullptr && report.later->query.parent) return OfSecondPass(*report.later, true);
+  if (report.later != nullptr && report.later->query.parent)
+    return OfSecondPass(*report.later, true);
   if (proof.query.policy != kMergeModelName) return std::nullopt;
   const auto [status, text] = WithoutSecondProof(report);
   return MergeReport{status, text, proof.round,
@@ -70,7 +71,8 @@ std::optional<MergeReport> MergeOf(const RoundReport& report) {
 Json MergeJson(const MergeReport& merge) {
   Json judges;
   if (const auto& votes = merge.preferences) {
-    judges = {{"for_new", votes->for_new}, {"for_first", votes->for_first}, {"needed", votes->needed}};
+    judges = {
+        {"for_new", votes->for_new}, {"for_first", votes->for_first}, {"needed", votes->needed}};
   }
   return {{"status", merge.status},
           {"text", merge.text},

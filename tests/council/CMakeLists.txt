@@ -1,1 +1,1 @@
-decentd_test(council_test SOURCES inquiry_test.cc DEPS council)
+decentd_test(council_test SOURCES inquiry_test.cc second_pass_test.cc DEPS council)

@@ -106,9 +106,10 @@ std::vector<std::string> FormulaVotes(const std::vector<Answer>& answers) {
 
 const std::map<std::string, Grading>& GradingsByName() {
   static const std::map<std::string, Grading> names = {
-      {"choice", Grading::kChoice}, {"number", Grading::kNumber}, {"formula", Grading::kFormula},
-      {"text", Grading::kText},     {"exact", Grading::kExact},   {"tool_call", Grading::kToolCall},
-      {"regex", Grading::kRegex},   {"findings", Grading::kFindings}};
+      {"choice", Grading::kChoice},   {"number", Grading::kNumber},
+      {"formula", Grading::kFormula}, {"text", Grading::kText},
+      {"exact", Grading::kExact},     {"tool_call", Grading::kToolCall},
+      {"regex", Grading::kRegex},     {"findings", Grading::kFindings}};
   return names;
 }
 

@@ -18,7 +18,8 @@ struct PairedSamples {
 
 Json PairedJson(const Paired& paired) {
   if (paired.first.questions == 0) return {};
-  return {{"first_pass", paired.first}, {"merged", paired.merged}, {"difference", paired.difference}};
+  return {
+      {"first_pass", paired.first}, {"merged", paired.merged}, {"difference", paired.difference}};
 }
 
 }  // namespace
@@ -49,7 +50,8 @@ std::optional<MergeSummary> SummariseMerge(const std::vector<const GradedRound*>
     out.extra_tokens = extra / questions;
     out.token_ratio = 1 + extra / static_cast<double>(first_passes.total_tokens());
   }
-  if (first_passes.any_cost && second_passes.usd()) out.extra_usd = *second_passes.usd() / questions;
+  if (first_passes.any_cost && second_passes.usd())
+    out.extra_usd = *second_passes.usd() / questions;
   return out;
 }
 

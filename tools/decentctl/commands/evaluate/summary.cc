@@ -82,17 +82,18 @@ Conclusion OnMerge(const MergeSummary& merge) {
   const char* code = gap.Above(0)   ? "merge_better"
                      : gap.Below(0) ? "merge_worse"
                                     : "merge_no_difference_shown";
-  std::string text = Concat(
-      "The second pass repaired ", FormatCount(merge.repaired, "answer"), " and spoiled ",
-      merge.spoiled, ". ",
-      gap.Above(0)   ? "It is better than the first pass."
-      : gap.Below(0) ? "It is worse than the first pass."
-                     : "This sample shows no difference from the first pass.");
+  std::string text =
+      Concat("The second pass repaired ", FormatCount(merge.repaired, "answer"), " and spoiled ",
+             merge.spoiled, ". ",
+             gap.Above(0)   ? "It is better than the first pass."
+             : gap.Below(0) ? "It is worse than the first pass."
+                            : "This sample shows no difference from the first pass.");
   if (merge.token_ratio) {
-    Append(text, absl::StrFormat(" Both passes use %.2f times the tokens of the first",
-                                 *merge.token_ratio),
-           merge.extra_usd ? absl::StrFormat(", and %.6f USD more per question.", *merge.extra_usd)
-                           : ".");
+    Append(
+        text,
+        absl::StrFormat(" Both passes use %.2f times the tokens of the first", *merge.token_ratio),
+        merge.extra_usd ? absl::StrFormat(", and %.6f USD more per question.", *merge.extra_usd)
+                        : ".");
   }
   return {code, "", text};
 }
@@ -257,7 +258,8 @@ void Summarise(Results& results) {
   if (analysis.plurality.accuracy.questions > 0)
     results.conclusions.push_back(Against(analysis.plurality, "plurality"));
   results.merge = SummariseMerge(results.rounds);
-  if (results.merge) results.conclusions.insert(results.conclusions.begin(), OnMerge(*results.merge));
+  if (results.merge)
+    results.conclusions.insert(results.conclusions.begin(), OnMerge(*results.merge));
   CountAttendance(results);
   ConcludeOnMembers(results);
   ConcludeOnAttendance(results);
