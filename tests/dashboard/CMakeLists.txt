@@ -17,7 +17,7 @@ foreach(module cause_texts golden pages_played pages_reading pages_broken_way)
 endforeach()
 if(TARGET decentd AND TARGET decentctl)
   foreach(module proof forged encodings aggregate pages pages_live pages_robust random_rounds
-                 pages_explained pages_panels receipt_files evaluation_page version_4 front_ends merge
+                 pages_explained pages_panels receipt_files evaluation_page version_4 front_ends second_pass
                  guarded_rounds)
     decentd_dashboard_test(${module})
   endforeach()

@@ -13,7 +13,7 @@ import sys
 
 CORE_VALUES = tuple(f"node/core/{name}.h" for name in (
     "aggregate", "assurance", "bytes", "candidates", "check", "equal_answers", "fault", "features",
-    "ids", "limits", "message", "roster", "verdict", "verified"))
+    "ids", "limits", "message", "roster", "second_pass", "verdict", "verified"))
 
 ANYTHING = ("",)
 SHARED = ("crypto/", "node/text/", "node/json/", "node/codec/", "node/proof/", "decentd/", *CORE_VALUES)

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "node/core/second_pass.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -35,7 +36,7 @@ Json InputParts(const ChatMessage& message) {
 }  // namespace
 
 bool HasSummary(const RoundResult& result) {
-  return result.proof->query.messages.back().content == kAskForSummary &&
+  return AskedMessages(result.proof->query).back().content == kAskForSummary &&
          result.ending == RoundResult::Ending::kComplete && !IsBlank(result.message.content);
 }
 

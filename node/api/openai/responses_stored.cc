@@ -5,6 +5,7 @@
 
 #include "node/api/openai/compaction.h"
 #include "node/api/openai/responses.h"
+#include "node/core/second_pass.h"
 #include "node/council/council_models.h"
 #include "node/council/signed_query.h"
 #include "node/json/bounded_json.h"
@@ -72,7 +73,8 @@ Json RepeatedParams(const CheckedBundle& proof) {
 }  // namespace
 
 std::vector<ChatMessage> InputOfQuery(const Query& query) {
-  std::vector<ChatMessage> input = query.messages;
+  const auto asked = AskedMessages(query);
+  std::vector<ChatMessage> input(asked.begin(), asked.end());
   if (const size_t bytes = InstructionsOf(query).size(); bytes != 0) {
     input.front().content.erase(0, bytes + 2);  // with the empty line before the next message
     if (input.front().content.empty()) input.erase(input.begin());

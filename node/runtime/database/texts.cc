@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "node/core/second_pass.h"
 #include "node/proof/causes.h"
 
 namespace decentd {
@@ -35,8 +36,9 @@ std::string ShortName(const RoundId& round) { return "round " + round.Hex().subs
 std::string QuestionForLists(const Query& query) {
   constexpr size_t kMaxBytes = 240;
   if (query.messages.empty()) return "";
-  const std::string& text = query.messages.back().content;
-  if (text.empty() && !query.messages.back().images.empty()) return "(picture)";
+  const ChatMessage& last = AskedMessages(query).back();
+  const std::string& text = last.content;
+  if (text.empty() && !last.images.empty()) return "(picture)";
   if (text.size() <= kMaxBytes) return text;
   size_t end = kMaxBytes;
   while (end > 0 && (static_cast<uint8_t>(text[end]) & 0xC0) == 0x80) --end;  // whole characters
