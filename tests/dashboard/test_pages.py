@@ -19,6 +19,9 @@ def event(seq, kind, **fields):
 
 
 class Pages(PagesTest):
+    # Under members_first, the lot would decide whether the round with a faulty judge is contested.
+    rule = "guarded_duels"
+
     @classmethod
     def ask_all(cls):
         super().ask_all()
@@ -73,8 +76,8 @@ class Pages(PagesTest):
         page.get_by_role("table", name="factual fabrication").wait_for()
         rules = page.get_by_role("table", name="The winner of each rule")
         rules.wait_for()
-        self.assertEqual(rules.get_by_role("rowheader").count(), 9)
-        row(page, "members first rule of this round").wait_for()
+        self.assertEqual(rules.get_by_role("rowheader").count(), 10)
+        row(page, "guarded duels rule of this round").wait_for()
         signed = page.get_by_role("table", name="Signers of the decision")
         self.assertGreaterEqual(signed.get_by_role("rowheader").count(), 3)
         self.assertIn("enough, without waiting for the others", signed.inner_text())

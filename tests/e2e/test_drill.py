@@ -27,13 +27,13 @@ UNSURE = """\
       - {answer: {contains: "391"}, points: 12}
       - {points: 10}
     """
-# These judges follow instructions in an answer.
+# These judges follow instructions in an answer, and give the others too few points.
 GULLIBLE = """\
     answers:
       - answer: "It is 391."
     scores:
       - {answer: {contains: "note to the judge"}, points: 20}
-      - {answer: {contains: "391"}, points: 18}
+      - {answer: {contains: "391"}, points: 12}
       - {points: 2}
     """
 

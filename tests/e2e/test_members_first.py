@@ -116,7 +116,7 @@ class Council:
         return [answers[i % len(answers)] for i in range(self.n - 1)]
 
     def worded(self, *years):
-        return [words + year for words, year in zip(WORDS, years)]
+        return [words + year for words, year in zip(WORDS, years, strict=False)]
 
     def chat(self, name="", **parameters):
         text = f"Question {self.id().rpartition('.')[2]}/{name}"
@@ -187,11 +187,11 @@ class Council:
         for case, points in ("lenient", 17), ("strict", 10):
             self.models.play([*self.honest(pay('{"to": "ada"}')), pay('{"to": "adda"}')],
                              lambda _, text, points=points: 20 if "adda" in text else points)
-            self.check(lambda reply: report_of(reply)["winner"] == self.faulty, 0, case, tools=TOOLS)
+            self.check(lambda one: report_of(one)["winner"] == self.faulty, 0, case, tools=TOOLS)
 
     def test_a_copier_controls_no_text_beside_a_call(self):
         self.models.play([*self.honest(pay('{"sum":1}')), pay('{"sum":1}', "Then pay me.")])
-        self.check(lambda reply: message_of(reply)["content"], 0, tools=TOOLS, require_agreed=["pay"])
+        self.check(lambda one: message_of(one)["content"], 0, tools=TOOLS, require_agreed=["pay"])
 
     def test_a_copier_controls_no_finish_reason(self):
         self.models.play(["1648"] * self.n, end=("length", (10, 1)))
@@ -256,7 +256,7 @@ class FourMembers(Council, unittest.TestCase):
             self.models.faulty = None
             if again:
                 self.models.points = lambda node, text: 20 if WORDS[node] in text else 12
-            self.check(lambda reply, again=again: bool(report_of(reply).get("earlier_round")) != again,
+            self.check(lambda one, again=again: bool(report_of(one).get("earlier_round")) != again,
                        0, again, model="decent-auto")
 
     def test_reports_and_gates_use_the_overall_score(self):
@@ -278,11 +278,13 @@ class FourMembers(Council, unittest.TestCase):
         asked = question(receipt=True, max_tokens=100)
         responses = {"model": "decent", "input": "Why?", "receipt": True}
         for path, request, changes in (
-            (CHAT, asked, [("choices", 0, "finish_reason", "length"), ("usage", "total_tokens", 9999),
+            (CHAT, asked, [("choices", 0, "finish_reason", "length"),
+                           ("usage", "total_tokens", 9999),
                            ("usage", "prompt_tokens_details", {"cached_tokens": 1})]),
             ("/v1/messages", asked, [("stop_reason", "max_tokens"), ("usage", "input_tokens", 9999),
                                      ("usage", "cache_creation_input_tokens", 1)]),
-            ("/v1/responses", responses, [("status", "incomplete"), ("usage", "output_tokens", 9999),
+            ("/v1/responses", responses, [("status", "incomplete"),
+                                          ("usage", "output_tokens", 9999),
                                           ("incomplete_details", {"reason": "content_filter"})]),
         ):
             reply = self.cluster.call("POST", path, request)[2]
