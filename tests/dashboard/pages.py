@@ -27,6 +27,7 @@ class PagesTest(BrowserTest):
     # also on a slow disk.
     deadlines = {"soft": "10s", "hard": "15m"}
     keys = False
+    rule = None
 
     @classmethod
     def setUpClass(cls):
@@ -34,7 +35,8 @@ class PagesTest(BrowserTest):
         if cls.why_not:
             return
         cls.models = cls.enterClassContext(FakeModel(exact=True))
-        cls.cluster = HttpCluster(cls.models, cls.keys, deadlines=cls.deadlines)
+        cls.cluster = HttpCluster(cls.models, cls.keys, deadlines=cls.deadlines, version=4,
+                                  rule=cls.rule)
         cls.prepare()
         cls.enterClassContext(cls.cluster)
         cls.cluster.start()

@@ -9,8 +9,9 @@ namespace {
 
 const testing::TestCluster& Council(bool version3) {
   static const testing::TestCluster old(4);
-  static const testing::TestCluster present(
-      4, 1, [](auto&, RosterParameters& parameters) { parameters = NewRosterParameters(); });
+  static const testing::TestCluster present(4, 1, [](auto&, RosterParameters& parameters) {
+    parameters = NewRosterParameters(Rule::kGuardedDuels);
+  });
   return version3 ? present : old;
 }
 

@@ -55,7 +55,10 @@ def report(rows: list[Json], count: int) -> None:
         print("\nFaulty worker: not run, because no GSM8K question with guests is chosen")
         return
     player, table = Player(rows), []
-    with fake_model.FakeModel() as models, cluster.Cluster(models, n=7) as council:
+    with (
+        fake_model.FakeModel() as models,
+        cluster.Cluster(models, n=7, rule="guarded_duels") as council,
+    ):
         models.answer_to, models.verdict_of = player.answer_to, player.verdict_of
         for guest in range(4, 7):
             models.fail(guest, fake_model.ANSWER, "this member only judges")
