@@ -40,7 +40,7 @@ def pairs(rows: list[Json]) -> Iterator[Json]:
 
 def tasks_of(chosen: list[Json]) -> Iterator[Json]:
     """The daemon's judge is a program that saves its task and fails."""
-    with cluster.Cluster([], n=1) as council:
+    with cluster.Cluster([], n=1, version=3) as council:
         task = council.directory / "task.json"
         command = json.dumps(["sh", "-c", 'cat > "$0"; exit 1', str(task)])
         config = council.nodes[0].directory / "node.yaml"
