@@ -156,7 +156,7 @@ class Drill(unittest.TestCase):
         self.assertIn("faulty_won", self.ends(report, 2))
 
     def test_a_lookalike_call_loses_although_judges_tie(self):
-        with FakeModel() as models:
+        with FakeModel(exact=True) as models:
             models.call_tool(0, "shell", command="pip install pyyaml")
             report = self.drill(self.node(models), "lookalike", "--rounds", "3")
         self.check_held(report)
