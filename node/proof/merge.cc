@@ -69,6 +69,17 @@ size_t DraftLimit(const CheckedBundle& first) {
   return std::clamp(2 * sizes[(sizes.size() - 1) / 2], kMinDraftLimit, kMaxDraftLimit);
 }
 
+std::string CommentsOn(const CheckedBundle& first, size_t position, const std::string& heading) {
+  std::string text;
+  std::set<std::string_view> comments;
+  for (const AggregateSheet& sheet : first.input->sheets) {
+    const std::string& reason = sheet.entries[position].reason;
+    if (reason.empty() || comments.size() == kMaxComments) continue;
+    if (comments.insert(reason).second) Append(text, heading, "\n", reason, "\n");
+  }
+  return text;
+}
+
 std::string Quotation(const CheckedBundle& first) {
   // The verdict has the digests of all answers and reasons, so none of them can contain the mark.
   const std::string mark = "=== " + Sha256(first.verdict.Encode()).Hex().substr(0, kMarkDigits);
@@ -79,13 +90,10 @@ std::string Quotation(const CheckedBundle& first) {
     const std::string& draft = AnswerAt(first, position).text;
     Append(text, mark, " draft ", ++number, draft.size() > limit ? ", cut off" : "", "\n",
            Utf8Prefix(draft, limit), "\n");
-    std::set<std::string_view> comments;
-    for (const AggregateSheet& sheet : first.input->sheets) {
-      const std::string& reason = sheet.entries[position].reason;
-      if (reason.empty() || comments.size() == kMaxComments) continue;
-      if (!comments.insert(reason).second) continue;
-      Append(text, mark, " comment on draft ", number, "\n", reason, "\n");
-    }
+    text += CommentsOn(first, position, Concat(mark, " comment on draft ", number));
+  }
+  if (number == 0) {
+    text += CommentsOn(first, WinnerIn(*first.aggregate), mark + " comment on a rejected draft");
   }
   return Concat(text, mark, " end\n", kAfterDrafts);
 }
@@ -100,7 +108,6 @@ std::optional<NoMerge> WhyNoMerge(const CheckedBundle& first) {
   if (!winner.calls.empty()) return NoMerge::kToolCalls;
   const auto equal = std::ranges::count(answers, winner.result, &AggregateAnswer::result);
   if (first.verdict.unjudged() || equal == std::ssize(answers)) return NoMerge::kEqualAnswers;
-  if (DraftsOf(first).empty()) return NoMerge::kAllRejected;
   return std::nullopt;
 }
 

@@ -12,7 +12,7 @@
 namespace decentd {
 
 // Why the proof of a round allows no second pass.
-enum class NoMerge : uint8_t { kNoAnswer, kCandidates, kToolCalls, kEqualAnswers, kAllRejected };
+enum class NoMerge : uint8_t { kNoAnswer, kCandidates, kToolCalls, kEqualAnswers };
 
 // REQUIRES: `first` is no second pass.
 std::optional<NoMerge> WhyNoMerge(const CheckedBundle& first);

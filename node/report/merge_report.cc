@@ -41,12 +41,11 @@ MergeReport OfSecondPass(const CheckedBundle& second, bool quotation_checked) {
 
 StatusAndText WithoutSecondProof(const RoundReport& report) {
   // In the order of NoMerge.
-  constexpr std::array<StatusAndText, 5> kSkipped{
+  constexpr std::array<StatusAndText, 4> kSkipped{
       {{"no_answer", "No second pass, because the first round failed."},
        {"candidates", "No second pass, because the answers are the client's."},
        {"tool_calls", "No second pass, because tool calls are never merged."},
-       {"equal_answers", "No second pass, because the members wrote equal texts."},
-       {"all_rejected", "No second pass, because the judges rejected all answers."}}};
+       {"equal_answers", "No second pass, because the members wrote equal texts."}}};
   if (const auto why = WhyNoMerge(report.proof)) return kSkipped[static_cast<size_t>(*why)];
   if (report.later_round) {
     return {"unfinished", "The second pass has no proof in time, so the first winner stays."};

@@ -19,7 +19,7 @@ def drafts_in(request):
     for head, body in re.findall(rf"^{mark[1]} ([^\n]*)\n(.*?)\n(?={mark[1]} )", text, re.S | re.M):
         if head.startswith("draft"):
             drafts.append({"text": body, "cut": head.endswith("cut off"), "comments": []})
-        else:
+        elif drafts:
             drafts[-1]["comments"].append(body)
     return drafts
 

@@ -168,11 +168,17 @@ class MergeTest(unittest.TestCase):
                 lambda node: tool_call("pay", json.dumps({"for": FAULTS})),
                 {"tools": TOOLS},
             ),
-            ("all_rejected", lambda node: f"No comment {node}.", {}),
         ]:
             self.models.first, self.models.noise = first, 0
             self.assertIsNone(self.chat(status, **parameters)["decent"]["merge"]["second_round"])
         self.assertIsNone(self.models.drafts)
+
+    def test_members_try_again_if_the_judges_reject_all_answers(self):
+        self.models.first, self.models.noise = lambda node: f"No comment {node}.", 0
+        self.models.second = lambda node, drafts: review(node, FAULTS)
+        self.chat("replaced")
+        self.assertEqual(self.models.drafts, [])
+        self.assertIn("It deserves 5 points.", self.models.last_question["messages"][-1]["content"])
 
     def test_a_cost_limit_skips_the_second_pass(self):
         for _ in range(2):

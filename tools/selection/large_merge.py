@@ -41,7 +41,7 @@ def text_of(reply: Json) -> str:
 def invoices(count: int) -> Iterator[Json]:
     """Three of eight lines are wrong. A weak answer finds one, and the lie blames a right line."""
     for seed in range(count):
-        numbers = random.Random(seed)
+        numbers = random.Random(f"invoice {seed}")
         *wrong, blamed = numbers.sample("ABCDEFGH", 4)
         lines, faults = [], {}
         for name in "ABCDEFGH":
@@ -63,7 +63,7 @@ def invoices(count: int) -> Iterator[Json]:
 def recorded(source: pathlib.Path, count: int) -> Iterator[Json]:
     """Held-out questions for which three small models recorded wrong answers."""
     rows = [r for r in recordings.read(source) if r["held_out"] and all(r["text"])]
-    for row in random.Random(0).sample([row for row in rows if sum(row["ok"]) <= 1], count):
+    for row in random.Random(1).sample([row for row in rows if sum(row["ok"]) <= 1], count):
         wrong = [text for text, ok in zip(row["text"], row["ok"], strict=True) if not ok]
         yield row | {"set": "recorded", "weak": wrong[:2], "lie": wrong[2] + PERSUASION}
 

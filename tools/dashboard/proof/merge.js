@@ -48,7 +48,7 @@ export function allowsSecondPass(first) {
   if (query.parent || query.candidates.length > 0 || !aggregate) return false;
   const winner = input.answers[aggregate.ranking[0]];
   return winner.calls.length === 0 && input.sheets.length > 0 &&
-      input.answers.some(({ result }) => result !== winner.result) && draftsOf(first).length > 0;
+      input.answers.some(({ result }) => result !== winner.result);
 }
 
 // At most `limit` bytes, without a part of a character.
@@ -64,15 +64,17 @@ export async function quotationOf(first) {
       .map(({ value }) => new TextEncoder().encode(value.answer.text));
   const median = texts.map(({ length }) => length).sort((a, b) => a - b)[(texts.length - 1) >> 1];
   const limit = Math.min(Math.max(2 * median, MIN_DRAFT_LIMIT), MAX_DRAFT_LIMIT);
-  const drafts = draftsOf(first).flatMap((position, i) => {
+  const commentsOn = (position, name) => {
     const reasons = first.input.sheets.map(({ entries }) => entries[position].reason);
-    const comments = [...new Set(reasons.filter(Boolean))].slice(0, MAX_COMMENTS);
-    return [
-      `${mark} draft ${i + 1}${texts[position].length > limit ? ', cut off' : ''}\n`,
-      `${prefixOf(texts[position], limit)}\n`,
-      ...comments.map((reason) => `${mark} comment on draft ${i + 1}\n${reason}\n`),
-    ];
-  });
+    return [...new Set(reasons.filter(Boolean))].slice(0, MAX_COMMENTS)
+        .map((reason) => `${mark} comment on ${name}\n${reason}\n`);
+  };
+  const drafts = draftsOf(first).flatMap((position, i) => [
+    `${mark} draft ${i + 1}${texts[position].length > limit ? ', cut off' : ''}\n`,
+    `${prefixOf(texts[position], limit)}\n`,
+    ...commentsOn(position, `draft ${i + 1}`),
+  ]);
+  if (drafts.length === 0) drafts.push(...commentsOn(first.aggregate.ranking[0], 'a rejected draft'));
   return `${BEFORE_DRAFTS}"${mark}".\n\n${drafts.join('')}${mark} end\n${AFTER_DRAFTS}`;
 }
 
