@@ -24,14 +24,19 @@ absl::StatusOr<std::string> PastedText(const std::string& argument) {
                          kCardStart, ", or the path of a node.card. Put pasted text in quotes");
 }
 
-absl::StatusOr<std::vector<RosterNode>> CardsIn(const std::vector<std::string>& texts) {
+namespace {
+
+// An argument that differs from its text is a file.
+absl::StatusOr<std::vector<RosterNode>> CardsOfArguments(const std::vector<std::string>& arguments,
+                                                         const std::vector<std::string>& texts) {
   std::vector<RosterNode> nodes;
   for (size_t i = 0; i < texts.size(); ++i) {
     absl::StatusOr<std::vector<RosterNode>> more = ParseCards(texts[i]);
-    if (!more.ok()) return InvalidArgument("argument ", i + 1, ": ", MessageOf(more.status()));
+    const std::string place =
+        Concat("argument ", i + 1, ": ", arguments[i] == texts[i] ? "" : arguments[i] + ": ");
+    if (!more.ok()) return InvalidArgument(place, MessageOf(more.status()));
     if (more->empty()) {
-      return InvalidArgument("argument ", i + 1,
-                             " contains no card; 'decentctl card' prints the card of a node");
+      return InvalidArgument(place, "found no card; 'decentctl card' prints the card of a node");
     }
     std::ranges::move(*more, std::back_inserter(nodes));
   }
@@ -40,6 +45,12 @@ absl::StatusOr<std::vector<RosterNode>> CardsIn(const std::vector<std::string>& 
         "no card; expected the node.card files from 'decentctl init', or the lines in them");
   }
   return nodes;
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<RosterNode>> CardsIn(const std::vector<std::string>& texts) {
+  return CardsOfArguments(texts, texts);
 }
 
 absl::StatusOr<std::vector<RosterNode>> ReadCards(const std::vector<std::string>& arguments) {
@@ -52,7 +63,7 @@ absl::StatusOr<std::vector<RosterNode>> ReadCards(const std::vector<std::string>
     }
     texts.push_back(*std::move(text));
   }
-  return CardsIn(texts);
+  return CardsOfArguments(arguments, texts);
 }
 
 }  // namespace decentd
