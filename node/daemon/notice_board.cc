@@ -15,9 +15,16 @@ void NoticeBoard::OnLink(const Roster& roster, NodeIndex peer) {
   news_.linked.emplace(roster.cluster_id(), peer);
 }
 
-NoticeBoard::News NoticeBoard::TakeNews() {
+NoticeBoard::News NoticeBoard::TakeNews(int64_t monotonic_ms) {
   std::lock_guard lock(mutex_);
-  return std::exchange(news_, {});
+  std::erase_if(held_until_ms_, [&](const auto& held) { return held.second <= monotonic_ms; });
+  News news{.linked = std::exchange(news_.linked, {})};
+  for (const auto& [slot, notice] : notices_) {
+    if (held_until_ms_.contains(slot) || news_.changed.erase(slot) == 0) continue;
+    news.changed.insert(slot);
+    held_until_ms_[slot] = monotonic_ms + static_cast<int64_t>(notice->bytes.size() / kBytesPerMs);
+  }
+  return news;
 }
 
 void NoticeBoard::Offer(SignedNotice notice, bool is_news) {
@@ -35,6 +42,7 @@ void NoticeBoard::Offer(SignedNotice notice, bool is_news) {
 void NoticeBoard::Erase(const NoticeSlot& slot) {
   std::lock_guard lock(mutex_);
   notices_.erase(slot);
+  news_.changed.erase(slot);
 }
 
 NoticePtr NoticeBoard::Find(const NoticeSlot& slot) const {

@@ -1,7 +1,8 @@
 // The newest notice of each slot, and the work that the links have caused. Links only change
-// memory, so a flood costs at most one write and one forwarded copy for each slot and TakeNews.
+// memory. A flood therefore costs only the writes and copies that TakeNews allows.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -19,6 +20,8 @@ using NoticePtr = std::shared_ptr<const SignedNotice>;
 // Thread-safe.
 class NoticeBoard {
  public:
+  static constexpr size_t kBytesPerMs = 4;
+
   struct News {
     std::set<NoticeSlot> changed{};
     std::set<std::pair<Digest, NodeIndex>> linked{};  // these peers need all notices of the roster
@@ -27,7 +30,8 @@ class NoticeBoard {
   // From a link of `roster`. Returns false if an honest peer would not have sent these bytes.
   bool Receive(const Roster& roster, std::string bytes);
   void OnLink(const Roster& roster, NodeIndex peer);
-  News TakeNews();
+  // Holds back a slot that has recently changed, so that it uses at most kBytesPerMs.
+  News TakeNews(int64_t monotonic_ms);
 
   // Keeps the notice if it is the newest of its slot. `is_news` is false for a stored one.
   void Offer(SignedNotice notice, bool is_news);
@@ -39,6 +43,7 @@ class NoticeBoard {
   mutable std::mutex mutex_;
   std::map<NoticeSlot, NoticePtr> notices_;
   News news_;
+  std::map<NoticeSlot, int64_t> held_until_ms_;
 };
 
 }  // namespace decentd

@@ -74,7 +74,7 @@ absl::Status NoticeExchange::Move(const PublicKey& member,
 }
 
 void NoticeExchange::Step(int64_t monotonic_ms) {
-  const NoticeBoard::News news = board_.TakeNews();
+  const NoticeBoard::News news = board_.TakeNews(monotonic_ms);
   // After the news, so that it has the seats of all new links.
   const std::vector<Seats::Served> served = seats_.Serving();
   const bool repeat = monotonic_ms >= next_repeat_ms_;

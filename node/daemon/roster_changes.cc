@@ -185,7 +185,10 @@ absl::StatusOr<RosterProposal> RosterChanges::Approve(const std::string& id_or_l
   if (status.ok()) status = CheckFirstOfEpoch(*next, present);
   if (status.ok()) status = MakeRoom(*next, present);
   // The seat comes first. A notice alone never adopts a roster, because a stolen key can sign one.
-  if (status.ok() && next->FindKey(self_)) status = seats_.Adopt(*next).status();
+  if (status.ok() && next->FindKey(self_) &&
+      seats_.Serving().back().roster.cluster_id() != next->cluster_id()) {
+    status = seats_.Adopt(*next).status();
+  }
   if (status.ok()) {
     status =
         exchange_.Publish(NoticeKind::kApproval, present.cluster_id(), EncodeRosterLine(*next));

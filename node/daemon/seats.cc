@@ -99,11 +99,8 @@ absl::Status Seats::OpenConfigured(const Roster& configured) {
     return one->record.roster.cluster_id() == configured.cluster_id();
   });
   if (same != adopted_.end()) {
-    if (!(*same)->record.live()) {
-      environment_.logger->warn(
-          "{} contains {}, which this node has retired; the node serves {}; replace the file",
-          environment_.config.roster, Named(configured), Named(present()));
-    }
+    // The file was not writable during the change, or an earlier release has left it.
+    if ((*same)->record.state != SeatRecord::State::kActive) AdvanceFile(configured, present());
     return absl::OkStatus();
   }
   // The operator cannot retire a roster while the node is stopped, so a closing one makes room.

@@ -44,11 +44,23 @@ TEST_F(NoticeBoardTest, KeepsTheSameSingleNoticeInAnyOrder) {
     ASSERT_EQ(board.All().size(), 1u);
     EXPECT_EQ(board.All()[0]->sequence, 3u);
     kept.insert(board.All()[0]->bytes);
-    EXPECT_EQ(board.TakeNews().changed.size(), 1u);
+    EXPECT_EQ(board.TakeNews(0).changed.size(), 1u);
     for (const std::string& bytes : sent) ASSERT_TRUE(board.Receive(roster_, bytes));
-    EXPECT_TRUE(board.TakeNews().changed.empty());
+    EXPECT_TRUE(board.TakeNews(60'000).changed.empty());
   }
   EXPECT_EQ(kept.size(), 1u);
+}
+
+TEST_F(NoticeBoardTest, PassesOnAFloodSlowlyAndEndsWithItsLastNotice) {
+  const std::string padding(40'000, 'x');
+  size_t passed = 0;
+  for (int64_t second = 0; second < 60; ++second) {
+    ASSERT_TRUE(board_.Receive(roster_, SignNotice(*member_, NoticeKind::kProposal,
+                                                   roster_.cluster_id(), second, padding)));
+    passed += board_.TakeNews(1'000 * second).changed.size();
+  }
+  EXPECT_EQ(passed, 6u);
+  EXPECT_EQ(board_.TakeNews(70'000).changed.size(), 1u);
 }
 
 TEST_F(NoticeBoardTest, RejectsEachChangedByteAndEachCut) {

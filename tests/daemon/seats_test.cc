@@ -11,9 +11,13 @@
 #include <thread>
 
 #include "crypto/ed25519_signer.h"
+#include "node/config/earlier_rosters.h"
+#include "node/config/files.h"
+#include "node/config/roster_file.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 #include "storage/mem_store.h"
+#include "tests/config/temporary_folder.h"
 
 namespace decentd {
 namespace {
@@ -35,6 +39,7 @@ class NoModels final : public Models {
 class SeatsTest : public ::testing::Test {
  protected:
   void SetUp() override {
+    config_.roster = folder_ / "roster.yaml";
     auto server = PeerServer::Start({"127.0.0.1:0", *MakeTlsIdentity(*identity_), logger_});
     ASSERT_TRUE(server.ok()) << server.status();
     server_ = *std::move(server);
@@ -91,6 +96,7 @@ class SeatsTest : public ::testing::Test {
   const std::unique_ptr<Ed25519Identity> identity_ = NewEd25519Signer();
   const std::shared_ptr<spdlog::logger> logger_ =
       std::make_shared<spdlog::logger>("", std::make_shared<spdlog::sinks::null_sink_mt>());
+  TemporaryFolder folder_;
   NodeConfig config_;
   MemStore store_;
   NoModels models_;
@@ -108,6 +114,21 @@ TEST_F(SeatsTest, TheFirstRosterStaysActiveWhenASecondIsAdopted) {
   ASSERT_TRUE(seats_->Adopt(MakeRoster(2)).ok());
   EXPECT_THAT(States(), ElementsAre("1 active", "2 active"));
   EXPECT_EQ(seats_->present().epoch(), 1u);
+}
+
+TEST_F(SeatsTest, RetiringReplacesTheFileAndAStartRepairsIt) {
+  ASSERT_TRUE(CreateFile(config_.roster, RenderRoster(MakeRoster(1))).ok());
+  ASSERT_TRUE(Open(MakeRoster(1)).ok());
+  ASSERT_TRUE(seats_->Adopt(MakeRoster(2)).ok());
+  EXPECT_EQ(LoadRoster(config_.roster)->epoch(), 1u);
+  ASSERT_TRUE(seats_->Retire(/*now=*/false, /*anyway=*/true).ok());
+  EXPECT_EQ(LoadRoster(config_.roster)->epoch(), 2u);
+  ASSERT_EQ(EarlierRosterFiles(config_.roster).size(), 1u);
+  EXPECT_EQ(LoadRoster(EarlierRosterFiles(config_.roster)[0])->epoch(), 1u);
+
+  ASSERT_TRUE(ReplaceFile(config_.roster, RenderRoster(MakeRoster(1))).ok());
+  ASSERT_TRUE(Open(MakeRoster(1)).ok());
+  EXPECT_EQ(LoadRoster(config_.roster)->epoch(), 2u);
 }
 
 TEST_F(SeatsTest, RejectsRostersThatCannotBeAdopted) {
