@@ -81,7 +81,7 @@ class Member:
         return {one["id"]: one for one in self.status()["proposals"]}
 
     def roster(self):
-        return self.json("roster", "show")
+        return self.json("roster", "show", "--dir", ".")
 
     def wait(self, predicate, what):
         return wait_until(predicate, f"{self.name}: {what}", explain=self.log)

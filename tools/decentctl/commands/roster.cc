@@ -14,6 +14,7 @@
 #include "node/text/text.h"
 #include "tools/decentctl/cards.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/node_files.h"
 #include "tools/decentctl/online_setup.h"
 
 namespace decentd {
@@ -22,6 +23,7 @@ namespace {
 struct RosterArguments {
   std::string file = "roster.yaml";
   std::string shown;  // --roster of the commands that only read
+  std::string directory{};  // of a node, instead of `shown`
   std::vector<std::string> cards;
   std::string line;
   std::string out;  // empty: a change replaces `file`
@@ -166,6 +168,10 @@ ExitCode RunRemove(const RosterArguments& arguments, const Context& context) {
 
 absl::StatusOr<Roster> RosterToShow(const RosterArguments& arguments) {
   if (!arguments.shown.empty()) return LoadRoster(arguments.shown);
+  if (!arguments.directory.empty()) {
+    const absl::StatusOr<NodeConfig> node = LoadNode({arguments.directory, ""});
+    return node.ok() ? LoadRoster(node->roster) : node.status();
+  }
   if (std::error_code ignored; !std::filesystem::exists(arguments.file, ignored)) {
     const auto trusted = LoadTrustedRoster({});
     if (!trusted.ok()) return trusted.status();
@@ -224,6 +230,8 @@ void AddRuleOptions(CLI::App* command, RosterArguments& arguments, const char* d
 void AddRosterOption(CLI::App* command, RosterArguments& arguments) {
   command->add_option("--roster", arguments.shown,
                       "File of the roster (default: ./roster.yaml, or the roster in client.yaml)");
+  command->add_option("--dir", arguments.directory, "Folder of a node, instead of --roster")
+      ->excludes("--roster");
 }
 
 void AddChangeOptions(CLI::App* command, RosterArguments& arguments) {
