@@ -58,7 +58,7 @@ int ToleratedFamilies(const Roster& roster) {
       std::ranges::count_if(sizes, [&](int size) { return (left -= size) >= 0; }));
 }
 
-std::string Withstands(const Roster& roster) {
+std::string FaultsInWords(const Roster& roster) {
   const int models = ToleratedFamilies(roster);
   std::string text =
       roster.f() == 0
@@ -288,8 +288,8 @@ class Joiner {
            {"members", members}});
       return;
     }
-    context_.out << table.ToString(2) << "\nWithstands  " << Withstands(roster) << "\nCode        "
-                 << code
+    context_.out << table.ToString(2) << "\nWithstands  " << FaultsInWords(roster)
+                 << "\nCode        " << code
                  << "\n            Compare it with each member, over a channel that you trust."
                  << "\nBase URL    " << Url() << "/v1\nAsk         decentctl ask"
                  << (is_default ? "" : " --config " + up::ShellWord(site_.ClientFile()))
