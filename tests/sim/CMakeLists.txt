@@ -48,6 +48,8 @@ target_link_libraries(simulate_growth PRIVATE sim CLI11::CLI11 nlohmann_json::nl
 add_executable(simulate_soak soak.cc heap_account.cc)
 target_link_libraries(simulate_soak PRIVATE sim CLI11::CLI11 nlohmann_json::nlohmann_json)
 
+decentd_test(sim_delays_test SOURCES delays_test.cc DEPS sim)
+
 add_test(NAME sim_swarm_test COMMAND simulate --seeds 2000)
 set_tests_properties(sim_swarm_test PROPERTIES LABELS sim TIMEOUT 1800 PROCESSORS 2)
 
