@@ -141,6 +141,10 @@ bool PeerLink::OnFrame(const StreamPtr& stream, peer::v1::Frame frame, Actions& 
         stream->QueueControl(EncodeFrame(pong));
         last_sent_ = now;
         actions.flush.push_back(stream);
+        // Both sides measure together, so that a changed clock shows at both. The peer's ping may
+        // itself be such a reply.
+        const std::chrono::duration<double, std::milli> round_trip(round_trip_ms_);
+        if (proven_ && now - ping_sent_ > round_trip + times_.ping_every / 2) Ping(now, actions);
       }
       return true;
     case peer::v1::Frame::kPong:

@@ -118,6 +118,7 @@ class PeerLink final : public StreamOwner {
   uint64_t live_boot_ = 0, proven_boot_ = 0;
   SteadyTime live_since_, last_frame_, next_ping_, next_probe_, ping_sent_;
   SteadyTime last_sent_, next_receiving_;
+  std::chrono::system_clock::time_point ping_sent_by_clock_;
   uint64_t ping_id_ = 0;
 
   std::vector<std::string> addresses_;

@@ -281,7 +281,10 @@ SteadyTime PeerLink::dead_at() const {
 // Heartbeats usually show both sides that the link works.
 bool PeerLink::NeedsPing(SteadyTime now) const {
   const auto silence = 2 * times_.ping_every;
-  return !proven_ || now - live_since_ < silence ||
+  // This node's clock was set, or its machine has slept. The clock offset is then outdated.
+  const auto jump = (std::chrono::system_clock::now() - ping_sent_by_clock_) - (now - ping_sent_);
+  return !proven_ || std::chrono::abs(jump) > std::chrono::seconds(1) ||
+         now - live_since_ < silence ||
          now - std::min(last_frame_, last_sent_) >= silence ||
          now - ping_sent_ >= times_.measure_every || now >= next_probe_;
 }
@@ -295,6 +298,7 @@ void PeerLink::Ping(SteadyTime now, Actions& actions) {
     next_probe_ = now + times_.probe_every;
   }
   ping_sent_ = last_sent_ = now;
+  ping_sent_by_clock_ = std::chrono::system_clock::now();
   live_->QueueControl(EncodeFrame(ping));
   actions.flush.push_back(live_);
 }
