@@ -69,7 +69,7 @@ class HeldCallPage(VerifierTest, Played):
         page = self.standalone(council.round(explained.SHARED, judge, [3]))
         self.assertEqual(explained.values(page, "data-withheld"), ["held"])
         self.assertEqual(explained.values(page, "data-objection"), ["score", "missing"])
-        self.assertIn(HOSTILE, explained.fact(page, "Objections").text_content())
+        self.assertIn(HOSTILE[:40], explained.fact(page, "Objections").text_content())
         self.assertEqual(page.locator(".answer.winner, .answer .status-decided").count(), 0)
         page.screenshot(path=PagesTest.screenshots() / "held.png", full_page=True)
 

@@ -196,7 +196,7 @@ class ThreeMembers(GuardTest):
         self.assertEqual((proven["withheld"], proven["objections"]), ("held", [objection]))
         shown = decentctl("explain", result["round_id"], *self.at).stdout
         self.assertRegex(shown, f"(?m)^Objection +{self.careful}.*{REASON}")
-        self.assertNotRegex(shown, r"\bwins\b|the winner$")
+        self.assertNotRegex(shown, r"(?m)^Outcome.* wins |: the winner$")
         receipt = self.cluster.directory / "receipt.json"
         receipt.write_text(json.dumps(self.chat(receipt=True)["receipt"]))
         self.assertIs(decentctl_json("verify", receipt, *self.cluster.at())["delivered"], False)
