@@ -6,7 +6,6 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
-#include "node/core/limits.h"
 #include "node/council/approval_code.h"
 #include "node/council/optional_pictures.h"
 #include "node/proof/objections.h"
@@ -17,7 +16,7 @@ namespace {
 
 // Clients store these words in their conversations, so later releases must recognise them.
 constexpr std::string_view kQuestionHead = "The council has held a tool call";
-constexpr std::string_view kReasonLabel = "  reason: ";
+constexpr std::string_view kReasonLabel = "  judge's reason: ";
 constexpr std::string_view kInvitation = "To run exactly this, reply with the code ";
 constexpr std::string_view kAlternative = "Any other reply discards it";
 constexpr std::string_view kRoundLabel = "Round: ";
@@ -91,17 +90,15 @@ std::string CodeOfUser(std::span<const ChatMessage> reply) {
   return code;
 }
 
-// Such a quotation must not give a judge's words the user's authority.
-void BlankReasons(std::string_view question, std::span<ChatMessage> reply) {
-  size_t reasons = 0;
-  for (const std::string_view line : Split(question, '\n')) {
-    if (!line.starts_with(kReasonLabel) || ++reasons > limits::kMaxNodes) continue;
-    const std::string_view reason = line.substr(0, 8 * limits::kMaxReasonBytes);
-    for (ChatMessage& message : reply) {
-      std::string& text = message.content;
-      const size_t at = text.find(reason);
-      if (at != text.npos) text.replace(at, reason.size(), reason.size(), ' ');
-    }
+// A question can return in any message: as a subagent's result, or in a client's error report. Such
+// a quotation must not give a judge's words the user's authority. Pictures keep their positions.
+void BlankReasons(std::string& text) {
+  constexpr size_t kMaxBytes = 64 * 1024;  // of the objections in one question
+  for (size_t from = 0; (from = text.find(kReasonLabel, from)) != text.npos;) {
+    // A reason can imitate the invitation, so the last one counts.
+    const size_t length = std::string_view(text).substr(from, kMaxBytes).rfind(kInvitation);
+    if (length != text.npos) text.replace(from, length, length, ' ');
+    from += length != text.npos ? length : kMaxBytes / 2;
   }
 }
 
@@ -158,9 +155,9 @@ std::optional<Approval> TakeApproval(std::vector<ChatMessage>& messages) {
         const auto history = static_cast<size_t>(message - messages.begin());
         if (!code.empty()) approval = {*round, std::move(code), history};
       }
-      BlankReasons(question, reply);
       message->content.replace(start, std::string::npos, kQuestionNote);
     }
+    BlankReasons(message->content);
     RemoveApprovalCodes(*message);
   }
   return approval;

@@ -115,6 +115,7 @@ void MessageBuilder::Add(ChatMessage message, const Param& call_id) {
     message.tool_call_id = found->second.ids.front();
     if (found->second.ids.size() > 1) found->second.ids.pop_front();
   } else if (message.content.empty() && message.tool_calls.empty() && message.images.empty()) {
+    if (message.role == "assistant") before_empty_reply_ = messages_.size();
     return;  // some clients keep empty turns, for example of an interrupted reply
   }
   CountBytes(message.content.size());
@@ -153,6 +154,10 @@ void MessageBuilder::AddCall(ToolCall call) {
 void MessageBuilder::Finish(const char* to_continue, const Param& cache_hint,
                             ChatRequest& request) {
   request.approval = TakeApproval(messages_);
+  // A client that stores only texts keeps an empty turn of the approved call.
+  if (request.approval && before_empty_reply_ > request.approval->history + 1) {
+    request.approval.reset();
+  }
   if (!context_.only_counts) EndWithQuestion(to_continue, cache_hint);
   request.messages = std::move(messages_);
   request.asks_about_picture = asks_about_picture_;

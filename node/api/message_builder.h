@@ -85,7 +85,8 @@ class MessageBuilder {
   std::vector<ChatMessage> messages_;
   std::map<std::string, OpenCalls> open_;
   size_t calls_ = 0, bytes_ = 0;
-  bool ends_with_call_ = false;  // in the order of the client
+  bool ends_with_call_ = false;    // in the order of the client
+  size_t before_empty_reply_ = 0;  // the messages before the assistant's last empty turn
   bool asks_about_picture_ = false;
 };
 

@@ -5,6 +5,7 @@
 
 #include "absl/strings/escaping.h"
 #include "node/core/second_pass.h"
+#include "node/council/approval_code.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -58,7 +59,9 @@ Json CompactionItem(const RoundResult& result) {
 }
 
 ChatMessage SummaryMessage(const std::string& summary) {
-  return {"user", Concat(kSummaryHead, summary)};
+  ChatMessage message{"user", Concat(kSummaryHead, summary)};
+  RemoveApprovalCodes(message);  // a model wrote it
+  return message;
 }
 
 ChatMessage ReadCompactionItem(const Param& item) {

@@ -10,6 +10,7 @@
 #include "node/api/openai/compaction.h"
 #include "node/api/openai/responses.h"
 #include "node/api/thinking.h"
+#include "node/council/approval_code.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -106,12 +107,14 @@ class InputReader {
 
   void ReadMessage(const Param& item, bool is_new) {
     const bool of_agent = item["type"].Text() == "agent_message";
-    MessageDraft draft(of_agent ? "user" : ReadRole(item), is_new, context_, &messages_);
+    MessageDraft draft(of_agent ? "user" : ReadRole(item), is_new, context_,
+                       of_agent ? nullptr : &messages_);
     if (of_agent) {
       draft.AddText(Concat("[A message from the agent ", item["author"].Text(), " to ",
                            item["recipient"].Text(), ":]"));
     }
     ReadContent(item["content"], draft);
+    if (of_agent) RemoveApprovalCodes(draft.message);  // only a person approves
     if (draft.message.role == "assistant" && context_.roster.Allows(Feature::kMessagePhases)) {
       const std::string& phase = item["phase"].Text();
       if (std::ranges::count(kMessagePhases, phase) != 0) {
