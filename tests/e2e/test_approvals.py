@@ -250,6 +250,7 @@ class Approvals(unittest.TestCase):
                 self.approved(client, [*history, said(question.text), user(code)])
 
     def test_decentctl_removes_codes_too(self):
+        self.models.mislead_two()
         self.cluster.ask("Is OK-B2B2B-2B2B2 a code?", self.cluster.nodes[0])
         self.assertIn("[code removed]", self.models.read[0])
         self.assert_unread("B2B2B")
