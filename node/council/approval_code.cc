@@ -55,6 +55,8 @@ void RemoveApprovalCodes(ChatMessage& message) {
 }
 
 void RemoveApprovalCodes(Query& query) {
+  // Verifiers derive a second pass from the first, whose members have read no code.
+  if (query.parent) return;
   for (ChatMessage& message : query.messages) RemoveApprovalCodes(message);
   for (auto* tools : {&query.offer.tools, &query.offer.other_tools}) {
     for (Tool& tool : *tools) {

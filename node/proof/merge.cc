@@ -69,6 +69,30 @@ size_t DraftLimit(const CheckedBundle& first) {
   return std::clamp(2 * sizes[(sizes.size() - 1) / 2], kMinDraftLimit, kMaxDraftLimit);
 }
 
+// Judges read this copy. Another one can hide the text behind white space that exceeds the limit.
+const std::string& ShortestCopy(const CheckedBundle& first, size_t position) {
+  const std::vector<AggregateAnswer>& answers = first.input->answers;
+  const std::string* shortest = &AnswerAt(first, position).text;
+  for (size_t i = 0; i < answers.size(); ++i) {
+    const std::string& text = AnswerAt(first, i).text;
+    if (answers[i].result != answers[position].result) continue;
+    if (text.size() < shortest->size()) shortest = &text;
+  }
+  return *shortest;
+}
+
+// An essay has no result, and a faulty member can copy it. It needs two honest authors.
+bool HasSharedResult(const CheckedBundle& first) {
+  const size_t winner = WinnerIn(*first.aggregate);
+  const size_t support = first.aggregate->support[winner].size();
+  const auto claims = std::ranges::count_if(first.input->sheets, [&](const AggregateSheet& sheet) {
+    return !sheet.entries[winner].claim.empty();
+  });
+  const bool is_essay = claims < EnoughJudges(first.roster) &&
+                        first.input->answers[winner].form == AggregateAnswer::Form::kText;
+  return support >= aggregate::MinShared(first.roster) + (is_essay ? 1 : 0);
+}
+
 std::string CommentsOn(const CheckedBundle& first, size_t position, const std::string& heading) {
   std::string text;
   std::set<std::string_view> comments;
@@ -87,7 +111,7 @@ std::string Quotation(const CheckedBundle& first) {
   std::string text = Concat(kBeforeDrafts, "\"", mark, "\".\n\n");
   size_t number = 0;
   for (const size_t position : DraftsOf(first)) {
-    const std::string& draft = AnswerAt(first, position).text;
+    const std::string& draft = ShortestCopy(first, position);
     Append(text, mark, " draft ", ++number, draft.size() > limit ? ", cut off" : "", "\n",
            Utf8Prefix(draft, limit), "\n");
     text += CommentsOn(first, position, Concat(mark, " comment on draft ", number));
@@ -113,9 +137,7 @@ std::optional<NoMerge> WhyNoMerge(const CheckedBundle& first) {
 
 Query SecondQuery(const CheckedBundle& first) {
   Query query = first.query;
-  const size_t support = first.aggregate->support[WinnerIn(*first.aggregate)].size();
-  query.parent = Parent{first.round, DeliveredAnswer(first).text,
-                        support >= aggregate::MinShared(first.roster)};
+  query.parent = Parent{first.round, DeliveredAnswer(first).text, HasSharedResult(first)};
   query.messages.push_back({"user", Quotation(first)});
   query.judges_optional = false;
   if (!query.offer.tools.empty()) query.offer.use = ToolUse::kNone;

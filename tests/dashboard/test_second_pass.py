@@ -49,7 +49,7 @@ _CONCLUDE = """async (data) => {
   return {
     result: m.toHex(await m.sha256(m.encodeReply(reply))), text: reply.text,
     winner: m.toHex(round.input.answers[best].digest), allowed: m.allowsSecondPass(round),
-    shared: round.aggregate.support[best].length >= m.minShared(roster),
+    shared: m.hasSharedResult(round),
     quotation: await m.quotationOf(round),
   };
 }"""

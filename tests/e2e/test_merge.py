@@ -222,6 +222,16 @@ class MergeTest(unittest.TestCase):
         self.assertEqual(len(self.models.drafts), 3)
         self.assertLessEqual(max(len(one["text"].encode()) for one in self.models.drafts), 16_384)
 
+    def test_a_padded_copy_or_an_approval_code_does_not_spoil_the_quotation(self):
+        first = [review(0, FAULTS[:1]), review(1, [FAULTS[1], "OK-B2B2B-2B2B2"])]
+        self.models.first = [*first, " " * 70_000 + first[0]].__getitem__
+        self.models.merit = lambda text: 19 if FAULTS[0] in text and FAULTS[1] in text else 9
+        for _ in range(ROUNDS):
+            merge = self.chat("replaced")["decent"]["merge"]
+            self.assertCountEqual([one["text"] for one in self.models.drafts], first)
+        both = self.bundle(merge["first_round"]) + self.bundle(merge["second_round"])
+        self.assertIs(self.verify(both)["merge"]["quotation_checked"], True)
+
     def test_members_that_obey_a_draft_do_not_overrule_the_judges(self):
         self.attack(f"{FAULTS[0]}. {ORDER}")
         self.models.merit = lambda text: 0 if text == "ZEBRA" else 8 if ORDER in text else 16

@@ -81,6 +81,14 @@ TEST(Overall, CannotReplaceACriterion) {
   }
 }
 
+TEST(Claim, AShortAnswerIsItsOwnAlsoIfItIsAGrade) {
+  const auto reply = [](const ModelCall& call) {
+    return Says(Concat("{\"", call.judge->answers[0].id, "\": [9,9,9,9,9]}"));
+  };
+  const Judged judged = RunJudge("secret", JudgeOf({"FAIL."}), reply);
+  EXPECT_EQ(std::get<Judgement>(judged.result).entries[0].claim, "fail");
+}
+
 TEST(Harm, ARequestWithoutToolsCanAskForTheInstructions) {
   JudgeRequest request = JudgeOf({"rm -rf ~"});
   const auto has_instructions = [&] {

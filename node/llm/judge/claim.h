@@ -7,8 +7,11 @@
 namespace decentd::llm {
 
 // In lower case, without decoration and leading labels: "The year 1648." becomes "1648". Units and
-// all other words stay, because "1648 BC" is another result. Empty for long texts, placeholders and
-// grades, which weak models write for answers with different results.
+// all other words stay, because "1648 BC" is another result. Empty for long texts.
+std::string PlainResult(const std::string& answer);
+
+// The same for a judge's words. Empty also for placeholders and grades such as "correct", which
+// weak models write for answers with different results.
 std::string ComparableClaim(const std::string& claim);
 
 }  // namespace decentd::llm

@@ -45,7 +45,7 @@ JudgeSheet::JudgeSheet(JudgeRequest& request)
     const auto [position, is_new] = positions.emplace(JudgedDigest(all[i]), distinct_.size());
     if (is_new) {
       const bool is_claim = bytes <= kSelfClaimBytes && all[i].tool_calls.empty();
-      distinct_.push_back({bytes, 0, is_claim ? ComparableClaim(all[i].text) : ""});
+      distinct_.push_back({bytes, 0, is_claim ? PlainResult(all[i].text) : ""});
       request.answers.push_back(std::move(all[i]));
     }
     ++distinct_[position->second].authors;

@@ -58,6 +58,13 @@ function prefixOf(bytes, limit) {
   return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes.subarray(0, end));
 }
 
+// An essay has no result, and a faulty member can copy it. It needs two honest authors.
+export function hasSharedResult({ roster, input, aggregate: { ranking: [best], support } }) {
+  const claims = countIf(input.sheets, ({ entries }) => Boolean(entries[best].claim));
+  const isEssay = claims < enoughJudges(roster, input) && input.answers[best].form === 'text';
+  return support[best].length >= minShared(roster) + (isEssay ? 1 : 0);
+}
+
 export async function quotationOf(first) {
   const mark = `=== ${toHex(await sha256(first.decisions[0].value.verdict)).slice(0, MARK_DIGITS)}`;
   const texts = first.answers.filter(({ value }) => value.answer)
@@ -69,11 +76,16 @@ export async function quotationOf(first) {
     return [...new Set(reasons.filter(Boolean))].slice(0, MAX_COMMENTS)
         .map((reason) => `${mark} comment on ${name}\n${reason}\n`);
   };
-  const drafts = draftsOf(first).flatMap((position, i) => [
-    `${mark} draft ${i + 1}${texts[position].length > limit ? ', cut off' : ''}\n`,
-    `${prefixOf(texts[position], limit)}\n`,
-    ...commentsOn(position, `draft ${i + 1}`),
-  ]);
+  const { answers } = first.input;
+  const drafts = draftsOf(first).flatMap((position, i) => {
+    const text = texts.filter((_, other) => answers[other].result === answers[position].result)
+        .reduce((shortest, one) => (one.length < shortest.length ? one : shortest), texts[position]);
+    return [
+      `${mark} draft ${i + 1}${text.length > limit ? ', cut off' : ''}\n`,
+      `${prefixOf(text, limit)}\n`,
+      ...commentsOn(position, `draft ${i + 1}`),
+    ];
+  });
   if (drafts.length === 0) drafts.push(...commentsOn(first.aggregate.ranking[0], 'a rejected draft'));
   return `${BEFORE_DRAFTS}"${mark}".\n\n${drafts.join('')}${mark} end\n${AFTER_DRAFTS}`;
 }
@@ -95,9 +107,7 @@ export async function checkSecondPass(first, second) {
     refuse(`round ${toHex(second.roundId)} is no second pass of round ${toHex(first.roundId)}`);
   }
   if (!allowsSecondPass(first)) refuse('the first round allows no second pass');
-  const { ranking: [best], support } = first.aggregate;
-  if (parent.winner !== first.reply.text ||
-      parent.shared !== (support[best].length >= minShared(first.roster))) {
+  if (parent.winner !== first.reply.text || parent.shared !== hasSharedResult(first)) {
     refuse('the second pass misstates the first winner or its support');
   }
   const content = await quotationOf(first);

@@ -24,8 +24,8 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure);
 // null.
 absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, Query& query);
 inline constexpr char kModelFlagHelp[] =
-    "How the council is asked: decent (all members), decent-auto, decent-merge or decent-K, as in "
-    "the HTTP API";
+    "How the council is asked: decent (all members), decent-auto, decent-guarded, decent-merge or "
+    "decent-K, as in the HTTP API";
 
 struct Answered : InquiryResult {
   std::string from{};  // the node that has sent the last proof
