@@ -55,7 +55,8 @@ std::string WithoutFormatting(std::string_view pasted) {
   std::erase_if(text, [](char c) {
     return !absl::ascii_isgraph(c) || std::string_view("<>`\"'\\*|~").find(c) != std::string::npos;
   });
-  return absl::StrReplaceAll(text, {{"Decentd-", "decentd-"}});
+  return absl::StrReplaceAll(
+      text, {{"Decentd-card/", "decentd-card/"}, {"Decentd-roster/", "decentd-roster/"}});
 }
 
 std::string FindPastedLine(std::string_view text, std::string_view start, size_t slashes) {

@@ -4,6 +4,7 @@
 #include "crypto/ed25519_signer.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "node/config/pasted_line.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -32,6 +33,15 @@ class CardTest : public ::testing::Test {
 
   std::unique_ptr<Ed25519Identity> identity_ = NewEd25519Signer();
 };
+
+TEST_F(CardTest, RepairsACapitalOnlyAtItsStart) {
+  RosterNode node = Alice();
+  node.addresses = {"Decentd-hub.example.org:7400"};
+  const absl::StatusOr<RosterNode> read =
+      ParseCard(WithoutFormatting("D" + Encode(node).substr(1)));
+  ASSERT_TRUE(read.ok()) << read.status();
+  EXPECT_EQ(read->addresses, node.addresses);
+}
 
 TEST_F(CardTest, ParsesWhatItEncodes) {
   for (const auto& [worker, evaluator] : {std::pair(true, true), {true, false}, {false, true}}) {
