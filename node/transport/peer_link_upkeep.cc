@@ -111,6 +111,8 @@ void PeerLink::CloseAll(const std::string& state, const grpc::Status& status, Ac
 void PeerLink::SetAddresses(std::vector<std::string> addresses) {
   {
     std::lock_guard lock(mutex_);
+    // Otherwise a member that keeps moving would restart the attempts to reach all others.
+    if (addresses == addresses_) return;
     addresses_ = std::move(addresses);
     next_address_ = 0;
     endpoints_.clear();
