@@ -43,6 +43,21 @@ std::string SignNotice(const Signer& signer, NoticeKind kind, const Digest& clus
   return body + signer.Sign(kNoticeDomain, cluster_id, body);
 }
 
+std::optional<SignedNotice> PeekNotice(std::string_view bytes) {
+  std::string_view rest = bytes;
+  const auto kind = std::ranges::find(kNoticeKinds, TakeLine(rest));
+  const std::optional<PublicKey> author = PublicKey::FromHex(TakeLine(rest));
+  const std::optional<Digest> cluster_id = Digest::FromHex(TakeLine(rest));
+  SignedNotice notice;
+  if (kind == kNoticeKinds.end() || !author || !cluster_id ||
+      !ParseNumber(TakeLine(rest), notice.sequence)) {
+    return std::nullopt;
+  }
+  notice.slot = {static_cast<NoticeKind>(kind - kNoticeKinds.begin()), *author, *cluster_id};
+  notice.bytes = bytes;
+  return notice;
+}
+
 absl::StatusOr<SignedNotice> ReadNotice(std::string bytes) {
   const size_t size = bytes.size() - std::min(bytes.size(), kNoticeSignatureBytes);
   const std::string_view body(bytes.data(), size);

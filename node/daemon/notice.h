@@ -47,6 +47,9 @@ struct SignedNotice {
 std::string SignNotice(const Signer& signer, NoticeKind kind, const Digest& cluster_id,
                        uint64_t sequence, std::string_view payload);
 
+// The slot, sequence and bytes of a known kind, without any check of signature and payload.
+std::optional<SignedNotice> PeekNotice(std::string_view bytes);
+
 // UNIMPLEMENTED for a kind of a later release. INVALID_ARGUMENT for a wrong form or signature. A
 // roster that this release cannot read or write is left out, as in a withdrawal.
 absl::StatusOr<SignedNotice> ReadNotice(std::string bytes);

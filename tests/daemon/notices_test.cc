@@ -51,6 +51,20 @@ TEST_F(NoticeBoardTest, KeepsTheSameSingleNoticeInAnyOrder) {
   EXPECT_EQ(kept.size(), 1u);
 }
 
+TEST_F(NoticeBoardTest, ChecksOnlyANoticeThatWouldReplaceTheKeptOne) {
+  const auto forged = [&](uint64_t sequence) {
+    std::string bytes = Proposal(sequence, Make(3));
+    bytes.back() ^= 1;
+    return bytes;
+  };
+  const std::string kept = Proposal(5, Make(2));
+  ASSERT_TRUE(board_.Receive(roster_, kept));
+  EXPECT_TRUE(board_.Receive(roster_, forged(4)));
+  EXPECT_FALSE(board_.Receive(roster_, forged(6)));
+  EXPECT_FALSE(board_.Receive(Make(2), kept));
+  EXPECT_EQ(board_.All()[0]->bytes, kept);
+}
+
 TEST_F(NoticeBoardTest, PassesOnAFloodSlowlyAndEndsWithItsLastNotice) {
   const std::string padding(40'000, 'x');
   size_t passed = 0;
