@@ -178,6 +178,13 @@ class Joiner {
           "each member repeats 'decentctl join' with all cards and --epoch ",
           stored.epoch() + uint64_t{1}));
     }
+    // A node that has used its roster would not start with the other one.
+    if (!node.ok() && up::Exists(fs::path(config_.data_directory) / "CURRENT")) {
+      return absl::FailedPreconditionError(
+          Concat("this node has already run with another roster, with the code ",
+                 RosterCode(stored.cluster_id()),
+                 ". Start the node and repeat the command, which then checks for its rounds"));
+    }
     // In this order, the next attempt continues after a crash.
     absl::Status status;
     if (!arguments_.no_start) status = StopProcesses({processes_.Node(0)});
