@@ -19,6 +19,14 @@ std::string StoreKeyOf(const NoticeSlot& slot) {
                 slot.cluster_id.View());
 }
 
+// Holds this node's addresses in a roster file that it could not update.
+std::string OutdatedAddressesKey() { return Concat(keys::kNotice, "file"); }
+
+std::vector<std::string> AddressesIn(const Roster& roster, const PublicKey& member) {
+  const std::optional<NodeIndex> index = roster.FindKey(member);
+  return index ? roster.node(*index).addresses : std::vector<std::string>();
+}
+
 }  // namespace
 
 NoticeExchange::NoticeExchange(const SeatEnvironment& environment, Seats& seats)
@@ -54,8 +62,53 @@ absl::Status NoticeExchange::Publish(NoticeKind kind, const Digest& cluster_id,
   return absl::OkStatus();
 }
 
-absl::Status NoticeExchange::Move(const PublicKey& member,
-                                  const std::vector<std::string>& addresses) {
+absl::Status NoticeExchange::MoveSelf(const std::vector<std::string>& addresses) {
+  const PublicKey& self = environment_.identity.public_key();
+  const std::string& file = environment_.config.roster;
+  if (absl::Status status = MoveInSeats(self, addresses); !status.ok()) return status;
+  WriteBatch writes;
+  const absl::Status written = WriteAddresses(file, self, addresses);
+  if (!written.ok()) {
+    environment_.logger->warn("cannot put this node's addresses into {}: {}; edit it yourself", file,
+                              MessageOf(written));
+  }
+  if (const absl::StatusOr<Roster> left = LoadRoster(file); !written.ok() && left.ok()) {
+    writes.Put(OutdatedAddressesKey(), Join(AddressesIn(*left, self), ","));
+  } else {
+    writes.Delete(OutdatedAddressesKey());
+  }
+  if (absl::Status status = environment_.store.WriteSynced(writes); !status.ok()) return status;
+  return Publish(NoticeKind::kAddresses, {}, Join(addresses, ","));
+}
+
+NoticePtr NoticeExchange::OwnAddresses() const {
+  return board_.Find({NoticeKind::kAddresses, environment_.identity.public_key(), {}});
+}
+
+void NoticeExchange::Announce(const Roster& roster) {
+  const NoticePtr own = OwnAddresses();
+  if (!own) return;
+  const std::vector<std::string> addresses = AddressesIn(roster, own->slot.author);
+  if (addresses == own->addresses) return;
+  if (const absl::Status status = MoveSelf(addresses); !status.ok()) {
+    environment_.logger->warn("cannot announce this node's addresses: {}", MessageOf(status));
+  }
+}
+
+void NoticeExchange::Resume() {
+  const NoticePtr own = OwnAddresses();
+  if (!own) return;
+  const Roster present = seats_.present();
+  const absl::StatusOr<std::string> outdated = environment_.store.Get(OutdatedAddressesKey());
+  if (outdated.ok() && *outdated == Join(AddressesIn(present, own->slot.author), ",")) {
+    unstored_.insert(own->slot);  // the first Step applies it again
+    return;
+  }
+  Announce(present);
+}
+
+absl::Status NoticeExchange::MoveInSeats(const PublicKey& member,
+                                         const std::vector<std::string>& addresses) {
   absl::Status status;
   std::vector<Roster> moved;
   for (const Seats::Served& one : seats_.Serving()) {
@@ -67,9 +120,7 @@ absl::Status NoticeExchange::Move(const PublicKey& member,
     if (!roster.ok()) return roster.status();
     moved.push_back(*std::move(roster));
   }
-  // The links also follow if the file is read-only.
   for (const Roster& roster : moved) status.Update(seats_.Adopt(roster).status());
-  status.Update(WriteAddresses(environment_.config.roster, member, addresses));
   return status;
 }
 
@@ -100,12 +151,16 @@ void NoticeExchange::Keep(const std::vector<Seats::Served>& served) {
   }
   const auto apply = [&](const NoticePtr& notice, bool report) {
     if (notice->slot.kind == NoticeKind::kAddresses) {
-      const absl::Status status = Move(notice->slot.author, notice->addresses);
+      // The links also follow if the file is read-only.
+      const PublicKey& member = notice->slot.author;
+      absl::Status status = MoveInSeats(member, notice->addresses);
+      status.Update(WriteAddresses(environment_.config.roster, member, notice->addresses));
       if (!status.ok() && report) {
         environment_.logger->warn("cannot keep the new address of the member with the key {}: {}",
-                                  notice->slot.author.Hex(), MessageOf(status));
+                                  member.Hex(), MessageOf(status));
       }
       if (!status.ok()) return false;
+      if (member == environment_.identity.public_key()) writes.Delete(OutdatedAddressesKey());
     }
     writes.Put(StoreKeyOf(notice->slot), notice->bytes);
     return true;

@@ -21,11 +21,19 @@ class NoticeExchange {
 
   // Signs a notice of this node, stores it, and sends it with the next Step.
   absl::Status Publish(NoticeKind kind, const Digest& cluster_id, std::string_view payload);
-  // Gives a member these addresses in the roster file and in all served rosters.
-  absl::Status Move(const PublicKey& member, const std::vector<std::string>& addresses);
+  // Gives this node these addresses, and publishes them even if the roster file is read-only.
+  absl::Status MoveSelf(const std::vector<std::string>& addresses);
+  // Publishes this node's addresses in `roster` if it has signed other ones, which would else
+  // replace them at the peers. A failure is logged.
+  void Announce(const Roster& roster);
+  // Announces the addresses of a start, unless they are those that MoveSelf could not replace.
+  void Resume();
   void Step(int64_t monotonic_ms);
 
  private:
+  // Gives a member these addresses in all served rosters.
+  absl::Status MoveInSeats(const PublicKey& member, const std::vector<std::string>& addresses);
+  NoticePtr OwnAddresses() const;  // or null
   void Keep(const std::vector<Seats::Served>& served);
   void Send(const Seats::Served& served, const NoticeBoard::News& news, bool everything) const;
 

@@ -35,10 +35,10 @@ OperatorActions MakeOperatorActions(Seats& seats, RosterChanges& changes, DiskSt
     logger->info("compacted the database from {} to {} bytes", before, after);
     return std::pair(before, after);
   };
-  actions.adopt_roster = [&seats](const std::string& text) -> absl::StatusOr<RosterStatus> {
+  actions.adopt_roster = [&changes](const std::string& text) -> absl::StatusOr<RosterStatus> {
     const absl::StatusOr<Roster> roster = ParseRoster(text, "the roster");
     if (!roster.ok()) return roster.status();
-    return seats.Adopt(*roster);
+    return changes.Adopt(*roster);
   };
   actions.retire_roster = [&seats](bool now, bool anyway) { return seats.Retire(now, anyway); };
   actions.propose_roster = std::bind_front(&RosterChanges::Propose, &changes);

@@ -42,6 +42,14 @@ RosterChanges::RosterChanges(const SeatEnvironment& environment, Seats& seats,
       exchange_(environment, seats) {
   // The file shows that the node has switched before the restart.
   if (HasApproved(self_, seats.present(), configured)) seats.Switch();
+  exchange_.Resume();
+}
+
+absl::StatusOr<RosterStatus> RosterChanges::Adopt(const Roster& roster) {
+  std::lock_guard lock(mutex_);
+  absl::StatusOr<RosterStatus> adopted = seats_.Adopt(roster);
+  if (adopted.ok()) exchange_.Announce(roster);
+  return adopted;
 }
 
 NoticePtr RosterChanges::About(NoticeKind kind, const PublicKey& author, const Roster& base) const {
@@ -205,8 +213,7 @@ absl::Status RosterChanges::SetAddresses(const std::vector<std::string>& address
   node.name = environment_.config.name;
   node.addresses = addresses;
   absl::Status status = CheckNodeFields(node);
-  if (status.ok()) status = exchange_.Move(self_, addresses);
-  if (status.ok()) status = exchange_.Publish(NoticeKind::kAddresses, {}, Join(addresses, ","));
+  if (status.ok()) status = exchange_.MoveSelf(addresses);
   Step();
   return status;
 }

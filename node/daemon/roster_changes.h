@@ -1,5 +1,5 @@
 // Changes of the roster over the links: proposals, approvals, the move to the approved roster, and
-// new addresses (docs/adr/0010-roster-change.md). Only Approve adopts a roster.
+// new addresses (docs/adr/0010-roster-change.md). Only the operator adopts a roster.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,7 @@ class RosterChanges {
   // `configured` is the roster file's content. The other arguments outlive the object.
   RosterChanges(const SeatEnvironment& environment, Seats& seats, const Roster& configured);
 
+  absl::StatusOr<RosterStatus> Adopt(const Roster& roster);
   absl::StatusOr<RosterProposal> Propose(const std::string& line, const std::string& base);
   absl::Status Withdraw();
   absl::StatusOr<RosterProposal> Approve(const std::string& id_or_line);

@@ -227,6 +227,7 @@ class OneMachine(unittest.TestCase):
         for cards in [bob.card], [hub.card, bob.card[:-20]], [hub.card, local(self, "alice").card]:
             alice.run("join", *cards, expect=CONFIGURATION)
             self.assertFalse((alice.home / "roster.yaml").exists())
+        bob.run("join", hub.card, "--no-start")
         self.assertFalse(bob.json("join", hub.card, alice.card, "--no-start")["running"])
 
         code = hub.json("join", bob.card, alice.card, "--wait", 0)["code"]
@@ -236,7 +237,43 @@ class OneMachine(unittest.TestCase):
         self.assertEqual(bob.json("join", "--wait", 100)["code"], code)
         alice.run("ask", QUESTION)
         alice.run("join", hub.card, expect=CONFIGURATION)
+        alice.kill()
+        alice.run("join", hub.card, "--no-start", expect=CONFIGURATION)
         self.assertEqual(alice.roster()["n"], 3)
+
+    def test_own_addresses_follow_the_file_unless_it_was_not_writable(self):
+        hub, alice = members = [local(self, "hub", public=True), local(self, "alice")]
+        found(members)
+        file = alice.home / "roster.yaml"
+
+        def arrives(address):
+            hub.wait(lambda: address in str(hub.roster()), f"has {address}")
+
+        def restart():
+            alice.kill()
+            alice.run("join", "--wait", 100)
+
+        alice.run("roster", "address", "127.0.0.2:1")
+        arrives("127.0.0.2:1")
+        file.write_text(file.read_text().replace("127.0.0.2:1", "127.0.0.3:1"))
+        alice.run("roster", "adopt", file)
+        arrives("127.0.0.3:1")
+        file.write_text(file.read_text().replace("127.0.0.3:1", "127.0.0.4:1"))
+        restart()
+        arrives("127.0.0.4:1")
+
+        # The node must copy a file in another layout before it writes. This also fails for root.
+        file.write_text(file.read_text().replace("name: ", "name:  "))
+        blocked = alice.home / "roster.yaml.replaced"
+        blocked.unlink(missing_ok=True)
+        blocked.mkdir()
+        alice.run("roster", "address", "127.0.0.5:1")
+        arrives("127.0.0.5:1")
+        alice.kill()
+        self.assertIn("127.0.0.4:1", file.read_text())
+        blocked.rmdir()
+        restart()
+        alice.wait(lambda: "127.0.0.5:1" in file.read_text(), "keeps the signed address")
 
     def test_split_approvals_and_crashes(self):
         hub, alice = members = [local(self, "hub", public=True), local(self, "alice")]
