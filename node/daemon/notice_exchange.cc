@@ -69,8 +69,8 @@ absl::Status NoticeExchange::MoveSelf(const std::vector<std::string>& addresses)
   WriteBatch writes;
   const absl::Status written = WriteAddresses(file, self, addresses);
   if (!written.ok()) {
-    environment_.logger->warn("cannot put this node's addresses into {}: {}; edit it yourself", file,
-                              MessageOf(written));
+    environment_.logger->warn("cannot put this node's addresses into {}: {}; edit it yourself",
+                              file, MessageOf(written));
   }
   if (const absl::StatusOr<Roster> left = LoadRoster(file); !written.ok() && left.ok()) {
     writes.Put(OutdatedAddressesKey(), Join(AddressesIn(*left, self), ","));
