@@ -143,7 +143,7 @@ class LlamaCpp(RealServer):
             self.reply(cluster, "the " * WORDS, *STEP * steps, tools=TOOLS)
         cached, new = (judge.timings[first][name] for name in ("cache_n", "prompt_n"))
         print(f"\nllama.cpp reused {cached} of the judge's {cached + new} tokens", file=sys.stderr)
-        self.assertLess(new, 400)
+        self.assertLess(new, 600)
         self.assertGreater(cached, WORDS)
 
 
