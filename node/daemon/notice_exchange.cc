@@ -183,9 +183,9 @@ void NoticeExchange::Send(const Seats::Served& served, const NoticeBoard::News& 
   for (const NoticePtr& notice : board_.All()) {
     if (!notice->slot.BelongsTo(roster)) continue;
     const bool to_all = everything || news.changed.contains(notice->slot);
-    for (uint16_t i = 0; i < roster.n(); ++i) {
-      if (to_all || news.linked.contains({roster.cluster_id(), NodeIndex{i}})) {
-        served.seat->SendNotice(NodeIndex{i}, notice->bytes);
+    for (NodeIndex peer{0}; peer.value < roster.n(); ++peer.value) {
+      if (to_all || news.linked.contains({roster.cluster_id(), peer})) {
+        served.seat->SendNotice(peer, notice->bytes);
       }
     }
   }

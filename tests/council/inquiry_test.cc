@@ -149,7 +149,7 @@ SharedProof WithCalls(CheckedBundle proof, const Roster& roster, const Calls& ca
   proof.roster = roster;
   proof.answers.clear();
   Sheet entries;
-  for (uint16_t i = 0; i < calls.tools.size(); ++i) {
+  for (uint16_t i = 0; i < static_cast<uint16_t>(calls.tools.size()); ++i) {
     const char name = static_cast<char>(std::tolower(calls.tools[i]));
     const std::string arguments =
         name == calls.tools[i] ? "{}" : "{\"n\":" + std::to_string(i) + "}";
@@ -162,7 +162,7 @@ SharedProof WithCalls(CheckedBundle proof, const Roster& roster, const Calls& ca
     sets.answers.push_back({author, Digest{}, &std::get<Answer>(propose.payload)});
   }
   std::vector<Sheet> sheets(calls.points.size(), entries);
-  for (uint16_t i = 0; i < sheets.size(); ++i) {
+  for (uint16_t i = 0; i < static_cast<uint16_t>(sheets.size()); ++i) {
     for (SheetEntry& entry : sheets[i].entries) entry.scores.assign(5, 1'000 * calls.points[i]);
     sets.sheets.push_back({NodeIndex{i}, Digest{}, &sheets[i]});
   }

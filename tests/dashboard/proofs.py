@@ -127,13 +127,15 @@ class ProofTest(VerifierTest):
     a failed round, of one that only scored given answers, and of one with
     tool calls. `cluster_id` and `roster` (a file) belong to their cluster."""
 
+    version = None  # of the roster; by default the newest
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
         if cls.why_not:
             return
         cls.rounds = {}
-        with FakeModel(exact=True) as models, Cluster(models) as cluster:
+        with FakeModel(exact=True) as models, Cluster(models, version=cls.version) as cluster:
             cluster.start()
             cls._ask(cluster, "decided", 0)
             cls._judge(cluster, "judged")

@@ -10,6 +10,8 @@ from proofs import ProofTest
 
 
 class Encodings(ProofTest):
+    version = 3  # test_version_4 covers the newer encodings
+
     def test_signatures_that_libraries_disagree_on(self):
         """libsodium rejects these signatures, although the equation can be true."""
         true = self.forgery()

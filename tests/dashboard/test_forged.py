@@ -20,6 +20,8 @@ def duels(marks, faulty):
 
 
 class Forged(ProofTest):
+    version = 3  # test_version_4 covers the newer encodings
+
     def test_a_true_round_signed_again_is_true(self):
         for name in self.rounds:
             with self.subTest(name):

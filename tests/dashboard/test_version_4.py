@@ -112,7 +112,8 @@ class Version4(VerifierTest):
         council = Council(1, MEMBERS_FIRST, 4, tools=tool("pay"))
         call = Answer(calls=[("pay", "{}")])
         calls = [{"type": "function", "function": {"name": "pay", "arguments": "{}"}}]
-        delivers = {"choices": [{"message": {"role": "assistant", "tool_calls": calls}}]}
+        message = {"role": "assistant", "tool_calls": calls}
+        delivers = {"choices": [{"message": message, "finish_reason": "tool_calls"}]}
         error = {"error": {"code": "tool_call_rejected"}}
         for points, right, wrong in (20, delivers, error), (0, error, delivers):
             forged = concluded(self.page, council.round({0: call}, lambda *_, p=points: entry(p)))
