@@ -282,6 +282,9 @@ TEST_P(Waits, TheGuardHarmAndASecondPassEndNoRoundEarly) {
   EXPECT_EQ(Ask().verdict.sheet_count, GetParam());
   query_ = plain;
   query_.parent = Parent{RoundId{Sha256("parent")}, "An earlier answer."};
+  query_.messages.push_back({"user", "The drafts."});
+  query_.judges_optional = false;
+  query_.offer.use = ToolUse::kNone;
   EXPECT_EQ(Ask().verdict.sheet_count, GetParam());
   query_ = plain;
   models_[0].answer = Pay("{}");

@@ -264,6 +264,7 @@ TEST(Grading, TheVoteDoesNotDependOnTheAcceptedAnswer) {
     for (auto count = random.Below(9); count > 0; --count)
       answer.text += pieces[random.Below(pieces.size())];
     for (const auto& [name, grading] : GradingsByName()) {
+      if (grading == Grading::kFindings) continue;  // counts findings, and has no vote
       ASSERT_EQ(GradeAnswers({grading, {"7"}}, {answer})[0].result,
                 GradeAnswers({grading, {"B"}}, {answer})[0].result)
           << name;
