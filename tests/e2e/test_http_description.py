@@ -32,6 +32,8 @@ parameters = {{ "id" = "resp_{round_id}" }}
 [[operations]]
 include-method = "POST"
 checks.positive_data_acceptance.enabled = false
+# A field without an effect is ignored, whatever its type. The tests of the formats cover wrong types.
+checks.negative_data_rejection.enabled = false
 """
 
 
