@@ -21,7 +21,7 @@ class Reachability {
   static constexpr int64_t kIdleHeartbeatMs = 3000, kIdleAfterMs = 10'000;
   static constexpr int64_t kWindowMs = 5000;     // a node without a newer heartbeat is unreachable
 
-  // What a peer reports with its heartbeats.
+  // The report of a peer with its heartbeats.
   struct Report {
     NodeSet linked{};
     bool forwards = false;
