@@ -1,6 +1,7 @@
 #include "node/proof/bill.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <variant>
 
 #include "node/proof/facts.h"
@@ -50,6 +51,16 @@ Bill& Bill::operator+=(const Bill& other) {
   cost_known = cost_known && other.cost_known;
   any_cost = any_cost || other.any_cost;
   return *this;
+}
+
+std::string CostInWords(const Bill& bill) {
+  if (bill.cost_micro_usd == 0) return bill.cost_known ? "$0" : "cost unknown";
+  int decimals = 2;  // and more for two significant digits
+  for (uint64_t unit = 100'000; bill.cost_micro_usd < unit && decimals < 6; unit /= 10) ++decimals;
+  char words[64];
+  std::snprintf(words, sizeof words, "%s $%.*f", bill.cost_known ? "about" : "at least", decimals,
+                static_cast<double>(bill.cost_micro_usd) / 1e6);
+  return words;
 }
 
 Bill BillOf(const CheckedBundle& bundle, NodeIndex member) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "node/proof/verify.h"
 
@@ -22,6 +23,10 @@ struct Bill {
   std::optional<double> usd() const;
   Bill& operator+=(const Bill& other);
 };
+
+// "about $0.0042", "at least $0.0042", "$0" or "cost unknown". Each cost is an estimate, because
+// members compute it from tokens and prices.
+std::string CostInWords(const Bill& bill);
 
 Bill BillOf(const CheckedBundle& bundle);
 Bill BillOf(const CheckedBundle& bundle, NodeIndex member);
