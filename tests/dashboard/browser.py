@@ -111,18 +111,20 @@ class BrowserTest(unittest.TestCase):
         if self.why_not:
             self.skipTest(self.why_not)
 
-    def open(self, path="/", origins=(), **options):
+    def open(self, path="/", origins=(), script="", failing_requests=False, **options):
         """Opens a path of the server, or a URL, in a new context without cookies and storage.
-        `origins`: other origins that the page may contact. `options`: Playwright's context
-        options."""
+        `origins`: other origins that the page may contact. `script` runs before those of the
+        page. `options`: Playwright's context options."""
         context = self.browser.new_context(**options)
         self.addCleanup(context.close)
         context.set_default_timeout(PATIENCE_MS)
+        context.add_init_script(script or ";")
         page = context.new_page()
         problems = []
         allowed = (*(f"{origin}/" for origin in (self.server.origin, *origins)), "blob:", "data:")
         page.on("pageerror", lambda error: problems.append(f"thrown: {error}"))
-        page.on("console", lambda message: None if message.type != "error" else
+        page.on("console", lambda message: None if message.type != "error" or (
+            failing_requests and message.text.startswith("Failed to load resource")) else
                 problems.append(f"console: {message.text} {message.location}"))
         page.on("request", lambda request: None if request.url.startswith(allowed)
                 else problems.append(f"request to {request.url}"))

@@ -17,6 +17,36 @@ LONG_WORD = "W" * 4000
 WATCH = """window.violations = [];
 document.addEventListener('securitypolicyviolation', (e) => window.violations.push(
     `${e.violatedDirective} ${e.blockedURI}`));"""
+PHONE = {"viewport": {"width": 360, "height": 740}}
+# Returns all visible texts whose contrast is below the minimum of WCAG AA.
+FAINT_TEXTS = """() => {
+  const canvas = new OffscreenCanvas(1, 1).getContext('2d', { willReadFrequently: true });
+  const rgba = (color) => {
+    canvas.clearRect(0, 0, 1, 1);
+    canvas.fillStyle = color;
+    canvas.fillRect(0, 0, 1, 1);
+    return [...canvas.getImageData(0, 0, 1, 1).data];
+  };
+  const light = ([r, g, b]) => [r, g, b].map((c) => c / 255)
+    .map((c) => (c <= 0.04045 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4))
+    .reduce((sum, c, i) => sum + c * [0.2126, 0.7152, 0.0722][i], 0);
+  const behind = (element) => {
+    for (let e = element; e; e = e.parentElement) {
+      const color = rgba(getComputedStyle(e).backgroundColor);
+      if (color[3] === 255) return color;
+    }
+    return rgba(getComputedStyle(document.body).backgroundColor);
+  };
+  const faint = [];
+  for (const element of document.querySelectorAll('body *')) {
+    const own = [...element.childNodes].some((n) => n.nodeType === 3 && n.data.trim() !== '');
+    if (!own || !element.checkVisibility() || element.closest('.visually-hidden')) continue;
+    const [a, b] = [light(rgba(getComputedStyle(element).color)), light(behind(element))];
+    const contrast = (Math.max(a, b) + 0.05) / (Math.min(a, b) + 0.05);
+    if (contrast < 4.5) faint.push(`${contrast.toFixed(2)} ${element.textContent.slice(0, 40)}`);
+  }
+  return faint;
+}"""
 
 
 class PagesTest(BrowserTest):
@@ -28,21 +58,26 @@ class PagesTest(BrowserTest):
     deadlines = {"soft": "10s", "hard": "15m"}
     keys = False
     rule = None
+    council = {}  # further arguments of Cluster
 
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
         if cls.why_not:
             return
-        cls.models = cls.enterClassContext(FakeModel(exact=True))
+        cls.models = cls.enterClassContext(cls.make_models())
         cls.cluster = HttpCluster(cls.models, cls.keys, deadlines=cls.deadlines, version=4,
-                                  rule=cls.rule)
+                                  rule=cls.rule, **cls.council)
         cls.prepare()
         cls.enterClassContext(cls.cluster)
         cls.cluster.start()
         cls.server = SimpleNamespace(origin=f"http://127.0.0.1:{cls.cluster.port}")
         cls.rounds = {}
         cls.ask_all()
+
+    @classmethod
+    def make_models(cls):
+        return FakeModel(exact=True)
 
     @classmethod
     def prepare(cls):
@@ -72,14 +107,11 @@ class PagesTest(BrowserTest):
         for node in range(4):
             cls.models.fail(node, ANSWER, message)
 
-    def visit(self, path="rounds", **options):
+    def visit(self, path="rounds", script="", **options):
         """Opens a page of the dashboard, for example "nodes", or the page of a round by its
         name."""
         name = f"rounds/{self.rounds[path]}" if path in self.rounds else path
-        page = self.open(f"/#/{name}", **options)
-        # The reload runs the script before those of the page.
-        page.add_init_script(WATCH)
-        page.reload()
+        page = self.open(f"/#/{name}", script=WATCH + script, **options)
         page.get_by_role("heading", level=1).wait_for()
         return page
 

@@ -66,21 +66,15 @@ def an_event(number, kind, **more):
 
 class Node:
     """A simulated node. It lists running rounds first, then the others, the latest end first.
-    `answers`: the replies for other paths; a text is a stream of events. `posted`: the
-    questions."""
+    `answers`: the replies for other paths; a text is a stream of events."""
 
     def __init__(self, rounds, answers=()):
         self.rounds = rounds
         self.answers = dict(answers)
         self.asked = []
-        self.posted = []
 
     def serve(self, route):
         address = urlsplit(route.request.url)
-        if route.request.method == "POST":
-            self.posted.append(route.request.post_data)
-            route.fulfill(status=202, json={"id": round_id(1)})
-            return
         if address.path in self.answers:
             answer = self.answers[address.path]
             if isinstance(answer, str):

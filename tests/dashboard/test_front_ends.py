@@ -1,10 +1,10 @@
 """Each front end drives the same inquiry: the same rounds and the same bill for each model name."""
 
 import json
-import re
 import subprocess
 import unittest
 
+from chats import send
 from cluster import TEST_DEADLINES
 from pages import PagesTest
 from programs import PATIENCE_SECONDS, decentctl_json, program
@@ -72,15 +72,9 @@ class FrontEnds(PagesTest):
         return None, report["council"]["mean_tokens"]
 
     def dashboard(self, model):
-        page = self.visit("ask")
-        page.get_by_label("Question").fill(QUESTION)
-        page.get_by_text("Options").click()
-        page.get_by_label("Council").select_option(model)
-        page.get_by_role("button", name="Ask the council").click()
-        page.wait_for_url(re.compile("#/rounds/"))
-        round_id = page.url.rpartition("/")[2]
-        self.cluster.wait_decided(round_id, self.cluster.nodes[:1])
-        return round_id, None
+        page = self.visit("chat")
+        link = send(page, QUESTION, model).locator(".summary a[href^='#/rounds/']")
+        return link.get_attribute("href").rpartition("/")[2], None
 
     def test_each_model_name_gives_the_same_rounds_and_the_same_bill(self):
         alice = self.cluster.nodes[0]

@@ -62,13 +62,14 @@ class Pages(PagesTest):
     def test_a_round_with_a_faulty_and_a_silent_node(self):
         page = self.visit("liar")
         page.get_by_role("heading", name="Scores").wait_for()
-        self.wait_text(page, "carol prefers dave")
+        self.wait_text(page, "fake-2 carol prefers fake-3 dave")
         self.wait_text(page, "Yes: the winner's lead is too small")
-        self.wait_text(page, "1 of 4 judges (dave): nothing received before the phase closed")
+        self.assertEqual(page.locator("[data-not-needed] .member").inner_text(), "fake-3 dave")
+        self.assertEqual(page.locator(".causes, .bar-missing:not(.swatch)").count(), 0)
         heat = page.get_by_role("table", name="Scores from 0 to 20")
         carol = heat.get_by_role("columnheader", name="carol")
         self.assertIn("outlier", carol.inner_text())
-        self.assertIn("missing", heat.get_by_role("columnheader", name="dave").inner_text())
+        self.assertIn("not needed", heat.get_by_role("columnheader", name="dave").inner_text())
         self.assertEqual(heat.locator("tbody tr").first.locator("td").all_inner_texts()[:3],
                          ["20.0\nown", "20.0", "0.0"])
         self.assertIn("17.00", heat.locator("tfoot").inner_text())
@@ -88,7 +89,7 @@ class Pages(PagesTest):
         answers = page.locator(".answer")
         self.assertEqual(answers.count(), 4)
         self.assertIn("winner", answers.first.inner_text())
-        self.assertIn("model fake-0", answers.first.inner_text())
+        self.assertIn("fake-0 alice", answers.first.inner_text())
 
     def test_pictures_for_the_readme(self):
         """Creates the pictures in docs/images."""
@@ -96,7 +97,7 @@ class Pages(PagesTest):
                               ("phone", {"viewport": {"width": 360, "height": 740}})):
             page = self.visit("liar", **options)
             page.get_by_text("certified; the proof is complete").wait_for()
-            self.wait_text(page, "carol prefers dave")
+            self.wait_text(page, "fake-2 carol prefers fake-3 dave")
             scores = page.locator("section", has=page.get_by_role("heading", name="Scores"))
             if look == "light":
                 page.get_by_role("button", name="Trust the cluster of this proof").click()
@@ -160,7 +161,7 @@ class Pages(PagesTest):
         self.wait_text(page, "Invalid file: encoding")
 
     def test_a_proof_of_another_round_is_rejected(self):
-        page = self.open("/")
+        page = self.open("/#/verify")
         other = self.proof_of("plain")
         page.route("**/bundle", lambda route: route.fulfill(
             body=other, content_type="application/octet-stream"))
@@ -168,15 +169,16 @@ class Pages(PagesTest):
         self.wait_text(page, "The node sent the proof of another round")
 
     def test_a_browser_without_cryptography_shows_the_data_of_the_node(self):
-        page = self.open("/")
+        page = self.open("/#/verify")
         # Browsers do the same over HTTP from another machine.
         page.add_init_script("Object.defineProperty(crypto, 'subtle', { value: undefined });")
         page.goto(f"{self.server.origin}/#/rounds/{self.rounds['liar']}")
         page.reload()
         self.wait_text(page, "This browser cannot decode the proof")
         table = page.get_by_role("table", name="Answers and score sheets of the members")
-        self.assertIn("missing", table.inner_text())
-        self.wait_text(page, "1 of 4 judges (dave): nothing received before the phase closed")
+        self.assertIn("not needed", table.inner_text())
+        self.assertEqual(page.locator("[data-not-needed] .member").inner_text(), "fake-3 dave")
+        self.assertEqual(page.locator(".causes").count(), 0)
         self.assertIn("outlier", table.inner_text())
 
     def test_a_failed_round_has_its_reasons(self):
@@ -190,7 +192,7 @@ class Pages(PagesTest):
         self.wait_text(page, "Valid, but not authenticated.")
 
     def test_an_abandoned_round(self):
-        page = self.open("/")
+        page = self.open("/#/verify")
         # A simulated state, because a real round expires after a week.
         path = f"/v1/rounds/{self.rounds['plain']}"
         given_up = {**self.cluster.call("GET", path)[2], "status": "undecided", "decent": None,

@@ -28,8 +28,6 @@ class BrokenWay(Played):
         path = urlsplit(route.request.url).path
         if path == f"/v1/rounds/{round_id(1)}":
             route.fulfill(json=GIVEN_UP)
-        elif path == "/v1/models":
-            route.fulfill(json={"object": "list", "data": [{"id": "decent"}]})
         else:
             Node([a_round(1)], a_council([a_member(0, "alice")])).serve(route)
 
@@ -138,15 +136,6 @@ class BrokenWay(Played):
         self.goto(f"rounds/{round_id(1)}")
         self.page.get_by_role("alert").get_by_text("no such round").wait_for()
         self.assertEqual(len(self.asked), 1)
-
-    def test_a_question_is_sent_once(self):
-        self.break_off("/v1/rounds", 9)
-        self.goto("ask")
-        self.page.get_by_role("textbox", name="Question").fill("What is 17 + 25?")
-        self.page.get_by_role("button", name="Ask the council").click()
-        alert = self.page.get_by_role("alert")
-        alert.get_by_text("may have accepted the question").wait_for()
-        self.assertEqual([request.method for request in self.asked], ["POST"])
 
     def test_an_unreachable_node_is_an_error_with_a_button(self):
         self.break_off(f"/v1/rounds/{round_id(1)}", 4)

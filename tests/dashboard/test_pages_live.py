@@ -1,6 +1,5 @@
-"""The dashboard while rounds run: new rounds, a new question, and a lost stream of events."""
+"""The dashboard while rounds run: new rounds, their progress, and a lost stream of events."""
 
-import json
 import unittest
 
 from cluster import TEST_DEADLINES
@@ -43,7 +42,7 @@ class Live(PagesTest):
         cls.ask("plain", "What is 17 + 25?")
 
     def test_a_lost_stream_resumes_after_its_last_event(self):
-        page = self.open("/")
+        page = self.open("/#/verify")
         asked = []
         path = f"/v1/rounds/{self.rounds['plain']}/events"
         whole = self.cluster.call("GET", path)[2].decode().split("\n\n")
@@ -69,35 +68,16 @@ class Live(PagesTest):
         self.assertEqual(asked, [None, "3", "3"])
         self.assertEqual(events.locator("li").count(), len(whole) - 1)
 
-    def test_a_question_opens_its_running_round(self):
-        page = self.visit("ask")
-        page.get_by_text("Options").click()
-        page.get_by_role("textbox", name="Question").fill("How many moons has Mars?")
-        page.get_by_label("System prompt").fill("Be brief.")
-        page.get_by_label("Temperature").fill("0.5")
-        page.get_by_label("Council").select_option("decent")
-        page.reload()
-        self.assertEqual(page.get_by_role("textbox", name="Question").input_value(),
-                         "How many moons has Mars?")
-        self.assertEqual(page.get_by_label("System prompt").input_value(), "Be brief.")
-        sent = []
-        page.on("request", lambda request: sent.append(request.post_data)
-                if request.method == "POST" else None)
+    def test_a_running_round(self):
         self.models.hold(1, JUDGE)
-        try:
-            page.get_by_role("button", name="Ask the council").click()
-            self.wait_text(page, "Waiting for sheets of bob")
-            events = page.get_by_role("list", name="Events of the round")
-            events.get_by_text("collecting scores").wait_for()
-        finally:
-            self.models.release()
+        self.addCleanup(self.models.release)
+        self.rounds["running"] = self.cluster.begin(wait_for_all=True)["id"]
+        page = self.visit("running")
+        self.wait_text(page, "Waiting for sheets of bob")
+        events = page.get_by_role("list", name="Events of the round")
+        events.get_by_text("fake-0 alice scored").wait_for()
+        self.models.release()
         page.get_by_role("heading", name="Certificate").wait_for()
-        self.wait_text(page, "Be brief.")
-        request = json.loads(sent[0])
-        self.assertEqual(request["temperature"], 0.5)
-        self.assertEqual([m["role"] for m in request["messages"]], ["system", "user"])
-        page.get_by_role("link", name="Ask", exact=True).click()
-        self.assertEqual(page.get_by_role("textbox", name="Question").input_value(), "")
 
 
 if __name__ == "__main__":

@@ -14,10 +14,6 @@ SHOWN = "() => [...document.images].some((image) => image.naturalWidth > 0)"
 NO_CRYPTO = "Object.defineProperty(crypto, 'subtle', { value: undefined });"
 
 
-def upload(name, data, kind=""):
-    return {"name": name, "mimeType": kind, "buffer": data}
-
-
 class Offline(VerifierTest):
     def show(self, forged):
         """Returns the page that decentctl writes, and decentctl's own report."""
@@ -88,22 +84,3 @@ class Live(PagesTest):
         self.wait_text(self.visit(), "not judged")
         printed = self.cluster.verify(self.cluster.export(self.rounds["shared"])).stdout
         self.assertRegex(printed, r"\nJudges .*\b3 ")
-
-    def test_the_form_attaches_pictures(self):
-        page = self.visit("ask")
-        files = [upload(name, PNG, "image/png") for name in ("a.png", "b.png")]
-        page.get_by_label("Pictures").set_input_files(
-            [*files, upload("c.svg", b"<svg/>", "image/svg+xml")]
-        )
-        self.assertIn("c.svg", page.get_by_role("alert").inner_text())
-        page.get_by_role("button", name="Remove b.png").click()
-        page.get_by_label("Question", exact=True).fill("What is this?")
-        page.screenshot(path=self.screenshots() / "ask-picture.png")
-        page.get_by_role("button", name="Ask the council").click()
-        page.get_by_role("img", name="Picture 1 of 1").wait_for()
-        page.wait_for_function(SHOWN)
-        self.assertEqual(page.evaluate("window.violations"), [])
-        (proof,) = self.cluster.proofs(page.url.rpartition("/")[2], self.cluster.nodes[:1])
-        self.assertEqual(
-            proof["messages"][0]["images"][0]["sha256"], hashlib.sha256(PNG).hexdigest()
-        )

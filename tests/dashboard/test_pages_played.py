@@ -1,7 +1,6 @@
 """Lists that grow for days, missing nodes, costs, and other states of a simulated node."""
 
 import datetime
-import json
 import time
 import unittest
 
@@ -188,39 +187,6 @@ class Round(Played):
         node.answers[f"{path}/events"] = an_event(2, "round.certified")
         self.wait_text(page, "bob answered")
         self.assertEqual(page.get_by_text("node 1 answered").count(), 0)
-
-
-class Ask(Played):
-    def test_the_form_rejects_a_seed_that_javascript_would_round(self):
-        path = f"/v1/rounds/{round_id(1)}"
-        node = Node([], {
-            **a_council([a_member(0, "alice")]), "/v1/models": {"data": [{"id": "decent"}]},
-            path: a_round(1, status="undecided", evidence=[]), f"{path}/events": {}})
-        page = self.visit("ask", node)
-        page.get_by_role("textbox", name="Question").fill("What is 17 + 25?")
-        options, seed = page.get_by_text("Options"), page.get_by_label("Seed")
-        ask = page.get_by_role("button", name="Ask the council")
-        for typed in (2**53, 2**53 + 1, -2**53, 2**63 - 1):
-            with self.subTest(typed):
-                options.click()
-                seed.fill(str(typed))
-                options.click()
-                self.assertFalse(seed.is_visible())
-                ask.click()
-                page.wait_for_function("document.activeElement.type === 'number'")
-                self.assertTrue(seed.is_visible())
-                self.assertIn(str(2**53 - 1), seed.evaluate("one => one.validationMessage"))
-                self.assertEqual(node.posted, [])
-                options.click()
-        for typed in (2**53 - 1, 1 - 2**53):
-            with self.subTest(typed):
-                page.goto(f"{self.server.origin}/#/ask")
-                page.get_by_role("textbox", name="Question").fill("What is 17 + 25?")
-                options.click()
-                seed.fill(str(typed))
-                ask.click()
-                self.wait_text(page, "Abandoned without a decision.")
-                self.assertEqual(json.loads(node.posted[-1])["seed"], typed)
 
 
 class Cost(Played):

@@ -71,9 +71,9 @@ class Reading(Played):
             has=page.get_by_role("heading", name=f"node-{i}")).inner_text() for i in range(4)}
         unknown = "unknown + unknown tokens · cost unknown · time unknown"
         for name, text in (("node-0", unknown), ("node-1", unknown), (
-                "node-2", "1,000,000,000 + 1,000,000,000 tokens · cost $1,000,000.00 · 11574 d"), (
-                "node-3", "7 + 5 tokens · cost $0.00025 · 1.5 s")):
-            self.assertIn(f"model unknown · {text}", shown[name])
+                "node-2", "1,000,000,000 + 1,000,000,000 tokens · about $1000000.00 · 11574 d"), (
+                "node-3", "7 + 5 tokens · about $0.00025 · 1.5 s")):
+            self.assertIn(text, shown[name])
 
     def test_the_comparison_of_rules_needs_a_click_for_a_large_council(self):
         page = self.visit("verify")

@@ -5,40 +5,10 @@ import unittest
 from browser import PATIENCE_MS
 from fake_model import ANSWER, JUDGE
 from http_cluster import KEY
-from pages import HOSTILE, LONG_WORD, PagesTest
+from pages import FAINT_TEXTS, HOSTILE, LONG_WORD, PHONE, PagesTest
 from programs import find_program, wait_until
 
-PHONE = {"viewport": {"width": 360, "height": 740}}
-ALL = ["rounds", "liar", "hostile", "nodes", "cost", "ask", "verify"]
-# Returns all visible texts whose contrast is below the minimum of WCAG AA.
-FAINT_TEXTS = """() => {
-  const canvas = new OffscreenCanvas(1, 1).getContext('2d', { willReadFrequently: true });
-  const rgba = (color) => {
-    canvas.clearRect(0, 0, 1, 1);
-    canvas.fillStyle = color;
-    canvas.fillRect(0, 0, 1, 1);
-    return [...canvas.getImageData(0, 0, 1, 1).data];
-  };
-  const light = ([r, g, b]) => [r, g, b].map((c) => c / 255)
-    .map((c) => (c <= 0.04045 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4))
-    .reduce((sum, c, i) => sum + c * [0.2126, 0.7152, 0.0722][i], 0);
-  const behind = (element) => {
-    for (let e = element; e; e = e.parentElement) {
-      const color = rgba(getComputedStyle(e).backgroundColor);
-      if (color[3] === 255) return color;
-    }
-    return rgba(getComputedStyle(document.body).backgroundColor);
-  };
-  const faint = [];
-  for (const element of document.querySelectorAll('body *')) {
-    const own = [...element.childNodes].some((n) => n.nodeType === 3 && n.data.trim() !== '');
-    if (!own || !element.checkVisibility() || element.closest('.visually-hidden')) continue;
-    const [a, b] = [light(rgba(getComputedStyle(element).color)), light(behind(element))];
-    const contrast = (Math.max(a, b) + 0.05) / (Math.min(a, b) + 0.05);
-    if (contrast < 4.5) faint.push(`${contrast.toFixed(2)} ${element.textContent.slice(0, 40)}`);
-  }
-  return faint;
-}"""
+ALL = ["rounds", "liar", "hostile", "nodes", "cost", "verify"]
 
 
 class Robust(PagesTest):
@@ -71,28 +41,36 @@ class Robust(PagesTest):
         self.assertLessEqual(page.evaluate("document.documentElement.scrollWidth"),
                              page.evaluate("innerWidth"), "the page scrolls sideways")
 
-    def test_hostile_text_stays_text(self):
+    def test_each_page_with_hostile_text_in_both_themes_and_widths(self):
         dialogs = []
-        for options in ({}, PHONE):
-            for name in ("rounds", "hostile", "nodes", "cost"):
-                with self.subTest(page=name, **options):
-                    page = self.load(name, **options)
-                    page.on("dialog", lambda dialog: (dialogs.append(dialog), dialog.dismiss()))
+        for name in ALL:
+            with self.subTest(page=name):
+                page = self.load(name)
+                page.on("dialog", lambda dialog: (dialogs.append(dialog), dialog.dismiss()))
+                self.assertEqual(page.locator("main img, main script").count(), 0)
+                links = page.locator("a").evaluate_all("all => all.map((a) => a.protocol)")
+                self.assertEqual(set(links), {"http:"})
+                for look in ("light", "dark", "phone"):
+                    page.emulate_media(color_scheme="dark" if look == "dark" else "light")
+                    if look == "phone":
+                        page.set_viewport_size(PHONE["viewport"])
                     self.assert_unharmed(page)
-                    self.assertEqual(page.locator("main img, main script").count(), 0)
-                    links = page.locator("a").evaluate_all("all => all.map((a) => a.protocol)")
-                    self.assertEqual(set(links), {"http:"})
-                    page.context.close()
+                    self.assertEqual(page.evaluate(FAINT_TEXTS), [], look)
+                    page.screenshot(path=self.screenshots() / f"{name}-{look}.png", full_page=True)
+                page.context.close()
         self.assertEqual(dialogs, [])
 
-    def test_long_hostile_text_is_collapsed_and_complete(self):
+    def test_the_winner_is_whole_and_other_long_texts_are_collapsed(self):
         page = self.load("hostile")
-        answer = page.locator(".answer").filter(has_text="fake-0").locator(".untrusted")
+        page.get_by_text("Exact text").click()
+        answer = page.locator(".winner .untrusted")
         self.assertIn("<script>window.pwned=1</script>", answer.inner_text())
         self.assertIn("U+202E", answer.inner_text())
-        self.assertLess(answer.bounding_box()["height"], 300)
-        page.locator(".answer").get_by_role("button", name="Show all").click()
         self.assertGreater(answer.bounding_box()["height"], 1000)
+        asked = page.locator(".message .untrusted")
+        self.assertLess(asked.bounding_box()["height"], 300)
+        page.locator(".message").get_by_role("button", name="Show all").click()
+        self.assertGreater(asked.bounding_box()["height"], 300)
         self.assert_unharmed(page)
         # The page removes characters that reverse the direction of text.
         self.assertNotIn("\u202e", page.locator("body").inner_text())
@@ -135,14 +113,6 @@ class Robust(PagesTest):
         page.get_by_role("heading", name="Rounds", level=1).wait_for()
         self.assertEqual(focused(), "Rounds")
 
-    def test_texts_have_contrast_in_both_themes(self):
-        for scheme in ("light", "dark"):
-            for name in ALL:
-                with self.subTest(page=name, scheme=scheme):
-                    page = self.load(name, color_scheme=scheme)
-                    self.assertEqual(page.evaluate(FAINT_TEXTS), [])
-                    page.context.close()
-
     def test_the_theme_remains_after_a_reload(self):
         page = self.visit("rounds", color_scheme="light")
         ground = "getComputedStyle(document.body).backgroundColor"
@@ -154,18 +124,6 @@ class Robust(PagesTest):
         page.reload()
         page.get_by_role("button", name="Theme: dark").wait_for()
         self.assertNotEqual(page.evaluate(ground), light)
-
-    def test_no_page_scrolls_sideways(self):
-        directory = self.screenshots()
-        for look, options in (("light", {"color_scheme": "light"}),
-                              ("dark", {"color_scheme": "dark"}),
-                              ("phone", {**PHONE, "color_scheme": "light"})):
-            for name in ALL:
-                with self.subTest(page=name, look=look):
-                    page = self.load(name, **options)
-                    self.assert_unharmed(page)
-                    page.screenshot(path=directory / f"{name}-{look}.png", full_page=True)
-                    page.context.close()
 
 
 class WithKeys(PagesTest):
@@ -199,10 +157,10 @@ class WithKeys(PagesTest):
         page.keyboard.press("Enter")
         key.wait_for(state="detached")
         self.assertEqual(question.input_value(), "Typed before the key.")
-        page.get_by_role("button", name="Ask the council").click()
-        page.get_by_role("heading", name="Certificate").wait_for()
+        question.press("Enter")
+        page.locator("[data-mark=valid]").wait_for()
         page.reload()
-        page.get_by_role("heading", name="Certificate").wait_for()
+        page.locator("[data-mark=valid]").wait_for()
         page.get_by_role("button", name="Forget key").click()
         key.wait_for()
 

@@ -1,18 +1,21 @@
 // A round as the node reports it, for browsers that cannot decode its proof.
 
-import { causeList, h, notice, section, visible, words } from './dom.js';
+import { causeList, h, notice, section, visible } from './dom.js';
 import {
-  explainingFacts, firstPlace, lossInWords, panelFacts, withheldNotice, withoutJudges,
+  explainingFacts, firstPlace, lossInWords, notNeededInWords, panelFacts, withheldNotice,
+  withoutJudges,
 } from './explanation.js';
-import { points, tieInWords, UNKNOWN, yesOrNo } from './format.js';
+import { points, tieInWords, yesOrNo } from './format.js';
+import { namesInReports } from './names.js';
 import { reasonsSection } from './reasons.js';
 import { plainTable } from './table.js';
 
 /** `why`: the reason why the browser cannot decode the proof. */
 export function accountView(decent, why) {
+  const who = namesInReports([decent]);
   const unjudged = decent.winner !== null && decent.judged === false;
   const winner = decent.winner === null ? 'none'
-    : [h('strong', {}, words(decent.winner)),
+    : [who(decent.winner),
       unjudged ? withoutJudges() : ` with ${points(decent.robust_score)} of 20`,
       decent.tie > 0 ? `: ${tieInWords(decent.tie)}` : null];
   const { assurance, support } = decent;
@@ -20,7 +23,7 @@ export function accountView(decent, why) {
   const facts = [
     [firstPlace(assurance), winner],
     ...decent.winner === null ? [] : explainingFacts(
-      { support: support.agents, answers: decent.answers.received, assurance, judges }),
+      { support: support.agents, answers: decent.answers.received, assurance, judges }, who),
     ['Answers', taking(decent, 'answer', decent.answers)],
     ['Score sheets', unjudged ? 'not requested' : taking(decent, 'sheet', decent.sheets)],
     ...panelFacts(decent),
@@ -35,9 +38,9 @@ export function accountView(decent, why) {
     section('Result', withheldNotice(assurance), h('dl', { class: 'facts' },
       facts.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]))),
     section('Members', plainTable('Answers and score sheets of the members',
-      ['Member', 'Rank', 'Robust score', 'Model', 'Answer', 'Score sheet', 'Distance'],
-      decent.agents.map((agent) => ({ cells: cellsOf(agent) })))),
-    decent.winner === null ? null : reasonsSection(judges, rankedNames(decent)),
+      ['Member', 'Rank', 'Robust score', 'Answer', 'Score sheet', 'Distance'],
+      decent.agents.map((agent) => ({ cells: cellsOf(decent, agent, who) })))),
+    decent.winner === null ? null : reasonsSection(judges, rankedNames(decent), who),
   ];
 }
 
@@ -48,17 +51,27 @@ const rankedNames = ({ agents, candidates }) =>
   (candidates ?? agents.map(({ agent, answer }) => ({ name: agent, rank: answer?.rank })))
     .filter(({ rank }) => rank).sort((a, b) => a.rank - b.rank).map(({ name }) => name);
 
-function cellsOf({ agent, answer, sheet }) {
+// The rule of report.js, for the node's report.
+const isNotNeeded = ({ winner, candidates, signed_by: signers, assurance }, { agent, answer, sheet }) =>
+  winner !== null && sheet?.status === 'missing' && !candidates && answer?.status !== 'missing' &&
+  signers.every(({ sheets_closed: closed }) => ['all_arrived', 'soft_deadline'].includes(closed)) &&
+  !assurance?.objections.some((one) => one.agent === agent);
+
+function cellsOf(decent, one, who) {
+  const { agent, answer, sheet } = one;
   return [
-    words(agent), [answer?.rank ?? '–', lossInWords(answer?.lost_by)], points(answer?.robust_score),
-    answer?.model ? words(answer.model) : UNKNOWN, state(answer), state(sheet),
+    who(agent), [answer?.rank ?? '–', lossInWords(answer?.lost_by)], points(answer?.robust_score),
+    state(answer), isNotNeeded(decent, one) ? 'not needed' : state(sheet),
     [points(sheet?.distance), sheet?.outlier ? h('span', { class: 'flag' }, '▲ outlier') : null],
   ];
 }
 
-function taking({ causes }, what, { received, expected }) {
-  return [`${received} of ${expected}`,
-    causeList(causes.filter(({ missing }) => missing === what).map(({ text }) => text))];
+function taking(decent, what, { received, expected }) {
+  const who = namesInReports([decent]);
+  const spare = decent.agents.filter((one) => what === 'sheet' && isNotNeeded(decent, one)).map(({ agent }) => agent);
+  const failed = ({ missing, agents }) => missing === what && !agents.every((name) => spare.includes(name));
+  return [`${received} of ${expected}`, notNeededInWords(spare.map(who.judge)),
+    causeList(decent.causes.filter(failed).map(({ text }) => text))];
 }
 
 function state(part) {

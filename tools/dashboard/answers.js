@@ -1,19 +1,32 @@
-// The answers of a round, best first.
+// The answers of a round.
 
-import { h, longText, words } from './dom.js';
+import { h, longText, visible, words } from './dom.js';
 import { lossInWords, withheldBadge } from './explanation.js';
-import { count, duration, microPoints, money, withCalls } from './format.js';
+import { costInWords, count, duration, microPoints, withCalls } from './format.js';
+import { namesInProof } from './names.js';
 import { namesOf, rankedAnswers } from './report.js';
 
-export function answerList(report) {
-  const ranked = rankedAnswers(report);
-  const unranked = report.aggregate ? [] : report.answers.filter(({ usable }) => usable);
+/** The whole answer that ranks first. markdown(text): optional, returns an element. */
+export function firstAnswer(report, markdown) {
+  const [{ answer, score }] = rankedAnswers(report);
+  const exact = h('div', { class: 'untrusted', dir: 'auto' }, visible(withCalls(answer.text, answer.toolCalls)));
+  const text = !markdown || answer.toolCalls.length > 0 ? exact
+    : [h('div', { class: 'said' }, markdown(answer.text)),
+      h('details', { class: 'exact' }, h('summary', {}, 'Exact text'), exact)];
+  return card(report, { answer, rank: 1, score }, text);
+}
+
+/** The remaining answers, best first. Null if there are none. */
+export function otherAnswers(report) {
+  const others = report.aggregate ? rankedAnswers(report).slice(1)
+    : report.answers.filter(({ usable }) => usable).map((answer) => ({ answer, rank: null, score: null }));
+  if (report.aggregate && others.length === 0) return null;
+  const textOf = ({ text, toolCalls, name }) => longText(withCalls(text, toolCalls), `Answer of ${name}`);
   return h('div', { class: 'answers' },
     report.aggregate ? null : h('p', { class: 'hint' },
-      unranked.length === 0 ? 'No answer arrived.'
-                            : 'These answers were not scored, so the council chose none of them.'),
-    ranked.map(({ answer, rank, score }) => card(report, answer, rank, score)),
-    unranked.map((answer) => card(report, answer, null, null)));
+      others.length === 0 ? 'No answer arrived.'
+                          : 'These answers were not scored, so the council chose none of them.'),
+    others.map((one) => card(report, one, textOf(one.answer))));
 }
 
 // Higher values are not plausible. The limits are those of node/report/decent_json.cc.
@@ -25,7 +38,7 @@ function used({ promptTokens, completionTokens, costMicroUsd, elapsedMs }) {
   const time = upTo(MAX_MS, elapsedMs);
   return [
     count(upTo(MAX_TOKENS, promptTokens)), ' + ', count(upTo(MAX_TOKENS, completionTokens)),
-    ' tokens · cost ', money(cost === null ? null : cost / 1e6), ' · ',
+    ' tokens · ', costInWords(cost === null ? null : cost / 1e6, true) ?? 'cost unknown', ' · ',
     time === null ? 'time unknown' : duration(time),
   ];
 }
@@ -35,27 +48,32 @@ function standing(report, { author }) {
   return [
     report.judged && lossInWords(report.aggregate.losses[author]),
     others.length === 0 ? null
-      : h('p', { class: 'hint' }, 'Same result: ', words(namesOf(report, others).join(', '))),
+      : h('p', { class: 'hint' }, 'Same result: ', namesInProof(report).all(namesOf(report, others))),
   ];
 }
 
-function card(report, answer, rank, score) {
-  const withheld = rank === 1 ? withheldBadge(report.aggregate.assurance) : null;
-  const wins = rank === 1 && !withheld;
+// The first answer of a second pass is delivered only if it replaces the first winner.
+function badgeOfFirst({ aggregate, query, merge }) {
+  if (!query.parent) return withheldBadge(aggregate.assurance);
+  return h('span', { class: 'badge after' }, merge.status === 'replaced' ? 'merged answer' : 'not delivered');
+}
+
+function card(report, { answer, rank, score }, text) {
+  const badge = rank === 1 ? badgeOfFirst(report) : null;
+  const wins = rank === 1 && !badge;
   return h('article', { class: wins ? 'answer winner' : 'answer' },
     h('header', {},
       h('h3', {}, rank === null ? null : h('span', { class: 'rank' }, `${rank}.`), ' ',
-        words(answer.name),
-        wins ? h('span', { class: 'badge status-decided after' }, 'winner') : withheld),
+        namesInProof(report)(answer.name),
+        wins ? h('span', { class: 'badge status-decided after' }, 'winner') : badge),
       score === null ? null
                     : h('p', { class: 'score' }, microPoints(score),
                         h('span', { class: 'faint' }, ' of 20'))),
-    longText(withCalls(answer.text, answer.toolCalls), `Answer of ${answer.name}`),
+    text,
     wins && report.deliveredText !== answer.text && h('p', { class: 'loss', 'data-unread': true },
       'The text beside the calls is not delivered, because no judge has read it.'),
     rank === null ? null : standing(report, answer),
-    h('p', { class: 'hint' }, 'model ', answer.model ? words(answer.model) : 'unknown', ' · ',
-      used(answer.usage ?? {}),
+    h('p', { class: 'hint' }, used(answer.usage ?? {}),
       answer.finishReason && answer.finishReason !== 'stop'
         ? [' · ended with ', words(answer.finishReason)]
         : null));

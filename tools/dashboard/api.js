@@ -5,21 +5,18 @@ import { askForKey, key } from './session.js';
 
 class ApiError extends Error {
   constructor(message, { status = 0, code = null, advice = null, retryAfterMs = 0,
-    roundId = null } = {}) {
+    roundId = null, decent = null } = {}) {
     super(message);
     this.status = status;  // 0 = no valid response
     this.code = code;
     this.advice = advice;
     this.roundId = roundId;
+    this.decent = decent;  // the report of a round that has ended
     this.retryAfterMs = retryAfterMs;
   }
 }
 
 const isTemporary = (error) => error instanceof ApiError && [0, 429, 503].includes(error.status);
-
-// The node may have accepted the question before the connection failed.
-const MAYBE_ACCEPTED =
-  'The council may have accepted the question. Check the rounds before you ask again.';
 
 const ADVICE = {
   0: 'Check that the node runs and that this browser can reach it.',
@@ -66,8 +63,7 @@ async function send(path, { method = 'GET', body, headers = {}, signal } = {}) {
       });
     } catch (error) {
       if (signal?.aborted) throw error;
-      throw new ApiError('the node does not respond',
-        { advice: method === 'POST' ? MAYBE_ACCEPTED : ADVICE[0] });
+      throw new ApiError('the node does not respond', { advice: ADVICE[0] });
     }
     if (response.status !== 401) {
       if (!response.ok) throw await errorOf(response);
@@ -77,7 +73,7 @@ async function send(path, { method = 'GET', body, headers = {}, signal } = {}) {
   }
 }
 
-async function bodyOf(response, read, advice, signal) {
+async function bodyOf(response, read, signal) {
   try {
     return await read(response);
   } catch (error) {
@@ -87,7 +83,7 @@ async function bodyOf(response, read, advice, signal) {
         status: response.status,
         advice: 'Check for a proxy or a login page between this browser and the node.',
       });
-    throw new ApiError('the connection to the node was lost', { advice });
+    throw new ApiError('the connection to the node was lost', { advice: ADVICE[0] });
   }
 }
 
@@ -95,15 +91,31 @@ const json = (response) => response.json();
 
 /** Without retries, for polling and for optional data. */
 export async function getOnce(path, signal) {
-  return bodyOf(await send(path, { signal }), json, ADVICE[0], signal);
+  return bodyOf(await send(path, { signal }), json, signal);
 }
 
 export const get = (path, signal) => withRetries(() => getOnce(path, signal), isTemporary, signal);
 
-/** Without retries, because a second question costs money. */
-export async function post(path, body, signal) {
-  const response = await send(path, { method: 'POST', body, signal });
-  return bodyOf(response, json, MAYBE_ACCEPTED, signal);
+/**
+ * Sends a request once, and yields {comment, data} for each event of its reply. The node joins
+ * requests with an equal body and `key`.
+ */
+export async function* postForEvents(path, body, key, signal) {
+  const response =
+    await send(path, { method: 'POST', body, headers: { 'Idempotency-Key': key }, signal });
+  try {
+    for await (const { comment, data: text } of eventsOf(response.body)) {
+      const data = text.startsWith('{') ? JSON.parse(text) : null;
+      if (data?.error) {
+        const { message, code, round_id: roundId, decent } = data.error;
+        throw new ApiError(message, { status: response.status, code, roundId, decent });
+      }
+      yield { comment, data };
+    }
+  } catch (error) {
+    if (signal.aborted || error instanceof ApiError) throw error;
+    throw new ApiError('the connection to the node was lost', { advice: ADVICE[0] });
+  }
 }
 
 export async function getBundle(roundId, signal) {
@@ -111,7 +123,7 @@ export async function getBundle(roundId, signal) {
   const response = await withRetries(() => send(path, { signal }), isTemporary, signal);
   // The body is not requested again after an error, because it can be large.
   const read = async () => new Uint8Array(await response.arrayBuffer());
-  return bodyOf(response, read, ADVICE[0], signal);
+  return bodyOf(response, read, signal);
 }
 
 /** expand: 'result' or 'decent', see docs/API.md. `ask`: get or getOnce. */
@@ -142,6 +154,7 @@ export async function followEvents(
       }
       onState('live');
       for await (const event of eventsOf(response.body)) {
+        if (event.data === '') continue;
         pause = MIN_PAUSE_MS;
         if (event.id !== null) lastId = event.id;
         onEvent(JSON.parse(event.data));
@@ -176,7 +189,7 @@ async function* eventsOf(stream) {
       while ((end = text.indexOf('\n\n')) >= 0) {
         const event = parseEvent(text.slice(0, end));
         text = text.slice(end + 2);
-        if (event.data !== '') yield event;
+        yield event;
       }
     }
   } finally {
@@ -185,13 +198,15 @@ async function* eventsOf(stream) {
 }
 
 function parseEvent(block) {
-  const event = { id: null, type: 'message', data: '' };
+  const event = { id: null, type: 'message', data: '', comment: '' };
   for (const line of block.split('\n')) {
     const colon = line.indexOf(':');
-    if (colon <= 0) continue;  // a comment that keeps the connection open
+    if (colon < 0) continue;
     const name = line.slice(0, colon);
     const value = line.slice(colon + 1).replace(/^ /, '');
-    if (name === 'id')
+    if (name === '')
+      event.comment = value;
+    else if (name === 'id')
       event.id = value;
     else if (name === 'event')
       event.type = value;

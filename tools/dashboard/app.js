@@ -5,11 +5,11 @@ import { loadParts } from './retries.js';
 import { startSession } from './session.js';
 
 const PAGES = [
+  [/^#\/chat(?:\/([0-9a-f]{24}))?$/, () => import('./chat/page.js')],
   [/^#\/rounds$/, () => import('./rounds.js')],
   [/^#\/rounds\/([0-9a-f]{64})$/, () => import('./round.js')],
   [/^#\/nodes$/, () => import('./nodes.js')],
   [/^#\/cost$/, () => import('./cost.js')],
-  [/^#\/ask$/, () => import('./ask.js')],
   [/^#\/verify$/, () => import('./verify_page.js')],
 ];
 
@@ -20,7 +20,7 @@ async function show(moveFocus) {
   leaving.abort(new DOMException('another page is shown', 'AbortError'));
   leaving = new AbortController();
   const { signal } = leaving;
-  const hash = location.hash || '#/rounds';
+  const hash = ['', '#/', '#/ask'].includes(location.hash) ? '#/chat' : location.hash;
   markCurrent(hash);
   const [load, parts] =
     PAGES.map(([pattern, load]) => [load, hash.match(pattern)]).find(([, match]) => match) ??

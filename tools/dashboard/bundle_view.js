@@ -1,37 +1,43 @@
 // Shows all data of a proof, for the page of a round and for a bundle from a file.
 
 import { append, causeList, fill, h, notice, section, words } from './dom.js';
-import { answerList } from './answers.js';
+import { firstAnswer, otherAnswers } from './answers.js';
 import { causesOf } from './causes.js';
 import {
-  explainingFacts, firstPlace, panelFacts, withheldBadge, withheldNotice, withoutJudges,
+  explainingFacts, firstPlace, notNeededInWords, panelFacts, withheldBadge, withheldNotice,
+  withoutJudges,
 } from './explanation.js';
 import { bytes as size, contestedInWords, plural, tieInWords } from './format.js';
 import { certificate } from './certificate.js';
-import { disagreementSection } from './disagreement.js';
+import { disagreementList } from './disagreement.js';
 import { heatMap } from './heat_map.js';
 import { mergeNotice } from './merge_notice.js';
+import { namesInProof } from './names.js';
 import { questionSection } from './question.js';
 import { reasonsSection } from './reasons.js';
 import { dissenters, judgesOf, namesOf, panelsOf, rankedAnswers, withMissing } from './report.js';
 import { rulesTable } from './rules_table.js';
 import { bundleProof, verifyPanel } from './verify_panel.js';
 
-/** `after`: titles of the sections that follow on the page. */
-export function bundleView(bytes, read, after = []) {
+/** `after`: titles of the sections that follow on the page. `markdown`: as for firstAnswer. */
+export function bundleView(bytes, read, { after = [], markdown = null } = {}) {
   const report = withMissing(read);
   const state = h('div', {});
   unverified(state);
   const judges = judgesOf(report);
   const scored = report.aggregate && report.judged;
+  const results = disagreementList(report, judges);
+  const others = otherAnswers(report);
+  const first = report.aggregate && section('Answer', mergeNotice(report.merge),
+    withheldNotice(report.aggregate.assurance), firstAnswer(report, markdown));
   const parts = [
+    results && section('Disagreement', results),
     questionSection(report.query),
-    section('Result', mergeNotice(report.merge), withheldNotice(report.aggregate?.assurance), state,
-      summary(report, judges), unrecordedPolicy(report)),
-    section('Answers', answerList(report)),
-    disagreementSection(report, judges),
+    section('Result', !first && mergeNotice(report.merge), state, summary(report, judges),
+      unrecordedPolicy(report)),
+    others && section(first ? 'Other answers' : 'Answers', others),
     scored ? section('Scores', heatMap(report)) : null,
-    scored ? reasonsSection(judges, namesOf(report, report.aggregate.ranking)) : null,
+    scored ? reasonsSection(judges, namesOf(report, report.aggregate.ranking), namesInProof(report)) : null,
     scored ? section('Other aggregation rules', otherRules(report)) : null,
     section('Certificate', certificate(report)),
     section('Verify',
@@ -42,7 +48,7 @@ export function bundleView(bytes, read, after = []) {
       }),
       download(bytes, report)),
   ].filter(Boolean);
-  return [partsList(parts, after), parts];
+  return [first, partsList(parts, after), parts];
 }
 
 // Buttons instead of links, because the fragment of the address selects the page.
@@ -97,6 +103,7 @@ function unrecordedPolicy({ roster, aggregate }) {
 
 function summary(report, judges) {
   const { answers, sheets } = report;
+  const who = namesInProof(report);
   const sheetCount = sheets.length - missing(sheets).length;
   const parts = [];
   if (report.aggregate) {
@@ -104,9 +111,9 @@ function summary(report, judges) {
     const { assurance, support } = report.aggregate;
     parts.push(
       [
-        firstPlace(assurance),
+        report.query.parent ? 'Ranked first' : firstPlace(assurance),
         [
-          h('strong', {}, words(best.answer.name)),
+          who(best.answer.name),
           !report.judged ? withoutJudges() : [
             ` with ${(best.score / 1e6).toFixed(2)} of 20 (rule ${
               report.aggregate.rule.replaceAll('_', ' ')})`,
@@ -117,36 +124,38 @@ function summary(report, judges) {
       ...explainingFacts({
         support: namesOf(report, support[best.answer.author]),
         answers: report.verdict.answerCount, assurance, judges,
-      }));
+      }, who));
     if (report.judged) parts.push(
       [
         'Could faulty judges have decided this?',
         contestedInWords(report.aggregate.contested, sheetCount, report.panels.sheets.faulty)
       ],
-      ['Dissent', dissent(report, sheetCount)]);
+      ['Dissent', dissent(report, sheetCount, who)]);
   } else {
     parts.push(['Outcome', OUTCOME[report.verdict.outcome] ?? String(report.verdict.outcome)]);
   }
-  const names = report.roster.nodes.map(({ name }) => name);
-  parts.push(['Answers', taking(answers, 'models', names)],
-    ['Score sheets', sheets.length === 0 ? 'not requested' : taking(sheets, 'judges', names)],
+  parts.push(['Answers', taking(report, answers, 'models', who)],
+    ['Score sheets', sheets.length === 0 ? 'not requested' : taking(report, sheets, 'judges', who.judge)],
     ...panelFacts(panelsOf(report)));
   return h('dl', { class: 'facts' },
     parts.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));
 }
 
-function taking(slots, noun, names) {
+function taking({ roster }, slots, noun, who) {
+  const spare = slots.filter(({ notNeeded }) => notNeeded);
+  const failed = slots.map((slot) => (slot.notNeeded ? { ...slot, usable: true } : slot));
   return [`${slots.length - missing(slots).length} of ${slots.length}`,
-    causeList(causesOf(slots, noun, names))];
+    notNeededInWords(spare.map(({ name }) => who(name))),
+    causeList(causesOf(failed, noun, roster.nodes.map(({ name }) => name)))];
 }
 
-function dissent(report, sheets) {
+function dissent(report, sheets, who) {
   const found = dissenters(report);
-  if (found.length === 0) return 'None: all judges gave the first answer their highest score.';
+  if (found.length === 0) return 'None: all judges gave the first result their highest score.';
   return [
-    `${found.length} of ${plural(sheets, 'judge')} gave another answer a higher score: `,
-    found.map(({ sheet, prefers }, i) => [i > 0 ? '; ' : '', words(sheet.name), ' prefers ',
-                prefers.map((name, j) => [j > 0 ? ', ' : '', words(name)])]),
+    `${found.length} of ${plural(sheets, 'judge')} gave another result a higher score: `,
+    found.map(({ sheet, prefers }, i) =>
+      [i > 0 ? '; ' : '', who.judge(sheet.name), ' prefers ', who.all(prefers)]),
     '.'
   ];
 }

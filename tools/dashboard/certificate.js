@@ -6,17 +6,20 @@ import { plainTable } from './table.js';
 
 const closedInWords = (closed) => CLOSED[closed] ?? String(closed);
 
+const isWitness = ({ worker, evaluator }) => !worker && !evaluator;
+
 export function certificate(report) {
   const { decisions, roster } = report;
   const rows = decisions.map((one) => ({
     cells: [
-      words(one.name), closedInWords(one.closedAnswers),
+      [words(one.name), isWitness(roster.nodes[one.author]) && h('span', { class: 'badge after' }, 'witness')],
+      closedInWords(one.closedAnswers),
       report.sheets.length === 0 ? 'not requested' : closedInWords(one.closedSheets),
     ],
   }));
   return [
     h('p', {}, `${plural(decisions.length, 'node')} of ${roster.n} signed this verdict; `,
-      `the quorum is ${roster.quorum}.`),
+      `the quorum is ${roster.quorum}. A signer confirms the count, also if it has not answered.`),
     plainTable('Signers of the decision',
       ['Signed by', 'End of the answers', 'End of the scores'], rows),
     h('dl', { class: 'facts' }, facts(report).map(([name, value]) =>

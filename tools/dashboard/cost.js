@@ -126,7 +126,7 @@ export async function render(main, { signal: leaving }) {
       fill(view,
         h('div', { class: 'notice' },
           h('p', {}, 'No certified rounds in this range. Choose a longer range, or ',
-            h('a', { href: '#/ask' }, 'ask a question'), '.')));
+            h('a', { href: '#/chat' }, 'ask a question'), '.')));
       return;
     }
     fill(view, totals(sums.total, rounds.length - open),

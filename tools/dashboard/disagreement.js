@@ -1,9 +1,10 @@
 // The different results of a round, by the rule of ResultsOf (node/report/disagreement.cc). Claims
 // and reasons come from judges, so they are untrusted text.
 
-import { h, longText, section, words } from './dom.js';
+import { h, longText, words } from './dom.js';
 import { LOSSES } from './explanation.js';
 import { points } from './format.js';
+import { namesInProof } from './names.js';
 import { answerBy, namesOf } from './report.js';
 
 const MAX_REMARKS = 3;
@@ -37,20 +38,21 @@ export function resultsOf(report, judges) {
   return results;
 }
 
-function resultItem({ members, claim, loss, remarks }, place) {
+function resultItem({ members, claim, loss, remarks }, place, who) {
   return h('li', { 'data-result': members.join(' ') },
     h('p', {}, claim ? [h('q', {}, words(claim)), ' from '] : 'The answer of ',
-      h('strong', {}, words(members.join(', '))), place === 0 ? ' ranks first.' : null),
+      who.all(members), place === 0 ? ' ranks first.' : null),
     loss ? h('p', { class: 'hint' }, LOSSES[loss]) : null,
     h('dl', { class: 'facts' }, remarks.map(({ judge, score, reason }) => [
-      h('dt', {}, words(judge), `: ${points(score, 1)} of 20`),
+      h('dt', {}, who.judge(judge), `: ${points(score, 1)} of 20`),
       h('dd', {}, longText(reason, `Remark of ${judge} on the result of ${members[0]}`)),
     ])));
 }
 
 /** Returns null if all members have the same result, or if the answers are the client's. */
-export function disagreementSection(report, judges) {
+export function disagreementList(report, judges) {
   const results = report.aggregate ? resultsOf(report, judges) : [];
   if (results.length < 2 || report.query.candidates.length > 0) return null;
-  return section('Disagreement', h('ol', {}, results.map(resultItem)));
+  const who = namesInProof(report);
+  return h('ol', { class: 'results' }, results.map((result, place) => resultItem(result, place, who)));
 }

@@ -6,7 +6,7 @@ import { h, notice, words } from './dom.js';
 import { plural } from './format.js';
 
 export const LOSSES = {
-  outvoted: 'Outvoted: more members share another result, or call no tool.',
+  outvoted: 'Outvoted: more members share another result.',
   invalid: 'Invalid: its JSON has a repeated name, which programs read differently.',
   unapproved: 'Not approved: the judges approved other tool calls, but not these.',
   scores: 'Lost by scores: the winner did better when the scores were compared in pairs.',
@@ -65,17 +65,17 @@ function assuranceInWords(assurance) {
   ];
 }
 
-const objectionsInWords = (objections) =>
+export const objectionsInWords = (objections, who) =>
   h('ul', { class: 'plain', 'aria-label': 'Objections' }, objections.map((one) =>
-    h('li', { 'data-objection': one.kind }, words(one.agent), ' ',
+    h('li', { 'data-objection': one.kind }, who.judge(one.agent), ' ',
       OBJECTIONS[one.kind] ?? `gave them ${Math.floor(one.points * 10) / 10} of 20 points`,
       one.reason ? [': ', words(one.reason)] : null)));
 
-function partialInWords(judges) {
+function partialInWords(judges, who) {
   return [
     'These judges have not read all of an answer or of the conversation:',
     h('ul', { class: 'plain', 'aria-label': 'Read in part' }, judges.map(({ name, unread }) =>
-      h('li', {}, words(name), ', when it scored ', words(unread.join(', '))))),
+      h('li', {}, who.judge(name), ', when it scored ', who.all(unread)))),
   ];
 }
 
@@ -83,18 +83,22 @@ function partialInWords(judges) {
  * Facts about a decided round as [title, content]. `support`: the authors of the first answer's
  * result. `answers`: the number of answers. `judges`: as for reasonsSection.
  */
-export function explainingFacts({ support, answers, assurance, judges }) {
+export function explainingFacts({ support, answers, assurance, judges }, who) {
   const incomplete = judges
     .map((one) => ({ name: one.name, unread: [...new Set([...one.partial, ...one.declined])] }))
     .filter(({ unread }) => unread.length > 0);
   return [
     ['Same result',
-      [`${support.length} of ${plural(answers, 'answer')}: `, words(support.join(', '))]],
+      [`${support.length} of ${plural(answers, 'answer')}: `, who.all(support)]],
     assurance && ['Tool calls', assuranceInWords(assurance)],
-    assurance?.objections?.length > 0 && ['Objections', objectionsInWords(assurance.objections)],
-    incomplete.length > 0 && ['Read in part', partialInWords(incomplete)],
+    assurance?.objections?.length > 0 && ['Objections', objectionsInWords(assurance.objections, who)],
+    incomplete.length > 0 && ['Read in part', partialInWords(incomplete, who)],
   ].filter(Boolean);
 }
+
+/** `judges`: their labels. */
+export const notNeededInWords = (judges) => judges.length > 0 && h('p', { class: 'hint', 'data-not-needed': true },
+  'Not needed for the decision: ', judges.map((judge, i) => [i > 0 ? ', ' : '', judge]));
 
 export const withoutJudges = () => h('span', { 'data-judged': 'false' },
   ', without judges: enough members gave the same result.');

@@ -23,6 +23,14 @@ export function money(usd) {
       'en', { minimumFractionDigits: 2, maximumFractionDigits: digits })}`;
 }
 
+/** Every cost is an estimate. Null if it is unknown. decentctl uses the same words. */
+export function costInWords(usd, isComplete) {
+  if (!known(usd) || (usd === 0 && !isComplete)) return null;
+  if (usd === 0) return '$0';
+  const decimals = Math.min(Math.max(1 - Math.floor(Math.log10(usd)), 2), 6);
+  return `${isComplete ? 'about' : 'at least'} $${usd.toFixed(decimals)}`;
+}
+
 export function duration(ms) {
   if (!known(ms)) return UNKNOWN;
   if (ms < 1000) return `${Math.round(ms)} ms`;

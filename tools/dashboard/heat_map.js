@@ -1,7 +1,8 @@
 // The scores of a round: a row for each answer, a column for each judge.
 
-import { announce, field, fill, h, select, words } from './dom.js';
+import { announce, field, fill, h, select } from './dom.js';
 import { microPoints, points } from './format.js';
+import { namesInProof } from './names.js';
 import { isOutlier, medianDistance, pointsOf, rankedAnswers, tie } from './report.js';
 
 const TOTAL = 'total';
@@ -32,18 +33,18 @@ export function heatMap(report) {
 }
 
 function table(report, criterion, label) {
-  const answers = rankedAnswers(report);
+  const answers = rankedAnswers(report), who = namesInProof(report);
   return h('table', { class: 'heat' },
     h('caption', {}, `Scores from 0 to 20 of each judge for each answer, ${label}`),
     h('thead', {},
       h('tr', {}, h('th', { scope: 'col' }, 'Answer of'),
         report.sheets.map(
-          (sheet) => h('th', { scope: 'col' }, words(sheet.name), sheetState(report, sheet))),
+          (sheet) => h('th', { scope: 'col' }, who.judge(sheet.name), sheetState(report, sheet))),
         h('th', { scope: 'col', class: 'robust' }, 'Robust score'))),
     h('tbody', {},
       answers.map(({ answer, rank, score }) => h('tr', {},
                     h('th', { scope: 'row' }, h('span', { class: 'rank' }, `${rank}.`), ' ',
-                      words(answer.name)),
+                      who(answer.name)),
                     report.sheets.map((sheet) => cell(report, answer, sheet, criterion)),
                     h('td', { class: 'robust' }, microPoints(score))))),
     h('tfoot', {},
@@ -58,16 +59,17 @@ function table(report, criterion, label) {
 function sheetState(report, sheet) {
   if (sheet.usable)
     return isOutlier(report, sheet) ? h('span', { class: 'flag' }, '▲ outlier') : null;
+  if (sheet.notNeeded) return h('span', { class: 'own-mark' }, 'not needed');
   return h('span', { class: 'flag' }, sheet.abstain ? '∅ abstained' : '✕ missing');
 }
 
 function cell(report, answer, sheet, criterion) {
   const tied = tie(report, answer, sheet);
   if (!sheet.usable) {
-    const why = sheet.abstain ? `abstained: ${sheet.abstain.reason}` : 'missing';
+    const why = sheet.abstain ? `abstained: ${sheet.abstain.reason}` : sheet.notNeeded ? 'not needed' : 'missing';
     return h('td', { class: `mark none${tied ? ' own' : ''}`, title: why },
       h('span', { class: 'visually-hidden' }, why),
-      h('span', { 'aria-hidden': 'true' }, sheet.abstain ? '∅' : '✕'));
+      h('span', { 'aria-hidden': 'true' }, sheet.abstain ? '∅' : sheet.notNeeded ? '–' : '✕'));
   }
   const value = scoreOf(report, sheet, answer.author, criterion);
   const notes = [tied, sheet.declined.includes(answer.author) ? 'declined' : null,

@@ -10,15 +10,16 @@ export async function loadProof(box, id, round, signal) {
   fill(box, h('p', { class: 'hint', role: 'status' },
     `Loading the proof (${size(round.bundle_bytes)})…`));
   try {
-    const [own, { readBundle }, { bundleView }] = await Promise.all([
+    const [own, { readBundle }, { bundleView }, { markdown }] = await Promise.all([
       getBundle(id, signal), loadParts(() => import('./proof/verify.js'), signal),
-      loadParts(() => import('./bundle_view.js'), signal)
+      loadParts(() => import('./bundle_view.js'), signal),
+      loadParts(() => import('./markdown/view.js'), signal),
     ]);
     const alone = await readBundle(own);
     const bytes = await withFirstPass(own, alone, signal);
     const report = bytes === own ? alone : await readBundle(bytes);
     fill(box, report.roundId === id
-      ? bundleView(bytes, report, ['Timeline']) : ofAnotherRound(report.roundId));
+      ? bundleView(bytes, report, { after: ['Timeline'], markdown }) : ofAnotherRound(report.roundId));
   } catch (error) {
     if (signal.aborted) throw error;
     if (error.check === 'browser' && round.decent) {

@@ -1,5 +1,14 @@
 // Derives the ranking, outliers, dissent and missing members from the report of a proof.
 
+// Nodes stop waiting for a judge that cannot change the winner. A member without an answer can be
+// offline, and a guard needs each judge.
+function isNotNeeded({ aggregate, answers, panels, query, decisions }, { author, name, usable, abstain }) {
+  return Boolean(aggregate) && !usable && !abstain && query.candidates.length === 0 &&
+    (!panels.answers.members.includes(author) || answers.some((answer) => answer.author === author)) &&
+    decisions.every(({ closedSheets }) => ['all_arrived', 'soft_deadline'].includes(closedSheets)) &&
+    !aggregate.assurance?.objections.some(({ agent }) => agent === name);
+}
+
 /** The same report, with an empty slot for each member that is missing in the agreed sets. */
 export function withMissing(report) {
   const complete = (slots, panel, ran) => (!ran
@@ -11,8 +20,8 @@ export function withMissing(report) {
     ...report,
     answers: report.query.candidates.length > 0 ? report.answers
                                                 : complete(report.answers, answers, true),
-    sheets: complete(report.sheets, sheets,
-      report.judged && report.verdict.outcome !== 'too_few_answers'),
+    sheets: complete(report.sheets, sheets, report.judged && report.verdict.outcome !== 'too_few_answers')
+      .map((sheet) => ({ ...sheet, notNeeded: isNotNeeded(report, sheet) })),
   };
 }
 
@@ -49,17 +58,18 @@ export function pointsOf({ verdict }, sheet, author) {
   return (overall ?? scores.reduce((sum, one) => sum + one, 0) / scores.length) / 1000;
 }
 
-/** The judges whose highest score is not for the winner: [{sheet, prefers: [names]}]. */
+/** The judges whose highest score is not for the winner's result: [{sheet, prefers: [names]}]. */
 export function dissenters(report) {
   if (!report.aggregate) return [];
-  const winner = rankedAnswers(report)[0].answer;
+  const same = report.aggregate.support[report.aggregate.ranking[0]];
   const usable = report.answers.filter((answer) => answer.usable);
   const total = (sheet, answer) => pointsOf(report, sheet, answer.author);
   return report.sheets.filter(({ usable: scored }) => scored)
     .map((sheet) => {
       const best = Math.max(...usable.map((answer) => total(sheet, answer)));
       const prefers = usable.filter((answer) => total(sheet, answer) === best);
-      return { sheet, prefers: prefers.includes(winner) ? [] : prefers.map(({ name }) => name) };
+      const agrees = prefers.some(({ author }) => same.includes(author));
+      return { sheet, prefers: agrees ? [] : prefers.map(({ name }) => name) };
     })
     .filter(({ prefers }) => prefers.length > 0);
 }

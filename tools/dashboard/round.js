@@ -8,7 +8,9 @@ import { withheldBadge } from './explanation.js';
 import {
   bytes as size, code, duration, fullMoment, plural, shortId, statusBadge,
 } from './format.js';
+import { namesInReports } from './names.js';
 import { loadProof } from './proof_box.js';
+import { recentNames } from './recent_names.js';
 import { Timeline } from './timeline.js';
 
 const PAUSE_MS = 2000;
@@ -108,7 +110,7 @@ const membersOf = (decent) =>
                       { index, name: agent, answers: answer !== null, scores: sheet !== null }));
 
 /**
- * A function from the index of a node to its name, with the field `members`. The names come from
+ * A function from the index of a node to its label, with the field `members`. The names come from
  * the round, or from the current roster if the round does not have them yet.
  */
 async function namesOf(round, signal) {
@@ -130,7 +132,8 @@ async function namesOf(round, signal) {
     }
   }
   const names = new Map(members.map(({ index, name }) => [index, name]));
-  const nameOf = (index) => names.get(index) ?? `node ${index}`;
+  const who = round.decent ? namesInReports([round.decent]) : await recentNames(signal);
+  const nameOf = (index) => who(names.get(index) ?? `node ${index}`);
   nameOf.members = members.filter(({ answers, scores }) => answers || scores);
   return nameOf;
 }
@@ -142,8 +145,8 @@ function roundHead(round) {
         round.finished_unix_ms
           ? `, took ${duration(round.finished_unix_ms - round.started_unix_ms)}`
           : null)),
-    round.decent ? null : h('div', { class: 'lead' }, longText(round.question, 'Question')),
-    h('p', { class: 'hint' }, 'id ', code(round.id)),
+    round.decent ? h('p', { class: 'asked-line', dir: 'auto' }, visible(round.question))
+      : [h('div', { class: 'lead' }, longText(round.question, 'Question')), h('p', { class: 'hint' }, 'id ', code(round.id))],
   ];
 }
 
@@ -188,7 +191,7 @@ function evidence(all, nameOf) {
     h('ul', {},
       all.map((one) => h('li', {},
         // The API has names only for the current roster.
-        'against ', h('strong', {}, words(one.author ?? nameOf(one.author_index))), ': ',
+        'against ', h('strong', {}, one.author ? words(one.author) : nameOf(one.author_index)), ': ',
         visible(String(one.kind).replaceAll('_', ' ')), ', ', fullMoment(one.unix_ms), ' ',
         code(one.id)))));
 }

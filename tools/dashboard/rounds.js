@@ -8,6 +8,7 @@ import { withheldBadge } from './explanation.js';
 import {
   code, duration, moment, plural, points, statusBadge, tieInWords, yesOrNo,
 } from './format.js';
+import { member } from './names.js';
 import { RoundList } from './round_list.js';
 import { Table } from './table.js';
 
@@ -76,7 +77,7 @@ function questionCell(round) {
 }
 
 function winnerCell(round) {
-  return certified(round, [words(round.result?.winner), withheldBadge(round.result?.assurance)]);
+  return certified(round, [member(round.result?.winner_model, round.result?.winner), withheldBadge(round.result?.assurance)]);
 }
 
 function contestedCell({ result }) {
@@ -115,7 +116,7 @@ export async function render(main, { signal }) {
 
   fill(main,
     h('div', { class: 'title-row' }, h('h1', {}, 'Rounds'),
-      h('a', { class: 'button primary', href: '#/ask' }, 'Ask a question')),
+      h('a', { class: 'button primary', href: '#/chat' }, 'Ask a question')),
     h('form', { class: 'filters', role: 'search', onsubmit: (event) => event.preventDefault() },
       field('Search', search), field('State', status),
       h('p', { class: 'hint shortcut' }, 'Press ', h('kbd', {}, '/'), ' to search')),
@@ -127,7 +128,7 @@ export async function render(main, { signal }) {
     if (typed.status && round.status !== typed.status) return false;
     const wanted = typed.search.trim().toLowerCase();
     return wanted === '' || [round.question, round.result?.winner ?? '',
-      round.id].some((text) => text.toLowerCase().includes(wanted));
+      round.result?.winner_model ?? '', round.id].some((text) => text.toLowerCase().includes(wanted));
   }
 
   function draw() {
@@ -192,7 +193,7 @@ export async function render(main, { signal }) {
 
 function nothingYet() {
   return notice('', h('p', {}, h('strong', {}, 'This node has no rounds yet.')),
-    h('p', {}, h('a', { href: '#/ask' }, 'Ask a question'), ', run ',
+    h('p', {}, h('a', { href: '#/chat' }, 'Ask a question'), ', run ',
       code('decentctl ask "…"'), ', or use an OpenAI client with the URL ',
       code(`${location.origin}/v1`), '.'));
 }

@@ -1,8 +1,9 @@
 // The winner that each aggregation rule computes from the same score sheets.
 
-import { h, words } from './dom.js';
+import { h } from './dom.js';
 import { withheldBadge } from './explanation.js';
 import { microPoints, tieInWords } from './format.js';
+import { namesInProof } from './names.js';
 import { compareRules } from './proof/verify.js';
 import { answerBy } from './report.js';
 import { plainTable } from './table.js';
@@ -36,7 +37,8 @@ export async function rulesTable(report, onProgress) {
 }
 
 function ruleRow(report, { rule, ranking, shownScores, tie, assurance }, same) {
-  const nameOf = (author) => words(answerBy(report, author).name);
+  const who = namesInProof(report);
+  const nameOf = (author) => who(answerBy(report, author).name);
   const current = rule === report.aggregate.rule;
   const best = ranking[0];
   return {

@@ -10,7 +10,7 @@ const PHASE = {
 
 // decentctl uses the same texts (round_progress.cc).
 function describe(event, nameOf) {
-  const node = event.node === undefined ? 'a node' : words(nameOf(event.node));
+  const node = event.node === undefined ? 'a node' : nameOf(event.node);
   const because = event.detail ? [': ', words(event.detail)] : [];
   switch (event.type) {
     case 'round.admitted':
@@ -55,6 +55,10 @@ const KIND = (event) => {
                                          : 'node';
 };
 
+// A node ends its model's call when the phase has closed without it.
+const isLate = ({ type, seq }, events) => events.some((other) =>
+  other.type === 'phase.closed' && type.startsWith(other.phase) && other.seq < seq);
+
 export class Timeline {
   /** members: [{index, name, answers, scores}], the nodes with a lane. */
   constructor(members, nameOf) {
@@ -88,8 +92,9 @@ export class Timeline {
 
   line(event) {
     const since = event.unix_ms - this.events[0].unix_ms;
-    return h('li', { class: `event ${KIND(event)}` }, h('span', { class: 'at' }, duration(since)),
-      h('span', {}, describe(event, this.nameOf)));
+    const isSpare = event.abstained && isLate(event, this.events);
+    return h('li', { class: `event ${isSpare ? 'node' : KIND(event)}` }, h('span', { class: 'at' }, duration(since)),
+      h('span', {}, isSpare ? [this.nameOf(event.node), ' stopped after the end of the phase'] : describe(event, this.nameOf)));
   }
 
   state(state) {
@@ -123,9 +128,9 @@ export class Timeline {
         const came = first(`${phase}.received`, (e) => e.node === member.index);
         const closed = first('phase.closed', (e) => e.phase === phase);
         const until = came?.unix_ms ?? closed?.unix_ms ?? end;
-        const kind = came   ? (came.abstained ? 'abstained' : phase)
-          : closed || ended ? 'missing'
-                            : 'waiting';
+        const kind = came && !(came.abstained && isLate(came, this.events)) ? (came.abstained ? 'abstained' : phase)
+          : !closed && !ended ? 'waiting'
+            : phase === 'sheet' && closed?.closed === 'soft_deadline' ? 'spare' : 'missing';
         const bar = h('span', { class: `bar bar-${kind}` });
         bar.style.left = `${at(begun.unix_ms)}%`;
         bar.style.width = `max(5px, ${at(until) - at(begun.unix_ms)}%)`;
@@ -137,7 +142,7 @@ export class Timeline {
         track.append(line);
       }
       return h(
-        'div', { class: 'lane' }, h('span', { class: 'lane-name' }, words(member.name)), track);
+        'div', { class: 'lane' }, h('span', { class: 'lane-name' }, this.nameOf(member.index)), track);
     });
     fill(this.lanes, rows,
       h('div', { class: 'lane scale' }, h('span'),
@@ -146,7 +151,7 @@ export class Timeline {
       h('div', { class: 'legend' },
         [
           ['answer', 'answer'], ['sheet', 'scores'], ['abstained', 'abstained'],
-          ['waiting', 'waiting'], ['missing', 'missing']
+          ['waiting', 'waiting'], ['spare', 'not awaited'], ['missing', 'missing']
         ].map(([kind, label]) =>
                 h('span', {}, h('span', { class: `swatch bar bar-${kind}` }), label)),
         h('span', {}, h('span', { class: 'swatch gate-line' }), 'end of a phase')));

@@ -11,11 +11,12 @@ namespace {
 
 constexpr char kFirstPage[] = "index.html", kDescription[] = "openapi.json";
 
-// Scripts and styles of this server alone, no markup made from text, no page around it.
+// Scripts and styles of this server alone, no markup made from text, no page around it. The one
+// policy of Trusted Types names the script of a worker (tools/dashboard/markdown/view.js).
 constexpr char kPolicy[] =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob:; "
     "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
-    "require-trusted-types-for 'script'; trusted-types 'none'";
+    "require-trusted-types-for 'script'; trusted-types markdown-worker";
 
 std::string ContentType(std::string_view path) {
   static const std::map<std::string_view, std::string> types{

@@ -1,0 +1,123 @@
+"""The chat after reloads, errors and lost connections, in two tabs, and without storage."""
+
+import unittest
+
+from chats import ChatTest, answer, posted, question, send
+from fake_model import ANSWER
+from http_cluster import CHAT
+
+LATER = "const now = Date.now; Date.now = () => now() + 3600_000;"
+BLOCKED = "Object.defineProperty(window, 'indexedDB', { get() { throw new DOMException(); } });"
+FULL = "IDBObjectStore.prototype.put = function () { this.transaction.abort(); };"
+
+
+class Recovery(ChatTest):
+    def running(self, model="decent", **options):
+        """A page whose round waits for release()."""
+        page = self.chat(failing_requests=True, **options)
+        self.hold_answers()
+        turn = send(page, "Review this.", model)
+        turn.locator("[data-state=answering]").first.wait_for()
+        return page, turn
+
+    def test_a_reload_pays_once(self):
+        for model, script, rounds in [
+            ("decent", ";", 1),
+            ("decent-merge", ";", 2),
+            ("decent-merge", LATER, 1),  # the node has forgotten the request
+        ]:
+            with self.subTest(model=model, script=script):
+                self.known = self.round_ids()
+                page, turn = self.running(model)
+                page.add_init_script(script)
+                page.reload()
+                turn.locator("[data-state=answering]").first.wait_for()
+                self.models.release()
+                self.assertIn("Review by", answer(turn))
+                self.assertEqual(self.new_rounds(), rounds)
+
+    def test_a_restart_of_the_node_pays_once(self):
+        page, turn = self.running("decent-auto")
+        url, alice = page.url, self.cluster.nodes[0]
+        page.goto("about:blank")
+        alice.kill()
+        self.models.release()
+        self.cluster.start([alice])
+        bodies = posted(page)
+        page.goto(url)
+        self.assertIn("Review by", answer(turn))
+        self.assertEqual((bodies, self.new_rounds()), ([], 1))
+
+    def test_a_lost_reply_pays_once(self):
+        def lose(route):
+            route.fetch()
+            route.abort("connectionreset")
+
+        page = self.chat(failing_requests=True)
+        page.route(f"**{CHAT}", lose, times=1)
+        bodies = posted(page)
+        answer(send(page, "Review this."))
+        self.assertEqual((len(bodies), self.new_rounds()), (2, 1))
+
+    def test_stop_and_keep_waiting(self):
+        page, turn = self.running()
+        page.get_by_role("button", name="Stop").click()
+        turn.get_by_role("button", name="Keep waiting").wait_for()
+        self.models.release()
+        page.reload()
+        turn.get_by_role("button", name="Keep waiting").click()
+        answer(turn)
+        self.assertEqual(self.new_rounds(), 1)
+
+    def test_two_tabs_share_a_conversation(self):
+        page, turn = self.running()
+        other = page.context.new_page()
+        other.goto(page.url)
+        question(other).fill("From the other tab")
+        question(other).press("Enter")
+        other.locator(".composer .error").wait_for()
+        self.models.release()
+        self.assertEqual(answer(other.locator(".turn")), answer(turn))
+        question(other).press("Enter")
+        answer(page.locator(".turn").nth(1))
+        self.assertEqual(self.models.heard()[2:], [("user", "From the other tab")])
+        self.assertEqual(self.new_rounds(), 2)
+
+    def test_a_failed_round_keeps_the_question(self):
+        page = self.chat()
+        for node in range(3):
+            self.models.fail(node, ANSWER, "the credit is used up")
+        turn = send(page, "Will this fail?")
+        turn.get_by_role("alert").get_by_text("the credit is used up").wait_for()
+        page.screenshot(path=self.screenshots() / "chat-error.png")
+        turn.get_by_role("button", name="Edit the question").click()
+        turn.wait_for(state="detached")
+        self.assertEqual(question(page).input_value(), "Will this fail?")
+        send(page, "Will it?").get_by_role("alert").wait_for()
+        self.models.recover()
+        turn.get_by_role("button", name="Try again").click()
+        answer(turn)
+        self.assertEqual(self.models.heard(), [("user", "Will it?")])
+
+    def test_a_rejected_question_is_not_repeated(self):
+        page = self.chat(failing_requests=True)
+        error = {"message": "the budget is spent", "code": "insufficient_quota"}
+        page.route(f"**{CHAT}", lambda route: route.fulfill(status=429, json={"error": error}))
+        bodies = posted(page)
+        send(page, "Why?").get_by_role("alert").get_by_text(error["message"]).wait_for()
+        page.reload()
+        page.get_by_role("button", name="Try again").wait_for()
+        self.assertEqual((page.locator(".asked").inner_text(), len(bodies)), ("Why?", 1))
+
+    def test_without_storage(self):
+        for script in (BLOCKED, FULL):
+            page = self.chat(script=script)
+            answer(send(page, "One"))
+            answer(send(page, "Two"))
+            self.assertEqual(len(self.models.heard()), 3)
+            self.assertEqual(page.locator(".thread .notice.warn").count(), 1)
+            self.assertEqual(page.locator(".stored li").all_inner_texts(), ["One"])
+
+
+if __name__ == "__main__":
+    unittest.main()

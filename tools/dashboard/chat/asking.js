@@ -1,0 +1,195 @@
+// Asks the council for a running turn, and stores the result. It continues while other pages are
+// shown. After a reload or a lost connection, it never starts a round that is already paid.
+
+import { followEvents, get, postForEvents } from '../api.js';
+import { delay } from '../retries.js';
+import { key as apiKey } from '../session.js';
+import { requestOf } from './request.js';
+import { change, onChange, read } from './store.js';
+
+// The node recognises a repeated request for 30 minutes.
+const MAX_REPEAT_MS = 25 * 60_000;
+const PAUSES_MS = [500, 2000, 5000];
+const ONE_ROUND = /^decent(-\d+|-guarded)?$/;
+
+const active = new Set();
+
+/** Changes a turn if it has this state. */
+export const changeTurn = (id, key, state, edit) => change(id, (conversation) => {
+  const turn = conversation?.turns.find((one) => one.key === key);
+  if (turn?.state !== state) return undefined;
+  Object.assign(turn, edit(turn));
+  return conversation;
+});
+
+// The turns up to this one, or null if it does not run.
+async function runningTurns(id, key) {
+  const turns = (await read(id))?.turns ?? [];
+  return turns.at(-1)?.key === key && turns.at(-1).state === 'running' ? turns : null;
+}
+
+/** Does nothing if this tab is already asking. */
+export async function ask(id, key) {
+  if (active.has(key)) return;
+  active.add(key);
+  const stop = new AbortController();
+  const { signal } = stop;
+  onChange(async (changed) => {
+    if (changed === id && !await runningTurns(id, key)) stop.abort();
+  }, signal);
+  const run = () => new Asking(id, key, signal).run();
+  try {
+    // Without locks, the node joins the requests of two tabs.
+    await (navigator.locks?.request(key, { signal }, run) ?? run());
+  } catch (error) {
+    if (!signal.aborted) await run();  // browsers that block storage also refuse locks
+  }
+  const wasStopped = signal.aborted;
+  stop.abort();
+  active.delete(key);
+  if (wasStopped && await runningTurns(id, key)) ask(id, key);
+}
+
+// A proxy's error leaves open whether the node has the question.
+const isLost = ({ status, code }) => status === 0 || (code === null && (status === 200 || status > 500));
+
+const failure = (message, advice) => Object.assign(new Error(message), { advice });
+
+// A checksum of 16 bits tells API keys apart, and reveals none.
+const checksum = (text) => [...text].reduce((sum, one) => (31 * sum + one.codePointAt(0)) % 65521, 0);
+
+class Asking {
+  constructor(id, key, signal) {
+    Object.assign(this, { id, key, signal });
+  }
+
+  async update(edit) {
+    await changeTurn(this.id, this.key, 'running', edit);
+    this.turns = await runningTurns(this.id, this.key) ?? this.turns;
+  }
+
+  get turn() { return this.turns.at(-1); }
+
+  async run() {
+    this.turns = await runningTurns(this.id, this.key);
+    if (this.turns === null) return;
+    try {
+      const answer = await this.answerOf(await this.decision());
+      await this.update(() => ({ state: 'answered', answer }));
+    } catch (error) {
+      if (this.signal.aborted) return;
+      const canResume = this.turn.sender && (isLost(error) || (this.accepted && error.status >= 429));
+      await this.update(() => ({
+        state: canResume ? 'stopped' : 'failed',
+        error: { message: error.message, advice: canResume ? null : error.advice },
+      }));
+    }
+  }
+
+  /** The node's report of the round that has the result. */
+  async decision() {
+    for (const pause of [...PAUSES_MS, null]) {
+      this.accepted = this.turn.rounds.length > 0;
+      if (!await this.maySend()) break;
+      try {
+        return await this.send();
+      } catch (error) {
+        if (error.roundId) await this.note(error.roundId);
+        if (error.decent?.assurance?.withheld) return error.decent;
+        if (error.roundId && !error.decent) break;  // the round can continue without the request
+        this.accepted = false;
+        if (!isLost(error) || pause === null) throw error;
+        await delay(pause, this.signal);
+      }
+    }
+    return this.follow();
+  }
+
+  // Only a waiting request starts the later rounds of a policy. It is free while the node remembers it.
+  async maySend() {
+    const { rounds, model, asked } = this.turn;
+    if (Math.abs(Date.now() - asked) > MAX_REPEAT_MS) return false;
+    if (rounds.length > 0 && (ONE_ROUND.test(model) ||
+      !['running', 'decided'].includes((await this.round(rounds.at(-1))).status))) return false;
+    const { node } = await get('/v1/nodes', this.signal);
+    const sender = `${node.name} ${node.started_unix_ms} ${checksum(apiKey() ?? '')}`;
+    await this.update((turn) => ({ sender: turn.sender ?? sender }));
+    return this.turn.sender === sender;
+  }
+
+  round(id) { return get(`/v1/rounds/${id}`, this.signal); }
+
+  async note(round) {
+    if (!/^[0-9a-f]{64}$/.test(round) || this.turn.rounds.includes(round)) return;
+    await this.update(({ rounds }) => ({ rounds: [...new Set([...rounds, round])] }));
+  }
+
+  async send() {
+    const events = postForEvents('/v1/chat/completions', await requestOf(this.turns), this.key, this.signal);
+    for await (const { comment, data } of events) {
+      await this.note(data?.id?.replace('chatcmpl-', '') ?? comment.replace('round ', ''));
+      if (data?.decent) return data.decent;
+    }
+    throw Object.assign(new Error('the connection to the node was lost'), { status: 0 });
+  }
+
+  async follow() {
+    const { rounds, model } = this.turn;
+    if (rounds.length === 0) {
+      throw failure('it is unknown whether the council has received the question',
+        'Check the page “Rounds” before you try again.');
+    }
+    this.accepted = true;
+    await followEvents(rounds.at(-1), () => {}, { signal: this.signal }).catch((error) => {
+      if (![404, 410].includes(error.status)) throw error;
+    });
+    const all = await Promise.all(rounds.map((id) => this.round(id)));
+    const reports = all.map(({ decent }) => decent).filter(Boolean);
+    if (reports.length === 0) {
+      throw failure('the round has ended without a decision', 'The page “Nodes” shows which nodes are offline.');
+    }
+    const hasReply = ({ winner, merge }) =>
+      winner !== null && (!merge?.second_round || merge.status === 'replaced');
+    const last = reports.at(-1), sum = (part) => reports.reduce((total, one) => total + part(one), 0);
+    return {
+      ...reports.findLast(hasReply) ?? last,
+      merge: last.merge,
+      cost_usd: reports.some((one) => one.cost_usd !== null) ? sum((one) => one.cost_usd) : null,
+      cost_known: reports.every((one) => one.cost_known),
+      usage: { total_tokens: sum((one) => one.usage.total_tokens) },
+      usage_known: reports.every((one) => one.usage_known),
+      interrupted: !ONE_ROUND.test(model) && rounds.length === 1,
+    };
+  }
+
+  async answerOf(decent) {
+    const { round_id: round, winner, assurance, merge, causes = [] } = decent;
+    await this.note(round);
+    if (winner === null) {
+      throw failure(['the council has no answer', ...causes.map(({ text }) => text)].join('; '));
+    }
+    this.accepted = true;
+    const response = assurance?.withheld ? { output: [] } : await get(`/v1/responses/resp_${round}`, this.signal);
+    return {
+      round,
+      firstRound: merge?.status === 'replaced' ? merge.first_round : null,
+      text: response.output.flatMap(({ content }) => content ?? [])
+        .map(({ text, refusal }) => text ?? refusal).join(''),
+      calls: response.output.filter(({ type }) => type === 'function_call')
+        .map((call) => ({ name: call.name, arguments: call.arguments })),
+      incomplete: response.incomplete_details?.reason ?? null,
+      interrupted: Boolean(decent.interrupted),
+      mergeText: merge?.text ?? null,
+      // The node's account, for the time until the proof is verified.
+      facts: {
+        winner, assurance, answers: decent.answers.received,
+        model: decent.agents.find(({ agent }) => agent === winner)?.answer?.model,
+        results: (decent.results ?? []).map(({ agents, claim }) => ({ members: agents, claim })),
+      },
+      bill: {
+        usd: decent.cost_usd, usdKnown: decent.cost_known,
+        tokens: decent.usage.total_tokens, tokensKnown: decent.usage_known,
+      },
+    };
+  }
+}

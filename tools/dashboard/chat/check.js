@@ -1,0 +1,46 @@
+// Verifies in this browser that an answer is the council's reply to exactly this conversation.
+
+import { getBundle } from '../api.js';
+import { answerBy } from '../report.js';
+import { loadParts } from '../retries.js';
+import { isQueryOf, sameCalls } from './request.js';
+
+function mismatch(turns, report, first) {
+  const { round, firstRound, text, calls, facts } = turns.at(-1).answer;
+  if (report.roundId !== round || first.roundId !== (firstRound ?? round) || !report.aggregate)
+    return 'The node sent the proof of another round.';
+  // The verifier has derived the query of a second pass from the first one.
+  if (first.query.parent || !isQueryOf(turns, first.query))
+    return 'The council received another conversation or other options than this page sent.';
+  const { ranking: [best], assurance } = report.aggregate;
+  const isReply = assurance?.withheld ? text === '' && calls.length === 0
+    : text === report.deliveredText && sameCalls(calls, answerBy(report, best).toolCalls);
+  return isReply && Boolean(assurance?.withheld) === Boolean(facts.assurance?.withheld) ? null
+    : 'The council signed another answer than the node sent.';
+}
+
+/**
+ * Checks the last of the turns. Resolves to {state, reason, report, first}. States: valid, invalid,
+ * or unchecked. `first` is the report of the first pass, which equals `report` without a merge.
+ */
+export async function check(turns, signal) {
+  const { round, firstRound } = turns.at(-1).answer;
+  try {
+    const [{ readBundle, verifyBundle, ed25519Supported }, ...bundles] = await Promise.all([
+      loadParts(() => import('../proof/verify.js'), signal),
+      ...[firstRound, round].filter(Boolean).map((id) => getBundle(id, signal))]);
+    const bytes = await new Blob(bundles).arrayBuffer();
+    const canVerify = !globalThis.crypto.subtle || await ed25519Supported();
+    const report = await (canVerify ? verifyBundle : readBundle)(bytes);
+    const first = firstRound ? await readBundle(bundles[0]) : report;
+    const reason = mismatch(turns, report, first);
+    if (reason) return { state: 'invalid', reason };
+    return report.signaturesChecked ? { state: 'valid', report, first }
+      : { state: 'unchecked', reason: 'This browser is too old to check signatures.', report, first };
+  } catch (error) {
+    if (error.check === undefined)
+      return { state: 'unchecked', reason: `The proof is not available: ${error.message}.`, again: true };
+    return error.check === 'browser' ? { state: 'unchecked', reason: `No check: ${error.detail}.` }
+      : { state: 'invalid', reason: `The proof is invalid: ${error.message}.` };
+  }
+}

@@ -1,0 +1,202 @@
+// The field for the next question. It keeps a draft for each conversation, also after a reload.
+
+import { announce, fill, h, words } from '../dom.js';
+import { icon, iconButton } from '../icons.js';
+import { fileView, readFile } from './files.js';
+import { OPTION_NAMES, modelChooser, optionFields, optionsOf, valuesOf } from './options.js';
+
+const drafts = new Map();  // also the files, which a reload removes
+const nameOfDraft = (id) => (id ? `decentd.draft.${id}` : 'decentd.draft');
+
+function loadDraft(id) {
+  try {
+    return drafts.get(id) ?? JSON.parse(sessionStorage.getItem(nameOfDraft(id)));
+  } catch {
+    return null;
+  }
+}
+
+/** Null deletes the draft. */
+export function keepDraft(id, draft) {
+  drafts.set(id, draft);
+  try {
+    sessionStorage.removeItem(nameOfDraft(id));
+    if (draft) sessionStorage.setItem(nameOfDraft(id), JSON.stringify({ ...draft, files: undefined }));
+  } catch {
+    // Without storage, the draft lasts until the page is closed.
+  }
+}
+
+export const hasKeyboard = () => !matchMedia('(pointer: coarse)').matches;
+
+export class Composer {
+  /**
+   * `id`: of the conversation, or null. `last`: its last turn. on.send(input) resolves when the
+   * question is in the conversation, or throws an Error. on.stop() stops the running turn.
+   */
+  constructor(id, last, on, signal) {
+    Object.assign(this, { id, on, running: false, reading: Promise.resolve() });
+    const draft = loadDraft(id) ?? (last ? valuesOf(last) : {});
+    this.files = draft.files ?? [];
+    this.question = h('textarea', {
+      name: 'question', rows: '1', dir: 'auto', 'aria-label': 'Question', value: draft.question ?? '',
+      onkeydown: (event) => this.onKey(event), onpaste: (event) => this.onPaste(event),
+    });
+    this.problem = h('div', { role: 'alert' });
+    this.attached = h('ul', { class: 'attached', 'aria-label': 'Attached files' });
+    this.options = h('div', { class: 'options', id: 'chat-options', hidden: true }, optionFields(draft));
+    this.toggle = iconButton('options', 'Options', () => this.showOptions(this.options.hidden),
+      { 'aria-expanded': 'false', 'aria-controls': 'chat-options' });
+    this.button = h('button', { class: 'primary send', type: 'button', onclick: () => this.onButton() });
+    const chooser = h('input', { type: 'file', multiple: true, hidden: true });
+    chooser.addEventListener('change', () => {
+      this.attach([...chooser.files]);
+      chooser.value = '';
+    });
+    this.element = h('form', {
+      class: 'composer',
+      oninput: () => this.changed(),
+      onsubmit: (event) => event.preventDefault(),
+    }, this.problem, h('div', { class: 'box' }, this.attached, this.question,
+      h('div', { class: 'tools' }, iconButton('attach', 'Attach pictures or text files', () => chooser.click()),
+        chooser, this.toggle, modelChooser(draft.model ?? 'decent', signal), this.button),
+      this.options));
+    this.acceptDrops(signal);
+    this.showFiles();
+    this.setState(last);
+  }
+
+  get values() {
+    return Object.fromEntries(['question', 'model', ...OPTION_NAMES]
+      .map((name) => [name, this.element.elements[name].value]));
+  }
+
+  /** {model, options}, or null after showing the problem. */
+  settings() {
+    try {
+      if (this.element.checkValidity()) return { model: this.values.model, options: optionsOf(this.values) };
+    } catch (error) {
+      this.report(error.message);
+    }
+    this.showOptions(true);
+    this.element.reportValidity();
+    return null;
+  }
+
+  /** `last`: the last turn of the conversation, if it has one. */
+  setState(last) {
+    this.running = last?.state === 'running';
+    this.question.placeholder = last ? 'Ask a follow-up' : 'Ask anything';
+    this.button.title = this.running ? 'Stop' : 'Send';
+    this.button.setAttribute('aria-label', this.button.title);
+    fill(this.button, icon(this.running ? 'stop' : 'send'));
+  }
+
+  /** Adds the input of a turn to the draft. */
+  restore({ text, files }) {
+    this.question.value = [text, this.question.value].filter(Boolean).join('\n\n');
+    this.files = [...files, ...this.files];
+    this.showFiles();
+    this.question.focus();
+  }
+
+  changed() {
+    const { values, question } = this;
+    keepDraft(this.id, { ...values, files: this.files });
+    this.toggle.classList.toggle('set', OPTION_NAMES.some((name) => values[name] !== ''));
+    question.style.height = 'auto';
+    if (question.isConnected) question.style.height = `${question.scrollHeight}px`;
+  }
+
+  report(message) {
+    this.problem.append(h('p', { class: 'notice error' }, words(message)));
+  }
+
+  showOptions(open) {
+    this.options.hidden = !open;
+    this.toggle.setAttribute('aria-expanded', String(open));
+  }
+
+  // Enter also confirms a word of an input method. Touch keyboards have no Shift+Enter.
+  onKey(event) {
+    if (event.key !== 'Enter' || event.isComposing || event.keyCode === 229 || event.shiftKey) return;
+    if (!hasKeyboard() && !event.ctrlKey && !event.metaKey) return;
+    event.preventDefault();
+    this.send();
+  }
+
+  onButton() {
+    // The second click of a double click must not stop the question.
+    if (!this.running) this.send();
+    else if (!(Date.now() - this.sentAt < 400)) this.on.stop();
+  }
+
+  // Office programs add a picture to copied text.
+  onPaste(event) {
+    const { files, types } = event.clipboardData;
+    if (files.length === 0 || (types.includes('text/plain') && types.includes('text/html'))) return;
+    event.preventDefault();
+    this.attach([...files]);
+  }
+
+  acceptDrops(signal) {
+    for (const type of ['dragover', 'dragleave', 'drop']) {
+      addEventListener(type, (event) => {
+        if (!event.dataTransfer?.types.includes('Files')) return;
+        event.preventDefault();
+        this.element.classList.toggle('over', type === 'dragover');
+        if (type === 'drop') this.attach([...event.dataTransfer.files]);
+      }, { signal });
+    }
+  }
+
+  attach(files) {
+    this.reading = this.reading.then(async () => {
+      fill(this.problem);
+      for (const file of files) {
+        try {
+          const read = await readFile(file, this.files);
+          this.files.push(read);
+          announce(`${file.name} is attached.`);
+        } catch (error) {
+          this.report(error.message);
+        }
+      }
+      this.showFiles();
+    });
+  }
+
+  showFiles() {
+    const remove = (file) => () => {
+      this.files = this.files.filter((other) => other !== file);
+      this.showFiles();
+      this.question.focus();
+    };
+    fill(this.attached, this.files.map((file) =>
+      h('li', {}, fileView(file), iconButton('cross', `Remove ${file.name}`, remove(file)))));
+    this.changed();
+  }
+
+  async send() {
+    if (this.sending) return;
+    this.sending = true;
+    try {
+      await this.reading;
+      const text = this.question.value, files = [...this.files];
+      if (text.trim() === '' && files.length === 0) return;
+      fill(this.problem);
+      const settings = this.settings();
+      if (settings === null) return;
+      await this.on.send({ text, files, ...settings });
+      this.sentAt = Date.now();
+      if (this.question.value.startsWith(text)) this.question.value = this.question.value.slice(text.length);
+      this.files = this.files.filter((file) => !files.includes(file));
+      this.showOptions(false);
+      this.showFiles();
+    } catch (error) {
+      this.report(error.message);
+    } finally {
+      this.sending = false;
+    }
+  }
+}

@@ -1,0 +1,63 @@
+// The model and the options of a question. `values` are the texts of the fields.
+
+import { get } from '../api.js';
+import { field, fill, h } from '../dom.js';
+
+const MODELS = new Map([
+  ['decent', 'all members'],
+  ['decent-auto', 'more members only if needed'],
+  ['decent-merge', 'combine the answers'],
+  ['decent-guarded', 'one objection holds a tool call'],
+]);
+
+function modelOption(id, chosen) {
+  const [, size] = id.match(/^decent-(\d+)$/) ?? [];
+  const meaning = size ? `${size} random member${size === '1' ? '' : 's'}` : MODELS.get(id);
+  return h('option', { value: id, selected: id === chosen }, meaning ? `${id} · ${meaning}` : id);
+}
+
+export function modelChooser(chosen, signal) {
+  const select = h('select', { 'aria-label': 'Model', name: 'model' }, modelOption(chosen, chosen));
+  get('/v1/models', signal).then(({ data }) => {
+    const ids = data.map(({ id }) => id);
+    fill(select, ids.map((id) => modelOption(id, select.value)));
+  }, () => {});  // a question reports the error
+  return select;
+}
+
+const NUMBERS = [
+  ['temperature', 'Temperature', { min: 0, max: 2, step: 'any', inputmode: 'decimal' }],
+  ['max_tokens', 'Maximum tokens per answer', { min: 1, step: 1, inputmode: 'numeric' }],
+  // JavaScript rounds larger numbers.
+  ['seed', 'Seed', { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER, step: 1 }],
+];
+
+export const OPTION_NAMES = ['system', 'tools', ...NUMBERS.map(([name]) => name)];
+
+export const optionFields = (values) => [
+  field('System prompt', h('textarea', { name: 'system', rows: '2', dir: 'auto', value: values.system ?? '' })),
+  h('div', { class: 'grid' }, NUMBERS.map(([name, label, limits]) => field(label,
+    h('input', { name, type: 'number', placeholder: 'default', ...limits, value: values[name] ?? '' })))),
+  field('Tools', h('textarea', {
+    name: 'tools', rows: '2', class: 'id', spellcheck: 'false', value: values.tools ?? '',
+    placeholder: '[{"type": "function", "function": {"name": "…", "parameters": {}}}]',
+  }), 'The chat shows the calls that the council proposes or holds. It never runs them.'),
+];
+
+function toolsOf(text) {
+  try {
+    const tools = JSON.parse(text);
+    if (tools.every((tool) => tool.type === 'function' && tool.function.name)) return tools;
+  } catch {
+    // The message below also covers invalid JSON.
+  }
+  throw new Error('The option “Tools” must be a JSON list of functions in OpenAI\'s format.');
+}
+
+/** The options of a turn. Throws an Error for invalid tools. */
+export const optionsOf = (values) => Object.fromEntries(
+  OPTION_NAMES.filter((name) => values[name].trim() !== '').map((name) => [name,
+    name === 'system' ? values.system : name === 'tools' ? toolsOf(values.tools) : Number(values[name])]));
+
+export const valuesOf = ({ model, options }) =>
+  ({ ...options, model, tools: options.tools && JSON.stringify(options.tools) });

@@ -1,0 +1,94 @@
+// The request for a turn of a conversation, and its comparison with the signed query. A turn has:
+//
+//   key       identifies the request, so that the node recognises a repetition
+//   text, files, model, options    the user's input; a file is {name, text} or {name, type, data}
+//   state     running, stopped, failed or answered
+//   asked     the time of the question
+//   sender    the process of the node and the API key that have received the request
+//   rounds    the ids of the rounds that the request has started
+//   error     {message, advice}
+//   answer    see asking.js
+//   replaced  the next turn asks the same question again
+
+import { withCalls } from '../format.js';
+import { equal } from '../proof/bytes.js';
+import { canonicalValue } from '../proof/canonical_arguments.js';
+
+// The node rejects halves of surrogate pairs.
+const wellFormed = (text) =>
+  new TextDecoder('utf-8', { ignoreBOM: true }).decode(new TextEncoder().encode(text));
+
+function quoted({ name, text }) {
+  const longest = (text.match(/`+/g) ?? []).reduce((most, run) => Math.max(most, run.length), 2);
+  const fence = '`'.repeat(longest + 1);
+  return `File ${JSON.stringify(name)}:\n${fence}\n${text}${text.endsWith('\n') ? '' : '\n'}${fence}`;
+}
+
+const questionOf = ({ text, files }) => ({
+  role: 'user',
+  content: wellFormed([text, ...files.filter((file) => !file.data).map(quoted)]
+    .filter((part) => part.trim() !== '').join('\n\n')),
+  pictures: files.filter((file) => file.data),
+});
+
+export const answerText = ({ answer }) => (answer ? withCalls(answer.text, answer.calls) : '');
+
+/** Whether later questions include this turn. */
+export const isRemembered = (turn) => !turn.replaced && answerText(turn) !== '';
+
+/** The messages for the last of these turns: [{role, content, pictures}]. */
+export function messagesOf(turns) {
+  const { system = '' } = turns.at(-1).options;
+  return [
+    ...system.trim() === '' ? [] : [{ role: 'system', content: wellFormed(system), pictures: [] }],
+    ...turns.slice(0, -1).filter(isRemembered).flatMap((turn) =>
+      [questionOf(turn), { role: 'assistant', content: answerText(turn), pictures: [] }]),
+    questionOf(turns.at(-1)),
+  ];
+}
+
+const partOf = ({ type, data }) => new Promise((resolve, reject) => {
+  const reader = new FileReader();
+  reader.onload = () => resolve({ type: 'image_url', image_url: { url: reader.result } });
+  reader.onerror = () => reject(reader.error);
+  reader.readAsDataURL(new Blob([data], { type }));
+});
+
+/** Equal turns give equal bytes, which the node requires of a repetition. */
+export async function requestOf(turns) {
+  const { model, options: { temperature, max_tokens: maxTokens, seed, tools } } = turns.at(-1);
+  const messages = await Promise.all(messagesOf(turns).map(async ({ role, content, pictures }) => ({
+    role,
+    content: pictures.length === 0 ? content
+      : [{ type: 'text', text: content }, ...await Promise.all(pictures.map(partOf))],
+  })));
+  return {
+    model, messages, temperature, max_tokens: maxTokens, seed, stream: true, progress: false,
+    ...(tools && { tools, on_withheld: 'error' }),
+  };
+}
+
+const sameLists = (a, b, same) => a.length === b.length && a.every((one, i) => same(one, b[i]));
+const sameJson = (a, b) => (canonicalValue(a) ?? a) === (canonicalValue(b) ?? b);
+
+export const sameCalls = (a, b) =>
+  sameLists(a, b, (one, other) => one.name === other.name && sameJson(one.arguments, other.arguments));
+
+const sameMessage = (sent, { role, content, toolCalls, images = [] }) =>
+  sent.role === role && sent.content === content && !toolCalls &&
+  sameLists(sent.pictures, images, (one, other) => equal(one.data, other.data) &&
+    other.position === new TextEncoder().encode(content).length);
+
+const sameTool = ({ function: sent }, { name, description = '', parameters = '' }) =>
+  sent.name === name && (sent.description ?? '') === description &&
+  sameJson(sent.parameters ? JSON.stringify(sent.parameters) : '', parameters);
+
+/** Whether `query` has the conversation and the options of the last turn, and nothing else. */
+export function isQueryOf(turns, { messages, sampling, offer, candidates }) {
+  const { temperature, max_tokens: maxTokens, seed, tools = [] } = turns.at(-1).options;
+  return sameLists(messagesOf(turns), messages, sameMessage) && candidates.length === 0 &&
+    sameLists(tools, offer.tools, sameTool) && !offer.otherTools && offer.toolUse === 0 &&
+    sampling.temperature === temperature && sampling.maxTokens === maxTokens &&
+    sampling.seed === seed && sampling.topP === undefined && sampling.stop.length === 0 &&
+    sampling.responseFormat === '';
+}

@@ -1,0 +1,145 @@
+// The line under an answer, and what it opens: the disagreement, all answers, and the proof.
+
+import { disagreementList, resultsOf } from '../disagreement.js';
+import { fill, h, words } from '../dom.js';
+import { icon } from '../icons.js';
+import { withheldBadge } from '../explanation.js';
+import { costInWords, count, microPoints, plural, withCalls } from '../format.js';
+import { markdown } from '../markdown/view.js';
+import { mergeNotice } from '../merge_notice.js';
+import { member, namesInProof } from '../names.js';
+import { judgesOf, rankedAnswers, withMissing } from '../report.js';
+import { trust, trustedClusters } from '../trusted.js';
+
+const TRUST_CHANGED = 'decentd-trust';
+
+/** The same fields as `facts` of an answer. */
+export function factsOfProof({ report }) {
+  const [{ answer }] = rankedAnswers(report);
+  return {
+    winner: answer.name, model: answer.model, assurance: report.aggregate.assurance,
+    answers: report.verdict.answerCount, results: resultsOf(report, judgesOf(report)),
+    proposed: answer.toolCalls,
+  };
+}
+
+// Essays have no short result, so different essays are no disagreement.
+function agreement({ assurance, answers, results: [best, ...others] }, merged) {
+  if (assurance?.withheld) return ['warn', assurance.withheld === 'held' ? 'call held' : 'call withheld'];
+  if (merged) return ['', 'merged answer'];
+  const same = best?.members.length ?? 1;
+  const disputed = others.some(({ claim, members }) => claim || members.length > 1 || assurance);
+  if (answers === 1) return ['', 'the only answer'];
+  if (same === answers) return ['', `all ${answers} agree`];
+  if (same > 1) return [disputed ? 'warn' : '', `${same} of ${answers} agree`];
+  return disputed ? ['warn', `best of ${answers}, disputed`] : ['', `best of ${answers}`];
+}
+
+function markOf(checked) {
+  if (!checked) return { kind: 'pending', label: 'verifying…' };
+  if (checked.state === 'invalid') return { kind: 'invalid', label: 'verification failed', sign: 'cross' };
+  if (checked.state === 'unchecked') return { kind: 'unchecked', label: 'not verified' };
+  const trusted = trustedClusters();
+  if (trusted.includes(checked.report.clusterId)) return { kind: 'verified', label: 'verified', sign: 'shield' };
+  return trusted.length === 0 ? { kind: 'valid', label: 'signatures verified', sign: 'shield' }
+    : { kind: 'foreign', label: 'not your council' };
+}
+
+const tokensInWords = ({ tokens, tokensKnown }) => `${tokensKnown ? '' : 'at least '}${plural(tokens, 'token')}`;
+
+function line({ answer }, checked) {
+  const facts = checked?.report ? factsOfProof(checked) : answer.facts;
+  const [tone, agreed] = agreement(facts, answer.firstRound);
+  const { kind, label, sign } = markOf(checked);
+  const { bill } = answer;
+  return [
+    h('span', { class: 'part' }, member(facts.model, facts.winner)), ' ',
+    h('span', { class: `part agreement ${tone}` }, agreed), ' ',
+    h('span', { class: 'part cost', title: tokensInWords(bill) },
+      costInWords(bill.usd, bill.usdKnown) ?? tokensInWords(bill)), ' ',
+    h('span', { class: 'part seal', 'data-mark': kind }, sign && icon(sign), label),
+  ];
+}
+
+function answerCards(report, label, shownAbove) {
+  const who = namesInProof(report);
+  const { support, ranking: [best], assurance } = report.aggregate;
+  const standing = ({ author }) => (author === best
+    ? withheldBadge(assurance) ?? h('span', { class: 'badge' }, shownAbove ? 'shown above' : 'ranked first')
+    : support[best].includes(author) && h('span', { class: 'badge' }, 'same result'));
+  const card = ({ answer, score }) => h('article', { class: 'other-answer' },
+    h('header', {}, who(answer.name), standing(answer),
+      score !== null && h('span', { class: 'faint' }, `${microPoints(score, 1)} of 20`)),
+    h('div', { class: 'other-text', tabindex: '0', role: 'group', 'aria-label': `Answer of ${answer.name}` },
+      answer.toolCalls.length > 0 ? h('div', { class: 'markdown raw' }, words(withCalls(answer.text, answer.toolCalls)))
+        : markdown(answer.text)));
+  const missing = withMissing(report).answers.filter(({ usable }) => !usable);
+  return [
+    h('h3', {}, label), h('div', { class: 'side-by-side' }, rankedAnswers(report).map(card)),
+    missing.length > 0 && h('p', { class: 'hint' }, 'No answer from ', who.all(missing.map(({ name }) => name)), '.'),
+  ];
+}
+
+function comparison({ report, first }) {
+  const merged = first !== report;
+  const results = disagreementList(first, judgesOf(first));
+  return [
+    mergeNotice(report.merge)?.[0],
+    results && h('div', { class: 'disagreement' },
+      h('h3', {}, merged ? 'Disagreement in the first pass' : 'Disagreement'), results),
+    answerCards(first, merged ? 'Answers of the first pass' : 'All answers', !merged),
+    merged && answerCards(report, 'Merged answers', true),
+  ];
+}
+
+function proofInWords(checked, checkAgain) {
+  if (!checked) return h('p', {}, 'This browser is verifying the proof…');
+  if (checked.state !== 'valid') {
+    return h('p', {}, words(checked.reason), ' ',
+      checked.again && h('button', { type: 'button', class: 'quiet', onclick: checkAgain }, 'Verify again'));
+  }
+  const { clusterId, decisions, roster } = checked.report;
+  const { kind } = markOf(checked);
+  const pin = ({ target }) => {
+    target.closest('details').querySelector('summary').focus();
+    trust([...trustedClusters(), clusterId]);
+    dispatchEvent(new Event(TRUST_CHANGED));
+  };
+  return [
+    h('p', {}, `This browser has verified that ${decisions.length} of ${roster.n} nodes signed this `,
+      'result for this conversation. A signature does not make an answer true.'),
+    kind !== 'verified' && h('p', {},
+      kind === 'foreign' ? 'You trust other councils than this one. ' : 'Anyone can create a council. ',
+      'Compare its id with ', h('code', {}, 'decentctl roster show'), ': ',
+      h('code', { class: 'id' }, clusterId), ' ',
+      h('button', { type: 'button', class: 'quiet', onclick: pin }, 'Trust this council')),
+  ];
+}
+
+/** Returns {element, show(checked)}. `checked`: from check(), or null while it runs. */
+export function summary(turn, checkAgain, signal) {
+  const { answer } = turn;
+  let checked = null, compared = null;
+  const head = h('summary', {}), compare = h('div', {}), proof = h('div', { class: 'proof-note' });
+  const element = h('details', { class: 'summary', ontoggle: () => draw() }, head,
+    h('div', { class: 'opened' }, compare,
+      !answer.firstRound && answer.mergeText && h('p', { class: 'hint' }, words(answer.mergeText)),
+      h('h3', {}, 'Proof'), proof,
+      h('p', { class: 'hint' }, h('a', { href: `#/rounds/${answer.round}` }, 'Open the round'),
+        ' for all scores and the exact texts. The members report ',
+        `${count(answer.bill.tokens)} tokens; costs are estimates.`)));
+  function draw() {
+    if (!element.open || !checked?.report || compared === checked) return;
+    compared = checked;
+    fill(compare, comparison(checked));
+  }
+  function show(now) {
+    checked = now;
+    fill(head, line(turn, checked), icon('down'));
+    fill(proof, proofInWords(checked, checkAgain));
+    draw();
+  }
+  for (const type of [TRUST_CHANGED, 'storage']) addEventListener(type, () => show(checked), { signal });
+  show(null);
+  return { element, show };
+}

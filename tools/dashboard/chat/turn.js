@@ -1,0 +1,123 @@
+// One question of a conversation, with its progress, answer or error.
+
+import { errorNotice, fill, h, longText, notice, words } from '../dom.js';
+import { copyButton, iconButton } from '../icons.js';
+import { objectionsInWords, withheldNotice } from '../explanation.js';
+import { markdown } from '../markdown/view.js';
+import { namesInProof, namesInReports } from '../names.js';
+import { check } from './check.js';
+import { fileView } from './files.js';
+import { progress } from './progress.js';
+import { answerText, isRemembered } from './request.js';
+import { factsOfProof, summary } from './summary.js';
+
+const INCOMPLETE = new Map([
+  ['max_output_tokens', 'The answer ends here, because the model reached its limit of tokens.'],
+  ['content_filter', 'The answer ends here, because the provider\'s content filter stopped it.'],
+]);
+
+const button = (label, onclick) => h('button', { type: 'button', class: 'quiet', onclick }, label);
+
+const callList = (calls) => calls.map((call) =>
+  h('div', { class: 'call' }, h('code', {}, words(call.name)),
+    call.arguments && longText(call.arguments, `Arguments of ${call.name}`)));
+
+function calls({ answer }, checked) {
+  const { assurance, proposed } = checked?.report ? factsOfProof(checked) : answer.facts;
+  if (!assurance?.withheld) {
+    return answer.calls.length > 0 && notice('',
+      h('p', {}, h('strong', {}, 'The council proposes these calls. '), 'The chat does not run them.'),
+      callList(answer.calls));
+  }
+  const who = checked?.report ? namesInProof(checked.report) : namesInReports([]);
+  return h('div', { class: 'held' }, withheldNotice(assurance), callList(proposed ?? assurance.calls),
+    objectionsInWords(assurance.objections ?? [], who));
+}
+
+export class TurnView {
+  /** on.retry(), on.resume() and on.edit() apply to the last turn. */
+  constructor(turn, on, leaving) {
+    Object.assign(this, { on, leaving, shown: null, ready: Promise.resolve() });
+    this.reply = h('div', { class: 'reply' });
+    this.actions = h('div', { class: 'actions' });
+    this.element = h('article', { class: 'turn' },
+      h('h2', { class: 'visually-hidden' }, 'Question'),
+      h('div', { class: 'asked' }, turn.files.length > 0 && h('div', { class: 'files' }, turn.files.map(fileView)),
+        turn.text.trim() !== '' && longText(turn.text, 'Question')),
+      h('h2', { class: 'visually-hidden' }, 'Answer'), this.reply);
+  }
+
+  /** `turns`: the conversation up to this turn. */
+  update(turns, isLast) {
+    const turn = turns.at(-1);
+    const state = `${turn.state} ${turn.rounds.length}`;
+    if (state !== this.shown) {
+      this.shown = state;
+      this.close();
+      this.closing = new AbortController();
+      this.leaving.addEventListener('abort', () => this.close(), { signal: this.closing.signal });
+      this.element.dataset.state = turn.state;
+      fill(this.reply, this.body(turns, this.closing.signal));
+    }
+    if (`${state} ${isLast}` === this.actionsOf) return;
+    this.actionsOf = `${state} ${isLast}`;
+    fill(this.actions, turn.answer && answerText(turn) !== '' && copyButton('Copy the answer', answerText(turn)),
+      isLast ? this.buttons(turn)
+        : !isRemembered(turn) && h('span', { class: 'hint' }, 'Left out of follow-ups'));
+  }
+
+  close() { this.closing?.abort(); }
+
+  buttons({ state, rounds }) {
+    if (state === 'running') return null;
+    if (state === 'answered') return iconButton('again', 'Ask again', this.on.retry);
+    return [
+      state === 'stopped' && button('Keep waiting', this.on.resume),
+      button(state === 'stopped' ? 'Ask again' : 'Try again', this.on.retry),
+      button('Edit the question', this.on.edit),
+      rounds.length > 0 && h('a', { href: `#/rounds/${rounds.at(-1)}` }, 'Open the round'),
+    ];
+  }
+
+  body(turns, signal) {
+    const turn = turns.at(-1);
+    if (turn.state === 'running') return progress(turn, signal);
+    if (turn.state === 'answered') return this.answer(turns, signal);
+    return [
+      turn.error && errorNotice(turn.error, null),
+      turn.state === 'stopped' && h('p', { class: 'hint' }, turn.error ? '' : 'Stopped. ',
+        'A round that has started continues on the nodes. “Keep waiting” gets its answer without a new question.'),
+      this.actions,
+    ];
+  }
+
+  answer(turns, signal) {
+    const turn = turns.at(-1), { text, incomplete, interrupted, facts } = turn.answer;
+    const proposals = h('div', {}, calls(turn, null));
+    const verify = async () => {
+      line.show(null);
+      const checked = await check(turns, signal);
+      line.show(checked);
+      fill(proposals, checked.state === 'invalid' && notice('error', h('p', { role: 'alert' },
+        h('strong', {}, 'Do not trust this answer. '), words(checked.reason))), calls(turn, checked));
+    };
+    const line = summary(turn, verify, signal);
+    const content = text !== '' && markdown(text);
+    this.ready = content.ready;
+    // Each proof contains the conversation, so only visible turns load theirs.
+    const observer = new IntersectionObserver((entries) => {
+      if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
+      observer.disconnect();
+      verify();
+    }, { rootMargin: '400px' });
+    observer.observe(this.element);
+    signal.addEventListener('abort', () => observer.disconnect());
+    return [
+      content && h('div', { class: 'said' }, content), proposals,
+      answerText(turn) === '' && !facts.assurance && h('p', { class: 'hint' }, 'The answer is empty.'),
+      INCOMPLETE.has(incomplete) && h('p', { class: 'hint' }, INCOMPLETE.get(incomplete)),
+      interrupted && h('p', { class: 'hint' }, 'The request was interrupted, so this is the answer of its first round.'),
+      h('div', { class: 'under' }, line.element, this.actions),
+    ];
+  }
+}

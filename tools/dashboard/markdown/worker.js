@@ -1,0 +1,41 @@
+// Converts each received text to a tree for view.js. The build embeds the libraries in lib/ from the
+// system's packages. If one is missing, the text stays plain.
+
+import { decorate, needs } from './decorate.js';
+import { treeOf } from './tree.js';
+
+// Larger trees would freeze the page.
+const MAX_NODES = 40_000, MAX_DEPTH = 60;
+
+function isSmall(tree) {
+  let nodes = 0;
+  const fits = (node, depth) => ++nodes <= MAX_NODES && depth <= MAX_DEPTH &&
+    (typeof node === 'string' || node[2].every((child) => fits(child, depth + 1)));
+  return tree.every((node) => fits(node, 1));
+}
+
+// Each library defines a global with its name.
+const load = (name) => import(`../lib/${name}.js`).then(() => globalThis[name], () => undefined);
+
+// The page limits the time from `working` to the next message, so downloads do not count.
+function step(make) {
+  postMessage({ working: true });
+  const tree = make();
+  if (!isSmall(tree)) throw new RangeError('the tree is too large');
+  postMessage({ tree });
+  return tree;
+}
+
+addEventListener('message', async ({ data: text }) => {
+  try {
+    const marked = await load('marked');
+    let tree = step(() => treeOf(marked, text));
+    for (const name of needs(tree)) {
+      const library = await load(name);
+      if (library) tree = step(() => decorate(tree, name, library));
+    }
+  } catch {
+    // The page shows the previous tree, or the plain text.
+  }
+  postMessage({ done: true });
+});
