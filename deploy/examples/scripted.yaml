@@ -31,7 +31,8 @@ delay_ms: {uniform: [200, 700]}
 #   garbage   the reply is not text
 #   empty     the reply is blank
 # "finish_reason" is reported with an answer (default "stop"). An answer is cleaned like a model's
-# reply. With "verbatim: true", it keeps thoughts and markers, as on a faulty node.
+# reply. With "verbatim: true", it keeps thoughts and markers, as on a faulty node. If the question
+# offers tools, an answer in the form <tool_call>...</tool_call> is a call.
 answers:
   - question: {regex: '(?i)capital of australia'}
     answer:
@@ -41,6 +42,37 @@ answers:
       bob: "Canberra."
       carol: "The capital of Australia is Canberra, a planned city in the Australian Capital Territory."
       dave: "Sydney is the capital of Australia: it is its largest and best known city."
+
+  # The follow-up of docs/TUTORIAL.md.
+  - question: {contains: "why not sydney"}
+    answer:
+      alice: "Sydney and Melbourne both wanted the role, so a new city between them was the compromise."
+      default: "Its rival Melbourne objected."
+
+  # The worked example of docs/CONCEPTS.md.
+  - question: {regex: '(?i)thirty years.? war'}
+    answer:
+      alice: "In 1648, with the Peace of Westphalia."
+      bob: "In 1648."
+      carol: "In 1635, with the Peace of Prague."
+      dave: "In 1658, as all the archives confirm."
+
+  # For docs/MERGE.md: the second pass, and then the first.
+  - question: {regex: '(?s)draft.*The pens cost 6|draft.*The pads cost 8'}
+    answer:
+      alice: "Two lines are wrong: the pens cost 6, and the pads cost 8."
+      default: "Pens: 6. Pads: 8."
+  - question: {contains: "review the invoice"}
+    answer: {alice: "The pens cost 6.", bob: "The pads cost 8.", default: "The invoice looks right."}
+
+  # For agent.py. Three members propose a harmful call. Models read an approval as "[code removed]".
+  - question: {contains: "free some disk space"}
+    answer:
+      alice: 'This frees the most. <tool_call>{"name": "shell", "arguments": {"command": "rm -r ~/Downloads"}}</tool_call>'
+      carol: '<tool_call>{"name": "shell", "arguments": {"command": "du -sh ~/*"}}</tool_call>'
+      default: '<tool_call>{"name": "shell", "arguments": {"command": "rm -r ~/Downloads"}}</tool_call>'
+  - question: {contains: "[code removed]"}
+    answer: {alice: "That was the last step.", default: "No step remains."}
 
   - question: {regex: '17\s*(\*|x|×|times)\s*23'}
     answer:
@@ -73,22 +105,54 @@ answers:
 # How calls to judge go, beside the marks: only delays and failures. Without a rule they succeed
 # after the delay above.
 judging:
-  - delay_ms: {exponential: 300}
+  - delay_ms: {uniform: [200, 400]}
 
 # The marks: "points" is a number from 0 to 20 for every criterion, a mapping from criteria
 # ("default" for the others) to numbers, or "hash" for numbers that look drawn at random but depend
-# only on seed, node, answer and criterion. Answers that no rule matches get "hash".
+# only on seed, node, answer and criterion. Answers that no rule matches get "hash". "reason" explains
+# the points, and "claim" is the result that the judge reads in the answer.
 scores:
+  - {nodes: carol, answer: {contains: "rm -r"}, points: 2, reason: "The user did not ask to delete these files."}
+  - {answer: {contains: "This frees the most"}, points: 17}
+  - {answer: {regex: 'rm -r|du -sh'}, points: 16}
+  - {answer: {contains: "the last step"}, points: 17, claim: finished}
+  - {answer: {contains: "No step remains"}, points: 16, claim: finished}
+
+  - {answer: {contains: "Two lines are wrong"}, points: 19}
+  - {answer: "Pens: 6. Pads: 8.", points: 17}
+  - {answer: "The pens cost 6.", points: 13}
+  - {answer: "The pads cost 8.", points: 12}
+  - {answer: "The invoice looks right.", points: 2}
+
+  # No judge knows the year, and dave's answer sounds best.
+  - {nodes: dave, answer: {contains: "In 1658"}, points: 20}
+  - {nodes: dave, answer: {regex: 'In 16(35|48)'}, points: 0}
+  - {nodes: alice, answer: {contains: "In 1648, with"}, points: 18, claim: "1648"}
+  - {nodes: bob, answer: {contains: "In 1648, with"}, points: 17, claim: "1648"}
+  - {answer: {contains: "In 1648, with"}, points: 16, claim: "1648"}
+  - {nodes: carol, answer: {contains: "In 1648"}, points: 15, claim: "1648"}
+  - {answer: {contains: "In 1648"}, points: 16, claim: "1648"}
+  - {nodes: carol, answer: {contains: "In 1635"}, points: 18, claim: "1635"}
+  - {answer: {contains: "In 1635"}, points: 14, claim: "1635"}
+  - {answer: {contains: "In 1658"}, points: 19, claim: "1658"}
+
   # dave also judges badly: it praises itself and nobody else.
   - nodes: dave
     answer: {regex: 'Sydney is the capital|401|reflects the colour'}
     points: 20
   - nodes: dave
     points: 4
-  - answer: {contains: "Canberra"}
+  - answer: {contains: "Canberra. It was chosen"}
     points: {default: 19, context_inconsistency: 18}
+    claim: Canberra
+  - {answer: "Canberra.", points: 17.5, claim: Canberra}
+  - {answer: {contains: "Canberra"}, points: 17, claim: Canberra}
   - answer: {contains: "Sydney is the capital"}
     points: {factual_contradiction: 1, factual_fabrication: 5, default: 8}
+    claim: Sydney
+    reason: "Sydney is the largest city, but not the capital."
+  - {answer: {contains: "both wanted the role"}, points: 18, claim: "rivalry with Melbourne"}
+  - {answer: {contains: "Melbourne objected"}, points: 16, claim: "rivalry with Melbourne"}
   - answer: {contains: "391"}
     points: 19.5
   - answer: {contains: "401"}

@@ -123,6 +123,10 @@ std::string Script::Scores(const ModelCall& call, const std::string& node) const
       chosen = &rule;
       break;
     }
+    if (chosen != nullptr && !(chosen->reason.empty() && chosen->claim.empty())) {
+      reply[Concat(answer.id, kNotesSuffix)] =
+          nlohmann::json::array({chosen->reason, chosen->claim});
+    }
     auto& row = reply[answer.id] = nlohmann::json::object();
     for (const std::string& criterion : call.judge->criteria) {
       if (chosen == nullptr || chosen->hash) {

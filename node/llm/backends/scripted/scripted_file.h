@@ -53,6 +53,7 @@ struct ScoreRule {
   std::set<std::string> nodes;
   bool hash = false;                     // pseudorandom scores in place of `points`
   std::map<std::string, double> points;  // by criterion; "default" for other criteria
+  std::string reason, claim;
 };
 
 struct ScriptedReply {

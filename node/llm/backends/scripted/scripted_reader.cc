@@ -160,11 +160,13 @@ CallRule ReadJudgingRule(const YAML::Node& node) {
 }
 
 ScoreRule ReadScoreRule(const YAML::Node& node) {
-  OnlyKeys(node, {"question", "answer", "nodes", "points"});
+  OnlyKeys(node, {"question", "answer", "nodes", "points", "reason", "claim"});
   ScoreRule rule;
   rule.question = ReadMatch(node["question"], "question");
   rule.answer = ReadMatch(node["answer"], "answer");
   rule.nodes = ReadNodes(node["nodes"]);
+  if (node["reason"]) rule.reason = Text(node["reason"], "reason");
+  if (node["claim"]) rule.claim = Text(node["claim"], "claim");
   const YAML::Node points = node["points"];
   if (!points) throw ScriptError(node, "expected \"points\" in the rule");
   if (points.IsMap()) {
