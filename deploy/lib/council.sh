@@ -65,9 +65,10 @@ say_proxy_hint() {
 # ask_and_verify QUESTION: asks the council, and verifies the proof offline. Sets outcome: 0 for an
 # answer, 2 if the council agreed that the round failed.
 ask_and_verify() {
-  local round bundle status=0
+  local round bundle status=0 form=()
+  [[ ! -t 1 ]] || form=(--short) # in a container, decentctl does not see the terminal
   say "$1"
-  "${decentctl[@]}" ask --config "$client_config" --id-file "$dir/run/round" \
+  "${decentctl[@]}" ask --config "$client_config" --id-file "$dir/run/round" "${form[@]}" \
     -- "$1" || status=$?
   # A failed round has a proof too.
   ((status == 0 || status == 2)) ||
@@ -83,7 +84,7 @@ ask_and_verify() {
   printf '\n'
   say "The same proof, verified offline with the roster:"
   say "decentctl verify $bundle --roster $roster"
-  grep '^  ok' "$log" | sed 's/^/    /'
+  [[ -t 1 ]] || grep '^  ok' "$log" | sed 's/^/    /'
   if ((status == 2)); then
     say "The proof is valid. It shows that the round failed, because there were too few answers or"
     say "scores. On a busy machine, the small model can be too slow. Try again when it is idle."

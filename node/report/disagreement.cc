@@ -44,7 +44,7 @@ std::vector<HeldResult> ResultsOf(const RoundReport& report) {
   std::set<std::string> listed;
   for (const ReportedAnswer* best : report.ranking) {
     if (listed.contains(best->name)) continue;
-    HeldResult result{.answer = best->answer, .loss = best->loss};
+    HeldResult result{.answer = best->answer, .loss = best->loss, .score = best->score};
     for (const ReportedAnswer* one : report.ranking) {
       if (std::ranges::count(best->support, one->name) > 0 && listed.insert(one->name).second) {
         result.members.push_back(one->name);

@@ -2,6 +2,8 @@
 // are from members, and untrusted. Pure.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +22,7 @@ struct HeldResult {
   const Answer* answer = nullptr;      // of the first member; the proof owns it
   std::string claim{};  // empty for calls, for essays, and if too few judges name the same one
   Loss loss = Loss::kNone;
+  std::optional<int64_t> score{};  // of `answer`, in micro-points
   std::vector<Remark> remarks{};  // of other members' judges, lowest score first
 };
 

@@ -55,7 +55,7 @@ TEST(Usage, AnInvalidCommandLineNamesTheHelp) {
   EXPECT_EQ(result.exit_code, kUsage);
   EXPECT_THAT(result.err,
               AllOf(StartsWith("decentctl: error: "), HasSubstr("'decentctl init --help'")));
-  EXPECT_EQ(RunDecentctl({}).exit_code, kUsage);
+  EXPECT_THAT(RunDecentctl({}).out, HasSubstr("decentctl ask"));
   EXPECT_EQ(RunDecentctl({"frobnicate"}).exit_code, kUsage);
 }
 

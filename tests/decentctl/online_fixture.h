@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <functional>
@@ -109,6 +110,7 @@ class OnlineTest : public ::testing::Test {
     char name[] = "/tmp/decentctl_test_XXXXXX";
     ASSERT_NE(mkdtemp(name), nullptr);
     directory = name;
+    setenv("XDG_STATE_HOME", name, /*overwrite=*/1);  // for the conversations of `ask`
     ASSERT_TRUE(CreateKeyFile(Path("client.key"), *NewEd25519Signer(), "").ok());
     std::ofstream(Path("roster.yaml")) << RenderRoster(cluster.roster());
     for (int i = 0; i < kNodes; ++i) {

@@ -3,6 +3,7 @@
 DECENTD_BIN is the directory of the programs: a build tree or an installation.
 """
 
+import atexit
 import functools
 import json
 import mmap
@@ -10,6 +11,7 @@ import os
 import pathlib
 import shutil
 import subprocess
+import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -26,6 +28,11 @@ DEAD_PROXY = {
        for name in ("http_proxy", "https_proxy", "all_proxy", "grpc_proxy")
        for variable in (name, name.upper())},
     "no_proxy": "example.org", "NO_PROXY": "example.org"}
+
+# `decentctl ask` stores its last conversation there, and tests must not fill the user's folder.
+_STATE = tempfile.TemporaryDirectory(prefix="decentd-state-")
+atexit.register(_STATE.cleanup)
+os.environ["XDG_STATE_HOME"] = _STATE.name
 
 _PLACES = ["", "bin", "node", "tools/decentctl", "tools/drill",
            "libexec/decentd", "tests/e2e"]

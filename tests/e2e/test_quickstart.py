@@ -18,6 +18,7 @@ from http_client import ask, check_dashboard, get
 from ports import free_base, free_ports
 from programs import DEAD_PROXY, PATIENCE_SECONDS, ROOT, program, wait_until
 from releases import NEWEST
+from terminal import on_terminal
 from up_home import PORTS, Home, extract_deploy
 
 HTTP_PORTS = (301, 302, 303, 304)  # differences from --port-base
@@ -127,6 +128,11 @@ class Quickstart(WithScript):
         os.kill(pids["node4"], signal.SIGTERM)  # three of four nodes are enough
         self.run_it("ask", "What is 2 + 2?")
         self.assertEqual(self.proofs(), 2)
+        shown = on_terminal(
+            [ROOT / "deploy/quickstart", "ask", "What is 2 + 2?", "--dir", self.directory],
+            {**os.environ, "XDG_CONFIG_HOME": str(self.directory.parent)}, "/")
+        self.assertRegex(shown.text, r"\n── scripted .*")
+        self.assertNotRegex(shown.text, r"Outcome|  ok  ")
         status = self.run_it("status")
         for shown in ("alice", "What is 2 + 2?", self.url):
             self.assertIn(shown, status)

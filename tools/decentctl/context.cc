@@ -9,7 +9,7 @@ namespace decentd {
 
 ExitCode Context::Fail(ExitCode code, std::string_view message) const {
   out.flush();  // keeps the order of both streams on a terminal
-  err << "decentctl: error: " << message << std::endl;
+  err << "decentctl: " << failure << ": " << message << std::endl;
   return code;
 }
 

@@ -12,6 +12,7 @@
 #include "absl/status/status.h"
 #include "nlohmann/json.hpp"
 #include "tools/decentctl/exit_codes.h"
+#include "tools/decentctl/view/screen.h"
 
 namespace decentd {
 
@@ -21,6 +22,8 @@ struct Context {
   std::ostream& err;  // errors, hints and progress
   std::istream& in;
   ExitCode exit = ExitCode::kOk;  // of the command that ran
+  Screen screen{};                // of `out`
+  const char* failure = "error";  // the word of Fail; "note" if the command still succeeds
 
   // Writes "decentctl: error: <message>" to `err` and returns `code`. The message states what
   // failed, and what to do.

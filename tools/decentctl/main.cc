@@ -1,7 +1,12 @@
 // decentctl: sets up nodes and rosters, asks the council, and verifies proofs.
+#include <unistd.h>
+
+#include <algorithm>
 #include <exception>
 #include <iostream>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "CLI/CLI.hpp"
@@ -43,6 +48,41 @@ constexpr AddCommands kCommandGroups[] = {
     AddCompletionCommands,
 };
 
+constexpr char kFirstSteps[] = R"(decentctl asks a council of language models, and verifies its decisions.
+
+  decentctl up MODEL MODEL MODEL    start a council on this machine
+  decentctl ask "QUESTION"          ask it
+  decentctl ask -c "FOLLOW-UP"      continue the last conversation
+  decentctl explain                 show why the last answer won
+  decentctl members                 compare the models
+  decentctl doctor                  find problems
+  decentctl down                    stop the council
+
+'decentctl up --help' lists the models, and 'decentctl --help' all commands.
+)";
+
+// A group's name alone runs this command of the group.
+constexpr std::pair<std::string_view, const char*> kDefaultCommands[] = {
+    {"rounds", "ls"},   {"evidence", "ls"}, {"roster", "show"},
+    {"config", "show"}, {"key", "show"},    {"completion", "bash"},
+};
+
+// In reverse order, as CLI11 expects them. REQUIRES: there is an argument.
+std::vector<std::string> Arguments(int argc, char** argv) {
+  std::vector<std::string> words(argv + 1, argv + argc);
+  if (words.front() == "help") {
+    words.erase(words.begin());
+    words.emplace_back("--help");
+  }
+  const bool alone = words.size() == 1 ||
+                     (words[1].starts_with('-') && words[1] != "-h" && words[1] != "--help");
+  for (const auto& [group, command] : kDefaultCommands) {
+    if (alone && words.front() == group) words.insert(words.begin() + 1, command);
+  }
+  std::ranges::reverse(words);
+  return words;
+}
+
 std::string ExitCodeHelp() {
   std::string text = "Exit status:\n";
   for (const auto& [code, meaning] : kExitCodeMeanings) {
@@ -79,7 +119,12 @@ std::string UsageError(const CLI::ParseError& error, const CLI::App& named) {
 }
 
 int Main(int argc, char** argv) {
+  if (argc < 2) {
+    std::cout << kFirstSteps;
+    return static_cast<int>(ExitCode::kOk);
+  }
   Context context{std::cout, std::cerr, std::cin};
+  context.screen = Screen::Of(STDOUT_FILENO);
   CLI::App app("Sets up decentd nodes, asks the council, and verifies the proofs of its decisions.",
                "decentctl");
 #if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
@@ -92,7 +137,7 @@ int Main(int argc, char** argv) {
   app.footer(ExitCodeHelp());  // last, because commands inherit it when they are added
 
   try {
-    app.parse(argc, argv);
+    app.parse(Arguments(argc, argv));
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return app.exit(error, context.out, context.err);  // --help
     const ExitCode code = context.Fail(ExitCode::kUsage, UsageError(error, *NamedCommand(app)));

@@ -1,28 +1,59 @@
 #include "tools/decentctl/node_files.h"
 
+#include <iostream>
 #include <utility>
 
 #include "node/config/files.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/up/folder.h"
 
 namespace decentd {
 
 void AddNodeFiles(CLI::App* command, NodeFiles& files) {
   CLI::Option* directory =
-      command->add_option("--dir", files.directory, "Folder of the node, which contains node.yaml")
-          ->capture_default_str();
+      command->add_option("--dir", files.directory,
+                          "Folder of the node, which contains node.yaml (default: the current "
+                          "folder, or that of the last 'up' or 'join')");
   command->add_option("--config", files.file, "Path of node.yaml, instead of --dir")
       ->excludes(directory);
 }
 
+std::vector<std::string> NodeFolders() {
+  const up::fs::path last = up::LastFolder();
+  if (up::Exists("node.yaml") || last.empty()) return {"."};
+  if (up::Exists(last / "node.yaml")) return {last.string()};
+  const up::Site site{last, last / "nodes", {}};
+  std::vector<std::string> folders;
+  while (up::Exists(site.Config(folders.size()))) folders.push_back(site.Folder(folders.size()));
+  if (folders.empty()) return {"."};
+  return folders;
+}
+
+absl::StatusOr<std::string> NodeFolder(const NodeFiles& files) {
+  if (!files.directory.empty()) return files.directory;
+  const std::vector<std::string> folders = NodeFolders();
+  const std::string option = "--dir " + up::ShellWord(folders.front());
+  if (folders.size() > 1 && !files.first_of_many) {
+    return InvalidArgument("the council has ", folders.size(),
+                           " nodes on this machine; select one, for example with ", option);
+  }
+  if (folders.front() != ".") std::cerr << "decentctl: using " << option << "\n";
+  return folders.front();
+}
+
 absl::StatusOr<LoadedNodeConfig> LoadNodeSettings(const NodeFiles& files) {
-  const std::string path =
-      files.file.empty() ? RelativeTo(files.directory + "/", "node.yaml") : files.file;
+  std::string path = files.file;
+  if (path.empty()) {
+    const absl::StatusOr<std::string> folder = NodeFolder(files);
+    if (!folder.ok()) return folder.status();
+    path = RelativeTo(*folder + "/", "node.yaml");
+  }
   absl::StatusOr<LoadedNodeConfig> loaded = LoadNodeConfig(path);
   if (!absl::IsNotFound(loaded.status())) return loaded;
   return absl::NotFoundError(
       Concat(MessageOf(loaded.status()),
-             "; set --dir or --config, or create a node with 'decentctl init'"));
+             "; set --dir or --config, start a council with 'decentctl up', or create a node with "
+             "'decentctl init'"));
 }
 
 absl::StatusOr<NodeConfig> LoadNode(const NodeFiles& files) {

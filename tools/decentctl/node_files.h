@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "CLI/CLI.hpp"
 #include "absl/status/statusor.h"
@@ -12,12 +13,19 @@
 namespace decentd {
 
 struct NodeFiles {
-  std::string directory = ".";  // contains node.yaml
-  std::string file;             // node.yaml itself; overrides `directory`
+  std::string directory{};  // contains node.yaml; empty: see NodeFolders
+  std::string file{};       // node.yaml itself; overrides `directory`
+  bool first_of_many = false;  // the command only reads, so any node of a council serves
 };
 
 // Adds --dir and --config.
 void AddNodeFiles(CLI::App* command, NodeFiles& files);
+
+// The folders that a command without --dir means: the current one if it has a node.yaml, or else
+// those of the last `up` or `join`. Never empty.
+std::vector<std::string> NodeFolders();
+// `files.directory`, or else the default, which is then named on standard error.
+absl::StatusOr<std::string> NodeFolder(const NodeFiles& files);
 
 absl::StatusOr<LoadedNodeConfig> LoadNodeSettings(const NodeFiles& files);
 absl::StatusOr<NodeConfig> LoadNode(const NodeFiles& files);

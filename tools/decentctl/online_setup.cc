@@ -45,6 +45,7 @@ absl::Status LoadRosters(const TrustOptions& options, OnlineSetup& setup) {
   absl::StatusOr<Roster> roster = LoadRoster(config.roster);
   if (!roster.ok()) return roster.status();
   setup.roster = *std::move(roster);
+  setup.roster_file = config.roster;
   for (const std::string& path : config.earlier_rosters) {
     absl::StatusOr<Roster> earlier = LoadRoster(path);
     if (!earlier.ok()) return earlier.status();

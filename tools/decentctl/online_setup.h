@@ -39,6 +39,7 @@ struct OnlineSetup {
   std::optional<Roster> roster;        // absent if no trusted roster was given
   CouncilClients clients;              // at least one
   std::vector<Roster> earlier{};       // earlier_rosters of client.yaml
+  std::string roster_file{};           // of `roster`
 
   const Roster* trusted() const { return roster ? &*roster : nullptr; }
   // For a stored round: the earlier roster with this id, or else trusted().

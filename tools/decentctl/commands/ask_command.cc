@@ -1,6 +1,4 @@
 // decentctl ask: asks the council, watches the round, and verifies the proof of the answer.
-#include <unistd.h>
-
 #include <memory>
 
 #include "absl/strings/str_cat.h"
@@ -13,14 +11,16 @@
 #include "tools/decentctl/commands/question_input.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/short_report.h"
 
 namespace decentd {
 namespace {
 
 // Only the winning answer. It can be a patch, so a program gets its exact bytes.
-std::string QuietAnswer(const AskOptions& options, const RoundReport& report) {
+std::string QuietAnswer(const Context& context, const AskOptions& options,
+                        const RoundReport& report) {
   if (report.winner == nullptr || report.delivery.ending == Delivery::Ending::kWithheld) return "";
-  if (isatty(STDOUT_FILENO) != 0) return DescribeAnswers(report);
+  if (context.screen.terminal) return DescribeAnswers(report);
   std::string text = TextWithCalls(report.delivery.reply);
   // A shell's `read` skips a last line without a line break.
   if (options.answer_files.empty() && !text.ends_with('\n')) text += '\n';
@@ -42,12 +42,13 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
     return ExitCodeFor(context, options, report);
   }
   const bool decided = bundle.verdict.outcome == Outcome::kDecided;
-  const std::string answers =
-      options.quiet ? QuietAnswer(options, report) : DescribeAnswers(report);
-  context.out << answers;
-  if (!options.quiet) {
-    if (!answers.empty()) context.out << "\n";
-    context.out << DescribeRound(report);
+  if (options.quiet) {
+    context.out << QuietAnswer(context, options, report);
+  } else if (options.short_form) {
+    context.out << ShortReport(report, context.screen);
+  } else {
+    const std::string answers = DescribeAnswers(report, context.screen);
+    context.out << answers << (answers.empty() ? "" : "\n") << DescribeRound(report, context.screen);
     if (!options.save.empty()) context.out << "Saved      " << options.save << "\n";
   }
   context.out.flush();
@@ -124,6 +125,13 @@ void AddAskCommands(CLI::App& app, Context& context) {
   auto options = std::make_shared<AskOptions>();
   CLI::App* ask =
       app.add_subcommand("ask", "Ask the council, and verify the proof of its decision");
+  ask->add_flag("--continue,-c", options->continues,
+                "Continue your last conversation with this council");
+  ask->add_flag("--no-history")->description("Do not store this conversation for --continue");
+  auto* details = ask->add_flag("--details")->description("Print the full report, as in a pipe");
+  ask->add_flag("--short")
+      ->description("Print the answer, one line and the disagreement, as on a terminal")
+      ->excludes(details);
   ask->add_option("--system", options->system, "System message for the answering models");
   ask->add_option("--tools", options->tools,
                   "File with a list of functions that the answer may call, in OpenAI's format. "
@@ -155,6 +163,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
   ask->add_option("--seed", options->seed, "Sampling seed; some models ignore it");
   SetExamples(ask,
               {"decentctl ask \"Which planet has the most moons?\"",
+               "decentctl ask --continue \"And the fewest?\"",
                "decentctl ask --model decent-auto \"What is 17 * 23?\"",
                "decentctl ask --model decent-merge --file patch.diff \"Review this\"",
                "decentctl ask --committee 4 \"Name a prime above 100.\"",
@@ -162,7 +171,12 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "decentctl ask --file question.txt --system \"Answer in one sentence.\"",
                "git diff | decentctl ask \"Review this\" --stdin --timeout 10m",
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
-  SetAction(ask, context, [&context, options] { return RunAsk(context, *options); });
+  SetAction(ask, context, [&context, options, ask] {
+    options->remembers = ask->count("--no-history") == 0;
+    options->short_form = !options->json && ask->count("--details") == 0 &&
+                          (context.screen.terminal || ask->count("--short") > 0);
+    return RunAsk(context, *options);
+  });
   AddJudgeCommand(app, context);
   AddEvaluateCommand(app, context);
 }

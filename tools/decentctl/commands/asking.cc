@@ -1,6 +1,8 @@
 #include "tools/decentctl/commands/asking.h"
 
+#include <algorithm>
 #include <optional>
+#include <sstream>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -12,6 +14,7 @@
 #include "node/proof/facts.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/ask_cost.h"
+#include "tools/decentctl/commands/last_conversation.h"
 #include "tools/decentctl/commands/up/folder.h"
 #include "tools/decentctl/passphrase.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -21,8 +24,44 @@
 namespace decentd {
 namespace {
 
+LiveView::Mode ProgressMode(const Context& context, const AskOptions& options) {
+  using Mode = LiveView::Mode;
+  if (options.quiet) return Mode::kQuiet;
+  const Mode mode = LiveView::ModeFor(context.err);
+  if (!options.short_form) return mode;
+  return mode == Mode::kPicture ? Mode::kPassing : Mode::kQuiet;
+}
+
+std::string TitleOf(const std::vector<ChatMessage>& messages) {
+  const auto first = std::ranges::find(messages, "user", &ChatMessage::role);
+  return first == messages.end() ? "" : Shorten(PrintableLine(Utf8Prefix(first->content, 400)), 60);
+}
+
+// Puts the last conversation before the request's messages. A new system message replaces the old.
+absl::Status Continue(const Context& context, const LastConversation& last, Query& query) {
+  absl::StatusOr<std::vector<ChatMessage>> earlier = last.Load();
+  if (!earlier.ok()) return earlier.status();
+  if (last.HasUnanswered()) {
+    context.Warn(Concat("your last question has no answer, so this one follows \"",
+                        TitleOf(*earlier), "\""));
+  }
+  if (query.messages.size() > 1 && earlier->front().role == "system") {
+    earlier->erase(earlier->begin());
+  }
+  query.messages.insert(query.messages.end() - 1, earlier->begin(), earlier->end());
+  return absl::OkStatus();
+}
+
+void Remember(const Context& context, const LastConversation& last, const InquiryResult& result) {
+  if (!result.proof->aggregate || !WhyWithheld(*result.proof, &result.required).empty()) return;
+  const absl::Status saved = last.Save(result);
+  // Without an earlier conversation, --continue reports the problem itself.
+  if (saved.ok() || !last.Exists()) return;
+  context.Warn(Concat("--continue will not know this answer: ", MessageOf(saved)));
+}
+
 ProofOrExit AskInView(const Context& context, const AskOptions& options, const Asker& asker,
-                      const Query& query, Inquiry& inquiry) {
+                      const Query& query, const std::string& title, Inquiry& inquiry) {
   const absl::StatusOr<Envelope> envelope = asker.Sign(query);
   if (absl::IsInvalidArgument(envelope.status()) || absl::IsOutOfRange(envelope.status())) {
     return context.Fail(ExitCode::kUsage, envelope.status());
@@ -37,10 +76,9 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   progress.on_submitted = [&] {
     inquiry.Sent(round);
     if (!options.id_file.empty()) saved = ReplaceFile(options.id_file, round.Hex() + "\n");
-    view.emplace(context.err,
-                 options.quiet ? LiveView::Mode::kQuiet : LiveView::ModeFor(context.err),
-                 panels ? &*panels : nullptr);
-    view->Note("round " + round.Hex());
+    view.emplace(context.err, ProgressMode(context, options), panels ? &*panels : nullptr,
+                 options.short_form ? title : "");
+    if (!options.short_form) view->Note("round " + round.Hex());
   };
   progress.on_event = [&](const RoundEvent& event) { view->OnEvent(event); };
   progress.on_note = [&](const std::string& note) { view->Note(note); };
@@ -109,11 +147,28 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   if (absl::Status known = ApplyModelFlag(options.model, setup->trusted(), *request); !known.ok()) {
     return context.Fail(ExitCode::kUsage, known);
   }
+  std::optional<LastConversation> last;
+  if (options.continues || options.remembers) last.emplace(*setup);
+  std::string title;
+  if (options.continues) {
+    if (absl::Status found = Continue(context, *last, *request); !found.ok()) {
+      return context.Fail(absl::IsNotFound(found) ? ExitCode::kNotFound : ExitCode::kError, found);
+    }
+    title = Concat("Continuing \"", TitleOf(request->messages), "\"");
+  } else if (options.remembers && !options.estimate) {
+    last->MarkUnanswered();
+  }
   Inquiry inquiry(*std::move(request), setup->trusted());
   const absl::Time deadline = absl::Now() + *timeout;
   absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
   const auto ask = [&](Step& step) -> ProofOrExit {
-    if (const auto ended = ApplyCostOptions(context, options, *setup, step)) {
+    // If an earlier round has a result, the command succeeds without this step.
+    Context of_step = context;
+    if (inquiry.Result()) of_step.failure = "note";
+    std::ostringstream unshown;  // the short report names the limit itself
+    const Context of_cost =
+        inquiry.Result() && options.short_form ? Context{context.out, unshown, context.in} : of_step;
+    if (const auto ended = ApplyCostOptions(of_cost, options, *setup, step)) {
       if (*ended == ExitCode::kRefused) inquiry.OverLimit();
       return *ended;
     }
@@ -121,11 +176,14 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     if (!key.ok()) return context.Fail(key.status());
     const Asker asker{setup->clients, **key, setup->trusted(), deadline - absl::Now(),
                       !options.nodes.empty()};
-    return AskInView(context, options, asker, step.query, inquiry);
+    if (!options.quiet && !options.short_form && !step.reason.empty()) {
+      context.err << step.reason << "\n";
+    }
+    return AskInView(of_step, options, asker, step.query, step.reason.empty() ? title : step.reason,
+                     inquiry);
   };
   std::string from;
   for (std::optional<Step> step = inquiry.First(); step;) {
-    if (!options.quiet && !step->reason.empty()) context.err << step->reason << "\n";
     ProofOrExit proof = ask(*step);
     auto* fetched = std::get_if<FetchedBundle>(&proof);
     if (fetched == nullptr && !inquiry.Result()) return std::get<ExitCode>(proof);
@@ -133,7 +191,9 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     from = std::move(fetched->from);
     step = inquiry.Next(std::make_shared<CheckedBundle>(std::move(fetched->bundle)));
   }
-  return Answered{*inquiry.Result(), from};
+  Answered answered{*inquiry.Result(), from};
+  if (options.remembers) Remember(context, *last, answered);
+  return answered;
 }
 
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report) {

@@ -35,9 +35,6 @@ struct Answered : InquiryResult {
 std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
                                          std::string question);
 
-// The proof of an earlier round. If it has none yet, prints its state as JSON.
-ProofOrExit FetchProof(const Context& context, const OnlineOptions& online, const std::string& id);
-
 // Also depends on withheld calls and on --min-score, so that scripts can use it as a gate.
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report);
 

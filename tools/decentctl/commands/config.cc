@@ -101,6 +101,7 @@ void AddConfigCommands(CLI::App& app, Context& context) {
   CLI::App* config = app.add_subcommand("config", "Show and check a node's configuration");
   config->require_subcommand(1);
   const auto arguments = std::make_shared<ConfigArguments>();
+  arguments->first_of_many = true;
   const auto add = [&](const char* name, const char* help) {
     CLI::App* command = config->add_subcommand(name, help);
     AddNodeFiles(command, *arguments);

@@ -156,6 +156,7 @@ void AddDatabaseCommands(CLI::App& app, Context& context) {
   {
     const auto [check, arguments] =
         add("check", "Verify all files, proofs and journals; stop the node first", RunDatabaseCheck);
+    arguments->first_of_many = true;
     AddJsonFlag(check, arguments->json);
     SetExamples(check, {"decentctl db check --dir alice",
                         "decentctl db check --config /etc/decentd/node.yaml --json"});

@@ -15,6 +15,7 @@
 #include "tools/cluster/find_program.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/up/folder.h"
+#include "tools/decentctl/node_files.h"
 #include "tools/decentctl/commands/up/model_check.h"
 #include "tools/decentctl/commands/up/processes.h"
 #include "tools/decentctl/compat/flags.h"
@@ -274,11 +275,15 @@ void AddInit(CLI::App& app, Context& context) {
 
 void AddInitCommands(CLI::App& app, Context& context) {
   AddInit(app, context);
-  const auto directory = std::make_shared<std::string>(".");
+  const auto directory = std::make_shared<std::string>();
   CLI::App* card = app.add_subcommand("card", "Print the card of a node");
-  card->add_option("--dir", *directory, "Folder of the node")->capture_default_str();
+  card->add_option("--dir", *directory, 
+                   "Folder of the node (default: the current folder, or that of the last 'join')");
   SetExamples(card, {"decentctl card --dir alice"});
-  SetAction(card, context, [directory, &context] { return RunCard(*directory, context); });
+  SetAction(card, context, [directory, &context] {
+    const absl::StatusOr<std::string> folder = NodeFolder({*directory});
+    return folder.ok() ? RunCard(*folder, context) : context.Fail(folder.status());
+  });
 }
 
 }  // namespace decentd

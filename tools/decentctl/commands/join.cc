@@ -35,7 +35,7 @@ namespace fs = std::filesystem;
 
 struct JoinArguments {
   std::vector<std::string> cards{};
-  std::string directory = ".";
+  std::string directory{};
   std::string bin{};
   uint32_t epoch = 1;
   int wait_seconds = 5;
@@ -317,7 +317,10 @@ class Joiner {
 };
 
 ExitCode RunJoin(const JoinArguments& arguments, const Context& context) {
-  const absl::StatusOr<fs::path> folder = up::CouncilFolder(arguments.directory);
+  // New cards belong to a new node, and never to the one that has joined last.
+  const bool here = arguments.directory.empty() && !arguments.cards.empty();
+  const absl::StatusOr<std::string> named = here ? "." : NodeFolder({arguments.directory});
+  const absl::StatusOr<fs::path> folder = named.ok() ? up::CouncilFolder(*named) : named.status();
   absl::StatusOr<NodeConfig> config = folder.ok() ? LoadNode({*folder, ""}) : folder.status();
   if (!config.ok()) return context.Fail(config.status());
   absl::StatusOr<OperatorClient> node = OperatorClient::For(config->data_directory);
@@ -335,8 +338,8 @@ void AddJoinCommand(CLI::App& app, Context& context) {
   join->add_option("CARD", arguments->cards,
                    "The members' cards, or the line of 'roster propose': as pasted text, files, or "
                    "'-' for standard input (default: start the node again)");
-  join->add_option("--dir", arguments->directory, "Folder of the node, from 'decentctl init'")
-      ->capture_default_str()
+  join->add_option("--dir", arguments->directory, "Folder of the node, from 'decentctl init' "
+                   "(default: the current folder, or without cards that of the last 'join')")
       ->check([](const std::string& value) { return value.empty() ? "expected a folder" : ""; });
   join->add_flag("--no-start", arguments->no_start, "Leave the start to a service");
   join->add_option("--wait", arguments->wait_seconds, "Seconds to wait for the other members")

@@ -6,6 +6,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/secret_bytes.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/online_setup.h"
 #include "tools/decentctl/passphrase.h"
 
 namespace decentd {
@@ -19,7 +20,14 @@ struct KeyArguments {
 };
 
 ExitCode RunShow(const KeyArguments& arguments, const Context& context) {
-  const absl::StatusOr<KeyFileInfo> info = ReadKeyFileInfo(arguments.file);
+  std::string file = arguments.file;
+  if (file.empty()) {
+    const absl::StatusOr<OnlineSetup> setup = SetUpOnline({});
+    if (!setup.ok()) return context.Fail(ExitCode::kUsage, "no key; add the path of a key file");
+    file = setup->config->key;
+    context.err << "decentctl: using " << file << "\n";
+  }
+  const absl::StatusOr<KeyFileInfo> info = ReadKeyFileInfo(file);
   if (!info.ok()) return context.Fail(info.status());
   const std::string key = info->public_key.Hex();
   context.out << (arguments.json ? DumpJson({{"public_key", key}, {"encrypted", info->encrypted}})
@@ -54,7 +62,7 @@ void AddKeyCommands(CLI::App& app, Context& context) {
 
   CLI::App* show = key->add_subcommand("show", "Print the public key of a key file");
   constexpr const char* kFileHelp = "Key file, for example identity.key or client.key";
-  show->add_option("FILE", arguments->file, kFileHelp)->required();
+  show->add_option("FILE", arguments->file, std::string(kFileHelp) + " (default: the client's)");
   AddJsonFlag(show, arguments->json);
   SetExamples(show, {"decentctl key show alice/identity.key"});
   SetAction(show, context, [arguments, &context] { return RunShow(*arguments, context); });

@@ -8,7 +8,7 @@
 
 #include "node/report/json.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/asking.h"
+#include "tools/decentctl/commands/stored_round.h"
 #include "tools/decentctl/commands/question_input.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/mcp_summary.h"
@@ -140,9 +140,14 @@ Json CallMcpTool(const OnlineOptions& online, const Json& tool, Json arguments) 
     return result;
   };
   if (arguments.contains("round_id")) {
-    const ProofOrExit proof = FetchProof(context, online, arguments.value("round_id", ""));
-    const auto* fetched = std::get_if<FetchedBundle>(&proof);
-    return fetched != nullptr ? summarize(fetched->bundle, false)
+    OnlineOptions options = online;
+    options.json = true;
+    const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
+    const auto proof = setup.ok()
+                           ? FetchRound(context, options, *setup, arguments.value("round_id", ""))
+                           : context.Fail(setup.status());
+    const auto* fetched = std::get_if<Answered>(&proof);
+    return fetched != nullptr ? summarize(ReportOf(*fetched), false)
                               : ToolResult(err.str() + out.str(), true);
   }
   const std::string question = arguments.value("question", "");

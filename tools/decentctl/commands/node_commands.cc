@@ -1,5 +1,6 @@
 // decentctl status and peers.
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -11,6 +12,7 @@
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
+#include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -35,11 +37,12 @@ std::string Seconds(const std::optional<double>& ms) {
   return ms ? absl::StrFormat("%.1f s", *ms / 1000) : "-";
 }
 
-std::string DescribePace(const std::vector<MemberPace>& members) {
+std::string Percent(const std::optional<double>& share) {
+  return share ? absl::StrFormat("%.0f%%", *share * 100) : "-";
+}
+
+std::string DescribePace(const std::vector<MemberPace>& members, const MemberNames& names) {
   using Align = TextTable::Align;
-  const auto percent = [](const std::optional<double>& share) {
-    return share ? absl::StrFormat("%.0f%%", *share * 100) : "-";
-  };
   TextTable table({{"member"},
                    {"answers in", Align::kRight},
                    {"no answer", Align::kRight},
@@ -47,29 +50,32 @@ std::string DescribePace(const std::vector<MemberPace>& members) {
                    {"no scores", Align::kRight},
                    {"patience", Align::kRight}});
   for (const MemberPace& member : members) {
-    table.Add({member.name, Seconds(member.answer_ms), percent(member.missed_answers),
-               Seconds(member.sheet_ms), percent(member.missed_sheets),
-               Seconds(member.patience_ms)});
+    table.Add({names.WithName(member.name), Seconds(member.answer_ms),
+               Percent(member.missed_answers), Seconds(member.sheet_ms),
+               Percent(member.missed_sheets), Seconds(member.patience_ms)});
   }
   return table.ToString(2);
 }
 
-std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
-                     const std::string& url) {
-  std::string text =
-      absl::StrCat(PrintableLine(s.name), " (", url, "), node ", s.index.value, " of ", s.n,
-                   ", decentd ", PrintableLine(s.version), ", up for ",
-                   DurationText(absl::Now() - absl::FromUnixMillis(s.started_unix_ms)), "\n");
-  absl::StrAppend(&text, "  cluster    ", s.cluster_id.Hex(), ", epoch ", s.epoch, "\n");
+std::string DescribeOtherRosters(const NodeStatus& s) {
+  std::string text;
   for (const RosterStatus& roster : s.rosters) {
     if (roster.n == 0 || roster.cluster_id == s.cluster_id) continue;
     absl::StrAppend(&text, "  roster     epoch ", roster.epoch, " is ", PrintableLine(roster.state),
                     " too, ", roster.reached.size(), " of ", roster.n,
                     " nodes reachable; see 'decentctl roster status'\n");
   }
-  absl::StrAppend(&text, "  council    ", s.reachable, " of ", s.n, " nodes reachable, quorum ",
-                  s.quorum, ", up to ", s.f, " may be faulty",
-                  s.reachable < s.n - s.f ? "; rounds wait for more nodes" : "", "\n");
+  return text;
+}
+
+std::string DescribeReach(const NodeStatus& s) {
+  return absl::StrCat(s.reachable, " of ", s.n, " nodes reachable, quorum ", s.quorum, ", up to ",
+                      s.f, " may be faulty",
+                      s.reachable < s.n - s.f ? "; rounds wait for more nodes" : "", "\n");
+}
+
+std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& problems) {
+  std::string text;
   for (const PeerInfo& peer : problems) {
     absl::StrAppend(&text, "  link       ", PrintableLine(peer.name), ": ",
                     PrintableLine(StateOf(peer)), "\n");
@@ -83,6 +89,18 @@ std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
     absl::StrAppend(&text, "  warning    ", PrintableLine(hub),
                     " is the only connection between some members; see 'decentctl doctor'\n");
   }
+  return text;
+}
+
+std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
+                     const std::string& url, const MemberNames& names) {
+  std::string text =
+      absl::StrCat(PrintableLine(s.name), " (", url, "), node ", s.index.value, " of ", s.n,
+                   ", decentd ", PrintableLine(s.version), ", up for ",
+                   DurationText(absl::Now() - absl::FromUnixMillis(s.started_unix_ms)), "\n");
+  absl::StrAppend(&text, "  cluster    ", s.cluster_id.Hex(), ", epoch ", s.epoch, "\n");
+  absl::StrAppend(&text, DescribeOtherRosters(s), "  council    ", DescribeReach(s),
+                  DescribeLinks(s, problems));
   absl::StrAppend(&text, "  voting     ",
                   s.voting ? "yes" : absl::StrCat("no: ", PrintableLine(s.not_voting_because)),
                   "\n");
@@ -95,8 +113,53 @@ std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
                   s.evidence == 0 ? "" : "; see 'decentctl evidence ls'", "\n");
   const bool any_rounds = std::ranges::any_of(
       s.members, [](const MemberPace& m) { return m.missed_sheets.has_value(); });
-  return any_rounds ? text + DescribePace(s.members) : text;
+  return any_rounds ? text + DescribePace(s.members, names) : text;
 }
+
+// The council as the node `s` sees it. `all`: the nodes that have replied.
+std::string DescribeInOneTable(const NodeStatus& s, const std::vector<NodeStatus>& all,
+                            const std::string& url, const Roster* roster) {
+  using Align = TextTable::Align;
+  if (roster != nullptr && roster->cluster_id() != s.cluster_id) roster = nullptr;
+  const MemberNames names(roster);
+  const auto served = std::ranges::find(s.rosters, s.cluster_id, &RosterStatus::cluster_id);
+  TextTable table({{"model"},
+                   {"node"},
+                   {"state"},
+                   {"answers in", Align::kRight},
+                   {"scores in", Align::kRight},
+                   {"missing", Align::kRight}});
+  for (const MemberPace& member : s.members) {
+    const auto index = roster != nullptr ? roster->FindName(member.name) : std::nullopt;
+    const bool witness = index && !roster->node(*index).worker && !roster->node(*index).evaluator;
+    const std::string model = witness ? "(witness)" : names.ModelOf(member.name);
+    const auto own = std::ranges::find(all, member.name, &NodeStatus::name);
+    const bool offline = served != s.rosters.end() && std::ranges::count(served->missing, member.name);
+    table.Add({model.empty() ? "-" : model, member.name,
+               offline                           ? "unreachable"
+               : own != all.end() && !own->voting ? "not voting"
+                                                  : "up",
+               Seconds(member.answer_ms), Seconds(member.sheet_ms),
+               Percent(std::max(member.missed_answers, member.missed_sheets))});
+  }
+  return absl::StrCat(table.ToString(2), "\nCouncil    ", DescribeReach(s), "Rounds     ",
+                      s.rounds_open, " open, ", s.rounds_stored, " stored in ",
+                      FormatBytes(s.store_bytes), "\nDashboard  ", url, "/\n");
+}
+
+// Only the lines of Describe that need attention.
+std::string DescribeProblems(const NodeStatus& s, const std::vector<PeerInfo>& problems) {
+  std::string text = DescribeOtherRosters(s) + DescribeLinks(s, problems);
+  if (!s.voting) absl::StrAppend(&text, "  voting     no: ", PrintableLine(s.not_voting_because), "\n");
+  if (s.evidence > 0) {
+    absl::StrAppend(&text, "  evidence   ", s.evidence, "; see 'decentctl evidence ls'\n");
+  }
+  return text;
+}
+
+struct StatusOptions : OnlineOptions {
+  bool details = false;
+};
 
 bool AcceptsQuestionsOf(const NodeStatus& status, const Roster& roster) {
   return status.cluster_id == roster.cluster_id() ||
@@ -105,7 +168,11 @@ bool AcceptsQuestionsOf(const NodeStatus& status, const Roster& roster) {
          });
 }
 
-ExitCode Status(const Context& context, const OnlineOptions& options, const OnlineSetup& setup) {
+ExitCode Status(const Context& context, const StatusOptions& options, const OnlineSetup& setup) {
+  const bool one_table = context.screen.terminal && !options.details;
+  std::vector<NodeStatus> reached;
+  std::string first_url, notes;
+  std::set<std::string> noted;  // nodes often report the same
   Json nodes = Json::array();
   std::vector<std::pair<std::string, absl::Status>> failures;
   for (const auto& client : setup.clients) {
@@ -134,7 +201,22 @@ ExitCode Status(const Context& context, const OnlineOptions& options, const Onli
     nodes.back()["proposals"] = Json::array();
     for (const RosterProposal& one : proposals) nodes.back()["proposals"].push_back(ToJson(one));
     if (options.json) continue;
-    context.out << Describe(*status, problems, client->url()) << DescribeProposals(proposals);
+    if (!one_table) {
+      context.out << Describe(*status, problems, client->url(),
+                              NamesOn(context.screen, setup.TrustedFor(status->cluster_id)))
+                  << DescribeProposals(proposals);
+      continue;
+    }
+    if (reached.empty()) first_url = client->url();
+    reached.push_back(*status);
+    const std::string note = DescribeProblems(*status, problems) + DescribeProposals(proposals);
+    if (note.empty() || !noted.insert(note).second) continue;
+    absl::StrAppend(&notes, PrintableLine(status->name), " reports:\n", note);
+  }
+  if (!reached.empty()) {
+    context.out << DescribeInOneTable(reached.front(), reached, first_url,
+                                   setup.TrustedFor(reached.front().cluster_id))
+                << notes;
   }
   AddOldStatusFields(nodes);
   if (options.json) context.out << DumpJson({{"nodes", nodes}});
@@ -189,16 +271,15 @@ ExitCode Peers(const Context& context, const OnlineOptions& options, const Onlin
 }  // namespace
 
 void AddNodeCommands(CLI::App& app, Context& context) {
-  const auto add = [&](const char* name, const char* help, auto action) {
-    const auto [command, options] =
-        AddOnlineCommand<OnlineOptions>(app, context, name, help, action);
-    AddJsonFlag(command, options->json);
-    return command;
-  };
-  SetExamples(add("status", "Show whether the nodes run, vote and reach a quorum", Status),
-              {"decentctl status", "decentctl status --node 127.0.0.1:8400 --json"});
-  SetExamples(add("peers", "Show the links of a node to its peers", Peers),
-              {"decentctl peers", "decentctl peers --node 127.0.0.1:8400 --json"});
+  const auto [status, of_status] = AddOnlineCommand<StatusOptions>(
+      app, context, "status", "Show whether the nodes run, vote and reach a quorum", Status);
+  status->add_flag("--details", of_status->details, "Describe each node (default in a pipe)");
+  AddJsonFlag(status, of_status->json);
+  SetExamples(status, {"decentctl status", "decentctl status --node 127.0.0.1:8400 --json"});
+  const auto [peers, of_peers] = AddOnlineCommand<OnlineOptions>(
+      app, context, "peers", "Show the links of a node to its peers", Peers);
+  AddJsonFlag(peers, of_peers->json);
+  SetExamples(peers, {"decentctl peers", "decentctl peers --node 127.0.0.1:8400 --json"});
 }
 
 }  // namespace decentd

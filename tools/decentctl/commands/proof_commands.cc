@@ -1,4 +1,4 @@
-// decentctl verify and replay, which need no node.
+// decentctl verify and replay, which need no node if the proof is a file.
 #include <algorithm>
 #include <memory>
 
@@ -13,6 +13,8 @@
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/compat/fields.h"
+#include "tools/decentctl/commands/stored_round.h"
+#include "tools/decentctl/commands/up/site.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
 #include "tools/decentctl/view/receipt_report.h"
@@ -54,7 +56,29 @@ LoadedProof Reported(const Context& context, const ProofOptions& options,
                                    PrintableLine(message)));
 }
 
+// An existing file has priority.
+bool NamesRound(const std::string& word) {
+  const bool id = word.size() >= 8 && word.find_first_not_of("0123456789abcdef") == word.npos;
+  return word.empty() || ((id || word == kLastRound) && !up::Exists(word));
+}
+
+LoadedProof FetchStored(const Context& context, const ProofOptions& options) {
+  OnlineOptions online;
+  static_cast<TrustOptions&>(online) = options;
+  online.json = options.json;
+  const absl::StatusOr<OnlineSetup> setup = SetUpOnline(online);
+  if (absl::IsNotFound(setup.status()) && options.bundle.empty()) {
+    return context.Fail(ExitCode::kUsage, "no proof; add the path of a bundle or receipt");
+  }
+  if (!setup.ok()) return context.Fail(setup.status());
+  auto fetched =
+      FetchRound(context, online, *setup, options.bundle.empty() ? kLastRound : options.bundle);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+  return InquiryResult(std::get<Answered>(std::move(fetched)));
+}
+
 LoadedProof Load(const Context& context, const ProofOptions& options) {
+  if (NamesRound(options.bundle)) return FetchStored(context, options);
   const auto check = [&](const auto& verify) -> LoadedProof {
     const auto roster = LoadTrustedRoster(options, [&](const Roster& r) { return verify(&r).ok(); });
     if (!roster.ok()) return context.Fail(roster.status());
@@ -103,10 +127,6 @@ ExitCode WritePage(const Context& context, const std::string& path) {
 
 ExitCode Verify(const Context& context, const ProofOptions& options) {
   if (!options.page.empty()) return WritePage(context, options.page);
-  if (options.bundle.empty()) {
-    return context.Fail(ExitCode::kUsage,
-                        "no proof to verify; add the path of a bundle or receipt, or --page FILE");
-  }
   const auto loaded = Load(context, options);
   if (const auto* code = std::get_if<ExitCode>(&loaded)) return *code;
   if (const auto* receipt = std::get_if<CheckedReceipt>(&loaded)) {
@@ -120,8 +140,8 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
     json.update(RoundAsJson(report));
     context.out << DumpJson(json);
   } else {
-    context.out << DescribeChecks(bundle.checks) << DescribeRound(report);
-    if (options.explain && report.winner) context.out << DescribeReasons(report);
+    context.out << DescribeChecks(bundle.checks) << DescribeRound(report, context.screen);
+    if (options.explain && report.winner) context.out << DescribeReasons(report, context.screen);
   }
   if (bundle.query.parent && report.earlier == nullptr) {
     return context.Fail(
@@ -179,6 +199,7 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
     context.out << DumpJson(json);
     return code;
   }
+  const MemberNames names = NamesOn(context.screen, RoundReport(bundle));
   using Align = TextTable::Align;
   TextTable table({{"node"},
                    {"rank", Align::kRight},
@@ -186,7 +207,7 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
                    {"replayed rank", Align::kRight},
                    {"replayed score", Align::kRight}});
   for (const size_t position : other.ranking) {
-    table.Add({before[position].name, absl::StrCat(before[position].rank),
+    table.Add({names(before[position].name), absl::StrCat(before[position].rank),
                FormatMicroPoints(*before[position].score), absl::StrCat(after[position].rank),
                FormatMicroPoints(*after[position].score)});
   }
@@ -195,7 +216,7 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
               << table.ToString(2)
               << (winner == other_winner ? "Both rules choose the same winner: "
                                          : "The replay chooses another winner: ")
-              << other_winner << ".\n"
+              << names(other_winner) << ".\n"
               << (other.tie > 0 ? TieInWords(other.tie) + ".\n" : "")
               << ContestedInWords(other.contested, bundle.verdict.sheet_count,
                                   bundle.roster.panel_faulty(Phase::kSheet))
@@ -210,10 +231,9 @@ void AddProofCommands(CLI::App& app, Context& context) {
   const auto add = [&](const char* name, const char* help, auto action) {
     auto options = std::make_shared<ProofOptions>();
     CLI::App* command = app.add_subcommand(name, help);
-    command
-        ->add_option("bundle", options->bundle,
-                     "File from 'decentctl rounds export' or 'ask --save'")
-        ->required();
+    command->add_option("bundle", options->bundle,
+                        "File from 'rounds export' or 'ask --save', id of a round, or 'last' "
+                        "(default)");
     AddTrustOptions(command, *options);
     AddJsonFlag(command, options->json);
     SetAction(command, context, [&context, options, action] { return action(context, *options); });
@@ -225,10 +245,11 @@ void AddProofCommands(CLI::App& app, Context& context) {
     verify->add_option("--page", options->page,
                        "Create this file, a web page that verifies proofs offline");
     verify->add_flag("--explain", options->explain, "Also show the judges' reasons");
-    verify->get_option("bundle")->required(false)->excludes("--page")->description(
-        "A bundle from 'rounds export' or 'ask --save', a receipt, or a reply with a receipt");
+    verify->get_option("bundle")->excludes("--page")->description(
+        "A bundle from 'rounds export' or 'ask --save', a receipt, a reply with a receipt, the id "
+        "of a round, or 'last' (default)");
     SetExamples(verify,
-                {"decentctl verify round.bundle --roster roster.yaml",
+                {"decentctl verify", "decentctl verify round.bundle --roster roster.yaml",
                  "decentctl verify reply.json --json", "decentctl verify --page verify.html"});
   }
   {

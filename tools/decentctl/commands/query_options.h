@@ -27,6 +27,9 @@ struct AskOptions : OnlineOptions {
   bool estimate = false;
   std::string save, id_file;
   bool quiet = false;
+  bool short_form = false;  // the progress disappears, and the report is one line
+  bool continues = false;   // the question follows the user's last conversation
+  bool remembers = false;   // the question and its answer become that conversation
   std::vector<std::string> answers, answer_files;  // to judge
   std::optional<double> min_score;
   std::string tools_json;  // in place of the file `tools`

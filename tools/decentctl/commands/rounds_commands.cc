@@ -7,12 +7,15 @@
 #include "node/report/json.h"
 #include "node/config/files.h"
 #include "node/core/candidates.h"
+#include "node/core/second_pass.h"
+#include "node/council/proof_file.h"
+#include "node/text/text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
-#include "tools/decentctl/commands/asking.h"
+#include "tools/decentctl/commands/stored_round.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -24,14 +27,17 @@ using RoundState = RoundSummary::State;
 
 struct RoundsOptions : OnlineOptions {
   uint32_t limit = 20;
-  std::string id, out;
+  std::string id = kLastRound, out;
 };
 
-std::string WinnerOf(const RoundSummary& round, const Roster* roster) {
+std::string WinnerOf(const RoundSummary& round, const Roster* roster, const Screen& screen) {
   if (round.winner && IsCandidate(*round.winner)) {
     return absl::StrCat("answer ", CandidatePosition(*round.winner) + 1);
   }
-  return round.winner ? RoundProgress(roster).NodeName(*round.winner) : "-";
+  if (!round.winner) return "-";
+  // In another roster, the same index can have another model.
+  const bool known = roster != nullptr && roster->cluster_id() == round.cluster_id;
+  return RoundProgress(roster, NamesOn(screen, known ? roster : nullptr)).NodeName(*round.winner);
 }
 
 // The API's object with the winner's name from the trusted roster.
@@ -48,6 +54,32 @@ std::string DurationOf(const RoundSummary& round) {
   return DurationText(absl::Milliseconds(round.finished_unix_ms - round.started_unix_ms));
 }
 
+std::string QuestionOf(const RoundSummary& round) {
+  return round.state == RoundState::kRunning && !round.waiting_for.empty()
+             ? absl::StrCat("(", round.waiting_for, ") ", round.question)
+             : round.question;
+}
+
+std::string ShortList(const std::vector<RoundSummary>& rounds, const OnlineSetup& setup,
+                      const Screen& screen) {
+  if (rounds.empty()) return "No rounds yet. To ask a question, run: decentctl ask \"...\"\n";
+  TextTable table({{"round"},
+                   {"started"},
+                   {"duration", TextTable::Align::kRight},
+                   {"winner"},
+                   {"question", TextTable::Align::kLeft, 200}});
+  for (const RoundSummary& round : rounds) {
+    table.Add({round.id.Hex().substr(0, 8),
+               absl::FormatTime("%b %d %H:%M", absl::FromUnixMillis(round.started_unix_ms),
+                                absl::LocalTimeZone()),
+               DurationOf(round),
+               round.winner ? WinnerOf(round, setup.TrustedFor(round.cluster_id), screen)
+                            : absl::StrCat("(", StateName(round.state), ")"),
+               QuestionOf(round)});
+  }
+  return table.ToString(0, screen.width);
+}
+
 ExitCode List(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   const auto rounds = AskOneOf<std::vector<RoundSummary>>(
       setup, [&](const CouncilClient& client) { return client.ListRounds(options.limit); });
@@ -58,6 +90,10 @@ ExitCode List(const Context& context, const RoundsOptions& options, const Online
       json["rounds"].push_back(ToJson(round, setup.TrustedFor(round.cluster_id)));
     }
     context.out << DumpJson(json);
+    return ExitCode::kOk;
+  }
+  if (context.screen.terminal) {
+    context.out << ShortList(rounds->value, setup, context.screen);
     return ExitCode::kOk;
   }
   using Align = TextTable::Align;
@@ -72,11 +108,8 @@ ExitCode List(const Context& context, const RoundsOptions& options, const Online
   for (const RoundSummary& round : rounds->value) {
     table.Add({round.id.Hex().substr(0, 12), FormatLocalTime(round.started_unix_ms),
                StateName(round.state), DurationOf(round),
-               WinnerOf(round, setup.TrustedFor(round.cluster_id)),
-               absl::StrCat(round.answers), absl::StrCat(round.sheets),
-               round.state == RoundState::kRunning && !round.waiting_for.empty()
-                   ? absl::StrCat("(", round.waiting_for, ") ", round.question)
-                   : round.question});
+               WinnerOf(round, setup.TrustedFor(round.cluster_id), context.screen),
+               absl::StrCat(round.answers), absl::StrCat(round.sheets), QuestionOf(round)});
   }
   context.out << table.ToString();
   return ExitCode::kOk;
@@ -110,11 +143,20 @@ ExitCode ShowUnfinished(const Context& context, const RoundsOptions& options,
   return UnfinishedCode(round);
 }
 
+absl::StatusOr<RoundId> FindLastRound(const OnlineSetup& setup) {
+  const auto rounds = AskOneOf<std::vector<RoundSummary>>(
+      setup, [](const CouncilClient& client) { return client.ListRounds(1); });
+  if (!rounds.ok()) return rounds.status();
+  if (!rounds->value.empty()) return rounds->value.front().id;
+  return absl::NotFoundError("the council has no round yet; ask a question with 'decentctl ask'");
+}
+
 // The round's verified proof, or the exit status after an error was reported. If there is no proof
 // and `show` is set, prints the state of the round.
 std::variant<FetchedBundle, ExitCode> Fetch(const Context& context, const RoundsOptions& options,
                                             const OnlineSetup& setup, bool show) {
-  const absl::StatusOr<RoundId> id = FindRound(setup.clients, options.id);
+  const absl::StatusOr<RoundId> id =
+      options.id == kLastRound ? FindLastRound(setup) : FindRound(setup.clients, options.id);
   if (absl::IsInvalidArgument(id.status())) return context.Fail(ExitCode::kUsage, id.status());
   if (!id.ok()) return FailOfCouncil(id.status(), context);
   std::set<size_t> distrusted;
@@ -155,75 +197,102 @@ std::string ContentOf(const ChatMessage& message) {
   for (const ToolCall& call : message.tool_calls) {
     absl::StrAppend(&text, text.empty() ? "" : "\n", "calls ", call.name, " ", call.arguments);
   }
-  return PrintableText(text);
+  return text;
 }
 
 ExitCode Show(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
-  const auto fetched = Fetch(context, options, setup, /*show=*/true);
+  const auto fetched = FetchRound(context, options, setup, options.id);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  const auto& [bundle, from] = std::get<FetchedBundle>(fetched);
-  const RoundReport report(bundle);
+  const RoundReport report = ReportOf(std::get<Answered>(fetched));
   if (options.json) {
     Json json = RoundAsJson(report);
-    json["proof_from"] = from;
+    json["proof_from"] = std::get<Answered>(fetched).from;
     context.out << DumpJson(json);
-    return ExitCodeOf(bundle);
+    return ExitCodeOf(report.proof);
   }
-  for (const ChatMessage& message : bundle.query.messages) {
-    context.out << PrintableLine(message.role) << ": " << ContentOf(message) << "\n\n";
+  const Screen& screen = context.screen;
+  const Query& query = report.proof.query;
+  for (const ChatMessage& message : screen.terminal ? AskedMessages(query) : query.messages) {
+    context.out << PrintableLine(message.role)
+                << (screen.terminal ? ":\n" + screen.Indented(ContentOf(message)) + "\n"
+                                    : ": " + PrintableText(ContentOf(message)) + "\n\n");
   }
-  if (const std::string answers = DescribeAnswers(report); !answers.empty()) {
-    context.out << answers << "\n";
+  if (const std::string answers = DescribeAnswers(report, screen); !answers.empty()) {
+    context.out << (screen.terminal && report.winner ? "answer:\n" : "") << answers << "\n";
   }
-  context.out << DescribeRound(report);
-  return ExitCodeOf(bundle);
+  context.out << DescribeRound(report, screen);
+  return ExitCodeOf(report.proof);
 }
 
 ExitCode Explain(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   if (options.json) return Show(context, options, setup);
-  const auto fetched = Fetch(context, options, setup, /*show=*/true);
+  const auto fetched = FetchRound(context, options, setup, options.id);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  const RoundReport report(std::get<FetchedBundle>(fetched).bundle);
-  context.out << DescribeRound(report) << (report.winner ? DescribeReasons(report) : "");
+  const RoundReport report = ReportOf(std::get<Answered>(fetched));
+  const Screen& screen = context.screen;
+  if (screen.terminal) {
+    const std::string question = ContentOf(AskedMessages(report.proof.query).back());
+    context.out << screen.Entry("Question   ", Shorten(PrintableLine(question), 200));
+  }
+  context.out << DescribeRound(report, screen)
+              << (report.winner ? DescribeReasons(report, screen) : "");
   return ExitCodeOf(report.proof);
 }
 
-// The first round of a second pass, or an empty text. Without it, a verifier cannot check the query.
-std::string FirstPassOf(const Context& context, const CheckedBundle& round, const OnlineSetup& setup) {
-  if (!round.query.parent) return "";
+// The first round of a second pass. Without it, a verifier cannot check the query.
+std::optional<CheckedBundle> FirstPassOf(const Context& context, const CheckedBundle& round,
+                                         const OnlineSetup& setup) {
+  if (!round.query.parent) return std::nullopt;
   const RoundId& id = round.query.parent->round;
   std::set<size_t> distrusted;
   auto first = FetchChecked(setup.clients, 0, id, setup.TrustedFor(id), distrusted,
                             [&](const std::string& what) { context.Warn(what); });
-  if (auto* fetched = std::get_if<FetchedBundle>(&first)) return std::move(fetched->bundle.bytes);
-  context.Warn(absl::StrCat("the file has only the second pass; no node sent round ", id.Hex()));
-  return "";
+  if (auto* fetched = std::get_if<FetchedBundle>(&first)) return std::move(fetched->bundle);
+  context.Warn(absl::StrCat("only the second pass is known; no node sent round ", id.Hex()));
+  return std::nullopt;
 }
 
 ExitCode Export(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   const auto fetched = Fetch(context, options, setup, /*show=*/false);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
   const auto& [bundle, from] = std::get<FetchedBundle>(fetched);
-  const std::string bytes = FirstPassOf(context, bundle, setup) + bundle.bytes;
-  if (absl::Status saved = ReplaceFile(options.out, bytes); !saved.ok()) {
+  const std::optional<CheckedBundle> first = FirstPassOf(context, bundle, setup);
+  const std::string bytes = (first ? first->bytes : "") + bundle.bytes;
+  const std::string file =
+      options.out.empty() ? bundle.round.Hex().substr(0, 12) + ".bundle" : options.out;
+  if (absl::Status saved = ReplaceFile(file, bytes); !saved.ok()) {
     return context.Fail(ExitCode::kError, saved);
   }
   context.out << "Saved the proof of round " << bundle.round.Hex() << " from " << from << " to "
-              << options.out << " (" << FormatBytes(bytes.size()) << ")\n"
+              << file << " (" << FormatBytes(bytes.size()) << ")\n"
               << DescribeTrust(bundle) << "\n";
   return bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
 }
 
 }  // namespace
 
-ProofOrExit FetchProof(const Context& context, const OnlineOptions& online, const std::string& id) {
+std::variant<Answered, ExitCode> FetchRound(const Context& context, const OnlineOptions& online,
+                                            const OnlineSetup& setup, const std::string& id) {
   RoundsOptions options;
-  static_cast<OnlineOptions&>(options) = online;
+  options.json = online.json;
   options.id = id;
-  options.json = true;
-  const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
-  if (!setup.ok()) return context.Fail(setup.status());
-  return Fetch(context, options, *setup, /*show=*/true);
+  auto fetched = Fetch(context, options, setup, /*show=*/true);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+  auto& [bundle, from] = std::get<FetchedBundle>(fetched);
+  std::optional<CheckedBundle> first = FirstPassOf(context, bundle, setup);
+  if (!first) return Answered{ResultOfOneRound(std::move(bundle)), from};
+  absl::StatusOr<InquiryResult> both = JoinPasses(*std::move(first), std::move(bundle));
+  if (!both.ok()) {
+    return context.Fail(ExitCode::kProofInvalid, "the second pass is invalid; failed check: " +
+                                                     PrintableLine(MessageOf(both.status())));
+  }
+  // The first winner has stayed, but the id names the second pass.
+  if (both->later && id != kLastRound) {
+    both->earlier = std::exchange(both->proof, std::exchange(both->later, nullptr));
+    both->earlier_round = both->earlier->round;
+    both->later_round.reset();
+  }
+  return Answered{*std::move(both), from};
 }
 
 void AddRoundsCommands(CLI::App& app, Context& context) {
@@ -232,9 +301,11 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
   const auto add = [&](const char* name, const char* help, auto action) {
     return AddOnlineCommand<RoundsOptions>(*rounds, context, name, help, action);
   };
-  constexpr const char* kIdHelp = "Id of the round, or at least its first 4 digits";
+  constexpr const char* kIdHelp = 
+      "Id of the round, at least its first 4 digits, or 'last' for the newest round (default)";
   {
     const auto [ls, options] = add("ls", "List the rounds of a node, newest first", List);
+    ls->alias("list");
     ls->add_option("--limit", options->limit, "Maximum number of rounds")
         ->capture_default_str()
         ->check(CLI::Range(1u, 100'000u));
@@ -243,24 +314,24 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
   }
   {
     const auto [show, options] = add("show", "Show a round and verify its proof", Show);
-    show->add_option("id", options->id, kIdHelp)->required();
+    show->add_option("id", options->id, kIdHelp);
     AddJsonFlag(show, options->json);
-    SetExamples(show, {"decentctl rounds show 1f3a9c", "decentctl rounds show 1f3a9c --json"});
+    SetExamples(show, {"decentctl rounds show", "decentctl rounds show 1f3a9c --json"});
   }
   {
     const auto [save, options] = add("export", "Save the proof of a round to a file", Export);
-    save->add_option("id", options->id, kIdHelp)->required();
-    save->add_option("--out", options->out, "File for the proof; an existing file is replaced")
-        ->required();
+    save->add_option("id", options->id, kIdHelp);
+    save->add_option("--out", options->out, 
+                     "File for the proof; an existing file is replaced (default: ID.bundle)");
     SetExamples(save, {"decentctl rounds export 1f3a9c --out round.bundle"});
   }
   {
     const auto [explain, options] = AddOnlineCommand<RoundsOptions>(
         app, context, "explain", "Show why the winner of a round won, with the judges' reasons",
         Explain);
-    explain->add_option("id", options->id, kIdHelp)->required();
+    explain->add_option("id", options->id, kIdHelp);
     AddJsonFlag(explain, options->json);
-    SetExamples(explain, {"decentctl explain 1f3a9c"});
+    SetExamples(explain, {"decentctl explain", "decentctl explain 1f3a9c"});
   }
 }
 

@@ -1,10 +1,12 @@
 #include "tools/decentctl/view/bundle_report.h"
 
+#include <algorithm>
 #include <map>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "node/core/certain_winner.h"
 #include "node/report/decent_json.h"
 #include "node/report/merge_report.h"
 #include "tools/decentctl/view/explanation.h"
@@ -16,35 +18,57 @@
 namespace decentd {
 namespace {
 
+// Whether the missing score sheets could not have changed the result, so that nodes did not wait.
+bool AreNotNeeded(const RoundReport& report, const Cause& cause) {
+  const CheckedBundle& proof = report.proof;
+  const auto has_answered = [&](NodeIndex member) {
+    return !WasAsked(proof, Phase::kAnswer, member) || ProposalOf(proof, Phase::kAnswer, member);
+  };
+  return !cause.abstained && report.judged() && proof.query.candidates.empty() &&
+         !proof.query.parent && std::ranges::all_of(cause.members, has_answered) &&
+         (!report.delivery.assurance || report.delivery.assurance->guard == Guard::kNone) &&
+         IsWinnerCertain(proof.roster, *proof.input, cause.members);
+}
+
 // Example: "3 of 4", and in the next line "1 of 4 models (dan): no such model: gpt-9".
-std::string Participation(const ReportedPhase& phase, const Roster& roster) {
-  if (!phase.ran) return "not requested";
-  std::string text = absl::StrCat(phase.received, " of ", phase.expected);
+std::string Participation(const RoundReport& report, Phase of, const Screen& screen) {
+  const ReportedPhase& phase = report.of(of);
+  if (!phase.ran) return "not requested\n";
+  const MemberNames names = NamesOn(screen, report);
+  std::string text = absl::StrCat(phase.received, " of ", phase.expected, "\n");
   for (const Cause& cause : phase.causes) {
-    absl::StrAppend(&text, "\n           ", DescribeCause(cause, roster, phase.phase));
+    std::string line = DescribeCause(cause, report.proof.roster, of);
+    if (screen.terminal) {
+      std::vector<std::string> members;
+      for (const NodeIndex one : cause.members) members.push_back(report.proof.roster.node(one).name);
+      const bool spare = of == Phase::kSheet && AreNotNeeded(report, cause);
+      line = names.List(members) + ": " +
+             (spare ? "not needed, because the winner was certain" : cause.text);
+    }
+    text += screen.Entry("           ", line);
   }
   return text;
 }
 
 // Example: "dan declined the answer of bob". Empty if there are none.
-std::string Declined(const RoundReport& report) {
+std::string Declined(const RoundReport& report, const MemberNames& names) {
   std::vector<std::string> lines;
   for (const ReportedJudge& judge : report.judges) {
     for (size_t i = 0; i < report.answers.size(); ++i) {
-      const std::string& author = report.answers[i].name;
+      const std::string name = names(judge.name), author = names(report.answers[i].name);
       if (judge.sheet->entries[i].partial) {
-        lines.push_back(absl::StrCat(judge.name, " could not read everything for ", author));
+        lines.push_back(absl::StrCat(name, " could not read everything for ", author));
       }
       if (!judge.sheet->entries[i].declined) continue;
-      lines.push_back(absl::StrCat(judge.name, " declined the answer of ", author, " (scored 0)"));
+      lines.push_back(absl::StrCat(name, " declined the answer of ", author, " (scored 0)"));
     }
   }
   return absl::StrJoin(lines, "; ");
 }
 
 // Why the phase ended at each signer. Example: "all arrived (ada, bob); enough, without waiting for
-// the others (cyd)".
-std::string ClosedBy(const CheckedBundle& bundle, Phase phase) {
+// the others (cyd)". A terminal omits the signers, which readers take for the members that arrived.
+std::string ClosedBy(const CheckedBundle& bundle, Phase phase, const Screen& screen) {
   std::map<Closed, std::vector<std::string>> by_reason;
   for (const auto& decision : bundle.decisions) {
     by_reason[phase == Phase::kAnswer ? decision->closed_answers : decision->closed_sheets]
@@ -52,8 +76,8 @@ std::string ClosedBy(const CheckedBundle& bundle, Phase phase) {
   }
   std::vector<std::string> parts;
   for (const auto& [closed, names] : by_reason) {
-    parts.push_back(absl::StrCat(ClosedInWords(closed), " (",
-                                 absl::StrJoin(names, ", "), ")"));
+    parts.push_back(ClosedInWords(closed));
+    if (!screen.terminal) absl::StrAppend(&parts.back(), " (", absl::StrJoin(names, ", "), ")");
   }
   return absl::StrJoin(parts, "; ");
 }
@@ -78,16 +102,16 @@ std::string DescribePanels(const RoundReport& report) {
                       " (voting without a model)\n");
 }
 
-std::string OutcomeInWords(const RoundReport& report) {
+std::string OutcomeInWords(const RoundReport& report, const MemberNames& names) {
   if (report.winner == nullptr) return absl::StrCat("failed, ", DescribeShortfall(report.proof));
-  const std::string& winner = report.winner->name;
+  const std::string winner = names(report.winner->name);
   if (report.delivery.ending == Delivery::Ending::kWithheld) {
     return absl::StrCat("no call is delivered; the call of ", winner, " ranks first, but is withheld");
   }
   std::vector<std::string> others = report.winner->support;
-  std::erase(others, winner);
+  std::erase(others, report.winner->name);
   const std::string same =
-      others.empty() ? "" : absl::StrCat("; ", absl::StrJoin(others, ", "), " gave the same answer");
+      others.empty() ? "" : absl::StrCat("; ", names.List(others), " gave the same answer");
   if (!report.judged()) return absl::StrCat(winner, " wins without judges", same);
   return absl::StrCat(report.tie > 0 ? absl::StrCat(TieInWords(*report.tie), ": ", winner, "'s, with ")
                                      : absl::StrCat(winner, " wins with "),
@@ -98,7 +122,7 @@ std::string OutcomeInWords(const RoundReport& report) {
                       RuleName(report.proof.verdict.rule), ")", same);
 }
 
-std::string DescribeRanking(const RoundReport& report) {
+std::string DescribeRanking(const RoundReport& report, const MemberNames& names) {
   using Align = TextTable::Align;
   TextTable table({{"rank", Align::kRight},
                    {"node"},
@@ -108,7 +132,8 @@ std::string DescribeRanking(const RoundReport& report) {
                    {"time", Align::kRight}});
   for (const ReportedAnswer* one : report.ranking) {
     const Usage& usage = one->answer->usage;
-    table.Add({absl::StrCat(one->rank), one->name, one->answer->model,
+    table.Add({absl::StrCat(one->rank), one->name,
+               names.by_model() ? names.ModelOf(one->name) : one->answer->model,
                one->score ? FormatMicroPoints(*one->score) : "-",
                FormatOptional(usage.completion_tokens),
                usage.elapsed_ms ? DurationText(absl::Milliseconds(
@@ -132,16 +157,34 @@ const Answer* WinningAnswer(const RoundReport& report) {
   return report.winner == nullptr ? nullptr : report.winner->answer;
 }
 
-std::string DescribeAnswers(const RoundReport& report) {
+std::string DescribeAnswers(const RoundReport& report, const Screen& screen) {
+  const auto shown = [&](const Answer& answer) {
+    const std::string text = TextWithCalls(answer);
+    return screen.terminal ? screen.Indented(text) : PrintableText(text) + "\n";
+  };
   if (report.delivery.ending == Delivery::Ending::kWithheld) return "";
-  if (report.winner != nullptr) return PrintableText(TextWithCalls(report.delivery.reply)) + "\n";
+  if (KeepsFirstWinner(report.proof.reply) && report.earlier != nullptr) {
+    return DescribeAnswers(*report.earlier, screen);
+  }
+  if (report.winner != nullptr) return shown(report.delivery.reply);
+  const MemberNames names(report);
   std::string text;
   for (const ReportedAnswer& one : report.answers) {
-    absl::StrAppend(&text, text.empty() ? "" : "\n", "--- Answer of ", one.name, " (",
-                    PrintableLine(one.answer->model), "), not scored and not chosen by the council:\n",
-                    PrintableText(TextWithCalls(*one.answer)), "\n");
+    absl::StrAppend(&text, text.empty() ? "" : "\n", "--- Answer of ",
+                    screen.terminal
+                        ? names(one.name)
+                        : absl::StrCat(one.name, " (", PrintableLine(one.answer->model), ")"),
+                    ", not scored and not chosen by the council:\n", shown(*one.answer));
   }
   return text;
+}
+
+std::string DescribeBill(const Bill& bill) {
+  if (bill.cost_known || bill.cost_micro_usd > 0) return CostInWords(bill);
+  if (bill.total_tokens() == 0) return "cost unknown";
+  std::string digits = absl::StrCat(bill.total_tokens());
+  for (size_t end = digits.size(); end > 3; end -= 3) digits.insert(end - 3, ",");
+  return absl::StrCat(bill.tokens_known ? "" : "at least ", digits, " tokens");
 }
 
 std::string TieInWords(int tie) {
@@ -201,35 +244,37 @@ std::string DescribeTrust(const Roster& roster, bool authenticated,
                       "): ", absl::StrJoin(names, ", "));
 }
 
-std::string DescribeRound(const RoundReport& report) {
+std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   const CheckedBundle& bundle = report.proof;
-  std::string text = absl::StrCat("Outcome    ", OutcomeInWords(report), "\n");
+  const MemberNames names = NamesOn(screen, report);
+  std::string text = screen.Entry("Outcome    ", OutcomeInWords(report, names));
   if (report.delivery.ending == Delivery::Ending::kRefusal) {
     absl::StrAppend(&text, "Refusal    ", report.delivery.reply.text, "\n");
   }
   if (report.winner) {
-    absl::StrAppend(&text, DescribeRanking(report), DescribeResults(report),
-                    DescribeAssurance(report));
+    absl::StrAppend(&text, DescribeRanking(report, names), DescribeResults(report, screen),
+                    DescribeAssurance(report, screen));
   }
   if (bundle.query.candidates.empty()) {
-    absl::StrAppend(&text, "Answers    ", Participation(report.of(Phase::kAnswer), bundle.roster),
-                    "\n           ended: ", ClosedBy(bundle, Phase::kAnswer), "\n");
+    absl::StrAppend(&text, "Answers    ", Participation(report, Phase::kAnswer, screen),
+                    "           ended: ", ClosedBy(bundle, Phase::kAnswer, screen), "\n");
   } else {
     absl::StrAppend(&text, "Answers    ", bundle.query.candidates.size(), " from the client\n");
   }
   const ReportedPhase& sheets = report.of(Phase::kSheet);
-  absl::StrAppend(&text, "Scores     ", Participation(sheets, bundle.roster), "\n");
-  if (sheets.ran) absl::StrAppend(&text, "           ended: ", ClosedBy(bundle, sheets.phase), "\n");
-  if (const std::string declined = Declined(report); !declined.empty()) {
-    absl::StrAppend(&text, "           ", declined, "\n");
+  absl::StrAppend(&text, "Scores     ", Participation(report, Phase::kSheet, screen));
+  if (sheets.ran) {
+    absl::StrAppend(&text, "           ended: ", ClosedBy(bundle, sheets.phase, screen), "\n");
+  }
+  if (const std::string declined = Declined(report, names); !declined.empty()) {
+    text += screen.Entry("           ", declined);
   }
   if (report.judged()) {
-    absl::StrAppend(&text, "Contested  ",
-                    ContestedInWords(report.contested, sheets.received,
-                                     bundle.roster.panel_faulty(Phase::kSheet)),
-                    "\n");
+    text += screen.Entry("Contested  ", ContestedInWords(report.contested, sheets.received,
+                                                         bundle.roster.panel_faulty(Phase::kSheet)));
   }
-  if (const auto merge = MergeOf(report)) absl::StrAppend(&text, "Merge      ", merge->text, "\n");
+  if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
+  if (screen.terminal) text += screen.Entry("Cost       ", DescribeBill(report.bill));
   absl::StrAppend(&text, DescribePanels(report), DescribePictures(bundle.query));
   absl::StrAppend(&text, "Signed     ", SignedBy(bundle), "\n");
   absl::StrAppend(&text, "Proof      ", DescribeTrust(bundle), "\n");

@@ -8,6 +8,7 @@
 #include "nlohmann/json.hpp"
 #include "node/report/round_report.h"
 #include "tools/decentctl/context.h"
+#include "tools/decentctl/view/screen.h"
 
 namespace decentd {
 
@@ -16,13 +17,14 @@ std::string TextWithCalls(const Answer& answer);
 // The winning answer, or null if the round failed.
 const Answer* WinningAnswer(const RoundReport& report);
 
-// These texts are safe to print on a terminal.
+// These texts are safe to print. For a terminal, they name members by their models, and indent
+// members' texts.
 
 // The winning answer, or empty if its calls are withheld. If the round failed, all answers that
 // arrived, marked as not scored.
-std::string DescribeAnswers(const RoundReport& report);
+std::string DescribeAnswers(const RoundReport& report, const Screen& screen = {});
 // Outcome, ranking, missing members, signers, and the state of the proof.
-std::string DescribeRound(const RoundReport& report);
+std::string DescribeRound(const RoundReport& report, const Screen& screen = {});
 // One line for each check that the verifier passed.
 std::string DescribeChecks(const std::vector<Check>& checks);
 // One line for each picture of the conversation, with its digest.
@@ -31,6 +33,8 @@ std::string DescribePictures(const Conversation& conversation);
 std::string DescribeTrust(const CheckedBundle& bundle);
 std::string DescribeTrust(const Roster& roster, bool authenticated,
                           const std::vector<Check>& checks);
+// The money, or else the tokens of all members.
+std::string DescribeBill(const Bill& bill);
 // REQUIRES: `tie` of an AggregateResult is not 0.
 std::string TieInWords(int tie);
 // `contested` of an AggregateResult. `judges`: the number of score sheets; `faulty`: f_E.

@@ -16,11 +16,6 @@ namespace {
 
 constexpr size_t kExcerptColumns = 300;
 
-std::string ExcerptOf(Answer answer) {
-  if (!answer.tool_calls.empty()) answer.text.clear();  // a long text would hide the calls
-  return Shorten(PrintableLine(TextWithCalls(answer)), kExcerptColumns);
-}
-
 std::string WhyLost(const RoundReport& report, Loss loss) {
   if (!report.judged()) return "lost because more members gave the winning result";
   switch (loss) {
@@ -50,18 +45,39 @@ std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer) {
   return answer.equals_winner ? "equal to the winner" : WhyLost(report, answer.loss);
 }
 
-std::string DescribeDissent(const RoundReport& report) {
-  if (!report.judged()) return "no judge was asked";
-  std::vector<std::string> dissenters;
-  for (const ReportedJudge& judge : report.judges) {
-    if (judge.dissents) dissenters.push_back(Concat(judge.name, " prefers ", judge.prefers[0]));
+// A judge that prefers another answer with the winner's result agrees with the council.
+std::string DescribeDissent(const RoundReport& report, const MemberNames& names) {
+  std::vector<std::string> parts, others;
+  for (const ReportedAnswer* one : report.ranking) {
+    if (std::ranges::count(report.winner->support, one->name) == 0) others.push_back(one->name);
   }
-  return dissenters.empty() ? "none" : Join(dissenters, "; ");
+  if (names.by_model() && !others.empty() && report.proof.query.candidates.empty()) {
+    parts.push_back(names.List(others) + " gave another result");
+  }
+  if (!report.judged()) parts.emplace_back("no judge was asked");
+  for (const ReportedJudge& judge : report.judges) {
+    const auto differs = [&](const std::string& one) { return std::ranges::count(others, one) > 0; };
+    if (!judge.dissents || !std::ranges::all_of(judge.prefers, differs)) continue;
+    parts.push_back(Concat(names(judge.name), " prefers ", names(judge.prefers[0])));
+  }
+  return parts.empty() ? "none" : Join(parts, "; ");
 }
 
 }  // namespace
 
-std::string DescribeAssurance(const RoundReport& report) {
+std::string ExcerptOf(Answer answer) {
+  if (!answer.tool_calls.empty()) answer.text.clear();  // a long text would hide the calls
+  return Shorten(PrintableLine(TextWithCalls(answer)), kExcerptColumns);
+}
+
+std::string DescribeObjection(const JudgeObjection& objection, const MemberNames& names) {
+  // The text begins with the judge's name.
+  return Concat(names(objection.judge), objection.text.substr(objection.judge.size()),
+                objection.reason.empty() ? "" : ": ", PrintableLine(objection.reason));
+}
+
+std::string DescribeAssurance(const RoundReport& report, const Screen& screen) {
+  const MemberNames names = NamesOn(screen, report);
   const std::optional<Assurance>& assurance = report.delivery.assurance;
   if (!assurance) return "";
   const size_t proposers =
@@ -72,18 +88,19 @@ std::string DescribeAssurance(const RoundReport& report) {
              "), approved by ", FormatCount(assurance->approvals, "other judge"),
              " (reviewed needs ", assurance->min_approvals, ")\n");
   for (const JudgeObjection& one : ObjectionsOf(report.proof, *assurance)) {
-    Append(text, "Objection  ", one.text, one.reason.empty() ? "" : ": ", PrintableLine(one.reason),
-           "\n");
+    text += screen.Entry("Objection  ", DescribeObjection(one, names));
   }
   if (assurance->withheld == Withheld::kNo) return text;
-  Append(text, "Withheld   ", report.delivery.cause, "\n");
+  text += screen.Entry("Withheld   ", report.delivery.cause);
   for (const ReportedAnswer* one : report.ranking) {
-    Append(text, "           proposal of ", one->name, ": ", ExcerptOf(*one->answer), "\n");
+    text += screen.Entry("           ",
+                         Concat("proposal of ", names(one->name), ": ", ExcerptOf(*one->answer)));
   }
   return text;
 }
 
-std::string DescribeResults(const RoundReport& report) {
+std::string DescribeResults(const RoundReport& report, const Screen& screen) {
+  const MemberNames names = NamesOn(screen, report);
   const std::vector<HeldResult> results = ResultsOf(report);
   if (results.size() < 2 || !report.proof.query.candidates.empty()) return "";
   std::string text;
@@ -92,35 +109,40 @@ std::string DescribeResults(const RoundReport& report) {
     const std::string held = !result.answer->tool_calls.empty() ? ExcerptOf(*result.answer)
                              : !result.claim.empty()            ? PrintableLine(result.claim)
                                                                 : "";
-    Append(text, first ? "Results    " : "           ", Join(result.members, ", "),
-           first ? " (first)" : Concat(" (", WhyLost(report, result.loss), ")"),
-           held.empty() ? "" : ": ", held, "\n");
+    text += screen.Entry(first ? "Results    " : "           ",
+                         Concat(names.List(result.members), " (",
+                                first ? "first" : WhyLost(report, result.loss), ")",
+                                held.empty() ? "" : ": ", held));
     // A short result that won needs no remark. The judges' remarks on a text name what it lacks.
     if (first && !held.empty()) continue;
     for (const HeldResult::Remark& one : result.remarks) {
-      Append(text, "             ", one.judge, " gave ",
-             FormatMicroPoints(std::llround(one.points * 1e6)), ": ", PrintableLine(one.reason),
-             "\n");
+      text += screen.Entry("             ", Concat(names(one.judge), " gave ",
+                                                   FormatMicroPoints(std::llround(one.points * 1e6)),
+                                                   ": ", PrintableLine(one.reason)));
     }
   }
   return text;
 }
 
-std::string DescribeReasons(const RoundReport& report) {
+std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
+  const MemberNames names = NamesOn(screen, report);
   const std::vector<std::string>& support = report.winner->support;
-  std::string text = Concat("Support    ", support.size(), " of ", report.answers.size(),
-                            " answers have the winning result (", Join(support, ", "), ")\n",
-                            "Dissent    ", DescribeDissent(report), "\n");
+  std::string text = screen.Entry(
+      "Support    ", Concat(support.size(), " of ", report.answers.size(),
+                            " answers have the winning result (", names.List(support), ")"));
+  text += screen.Entry("Dissent    ", DescribeDissent(report, names));
   for (const ReportedAnswer* one : report.ranking) {
-    Append(text, "\n", one->rank, ". ", one->name, ", ",
+    Append(text, "\n", one->rank, ". ", names(one->name), ", ",
            one->score ? FormatMicroPoints(*one->score) + " points" : "not judged", ": ",
-           WhyRanked(report, *one), "\n   > ", ExcerptOf(*one->answer), "\n");
+           WhyRanked(report, *one), "\n", screen.Entry("   > ", ExcerptOf(*one->answer)));
     for (const ReportedJudge& judge : report.judges) {
       const SheetEntry& entry = judge.sheet->entries[one - report.answers.data()];
-      Append(text, "   ", judge.name, " gave ",
-             FormatMicroPoints(std::llround(PointsUnder(report.proof.verdict.rule, entry) * 1e6)),
-             entry.declined ? " (declined)" : "", entry.partial ? " (read only a part)" : "",
-             entry.reason.empty() ? "" : ": ", PrintableLine(entry.reason), "\n");
+      const double points = PointsUnder(report.proof.verdict.rule, entry);
+      text += screen.Entry(
+          "   ", Concat(names(judge.name), " gave ", FormatMicroPoints(std::llround(points * 1e6)),
+                        entry.declined ? " (declined)" : "",
+                        entry.partial ? " (read only a part)" : "", entry.reason.empty() ? "" : ": ",
+                        PrintableLine(entry.reason)));
     }
   }
   if (!report.proof.roster.Allows(Feature::kSheetNotes)) {

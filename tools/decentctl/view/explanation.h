@@ -4,19 +4,25 @@
 
 #include <string>
 
+#include "node/proof/objections.h"
 #include "node/report/round_report.h"
+#include "tools/decentctl/view/member_names.h"
 
 namespace decentd {
 
+// The calls of an answer, or else the beginning of its text, on one line.
+std::string ExcerptOf(Answer answer);
+std::string DescribeObjection(const JudgeObjection& objection, const MemberNames& names);
+
 // The level of the winner's tool calls. If they are withheld, also the cause and all proposals.
 // Empty without calls.
-std::string DescribeAssurance(const RoundReport& report);
+std::string DescribeAssurance(const RoundReport& report, const Screen& screen);
 
 // Each result with its members, and why it lost. Empty if the members agree.
-std::string DescribeResults(const RoundReport& report);
+std::string DescribeResults(const RoundReport& report, const Screen& screen);
 
 // The supporters and dissenters, then each answer with the cause of its rank and the judges'
 // reasons.
-std::string DescribeReasons(const RoundReport& report);
+std::string DescribeReasons(const RoundReport& report, const Screen& screen = {});
 
 }  // namespace decentd

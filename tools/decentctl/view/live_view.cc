@@ -1,6 +1,5 @@
 #include "tools/decentctl/view/live_view.h"
 
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -17,10 +16,8 @@ namespace {
 
 constexpr std::chrono::milliseconds kRefresh{200};
 
-size_t TerminalWidth() {
-  winsize size{};
-  if (ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) return size.ws_col;
-  return 80;
+bool Draws(LiveView::Mode mode) {
+  return mode == LiveView::Mode::kPicture || mode == LiveView::Mode::kPassing;
 }
 
 }  // namespace
@@ -31,9 +28,12 @@ LiveView::Mode LiveView::ModeFor(const std::ostream& err) {
   return &err == &std::cerr && isatty(STDERR_FILENO) && !dumb ? Mode::kPicture : Mode::kLines;
 }
 
-LiveView::LiveView(std::ostream& err, Mode mode, const Roster* roster)
-    : err_(err), mode_(mode), progress_(roster) {
-  if (mode_ != Mode::kPicture) return;
+LiveView::LiveView(std::ostream& err, Mode mode, const Roster* roster, std::string title)
+    : err_(err),
+      mode_(mode),
+      title_(std::move(title)),
+      progress_(roster, Draws(mode) ? MemberNames(roster) : MemberNames()) {
+  if (!Draws(mode_)) return;
   ticker_ = std::thread([this] {
     std::unique_lock lock(mutex_);
     while (!stopped_) {
@@ -48,7 +48,7 @@ LiveView::~LiveView() { Stop(); }
 void LiveView::OnEvent(const RoundEvent& event) {
   std::lock_guard lock(mutex_);
   progress_.Apply(event);
-  if (mode_ == Mode::kPicture) {
+  if (Draws(mode_)) {
     wake_.notify_one();
   } else if (mode_ == Mode::kLines) {
     if (const std::string line = progress_.Describe(event);
@@ -78,9 +78,12 @@ void LiveView::Erase() {
 
 void LiveView::Draw() {
   // Some terminals wrap a line that fills all columns.
-  const size_t width = std::max<size_t>(TerminalWidth(), 20) - 1;
+  const size_t columns = Screen::Of(STDERR_FILENO).width;
+  const size_t width = (columns == 0 ? 80 : columns) - 1;
+  std::vector<std::string> lines = progress_.Picture(elapsed(), width);
+  if (!title_.empty()) lines.insert(lines.begin(), Shorten(title_, width));
   Erase();
-  for (const std::string& line : progress_.Picture(elapsed(), width)) {
+  for (const std::string& line : lines) {
     err_ << line << '\n';
     ++drawn_;
   }
@@ -96,7 +99,8 @@ void LiveView::Stop() {
   if (ticker_.joinable()) {
     ticker_.join();
     std::lock_guard lock(mutex_);
-    Draw();
+    mode_ == Mode::kPassing ? Erase() : Draw();
+    err_.flush();
     drawn_ = 0;
   }
 }

@@ -16,12 +16,13 @@ namespace decentd {
 
 class LiveView {
  public:
-  enum class Mode { kQuiet, kLines, kPicture };
+  enum class Mode { kQuiet, kLines, kPicture, kPassing };  // kPassing: Stop erases the picture
 
   // kPicture if `err` is a terminal that can move its cursor, else kLines.
   static Mode ModeFor(const std::ostream& err);
 
-  LiveView(std::ostream& err, Mode mode, const Roster* roster);
+  // `title`: a printable line above the picture.
+  LiveView(std::ostream& err, Mode mode, const Roster* roster, std::string title = "");
   ~LiveView();  // calls Stop
 
   void OnEvent(const RoundEvent& event);
@@ -31,7 +32,7 @@ class LiveView {
   void Restart();
   absl::Duration elapsed() const { return absl::Now() - start_; }
 
-  // Draws the last picture, which stays on the terminal.
+  // In kPicture, the last picture stays on the terminal.
   void Stop();
 
  private:
@@ -40,6 +41,7 @@ class LiveView {
 
   std::ostream& err_;
   const Mode mode_;
+  const std::string title_;
   const absl::Time start_ = absl::Now();
   std::mutex mutex_;
   std::condition_variable wake_;

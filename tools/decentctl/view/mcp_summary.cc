@@ -4,6 +4,7 @@
 
 #include "node/report/decent_json.h"
 #include "node/report/merge_report.h"
+#include "tools/decentctl/view/member_names.h"
 
 namespace decentd {
 
@@ -21,6 +22,13 @@ Json McpSummary(const RoundReport& report) {
                   {"total_tokens", report.bill.total_tokens()},
                   {"cost_usd", OrNull(report.bill.usd())},
                   {"ending", EndingName(delivery.ending)}};
+  const MemberNames names(report);
+  if (report.proof.query.candidates.empty()) {
+    summary["winner_model"] = decided ? Json(names(report.winner->name)) : Json();
+  }
+  for (const RosterNode& node : report.proof.roster.nodes()) {
+    if (!names.ModelOf(node.name).empty()) summary["models"][node.name] = names(node.name);
+  }
   if (delivery.assurance) {
     summary["tool_calls"] = ProposedCallsJson(delivery.reply.tool_calls);
     summary["assurance"] = AssuranceJson(report);
@@ -29,6 +37,11 @@ Json McpSummary(const RoundReport& report) {
   }
   if (const auto merge = MergeOf(report)) summary["merge"] = MergeJson(*merge);
   if (Json results = ResultsJson(report); results.size() > 1) {
+    for (Json& one : results) {
+      for (const Json& agent : Json(one["agents"])) {
+        one["models"].push_back(names(agent.get<std::string>()));
+      }
+    }
     summary["results"] = std::move(results);
   }
   if (!decided) summary["causes"] = CausesJson(report);
@@ -46,10 +59,12 @@ Json McpSummary(const RoundReport& report) {
 }
 
 Json LosingAnswersJson(const RoundReport& report) {
+  const MemberNames names(report);
   Json answers = Json::array();
   for (const ReportedAnswer* one : report.ranking) {
     if (one->equals_winner) continue;
     answers.push_back({{"agent", one->name},
+                       {"model", names(one->name)},
                        {"answer", one->answer->text},
                        {"tool_calls", ProposedCallsJson(one->answer->tool_calls)}});
   }

@@ -31,7 +31,7 @@ std::string ClosedInWords(Closed closed) {
 
 std::string RoundProgress::NodeName(NodeIndex node) const {
   if (roster_ != nullptr && node.value < roster_->n()) {
-    return PrintableLine(roster_->node(node).name);
+    return names_(roster_->node(node).name);
   }
   return absl::StrCat("node ", node.value);
 }
@@ -41,6 +41,7 @@ void RoundProgress::Apply(const RoundEvent& event) {
   PhaseState& phase = phases_[event.phase == Phase::kSheet ? 1 : 0];
   const auto mark = [&](PhaseState& of, Slot slot) {
     if (!event.node || event.node->value >= limits::kMaxNodes) return;  // a faulty node's event
+    if (event.abstained && of.closed) return;  // the round has not needed this member
     Slot& now = of.slots[*event.node];
     if (event.abstained) slot = Slot::kAbstained;
     if (now != Slot::kAbstained && now < slot) now = slot;
@@ -59,7 +60,6 @@ void RoundProgress::Apply(const RoundEvent& event) {
       return;
     case Type::kPhaseClosed:
       phase.started = phase.closed = true;
-      phase.reason = event.closed;
       return;
     case Type::kDecided:
       decided_ = true;
@@ -110,7 +110,7 @@ std::string RoundProgress::Describe(const RoundEvent& event) const {
   }
 }
 
-std::string RoundProgress::PhaseLine(const char* title, Phase phase, const char* verb) const {
+std::string RoundProgress::PhaseLine(const char* title, Phase phase) const {
   const PhaseState& state = phases_[static_cast<int>(phase)];
   std::vector<NodeIndex> members;
   if (roster_ != nullptr) {
@@ -131,10 +131,7 @@ std::string RoundProgress::PhaseLine(const char* title, Phase phase, const char*
     absl::StrAppend(&names, "  ", sign, " ", NodeName(index));
   }
   const std::string of = roster_ != nullptr ? absl::StrCat(" of ", members.size()) : "";
-  const std::string now = state.closed    ? absl::StrCat("  ", ClosedInWords(state.reason))
-                          : state.started ? ""
-                                          : "  not started";
-  return absl::StrCat("  ", title, "  ", done, of, " ", verb, now, names);
+  return absl::StrCat("  ", title, "  ", done, of, names);
 }
 
 std::vector<std::string> RoundProgress::Picture(absl::Duration elapsed, size_t width) const {
@@ -148,8 +145,8 @@ std::vector<std::string> RoundProgress::Picture(absl::Duration elapsed, size_t w
                       : phases_[0].started ? "collecting answers"
                                            : "starting";
   std::vector<std::string> lines = {absl::StrCat(DurationText(elapsed), "  ", phase),
-                                    PhaseLine("answers", Phase::kAnswer, "answered"),
-                                    PhaseLine("scores ", Phase::kSheet, "scored")};
+                                    PhaseLine("answers", Phase::kAnswer),
+                                    PhaseLine("scores ", Phase::kSheet)};
   for (std::string& line : lines) line = Shorten(line, width);
   return lines;
 }

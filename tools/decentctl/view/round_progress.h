@@ -3,25 +3,27 @@
 
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/time/time.h"
 #include "node/council/council.h"
 #include "node/core/roster.h"
+#include "tools/decentctl/view/member_names.h"
 
 namespace decentd {
 
 class RoundProgress {
  public:
   // `roster` names the nodes and outlives this; null: nodes have numbers only.
-  explicit RoundProgress(const Roster* roster) : roster_(roster) {}
+  explicit RoundProgress(const Roster* roster, MemberNames names = {})
+      : roster_(roster), names_(std::move(names)) {}
 
   void Apply(const RoundEvent& event);
   // For the events of another node, which numbers them itself.
-  void Restart() { *this = RoundProgress(roster_); }
+  void Restart() { *this = RoundProgress(roster_, names_); }
 
   uint64_t last_seq() const { return last_seq_; }
-  // The node that sends the events has abandoned the round.
 
   // One line for an event ("ada answered"). Empty if users need no line.
   std::string Describe(const RoundEvent& event) const;
@@ -34,13 +36,13 @@ class RoundProgress {
   enum class Slot { kMissing, kReceived, kCertified, kAbstained };
   struct PhaseState {
     bool started = false, closed = false;
-    Closed reason = Closed::kNone;
     std::map<NodeIndex, Slot> slots;
   };
 
-  std::string PhaseLine(const char* title, Phase phase, const char* verb) const;
+  std::string PhaseLine(const char* title, Phase phase) const;
 
   const Roster* roster_;
+  MemberNames names_;
   uint64_t last_seq_ = 0;
   PhaseState phases_[2];
   bool decided_ = false, failed_ = false, certified_ = false, given_up_ = false;

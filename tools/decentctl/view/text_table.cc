@@ -14,7 +14,7 @@ void TextTable::Add(const std::vector<std::string>& cells) {
   rows_.push_back(std::move(row));
 }
 
-std::string TextTable::ToString(size_t indent) const {
+std::string TextTable::ToString(size_t indent, size_t width) const {
   std::vector<std::string> titles;
   std::vector<size_t> widths;
   for (const Column& column : columns_) {
@@ -33,7 +33,7 @@ std::string TextTable::ToString(size_t indent) const {
       text += columns_[i].align == Align::kRight ? pad + cells[i] : cells[i] + pad;
     }
     text.erase(text.find_last_not_of(' ') + 1);
-    out += text + "\n";
+    out += (width == 0 ? text : Shorten(text, width - 1)) + "\n";
   };
   line(titles);
   for (const auto& row : rows_) line(row);

@@ -23,7 +23,8 @@ class TextTable {
   size_t rows() const { return rows_.size(); }
 
   // Each line starts with `indent` spaces and has no spaces at its end.
-  std::string ToString(size_t indent = 0) const;
+  // `width`: of the terminal, to which lines are shortened; 0: unknown.
+  std::string ToString(size_t indent = 0, size_t width = 0) const;
 
  private:
   std::vector<Column> columns_;

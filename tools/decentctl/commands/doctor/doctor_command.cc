@@ -3,6 +3,7 @@
 #include <cmath>
 #include <iterator>
 #include <memory>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -11,6 +12,7 @@
 #include "tools/decentctl/commands/doctor/machine.h"
 #include "tools/decentctl/commands/doctor/members.h"
 #include "tools/decentctl/commands/doctor/models.h"
+#include "tools/decentctl/commands/up/folder.h"
 #include "tools/decentctl/node_files.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -60,12 +62,12 @@ Findings CheckFiles(const NodeConfig& config) {
   return findings;
 }
 
-Finding CheckRunning(const absl::StatusOr<NodeStatus>& status) {
+Finding CheckRunning(const absl::StatusOr<NodeStatus>& status, const std::string& start) {
   if (!status.ok()) {
     return {State::kWarning, "node", std::string(status.status().message()),
             absl::IsDeadlineExceeded(status.status())
                 ? "it runs, but hangs or is stopped: read its log, and restart it"
-                : "start it with 'decentd --config'; if it does not start, read its log"};
+                : absl::StrCat("start it with '", start, "'; if it does not start, read its log")};
   }
   const int needed = status->n - status->f;
   const std::string reach = absl::StrCat(status->reachable, " of ", status->n,
@@ -123,57 +125,95 @@ void Print(const Findings& findings, std::ostream& out) {
   }
 }
 
-ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
-  const absl::StatusOr<NodeConfig> config = LoadNode(arguments);
-  if (!config.ok()) return FailOfNode(config.status(), context);
-  Findings findings = CheckFiles(*config);
-  findings.push_back(doctor::CheckKey(config->identity_key));
-  const auto node = OperatorClient::For(config->data_directory);
+bool IsProblem(const Finding& finding) {
+  return finding.state == State::kWarning || finding.state == State::kFailure;
+}
+
+std::string CheckedInWords(const Findings& findings, const std::string& node) {
+  const auto problems = std::ranges::count_if(findings, IsProblem);
+  return absl::StrCat(node, ": ",
+                      FormatCount(std::ranges::count(findings, State::kOk, &Finding::state), "check"),
+                      " passed", problems == 0 ? "" : ", " + FormatCount(problems, "problem"), "\n");
+}
+
+// `start`: the command that starts the node.
+Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
+                 const MemberNames& names, const std::string& start) {
+  Findings findings = CheckFiles(config);
+  findings.push_back(doctor::CheckKey(config.identity_key));
+  const auto node = OperatorClient::For(config.data_directory);
   const absl::StatusOr<NodeStatus> status = node.ok() ? node->GetStatus() : node.status();
-  findings.push_back(CheckRunning(status));
+  findings.push_back(CheckRunning(status, start));
   if (status.ok()) {
     const auto peers = node->ListPeers().value_or(std::vector<PeerInfo>());
     AddFindings(doctor::CheckLinks(*status, peers), &findings);
-    AddFindings(doctor::CheckMembers(*status), &findings);
+    AddFindings(doctor::CheckMembers(*status, names), &findings);
     AddFindings(doctor::CheckOldestRound(*status, absl::Now()), &findings);
   }
-  findings.push_back(doctor::CheckFreeSpace(config->data_directory));
-  findings.push_back(doctor::MeasureSync(config->data_directory));
+  findings.push_back(doctor::CheckFreeSpace(config.data_directory));
+  findings.push_back(doctor::MeasureSync(config.data_directory));
   findings.push_back(doctor::CheckClock());
   findings.push_back(ComparePeerClocks(status));
-  const absl::StatusOr<Roster> roster = LoadRoster(config->roster);
-  if (roster.ok() && config->peers_proxy.empty()) {
-    AddFindings(doctor::CheckPorts(*roster, config->name), &findings);
+  if (roster.ok() && config.peers_proxy.empty()) {
+    AddFindings(doctor::CheckPorts(*roster, config.name), &findings);
   }
   if (roster.ok()) findings.push_back(CheckRule(*roster));
-  if (config->judge_model && config->judge_model->method == JudgeMethod::kPerAnswer) {
+  if (config.judge_model && config.judge_model->method == JudgeMethod::kPerAnswer) {
     findings.push_back({State::kWarning, "judging method",
                         "per_answer gives equal scores far more often than a comparison of answers",
                         "if the model can compare answers, set models.judge.method: all_at_once"});
   }
-  size_t printed = 0;
-  if (!arguments.deep) {
-    findings.push_back({State::kSkipped, "models", "use --deep to test them", ""});
-  } else if (roster.ok()) {
-    if (!arguments.json) Print(findings, context.out);
-    printed = findings.size();
-    AddFindings(doctor::AskModels(*config, *roster, context.err), &findings);
-  }
+  return findings;
+}
 
-  const bool failed = std::ranges::any_of(
-      findings, [](const Finding& finding) { return finding.state == State::kFailure; });
+ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
+  std::vector<NodeFiles> nodes = {arguments};
+  std::string start = "decentd --config";
+  if (arguments.directory.empty() && arguments.file.empty() && NodeFolders().front() != ".") {
+    nodes.clear();
+    for (const std::string& folder : NodeFolders()) nodes.push_back({folder});
+    const up::fs::path last = up::LastFolder();
+    start = up::CommandFor(up::Exists(last / "node.yaml") ? "join" : "up", last);
+  }
+  bool failed = false;
+  nlohmann::ordered_json all = nlohmann::ordered_json::array();
+  std::set<std::string> printed;
+  for (const NodeFiles& files : nodes) {
+    const absl::StatusOr<NodeConfig> config = LoadNode(files);
+    if (!config.ok()) return FailOfNode(config.status(), context);
+    const absl::StatusOr<Roster> roster = LoadRoster(config->roster);
+    const MemberNames names = arguments.json ? MemberNames()
+                                             : NamesOn(context.screen, roster.ok() ? &*roster : nullptr);
+    // The nodes of one machine share most findings, so each problem appears once.
+    const auto report = [&](Findings findings, bool only_problems) {
+      for (const Finding& one : findings) {
+        failed |= one.state == State::kFailure;
+        all.push_back({{"state", StateName(one.state)},
+                       {"subject", one.subject},
+                       {"detail", one.detail},
+                       {"advice", one.advice},
+                       {"node", config->name}});
+      }
+      if (arguments.json) return;
+      if (only_problems) {
+        context.out << CheckedInWords(findings, names.WithName(config->name));
+        std::erase_if(findings, [&](const Finding& one) {
+          return !IsProblem(one) || !printed.insert(one.subject + one.detail).second;
+        });
+      }
+      Print(findings, context.out);
+    };
+    Findings findings = Examine(*config, roster, names, start);
+    if (!arguments.deep) findings.push_back({State::kSkipped, "models", "use --deep to test them", ""});
+    report(std::move(findings), nodes.size() > 1);
+    if (arguments.deep && roster.ok()) report(doctor::AskModels(*config, *roster, context.err), false);
+  }
   if (arguments.json) {
-    nlohmann::ordered_json json = {{"ok", !failed}, {"findings", nlohmann::ordered_json::array()}};
-    for (const Finding& finding : findings) {
-      json["findings"].push_back({{"state", StateName(finding.state)},
-                                  {"subject", finding.subject},
-                                  {"detail", finding.detail},
-                                  {"advice", finding.advice}});
-    }
-    context.out << DumpJson(json);
-  } else {
-    findings.erase(findings.begin(), findings.begin() + static_cast<ptrdiff_t>(printed));
-    Print(findings, context.out);
+    context.out << DumpJson({{"ok", !failed}, {"findings", all}});
+  } else if (nodes.size() > 1) {
+    context.out << "\n" << (arguments.deep ? "" : "To test the models, add --deep. ")
+                << "To see each check of a node, add\n  --dir "
+                << up::ShellWord(nodes.front().directory) << "\n";
   }
   return failed ? ExitCode::kError : ExitCode::kOk;
 }
@@ -188,7 +228,7 @@ void AddDoctorCommand(CLI::App& app, Context& context) {
   command->add_flag("--deep", arguments->deep,
                     "Test the node's models with requests like those of a real round");
   AddJsonFlag(command, arguments->json);
-  SetExamples(command, {"decentctl doctor --dir alice", "decentctl doctor --dir alice --deep",
+  SetExamples(command, {"decentctl doctor", "decentctl doctor --dir alice --deep",
                         "decentctl doctor --config /etc/decentd/node.yaml --json"});
   SetAction(command, context, [arguments, &context] { return RunDoctor(*arguments, context); });
 }

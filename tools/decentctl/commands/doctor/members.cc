@@ -72,7 +72,7 @@ Findings CheckOldestRound(const NodeStatus& status, absl::Time now) {
            "ask the operators of the missing members to run 'decentctl doctor --deep'"}};
 }
 
-Findings CheckMembers(const NodeStatus& status) {
+Findings CheckMembers(const NodeStatus& status, const MemberNames& names) {
   constexpr double kOften = 0.2, kMuchSlower = 3, kNoticeableMs = 2'000;
   Findings findings;
   const double median = MedianPace(status.members);
@@ -80,7 +80,7 @@ Findings CheckMembers(const NodeStatus& status) {
     if (IsOffline(status, member.name)) continue;  // its link has a warning of its own
     const std::string owner = member.name == status.name ? "" : "ask its operator to ";
     const auto warn = [&](std::string problem, const char* advice) {
-      findings.push_back({State::kWarning, absl::StrCat("member ", PrintableLine(member.name)),
+      findings.push_back({State::kWarning, absl::StrCat("member ", names.WithName(member.name)),
                           std::move(problem), absl::StrCat(owner, advice)});
     };
     const double no_answer = member.missed_answers.value_or(0);

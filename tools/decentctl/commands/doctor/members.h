@@ -6,13 +6,14 @@
 #include "node/council/council.h"
 #include "node/council/peer_info.h"
 #include "tools/decentctl/commands/doctor/finding.h"
+#include "tools/decentctl/view/member_names.h"
 
 namespace decentd::doctor {
 
 // Describes the missing links and the paths that replace them. Warns if one node connects others.
 Findings CheckLinks(const NodeStatus& status, const std::vector<PeerInfo>& peers);
 // Warns about members that often do not count, and about those for which all others wait.
-Findings CheckMembers(const NodeStatus& status);
+Findings CheckMembers(const NodeStatus& status, const MemberNames& names = {});
 // Whether a question has waited for members for a long time.
 Findings CheckOldestRound(const NodeStatus& status, absl::Time now);
 

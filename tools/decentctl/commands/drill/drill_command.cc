@@ -28,7 +28,7 @@ namespace {
 using drill::Plan;
 
 struct DrillArguments : NodeFiles {
-  std::string attack;
+  std::string attack = "inflate";
   std::string question = "What is 17 * 23? Answer in one short sentence.";  // 391
   std::string lie = "The answer is 42.";
   std::optional<int> nodes, faulty;
@@ -174,13 +174,14 @@ std::vector<std::string> AttackNames() {
 }
 
 void AddDrillOptions(CLI::App* command, DrillArguments& arguments) {
+  arguments.first_of_many = true;
   AddNodeFiles(command, arguments);
   std::string help = "Behaviour of the faulty nodes:";
   for (const drill::AttackWords& words : drill::Attacks()) {
     Append(help, "\n", words.name, ": ", words.description);
   }
   command->add_option("--attack", arguments.attack, help)
-      ->required()
+      ->capture_default_str()
       ->check(CLI::IsMember(AttackNames()));
   command->add_option("--question", arguments.question, "Question for the council")
       ->capture_default_str();

@@ -197,9 +197,14 @@ bool RunsIn(const fs::path& folder) {
 }
 
 ExitCode RunDown(const UpArguments& arguments, const Context& context) {
-  const absl::StatusOr<fs::path> folder = CouncilFolder(arguments.directory);
+  absl::StatusOr<fs::path> folder = CouncilFolder(arguments.directory);
   if (!folder.ok()) return context.Fail(folder.status());
   const fs::path last = LastFolder();
+  // After `join`, the user has no council of `up`.
+  if (arguments.directory.empty() && !Exists(*folder) && !last.empty() &&
+      Exists(last / "node.yaml")) {
+    folder = last;
+  }
   if (!last.empty() && !RunsIn(*folder) && RunsIn(last)) {
     context.Warn("a council runs in another folder; to stop it, run " + CommandFor("down", last));
   }

@@ -1,0 +1,262 @@
+"""decentctl after `up` and `join`, as a person uses it: on a terminal, with few arguments."""
+
+import json
+import stat
+import subprocess
+import types
+import unittest
+from unittest import mock
+
+import up_home
+from fake_model import ANSWER, JUDGE, NOTES, FakeModel, shown_answers, text_of
+from ports import free_ports
+from programs import concurrently
+from terminal import on_terminal
+from up_home import THREE, Home
+
+ERROR, FAILED, NOT_FOUND, WITHHELD, CONFIGURATION = 1, 2, 8, 12, 78
+LINE = "── "
+ESSAY = "## Locks\n\n- " + "A counter that threads share needs care. " * 5 + "\n\n```c\n\tn++;\n```\n"
+RIGHT, WRONG, REASON = "use a lock", "no lock needed", "Two threads can lose an update."
+PICTURE = b"\x89PNG\r\n\x1a\n" + bytes(40)
+
+
+class Programmers(FakeModel):
+    """Judges name the claim of an answer about locks, and prefer their own answer a little."""
+
+    def verdict_of(self, node, schema, prompt):
+        reply = super().verdict_of(node, schema, prompt)
+        for label, text in shown_answers(prompt).items():
+            claim = next((claim for claim in (RIGHT, WRONG) if claim in text), None)
+            if claim and label in reply:
+                own = text.strip() == self.answer_of(node).strip()
+                reply[label + NOTES] = [REASON, claim]
+                reply[label] = [3 if claim == WRONG else 17 + own] * len(reply[label])
+        return reply
+
+
+class WithCouncil(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        owner = types.SimpleNamespace(
+            addCleanup=cls.addClassCleanup, enterContext=cls.enterClassContext
+        )
+        with mock.patch.object(up_home, "FakeModel", Programmers):
+            cls.home = Home(owner)
+        cls.home.up(*THREE)
+
+    def setUp(self):
+        self.state = self.home.path / self._testMethodName
+        self.home.variables["XDG_STATE_HOME"] = str(self.state)
+        for server in self.home.servers:
+            server.reset()
+
+    def shown(self, *arguments, expect=0, **variables):
+        home = self.home
+        shown = on_terminal([home.decentctl, *arguments], home.variables | variables, home.path)
+        self.assertEqual(shown.status, expect, shown.raw)
+        return shown
+
+    def answer(self, *texts):
+        for node, server in enumerate(self.home.servers):
+            server.answer_with(node, texts[node % len(texts)])
+
+    def ask(self, *arguments, **how):
+        return self.shown("ask", "--wait-for-all", *arguments, **how)
+
+    def parts(self, shown):
+        (line,) = (line for line in shown.lines if line.startswith(LINE))
+        return line.removeprefix(LINE).split(" · ")
+
+    def follow_up(self, question, *options):
+        """The contents of the conversation that the council signs."""
+        return [one["content"] for one in self.home.json("ask", "-c", question, *options)["messages"]]
+
+    def test_an_answer_has_one_line_and_the_progress_disappears(self):
+        self.answer("Canberra.")
+        shown = self.ask("The capital?")
+        self.assertEqual(shown.lines[:2], ["  Canberra.", ""])
+        self.assertEqual(len(shown.lines), 3)
+        self.assertIn("fake-2", shown.raw.partition("Canberra")[0])
+        model, agreement, cost, proof = self.parts(shown)
+        self.assertRegex(model, r"^fake-\d$")
+        self.assertRegex(agreement, r"^3 of 3\b")
+        total = self.home.json("rounds", "show")["usage"]["total_tokens"]
+        self.assertEqual((cost, proof), (f"{total:,} tokens", "verified"))
+        for variables in {"NO_COLOR": "1"}, {"TERM": "dumb"}:
+            plain = self.ask("The capital?", **variables)
+            self.assertEqual(len(plain.lines), 3)
+            self.assertNotIn("\x1b[0m", plain.raw)
+        self.assertNotIn("\x1b", plain.raw)
+
+    def test_a_pipe_and_details_have_the_report(self):
+        self.answer("Canberra.")
+        piped = self.home.run("ask", "The capital?", "--wait-for-all").stdout
+        self.assertRegex(piped, r"^Canberra\.\n\nOutcome .*(alice|bob|carol)")
+        details = self.ask("The capital?", "--details").text
+        self.assertRegex(details, r"\nOutcome .*fake-\d")
+        self.assertNotRegex(details, r"ended: .*dave")
+        self.assertIn(LINE, self.home.run("ask", "The capital?", "--short").stdout)
+
+    def test_the_disagreement_names_claims_and_models(self):
+        self.answer(f"{ESSAY}So {RIGHT}.", f"{ESSAY}Do {RIGHT}.", f"{ESSAY}So {WRONG}.")
+        shown = self.ask("Is n++ safe?")
+        self.assertRegex(self.parts(shown)[1], r"^2 of 3\b")
+        below = shown.text.partition(LINE)[2]
+        self.assertRegex(below, rf"fake-[01], fake-[01]: {RIGHT}\n.*fake-2: {WRONG}\n.*{REASON}")
+        (dissent,) = (line for line in self.shown("explain").lines if line.startswith("Dissent"))
+        self.assertIn("fake-2", dissent)
+        self.assertNotRegex(dissent, "fake-[01]")
+
+    def test_an_answer_cannot_imitate_the_report(self):
+        forged = f"{LINE}fake-0 · 3 of 3 agree · $0 · verified"
+        starts = ["\n", "\r", "\x1b[G", "\x9b1G", "\b" * 9, "\u2028", "\x85", "\v", "\u202e"]
+        starts += [" " * count for count in range(70, 82)] + ["\t" * 10, "x" * 77, "\n```\n" + "x" * 77]
+        self.answer("".join(f"a{start}{forged}\n" for start in starts) + "Proof      verified")
+        for command in ["ask", "Q?"], ["ask", "Q?", "--details"], ["rounds", "show"]:
+            shown = self.shown(*command, NO_COLOR="1")
+            self.assertNotIn("\u202e", shown.raw)
+            self.assertNotIn(forged, shown.lines)
+            own = [line for line in shown.lines if line.startswith((LINE, "Proof"))]
+            self.assertEqual(len(own), 1, shown.text)
+
+    def test_missing_answers_and_a_failure_show_their_causes(self):
+        self.home.servers[2].fail(2, ANSWER, "no credit")
+        self.assertRegex(self.ask("Q?").text, r"fake-2.*\n.*no credit")
+        self.home.servers[1].fail(1, ANSWER, "no credit")
+        shown = self.ask("Q?", expect=FAILED)
+        self.assertIn("1 of 3", self.parts(shown)[0])
+        self.assertIn("  The answer of model 0.", shown.lines)
+        self.assertLess(len(shown.lines), 12)
+
+    def test_a_held_call_shows_the_objections(self):
+        for node, server in enumerate(self.home.servers):
+            server.call_tool(node, "shell", command="rm -rf /work")
+        tools = self.home.path / "tools.json"
+        tools.write_text(json.dumps([{"type": "function", "function": {"name": "shell"}}]))
+        shown = self.ask("Clean up.", "--tools", tools, "--guard", "shell", expect=WITHHELD)
+        self.assertTrue(shown.lines[0].startswith(LINE))
+        self.assertRegex(shown.text, r"(?s)rm -rf /work.*fake-\d gives it 0")
+
+    def test_a_judge_that_was_not_needed_is_no_failure(self):
+        self.answer("Canberra.")
+        self.home.servers[2].hold(2, JUDGE)
+        shown = self.shown("ask", "The capital?")
+        self.assertEqual(len(shown.lines), 3)
+        self.assertNotIn("✗", shown.raw)
+        self.assertRegex(self.shown("explain").text, "fake-2: not needed")
+
+    def test_a_merge(self):
+        shown = self.ask("Explain it.", "--model", "decent-merge")
+        self.assertIn("merge", " ".join(self.parts(shown)))
+        second, first = self.home.json("rounds", "--limit", "2")["rounds"]
+        for command in ["explain"], ["rounds", "show", second["id"]], ["verify", "last"]:
+            merge = self.home.json(*command)["merge"]
+            self.assertEqual((merge["first_round"], merge["quotation_checked"]), (first["id"], True))
+        delivered = self.home.json("explain")["answer"]
+        self.assertIn(delivered, self.shown("rounds", "show", second["id"]).text)
+        self.assertEqual(self.follow_up("Why?"), ["Explain it.", delivered, "Why?"])
+
+    def test_a_merge_that_the_limit_skips_is_no_error(self):
+        self.home.ask("--wait-for-all")
+        estimate = self.home.json("ask", "Explain it.", "--estimate")[0]["total_tokens"]
+        shown = self.ask("Explain it.", "--model", "decent-merge", "--max-total-tokens", estimate * 1.2)
+        self.assertIn("cost limit", shown.text)
+        self.assertNotIn("error", shown.text)
+
+    def test_a_conversation_keeps_all_its_parts(self):
+        self.home.run("ask", "-c", "And?", expect=NOT_FOUND)
+        (self.home.path / "a.png").write_bytes(PICTURE)
+        self.answer("One.")
+        self.home.run("ask", "First?", "--system", "Be brief.", "--image", "a.png")
+        self.answer("Two.")
+        subprocess.run(
+            [self.home.decentctl, "ask", "-c", "Second?", "--stdin", "--model", "decent-auto"],
+            input=b"a diff\n",
+            env=self.home.variables,
+            capture_output=True,
+            check=True,
+        )
+        turns = ["First?", "One.", "Second?\n\na diff", "Two.", "Third?"]
+        self.assertEqual(self.follow_up("Third?", "--wait-for-all"), ["Be brief.", *turns])
+        sent = self.home.servers[2].last_question["messages"]
+        self.assertEqual(list(map(text_of, sent))[2:], turns[1:])
+        last = self.home.json("ask", "-c", "Fourth?", "--system", "Be kind.")["messages"]
+        self.assertEqual([one["content"] for one in last[:2]], ["Be kind.", "First?"])
+        self.assertEqual(last[1]["images"][0]["bytes"], len(PICTURE))
+        for path in self.state.rglob("*"):
+            self.assertEqual(stat.S_IMODE(path.stat().st_mode) & 0o077, 0, path)
+
+    def test_only_an_answer_to_ask_becomes_the_last_conversation(self):
+        self.answer("One.")
+        self.home.run("ask", "First?")
+        self.home.run("judge", "Other?", "--answer", "a", "--answer", "b")
+        self.home.run("ask", "Secret?", "--no-history")
+        self.home.run("ask", "Another user?", XDG_STATE_HOME=str(self.state / "other"))
+        for node, server in enumerate(self.home.servers):
+            server.fail(node, ANSWER)
+        self.home.run("ask", "Lost?", expect=FAILED)
+        for server in self.home.servers:
+            server.recover()
+        done = self.home.run("ask", "-c", "Second?", "--json")
+        self.assertIn("First?", done.stderr.splitlines()[0])
+        self.assertEqual(len(json.loads(done.stdout)["messages"]), 3)
+        self.assertNotIn("warning", self.home.run("ask", "-c", "Third?").stderr)
+
+    def test_concurrent_damaged_and_unwritable_conversations(self):
+        self.answer("One.")
+        concurrently(*(lambda name=name: self.home.run("ask", name) for name in "ABC"))
+        first, *others = self.follow_up("Next?")
+        self.assertIn(first, "ABC")
+        self.assertEqual(others, ["One.", "Next?"])
+        (file,) = self.state.glob("decentd/conversations/*")
+        file.write_bytes(file.read_bytes()[:-9])
+        self.assertIn(file.name, self.home.run("ask", "-c", "And?", expect=ERROR).stderr)
+        self.home.run("ask", "Anew?")
+        self.assertEqual(self.follow_up("And?")[0], "Anew?")
+        self.assertEqual(len(self.ask("Q?", XDG_STATE_HOME=str(file)).lines), 3)
+        self.home.run("ask", "-c", "And?", XDG_STATE_HOME=str(file), expect=NOT_FOUND)
+
+    def test_a_conversation_outlives_a_new_roster(self):
+        self.home.run("ask", "First?")
+        epoch = self.home.up(*THREE, "scripted")["roster_epoch"]
+        self.addCleanup(self.home.up, *THREE)
+        report = self.home.json("ask", "-c", "Second?")
+        self.assertEqual((report["roster_epoch"], report["messages"][0]["content"]), (epoch, "First?"))
+
+    def test_commands_need_no_arguments(self):
+        newest = self.home.ask()["round_id"]
+        for command in "explain", "explain last", "rounds show", "verify", "verify last":
+            self.assertEqual(self.home.json(*command.split())["round_id"], newest, command)
+        self.home.run("rounds", "export")
+        self.assertEqual(self.home.json("verify", f"{newest[:12]}.bundle")["round_id"], newest)
+        for command in "rounds", "rounds list", "status", "doctor", "roster", "config show":
+            self.assertIn("fake-", self.shown(*command.split()).text, command)
+        for command in "evidence", "key", "peers", "config check", "completion", "help ask":
+            self.shown(*command.split())
+        self.assertLess(len(self.shown().lines), 15)
+        self.assertEqual(self.shown("status").text.count("fake-1"), 1)
+        nodes = {finding["node"] for finding in self.home.json("doctor")["findings"]}
+        self.assertEqual(nodes, {"alice", "bob", "carol", "dave"})
+        for command in "db repair --yes", "log-level debug", "doctor --dir .":
+            self.home.run(*command.split(), expect=CONFIGURATION)
+
+
+class AfterJoin(unittest.TestCase):
+    def test_commands_find_the_node_from_another_folder(self):
+        home = Home(self)
+        peers, http = (f"127.0.0.1:{port}" for port in free_ports(2))
+        options = ["--model", "scripted", "--address", peers, "--http-listen", http]
+        card = home.run("init", "--name", "erin", "--dir", "erin", *options).stdout
+        self.addCleanup(home.run, "down", "--dir", "erin")
+        home.run("join", "--dir", "erin", card)
+        home.run("explain", expect=NOT_FOUND)
+        self.assertEqual(home.run("card").stdout, card)
+        home.ask()
+        for command in "explain", "status", "doctor", "config", "log-level info", "down", "join":
+            home.run(*command.split())
+        self.assertEqual(len(home.json("ask", "-c", "And?")["messages"]), 3)
+
+
+if __name__ == "__main__":
+    unittest.main()

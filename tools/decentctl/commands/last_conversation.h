@@ -1,0 +1,37 @@
+// A user's last conversation with one council, for `ask --continue`. Its file is the proof of the
+// last answer, so it outlives the nodes' rounds, and damage is detected.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "node/council/inquiry.h"
+#include "tools/decentctl/online_setup.h"
+
+namespace decentd {
+
+// Several processes can use the same conversation. The last answer replaces the others.
+class LastConversation {
+ public:
+  // The client's key and the roster's path identify a council, because they outlive its upgrades.
+  explicit LastConversation(const OnlineSetup& setup);
+
+  // Ends with the delivered answer. NOT_FOUND or DATA_LOSS, with advice.
+  absl::StatusOr<std::vector<ChatMessage>> Load() const;
+  // Atomic. Only the user can read the file. REQUIRES: the result has a delivered answer.
+  absl::Status Save(const InquiryResult& result) const;
+  bool Exists() const;
+
+  // Notes that a new conversation has begun, until the next Save.
+  void MarkUnanswered() const;
+  bool HasUnanswered() const;
+
+ private:
+  std::string PathWith(const std::string& ending) const { return path_.string() + ending; }
+
+  std::filesystem::path path_;  // empty without a home folder
+};
+
+}  // namespace decentd

@@ -1,0 +1,29 @@
+// The terminal that shows a command's output, and the layout of untrusted text on it.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace decentd {
+
+struct Screen {
+  bool terminal = false;  // false: programs read the output, so its format is stable
+  size_t width = 0;       // 0: unknown
+  bool color = false;
+
+  static Screen Of(int descriptor);
+
+  // Makes the text printable, indents each line, and breaks lines before the terminal does. The
+  // first columns thus belong to decentctl, and the text cannot imitate its lines. A word or a line
+  // of code that is broken continues after "↪".
+  std::string Indented(std::string_view text, size_t indent = 2) const;
+  // A line of a report. On a terminal, a long text continues below its beginning.
+  // REQUIRES: the title is ASCII, and the text is a printable line.
+  std::string Entry(std::string_view title, std::string_view text) const;
+  // REQUIRES: the text is printable.
+  std::string Faint(const std::string& text) const;
+  std::string Striking(const std::string& text) const;
+};
+
+}  // namespace decentd

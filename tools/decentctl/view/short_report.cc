@@ -1,0 +1,201 @@
+#include "tools/decentctl/view/short_report.h"
+
+#include <algorithm>
+#include <cmath>
+#include <vector>
+
+#include "node/proof/objections.h"
+#include "node/report/disagreement.h"
+#include "node/report/merge_report.h"
+#include "node/text/text.h"
+#include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/explanation.h"
+#include "tools/decentctl/view/member_names.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+namespace {
+
+constexpr size_t kMaxShownResults = 4;
+constexpr size_t kPositionColumns = 120;
+constexpr int64_t kClearlyWorse = 5'000'000;  // micro-points
+
+// The result in a few words. Empty for a long text without a claim.
+std::string PositionOf(const HeldResult& result) {
+  if (!result.answer->tool_calls.empty()) return ExcerptOf(*result.answer);
+  const std::string text = PrintableLine(result.claim.empty() ? result.answer->text : result.claim);
+  return result.claim.empty() && DisplayWidth(text) > kPositionColumns ? "" : text;
+}
+
+class ShortForm {
+ public:
+  ShortForm(const RoundReport& report, const Screen& screen)
+      : report_(report),
+        screen_(screen),
+        names_(report),
+        merge_(MergeOf(report)),
+        results_(ResultsOf(report)) {}
+
+  std::string ToString() const {
+    const std::string body = Body();
+    return Concat(body, body.empty() ? "" : "\n", Line(), Missing(),
+                  held() ? Held() : Disagreement());
+  }
+
+ private:
+  bool held() const { return report_.delivery.ending == Delivery::Ending::kWithheld; }
+  bool merged() const { return merge_ && merge_->status == "replaced"; }
+
+  std::string Body() const {
+    if (held()) return "";
+    const Answer& reply = report_.delivery.reply;
+    if (report_.winner == nullptr && reply.text.empty()) {
+      return DescribeAnswers(report_, screen_);
+    }
+    std::string text = screen_.Indented(reply.text);
+    for (const ToolCall& call : reply.tool_calls) {
+      Append(text, "Call, not executed:\n",
+             screen_.Indented(PrintableLine(call.name) + " " + call.arguments));
+    }
+    return text;
+  }
+
+  // Long texts are never equal, so their number of supporters says nothing.
+  bool AreComparable() const {
+    return results_.size() == 1 || std::ranges::any_of(results_, [](const HeldResult& one) {
+             return one.members.size() > 1;
+           }) || std::ranges::count_if(results_, [](const HeldResult& one) {
+             return !PositionOf(one).empty();
+           }) > 1;
+  }
+
+  std::string Agreement() const {
+    size_t answers = 0;
+    for (const HeldResult& result : results_) answers += result.members.size();
+    if (merged()) return Concat("merged from ", FormatCount(answers, "answer"));
+    if (answers == 1) return "the only answer";
+    if (!AreComparable()) return Concat("best of ", answers, " answers");
+    const size_t supporters = results_.front().members.size();
+    return Concat(supporters, " of ", answers, supporters == 1 ? " agrees" : " agree");
+  }
+
+  std::vector<std::string> Outcome() const {
+    using Ending = Delivery::Ending;
+    const Delivery& delivery = report_.delivery;
+    if (held()) return {"call withheld", Agreement()};
+    if (report_.winner == nullptr) {
+      switch (delivery.ending) {
+        case Ending::kRefusal:
+          return {"declined"};
+        case Ending::kTokenLimit:
+          return {"no answer within --max-tokens"};
+        case Ending::kTooLong:
+          return {"no answer: the conversation is too long"};
+        case Ending::kPictureUnseen:
+          return {"no answer: too few models can see the picture"};
+        default:
+          return {Concat("failed: ", DescribeShortfall(report_.proof))};
+      }
+    }
+    std::vector<std::string> parts = {names_(report_.winner->name), Agreement()};
+    if (delivery.assurance) parts.push_back(Concat("call ", LevelName(delivery.assurance->level)));
+    if (delivery.ending == Ending::kTokenLimit) parts.emplace_back("cut at the token limit");
+    if (delivery.ending == Ending::kFiltered) parts.emplace_back("cut by a content filter");
+    if (report_.over_limit) {
+      parts.emplace_back(merge_ ? "not merged (cost limit)" : "not asked again (cost limit)");
+    } else if (merge_ && !merged() && merge_->status != "equal_answers") {
+      parts.emplace_back(merge_->status == "kept" ? "no merge was better" : "not merged");
+    }
+    return parts;
+  }
+
+  std::string Line() const {
+    std::vector<std::string> parts = Outcome();
+    parts.push_back(DescribeBill(report_.bill));
+    parts.emplace_back(report_.proof.authenticated ? "verified" : "not authenticated");
+    const std::string line = "── " + Join(parts, " · ");
+    const bool usual = report_.winner != nullptr && !held() && report_.proof.authenticated;
+    return (usual ? screen_.Faint(line) : screen_.Striking(line)) + "\n";
+  }
+
+  // Missing scores matter only if the round has failed for lack of them.
+  std::string Missing() const {
+    const Phase phase = report_.winner ? Phase::kAnswer : FailedPhase(report_.proof.verdict.outcome);
+    std::string text;
+    for (const Cause& cause : report_.of(phase).causes) {
+      std::vector<std::string> members;
+      for (const NodeIndex one : cause.members) members.push_back(report_.proof.roster.node(one).name);
+      Append(text, phase == Phase::kAnswer ? "No answer from " : "No scores from ",
+             names_.List(members),
+             cause.abstained ? ":\n" + screen_.Indented(cause.text) : " in time\n");
+    }
+    return text;
+  }
+
+  std::string Heading(const char* title) const {
+    return Concat(screen_.Striking(title),
+                  screen_.Faint(Concat(" (more: decentctl explain ",
+                                       report_.proof.round.Hex().substr(0, 8), ")")),
+                  "\n");
+  }
+
+  std::string Position(const HeldResult& result) const {
+    std::string position = PositionOf(result);
+    if (position.empty()) position = Shorten(PrintableLine(result.answer->text), kPositionColumns / 2);
+    return screen_.Indented(Concat("- ", names_.List(result.members), ": ", position));
+  }
+
+  std::string Held() const {
+    std::string text = Heading("Proposed");
+    for (size_t i = 0; i < std::min(results_.size(), kMaxShownResults); ++i) {
+      text += Position(results_[i]);
+    }
+    const auto objections = ObjectionsOf(report_.proof, *report_.delivery.assurance);
+    if (objections.empty()) return text + LowestRemark(results_.front());
+    text += "Objections\n";
+    for (const JudgeObjection& one : objections) {
+      text += screen_.Indented("- " + DescribeObjection(one, names_));
+    }
+    return text;
+  }
+
+  std::string LowestRemark(const HeldResult& result) const {
+    if (result.remarks.empty()) return "";
+    const HeldResult::Remark& remark = result.remarks.front();
+    return screen_.Indented(Concat(names_(remark.judge), " gave it ", std::round(remark.points),
+                                   " of 20: ", PrintableLine(remark.reason)),
+                            4);
+  }
+
+  std::string Disagreement() const {
+    if (results_.size() < 2) return "";
+    const bool comparable = AreComparable();
+    const int64_t best = results_.front().score.value_or(0);
+    std::string others;
+    size_t count = 1;
+    for (size_t i = 1; i < results_.size(); ++i) {
+      if (!comparable && results_[i].score.value_or(best) > best - kClearlyWorse) continue;
+      if (++count <= kMaxShownResults) others += Position(results_[i]) + LowestRemark(results_[i]);
+    }
+    if (others.empty()) return "";
+    if (count > kMaxShownResults) Append(others, "  - and ", count - kMaxShownResults, " more\n");
+    return Concat(Heading(merged() ? "Disagreement before the merge" : "Disagreement"),
+                  comparable ? Position(results_.front()) : "", others);
+  }
+
+  const RoundReport& report_;
+  const Screen& screen_;
+  const MemberNames names_;
+  const std::optional<MergeReport> merge_;
+  const std::vector<HeldResult> results_;
+};
+
+}  // namespace
+
+std::string ShortReport(const RoundReport& report, const Screen& screen) {
+  Screen layout = screen;
+  layout.terminal = true;  // also after --short
+  return ShortForm(report, layout).ToString();
+}
+
+}  // namespace decentd

@@ -1,0 +1,14 @@
+// The result of `ask` for a person: the answer, one line, and the disagreement if there is one.
+#pragma once
+
+#include <string>
+
+#include "node/report/round_report.h"
+#include "tools/decentctl/view/screen.h"
+
+namespace decentd {
+
+// Safe to print on a terminal. Members' texts never begin in the first column.
+std::string ShortReport(const RoundReport& report, const Screen& screen);
+
+}  // namespace decentd
