@@ -123,5 +123,7 @@ def set_option(page, label, value):
 def posted(page):
     """A list that receives the body of each question."""
     bodies = []
-    page.on("request", lambda one: one.url.endswith(CHAT) and bodies.append(json.loads(one.post_data)))
+    page.on(
+        "request", lambda one: one.url.endswith(CHAT) and bodies.append(json.loads(one.post_data))
+    )
     return bodies

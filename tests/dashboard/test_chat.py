@@ -52,7 +52,9 @@ class Chat(ChatTest):
         self.assertRegex(turn.locator(".summary .model").first.inner_text(), "^model-[abc]$")
         self.assertRegex(turn.locator(".cost").inner_text(), r"\$0\.00\d+$")
         page.reload()
-        self.assertEqual([answer(page.locator(".turn").nth(i)) for i in (0, 1)], ["It is 42.", "84"])
+        self.assertEqual(
+            [answer(page.locator(".turn").nth(i)) for i in (0, 1)], ["It is 42.", "84"]
+        )
         self.assertEqual(self.new_rounds(), 2)
         self.assertEqual(page.evaluate("window.violations"), [])
 
@@ -149,13 +151,21 @@ class Chat(ChatTest):
         answer(send(page, "What does the GIL do?"))
         self.models.say(
             (LOCK, "use a lock", 19),
-            ("Yes, use a lock. A thread can be suspended between the read and the write.", "use a lock", 17),
+            (
+                "Yes, use a lock. A thread can be suspended between the read and the write.",
+                "use a lock",
+                17,
+            ),
             ("No. The GIL already makes `count += 1` atomic.", "no lock needed", 3),
         )
         self.models.remarks = {3: "The GIL does not make a read and a write atomic."}
         # The round must wait for the member that disagrees.
-        page.route(f"**{CHAT}", lambda route: route.continue_(
-            post_data={**route.request.post_data_json, "wait_for_all": True}))
+        page.route(
+            f"**{CHAT}",
+            lambda route: route.continue_(
+                post_data={**route.request.post_data_json, "wait_for_all": True}
+            ),
+        )
         turn = send(page, "So does a shared counter need a lock?")
         self.assertEqual(mark(turn), "valid")
         return turn
@@ -171,7 +181,9 @@ class Chat(ChatTest):
         self.assertEqual(len({card.bounding_box()["y"] for card in cards.all()}), 1)
         for _ in ("in the chat", "on the page of the round"):
             results = page.locator("[data-result]")
-            self.assertEqual(results.locator("q").all_inner_texts(), ["use a lock", "no lock needed"])
+            self.assertEqual(
+                results.locator("q").all_inner_texts(), ["use a lock", "no lock needed"]
+            )
             names = [one.locator("p .member-name").all_inner_texts() for one in results.all()]
             self.assertEqual(names, [["alice", "bob"], ["carol"]])
             self.assertIn("3.0", results.last.locator("dt").first.inner_text())
@@ -197,13 +209,18 @@ class Chat(ChatTest):
                 page.emulate_media(color_scheme=scheme)
                 page.evaluate("scrollTo(0, 0)")
                 self.assertEqual(page.evaluate(FAINT_TEXTS), [])
-                self.assertEqual(page.evaluate("document.documentElement.scrollWidth"), size["width"])
-                page.screenshot(path=self.screenshots() / f"chat-{scheme}{suffix}.png", full_page=bool(suffix))
+                self.assertEqual(
+                    page.evaluate("document.documentElement.scrollWidth"), size["width"]
+                )
+                page.screenshot(
+                    path=self.screenshots() / f"chat-{scheme}{suffix}.png", full_page=bool(suffix)
+                )
 
     def test_the_mark_covers_the_text_and_the_conversation(self):
         def other_request(**changes):
             return CHAT, lambda route: route.continue_(
-                post_data={**route.request.post_data_json, **changes})
+                post_data={**route.request.post_data_json, **changes}
+            )
 
         def other_text(route):
             route.fulfill(body=route.fetch().text().replace("Pay 10", "Pay 99"))
@@ -253,6 +270,7 @@ class Chat(ChatTest):
         page.keyboard.press("Enter")
         members = page.get_by_role("list", name="Members")
         members.locator("[data-state=scoring]").nth(2).wait_for()
+        members.locator(".model").nth(2).wait_for()
         self.assertEqual(members.locator(".model").all_inner_texts(), self.models.names)
         page.screenshot(path=self.screenshots() / "chat-progress.png")
         self.models.release()

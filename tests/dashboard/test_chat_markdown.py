@@ -33,7 +33,8 @@ x
 \frac{-b \pm \sqrt{b^2 - 4ac}}{2a}
 \]
 
-$$\begin{aligned} \sum_{i=1}^n i &= \boxed{\frac{n(n+1)}{2}} \\ A &= \begin{pmatrix} 1 & 2 \\ 3 & 4 \end{pmatrix} \end{aligned}$$
+$$\begin{aligned} \sum_{i=1}^n i &= \boxed{\frac{n(n+1)}{2}} \\
+A &= \begin{pmatrix} 1 & 2 \\ 3 & 4 \end{pmatrix} \end{aligned}$$
 
 | case | roots |
 |---|--:|
@@ -42,13 +43,13 @@ $$\begin{aligned} \sum_{i=1}^n i &= \boxed{\frac{n(n+1)}{2}} \\ A &= \begin{pmat
 1. Run it:
    ```go
    func main() {
-   	fmt.Println("<b> &amp;") // one tab
+   TABfmt.Println("<b> &amp;") // one tab
    }
    ```
 2. Read [the manual](https://example.org/a?b=1&c=2).
 
 > A *quotation*, and ~~an error~~.
-"""
+""".replace("TAB", "\t")
 # The kinds of CommonMark's sections on raw HTML, links and entities, and of KaTeX's advisories
 # CVE-2024-28245, CVE-2024-28246 and CVE-2025-23207. Each word "seen" must remain visible.
 ATTACKS = [
@@ -66,7 +67,7 @@ ATTACKS = [
     "&lt;script&gt;seen &#x202e;seen &#0; &#xD800; &#9999999; &constructor;",
     r"$\href{Javascript:window.pwned=1}{a}$ $\includegraphics{x" + '"onerror="window.pwned=1}$',
     r"$\htmlData{a><img src=x onerror=window.pwned=1}{a}$ $\htmlClass{seal}{a}$ $1 % seen$",
-    r"$\color{transparent}\text{seen}$ $\colorbox{green}{seen}$ $\Huge\text{seen}$ $\unknown{seen}$",
+    r"$\color{transparent}\text{seen}$ $\colorbox{green}{seen}$ $\Huge\text{seen}$ $\nix{seen}$",
     r"$\kern-900em a\raisebox{-90em}{seen}\rule{900em}{900em}\mathllap{a}\hspace{9000em}$",
     "a" + "\u030d" * 500 + " seen",
 ]
@@ -116,6 +117,8 @@ class Markdown(ChatTest):
             self.assertEqual(self.show(page, text), text)
             self.assertEqual(page.evaluate(ELEMENTS), ["p"], text)
         self.assertEqual(self.show(page, r"`$x$` \$y\$ \[1\]"), "$x$ $y$ [1]")
+        for text in ("https://a.example/?b=1&c=2", "<https://a.example/?b=1&c=2>"):
+            self.assertEqual(self.show(page, text), text.strip("<>"))
 
     def assert_harmless(self, page, text):
         self.assertLessEqual(set(page.evaluate(ELEMENTS)), ALLOWED, text)

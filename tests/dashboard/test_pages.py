@@ -4,7 +4,7 @@ import json
 import re
 import unittest
 
-from pages import PagesTest, query_signature_changed, row
+from pages import PHONE, PagesTest, query_signature_changed, row
 
 
 def cell(page, table, name, label):
@@ -93,29 +93,20 @@ class Pages(PagesTest):
 
     def test_pictures_for_the_readme(self):
         """Creates the pictures in docs/images."""
-        for look, options in (("light", {}), ("dark", {"color_scheme": "dark"}),
-                              ("phone", {"viewport": {"width": 360, "height": 740}})):
-            page = self.visit("liar", **options)
-            page.get_by_text("certified; the proof is complete").wait_for()
-            self.wait_text(page, "fake-2 carol prefers fake-3 dave")
-            scores = page.locator("section", has=page.get_by_role("heading", name="Scores"))
-            if look == "light":
-                page.get_by_role("button", name="Trust the cluster of this proof").click()
-                page.get_by_role("button", name="Verify in this browser").click()
-                self.wait_text(page, "✓ Verified in this browser")
-            scores.scroll_into_view_if_needed()
-            path = self.screenshots() / f"scores-{look}.png"
-            scores.screenshot(path=path)
+        page = self.visit("liar", viewport={"width": 1100, "height": 760})
+        page.get_by_role("button", name="Trust the cluster of this proof").click()
+        page.get_by_role("button", name="Verify in this browser").click()
+        self.wait_text(page, "✓ Verified in this browser")
+        for name in ("verified", "scores-light", "scores-phone"):
+            title = "Verify" if name == "verified" else "Scores"
+            if "phone" in name:
+                page.set_viewport_size(PHONE["viewport"])
+            path = self.screenshots() / f"{name}.png"
+            page.get_by_role("region", name=title, exact=True).screenshot(path=path)
             self.assertGreater(path.stat().st_size, 1000)
         page = self.visit(color_scheme="dark", viewport={"width": 1100, "height": 420})
         self.wait_text(page, "All 3 rounds.")
         page.screenshot(path=self.screenshots() / "rounds-list.png")
-        page = self.visit("liar", viewport={"width": 1100, "height": 760})
-        page.get_by_role("button", name="Trust the cluster of this proof").click()
-        page.get_by_role("button", name="Verify in this browser").click()
-        checks = page.locator("section", has=page.get_by_role("heading", name="Verify"))
-        self.wait_text(page, "✓ Verified in this browser")
-        checks.screenshot(path=self.screenshots() / "verified.png")
 
     def test_verification_with_and_without_a_trusted_cluster(self):
         page = self.visit("liar")

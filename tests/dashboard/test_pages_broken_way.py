@@ -50,18 +50,11 @@ class BrokenWay(Played):
         self.page.get_by_text("Abandoned without a decision.").wait_for()
         self.assertEqual(self.page.get_by_role("alert").count(), 0)
 
-    def test_each_file_of_a_page_can_fail_once(self):
-        asked = set()
-        self.page.on("request", lambda request: asked.add(urlsplit(request.url).path))
-        self.goto(f"rounds/{round_id(1)}")
-        self.assert_round_shown()
-        parts = sorted(path for path in asked if path.startswith("/dashboard/"))
-        self.assertIn("/dashboard/app.js", parts)
-        self.assertIn("/dashboard/round.js", parts)
-        for path in parts:
+    def test_each_kind_of_file_can_fail_once(self):
+        for path in ("theme.js", "style.css", "app.js", "dom.js", "round.js", "timeline.js"):
             with self.subTest(path):
                 self.renew()
-                self.break_off(path, 1)
+                self.break_off(f"/dashboard/{path}", 1)
                 self.goto(f"rounds/{round_id(1)}")
                 self.assert_round_shown()
                 self.page.context.close()

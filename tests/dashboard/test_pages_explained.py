@@ -106,7 +106,9 @@ class Explained(VerifierTest, Played):
         forged = Council(5).round(dict(enumerate(map(Answer, texts))), judge)
         page = self.standalone(forged, viewport={"width": 360, "height": 740})
         self.assertEqual(values(page, "data-loss"), ["lot", "support", "scores", "scores"])
-        self.assertEqual(fact(page, "Same result").locator("bdi").all_inner_texts(), ["node-0", "node-1"])
+        self.assertEqual(
+            fact(page, "Same result").locator("bdi").all_inner_texts(), ["node-0", "node-1"]
+        )
         partial = fact(page, "Read in part").locator("bdi").all_inner_texts()
         self.assertEqual(partial, ["node-1", "node-4"])
         judges = page.locator(".reasons")

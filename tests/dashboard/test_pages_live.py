@@ -12,8 +12,9 @@ class ManyRounds(PagesTest):
 
     @classmethod
     def ask_all(cls):
-        for i in range(53):
-            cls.ask(f"round {i}", f"Question number {i}?")
+        for batch in [range(3), *(range(first, first + 10) for first in range(3, 53, 10))]:
+            for started in [cls.cluster.begin(f"Question number {i}?") for i in batch]:
+                cls.cluster.events_of(started["id"])
 
     def test_older_rounds_are_loaded_and_the_list_stays_live(self):
         page = self.visit()

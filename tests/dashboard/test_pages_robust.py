@@ -14,7 +14,9 @@ ALL = ["rounds", "liar", "hostile", "nodes", "cost", "verify"]
 class Robust(PagesTest):
     @classmethod
     def ask_all(cls):
-        super().ask_all()
+        cls.ask("plain", "What is 17 + 25?")
+        cls.models.lie(2)
+        cls.ask("liar", "Which is heavier, a kilogram of feathers or one of iron?")
         cls.models.answer_with(0, f"{HOSTILE} answer of model 0 {LONG_WORD}\n" + "a line\n" * 200)
         cls.models.fail(1, ANSWER, f"{HOSTILE} {'x' * 300}")
         cls.models.fail(3, JUDGE, HOSTILE)

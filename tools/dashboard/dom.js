@@ -47,6 +47,8 @@ const HIDDEN = new RegExp(
     '\\u{e0000}-\\u{e007f}\\u{e0100}-\\u{e01ef}]',
   'gu');
 
+export const countHidden = (text) => text.match(HIDDEN)?.length ?? 0;
+
 // Further ones become plain text, to limit the number of elements.
 const MAX_CONTROLS = 1000;
 

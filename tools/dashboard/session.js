@@ -81,7 +81,7 @@ function showForm() {
   box.hidden = false;
   announce('This node requires an API key.');
   // Do not move the focus while the user types in another field.
-  if (!document.activeElement?.matches('input, textarea')) input.focus();
+  if (!document.activeElement?.matches('input, textarea') || !document.activeElement.value) input.focus();
 }
 
 export function startSession() {

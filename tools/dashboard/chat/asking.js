@@ -55,6 +55,9 @@ const isLost = ({ status, code }) => status === 0 || (code === null && (status =
 
 const failure = (message, advice) => Object.assign(new Error(message), { advice });
 
+const adviceOf = ({ code, advice }) => (['context_length_exceeded', 'request_too_large'].includes(code)
+  ? 'Start a new chat, or ask with less text and fewer files.' : advice);
+
 // A checksum of 16 bits tells API keys apart, and reveals none.
 const checksum = (text) => [...text].reduce((sum, one) => (31 * sum + one.codePointAt(0)) % 65521, 0);
 
@@ -81,7 +84,7 @@ class Asking {
       const canResume = this.turn.sender && (isLost(error) || (this.accepted && error.status >= 429));
       await this.update(() => ({
         state: canResume ? 'stopped' : 'failed',
-        error: { message: error.message, advice: canResume ? null : error.advice },
+        error: { message: error.message, advice: canResume ? null : adviceOf(error) },
       }));
     }
   }

@@ -3,6 +3,7 @@
 import { followEvents, get } from '../api.js';
 import { announce, fill, h } from '../dom.js';
 import { duration } from '../format.js';
+import { namesInReports } from '../names.js';
 import { recentNames } from '../recent_names.js';
 import { delay } from '../retries.js';
 
@@ -11,9 +12,11 @@ const STATES = {
   abstained: 'abstained', late: 'no answer',
 };
 
+// A running round names no models. The latest rounds do.
+let who = namesInReports([]);
+
 async function follow(id, { members, setStage, later }, signal) {
-  const [round, roster, who] = await Promise.all(
-    [get(`/v1/rounds/${id}`, signal), get('/v1/roster', signal), recentNames(signal)]);
+  const [round, roster] = await Promise.all([get(`/v1/rounds/${id}`, signal), get('/v1/roster', signal)]);
   const nodes = roster.cluster_id === round.cluster_id ? roster.nodes : [];
   const states = new Map(round.workers.map((index) => [index, 'answering']));
   const draw = () => fill(members, nodes.filter(({ index }) => states.has(index)).map(({ index, name }) =>
@@ -23,6 +26,11 @@ async function follow(id, { members, setStage, later }, signal) {
   let closed = false;
   setStage(stage);
   draw();
+  recentNames(signal).then((names) => {
+    if (signal.aborted) return;
+    who = names;
+    draw();
+  });
   await followEvents(id, ({ type, phase, node, abstained }) => {
     if (type === 'answer.received' && states.get(node) !== 'scoring')
       states.set(node, abstained ? 'abstained' : 'answered');

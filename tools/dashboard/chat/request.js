@@ -90,5 +90,5 @@ export function isQueryOf(turns, { messages, sampling, offer, candidates }) {
     sameLists(tools, offer.tools, sameTool) && !offer.otherTools && offer.toolUse === 0 &&
     sampling.temperature === temperature && sampling.maxTokens === maxTokens &&
     sampling.seed === seed && sampling.topP === undefined && sampling.stop.length === 0 &&
-    sampling.responseFormat === '';
+    sampling.responseFormat === '' && !sampling.reasoningEffort;
 }

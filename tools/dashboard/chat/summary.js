@@ -30,7 +30,6 @@ function agreement({ assurance, answers, results: [best, ...others] }, merged) {
   const same = best?.members.length ?? 1;
   const disputed = others.some(({ claim, members }) => claim || members.length > 1 || assurance);
   if (answers === 1) return ['', 'the only answer'];
-  if (same === answers) return ['', `all ${answers} agree`];
   if (same > 1) return [disputed ? 'warn' : '', `${same} of ${answers} agree`];
   return disputed ? ['warn', `best of ${answers}, disputed`] : ['', `best of ${answers}`];
 }
@@ -121,13 +120,17 @@ export function summary(turn, checkAgain, signal) {
   const { answer } = turn;
   let checked = null, compared = null;
   const head = h('summary', {}), compare = h('div', {}), proof = h('div', { class: 'proof-note' });
-  const element = h('details', { class: 'summary', ontoggle: () => draw() }, head,
+  const element = h('details', { class: 'summary', ontoggle: toggled }, head,
     h('div', { class: 'opened' }, compare,
       !answer.firstRound && answer.mergeText && h('p', { class: 'hint' }, words(answer.mergeText)),
       h('h3', {}, 'Proof'), proof,
       h('p', { class: 'hint' }, h('a', { href: `#/rounds/${answer.round}` }, 'Open the round'),
         ' for all scores and the exact texts. The members report ',
         `${count(answer.bill.tokens)} tokens; costs are estimates.`)));
+  function toggled() {
+    draw();
+    if (element.open) element.scrollIntoView({ block: 'nearest' });
+  }
   function draw() {
     if (!element.open || !checked?.report || compared === checked) return;
     compared = checked;

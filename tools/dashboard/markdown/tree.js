@@ -88,7 +88,7 @@ const nodes = (tokens) => tokens.flatMap(nodesOf);
 const wrap = (tag, token) => [[tag, {}, nodes(token.tokens)]];
 
 function linkNodes(token, label) {
-  const target = ['link', { target: restored(token.href) }, []];
+  const target = ['link', { target: restored(decoded(token.href)) }, []];
   const title = token.title ? [` “${decoded(token.title)}”`] : [];
   return token.text === token.href ? [target, ...title] : [...label, ' (', target, ...title, ')'];
 }
@@ -126,7 +126,7 @@ function nodesOf(token) {
     case 'link':
       return token.raw.startsWith('[') ? linkNodes(token, nodes(token.tokens))
         : token.href.startsWith('mailto:') ? [token.raw]
-          : [['link', { target: restored(token.href) }, []]];
+          : [['link', { target: restored(decoded(token.href)) }, []]];
     case 'image': return linkNodes(token, [`Picture: ${decoded(token.text)}`]);
     case 'escape': return [token.raw.slice(1)];
     default: return token.tokens ? wrap('p', token) : [restored(decoded(token.raw))];

@@ -1,6 +1,7 @@
 // Converts each received text to a tree for view.js. The build embeds the libraries in lib/ from the
 // system's packages. If one is missing, the text stays plain.
 
+import { countHidden } from '../dom.js';
 import { decorate, needs } from './decorate.js';
 import { treeOf } from './tree.js';
 
@@ -9,8 +10,12 @@ const MAX_NODES = 40_000, MAX_DEPTH = 60;
 
 function isSmall(tree) {
   let nodes = 0;
-  const fits = (node, depth) => ++nodes <= MAX_NODES && depth <= MAX_DEPTH &&
-    (typeof node === 'string' || node[2].every((child) => fits(child, depth + 1)));
+  const fits = (node, depth) => {
+    const isText = typeof node === 'string';
+    nodes += isText ? 1 + countHidden(node) : 1;  // each invisible character becomes an element
+    return nodes <= MAX_NODES && depth <= MAX_DEPTH &&
+      (isText || node[2].every((child) => fits(child, depth + 1)));
+  };
   return tree.every((node) => fits(node, 1));
 }
 
