@@ -264,6 +264,8 @@ TEST_F(PatienceTest, AJudgeThatIsNotNeededIsStillIncludedIfOtherNodesEndTheWaits
 TEST_F(PatienceTest, IfTheWinnerIsCertainAFastJudgeHasAMoment) {
   for (int i = 0; i < 20; ++i) Ask(Always(600), 500);
   EXPECT_EQ(JudgeWithCertainWinner(600, 500), 100);
+  for (int i = 0; i < 5; ++i) JudgeWithCertainWinner(std::nullopt, 500);
+  EXPECT_EQ(patience_.PaceOf(kSlow).missed_sheets, 0);
   int64_t waited = 0;
   for (int i = 0; i < 100; ++i) waited += JudgeWithCertainWinner(std::nullopt, 500);
   EXPECT_LE(waited, 10'000);
