@@ -181,6 +181,14 @@ absl::StatusOr<std::vector<CostEstimate>> CouncilClient::GetEstimates(size_t que
   return estimates;
 }
 
+absl::StatusOr<Json> CouncilClient::GetMembers() const {
+  absl::StatusOr<Json> json =
+      JsonOf(Perform(address_, options_, {.path = "/v1/members", .timeout = kBundleTimeout}));
+  if (!absl::IsNotFound(json.status())) return json;
+  return absl::NotFoundError(
+      "the node's release has no record of the members; upgrade the node, or ask another one");
+}
+
 absl::StatusOr<NodeStatus> CouncilClient::GetStatus() const {
   const absl::StatusOr<Json> json = JsonOf(Perform(address_, options_, {.path = "/v1/nodes"}));
   if (!json.ok()) return json.status();

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <utility>
 #include <vector>
@@ -39,6 +40,8 @@ class CouncilClient {
   // For the whole council and each committee. `only_judge`: the question has candidates.
   absl::StatusOr<std::vector<CostEstimate>> GetEstimates(size_t question_bytes,
                                                          bool only_judge) const;
+  // The reply of GET /v1/members, an object. NOT_FOUND if the node's release lacks the route.
+  absl::StatusOr<nlohmann::ordered_json> GetMembers() const;
   absl::StatusOr<NodeStatus> GetStatus() const;
   absl::StatusOr<std::vector<PeerInfo>> ListPeers() const;
   absl::StatusOr<std::vector<RosterProposal>> ListProposals() const;  // NOT_FOUND before 0.3

@@ -5,6 +5,7 @@ decentd_library(daemon
     file_limit.cc
     handover.cc
     logging.cc
+    members_record.cc
     model_config.cc
     notice.cc
     notice_board.cc

@@ -20,6 +20,7 @@
 #include "node/daemon/operator_actions.h"
 #include "node/daemon/file_limit.h"
 #include "node/daemon/logging.h"
+#include "node/daemon/members_record.h"
 #include "node/daemon/model_config.h"
 #include "node/daemon/seats.h"
 #include "node/daemon/service_manager.h"
@@ -113,7 +114,7 @@ absl::StatusOr<std::shared_ptr<const Signer>> ApiSigner(const NodeConfig& config
 }
 
 absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seats& seats,
-                                                  RosterChanges& changes,
+                                                  RosterChanges& changes, members::Record& record,
                                                   DiskStore& store, Store& budgets,
                                                   Metrics& metrics, OldListeners& old_listeners,
                                                   const std::shared_ptr<spdlog::logger>& logger) {
@@ -137,7 +138,8 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
                     metrics.OnHttpReply(route, status);
                     logger->debug("http: {} {} {}", method, route.empty() ? "(none)" : route, status);
                   },
-              .warn = [logger](const std::string& text) { logger->warn("http: {}", text); }});
+              .warn = [logger](const std::string& text) { logger->warn("http: {}", text); },
+              .members_table = [&record] { return record.Read(); }});
   if (!api.ok()) return api.status();
   const absl::StatusOr<std::string> socket = OperatorSocket(config.data_directory);
   const absl::Status added = socket.ok() ? (*api)->AddOperatorSocket(*socket) : socket.status();
@@ -243,9 +245,10 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   metrics.Watch([&seats] { return seats.Status(); }, [&seats] { return seats.Peers(); });
   // Started last, so that the node is ready when clients can connect.
   Keyspace budgets(**store, std::string(keys::kBudget));
+  members::Record record(**store, [logger](const std::string& text) { logger->warn("{}", text); });
   OldListeners old_listeners;
   absl::StatusOr<std::unique_ptr<HttpApi>> api =
-      StartApi(config, seats, changes, **store, budgets, metrics, old_listeners, logger);
+      StartApi(config, seats, changes, record, **store, budgets, metrics, old_listeners, logger);
   if (!api.ok()) return api.status();
   const Roster present = seats.present();
   logger->info("ready: node {} of {}, cluster {}, peers at port {}, {}", config.name, present.n(),

@@ -39,6 +39,7 @@ constexpr AddCommands kCommandGroups[] = {
     AddRoundsCommands,
     AddProofCommands,
     AddNodeCommands,
+    AddMembersCommand,
     AddEvidenceCommands,
     AddOperatorCommands,
     AddDatabaseCommands,

@@ -12,6 +12,7 @@ void AddMcpCommand(CLI::App& app, Context& context);        // mcp
 void AddRoundsCommands(CLI::App& app, Context& context);    // rounds ls, show, export; explain
 void AddProofCommands(CLI::App& app, Context& context);     // verify, replay
 void AddNodeCommands(CLI::App& app, Context& context);      // status, peers
+void AddMembersCommand(CLI::App& app, Context& context);    // members
 void AddEvidenceCommands(CLI::App& app, Context& context);  // evidence ls, export, verify
 void AddOperatorCommands(CLI::App& app, Context& context);  // backup, log-level
 void AddDatabaseCommands(CLI::App& app, Context& context);  // db check, repair, compact

@@ -111,6 +111,17 @@ struct HttpApi::Impl {
     server.reset();
     workers.Stop();  // before the objects that tasks use
     operator_worker.Stop();
+    members_worker.Stop();
+  }
+
+  void ReplyWithMembers(const Call& call) {
+    const bool queued = members_worker.Run([this, call] {
+      if (call.exchange->gone()) return;
+      const absl::StatusOr<members::Table> table = node.members_table();
+      call.exchange->Reply(table.ok() ? HttpReply{.body = Dump(table->ToJson(node.roster())) + "\n"}
+                                      : ErrorReply(FromStatus(table.status())));
+    });
+    if (!queued) call.exchange->Reply(ErrorReply(TooManyWait()));
   }
 
   std::vector<Route> MakeRoutes() {
@@ -145,6 +156,7 @@ struct HttpApi::Impl {
         {"GET", "/v1/rounds/{id}/bundle", kKey, kSlow, of_rounds(&RoundReplies::Bundle)},
         {"GET", "/v1/rounds/{id}/receipt", kKey, kSlow, of_rounds(&RoundReplies::ReceiptOfRound)},
         {"GET", "/v1/estimates", kKey, kSlow, of_rounds(&RoundReplies::Estimates)},
+        {"GET", "/v1/members", kKey, kQuick, [this](const Call& call) { ReplyWithMembers(call); }},
         {"GET", "/v1/nodes", kKey, kQuick, reply([this](const Call&) {
            return NodesReply(node.council.Status(), node.peers(), node.roster());
          })},
@@ -258,6 +270,7 @@ struct HttpApi::Impl {
   const ApiNode node;
   Workers workers;
   Workers operator_worker{1};  // a backup must not delay other requests
+  Workers members_worker{1};   // nor must a sum over all rounds
   const ApiAccess access;
   RoundReplies rounds{access};
   const Router router{MakeRoutes()};

@@ -16,6 +16,7 @@
 #include "node/api/ask/query_check.h"
 #include "node/core/roster.h"
 #include "node/http/http.h"
+#include "node/report/members_table.h"
 #include "storage/store.h"
 
 namespace decentd {
@@ -33,6 +34,8 @@ struct ApiNode {
   // Called for each reply with the route's pattern (empty: no such route) and the status.
   std::function<void(const std::string& method, const std::string& route, int status)> answered;
   std::function<void(const std::string&)> warn;  // for the operator
+  // The members' record over the stored rounds. It can need a large part of a second.
+  std::function<absl::StatusOr<members::Table>()> members_table = [] { return members::Table(0); };
   // Wraps the handler. If it is set, the caller decides whether other machines need API keys.
   std::function<HttpHandler(HttpHandler)> guard{};
 };

@@ -33,6 +33,7 @@ inline constexpr std::string_view kJournal = "j/";    // round, record number ->
 inline constexpr std::string_view kSummary = "r/";    // round -> RoundSummary
 inline constexpr std::string_view kBundle = "b/";     // round -> bundle, or split record
 inline constexpr std::string_view kByTime = "t/";     // finished, round -> nothing
+inline constexpr std::string_view kTally = "y/";      // finished, round -> members::Tally, a cache
 inline constexpr std::string_view kTombstone = "x/";  // round -> expiry, why it has no record
 inline constexpr std::string_view kEvidence = "e/";   // digest -> StoredEvidence
 inline constexpr std::string_view kRoot = "q/";       // round -> top part of its large Query

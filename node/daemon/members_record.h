@@ -1,0 +1,54 @@
+// The members' record over all stored rounds. Each round's tally follows from its proof, and the
+// store keeps it as a cache. The list of finished rounds alone decides which tallies count. The
+// sums are therefore right after a crash, a restore, a deletion, or a run of a release without
+// tallies.
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <stop_token>
+#include <string>
+#include <thread>
+
+#include "absl/status/statusor.h"
+#include "node/report/members_table.h"
+#include "storage/store.h"
+
+namespace decentd::members {
+
+// Adds up the stored tallies of all rosters. Derives missing ones for at most `patience` and one
+// more round, and reports the rest as uncounted. Writes nothing. Thread-safe.
+absl::StatusOr<Table> ReadTable(Store& store, int64_t now_unix_ms,
+                                std::chrono::milliseconds patience);
+
+// By keyspace: where the next call of StoreTallies continues.
+using Cursors = std::map<std::string, std::string>;
+
+// Stores the missing tallies after the cursors, and deletes those of discarded rounds. REQUIRES: no
+// concurrent call for this store.
+absl::Status StoreTallies(Store& store, Cursors& cursors, const std::stop_token& stop = {});
+
+// Calls StoreTallies on its own thread, so that neither the start nor a round waits for it.
+// Thread-safe.
+class Record {
+ public:
+  // The store outlives the record.
+  Record(Store& store, std::function<void(const std::string&)> warn);
+
+  absl::StatusOr<Table> Read();
+
+ private:
+  void Run(const std::stop_token& stop);
+
+  Store& store_;
+  const std::function<void(const std::string&)> warn_;
+  std::mutex mutex_;
+  bool behind_ = false;  // a reader found many rounds without a tally; guarded by mutex_
+  std::condition_variable_any changed_;
+  std::jthread thread_;  // the last member, so that it ends first
+};
+
+}  // namespace decentd::members

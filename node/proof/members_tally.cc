@@ -1,0 +1,200 @@
+#include "node/proof/members_tally.h"
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+#include <variant>
+
+#include "node/core/bytes.h"
+#include "node/core/certain_winner.h"
+#include "node/core/equal_answers.h"
+#include "node/core/second_pass.h"
+#include "node/proof/bill.h"
+#include "node/proof/delivery.h"
+#include "node/proof/facts.h"
+#include "node/proof/members_without.h"
+#include "node/text/text.h"
+
+namespace decentd::members {
+namespace {
+
+constexpr size_t kMaxModelBytes = 128;
+
+// The judges for which the nodes did not wait (node/runtime/waiting.cc).
+NodeSet UnneededJudges(const CheckedBundle& proof) {
+  const Query& query = proof.query;
+  if (!proof.aggregate || proof.verdict.unjudged() || query.wait_for_all || query.judge_harm ||
+      query.parent || !query.candidates.empty()) {
+    return {};
+  }
+  for (size_t i = 0; i < proof.input->answers.size(); ++i) {
+    if (CallsGuardedTool(query.offer, AnswerAt(proof, i))) return {};
+  }
+  NodeSet absent = proof.roster.panel(Phase::kSheet);
+  for (const auto& slot : proof.sheets) absent.Remove(slot.first);
+  std::vector<NodeIndex> judges;
+  absent.ForEach([&](NodeIndex judge) { judges.push_back(judge); });
+  const bool certain = !judges.empty() && IsWinnerCertain(proof.roster, *proof.input, judges);
+  return certain ? absent : NodeSet();
+}
+
+std::string_view ModelNamedIn(const Propose& propose) {
+  std::string_view model;
+  if (const auto* answer = std::get_if<Answer>(&propose.payload)) model = answer->model;
+  if (const auto* sheet = std::get_if<Sheet>(&propose.payload)) {
+    model = std::string_view(sheet->scorer).substr(0, sheet->scorer.rfind(' '));  // "MODEL PROMPT"
+  }
+  return Utf8Prefix(model, kMaxModelBytes);
+}
+
+void CountUsage(const Propose& propose, Counts& counts) {
+  const Usage usage = ReportedUsage(propose);
+  counts[kPromptTokens] = usage.prompt_tokens.value_or(0);
+  counts[kCompletionTokens] = usage.completion_tokens.value_or(0);
+  counts[kCostMicroUsd] = usage.cost_micro_usd.value_or(0);
+  // A rejected request is free also without prices.
+  if (propose.usable() ||
+      counts[kPromptTokens] + counts[kCompletionTokens] + counts[kCostMicroUsd] > 0) {
+    counts[usage.cost_micro_usd ? kPricedCalls : kUnpricedCalls] = 1;
+  }
+  if (!propose.usable() || !usage.elapsed_ms) return;
+  const bool answers = propose.phase == Phase::kAnswer;
+  counts[answers ? kAnswerMs : kSheetMs] = *usage.elapsed_ms;
+  counts[answers ? kTimedAnswers : kTimedSheets] = 1;
+}
+
+Part PartOfMember(const CheckedBundle& proof, Phase phase, NodeIndex member, bool needed) {
+  if (!WasAsked(proof, phase, member)) return {};
+  Part part;
+  const Propose* propose = ProposalOf(proof, phase, member);
+  part.counts[kRounds] = 1;
+  part.counts[kDecided] = proof.aggregate.has_value();
+  part.counts[kNotNeeded] = !needed;
+  part.counts[kMissing] = needed && (propose == nullptr || !propose->usable());
+  if (propose == nullptr) return part;
+  part.model = ModelNamedIn(*propose);
+  CountUsage(*propose, part.counts);
+  return part;
+}
+
+// REQUIRES: the round is decided.
+void CountOpinions(const CheckedBundle& proof, bool delivered, NodeIndex member,
+                   MemberTally& tally) {
+  const AggregateInput& input = *proof.input;
+  const size_t winner = WinnerIn(*proof.aggregate);
+  const auto answer = std::ranges::find(input.answers, member, &AggregateAnswer::author);
+  if (answer != input.answers.end()) {
+    const auto position = static_cast<size_t>(answer - input.answers.begin());
+    Counts& counts = tally.answer.counts;
+    counts[kAnswers] = 1;
+    counts[kWon] = delivered && HasWinningResult(*proof.aggregate, position);
+    counts[kAlone] = input.answers.size() > 1 && proof.aggregate->support[position].size() == 1;
+    counts[kWonAlone] = counts[kWon] & counts[kAlone];
+  }
+  const auto sheet = std::ranges::find(input.sheets, member, &AggregateSheet::author);
+  if (sheet != input.sheets.end()) {
+    tally.sheet.counts[kSheets] = 1;
+    tally.sheet.counts[kObjected] = ObjectsTo(proof.roster, input, *sheet, winner);
+  }
+}
+
+// Seven bits in each byte, the lowest first. Most counts need one byte.
+void WriteVarint(ByteWriter& out, uint64_t value) {
+  for (; value >= 0x80; value >>= 7) out.U8(static_cast<uint8_t>(value | 0x80));
+  out.U8(static_cast<uint8_t>(value));
+}
+
+uint64_t ReadVarint(ByteReader& in) {
+  uint64_t value = 0;
+  for (int shift = 0; shift < 64; shift += 7) {
+    const uint8_t byte = in.U8();
+    value |= uint64_t{byte & 0x7Fu} << shift;
+    if (byte < 0x80) break;
+  }
+  return value;
+}
+
+// The model, one bit for each count that is not 0, and these counts.
+void WriteTallyPart(ByteWriter& out, const Part& part) {
+  static_assert(kCounts <= 32);
+  out.String(part.model);
+  uint32_t present = 0;
+  for (size_t i = 0; i < kCounts; ++i) present |= uint32_t{part.counts[i] != 0} << i;
+  out.U32(present);
+  for (const uint64_t count : part.counts) {
+    if (count != 0) WriteVarint(out, count);
+  }
+}
+
+bool ReadTallyPart(ByteReader& in, Part& part) {
+  part.model = in.String();
+  uint32_t present = in.U32();
+  if (present >> kCounts != 0) return false;
+  for (; present != 0; present &= present - 1) {
+    part.counts[static_cast<size_t>(std::countr_zero(present))] =
+        std::min(ReadVarint(in), kMaxCount);
+  }
+  return in.ok();
+}
+
+}  // namespace
+
+void Add(Counts& sum, const Counts& more) {
+  for (size_t i = 0; i < kCounts; ++i) sum[i] = std::min(sum[i] + more[i], kMaxCount);
+}
+
+Counts Together(const Counts& answer, const Counts& sheet) {
+  Counts both = answer;
+  Add(both, sheet);
+  for (const Count once : {kRounds, kMissing, kDecided, kChanged}) {
+    both[once] = std::max(answer[once], sheet[once]);
+  }
+  return both;
+}
+
+Tally TallyOf(const CheckedBundle& proof) {
+  Tally tally{proof.aggregate ? Tally::Ending::kDecided : Tally::Ending::kFailed};
+  const NodeSet unneeded = UnneededJudges(proof);
+  const bool delivered = proof.aggregate && IsDelivered(proof);
+  for (NodeIndex member{0}; member.value < proof.roster.nodes().size(); ++member.value) {
+    MemberTally one{proof.roster.node(member).name,
+                    PartOfMember(proof, Phase::kAnswer, member, true),
+                    PartOfMember(proof, Phase::kSheet, member, !unneeded.Has(member))};
+    if (one.answer.counts[kRounds] + one.sheet.counts[kRounds] == 0) continue;
+    if (proof.aggregate && !proof.query.parent) CountOpinions(proof, delivered, member, one);
+    if (proof.aggregate && ChangesWithout(proof, member)) {
+      for (Part* part : {&one.answer, &one.sheet}) part->counts[kChanged] = part->counts[kRounds];
+    }
+    tally.members.push_back(one);
+  }
+  return tally;
+}
+
+std::string EncodeTally(const Tally& tally) {
+  ByteWriter out;
+  out.U8(kTallyVersion);
+  out.U8(static_cast<uint8_t>(tally.ending));
+  out.U8(static_cast<uint8_t>(tally.members.size()));
+  for (const MemberTally& member : tally.members) {
+    out.String(member.name);
+    WriteTallyPart(out, member.answer);
+    WriteTallyPart(out, member.sheet);
+  }
+  return out.bytes();
+}
+
+std::optional<Tally> DecodeTally(std::string_view bytes) {
+  static_assert(limits::kMaxNodes <= 0xFF);
+  ByteReader in(bytes);
+  if (in.U8() != kTallyVersion) return std::nullopt;
+  Tally tally{Tally::Ending{in.U8()}};
+  tally.members.resize(in.U8());
+  for (MemberTally& member : tally.members) {
+    member.name = in.String();
+    if (!ReadTallyPart(in, member.answer) || !ReadTallyPart(in, member.sheet)) return std::nullopt;
+  }
+  if (!in.AtEnd() || tally.ending > Tally::Ending::kUnreadable) return std::nullopt;
+  return tally;
+}
+
+}  // namespace decentd::members

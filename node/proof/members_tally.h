@@ -1,0 +1,84 @@
+// What each member contributed to one round, as numbers that add up over many rounds. Pure,
+// thread-safe.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/proof/verify.h"
+
+namespace decentd::members {
+
+// Stored tallies depend on the order and the meaning. After a change, raise kTallyVersion.
+enum Count : uint8_t {
+  // Of the round. They count once if the answer and the sheet come from the same model.
+  kRounds,   // the round asked the member for an answer or a score sheet
+  kMissing,  // it was late or abstained, although the round needed it
+  kDecided,
+  kChanged,  // without its answer and its sheet, the result or the delivery differs
+  // Of its answer. In a second pass the members have read each other, so these stay 0.
+  kAnswers,   // usable, in a decided round
+  kWon,       // it has the winner's result, and the client received this result
+  kAlone,     // there are other answers, and all have different results
+  kWonAlone,  // both
+  // Of its score sheet. They also stay 0 in a second pass.
+  kSheets,     // usable, in a decided round
+  kObjected,   // it gave the winner's result fewer points than min_call_score, or declined it
+  kNotNeeded,  // the round ended without it, because the winner was certain
+  // As the member reports them:
+  kPromptTokens,
+  kCompletionTokens,
+  kCostMicroUsd,
+  kPricedCalls,
+  kUnpricedCalls,
+  kAnswerMs,
+  kTimedAnswers,
+  kSheetMs,
+  kTimedSheets,
+  kCounts,
+};
+using Counts = std::array<uint64_t, kCounts>;
+
+// Each sum stops at the largest integer that all JSON readers keep exactly.
+inline constexpr uint64_t kMaxCount = (uint64_t{1} << 53) - 1;
+void Add(Counts& sum, const Counts& more);
+// The counts of both parts of a member in one round.
+Counts Together(const Counts& answer, const Counts& sheet);
+
+// A member's answer or score sheet. All counts are 0 if the round did not ask for it.
+struct Part {
+  std::string_view model{};  // untrusted; empty if the proof does not name it
+  Counts counts{};
+  friend bool operator==(const Part&, const Part&) = default;
+};
+
+struct MemberTally {
+  std::string_view name{};
+  Part answer{}, sheet{};
+  friend bool operator==(const MemberTally&, const MemberTally&) = default;
+};
+
+// Refers to the texts of its source, like std::string_view.
+struct Tally {
+  enum class Ending : uint8_t { kDecided, kFailed, kUnreadable };
+
+  Ending ending = Ending::kUnreadable;
+  std::vector<MemberTally> members{};  // those that the round asked, in the roster's order
+  friend bool operator==(const Tally&, const Tally&) = default;
+};
+
+Tally TallyOf(const CheckedBundle& proof);
+
+// A node counts its rounds again if their stored tallies have another version.
+inline constexpr uint8_t kTallyVersion = 1;
+
+std::string EncodeTally(const Tally& tally);
+// No value for another version, or for damaged bytes.
+std::optional<Tally> DecodeTally(std::string_view bytes);
+
+}  // namespace decentd::members

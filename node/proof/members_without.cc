@@ -1,0 +1,100 @@
+#include "node/proof/members_without.h"
+
+#include <algorithm>
+#include <optional>
+#include <variant>
+#include <vector>
+
+#include "node/core/assurance.h"
+#include "node/core/second_pass.h"
+#include "node/proof/delivery.h"
+#include "node/proof/facts.h"
+
+namespace decentd::members {
+namespace {
+
+size_t PositionOfAuthor(const AggregateInput& input, NodeIndex author) {
+  const auto found = std::ranges::find(input.answers, author, &AggregateAnswer::author);
+  return static_cast<size_t>(found - input.answers.begin());
+}
+
+// The digests stay, because they decide the lot between equal scores.
+AggregateInput InputWithout(AggregateInput input, NodeIndex member) {
+  const auto is_own = [member](const auto& part) { return part.author == member; };
+  std::erase_if(input.answers, is_own);
+  std::erase_if(input.sheets, is_own);
+  for (AggregateSheet& sheet : input.sheets) std::erase_if(sheet.entries, is_own);
+  return input;
+}
+
+// Whether the client receives, or may execute, the winner of `input`. This is the round's input,
+// from which a member can be `left_out`.
+bool Delivers(const CheckedBundle& proof, const AggregateInput& input, size_t winner,
+              std::optional<NodeIndex> left_out) {
+  const Query& query = proof.query;
+  const size_t position = PositionOfAuthor(*proof.input, input.answers[winner].author);
+  if (query.parent) {
+    std::vector<const Sheet*> sheets;
+    for (const auto& [judge, propose] : proof.sheets) {
+      const auto* sheet = std::get_if<Sheet>(&propose.payload);
+      if (sheet != nullptr && judge != left_out) sheets.push_back(sheet);
+    }
+    return PreferencesOf(proof.roster, query, *proof.input, position, sheets).replaces();
+  }
+  if (!query.candidates.empty()) {
+    // One objection stops a call that the hook submits. Other clients choose their own minimum.
+    return !query.judge_harm || std::ranges::none_of(input.sheets, [&](const auto& sheet) {
+      return ObjectsTo(proof.roster, input, sheet, winner);
+    });
+  }
+  const Answer& answer = AnswerAt(proof, position);
+  if (answer.tool_calls.empty()) return true;
+  const std::vector<bool> required = RequireAgreed(query.offer, answer);
+  if (Assure(proof.roster, input, winner, required).withheld != Withheld::kNo) return false;
+  const Guard guard = GuardOf(query.offer, answer);
+  // A guard would also hold the call because the sheet that was left out is missing.
+  return guard == Guard::kNone ||
+         std::ranges::all_of(Assure(proof.roster, input, winner, required, guard).objections,
+                             [&](const Objection& one) { return one.judge == left_out; });
+}
+
+}  // namespace
+
+bool HasWinningResult(const AggregateResult& result, size_t answer) {
+  return std::ranges::count(result.support[WinnerIn(result)], answer) > 0;
+}
+
+bool ObjectsTo(const Roster& roster, const AggregateInput& input, const AggregateSheet& sheet,
+               size_t answer) {
+  const AggregateAnswer& judged = input.answers[answer];
+  for (size_t i = 0; i < input.answers.size(); ++i) {
+    const AggregateAnswer& other = input.answers[i];
+    if (judged.calls.empty() ? other.result != judged.result : other.calls != judged.calls)
+      continue;
+    const SheetEntry& entry = sheet.entries[i];
+    const RosterParameters& parameters = roster.parameters();
+    if (entry.declined || PointsUnder(parameters.rule, entry) < parameters.min_call_score) {
+      return true;
+    }
+  }
+  return false;
+}
+
+bool IsDelivered(const CheckedBundle& proof) {
+  return Delivers(proof, *proof.input, WinnerIn(*proof.aggregate), std::nullopt);
+}
+
+bool ChangesWithout(const CheckedBundle& proof, NodeIndex member) {
+  const AggregateInput rest = InputWithout(*proof.input, member);
+  const bool delivered = IsDelivered(proof);
+  if (rest.answers.empty() || (rest.sheets.empty() && !proof.verdict.unjudged())) {
+    return delivered || !proof.query.parent;
+  }
+  const size_t winner = WinnerIn(Aggregate(proof.roster, proof.verdict.rule, rest));
+  if (Delivers(proof, rest, winner, member) != delivered) return true;
+  if (proof.query.parent && !delivered) return false;  // the first winner stays in both cases
+  return !HasWinningResult(*proof.aggregate,
+                           PositionOfAuthor(*proof.input, rest.answers[winner].author));
+}
+
+}  // namespace decentd::members

@@ -1,0 +1,162 @@
+#include "node/report/members_table.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+namespace decentd::members {
+namespace {
+
+constexpr int64_t kMsPerDay = 24 * 60 * 60 * 1000;
+
+// The page and the terminal print these texts, so that each column has one definition.
+constexpr std::pair<const char*, const char*> kDefinitions[] = {
+    {"rounds", "The round asked the member for an answer or for scores."},
+    {"won", "Its answer had the delivered result; all authors of equal results win."},
+    {"alone", "Other members answered too, and none of them had its result."},
+    {"overruled", "A different result won, or the council withheld its tool call."},
+    {"objected", "Its judge gave the winning result fewer points than min_call_score."},
+    {"missing", "Its answer or its scores were needed, but were late or failed."},
+    {"changed", "Without its answer and its scores, the result or its delivery differs."},
+    {"time", "The mean time of its model for one answer, as the member reports it."},
+    {"cost", "The estimated cost of its answers and scores, as the member reports it."},
+};
+constexpr char kCaution[] =
+    "Wins are not truth: they show what the members and their judges preferred. To measure "
+    "correct answers, run 'decentctl evaluate'.";
+
+void PutUsage(const Counts& counts, Json& json) {
+  json["prompt_tokens"] = counts[kPromptTokens];
+  json["completion_tokens"] = counts[kCompletionTokens];
+  json["cost_usd"] = nullptr;
+  if (counts[kPricedCalls] > 0) json["cost_usd"] = static_cast<double>(counts[kCostMicroUsd]) / 1e6;
+  json["unpriced_calls"] = counts[kUnpricedCalls];
+}
+
+void PutCounts(const Counts& counts, Json& json) {
+  const std::pair<const char*, uint64_t> fields[] = {{"rounds", counts[kRounds]},
+                                                     {"missing", counts[kMissing]},
+                                                     {"decided", counts[kDecided]},
+                                                     {"changed", counts[kChanged]},
+                                                     {"answers", counts[kAnswers]},
+                                                     {"won", counts[kWon]},
+                                                     {"alone", counts[kAlone]},
+                                                     {"won_alone", counts[kWonAlone]},
+                                                     {"overruled", counts[kAnswers] - counts[kWon]},
+                                                     {"sheets", counts[kSheets]},
+                                                     {"objected", counts[kObjected]},
+                                                     {"not_needed", counts[kNotNeeded]}};
+  for (const auto& [name, count] : fields) json[name] = count;
+  const auto mean = [&](Count sum, Count calls) {
+    return counts[calls] == 0 ? Json() : Json(counts[sum] / counts[calls]);
+  };
+  json["mean_answer_ms"] = mean(kAnswerMs, kTimedAnswers);
+  json["mean_sheet_ms"] = mean(kSheetMs, kTimedSheets);
+  PutUsage(counts, json);
+}
+
+}  // namespace
+
+// A member that uses one model for both tasks changes both together, also if a round shows only
+// one.
+void Table::Member::NoteModels(const MemberTally& tally) {
+  const std::string_view answers = tally.answer.model, judges = tally.sheet.model;
+  const bool one_model = answer_model == sheet_model;
+  const std::string_view named = answers.empty() ? judges : answers;
+  if (named.empty()) return;
+  if (!answers.empty() || one_model) answer_model = named;
+  if (!judges.empty() || one_model) sheet_model = judges.empty() ? answers : judges;
+  // The rounds before the first name belong to the first model.
+  if (rows.size() == 1 && rows.front().model.empty()) rows.front().model = named;
+}
+
+void Table::Member::AddTo(const std::string& model, const Counts& counts, int64_t unix_ms) {
+  if (counts[kRounds] == 0) return;
+  if (const auto row = std::ranges::find(rows, model, &Row::model); row != rows.end()) {
+    std::rotate(row, row + 1, rows.end());
+  } else {
+    rows.push_back({model});
+  }
+  Add(rows.back().counts, counts);
+  rows.back().last_unix_ms = std::max(rows.back().last_unix_ms, unix_ms);
+  if (rows.size() <= kMaxModels) return;
+  Add(others.counts, rows.front().counts);
+  others.last_unix_ms = std::max(others.last_unix_ms, rows.front().last_unix_ms);
+  rows.erase(rows.begin());
+}
+
+void Table::AddRound(int64_t finished_unix_ms, const Tally& tally) {
+  ++(tally.ending == Tally::Ending::kDecided  ? decided_
+     : tally.ending == Tally::Ending::kFailed ? failed_
+                                              : unreadable_);
+  const int64_t day = finished_unix_ms / kMsPerDay;
+  for (const MemberTally& one : tally.members) {
+    auto found = members_.find(one.name);
+    if (found == members_.end()) found = members_.try_emplace(std::string(one.name)).first;
+    Member& member = found->second;
+    member.NoteModels(one);
+    const Counts both = Together(one.answer.counts, one.sheet.counts);
+    if (member.answer_model == member.sheet_model) {
+      member.AddTo(member.answer_model, both, finished_unix_ms);
+    } else {
+      member.AddTo(member.sheet_model, one.sheet.counts, finished_unix_ms);
+      member.AddTo(member.answer_model, one.answer.counts, finished_unix_ms);
+    }
+    if (day > now_unix_ms_ / kMsPerDay - kDays) Add(member.days[day], both);
+  }
+}
+
+Json Table::RowsJson(const Roster& present) const {
+  Json rows = Json::array();
+  for (const auto& entry : members_) {
+    const std::string& name = entry.first;
+    const Member& member = entry.second;
+    const std::optional<NodeIndex> index = present.FindName(name);
+    const auto put = [&](const Row& row, bool others) {
+      const bool current = index && !others &&
+                           ((present.node(*index).worker && row.model == member.answer_model) ||
+                            (present.node(*index).evaluator && row.model == member.sheet_model));
+      Json& json = rows.emplace_back(Json::object());
+      json["member"] = name;
+      json["model"] = OrNull(row.model);
+      json["other_models"] = others;
+      json["current"] = current;
+      json["last_round_unix_ms"] = row.last_unix_ms;
+      PutCounts(row.counts, json);
+    };
+    for (auto row = member.rows.rbegin(); row != member.rows.rend(); ++row) put(*row, false);
+    if (member.others.counts[kRounds] > 0) put(member.others, true);
+  }
+  return rows;
+}
+
+Json Table::DaysJson() const {
+  Json days = Json::array();
+  for (const auto& [name, member] : members_) {
+    for (const auto& [day, counts] : member.days) {
+      Json& json = days.emplace_back(Json::object());
+      json["member"] = name;
+      json["day_unix_ms"] = day * kMsPerDay;
+      json["rounds"] = counts[kRounds];
+      PutUsage(counts, json);
+    }
+  }
+  return days;
+}
+
+Json Table::ToJson(const Roster& present) const {
+  Json json = Json::object();
+  json["object"] = "list";
+  json["rounds"] = decided_ + failed_;
+  json["failed"] = failed_;
+  json["complete"] = uncounted_ == 0;
+  json["uncounted"] = uncounted_;
+  json["unreadable"] = unreadable_;
+  json["data"] = RowsJson(present);
+  json["days"] = DaysJson();
+  for (const auto& [column, sentence] : kDefinitions) json["definitions"][column] = sentence;
+  json["caution"] = kCaution;
+  return json;
+}
+
+}  // namespace decentd::members

@@ -1,0 +1,79 @@
+"""The page of the members' record, with a real council of planted members."""
+
+import unittest
+from types import SimpleNamespace
+
+from browser import BrowserTest
+from pages import HOSTILE, PagesTest
+
+import members_planted as planted  # isort: skip
+
+
+class MembersPage(BrowserTest):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        if cls.why_not:
+            return
+        models = cls.enterClassContext(planted.Planted())
+        cls.cluster = cls.enterClassContext(planted.council(models))
+        cls.cluster.start()
+        cls.server = SimpleNamespace(origin=f"http://127.0.0.1:{cls.cluster.port}")
+        planted.ask(cls.cluster, "First?")
+        planted.ask(cls.cluster, "Second?")
+        models.names[planted.ALSO_RIGHT] = HOSTILE
+        planted.ask(cls.cluster, "Third?")
+
+    @staticmethod
+    def cell(page, model, label):
+        row = page.get_by_role("row").filter(has=page.get_by_role("rowheader", name=model))
+        return row.locator(f"[data-label={label}]").inner_text().split("\n")
+
+    def test_the_table_shows_the_planted_members(self):
+        page = self.open("/#/members")
+        self.assertEqual(self.cell(page, "fake-0", "Won"), ["100 %", "3 of 3"])
+        self.assertEqual(self.cell(page, "fake-0", "Changed"), ["0 %", "0 of 3"])
+        self.assertEqual(self.cell(page, "fake-1", "Rounds"), ["2"])
+        self.assertEqual(self.cell(page, "fake-2", "Objected"), ["100 %", "3 of 3"])
+        self.assertEqual(self.cell(page, "fake-3", "Overruled"), ["100 %", "3 of 3"])
+        self.assertEqual(self.cell(page, "erin", "Missing"), ["100 %", "3 of 3"])
+        reply = self.cluster.call("GET", "/v1/members")[2]
+        text = page.get_by_role("main").inner_text()
+        for sentence in (HOSTILE[:40], reply["caution"], *reply["definitions"].values()):
+            self.assertIn(sentence, text)
+        self.assertEqual(page.locator("main img, main script").count(), 0)
+
+        with page.expect_download() as saved:
+            page.get_by_role("button", name="Download as CSV").click()
+        _, *lines = (line.split(",") for line in saved.value.path().read_text().splitlines())
+        self.assertEqual({line[1] for line in lines}, {node.name for node in self.cluster.nodes})
+        self.assertEqual(
+            sum(int(line[3]) for line in lines), sum(row["prompt_tokens"] for row in reply["data"])
+        )
+
+    def test_an_incomplete_count_is_marked_until_it_ends(self):
+        page = self.open("/#/verify")
+        reply = self.cluster.call("GET", "/v1/members")[2] | {"complete": False, "uncounted": 7}
+        page.route("**/v1/members", lambda route: route.fulfill(json=reply))
+        page.get_by_role("link", name="Members").click()
+        page.locator(".notice.live").wait_for()
+        page.unroute("**/v1/members")
+        page.locator(".notice.live").wait_for(state="detached")
+
+    def test_it_fits_phones_and_desktops_in_both_themes(self):
+        for width in (390, 1280):
+            for theme in ("light", "dark"):
+                page = self.open(
+                    "/#/members", viewport={"width": width, "height": 800}, color_scheme=theme
+                )
+                page.get_by_role("rowheader", name="fake-0").wait_for()
+                page.screenshot(
+                    path=PagesTest.screenshots() / f"members-{width}-{theme}.png", full_page=True
+                )
+                overflows = """[...document.querySelectorAll('html, .table-box')]
+                    .some((box) => box.scrollWidth > box.clientWidth)"""
+                self.assertFalse(page.evaluate(overflows))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,134 @@
+// Each model's record over all stored rounds, and the costs by day. The node counts; this page only
+// shows its reply.
+
+import { get, poll } from './api.js';
+import { fill, h, notice, section, words } from './dom.js';
+import { count, duration, money, plural, UNKNOWN } from './format.js';
+import { byDay, daysAsCsv, hasCost, utcDay } from './members_days.js';
+import { Table } from './table.js';
+
+const PAUSE_MS = 2000;
+
+const hint = (...children) => h('div', { class: 'hint' }, children);
+const none = () => h('span', { class: 'faint' }, '–');
+const tokens = (sum) => sum.prompt_tokens + sum.completion_tokens;
+
+// A rare event must not look like none, and a rare exception not like all.
+function share(part, whole) {
+  const rounded = Math.round((100 * part) / whole);
+  if (rounded === 0 && part > 0) return '<1 %';
+  return rounded === 100 && part < whole ? '>99 %' : `${rounded} %`;
+}
+
+const rateColumn = (key, label, whole, note = () => null) => ({
+  key, label, numeric: true,
+  value: (row) => (row[whole] === 0 ? null : row[key] / row[whole]),
+  cell: (row) => (row[whole] === 0 ? none() : [
+    h('span', { class: 'nowrap' }, share(row[key], row[whole])),
+    hint(`${count(row[key])} of ${count(row[whole])}`), note(row),
+  ]),
+});
+
+const ROUNDS = {
+  key: 'rounds', label: 'Rounds', numeric: true, value: (row) => row.rounds,
+  cell: (row) => count(row.rounds),
+};
+
+const COST = {
+  key: 'cost', label: 'Cost', numeric: true, value: (sum) => (hasCost(sum) ? sum.cost_usd : null),
+  cell: (sum) => [
+    hasCost(sum) ? `${sum.unpriced_calls > 0 ? 'at least ' : ''}${money(sum.cost_usd)}`
+                 : h('span', { class: 'faint' }, UNKNOWN),
+    hint(plural(tokens(sum), 'token')),
+  ],
+};
+
+function modelCell(row) {
+  const unnamed = row.other_models ? 'Other models' : 'Unknown model';
+  return [
+    row.model === null ? h('span', { class: 'faint' }, unnamed) : words(row.model),
+    hint(words(row.member), row.current ? null : `, until ${utcDay(row.last_round_unix_ms)}`),
+  ];
+}
+
+const COLUMNS = [
+  { key: 'model', label: 'Model', rowHeader: true, value: (row) => row.model, cell: modelCell },
+  ROUNDS,
+  rateColumn('won', 'Won', 'answers'),
+  rateColumn('alone', 'Alone', 'answers',
+    (row) => (row.won_alone > 0 ? hint(`won ${count(row.won_alone)}`) : null)),
+  rateColumn('overruled', 'Overruled', 'answers'),
+  rateColumn('objected', 'Objected', 'sheets'),
+  rateColumn('missing', 'Missing', 'rounds'),
+  rateColumn('changed', 'Changed', 'decided'),
+  {
+    key: 'time', label: 'Time', numeric: true, value: (row) => row.mean_answer_ms,
+    cell: (row) => [
+      row.mean_answer_ms === null ? none() : duration(row.mean_answer_ms),
+      row.mean_sheet_ms === null ? null : hint(`scores: ${duration(row.mean_sheet_ms)}`),
+    ],
+  },
+  COST,
+];
+
+function definitions(texts) {
+  return h('dl', { class: 'facts' }, COLUMNS.filter(({ key }) => texts[key])
+    .map(({ key, label }) => [h('dt', {}, label), h('dd', {}, texts[key])]));
+}
+
+function saveCsv(days) {
+  const url = URL.createObjectURL(new Blob([daysAsCsv(days)], { type: 'text/csv' }));
+  h('a', { href: url, download: 'decentd-cost-last-30-days.csv' }).click();
+  setTimeout(() => URL.revokeObjectURL(url), 60_000);
+}
+
+function daysSection(days) {
+  if (days.length === 0) return null;
+  const table = new Table({
+    caption: 'Tokens and cost by day', hideCaption: true, rowKey: (sum) => sum.day,
+    columns: [
+      { key: 'day', label: 'Day', rowHeader: true, value: (sum) => sum.day, cell: (sum) => sum.day },
+      COST,
+    ],
+    sort: { key: 'day', descending: true },
+  });
+  table.update(byDay(days));
+  return section('Cost by day', h('p', { class: 'hint' }, 'All members, for the last 30 days in UTC.'),
+    table.element,
+    h('button', { type: 'button', onclick: () => saveCsv(days) }, 'Download as CSV'));
+}
+
+function omissions({ uncounted, unreadable }) {
+  return [
+    uncounted > 0 ? notice('live',
+      h('p', {}, `Incomplete: the node is still counting ${plural(uncounted, 'round')}.`)) : null,
+    unreadable > 0 ? notice('warn',
+      h('p', {}, `Left out: ${plural(unreadable, 'round')} with a damaged proof.`)) : null,
+  ];
+}
+
+export async function render(main, { signal }) {
+  const state = h('div', { role: 'status' }, h('p', { class: 'hint' }, 'Loading…'));
+  const details = h('div', {});
+  const table = new Table({
+    caption: 'Models in all stored rounds', hideCaption: true, columns: COLUMNS,
+    rowKey: (row) => JSON.stringify([row.member, row.model, row.other_models]),
+  });
+  table.element.hidden = true;
+  fill(main, h('h1', {}, 'Members'), state, table.element, details);
+
+  await poll(async () => {
+    const reply = await get('/v1/members', signal);
+    const empty = reply.data.length === 0;
+    const failed = reply.failed > 0 ? `, of which ${count(reply.failed)} failed` : '';
+    fill(state, empty && reply.complete
+      ? h('p', {}, 'No stored rounds yet. ', h('a', { href: '#/ask' }, 'Ask a question'), '.')
+      : h('p', {}, `${plural(reply.rounds, 'stored round')}${failed}. ${reply.caution}`),
+      omissions(reply));
+    table.update(reply.data);
+    table.element.hidden = empty;
+    fill(details, empty ? null
+      : [section('The columns', definitions(reply.definitions)), daysSection(reply.days)]);
+    return !reply.complete;
+  }, PAUSE_MS, signal);
+}

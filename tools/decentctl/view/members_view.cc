@@ -1,0 +1,140 @@
+#include "tools/decentctl/view/members_view.h"
+
+#include <cstdint>
+
+#include "absl/strings/str_format.h"
+#include "node/json/members.h"
+#include "node/report/json.h"
+#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/view/text_table.h"
+
+namespace decentd {
+namespace members_view {
+namespace {
+
+constexpr size_t kWidth = 80;
+
+uint64_t Number(const Json& json, const char* name) { return CountAt(json, {name}).value_or(0); }
+
+// Breaks lines between words. Further lines are indented like the text after `label`.
+std::string Paragraph(const std::string& text, const std::string& label = "") {
+  const std::string printable = PrintableLine(text);
+  std::string out, line = label;
+  for (const std::string_view word : Split(printable, ' ')) {
+    if (line.size() > label.size()) {
+      if (DisplayWidth(line) + 1 + DisplayWidth(word) < kWidth) {
+        line += ' ';
+      } else {
+        Append(out, line, "\n");
+        line.assign(label.size(), ' ');
+      }
+    }
+    line += word;
+  }
+  return Concat(out, line, "\n");
+}
+
+// A rare event must not look like none, and a rare exception not like all.
+std::string Share(const Json& row, const char* part, const char* whole) {
+  const uint64_t some = Number(row, part), all = Number(row, whole);
+  if (all == 0) return "-";
+  const uint64_t percent = (200 * some + all) / (2 * all);
+  if (percent == 0 && some > 0) return "<1%";
+  return percent == 100 && some < all ? ">99%" : Concat(percent, "%");
+}
+
+// The member's name comes first, so that a model's name cannot imitate another member.
+std::string Label(const Json& row, size_t width) {
+  const std::string member = Shorten(PrintableLine(TextAt(row, {"member"})), width / 2) +
+                             (ValueAt(row, {"current"}) == true ? " " : "* ");
+  std::string model = PrintableLine(TextAt(row, {"model"}));
+  if (model.empty()) model = ValueAt(row, {"other_models"}) == true ? "(others)" : "(unknown)";
+  const size_t room = width - DisplayWidth(member);
+  if (DisplayWidth(model) > room) model.erase(0, model.rfind('/') + 1);
+  return member + Shorten(model, room);
+}
+
+std::string Time(const Json& row, const char* name) {
+  const std::optional<uint64_t> ms = CountAt(row, {name});
+  if (!ms) return "-";
+  return *ms > 86'400'000 ? ">1 day" : DurationText(absl::Milliseconds(static_cast<int64_t>(*ms)));
+}
+
+std::string Money(const Json& row) {
+  const Json& usd = ValueAt(row, {"cost_usd"});
+  const bool partial = Number(row, "unpriced_calls") > 0;
+  const double value = usd.is_number() ? usd.get<double>() : -1;
+  if (value < 0 || (partial && value == 0)) return "unknown";
+  if (value == 0) return "$0";
+  return absl::StrFormat("%s$%.*f", partial ? "≥" : "", value < 1 ? 4 : value < 1e4 ? 2 : 0, value);
+}
+
+std::string Tokens(const Json& row) {
+  const uint64_t tokens = Number(row, "prompt_tokens") + Number(row, "completion_tokens");
+  return tokens < 10'000'000 ? Concat(tokens) : Concat(tokens / 1'000'000, "M");
+}
+
+std::string Tables(const Json& rows) {
+  constexpr auto kRight = TextTable::Align::kRight;
+  TextTable results({{"member, model"},
+                     {"won", kRight},
+                     {"alone", kRight},
+                     {"overruled", kRight},
+                     {"objected", kRight},
+                     {"missing", kRight},
+                     {"changed", kRight}});
+  TextTable costs({{"member, model"},
+                   {"rounds", kRight},
+                   {"time", kRight},
+                   {"tokens", kRight},
+                   {"cost", kRight}});
+  bool former = false;
+  for (const Json& row : rows) {
+    former |= ValueAt(row, {"current"}) != true;
+    const std::string label = Label(row, 27);
+    results.Add({label, Share(row, "won", "answers"), Share(row, "alone", "answers"),
+                 Share(row, "overruled", "answers"), Share(row, "objected", "sheets"),
+                 Share(row, "missing", "rounds"), Concat(Number(row, "changed"))});
+    costs.Add({Label(row, 34), Concat(Number(row, "rounds")), Time(row, "mean_answer_ms"),
+               Tokens(row), Money(row)});
+  }
+  return Concat(results.ToString(), "\n", costs.ToString(),
+                former ? "* an earlier model or member\n" : "");
+}
+
+std::string Omissions(const Json& reply) {
+  std::string text;
+  if (const uint64_t count = Number(reply, "uncounted"); count > 0) {
+    text += Paragraph(Concat("Incomplete: the node is still counting ", FormatCount(count, "round"),
+                             ". Run this command again in a minute."));
+  }
+  if (const uint64_t count = Number(reply, "unreadable"); count > 0) {
+    text += Paragraph(Concat("Left out: ", FormatCount(count, "round"),
+                             " with a damaged proof. See 'decentctl db check'."));
+  }
+  return text;
+}
+
+}  // namespace
+}  // namespace members_view
+
+std::string MembersText(const nlohmann::ordered_json& reply) {
+  using members_view::Number, members_view::Omissions, members_view::Paragraph;
+  const Json& rows = ItemsAt(reply, {"data"});
+  if (rows.empty()) {
+    const std::string omissions = Omissions(reply);
+    return omissions.empty() ? "No stored rounds yet. Ask a question with 'decentctl ask'.\n"
+                             : omissions;
+  }
+  const uint64_t failed = Number(reply, "failed");
+  std::string text = Concat(FormatCount(Number(reply, "rounds"), "stored round"),
+                            failed > 0 ? Concat(", of which ", failed, " failed") : "", "\n",
+                            Omissions(reply), "\n", members_view::Tables(rows), "\n");
+  for (const char* column :
+       {"won", "alone", "overruled", "objected", "missing", "changed", "rounds", "time", "cost"}) {
+    text += Paragraph(TextAt(reply, {"definitions", column}), absl::StrFormat("%-11s", column));
+  }
+  return Concat(text, "\n", Paragraph(TextAt(reply, {"caution"})));
+}
+
+}  // namespace decentd
