@@ -279,6 +279,7 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
                {"answers", counts(Phase::kAnswer)},
                {"sheets", counts(Phase::kSheet)},
                {"winner", decided ? Json(report.winner->name) : Json()},
+               {"winner_model", decided ? OrNull(report.winner->answer->model) : Json()},
                {"robust_score", decided ? OrNull(report.winner->points()) : Json()},
                {"tie", OrNull(report.tie)},
                {"contested", OrNull(report.contested)},

@@ -39,6 +39,7 @@ TEST_F(Decent, TellsOfEachAgentWhatItBrought) {
   EXPECT_EQ(winner["answer"]["rank"], 1);
   EXPECT_EQ(winner["answer"]["robust_score"], json["robust_score"]);
   EXPECT_EQ(json["winner"], "node-3");
+  EXPECT_EQ(json["winner_model"], "model");
   EXPECT_EQ(json["dissent"], Ordered({{"sheets", 0}, {"agents", Ordered::array()}}));
   ASSERT_EQ(json["causes"].size(), 2u);
   EXPECT_EQ(json["causes"][0]["agents"], Ordered::array({"node-0"}));
@@ -111,7 +112,7 @@ TEST_F(Decent, AnAgreedFailureHasNoWinnerAndNoSheets) {
   options.abstaining_workers = {0, 1, 2, 3};
   const Ordered json = Of(std::move(options));
   EXPECT_EQ(json["status"], "too_few_answers");
-  for (const char* key : {"winner", "robust_score", "tie", "contested"}) {
+  for (const char* key : {"winner", "winner_model", "robust_score", "tie", "contested"}) {
     EXPECT_TRUE(json[key].is_null()) << key;
   }
   for (const Ordered& agent : json["agents"]) EXPECT_TRUE(agent["sheet"].is_null());
