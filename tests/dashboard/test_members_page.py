@@ -21,7 +21,7 @@ class MembersPage(BrowserTest):
         cls.server = SimpleNamespace(origin=f"http://127.0.0.1:{cls.cluster.port}")
         planted.ask(cls.cluster, "First?")
         planted.ask(cls.cluster, "Second?")
-        models.names[planted.ALSO_RIGHT] = HOSTILE
+        models.names[planted.ALSO_RIGHT] = HOSTILE[:40] + "W" * 8
         planted.ask(cls.cluster, "Third?")
 
     @staticmethod

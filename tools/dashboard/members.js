@@ -2,9 +2,10 @@
 // shows its reply.
 
 import { get, poll } from './api.js';
-import { fill, h, notice, section, words } from './dom.js';
-import { count, duration, money, plural, UNKNOWN } from './format.js';
+import { fill, h, notice, section } from './dom.js';
+import { costInWords, count, duration, plural, UNKNOWN } from './format.js';
 import { byDay, daysAsCsv, hasCost, utcDay } from './members_days.js';
+import { member } from './names.js';
 import { Table } from './table.js';
 
 const PAUSE_MS = 2000;
@@ -37,8 +38,7 @@ const ROUNDS = {
 const COST = {
   key: 'cost', label: 'Cost', numeric: true, value: (sum) => (hasCost(sum) ? sum.cost_usd : null),
   cell: (sum) => [
-    hasCost(sum) ? `${sum.unpriced_calls > 0 ? 'at least ' : ''}${money(sum.cost_usd)}`
-                 : h('span', { class: 'faint' }, UNKNOWN),
+    costInWords(sum.cost_usd, sum.unpriced_calls === 0) ?? h('span', { class: 'faint' }, UNKNOWN),
     hint(plural(tokens(sum), 'token')),
   ],
 };
@@ -46,8 +46,8 @@ const COST = {
 function modelCell(row) {
   const unnamed = row.other_models ? 'Other models' : 'Unknown model';
   return [
-    row.model === null ? h('span', { class: 'faint' }, unnamed) : words(row.model),
-    hint(words(row.member), row.current ? null : `, until ${utcDay(row.last_round_unix_ms)}`),
+    member(row.model ?? unnamed, row.member),
+    row.current ? null : hint(`until ${utcDay(row.last_round_unix_ms)}`),
   ];
 }
 
@@ -122,7 +122,7 @@ export async function render(main, { signal }) {
     const empty = reply.data.length === 0;
     const failed = reply.failed > 0 ? `, of which ${count(reply.failed)} failed` : '';
     fill(state, empty && reply.complete
-      ? h('p', {}, 'No stored rounds yet. ', h('a', { href: '#/ask' }, 'Ask a question'), '.')
+      ? h('p', {}, 'No stored rounds yet. ', h('a', { href: '#/chat' }, 'Ask a question'), '.')
       : h('p', {}, `${plural(reply.rounds, 'stored round')}${failed}. ${reply.caution}`),
       omissions(reply));
     table.update(reply.data);

@@ -5,6 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "node/json/members.h"
 #include "node/report/json.h"
+#include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -16,22 +17,8 @@ constexpr size_t kWidth = 80;
 
 uint64_t Number(const Json& json, const char* name) { return CountAt(json, {name}).value_or(0); }
 
-// Breaks lines between words. Further lines are indented like the text after `label`.
 std::string Paragraph(const std::string& text, const std::string& label = "") {
-  const std::string printable = PrintableLine(text);
-  std::string out, line = label;
-  for (const std::string_view word : Split(printable, ' ')) {
-    if (line.size() > label.size()) {
-      if (DisplayWidth(line) + 1 + DisplayWidth(word) < kWidth) {
-        line += ' ';
-      } else {
-        Append(out, line, "\n");
-        line.assign(label.size(), ' ');
-      }
-    }
-    line += word;
-  }
-  return Concat(out, line, "\n");
+  return Screen{.terminal = true, .width = kWidth}.Entry(label, PrintableLine(text));
 }
 
 // A rare event must not look like none, and a rare exception not like all.
