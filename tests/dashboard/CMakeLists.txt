@@ -18,7 +18,8 @@ endforeach()
 if(TARGET decentd AND TARGET decentctl)
   foreach(module proof forged encodings aggregate pages pages_live pages_robust random_rounds
                  pages_explained pages_panels receipt_files evaluation_page version_4 front_ends second_pass
-                 guarded_rounds chat chat_markdown chat_recovery)
+                 guarded_rounds chat chat_markdown chat_recovery
+                 members_page)
     decentd_dashboard_test(${module})
   endforeach()
 endif()

@@ -197,7 +197,7 @@ class Pages(PagesTest):
         self.wait_text(page, "Missing: sheets of bob, carol.")
         self.wait_text(page, "abandoned without a decision; missing: sheets of bob, carol")
 
-    def test_nodes_links_and_rates(self):
+    def test_nodes_and_links(self):
         page = self.visit("nodes")
         self.wait_text(page, "4 of 4")
         page.get_by_role("heading", name="Roster").wait_for()
@@ -206,18 +206,7 @@ class Pages(PagesTest):
         self.assertEqual(links.get_by_text("up", exact=False).count() > 0, True)
         for name in ("alice", "bob", "carol", "dave"):
             links.get_by_role("rowheader", name=name).wait_for()
-        agents = page.get_by_role("table", name="Members in the latest rounds")
-        carol = agents.get_by_role("row").filter(has=page.get_by_role("rowheader", name="carol"))
-        carol.wait_for()
-        # One of carol's two score sheets was wrong. It abstained in one of its five slots.
-        self.assertIn("50 %", carol.inner_text())
-        self.assertIn("1 of 5", carol.inner_text())
-        # Of dave's five slots, one is missing and one is an abstention.
-        for label in ("Abstained", "Missing"):
-            self.assertEqual(cell(page, agents, "dave", label).inner_text().split("\n"),
-                             ["20 %", "1 of 5"])
-            self.assertEqual(cell(page, agents, "carol", label).inner_text().split("\n"),
-                             ["20 %", "1 of 5"] if label == "Abstained" else ["0 %", "0 of 5"])
+        links.get_by_role("rowheader", name="fake-1 bob").wait_for()
         version = self.cluster.call("GET", "/v1/nodes")[2]["node"]["version"]
         for name in ("alice", "bob", "carol", "dave"):
             self.assertEqual(cell(page, links, name, "Version").inner_text(), version)
@@ -227,25 +216,6 @@ class Pages(PagesTest):
         for name in ("bob", "carol", "dave"):
             trip = cell(page, links, name, "Round trip")
             trip.filter(has_text=re.compile(r"^\d+\.\d ms$")).wait_for()
-        page.get_by_label("Number of latest rounds").select_option("20")
-        self.wait_text(page, "3 certified rounds of the latest 3.")
-
-    def test_cost_with_unknown_parts(self):
-        page = self.visit("cost")
-        self.wait_text(page, "3 rounds in the last 7 days.")
-        tiles = page.locator(".tile")
-        self.assertEqual(tiles.filter(has_text="Cost").locator("dd").inner_text(), "unknown")
-        # The tokens of missing answers are unknown.
-        self.assertIn("incomplete in 1 of 3",
-                      tiles.filter(has_text="Prompt tokens").inner_text())
-        with page.expect_download() as saved:
-            page.get_by_role("button", name="Download as CSV").click()
-        lines = saved.value.path().read_text().splitlines()
-        self.assertEqual(lines[0].split(",")[:4], ["day", "agent", "rounds", "prompt_tokens"])
-        self.assertEqual([line.split(",")[1] for line in lines[1:]],
-                         ["alice", "bob", "carol", "dave"])
-        # The round in which all requests were rejected is known to be free.
-        self.assertTrue(all(",unknown,2" in line for line in lines[1:]), lines)
 
 
 if __name__ == "__main__":

@@ -107,15 +107,6 @@ class BrokenWay(Played):
         self.page.get_by_role("alert").get_by_text("not from the node").wait_for()
         self.assertEqual(len(self.asked), 1)
 
-    def test_rates_are_counted_again_after_an_error(self):
-        self.break_off("/v1/rounds?*", 1)
-        self.goto("nodes")
-        alert = self.page.get_by_role("alert")
-        alert.get_by_text("the node does not respond").wait_for()
-        self.page.get_by_text("No certified rounds yet.").wait_for()
-        alert.wait_for(state="detached")
-        self.assertEqual(len(self.asked), 2)
-
     def test_a_rate_limited_request_is_repeated(self):
         self.break_off(f"/v1/rounds/{round_id(1)}", 1, status=429, headers={"Retry-After": "1"},
                        json={"error": {"message": "too many concurrent requests"}})

@@ -1,12 +1,8 @@
-"""Lists that grow for days, missing nodes, costs, and other states of a simulated node."""
+"""Lists that grow for days, missing nodes, and other states of a simulated node."""
 
-import datetime
-import time
 import unittest
 
 from played import Node, Played, a_council, a_member, a_round, an_event, round_id
-
-DAY_MS = 86_400_000
 
 
 def certified(number, winner="alice"):
@@ -130,37 +126,6 @@ class Nodes(Played):
         for text in ("down", "connection refused", "last seen"):
             self.assertIn(text, " ".join(carol["State"].split()))
 
-    def test_rates_are_updated_when_a_round_has_ended(self):
-        node = Node([certified(1)], a_council(self.MEMBERS))
-        page = self.visit("nodes", node)
-        self.wait_text(page, "1 certified round of the latest 1.")
-        for _ in range(2):
-            page.wait_for_event("request", lambda one: one.url.endswith("/v1/nodes"))
-        # After the second request, the first update is complete.
-        self.assertEqual(len(node.asked), 1)
-        # Retention deletes an older round, so only the size changes.
-        node.rounds.append(certified(2, winner="bob"))
-        node.answers["/v1/nodes"]["node"]["store_bytes"] += 100
-        self.wait_text(page, "2 certified rounds of the latest 2.")
-        bob = self.cells(page, "Members in the latest rounds", "bob")
-        self.assertEqual(bob["Wins"].splitlines(), ["50 %", "1 of 2"])
-
-    def test_the_last_selected_range_has_priority(self):
-        node = Node([certified(i) for i in range(60)], a_council(self.MEMBERS))
-        page = self.visit("nodes", node)
-        self.wait_text(page, "of the latest 50.")
-        late = []
-        page.route("**/v1/rounds?limit=20&*", lambda route: late.append(route))
-        choice = page.get_by_label("Number of latest rounds")
-        with page.expect_request("**/v1/rounds?limit=20&*"):
-            choice.select_option("20")
-        choice.select_option("100")
-        self.wait_text(page, "of the latest 60.")
-        node.serve(late[0])
-        # The page has processed the late reply when this request is complete.
-        page.evaluate("fetch('/dashboard/icon.svg').then(() => 0)")
-        self.assertEqual(page.get_by_text("of the latest 60.").count(), 1)
-
 
 class Round(Played):
     def test_evidence_uses_the_names_of_the_round(self):
@@ -187,75 +152,6 @@ class Round(Played):
         node.answers[f"{path}/events"] = an_event(2, "round.certified")
         self.wait_text(page, "bob answered")
         self.assertEqual(page.get_by_text("node 1 answered").count(), 0)
-
-
-class Cost(Played):
-    def test_costs_and_tokens_by_member_and_by_day(self):
-        now = int(1000 * time.time())
-        alice = {"agent": "alice", "prompt_tokens": 1000, "completion_tokens": 200,
-                 "cost_usd": 1.25, "cost_known": True}
-        bob = {"agent": "bob", "prompt_tokens": 10, "completion_tokens": 5,
-               "cost_usd": 0.000125, "cost_known": True}
-        silent = {**bob, "cost_usd": None, "cost_known": False}
-        page = self.visit("cost", Node([
-            a_round(1, now - 1000, decent={"agents": [alice, bob]}),
-            a_round(2, now - 2000, decent={"agents": [alice, silent]}),
-            a_round(3, now - 2 * DAY_MS, decent={"agents": [alice]})]))
-        self.wait_text(page, "3 rounds in the last 7 days.")
-        self.assertEqual([tile.splitlines() for tile in page.locator(".tile dd").all_inner_texts()],
-                         [["3"], ["3,020"], ["610"], ["$3.75", "incomplete in 1 of 3"]])
-
-        def table(name):
-            rows = page.get_by_role("table", name=name).locator("tbody tr").all()
-            return [[cell.replace("\n", "; ") for cell in one.locator("th, td").all_inner_texts()]
-                    for one in rows]
-
-        # The fifth column is a bar.
-        self.assertEqual(table("Tokens and cost by member"), [
-            ["alice", "3", "3,000", "600", "", "$3.75"],
-            ["bob", "2", "20", "10", "", "$0.000125; incomplete in 1 of 2"]])
-        dates = [datetime.date.fromtimestamp((now - back) / 1000).isoformat()
-                 for back in (1000, 2 * DAY_MS)]
-        self.assertEqual(table("Tokens and cost by day"), [
-            [dates[0], "2", "2,020", "410", "", "$2.50; incomplete in 1 of 2"],
-            [dates[1], "1", "1,000", "200", "", "$1.25"]])
-        bars = page.get_by_role("table", name="Tokens and cost by member").locator(".share")
-        self.assertEqual([bar.get_attribute("title") for bar in bars.all()],
-                         ["100 % of the largest", "1 % of the largest"])
-
-    def test_old_running_rounds_do_not_end_the_count(self):
-        agent = {"agent": "alice", "prompt_tokens": 10, "completion_tokens": 5, "cost_usd": 0.5,
-                 "cost_known": True}
-        now = int(1000 * time.time())
-        spent = [a_round(i, now - 1000 * (300 - i), decent={"agents": [agent]})
-                 for i in range(250)]
-        # A running round from last week, a round that ended in the range, and old rounds.
-        other = [a_round(900, now - 8 * DAY_MS, status="running"),
-                 a_round(901, now - 8 * DAY_MS, now - 2 * DAY_MS, decent={"agents": [agent]}),
-                 *[a_round(1000 + i, now - 9 * DAY_MS + i, decent={"agents": [agent]})
-                   for i in range(250)]]
-        node = Node(spent + other)
-        page = self.visit("cost", node)
-        self.wait_text(page, "250 rounds in the last 7 days.")
-        tile = page.locator(".tile").filter(has_text="Prompt tokens").locator("dd")
-        self.assertEqual(tile.inner_text(), "2,500")
-        self.assertEqual(page.get_by_text("maximum").count(), 0)
-        self.assertEqual(len(node.asked), 3)  # the third page reaches the old rounds
-
-    def test_missing_costs_are_unknown(self):
-        unknown = {"agent": "alice", "prompt_tokens": None, "completion_tokens": None,
-                   "cost_usd": None, "cost_known": False}
-        half = {**unknown, "agent": "bob", "prompt_tokens": 7}
-        now = int(1000 * time.time())
-        page = self.visit("cost", Node([a_round(1, now - 1000, decent={
-            "agents": [unknown, half]})]))
-        self.wait_text(page, "1 round in the last 7 days.")
-        self.assertEqual(page.locator(".tile dd").all_inner_texts(),
-                         ["1", "unknown", "unknown", "unknown"])
-        with page.expect_download() as saved:
-            page.get_by_role("button", name="Download as CSV").click()
-        for line in saved.value.path().read_text().splitlines()[1:]:
-            self.assertEqual(line.split(",")[2:], ["1", "unknown", "unknown", "1", "unknown", "1"])
 
 
 if __name__ == "__main__":

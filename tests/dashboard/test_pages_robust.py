@@ -8,7 +8,7 @@ from http_cluster import KEY
 from pages import FAINT_TEXTS, HOSTILE, LONG_WORD, PHONE, PagesTest
 from programs import find_program, wait_until
 
-ALL = ["rounds", "liar", "hostile", "nodes", "cost", "verify"]
+ALL = ["rounds", "liar", "hostile", "nodes", "members", "verify"]
 
 
 class Robust(PagesTest):
@@ -32,9 +32,8 @@ class Robust(PagesTest):
             self.wait_text(page, "All 3 rounds.")
         elif name == "nodes":
             page.get_by_role("heading", name="Roster").wait_for()
-            self.wait_text(page, "of the latest")
-        elif name == "cost":
-            page.get_by_role("button", name="Download as CSV").wait_for()
+        elif name == "members":
+            page.get_by_role("table", name="Models in all stored rounds").wait_for()
         return page
 
     def assert_unharmed(self, page):

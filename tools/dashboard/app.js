@@ -9,9 +9,11 @@ const PAGES = [
   [/^#\/rounds$/, () => import('./rounds.js')],
   [/^#\/rounds\/([0-9a-f]{64})$/, () => import('./round.js')],
   [/^#\/nodes$/, () => import('./nodes.js')],
-  [/^#\/cost$/, () => import('./cost.js')],
+  [/^#\/members$/, () => import('./members.js')],
   [/^#\/verify$/, () => import('./verify_page.js')],
 ];
+
+const ALIASES = new Map([['', '#/chat'], ['#/', '#/chat'], ['#/ask', '#/chat'], ['#/cost', '#/members']]);
 
 const main = document.getElementById('main');
 let leaving = new AbortController();
@@ -20,7 +22,7 @@ async function show(moveFocus) {
   leaving.abort(new DOMException('another page is shown', 'AbortError'));
   leaving = new AbortController();
   const { signal } = leaving;
-  const hash = ['', '#/', '#/ask'].includes(location.hash) ? '#/chat' : location.hash;
+  const hash = ALIASES.get(location.hash) ?? location.hash;
   markCurrent(hash);
   const [load, parts] =
     PAGES.map(([pattern, load]) => [load, hash.match(pattern)]).find(([, match]) => match) ??

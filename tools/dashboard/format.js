@@ -15,14 +15,6 @@ export const points = (value, digits = 2) =>
 export const microPoints = (micro, digits = 2) =>
   (known(micro) ? points(Number(micro) / 1e6, digits) : UNKNOWN);
 
-export function money(usd) {
-  if (!known(usd)) return UNKNOWN;
-  const digits = usd !== 0 && Math.abs(usd) < 1 ? 6 : 2;
-  return `$${
-    Number(usd).toLocaleString(
-      'en', { minimumFractionDigits: 2, maximumFractionDigits: digits })}`;
-}
-
 /** Every cost is an estimate. Null if it is unknown. decentctl uses the same words. */
 export function costInWords(usd, isComplete) {
   if (!known(usd) || (usd === 0 && !isComplete)) return null;
@@ -55,9 +47,6 @@ export function bytes(n) {
   return UNKNOWN;
 }
 
-export const percent = (part, whole) =>
-  (whole > 0 ? `${Math.round((100 * part) / whole)} %` : UNKNOWN);
-
 export const shortId = (id) => `${id.slice(0, 10)}…`;
 
 export const code = (text) => h('code', { class: 'id' }, text);
@@ -82,14 +71,6 @@ export function fullMoment(unixMs) {
   const date = new Date(unixMs);
   if (Number.isNaN(date.getTime())) return fullMoment(0);
   return h('time', { datetime: date.toISOString() }, DATE_TIME.format(date));
-}
-
-/** The local date. Example: 2025-01-31. */
-export function day(unixMs) {
-  const date = new Date(unixMs);
-  return [date.getFullYear(), date.getMonth() + 1, date.getDate()]
-    .map((part) => String(part).padStart(2, '0'))
-    .join('-');
 }
 
 const STATUS = {

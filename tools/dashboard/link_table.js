@@ -2,6 +2,7 @@
 
 import { h, words } from './dom.js';
 import { bytes, count, moment, plural, points, UNKNOWN } from './format.js';
+import { member } from './names.js';
 import { Table } from './table.js';
 
 const faint = (text) => h('span', { class: 'faint' }, text);
@@ -12,7 +13,7 @@ const orNotStated = (text) => (text ? words(text) : faint('not stated'));
 const COLUMNS = [
   {
     key: 'name', label: 'Node', rowHeader: true, value: (n) => n.name,
-    cell: (n) => [words(n.name), n.self ? h('span', { class: 'badge after' }, 'this node') : null],
+    cell: (n) => [member(n.model, n.name), n.self ? h('span', { class: 'badge after' }, 'this node') : null],
   },
   { key: 'up', label: 'State', value: (n) => (n.up ? 'up' : 'down'), cell: stateCell },
   { key: 'roles', label: 'Roles', cell: rolesCell },

@@ -24,7 +24,8 @@ const modelOfScorer = (scorer) => scorer?.replace(/ [^ ]*$/, '');
 function namer(answers, judges) {
   const [ofAnswer, ofJudge] =
     [answers, judges].map((pairs) => new Map(pairs.filter(([, model]) => model).reverse()));
-  const who = (name) => member(ofAnswer.get(name) ?? ofJudge.get(name), name);
+  const who = (name) => member(who.modelOf(name), name);
+  who.modelOf = (name) => ofAnswer.get(name) ?? ofJudge.get(name);
   who.judge = (name) => member(ofJudge.get(name) ?? ofAnswer.get(name), name);
   who.all = (names) => names.map((name, i) => [i > 0 ? ', ' : '', who(name)]);
   return who;

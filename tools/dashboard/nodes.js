@@ -1,35 +1,22 @@
-// The state of this node, its links, its roster, and statistics of the members.
+// The state of this node, its links and its roster.
 
-import { agentRates } from './agent_rates.js';
-import { agentTable } from './agent_table.js';
-import { getOnce, listRounds, poll } from './api.js';
-import { announce, errorNotice, field, fill, h, notice, section, select, words } from './dom.js';
-import { plural } from './format.js';
+import { getOnce, poll } from './api.js';
+import { announce, errorNotice, fill, h, notice, section, words } from './dom.js';
 import { linkTable } from './link_table.js';
 import { rosterSection, selfSection } from './node_sections.js';
+import { recentNames } from './recent_names.js';
 
 const PAUSE_MS = 5000;
-const COUNTING = 'Counting…';
-let chosen = '50';
 
 export async function render(main, { signal }) {
   const parts =
     Object.fromEntries(['problem', 'self', 'hubs', 'roster'].map((name) => [name, h('div', {})]));
   const nodes = linkTable();
-  const agents = agentTable();
-  const covered = h('p', { class: 'hint', role: 'status' }, COUNTING);
-  const chooser = select([['20', '20'], ['50', '50'], ['100', '100']], chosen, (value) => {
-    chosen = value;
-    covered.textContent = COUNTING;
-    countAgents().catch(fail);
-  });
   fill(main, h('h1', {}, 'Nodes'), parts.problem, parts.self,
     section('Links',
       h('p', { class: 'hint' },
         'The links of this node. Other nodes can have links that this node does not have.'),
       parts.hubs, nodes.element),
-    section('Members', h('div', { class: 'filters' }, field('Number of latest rounds', chooser)),
-      covered, agents.element),
     parts.roster);
 
   let failing = false;
@@ -40,46 +27,18 @@ export async function render(main, { signal }) {
     failing = true;
   };
 
-  // The number and size of the stored rounds, now and at the last count. If they differ, a round
-  // has ended.
-  let stored = null, counted = null;
-  let counting = new AbortController();
-  signal.addEventListener('abort', () => counting.abort(), { once: true });
-
-  async function countAgents() {
-    counting.abort();
-    const mine = counting = new AbortController();
-    const seen = stored;
-    try {
-      const page = await listRounds({ limit: Number(chosen), ask: getOnce, signal: mine.signal });
-      if (mine !== counting) return;
-      showAgents(page);
-      counted = seen;
-    } catch (error) {
-      if (mine !== counting) return;
-      counted = null;
-      throw error;
-    }
-  }
-
-  function showAgents(page) {
-    const certified = page.data.filter(({ decent }) => decent);
-    agents.update(agentRates(certified));
-    agents.element.hidden = certified.length === 0;
-    covered.textContent = certified.length === 0
-      ? 'No certified rounds yet.'
-      : `${plural(certified.length, 'certified round')} of the latest ${page.data.length}. ` +
-        '“Abstained” and “Missing” include answers and score sheets.';
-  }
-
+  const names = recentNames(signal);
   let before = null;
   await poll(async () => {
     try {
-      const [list, roster] =
-        await Promise.all([getOnce('/v1/nodes', signal), getOnce('/v1/roster', signal)]);
+      const [list, roster, who] =
+        await Promise.all([getOnce('/v1/nodes', signal), getOnce('/v1/roster', signal), names]);
       const rows = list.data.map((node, i) => {
         const through = list.node.paths?.find(({ name }) => name === node.name)?.through ?? [];
-        return { ...node, up: node.up || through.length > 0, through, pace: list.node.members?.[i] };
+        return {
+          ...node, up: node.up || through.length > 0, through, pace: list.node.members?.[i],
+          model: who.modelOf(node.name),
+        };
       });
       nodes.update(rows);
       const hubs = list.node.hubs ?? [];
@@ -89,8 +48,6 @@ export async function render(main, { signal }) {
       before = up;
       replace(parts.self, list.node, () => selfSection(list.node));
       replace(parts.roster, roster, () => rosterSection(roster));
-      stored = `${list.node.rounds_stored} ${list.node.store_bytes}`;
-      if (counted !== stored) await countAgents();
       if (failing) fill(parts.problem);
       failing = false;
     } catch (error) {
