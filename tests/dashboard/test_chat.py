@@ -195,7 +195,7 @@ class Chat(ChatTest):
 
     def test_pictures_for_the_readme(self):
         """Creates docs/images/chat-light.png, and checks both themes at both widths."""
-        page = self.chat(viewport={"width": 1120, "height": 960})
+        page = self.chat(viewport={"width": 1080, "height": 1030})
         page.screenshot(path=self.screenshots() / "chat-empty.png")
         turn = self.disagree(page)
         turn.locator(".summary > summary").click()
