@@ -12,14 +12,14 @@ constexpr int64_t kMsPerDay = 24 * 60 * 60 * 1000;
 // The page and the terminal print these texts, so that each column has one definition.
 constexpr std::pair<const char*, const char*> kDefinitions[] = {
     {"rounds", "The round asked the member for an answer or for scores."},
-    {"won", "Its answer had the delivered result; all authors of equal results win."},
+    {"won", "Its result was delivered; all authors of an equal result win."},
     {"alone", "Other members answered too, and none of them had its result."},
     {"overruled", "A different result won, or the council withheld its tool call."},
     {"objected", "Its judge gave the winning result fewer points than min_call_score."},
     {"missing", "Its answer or its scores were needed, but were late or failed."},
-    {"changed", "Without its answer and its scores, the result or its delivery differs."},
+    {"changed", "The result or its delivery would differ without this member."},
     {"time", "The mean time of its model for one answer, as the member reports it."},
-    {"cost", "The estimated cost of its answers and scores, as the member reports it."},
+    {"cost", "The estimate that the member reports for its answers and scores."},
 };
 constexpr char kCaution[] =
     "Wins are not truth: they show what the members and their judges preferred. To measure "

@@ -11,6 +11,7 @@ import { Table } from './table.js';
 const PAUSE_MS = 2000;
 
 const hint = (...children) => h('div', { class: 'hint' }, children);
+const unbroken = (text) => h('span', { class: 'nowrap' }, text);
 const none = () => h('span', { class: 'faint' }, '–');
 const tokens = (sum) => sum.prompt_tokens + sum.completion_tokens;
 
@@ -25,7 +26,7 @@ const rateColumn = (key, label, whole, note = () => null) => ({
   key, label, numeric: true,
   value: (row) => (row[whole] === 0 ? null : row[key] / row[whole]),
   cell: (row) => (row[whole] === 0 ? none() : [
-    h('span', { class: 'nowrap' }, share(row[key], row[whole])),
+    unbroken(share(row[key], row[whole])),
     hint(`${count(row[key])} of ${count(row[whole])}`), note(row),
   ]),
 });
@@ -39,7 +40,7 @@ const COST = {
   key: 'cost', label: 'Cost', numeric: true, value: (sum) => (hasCost(sum) ? sum.cost_usd : null),
   cell: (sum) => [
     costInWords(sum.cost_usd, sum.unpriced_calls === 0) ?? h('span', { class: 'faint' }, UNKNOWN),
-    hint(plural(tokens(sum), 'token')),
+    hint(unbroken(plural(tokens(sum), 'token'))),
   ],
 };
 
@@ -65,7 +66,7 @@ const COLUMNS = [
     key: 'time', label: 'Time', numeric: true, value: (row) => row.mean_answer_ms,
     cell: (row) => [
       row.mean_answer_ms === null ? none() : duration(row.mean_answer_ms),
-      row.mean_sheet_ms === null ? null : hint(`scores: ${duration(row.mean_sheet_ms)}`),
+      row.mean_sheet_ms === null ? null : hint(unbroken(`scores: ${duration(row.mean_sheet_ms)}`)),
     ],
   },
   COST,
@@ -114,6 +115,7 @@ export async function render(main, { signal }) {
     caption: 'Models in all stored rounds', hideCaption: true, columns: COLUMNS,
     rowKey: (row) => JSON.stringify([row.member, row.model, row.other_models]),
   });
+  table.element.classList.add('members-table');
   table.element.hidden = true;
   fill(main, h('h1', {}, 'Members'), state, table.element, details);
 
