@@ -1,0 +1,188 @@
+// decentd_bench_members: measures GET /v1/members of a real daemon with many stored rounds.
+#include <algorithm>
+#include <array>
+#include <iostream>
+#include <optional>
+#include <random>
+#include <string>
+
+#include "CLI/CLI.hpp"
+#include "absl/strings/str_format.h"
+#include "absl/time/clock.h"
+#include "node/runtime/database/archive.h"
+#include "node/text/text.h"
+#include "storage/rocksdb_store.h"
+#include "tests/proof/members_rounds.h"
+#include "tools/bench/council.h"
+#include "tools/cluster/find_program.h"
+#include "tools/cluster/scratch_directory.h"
+
+namespace decentd::bench {
+namespace {
+
+struct MembersOptions {
+  uint64_t rounds = 100'000;
+  int nodes = 4;
+  double max_seconds = 1;
+  std::string directory, bin;
+};
+
+// Members give one of three results. In half of the rounds, the last judge is absent.
+testing::RoundPlan RandomRound(const testing::TestCluster& cluster, uint64_t number) {
+  std::mt19937_64 random(number);
+  const auto usage = [&] {
+    return Usage{random() % 4000, random() % 1000, random() % 20'000, random() % 9000};
+  };
+  testing::RoundPlan plan{cluster.MakeQuery(Concat("Question ", number, "?"))};
+  const int n = cluster.roster().n();
+  for (int node = 0; node < n; ++node) {
+    plan.answers[node] = {Concat("Result ", random() % 3, std::string(500, '.')),
+                          Concat("provider/a-usual-model-name-", node), "stop", usage()};
+    if (node == n - 1 && number % 2 == 0) continue;
+    plan.judge_models[node] = plan.answers[node].model;
+    for (int i = 0; i < n; ++i)
+      plan.points[node].push_back(static_cast<uint32_t>(8 + random() % 13));
+  }
+  plan.sheet_usage = usage();
+  return plan;
+}
+
+// Writes records without tallies, as an earlier release does. They cover the last 60 days.
+absl::Status FillStore(const std::string& path, const MembersOptions& options) {
+  RocksDbOptions database;
+  database.path = path;
+  const auto store = OpenRocksDbStore(database);
+  if (!store.ok()) return store.status();
+  absl::StatusOr<Archive> archive = Archive::Open(**store);
+  if (!archive.ok()) return archive.status();
+  const testing::TestCluster cluster(
+      options.nodes, 1, [](auto&, RosterParameters& rules) { rules = NewRosterParameters(); });
+  const absl::Duration step = absl::Hours(60 * 24) / static_cast<int64_t>(options.rounds);
+  absl::Time finished = absl::Now() - absl::Hours(60 * 24);
+  WriteBatch writes;
+  for (uint64_t number = 1; number <= options.rounds; ++number) {
+    const testing::RoundPlan plan = RandomRound(cluster, number);
+    const RoundId round = testing::RoundOf(plan);
+    std::string proof = testing::PlannedRound(cluster, plan).Bytes();
+    store::v1::RoundSummary summary;
+    summary.set_round_id(std::string(round.digest.View()));
+    summary.set_finished_unix_ms(absl::ToUnixMillis(finished += step));
+    summary.set_outcome(static_cast<uint32_t>(Outcome::kDecided));
+    summary.set_bundle_bytes(proof.size());
+    archive->AddRecord(round, summary, 0, std::move(proof), &writes);
+    if (number % 1000 != 0 && number != options.rounds) continue;
+    if (absl::Status status = (*store)->WriteSynced(writes); !status.ok()) return status;
+    writes = {};
+  }
+  return absl::OkStatus();
+}
+
+double SecondsSince(absl::Time start) { return absl::ToDoubleSeconds(absl::Now() - start); }
+
+void PrintMeasure(const char* what, double seconds) {
+  std::cout << absl::StrFormat("| %s | %.3f |", what, seconds) << std::endl;
+}
+
+struct TimedReply {
+  double seconds;
+  uint64_t rounds;
+};
+
+absl::StatusOr<TimedReply> RequestMembers(const CouncilClient& client) {
+  const absl::Time start = absl::Now();
+  const auto reply = client.GetMembers();
+  if (!reply.ok()) return reply.status();
+  return TimedReply{SecondsSince(start), reply->value("rounds", uint64_t{0})};
+}
+
+absl::StatusOr<DaemonProcess> StartAlone(const std::string& program, const std::string& folder,
+                                         const CouncilClient& client) {
+  auto daemon = DaemonProcess::Start(program, folder + "/node.yaml", folder + "/daemon.log");
+  while (daemon.ok() && !client.GetStatus().ok()) {
+    if (absl::Status status = daemon->Running(); !status.ok()) return status;
+    absl::SleepFor(absl::Milliseconds(10));
+  }
+  return daemon;
+}
+
+// Returns the time of the slowest reply. Stops if the node makes no progress for a minute.
+absl::StatusOr<double> WaitUntilCounted(const CouncilClient& client, uint64_t rounds) {
+  double slowest = 0;
+  uint64_t counted = 0;
+  for (absl::Time progress = absl::Now(); SecondsSince(progress) < 60;) {
+    const absl::StatusOr<TimedReply> reply = RequestMembers(client);
+    if (!reply.ok()) return reply.status();
+    slowest = std::max(slowest, reply->seconds);
+    if (reply->rounds == rounds) return slowest;
+    if (reply->rounds > counted) progress = absl::Now();
+    counted = std::max(counted, reply->rounds);
+    absl::SleepFor(absl::Seconds(2));
+  }
+  return absl::DeadlineExceededError(
+      Concat("the node counted ", counted, " of ", rounds, " rounds"));
+}
+
+absl::Status MeasureMembers(const MembersOptions& options) {
+  const auto program = FindProgram("decentd", options.bin);
+  if (!program.ok()) return program.status();
+  const auto directory = ScratchDirectory::Make(options.directory, "decentd-bench-", false);
+  if (!directory.ok()) return directory.status();
+  CouncilOptions setup;
+  setup.delay = *ParseDelay("constant:0ms");
+  setup.program = *program;
+  setup.directory = (*directory)->path() + "/council";
+  auto council = StartCouncil(setup, [] { return false; });
+  if (!council.ok()) return council.status();
+  for (DaemonProcess& daemon : council->daemons()) daemon.Kill();
+  const std::string folder = setup.directory + "/node0";
+  const CouncilClient& client = *council->clients().front();
+
+  std::cout << "| " << options.rounds << " rounds of " << options.nodes
+            << " members | seconds |\n|---|---|" << std::endl;
+  absl::Time start = absl::Now();
+  if (absl::Status status = FillStore(folder + "/data", options); !status.ok()) return status;
+  PrintMeasure("filling the store", SecondsSince(start));
+
+  auto first = StartAlone(*program, folder, client);
+  if (!first.ok()) return first.status();
+  start = absl::Now();
+  const absl::StatusOr<double> while_counting = WaitUntilCounted(client, options.rounds);
+  if (!while_counting.ok()) return while_counting.status();
+  PrintMeasure("counting the rounds of an earlier release, once", SecondsSince(start));
+  PrintMeasure("slowest reply during this time", *while_counting);
+  first->Kill();
+
+  const auto second = StartAlone(*program, folder, client);
+  if (!second.ok()) return second.status();
+  std::array<double, 11> seconds{};
+  for (double& one : seconds) {
+    const absl::StatusOr<TimedReply> reply = RequestMembers(client);
+    if (!reply.ok()) return reply.status();
+    if (reply->rounds != options.rounds) return absl::DataLossError("a reply is incomplete");
+    one = reply->seconds;
+  }
+  PrintMeasure("first reply after a crash and a restart", seconds.front());
+  std::ranges::sort(seconds);
+  PrintMeasure("median of 11 replies", seconds[seconds.size() / 2]);
+  if (std::max(seconds.back(), *while_counting) <= options.max_seconds) return absl::OkStatus();
+  return absl::DeadlineExceededError(
+      Concat("a reply needed more than ", options.max_seconds, " s"));
+}
+
+}  // namespace
+}  // namespace decentd::bench
+
+int main(int argc, char** argv) {
+  decentd::bench::MembersOptions options;
+  CLI::App app("Measures GET /v1/members. Exit status 1: an error, or a reply was too slow.");
+  app.add_option("--rounds", options.rounds, "Stored rounds")
+      ->check(CLI::Range(uint64_t{1}, decentd::Retention{}.rounds));
+  app.add_option("--nodes", options.nodes, "Members of each round")->check(CLI::Range(4, 128));
+  app.add_option("--max-seconds", options.max_seconds, "The limit for each reply");
+  app.add_option("--dir", options.directory, "The parent of the temporary folder");
+  app.add_option("--bin", options.bin, "The folder of decentd");
+  CLI11_PARSE(app, argc, argv);
+  const absl::Status status = decentd::bench::MeasureMembers(options);
+  if (!status.ok()) std::cerr << "error: " << status.message() << std::endl;
+  return status.ok() ? 0 : 1;
+}
