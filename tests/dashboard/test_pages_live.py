@@ -12,9 +12,8 @@ class ManyRounds(PagesTest):
 
     @classmethod
     def ask_all(cls):
-        for batch in [range(3), *(range(first, first + 10) for first in range(3, 53, 10))]:
-            for started in [cls.cluster.begin(f"Question number {i}?") for i in batch]:
-                cls.cluster.events_of(started["id"])
+        for i in range(53):
+            cls.cluster.events_of(cls.cluster.begin(f"Question number {i}?")["id"])
 
     def test_older_rounds_are_loaded_and_the_list_stays_live(self):
         page = self.visit()
