@@ -23,7 +23,7 @@ struct HeldResult {
   std::string claim{};  // empty for calls, for essays, and if too few judges name the same one
   Loss loss = Loss::kNone;
   std::optional<int64_t> score{};  // of `answer`, in micro-points
-  std::vector<Remark> remarks{};  // of other members' judges, lowest score first
+  std::vector<Remark> remarks{};   // of other members' judges, lowest score first
 };
 
 // The winner's result is first. Empty without a decision. For a second pass, these are the results

@@ -111,6 +111,7 @@ class OnlineTest : public ::testing::Test {
     ASSERT_NE(mkdtemp(name), nullptr);
     directory = name;
     setenv("XDG_STATE_HOME", name, /*overwrite=*/1);  // for the conversations of `ask`
+    setenv("XDG_CONFIG_HOME", name, /*overwrite=*/1);  // hides the user's own council
     ASSERT_TRUE(CreateKeyFile(Path("client.key"), *NewEd25519Signer(), "").ok());
     std::ofstream(Path("roster.yaml")) << RenderRoster(cluster.roster());
     for (int i = 0; i < kNodes; ++i) {

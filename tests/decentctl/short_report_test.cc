@@ -37,6 +37,7 @@ TEST(MemberNames, AddsTheMemberIfModelsLookAlike) {
               ElementsAre("gpt-5", "gpt-5-mini", "Llama-3", "node-3"));
   EXPECT_THAT(LabelsOf({"a/llama", "b/L1arna.", "node-3"}),
               ElementsAre("llama (node-0)", "L1arna. (node-1)", "node-3 (node-2)", "node-3"));
+  EXPECT_THAT(LabelsOf({"m", "m", "m"}), ElementsAre("node-0", "node-1", "node-2", "node-3"));
   const std::string begin(40, 'x');
   EXPECT_THAT(LabelsOf({begin + "a", begin + "b", "m (node-0)", "a, b"}),
               ElementsAre(EndsWith("… (node-0)"), EndsWith("… (node-1)"), "node-2", "node-3"));
@@ -56,14 +57,16 @@ TEST(MemberNames, AModelThatTheRosterDoesNotConfirmHasItsMember) {
 
 TEST(Screen, BreaksProseAtWordsAndMarksBrokenCode) {
   const Screen screen{true, 25};
-  EXPECT_EQ(screen.Indented("- one two three four five six\n```\n\trm one two three four\n```"),
-            "  - one two three four\n    five six\n  ```\n      rm one two three f\n  ↪ our\n  ```\n");
+  EXPECT_EQ(
+      screen.Indented("- one two three four five six\n```\n\trm one two three four\n```"),
+      "  - one two three four\n    five six\n  ```\n      rm one two three f\n  ↪ our\n  ```\n");
   EXPECT_EQ(Screen().Entry("Title ", "a  b"), "Title a  b\n");
 }
 
 TEST(Screen, NoTextReachesTheFirstColumnOrIsLost) {
-  const std::vector<std::string> pieces = {" ",  "    ", "\t", "\n", "\r", "\x1b[G", "\b",      "x",
-                                           "- ", "```",  "漢", "😀", "──", "\xff",   "e\u0301", "\u202e"};
+  const std::vector<std::string> pieces = {" ",  "    ", "\t",      "\n",    "\r", "\x1b[G",
+                                           "\b", "x",    "- ",      "```",   "漢", "😀",
+                                           "──", "\xff", "e\u0301", "\u202e"};
   const auto letters = [](std::string text) {
     for (size_t at; (at = text.find("↪")) != std::string::npos;) text.erase(at, 3);
     std::erase_if(text, [](char c) { return c == ' ' || c == '\n' || c == '\t'; });
@@ -96,7 +99,7 @@ std::string ShortReportOf(const testing::BundleOptions& options, bool trusted = 
 
 TEST(ShortReport, EquallyGoodEssaysAreNoDisagreement) {
   testing::BundleOptions options;
-  EXPECT_THAT(ShortReportOf(options), HasSubstr("(node-0): Lima, says node 0"));
+  EXPECT_THAT(ShortReportOf(options), HasSubstr("- node-0: Lima, says node 0"));
   options.answer_bytes = 500;
   EXPECT_THAT(ShortReportOf(options), EndsWith("verified\n"));
   EXPECT_THAT(ShortReportOf(options, /*trusted=*/false), Not(HasSubstr("verified")));

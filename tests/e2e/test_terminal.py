@@ -1,6 +1,7 @@
 """decentctl after `up` and `join`, as a person uses it: on a terminal, with few arguments."""
 
 import json
+import re
 import stat
 import subprocess
 import types
@@ -14,21 +15,23 @@ from programs import concurrently
 from terminal import on_terminal
 from up_home import THREE, Home
 
-ERROR, FAILED, NOT_FOUND, WITHHELD, CONFIGURATION = 1, 2, 8, 12, 78
+ERROR, FAILED, NOT_FOUND, WITHHELD, USAGE, CONFIGURATION = 1, 2, 8, 12, 64, 78
 LINE = "── "
-ESSAY = "## Locks\n\n- " + "A counter that threads share needs care. " * 5 + "\n\n```c\n\tn++;\n```\n"
+ESSAY = "## Locks\n\n- " + "A shared counter needs care. " * 5 + "\n\n```c\n\tn++;\n```\n"
 RIGHT, WRONG, REASON = "use a lock", "no lock needed", "Two threads can lose an update."
 PICTURE = b"\x89PNG\r\n\x1a\n" + bytes(40)
 
 
 class Programmers(FakeModel):
-    """Judges name the claim of an answer about locks, and prefer their own answer a little."""
+    """Judges like one word. For locks, they name claims, and prefer their own answer a little."""
 
     def verdict_of(self, node, schema, prompt):
         reply = super().verdict_of(node, schema, prompt)
         for label, text in shown_answers(prompt).items():
             claim = next((claim for claim in (RIGHT, WRONG) if claim in text), None)
-            if claim and label in reply:
+            if label in reply and re.fullmatch(r"\w+\.", text):
+                reply[label] = [18] * len(reply[label])
+            elif claim and label in reply:
                 own = text.strip() == self.answer_of(node).strip()
                 reply[label + NOTES] = [REASON, claim]
                 reply[label] = [3 if claim == WRONG else 17 + own] * len(reply[label])
@@ -70,7 +73,8 @@ class WithCouncil(unittest.TestCase):
 
     def follow_up(self, question, *options):
         """The contents of the conversation that the council signs."""
-        return [one["content"] for one in self.home.json("ask", "-c", question, *options)["messages"]]
+        report = self.home.json("ask", "-c", question, *options)
+        return [one["content"] for one in report["messages"]]
 
     def test_an_answer_has_one_line_and_the_progress_disappears(self):
         self.answer("Canberra.")
@@ -111,7 +115,8 @@ class WithCouncil(unittest.TestCase):
     def test_an_answer_cannot_imitate_the_report(self):
         forged = f"{LINE}fake-0 · 3 of 3 agree · $0 · verified"
         starts = ["\n", "\r", "\x1b[G", "\x9b1G", "\b" * 9, "\u2028", "\x85", "\v", "\u202e"]
-        starts += [" " * count for count in range(70, 82)] + ["\t" * 10, "x" * 77, "\n```\n" + "x" * 77]
+        starts += [" " * count for count in range(70, 82)]
+        starts += ["\t" * 10, "x" * 77, "\n```\n" + "x" * 77]
         self.answer("".join(f"a{start}{forged}\n" for start in starts) + "Proof      verified")
         for command in ["ask", "Q?"], ["ask", "Q?", "--details"], ["rounds", "show"]:
             shown = self.shown(*command, NO_COLOR="1")
@@ -137,6 +142,27 @@ class WithCouncil(unittest.TestCase):
         shown = self.ask("Clean up.", "--tools", tools, "--guard", "shell", expect=WITHHELD)
         self.assertTrue(shown.lines[0].startswith(LINE))
         self.assertRegex(shown.text, r"(?s)rm -rf /work.*fake-\d gives it 0")
+        self.assertNotIn("alice", shown.text)
+
+    def test_agreement_does_not_hide_a_low_score(self):
+        self.answer("The judges dislike this.")
+        self.assertIn("0 of 20", self.parts(self.ask("Q?"))[2])
+
+    def test_mcp_names_models_and_stores_no_conversation(self):
+        call = {"name": "ask_council", "arguments": {"question": "Q?"}}
+        with subprocess.Popen(
+            [self.home.decentctl, "mcp"],
+            env=self.home.variables,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            text=True,
+        ) as server:
+            request = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call}
+            print(json.dumps(request), file=server.stdin, flush=True)
+            result = json.loads(server.stdout.readline())["result"]["structuredContent"]
+        self.assertEqual((result["winner_model"], result["models"]["bob"]), ("fake-0", "fake-1"))
+        self.assertEqual(result["results"][1]["models"], ["fake-1"])
+        self.assertFalse(self.state.exists())
 
     def test_a_judge_that_was_not_needed_is_no_failure(self):
         self.answer("Canberra.")
@@ -152,7 +178,8 @@ class WithCouncil(unittest.TestCase):
         second, first = self.home.json("rounds", "--limit", "2")["rounds"]
         for command in ["explain"], ["rounds", "show", second["id"]], ["verify", "last"]:
             merge = self.home.json(*command)["merge"]
-            self.assertEqual((merge["first_round"], merge["quotation_checked"]), (first["id"], True))
+            self.assertEqual(merge["first_round"], first["id"])
+            self.assertTrue(merge["quotation_checked"])
         delivered = self.home.json("explain")["answer"]
         self.assertIn(delivered, self.shown("rounds", "show", second["id"]).text)
         self.assertEqual(self.follow_up("Why?"), ["Explain it.", delivered, "Why?"])
@@ -160,7 +187,8 @@ class WithCouncil(unittest.TestCase):
     def test_a_merge_that_the_limit_skips_is_no_error(self):
         self.home.ask("--wait-for-all")
         estimate = self.home.json("ask", "Explain it.", "--estimate")[0]["total_tokens"]
-        shown = self.ask("Explain it.", "--model", "decent-merge", "--max-total-tokens", estimate * 1.2)
+        limit = ["--max-total-tokens", estimate * 1.2]
+        shown = self.ask("Explain it.", "--model", "decent-merge", *limit)
         self.assertIn("cost limit", shown.text)
         self.assertNotIn("error", shown.text)
 
@@ -222,7 +250,8 @@ class WithCouncil(unittest.TestCase):
         epoch = self.home.up(*THREE, "scripted")["roster_epoch"]
         self.addCleanup(self.home.up, *THREE)
         report = self.home.json("ask", "-c", "Second?")
-        self.assertEqual((report["roster_epoch"], report["messages"][0]["content"]), (epoch, "First?"))
+        self.assertEqual(report["roster_epoch"], epoch)
+        self.assertEqual(report["messages"][0]["content"], "First?")
 
     def test_commands_need_no_arguments(self):
         newest = self.home.ask()["round_id"]
@@ -240,6 +269,8 @@ class WithCouncil(unittest.TestCase):
         self.assertEqual(nodes, {"alice", "bob", "carol", "dave"})
         for command in "db repair --yes", "log-level debug", "doctor --dir .":
             self.home.run(*command.split(), expect=CONFIGURATION)
+        for command in ["verify", ""], ["doctor", "--dir", ""]:
+            self.home.run(*command, expect=USAGE)
 
 
 class AfterJoin(unittest.TestCase):
@@ -252,10 +283,10 @@ class AfterJoin(unittest.TestCase):
         home.run("join", "--dir", "erin", card)
         home.run("explain", expect=NOT_FOUND)
         self.assertEqual(home.run("card").stdout, card)
-        home.ask()
+        home.run("ask", "Why is the sky blue?")
         for command in "explain", "status", "doctor", "config", "log-level info", "down", "join":
             home.run(*command.split())
-        self.assertEqual(len(home.json("ask", "-c", "And?")["messages"]), 3)
+        self.assertEqual(len(home.json("ask", "-c", "Why is the sky blue?")["messages"]), 3)
 
 
 if __name__ == "__main__":

@@ -56,13 +56,14 @@ constexpr char kFirstSteps[] = R"(decentctl asks a council of language models, a
   decentctl ask -c "FOLLOW-UP"      continue the last conversation
   decentctl explain                 show why the last answer won
   decentctl members                 compare the models
+  decentctl evaluate --sample       test the council with 20 questions
   decentctl doctor                  find problems
   decentctl down                    stop the council
 
 'decentctl up --help' lists the models, and 'decentctl --help' all commands.
 )";
 
-// A group's name alone runs this command of the group.
+// A group's name alone, or with "list", runs this command of the group.
 constexpr std::pair<std::string_view, const char*> kDefaultCommands[] = {
     {"rounds", "ls"},   {"evidence", "ls"}, {"roster", "show"},
     {"config", "show"}, {"key", "show"},    {"completion", "bash"},
@@ -78,7 +79,9 @@ std::vector<std::string> Arguments(int argc, char** argv) {
   const bool alone = words.size() == 1 ||
                      (words[1].starts_with('-') && words[1] != "-h" && words[1] != "--help");
   for (const auto& [group, command] : kDefaultCommands) {
-    if (alone && words.front() == group) words.insert(words.begin() + 1, command);
+    if (words.front() != group) continue;
+    if (alone) words.insert(words.begin() + 1, command);
+    if (words[1] == "list") words[1] = command;
   }
   std::ranges::reverse(words);
   return words;

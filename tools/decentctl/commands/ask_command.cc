@@ -48,11 +48,15 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
     context.out << ShortReport(report, context.screen);
   } else {
     const std::string answers = DescribeAnswers(report, context.screen);
+    if (context.screen.terminal) context.out << "\n";  // below the progress
     context.out << answers << (answers.empty() ? "" : "\n") << DescribeRound(report, context.screen);
     if (!options.save.empty()) context.out << "Saved      " << options.save << "\n";
   }
   context.out.flush();
   if (!bundle.authenticated) context.Warn(DescribeTrust(bundle));
+  if (options.short_form && report.delivery.ending == Delivery::Ending::kWithheld) {
+    return ExitCode::kCallWithheld;  // the report has the cause
+  }
   if (!decided && options.quiet) {
     context.Warn(absl::StrCat("the round failed: ", WhyFailed(bundle)));
   }
@@ -173,7 +177,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
   SetAction(ask, context, [&context, options, ask] {
     options->remembers = ask->count("--no-history") == 0;
-    options->short_form = !options->json && ask->count("--details") == 0 &&
+    options->short_form = !options->json && !options->quiet && ask->count("--details") == 0 &&
                           (context.screen.terminal || ask->count("--short") > 0);
     return RunAsk(context, *options);
   });

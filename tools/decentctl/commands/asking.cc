@@ -166,8 +166,9 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     Context of_step = context;
     if (inquiry.Result()) of_step.failure = "note";
     std::ostringstream unshown;  // the short report names the limit itself
-    const Context of_cost =
-        inquiry.Result() && options.short_form ? Context{context.out, unshown, context.in} : of_step;
+    const Context of_cost = inquiry.Result() && options.short_form
+                                ? Context{context.out, unshown, context.in}
+                                : of_step;
     if (const auto ended = ApplyCostOptions(of_cost, options, *setup, step)) {
       if (*ended == ExitCode::kRefused) inquiry.OverLimit();
       return *ended;

@@ -153,7 +153,6 @@ void AddEvidenceCommands(CLI::App& app, Context& context) {
   {
     const auto [ls, options] = AddOnlineCommand<EvidenceOptions>(
         *evidence, context, "ls", "List the evidence of a node", ListEvidence);
-    ls->alias("list");
     AddJsonFlag(ls, options->json);
     SetExamples(ls, {"decentctl evidence ls", "decentctl evidence ls --json"});
   }

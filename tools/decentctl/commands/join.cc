@@ -338,7 +338,8 @@ void AddJoinCommand(CLI::App& app, Context& context) {
   join->add_option("CARD", arguments->cards,
                    "The members' cards, or the line of 'roster propose': as pasted text, files, or "
                    "'-' for standard input (default: start the node again)");
-  join->add_option("--dir", arguments->directory, "Folder of the node, from 'decentctl init' "
+  join->add_option("--dir", arguments->directory,
+                   "Folder of the node, from 'decentctl init' "
                    "(default: the current folder, or without cards that of the last 'join')")
       ->check([](const std::string& value) { return value.empty() ? "expected a folder" : ""; });
   join->add_flag("--no-start", arguments->no_start, "Leave the start to a service");

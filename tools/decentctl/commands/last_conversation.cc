@@ -83,8 +83,9 @@ absl::Status LastConversation::Save(const InquiryResult& result) const {
   std::error_code error;
   std::filesystem::rename(draft, path_, error);
   unlink((error ? draft : PathWith(kUnansweredEnding)).c_str());
-  return error ? absl::InternalError(Concat("cannot replace ", path_.string(), ": ", error.message()))
-               : absl::OkStatus();
+  return error
+             ? absl::InternalError(Concat("cannot replace ", path_.string(), ": ", error.message()))
+             : absl::OkStatus();
 }
 
 void LastConversation::MarkUnanswered() const {

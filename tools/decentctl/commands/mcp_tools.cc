@@ -8,8 +8,8 @@
 
 #include "node/report/json.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/stored_round.h"
 #include "tools/decentctl/commands/question_input.h"
+#include "tools/decentctl/commands/stored_round.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/mcp_summary.h"
 

@@ -31,7 +31,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 struct ProofOptions : TrustOptions {
-  std::string bundle, rule, page;
+  std::string bundle = kLastRound, rule, page;
   bool json = false, explain = false;
 };
 
@@ -59,7 +59,7 @@ LoadedProof Reported(const Context& context, const ProofOptions& options,
 // An existing file has priority.
 bool NamesRound(const std::string& word) {
   const bool id = word.size() >= 8 && word.find_first_not_of("0123456789abcdef") == word.npos;
-  return word.empty() || ((id || word == kLastRound) && !up::Exists(word));
+  return (id || word == kLastRound) && !up::Exists(word);
 }
 
 LoadedProof FetchStored(const Context& context, const ProofOptions& options) {
@@ -67,17 +67,17 @@ LoadedProof FetchStored(const Context& context, const ProofOptions& options) {
   static_cast<TrustOptions&>(online) = options;
   online.json = options.json;
   const absl::StatusOr<OnlineSetup> setup = SetUpOnline(online);
-  if (absl::IsNotFound(setup.status()) && options.bundle.empty()) {
+  if (absl::IsNotFound(setup.status()) && options.bundle == kLastRound) {
     return context.Fail(ExitCode::kUsage, "no proof; add the path of a bundle or receipt");
   }
   if (!setup.ok()) return context.Fail(setup.status());
-  auto fetched =
-      FetchRound(context, online, *setup, options.bundle.empty() ? kLastRound : options.bundle);
+  auto fetched = FetchRound(context, online, *setup, options.bundle);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
   return InquiryResult(std::get<Answered>(std::move(fetched)));
 }
 
 LoadedProof Load(const Context& context, const ProofOptions& options) {
+  if (options.bundle.empty()) return context.Fail(ExitCode::kUsage, "the path of the proof is empty");
   if (NamesRound(options.bundle)) return FetchStored(context, options);
   const auto check = [&](const auto& verify) -> LoadedProof {
     const auto roster = LoadTrustedRoster(options, [&](const Roster& r) { return verify(&r).ok(); });

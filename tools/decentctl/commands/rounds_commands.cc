@@ -230,8 +230,8 @@ ExitCode Explain(const Context& context, const RoundsOptions& options, const Onl
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
   const RoundReport report = ReportOf(std::get<Answered>(fetched));
   const Screen& screen = context.screen;
-  if (screen.terminal) {
-    const std::string question = ContentOf(AskedMessages(report.proof.query).back());
+  if (const auto asked = AskedMessages(report.proof.query); screen.terminal && !asked.empty()) {
+    const std::string question = ContentOf(asked.back());
     context.out << screen.Entry("Question   ", Shorten(PrintableLine(question), 200));
   }
   context.out << DescribeRound(report, screen)
@@ -305,7 +305,6 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
       "Id of the round, at least its first 4 digits, or 'last' for the newest round (default)";
   {
     const auto [ls, options] = add("ls", "List the rounds of a node, newest first", List);
-    ls->alias("list");
     ls->add_option("--limit", options->limit, "Maximum number of rounds")
         ->capture_default_str()
         ->check(CLI::Range(1u, 100'000u));

@@ -274,7 +274,9 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
                                                          bundle.roster.panel_faulty(Phase::kSheet)));
   }
   if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
-  if (screen.terminal) text += screen.Entry("Cost       ", DescribeBill(report.bill));
+  if (screen.terminal && (report.bill.usd() || report.bill.total_tokens() > 0)) {
+    text += screen.Entry("Cost       ", DescribeBill(report.bill));
+  }
   absl::StrAppend(&text, DescribePanels(report), DescribePictures(bundle.query));
   absl::StrAppend(&text, "Signed     ", SignedBy(bundle), "\n");
   absl::StrAppend(&text, "Proof      ", DescribeTrust(bundle), "\n");

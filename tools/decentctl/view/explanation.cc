@@ -56,7 +56,9 @@ std::string DescribeDissent(const RoundReport& report, const MemberNames& names)
   }
   if (!report.judged()) parts.emplace_back("no judge was asked");
   for (const ReportedJudge& judge : report.judges) {
-    const auto differs = [&](const std::string& one) { return std::ranges::count(others, one) > 0; };
+    const auto differs = [&](const std::string& one) {
+      return std::ranges::count(others, one) > 0;
+    };
     if (!judge.dissents || !std::ranges::all_of(judge.prefers, differs)) continue;
     parts.push_back(Concat(names(judge.name), " prefers ", names(judge.prefers[0])));
   }
@@ -109,16 +111,17 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen) {
     const std::string held = !result.answer->tool_calls.empty() ? ExcerptOf(*result.answer)
                              : !result.claim.empty()            ? PrintableLine(result.claim)
                                                                 : "";
-    text += screen.Entry(first ? "Results    " : "           ",
-                         Concat(names.List(result.members), " (",
-                                first ? "first" : WhyLost(report, result.loss), ")",
-                                held.empty() ? "" : ": ", held));
+    text += screen.Entry(
+        first ? "Results    " : "           ",
+        Concat(names.List(result.members), " (", first ? "first" : WhyLost(report, result.loss),
+               ")", held.empty() ? "" : ": ", held));
     // A short result that won needs no remark. The judges' remarks on a text name what it lacks.
     if (first && !held.empty()) continue;
     for (const HeldResult::Remark& one : result.remarks) {
-      text += screen.Entry("             ", Concat(names(one.judge), " gave ",
-                                                   FormatMicroPoints(std::llround(one.points * 1e6)),
-                                                   ": ", PrintableLine(one.reason)));
+      text +=
+          screen.Entry("             ", Concat(names(one.judge), " gave ",
+                                               FormatMicroPoints(std::llround(one.points * 1e6)),
+                                               ": ", PrintableLine(one.reason)));
     }
   }
   return text;
@@ -139,10 +142,10 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
       const SheetEntry& entry = judge.sheet->entries[one - report.answers.data()];
       const double points = PointsUnder(report.proof.verdict.rule, entry);
       text += screen.Entry(
-          "   ", Concat(names(judge.name), " gave ", FormatMicroPoints(std::llround(points * 1e6)),
-                        entry.declined ? " (declined)" : "",
-                        entry.partial ? " (read only a part)" : "", entry.reason.empty() ? "" : ": ",
-                        PrintableLine(entry.reason)));
+          "   ",
+          Concat(names(judge.name), " gave ", FormatMicroPoints(std::llround(points * 1e6)),
+                 entry.declined ? " (declined)" : "", entry.partial ? " (read only a part)" : "",
+                 entry.reason.empty() ? "" : ": ", PrintableLine(entry.reason)));
     }
   }
   if (!report.proof.roster.Allows(Feature::kSheetNotes)) {

@@ -42,7 +42,8 @@ MemberNames::MemberNames(const Roster* roster) : by_model_(true) {
 }
 
 MemberNames::MemberNames(const RoundReport& report) : MemberNames(&report.proof.roster) {
-  // Servers add dates and prefixes to a name, so the roster confirms each name that contains its own.
+  // Servers add dates and prefixes to a name, so the roster confirms each name that contains its
+  // own.
   const auto claim = [&](const std::string& member, std::string_view model) {
     const auto found = labels_.find(member);
     if (found == labels_.end() || model.empty()) return;
@@ -85,6 +86,11 @@ std::string MemberNames::WithName(const std::string& member) const {
 
 std::string MemberNames::operator()(const std::string& member) const {
   const std::string model = ModelOf(member);
+  size_t same = 0, others = 0;
+  for (const auto& [name, label] : labels_) {
+    if (!label.model.empty()) ++(ModelOf(name) == model ? same : others);
+  }
+  if (same > 1 && others == 0) return member;  // one model for all tells nobody apart
   return model.empty() || labels_.at(member).needs_name ? WithName(member) : model;
 }
 

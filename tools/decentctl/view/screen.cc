@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "absl/strings/ascii.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -44,10 +45,13 @@ size_t FittingBytes(std::string_view line, size_t columns) {
 size_t HangingIndent(std::string_view line) {
   const size_t spaces = std::min(line.find_first_not_of(' '), line.size());
   const size_t mark = std::min(line.find_first_not_of("-*>0123456789.", spaces), line.size());
-  return mark > spaces && line.substr(mark).starts_with(' ') ? mark + 1 : spaces;
+  const bool item =
+      mark > spaces && line.substr(mark).starts_with(' ') && !absl::ascii_isdigit(line[mark - 1]);
+  return item ? mark + 1 : spaces;
 }
 
-void AppendBroken(std::string& out, std::string_view line, size_t indent, size_t columns, bool code) {
+void AppendBroken(std::string& out, std::string_view line, size_t indent, size_t columns,
+                  bool code) {
   const size_t hanging = std::min(HangingIndent(line), columns / 2);
   std::string lead;
   while (true) {

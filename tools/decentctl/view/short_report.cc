@@ -18,6 +18,7 @@ namespace {
 
 constexpr size_t kMaxShownResults = 4;
 constexpr size_t kPositionColumns = 120;
+constexpr double kMinGoodPoints = 10;
 constexpr int64_t kClearlyWorse = 5'000'000;  // micro-points
 
 // The result in a few words. Empty for a long text without a claim.
@@ -62,11 +63,11 @@ class ShortForm {
 
   // Long texts are never equal, so their number of supporters says nothing.
   bool AreComparable() const {
-    return results_.size() == 1 || std::ranges::any_of(results_, [](const HeldResult& one) {
-             return one.members.size() > 1;
-           }) || std::ranges::count_if(results_, [](const HeldResult& one) {
-             return !PositionOf(one).empty();
-           }) > 1;
+    return results_.size() == 1 ||
+           std::ranges::any_of(results_,
+                               [](const HeldResult& one) { return one.members.size() > 1; }) ||
+           std::ranges::count_if(
+               results_, [](const HeldResult& one) { return !PositionOf(one).empty(); }) > 1;
   }
 
   std::string Agreement() const {
@@ -97,7 +98,12 @@ class ShortForm {
           return {Concat("failed: ", DescribeShortfall(report_.proof))};
       }
     }
-    std::vector<std::string> parts = {names_(report_.winner->name), Agreement()};
+    const std::string& winner = report_.winner->name;
+    std::vector<std::string> parts = {
+        names_(winner) == winner ? names_.WithName(winner) : names_(winner), Agreement()};
+    if (report_.winner->points().value_or(kMinGoodPoints) < kMinGoodPoints) {
+      parts.push_back(Concat("only ", std::floor(*report_.winner->points()), " of 20 points"));
+    }
     if (delivery.assurance) parts.push_back(Concat("call ", LevelName(delivery.assurance->level)));
     if (delivery.ending == Ending::kTokenLimit) parts.emplace_back("cut at the token limit");
     if (delivery.ending == Ending::kFiltered) parts.emplace_back("cut by a content filter");
@@ -120,11 +126,13 @@ class ShortForm {
 
   // Missing scores matter only if the round has failed for lack of them.
   std::string Missing() const {
-    const Phase phase = report_.winner ? Phase::kAnswer : FailedPhase(report_.proof.verdict.outcome);
+    const Phase phase =
+        report_.winner ? Phase::kAnswer : FailedPhase(report_.proof.verdict.outcome);
     std::string text;
     for (const Cause& cause : report_.of(phase).causes) {
       std::vector<std::string> members;
-      for (const NodeIndex one : cause.members) members.push_back(report_.proof.roster.node(one).name);
+      for (const NodeIndex one : cause.members)
+        members.push_back(report_.proof.roster.node(one).name);
       Append(text, phase == Phase::kAnswer ? "No answer from " : "No scores from ",
              names_.List(members),
              cause.abstained ? ":\n" + screen_.Indented(cause.text) : " in time\n");
@@ -141,7 +149,8 @@ class ShortForm {
 
   std::string Position(const HeldResult& result) const {
     std::string position = PositionOf(result);
-    if (position.empty()) position = Shorten(PrintableLine(result.answer->text), kPositionColumns / 2);
+    if (position.empty())
+      position = Shorten(PrintableLine(result.answer->text), kPositionColumns / 2);
     return screen_.Indented(Concat("- ", names_.List(result.members), ": ", position));
   }
 
@@ -151,7 +160,10 @@ class ShortForm {
       text += Position(results_[i]);
     }
     const auto objections = ObjectionsOf(report_.proof, *report_.delivery.assurance);
-    if (objections.empty()) return text + LowestRemark(results_.front());
+    if (objections.empty()) {
+      return Concat(text, "Reason\n", screen_.Indented(report_.delivery.cause),
+                    LowestRemark(results_.front()));
+    }
     text += "Objections\n";
     for (const JudgeObjection& one : objections) {
       text += screen_.Indented("- " + DescribeObjection(one, names_));

@@ -117,11 +117,12 @@ Finding CheckRule(const Roster& roster) {
           "'decentctl up --upgrade' for a council of 'up'"};
 }
 
-void Print(const Findings& findings, std::ostream& out) {
+void Print(const Findings& findings, const Context& context) {
   for (const Finding& finding : findings) {
-    out << absl::StrCat(StateName(finding.state), ": ", finding.subject, ": ",
-                        PrintableLine(finding.detail), "\n");
-    if (!finding.advice.empty()) out << "    " << finding.advice << "\n";
+    context.out << context.screen.Entry(
+        absl::StrCat(StateName(finding.state), ": "),
+        absl::StrCat(finding.subject, ": ", PrintableLine(finding.detail)));
+    if (!finding.advice.empty()) context.out << context.screen.Entry("    ", finding.advice);
   }
 }
 
@@ -134,6 +135,16 @@ std::string CheckedInWords(const Findings& findings, const std::string& node) {
   return absl::StrCat(node, ": ",
                       FormatCount(std::ranges::count(findings, State::kOk, &Finding::state), "check"),
                       " passed", problems == 0 ? "" : ", " + FormatCount(problems, "problem"), "\n");
+}
+
+// Among the nodes of one machine, each checks its own port, which is closed if the node is stopped.
+void RemoveRepeatedPorts(Findings& findings) {
+  const bool stopped = std::ranges::any_of(findings, [](const Finding& one) {
+    return one.subject == "node" && one.state == State::kWarning;
+  });
+  std::erase_if(findings, [&](const Finding& one) {
+    return one.subject.starts_with("port of ") || (stopped && one.subject == "own port");
+  });
 }
 
 // `start`: the command that starts the node.
@@ -196,12 +207,13 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
       }
       if (arguments.json) return;
       if (only_problems) {
+        RemoveRepeatedPorts(findings);
         context.out << CheckedInWords(findings, names.WithName(config->name));
         std::erase_if(findings, [&](const Finding& one) {
           return !IsProblem(one) || !printed.insert(one.subject + one.detail).second;
         });
       }
-      Print(findings, context.out);
+      Print(findings, context);
     };
     Findings findings = Examine(*config, roster, names, start);
     if (!arguments.deep) findings.push_back({State::kSkipped, "models", "use --deep to test them", ""});
