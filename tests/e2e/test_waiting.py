@@ -1,6 +1,7 @@
 """A member that is silent or fails, and a call that judges reject, with three and four models.
 
-DECENTD_WAITING_ROUNDS=100 runs the long form. It uses the default patience, and measures the time.
+DECENTD_WAITING_ROUNDS=100 runs the long form. It uses the default patience and models that need a
+second for each call, and compares the latency with that of honest rounds.
 tests/runtime/few_models_test.cc has the exact waits, in virtual time.
 """
 
@@ -53,7 +54,7 @@ class ThreeModels(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.faulty = cls.size - 1
-        cls.models = cls.enterClassContext(Models())
+        cls.models = cls.enterClassContext(Models(seconds=1 if LONG_ROUNDS else 0))
         cls.cluster = cls.enterClassContext(HttpCluster(cls.models, majority=cls.size == 3))
         cls.cluster.let_clients_ask()
         for roster in cls.cluster.directory.rglob("roster.yaml"):
@@ -91,6 +92,7 @@ class ThreeModels(unittest.TestCase):
         print(f"{self.id()}: {bad} of {ROUNDS} waited; {ratio:.2f} times the honest latency")
         self.assertLess(max(*first, *seconds), 2 * PATIENCE)
         self.assertLessEqual(bad, 0.03 * ROUNDS)
+        self.assertLessEqual(ratio, 1.2)
 
     def test_a_silent_member(self):
         self.check_costs_at_most_the_patience(
