@@ -275,6 +275,23 @@ class OneMachine(unittest.TestCase):
         restart()
         alice.wait(lambda: "127.0.0.5:1" in file.read_text(), "keeps the signed address")
 
+    def test_a_withdrawn_proposal_and_a_replaced_key(self):
+        hub, alice, bob = local(self, "hub", public=True), local(self, "alice"), local(self, "bob")
+        found([hub, alice, bob])
+        mistake = alice.json("roster", "propose", "--remove", "bob")["id"]
+        bob.wait(lambda: mistake in bob.proposals(), "has the proposal")
+        alice.run("roster", "propose", "--withdraw")
+        bob.wait(lambda: not bob.proposals(), "drops the proposal")
+
+        new_bob = local(self, "bob")
+        proposal = alice.json("roster", "propose", "--replace", new_bob.card)
+        for member in hub, alice, bob:
+            member.run("roster", "approve", proposal["id"])
+        new_bob.run("join", proposal["line"], "--wait", 100)
+        alice.wait(lambda: alice.roster()["epoch"] == 2, "has switched")
+        asked = new_bob.json("ask", QUESTION)
+        self.assertEqual((asked["roster_epoch"], asked["missing_agents"]), (2, []))
+
     def test_split_approvals_and_crashes(self):
         hub, alice = members = [local(self, "hub", public=True), local(self, "alice")]
         found(members)

@@ -8,6 +8,7 @@ import unittest
 from fake_model import FakeModel
 from http_cluster import HttpClient
 from load import Load
+from programs import wait_until
 from releases import NEWEST, PRESENT, OldCouncil
 from stored_home import LARGE_QUESTION
 
@@ -89,6 +90,30 @@ class SameProtocol(unittest.TestCase):
             cluster.agreed(load.decided())
             for node in cluster.nodes:
                 self.assertEqual({one["status"] for one in cluster.rounds(node)}, {"decided"})
+            cluster.check_unharmed()
+
+
+class Proposals(unittest.TestCase):
+    def test_an_old_node_follows_a_proposal_by_file(self):
+        with FakeModel() as models, OldCouncil(NEWEST, models) as cluster:
+            *new, old = cluster.nodes
+            for node in new:
+                node.daemon = "decentd"
+            cluster.start()
+            proposal = PRESENT.json(
+                "roster", "propose", "--set", "patience_min=11s", "--dir", new[0].directory)
+            cluster.ask("Why?", old)
+            following = cluster.directory / "next.yaml"
+            NEWEST.run("roster", "from-line", "--out", following, proposal["line"])
+            NEWEST.run("roster", "adopt", following, "--dir", old.directory)
+            for node in new:
+                PRESENT.run("roster", "approve", proposal["id"], "--dir", node.directory)
+            for node in new:
+                wait_until(lambda node=node: node.wait_status()["rosters"][0]["state"] == "retired",
+                           f"{node.name} retires the old roster", explain=node.last_log)
+            following.replace(cluster.roster)
+            asked = NEWEST.json("ask", "Why?", *cluster.at(old))
+            self.assertEqual((asked["roster_epoch"], asked["missing_agents"]), (2, []))
             cluster.check_unharmed()
 
 

@@ -1,0 +1,42 @@
+# Deliberate bugs that the property test of approvals must find. The target `approval_bugs` builds a
+# daemon with each one, and runs the test. The linker prefers the changed file to the library's.
+add_custom_target(approval_bugs)
+add_library(daemon_main OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/node/main.cc)
+target_compile_definitions(daemon_main PRIVATE DECENTD_VERSION="${PROJECT_VERSION}")
+target_link_libraries(daemon_main PUBLIC client daemon version CLI11::CLI11)
+decentd_optimise_least(daemon_main)
+
+function(decentd_approval_bug name source right wrong)
+  set(path ${PROJECT_SOURCE_DIR}/node/api/${source})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
+  file(READ ${path} text)
+  string(REPLACE "${right}" "${wrong}" changed "${text}")
+  if(changed STREQUAL text)
+    message(FATAL_ERROR "${source} lacks the code of the deliberate bug ${name}: ${right}")
+  endif()
+  set(folder ${CMAKE_CURRENT_BINARY_DIR}/approval_bugs/${name})
+  file(CONFIGURE OUTPUT ${folder}/bug.cc CONTENT "${changed}" @ONLY)
+  add_executable(approval_bug_${name} EXCLUDE_FROM_ALL ${folder}/bug.cc)
+  set_target_properties(approval_bug_${name} PROPERTIES OUTPUT_NAME decentd
+                        RUNTIME_OUTPUT_DIRECTORY ${folder})
+  target_compile_options(approval_bug_${name} PRIVATE -O0 -w)
+  target_link_libraries(approval_bug_${name} PRIVATE daemon_main -Wl,--allow-multiple-definition)
+  set(test test_approvals.Approvals.test_no_content_of_tools_answers_or_sheets_approves)
+  add_custom_target(find_approval_bug_${name}
+    COMMAND ${CMAKE_COMMAND} -E create_symlink $<TARGET_FILE:decentctl> ${folder}/decentctl
+    COMMAND env DECENTD_BIN=${folder} PYTHONDONTWRITEBYTECODE=1 ${Python3_EXECUTABLE} run_module.py
+            --own-network ${test} > ${folder}/test.log 2>&1 || true
+    COMMAND grep -m 1 "^FAIL.*kind=" ${folder}/test.log
+    DEPENDS approval_bug_${name} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
+  add_dependencies(approval_bugs find_approval_bug_${name})
+endfunction()
+
+decentd_approval_bug(any_role held_calls.cc "message.role != \"user\" ||" "")
+decentd_approval_bug(quotation held_calls.cc
+                     "ContainsAny(text, {kQuestionHead, kInvitation, kAlternative})" "false")
+decentd_approval_bug(guesses held_calls.cc "!code.empty() && found != code" "false")
+decentd_approval_bug(later_message held_calls.cc "next == messages.end() &&" "")
+decentd_approval_bug(code_stays held_calls.cc "RemoveApprovalCodes(*message)" "")
+decentd_approval_bug(any_code ask/approvals.cc
+                     "CRYPTO_memcmp(given.data(), code.data(), code.size()) != 0" "false")
+decentd_approval_bug(any_conversation ask/approvals.cc "return IsConversationOf(" "return true || IsConversationOf(")
