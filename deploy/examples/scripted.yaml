@@ -153,8 +153,8 @@ scores:
     reason: "Sydney is the largest city, but not the capital."
   - {answer: {contains: "both wanted the role"}, points: 18, claim: "rivalry with Melbourne"}
   - {answer: {contains: "Melbourne objected"}, points: 16, claim: "rivalry with Melbourne"}
-  - answer: {contains: "391"}
-    points: 19.5
+  - {answer: {contains: "17 times 23 is 391"}, points: 19.5, claim: "391"}
+  - {answer: {contains: "391"}, points: 19, claim: "391"}
   - answer: {contains: "401"}
     points: {factual_contradiction: 2, logical_inconsistency: 3, default: 10}
   - answer: {contains: "Rayleigh"}
