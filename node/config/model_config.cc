@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "nlohmann/json.hpp"
+#include "node/config/list_prices.h"
 #include "node/config/providers.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
@@ -152,6 +153,25 @@ void ReadServer(MapReader& reader, OpenAiBackend& backend) {
   }
 }
 
+void ReadPrices(MapReader reader, OpenAiBackend& backend) {
+  const DefaultPrices defaults = DefaultPricesOf(backend);
+  backend.list_prices = defaults.prices;
+  const auto read = [&](std::string_view key, std::optional<double>& own, double Prices::*price) {
+    const bool of_cache = price == &Prices::cached || price == &Prices::cache_write;
+    const bool listed = !defaults.prices.empty() && !(of_cache && backend.prompt_price);
+    reader.OptionalDecimal(key, own, 0, 1e6,
+                           listed     ? Concat(*backend.PricesFor(0).*price)
+                           : of_cache ? "as prompt"
+                                      : "unknown");
+    if (listed && !own) reader.report().SetLastOrigin(defaults.origin);
+  };
+  read("prompt", backend.prompt_price, &Prices::prompt);
+  read("completion", backend.completion_price, &Prices::completion);
+  read("cached", backend.cached_price, &Prices::cached);
+  read("cache_write", backend.cache_write_price, &Prices::cache_write);
+  reader.Finish();
+}
+
 // An empty `format` is that of the provider.
 OpenAiBackend ReadOpenAi(MapReader& reader, std::string format) {
   OpenAiBackend backend;
@@ -187,12 +207,7 @@ OpenAiBackend ReadOpenAi(MapReader& reader, std::string format) {
   if (structured == "json_schema") backend.structured_output = StructuredOutput::kJsonSchema;
   if (structured == "off") backend.structured_output = StructuredOutput::kOff;
   reader.Path("tls_authority", backend.tls_authority, Need::kOptional);
-  MapReader prices = reader.Map("prices", Need::kOptional);
-  prices.OptionalDecimal("prompt", backend.prompt_price, 0, 1e6, "unknown");
-  prices.OptionalDecimal("completion", backend.completion_price, 0, 1e6, "unknown");
-  prices.OptionalDecimal("cached", backend.cached_price, 0, 1e6, "as prompt");
-  prices.OptionalDecimal("cache_write", backend.cache_write_price, 0, 1e6, "as prompt");
-  prices.Finish();
+  ReadPrices(reader.Map("prices", Need::kOptional), backend);
   return backend;
 }
 

@@ -10,6 +10,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/secret_bytes.h"
 #include "node/config/files.h"
+#include "node/config/list_prices.h"
 #include "node/config/roster_file.h"
 #include "node/text/text.h"
 #include "node/config/units.h"
@@ -121,6 +122,8 @@ class Checker {
     }
     const absl::StatusOr<ApiKeys> keys = ReadApiKeys(config_.http, environment_);
     if (!keys.ok()) return Problem("http.api_keys: ", MessageOf(keys.status()));
+    has_budget_ = keys->empty() && config_.http.limits.max_cost_usd_per_day != 0;
+    for (const auto& [digest, limits] : *keys) has_budget_ |= limits.max_cost_usd_per_day != 0;
     if (keys->size() < 2) return;
     const uint32_t connections = config_.http.max_connections;
     for (const auto& [digest, limits] : *keys) {
@@ -135,6 +138,10 @@ class Checker {
     if (const auto* openai = std::get_if<OpenAiBackend>(&backend)) {
       absl::StatusOr<std::string> key = ResolveApiKey(*openai, environment_);
       if (!openai->tls_authority.empty()) CheckReadable(openai->tls_authority);
+      if (has_budget_ && !HasPrices(*openai)) {
+        Warn("max_cost_usd_per_day does not count the calls of ", section,
+             ", whose cost is unknown; set ", section, ".prices, or use max_tokens_per_day");
+      }
       if (!key.ok()) {
         Problem(section, ": ", MessageOf(key.status()));
       } else {
@@ -177,6 +184,7 @@ class Checker {
   const NodeConfig& config_;
   const Environment& environment_;
   NodeCheck found_;
+  bool has_budget_ = false;  // in money, of any client
 };
 
 }  // namespace

@@ -29,6 +29,8 @@ class ReadReport {
   const std::string& file() const { return file_; }
   void Problem(const YamlValue& at, std::string_view message);
   void Note(std::string path, std::string value, const YamlValue* from);
+  // For a default that is not built in. REQUIRES: a value has been noted.
+  void SetLastOrigin(std::string origin) { settings_.back().origin = std::move(origin); }
 
   bool ok() const { return problems_.empty(); }
   // OK, or INVALID_ARGUMENT with one line "file:line:column: message" for each problem, sorted by

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <ctime>
 #include <map>
 #include <optional>
 #include <set>
@@ -103,6 +104,14 @@ struct Requirements {
   friend bool operator==(const Requirements&, const Requirements&) = default;
 };
 
+// In USD for a million tokens. Thoughts are part of the completion.
+struct Prices {
+  double prompt = 0, completion = 0, cached = 0, cache_write = 0;
+  uint64_t above_tokens = 0;  // if set, they apply to all tokens of a call with a longer prompt
+  int first_day = 0;          // as YYYYMMDD in UTC, if the provider has announced them
+  friend bool operator==(const Prices&, const Prices&) = default;
+};
+
 // A model behind an HTTP server, in OpenAI's format or another one.
 struct OpenAiBackend {
   std::string url;    // without the format's route; a query is kept
@@ -118,7 +127,7 @@ struct OpenAiBackend {
   std::string api_key_env, api_key_file;
   std::string api_key_header;  // contains only the key; empty: the format's own header
   StructuredOutput structured_output = StructuredOutput::kAuto;
-  // USD per million tokens. The node reports costs if both are set.
+  // The operator's prices, in USD per million tokens. They replace those of `list_prices`.
   std::optional<double> prompt_price, completion_price;
   std::string tls_authority;  // PEM file of a private server's authority; empty: the system's
   std::optional<double> cached_price{}, cache_write_price{};  // by default prompt_price
@@ -127,6 +136,24 @@ struct OpenAiBackend {
   Requirements requirements{};           // that the provider documents for this model
   bool images = true;                    // false: the model cannot see pictures
   uint32_t max_context_tokens = 65'536;  // for formats that set the context length
+  std::vector<Prices> list_prices{};     // of those that apply to a call, the last one counts
+
+  // No value if they are unknown.
+  std::optional<Prices> PricesFor(uint64_t prompt_tokens,
+                                  std::time_t now = std::time(nullptr)) const {
+    std::tm utc{};
+    gmtime_r(&now, &utc);
+    const int today = (utc.tm_year + 1900) * 10'000 + (utc.tm_mon + 1) * 100 + utc.tm_mday;
+    if (list_prices.empty() && !(prompt_price && completion_price)) return std::nullopt;
+    Prices listed;
+    for (const Prices& prices : list_prices) {
+      const bool long_enough = prices.above_tokens == 0 || prompt_tokens > prices.above_tokens;
+      if (long_enough && prices.first_day <= today) listed = prices;
+    }
+    return Prices{prompt_price.value_or(listed.prompt), completion_price.value_or(listed.completion),
+                  cached_price.value_or(prompt_price.value_or(listed.cached)),
+                  cache_write_price.value_or(prompt_price.value_or(listed.cache_write))};
+  }
   friend bool operator==(const OpenAiBackend&, const OpenAiBackend&) = default;
 };
 

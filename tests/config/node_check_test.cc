@@ -50,6 +50,17 @@ TEST_F(NodeCheckTest, AcceptsAValidNode) {
   EXPECT_THAT(Check().warnings, IsEmpty());
 }
 
+TEST_F(NodeCheckTest, WarnsOfABudgetThatMissesAModel) {
+  config_.http.limits.max_cost_usd_per_day = 1;
+  OpenAiBackend free;
+  free.list_prices = {Prices{}};
+  config_.answer_model = free;
+  EXPECT_THAT(Check().warnings,
+              ElementsAre(AllOf(HasSubstr("max_cost_usd_per_day"), HasSubstr("models.judge"))));
+  config_.judge_model->backend = free;
+  EXPECT_THAT(Check().warnings, IsEmpty());
+}
+
 TEST_F(NodeCheckTest, FindsANameThatIsNotInTheRoster) {
   config_.name = "bob";
   EXPECT_THAT(Check().problems, ElementsAre(HasSubstr("'bob'")));

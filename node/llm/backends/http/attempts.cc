@@ -26,18 +26,18 @@ Usage BilledUsage(const OpenAiBackend& options, const TokenCounts& tokens) {
   const uint64_t prompt = tokens.prompt.value_or(0);
   usage.cached_tokens = std::min(tokens.cached, prompt);
   const uint64_t written = std::min(tokens.cache_written, prompt - usage.cached_tokens);
+  const std::optional<Prices> prices = options.PricesFor(prompt);
   double cost = -1;
   if (tokens.cost_usd && options.requirements.Has(Quirk::kReportsCost)) {
     cost = *tokens.cost_usd * 1e6;
-  } else if (options.prompt_price && options.completion_price && tokens.prompt &&
-             tokens.completion) {
+  } else if (prices == Prices{}) {
+    cost = 0;  // also if the server counts no tokens
+  } else if (prices && tokens.prompt && tokens.completion) {
     // Dollars for a million tokens are micro-dollars for one.
-    const auto at = [&](const std::optional<double>& price, uint64_t count) {
-      return static_cast<double>(count) * price.value_or(*options.prompt_price);
-    };
-    cost = at(options.prompt_price, prompt - usage.cached_tokens - written) +
-           at(options.cached_price, usage.cached_tokens) + at(options.cache_write_price, written) +
-           at(options.completion_price, *tokens.completion);
+    const auto at = [](double price, uint64_t count) { return static_cast<double>(count) * price; };
+    cost = at(prices->prompt, prompt - usage.cached_tokens - written) +
+           at(prices->cached, usage.cached_tokens) + at(prices->cache_write, written) +
+           at(prices->completion, *tokens.completion);
   }
   if (cost >= 0 && cost < 1e15) usage.cost_micro_usd = static_cast<uint64_t>(std::llround(cost));
   return usage;
@@ -200,7 +200,7 @@ Attempts::Outcome Attempts::ReadError(const HttpReply& reply, const Json& body) 
   auto cleaned = CleanReply(
       call_, {.text = TextAt(body, {"error", "failed_generation"}), .model = options_.model});
   if (auto* found = std::get_if<Completion>(&cleaned); found && !found->tool_calls.empty()) {
-    Spend({});  // the error has no usage
+    Spend(BilledUsage(options_, {}));  // the error has no usage
     return std::move(*found);
   }
   ServerError error = ReadServerError(reply, body, sent_, call_.conversation->messages);

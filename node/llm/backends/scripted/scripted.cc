@@ -3,6 +3,7 @@
 #include <map>
 #include <mutex>
 #include <utility>
+#include <variant>
 
 #include "node/llm/backends/scripted/scripted_file.h"
 #include "node/llm/timer_queue.h"
@@ -65,6 +66,7 @@ class ScriptPlayer final : public Backend {
       due = call.deadline;
     }
     if (auto* completion = std::get_if<Completion>(&reply.result)) completion->model = "scripted";
+    std::visit([](auto& result) { result.usage.cost_micro_usd = 0; }, reply.result);
     if (due <= Clock::now()) {
       Finish(id, std::move(reply.result));
     } else {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/config/list_prices.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -36,6 +37,57 @@ std::string WeightsOf(const NodeConfig& config) {
   return name == "default" && !servers.empty() ? servers.front()->url : name;
 }
 
+constexpr std::string_view kListed = " (list price)", kUnknownPrice = "unknown";
+
+std::string PriceInWords(const ModelBackend& model) {
+  if (std::holds_alternative<ScriptedBackend>(model)) return "free";
+  const auto* server = std::get_if<OpenAiBackend>(&model);
+  if (server == nullptr) return "as the program reports";
+  if (server->requirements.Has(Quirk::kReportsCost)) return "as the provider reports";
+  const std::optional<Prices> prices = server->PricesFor(0);
+  if (!prices) return std::string(kUnknownPrice);
+  const bool own = server->prompt_price || server->completion_price;
+  if (prices == Prices{} && !own) return "free";
+  return Concat("$", prices->prompt, " in, $", prices->completion, " out",
+                own ? " (node.yaml)" : kListed);
+}
+
+std::string DescribeMembers(const Plan& plan) {
+  TextTable table({{"node"}, {"model", TextTable::Align::kLeft, 80}, {"a million tokens"}});
+  bool listed = false, unknown = false;
+  const auto add = [&](const std::string& name, const NodeConfig& config) {
+    const std::string price =
+        PriceInWords(config.answer_model ? *config.answer_model : config.judge_model->backend);
+    listed |= price.ends_with(kListed);
+    unknown |= price == kUnknownPrice;
+    table.Add({name, ModelLabel(config), price});
+  };
+  for (const PlannedNode& node : plan.nodes) {
+    const NodeConfig& config = node.config;
+    if (!config.answer_model && !config.judge_model) {
+      table.Add({config.name, "none: a witness, which only votes"});
+      continue;
+    }
+    add(config.name, config);
+    if (!config.answer_model || !config.judge_model) continue;
+    NodeConfig judge = config;
+    judge.answer_model.reset();
+    if (ModelLabel(judge) != ModelLabel(config) ||
+        PriceInWords(judge.judge_model->backend) != PriceInWords(*config.answer_model)) {
+      add(config.name + " judges", judge);
+    }
+  }
+  std::vector<std::string> notes;
+  if (listed) {
+    notes = {Concat("Costs are estimates. The list prices are those of ", ListPrices().date, ","),
+             Concat("from ", ListPrices().source, ".")};
+  }
+  if (unknown)
+    notes.emplace_back("Cost limits miss unknown prices. Set them in node.yaml: prices.");
+  if (notes.empty()) return table.ToString(2);
+  return Concat(table.ToString(2), "\nPrices      ", Join(notes, "\n            "));
+}
+
 }  // namespace
 
 int ToleratedModels(const Plan& plan) {
@@ -57,11 +109,6 @@ int ToleratedModels(const Plan& plan) {
 }
 
 std::string DescribeCouncil(const Plan& plan) {
-  TextTable table({{"node"}, {"model", TextTable::Align::kLeft, 80}});
-  for (const PlannedNode& node : plan.nodes) {
-    const std::string label = ModelLabel(node.config);
-    table.Add({node.config.name, label.empty() ? "none: a witness, which only votes" : label});
-  }
   const int models = ToleratedModels(plan), nodes = plan.roster.f();
   std::string faults;
   if (models > 0) {
@@ -73,7 +120,7 @@ std::string DescribeCouncil(const Plan& plan) {
   } else {
     faults = "no faulty model. Three different models withstand one.";
   }
-  return Concat(table.ToString(2), "\nWithstands  ", faults,
+  return Concat(DescribeMembers(plan), "\nWithstands  ", faults,
                 "\n            All nodes run on this machine. An attacker who controls it controls "
                 "the council.\n");
 }

@@ -10,7 +10,7 @@ namespace decentd::up {
 // The number of different models that can be faulty. Members with one model fail together.
 int ToleratedModels(const Plan& plan);
 
-// The members, and the faults that the council withstands.
+// The members with their prices, and the faults that the council withstands.
 std::string DescribeCouncil(const Plan& plan);
 
 }  // namespace decentd::up

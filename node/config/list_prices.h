@@ -1,0 +1,40 @@
+// The prices of models whose operator has set none (docs/MODELS.md).
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/llm/model_options.h"
+
+namespace decentd {
+
+struct ListPrice {
+  std::string_view provider, model;
+  Prices prices;
+};
+
+struct PriceTable {
+  std::string_view date, source;
+  std::span<const ListPrice> rows;  // those of one model in the order of OpenAiBackend::list_prices
+};
+
+const PriceTable& ListPrices();
+
+// Empty for an unknown model. A dated snapshot and NAME-latest cost as much as NAME, unless they
+// have own rows. No other part of a name is left out.
+std::vector<Prices> ListPricesOf(std::string_view provider, std::string_view model);
+
+struct DefaultPrices {
+  std::vector<Prices> prices{};  // empty: unknown
+  std::string origin{};          // for people
+};
+
+// Depends on the server's url, format, provider and model.
+DefaultPrices DefaultPricesOf(const OpenAiBackend& server);
+
+// Whether the node can report what the model's calls cost.
+bool HasPrices(const OpenAiBackend& server);
+
+}  // namespace decentd
