@@ -34,6 +34,20 @@ Bill BillOfSlot(const Propose* propose) {
   return needs_no_call && bill.total_tokens() == 0 && !bill.any_cost ? Bill{} : bill;
 }
 
+// Whether the member has reported a free answer or score sheet, and all reported calls were free.
+bool WorksForFree(const CheckedBundle& bundle, NodeIndex member) {
+  bool worked = false;
+  for (const auto* proposals : {&bundle.answers, &bundle.sheets}) {
+    for (const auto& [author, propose] : *proposals) {
+      if (author.value >= bundle.roster.n()) continue;  // a candidate of the client
+      const Bill bill = BillOfSlot(&propose);
+      if (!bill.cost_known || bill.cost_micro_usd > 0) return false;
+      worked |= author == member && bill.any_cost;
+    }
+  }
+  return worked;
+}
+
 }  // namespace
 
 std::optional<double> Bill::usd() const {
@@ -68,6 +82,8 @@ Bill BillOf(const CheckedBundle& bundle, NodeIndex member) {
   for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
     if (WasAsked(bundle, phase, member)) bill += BillOfSlot(ProposalOf(bundle, phase, member));
   }
+  // In a council of local models, a judge that was not needed leaves only its tokens unknown.
+  if (!bill.cost_known && bill.any_cost && WorksForFree(bundle, member)) bill.cost_known = true;
   return bill;
 }
 
