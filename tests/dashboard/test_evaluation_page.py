@@ -37,6 +37,10 @@ class EvaluationPage(BrowserTest):
         page.locator("summary").first.click()
         self.assertIn(MARKUP, page.locator(".answer:visible").first.inner_text())
         self.assertLessEqual(page.evaluate("document.documentElement.scrollWidth"), 375)
+        hidden = page.locator("tbody td").evaluate_all(
+            "cells => cells.filter(cell => cell.getBoundingClientRect().right > 375).length"
+        )
+        self.assertEqual(hidden, 0)
         page.get_by_role("checkbox").check()
         mistakes = sum(not one["right"] for one in report["rounds"])
         self.assertEqual(page.locator("details:visible").count(), mistakes)

@@ -24,6 +24,9 @@ decentd_embed(decentctl_online FUNCTION VerifyPage
 decentd_embed(decentctl_online FUNCTION EvaluationPage
               SOURCE ${CMAKE_CURRENT_BINARY_DIR}/evaluation_page.cc
               FILES page.html=${CMAKE_CURRENT_SOURCE_DIR}/commands/evaluate/page.html)
+decentd_embed(decentctl_online FUNCTION SampleQuestions
+              SOURCE ${CMAKE_CURRENT_BINARY_DIR}/sample_questions.cc
+              FILES questions.jsonl=${PROJECT_SOURCE_DIR}/deploy/examples/questions.jsonl)
 
 add_executable(decentctl main.cc)
 target_link_libraries(decentctl PRIVATE decentctl_online version)

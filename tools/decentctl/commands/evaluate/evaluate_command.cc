@@ -15,6 +15,7 @@
 #include "node/text/text.h"
 #include "tools/decentctl/commands/ask_cost.h"
 #include "tools/decentctl/commands/asking.h"
+#include "tools/decentctl/commands/evaluate/built_in.h"
 #include "tools/decentctl/commands/evaluate/choice_notation.h"
 #include "tools/decentctl/commands/evaluate/progress_bar.h"
 #include "tools/decentctl/commands/evaluate/run.h"
@@ -32,6 +33,9 @@ struct EvaluateOptions : OnlineOptions, QuestionOptions, RunOptions {
   std::string file, html, model, timeout = "30m";
   size_t limit = 0;
   bool check = false, estimate = false, offline = false, no_wait = false, quiet = false;
+  bool sample = false, print_sample = false;
+
+  std::string source() const { return file.empty() ? std::string(kBuiltInName) : file; }
 };
 
 bool CanReplace(const std::filesystem::path& file) {
@@ -43,7 +47,9 @@ bool CanReplace(const std::filesystem::path& file) {
 absl::StatusOr<std::vector<Question>> LoadQuestions(const Context& context,
                                                     const EvaluateOptions& options,
                                                     const StoredTest& is_stored) {
-  absl::StatusOr<std::string> text = ReadTextFile(options.file, kMaxQuestionFileBytes);
+  absl::StatusOr<std::string> text = options.file.empty()
+                                         ? std::string(BuiltInQuestions())
+                                         : ReadTextFile(options.file, kMaxQuestionFileBytes);
   if (!text.ok()) return text.status();
   Questions read = ReadQuestions(*std::move(text), options);
   const auto listed = [&](std::vector<std::string> lines) {
@@ -51,7 +57,7 @@ absl::StatusOr<std::vector<Question>> LoadQuestions(const Context& context,
       lines.resize(kMaxListedRows);
       lines.push_back(Concat("and ", count - kMaxListedRows, " more"));
     }
-    for (std::string& line : lines) line = PrintableLine(Concat(options.file, ": ", line));
+    for (std::string& line : lines) line = PrintableLine(Concat(options.source(), ": ", line));
     return Join(lines, "\n");
   };
   if (!read.warnings.empty()) context.Warn(listed(read.warnings));
@@ -91,8 +97,9 @@ ExitCode PrintQuestions(const Context& context, const EvaluateOptions& options) 
   return ExitCode::kOk;
 }
 
-absl::Status ShowEstimate(const Context& context, const EvaluateOptions& options,
-                          const OnlineSetup& setup, Run& run) {
+// Returns the expected cost of one round.
+absl::StatusOr<Cost> ShowEstimate(const Context& context, const EvaluateOptions& options,
+                                  const OnlineSetup& setup, Run& run) {
   const size_t count = run.remaining().size();
   size_t bytes = 0;
   for (const Run::Task& task : run.remaining()) bytes += EncodeBody(task.question->query).size();
@@ -122,7 +129,18 @@ absl::Status ShowEstimate(const Context& context, const EvaluateOptions& options
                               : "tokens unknown (no recent round reports them), ")
         << (each.usd ? absl::StrFormat("%.4f USD.", usd) : "price unknown.") << std::endl;
   }
-  return absl::OkStatus();
+  return each;
+}
+
+// The command without arguments must not spend money without consent.
+bool MaySpend(const Context& context, const EvaluateOptions& options, const Cost& each) {
+  if (!options.file.empty() || options.sample || options.limits.any() || each.usd == 0) return true;
+  if (isatty(STDIN_FILENO) == 0 || isatty(STDERR_FILENO) == 0) return false;
+  context.err << "Ask the questions of " << kBuiltInName << "? [y/N] " << std::flush;
+  std::string reply;
+  std::getline(context.in, reply);
+  reply = LowerCase(Trim(reply));
+  return reply == "y" || reply == "yes";
 }
 
 std::optional<Stop> AskWithProgress(const Context& context, bool quiet, const Asker& asker,
@@ -137,12 +155,17 @@ std::optional<Stop> AskWithProgress(const Context& context, bool quiet, const As
 absl::Status PrintResults(const Context& context, const EvaluateOptions& options,
                           const Roster& roster, Run& run, size_t total) {
   Results results{
-      roster, std::filesystem::path(options.file).filename(), total, {}, run.budget().spent()};
+      roster, std::filesystem::path(options.source()).filename(), total, {}, run.budget().spent()};
   for (const auto& [question, round] : run.rounds()) results.rounds.push_back(&round);
   std::ranges::stable_sort(results.rounds, {},
                            [](const GradedRound* round) { return round->question->line; });
   Summarise(results);
-  context.out << (options.json ? DumpJson(ResultsAsJson(results)) : ResultsAsText(results));
+  if (options.file.empty()) {
+    results.conclusions.insert(results.conclusions.begin(),
+                               {"built_in_sample", "", std::string(kBuiltInCaveat)});
+  }
+  context.out << (options.json ? DumpJson(ResultsAsJson(results))
+                               : ResultsAsText(results, NamesOn(context.screen, &roster)));
   return options.html.empty() ? absl::OkStatus()
                               : ReplaceFile(options.html, ResultsAsPage(results));
 }
@@ -173,9 +196,14 @@ ExitCode RunEvaluation(const Context& context, const EvaluateOptions& options, c
   if (options.estimate || (!options.offline && !run.remaining().empty())) {
     const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
     if (!setup.ok()) return context.Fail(setup.status());
-    if (absl::Status shown = ShowEstimate(context, options, *setup, run); !shown.ok())
-      return FailOfCouncil(shown, context);
+    const absl::StatusOr<Cost> each = ShowEstimate(context, options, *setup, run);
+    if (!each.ok()) return FailOfCouncil(each.status(), context);
     if (options.estimate) return ExitCode::kOk;
+    if (!MaySpend(context, options, *each)) {
+      return context.Fail(ExitCode::kUsage,
+                          "no question was asked, because the models can cost money; use --sample "
+                          "or --max-cost-usd for the built-in questions, or name a file");
+    }
     const auto key = LoadClientKey(options, *setup);
     if (!key.ok()) return context.Fail(key.status());
     stop = AskWithProgress(context, options.quiet, {setup->clients, **key, &roster, timeout}, run,
@@ -189,6 +217,10 @@ ExitCode RunEvaluation(const Context& context, const EvaluateOptions& options, c
 }
 
 ExitCode Evaluate(const Context& context, EvaluateOptions options) {
+  if (options.print_sample) {
+    context.out << BuiltInQuestions();
+    return ExitCode::kOk;
+  }
   const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
   if (!timeout.ok())
     return context.Fail(ExitCode::kUsage, "--timeout: " + MessageOf(timeout.status()));
@@ -208,13 +240,24 @@ ExitCode Evaluate(const Context& context, EvaluateOptions options) {
   if (absl::Status known = ApplyModelFlag(options.model, &roster, options.base); !known.ok())
     return context.Fail(ExitCode::kUsage, known);
   options.max_query_bytes = roster.max_query_bytes();
-  if (options.state.empty()) options.state = options.file + ".evaluation";
+  if (options.state.empty()) {
+    options.state = options.file.empty() ? BuiltInState() : options.file + ".evaluation";
+  }
   return RunEvaluation(context, options, roster, *timeout);
 }
 
 void AddQuestionOptions(CLI::App* command, EvaluateOptions& options) {
-  command->add_option("file", options.file, "Questions and right answers, as JSON Lines or CSV")
-      ->required();
+  auto* file =
+      command
+          ->add_option(
+              "file", options.file,
+              "Questions and right answers, as JSON Lines or CSV (default: a small sample)")
+          ->check([](const std::string& path) { return path.empty() ? "expected a path" : ""; });
+  command->add_flag("--sample", options.sample, "Ask the built-in questions without confirmation")
+      ->excludes(file);
+  command
+      ->add_flag("--print-sample", options.print_sample, "Print them as a template, and do not ask")
+      ->excludes(file);
   command->add_option("--question-column", options.question_column, "Column with the questions");
   command->add_option("--answer-column", options.answer_column, "Column with the right answers");
   const auto add_names = [&](const char* flag, std::vector<std::string>& names, const char* help) {
@@ -306,10 +349,11 @@ void decentd::AddEvaluateCommand(CLI::App& app, Context& context) {
   evaluation::AddQuestionOptions(command, *options);
   evaluation::AddRunOptions(command, *options);
   AddOnlineOptions(command, *options);
-  SetExamples(command,
-              {"decentctl evaluate questions.csv --check",
-               "decentctl evaluate gsm8k.jsonl --limit 200 --max-cost-usd 5 --html report.html",
-               "decentctl evaluate tasks.jsonl --grader \"python3 grade.py\" --json"});
+  SetExamples(
+      command,
+      {"decentctl evaluate --sample --html report.html", "decentctl evaluate questions.csv --check",
+       "decentctl evaluate gsm8k.jsonl --limit 200 --max-cost-usd 5 --html report.html",
+       "decentctl evaluate tasks.jsonl --grader \"python3 grade.py\" --json"});
   SetAction(command, context,
             [&context, options] { return evaluation::Evaluate(context, *options); });
 }

@@ -33,7 +33,16 @@ std::string Bar(const Estimate& share, double mark) {
       100 * share.value, 100 * share.low, 100 * share.high, 100 * mark);
 }
 
-std::string TableHtml(const Table& table) {
+// The name of a row, with the model if the row is that of a member.
+std::string RowHead(const Roster& roster, const std::string& name) {
+  const std::optional<NodeIndex> member = roster.FindName(name);
+  const std::string model = member ? roster.node(*member).model_family : "";
+  return Concat(R"(<th scope="row">)", Element("span", name),
+                model.empty() ? "" : Element("small", model), "</th>");
+}
+
+// On a narrow screen, each cell shows the name of its column. These names are constants.
+std::string TableHtml(const Roster& roster, const Table& table) {
   const bool chart = !table.mark_name.empty();
   std::string html =
       Concat("<section>", Element("h2", table.title), Element("p", table.explanation),
@@ -42,9 +51,12 @@ std::string TableHtml(const Table& table) {
   for (size_t i = 1; i < table.columns.size(); ++i) html += Element("th", table.columns[i]);
   html += "</tr></thead><tbody>\n";
   for (const Table::Line& line : table.lines) {
-    Append(html, "<tr>", Element("th", line.cells[0], R"( scope="row")"));
-    if (chart) Append(html, "<td>", Bar(line.bar, table.mark), "</td>");
-    for (size_t i = 1; i < line.cells.size(); ++i) html += Element("td", line.cells[i]);
+    Append(html, "<tr>", RowHead(roster, line.cells[0]));
+    if (chart) Append(html, R"(<td class="chart">)", Bar(line.bar, table.mark), "</td>");
+    for (size_t i = 1; i < line.cells.size(); ++i) {
+      html +=
+          Element("td", line.cells[i], Concat(" data-column=\"", table.columns[i], "\"").c_str());
+    }
     html += "</tr>\n";
   }
   return html + "</tbody></table></div></section>\n";
@@ -85,7 +97,7 @@ std::string ResultsAsPage(const Results& results) {
   std::string findings, tables, rounds;
   for (const Conclusion& conclusion : results.conclusions)
     findings += Element("li", conclusion.text);
-  for (const Table& table : TablesOf(results)) tables += TableHtml(table);
+  for (const Table& table : TablesOf(results)) tables += TableHtml(results.roster, table);
   for (const GradedRound* round : results.rounds) rounds += RoundHtml(results.roster, *round);
   const std::string heading =
       Element("h1", "Evaluation of " + results.file) + Element("p", Headline(results));

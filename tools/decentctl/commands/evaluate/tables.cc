@@ -144,7 +144,7 @@ std::vector<Table> TablesOf(const Results& results) {
   return tables;
 }
 
-std::string ResultsAsText(const Results& results) {
+std::string ResultsAsText(const Results& results, const MemberNames& names) {
   std::string text = Headline(results) + "\n";
   for (const Table& table : TablesOf(results)) {
     std::vector<TextTable::Column> columns;
@@ -153,7 +153,10 @@ std::string ResultsAsText(const Results& results) {
           {title, columns.empty() ? TextTable::Align::kLeft : TextTable::Align::kRight});
     }
     TextTable printed(columns);
-    for (const Table::Line& line : table.lines) printed.Add(line.cells);
+    for (Table::Line line : table.lines) {
+      line.cells[0] = names.WithName(line.cells[0]);
+      printed.Add(line.cells);
+    }
     Append(text, "\n", table.title, "\n  ", table.explanation, "\n", printed.ToString(2));
   }
   text += "\nFindings\n";

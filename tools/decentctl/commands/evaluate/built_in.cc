@@ -1,0 +1,25 @@
+#include "tools/decentctl/commands/evaluate/built_in.h"
+
+#include <filesystem>
+#include <vector>
+
+#include "node/config/client_config.h"
+#include "node/text/embedded_file.h"
+
+namespace decentd {
+const std::vector<EmbeddedFile>& SampleQuestions();  // by cmake/Embed.cmake
+}  // namespace decentd
+
+namespace decentd::evaluation {
+
+std::string_view BuiltInQuestions() { return SampleQuestions()[0].content; }
+
+std::string BuiltInState() {
+  const std::filesystem::path folder =
+      UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
+  std::error_code error;
+  std::filesystem::create_directories(folder, error);
+  return (error ? std::filesystem::path() : folder) / "sample.evaluation";
+}
+
+}  // namespace decentd::evaluation
