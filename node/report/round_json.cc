@@ -13,9 +13,10 @@ Json Account(const std::string& account) { return account.empty() ? Json() : Par
 
 std::string RoundJson(const RoundSummary& round, const std::string& account,
                       const std::vector<StoredEvidence>& evidence, const Roster& roster,
-                      const std::vector<std::string>& ignored) {
+                      const std::vector<std::string>& ignored, const Json& warnings) {
   Json json = ToJson(round);
   if (!ignored.empty()) json["ignored"] = ignored;
+  if (!warnings.empty()) json["warnings"] = warnings;
   json["decent"] = Account(account);
   json["evidence"] = Json::array();
   for (const StoredEvidence& one : evidence) {

@@ -7,13 +7,14 @@
 
 #include "node/council/council.h"
 #include "node/core/roster.h"
+#include "node/report/json.h"
 
 namespace decentd {
 
 // `evidence`: of this round. `account`: the object "decent" as JSON, empty while there is none.
 std::string RoundJson(const RoundSummary& round, const std::string& account,
                       const std::vector<StoredEvidence>& evidence, const Roster& roster,
-                      const std::vector<std::string>& ignored = {});
+                      const std::vector<std::string>& ignored = {}, const Json& warnings = {});
 enum class Expand : uint8_t {
   kNothing,
   kResult,  // "result": the account without its agents, for lists that are looked at all the time

@@ -69,6 +69,23 @@ TEST_F(CostEstimatorTest, AMemberWithoutAKnownCostCountsLikeTheMostExpensiveOne)
   EXPECT_EQ(estimates[0].cost.total_tokens, 4 * 500);
 }
 
+TEST_F(CostEstimatorTest, FreeMembersAreNoMeasureForAMemberWithoutPrices) {
+  EXPECT_EQ(access_.costs->Unpriced(cluster_.roster()), std::nullopt);
+  testing::BundleOptions options;
+  for (int i = 0; i < 3; ++i) options.usage[i] = options.sheet_usage[i] = {100, 50, 0, 1};
+  EXPECT_EQ(Estimate(AddRound(options))[0].cost.usd, std::nullopt);
+  EXPECT_EQ(access_.costs->Unpriced(cluster_.roster()),
+            std::set<std::string>{cluster_.roster().nodes()[3].name});
+}
+
+TEST_F(CostEstimatorTest, ACostCountsWithoutTokens) {
+  testing::BundleOptions options;
+  for (int i = 0; i < 4; ++i) options.usage[i] = options.sheet_usage[i] = {{}, {}, 1'000, 1};
+  const Cost cost = Estimate(AddRound(options))[0].cost;
+  EXPECT_NEAR(cost.usd.value_or(0), 0.008, 1e-9);
+  EXPECT_EQ(cost.total_tokens, std::nullopt);
+}
+
 TEST_F(CostEstimatorTest, OneWrongReportDoesNotChangeTheEstimate) {
   size_t bytes = 0;
   for (const char* question : {"One?", "Two?", "Who?"}) {

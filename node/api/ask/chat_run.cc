@@ -8,10 +8,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/api/ask/approvals.h"
+#include "node/api/ask/cost_warnings.h"
 #include "node/api/ask/progress.h"
 #include "node/api/ask/question.h"
 #include "node/council/council_models.h"
 #include "node/council/policies/guarded.h"
+#include "node/council/unpriced.h"
 #include "node/report/decent_json.h"
 #include "node/report/merge_report.h"
 #include "node/report/receipt_json.h"
@@ -66,7 +68,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
       });
     }
     AddPolicies(access_, client_, request);
+    const CostLimits limits = request.cost_limits;
     Inquiry inquiry(std::exchange<InquiryRequest>(request, {}), &roster);
+    request.cost_limits = limits;
     Step step = inquiry.First();
     const std::shared_ptr<SharedRounds> rounds = access_.repeated->Join(key, exchange_);
     OnExchange([this, key, rounds, request = std::move(request), inquiry = std::move(inquiry)]() mutable {
@@ -107,6 +111,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     round_ = round;
     inquiry_->Sent(round);
     if (request_.stream && !std::exchange(streaming_, true)) StartStream();
+    // The dashboard follows each round, although the events wait for the id of the last one.
+    // No empty line follows, as after kStillOpen.
+    if (streaming_ && !announced_) exchange_->Write(absl::StrCat(": round ", round.Hex(), "\n"));
     if (request_.stream && request_.with_progress) {
       progress_.emplace(access_.roster(), access_.council.GetRound(round).value_or(RoundSummary{}));
       ShowProgress(progress_->First());
@@ -218,6 +225,10 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   Json ExtrasOf(const InquiryResult& result) const {
     Json extras = Json::object();
     if (request_.with_report) extras["decent"] = DecentJson(ReportOf(result, request_.ignored));
+    if (const auto unpriced = UnpricedMembers(result); request_.with_report && !unpriced.empty()) {
+      Json warnings = CostWarnings(access_, client_, request_.cost_limits, unpriced);
+      if (!warnings.empty()) extras["decent"]["warnings"] = std::move(warnings);
+    }
     if (request_.with_receipt) extras["receipt"] = ReceiptJson(*result.proof);
     return extras;
   }
@@ -269,7 +280,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   const Vendor& vendor_;
   std::optional<RequestKey> key_;
   std::shared_ptr<SharedRounds> rounds_;
-  ChatRequest request_;  // only the form of the reply
+  ChatRequest request_;  // only the form of the reply, and the cost limits
   std::optional<Inquiry> inquiry_;
   size_t settled_ = 0;  // steps that the node has accepted or rejected
   std::optional<RoundId> round_, announced_;

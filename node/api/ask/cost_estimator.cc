@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "node/council/council_models.h"
+#include "node/council/unpriced.h"
 #include "node/proof/bill.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
@@ -31,7 +32,8 @@ std::optional<double> LargestSum(std::vector<double> known, size_t members, size
   return sum;
 }
 
-double Median(std::vector<double>& values) {
+std::optional<double> Median(std::vector<double>& values) {
+  if (values.empty()) return std::nullopt;
   const auto middle = values.begin() + static_cast<std::ptrdiff_t>(values.size() / 2);
   std::ranges::nth_element(values, middle);
   return *middle;
@@ -50,11 +52,12 @@ CostEstimator::Round CostEstimator::ReadRound(const RoundId& id) {
   if (!bundle.ok()) return round;
   const Query& query = (*bundle)->query;
   round.question_bytes = static_cast<double>(QuestionBytes(query, EncodeBody(query)));
+  round.unpriced = UnpricedMembers(**bundle);
   const auto add = [&](NodeIndex author, const Propose& propose, const Usage& reported) {
     const Usage usage = Plausible(reported);
-    if (!usage.prompt_tokens || !usage.completion_tokens) return;
-    Call call{static_cast<double>(*usage.prompt_tokens),
-              static_cast<double>(*usage.completion_tokens), std::nullopt};
+    Call call{static_cast<double>(usage.prompt_tokens.value_or(0)),
+              static_cast<double>(usage.completion_tokens.value_or(0)), std::nullopt,
+              usage.prompt_tokens && usage.completion_tokens};
     if (usage.cost_micro_usd) call.usd = static_cast<double>(*usage.cost_micro_usd) / 1e6;
     round.calls[static_cast<int>(propose.phase)].emplace((*bundle)->roster.node(author).name, call);
   };
@@ -92,6 +95,10 @@ std::optional<CostEstimator::Need> CostEstimator::NeedOf(const std::string& memb
     const auto found = of_phase.find(member);
     if (found == of_phase.end()) continue;
     const Call& call = found->second;
+    if (!call.counted) {
+      if (call.usd) usd.push_back(*call.usd);
+      continue;
+    }
     const double prompt =
         std::max(kTokensPerByte * question_bytes,
                  call.prompt + kTokensPerByte * (question_bytes - round.question_bytes));
@@ -100,8 +107,25 @@ std::optional<CostEstimator::Need> CostEstimator::NeedOf(const std::string& memb
     const double weight = std::max(1.0, call.prompt + kCompletionPrice * call.completion);
     usd.push_back(*call.usd / weight * (prompt + kCompletionPrice * call.completion));
   }
-  if (tokens.empty()) return std::nullopt;
-  return Need{Median(tokens), usd.empty() ? std::nullopt : std::optional(Median(usd))};
+  const bool called = std::ranges::any_of(recent_, [&](const Round& round) {
+    return round.calls[static_cast<int>(phase)].contains(member);
+  });
+  return called ? std::optional(Need{Median(tokens), Median(usd)}) : std::nullopt;
+}
+
+std::optional<std::set<std::string>> CostEstimator::Unpriced(const Roster& roster) {
+  const std::lock_guard lock(mutex_);
+  ReadRecent();
+  std::optional<std::set<std::string>> names;
+  for (const RosterNode& node : roster.nodes()) {
+    const auto latest = std::ranges::find_if(recent_, [&](const Round& round) {
+      return round.calls[0].contains(node.name) || round.calls[1].contains(node.name);
+    });
+    if (latest == recent_.end()) continue;
+    if (!names) names.emplace();
+    if (latest->unpriced.contains(node.name)) names->insert(node.name);
+  }
+  return names;
 }
 
 std::vector<CostEstimate> CostEstimator::Estimate(const Roster& roster, size_t question_bytes,
@@ -114,16 +138,20 @@ std::vector<CostEstimate> CostEstimator::Estimate(const Roster& roster, size_t q
   for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
     if (only_judge && phase == Phase::kAnswer) continue;
     std::vector<double> tokens, usd;
+    bool unpriced = false;
     // Recent rounds can all lack a phase. The calls of the other phase read the same question.
     for (const Phase known : {phase, phase == Phase::kSheet ? Phase::kAnswer : Phase::kSheet}) {
       roster.panel(known).ForEach([&](NodeIndex member) {
         const std::optional<Need> need =
             NeedOf(roster.node(member).name, known, static_cast<double>(question_bytes));
-        if (need) tokens.push_back(need->tokens);
+        if (need && need->tokens) tokens.push_back(*need->tokens);
         if (need && need->usd) usd.push_back(*need->usd);
+        unpriced |= need && !need->usd;
       });
-      if (!tokens.empty()) break;
+      if (!tokens.empty() || !usd.empty()) break;
     }
+    // Free models are no measure for a model without prices.
+    if (unpriced && std::ranges::count(usd, 0.0) == std::ssize(usd)) usd.clear();
     const auto members = static_cast<size_t>(roster.panel_size(phase));
     for (auto& [committee, cost] : estimates) {
       const size_t count = committee == 0 ? members : committee;

@@ -6,6 +6,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,21 +28,25 @@ class CostEstimator {
   // rounds, so it is for workers.
   std::vector<CostEstimate> Estimate(const Roster& roster, size_t question_bytes, bool only_judge);
 
+  // The members whose latest recent round lacks a cost. No value if these rounds have no call.
+  std::optional<std::set<std::string>> Unpriced(const Roster& roster);
+
  private:
   struct Call {
     double prompt = 0, completion = 0;  // tokens
     std::optional<double> usd;
+    bool counted = true;  // false: only the cost is known
   };
   struct Round {
     RoundId id;
     double question_bytes = 0;
     std::map<std::string, Call> calls[2];  // by phase and by the member's name
+    std::set<std::string> unpriced;
   };
 
   // The tokens and the cost of one member in one phase.
   struct Need {
-    double tokens = 0;
-    std::optional<double> usd;
+    std::optional<double> tokens, usd;
   };
 
   Round ReadRound(const RoundId& id);

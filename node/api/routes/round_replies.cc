@@ -15,6 +15,7 @@
 #include "node/api/routes/own_requests.h"
 #include "node/api/error_reply.h"
 #include "node/report/json.h"
+#include "node/api/ask/cost_warnings.h"
 #include "node/api/ask/question.h"
 #include "node/report/receipt_json.h"
 #include "node/report/round_json.h"
@@ -85,14 +86,15 @@ std::optional<RoundId> RoundOf(const Call& call) {
 
 // Replies with the round as soon as the node has accepted the question.
 Submitted ReplyWithRound(const ApiAccess& access, const std::shared_ptr<HttpExchange>& exchange,
-                         const std::vector<std::string>& ignored = {}) {
-  return [&access, exchange, ignored](const RoundId& id, const std::optional<ApiError>& error) {
+                         const Json& warnings, const std::vector<std::string>& ignored = {}) {
+  return [&access, exchange, warnings, ignored](
+             const RoundId& id, const std::optional<ApiError>& error) {
     if (error) return exchange->Reply(ErrorReply(*error));
-    exchange->Post([&access, exchange, id, ignored] {
+    exchange->Post([&access, exchange, id, warnings, ignored] {
       const absl::StatusOr<RoundSummary> round = access.council.GetRound(id);
       if (!round.ok()) return exchange->Reply(ErrorReply(OfRound(round.status(), id)));
       exchange->Reply({.status = 202,
-                       .body = RoundJson(*round, "", {}, access.roster(), ignored),
+                       .body = RoundJson(*round, "", {}, access.roster(), ignored, warnings),
                        .headers = {{"Location", absl::StrCat("/v1/rounds/", id.Hex())}}});
     });
   };
@@ -125,8 +127,9 @@ void RoundReplies::Create(const Call& call) const {
   }
   ChatRequest& request = std::get<ChatRequest>(parsed);
   const std::shared_ptr<SharedRounds> rounds = access_.repeated->Join(key, nullptr);
+  const Json warnings = ExpectedCostWarnings(access_, call.client, request.cost_limits);
   const auto done = [repeated = access_.repeated, key, rounds, exchange = call.exchange,
-                     reply = ReplyWithRound(access_, call.exchange, request.ignored)](
+                     reply = ReplyWithRound(access_, call.exchange, warnings, request.ignored)](
                         const RoundId& round, const std::optional<ApiError>& error) {
     // Rejected requests must not displace the rounds that other clients have paid for.
     if (error) repeated->Leave(key, rounds, *exchange, RepeatedRequests::End::kFailed);
@@ -153,7 +156,8 @@ void RoundReplies::CreateSigned(const Call& call) const {
                                             .code = "roster_retired"}));
   }
   if (!query.ok()) return call.exchange->Reply(ErrorReply(FromStatus(query.status())));
-  Submit(access_, call.client, *query, ReplyWithRound(access_, call.exchange));
+  Submit(access_, call.client, *query,
+         ReplyWithRound(access_, call.exchange, ExpectedCostWarnings(access_, call.client, {})));
 }
 
 void RoundReplies::List(const Call& call) const {

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "node/council/cost.h"
+#include "node/council/unpriced.h"
 #include "node/report/json.h"
 #include "node/codec/peer_codec.h"
 #include "tools/decentctl/view/text_table.h"
@@ -74,10 +75,19 @@ std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOption
     return context.Fail(ExitCode::kRefused,
                         overrun->message + "; --estimate shows the expected costs");
   }
+  if (options.cost_limits.max_cost_usd && !estimates->value.front().cost.usd) {
+    context.Warn(UnpricedWarning("--max-cost-usd", {}));
+  }
   if (query.committee != 0 && query.committee != wanted) {
     context.Warn(absl::StrCat("only ", query.committee, " members are asked because of the limit"));
   }
   return std::nullopt;
+}
+
+void WarnOfUnpriced(const Context& context, const AskOptions& options, const InquiryResult& result) {
+  if (!options.cost_limits.max_cost_usd) return;
+  const std::set<std::string> members = UnpricedMembers(result);
+  if (!members.empty()) context.Warn(UnpricedWarning("--max-cost-usd", members));
 }
 
 }  // namespace decentd

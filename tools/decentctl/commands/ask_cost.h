@@ -22,4 +22,7 @@ void AddCostOptions(CLI::App* command, AskOptions& options);
 std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOptions& options,
                                          const OnlineSetup& setup, Step& step);
 
+// Warns if --max-cost-usd has missed a part of the result's cost.
+void WarnOfUnpriced(const Context& context, const AskOptions& options, const InquiryResult& result);
+
 }  // namespace decentd

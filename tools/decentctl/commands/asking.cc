@@ -194,6 +194,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   }
   Answered answered{*inquiry.Result(), from};
   if (options.remembers) Remember(context, *last, answered);
+  WarnOfUnpriced(context, options, answered);
   return answered;
 }
 

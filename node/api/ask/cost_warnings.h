@@ -1,0 +1,24 @@
+// The field `warnings` of a reply: one entry for each limit in money that misses a part of the
+// cost.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "node/api/ask/api_access.h"
+#include "node/council/cost.h"
+#include "node/report/json.h"
+
+namespace decentd {
+
+// For the request's `limits` and the client's budget. Empty if neither is in money. `unpriced`: as
+// for UnpricedWarning.
+Json CostWarnings(const ApiAccess& access, const PublicKey& client, const CostLimits& limits,
+                  const std::set<std::string>& unpriced);
+
+// The same for a reply that precedes its round, from the recent rounds. For workers.
+Json ExpectedCostWarnings(const ApiAccess& access, const PublicKey& client,
+                          const CostLimits& limits);
+
+}  // namespace decentd

@@ -1,0 +1,89 @@
+"""Prices without a configuration, limits that miss a price, and the sample of `evaluate`."""
+
+import json
+import re
+import types
+import unittest
+
+from http_cluster import HttpClient
+from programs import ROOT
+from up_home import Home
+
+USAGE = 64
+LISTED, UNPRICED, LOCAL = "openai/gpt-5-mini", "anthropic/fake-1", "ollama/fake-2"
+SAMPLE = ROOT / "deploy/examples/questions.jsonl"
+
+
+def warned(reply):
+    return [(one["code"], one["param"], one["agents"]) for one in reply.get("warnings", [])]
+
+
+class Prices(unittest.TestCase):
+    def test_a_listed_an_unpriced_and_a_local_model(self):
+        home = Home(self)
+        summary = home.run("up", LISTED, UNPRICED, LOCAL, "--port-base", home.base).stdout
+        config = home.council / "nodes/node1/node.yaml"
+        shown = home.json("config", "show", "--config", config)
+        prompt = shown["models.answer.prices.prompt"]
+        completion = shown["models.answer.prices.completion"]
+        self.assertIn(re.search(r"\d{4}-\d\d-\d\d", prompt["origin"])[0], summary)
+        self.assertRegex(summary, rf"{LISTED} .*{prompt['value']}.*{completion['value']}")
+
+        # The sample is not asked by surprise.
+        home.run("evaluate", expect=USAGE)
+        self.assertEqual(home.json("rounds", "ls")["rounds"], [])
+
+        api = HttpClient(types.SimpleNamespace(http=home.up()["base_url"].removesuffix("/v1")))
+        code = "cost_limit_without_prices"
+        first = api.begin(max_cost_usd=1, wait_for_all=True)
+        self.assertEqual(warned(first), [(code, "max_cost_usd", [])])
+        api.events_of(first["id"])
+
+        report = api.chat(max_cost_usd=1, wait_for_all=True)[2]["decent"]
+        self.assertEqual(warned(report), [(code, "max_cost_usd", ["bob"])])
+        listed, unpriced, local = (agent["answer"] for agent in report["agents"])
+        expected = (listed["prompt_tokens"] * float(prompt["value"])
+                    + listed["completion_tokens"] * float(completion["value"]))
+        self.assertGreater(expected, 1)
+        self.assertAlmostEqual(listed["cost_usd"] * 1e6, expected, delta=0.51)
+        self.assertEqual((unpriced["cost_usd"], local["cost_usd"]), (None, 0))
+        self.assertFalse(report["cost_known"])
+        self.assertEqual(warned(api.begin(max_cost_usd=1)), [(code, "max_cost_usd", ["bob"])])
+        self.assertEqual(warned(api.chat(max_total_tokens=10**6)[2]["decent"]), [])
+        limited = home.run("ask", "Why?", "-q", "--wait-for-all", "--max-cost-usd", 1)
+        self.assertRegex(limited.stderr, "warning: --max-cost-usd.* bob")
+        self.assertNotIn("--max-cost-usd", home.run("ask", "Why?", "-q").stderr)
+
+        # A budget of the node.
+        home.run("down")
+        budget = "\nhttp:\n  max_cost_usd_per_day: 5\n"
+        config.write_text(config.read_text().replace("\nhttp:\n", budget))
+        home.up()
+        report = api.chat(wait_for_all=True)[2]["decent"]
+        self.assertEqual(warned(report), [(code, "max_cost_usd_per_day", ["bob"])])
+
+    def test_the_sample_runs_on_a_free_council(self):
+        home = Home(self)
+        self.assertEqual(home.run("evaluate", "--print-sample").stdout, SAMPLE.read_text())
+        checked = home.run("evaluate", "--check", "--json")
+        self.assertEqual(checked.stderr, "")
+        questions = json.loads(checked.stdout)
+        self.assertEqual(len(questions), 20)
+        self.assertEqual({one["grading"] for one in questions},
+                         {"number", "choice", "text", "exact", "regex"})
+        for wrong in ([""], [SAMPLE, "--sample"]):
+            home.run("evaluate", *wrong, expect=USAGE)
+
+        home.up("scripted", "scripted", "scripted")
+        first = home.json("evaluate", "--sample", "--limit", 1)
+        self.assertEqual((first["asked"], first["spent"]["cost_usd"]), (1, 0))
+        self.assertIn("built_in_sample", [finding["code"] for finding in first["findings"]])
+        # A round has shown that the council is free, so the command needs no consent.
+        report = home.json("evaluate", "--concurrency", 8)
+        self.assertEqual(report["asked"], 20)
+        self.assertEqual(len(home.json("rounds", "ls", "--limit", 50)["rounds"]), 20)
+        self.assertNotIn("warning", home.run("ask", "Why?", "--max-cost-usd", 1).stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
