@@ -1,0 +1,171 @@
+"""Runs docs/TUTORIAL.md as a new user on a terminal, and the examples of the other pages for users.
+
+A block `text` directly after a block `sh` is its output. A line "..." in it stands for any lines.
+"""
+
+import difflib
+import json
+import os
+import pty
+import re
+import select
+import shlex
+import subprocess
+import termios
+import unittest
+
+from http_client import check_dashboard, get
+from programs import PATIENCE_SECONDS, ROOT, program
+from up_home import Home
+
+DOCS = ROOT / "docs"
+TUTORIAL = DOCS / "TUTORIAL.md"
+PAGES = ["CONCEPTS", "CLIENTS", "CLI", "MERGE", "RECEIPTS", "HOOK", "EVALUATE"]
+EXAMPLE = re.compile(r"(?ms)^```sh\n(.*?)^```\n(?:(```+)text\n(.*?)^\2\n)?")
+ADDRESS = "127.0.0.1:7401"  # with the default --port-base
+CODE = r"OK-\w{5}-\w{5}"
+VARYING = [
+    CODE,
+    r"\b[0-9a-f]{8,64}\b",  # ids
+    r"\b\d{4}-\d\d-\d\d[ T]\d\d:\d\d(:\d\d)?",
+    r"\b\d[\d.,]* ?m?s\b",
+]
+
+
+def examples(page):
+    """Returns the commands of each block, and the shown output or an empty text."""
+    return [(commands, shown) for commands, _, shown in EXAMPLE.findall(page.read_text())]
+
+
+def on_screen(written):
+    """The text that remains after decentctl has erased its progress."""
+    text = ""
+    for part in re.split(r"(\x1b\[\d*[A-Za-z]|\r)", written.replace("\r\n", "\n")):
+        if part == "\r":
+            text = text[: text.rfind("\n") + 1]
+        elif up := re.fullmatch(r"\x1b\[(\d+)A", part):
+            text = "\n".join([*text.split("\n")[: -int(up[1]) - 1], ""])
+        elif not part.startswith("\x1b"):
+            text += part
+    return text
+
+
+def comparable(text):
+    """The lines without ids, times, and the widths of columns that follow from them."""
+    text = re.sub("|".join(VARYING), "#", text)
+    return [" ".join(line.split()) + "\n" for line in text.strip().split("\n")]
+
+
+def table_of(report):
+    """The rows of the worked example in CONCEPTS.md."""
+    outcomes = {None: "wins", "scores": "loses the duel", "outvoted": "outvoted"}
+    claims = {name: result["claim"] for result in report["results"] for name in result["agents"]}
+    rows = ""
+    for member in report["agents"]:
+        name = member["agent"]
+        points = [f"{judge['sheet']['scores'][name]:g}" for judge in report["agents"]]
+        cells = [name, claims[name], *points, outcomes[member["answer"]["lost_by"]]]
+        rows += f"| {' | '.join(cells)} |\n"
+    return rows
+
+
+def appears(shown, screen):
+    lines = [r"(?:.*\n)*" if line == "...\n" else re.escape(line) for line in comparable(shown)]
+    return re.fullmatch("".join(lines), "".join(comparable(screen))) is not None
+
+
+class Reader:
+    """A user in a clone. Its quickstart uses the built programs, and free ports."""
+
+    def __init__(self, test):
+        self.test, self.home = test, Home(test)
+        self.address = f"127.0.0.1:{self.home.base + 301}"
+        clone = self.home.path
+        programs = clone / "build/release/tools/decentctl"
+        programs.mkdir(parents=True)
+        for name in ("decentd", "decentctl"):
+            (programs / name).symlink_to(program(name))
+        (clone / "deploy").mkdir()
+        (clone / "deploy/examples").symlink_to(ROOT / "deploy/examples")
+        words = [ROOT / "deploy/quickstart", "--no-install", "--bin", programs]
+        command = shlex.join(map(str, [*words, "--port-base", self.home.base]))
+        (clone / "deploy/quickstart").write_text(f'#!/bin/sh\nexec {command} "$@"\n')
+        (clone / "deploy/quickstart").chmod(0o755)
+        (clone / "exported").write_text("export TERM=xterm no_proxy=127.0.0.1\n")
+
+    def type(self, commands):
+        """Runs commands on a terminal, and returns its text. Approves each held call."""
+        ours, theirs = pty.openpty()
+        self.test.addCleanup(os.close, ours)
+        termios.tcsetwinsize(theirs, (50, 100))
+        script = f". ./exported\n{commands.replace(ADDRESS, self.address)}export -p >exported"
+        shell = subprocess.Popen(
+            ["bash", "-euo", "pipefail", "-c", script],
+            cwd=self.home.path,
+            env=self.home.variables,
+            stdin=theirs,
+            stdout=theirs,
+            stderr=theirs,
+        )
+        self.test.addCleanup(shell.kill)
+        os.close(theirs)
+        written = b""
+        while select.select([ours], [], [], 2 * PATIENCE_SECONDS)[0]:
+            try:
+                written += os.read(ours, 1 << 16)
+            except OSError:
+                break  # all commands have closed the terminal
+            if written.endswith(b"Your reply: "):
+                os.write(ours, re.findall(CODE.encode(), written)[-1] + b"\n")
+        screen = on_screen(written.decode())
+        self.test.assertEqual(shell.wait(PATIENCE_SECONDS), 0, commands + screen)
+        return screen.replace(self.address, ADDRESS).replace(str(self.home.path), "/home/you")
+
+    def chat(self, *questions):
+        """Asks like the dashboard's chat, which tests/dashboard tests in a browser."""
+        check_dashboard(f"http://{self.address}")
+        messages = []
+        for question in questions:
+            messages.append({"role": "user", "content": question})
+            body = {"model": "decent", "messages": messages}
+            reply = json.loads(get(f"http://{self.address}/v1/chat/completions", body=body)[2])
+            self.test.assertGreaterEqual(reply["decent"]["support"]["members"], 3, reply)
+            messages.append(reply["choices"][0]["message"])
+
+    def follow(self, commands, shown):
+        screen = self.type(commands)
+        with self.test.subTest(commands):
+            difference = "".join(difflib.unified_diff(comparable(shown), comparable(screen)))
+            self.test.assertTrue(not shown or appears(shown, screen), f"\n{screen}\n{difference}")
+
+
+class Manual(unittest.TestCase):
+    def test_the_tutorial(self):
+        reader = Reader(self)
+        page, steps = TUTORIAL.read_text(), examples(TUTORIAL)
+        self.assertEqual(len(steps), page.count("```sh"))
+        for commands, shown in steps:
+            reader.follow(commands, shown)
+            if "--continue" in commands:
+                reader.chat(*re.search(r'Send "(.*)", and then\s"(.*?)"', page).groups())
+
+    def test_the_examples_of_the_other_pages(self):
+        reader = Reader(self)
+        reader.follow(*examples(TUTORIAL)[0])
+        for page in [ROOT / "README.md", *(DOCS / f"{name}.md" for name in PAGES)]:
+            with_output = [example for example in examples(page) if example[1]]
+            self.assertTrue(with_output, page)
+            for commands, shown in with_output:
+                reader.follow(commands, shown)
+
+        report = reader.home.json("ask", "When did the Thirty Years' War end?", "--wait-for-all")
+        self.assertIn(f"---|\n{table_of(report)}\n", (DOCS / "CONCEPTS.md").read_text())
+
+    def test_the_list_of_commands_is_current(self):
+        command = [ROOT / "tools/lint/cli_page.py", program("decentctl"), "--print"]
+        current = subprocess.check_output(command, text=True)
+        self.assertEqual((DOCS / "CLI.md").read_text(), current, "run tools/lint/cli_page.py")
+
+
+if __name__ == "__main__":
+    unittest.main()
