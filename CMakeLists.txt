@@ -21,6 +21,7 @@ if(CCACHE_PROGRAM)
 endif()
 
 include(cmake/Dependencies.cmake)
+include(cmake/BuildTime.cmake)
 include(cmake/Targets.cmake)
 include(cmake/Embed.cmake)
 include(GNUInstallDirs)
@@ -30,7 +31,8 @@ add_compile_options(-ffp-contract=off)
 include_directories(${PROJECT_SOURCE_DIR})
 
 enable_testing()
-foreach(room proto crypto storage node tools)
+# Ninja compiles in this order, and decentctl has the largest unit.
+foreach(room proto tools node crypto storage)
   add_subdirectory(${room})
 endforeach()
 if(DECENTD_BUILD_TESTS)

@@ -10,14 +10,6 @@ function(decentd_library name)
   target_link_libraries(${name} PUBLIC ${ARG_DEPS})
 endfunction()
 
-# decentd_optimise_less(target ...): less optimisation in a release build, for code whose speed does
-# not matter. Such code takes a fifth less time to compile.
-function(decentd_optimise_less)
-  foreach(target ${ARGN})
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
-  endforeach()
-endfunction()
-
 # decentd_test(name SOURCES ... DEPS ...): a GoogleTest binary run by ctest as one test, label "unit".
 function(decentd_test name)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
@@ -27,7 +19,7 @@ function(decentd_test name)
   if(name MATCHES "oracle")
     decentd_optimise_less(${name})
   else()
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O0>)
+    decentd_do_not_optimise(${name})
   endif()
   # Memory is capped, except where sanitizers need their large address space.
   if(CMAKE_BUILD_TYPE STREQUAL "Release")

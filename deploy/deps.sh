@@ -14,7 +14,6 @@ set -euo pipefail
 # shellcheck disable=SC2034  # the groups are read through a nameref
 group_build=(
   build-essential cmake ninja-build pkg-config  # compiler and build tools
-  ccache                                        # a second build takes seconds
   libgrpc++-dev protobuf-compiler-grpc          # links between peers
   libprotobuf-dev protobuf-compiler             # messages
   libabsl-dev                                   # Status, containers
@@ -62,6 +61,7 @@ group_unit=(
   libgtest-dev libgmock-dev  # unit tests
   libbenchmark-dev           # tools/bench
   python3                    # end-to-end tests, standard library only
+  ccache                     # a second build takes seconds
   mold                       # links the tests quickly
   git                        # lists the files to lint, and has the earlier releases
 )

@@ -18,4 +18,7 @@ target_compile_definitions(decentd PRIVATE DECENTD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(decentd PRIVATE client daemon version CLI11::CLI11)
 
 # Their time goes into models, networks and people.
-decentd_optimise_less(text process config log llm http council report api client metrics compat daemon decentd)
+decentd_optimise_less(text process config log llm http council report api client metrics compat daemon
+                      daemon_models decentd)
+decentd_compile_together(api config council report client)
+decentd_compile_together(daemon compat metrics)

@@ -15,7 +15,7 @@ namespace {
 
 constexpr absl::Duration kRosterTimeout = absl::Seconds(60);  // links and the disk take part
 
-absl::StatusOr<Json> Call(const NodeAddress& node, const std::string& method,
+absl::StatusOr<Json> CallNode(const NodeAddress& node, const std::string& method,
                           const std::string& path, const Json& body, absl::Duration timeout) {
   const auto response = Perform(
       node, {}, {.method = method, .path = path, .body = Dump(body), .timeout = timeout});
@@ -66,7 +66,7 @@ absl::StatusOr<std::vector<RosterProposal>> OperatorClient::ListProposals() cons
 
 absl::StatusOr<std::string> OperatorClient::SetLogLevel(const std::string& level) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
-  const auto reply = Call(address_, "PUT", "/admin/log-level", {{"level", level}}, absl::Seconds(10));
+  const auto reply = CallNode(address_, "PUT", "/admin/log-level", {{"level", level}}, absl::Seconds(10));
   if (!reply.ok()) return reply.status();
   return reply->value("previous_level", "");
 }
@@ -77,7 +77,7 @@ absl::StatusOr<uint64_t> OperatorClient::Backup(const std::string& directory) co
   const std::string path = std::filesystem::absolute(directory, error).lexically_normal().string();
   if (error) return absl::InvalidArgumentError(directory + ": " + error.message());
   const auto reply =
-      Call(address_, "POST", "/admin/backup", {{"directory", path}}, absl::InfiniteDuration());
+      CallNode(address_, "POST", "/admin/backup", {{"directory", path}}, absl::InfiniteDuration());
   if (!reply.ok()) return reply.status();
   return reply->value("bytes", uint64_t{0});
 }
@@ -85,7 +85,7 @@ absl::StatusOr<uint64_t> OperatorClient::Backup(const std::string& directory) co
 absl::StatusOr<std::pair<uint64_t, uint64_t>> OperatorClient::Compact() const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
   const auto reply =
-      Call(address_, "POST", "/admin/compact", Json::object(), absl::InfiniteDuration());
+      CallNode(address_, "POST", "/admin/compact", Json::object(), absl::InfiniteDuration());
   if (!reply.ok()) return reply.status();
   return std::pair(reply->value("bytes_before", uint64_t{0}),
                    reply->value("bytes_after", uint64_t{0}));
@@ -94,14 +94,14 @@ absl::StatusOr<std::pair<uint64_t, uint64_t>> OperatorClient::Compact() const {
 absl::StatusOr<RosterStatus> OperatorClient::AdoptRoster(const std::string& text) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
   const auto reply =
-      Call(address_, "POST", "/admin/roster/adopt", {{"roster", text}}, kRosterTimeout);
+      CallNode(address_, "POST", "/admin/roster/adopt", {{"roster", text}}, kRosterTimeout);
   if (!reply.ok()) return reply.status();
   return FromJson<RosterStatus>(*reply);
 }
 
 absl::StatusOr<RosterStatus> OperatorClient::RetireRoster(bool now, bool anyway) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
-  const auto reply = Call(address_, "POST", "/admin/roster/retire", {{"now", now}, {"anyway", anyway}},
+  const auto reply = CallNode(address_, "POST", "/admin/roster/retire", {{"now", now}, {"anyway", anyway}},
                           kRosterTimeout);
   if (!reply.ok()) return reply.status();
   return FromJson<RosterStatus>(*reply);
@@ -110,26 +110,26 @@ absl::StatusOr<RosterStatus> OperatorClient::RetireRoster(bool now, bool anyway)
 absl::StatusOr<RosterProposal> OperatorClient::ProposeRoster(const std::string& line,
                                                              const std::string& base) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
-  const auto reply = Call(address_, "POST", "/admin/roster/propose", {{"line", line}, {"base", base}},
+  const auto reply = CallNode(address_, "POST", "/admin/roster/propose", {{"line", line}, {"base", base}},
                           kRosterTimeout);
   return reply.ok() ? ProposalFromJson(*reply) : reply.status();
 }
 
 absl::Status OperatorClient::WithdrawProposal() const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
-  return Call(address_, "POST", "/admin/roster/withdraw", Json::object(), kRosterTimeout).status();
+  return CallNode(address_, "POST", "/admin/roster/withdraw", Json::object(), kRosterTimeout).status();
 }
 
 absl::StatusOr<RosterProposal> OperatorClient::ApproveRoster(const std::string& id_or_line) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
   const auto reply =
-      Call(address_, "POST", "/admin/roster/approve", {{"id", id_or_line}}, kRosterTimeout);
+      CallNode(address_, "POST", "/admin/roster/approve", {{"id", id_or_line}}, kRosterTimeout);
   return reply.ok() ? ProposalFromJson(*reply) : reply.status();
 }
 
 absl::Status OperatorClient::SetAddresses(const std::vector<std::string>& addresses) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
-  return Call(address_, "PUT", "/admin/roster/addresses", {{"addresses", addresses}}, kRosterTimeout)
+  return CallNode(address_, "PUT", "/admin/roster/addresses", {{"addresses", addresses}}, kRosterTimeout)
       .status();
 }
 

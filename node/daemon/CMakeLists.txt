@@ -1,3 +1,6 @@
+# Separate, so that decentctl starts without loading gRPC.
+decentd_library(daemon_models SOURCES model_config.cc DEPS config llm)
+
 decentd_library(daemon
   SOURCES
     clock_offset.cc
@@ -6,7 +9,6 @@ decentd_library(daemon
     handover.cc
     logging.cc
     members_record.cc
-    model_config.cc
     notice.cc
     notice_board.cc
     notice_exchange.cc
@@ -17,4 +19,4 @@ decentd_library(daemon
     seats_council.cc
     seats_upkeep.cc
     service_manager.cc
-  DEPS api compat config llm log metrics runtime storage transport absl::synchronization absl::time spdlog::spdlog nlohmann_json::nlohmann_json)
+  DEPS api compat config daemon_models llm log metrics runtime storage transport absl::synchronization absl::time spdlog::spdlog nlohmann_json::nlohmann_json)

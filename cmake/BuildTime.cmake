@@ -1,0 +1,43 @@
+# Shortens the release build. Most of its time goes into the libraries' headers and templates, which
+# each unit compiles again. Precompiled headers save nothing measurable with GCC.
+
+# GCC collects its garbage later. This saves a tenth of the time.
+add_compile_options("$<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=400000>")
+# Ninja can then start a large unit early, so that no core idles at the end.
+set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
+
+# decentd_optimise_less(target ...): for code whose time goes into models and networks.
+function(decentd_optimise_less)
+  foreach(target ${ARGN})
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+  endforeach()
+endfunction()
+
+# decentd_do_not_optimise(target ...): for code that mostly waits. Not for modules of decentd, because
+# the linker would also give this code's templates to the other modules.
+function(decentd_do_not_optimise)
+  foreach(target ${ARGN})
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O0 -g0>)
+  endforeach()
+endfunction()
+
+# decentd_compile_together(host guest ...): compiles the sources of the guests in the host's unit.
+# A guest becomes an empty library that links the host.
+function(decentd_compile_together host)
+  if(NOT CMAKE_UNITY_BUILD OR NOT CMAKE_BUILD_TYPE STREQUAL "Release")
+    return()
+  endif()
+  set(empty ${PROJECT_BINARY_DIR}/empty.cc)
+  file(CONFIGURE OUTPUT ${empty} CONTENT "")
+  foreach(guest ${ARGN})
+    get_target_property(folder ${guest} SOURCE_DIR)
+    get_target_property(sources ${guest} SOURCES)
+    list(TRANSFORM sources PREPEND ${folder}/ REGEX "^[^/]")
+    target_sources(${host} PRIVATE ${sources})
+    get_target_property(libraries ${guest} LINK_LIBRARIES)
+    list(REMOVE_ITEM libraries ${host})
+    target_link_libraries(${host} PUBLIC ${libraries})
+    set_target_properties(${guest} PROPERTIES SOURCES ${empty} UNITY_BUILD OFF)
+    target_link_libraries(${guest} PUBLIC ${host})
+  endforeach()
+endfunction()
