@@ -6,37 +6,16 @@
 #include <variant>
 
 #include "node/core/bytes.h"
-#include "node/core/certain_winner.h"
-#include "node/core/equal_answers.h"
-#include "node/core/second_pass.h"
 #include "node/proof/bill.h"
-#include "node/proof/delivery.h"
 #include "node/proof/facts.h"
 #include "node/proof/members_without.h"
+#include "node/proof/unneeded_judges.h"
 #include "node/text/text.h"
 
 namespace decentd::members {
 namespace {
 
 constexpr size_t kMaxModelBytes = 128;
-
-// The judges for which the nodes did not wait (node/runtime/waiting.cc).
-NodeSet UnneededJudges(const CheckedBundle& proof) {
-  const Query& query = proof.query;
-  if (!proof.aggregate || proof.verdict.unjudged() || query.wait_for_all || query.judge_harm ||
-      query.parent || !query.candidates.empty()) {
-    return {};
-  }
-  for (size_t i = 0; i < proof.input->answers.size(); ++i) {
-    if (CallsGuardedTool(query.offer, AnswerAt(proof, i))) return {};
-  }
-  NodeSet absent = proof.roster.panel(Phase::kSheet);
-  for (const auto& slot : proof.sheets) absent.Remove(slot.first);
-  std::vector<NodeIndex> judges;
-  absent.ForEach([&](NodeIndex judge) { judges.push_back(judge); });
-  const bool certain = !judges.empty() && IsWinnerCertain(proof.roster, *proof.input, judges);
-  return certain ? absent : NodeSet();
-}
 
 std::string_view ModelNamedIn(const Propose& propose) {
   std::string_view model;

@@ -122,6 +122,14 @@ TEST(MembersTally, AWitnessAndAJudgeThatWasNotNeededAreNotMissing) {
   EXPECT_EQ(Counted(cluster, plan)[kMissing], "001-");
 }
 
+TEST(MembersTally, TheJudgeOfASilentMemberIsMissingAlthoughTheWinnerIsCertain) {
+  const TestCluster cluster = ThreeModels();
+  const Counted round(cluster, Plan(cluster, "aa-", {18, 18, 18}));
+  EXPECT_EQ(round[kSheets], "110-");
+  EXPECT_EQ(round[kNotNeeded], "000-");
+  EXPECT_EQ(round.tally.members[2].sheet.counts[kMissing], 1u);
+}
+
 TEST(MembersTally, AnAbsentJudgeThatCouldDecideIsMissing) {
   const TestCluster cluster = ThreeModels();
   RoundPlan plan = Plan(cluster, "abc", {});

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "node/core/certain_winner.h"
+#include "node/proof/unneeded_judges.h"
 #include "node/report/decent_json.h"
 #include "node/report/merge_report.h"
 #include "tools/decentctl/view/explanation.h"
@@ -17,18 +17,6 @@
 
 namespace decentd {
 namespace {
-
-// Whether the missing score sheets could not have changed the result, so that nodes did not wait.
-bool AreNotNeeded(const RoundReport& report, const Cause& cause) {
-  const CheckedBundle& proof = report.proof;
-  const auto has_answered = [&](NodeIndex member) {
-    return !WasAsked(proof, Phase::kAnswer, member) || ProposalOf(proof, Phase::kAnswer, member);
-  };
-  return !cause.abstained && report.judged() && proof.query.candidates.empty() &&
-         !proof.query.parent && std::ranges::all_of(cause.members, has_answered) &&
-         (!report.delivery.assurance || report.delivery.assurance->guard == Guard::kNone) &&
-         IsWinnerCertain(proof.roster, *proof.input, cause.members);
-}
 
 // Example: "3 of 4", and in the next line "1 of 4 models (dan): no such model: gpt-9".
 std::string Participation(const RoundReport& report, Phase of, const Screen& screen) {
@@ -41,7 +29,9 @@ std::string Participation(const RoundReport& report, Phase of, const Screen& scr
     if (screen.terminal) {
       std::vector<std::string> members;
       for (const NodeIndex one : cause.members) members.push_back(report.proof.roster.node(one).name);
-      const bool spare = of == Phase::kSheet && AreNotNeeded(report, cause);
+      const NodeSet unneeded = of == Phase::kSheet ? UnneededJudges(report.proof) : NodeSet();
+      const bool spare =
+          std::ranges::all_of(cause.members, [&](NodeIndex one) { return unneeded.Has(one); });
       line = names.List(members) + ": " +
              (spare ? "not needed, because the winner was certain" : cause.text);
     }
