@@ -60,19 +60,36 @@ class MembersPage(BrowserTest):
         page.unroute("**/v1/members")
         page.locator(".notice.live").wait_for(state="detached")
 
+    def assert_fits(self, page, name):
+        page.get_by_role("rowheader", name="fake-0").wait_for()
+        page.screenshot(path=PagesTest.screenshots() / f"members-{name}.png", full_page=True)
+        overflows = """[...document.querySelectorAll('html, .table-box')]
+            .some((box) => box.scrollWidth > box.clientWidth)"""
+        self.assertFalse(page.evaluate(overflows), name)
+
     def test_it_fits_phones_and_desktops_in_both_themes(self):
         for width in (390, 1280):
             for theme in ("light", "dark"):
                 page = self.open(
                     "/#/members", viewport={"width": width, "height": 800}, color_scheme=theme
                 )
-                page.get_by_role("rowheader", name="fake-0").wait_for()
-                page.screenshot(
-                    path=PagesTest.screenshots() / f"members-{width}-{theme}.png", full_page=True
-                )
-                overflows = """[...document.querySelectorAll('html, .table-box')]
-                    .some((box) => box.scrollWidth > box.clientWidth)"""
-                self.assertFalse(page.evaluate(overflows))
+                self.assert_fits(page, f"{width}-{theme}")
+
+    def test_the_numbers_of_a_full_store_fit(self):
+        reply = self.cluster.call("GET", "/v1/members")[2]
+        for row in reply["data"]:
+            row |= {
+                key: value * 33_333
+                for key, value in row.items()
+                if type(value) is int and not key.endswith("_ms")
+            }
+            row |= {"model": f"{row['model']}-sonnet-4-5-20250929", "cost_usd": 1234.56}
+        page = self.open("/#/verify")
+        page.route("**/v1/members", lambda route: route.fulfill(json=reply))
+        page.get_by_role("link", name="Members").click()
+        for width in (390, 1280):
+            page.set_viewport_size({"width": width, "height": 800})
+            self.assert_fits(page, f"{width}-full")
 
 
 if __name__ == "__main__":

@@ -14,6 +14,8 @@ const hint = (...children) => h('div', { class: 'hint' }, children);
 const unbroken = (text) => h('span', { class: 'nowrap' }, text);
 const none = () => h('span', { class: 'faint' }, '–');
 const tokens = (sum) => sum.prompt_tokens + sum.completion_tokens;
+const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
+const short = (number) => (number < 10_000 ? count(number) : COMPACT.format(number));
 
 // A rare event must not look like none, and a rare exception not like all.
 function share(part, whole) {
@@ -27,7 +29,7 @@ const rateColumn = (key, label, whole, note = () => null) => ({
   value: (row) => (row[whole] === 0 ? null : row[key] / row[whole]),
   cell: (row) => (row[whole] === 0 ? none() : [
     unbroken(share(row[key], row[whole])),
-    hint(`${count(row[key])} of ${count(row[whole])}`), note(row),
+    hint(`${short(row[key])} `, unbroken(`of ${short(row[whole])}`)), note(row),
   ]),
 });
 
@@ -40,7 +42,7 @@ const COST = {
   key: 'cost', label: 'Cost', numeric: true, value: (sum) => (hasCost(sum) ? sum.cost_usd : null),
   cell: (sum) => [
     costInWords(sum.cost_usd, sum.unpriced_calls === 0) ?? h('span', { class: 'faint' }, UNKNOWN),
-    hint(unbroken(plural(tokens(sum), 'token'))),
+    tokens(sum) === 0 ? null : hint(unbroken(`for ${short(tokens(sum))} tokens`)),
   ],
 };
 
@@ -48,7 +50,7 @@ function modelCell(row) {
   const unnamed = row.other_models ? 'Other models' : 'Unknown model';
   return [
     member(row.model ?? unnamed, row.member),
-    row.current ? null : hint(`until ${utcDay(row.last_round_unix_ms)}`),
+    row.current ? null : hint('until ', unbroken(utcDay(row.last_round_unix_ms))),
   ];
 }
 
@@ -57,7 +59,7 @@ const COLUMNS = [
   ROUNDS,
   rateColumn('won', 'Won', 'answers'),
   rateColumn('alone', 'Alone', 'answers',
-    (row) => (row.won_alone > 0 ? hint(`won ${count(row.won_alone)}`) : null)),
+    (row) => (row.won_alone > 0 ? hint(`won ${short(row.won_alone)}`) : null)),
   rateColumn('overruled', 'Overruled', 'answers'),
   rateColumn('objected', 'Objected', 'sheets'),
   rateColumn('missing', 'Missing', 'rounds'),
@@ -76,6 +78,9 @@ function definitions(texts) {
   return h('dl', { class: 'facts' }, COLUMNS.filter(({ key }) => texts[key])
     .map(({ key, label }) => [h('dt', {}, label), h('dd', {}, texts[key])]));
 }
+
+const HOW_TO_READ = '“Changed” leaves out one member at a time: if members agree, none of them ' +
+  'changes the result, but you cannot remove them all. Essays differ, so they usually stand alone.';
 
 function saveCsv(days) {
   const url = URL.createObjectURL(new Blob([daysAsCsv(days)], { type: 'text/csv' }));
@@ -130,7 +135,8 @@ export async function render(main, { signal }) {
     table.update(reply.data);
     table.element.hidden = empty;
     fill(details, empty ? null
-      : [section('The columns', definitions(reply.definitions)), daysSection(reply.days)]);
+      : [section('The columns', definitions(reply.definitions), h('p', { class: 'hint' }, HOW_TO_READ)),
+        daysSection(reply.days)]);
     return !reply.complete;
   }, PAUSE_MS, signal);
 }
