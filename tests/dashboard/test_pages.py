@@ -97,8 +97,7 @@ class Pages(PagesTest):
         page.get_by_role("button", name="Trust the cluster of this proof").click()
         page.get_by_role("button", name="Verify in this browser").click()
         self.wait_text(page, "✓ Verified in this browser")
-        for name in ("verified", "scores-light", "scores-phone"):
-            title = "Verify" if name == "verified" else "Scores"
+        for title, name in ("Verify", "verified"), ("Scores", "scores-phone"):
             if "phone" in name:
                 page.set_viewport_size(PHONE["viewport"])
             path = self.screenshots() / f"{name}.png"

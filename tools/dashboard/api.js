@@ -177,19 +177,23 @@ export async function followEvents(
   }
 }
 
+// A comment is an event without data. No empty line follows it.
 async function* eventsOf(stream) {
   const reader = stream.pipeThrough(new TextDecoderStream()).getReader();
-  let text = '';
+  let rest = '', lines = [];
   try {
     for (;;) {
       const { done, value } = await reader.read();
       if (done) return;
-      text += value;
-      let end;
-      while ((end = text.indexOf('\n\n')) >= 0) {
-        const event = parseEvent(text.slice(0, end));
-        text = text.slice(end + 2);
-        yield event;
+      const complete = (rest + value).split('\n');
+      rest = complete.pop();
+      for (const line of complete) {
+        if (line.startsWith(':')) yield parseEvent([line]);
+        else if (line !== '') lines.push(line);
+        else {
+          yield parseEvent(lines);
+          lines = [];
+        }
       }
     }
   } finally {
@@ -197,9 +201,9 @@ async function* eventsOf(stream) {
   }
 }
 
-function parseEvent(block) {
+function parseEvent(lines) {
   const event = { id: null, type: 'message', data: '', comment: '' };
-  for (const line of block.split('\n')) {
+  for (const line of lines) {
     const colon = line.indexOf(':');
     if (colon < 0) continue;
     const name = line.slice(0, colon);
