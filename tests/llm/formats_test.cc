@@ -106,10 +106,7 @@ TEST_F(OpenAiTest, ResultsFollowTheOrderOfTheirCalls) {
 }
 
 TEST_F(OpenAiTest, TheCostFollowsEachWayOfCounting) {
-  options_.prompt_price = 1;
-  options_.completion_price = 10;
-  options_.cached_price = 0.1;
-  options_.cache_write_price = 2;
+  options_.list_prices = {{.prompt = 1, .completion = 10, .cached = 0.1, .cache_write = 2}};
   options_.requirements = {{Quirk::kReportsCost}};
   const std::pair<const char*, uint64_t> bills[] = {
       {R"({"total_tokens":2100})", 20'100},
@@ -129,6 +126,24 @@ TEST_F(OpenAiTest, TheCostFollowsEachWayOfCounting) {
     Serve([body](const auto&, int) { return HttpServer::Response{200, body.dump(), ""}; });
     EXPECT_EQ(std::get<Completion>(Complete()).usage.cost_micro_usd, cost) << more;
   }
+}
+
+TEST_F(OpenAiTest, TheOperatorsPricesWinOverAReportedCost) {
+  options_.requirements = {{Quirk::kReportsCost}};
+  const auto cost = [&](const char* usage) {
+    json body = json::parse(ReplyBody("x"));
+    body["usage"] = json::parse(usage);
+    Serve([body](const auto&, int) { return HttpServer::Response{200, body.dump(), ""}; });
+    return std::get<Completion>(Complete()).usage.cost_micro_usd;
+  };
+  const char* counted = R"({"prompt_tokens":100,"completion_tokens":20,"cost":0.5})";
+  options_.prompt_price = 1;
+  EXPECT_EQ(cost(counted), 500'000u);  // one price does not suffice
+  options_.completion_price = 10;
+  EXPECT_EQ(cost(counted), 300u);
+  EXPECT_EQ(cost(R"({"cost":0.5})"), 500'000u);  // no tokens to apply them to
+  options_.prompt_price = options_.completion_price = 0;
+  EXPECT_EQ(cost(counted), 0u);
 }
 
 TEST_F(OpenAiTest, TheBillOfResponsesHasTheTotalAndSurvivesAnEmptyReply) {

@@ -28,9 +28,7 @@ Usage BilledUsage(const OpenAiBackend& options, const TokenCounts& tokens) {
   const uint64_t written = std::min(tokens.cache_written, prompt - usage.cached_tokens);
   const std::optional<Prices> prices = options.PricesFor(prompt);
   double cost = -1;
-  if (tokens.cost_usd && options.requirements.Has(Quirk::kReportsCost)) {
-    cost = *tokens.cost_usd * 1e6;
-  } else if (prices == Prices{}) {
+  if (prices == Prices{}) {
     cost = 0;  // also if the server counts no tokens
   } else if (prices && tokens.prompt && tokens.completion) {
     // Dollars for a million tokens are micro-dollars for one.
@@ -38,6 +36,11 @@ Usage BilledUsage(const OpenAiBackend& options, const TokenCounts& tokens) {
     cost = at(prices->prompt, prompt - usage.cached_tokens - written) +
            at(prices->cached, usage.cached_tokens) + at(prices->cache_write, written) +
            at(prices->completion, *tokens.completion);
+  }
+  // The provider's own figure replaces list prices, but not those of the operator.
+  const bool own = cost >= 0 && (options.prompt_price || options.completion_price);
+  if (!own && tokens.cost_usd && options.requirements.Has(Quirk::kReportsCost)) {
+    cost = *tokens.cost_usd * 1e6;
   }
   if (cost >= 0 && cost < 1e15) usage.cost_micro_usd = static_cast<uint64_t>(std::llround(cost));
   return usage;

@@ -43,10 +43,10 @@ std::string PriceInWords(const ModelBackend& model) {
   if (std::holds_alternative<ScriptedBackend>(model)) return "free";
   const auto* server = std::get_if<OpenAiBackend>(&model);
   if (server == nullptr) return "as the program reports";
-  if (server->requirements.Has(Quirk::kReportsCost)) return "as the provider reports";
   const std::optional<Prices> prices = server->PricesFor(0);
+  const bool own = prices && (server->prompt_price || server->completion_price);
+  if (!own && server->requirements.Has(Quirk::kReportsCost)) return "as the provider reports";
   if (!prices) return std::string(kUnknownPrice);
-  const bool own = server->prompt_price || server->completion_price;
   if (prices == Prices{} && !own) return "free";
   return Concat("$", prices->prompt, " in, $", prices->completion, " out",
                 own ? " (node.yaml)" : kListed);
