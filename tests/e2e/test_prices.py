@@ -52,7 +52,17 @@ class Prices(unittest.TestCase):
         self.assertEqual(warned(api.chat(max_total_tokens=10**6)[2]["decent"]), [])
         limited = home.run("ask", "Why?", "-q", "--wait-for-all", "--max-cost-usd", 1)
         self.assertRegex(limited.stderr, "warning: --max-cost-usd.* bob")
-        self.assertNotIn("--max-cost-usd", home.run("ask", "Why?", "-q").stderr)
+        self.assertNotIn("warning", home.run("ask", "Why?", "-q", "--wait-for-all").stderr)
+
+        # Clients that do not read `decent`.
+        header = f"{code}; param=max_cost_usd"
+        bare = {"decent": False, "wait_for_all": True}
+        _, headers, reply = api.chat(max_cost_usd=1, **bare)
+        self.assertEqual(headers["Decent-Warning"], header)
+        self.assertNotIn("decent", reply)
+        stream = api.chat(max_cost_usd=1, stream=True, **bare)[2].decode()
+        self.assertIn(f": Decent-Warning: {header}", stream.splitlines())
+        self.assertNotIn("Decent-Warning", api.chat(**bare)[1])
 
         # A budget of the node.
         home.run("down")
@@ -61,6 +71,8 @@ class Prices(unittest.TestCase):
         home.up()
         report = api.chat(wait_for_all=True)[2]["decent"]
         self.assertEqual(warned(report), [(code, "max_cost_usd_per_day", ["bob"])])
+        self.assertEqual(api.chat(max_cost_usd=1, **bare)[1]["Decent-Warning"],
+                         f"{header}, {header}_per_day")
 
     def test_the_sample_runs_on_a_free_council(self):
         home = Home(self)

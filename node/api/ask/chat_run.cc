@@ -197,6 +197,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     if (announced_ && announced_ != round_) {
       access_.aliases->Add(*announced_, *round_, sizeof(RoundId));
     }
+    if (const auto unpriced = UnpricedMembers(result); !unpriced.empty()) {
+      warnings_ = CostWarnings(access_, client_, request_.cost_limits, unpriced);
+    }
     const End end = !only_reads_ && exchange_->hung_up() ? End::kLost : End::kReplied;
     try {
       Finish(ResultForClient(access_, client_, request_.on_withheld, proof, ExtrasOf(result),
@@ -225,10 +228,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   Json ExtrasOf(const InquiryResult& result) const {
     Json extras = Json::object();
     if (request_.with_report) extras["decent"] = DecentJson(ReportOf(result, request_.ignored));
-    if (const auto unpriced = UnpricedMembers(result); request_.with_report && !unpriced.empty()) {
-      Json warnings = CostWarnings(access_, client_, request_.cost_limits, unpriced);
-      if (!warnings.empty()) extras["decent"]["warnings"] = std::move(warnings);
-    }
+    if (request_.with_report && !warnings_.empty()) extras["decent"]["warnings"] = warnings_;
     if (request_.with_receipt) extras["receipt"] = ReceiptJson(*result.proof);
     return extras;
   }
@@ -261,15 +261,19 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     finished_ = true;
     if (key_) access_.repeated->Leave(*key_, rounds_, *exchange_, end);
     const auto* result = std::get_if<RoundResult>(&reply);
+    const std::string warning = WarningHeader(warnings_);
     if (streaming_) {
       Announce(*round_);
+      // The headers are gone. No empty line follows, as after kStillOpen.
+      if (!warning.empty()) exchange_->Write(absl::StrCat(": ", kWarningHeader, ": ", warning, "\n"));
       exchange_->EndStreamWith(result != nullptr
                                    ? request_.stream->Decided(*result)
                                    : request_.stream->Failed(std::get<ApiError>(reply)));
-    } else if (result != nullptr) {
-      exchange_->Reply({.body = request_.reply(*result) + "\n"});
     } else {
-      exchange_->Reply(ErrorReply(std::get<ApiError>(reply), vendor_.error));
+      HttpReply whole = result != nullptr ? HttpReply{.body = request_.reply(*result) + "\n"}
+                                          : ErrorReply(std::get<ApiError>(reply), vendor_.error);
+      if (!warning.empty()) whole.headers.emplace_back(kWarningHeader, warning);
+      exchange_->Reply(std::move(whole));
     }
     subscription_.reset();
   }
@@ -285,6 +289,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   size_t settled_ = 0;  // steps that the node has accepted or rejected
   std::optional<RoundId> round_, announced_;
   std::optional<ProgressLines> progress_;
+  Json warnings_ = Json::array();
   bool only_reads_ = false;  // some clients close their half of the connection after the request
   bool streaming_ = false, finished_ = false;
   std::unique_ptr<Subscription> subscription_;

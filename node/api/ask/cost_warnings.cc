@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "node/council/unpriced.h"
+#include "node/text/text.h"
 
 namespace decentd {
 namespace {
@@ -38,6 +39,15 @@ Json ExpectedCostWarnings(const ApiAccess& access, const PublicKey& client,
   const std::optional<std::set<std::string>> unpriced = access.costs->Unpriced(access.roster());
   if (unpriced && unpriced->empty()) return Json::array();
   return CostWarnings(access, client, limits, unpriced.value_or(std::set<std::string>()));
+}
+
+std::string WarningHeader(const Json& warnings) {
+  std::string value;
+  for (const Json& warning : warnings) {
+    Append(value, value.empty() ? "" : ", ", warning.value("code", ""),
+           "; param=", warning.value("param", ""));
+  }
+  return value;
 }
 
 }  // namespace decentd

@@ -21,4 +21,8 @@ Json CostWarnings(const ApiAccess& access, const PublicKey& client, const CostLi
 Json ExpectedCostWarnings(const ApiAccess& access, const PublicKey& client,
                           const CostLimits& limits);
 
+// For clients that do not read `decent`: "CODE; param=LIMIT" for each warning, with commas between.
+inline constexpr char kWarningHeader[] = "Decent-Warning";
+std::string WarningHeader(const Json& warnings);
+
 }  // namespace decentd
