@@ -170,6 +170,16 @@ bool Admission::HasQuery(const RoundId& round) const {
   return it != waiting_.end() && it->second.query.has_value();
 }
 
+bool Admission::HasSponsor(const RoundId& round) const {
+  auto it = waiting_.find(round);
+  return it != waiting_.end() && !it->second.sponsors.empty();
+}
+
+NodeSet Admission::Authors(const RoundId& round) const {
+  auto it = waiting_.find(round);
+  return it == waiting_.end() ? NodeSet() : it->second.authors;
+}
+
 std::vector<RoundId> Admission::Waiting() const {
   std::vector<RoundId> rounds;
   for (const auto& [round, entry] : waiting_) rounds.push_back(round);

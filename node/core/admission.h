@@ -61,6 +61,8 @@ class Admission {
   // All waiting rounds. The caller retries them when a budget has room again.
   std::vector<RoundId> Waiting() const;
   bool HasQuery(const RoundId& round) const;
+  bool HasSponsor(const RoundId& round) const;
+  NodeSet Authors(const RoundId& round) const;  // of the waiting statements
   // True if the query is missing and f+1 nodes, so at least one honest node, signed a statement in
   // the round.
   bool WantsQuery(const RoundId& round) const;

@@ -77,6 +77,24 @@ TEST_F(RoundExchangeTest, AnUnknownRoundIsRequestedWithTheVotesOfThePeer) {
   EXPECT_EQ(replies[0]->want().votes(0).author(), 1u);
 }
 
+TEST_F(RoundExchangeTest, ANodeThatHoldsOnlyTheQueryRequestsBothReasonsToJoin) {
+  const Verified<Query> query = signed_.MakeQuery(1);
+  const RoundId id{query.body_digest()};
+  admission_.HoldQuery(At(1), query);
+  peer::v1::Have have = Unknown(1);
+  have.set_sponsored(true);
+  for (const int held : {0, 1, 1, 1}) have.add_votes_held(held);
+  const auto wanted = [&] { return Answer(have, kStart).at(0)->want(); };
+  EXPECT_TRUE(wanted().query());
+  ASSERT_EQ(wanted().votes_size(), 2) << "f + 1 authors";
+  EXPECT_EQ(wanted().votes(1).author(), 2u);
+
+  admission_.HoldEvent(At(1), id, At(2), event::SponsorReceived{signed_.Say(2, Sponsor{id})}, 100);
+  EXPECT_FALSE(wanted().query());
+  ASSERT_EQ(wanted().votes_size(), 2);
+  EXPECT_EQ(wanted().votes(1).author(), 3u);
+}
+
 TEST_F(RoundExchangeTest, AFinishedRoundIsNamedAndAGivenUpRoundIsIgnored) {
   const auto id = [&](int number) { return *exchange::ToRoundId(Unknown(number).round_id()); };
   WriteBatch writes;

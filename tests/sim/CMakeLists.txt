@@ -57,6 +57,12 @@ set_tests_properties(sim_swarm_test PROPERTIES LABELS sim TIMEOUT 1800 PROCESSOR
 add_test(NAME sim_late_round_test COMMAND simulate --seed 24793 --nodes 4 --focus parts)
 set_tests_properties(sim_late_round_test PROPERTIES LABELS sim TIMEOUT 300)
 
+# A node with one link receives the Query, but not its Sponsor.
+foreach(seed 8318 12274 27493)
+  add_test(NAME sim_lost_sponsor_${seed} COMMAND simulate --seed ${seed} --focus paths)
+  set_tests_properties(sim_lost_sponsor_${seed} PROPERTIES LABELS sim TIMEOUT 300)
+endforeach()
+
 # Few, for a round costs as the cube of n; tests/sim/run --large runs more.
 add_test(NAME sim_large_test COMMAND simulate --nodes 31 --first-seed 3 --seeds 3)
 add_test(NAME sim_largest_test COMMAND simulate --nodes 64 --first-seed 6 --seeds 1

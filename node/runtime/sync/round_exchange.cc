@@ -16,6 +16,23 @@ constexpr int64_t kAnswerAgainMs = 200;
 constexpr size_t kFrameBytes = 1u << 20;  // a frame is sent when it has reached this size
 constexpr size_t kReplyOverhead = 512;    // the memory of a frame beyond its encoding
 
+// Requests what a node needs to join: the Query, and a Sponsor or statements of f + 1 nodes.
+peer::v1::Want WantToJoin(const Roster& roster, const Admission& admission, const RoundId& id,
+                          NodeIndex peer, const peer::v1::Have& have) {
+  peer::v1::Want want;
+  want.set_round_id(have.round_id());
+  want.set_query(!admission.HasQuery(id) || (have.sponsored() && !admission.HasSponsor(id)));
+  want.add_votes()->set_author(peer.value);
+  if (!admission.HasQuery(id)) return want;
+  // The Query was not enough, and this peer can be the only path to the other authors.
+  const NodeSet known = admission.Authors(id);
+  for (uint16_t author = 0; author < std::min(have.votes_held_size(), roster.n()); ++author) {
+    if (author == peer.value || have.votes_held(author) == 0 || known.Has(NodeIndex{author})) continue;
+    if (want.votes_size() <= roster.f()) want.add_votes()->set_author(author);
+  }
+  return want;
+}
+
 }  // namespace
 
 void RoundExchange::Add(const Round& round, int64_t first_have_ms) {
@@ -74,13 +91,7 @@ bool RoundExchange::Answer(NodeIndex peer, const peer::v1::HaveBatch& theirs, in
     } else if (archive_.HasRecord(*id)) {
       finished.push_back(*id);
     } else if (have.query() && !archive_.IsOver(*id)) {
-      // The Votes of the peer as well: signed messages of f + 1 nodes admit a round whose query has
-      // expired.
-      peer::v1::Want unknown;
-      unknown.set_round_id(have.round_id());
-      unknown.set_query(!admission_.HasQuery(*id));
-      unknown.add_votes()->set_author(peer.value);
-      want(std::move(unknown));
+      want(WantToJoin(roster_, admission_, *id, peer, have));
     }
   }
   std::ranges::move(Haves(more), std::back_inserter(*replies));
