@@ -277,7 +277,7 @@ void AddInitCommands(CLI::App& app, Context& context) {
   AddInit(app, context);
   const auto directory = std::make_shared<std::string>();
   CLI::App* card = app.add_subcommand("card", "Print the card of a node");
-  card->add_option("--dir", *directory, 
+  card->add_option("--dir", *directory,
                    "Folder of the node (default: the current folder, or that of the last 'join')");
   SetExamples(card, {"decentctl card --dir alice"});
   SetAction(card, context, [directory, &context] {

@@ -301,7 +301,7 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
   const auto add = [&](const char* name, const char* help, auto action) {
     return AddOnlineCommand<RoundsOptions>(*rounds, context, name, help, action);
   };
-  constexpr const char* kIdHelp = 
+  constexpr const char* kIdHelp =
       "Id of the round, at least its first 4 digits, or 'last' for the newest round (default)";
   {
     const auto [ls, options] = add("ls", "List the rounds of a node, newest first", List);
@@ -320,7 +320,7 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
   {
     const auto [save, options] = add("export", "Save the proof of a round to a file", Export);
     save->add_option("id", options->id, kIdHelp);
-    save->add_option("--out", options->out, 
+    save->add_option("--out", options->out,
                      "File for the proof; an existing file is replaced (default: ID.bundle)");
     SetExamples(save, {"decentctl rounds export 1f3a9c --out round.bundle"});
   }
