@@ -15,7 +15,7 @@ from programs import concurrently
 from terminal import on_terminal
 from up_home import THREE, Home
 
-ERROR, FAILED, NOT_FOUND, WITHHELD, USAGE, CONFIGURATION = 1, 2, 8, 12, 64, 78
+ERROR, FAILED, UNREACHABLE, NOT_FOUND, WITHHELD, USAGE, CONFIGURATION = 1, 2, 5, 8, 12, 64, 78
 LINE = "── "
 ESSAY = "## Locks\n\n- " + "A shared counter needs care. " * 5 + "\n\n```c\n\tn++;\n```\n"
 RIGHT, WRONG, REASON = "use a lock", "no lock needed", "Two threads can lose an update."
@@ -252,6 +252,22 @@ class WithCouncil(unittest.TestCase):
         report = self.home.json("ask", "-c", "Second?")
         self.assertEqual(report["roster_epoch"], epoch)
         self.assertEqual(report["messages"][0]["content"], "First?")
+
+    def test_a_stopped_council_is_reported_once(self):
+        self.addCleanup(self.home.up, *THREE)
+        self.home.run("down")
+        for command in ["ask", "Q?"], ["status"], ["explain"]:
+            shown = self.shown(*command, expect=UNREACHABLE)
+            self.assertEqual(len(shown.lines), 2, shown.text)
+            self.assertIn("decentctl up", shown.lines[1])
+        self.assertEqual(self.home.run("status", expect=UNREACHABLE).stderr.count("http://"), 4)
+        self.assertEqual(self.shown("doctor").text.count("decentctl up"), 1)
+
+    def test_code_ends_only_at_its_own_fence(self):
+        long = "some words " * 9
+        code = [f"````md\n```\n{long}\n````", f"~~~\n```\n{long}\n~~~", f"| {long}|"]
+        self.answer(f"\n{long}\n".join([*code, "```span```", "End."]))
+        self.assertEqual(self.ask("Q?").text.count("↪"), len(code))
 
     def test_commands_need_no_arguments(self):
         newest = self.home.ask()["round_id"]

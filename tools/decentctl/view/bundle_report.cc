@@ -269,7 +269,7 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   }
   absl::StrAppend(&text, DescribePanels(report), DescribePictures(bundle.query));
   absl::StrAppend(&text, "Signed     ", SignedBy(bundle), "\n");
-  absl::StrAppend(&text, "Proof      ", DescribeTrust(bundle), "\n");
+  text += screen.Entry("Proof      ", DescribeTrust(bundle));
   absl::StrAppend(&text, "Round      ", bundle.round.Hex(), "\n");
   if (report.earlier_round) absl::StrAppend(&text, "Earlier    ", report.earlier_round->Hex(), "\n");
   if (report.later_round) absl::StrAppend(&text, "Later      ", report.later_round->Hex(), "\n");

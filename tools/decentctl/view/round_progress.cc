@@ -147,6 +147,8 @@ std::vector<std::string> RoundProgress::Picture(absl::Duration elapsed, size_t w
   std::vector<std::string> lines = {absl::StrCat(DurationText(elapsed), "  ", phase),
                                     PhaseLine("answers", Phase::kAnswer),
                                     PhaseLine("scores ", Phase::kSheet)};
+  const bool client_has_answers = roster_ != nullptr && roster_->panel(Phase::kAnswer).Empty();
+  if (client_has_answers) lines.erase(lines.begin() + 1);
   for (std::string& line : lines) line = Shorten(line, width);
   return lines;
 }

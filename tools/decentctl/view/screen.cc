@@ -50,6 +50,14 @@ size_t HangingIndent(std::string_view line) {
   return item ? mark + 1 : spaces;
 }
 
+// The backticks or tildes of a line that can open or close a block of code.
+std::string_view FenceOf(std::string_view line) {
+  if (!line.starts_with("```") && !line.starts_with("~~~")) return {};
+  const std::string_view fence = line.substr(0, line.find_first_not_of(line.front()));
+  const bool is_span = line.front() == '`' && line.find('`', fence.size()) != line.npos;
+  return is_span ? std::string_view() : fence;
+}
+
 void AppendBroken(std::string& out, std::string_view line, size_t indent, size_t columns,
                   bool code) {
   const size_t hanging = std::min(HangingIndent(line), columns / 2);
@@ -91,9 +99,16 @@ std::string Screen::Indented(std::string_view text, size_t indent) const {
   const size_t columns =
       width == 0 ? std::string::npos : std::max(width, kMinScreenWidth) - 1 - indent;
   std::string out;
-  bool code = false;
+  std::string_view opened;  // the fence of the current block of code
   for (const std::string_view line : Split(printable, '\n')) {
-    if (Trim(line).starts_with("```") || Trim(line).starts_with("~~~")) code = !code;
+    const std::string_view content = Trim(line), fence = FenceOf(content);
+    if (opened.empty()) {
+      opened = fence;
+    } else if (fence == content && fence.starts_with(opened)) {
+      opened = {};
+    }
+    // Without a mark, the rest of a table's row would look like a paragraph.
+    const bool code = !opened.empty() || content.starts_with('|');
     if (IsBlank(line)) {
       out += '\n';
     } else {

@@ -62,9 +62,14 @@ Findings CheckFiles(const NodeConfig& config) {
   return findings;
 }
 
+constexpr char kStartWithConfig[] = "decentd --config";
+
 Finding CheckRunning(const absl::StatusOr<NodeStatus>& status, const std::string& start) {
   if (!status.ok()) {
-    return {State::kWarning, "node", std::string(status.status().message()),
+    // The client's error advises --config, which a node of `up` or `join` does not need.
+    const std::string error(status.status().message());
+    const bool stopped = start != kStartWithConfig && error.starts_with("no node runs");
+    return {State::kWarning, "node", stopped ? "not running" : error,
             absl::IsDeadlineExceeded(status.status())
                 ? "it runs, but hangs or is stopped: read its log, and restart it"
                 : absl::StrCat("start it with '", start, "'; if it does not start, read its log")};
@@ -131,10 +136,10 @@ bool IsProblem(const Finding& finding) {
 }
 
 std::string CheckedInWords(const Findings& findings, const std::string& node) {
+  const auto passed = std::ranges::count(findings, State::kOk, &Finding::state);
   const auto problems = std::ranges::count_if(findings, IsProblem);
-  return absl::StrCat(node, ": ",
-                      FormatCount(std::ranges::count(findings, State::kOk, &Finding::state), "check"),
-                      " passed", problems == 0 ? "" : ", " + FormatCount(problems, "problem"), "\n");
+  return absl::StrCat(node, ": ", FormatCount(passed, "check"), " passed",
+                      problems == 0 ? "" : ", " + FormatCount(problems, "problem"));
 }
 
 // Among the nodes of one machine, each checks its own port, which is closed if the node is stopped.
@@ -179,7 +184,7 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
 
 ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
   std::vector<NodeFiles> nodes = {arguments};
-  std::string start = "decentd --config";
+  std::string start = kStartWithConfig;
   if (arguments.directory.empty() && arguments.file.empty() && NodeFolders().front() != ".") {
     nodes.clear();
     for (const std::string& folder : NodeFolders()) nodes.push_back({folder});
@@ -209,9 +214,11 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
       if (only_problems) {
         RemoveRepeatedPorts(findings);
         context.out << CheckedInWords(findings, names.WithName(config->name));
+        const bool has_problems = std::ranges::any_of(findings, IsProblem);
         std::erase_if(findings, [&](const Finding& one) {
           return !IsProblem(one) || !printed.insert(one.subject + one.detail).second;
         });
+        context.out << (has_problems && findings.empty() ? " (see above)\n" : "\n");
       }
       Print(findings, context);
     };

@@ -8,6 +8,7 @@
 #include "absl/strings/str_replace.h"
 #include "node/config/client_config.h"
 #include "tools/cluster/locked_folder.h"
+#include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::up {
@@ -62,7 +63,12 @@ std::string WithAdviceToStart(const std::string& error) {
   const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };
   if (!client.ok() || std::ranges::none_of(client->config.nodes, is_named)) return error;
   const fs::path folder = LastFolder();
-  return Concat(error, "\n  To start the council, run ",
+  // The nodes of one machine stop together, and each has a long error of its own.
+  const std::vector<std::string>& nodes = client->config.nodes;
+  const bool brief = nodes.size() > 1 && std::ranges::all_of(nodes, is_named) &&
+                     Screen::Of(STDERR_FILENO).terminal;
+  return Concat(brief ? "no node of the council is reachable" : error,
+                "\n  To start the council, run ",
                 CommandFor(Exists(folder / "node.yaml") ? "join" : "up", folder));
 }
 
