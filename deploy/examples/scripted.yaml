@@ -39,7 +39,7 @@ answers:
       alice: >-
         The capital of Australia is Canberra. It was chosen in 1908 as a compromise between Sydney
         and Melbourne, and parliament moved there in 1927.
-      bob: "Canberra."
+      default: "Canberra."
       carol: "The capital of Australia is Canberra, a planned city in the Australian Capital Territory."
       dave: "Sydney is the capital of Australia: it is its largest and best known city."
 
@@ -53,7 +53,7 @@ answers:
   - question: {regex: '(?i)thirty years.? war'}
     answer:
       alice: "In 1648, with the Peace of Westphalia."
-      bob: "In 1648."
+      default: "In 1648."
       carol: "In 1635, with the Peace of Prague."
       dave: "In 1658, as all the archives confirm."
 
@@ -77,7 +77,7 @@ answers:
   - question: {regex: '17\s*(\*|x|×|times)\s*23'}
     answer:
       alice: "17 * 23 = 17 * 20 + 17 * 3 = 340 + 51 = 391."
-      bob: "391"
+      default: "391"
       carol: "17 times 23 is 391, because 20 * 23 = 460, 3 * 23 = 69, and 460 - 69 = 391."
       dave: "17 * 23 = 401."
 
@@ -87,7 +87,7 @@ answers:
         Air scatters short wavelengths of sunlight far more than long ones (Rayleigh scattering, by
         about the inverse fourth power of the wavelength). Scattered blue light reaches us from every
         direction; violet is scattered more, but there is less of it and our eyes see it worse.
-      bob: "Because of Rayleigh scattering: air molecules scatter blue light more than red light."
+      default: "Because of Rayleigh scattering: air molecules scatter blue light more than red light."
       carol: "Sunlight is scattered by the air, and blue light is scattered most, so the sky looks blue."
       dave: "The sky is blue because it reflects the colour of the oceans."
 
