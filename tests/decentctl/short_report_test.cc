@@ -39,8 +39,10 @@ TEST(MemberNames, AddsTheMemberIfModelsLookAlike) {
               ElementsAre("llama (node-0)", "L1arna. (node-1)", "node-3 (node-2)", "node-3"));
   EXPECT_THAT(LabelsOf({"m", "m", "m"}), ElementsAre("node-0", "node-1", "node-2", "node-3"));
   const std::string begin(40, 'x');
-  EXPECT_THAT(LabelsOf({begin + "a", begin + "b", "m (node-0)", "a, b"}),
-              ElementsAre(EndsWith("… (node-0)"), EndsWith("… (node-1)"), "node-2", "node-3"));
+  EXPECT_THAT(LabelsOf({begin + "a", begin + "b", "m"}),
+              ElementsAre(EndsWith("… (node-0)"), EndsWith("… (node-1)"), "m", "node-3"));
+  EXPECT_THAT(LabelsOf({"m", "m (node-0)", "a, b"}),
+              ElementsAre("m", "node-1", "node-2", "node-3"));
 }
 
 TEST(MemberNames, AModelThatTheRosterDoesNotConfirmHasItsMember) {
