@@ -35,6 +35,7 @@ COPY crypto crypto
 COPY storage storage
 COPY node node
 COPY tools tools
+COPY deploy/examples/questions.jsonl deploy/examples/
 # Compilations of gRPC's headers take up to 1.2 GB each; --build-arg JOBS=1 on a small machine.
 ARG JOBS=
 ARG DECENTD_COMMIT
