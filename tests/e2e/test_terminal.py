@@ -265,9 +265,10 @@ class WithCouncil(unittest.TestCase):
 
     def test_code_ends_only_at_its_own_fence(self):
         long = "some words " * 9
-        code = [f"````md\n```\n{long}\n````", f"~~~\n```\n{long}\n~~~", f"| {long}|"]
-        self.answer(f"\n{long}\n".join([*code, "```span```", "End."]))
-        self.assertEqual(self.ask("Q?").text.count("↪"), len(code))
+        code = [f"````md\n```\n{long}A\n````", f"~~~\n```\n{long}B\n~~~", f"| {long}|"]
+        self.answer(f"\n{long}prose\n".join([*code, "```span```", "End."]))
+        marked = [line.split()[-1] for line in self.ask("Q?").lines if "↪" in line]
+        self.assertEqual(marked, ["A", "B", "|"])
 
     def test_commands_need_no_arguments(self):
         newest = self.home.ask()["round_id"]
