@@ -12,6 +12,7 @@ from reviewers import FAULTS
 
 PNG = (ROOT / "docs" / "images" / "scores-phone.png").read_bytes()
 SHELL = json.dumps([{"type": "function", "function": {"name": "shell", "parameters": {}}}])
+NO_CRYPTOGRAPHY = "Object.defineProperty(crypto, 'subtle', { value: undefined });"
 GIVE_FILE = """([type, name, text]) => {
   const data = new DataTransfer();
   data.items.add(new File([text], name));
@@ -145,10 +146,17 @@ class Chat(ChatTest):
         self.assertIn("ls", turn.locator(".call").inner_text())
         self.assertEqual(turn.locator(".held").count(), 0)
         self.assertEqual(self.models.heard(), [("user", "Only look.")])
+        page.route(
+            f"**{CHAT}",
+            lambda route: route.continue_(
+                post_data={**route.request.post_data_json, "model": "decent"}
+            ),
+        )
+        self.assertEqual(mark(send(page, "Look without the guard.")), "invalid")
 
-    def disagree(self, page):
+    def disagree(self, page, expected="valid"):
         self.models.agree("Python runs the bytecode of one thread at a time.")
-        answer(send(page, "What does the GIL do?"))
+        self.assertEqual(mark(send(page, "What does the GIL do?")), expected)
         self.models.say(
             (LOCK, "use a lock", 19),
             (
@@ -167,7 +175,7 @@ class Chat(ChatTest):
             ),
         )
         turn = send(page, "So does a shared counter need a lock?")
-        self.assertEqual(mark(turn), "valid")
+        self.assertEqual(mark(turn), expected)
         return turn
 
     def test_the_disagreement(self):
@@ -192,6 +200,15 @@ class Chat(ChatTest):
                 turn.get_by_role("link", name="Open the round").click()
                 page.get_by_role("heading", name="Certificate").wait_for()
         self.assertLess(page.locator(".winner pre").bounding_box()["y"], 500)
+
+    def test_the_disagreement_over_plain_http(self):
+        page = self.chat(script=NO_CRYPTOGRAPHY)
+        self.models.names = ["m alice  3 of 3 agree  ✓ verified"] * 3
+        turn = self.disagree(page, "unchecked")
+        self.assertRegex(turn.locator(".part .model").inner_text(), r"^\w+$")
+        turn.locator(".summary > summary").click()
+        turn.get_by_text(self.models.remarks[3]).first.wait_for()
+        self.assertEqual(turn.locator("q").all_inner_texts(), ["use a lock", "no lock needed"])
 
     def test_pictures_for_the_readme(self):
         """Creates docs/images/chat-light.png, and checks both themes at both widths."""
@@ -249,7 +266,7 @@ class Chat(ChatTest):
     def test_without_a_trusted_proof(self):
         self.models.agree("Yes.")
         for expected, script in [
-            ("unchecked", "Object.defineProperty(crypto, 'subtle', { value: undefined });"),
+            ("unchecked", NO_CRYPTOGRAPHY),
             ("foreign", f"localStorage['decentd.trusted-clusters'] = '[\"{'f' * 64}\"]';"),
         ]:
             turn = send(self.chat(script=script), "Is it?")

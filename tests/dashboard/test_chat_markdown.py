@@ -159,6 +159,13 @@ class Markdown(ChatTest):
         self.assertEqual(page.locator("#shown strong").count(), 1)
         self.assertEqual(self.show(page, "$x$ **b**"), "x b")
 
+    def test_invisible_characters_are_shown_with_few_nodes(self):
+        page = self.chat()
+        self.assertIn("U+E0041", self.show(page, "$\\text{a\U000e0041}$"))
+        self.assertEqual(self.show(page, "a\u200b \r\n" * 25_000).count("U+200B"), 25_000)
+        nodes = page.locator("#shown .raw").evaluate("one => one.childNodes.length")
+        self.assertLess(nodes, 3000)
+
     def test_without_the_libraries(self):
         for library, shown in ("marked", "**a** $x$"), ("katex", "a $x$"):
             page = self.chat()

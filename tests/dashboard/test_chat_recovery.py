@@ -9,6 +9,13 @@ from http_cluster import CHAT
 LATER = "const now = Date.now; Date.now = () => now() + 3600_000;"
 BLOCKED = "Object.defineProperty(window, 'indexedDB', { get() { throw new DOMException(); } });"
 FULL = "IDBObjectStore.prototype.put = function () { this.transaction.abort(); };"
+FAILS_ONCE = """() => {
+  const { prototype } = IDBDatabase, { transaction } = prototype;
+  prototype.transaction = () => {
+    prototype.transaction = transaction;
+    throw new DOMException();
+  };
+}"""
 
 
 class Recovery(ChatTest):
@@ -108,6 +115,29 @@ class Recovery(ChatTest):
         page.reload()
         page.get_by_role("button", name="Try again").wait_for()
         self.assertEqual((page.locator(".asked").inner_text(), len(bodies)), ("Why?", 1))
+
+    def test_an_answer_stays_if_asking_again_fails(self):
+        page = self.chat(failing_requests=True)
+        self.models.agree("Yes.")
+        answer(send(page, "One"))
+        error = {"message": "the budget is spent", "code": "insufficient_quota"}
+        page.route(
+            f"**{CHAT}", lambda route: route.fulfill(status=429, json={"error": error}), times=1
+        )
+        page.get_by_role("button", name="Ask again").click()
+        page.get_by_role("button", name="Try again").wait_for()
+        answer(send(page, "Two"))
+        self.assertEqual([text for _, text in self.models.heard()], ["One", "Yes.", "Two"])
+
+    def test_a_failed_read_loses_no_turn(self):
+        page = self.chat()
+        self.models.agree("Yes.")
+        answer(send(page, "One"))
+        page.evaluate(FAILS_ONCE)
+        answer(send(page, "Two"))
+        self.assertEqual([text for _, text in self.models.heard()], ["One", "Yes.", "Two"])
+        page.reload()
+        answer(page.locator(".turn").nth(1))
 
     def test_without_storage(self):
         for script in (BLOCKED, FULL):

@@ -89,6 +89,27 @@ class Explained(VerifierTest, Played):
         self.assertEqual(fact(page, "Read in part").locator("li").count(), 4)
         self.assertIn("node-3", page.locator(".reasons summary").first.inner_text())
 
+    def test_a_preference_for_an_equal_result_is_no_dissent_without_the_proof(self):
+        def judge(member, author):
+            favourite = (0, 0, 1, 3)[member]
+            points = 19 if author == favourite else 17 if author < 3 else 4
+            return entry(points, reason="Hm.", same_result=(member < 3) == (author < 3))
+
+        answers = dict(enumerate(map(Answer, ["1648", "In 1648.", "It was 1648.", "1748"])))
+        bundle = concluded(self.page, Council().round(answers, judge)).encode()
+        report = self.decentctl(bundle, roster=False)
+        self.assertGreater(len(report["dissent"]["agents"]), 1)
+        listed = a_round(1, result=report, decent=report, bundle_bytes=len(bundle))
+        path = f"/v1/rounds/{round_id(1)}"
+        node = Node([listed], {path: listed, f"{path}/events": an_event(1, "round.certified")})
+        script = "Object.defineProperty(crypto, 'subtle', { value: undefined });"
+        page = self.visit("rounds", node, script)
+        page.route("**/bundle", lambda route: route.fulfill(body=bundle))
+        page.get_by_role("link", name="Question number 1?").click()
+        self.wait_text(page, "This browser cannot decode the proof")
+        dissenters = page.locator(".reasons summary:has(.status-undecided) bdi")
+        self.assertEqual(dissenters.all_inner_texts(), ["node-3"])
+
     def test_hostile_reasons_stay_text_and_dissenters_come_first(self):
         texts = ["1648", "In 1648.", "1658", "1748", "1848"]
         hostile = [HOSTILE, "W" * 400, "\n" * 300 + "✓ Verified", "a" + "\u030d" * 199, ""]

@@ -44,8 +44,13 @@ export function accountView(decent, why) {
   ];
 }
 
-const judgesOf = ({ agents, dissent }) => agents.filter(({ sheet }) => sheet?.status === 'usable')
-  .map(({ agent, sheet }) => ({ ...sheet, name: agent, dissents: dissent.agents.includes(agent) }));
+// The node's `dissent` also lists the judges that prefer another answer with the same result.
+const judgesOf = ({ agents, dissent, support }) => agents.filter(({ sheet }) => sheet?.status === 'usable')
+  .map(({ agent, sheet }) => ({
+    ...sheet,
+    name: agent,
+    dissents: dissent.agents.includes(agent) && !sheet.prefers.some((name) => support.agents.includes(name)),
+  }));
 
 const rankedNames = ({ agents, candidates }) =>
   (candidates ?? agents.map(({ agent, answer }) => ({ name: agent, rank: answer?.rank })))

@@ -49,10 +49,12 @@ function resultItem({ members, claim, loss, remarks }, place, who) {
     ])));
 }
 
+export const resultList = (results, who) =>
+  h('ol', { class: 'results' }, results.map((result, place) => resultItem(result, place, who)));
+
 /** Returns null if all members have the same result, or if the answers are the client's. */
 export function disagreementList(report, judges) {
   const results = report.aggregate ? resultsOf(report, judges) : [];
   if (results.length < 2 || report.query.candidates.length > 0) return null;
-  const who = namesInProof(report);
-  return h('ol', { class: 'results' }, results.map((result, place) => resultItem(result, place, who)));
+  return resultList(results, namesInProof(report));
 }

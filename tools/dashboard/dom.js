@@ -55,19 +55,14 @@ const MAX_CONTROLS = 1000;
 /** The text as nodes. Invisible characters are replaced by their code points, such as U+200B. */
 export function visible(text) {
   const nodes = [];
-  let from = 0, controls = 0;
-  const source = String(text ?? '');
+  let from = 0;
+  const source = String(text ?? '').replaceAll('\r\n', '\n');
   for (const match of source.matchAll(HIDDEN)) {
-    if (match[0] === '\r' && source[match.index + 1] === '\n') {
-      nodes.push(source.slice(from, match.index));
-    } else {
-      controls += 1;
-      nodes.push(source.slice(from, match.index),
-        controls > MAX_CONTROLS ? `[${codePoint(match[0])}]` : control(match[0]));
-    }
+    if (nodes.length === 2 * MAX_CONTROLS) break;
+    nodes.push(source.slice(from, match.index), control(match[0]));
     from = match.index + match[0].length;
   }
-  nodes.push(source.slice(from));
+  nodes.push(source.slice(from).replaceAll(HIDDEN, (character) => `[${codePoint(character)}]`));
   return nodes.filter((node) => node !== '');
 }
 

@@ -183,11 +183,13 @@ class Asking {
       incomplete: response.incomplete_details?.reason ?? null,
       interrupted: Boolean(decent.interrupted),
       mergeText: merge?.text ?? null,
-      // The node's account, for the time until the proof is verified.
+      // The node's account, for the time without a proof.
       facts: {
         winner, assurance, answers: decent.answers.received,
         model: decent.agents.find(({ agent }) => agent === winner)?.answer?.model,
-        results: (decent.results ?? []).map(({ agents, claim }) => ({ members: agents, claim })),
+        agents: decent.agents.map(({ agent, answer }) => ({ agent, answer: { model: answer?.model } })),
+        results: (decent.results ?? []).map(({ agents, claim, lost_by: loss, remarks }) =>
+          ({ members: agents, claim, loss, remarks: remarks.map((one) => ({ ...one, judge: one.agent })) })),
       },
       bill: {
         usd: decent.cost_usd, usdKnown: decent.cost_known,

@@ -7,7 +7,8 @@ import { isQueryOf, sameCalls } from './request.js';
 
 function mismatch(turns, report, first) {
   const { round, firstRound, text, calls, facts } = turns.at(-1).answer;
-  if (report.roundId !== round || first.roundId !== (firstRound ?? round) || !report.aggregate)
+  if (report.roundId !== round || first.roundId !== (firstRound ?? round) || firstRound === round ||
+    !report.aggregate)
     return 'The node sent the proof of another round.';
   // The verifier has derived the query of a second pass from the first one.
   if (first.query.parent || !isQueryOf(turns, first.query))

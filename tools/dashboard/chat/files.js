@@ -5,7 +5,7 @@ import { icon } from '../icons.js';
 import { bytes as size } from '../format.js';
 import { picture } from '../pictures.js';
 
-const MAX_BYTES = 16 * 2 ** 20;  // of a conversation
+const MAX_BYTES = 16 * 2 ** 20;  // of a question
 
 // The node also reads the type from the bytes.
 const SIGNATURES = [

@@ -4,6 +4,7 @@ import { announce, fill, h, notice, visible } from '../dom.js';
 import { ask, changeTurn } from './asking.js';
 import { Composer, hasKeyboard, keepDraft } from './composer.js';
 import { conversationList } from './list.js';
+import { continued } from './request.js';
 import { change, isUnsaved, newId, onChange, read } from './store.js';
 import { TurnView } from './turn.js';
 
@@ -59,7 +60,7 @@ class Chat {
 
   async send(input) {
     const id = this.id ?? newId();
-    await this.add(id, (turns) => [...turns, newTurn(input)]);
+    await this.add(id, (turns) => [...continued(turns), newTurn(input)]);
     if (this.id !== null) return;
     keepDraft(null, { model: input.model });
     this.id = this.composer.id = id;
@@ -70,8 +71,10 @@ class Chat {
   /** extend(turns) returns the turns with a new last one. */
   async add(id, extend) {
     const changed = await change(id, (conversation) => {
-      if (conversation?.turns.at(-1).state === 'running') return undefined;
-      const turns = extend(conversation?.turns ?? []);
+      // If the storage fails or was cleared, the shown turns are the conversation.
+      const before = conversation?.turns ?? [...this.turns];
+      if (before.at(-1)?.state === 'running') return undefined;
+      const turns = extend(before);
       return turns && { id, title: titleOf(turns[0]), updated: Date.now(), turns };
     });
     if (!changed) throw new Error('The council is still answering. Wait for the answer, or stop it.');
@@ -128,7 +131,7 @@ class Chat {
   draw(conversation) {
     const before = this.last;
     const wasAtEnd = innerHeight + scrollY > document.documentElement.scrollHeight - 200;
-    this.turns = conversation?.turns ?? [];
+    this.turns = continued(conversation?.turns ?? []);
     const { turns, last } = this;
     fill(this.heading, visible(conversation?.title ?? 'Ask the council'));
     // The browser's history must not keep the questions.

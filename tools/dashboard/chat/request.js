@@ -36,6 +36,12 @@ export const answerText = ({ answer }) => (answer ? withCalls(answer.text, answe
 /** Whether later questions include this turn. */
 export const isRemembered = (turn) => !turn.replaced && answerText(turn) !== '';
 
+/** The turns as the next question continues them. An answer stays until "Ask again" has another one. */
+export function continued(turns) {
+  const last = turns.findLast(({ answer }) => answer);
+  return turns.map((turn) => (turn === last ? { ...turn, replaced: false } : turn));
+}
+
 /** The messages for the last of these turns: [{role, content, pictures}]. */
 export function messagesOf(turns) {
   const { system = '' } = turns.at(-1).options;
@@ -83,11 +89,12 @@ const sameTool = ({ function: sent }, { name, description = '', parameters = '' 
   sent.name === name && (sent.description ?? '') === description &&
   sameJson(sent.parameters ? JSON.stringify(sent.parameters) : '', parameters);
 
-/** Whether `query` has the conversation and the options of the last turn, and nothing else. */
+/** Whether `query` has the conversation, the options and the guard of the last turn, and nothing else. */
 export function isQueryOf(turns, { messages, sampling, offer, candidates }) {
-  const { temperature, max_tokens: maxTokens, seed, tools = [] } = turns.at(-1).options;
+  const { model, options: { temperature, max_tokens: maxTokens, seed, tools = [] } } = turns.at(-1);
   return sameLists(messagesOf(turns), messages, sameMessage) && candidates.length === 0 &&
     sameLists(tools, offer.tools, sameTool) && !offer.otherTools && offer.toolUse === 0 &&
+    (model !== 'decent-guarded' || offer.tools.every(({ guard }) => guard)) &&
     sampling.temperature === temperature && sampling.maxTokens === maxTokens &&
     sampling.seed === seed && sampling.topP === undefined && sampling.stop.length === 0 &&
     sampling.responseFormat === '' && !sampling.reasoningEffort;

@@ -1,13 +1,13 @@
 // The line under an answer, and what it opens: the disagreement, all answers, and the proof.
 
-import { disagreementList, resultsOf } from '../disagreement.js';
+import { disagreementList, resultList, resultsOf } from '../disagreement.js';
 import { fill, h, words } from '../dom.js';
 import { icon } from '../icons.js';
 import { withheldBadge } from '../explanation.js';
 import { costInWords, count, microPoints, plural, withCalls } from '../format.js';
 import { markdown } from '../markdown/view.js';
 import { mergeNotice } from '../merge_notice.js';
-import { member, namesInProof } from '../names.js';
+import { member, namesInProof, namesInReports } from '../names.js';
 import { judgesOf, rankedAnswers, withMissing } from '../report.js';
 import { trust, trustedClusters } from '../trusted.js';
 
@@ -46,13 +46,16 @@ function markOf(checked) {
 
 const tokensInWords = ({ tokens, tokensKnown }) => `${tokensKnown ? '' : 'at least '}${plural(tokens, 'token')}`;
 
+// A member chooses the name of its model. With spaces and signs, it could imitate the rest of the line.
+const oneWord = (model) => model?.replaceAll(/[^\p{L}\p{N}.:/@+-]+/gu, '_');
+
 function line({ answer }, checked) {
   const facts = checked?.report ? factsOfProof(checked) : answer.facts;
   const [tone, agreed] = agreement(facts, answer.firstRound);
   const { kind, label, sign } = markOf(checked);
   const { bill } = answer;
   return [
-    h('span', { class: 'part' }, member(facts.model, facts.winner)), ' ',
+    h('span', { class: 'part' }, member(oneWord(facts.model), facts.winner)), ' ',
     h('span', { class: `part agreement ${tone}` }, agreed), ' ',
     h('span', { class: 'part cost', title: tokensInWords(bill) },
       costInWords(bill.usd, bill.usdKnown) ?? tokensInWords(bill)), ' ',
@@ -90,6 +93,11 @@ function comparison({ report, first }) {
     merged && answerCards(report, 'Merged answers', true),
   ];
 }
+
+// Only the proof has the texts of the other answers.
+const comparisonOfNode = ({ facts }) => facts.results.length > 1 &&
+  h('div', { class: 'disagreement' }, h('h3', {}, 'Disagreement, as the node reports it'),
+    resultList(facts.results, namesInReports([facts])));
 
 function proofInWords(checked, checkAgain) {
   if (!checked) return h('p', {}, 'This browser is verifying the proof…');
@@ -132,9 +140,9 @@ export function summary(turn, checkAgain, signal) {
     if (element.open) element.scrollIntoView({ block: 'nearest' });
   }
   function draw() {
-    if (!element.open || !checked?.report || compared === checked) return;
+    if (!element.open || !checked || checked.state === 'invalid' || compared === checked) return;
     compared = checked;
-    fill(compare, comparison(checked));
+    fill(compare, checked.report ? comparison(checked) : comparisonOfNode(answer));
   }
   function show(now) {
     checked = now;

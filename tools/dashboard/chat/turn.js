@@ -59,8 +59,9 @@ export class TurnView {
       this.element.dataset.state = turn.state;
       fill(this.reply, this.body(turns, this.closing.signal));
     }
-    if (`${state} ${isLast}` === this.actionsOf) return;
-    this.actionsOf = `${state} ${isLast}`;
+    const actionsOf = `${state} ${isLast} ${isRemembered(turn)}`;
+    if (actionsOf === this.actionsOf) return;
+    this.actionsOf = actionsOf;
     fill(this.actions, turn.answer && answerText(turn) !== '' && copyButton('Copy the answer', answerText(turn)),
       isLast ? this.buttons(turn)
         : !isRemembered(turn) && h('span', { class: 'hint' }, 'Left out of follow-ups'));

@@ -1,5 +1,6 @@
 // Replaces the formulas of a tree by MathML from KaTeX, and colours its code with highlight.js.
 
+import { countHidden } from '../dom.js';
 import { decoded } from './tree.js';
 
 const MAX_FORMULA_LENGTH = 10_000;
@@ -42,7 +43,8 @@ function mathOf(node, alphabet) {
 }
 
 function formula(katex, { tex, display }) {
-  if (tex.length > MAX_FORMULA_LENGTH) return null;
+  // Only the source can show invisible characters.
+  if (tex.length > MAX_FORMULA_LENGTH || countHidden(tex) > 0) return null;
   // In TeX, "%" would hide the rest of the line.
   const [[, , [math]]] = treeOfMarkup(katex.renderToString(tex.replaceAll(/\\.|%/g,
     (match) => (match === '%' ? '\\%' : match)),
