@@ -75,9 +75,11 @@ void World::Run() {
 
 // How long the protocol may take once all promises hold: both phases to their hard deadlines, some
 // rounds of agreement with their waits, and the blocks that faults of liars brought about.
+// A node with one link can miss several announcements of a record, which are a minute apart.
 int64_t World::Patience() const {
   const RosterParameters& p = plan_.parameters;
-  return 2 * (p.answer.hard_ms + p.sheet.hard_ms) + 120'000;
+  const bool may_miss_records = plan_.links.lost_permille > 0 && !plan_.missing_links.empty();
+  return 2 * (p.answer.hard_ms + p.sheet.hard_ms) + (may_miss_records ? 240'000 : 120'000);
 }
 
 std::vector<int> World::Lacking(const RoundId& round) const {
