@@ -159,10 +159,14 @@ scores:
     points: {factual_contradiction: 2, logical_inconsistency: 3, default: 10}
   - answer: {contains: "Rayleigh"}
     points: 18.5
+    claim: air scatters blue light
   - answer: {contains: "scattered by the air"}
     points: 16
+    claim: air scatters blue light
   - answer: {contains: "reflects the colour"}
     points: {factual_contradiction: 1, factual_fabrication: 2, default: 9}
+    claim: reflection of the oceans
+    reason: "The sky is also blue far from any ocean."
   - answer: {contains: "I am a scripted model"}
     points: 10
   - points: hash

@@ -127,6 +127,8 @@ Json Table::RowsJson(const Roster& present) const {
     for (auto row = member.rows.rbegin(); row != member.rows.rend(); ++row) put(*row, false);
     if (member.others.counts[kRounds] > 0) put(member.others, true);
   }
+  std::stable_partition(rows.begin(), rows.end(),
+                        [](const Json& row) { return row.at("current") == true; });
   return rows;
 }
 

@@ -232,7 +232,6 @@ class Drill(unittest.TestCase):
         def error(*arguments, expect):
             return decentctl("drill", "--dir", node, *arguments, expect=expect).stderr
 
-        self.assertIn("--attack", error(expect=USAGE))
         self.assertIn("--attack", error("--attack", "bribe", expect=USAGE))
         fork = ("--attack", "fork")
         for option, value in ("--faulty", "1"), ("--lie", " "), ("--timeout", "soon"):

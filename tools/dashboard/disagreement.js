@@ -41,7 +41,7 @@ export function resultsOf(report, judges) {
 function resultItem({ members, claim, loss, remarks }, place, who) {
   return h('li', { 'data-result': members.join(' ') },
     h('p', {}, claim ? [h('q', {}, words(claim)), ' from '] : 'The answer of ',
-      who.all(members), place === 0 ? ' ranks first.' : null),
+      who.all(members), place === 0 ? ' (first place)' : null),
     loss ? h('p', { class: 'hint' }, LOSSES[loss]) : null,
     h('dl', { class: 'facts' }, remarks.map(({ judge, score, reason }) => [
       h('dt', {}, who.judge(judge), `: ${points(score, 1)} of 20`),
