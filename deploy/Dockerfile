@@ -36,7 +36,7 @@ COPY storage storage
 COPY node node
 COPY tools tools
 COPY deploy/examples/questions.jsonl deploy/examples/
-# Compilations of gRPC's headers take up to 1.2 GB each; --build-arg JOBS=1 on a small machine.
+# Compilations need up to 1.9 GB each; --build-arg JOBS=1 on a small machine.
 ARG JOBS=
 ARG DECENTD_COMMIT
 RUN cmake --preset release -DDECENTD_BUILD_TESTS=OFF -DDECENTD_BUILD_BENCH=OFF \

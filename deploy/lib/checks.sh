@@ -51,12 +51,11 @@ need_port() {
     "Stop this process, or choose another port with $other."
 }
 
-# Prints the number of concurrent compilations. Each needs up to 1.2 GB of memory for gRPC's
-# headers.
+# Prints the number of concurrent compilations. Each needs up to 1.9 GB of memory.
 build_jobs() {
   local memory_mb jobs
   memory_mb=$(awk '/^MemAvailable/ { print int($2 / 1024) }' /proc/meminfo)
-  jobs=$((memory_mb / 1200))
+  jobs=$((memory_mb / 1900))
   ((jobs >= 1)) || jobs=1
   ((jobs <= $(nproc))) || jobs=$(nproc)
   echo "$jobs"
