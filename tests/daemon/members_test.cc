@@ -297,8 +297,8 @@ class MembersSums : public ::testing::Test {
 
 TEST_F(MembersSums, EachModelHasARowWithItsMissingRounds) {
   for (const char* model : {"", "old", "", "new", ""}) AddRound(model, model);
-  EXPECT_EQ(Rows(), (std::vector<std::string>{R"("new" 2 1 current)", R"("old" 3 2)",
-                                              R"("steady" 5 0 current)"}));
+  EXPECT_EQ(Rows(), (std::vector<std::string>{R"("new" 2 1 current)", R"("steady" 5 0 current)",
+                                              R"("old" 3 2)"}));
 }
 
 TEST_F(MembersSums, ASeparateJudgeModelHasItsOwnRow) {
@@ -313,10 +313,10 @@ TEST_F(MembersSums, AFaultyMemberAffectsOnlyItsOwnRows) {
   const Json rows = Reply()["data"];
   ASSERT_EQ(rows.size(), kMaxModels + 2);
   EXPECT_EQ(rows[0]["model"], "m9999");
-  EXPECT_EQ(rows[kMaxModels]["other_models"], true);
-  EXPECT_EQ(rows[kMaxModels]["rounds"], 10'000 - kMaxModels);
-  EXPECT_EQ(rows[kMaxModels]["cost_usd"], static_cast<double>(kMaxCount) / 1e6);
-  EXPECT_EQ(rows.back()["cost_usd"], 0.02);
+  EXPECT_EQ(rows.back()["other_models"], true);
+  EXPECT_EQ(rows.back()["rounds"], 10'000 - kMaxModels);
+  EXPECT_EQ(rows.back()["cost_usd"], static_cast<double>(kMaxCount) / 1e6);
+  EXPECT_EQ(rows[1]["cost_usd"], 0.02);
 }
 
 TEST_F(MembersSums, CostsByDayCoverThirtyDays) {
