@@ -12,11 +12,9 @@ class DeliveryStatistics {
   // `cut_at_ms`: the duration of a phase that did not need slower members, which are not counted.
   void AddRound(bool usable, std::optional<double> cut_at_ms) {
     absences_ = usable ? 0 : std::min(absences_ + 1, kRecentRounds);
+    overdue_ = !usable && (overdue_ || (cut_at_ms && usual_ms_ && *usual_ms_ < *cut_at_ms));
     // A model's times vary, so only a long absence shows that a fast member has stopped.
-    if (!usable && cut_at_ms &&
-        (absences_ < kRecentRounds || usual_ms_.value_or(*cut_at_ms) >= *cut_at_ms)) {
-      return;
-    }
+    if (!usable && cut_at_ms && (absences_ < kRecentRounds || !overdue_)) return;
     rounds_ = std::min(rounds_ + 1, kRecentRounds);
     missed_ = missed_.value_or(0) + ((usable ? 0 : 1) - missed_.value_or(0)) / rounds_;
   }
@@ -27,7 +25,8 @@ class DeliveryStatistics {
  private:
   static constexpr int kRecentRounds = 20;
   int rounds_ = 0;
-  int absences_ = 0;  // since the last usable delivery
+  int absences_ = 0;      // since the last usable delivery
+  bool overdue_ = false;  // one of these phases lasted longer than the member's usual time
   std::optional<double> usual_ms_, missed_;
 };
 
