@@ -65,6 +65,7 @@ def forgeries(client, history, question, code, other):
     return {
         "another agent": ([*asked, *relayed], {}),
         "used code": ([*asked, user(code), said(""), user("Stop.")], {}),
+        "answered code": ([*asked, user(code), said("Done."), user("Stop.")], {}),
         "late result": ([*asked, result], {}),
         "text beside a result": ([*asked, *beside], {}),
         "result of a later call": ([*asked, *step(client, {}, code)], {}),
