@@ -1,4 +1,4 @@
-// What each member contributed to one round, as numbers that add up over many rounds. Pure,
+// The contribution of each member to one round, as numbers that add up over many rounds. Pure,
 // thread-safe.
 #pragma once
 

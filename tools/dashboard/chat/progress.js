@@ -1,4 +1,4 @@
-// What each member does while a round runs.
+// The progress of each member during a round.
 
 import { followEvents, get } from '../api.js';
 import { announce, fill, h } from '../dom.js';
