@@ -95,12 +95,17 @@ class DriverTest : public ::testing::Test {
                                     Driver::Clock(), &first);
     ASSERT_TRUE(replica.ok()) << replica.status();
     driver_->Start(*std::move(replica), std::move(first), links_);
+    // A test's write hook must not meet the write of the start.
+    ASSERT_TRUE(WaitFor([](const NodeStatus& status) { return status.synced_writes > 0; }));
   }
   void TearDown() override {
     if (driver_) driver_->Stop();
   }
   bool WaitVoting(bool wanted) {
-    for (int tries = 0; driver_->Status().voting != wanted; ++tries) {
+    return WaitFor([&](const NodeStatus& status) { return status.voting == wanted; });
+  }
+  bool WaitFor(const std::function<bool(const NodeStatus&)>& condition) {
+    for (int tries = 0; !condition(driver_->Status()); ++tries) {
       if (tries == 60'000) return false;
       std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
