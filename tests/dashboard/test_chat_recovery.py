@@ -76,6 +76,18 @@ class Recovery(ChatTest):
         answer(turn)
         self.assertEqual(self.new_rounds(), 1)
 
+    def test_a_double_click_does_not_stop_the_question(self):
+        page = self.chat()
+        self.hold_answers()
+        question(page).fill("Review this.")
+        for clicks, name in (1, "Send"), (2, "Stop"):
+            page.get_by_role("button", name=name).hover()
+            page.mouse.down(click_count=clicks)
+            page.mouse.up(click_count=clicks)
+            page.locator("[data-state=answering]").first.wait_for()
+        self.models.release()
+        self.assertIn("Review by", answer(page.locator(".turn")))
+
     def test_two_tabs_share_a_conversation(self):
         page, turn = self.running()
         other = page.context.new_page()

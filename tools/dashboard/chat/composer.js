@@ -47,7 +47,7 @@ export class Composer {
     this.options = h('div', { class: 'options', id: 'chat-options', hidden: true }, optionFields(draft));
     this.toggle = iconButton('options', 'Options', () => this.showOptions(this.options.hidden),
       { 'aria-expanded': 'false', 'aria-controls': 'chat-options' });
-    this.button = h('button', { class: 'primary send', type: 'button', onclick: () => this.onButton() });
+    this.button = h('button', { class: 'primary send', type: 'button', onclick: (event) => this.onButton(event) });
     const chooser = h('input', { type: 'file', multiple: true, hidden: true });
     chooser.addEventListener('change', () => {
       this.attach([...chooser.files]);
@@ -125,10 +125,11 @@ export class Composer {
     this.send();
   }
 
-  onButton() {
-    // The second click of a double click must not stop the question.
-    if (!this.running) this.send();
-    else if (!(Date.now() - this.sentAt < 400)) this.on.stop();
+  // The second click of a double click would undo the first.
+  onButton({ detail: clicks }) {
+    if (clicks > 1) return;
+    if (this.running) this.on.stop();
+    else this.send();
   }
 
   // Office programs add a picture to copied text.
@@ -188,7 +189,6 @@ export class Composer {
       const settings = this.settings();
       if (settings === null) return;
       await this.on.send({ text, files, ...settings });
-      this.sentAt = Date.now();
       if (this.question.value.startsWith(text)) this.question.value = this.question.value.slice(text.length);
       this.files = this.files.filter((file) => !files.includes(file));
       this.showOptions(false);
