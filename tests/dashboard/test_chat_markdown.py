@@ -141,6 +141,25 @@ class Markdown(ChatTest):
                 self.assertLess(page.locator("#shown").bounding_box()["height"], 400)
                 self.assertEqual(page.evaluate("document.documentElement.scrollWidth"), 360)
 
+    def test_a_formula_that_hides_words_keeps_its_source(self):
+        page = self.chat()
+        for tex in [
+            r"\phantom{seen}",
+            r"\hphantom {\text{seen}}",
+            r"\vphantom{1{seen}}",
+            r"\gdef\a{seen}1",
+            r"\newcommand{\a}{seen}1",
+            r"\mathchoice{1}{1}{seen}{1}",
+            r"\TextOrMath{seen}{1}",
+            r"\@firstoftwo{1}{seen}",
+            r"\errmessage{seen}1",
+            r"\href{seen}{seen}",
+            r"\htmlId{seen}{seen}",
+        ]:
+            self.assertEqual(self.show(page, f"${tex}$"), f"${tex}$")
+        self.show(page, r"$\phantom{0}12 \left( a \right) \deg b$")
+        self.assertIn("mphantom", page.evaluate(ELEMENTS))
+
     def test_random_markdown_loses_no_word(self):
         marks = ["*", "**", "_", "`", "```", "~~", "\n", "\n\n", "> ", "- ", "# ", "|", "\n|-|-|\n"]
         marks += ["[", "]", "](", ")", "![", "]: ", "<", ">", '"', "\t", " ", "https://a.example/"]

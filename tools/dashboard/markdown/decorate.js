@@ -4,6 +4,10 @@ import { countHidden } from '../dom.js';
 import { decoded } from './tree.js';
 
 const MAX_FORMULA_LENGTH = 10_000;
+// KaTeX's commands that can drop an argument. A phantom of digits and signs only aligns a sum.
+const HIDES = new RegExp(String.raw`\\([hv]?phantom(?!\{[\d\s.,+=-]*\})|[gex]?def|(future)?let|` +
+  '(new|renew|provide)command|mathchoice|TextOrMath|(err)?message|show|[a-z]*@[a-z@]+|' +
+  'url|href|html[A-Za-z]+|includegraphics|smash)(?![a-zA-Z])');
 
 /** The tree of the markup that these libraries write: tags, quoted attributes and texts. */
 function treeOfMarkup(markup) {
@@ -43,8 +47,8 @@ function mathOf(node, alphabet) {
 }
 
 function formula(katex, { tex, display }) {
-  // Only the source can show invisible characters.
-  if (tex.length > MAX_FORMULA_LENGTH || countHidden(tex) > 0) return null;
+  // Only the source can show invisible characters and words.
+  if (tex.length > MAX_FORMULA_LENGTH || countHidden(tex) > 0 || HIDES.test(tex)) return null;
   // In TeX, "%" would hide the rest of the line.
   const [[, , [math]]] = treeOfMarkup(katex.renderToString(tex.replaceAll(/\\.|%/g,
     (match) => (match === '%' ? '\\%' : match)),
