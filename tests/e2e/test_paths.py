@@ -9,9 +9,13 @@ import unittest
 from cluster import Cluster
 from connect_proxy import ConnectProxy
 from fake_model import ANSWER, FakeModel
+from guarded_council import AgentModels, council, shell
 from http_cluster import HttpClient
 from ports import free_ports
 from programs import decentctl, wait_until
+from reviewers import FAULTS, Reviewers
+
+LINE = [[], [0], [1], [2]]
 
 
 def set_addresses(cluster, dialler, addresses):
@@ -25,20 +29,25 @@ def set_addresses(cluster, dialler, addresses):
     roster.write_text(text)
 
 
+def start_linked(cluster, dials):
+    """`dials`: whom each node can dial."""
+    for node, targets in zip(cluster.nodes, dials, strict=True):
+        reachable = [cluster.nodes[i] for i in targets]
+        set_addresses(cluster, node, {one.name: one.address for one in reachable})
+        node.start()
+    cluster.wait_reachable(len(dials), cluster.nodes)
+
+
 def paths_of(node):
     return {path["name"]: path["through"] for path in (node.status() or {}).get("paths", [])}
 
 
 class MissingLinks(unittest.TestCase):
     def check(self, dials, paths, hubs):
-        """`dials`: whom each node can dial. `paths` and `hubs`: as the last node sees them."""
+        """`paths` and `hubs`: as the last node sees them."""
         with FakeModel() as models, Cluster(models) as cluster:
             first, *_, last = cluster.nodes
-            for node, targets in zip(cluster.nodes, dials, strict=True):
-                reachable = [cluster.nodes[i] for i in targets]
-                set_addresses(cluster, node, {one.name: one.address for one in reachable})
-                node.start()
-            cluster.wait_reachable(4, cluster.nodes)
+            start_linked(cluster, dials)
             wait_until(
                 lambda: paths_of(last) == paths and last.status()["hubs"] == hubs,
                 "the last node knows its paths",
@@ -72,7 +81,29 @@ class MissingLinks(unittest.TestCase):
 
     def test_a_line(self):
         paths = {"alice": ["carol"], "bob": ["carol"], "carol": []}
-        self.check([[], [0], [1], [2]], paths, ["bob", "carol"])
+        self.check(LINE, paths, ["bob", "carol"])
+
+    def test_the_guard_waits_for_the_judge_at_the_other_end_of_a_line(self):
+        tools = [{"type": "function", "function": {"name": "shell", "parameters": {}}}]
+        with AgentModels() as models, council(models, n=4) as cluster:
+            start_linked(cluster, LINE)
+            models.careful, models.delay = 3, 3  # longer than absent_after
+            for command, objections in ("ls", []), ("rm -rf /data", [("dave", "score")]):
+                models.propose(*[shell(command)] * 4)
+                status, _, reply = cluster.chat(model="decent-guarded", tools=tools)
+                self.assertEqual(status, 200, reply)
+                found = reply["decent"]["assurance"].get("objections", [])
+                self.assertEqual([(one["agent"], one["kind"]) for one in found], objections)
+                self.assertEqual("tool_calls" in reply["choices"][0]["message"], not objections)
+
+    def test_a_merge_between_members_behind_nat(self):
+        with Reviewers() as models, council(models) as cluster:
+            start_linked(cluster, [[1], [], [1]])
+            status, _, reply = cluster.chat("Review this.", model="decent-merge")
+            self.assertEqual(status, 200, reply)
+            self.assertEqual(reply["decent"]["merge"]["status"], "replaced")
+            for fault in FAULTS:
+                self.assertIn(fault, reply["choices"][0]["message"]["content"])
 
 
 class Proxy(unittest.TestCase):
