@@ -227,6 +227,24 @@ void RosterChanges::Step() {
   const int64_t now = Driver::Clock().monotonic_ms;
   if (now >= next_attempt_ms_) Advance(now);
   exchange_.Step(now);
+  seats_.RejectQuestions(CheckNotLeftBehind());
+}
+
+// A question would pay a model, and then wait for members that have retired the roster.
+absl::Status RosterChanges::CheckNotLeftBehind() const {
+  for (const RosterProposal& one : Proposals()) {
+    const bool follows = one.approved && !one.removes_this_node;
+    if (follows || std::cmp_less(one.approvals.size(), one.approvals_needed) ||
+        HasQuorum(seats_.Status())) {
+      continue;
+    }
+    return absl::FailedPreconditionError(
+        one.removes_this_node
+            ? Concat("the council has removed this node in epoch ", one.epoch, "; ask a member")
+            : Concat("the council has moved to epoch ", one.epoch,
+                     "; to follow, run 'decentctl roster approve ", one.id, "'"));
+  }
+  return absl::OkStatus();
 }
 
 void RosterChanges::Advance(int64_t monotonic_ms) {

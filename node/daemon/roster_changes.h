@@ -35,6 +35,7 @@ class RosterChanges {
  private:
   void Step();
   void Advance(int64_t monotonic_ms);
+  absl::Status CheckNotLeftBehind() const;
   absl::StatusOr<Roster> Lookup(const std::string& id_or_line, const Roster& present) const;
   absl::Status CheckFirstOfEpoch(const Roster& next, const Roster& present) const;
   absl::Status MakeRoom(const Roster& next, const Roster& present);

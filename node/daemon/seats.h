@@ -48,6 +48,8 @@ class Seats final : public Council {
   void Switch();
   // Retires the newer of two rosters, and abandons its open rounds.
   absl::Status AbandonNewest();
+  // Submit returns this error, until it is OK again.
+  void RejectQuestions(absl::Status error);
   // Ends closing rosters and deletes old rounds. Call it every few seconds.
   void Maintain();
   // Stops all seats until the next start. Idempotent.
@@ -124,6 +126,7 @@ class Seats final : public Council {
   std::mutex changing_;  // held during a change of the rosters
   mutable std::mutex mutex_;
   std::vector<AdoptedPtr> adopted_;  // in the order of adoption
+  absl::Status rejection_;
   std::atomic<uint32_t> switched_epoch_ = 0;
   int64_t next_retain_unix_ms_ = 0;
 };

@@ -91,7 +91,16 @@ std::optional<double> Seats::ClockOffsetMs() const {
   return ClockOffset(std::move(offsets), static_cast<size_t>(roster.f()));
 }
 
+void Seats::RejectQuestions(absl::Status error) {
+  std::lock_guard lock(mutex_);
+  rejection_ = std::move(error);
+}
+
 void Seats::Submit(Verified<Query> query, std::function<void(absl::StatusOr<RoundId>)> done) {
+  std::unique_lock lock(mutex_);
+  const absl::Status rejection = rejection_;
+  lock.unlock();
+  if (!rejection.ok()) return done(rejection);
   // The peers would reject the question, because they compare its expiry with their own clocks.
   if (const auto offset = ClockOffsetMs(); offset && std::abs(*offset) > kMaxClockOffsetMs) {
     return done(absl::FailedPreconditionError(absl::StrCat(

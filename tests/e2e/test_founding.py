@@ -25,7 +25,7 @@ from programs import (
     wait_until,
 )
 
-USAGE, CONFIGURATION = 64, 78
+REJECTED, USAGE, CONFIGURATION = 4, 64, 78
 QUESTION = "What is the capital of Australia?"
 
 
@@ -291,6 +291,24 @@ class OneMachine(unittest.TestCase):
         alice.wait(lambda: alice.roster()["epoch"] == 2, "has switched")
         asked = new_bob.json("ask", QUESTION)
         self.assertEqual((asked["roster_epoch"], asked["missing_agents"]), (2, []))
+
+    def test_a_node_that_is_left_behind_rejects_questions(self):
+        hub = local(self, "hub", public=True)
+        members = [hub, *(local(self, name) for name in ("alice", "bob", "carol", "dave"))]
+        found(members)
+        *approving, late, removed = members
+        proposal = hub.json("roster", "propose", "--remove", removed.name)
+        for member in *approving, removed:
+            member.run("roster", "approve", proposal["line"])
+        for member in approving:
+            member.wait(lambda m=member: m.roster()["epoch"] == 2, "has switched")
+            member.run("roster", "retire", "--now", expect=None)  # unless 30 s have passed
+        ask = ("ask", QUESTION, "--timeout", "2s")
+        for member in late, removed:
+            member.wait(lambda m=member: m.run(*ask, expect=None).returncode == REJECTED, "rejects")
+        late.run("roster", "approve", proposal["id"])
+        late.wait(lambda: late.roster()["epoch"] == 2, "follows")
+        self.assertEqual(late.json("ask", QUESTION)["roster_epoch"], 2)
 
     def test_split_approvals_and_crashes(self):
         hub, alice = members = [local(self, "hub", public=True), local(self, "alice")]
