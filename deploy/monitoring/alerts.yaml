@@ -45,11 +45,11 @@ groups:
           runbook_url: /usr/share/doc/decentd/RUNBOOKS.md#decentdquorumatrisk
 
       - alert: DecentdPeerUnlinked
-        expr: decentd_peer_linked == 0
+        expr: decentd_peer_linked == 0 unless decentd_peer_forwarded == 1
         for: 15m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} has had no working link with {{ $labels.peer }} for 15 minutes"
+          summary: "{{ $labels.instance }} has had no working path to {{ $labels.peer }} for 15 minutes"
           runbook_url: /usr/share/doc/decentd/RUNBOOKS.md#decentdpeerunlinked
 
       - alert: DecentdPeerUnstable

@@ -56,6 +56,11 @@ void Describe(const NodeStatus& status, Families& out) {
               static_cast<double>(roster.reached.size()),
               {{"roster_epoch", std::to_string(roster.epoch)}, {"state", roster.state}});
   }
+  for (const MemberPath& path : status.paths) {
+    out.Gauge("decentd_peer_forwarded", "1 if other members forward a reachable peer's messages.",
+              !path.through.empty(),
+              {{"peer", path.name}, {"roster_epoch", std::to_string(status.epoch)}});
+  }
   for (const MemberPace& member : status.members) {
     const Labels labels = {{"node", member.name}};
     const auto seconds = [](std::optional<double> ms) {
@@ -111,7 +116,7 @@ void Describe(const PeerInfo& peer, Families& out) {
   out.Counter("decentd_peer_losses_total", "Lost links, except at restarts of the peer.",
               peer.losses, labels);
   out.Counter("decentd_peer_dropped_frames_total",
-              "Dropped frames, because the peer's queue was full.", peer.frames_dropped, labels);
+              "Frames dropped without a link, or at a full queue.", peer.frames_dropped, labels);
   for (const auto& [kind, count] : peer.faults) {
     out.Counter("decentd_peer_faults_total", "Invalid messages of the peer, by kind.",
                 count, {{"peer", peer.name}, {"roster_epoch", epoch}, {"kind", kind}});

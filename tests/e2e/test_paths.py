@@ -3,6 +3,7 @@
 import base64
 import json
 import random
+import re
 import time
 import unittest
 
@@ -60,6 +61,13 @@ class MissingLinks(unittest.TestCase):
             time.sleep(3)  # longer than absent_after
             models.release()
             self.assertEqual(asking.result()["missing_agents"], [])
+
+            client = HttpClient(last)
+            nodes = client.call("GET", "/v1/nodes")[2]["data"]
+            self.assertEqual([one["up"] for one in nodes], [True] * 4)
+            metrics = client.call("GET", "/metrics")[2].decode()
+            forwarded = re.findall(r'decentd_peer_forwarded{peer="(\w+)".*} 1', metrics)
+            self.assertEqual(forwarded, [name for name in paths if paths[name]])
 
             text = decentctl("status", *cluster.at(last)).stdout
             for name, through in paths.items():

@@ -14,6 +14,8 @@ tests:
       - {series: 'decentd_nodes_needed{instance="alice"}', values: 3x600}
       - {series: 'decentd_nodes_reachable{instance="alice"}', values: 4x600}
       - {series: 'decentd_peer_linked{instance="alice", peer="bob"}', values: 1x600}
+      - {series: 'decentd_peer_linked{instance="alice", peer="carol"}', values: 0x600}
+      - {series: 'decentd_peer_forwarded{instance="alice", peer="carol"}', values: 1x600}
       - {series: 'decentd_peer_losses_total{instance="alice", peer="bob"}', values: 3x290 5x310}
       - {series: 'decentd_peer_clock_offset_seconds{instance="alice", peer="bob"}', values: 0.2x600}
       - {series: 'decentd_peer_clock_offset_seconds{instance="alice", peer="carol"}', values: -0.1x600}

@@ -1,5 +1,6 @@
 #include "node/api/routes/node_replies.h"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -19,22 +20,24 @@ HttpReply ToReply(const Json& json, int status = 200) {
 }
 
 // A node of the roster. `link`: null for this node itself, and if there is no link.
-Json NodeJson(const Roster& roster, NodeIndex index, const PeerInfo* link, const NodeStatus* self) {
+Json NodeJson(const Roster& roster, NodeIndex index, const PeerInfo* link, const NodeStatus& status) {
   const RosterNode& node = roster.node(index);
+  const bool self = node.name == status.name;
   Json json = ToJson(link != nullptr ? *link : PeerInfo{});
   json["object"] = "node";
   json["name"] = node.name;
   json["index"] = index.value;
-  json["self"] = self != nullptr;
+  json["self"] = self;
   json["cluster_id"] = roster.cluster_id().Hex();
   json["roster_epoch"] = roster.epoch();
   json["owner"] = OrNull(node.owner);
   json["model_family"] = OrNull(node.model_family);
   json["worker"] = node.worker;
   json["evaluator"] = node.evaluator;
-  json["up"] = self != nullptr || (link != nullptr && link->linked);
-  if (self != nullptr) json["version"] = self->version;
-  if (link == nullptr) json["state"] = self != nullptr ? "self" : "unknown";
+  json["up"] = self || (link != nullptr && link->linked) ||
+               std::ranges::count(status.paths, node.name, &MemberPath::name) > 0;
+  if (self) json["version"] = status.version;
+  if (link == nullptr) json["state"] = self ? "self" : "unknown";
   return json;
 }
 
@@ -75,9 +78,8 @@ HttpReply NodesReply(const NodeStatus& status, const std::vector<PeerInfo>& peer
   Json data = Json::array();
   for (uint16_t i = 0; i < roster.n(); ++i) {
     const auto link = links.find(NodeIndex{i});
-    const bool self = roster.node(NodeIndex{i}).name == status.name;
-    data.push_back(NodeJson(roster, NodeIndex{i}, link == links.end() ? nullptr : link->second,
-                            self ? &status : nullptr));
+    data.push_back(
+        NodeJson(roster, NodeIndex{i}, link == links.end() ? nullptr : link->second, status));
   }
   Json json = ListJson(std::move(data));
   json["node"] = ToJson(status);
