@@ -52,11 +52,12 @@ std::string PhaseInWords(const Roster& roster, Phase phase, std::string_view mem
 
 // The delay that a faulty member can cause, if the models of the others are fast.
 std::string PatienceInWords(const RosterParameters& p) {
+  const char* dispute = p.Allows(Feature::kMembersFirst) ? "as much again" : "the soft deadline";
   return Concat("a member that is slow on purpose can delay each question by ",
                 FormatDuration(p.patience_min_ms), ", a silent one by ",
                 FormatDuration(2 * uint64_t{p.patience_min_ms}), " in total",
-                p.majority ? "\nmajority: if the other judges disagree, a silent judge can cost the "
-                             "soft deadline"
+                p.majority ? Concat("\nmajority: if the other judges disagree, a silent judge can "
+                                    "cost ", dispute)
                            : "");
 }
 

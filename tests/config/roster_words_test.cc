@@ -40,6 +40,15 @@ TEST(RosterInWordsTest, HasTheDelayThatAMemberCanCause) {
   EXPECT_THAT(RosterInWords(Make(4, 4, parameters)), AllOf(HasSubstr("20s"), HasSubstr("40s")));
 }
 
+TEST(RosterInWordsTest, OnlyOlderRostersLetADisputeReachTheSoftDeadline) {
+  RosterParameters parameters;
+  parameters.majority = true;
+  parameters.version = 3;
+  EXPECT_THAT(RosterInWords(Make(3, 3, parameters)), HasSubstr("soft deadline"));
+  parameters.version = 4;
+  EXPECT_THAT(RosterInWords(Make(3, 3, parameters)), Not(HasSubstr("soft deadline")));
+}
+
 TEST(RosterInWordsTest, WarnsIfOneFaultyNodeCanChooseTheWinner) {
   for (int n : {1, 2, 3}) EXPECT_THAT(RosterInWords(Make(n, n)), HasSubstr("warning: "));
   EXPECT_THAT(RosterInWords(Make(4, 3)), ContainsRegex("warning: .*3 evaluators"));
