@@ -139,7 +139,8 @@ void Replica::CountFault(NodeIndex peer, FaultKind kind) {
 
 void Replica::On(input::ModelFinished& in) {
   auto it = rounds_.find(in.round);
-  if (it == rounds_.end()) return;
+  const Abstain* abstain = std::get_if<Abstain>(&in.payload);
+  if (it == rounds_.end() || (abstain && abstain->reason == AbstainReason::kCancelled)) return;
   OpenRound& open = it->second;
   if (Sheet* sheet = std::get_if<Sheet>(&in.payload)) {
     sheet->answers = open.round.answers_digest();

@@ -92,6 +92,12 @@ TEST_F(LoneReplica, AReplyBeyondTheLongestBodyIsAnAbstain) {
   EXPECT_EQ(abstained, 1);
 }
 
+TEST_F(LoneReplica, ACancelledCallIsNoAbstain) {
+  Join();
+  Step({input::ModelFinished{id_, Phase::kAnswer, Abstain{AbstainReason::kCancelled, ""}}});
+  for (const Statement& statement : said_) EXPECT_FALSE(std::holds_alternative<Propose>(statement));
+}
+
 // Section 11: a restart sets a running timer to its full time.
 TEST_F(LoneReplica, AHintWaitIsWaitedForInFullAfterARestart) {
   Join();
