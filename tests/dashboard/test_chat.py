@@ -42,6 +42,7 @@ class Chat(ChatTest):
         self.assertEqual(answer(send(page, "What is 17 + 25?")), "It is 42.")
         question(page).fill("And twice")
         page.reload()
+        page.locator(".turn").wait_for()
         self.assertEqual(question(page).input_value(), "And twice")
         self.models.agree("84")
         turn = send(page, "And twice that?")
@@ -186,6 +187,7 @@ class Chat(ChatTest):
         turn.locator(".summary > summary").click()
         cards = turn.locator(".other-answer")
         cards.nth(2).wait_for()
+        page.wait_for_function("() => !document.querySelector('[aria-busy]')")
         self.assertEqual(len({card.bounding_box()["y"] for card in cards.all()}), 1)
         for _ in ("in the chat", "on the page of the round"):
             results = page.locator("[data-result]")

@@ -130,7 +130,7 @@ export class Timeline {
         const until = came?.unix_ms ?? closed?.unix_ms ?? end;
         const kind = came && !(came.abstained && isLate(came, this.events)) ? (came.abstained ? 'abstained' : phase)
           : !closed && !ended ? 'waiting'
-            : phase === 'sheet' && closed?.closed === 'soft_deadline' ? 'spare' : 'missing';
+            : phase === 'sheet' && ['soft_deadline', 'all_arrived'].includes(closed?.closed) ? 'spare' : 'missing';
         const bar = h('span', { class: `bar bar-${kind}` });
         bar.style.left = `${at(begun.unix_ms)}%`;
         bar.style.width = `max(5px, ${at(until) - at(begun.unix_ms)}%)`;
