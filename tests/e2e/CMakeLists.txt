@@ -49,6 +49,8 @@ if(TARGET decentd AND TARGET decentctl)
       decentd_e2e_test(${module} 20)
     endif()
   endforeach()
+  # The pages show all score sheets, and a round waits only a second for one that it does not need.
+  set_tests_properties(e2e_tutorial PROPERTIES RUN_SERIAL TRUE)
   add_library(faked_clock_futex MODULE faked_clock_futex.cc)
   include(ApprovalBugs.cmake)
   add_executable(flooding_member flooding_member.cc)
