@@ -24,14 +24,43 @@ std::string WithoutSnapshot(const std::string& model) {
   return model;
 }
 
-// OpenRouter charges the prices of these vendors. Other models have several sellers there.
+bool RemovePrefix(std::string& name, std::string_view prefix) {
+  const bool found = name.starts_with(prefix);
+  if (found) name.erase(0, prefix.size());
+  return found;
+}
+
+void RemoveSuffix(std::string& name, std::string_view suffix) {
+  if (name.ends_with(suffix)) name.resize(name.size() - suffix.size());
+}
+
+// Translates the names of gateways, Vertex AI and Bedrock. Bedrock's regional names, such as
+// us.anthropic.NAME, cost more and stay unknown.
+std::string NameAtProvider(std::string_view provider, std::string name) {
+  RemovePrefix(name, Concat(provider, "/"));
+  RemovePrefix(name, "models/");
+  if (provider == "anthropic" || provider == "gemini") RemovePrefix(name, "vertex_ai/");
+  if (provider == "gemini") RemovePrefix(name, "google/");
+  if (provider != "anthropic") return name;
+  if (RemovePrefix(name, "global.anthropic.") || RemovePrefix(name, "bedrock/global.anthropic.")) {
+    RemoveSuffix(name, "-v1:0");
+    RemoveSuffix(name, "-v1");
+  }
+  RemoveSuffix(name, "@default");
+  if (const size_t at = name.rfind("@20"); at != name.npos) name[at] = '-';
+  return name;
+}
+
+// OpenRouter charges the prices of these vendors. Other models have several sellers there. The
+// variants :nitro and :floor can use other rates, and :online adds fees.
 std::vector<Prices> OpenRouterPrices(std::string model) {
   if (model.ends_with(":free")) return {Prices{}};
+  RemoveSuffix(model, ":exacto");
   if (model.starts_with("anthropic/")) std::ranges::replace(model, '.', '-');
   const std::pair<std::string_view, std::string_view> vendors[] = {
       {"openai/", "openai"}, {"anthropic/", "anthropic"}, {"google/", "gemini"}, {"x-ai/", "xai"}};
   for (const auto& [prefix, provider] : vendors) {
-    if (model.starts_with(prefix)) return ListPricesOf(provider, model.substr(prefix.size()));
+    if (RemovePrefix(model, prefix)) return ListPricesOf(provider, model);
   }
   return {};
 }
@@ -61,17 +90,15 @@ bool RunsLocally(const OpenAiBackend& server) {
 
 }  // namespace
 
-std::vector<Prices> ListPricesOf(std::string_view provider, std::string_view model) {
-  std::string name = LowerCase(model);
-  if (provider == "openrouter") return OpenRouterPrices(std::move(name));
-  // Gateways add the provider's name, and Gemini's list of models adds "models/".
-  for (const std::string& prefix : {Concat(provider, "/"), std::string("models/")}) {
-    if (name.starts_with(prefix)) name.erase(0, prefix.size());
-  }
+std::vector<Prices> ListPricesOf(std::string_view provider, std::string_view model, bool direct) {
+  if (provider == "openrouter") return OpenRouterPrices(LowerCase(model));
+  const std::string name = NameAtProvider(provider, LowerCase(model));
   std::vector<Prices> prices;
   for (const std::string& wanted : {name, WithoutSnapshot(name)}) {
     for (const ListPrice& row : ListPrices().rows) {
-      if (row.provider == provider && row.model == wanted) prices.push_back(row.prices);
+      if (row.provider != provider || row.model != wanted) continue;
+      if (row.redirected && !direct) return {};
+      prices.push_back(row.prices);
     }
     if (!prices.empty()) break;
   }
@@ -83,7 +110,7 @@ DefaultPrices DefaultPricesOf(const OpenAiBackend& server) {
   // The owner of the address sends the bill. A proxy is assumed to pass on its provider's prices.
   const Provider* owner = ProviderAt(server.url);
   const std::string& seller = owner != nullptr ? owner->name : server.provider;
-  std::vector<Prices> prices = ListPricesOf(seller, server.model);
+  std::vector<Prices> prices = ListPricesOf(seller, server.model, /*direct=*/owner != nullptr);
   if (prices.empty()) return {};
   return {std::move(prices),
           Concat("list price of ", seller, " on ", ListPrices().date, ", from ",

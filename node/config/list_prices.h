@@ -13,6 +13,8 @@ namespace decentd {
 struct ListPrice {
   std::string_view provider, model;
   Prices prices;
+  // The provider answers this retired name with another model. Other sellers can keep the old one.
+  bool redirected = false;
 };
 
 struct PriceTable {
@@ -23,8 +25,10 @@ struct PriceTable {
 const PriceTable& ListPrices();
 
 // Empty for an unknown model. A dated snapshot and NAME-latest cost as much as NAME, unless they
-// have own rows. No other part of a name is left out.
-std::vector<Prices> ListPricesOf(std::string_view provider, std::string_view model);
+// have own rows. Other sellers' names count only if these sellers charge the provider's prices.
+// `direct`: requests go to the provider's own address.
+std::vector<Prices> ListPricesOf(std::string_view provider, std::string_view model,
+                                 bool direct = false);
 
 struct DefaultPrices {
   std::vector<Prices> prices{};  // empty: unknown

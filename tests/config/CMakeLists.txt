@@ -17,3 +17,7 @@ decentd_test(config_test
     units_test.cc
     yaml_document_test.cc
   DEPS config)
+
+find_package(Python3 COMPONENTS Interpreter REQUIRED)
+add_test(NAME update_table_test
+         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/update_table_test.py)

@@ -34,10 +34,10 @@ TEST(ListPrices, EachProvidersExampleHasPrices) {
 }
 
 TEST(ListPrices, EachModelBeginsWithARowThatAlwaysApplies) {
-  for (const auto& [provider, model, prices] : ListPrices().rows) {
+  for (const auto& [provider, model, prices, redirected] : ListPrices().rows) {
     EXPECT_NE(ProviderNamed(provider), nullptr) << provider;
     EXPECT_GT(std::min({prices.prompt, prices.completion, prices.cached, prices.cache_write}), 0);
-    const Prices first = ListPricesOf(provider, model).at(0);
+    const Prices first = ListPricesOf(provider, model, /*direct=*/true).at(0);
     EXPECT_TRUE(first.above_tokens == 0 && first.first_day == 0) << model;
   }
 }
@@ -68,7 +68,7 @@ TEST(ListPrices, OnlyAWholeNameOrItsSnapshotHasPrices) {
     if (found == listed.end()) found = listed.find({provider, name});
     for (char& c : asked) c = random() % 8 == 0 ? static_cast<char>(std::toupper(c)) : c;
     ++(found == listed.end() ? unknown : known);
-    ASSERT_EQ(ListPricesOf(provider, asked),
+    ASSERT_EQ(ListPricesOf(provider, asked, /*direct=*/true),
               found == listed.end() ? std::vector<Prices>() : found->second)
         << provider << "/" << asked;
   }
@@ -91,6 +91,44 @@ TEST(ListPrices, TheSellerFollowsFromTheAddressAndThenFromTheProvider) {
   for (const auto& [settings, prices] : cases) {
     EXPECT_FALSE(prices.empty()) << settings;
     EXPECT_EQ(PricedServer(settings).list_prices, prices) << settings;
+  }
+}
+
+TEST(ListPrices, OtherSellersNamesHavePricesIfTheyChargeTheSame) {
+  const auto sonnet = ListPricesOf("anthropic", "claude-sonnet-5-5");
+  const auto flash = ListPricesOf("gemini", "gemini-3.8-flash");
+  ASSERT_FALSE(sonnet.empty() || flash.empty());
+  for (const char* name :
+       {"claude-sonnet-5-5@20260929", "vertex_ai/claude-sonnet-5-5@default",
+        "global.anthropic.claude-sonnet-5-5", "global.anthropic.claude-sonnet-5-5-v1",
+        "bedrock/global.anthropic.claude-sonnet-5-5-20260929-v1:0"}) {
+    EXPECT_EQ(ListPricesOf("anthropic", name), sonnet) << name;
+  }
+  for (const char* name : {"google/gemini-3.8-flash", "vertex_ai/gemini-3.8-flash"}) {
+    EXPECT_EQ(ListPricesOf("gemini", name), flash) << name;
+  }
+  EXPECT_EQ(ListPricesOf("openrouter", "google/gemini-3.8-flash:exacto"), flash);
+  const std::pair<const char*, const char*> unknown[] = {
+      {"anthropic", "us.anthropic.claude-sonnet-5-5"},
+      {"anthropic", "anthropic.claude-sonnet-5-5"},
+      {"anthropic", "claude-sonnet-5-5-v1"},
+      {"anthropic", "claude-sonnet-5@5"},
+      {"mistral", "vertex_ai/mistral-medium-3"},
+      {"mistral", "mistral-medium-3@20250505"},
+      {"openrouter", "google/gemini-3.8-flash:nitro"},
+      {"openrouter", "google/gemini-3.8-flash:floor"}};
+  for (const auto& [provider, name] : unknown) {
+    EXPECT_TRUE(ListPricesOf(provider, name).empty()) << name;
+  }
+}
+
+TEST(ListPrices, ARedirectedNameHasPricesOnlyAtItsProvider) {
+  for (const ListPrice& row : ListPrices().rows) {
+    const std::string model = Concat("model: '", row.provider, "/", row.model, "', url: ");
+    const std::string& own_url = ProviderNamed(row.provider)->url;
+    EXPECT_TRUE(HasPrices(PricedServer(Concat(model, "'", own_url, "'")))) << row.model;
+    EXPECT_EQ(HasPrices(PricedServer(model + "'http://127.0.0.1:4000/v1'")), !row.redirected)
+        << row.model;
   }
 }
 

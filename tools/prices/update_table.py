@@ -4,7 +4,7 @@
     pip install genai-prices && pip install --no-deps litellm
     tools/prices/update_table.py > node/config/price_table.cc
 
-Standard error lists the models that are left out because the tables differ.
+Standard error lists the models that are left out, each with the reason.
 """
 
 import datetime
@@ -24,6 +24,7 @@ PROVIDERS = {"openai": "openai", "anthropic": "anthropic", "gemini": "google",
 UNUSUAL = re.compile("audio|realtime|tts|image|vision|live|omni|voxtral|search|computer-use|"
                      "robotics|guard|cyber|rosalind|health|-law|genie|beta|multi-agent|gemma|^ft:")
 DATE = re.compile(r"-(\d{8}|\d{4}-\d\d-\d\d|latest)$")
+VERSION = re.compile(r"-(\d{4}|latest)(?=-|$)")
 FIELDS = {"input_mtok": "input_cost_per_token", "output_mtok": "output_cost_per_token",
           "cache_read_mtok": "cache_read_input_token_cost",
           "cache_write_mtok": "cache_creation_input_token_cost"}
@@ -34,6 +35,7 @@ class Rate(NamedTuple):
     prices: tuple[float, ...]  # in the order of FIELDS
     above_tokens: int
     first_day: int
+    redirected: bool = False
 
 
 def complete(prices: list[float | None]) -> tuple[float, ...]:
@@ -71,26 +73,43 @@ def agree(first: tuple[float, ...], second: tuple[float, ...]) -> bool:
     return all(math.isclose(a, b, rel_tol=0.05) for a, b in zip(first, second, strict=True))
 
 
+def is_alias(alias: str, model: str, disputed: bool) -> bool:
+    """Whether the names differ only in their versions. Only -latest excuses another price."""
+    if alias.endswith("-latest") and model.startswith(alias.removesuffix("latest")):
+        return True
+    return not disputed and VERSION.sub("", alias) == VERSION.sub("", model)
+
+
 def table_of(name: str, provider: Any, litellm: dict[str, Any]) -> dict[str, list[Rate]]:
-    listed = {key.removeprefix(f"{name}/"):
-              complete([entry.get(field) and entry[field] * 1e6 for field in FIELDS.values()])
-              for key, entry in litellm.items()
-              if entry.get("litellm_provider") == name and entry.get("input_cost_per_token")
-              and entry.get("mode") in ("chat", "responses") and not UNUSUAL.search(key)}
-    table = {}
-    for model, prices in listed.items():
-        other = provider.find_model(model)
-        if other and agree(prices, (rates := rates_of(other))[0].prices):
-            table[model] = rates
-    for model in sorted(listed.keys() - table.keys()):
+    entries = {key.removeprefix(f"{name}/"): entry for key, entry in litellm.items()
+               if entry.get("litellm_provider") == name and entry.get("input_cost_per_token")
+               and entry.get("mode") in ("chat", "responses") and not UNUSUAL.search(key)}
+    listed = {model: complete([(entry.get(field) or 0) * 1e6 for field in FIELDS.values()])
+              for model, entry in entries.items()}
+    others = {model: rates_of(other) for model in listed if (other := provider.find_model(model))}
+    confirmed = {model: rates for model, rates in sorted(others.items())
+                 if agree(listed[model], rates[0].prices)}
+    table = dict(confirmed)
+    for model in sorted(listed.keys() - confirmed.keys()):
         # An alias moves between models. It gets the rates of a confirmed one with LiteLLM's price.
-        stem = model.removesuffix("latest")
-        targets = [known for known in sorted(table)
-                   if stem != model and known.startswith(stem) and listed[known] == listed[model]]
+        targets = [known for known in confirmed
+                   if is_alias(model, known, model in others) and listed[known] == listed[model]]
+        entry = entries[model]
+        retired = entry.get("deprecation_date", "9999") <= str(TODAY)
+        successor = confirmed.get(entry.get("successor_model", "").removeprefix(f"{name}/"))
         if targets:
-            table[model] = table[targets[0]]
+            table[model] = confirmed[targets[0]]
+        elif retired and successor and others.get(model) == successor:
+            # LiteLLM keeps the old price, and genai-prices confirms that the successor answers.
+            table[model] = [rate._replace(redirected=True) for rate in successor]
         else:
-            print(f"left out: {name}/{model}", file=sys.stderr)
+            reason = ("retired" if retired else
+                      "the prices differ" if model in others else "only in LiteLLM")
+            print(f"left out: {name}/{model}: {reason}", file=sys.stderr)
+    matched = {provider.find_model(model).id for model in others}
+    for other in provider.models:
+        if other.id not in matched and not other.deprecated and not UNUSUAL.search(other.id):
+            print(f"left out: {name}/{other.id}: only in genai-prices", file=sys.stderr)
     # The node finds these names by itself.
     return {model: rates for model, rates in sorted(table.items())
             if not (DATE.search(model) and table.get(DATE.sub("", model)) == rates)}
@@ -117,7 +136,8 @@ const PriceTable& ListPrices() {
                 numbers = [f"{price:g}" for price in rate.prices]
                 if rate.above_tokens or rate.first_day:
                     numbers += [str(rate.above_tokens), str(rate.first_day)]
-                print(f'    {{"{name}", "{model}", {{{", ".join(numbers)}}}}},')
+                mark = ", /*redirected=*/true" if rate.redirected else ""
+                print(f'    {{"{name}", "{model}", {{{", ".join(numbers)}}}{mark}}},')
     print(f"""  }};
   // clang-format on
   static constexpr PriceTable kTable{{"{TODAY}", "{source}", kRows}};
