@@ -78,6 +78,21 @@ TEST_F(CostEstimatorTest, FreeMembersAreNoMeasureForAMemberWithoutPrices) {
             std::set<std::string>{cluster_.roster().nodes()[3].name});
 }
 
+TEST_F(CostEstimatorTest, AJudgeStaysUnpricedUntilItSendsACost) {
+  const std::set<std::string> last{cluster_.roster().nodes()[3].name};
+  testing::BundleOptions options = Priced();
+  options.sheet_usage[3].cost_micro_usd.reset();
+  AddRound(options);
+  options.question = "And without this judge?";
+  options.silent_evaluators = {3};
+  AddRound(options);
+  EXPECT_EQ(access_.costs->Unpriced(cluster_.roster()), last);
+  options = Priced();
+  options.question = "And with prices?";
+  AddRound(options);
+  EXPECT_EQ(access_.costs->Unpriced(cluster_.roster()), std::set<std::string>());
+}
+
 TEST_F(CostEstimatorTest, ACostCountsWithoutTokens) {
   testing::BundleOptions options;
   for (int i = 0; i < 4; ++i) options.usage[i] = options.sheet_usage[i] = {{}, {}, 1'000, 1};

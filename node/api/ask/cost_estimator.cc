@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "node/council/council_models.h"
-#include "node/council/unpriced.h"
 #include "node/proof/bill.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
@@ -52,7 +51,6 @@ CostEstimator::Round CostEstimator::ReadRound(const RoundId& id) {
   if (!bundle.ok()) return round;
   const Query& query = (*bundle)->query;
   round.question_bytes = static_cast<double>(QuestionBytes(query, EncodeBody(query)));
-  round.unpriced = UnpricedMembers(**bundle);
   const auto add = [&](NodeIndex author, const Propose& propose, const Usage& reported) {
     const Usage usage = Plausible(reported);
     Call call{static_cast<double>(usage.prompt_tokens.value_or(0)),
@@ -118,12 +116,14 @@ std::optional<std::set<std::string>> CostEstimator::Unpriced(const Roster& roste
   ReadRecent();
   std::optional<std::set<std::string>> names;
   for (const RosterNode& node : roster.nodes()) {
-    const auto latest = std::ranges::find_if(recent_, [&](const Round& round) {
-      return round.calls[0].contains(node.name) || round.calls[1].contains(node.name);
-    });
-    if (latest == recent_.end()) continue;
-    if (!names) names.emplace();
-    if (latest->unpriced.contains(node.name)) names->insert(node.name);
+    // Each phase has its own model, and the latest round can lack a phase.
+    for (const int phase : {0, 1}) {
+      const auto latest = std::ranges::find_if(
+          recent_, [&](const Round& round) { return round.calls[phase].contains(node.name); });
+      if (latest == recent_.end()) continue;
+      if (!names) names.emplace();
+      if (!latest->calls[phase].at(node.name).usd) names->insert(node.name);
+    }
   }
   return names;
 }

@@ -28,7 +28,8 @@ class CostEstimator {
   // rounds, so it is for workers.
   std::vector<CostEstimate> Estimate(const Roster& roster, size_t question_bytes, bool only_judge);
 
-  // The members whose latest recent round lacks a cost. No value if these rounds have no call.
+  // The members whose latest answer or latest score sheet lacks a cost. No value if the recent
+  // rounds have no call.
   std::optional<std::set<std::string>> Unpriced(const Roster& roster);
 
  private:
@@ -41,7 +42,6 @@ class CostEstimator {
     RoundId id;
     double question_bytes = 0;
     std::map<std::string, Call> calls[2];  // by phase and by the member's name
-    std::set<std::string> unpriced;
   };
 
   // The tokens and the cost of one member in one phase.
