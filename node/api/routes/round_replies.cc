@@ -93,9 +93,11 @@ Submitted ReplyWithRound(const ApiAccess& access, const std::shared_ptr<HttpExch
     exchange->Post([&access, exchange, id, warnings, ignored] {
       const absl::StatusOr<RoundSummary> round = access.council.GetRound(id);
       if (!round.ok()) return exchange->Reply(ErrorReply(OfRound(round.status(), id)));
-      exchange->Reply({.status = 202,
-                       .body = RoundJson(*round, "", {}, access.roster(), ignored, warnings),
-                       .headers = {{"Location", absl::StrCat("/v1/rounds/", id.Hex())}}});
+      HttpReply reply{.status = 202,
+                      .body = RoundJson(*round, "", {}, access.roster(), ignored, warnings),
+                      .headers = {{"Location", absl::StrCat("/v1/rounds/", id.Hex())}}};
+      if (!warnings.empty()) reply.headers.emplace_back(kWarningHeader, WarningHeader(warnings));
+      exchange->Reply(std::move(reply));
     });
   };
 }
