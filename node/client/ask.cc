@@ -18,7 +18,8 @@ namespace {
 struct Submission {
   CouncilClients clients;  // first those that accepted the query, then those that may have
   std::vector<std::pair<std::string, absl::Status>> refusals;
-  bool taken = false;         // a node has accepted it
+  std::vector<std::vector<std::string>> warnings;  // of each node
+  bool taken = false;                              // a node has accepted it
   bool may_be_taken = false;  // none has accepted or rejected it, but one was slow to reply
 };
 
@@ -26,18 +27,18 @@ struct Submission {
 // one accepts it. The same bytes are the same round at each node.
 Submission SubmitTo(const CouncilClients& clients, const Envelope& query, bool all) {
   std::vector<std::optional<absl::Status>> results(clients.size());
+  Submission out;
+  out.warnings.resize(clients.size());
+  const auto submit = [&](size_t i) {
+    results[i] = clients[i]->Submit(query, &out.warnings[i]).status();
+  };
   if (all) {
     std::vector<std::thread> threads;
-    for (size_t i = 0; i < clients.size(); ++i) {
-      threads.emplace_back([&, i] { results[i] = clients[i]->Submit(query).status(); });
-    }
+    for (size_t i = 0; i < clients.size(); ++i) threads.emplace_back(submit, i);
     for (std::thread& thread : threads) thread.join();
   } else {
-    for (size_t i = 0; i < clients.size() && (i == 0 || !results[i - 1]->ok()); ++i) {
-      results[i] = clients[i]->Submit(query).status();
-    }
+    for (size_t i = 0; i < clients.size() && (i == 0 || !results[i - 1]->ok()); ++i) submit(i);
   }
-  Submission out;
   CouncilClients may_have_it, others;
   bool refused = false;
   for (size_t i = 0; i < clients.size(); ++i) {
@@ -103,6 +104,9 @@ std::variant<FetchedBundle, FetchFailure> Asker::Ask(const Envelope& query,
   const absl::Time deadline = absl::Now() + timeout;
   const Submission submitted = SubmitTo(nodes, query, submit_to_all);
   if (!submitted.taken && !submitted.may_be_taken) return Refusal(submitted);
+  for (const std::vector<std::string>& warnings : submitted.warnings) {
+    for (const std::string& warning : warnings) progress.on_warning(warning);
+  }
   progress.on_submitted();
   for (const auto& refusal : submitted.refusals) progress.on_note(JoinReasons({refusal}));
   const RoundId round{Sha256(query.body)};

@@ -127,7 +127,8 @@ absl::Status ErrorOf(const HttpResponse& response) {
   return {code(), message};
 }
 
-absl::StatusOr<RoundId> CouncilClient::Submit(const Envelope& query) const {
+absl::StatusOr<RoundId> CouncilClient::Submit(const Envelope& query,
+                                              std::vector<std::string>* warnings) const {
   types::v1::Envelope body;
   ToProto(query, &body);
   const absl::StatusOr<Json> json = JsonOf(Perform(address_, options_,
@@ -136,6 +137,12 @@ absl::StatusOr<RoundId> CouncilClient::Submit(const Envelope& query) const {
                                                     .body = body.SerializeAsString(),
                                                     .content_type = "application/octet-stream"}));
   if (!json.ok()) return json.status();
+  for (const Json& warning : json->value("warnings", Json::array())) {
+    const auto message = warning.find("message");
+    if (warnings != nullptr && message != warning.end() && message->is_string()) {
+      warnings->push_back(message->get<std::string>());
+    }
+  }
   const RoundId expected{Sha256(query.body)};
   if (json->value("id", "") == expected.Hex()) return expected;
   return absl::InternalError("the node returned another round than the query's");

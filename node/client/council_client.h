@@ -32,8 +32,9 @@ class CouncilClient {
 
   const std::string& url() const { return address_.url; }
 
-  // Returns when the node has stored the query.
-  absl::StatusOr<RoundId> Submit(const Envelope& query) const;
+  // Returns when the node has stored the query. Appends the messages of the node's warnings.
+  absl::StatusOr<RoundId> Submit(const Envelope& query,
+                                 std::vector<std::string>* warnings = nullptr) const;
   absl::StatusOr<RoundSummary> GetRound(const RoundId& round) const;
   absl::StatusOr<std::vector<RoundSummary>> ListRounds(size_t limit) const;  // newest first
   absl::StatusOr<std::string> GetBundle(const RoundId& round) const;

@@ -105,7 +105,9 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
       if (none_left()) continue;  // keeps the last view
     } else if (status.code() == absl::StatusCode::kNotFound && !refused.contains(current)) {
       // The node that accepted the question can have stopped before it forwarded the question.
-      const absl::Status submitted = client.Submit(asked.query).status();
+      std::vector<std::string> warnings;
+      const absl::Status submitted = client.Submit(asked.query, &warnings).status();
+      for (const std::string& warning : warnings) progress.on_warning(warning);
       if (!submitted.ok()) {
         note(absl::StrCat(client.url(), ": ", std::string(submitted.message())));
         // A reached limit is temporary.

@@ -39,6 +39,8 @@ struct AskProgress {
   std::function<void()> on_submitted = [] {};
   std::function<void(const RoundEvent&)> on_event = [](const RoundEvent&) {};
   std::function<void(const std::string&)> on_note = [](const std::string&) {};
+  // A node has accepted the question with a warning: for example, it cannot enforce a budget.
+  std::function<void(const std::string&)> on_warning = [](const std::string&) {};
   std::function<void()> on_restart = [] {};  // the events start again, from another node
   // Polled at least once a second while the round is watched. The round itself continues.
   std::function<bool()> cancelled = [] { return false; };

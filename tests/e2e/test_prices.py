@@ -2,11 +2,13 @@
 
 import json
 import re
+import subprocess
 import types
 import unittest
 
+from hook_events import event
 from http_cluster import HttpClient
-from programs import ROOT
+from programs import PATIENCE_SECONDS, ROOT
 from up_home import Home
 
 USAGE = 64
@@ -73,6 +75,50 @@ class Prices(unittest.TestCase):
         self.assertEqual(warned(report), [(code, "max_cost_usd_per_day", ["bob"])])
         self.assertEqual(api.chat(max_cost_usd=1, **bare)[1]["Decent-Warning"],
                          f"{header}, {header}_per_day")
+
+    def test_each_client_is_warned_of_a_limit_without_prices(self):
+        home = Home(self)
+        address = home.up(LISTED, UNPRICED, LOCAL)["base_url"].removesuffix("/v1")
+        # The only question of a run, before any round shows the prices.
+        limited = home.run("evaluate", "--limit", 1, "--max-cost-usd", 1, "--quiet")
+        with self.subTest("flag"):
+            self.assertRegex(limited.stderr, "warning: --max-cost-usd.* bob")
+
+        home.run("down")
+        for config in home.council.glob("nodes/*/node.yaml"):
+            budget = "\nhttp:\n  max_cost_usd_per_day: 5\n"
+            config.write_text(config.read_text().replace("\nhttp:\n", budget))
+        home.up()
+
+        def run(*arguments, sent=None):
+            return subprocess.run([home.decentctl, *arguments], env=home.variables, cwd=home.path,
+                                  input=json.dumps(sent) + "\n" if sent else "", text=True,
+                                  capture_output=True, timeout=PATIENCE_SECONDS, check=True)
+
+        call = {"id": 1, "method": "tools/call",
+                "params": {"name": "ask_council", "arguments": {"question": "Why?"}}}
+        tool = json.loads(run("mcp", sent=call).stdout)["result"]["structuredContent"]
+        texts = {"ask": run("ask", "Why?", "--json").stderr,
+                 "judge": run("judge", "Why?", "--answer", "So.", "--quiet").stderr,
+                 "evaluate": run("evaluate", "--sample", "--limit", "3", "--quiet").stderr,
+                 "hook": run("hook", sent=event()).stderr,
+                 "mcp": tool.get("warnings", "")}
+        for command, text in texts.items():
+            with self.subTest(command):
+                self.assertEqual(len(re.findall("warning: max_cost_usd_per_day.* bob", text)), 1)
+
+        api = HttpClient(types.SimpleNamespace(http=address))
+        messages = [{"role": "user", "content": "Why?"}]
+        header = "cost_limit_without_prices; param=max_cost_usd"
+        for path, body in {"rounds": {"question": "Why?"},
+                           "judgements": {"question": "Why?", "answers": ["So."]},
+                           "messages": {"messages": messages, "max_tokens": 100},
+                           "responses": {"input": messages},
+                           "responses/compact": {"input": messages}}.items():
+            with self.subTest(path):
+                body |= {"model": "decent", "max_cost_usd": 1, "wait_for_all": True}
+                _, headers, reply = api.call("POST", f"/v1/{path}", body)
+                self.assertEqual(headers["Decent-Warning"], f"{header}, {header}_per_day", reply)
 
     def test_the_sample_runs_on_a_free_council(self):
         home = Home(self)

@@ -12,6 +12,7 @@
 #include "node/council/unpriced.h"
 #include "node/report/json.h"
 #include "node/codec/peer_codec.h"
+#include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
 namespace decentd {
@@ -82,6 +83,10 @@ std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOption
     context.Warn(absl::StrCat("only ", query.committee, " members are asked because of the limit"));
   }
   return std::nullopt;
+}
+
+void WarnOfNodes(const Context& context, const std::set<std::string>& warnings) {
+  for (const std::string& warning : warnings) context.Warn(Shorten(PrintableLine(warning), 1000));
 }
 
 void WarnOfUnpriced(const Context& context, const AskOptions& options, const InquiryResult& result) {

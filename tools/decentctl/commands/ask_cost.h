@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "CLI/CLI.hpp"
@@ -21,6 +22,9 @@ void AddCostOptions(CLI::App* command, AskOptions& options);
 // asked: after --estimate, or if the limits are too low.
 std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOptions& options,
                                          const OnlineSetup& setup, Step& step);
+
+// Prints the warnings with which nodes have accepted questions.
+void WarnOfNodes(const Context& context, const std::set<std::string>& warnings);
 
 // Warns if --max-cost-usd has missed a part of the result's cost.
 void WarnOfUnpriced(const Context& context, const AskOptions& options, const InquiryResult& result);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <utility>
 
@@ -61,7 +62,8 @@ void Remember(const Context& context, const LastConversation& last, const Inquir
 }
 
 ProofOrExit AskInView(const Context& context, const AskOptions& options, const Asker& asker,
-                      const Query& query, const std::string& title, Inquiry& inquiry) {
+                      const Query& query, const std::string& title, Inquiry& inquiry,
+                      std::set<std::string>& warnings) {
   const absl::StatusOr<Envelope> envelope = asker.Sign(query);
   if (absl::IsInvalidArgument(envelope.status()) || absl::IsOutOfRange(envelope.status())) {
     return context.Fail(ExitCode::kUsage, envelope.status());
@@ -82,6 +84,7 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   };
   progress.on_event = [&](const RoundEvent& event) { view->OnEvent(event); };
   progress.on_note = [&](const std::string& note) { view->Note(note); };
+  progress.on_warning = [&](const std::string& warning) { warnings.insert(warning); };
   progress.on_restart = [&] { view->Restart(); };
   progress.cancelled = [&] { return !saved.ok(); };
   auto result = asker.Ask(*envelope, progress);
@@ -161,6 +164,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   Inquiry inquiry(*std::move(request), setup->trusted());
   const absl::Time deadline = absl::Now() + *timeout;
   absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
+  std::set<std::string> warnings;                        // of the nodes
   const auto ask = [&](Step& step) -> ProofOrExit {
     // If an earlier round has a result, the command succeeds without this step.
     Context of_step = context;
@@ -181,19 +185,23 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
       context.err << step.reason << "\n";
     }
     return AskInView(of_step, options, asker, step.query, step.reason.empty() ? title : step.reason,
-                     inquiry);
+                     inquiry, warnings);
   };
   std::string from;
   for (std::optional<Step> step = inquiry.First(); step;) {
     ProofOrExit proof = ask(*step);
     auto* fetched = std::get_if<FetchedBundle>(&proof);
-    if (fetched == nullptr && !inquiry.Result()) return std::get<ExitCode>(proof);
+    if (fetched == nullptr && !inquiry.Result()) {
+      WarnOfNodes(context, warnings);
+      return std::get<ExitCode>(proof);
+    }
     if (fetched == nullptr) break;
     from = std::move(fetched->from);
     step = inquiry.Next(std::make_shared<CheckedBundle>(std::move(fetched->bundle)));
   }
   Answered answered{*inquiry.Result(), from};
   if (options.remembers) Remember(context, *last, answered);
+  WarnOfNodes(context, warnings);
   WarnOfUnpriced(context, options, answered);
   return answered;
 }

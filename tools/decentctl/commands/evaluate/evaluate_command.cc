@@ -208,6 +208,7 @@ ExitCode RunEvaluation(const Context& context, const EvaluateOptions& options, c
     if (!key.ok()) return context.Fail(key.status());
     stop = AskWithProgress(context, options.quiet, {setup->clients, **key, &roster, timeout}, run,
                            questions->size());
+    WarnOfNodes(context, run.warnings());
   }
   const absl::Status printed = PrintResults(context, options, roster, run, questions->size());
   const ExitCode code = printed.ok() ? ExitCode::kOk : context.Fail(ExitCode::kError, printed);

@@ -8,6 +8,7 @@
 
 #include "absl/time/clock.h"
 #include "node/codec/peer_codec.h"
+#include "node/council/unpriced.h"
 #include "node/proof/causes.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/asking.h"
@@ -80,6 +81,9 @@ absl::StatusOr<bool> Run::Advance(Task& task, CheckedBundle proof, bool stored) 
   task.seconds = task.seconds && seconds ? std::optional(*task.seconds + *seconds) : std::nullopt;
   std::unique_lock lock(mutex_);
   budget_.Add(*shared, stored);
+  if (const auto names = UnpricedMembers(*shared); options_.limits.max_cost_usd && !names.empty()) {
+    warnings_.insert(UnpricedWarning("--max-cost-usd", names));
+  }
   lock.unlock();
   if (std::optional<Step> step = task.inquiry.Next(shared)) {
     task.query = std::move(step->query);
@@ -141,8 +145,13 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   }
   if (!query.ok()) return Stop{ExitCode::kError, MessageOf(query.status())};
   const absl::Time deadline = absl::Now() + asker.timeout;
+  AskProgress asking;
+  asking.on_warning = [&](const std::string& warning) {
+    const std::lock_guard lock(mutex_);
+    warnings_.insert(warning);
+  };
   while (true) {
-    auto result = asker.Ask(*query);
+    auto result = asker.Ask(*query, asking);
     if (auto* fetched = std::get_if<FetchedBundle>(&result)) return std::move(fetched->bundle);
     const FetchFailure& failure = std::get<FetchFailure>(result);
     std::unique_lock lock(mutex_);

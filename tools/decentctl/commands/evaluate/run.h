@@ -8,6 +8,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -60,6 +61,8 @@ class Run {
   const std::deque<Task>& remaining() const { return tasks_; }
   const std::map<const Question*, GradedRound>& rounds() const { return rounds_; }
   Budget& budget() { return budget_; }
+  // About limits that miss a part of the cost. Texts can come from nodes.
+  const std::set<std::string>& warnings() const { return warnings_; }
 
  private:
   bool halted() const { return stop_ && stop_->halts; }
@@ -80,6 +83,7 @@ class Run {
   std::map<const Question*, GradedRound> rounds_;
   size_t open_ = 0, failed_in_a_row_ = 0;
   std::optional<Stop> stop_;
+  std::set<std::string> warnings_;
 };
 
 }  // namespace decentd::evaluation

@@ -44,7 +44,7 @@ std::string ReadEventText(std::istream& in) {
   return text;
 }
 
-Ruling JudgeCall(const HookOptions& options, const Event& event) {
+Ruling JudgeCall(const HookOptions& options, const Event& event, std::ostream& warnings) {
   CallContext call = ReadContext(event);
   AskOptions ask;
   static_cast<OnlineOptions&>(ask) = WithAbsolutePaths(options);
@@ -58,6 +58,7 @@ Ruling JudgeCall(const HookOptions& options, const Event& event) {
   const auto result = Inquire({unused, errors, unused}, ask, "");
   const auto* answered = std::get_if<Answered>(&result);
   if (answered == nullptr) return Unchecked(errors.str());
+  warnings << errors.str();
   Ruling ruling = RulingOf(ReportOf(*answered), options.allow_missing);
   if (ruling.kind == Ruling::Kind::kPass && options.allow && call.has_task) {
     ruling.kind = Ruling::Kind::kAllow;
@@ -82,7 +83,7 @@ ExitCode RunHook(const Context& context, const HookOptions& options) {
     if (!event.ok()) return Unchecked(MessageOf(event.status()));
     abilities = event->abilities;
     if (options.agent == kCodexName) event->agent = Agent::kCodex;
-    return JudgeCall(options, *event);
+    return JudgeCall(options, *event, context.err);
   };
   const auto reply = [&](const Ruling& ruling) {
     context.out << ReplyTo(options.agent == kCodexName ? kCodexAbilities : abilities.load(),
