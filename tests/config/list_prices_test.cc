@@ -86,6 +86,8 @@ TEST(ListPrices, TheSellerFollowsFromTheAddressAndThenFromTheProvider) {
       {"backend: openai, provider: xai, model: xai/grok-4.7, url: 'http://h/v1'",
        ListPricesOf("xai", "grok-4.7")},
       {"model: gemini/models/gemini-flash-latest", ListPricesOf("gemini", "gemini-flash-latest")},
+      {"model: openrouter/openai/gpt-6.1-sol", ListPricesOf("openai", "gpt-6.1-sol")},
+      {"model: openrouter/x-ai/grok-4.7", ListPricesOf("xai", "grok-4.7")},
       {"model: openrouter/anthropic/claude-sonnet-4.5",
        ListPricesOf("anthropic", "claude-sonnet-4-5")}};
   for (const auto& [settings, prices] : cases) {
@@ -129,7 +131,16 @@ TEST(ListPrices, ARedirectedNameHasPricesOnlyAtItsProvider) {
     EXPECT_TRUE(HasPrices(PricedServer(Concat(model, "'", own_url, "'")))) << row.model;
     EXPECT_EQ(HasPrices(PricedServer(model + "'http://127.0.0.1:4000/v1'")), !row.redirected)
         << row.model;
+    if (!row.redirected || row.provider != "gemini") continue;
+    EXPECT_TRUE(ListPricesOf("openrouter", Concat("google/", row.model)).empty()) << row.model;
   }
+}
+
+TEST(ListPrices, AnotherAddressChangesTheOrigin) {
+  const auto origin = [](const char* url) {
+    return DefaultPricesOf(PricedServer(Concat("model: openai/gpt-5, url: '", url, "'"))).origin;
+  };
+  EXPECT_NE(origin("https://api.openai.com/v1"), origin("http://127.0.0.1:4000/v1"));
 }
 
 TEST(ListPrices, OnlyModelsThatAreKnownToBeFreeCostNothing) {
@@ -139,6 +150,7 @@ TEST(ListPrices, OnlyModelsThatAreKnownToBeFreeCostNothing) {
                            "backend: ollama, model: x, url: 'http://10.0.0.2:80'",
                            "backend: openai, model: llama3.2, url: 'http://[::1]:11434/v1'",
                            "backend: openai, model: smollm2-360m, url: 'http://model:8080/v1'",
+                           "backend: openai, model: smollm3-3b, url: 'http://model:8080/v1'",
                            "model: 'openrouter/openai/gpt-5:free'"}) {
     EXPECT_EQ(PricedServer(free).PricesFor(0), Prices{}) << free;
   }
@@ -151,6 +163,7 @@ TEST(ListPrices, OnlyModelsThatAreKnownToBeFreeCostNothing) {
         "backend: openai, model: ollama/x, url: 'http://localhost:8080/v1'",
         "backend: openai, model: 'x:free', url: 'http://localhost:4000/v1'",
         "model: 'openai/ft:gpt-4.1:a:b:c'", "model: 'openrouter/openai/gpt-5:online'",
+        "model: 'openrouter/openai/gpt-5:free:online'",
         "model: openai/unknown, prices: {prompt: 1}"}) {
     EXPECT_EQ(PricedServer(unknown).PricesFor(0), std::nullopt) << unknown;
   }
@@ -175,7 +188,9 @@ TEST(ListPrices, TheOperatorsPricesWin) {
   }
   Prices expected = ListPricesOf("openai", "gpt-5").at(0);
   expected.cached = 0;
-  EXPECT_EQ(PricedServer("model: openai/gpt-5, prices: {cached: 0}").PricesFor(0), expected);
+  expected.cache_write = 8;
+  EXPECT_EQ(PricedServer("model: openai/gpt-5, prices: {cached: 0, cache_write: 8}").PricesFor(0),
+            expected);
 }
 
 TEST(ListPrices, EachSettingNamesItsPriceAndItsOrigin) {

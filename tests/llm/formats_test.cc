@@ -128,6 +128,37 @@ TEST_F(OpenAiTest, TheCostFollowsEachWayOfCounting) {
   }
 }
 
+TEST_F(OpenAiTest, TheWholePromptSelectsThePrice) {
+  const auto cost = [&](json prompt, const char* more = "{}") {
+    json body = json::parse(ReplyBody("x"));
+    body["usage"] = {{"prompt_tokens", prompt}, {"completion_tokens", 20}};
+    body["usage"].update(json::parse(more));
+    Serve([body](const auto&, int) { return HttpServer::Response{200, body.dump(), ""}; });
+    return std::get<Completion>(Complete()).usage.cost_micro_usd;
+  };
+  options_.list_prices = {{1, 10, 0.1, 2}, {3, 30, 0.3, 6, /*above_tokens=*/100}};
+  EXPECT_EQ(cost(100), 300u);
+  EXPECT_EQ(cost(101), 903u);
+  EXPECT_EQ(cost(101, R"({"prompt_tokens_details":{"cached_tokens":100}})"), 633u);
+  EXPECT_EQ(cost(100, R"({"prompt_tokens_details":{"cached_tokens":3}})"), 297u);
+  EXPECT_EQ(cost(100, R"({"prompt_tokens_details":{"cached_tokens":7}})"), 294u);
+  // A prompt with fewer tokens than its cache was counted without the cache.
+  EXPECT_EQ(cost(100, R"({"prompt_tokens_details":{"cached_tokens":500}})"), 1'050u);
+  EXPECT_EQ(cost(100, R"({"prompt_tokens_details":{"cached_tokens":90,"cache_write_tokens":50}})"),
+            1'227u);
+  EXPECT_EQ(cost(nullptr), std::nullopt);
+  EXPECT_EQ(cost(100, R"({"cost":0.5})"), 300u);  // the unit of an unknown server's cost is unknown
+
+  options_.requirements = {{Quirk::kReportsCost}};
+  EXPECT_EQ(cost(100, R"({"cost":1e9})"), std::nullopt);
+  options_.prompt_price = 2;
+  EXPECT_EQ(cost(100, R"({"cost":0.5})"), 400u);
+
+  options_.prompt_price.reset();
+  options_.list_prices = {Prices{}};
+  EXPECT_EQ(cost(nullptr), 0u);
+}
+
 TEST_F(OpenAiTest, TheOperatorsPricesWinOverAReportedCost) {
   options_.requirements = {{Quirk::kReportsCost}};
   const auto cost = [&](const char* usage) {
@@ -154,6 +185,18 @@ TEST_F(OpenAiTest, TheBillOfResponsesHasTheTotalAndSurvivesAnEmptyReply) {
     return HttpServer::Response{200, number == 0 ? R"({"output":[]})" : billed, ""};
   });
   EXPECT_EQ(std::get<Completion>(Complete()).usage.completion_tokens, 2000u);
+}
+
+TEST_F(OpenAiTest, TheBillOfResponsesHasAtMostThePromptInTheCache) {
+  options_.format = "responses";
+  options_.list_prices = {{.prompt = 1, .completion = 10, .cached = 0.1, .cache_write = 2}};
+  Serve([](const auto&, int) {
+    const char* billed = R"({"output":[{"type":"message","content":[{"text":"x"}]}],
+        "usage":{"input_tokens":100,"output_tokens":20,
+                 "input_tokens_details":{"cached_tokens":500,"cache_write_tokens":50}}})";
+    return HttpServer::Response{200, billed, ""};
+  });
+  EXPECT_EQ(std::get<Completion>(Complete()).usage.cost_micro_usd, 210u);
 }
 
 TEST_F(OpenAiTest, AnInterruptedCallKeepsItsBill) {
