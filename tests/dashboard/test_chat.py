@@ -319,5 +319,17 @@ class Chat(ChatTest):
         self.assertEqual([body["seed"] for body in bodies], [2**53 - 1])
 
 
+class WithoutPrices(ChatTest):
+    @classmethod
+    def prepare(cls):
+        cls.cluster.let_clients_ask()
+        cls.cluster.nodes[0].configure(http={"max_cost_usd_per_day": 5})
+
+    def test_a_budget_that_cannot_count_is_shown(self):
+        turn = send(self.chat(), "Why?")
+        answer(turn)
+        self.assertEqual(turn.locator("[data-warning]").count(), 1)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -183,6 +183,7 @@ class Asking {
       incomplete: response.incomplete_details?.reason ?? null,
       interrupted: Boolean(decent.interrupted),
       mergeText: merge?.text ?? null,
+      warnings: decent.warnings ?? [],
       // The node's account, for the time without a proof.
       facts: {
         winner, assurance, answers: decent.answers.received,

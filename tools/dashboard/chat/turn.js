@@ -93,7 +93,7 @@ export class TurnView {
   }
 
   answer(turns, signal) {
-    const turn = turns.at(-1), { text, incomplete, interrupted, facts } = turn.answer;
+    const turn = turns.at(-1), { text, incomplete, interrupted, facts, warnings = [] } = turn.answer;
     const proposals = h('div', {}, calls(turn, null));
     const verify = async () => {
       line.show(null);
@@ -118,6 +118,7 @@ export class TurnView {
       answerText(turn) === '' && !facts.assurance && h('p', { class: 'hint' }, 'The answer is empty.'),
       INCOMPLETE.has(incomplete) && h('p', { class: 'hint' }, INCOMPLETE.get(incomplete)),
       interrupted && h('p', { class: 'hint' }, 'The request was interrupted, so this is the answer of its first round.'),
+      warnings.map(({ code, message }) => h('p', { class: 'hint', 'data-warning': code }, words(message))),
       h('div', { class: 'under' }, line.element, this.actions),
     ];
   }
