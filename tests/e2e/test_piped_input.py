@@ -54,9 +54,23 @@ class PipedInput(SharedCluster):
         self.assertTrue(any("the ticket" in prompt for prompt in prompts))
 
     def test_input_that_is_empty_or_no_text_is_refused(self):
-        for text, cause in [("", "empty"), ("a\nb\xe9\n", "line 2")]:
-            done = self.ask("Review this", "--stdin", input=text, encoding="latin-1", expect=USAGE)
-            self.assertIn(cause, done.stderr)
+        wide = "Why?".encode("utf-16-le").decode()
+        causes = {"": "empty", " \t\n": "empty", "a\nb\xe9\n": "line 2", wide: "UTF-16"}
+        for text, cause in causes.items():
+            with self.subTest(text):
+                done = self.ask("Review", "--stdin", input=text, encoding="latin-1", expect=USAGE)
+                self.assertIn(cause, done.stderr)
+
+    def test_a_blank_question_and_a_binary_answer_are_refused(self):
+        binary = self.file("binary", "a\0b\0")
+        for command in (
+            ["ask", " "],
+            ["ask", "\u00a0\u3000\u200b"],
+            ["ask", "--file", binary],
+            ["judge", "Which?", "--answer=a", "--answer-file", binary],
+        ):
+            with self.subTest(command):
+                decentctl(*self.command(*command)[1:], expect=USAGE)
 
     def test_waiting_input_causes_one_warning_and_stays_unread(self):
         reader, writer = self.pipe()

@@ -78,7 +78,8 @@ class QuestionFiles(unittest.TestCase):
             self.assertEqual("--answer-column" in result.stderr, warns)
 
     def test_a_binary_format_is_named(self):
-        for start, name in (("PK\3\4", "XLSX"), ("\x1f\x8b\x08", "gzip"), ("PAR1", "Parquet")):
+        formats = {"PK\3\4": "XLSX", "\x1f\x8b\x08": "gzip", "PAR1": "Parquet", "q\0,\0": "UTF-16"}
+        for start, name in formats.items():
             result = self.check(start + "\0" * 9, encoding="latin-1", run=decentctl, expect=78)
             self.assertIn(name, result.stderr)
 

@@ -6,6 +6,7 @@
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/council/pictures.h"
+#include "tools/decentctl/commands/question_input.h"
 #include "tools/decentctl/commands/tool_list.h"
 
 namespace decentd {
@@ -16,6 +17,7 @@ absl::StatusOr<ToolOffer> Tools(const Context& context, const AskOptions& option
   absl::StatusOr<std::string> text = options.tools_json.empty() ? "[]" : options.tools_json;
   if (!file.empty()) text = ReadTextFile(file);
   if (!text.ok()) return text.status();
+  if (absl::Status valid = CheckIsText(file, *text); !valid.ok()) return valid;
   absl::StatusOr<ToolList> list = ReadToolList(*text);
   if (!list.ok()) {
     return absl::InvalidArgumentError(
@@ -34,6 +36,7 @@ absl::StatusOr<std::vector<Answer>> Candidates(const AskOptions& options) {
   for (const std::string& file : options.answer_files) {
     absl::StatusOr<std::string> text = ReadExactText(file);
     if (!text.ok()) return text.status();
+    if (absl::Status valid = CheckIsText(file, *text); !valid.ok()) return valid;
     texts.push_back(*std::move(text));
   }
   std::vector<Answer> candidates;

@@ -1,5 +1,6 @@
 #include "tools/decentctl/commands/question_input.h"
 
+#include <re2/re2.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -46,8 +47,11 @@ bool OptionsReadInput(const AskOptions& options, const struct stat& input) {
 
 }  // namespace
 
-absl::Status CheckQuestionPart(const std::string& source, std::string_view text) {
-  if (text.empty()) return InvalidArgument(source, " is empty");
+absl::Status CheckIsText(const std::string& source, std::string_view text) {
+  if (text.find('\0') != std::string_view::npos) {
+    return InvalidArgument(source, " has NUL bytes, so it is not UTF-8 text; if it is UTF-16, ",
+                           "convert it with 'iconv -f UTF-16LE -t UTF-8'");
+  }
   size_t number = 0;
   for (const std::string_view line : Split(text, '\n')) {
     ++number;
@@ -56,6 +60,13 @@ absl::Status CheckQuestionPart(const std::string& source, std::string_view text)
                            " is not UTF-8; convert the text, for example with iconv");
   }
   return absl::OkStatus();
+}
+
+absl::Status CheckQuestionPart(const std::string& source, std::string_view text) {
+  static const RE2 visible(R"([^\p{Z}\p{Cc}\p{Cf}])");
+  if (absl::Status valid = CheckIsText(source, text); !valid.ok()) return valid;
+  if (RE2::PartialMatch(std::string(text), visible)) return absl::OkStatus();
+  return InvalidArgument(source, " is empty", text.empty() ? "" : ", apart from white space");
 }
 
 absl::StatusOr<std::string> ReadQuestionText(const AskOptions& options, std::istream& in) {

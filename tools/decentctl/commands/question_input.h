@@ -10,7 +10,9 @@
 
 namespace decentd {
 
-// INVALID_ARGUMENT if the text is empty or is not text.
+// INVALID_ARGUMENT if the bytes are not UTF-8, or have a NUL.
+absl::Status CheckIsText(const std::string& source, std::string_view text);
+// As CheckIsText, and also if the text has no visible character.
 absl::Status CheckQuestionPart(const std::string& source, std::string_view text);
 
 // Joins the parts with empty lines. INVALID_ARGUMENT names a part that is empty or is not text.

@@ -234,7 +234,7 @@ std::string BinaryFormat(std::string_view bytes) {
   for (const auto& [start, name] : kFormats) {
     if (bytes.starts_with(start)) return name;
   }
-  return "";
+  return bytes.find('\0') == std::string_view::npos ? "" : "binary or unmarked UTF-16";
 }
 
 }  // namespace decentd::evaluation
