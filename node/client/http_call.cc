@@ -6,7 +6,9 @@
 #include <memory>
 #include <mutex>
 #include <new>
+#include <system_error>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 
 namespace decentd {
@@ -66,6 +68,10 @@ absl::Status Failure(CURL* easy, const NodeAddress& node, CURLcode code, const c
     return absl::DeadlineExceededError("the node did not reply in time");
   }
   std::string message = error[0] != '\0' ? error : curl_easy_strerror(code);
+  if (long cause = 0; code == CURLE_COULDNT_CONNECT &&
+                      curl_easy_getinfo(easy, CURLINFO_OS_ERRNO, &cause) == CURLE_OK && cause != 0) {
+    message = absl::AsciiStrToLower(std::generic_category().message(static_cast<int>(cause)));
+  }
   if (message.find("wrong version number") != std::string::npos) {
     absl::StrAppend(&message, "; the node does not use TLS, so try http://");
   } else if (sent == 0 && !node.IsLoopback() && HasProxy()) {

@@ -1,6 +1,7 @@
 // The parts of PeerLink that do not depend on incoming messages: dialling, pings, faults, and the
 // state.
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -18,6 +19,19 @@ constexpr std::chrono::milliseconds kPingAgain{100};
 
 // Larger frames need more than one packet in most networks.
 constexpr size_t kLargeFrameBytes = 1'500;
+
+// gRPC wraps the system's error in its own status codes and addresses.
+std::string InPlainWords(const std::string& message) {
+  constexpr std::pair<const char*, const char*> kCauses[] = {
+      {"Connection refused", "connection refused"}, {"No route to host", "no route to this host"},
+      {"Network is unreachable", "no route to this network"}, {"FD Shutdown", "no reply"},
+      {"Connection reset", "connection closed"}, {"Socket closed", "connection closed"}};
+  for (const auto& [phrase, words] : kCauses) {
+    if (absl::StrContains(message, phrase)) return absl::StrCat(words, "; check that the node runs");
+  }
+  const size_t noise = message.find("last error: ");
+  return noise == std::string::npos ? message : message.substr(noise + 12);
+}
 
 }  // namespace
 
@@ -238,10 +252,9 @@ void PeerLink::DescribeFailedDial(const grpc::Status& status, bool last_endpoint
   endpoint_replied_ = replied_before;
   if (replied_before || !last_endpoint) return;
   const std::string& proxy = env_.options.proxy;
-  const size_t noise = message.find("last error: ");
   SetState("connecting",
            absl::StrCat(address_, proxy.empty() ? "" : " through the proxy ", proxy, ": ",
-                        noise == std::string::npos ? message : message.substr(noise + 12)));
+                        InPlainWords(message)));
 }
 
 // Returns false while the lookup runs, and if it has failed. A proxy resolves the peer's name.

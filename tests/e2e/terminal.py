@@ -14,7 +14,7 @@ import termios
 from programs import PATIENCE_SECONDS
 
 COLUMNS = 80
-CONTROL = re.compile(r"\x1b\[(\d*)([AJm])|(.)", re.DOTALL)
+CONTROL = re.compile(r"\x1b\[(\d*)([AJKm])|(.)", re.DOTALL)
 
 
 @dataclasses.dataclass
@@ -32,6 +32,8 @@ class Shown:
                 assert row >= 0, "the program erased earlier output"
             elif command == "J":
                 del rows[row + 1 :], rows[row][column:]
+            elif command == "K":
+                del rows[row][column:]
             elif character == "\r":
                 column = 0
             elif character:
@@ -45,13 +47,18 @@ class Shown:
         return "\n".join(map("".join, rows)).splitlines()
 
     @property
+    def width(self):
+        """Of the longest line that the program wrote, also of one that was erased."""
+        return max(map(len, re.sub(r"\x1b\[\d*\w", "", self.raw).splitlines()))
+
+    @property
     def text(self):
         return "\n".join(self.lines)
 
 
-def on_terminal(command, environment, cwd):
+def on_terminal(command, environment, cwd, columns=COLUMNS):
     ours, theirs = pty.openpty()
-    fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("4H", 50, COLUMNS, 0, 0))
+    fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("4H", 50, columns, 0, 0))
     with subprocess.Popen(
         list(map(str, command)),
         env={"TERM": "xterm", **environment},

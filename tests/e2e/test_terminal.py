@@ -1,7 +1,9 @@
 """decentctl after `up` and `join`, as a person uses it: on a terminal, with few arguments."""
 
 import json
+import os
 import re
+import signal
 import stat
 import subprocess
 import types
@@ -10,12 +12,14 @@ from unittest import mock
 
 import up_home
 from fake_model import ANSWER, JUDGE, NOTES, FakeModel, shown_answers, text_of
+from http_client import get
 from ports import free_ports
-from programs import concurrently
-from terminal import on_terminal
+from programs import concurrently, wait_until
+from terminal import COLUMNS, on_terminal
 from up_home import THREE, Home
 
-ERROR, FAILED, UNREACHABLE, NOT_FOUND, WITHHELD, USAGE, CONFIGURATION = 1, 2, 5, 8, 12, 64, 78
+ERROR, FAILED, UNREACHABLE, NOT_AUTHENTICATED, NOT_FOUND, WITHHELD = 1, 2, 5, 7, 8, 12
+USAGE, CONFIGURATION = 64, 78
 LINE = "── "
 ESSAY = "## Locks\n\n- " + "A shared counter needs care. " * 5 + "\n\n```c\n\tn++;\n```\n"
 RIGHT, WRONG, REASON = "use a lock", "no lock needed", "Two threads can lose an update."
@@ -54,9 +58,10 @@ class WithCouncil(unittest.TestCase):
         for server in self.home.servers:
             server.reset()
 
-    def shown(self, *arguments, expect=0, **variables):
+    def shown(self, *arguments, expect=0, columns=COLUMNS, **variables):
         home = self.home
-        shown = on_terminal([home.decentctl, *arguments], home.variables | variables, home.path)
+        command = [home.decentctl, *arguments]
+        shown = on_terminal(command, home.variables | variables, home.path, columns)
         self.assertEqual(shown.status, expect, shown.raw)
         return shown
 
@@ -262,6 +267,17 @@ class WithCouncil(unittest.TestCase):
             self.assertIn("decentctl up", shown.lines[1])
         self.assertEqual(self.home.run("status", expect=UNREACHABLE).stderr.count("http://"), 4)
         self.assertEqual(self.shown("doctor").text.count("decentctl up"), 1)
+
+    def test_a_stopped_node_is_reported_in_plain_words(self):
+        self.addCleanup(self.home.up, *THREE)
+        os.kill(int((self.home.council / "run/node2.pid").read_text().split()[0]), signal.SIGKILL)
+        wait_until(lambda: "refused" in self.home.run("peers", "--json").stdout, "a failed dial")
+        for command in "status", "doctor":
+            shown = self.shown(command)
+            self.assertNotRegex(shown.raw, r"UNKNOWN|ipv4:|after \d+ ms")
+            self.assertIn("decentctl up", shown.raw)
+        self.assertLess(self.shown("peers").width, COLUMNS)
+
 
     def test_code_ends_only_at_its_own_fence(self):
         long = "some words " * 9

@@ -9,6 +9,7 @@
 #include "node/report/json.h"
 #include "node/report/proposal_json.h"
 #include "tools/decentctl/commands/roster_proposals.h"
+#include "tools/decentctl/commands/up/folder.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
@@ -224,7 +225,10 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     return FailOfCouncil(absl::Status(failures.front().second.code(), JoinReasons(failures)),
                          context);
   }
-  for (const auto& failure : failures) context.Warn(JoinReasons({failure}));
+  for (const auto& failure : failures) {
+    const std::string reason = JoinReasons({failure});
+    context.Warn(IsUnreachable(failure.second) ? up::WithAdviceToStart(reason) : reason);
+  }
   return ExitCode::kOk;
 }
 

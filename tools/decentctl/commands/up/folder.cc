@@ -61,7 +61,9 @@ std::string CommandFor(std::string_view verb, const fs::path& folder) {
 std::string WithAdviceToStart(const std::string& error) {
   const auto client = LoadClientConfig(LocalClientLink(ProcessEnvironment()));
   const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };
-  if (!client.ok() || std::ranges::none_of(client->config.nodes, is_named)) return error;
+  if (!client.ok() || std::ranges::none_of(client->config.nodes, is_named)) {
+    return error + "\n  Check that the node runs, and its address in --node or client.yaml";
+  }
   const fs::path folder = LastFolder();
   // The nodes of one machine stop together, and each has a long error of its own.
   const std::vector<std::string>& nodes = client->config.nodes;

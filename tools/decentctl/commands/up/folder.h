@@ -20,7 +20,7 @@ fs::path LastFolder();
 std::string ShellWord(const std::string& text);
 // Such as "decentctl down --dir /tmp/council".
 std::string CommandFor(std::string_view verb, const fs::path& folder);
-// Adds the command that starts the council of the last `up`, if `error` names one of its nodes.
+// Adds what to do. If `error` names a node of the last `up`, this is the command that starts it.
 std::string WithAdviceToStart(const std::string& error);
 
 }  // namespace decentd::up
