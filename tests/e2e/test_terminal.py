@@ -198,7 +198,7 @@ class WithCouncil(unittest.TestCase):
         self.assertNotIn("error", shown.text)
 
     def test_a_conversation_keeps_all_its_parts(self):
-        self.home.run("ask", "-c", "And?", expect=NOT_FOUND)
+        self.assertNotIn("XDG_", self.home.run("ask", "-c", "And?", expect=NOT_FOUND).stderr)
         (self.home.path / "a.png").write_bytes(PICTURE)
         self.answer("One.")
         self.home.run("ask", "First?", "--system", "Be brief.", "--image", "a.png")
@@ -248,7 +248,8 @@ class WithCouncil(unittest.TestCase):
         self.home.run("ask", "Anew?")
         self.assertEqual(self.follow_up("And?")[0], "Anew?")
         self.assertEqual(len(self.ask("Q?", XDG_STATE_HOME=str(file)).lines), 3)
-        self.home.run("ask", "-c", "And?", XDG_STATE_HOME=str(file), expect=NOT_FOUND)
+        done = self.home.run("ask", "-c", "And?", XDG_STATE_HOME=str(file), expect=NOT_FOUND)
+        self.assertIn("XDG_STATE_HOME", done.stderr)
 
     def test_a_conversation_outlives_a_new_roster(self):
         self.home.run("ask", "First?")

@@ -55,9 +55,12 @@ absl::StatusOr<std::vector<ChatMessage>> LastConversation::Load() const {
     return absl::NotFoundError("conversations need a client.yaml, and HOME or XDG_STATE_HOME");
   }
   if (!Exists()) {
+    const std::string folder = path_.parent_path();
+    const bool writable = MakeFolders(folder).ok() && access(folder.c_str(), W_OK) == 0;
     return absl::NotFoundError(
-        Concat("no earlier conversation with this council in ", path_.parent_path().string(),
-               "; ask without --continue first. The folder must be writable (XDG_STATE_HOME)"));
+        writable ? "no earlier conversation with this council; ask without --continue first"
+                 : Concat("cannot store conversations in ", folder,
+                          "; make the folder writable, or set XDG_STATE_HOME"));
   }
   const absl::StatusOr<std::string> bytes = ReadFileBytes(path_, limits::kMaxBundleBytes);
   if (!bytes.ok()) return bytes.status();
