@@ -279,6 +279,28 @@ class WithCouncil(unittest.TestCase):
             self.assertIn("decentctl up", shown.raw)
         self.assertLess(self.shown("peers").width, COLUMNS)
 
+    def test_verify_shows_the_answer_and_ends_with_its_verdict(self):
+        self.answer("Canberra." + " It lies inland." * 9)
+        self.home.run("ask", "The capital?", "--wait-for-all", "--save", "round.proof")
+        messages = [{"role": "user", "content": "The capital?"}]
+        body = {"model": "decent", "receipt": True, "messages": messages}
+        reply = get(f"http://127.0.0.1:{self.home.base + 301}/v1/chat/completions", body=body)[2]
+        (self.home.path / "reply.json").write_text(reply)
+        for file in "round.proof", "reply.json":
+            shown = self.shown("verify", file)
+            self.assertRegex(shown.text, r"(?s)The capital\?.*Canberra")
+            self.assertNotIn("  ok  ", shown.text)
+            self.assertLess(shown.width, COLUMNS)
+            self.assertRegex(shown.lines[-1], r"\bvalid\b")
+            details = self.shown("verify", file, "--details")
+            self.assertIn("  ok  ", details.text)
+            self.assertEqual(details.lines[-1], shown.lines[-1])
+            self.assertRegex(self.home.run("verify", file).stdout, r"(?s)^  ok  .*\nRound +\w+\n$")
+            foreign = self.shown("verify", file, HOME=str(self.state), expect=NOT_AUTHENTICATED)
+            self.assertNotRegex(foreign.text, r"\bvalid\b|verified")
+        self.home.run("judge", "Which?", "--answer", "a", "--answer", "b")
+        self.assertNotRegex(self.shown("verify").text, "agree")
+
 
     def test_code_ends_only_at_its_own_fence(self):
         long = "some words " * 9

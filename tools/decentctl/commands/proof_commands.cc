@@ -18,6 +18,7 @@
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
 #include "tools/decentctl/view/receipt_report.h"
+#include "tools/decentctl/view/short_report.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -32,7 +33,7 @@ using Json = nlohmann::ordered_json;
 
 struct ProofOptions : TrustOptions {
   std::string bundle = kLastRound, rule, page;
-  bool json = false, explain = false;
+  bool json = false, explain = false, details = false;
 };
 
 using LoadedProof = std::variant<InquiryResult, CheckedReceipt, ExitCode>;
@@ -100,15 +101,37 @@ LoadedProof Load(const Context& context, const ProofOptions& options) {
   return check([&](const Roster* trusted) { return VerifyProofFile(*bytes, trusted); });
 }
 
-ExitCode ShowReceipt(const Context& context, const CheckedReceipt& receipt, bool as_json) {
-  if (as_json) {
+bool WantsDetails(const Context& context, const ProofOptions& options) {
+  return options.details || options.explain || !context.screen.terminal;
+}
+
+// A valid proof of a failed round is a success. Only a terminal gets the closing line.
+template <class Checked>
+ExitCode Conclude(const Context& context, const ProofOptions& options, const Checked& proof,
+                  size_t signers) {
+  const Screen& screen = context.screen;
+  if (screen.terminal && !options.json) {
+    context.out << "\n"
+                << (proof.authenticated
+                        ? screen.Indented(Concat("The proof is valid: enough nodes of your roster (", signers, " of ", proof.roster.n(), ") signed this result."), 0)
+                        : screen.Striking(screen.Indented(
+                              "The proof is not authenticated: it only matches the roster that it "
+                              "contains, and anyone can create a roster. Set --roster to one that "
+                              "you trust.", 0)));
+  }
+  return proof.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
+}
+
+ExitCode ShowReceipt(const Context& context, const ProofOptions& options,
+                     const CheckedReceipt& receipt) {
+  if (options.json) {
     Json json = {{"valid", true}};
     json.update(ReceiptAsJson(receipt));
     context.out << DumpJson(json);
   } else {
-    context.out << DescribeChecks(receipt.checks) << DescribeReceipt(receipt);
+    context.out << DescribeReceipt(receipt, context.screen, WantsDetails(context, options));
   }
-  return receipt.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
+  return Conclude(context, options, receipt, receipt.signers.size());
 }
 
 ExitCode NeedsBundle(const Context& context, const CheckedReceipt& receipt) {
@@ -131,7 +154,7 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
   if (const auto* code = std::get_if<ExitCode>(&loaded)) return *code;
   if (const auto* receipt = std::get_if<CheckedReceipt>(&loaded)) {
     return options.explain ? NeedsBundle(context, *receipt)
-                           : ShowReceipt(context, *receipt, options.json);
+                           : ShowReceipt(context, options, *receipt);
   }
   const RoundReport report = ReportOf(std::get<InquiryResult>(loaded));
   const CheckedBundle& bundle = report.proof;
@@ -139,8 +162,11 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
     Json json = {{"valid", true}};
     json.update(RoundAsJson(report));
     context.out << DumpJson(json);
+  } else if (!WantsDetails(context, options)) {
+    context.out << DescribeQuestion(bundle.query, context.screen) << "\n"
+                << ShortReport(report, context.screen, "--explain");
   } else {
-    context.out << DescribeChecks(bundle.checks) << DescribeRound(report, context.screen);
+    context.out << DescribeChecks(bundle.checks, context.screen) << DescribeRound(report, context.screen);
     if (options.explain && report.winner) context.out << DescribeReasons(report, context.screen);
   }
   if (bundle.query.parent && report.earlier == nullptr) {
@@ -149,8 +175,7 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
         absl::StrCat("the file has only a second pass, so its quotation of the first round is not "
                      "checked; 'decentctl rounds export ", bundle.round.Hex(), "' saves both rounds"));
   }
-  // A valid proof of a failed round is a success.
-  return bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
+  return Conclude(context, options, bundle, bundle.decisions.size());
 }
 
 ExitCode Replay(const Context& context, const ProofOptions& options) {
@@ -244,6 +269,7 @@ void AddProofCommands(CLI::App& app, Context& context) {
         add("verify", "Verify the bundle or the receipt of a round offline", Verify);
     verify->add_option("--page", options->page,
                        "Create this file, a web page that verifies proofs offline");
+    verify->add_flag("--details", options->details, "Print each check and the full report, as in a pipe");
     verify->add_flag("--explain", options->explain, "Also show the judges' reasons");
     verify->get_option("bundle")->excludes("--page")->description(
         "A bundle from 'rounds export' or 'ask --save', a receipt, a reply with a receipt, the id "

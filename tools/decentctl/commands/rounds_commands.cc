@@ -185,21 +185,6 @@ std::variant<FetchedBundle, ExitCode> Fetch(const Context& context, const Rounds
                    PrintableLine(reported->waiting_for)));
 }
 
-std::string ContentOf(const ChatMessage& message) {
-  std::string text;
-  size_t from = 0;
-  for (const Image& image : message.images) {
-    absl::StrAppend(&text, message.content.substr(from, image.position - from), "[picture: ",
-                    image.media_type, ", ", FormatBytes(image.bytes.size()), "]");
-    from = image.position;
-  }
-  text += message.content.substr(from);
-  for (const ToolCall& call : message.tool_calls) {
-    absl::StrAppend(&text, text.empty() ? "" : "\n", "calls ", call.name, " ", call.arguments);
-  }
-  return text;
-}
-
 ExitCode Show(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
   const auto fetched = FetchRound(context, options, setup, options.id);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
@@ -230,11 +215,7 @@ ExitCode Explain(const Context& context, const RoundsOptions& options, const Onl
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
   const RoundReport report = ReportOf(std::get<Answered>(fetched));
   const Screen& screen = context.screen;
-  if (const auto asked = AskedMessages(report.proof.query); screen.terminal && !asked.empty()) {
-    const std::string question = ContentOf(asked.back());
-    context.out << screen.Entry("Question   ", Shorten(PrintableLine(question), 200));
-  }
-  context.out << DescribeRound(report, screen)
+  context.out << DescribeQuestion(report.proof.query, screen) << DescribeRound(report, screen)
               << (report.winner ? DescribeReasons(report, screen) : "");
   return ExitCodeOf(report.proof);
 }

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "node/core/second_pass.h"
 #include "node/proof/unneeded_judges.h"
 #include "node/report/decent_json.h"
 #include "node/report/merge_report.h"
@@ -17,6 +18,8 @@
 
 namespace decentd {
 namespace {
+
+constexpr char kUnknownCost[] = "cost unknown";
 
 // Example: "3 of 4", and in the next line "1 of 4 models (dan): no such model: gpt-9".
 std::string Participation(const RoundReport& report, Phase of, const Screen& screen) {
@@ -80,12 +83,13 @@ std::string SignedBy(const CheckedBundle& bundle) {
 }
 
 // Lines about judges that share a model, and about witnesses.
-std::string DescribePanels(const RoundReport& report) {
+std::string DescribePanels(const RoundReport& report, const Screen& screen) {
   std::string text;
   if (report.independent_judges == false) {
-    absl::StrAppend(&text, "Judges     not independent: ", report.judges.size(),
-                    " judges name only ", FormatCount(report.judge_models, "model"),
-                    ", so they can make the same mistake\n");
+    text = screen.Entry("Judges     ",
+                        absl::StrCat("not independent: ", report.judges.size(), " judges name only ",
+                                     FormatCount(report.judge_models, "model"),
+                                     ", so they can make the same mistake"));
   }
   if (report.witnesses.empty()) return text;
   return absl::StrCat(text, "Witnesses  ", absl::StrJoin(report.witnesses, ", "),
@@ -143,6 +147,27 @@ std::string TextWithCalls(const Answer& answer) {
   return text;
 }
 
+std::string ContentOf(const ChatMessage& message) {
+  std::string text;
+  size_t from = 0;
+  for (const Image& image : message.images) {
+    absl::StrAppend(&text, message.content.substr(from, image.position - from), "[picture: ",
+                    image.media_type, ", ", FormatBytes(image.bytes.size()), "]");
+    from = image.position;
+  }
+  text += message.content.substr(from);
+  for (const ToolCall& call : message.tool_calls) {
+    absl::StrAppend(&text, text.empty() ? "" : "\n", "calls ", call.name, " ", call.arguments);
+  }
+  return text;
+}
+
+std::string DescribeQuestion(const Query& query, const Screen& screen) {
+  const auto asked = AskedMessages(query);
+  if (!screen.terminal || asked.empty()) return "";
+  return screen.Entry("Question   ", Shorten(PrintableLine(ContentOf(asked.back())), 200));
+}
+
 const Answer* WinningAnswer(const RoundReport& report) {
   return report.winner == nullptr ? nullptr : report.winner->answer;
 }
@@ -171,7 +196,7 @@ std::string DescribeAnswers(const RoundReport& report, const Screen& screen) {
 
 std::string DescribeBill(const Bill& bill) {
   if (bill.cost_known || bill.cost_micro_usd > 0) return CostInWords(bill);
-  if (bill.total_tokens() == 0) return "cost unknown";
+  if (bill.total_tokens() == 0) return kUnknownCost;
   std::string digits = absl::StrCat(bill.total_tokens());
   for (size_t end = digits.size(); end > 3; end -= 3) digits.insert(end - 3, ",");
   return absl::StrCat(bill.tokens_known ? "" : "at least ", digits, " tokens");
@@ -195,10 +220,10 @@ std::string ContestedInWords(std::optional<bool> contested, int judges, int faul
                       FormatCount(judges, "judge"), faulty == 1 ? " is" : " are", " left out");
 }
 
-std::string DescribeChecks(const std::vector<Check>& checks) {
+std::string DescribeChecks(const std::vector<Check>& checks, const Screen& screen) {
   std::string text;
   for (const Check& check : checks) {
-    absl::StrAppend(&text, "  ok  ", check.name, ": ", PrintableLine(check.detail), "\n");
+    text += screen.Entry("  ok  ", absl::StrCat(check.name, ": ", PrintableLine(check.detail)));
   }
   return text;
 }
@@ -264,10 +289,10 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
                                                          bundle.roster.panel_faulty(Phase::kSheet)));
   }
   if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
-  if (screen.terminal && (report.bill.usd() || report.bill.total_tokens() > 0)) {
-    text += screen.Entry("Cost       ", DescribeBill(report.bill));
+  if (const std::string cost = DescribeBill(report.bill); screen.terminal && cost != kUnknownCost) {
+    text += screen.Entry("Cost       ", cost);
   }
-  absl::StrAppend(&text, DescribePanels(report), DescribePictures(bundle.query));
+  absl::StrAppend(&text, DescribePanels(report, screen), DescribePictures(bundle.query));
   absl::StrAppend(&text, "Signed     ", SignedBy(bundle), "\n");
   text += screen.Entry("Proof      ", DescribeTrust(bundle));
   absl::StrAppend(&text, "Round      ", bundle.round.Hex(), "\n");

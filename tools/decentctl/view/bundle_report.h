@@ -14,19 +14,23 @@ namespace decentd {
 
 // The unchanged text of an answer, followed by one line for each tool call.
 std::string TextWithCalls(const Answer& answer);
+// The same for a message, with a note in the place of each picture.
+std::string ContentOf(const ChatMessage& message);
 // The winning answer, or null if the round failed.
 const Answer* WinningAnswer(const RoundReport& report);
 
 // These texts are safe to print. For a terminal, they name members by their models, and indent
 // members' texts.
 
+// The beginning of the last message. Empty in a pipe.
+std::string DescribeQuestion(const Query& query, const Screen& screen);
 // The winning answer, or empty if its calls are withheld. If the round failed, all answers that
 // arrived, marked as not scored.
 std::string DescribeAnswers(const RoundReport& report, const Screen& screen = {});
 // Outcome, ranking, missing members, signers, and the state of the proof.
 std::string DescribeRound(const RoundReport& report, const Screen& screen = {});
 // One line for each check that the verifier passed.
-std::string DescribeChecks(const std::vector<Check>& checks);
+std::string DescribeChecks(const std::vector<Check>& checks, const Screen& screen);
 // One line for each picture of the conversation, with its digest.
 std::string DescribePictures(const Conversation& conversation);
 // Whether the proof is verified under a trusted roster. Only then the text contains "verified".

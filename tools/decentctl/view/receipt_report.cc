@@ -1,5 +1,6 @@
 #include "tools/decentctl/view/receipt_report.h"
 
+#include <algorithm>
 #include <string_view>
 #include <vector>
 
@@ -27,12 +28,17 @@ std::vector<std::string> SignersOf(const CheckedReceipt& receipt) {
 }
 
 // Marks each line, so that a text cannot imitate the report.
-std::string SignedLines(const std::string& text, const std::vector<ToolCall>& calls) {
+std::string SignedLines(const std::string& text, const std::vector<ToolCall>& calls,
+                        const Screen& screen) {
   std::string lines;
-  if (!text.empty()) lines = Concat("  > ", Join(Split(PrintableText(text), '\n'), "\n  > "), "\n");
+  const std::string printable = PrintableText(text);
+  for (const std::string_view line : Split(printable, '\n')) {
+    if (!text.empty()) lines += screen.Entry("  > ", line);
+  }
   for (const ToolCall& call : calls) {
-    Append(lines, "  calls ", call.name, " ", PrintableLine(call.arguments),
-           call.id.empty() ? "" : " as " + PrintableLine(call.id), "\n");
+    lines +=
+        screen.Entry("  calls ", Concat(call.name, " ", PrintableLine(call.arguments),
+                                        call.id.empty() ? "" : " as " + PrintableLine(call.id)));
   }
   return lines;
 }
@@ -111,26 +117,27 @@ Json SignedMessages(const Query& query) {
   return json;
 }
 
-std::string SignedQuestion(const Query& query) {
+std::string SignedQuestion(const Query& query, const Screen& screen) {
   std::string text;
   for (const ChatMessage& message : query.messages) {
     Append(text, "Message    ", message.role,
            message.tool_call_id.empty() ? "" : ", result of " + PrintableLine(message.tool_call_id),
            message.cache_mark ? ", with a cache mark" : "", "\n",
-           SignedLines(message.content, message.tool_calls));
+           SignedLines(message.content, message.tool_calls, screen));
   }
   Append(text, DescribePictures(query));
   const Json options = SignedOptions(query);
-  if (!options.empty()) Append(text, "Options    ", PrintableJson(Dump(options)), "\n");
+  if (!options.empty()) text += screen.Entry("Options    ", PrintableJson(Dump(options)));
   return Concat(text, "Expiry     ", FormatLocalTime(query.expiry_unix_ms), "\n");
 }
 
 }  // namespace
 
-std::string DescribeReceipt(const CheckedReceipt& receipt) {
+std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen, bool details) {
   const Verdict& verdict = receipt.verdict;
   const bool decided = verdict.outcome == Outcome::kDecided;
-  std::string text = receipt.query ? SignedQuestion(*receipt.query) : "Question   not attached\n";
+  std::string text =
+      receipt.query ? SignedQuestion(*receipt.query, screen) : "Question   not attached\n";
   Append(text, "Outcome    ", OutcomeName(verdict.outcome), ", with ",
          FormatCount(verdict.answer_count, "answer"), " and ",
          verdict.unjudged() ? "without judges" : FormatCount(verdict.sheet_count, "score sheet"),
@@ -139,7 +146,7 @@ std::string DescribeReceipt(const CheckedReceipt& receipt) {
     Append(text, "Winner     ",
            receipt.candidate ? Concat("answer ", *receipt.candidate + 1, " of the client")
                              : "the answer of a member",
-           "\n", SignedLines(receipt.winner->text, receipt.winner->tool_calls));
+           "\n", SignedLines(receipt.winner->text, receipt.winner->tool_calls, screen));
     if (receipt.withheld.value_or(Withheld::kNo) != Withheld::kNo) {
       Append(text, "Withheld   the calls must not be executed: ", WithheldName(*receipt.withheld),
              "\n");
@@ -153,11 +160,18 @@ std::string DescribeReceipt(const CheckedReceipt& receipt) {
     Append(text, "Merge      a second pass; only both bundles show whether it quotes round ",
            receipt.query->parent->round.Hex(), " correctly\n");
   }
-  Append(text, "Unchecked  ", Join(UncheckedParts(receipt), ", "),
-         " and the order of the losers: only the bundle proves them\n");
-  return Concat(text, "Signed     ", Join(SignersOf(receipt), ", "), "\nProof      receipt, ",
-                DescribeTrust(receipt.roster, receipt.authenticated, receipt.checks),
-                "\nRound      ", receipt.round.Hex(), "\n");
+  text +=
+      screen.Entry("Unchecked  ", Join(UncheckedParts(receipt), ", ") +
+                                      " and the order of the losers: only the bundle proves them");
+  if (!details) {
+    const auto reply = std::ranges::find(receipt.checks, "reply", &Check::name);
+    return reply == receipt.checks.end() ? text : text + screen.Entry("Reply      ", reply->detail);
+  }
+  const std::string trust = DescribeTrust(receipt.roster, receipt.authenticated, receipt.checks);
+  return Concat(DescribeChecks(receipt.checks, screen), text, "Signed     ",
+                Join(SignersOf(receipt), ", "), "\n",
+                screen.Entry("Proof      ", "receipt, " + trust), "Round      ",
+                receipt.round.Hex(), "\n");
 }
 
 Json ReceiptAsJson(const CheckedReceipt& receipt) {

@@ -5,11 +5,13 @@
 
 #include "node/proof/receipt.h"
 #include "node/report/json.h"
+#include "tools/decentctl/view/screen.h"
 
 namespace decentd {
 
-// The signed question and answer, the signers, and the limits of the proof. Safe for a terminal.
-std::string DescribeReceipt(const CheckedReceipt& receipt);
+// The signed question and answer, and the limits of the proof. `details` adds the checks and the
+// signers. Safe for a terminal.
+std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen, bool details);
 
 // Values of missing attachments are null.
 Json ReceiptAsJson(const CheckedReceipt& receipt);

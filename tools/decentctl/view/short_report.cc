@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 #include <vector>
 
 #include "node/proof/objections.h"
@@ -30,9 +31,10 @@ std::string PositionOf(const HeldResult& result) {
 
 class ShortForm {
  public:
-  ShortForm(const RoundReport& report, const Screen& screen)
+  ShortForm(const RoundReport& report, const Screen& screen, std::string more)
       : report_(report),
         screen_(screen),
+        more_(std::move(more)),
         names_(report),
         merge_(MergeOf(report)),
         results_(ResultsOf(report)) {}
@@ -45,6 +47,7 @@ class ShortForm {
 
  private:
   bool held() const { return report_.delivery.ending == Delivery::Ending::kWithheld; }
+  bool of_client() const { return !report_.proof.query.candidates.empty(); }
   bool merged() const { return merge_ && merge_->status == "replaced"; }
 
   std::string Body() const {
@@ -75,7 +78,7 @@ class ShortForm {
     for (const HeldResult& result : results_) answers += result.members.size();
     if (merged()) return Concat("merged from ", FormatCount(answers, "answer"));
     if (answers == 1) return "the only answer";
-    if (!AreComparable()) return Concat("best of ", answers, " answers");
+    if (of_client() || !AreComparable()) return Concat("best of ", answers, " answers");
     const size_t supporters = results_.front().members.size();
     return Concat(supporters, " of ", answers, supporters == 1 ? " agrees" : " agree");
   }
@@ -141,10 +144,7 @@ class ShortForm {
   }
 
   std::string Heading(const char* title) const {
-    return Concat(screen_.Striking(title),
-                  screen_.Faint(Concat(" (more: decentctl explain ",
-                                       report_.proof.round.Hex().substr(0, 8), ")")),
-                  "\n");
+    return Concat(screen_.Striking(title), screen_.Faint(Concat(" (more: ", more_, ")")), "\n");
   }
 
   std::string Position(const HeldResult& result) const {
@@ -180,7 +180,7 @@ class ShortForm {
   }
 
   std::string Disagreement() const {
-    if (results_.size() < 2) return "";
+    if (results_.size() < 2 || of_client()) return "";
     const bool comparable = AreComparable();
     const int64_t best = results_.front().score.value_or(0);
     std::string others;
@@ -197,6 +197,7 @@ class ShortForm {
 
   const RoundReport& report_;
   const Screen& screen_;
+  const std::string more_;
   const MemberNames names_;
   const std::optional<MergeReport> merge_;
   const std::vector<HeldResult> results_;
@@ -204,10 +205,11 @@ class ShortForm {
 
 }  // namespace
 
-std::string ShortReport(const RoundReport& report, const Screen& screen) {
+std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more) {
+  if (more.empty()) more = "decentctl explain " + report.proof.round.Hex().substr(0, 8);
   Screen layout = screen;
   layout.terminal = true;  // also after --short
-  return ShortForm(report, layout).ToString();
+  return ShortForm(report, layout, std::move(more)).ToString();
 }
 
 }  // namespace decentd

@@ -9,6 +9,7 @@
 namespace decentd {
 
 // Safe to print on a terminal. Members' texts never begin in the first column.
-std::string ShortReport(const RoundReport& report, const Screen& screen);
+// `more`: the command or flag that shows the judges' reasons; by default `decentctl explain`.
+std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more = "");
 
 }  // namespace decentd
