@@ -301,6 +301,16 @@ class WithCouncil(unittest.TestCase):
         self.home.run("judge", "Which?", "--answer", "a", "--answer", "b")
         self.assertNotRegex(self.shown("verify").text, "agree")
 
+    def test_evaluate_fits_the_terminal(self):
+        (self.home.path / "sums.csv").write_text("question,answer\n1 + 1?,2\n2 + 2?,4\n")
+        shown = self.shown("evaluate", "sums.csv", columns=40)
+        self.assertLess(max(map(len, re.findall(r"\[[#.]{20}[^\r\n]*", shown.raw))), 40)
+        brief, full = (self.shown("evaluate", "sums.csv", *more) for more in ([], ["--details"]))
+        self.assertLess(max(brief.width, full.width), COLUMNS)
+        self.assertNotIn("median, s", brief.text)
+        self.assertIn("median, s", full.text)
+        self.assertIn("median, s", self.home.run("evaluate", "sums.csv").stdout)
+
 
     def test_code_ends_only_at_its_own_fence(self):
         long = "some words " * 9
@@ -327,6 +337,28 @@ class WithCouncil(unittest.TestCase):
             self.home.run(*command.split(), expect=CONFIGURATION)
         for command in ["verify", ""], ["doctor", "--dir", ""]:
             self.home.run(*command, expect=USAGE)
+
+
+class ScriptedCouncil(unittest.TestCase):
+    """Its members report no tokens."""
+
+    def setUp(self):
+        self.home = Home(self)
+        self.home.up(*["scripted"] * 4)
+
+    def shown(self, *arguments):
+        return on_terminal([self.home.decentctl, *arguments], self.home.variables, self.home.path)
+
+    def test_the_drill_fits_the_terminal(self):
+        shown = self.shown("drill", "--attack", "inflate")
+        self.assertEqual(shown.status, 0, shown.text)
+        self.assertLess(max(map(len, shown.text.partition("Attack")[2].splitlines())), COLUMNS)
+
+    def test_up_and_explain_fit_the_terminal(self):
+        self.home.ask()
+        for command in ["up"], ["explain"]:
+            prose = [line for line in self.shown(*command).lines if "/" not in line]
+            self.assertLess(max(map(len, prose)), COLUMNS, prose)
 
 
 class AfterJoin(unittest.TestCase):

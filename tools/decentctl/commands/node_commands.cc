@@ -268,7 +268,7 @@ ExitCode Peers(const Context& context, const OnlineOptions& options, const Onlin
          absl::StrCat(peer.frames_dropped), faults.empty() ? "-" : absl::StrJoin(faults, ", "),
          FormatLocalTime(peer.last_seen_unix_ms)});
   }
-  context.out << "Reported by " << peers->url << ":\n" << table.ToString();
+  context.out << "Reported by " << peers->url << ":\n" << table.Folded(0, context.screen.width);
   return ExitCode::kOk;
 }
 

@@ -77,9 +77,7 @@ void LiveView::Erase() {
 }
 
 void LiveView::Draw() {
-  // Some terminals wrap a line that fills all columns.
-  const size_t columns = Screen::Of(STDERR_FILENO).width;
-  const size_t width = (columns == 0 ? 80 : columns) - 1;
+  const size_t width = Screen::Of(STDERR_FILENO).MaxLineWidth();
   std::vector<std::string> lines = progress_.Picture(elapsed(), width);
   if (!title_.empty()) lines.insert(lines.begin(), Shorten(title_, width));
   Erase();

@@ -14,6 +14,9 @@ struct Screen {
 
   static Screen Of(int descriptor);
 
+  // For a line that is redrawn. Some terminals wrap a line that fills all columns.
+  size_t MaxLineWidth() const { return (width == 0 ? 80 : width) - 1; }
+
   // Makes the text printable, indents each line, and breaks lines before the terminal does. The
   // first columns thus belong to decentctl, and the text cannot imitate its lines. A word or a line
   // of code that is broken continues after "↪".

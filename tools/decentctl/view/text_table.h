@@ -25,8 +25,12 @@ class TextTable {
   // Each line starts with `indent` spaces and has no spaces at its end.
   // `width`: of the terminal, to which lines are shortened; 0: unknown.
   std::string ToString(size_t indent = 0, size_t width = 0) const;
+  // Columns beyond `width` continue in a further table, which repeats the first column.
+  std::string Folded(size_t indent, size_t width) const;
 
  private:
+  size_t WidthOf(size_t column) const;
+
   std::vector<Column> columns_;
   std::vector<std::vector<std::string>> rows_;
 };

@@ -163,7 +163,7 @@ ExitCode RunDrill(const DrillArguments& arguments, const Context& context) {
       [] { return stop_requested.load(); }, &plan->report);
   if (!status.ok()) return context.Fail(ExitCode::kError, status);
   if (!arguments.json) context.err << std::endl;
-  context.out << (arguments.json ? ToJson(plan->report) : ToTable(plan->report));
+  context.out << (arguments.json ? ToJson(plan->report) : ToTable(plan->report, context.screen));
   return drill::Held(plan->report) ? ExitCode::kOk : ExitCode::kWinnerFell;
 }
 

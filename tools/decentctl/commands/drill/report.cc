@@ -42,6 +42,14 @@ std::string Slowest(const FaultyCount& count) {
   return DurationText(absl::Seconds(slowest->seconds));
 }
 
+// What a terminal's table has no room for.
+std::string Remarks(const FaultyCount& count) {
+  const std::string with = absl::StrCat("- With ", FormatCount(count.faulty, "faulty node"));
+  std::string text = Detected(count) == "-" ? "" : absl::StrCat(with, ": ", Detected(count), ".\n");
+  if (Stood(count)) return text;
+  return absl::StrCat(text, with, ", the result was: ", Shorten(PrintableLine(Answer(count)), 120), "\n");
+}
+
 bool CopierWon(const Report& report) {
   return std::ranges::any_of(report.counts, [](const FaultyCount& count) {
     return std::ranges::any_of(count.rounds, [](const DrillRound& round) {
@@ -162,24 +170,29 @@ std::string RoundEndName(RoundEnd end) {
   return "no_decision";
 }
 
-std::string ToTable(const Report& report) {
+std::string ToTable(const Report& report, const Screen& screen) {
   using Column = TextTable::Column;
-  std::string text = absl::StrCat(
+  const bool narrow = screen.terminal;
+  const auto prose = [&](const std::string& text) { return narrow ? screen.Indented(text, 0) : text; };
+  std::string text;
+  const std::string heading = absl::StrCat(
       "Attack ", std::string(WordsOf(report.attack).name), ": ",
       std::string(WordsOf(report.attack).description), "\n", FormatCount(report.nodes, "node"),
-      ", rule ", RuleName(report.parameters.rule), "; ", Tolerance(report), "\n\n");
+      ", rule ", RuleName(report.parameters.rule), "; ", Tolerance(report), "\n");
   const bool split = std::ranges::any_of(report.counts, [](const FaultyCount& count) {
     return Cell(count, RoundEnd::kSplit) != "-";
   });
-  std::vector<Column> columns = {{"faulty nodes", TextTable::Align::kRight},
+  std::vector<Column> columns = {{narrow ? "faulty" : "faulty nodes", TextTable::Align::kRight},
                                  {"tolerated"},
                                  {"result"},
-                                 {"honest answer won"},
-                                 {"wrong answer won"},
+                                 {narrow ? "honest won" : "honest answer won"},
+                                 {narrow ? "wrong won" : "wrong answer won"},
                                  {"no decision"}};
   if (split) columns.push_back({"different decisions"});
-  columns.insert(columns.end(), {{"detected"}, {"max. time", TextTable::Align::kRight},
-                                 {"winning answer, or reason for no decision"}});
+  if (!narrow) {
+    columns.insert(columns.end(), {{"detected"}, {"max. time", TextTable::Align::kRight},
+                                   {"winning answer, or reason for no decision"}});
+  }
   TextTable table(columns);
   for (const FaultyCount& count : report.counts) {
     std::vector<std::string> cells = {std::to_string(count.faulty),
@@ -191,8 +204,9 @@ std::string ToTable(const Report& report) {
     if (split) cells.push_back(Cell(count, RoundEnd::kSplit));
     cells.insert(cells.end(), {Detected(count), Slowest(count), Answer(count)});
     table.Add(cells);
+    if (narrow) text += Remarks(count);
   }
-  absl::StrAppend(&text, table.ToString(), "\n");
+  if (!text.empty()) text += "\n";
   if (CopierWon(report)) {
     text += "In some rounds, the winner was a faulty node that had copied an honest answer.\n";
   }
@@ -202,7 +216,7 @@ std::string ToTable(const Report& report) {
     text += "The rule unsafe_mean tolerates no faulty judge. Use members_first.\n";
   }
   if (!report.directory.empty()) absl::StrAppend(&text, "Files: ", report.directory, "\n");
-  return text;
+  return absl::StrCat(prose(heading), "\n", table.Folded(0, screen.width), "\n", prose(text));
 }
 
 std::string ToJson(const Report& report) {

@@ -8,6 +8,7 @@
 #include "node/core/roster.h"
 #include "tools/decentctl/commands/drill/attack.h"
 #include "tools/decentctl/commands/drill/faulty_nodes.h"
+#include "tools/decentctl/view/screen.h"
 
 namespace decentd::drill {
 
@@ -37,7 +38,7 @@ bool Held(const Report& report);
 
 std::string RoundEndName(RoundEnd end);  // "honest_won", "faulty_won", "no_decision", "split"
 
-std::string ToTable(const Report& report);
+std::string ToTable(const Report& report, const Screen& screen = {});
 std::string ToJson(const Report& report);
 
 }  // namespace decentd::drill

@@ -33,7 +33,7 @@ struct EvaluateOptions : OnlineOptions, QuestionOptions, RunOptions {
   std::string file, html, model, timeout = "30m";
   size_t limit = 0;
   bool check = false, estimate = false, offline = false, no_wait = false, quiet = false;
-  bool sample = false, print_sample = false;
+  bool sample = false, print_sample = false, details = false;
 
   std::string source() const { return file.empty() ? std::string(kBuiltInName) : file; }
 };
@@ -148,7 +148,7 @@ std::optional<Stop> AskWithProgress(const Context& context, bool quiet, const As
   if (quiet) return run.AskAll(asker, [](const std::string&) {});
   ProgressBar bar(context.err, total - run.remaining().size(), total);
   return run.AskAll(asker, [&](const std::string& note) {
-    note.empty() ? bar.Advance(BillInWords(run.budget().spent())) : bar.Note(note);
+    note.empty() ? bar.Advance(run.budget().spent()) : bar.Note(note);
   });
 }
 
@@ -165,7 +165,7 @@ absl::Status PrintResults(const Context& context, const EvaluateOptions& options
                                {"built_in_sample", "", std::string(kBuiltInCaveat)});
   }
   context.out << (options.json ? DumpJson(ResultsAsJson(results))
-                               : ResultsAsText(results, NamesOn(context.screen, &roster)));
+                               : ResultsAsText(results, context.screen, options.details));
   return options.html.empty() ? absl::OkStatus()
                               : ReplaceFile(options.html, ResultsAsPage(results));
 }
@@ -336,6 +336,7 @@ void AddRunOptions(CLI::App* command, EvaluateOptions& options) {
       ->excludes(check, estimate);
   command->add_option("--html", options.html,
                       "File for a page with charts and all answers; an existing file is replaced");
+  command->add_flag("--details", options.details, "Print all tables, as in a pipe");
   AddJsonFlag(command, options.json);
   command->add_flag("--quiet,-q", options.quiet, "Show no progress");
 }

@@ -99,8 +99,8 @@ std::string ResultsAsPage(const Results& results) {
     findings += Element("li", conclusion.text);
   for (const Table& table : TablesOf(results)) tables += TableHtml(results.roster, table);
   for (const GradedRound* round : results.rounds) rounds += RoundHtml(results.roster, *round);
-  const std::string heading =
-      Element("h1", "Evaluation of " + results.file) + Element("p", Headline(results));
+  const std::string heading = Element("h1", "Evaluation of " + results.file) +
+                              Element("p", Headline(results, DescribeBill(results.spent)));
   return absl::StrReplaceAll(std::string(EvaluationPage()[0].content), {{"{{heading}}", heading},
                                                                         {"{{findings}}", findings},
                                                                         {"{{tables}}", tables},

@@ -1,13 +1,17 @@
 #include "tools/decentctl/commands/evaluate/progress_bar.h"
 
+#include <unistd.h>
+
 #include "node/text/text.h"
+#include "tools/decentctl/commands/evaluate/budget.h"
+#include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/live_view.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::evaluation {
 namespace {
 
-constexpr size_t kBarCells = 20, kMaxBarColumns = 79;
+constexpr size_t kBarCells = 20;
 constexpr char kEraseLine[] = "\r\x1b[K";
 
 }  // namespace
@@ -25,10 +29,11 @@ ProgressBar::~ProgressBar() {
   if (terminal_) err_ << kEraseLine << std::flush;
 }
 
-void ProgressBar::Advance(const std::string& spent) {
+void ProgressBar::Advance(const Bill& spent) {
   ++done_;
   const absl::Duration left = (absl::Now() - start_) * (total_ - done_) / (done_ - first_);
-  detail_ = Concat(", ", DurationText(left), " left, ", spent);
+  detail_ = Concat(", ", DurationText(left), " left, ",
+                   terminal_ ? DescribeBill(spent) : BillInWords(spent));
   if (terminal_ || done_ * kBarCells / total_ > (done_ - 1) * kBarCells / total_) Draw();
 }
 
@@ -43,7 +48,8 @@ void ProgressBar::Draw() {
   std::string bar(done_ * kBarCells / total_, '#');
   bar.resize(kBarCells, '.');
   const std::string line = Concat("[", bar, "] ", done_, "/", total_, detail_);
-  err_ << (terminal_ ? kEraseLine + Shorten(line, kMaxBarColumns) : line + "\n") << std::flush;
+  const size_t width = Screen::Of(STDERR_FILENO).MaxLineWidth();
+  err_ << (terminal_ ? kEraseLine + Shorten(line, width) : line + "\n") << std::flush;
 }
 
 }  // namespace decentd::evaluation

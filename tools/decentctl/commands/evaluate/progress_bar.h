@@ -5,6 +5,7 @@
 #include <string>
 
 #include "absl/time/clock.h"
+#include "node/proof/bill.h"
 
 namespace decentd::evaluation {
 
@@ -13,7 +14,7 @@ class ProgressBar {
   ProgressBar(std::ostream& err, size_t done, size_t total);  // REQUIRES: done < total
   ~ProgressBar();
 
-  void Advance(const std::string& spent);
+  void Advance(const Bill& spent);
   void Note(const std::string& text);  // prints at most one note in a minute
 
  private:

@@ -11,7 +11,7 @@
 #include "nlohmann/json.hpp"
 #include "tools/decentctl/commands/evaluate/graded_round.h"
 #include "tools/decentctl/commands/evaluate/merge_summary.h"
-#include "tools/decentctl/view/member_names.h"
+#include "tools/decentctl/view/screen.h"
 #include "tools/evaluation/analysis.h"
 
 namespace decentd::evaluation {
@@ -55,7 +55,8 @@ struct Results {
 void Summarise(Results& results);
 
 nlohmann::ordered_json ResultsAsJson(const Results& results);
-std::string ResultsAsText(const Results& results, const MemberNames& names);
+// Without `details`, a terminal gets only the findings and the accuracy.
+std::string ResultsAsText(const Results& results, const Screen& screen, bool details);
 std::string ResultsAsPage(const Results& results);  // HTML without scripts and without other files
 
 }  // namespace decentd::evaluation

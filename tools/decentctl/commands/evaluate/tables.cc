@@ -5,11 +5,15 @@
 #include "absl/strings/str_format.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/evaluate/budget.h"
+#include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
 namespace decentd::evaluation {
 namespace {
+
+constexpr size_t kBriefColumns = 3;
 
 std::string ShareText(const Estimate& e) {
   if (e.questions == 0) return "-";
@@ -49,6 +53,7 @@ Table AccuracyTable(const Analysis& analysis) {
       "Accuracy",
       "Plurality takes the most frequent result. The oracle is right if any member is right.",
       others);
+  table.brief = true;
   const Estimate& council = analysis.council;
   table.lines.insert(
       table.lines.begin(),
@@ -67,6 +72,7 @@ Table MergeTable(const std::optional<MergeSummary>& merge) {
                             GapText(paired.difference), Concat(paired.first.questions)}});
   };
   if (!merge) return table;
+  table.brief = true;
   add("right", merge->right);
   add("findings named", merge->findings);
   for (const auto& [status, count] : merge->statuses) {
@@ -117,10 +123,10 @@ Table JudgeTable(const std::vector<JudgeQuality>& judges) {
 
 }  // namespace
 
-std::string Headline(const Results& results) {
+std::string Headline(const Results& results, const std::string& spent) {
   return Concat(results.rounds.size(), " of ", FormatCount(results.questions, "question"),
-                ", rule ", RuleName(results.roster.parameters().rule), ", ",
-                BillInWords(results.spent), ". Brackets contain 95 % intervals.");
+                ", rule ", RuleName(results.roster.parameters().rule), ", ", spent,
+                ". Brackets contain 95 % intervals.");
 }
 
 std::vector<Table> TablesOf(const Results& results) {
@@ -144,25 +150,36 @@ std::vector<Table> TablesOf(const Results& results) {
   return tables;
 }
 
-std::string ResultsAsText(const Results& results, const MemberNames& names) {
-  std::string text = Headline(results) + "\n";
-  for (const Table& table : TablesOf(results)) {
+std::string ResultsAsText(const Results& results, const Screen& screen, bool details) {
+  const bool brief = screen.terminal && !details;
+  const MemberNames names = NamesOn(screen, &results.roster);
+  std::string tables, findings = "\nFindings\n";
+  for (Table& table : TablesOf(results)) {
+    if (brief && !table.brief) continue;
+    if (brief) table.columns.resize(kBriefColumns);
     std::vector<TextTable::Column> columns;
     for (const std::string& title : table.columns) {
       columns.push_back(
           {title, columns.empty() ? TextTable::Align::kLeft : TextTable::Align::kRight});
     }
     TextTable printed(columns);
-    for (Table::Line line : table.lines) {
+    for (Table::Line& line : table.lines) {
       line.cells[0] = names.WithName(line.cells[0]);
-      printed.Add(line.cells);
+      if (!brief || !line.cells[1].empty()) printed.Add(line.cells);
     }
-    Append(text, "\n", table.title, "\n  ", table.explanation, "\n", printed.ToString(2));
+    Append(tables, "\n", table.title, "\n", screen.Entry("  ", table.explanation),
+           printed.Folded(2, screen.width));
   }
-  text += "\nFindings\n";
   for (const Conclusion& conclusion : results.conclusions)
-    Append(text, "  ", conclusion.text, "\n");
-  return text;
+    findings += screen.Entry(screen.terminal ? "  - " : "  ", conclusion.text);
+  if (!screen.terminal)
+    return Concat(Headline(results, BillInWords(results.spent)), "\n", tables, findings);
+  return Concat(findings, tables, "\n",
+                screen.Entry("", Headline(results, DescribeBill(results.spent))),
+                brief ? screen.Entry("",
+                                     "To see costs, judges and other rules, add --details. Stored "
+                                     "rounds are not asked again.")
+                      : "");
 }
 
 }  // namespace decentd::evaluation

@@ -18,9 +18,10 @@ struct Table {
   std::vector<Line> lines{};
   std::string mark_name{};  // of the chart's reference line; empty if the table has no chart
   double mark = 0;
+  bool brief = false;  // a terminal shows its first columns also without --details
 };
 
-std::string Headline(const Results& results);
+std::string Headline(const Results& results, const std::string& spent);
 std::vector<Table> TablesOf(const Results& results);  // only those with lines
 
 }  // namespace decentd::evaluation

@@ -148,7 +148,7 @@ absl::Status SetUpContainers(const ContainerArguments& arguments, const Context&
   if (status.ok()) status = (*lock)->ApplyPending();
   if (status.ok()) status = SetOwners(site, plan->nodes.size());
   if (!status.ok()) return status;
-  context.err << DescribeCouncil(*plan);
+  context.err << DescribeCouncil(*plan, context.screen);
   if (!arguments.secrets) return status;
   // For deploy/compose.
   context.out << plan->nodes.size();

@@ -108,7 +108,7 @@ int ToleratedModels(const Plan& plan) {
   return models;
 }
 
-std::string DescribeCouncil(const Plan& plan) {
+std::string DescribeCouncil(const Plan& plan, const Screen& screen) {
   const int models = ToleratedModels(plan), nodes = plan.roster.f();
   std::string faults;
   if (models > 0) {
@@ -120,9 +120,10 @@ std::string DescribeCouncil(const Plan& plan) {
   } else {
     faults = "no faulty model. Three different models withstand one.";
   }
-  return Concat(DescribeMembers(plan), "\nWithstands  ", faults,
-                "\n            All nodes run on this machine. An attacker who controls it controls "
-                "the council.\n");
+  return Concat(DescribeMembers(plan), "\n", screen.Entry("Withstands  ", faults),
+                screen.Entry("            ",
+                             "All nodes run on this machine. An attacker who "
+                             "controls it controls the council."));
 }
 
 }  // namespace decentd::up

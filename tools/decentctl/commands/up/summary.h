@@ -4,6 +4,7 @@
 #include <string>
 
 #include "tools/decentctl/commands/up/plan.h"
+#include "tools/decentctl/view/screen.h"
 
 namespace decentd::up {
 
@@ -11,6 +12,6 @@ namespace decentd::up {
 int ToleratedModels(const Plan& plan);
 
 // The members with their prices, and the faults that the council withstands.
-std::string DescribeCouncil(const Plan& plan);
+std::string DescribeCouncil(const Plan& plan, const Screen& screen);
 
 }  // namespace decentd::up

@@ -148,7 +148,7 @@ class Starter {
     const std::string url = UrlOf(plan.nodes.front());
     if (!arguments_.json) {
       context_.out << "The council is running.\n\n"
-                   << DescribeCouncil(plan) << Concat("Base URL    ", url, "/v1\n")
+                   << DescribeCouncil(plan, context_.screen) << Concat("Base URL    ", url, "/v1\n")
                    << Concat("Dashboard   ", url, "/\n")
                    << Concat("Files       ", PrintableText(processes_.folder.string()), "\n")
                    << Concat("Ask         decentctl ask",
