@@ -349,6 +349,12 @@ class ScriptedCouncil(unittest.TestCase):
     def shown(self, *arguments):
         return on_terminal([self.home.decentctl, *arguments], self.home.variables, self.home.path)
 
+    def test_unknown_figures_are_not_shown_as_zero(self):
+        self.assertNotRegex(self.shown("evaluate", "--sample", "--limit", "1").raw, r"\b0 tokens")
+        self.assertNotRegex(self.shown("members").text, r"\b0 +\$0")
+        os.kill(int((self.home.council / "run/node2.pid").read_text().split()[0]), signal.SIGKILL)
+        self.assertNotRegex(self.shown("ask", "Why?", "--details").text, r"Cost +cost")
+
     def test_the_drill_fits_the_terminal(self):
         shown = self.shown("drill", "--attack", "inflate")
         self.assertEqual(shown.status, 0, shown.text)

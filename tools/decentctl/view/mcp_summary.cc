@@ -11,6 +11,7 @@ namespace decentd {
 Json McpSummary(const RoundReport& report) {
   const Delivery& delivery = report.delivery;
   const bool decided = report.winner != nullptr;
+  const uint64_t tokens = report.bill.total_tokens();
   Json summary = {{"answer", decided ? Json(delivery.reply.text) : Json()},
                   {"winner", decided ? Json(report.winner->name) : Json()},
                   {"score", decided ? OrNull(report.winner->points()) : Json()},
@@ -19,7 +20,7 @@ Json McpSummary(const RoundReport& report) {
                   {"round_id", report.proof.round.Hex()},
                   {"support", SupportJson(report)},
                   {"read_completely", OrNull(report.read_completely)},
-                  {"total_tokens", report.bill.total_tokens()},
+                  {"total_tokens", tokens > 0 || report.bill.tokens_known ? Json(tokens) : Json()},
                   {"cost_usd", OrNull(report.bill.usd())},
                   {"ending", EndingName(delivery.ending)}};
   const MemberNames names(report);

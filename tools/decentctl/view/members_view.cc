@@ -58,6 +58,7 @@ std::string Money(const Json& row) {
 
 std::string Tokens(const Json& row) {
   const uint64_t tokens = Number(row, "prompt_tokens") + Number(row, "completion_tokens");
+  if (tokens == 0) return "unknown";
   return tokens < 10'000'000 ? Concat(tokens) : Concat(tokens / 1'000'000, "M");
 }
 
