@@ -311,6 +311,13 @@ class WithCouncil(unittest.TestCase):
         self.assertIn("median, s", full.text)
         self.assertIn("median, s", self.home.run("evaluate", "sums.csv").stdout)
 
+    def test_symbols_follow_the_locale_on_a_terminal(self):
+        self.answer("x" * 200)
+        for command in ["ask", "Why? " * 50], ["rounds"]:
+            self.assertTrue(self.shown(*command, LANG="C").raw.isascii(), command)
+            self.assertFalse(self.shown(*command, LANG="C", LC_ALL="C.utf8").raw.isascii(), command)
+        self.assertIn("…", self.home.run("rounds", LANG="C").stdout)
+
 
     def test_code_ends_only_at_its_own_fence(self):
         long = "some words " * 9

@@ -53,7 +53,11 @@ std::string Money(const Json& row) {
   const double value = usd.is_number() ? usd.get<double>() : -1;
   if (value < 0 || (partial && value == 0)) return "unknown";
   if (value == 0) return "$0";
-  return absl::StrFormat("%s$%.*f", partial ? "≥" : "", value < 1 ? 4 : value < 1e4 ? 2 : 0, value);
+  return absl::StrFormat("%s$%.*f", partial ? Symbol("≥", ">=") : "",
+                         value < 1     ? 4
+                         : value < 1e4 ? 2
+                                       : 0,
+                         value);
 }
 
 std::string Tokens(const Json& row) {

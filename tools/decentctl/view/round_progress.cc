@@ -124,10 +124,10 @@ std::string RoundProgress::PhaseLine(const char* title, Phase phase) const {
     const auto found = state.slots.find(index);
     const Slot slot = found == state.slots.end() ? Slot::kMissing : found->second;
     if (slot == Slot::kReceived || slot == Slot::kCertified) ++done;
-    const char* sign = slot == Slot::kCertified   ? "●"
-                       : slot == Slot::kReceived  ? "◐"
-                       : slot == Slot::kAbstained ? "✗"
-                                                  : "·";
+    const char* sign = slot == Slot::kCertified   ? Symbol("●", "*")
+                       : slot == Slot::kReceived  ? Symbol("◐", "+")
+                       : slot == Slot::kAbstained ? Symbol("✗", "x")
+                                                  : Symbol("·", ".");
     absl::StrAppend(&names, "  ", sign, " ", NodeName(index));
   }
   const std::string of = roster_ != nullptr ? absl::StrCat(" of ", members.size()) : "";

@@ -74,7 +74,7 @@ void AppendBroken(std::string& out, std::string_view line, size_t indent, size_t
     if (line.empty()) return;
     // Scripts without spaces break anywhere.
     const bool inside = code || (!at_word && Utf8CharacterLength(line) == 1);
-    lead = inside ? "↪ " : std::string(hanging, ' ');
+    lead = inside ? Symbol("↪ ", "\\ ") : std::string(hanging, ' ');
   }
 }
 

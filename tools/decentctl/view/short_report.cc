@@ -122,7 +122,7 @@ class ShortForm {
     std::vector<std::string> parts = Outcome();
     parts.push_back(DescribeBill(report_.bill));
     parts.emplace_back(report_.proof.authenticated ? "verified" : "not authenticated");
-    const std::string line = "── " + Join(parts, " · ");
+    const std::string line = Symbol("── ", "-- ") + Join(parts, Symbol(" · ", " | "));
     const bool usual = report_.winner != nullptr && !held() && report_.proof.authenticated;
     return (usual ? screen_.Faint(line) : screen_.Striking(line)) + "\n";
   }

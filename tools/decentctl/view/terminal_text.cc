@@ -1,14 +1,17 @@
 #include "tools/decentctl/view/terminal_text.h"
 
+#include <unistd.h>
 #include <utf8proc.h>
 
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <cstdlib>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "node/text/text.h"
 
 namespace decentd {
 namespace {
@@ -44,7 +47,21 @@ size_t Width(char32_t code) {
   return static_cast<size_t>(utf8proc_charwidth(static_cast<utf8proc_int32_t>(code)));
 }
 
+// As in systemd's tools, an unset locale counts as UTF-8, because containers have none.
+bool LocaleIsUtf8() {
+  for (const char* name : {"LC_ALL", "LC_CTYPE", "LANG"}) {
+    const char* value = std::getenv(name);
+    if (value != nullptr && *value != '\0') return ContainsAny(LowerCase(value), {"utf-8", "utf8"});
+  }
+  return true;
+}
+
 }  // namespace
+
+const char* Symbol(const char* utf8, const char* ascii) {
+  static const bool only_ascii = isatty(STDOUT_FILENO) != 0 && !LocaleIsUtf8();
+  return only_ascii ? ascii : utf8;
+}
 
 std::string PrintableText(std::string_view text) {
   std::string out;
@@ -114,17 +131,18 @@ size_t DisplayWidth(std::string_view text) {
 
 std::string Shorten(std::string_view text, size_t width) {
   if (DisplayWidth(text) <= width) return std::string(text);
-  if (width == 0) return "";
+  const char* ellipsis = Symbol("…", "...");
+  size_t used = DisplayWidth(ellipsis);
+  if (width < used) return "";
   std::string out;
-  size_t used = 0;
   while (!text.empty()) {
     const auto [code, length] = Next(text);
-    if (used + Width(code) > width - 1) break;
+    if (used + Width(code) > width) break;
     used += Width(code);
     out += text.substr(0, length);
     text.remove_prefix(length);
   }
-  return out + "…";
+  return out + ellipsis;
 }
 
 std::string DurationText(absl::Duration duration) {

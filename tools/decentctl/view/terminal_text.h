@@ -20,6 +20,9 @@ std::string PrintableLine(std::string_view text);
 // The same JSON value, with escapes for such characters and marks.
 std::string PrintableJson(std::string_view json);
 
+// `ascii` if standard output is a terminal, and the user has set a locale without UTF-8.
+const char* Symbol(const char* utf8, const char* ascii);
+
 // The number of columns on a terminal. REQUIRES: the text is printable.
 size_t DisplayWidth(std::string_view text);
 // At most `width` columns. A shortened text ends in "…".
