@@ -318,6 +318,10 @@ class WithCouncil(unittest.TestCase):
             self.assertFalse(self.shown(*command, LANG="C", LC_ALL="C.utf8").raw.isascii(), command)
         self.assertIn("…", self.home.run("rounds", LANG="C").stdout)
 
+    def test_nodes_of_one_machine_need_no_synchronised_clock(self):
+        findings = self.home.json("doctor")["findings"]
+        states = {one["state"] for one in findings if one["subject"] == "clock"}
+        self.assertEqual(states, {"skipped"})
 
     def test_code_ends_only_at_its_own_fence(self):
         long = "some words " * 9

@@ -168,7 +168,7 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
   }
   findings.push_back(doctor::CheckFreeSpace(config.data_directory));
   findings.push_back(doctor::MeasureSync(config.data_directory));
-  findings.push_back(doctor::CheckClock());
+  findings.push_back(doctor::CheckClock(roster.ok() ? &*roster : nullptr));
   findings.push_back(ComparePeerClocks(status));
   if (roster.ok() && config.peers_proxy.empty()) {
     AddFindings(doctor::CheckPorts(*roster, config.name), &findings);

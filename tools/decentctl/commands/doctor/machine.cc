@@ -71,6 +71,13 @@ std::string ConnectionError(const std::string& address) {
   return error;
 }
 
+bool RunsOnThisMachine(const RosterNode& node) {
+  return !node.addresses.empty() && std::ranges::all_of(node.addresses, [](const std::string& address) {
+    const absl::StatusOr<HostPort> parsed = ParseHostPort(address);
+    return parsed.ok() && IsLoopback(parsed->host);
+  });
+}
+
 }  // namespace
 
 Finding CheckKey(const std::string& path) {
@@ -139,7 +146,10 @@ Finding MeasureSync(const std::string& data_directory) {
               : ""};
 }
 
-Finding CheckClock() {
+Finding CheckClock(const Roster* roster) {
+  if (roster != nullptr && std::ranges::all_of(roster->nodes(), RunsOnThisMachine)) {
+    return {State::kSkipped, "clock", "all nodes run on this machine, and share its clock", ""};
+  }
   timex time{};
   const int state = adjtimex(&time);
   if (state >= 0 && state != TIME_ERROR && (time.status & STA_UNSYNC) == 0) {

@@ -14,8 +14,8 @@ Finding CheckKey(const std::string& path);
 // If the data directory does not exist yet, these two check its nearest existing parent.
 Finding CheckFreeSpace(const std::string& data_directory);
 Finding MeasureSync(const std::string& data_directory);  // with a temporary file
-// Whether the system synchronises its clock.
-Finding CheckClock();
+// Whether the system synchronises its clock. The roster can be null.
+Finding CheckClock(const Roster* roster);
 // Connects to the addresses of all nodes, including this one.
 Findings CheckPorts(const Roster& roster, const std::string& self);
 
