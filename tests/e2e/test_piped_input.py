@@ -54,12 +54,17 @@ class PipedInput(SharedCluster):
         self.assertTrue(any("the ticket" in prompt for prompt in prompts))
 
     def test_input_that_is_empty_or_no_text_is_refused(self):
-        wide = "Why?".encode("utf-16-le").decode()
-        causes = {"": "empty", " \t\n": "empty", "a\nb\xe9\n": "line 2", wide: "UTF-16"}
+        causes = {"": "empty", "a\nb\xe9\n": "line 2"}
+        causes |= {text.encode("utf-16-le").decode(): "UTF-16" for text in ("Why?", "Почему?")}
         for text, cause in causes.items():
             with self.subTest(text):
                 done = self.ask("Review", "--stdin", input=text, encoding="latin-1", expect=USAGE)
                 self.assertIn(cause, done.stderr)
+
+    def test_a_stray_nul_and_a_blank_part_are_sent(self):
+        for text in "./one\0./two\0", " ":
+            self.ask("Review", "--stdin", input=text)
+            self.assertEqual(self.shown(), f"Review\n\n{text}")
 
     def test_a_blank_question_and_a_binary_answer_are_refused(self):
         binary = self.file("binary", "a\0b\0")

@@ -151,7 +151,7 @@ Json CallMcpTool(const OnlineOptions& online, const Json& tool, Json arguments) 
                               : ToolResult(err.str() + out.str(), true);
   }
   const std::string question = arguments.value("question", "");
-  if (absl::Status valid = CheckQuestionPart("'question'", question); !valid.ok()) {
+  if (absl::Status valid = CheckQuestion("'question'", question); !valid.ok()) {
     return ToolResult(MessageOf(valid), true);
   }
   const AskOptions options = AskOptionsOf(online, arguments);

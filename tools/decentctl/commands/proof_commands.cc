@@ -111,13 +111,14 @@ ExitCode Conclude(const Context& context, const ProofOptions& options, const Che
                   size_t signers) {
   const Screen& screen = context.screen;
   if (screen.terminal && !options.json) {
+    const std::string valid = Concat("The proof is valid: enough nodes of your roster (", signers,
+                                     " of ", proof.roster.n(), ") signed this result.");
+    const std::string untrusted =
+        "The proof is not authenticated: it only matches the roster that it contains, and anyone "
+        "can create a roster. Set --roster to one that you trust.";
     context.out << "\n"
-                << (proof.authenticated
-                        ? screen.Indented(Concat("The proof is valid: enough nodes of your roster (", signers, " of ", proof.roster.n(), ") signed this result."), 0)
-                        : screen.Striking(screen.Indented(
-                              "The proof is not authenticated: it only matches the roster that it "
-                              "contains, and anyone can create a roster. Set --roster to one that "
-                              "you trust.", 0)));
+                << (proof.authenticated ? screen.Indented(valid, 0)
+                                        : screen.Striking(screen.Indented(untrusted, 0)));
   }
   return proof.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
 }

@@ -47,10 +47,15 @@ bool OptionsReadInput(const AskOptions& options, const struct stat& input) {
 
 }  // namespace
 
+bool LooksBinary(std::string_view bytes) {
+  const auto low = std::ranges::count_if(bytes, [](unsigned char byte) { return byte < '\t'; });
+  return 3 * static_cast<size_t>(low) > bytes.size();
+}
+
 absl::Status CheckIsText(const std::string& source, std::string_view text) {
-  if (text.find('\0') != std::string_view::npos) {
-    return InvalidArgument(source, " has NUL bytes, so it is not UTF-8 text; if it is UTF-16, ",
-                           "convert it with 'iconv -f UTF-16LE -t UTF-8'");
+  if (LooksBinary(text)) {
+    return InvalidArgument(source, " is binary, or UTF-16 without a byte order mark; convert it, ",
+                           "for example with 'iconv -f UTF-16LE -t UTF-8'");
   }
   size_t number = 0;
   for (const std::string_view line : Split(text, '\n')) {
@@ -62,7 +67,7 @@ absl::Status CheckIsText(const std::string& source, std::string_view text) {
   return absl::OkStatus();
 }
 
-absl::Status CheckQuestionPart(const std::string& source, std::string_view text) {
+absl::Status CheckQuestion(const std::string& source, std::string_view text) {
   static const RE2 visible(R"([^\p{Z}\p{Cc}\p{Cf}])");
   if (absl::Status valid = CheckIsText(source, text); !valid.ok()) return valid;
   if (RE2::PartialMatch(std::string(text), visible)) return absl::OkStatus();
@@ -89,9 +94,11 @@ absl::StatusOr<std::string> ReadQuestionText(const AskOptions& options, std::ist
   for (auto& [source, text] : parts) {
     if (!text.ok()) return text.status();
     text->erase(text->find_last_not_of("\r\n") + 1);
-    if (absl::Status valid = CheckQuestionPart(source, *text); !valid.ok()) return valid;
+    if (text->empty()) return InvalidArgument(source, " is empty");
+    if (absl::Status valid = CheckIsText(source, *text); !valid.ok()) return valid;
     Append(question, question.empty() ? "" : "\n\n", *text);
   }
+  if (absl::Status valid = CheckQuestion(parts[0].first, question); !valid.ok()) return valid;
   return question;
 }
 

@@ -10,10 +10,12 @@
 
 namespace decentd {
 
-// INVALID_ARGUMENT if the bytes are not UTF-8, or have a NUL.
+// Every second byte of UTF-16 is mostly below 9. A log with a stray NUL is still text.
+bool LooksBinary(std::string_view bytes);
+// INVALID_ARGUMENT if the bytes are not UTF-8, or look binary.
 absl::Status CheckIsText(const std::string& source, std::string_view text);
 // As CheckIsText, and also if the text has no visible character.
-absl::Status CheckQuestionPart(const std::string& source, std::string_view text);
+absl::Status CheckQuestion(const std::string& source, std::string_view text);
 
 // Joins the parts with empty lines. INVALID_ARGUMENT names a part that is empty or is not text.
 absl::StatusOr<std::string> ReadQuestionText(const AskOptions& options, std::istream& in);

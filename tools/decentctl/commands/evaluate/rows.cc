@@ -12,6 +12,7 @@
 #include "absl/strings/str_replace.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/question_input.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -234,7 +235,7 @@ std::string BinaryFormat(std::string_view bytes) {
   for (const auto& [start, name] : kFormats) {
     if (bytes.starts_with(start)) return name;
   }
-  return bytes.find('\0') == std::string_view::npos ? "" : "binary or unmarked UTF-16";
+  return LooksBinary(bytes) ? "binary or unmarked UTF-16" : "";
 }
 
 }  // namespace decentd::evaluation
