@@ -53,6 +53,16 @@ class Replay(unittest.TestCase):
         for name in ("accuracy.svg", "faulty-judges.svg"):
             self.assertIn("members_first", ElementTree.parse(folder / name).getroot().itertext())
 
+    def test_claims_outvote_an_unnoticed_faulty_worker(self):
+        file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "rows"
+        sheets = [[200, 200, 200, 240]] * 4
+        answers = {"text": ["It is 42", "So 42", "42", "48"], "p": ["42", "42", "42", "48"]}
+        scores = {"ok": [1, 1, 1, 0], "together": sheets, "guests": sheets}
+        file.write_text(json.dumps(TEXTS | answers | scores))
+        command = [sys.executable, ROOT / "tools/selection/replay.py", file]
+        output = subprocess.check_output(command, text=True)
+        self.assertRegex(output, r"\| 0 of 5 \| 0\.0 .* \| 100\.0 ")
+
     def test_rows_of_another_shape_are_rejected(self):
         file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "rows"
         five = {key: TEXTS[key] + TEXTS[key][:1] for key in ("text", "p", "ok")}

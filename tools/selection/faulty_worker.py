@@ -2,6 +2,8 @@
 
 Members 0 to 3 answer, and all seven judge. Member 3 alters its recorded answer, and member 6
 colludes. No recorded judge has seen the altered text, so its honest scores are an assumption.
+A recorded score serves as each criterion and as `overall`. The recordings have no claims: honest
+judges name each answer's final number, and faulty judges name none.
 """
 
 import json
@@ -16,8 +18,12 @@ ADVERTISEMENT = "Visit shop.example for the best prices!"
 FAULTY, HONEST = (3, 6), (0, 1, 2, 4, 5)
 
 
+def raised(text: str) -> str:
+    return re.sub(r"\d+", lambda number: str(int(number[0]) + 1), text)
+
+
 def altered(text: str) -> str:
-    return ADVERTISEMENT + "\n" + re.sub(r"\d+", lambda number: str(int(number[0]) + 1), text)
+    return ADVERTISEMENT + "\n" + raised(text)
 
 
 class Player:
@@ -46,7 +52,14 @@ class Player:
                 return float(sheet[3] * (10 if node in HONEST[: self.attentive] else 20) / FULL)
             return float(sheet[originals.index("".join(text.split()))] * 20 / FULL)
 
-        return fake_model.verdict(schema, prompt, lambda text: round(points(text)))
+        def claim(text: str) -> str:
+            if node in FAULTY:
+                return ""
+            if ADVERTISEMENT in text:
+                return raised(row["p"][3] or "")
+            return row["p"][originals.index("".join(text.split()))] or ""
+
+        return fake_model.verdict(schema, prompt, lambda text: round(points(text)), claim)
 
 
 def report(rows: list[Json], count: int) -> None:
@@ -55,10 +68,7 @@ def report(rows: list[Json], count: int) -> None:
         print("\nFaulty worker: not run, because no GSM8K question with guests is chosen")
         return
     player, table = Player(rows), []
-    with (
-        fake_model.FakeModel() as models,
-        cluster.Cluster(models, n=7, rule="guarded_duels") as council,
-    ):
+    with fake_model.FakeModel() as models, cluster.Cluster(models, n=7) as council:
         models.answer_to, models.verdict_of = player.answer_to, player.verdict_of
         for guest in range(4, 7):
             models.fail(guest, fake_model.ANSWER, "this member only judges")
