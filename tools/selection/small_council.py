@@ -58,7 +58,7 @@ def main() -> None:
     def stored(kind: str) -> int:
         return len(list(options.out.glob(f"*.evaluation/*.{kind}")))
 
-    with cluster.Cluster([], n=len(options.members), version=3) as council:
+    with cluster.Cluster([], n=len(options.members)) as council:
         for node, member in zip(council.nodes, options.members, strict=True):
             set_member(node, member)
         shutil.copy(council.roster, options.out)
