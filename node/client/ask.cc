@@ -108,7 +108,14 @@ std::variant<FetchedBundle, FetchFailure> Asker::Ask(const Envelope& query,
     for (const std::string& warning : warnings) progress.on_warning(warning);
   }
   progress.on_submitted();
-  for (const auto& refusal : submitted.refusals) progress.on_note(JoinReasons({refusal}));
+  for (const auto& refusal : submitted.refusals) {
+    const std::string reason = JoinReasons({refusal});
+    if (absl::IsResourceExhausted(refusal.second)) {
+      progress.on_warning(reason + "; another node has accepted the question");
+    } else {
+      progress.on_note(reason);
+    }
+  }
   const RoundId round{Sha256(query.body)};
   auto result =
       WatchToProof(submitted.clients, round, {query, submitted.taken}, trusted, deadline, progress);

@@ -8,7 +8,7 @@ import unittest
 
 from hook_events import event
 from http_cluster import HttpClient
-from programs import PATIENCE_SECONDS, ROOT
+from programs import PATIENCE_SECONDS, ROOT, wait_until
 from up_home import Home
 
 USAGE = 64
@@ -119,6 +119,18 @@ class Prices(unittest.TestCase):
                 body |= {"model": "decent", "max_cost_usd": 1, "wait_for_all": True}
                 _, headers, reply = api.call("POST", f"/v1/{path}", body)
                 self.assertEqual(headers["Decent-Warning"], f"{header}, {header}_per_day", reply)
+
+    def test_a_spent_budget_of_one_node_is_not_passed_silently(self):
+        home = Home(self)
+        home.up(LISTED, LISTED, LOCAL)
+        home.run("down")
+        config = home.council / "nodes/node1/node.yaml"
+        budget = "\nhttp:\n  max_tokens_per_day: 1\n"
+        config.write_text(config.read_text().replace("\nhttp:\n", budget))
+        address = home.up()["base_url"].removesuffix("/v1")
+        api = HttpClient(types.SimpleNamespace(http=address))
+        wait_until(lambda: api.chat()[0] == 429, "the budget is spent")
+        self.assertRegex(home.run("ask", "Why?", "--quiet").stderr, "warning: .*max_tokens_per_day")
 
     def test_the_sample_runs_on_a_free_council(self):
         home = Home(self)
