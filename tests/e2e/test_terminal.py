@@ -281,19 +281,22 @@ class WithCouncil(unittest.TestCase):
 
     def test_verify_shows_the_answer_and_ends_with_its_verdict(self):
         self.answer("Canberra." + " It lies inland." * 9)
-        self.home.run("ask", "The capital?", "--wait-for-all", "--save", "round.proof")
-        messages = [{"role": "user", "content": "The capital?"}]
+        steered = ["--system", "Avoid Sydney.", "--wait-for-all", "--save", "round.proof"]
+        self.home.run("ask", "The capital?", *steered)
+        messages = [{"role": "system", "content": "Avoid Sydney."}]
+        messages.append({"role": "user", "content": "The capital?"})
         body = {"model": "decent", "receipt": True, "messages": messages}
         reply = get(f"http://127.0.0.1:{self.home.base + 301}/v1/chat/completions", body=body)[2]
         (self.home.path / "reply.json").write_text(reply)
         for file in "round.proof", "reply.json":
             shown = self.shown("verify", file)
-            self.assertRegex(shown.text, r"(?s)The capital\?.*Canberra")
             self.assertNotIn("  ok  ", shown.text)
             self.assertLess(shown.width, COLUMNS)
             self.assertRegex(shown.lines[-1], r"\bvalid\b")
             details = self.shown("verify", file, "--details")
             self.assertIn("  ok  ", details.text)
+            for one in shown, details:
+                self.assertRegex(one.text, r"(?s)Avoid Sydney.*The capital\?.*Canberra")
             self.assertEqual(details.lines[-1], shown.lines[-1])
             self.assertRegex(self.home.run("verify", file).stdout, r"(?s)^  ok  .*\nRound +\w+\n$")
             foreign = self.shown("verify", file, HOME=str(self.state), expect=NOT_AUTHENTICATED)

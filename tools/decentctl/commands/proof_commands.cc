@@ -159,14 +159,18 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
   }
   const RoundReport report = ReportOf(std::get<InquiryResult>(loaded));
   const CheckedBundle& bundle = report.proof;
+  if (context.screen.terminal && !options.json) {
+    const CheckedBundle& asked = bundle.query.parent && report.earlier ? *report.earlier : bundle;
+    context.out << SignedQuestion(asked.query, context.screen) << "\n";
+  }
   if (options.json) {
     Json json = {{"valid", true}};
     json.update(RoundAsJson(report));
     context.out << DumpJson(json);
   } else if (!WantsDetails(context, options)) {
-    context.out << DescribeQuestion(bundle.query, context.screen) << "\n"
-                << ShortReport(report, context.screen, "--explain");
+    context.out << ShortReport(report, context.screen, "--explain");
   } else {
+    if (context.screen.terminal) context.out << DescribeAnswers(report, context.screen) << "\n";
     context.out << DescribeChecks(bundle.checks, context.screen) << DescribeRound(report, context.screen);
     if (options.explain && report.winner) context.out << DescribeReasons(report, context.screen);
   }

@@ -55,7 +55,7 @@ bool LooksBinary(std::string_view bytes) {
 absl::Status CheckIsText(const std::string& source, std::string_view text) {
   if (LooksBinary(text)) {
     return InvalidArgument(source, " is binary, or UTF-16 without a byte order mark; convert it, ",
-                           "for example with 'iconv -f UTF-16LE -t UTF-8'");
+                           "for example with 'iconv -t UTF-8' and '-f UTF-16LE' or '-f UTF-16BE'");
   }
   size_t number = 0;
   for (const std::string_view line : Split(text, '\n')) {

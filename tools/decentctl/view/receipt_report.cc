@@ -117,6 +117,8 @@ Json SignedMessages(const Query& query) {
   return json;
 }
 
+}  // namespace
+
 std::string SignedQuestion(const Query& query, const Screen& screen) {
   std::string text;
   for (const ChatMessage& message : query.messages) {
@@ -130,8 +132,6 @@ std::string SignedQuestion(const Query& query, const Screen& screen) {
   if (!options.empty()) text += screen.Entry("Options    ", PrintableJson(Dump(options)));
   return Concat(text, "Expiry     ", FormatLocalTime(query.expiry_unix_ms), "\n");
 }
-
-}  // namespace
 
 std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen, bool details) {
   const Verdict& verdict = receipt.verdict;

@@ -9,6 +9,9 @@
 
 namespace decentd {
 
+// All messages and options, because each can steer the answer. Safe for a terminal.
+std::string SignedQuestion(const Query& query, const Screen& screen);
+
 // The signed question and answer, and the limits of the proof. `details` adds the checks and the
 // signers. Safe for a terminal.
 std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen, bool details);
