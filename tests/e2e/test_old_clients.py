@@ -94,6 +94,7 @@ class OldClients(unittest.TestCase):
         return wait_until(lambda: next(filter(self.council.evidence, honest), None), "evidence")
 
     def test_a_round_over_grpc(self):
+        self.council_type = StoredSettings  # also in a subclass, because the twin has these keys
         self.create(n=1)
         with StoredSettings(WITH_GRPC, self.models, n=1) as twin:  # for a query that alice lacks
             twin.start()
