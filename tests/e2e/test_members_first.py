@@ -153,6 +153,13 @@ class Council:
                          claim=lambda _, text: text.partition(" ")[2])
         self.check(has_lie)
 
+    def test_a_lie_that_only_looks_like_the_result(self):
+        for truth, lie in ("5 mW", "5 MW"), ("right", "left"):
+            self.models.play(self.worded(*self.honest(truth), lie),
+                             lambda _, text: 20 if text.endswith(("MW", "left")) else 17,
+                             lambda _, text: text.partition(" ")[2])
+            self.check(lambda reply, lie=lie: lie in message_of(reply)["content"], case=lie)
+
     def test_claims_that_differ_give_no_support(self):
         self.models.play(self.worded(*self.honest("1648", "1648 AD", "1648 CE"), "1658"),
                          claim=lambda _, text: text.partition(" ")[2])

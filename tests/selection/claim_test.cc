@@ -2,28 +2,66 @@
 
 #include <gtest/gtest.h>
 
+#include <random>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace decentd::llm {
 namespace {
 
-TEST(ComparableClaim, DropsOnlyWordsThatCannotChangeTheResult) {
+using Pairs = std::vector<std::pair<std::string, std::string>>;
+
+TEST(PlainResult, DropsOnlyWordsThatCannotChangeTheResult) {
   for (const char* same :
        {"1648", "year 1648", "In the year 1648.", "Answer: **1648**", "1648.0"}) {
-    EXPECT_EQ(ComparableClaim(same), "1648") << same;
+    EXPECT_EQ(PlainResult(same), "1648") << same;
   }
   for (const char* other : {"1648 BC", "not 1648", "before 1648", "-1648", "1648.000", "16.48"}) {
-    EXPECT_NE(ComparableClaim(other), "1648") << other;
+    EXPECT_NE(PlainResult(other), "1648") << other;
   }
-  EXPECT_EQ(ComparableClaim("Option (B)"), "b");
-  EXPECT_EQ(ComparableClaim("New York"), "new york");
+  const Pairs plain = {{"Option (B)", "b"}, {"B", "b"},    {"New\nYork", "new york"},
+                       {"PARIS", "paris"},  {"No.", "no"}, {"Zürich", "zürich"}};
+  for (const auto& [written, result] : plain) EXPECT_EQ(PlainResult(written), result);
+}
+
+TEST(PlainResult, KeepsUnitsAndSymbolsApartInAnyEnclosure) {
+  const Pairs different = {{"5 mW", "5 MW"}, {"2 Mb", "2 MB"},   {"1 mHz", "1 MHz"}, {"3 m", "3 M"},
+                           {"Co", "CO"},     {"getId", "getID"}, {"char*", "char"},  {"*p", "p"},
+                           {"6'", "6\""},    {"f''", "f'"},      {"A*", "A"},        {"x`", "x"}};
+  const Pairs enclosures = {{"", ""},  {"**", "**"}, {"\"", "\""}, {"`", "`"},
+                            {"", "."}, {" ", "\n"},  {"'", "'"}};
+  std::mt19937 random(1);
+  const auto enclosed = [&](std::string text) {
+    for (int depth = 0; depth < 2; ++depth) {
+      const auto& [before, after] = enclosures[random() % enclosures.size()];
+      text = before + text + after;
+    }
+    return PlainResult(text);
+  };
+  for (int i = 0; i < 50; ++i) {
+    for (const auto& [one, other] : different) {
+      EXPECT_NE(enclosed(one), enclosed(other)) << one;
+    }
+    EXPECT_EQ(enclosed("5 mW"), "5 mW");
+  }
 }
 
 TEST(ComparableClaim, IsEmptyWithoutAResult) {
-  for (const char* none : {"", "N/A", "The answer is correct.", "no claim", "The answer"}) {
-    EXPECT_EQ(ComparableClaim(none), "") << none;
+  const std::string answer = "The answer is correct, and none of the others - N/A.";
+  for (const char* none : {"", "N/A", "no claim", "The answer", "None", "-", "<claim>"}) {
+    EXPECT_EQ(ComparableClaim(none, answer), "") << none;
   }
-  EXPECT_EQ(ComparableClaim(std::string(129, 'x')), "");
+  EXPECT_EQ(ComparableClaim(std::string(129, 'x'), answer), "");
+}
+
+TEST(ComparableClaim, TakesAGradeAsTheResultOnlyIfTheAnswerHasIt) {
+  for (const std::string result : {"right", "fail", "not correct", "ok", "n", "<"}) {
+    EXPECT_EQ(ComparableClaim(result, "I think: **" + result + "**."), result);
+    EXPECT_EQ(ComparableClaim(result, "Upright bookends failed."), "") << result;
+  }
+  EXPECT_EQ(ComparableClaim("OK", "All is Ok."), "ok");
+  EXPECT_EQ(ComparableClaim("The answer is correct.", "Canberra."), "");
 }
 
 }  // namespace

@@ -6,33 +6,70 @@
 #include "node/text/text.h"
 
 namespace decentd::llm {
+namespace {
 
-std::string PlainResult(const std::string& answer) {
-  static const re2::RE2 decoration(R"(^[\s"'`*]+|[\s"'`*.\x{3002}]+$)");
-  static const re2::RE2 spaces(R"(\s+)");
-  static const re2::RE2 labels(
-      R"(^(?:(?:the|in|it|is|was|year|number|option|choice|(?:final )?answer|result):? )+)");
-  static const re2::RE2 letter(R"(^\(?([a-z])\)$)");
-  // Two zeros at most, because 1.000 is a thousand in many languages.
-  static const re2::RE2 zeros(R"(^(-?\d+)\.00?$)");
-  std::string text = LowerCase(answer);
-  re2::RE2::GlobalReplace(&text, decoration, "");
-  re2::RE2::GlobalReplace(&text, spaces, " ");
-  re2::RE2::Replace(&text, labels, "");
-  re2::RE2::GlobalReplace(&text, decoration, "");
-  re2::RE2::Replace(&text, letter, R"(\1)");
-  re2::RE2::Replace(&text, zeros, R"(\1)");
-  return text.size() > limits::kMaxClaimBytes ? "" : text;
+// A single mark belongs to the result, as in "char*" and "f'".
+std::string WithoutEnclosure(std::string text) {
+  static const re2::RE2 ends(R"(^\s+|[\s.\x{3002}]+$)");
+  static const re2::RE2 enclosed(R"re(^(?:"(.*)"|'(.*)'|`(.*)`|\*(.*)\*)$)re");
+  constexpr int kMaxDepth = 8;
+  for (int depth = 0; depth < kMaxDepth; ++depth) {
+    re2::RE2::GlobalReplace(&text, ends, "");
+    if (!re2::RE2::Replace(&text, enclosed, R"(\1\2\3\4)")) break;
+  }
+  return text;
 }
 
-std::string ComparableClaim(const std::string& claim) {
+// The case of short and mixed words has a meaning, as in "Co", "CO" and "mHz".
+std::string WithWordsInLowerCase(std::string_view text) {
+  static const re2::RE2 next(R"((\PL*)(\pL*))");
+  static const re2::RE2 ordinary(R"(\p{Lu}(?:\p{Ll}{2,}|\p{Lu}{2,})|N[oO])");
+  std::string result, gap, word;
+  for (re2::StringPiece rest(text.data(), text.size());
+       re2::RE2::Consume(&rest, next, &gap, &word) && !(gap + word).empty();) {
+    Append(result, gap, re2::RE2::FullMatch(word, ordinary) ? LowerCase(word) : word);
+  }
+  return result;
+}
+
+bool HasWords(std::string_view text, const std::string& words) {
+  const re2::RE2 pattern(
+      Concat(R"((?i)(?:^|[^\pL\pN]))", re2::RE2::QuoteMeta(words), R"((?:[^\pL\pN]|$))"));
+  return re2::RE2::PartialMatch({text.data(), text.size()}, pattern);
+}
+
+}  // namespace
+
+std::string PlainResult(std::string_view answer) {
+  static const re2::RE2 spaces(R"(\s+)");
+  static const re2::RE2 labels(
+      R"((?i)^(?:(?:the|in|it|is|was|year|number|option|choice|(?:final )?answer|result):? )+)");
+  static const re2::RE2 letter(R"(\(?([a-zA-Z])\)?)");
+  // Two zeros at most, because 1.000 is a thousand in many languages.
+  static const re2::RE2 zeros(R"(^(-?\d+)\.00?$)");
+  std::string text(answer);
+  re2::RE2::GlobalReplace(&text, spaces, " ");
+  text = WithoutEnclosure(text);
+  re2::RE2::Replace(&text, labels, "");
+  text = WithoutEnclosure(text);
+  re2::RE2::Replace(&text, zeros, R"(\1)");
+  if (std::string option; re2::RE2::FullMatch(text, letter, &option)) return LowerCase(option);
+  return text.size() > limits::kMaxClaimBytes ? "" : WithWordsInLowerCase(text);
+}
+
+std::string ComparableClaim(std::string_view claim, std::string_view answer) {
   static const re2::RE2 no_result(
-      R"([\pP\s<>]*(?:(?:(?:the|this|final|no|not|is|an?) )*)"
+      R"((?i)[\pP\s<>]*(?:(?:(?:the|this|final|no|not|is|an?) )*)"
       R"((?:result|claim|solution|reason|answer|string|text|n|n/?a|none|null|unknown|unclear|applicable|empty|)"
       R"((?:in)?correct|(?:in)?accurate|right|wrong|good|bad|ok|pass|fail|same)(?: |\b))*)"
       R"([\pP\s<>]*)");
-  const std::string text = PlainResult(claim);
-  return re2::RE2::FullMatch(text, no_result) ? "" : text;
+  // Not "none" or "unknown": judges write them for essays, which often have these words.
+  static const re2::RE2 possible_result(
+      R"((?i)(?:not )?(?:(?:in)?correct|(?:in)?accurate|right|wrong|good|bad|ok|pass|fail|same)|[n<>])");
+  std::string text = PlainResult(claim);
+  if (!re2::RE2::FullMatch(text, no_result)) return text;
+  return re2::RE2::FullMatch(text, possible_result) && HasWords(answer, text) ? LowerCase(text)
+                                                                              : "";
 }
 
 }  // namespace decentd::llm

@@ -3,15 +3,17 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 namespace decentd::llm {
 
-// In lower case, without decoration and leading labels: "The year 1648." becomes "1648". Units and
-// all other words stay, because "1648 BC" is another result. Empty for long texts.
-std::string PlainResult(const std::string& answer);
+// Without enclosing marks and leading labels, and with ordinary words in lower case: "The year
+// 1648." becomes "1648". Units, symbols and all other words stay, because "1648 BC" is another
+// result, and "5 mW" is not "5 MW". Empty for long texts.
+std::string PlainResult(std::string_view answer);
 
-// The same for a judge's words. Empty also for placeholders and grades such as "correct", which
-// weak models write for answers with different results.
-std::string ComparableClaim(const std::string& claim);
+// The same for a judge's words about `answer`. Empty also for placeholders, and for a grade such as
+// "correct" that the answer lacks. Weak models write these for answers with different results.
+std::string ComparableClaim(std::string_view claim, std::string_view answer);
 
 }  // namespace decentd::llm

@@ -44,8 +44,7 @@ JudgeSheet::JudgeSheet(JudgeRequest& request)
   for (const auto& [bytes, i] : by_length) {
     const auto [position, is_new] = positions.emplace(JudgedDigest(all[i]), distinct_.size());
     if (is_new) {
-      const bool is_claim = bytes <= kSelfClaimBytes && all[i].tool_calls.empty();
-      distinct_.push_back({bytes, 0, is_claim ? PlainResult(all[i].text) : ""});
+      distinct_.push_back({bytes, 0, all[i].tool_calls.empty() ? all[i].text : ""});
       request.answers.push_back(std::move(all[i]));
     }
     ++distinct_[position->second].authors;
@@ -106,9 +105,10 @@ JudgeResult JudgeSheet::Fill(const Findings& findings) const {
     abstain->usage = Discarded(findings.usage.value_or(Usage{}));
     return Bounded(*std::move(abstain));
   }
-  const std::string own_result = own_ && !findings.answers[*own_].failure
-                                     ? ComparableClaim(findings.answers[*own_].row.result)
-                                     : "";
+  const auto claim_of = [&](size_t answer) {
+    return ComparableClaim(findings.answers[answer].row.result, distinct_[answer].text);
+  };
+  const std::string own_result = own_ && !findings.answers[*own_].failure ? claim_of(*own_) : "";
   Judgement judgement{{}, findings.scorer, findings.usage.value_or(Usage{}), findings.divided};
   for (const Line& line : lines_) {
     SheetEntry entry{line.author, std::vector<uint32_t>(criteria_), true};
@@ -124,9 +124,10 @@ JudgeResult JudgeSheet::Fill(const Findings& findings) const {
       if (entry.scores.size() > criteria_) entry.overall = entry.scores.back();
       entry.scores.resize(criteria_);
       entry.reason = OneLine(finding.row.reason, limits::kMaxReasonBytes);
-      entry.claim = ComparableClaim(finding.row.result);
+      entry.claim = claim_of(*line.judged_as);
       entry.same_result = !own_result.empty() && entry.claim == own_result;
-      if (entry.claim.empty()) entry.claim = distinct_[*line.judged_as].claim;
+      const std::string& text = distinct_[*line.judged_as].text;
+      if (entry.claim.empty() && text.size() <= kSelfClaimBytes) entry.claim = PlainResult(text);
     }
     judgement.entries.push_back(std::move(entry));
   }

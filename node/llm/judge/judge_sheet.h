@@ -45,7 +45,7 @@ class JudgeSheet {
   struct Distinct {
     size_t bytes = 0;
     size_t authors = 0;
-    std::string claim{};  // counts if the judge names none
+    std::string text{};  // empty beside calls
   };
 
   size_t CountUsual() const;
