@@ -115,9 +115,10 @@ ReplyProblem EmptyReply(const RawReply& reply) {
             "the model's reply holds only thoughts; if this happens often, check the "
             "server's reasoning parser"};
   }
-  // With 0 tokens, the model has not run.
-  return {reply.usage.completion_tokens == 0u ? ProblemKind::kTemporary : ProblemKind::kNoText,
-          "the model's reply is empty"};
+  // A model that has read the prompt has run, and each further attempt costs money.
+  const bool has_run =
+      reply.usage.completion_tokens != 0u || reply.usage.prompt_tokens.value_or(0) > 0;
+  return {has_run ? ProblemKind::kNoText : ProblemKind::kTemporary, "the model's reply is empty"};
 }
 
 }  // namespace

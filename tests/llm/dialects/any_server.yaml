@@ -85,7 +85,15 @@ examples:
       - answer: ""
     result: {failure: no_reply}
 
-  - about: A model that generated no token has not run.
+  - about: A model that has read the prompt gets three attempts, also if it generates no token.
+    exchange:
+      - body: &silent {choices: [{message: {content: null}, finish_reason: stop}],
+                       usage: {prompt_tokens: 12, completion_tokens: 0}}
+      - body: *silent
+      - body: *silent
+    result: {failure: no_reply}
+
+  - about: A model that used no token has not run.
     exchange:
       - body: &not_run {choices: [{message: {content: null}, finish_reason: stop}],
                         usage: {prompt_tokens: 0, completion_tokens: 0}}
