@@ -1,5 +1,7 @@
 #include "node/api/held_calls.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -16,6 +18,7 @@ namespace {
 
 // Clients store these words in their conversations, so later releases must recognise them.
 constexpr std::string_view kQuestionHead = "The council has held a tool call";
+constexpr std::string_view kObjectionLabel = "objection: ";
 constexpr std::string_view kReasonLabel = "  judge's reason: ";
 constexpr std::string_view kInvitation = "To run exactly this, reply with the code ";
 constexpr std::string_view kAlternative = "Any other reply discards it";
@@ -71,6 +74,31 @@ std::optional<RoundId> RoundOfQuestion(std::string_view question) {
   return digest ? std::optional(RoundId{*digest}) : std::nullopt;
 }
 
+// Finds our words in a quotation, which a client can wrap, indent or escape.
+class Quoted {
+ public:
+  explicit Quoted(std::string_view words)
+      : pattern_(absl::StrReplaceAll(
+            std::string(Trim(words)),
+            {{" ", R"((?:[\s>|]|\\+[nr]|&gt;|<br ?/?>)+)"}, {"'", R"(\S{1,8})"}})) {}
+
+  size_t Find(std::string_view text, size_t from = 0) const {
+    re2::StringPiece found;
+    return pattern_.Match({text.data(), text.size()}, from, text.size(), re2::RE2::UNANCHORED,
+                          &found, 1)
+               ? static_cast<size_t>(found.data() - text.data())
+               : text.npos;
+  }
+
+ private:
+  re2::RE2 pattern_;
+};
+
+bool QuotesQuestion(std::string_view text) {
+  static const Quoted parts[] = {Quoted(kQuestionHead), Quoted(kInvitation), Quoted(kAlternative)};
+  return std::ranges::any_of(parts, [&](const Quoted& one) { return one.Find(text) != text.npos; });
+}
+
 // Empty unless the user has written one code. Some agents quote the last answer in a message of
 // the user, for example to report that they cannot parse it. No person has decided then.
 std::string CodeOfUser(std::span<const ChatMessage> reply) {
@@ -78,9 +106,7 @@ std::string CodeOfUser(std::span<const ChatMessage> reply) {
   for (const ChatMessage& message : reply) {
     if (message.role == "system") continue;
     const std::string& text = message.content;
-    if (message.role != "user" || ContainsAny(text, {kQuestionHead, kInvitation, kAlternative})) {
-      return "";
-    }
+    if (message.role != "user" || QuotesQuestion(text)) return "";
     for (size_t at = 0; (at = FindApprovalCode(text, at)) != text.npos; ++at) {
       const std::string found = absl::AsciiStrToUpper(text.substr(at, kRemovedCode.size()));
       if (!code.empty() && found != code) return "";  // a list of guesses
@@ -94,11 +120,22 @@ std::string CodeOfUser(std::span<const ChatMessage> reply) {
 // a quotation must not give a judge's words the user's authority. Pictures keep their positions.
 void BlankReasons(std::string& text) {
   constexpr size_t kMaxBytes = 64 * 1024;  // of the objections in one question
-  for (size_t from = 0; (from = text.find(kReasonLabel, from)) != text.npos;) {
+  constexpr size_t kMaxObjectionBytes = 1024;
+  static const Quoted label(kReasonLabel), invitation(kInvitation);
+  std::vector<size_t> invitations;
+  for (size_t at = 0; (at = invitation.Find(text, at)) != text.npos; ++at)
+    invitations.push_back(at);
+  for (size_t at = 0; (at = label.Find(text, at)) != text.npos; ++at) {
     // A reason can imitate the invitation, so the last one counts.
-    const size_t length = std::string_view(text).substr(from, kMaxBytes).rfind(kInvitation);
-    if (length != text.npos) text.replace(from, length, length, ' ');
-    from += length != text.npos ? length : kMaxBytes / 2;
+    const auto after = std::ranges::upper_bound(invitations, at + kMaxBytes);
+    size_t end = after == invitations.begin() ? 0 : *(after - 1);
+    if (end < at) {  // a part of the question, or another text with these words
+      const size_t before = std::min(at, kMaxObjectionBytes);
+      if (!ContainsAny(std::string_view(text).substr(at - before, before), {kObjectionLabel}))
+        continue;
+      end = std::min(text.find('\n', at), text.size());
+    }
+    text.replace(at, end - at, end - at, ' ');
   }
 }
 
@@ -131,7 +168,7 @@ std::string QuestionToUser(const CheckedBundle& proof, const Delivery& delivery,
     Append(text, "cause: ", VisibleLine(delivery.cause), "\n");
   }
   for (JudgeObjection& objection : ObjectionsOf(proof, *delivery.assurance)) {
-    Append(text, "objection: ", objection.text, "\n");
+    Append(text, kObjectionLabel, objection.text, "\n");
     RemoveApprovalCodes(objection.reason);
     if (IsBlank(objection.reason)) continue;
     Append(text, kReasonLabel, "\"", VisibleLine(objection.reason), "\"\n");

@@ -32,8 +32,7 @@ function(decentd_approval_bug name source right wrong)
 endfunction()
 
 decentd_approval_bug(any_role held_calls.cc "message.role != \"user\" ||" "")
-decentd_approval_bug(quotation held_calls.cc
-                     "ContainsAny(text, {kQuestionHead, kInvitation, kAlternative})" "false")
+decentd_approval_bug(quotation held_calls.cc "|| QuotesQuestion(text)" "")
 decentd_approval_bug(guesses held_calls.cc "!code.empty() && found != code" "false")
 decentd_approval_bug(later_message held_calls.cc "next == messages.end() &&" "")
 decentd_approval_bug(code_stays held_calls.cc "RemoveApprovalCodes(*message)" "")
