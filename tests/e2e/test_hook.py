@@ -333,6 +333,8 @@ class Installation(InFolder):
                 self.run_in_home(command, expect=CONFIGURATION)
             self.assertEqual(settings.read_text(), text)
         self.run_in_home("install", "--agent", "codex", "--allow", expect=USAGE)
+        for tools in "Bash(", "Bash)", "[Bb":
+            self.run_in_home("install", "--tools", tools, expect=USAGE)
         self.run_in_home("install", "--timeout", "soon", expect=USAGE)
 
 

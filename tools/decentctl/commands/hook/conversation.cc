@@ -89,7 +89,8 @@ class Selection {
     const bool is_request = entry.kind == Entry::Kind::kRequest;
     // A request such as "yes" needs the agent's text before it.
     const bool is_proposal = wants_proposal_ && entry.kind == Entry::Kind::kText;
-    wants_proposal_ = is_request && ++requests_ < kMaxRequests;
+    if (entry.kind != Entry::Kind::kNote)
+      wants_proposal_ = is_request && ++requests_ < kMaxRequests;
     entry.text =
         WithoutMiddle(std::move(entry.text), is_request ? kMaxRequestBytes : kMaxStepBytes);
     if (is_request && requests_ >= kMaxRequests) {

@@ -1,4 +1,6 @@
 // decentctl hook install and uninstall.
+#include <re2/re2.h>
+
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
@@ -104,6 +106,13 @@ ExitCode InstallHook(const Context& context, const HookOptions& given) {
   const bool codex = given.agent == kCodexName;
   if (codex && given.allow) {
     return context.Fail(ExitCode::kUsage, "Codex does not let a hook allow a call; omit --allow");
+  }
+  // The agent would never call the hook. Its dialect has more than RE2, so other errors pass.
+  const re2::RE2 tools(given.tools, re2::RE2::Quiet);
+  if (tools.error_code() == re2::RE2::ErrorMissingParen ||
+      tools.error_code() == re2::RE2::ErrorUnexpectedParen ||
+      tools.error_code() == re2::RE2::ErrorMissingBracket) {
+    return context.Fail(ExitCode::kUsage, "--tools is no regular expression: " + tools.error());
   }
   HookOptions options = given;
   // Without a file, the hook follows the latest `decentctl up`.

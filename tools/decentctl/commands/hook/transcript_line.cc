@@ -16,9 +16,20 @@ using Line = nlohmann::json;
 using Entries = std::vector<Entry>;
 
 // Claude Code begins its own texts in the user's role with these tags.
-constexpr std::array<std::string_view, 7> kNoteTags = {
-    "<system-reminder", "<task-notification", "<local-command-",  "<bash-stdout",
-    "<bash-stderr",     "<agent-message",     "<teammate-message"};
+// A built-in command such as /clear begins with its name, and a command of the user with a message.
+constexpr std::array<std::string_view, 11> kNoteTags = {
+    "<system-reminder",
+    "<task-notification",
+    "<local-command-",
+    "<command-name>",
+    "<bash-stdout",
+    "<bash-stderr",
+    "<agent-message",
+    "<teammate-message",
+    "<ide_",
+    "<user-prompt-submit-hook",
+    "[Request interrupted by user",
+};
 
 // A text, or the texts in a list of blocks.
 std::string TextOfBlocks(const Line& content) {
@@ -39,7 +50,16 @@ bool IsFromUser(const Line& line) {
          !IsSetIn(line, "isSidechain");
 }
 
-// `kind`: of its texts.
+// Where the user's own words begin. An editor puts the selected part of a file before them, which
+// can imitate the closing tag.
+size_t StartOfRequest(std::string_view text) {
+  const auto begins = [&](std::string_view tag) { return Trim(text).starts_with(tag); };
+  if (std::ranges::none_of(kNoteTags, begins)) return 0;
+  const size_t end = begins("<ide_") ? text.find('>', text.rfind("</ide_")) : text.npos;
+  return end == text.npos ? text.size() : end + 1;
+}
+
+// `kind`: of its texts. A message has at most one request.
 Entries ClaudeContent(const Line& content, Entry::Kind kind) {
   Entries entries;
   if (content.is_string()) entries.push_back({kind, TextAt(content, {})});
@@ -58,13 +78,14 @@ Entries ClaudeContent(const Line& content, Entry::Kind kind) {
                          TextAt(block, {"tool_use_id"})});
     }
   }
+  std::vector<std::string> words;
   for (Entry& entry : entries) {
-    const auto begins = [&](std::string_view tag) { return Trim(entry.text).starts_with(tag); };
-    if (entry.kind == Entry::Kind::kRequest &&
-        (has_result || std::ranges::any_of(kNoteTags, begins))) {
-      entry.kind = Entry::Kind::kNote;
-    }
+    if (entry.kind != Entry::Kind::kRequest) continue;
+    const size_t start = has_result ? entry.text.size() : StartOfRequest(entry.text);
+    if (start < entry.text.size()) words.push_back(entry.text.substr(start));
+    entry = {Entry::Kind::kNote, entry.text.substr(0, start)};
   }
+  entries.push_back({Entry::Kind::kRequest, Join(words, "\n")});
   return entries;
 }
 
