@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/str_replace.h"
 #include "crypto/digest.h"
 #include "node/config/pasted_line.h"
 #include "node/text/host_port.h"
@@ -74,6 +75,11 @@ absl::StatusOr<Roster> ParseRosterLine(std::string_view text) {
     return InvalidLine(
         "wrong checksum, because the line was changed or cut; copy the whole line from "
         "'decentctl roster line'");
+  }
+  // A chat can have a withdrawn proposal before its correction.
+  const std::string rest = absl::StrReplaceAll(WithoutFormatting(pasted), {{line, ""}});
+  if (ContainsAny(rest, {kRosterLineStart})) {
+    return InvalidLine("found different lines; pass only the one that you want");
   }
   std::string canonical;
   const bool decoded = absl::WebSafeBase64Unescape(std::string(parts[2]), &canonical);

@@ -148,6 +148,10 @@ absl::StatusOr<Roster> RosterChanges::Lookup(const std::string& id_or_line,
 }
 
 absl::Status RosterChanges::CheckFirstOfEpoch(const Roster& next, const Roster& present) const {
+  // The first quorum of an epoch is its only one, so the other members may follow it.
+  if (std::cmp_greater_equal(Report(present, next).approvals.size(), present.quorum())) {
+    return absl::OkStatus();
+  }
   std::vector<RosterStatus> chosen = seats_.Status().rosters;
   if (const NoticePtr own = About(NoticeKind::kApproval, self_, present)) {
     chosen.emplace_back().epoch = own->roster->epoch();
@@ -171,10 +175,15 @@ absl::Status RosterChanges::MakeRoom(const Roster& next, const Roster& present) 
     return absl::OkStatus();
   }
   if (served[0].roster.cluster_id() == present.cluster_id()) return seats_.AbandonNewest();
+  // The handover would wait for a quorum that may have moved on.
+  if (served[0].seat->council().Status().rounds_open == 0 &&
+      !HasQuorum(served[1].seat->council().Status())) {
+    return seats_.Retire(/*now=*/true, /*anyway=*/true).status();
+  }
   return absl::ResourceExhaustedError(
       Concat("the previous change has not finished, because ", Named(served[0].roster),
              " waits for rounds or members; repeat the command later, or run 'decentctl roster "
-             "retire --now'"));
+             "retire --now --anyway'"));
 }
 
 absl::StatusOr<RosterProposal> RosterChanges::Approve(const std::string& id_or_line) {

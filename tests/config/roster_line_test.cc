@@ -47,6 +47,13 @@ TEST(RosterLine, IgnoresWhiteSpace) {
   EXPECT_TRUE(ParseRosterLine("  " + line + "\n").ok());
 }
 
+TEST(RosterLine, MayBeRepeatedButNotFollowedByAnotherOne) {
+  const std::string line = EncodeRosterLine(MakeRoster()), other = EncodeRosterLine(MakeRoster());
+  EXPECT_TRUE(ParseRosterLine(Concat(line, "\nbob wrote:\n> ", line)).ok());
+  EXPECT_EQ(ParseRosterLine(Concat(line, "\nSorry, take ", other)).status().code(),
+            absl::StatusCode::kInvalidArgument);
+}
+
 TEST(RosterLine, ErrorsNameTheInvalidPart) {
   const std::string line = EncodeRosterLine(MakeRoster());
   EXPECT_THAT(LineError("decentd-card/1/x"), HasSubstr("decentd-roster/"));

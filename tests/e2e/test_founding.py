@@ -298,6 +298,9 @@ class OneMachine(unittest.TestCase):
         found(members)
         *approving, late, removed = members
         proposal = hub.json("roster", "propose", "--remove", removed.name)
+        losing = late.json("roster", "propose", "--set", "patience_min=11s")["id"]
+        late.run("roster", "approve", losing)
+        late.run("roster", "approve", proposal["line"], expect=CONFIGURATION)
         for member in *approving, removed:
             member.run("roster", "approve", proposal["line"])
         for member in approving:
@@ -309,6 +312,33 @@ class OneMachine(unittest.TestCase):
         late.run("roster", "approve", proposal["id"])
         late.wait(lambda: late.roster()["epoch"] == 2, "follows")
         self.assertEqual(late.json("ask", QUESTION)["roster_epoch"], 2)
+
+    def test_a_node_that_stops_during_a_change_joins_the_next_one(self):
+        hub = local(self, "hub", public=True)
+        *others, dave = members = [hub, *(local(self, name) for name in ("alice", "bob", "dave"))]
+        found(members)
+
+        def change(approving, epoch):
+            line = hub.json("roster", "propose", "--set", f"patience_min=1{epoch}s")["line"]
+            for member in approving:
+                member.run("roster", "approve", line)
+            for member in approving:
+                member.wait(lambda m=member: m.roster()["epoch"] == epoch, "has switched")
+            return line
+
+        def retire():
+            for member in others:
+                member.run("roster", "retire", "--now", "--anyway", expect=None)  # if not done
+
+        earlier = change([dave, *others], 2)
+        dave.kill()
+        retire()
+        line = change(others, 3)
+        retire()
+        dave.run("join", earlier, line, expect=CONFIGURATION)
+        dave.run("join", line, "--wait", 100)
+        dave.wait(lambda: dave.roster()["epoch"] == 3, "follows")
+        self.assertEqual(dave.json("ask", QUESTION)["roster_epoch"], 3)
 
     def test_split_approvals_and_crashes(self):
         hub, alice = members = [local(self, "hub", public=True), local(self, "alice")]

@@ -9,13 +9,16 @@
 
 namespace decentd {
 
+std::string ExpectFolder(const std::string& value) {
+  return value.empty() ? "expected a folder" : "";
+}
+
 void AddNodeFiles(CLI::App* command, NodeFiles& files) {
   CLI::Option* directory =
       command->add_option("--dir", files.directory,
                           "Folder of the node, which contains node.yaml (default: the current "
                           "folder, or that of the last 'up' or 'join')");
-  // A script's empty variable must not select the default node.
-  directory->check([](const std::string& value) { return value.empty() ? "expected a folder" : ""; });
+  directory->check(ExpectFolder);
   command->add_option("--config", files.file, "Path of node.yaml, instead of --dir")
       ->excludes(directory);
 }

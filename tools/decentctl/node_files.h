@@ -18,6 +18,9 @@ struct NodeFiles {
   bool first_of_many = false;  // the command only reads, so any node of a council serves
 };
 
+// The check of --dir: a script's empty variable must not select the default folder.
+std::string ExpectFolder(const std::string& value);
+
 // Adds --dir and --config.
 void AddNodeFiles(CLI::App* command, NodeFiles& files);
 

@@ -100,7 +100,14 @@ class Joiner {
     if (!stored.ok() && !absl::IsNotFound(stored.status())) return context_.Fail(stored.status());
     absl::StatusOr<Roster> roster = arguments_.cards.empty() && stored.ok() ? stored : Wanted();
     if (!roster.ok()) return context_.Fail(roster.status());
-    if (stored.ok() && IsPresentOrEarlier(*stored, *roster)) roster = stored;
+    if (stored.ok() && IsPresentOrEarlier(*stored, *roster)) {
+      if (roster->epoch() == stored->epoch() &&
+          EncodeRosterLine(*roster) != EncodeRosterLine(*stored)) {
+        context_.Warn(Concat("the node keeps its own list of addresses. To correct one, edit ",
+                             config_.roster, ", and pass it to 'decentctl roster adopt'"));
+      }
+      roster = stored;
+    }
 
     absl::Status status;
     if (!stored.ok()) {
@@ -166,8 +173,11 @@ class Joiner {
     if (absl::Status status = Start(stored); !status.ok()) return status;
     const absl::StatusOr<NodeStatus> node = node_.GetStatus();
     if (wanted.epoch() > stored.epoch()) {
-      return node.ok() ? ApproveWhenFree(node_, EncodeRosterLine(wanted), context_).status()
-                       : AdvanceRosterFile(config_.roster, stored, wanted);
+      if (!node.ok()) return AdvanceRosterFile(config_.roster, stored, wanted);
+      const auto approved = ApproveWhenFree(node_, EncodeRosterLine(wanted), context_);
+      if (approved.ok())
+        context_.err << "Approved this change:\n" << DescribeProposals({*approved});
+      return approved.status();
     }
     if (wanted.epoch() < stored.epoch() ||
         (node.ok() && (node->rounds_open + node->rounds_stored > 0 || node->rosters.size() > 1))) {
@@ -341,7 +351,7 @@ void AddJoinCommand(CLI::App& app, Context& context) {
   join->add_option("--dir", arguments->directory,
                    "Folder of the node, from 'decentctl init' "
                    "(default: the current folder, or without cards that of the last 'join')")
-      ->check([](const std::string& value) { return value.empty() ? "expected a folder" : ""; });
+      ->check(ExpectFolder);
   join->add_flag("--no-start", arguments->no_start, "Leave the start to a service");
   join->add_option("--wait", arguments->wait_seconds, "Seconds to wait for the other members")
       ->capture_default_str()
