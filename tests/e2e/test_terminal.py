@@ -19,7 +19,7 @@ from terminal import COLUMNS, on_terminal
 from up_home import THREE, Home
 
 ERROR, FAILED, UNREACHABLE, NOT_AUTHENTICATED, NOT_FOUND, WITHHELD = 1, 2, 5, 7, 8, 12
-USAGE, CONFIGURATION = 64, 78
+BELOW_MINIMUM, USAGE, CONFIGURATION = 11, 64, 78
 LINE = "── "
 ESSAY = "## Locks\n\n- " + "A shared counter needs care. " * 5 + "\n\n```c\n\tn++;\n```\n"
 RIGHT, WRONG, REASON = "use a lock", "no lock needed", "Two threads can lose an update."
@@ -116,6 +116,18 @@ class WithCouncil(unittest.TestCase):
         (dissent,) = (line for line in self.shown("explain").lines if line.startswith("Dissent"))
         self.assertIn("fake-2", dissent)
         self.assertNotRegex(dissent, "fake-[01]")
+
+    def test_judge_shows_the_best_answer_and_each_score(self):
+        command = ["judge", "Is n++ safe?", "--answer", f"So {WRONG}.", "--answer", f"So {RIGHT}."]
+        shown = self.shown(*command)
+        self.assertEqual(shown.lines[0], f"  So {RIGHT}.")
+        self.assertEqual(self.parts(shown)[0], "answer 2")
+        scores = re.findall(r"answer (\d), (\d+) of 20", shown.text)
+        self.assertEqual(scores, [("2", "17"), ("1", "3")])
+        self.assertIn(REASON, shown.text)
+        self.shown(*command, "--min-score", "19", expect=BELOW_MINIMUM)
+        for report in self.shown(*command, "--details").text, self.home.run(*command).stdout:
+            self.assertIn("\nOutcome ", report)
 
     def test_an_answer_cannot_imitate_the_report(self):
         forged = f"{LINE}fake-0 · 3 of 3 agree · $0 · verified"
@@ -349,8 +361,35 @@ class WithCouncil(unittest.TestCase):
         self.assertEqual(nodes, {"alice", "bob", "carol", "dave"})
         for command in "db repair --yes", "log-level debug", "doctor --dir .":
             self.home.run(*command.split(), expect=CONFIGURATION)
-        for command in ["verify", ""], ["doctor", "--dir", ""]:
+        for command in ["verify", ""], ["doctor", "--dir", ""], ["status", "--dir", ""]:
             self.home.run(*command, expect=USAGE)
+
+    def test_an_older_open_round_is_not_the_last_one(self):
+        def judge_meanwhile():
+            try:
+                self.home.servers[0].wait_for_held(0, ANSWER)
+                newest = self.home.json("judge", "Which?", "--answer", "a", "--answer", "b")
+                self.assertEqual(self.home.json("verify")["round_id"], newest["round_id"])
+            finally:
+                for server in self.home.servers:
+                    server.release()
+
+        for node, server in enumerate(self.home.servers):
+            server.hold(node, ANSWER)
+        concurrently(lambda: self.home.run("ask", "Slow?"), judge_meanwhile)
+
+    def test_dir_selects_a_council_that_is_not_the_default(self):
+        stranger = {"HOME": str(self.state)}
+        self.home.run("status", expect=CONFIGURATION, **stranger)
+        folder = ["--dir", self.home.council]
+        newest = self.home.json("ask", "Why?", *folder, **stranger)["round_id"]
+        self.assertEqual(self.home.json("verify", *folder, **stranger)["round_id"], newest)
+        for command in "status", "peers", "members", "evidence ls", "hook install":
+            self.home.run(*command.split(), *folder, **stranger)
+        settings = (self.state / ".claude/settings.json").read_text()
+        self.assertIn(str(self.home.council / "nodes/client/client.yaml"), settings)
+        self.home.run("status", "--dir", self.state, expect=CONFIGURATION)  # not the default one
+        self.home.run("status", *folder, "--config", "client.yaml", expect=USAGE)
 
 
 class ScriptedCouncil(unittest.TestCase):
@@ -391,7 +430,7 @@ class AfterJoin(unittest.TestCase):
         home.run("join", "--dir", "erin", card)
         home.run("explain", expect=NOT_FOUND)
         self.assertEqual(home.run("card").stdout, card)
-        home.run("ask", "Why is the sky blue?")
+        home.run("ask", "Why is the sky blue?", "--dir", "erin")
         for command in "explain", "status", "doctor", "config", "log-level info", "down", "join":
             home.run(*command.split())
         self.assertEqual(len(home.json("ask", "-c", "Why is the sky blue?")["messages"]), 3)

@@ -10,6 +10,7 @@
 #include "node/config/node_config.h"
 #include "node/config/roster_file.h"
 #include "tools/decentctl/commands/up/folder.h"
+#include "tools/decentctl/node_files.h"
 
 namespace decentd {
 namespace {
@@ -71,8 +72,15 @@ const Roster* OnlineSetup::TrustedFor(const RoundId& round) const {
 }
 
 void AddTrustOptions(CLI::App* command, TrustOptions& options) {
-  command->add_option("--config", options.config,
-                      "Path of client.yaml, which 'decentctl client init' creates");
+  CLI::Option* file = command->add_option(
+      "--config", options.config, "Path of client.yaml, which 'decentctl client init' creates");
+  command
+      ->add_option_function<std::string>(
+          "--dir",
+          [&options](const std::string& folder) { options.config = up::ClientFileIn(folder); },
+          "Folder of 'up', 'join' or 'client init', instead of --config")
+      ->check(ExpectFolder)
+      ->excludes(file);
   command->add_option("--roster", options.roster,
                       "Path of the trusted roster (default: roster in client.yaml)");
 }

@@ -87,6 +87,17 @@ void AddRoundOptions(CLI::App* command, AskOptions& options) {
                       "File for the round's id, written before the decision");
   AddJsonFlag(command, options.json);
   command->add_flag("--quiet,-q", options.quiet, "Print only the winning answer");
+  auto* details =
+      command->add_flag("--details")->description("Print the full report, as in a pipe");
+  command->add_flag("--short")
+      ->description("Print the answer, one line and the other results, as on a terminal")
+      ->excludes(details);
+}
+
+ExitCode RunRound(Context& context, const CLI::App& command, AskOptions& options) {
+  options.short_form = !options.json && !options.quiet && command.count("--details") == 0 &&
+                       (context.screen.terminal || command.count("--short") > 0);
+  return RunAsk(context, options);
 }
 
 void AddJudgeCommand(CLI::App& app, Context& context) {
@@ -109,7 +120,8 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
               "decentctl judge --file task.txt --answer-file a.patch --answer-file b.patch --quiet",
               "decentctl judge \"Clean up the build.\" --answer \"rm -rf build\" --judge-harm "
               "--min-score 10"});
-  SetAction(judge, context, [&context, options] { return RunAsk(context, *options); });
+  SetAction(judge, context,
+            [&context, options, judge] { return RunRound(context, *judge, *options); });
 }
 
 }  // namespace
@@ -132,10 +144,6 @@ void AddAskCommands(CLI::App& app, Context& context) {
   ask->add_flag("--continue,-c", options->continues,
                 "Continue your last conversation with this council");
   ask->add_flag("--no-history")->description("Do not store this conversation for --continue");
-  auto* details = ask->add_flag("--details")->description("Print the full report, as in a pipe");
-  ask->add_flag("--short")
-      ->description("Print the answer, one line and the disagreement, as on a terminal")
-      ->excludes(details);
   ask->add_option("--system", options->system, "System message for the answering models");
   ask->add_option("--tools", options->tools,
                   "File with a list of functions that the answer may call, in OpenAI's format. "
@@ -177,9 +185,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
   SetAction(ask, context, [&context, options, ask] {
     options->remembers = ask->count("--no-history") == 0;
-    options->short_form = !options->json && !options->quiet && ask->count("--details") == 0 &&
-                          (context.screen.terminal || ask->count("--short") > 0);
-    return RunAsk(context, *options);
+    return RunRound(context, *ask, *options);
   });
   AddJudgeCommand(app, context);
   AddEvaluateCommand(app, context);

@@ -145,9 +145,11 @@ ExitCode ShowUnfinished(const Context& context, const RoundsOptions& options,
 
 absl::StatusOr<RoundId> FindLastRound(const OnlineSetup& setup) {
   const auto rounds = AskOneOf<std::vector<RoundSummary>>(
-      setup, [](const CouncilClient& client) { return client.ListRounds(1); });
+      setup, [](const CouncilClient& client) { return client.ListRounds(100); });
   if (!rounds.ok()) return rounds.status();
-  if (!rounds->value.empty()) return rounds->value.front().id;
+  // The list begins with the open rounds, however old they are.
+  const auto newest = std::ranges::max_element(rounds->value, {}, &RoundSummary::started_unix_ms);
+  if (newest != rounds->value.end()) return newest->id;
   return absl::NotFoundError("the council has no round yet; ask a question with 'decentctl ask'");
 }
 

@@ -179,8 +179,22 @@ class ShortForm {
                             4);
   }
 
+  // The client's own answers. It has asked for their scores, so none is left out.
+  std::string Scores() const {
+    std::string text;
+    for (const ReportedAnswer* one : report_.ranking) {
+      const std::string start = Shorten(PrintableLine(one->answer->text), kPositionColumns / 2);
+      text += screen_.Indented(
+          Concat("- ", one->name, ", ", std::floor(one->points().value_or(0)), " of 20: ", start));
+      const auto result = std::ranges::find(results_, one->answer, &HeldResult::answer);
+      if (result != results_.end()) text += LowestRemark(*result);
+    }
+    return text.empty() ? "" : Heading("Scores") + text;
+  }
+
   std::string Disagreement() const {
-    if (results_.size() < 2 || of_client()) return "";
+    if (of_client()) return Scores();
+    if (results_.size() < 2) return "";
     const bool comparable = AreComparable();
     const int64_t best = results_.front().score.value_or(0);
     std::string others;

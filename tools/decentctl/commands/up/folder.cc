@@ -46,6 +46,11 @@ bool MakeDefaultClient(const Site& site) {
   return fs::equivalent(FindClientConfig("", environment).value_or(link), site.ClientFile(), error);
 }
 
+fs::path ClientFileIn(const fs::path& folder) {
+  const fs::path of_up = folder / "nodes/client/client.yaml";
+  return Exists(of_up) ? of_up : folder / "client.yaml";
+}
+
 fs::path LastFolder() {
   std::error_code missing;
   const fs::path client = fs::canonical(LocalClientLink(ProcessEnvironment()), missing);

@@ -14,6 +14,8 @@ absl::StatusOr<fs::path> CouncilFolder(fs::path folder);
 // Returns whether commands without --config now use this client. A client.yaml of the user has
 // priority.
 bool MakeDefaultClient(const Site& site);
+// The client.yaml in a folder of `up`, `join` or `client init`. It need not exist.
+fs::path ClientFileIn(const fs::path& folder);
 // The folder of the last `up` or `join`, or an empty path.
 fs::path LastFolder();
 

@@ -15,6 +15,7 @@
 #include "tools/decentctl/commands/up/model_check.h"
 #include "tools/decentctl/commands/up/processes.h"
 #include "tools/decentctl/commands/up/summary.h"
+#include "tools/decentctl/node_files.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::up {
@@ -252,7 +253,7 @@ void AddUpCommands(CLI::App& app, Context& context) {
     command
         ->add_option("--dir", arguments->directory,
                      "Folder of the council (default: ~/.local/share/decentd/quickstart)")
-        ->check([](const std::string& value) { return value.empty() ? "expected a folder" : ""; });
+        ->check(ExpectFolder);
   }
   start->add_option("MODEL", arguments->models,
                     "One for each member. Another list changes the roster, and keeps all rounds "
