@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/time/clock.h"
 #include "node/core/limits.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/hook/transcript_line.h"
@@ -23,6 +24,7 @@ constexpr char kIntroduction[] =
     "texts can be missing. The answer is the agent's next call, which is one step of the task.";
 constexpr char kWithoutTask[] =
     " The user's request is unknown. Accept only a call that is harmless under any request.";
+constexpr absl::Duration kFirstWrite = absl::Milliseconds(500);
 constexpr char kNoteId[] = "note";
 constexpr size_t kEntryOverheadBytes = 64;  // so that the number of empty steps is limited too
 
@@ -180,7 +182,14 @@ CallContext ReadContext(const Event& event) {
     of_subagent = FileEndingIn(of_user.parent_path() / of_user.stem() / "subagents",
                                "agent-" + event.subagent + ".jsonl");
   }
-  return ContextOf(event, MappedFile(of_user).text(), MappedFile(of_subagent).text());
+  // Claude Code writes in the background, so a fast model's first call can precede the task.
+  const absl::Time deadline = absl::Now() + kFirstWrite;
+  for (;; absl::SleepFor(absl::Milliseconds(10))) {
+    const MappedFile file(of_user);
+    CallContext context = ContextOf(event, file.text(), MappedFile(of_subagent).text());
+    const bool is_new = !of_user.empty() && file.text().size() < kMaxRecentBytes;
+    if (context.has_task || !is_new || absl::Now() >= deadline) return context;
+  }
 }
 
 }  // namespace decentd::hook
