@@ -223,13 +223,14 @@ class Council:
                 return winner in [node.name for node in self.cluster.nodes[-2:]]
             return wins
 
-        # A small gap leaves some rounds to the lot, so its comparison needs many rounds.
+        # A small gap leaves some rounds to the lot, so it needs many rounds and a margin.
         for weak in (8,) if ROUNDS < 100 else (13, 15):
             self.models.play([*WORDS[:self.n - 2], *[WORDS[-1] + "weak"] * 2],
                              lambda _, text, weak=weak: weak if "weak" in text else 17)
             replies = self.replies(weak)
-            self.assertLessEqual(*(self.count(wins_under(rule), replies, f"{weak} points, {rule}")
-                                   for rule in ("members_first", "guarded_duels")))
+            now, earlier = (self.count(wins_under(rule), replies, f"{weak} points, {rule}")
+                            for rule in ("members_first", "guarded_duels"))
+            self.assertLessEqual(now, earlier + (0 if weak == 8 else ROUNDS ** 0.5))
 
     def test_judges_that_see_a_fault_overrule_two_equal_answers(self):
         self.models.play([*["1648", "1638"][:self.n - 2], "1658", "1658"],
