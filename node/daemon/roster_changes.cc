@@ -149,9 +149,8 @@ absl::StatusOr<Roster> RosterChanges::Lookup(const std::string& id_or_line,
 
 absl::Status RosterChanges::CheckFirstOfEpoch(const Roster& next, const Roster& present) const {
   // The first quorum of an epoch is its only one, so the other members may follow it.
-  if (std::cmp_greater_equal(Report(present, next).approvals.size(), present.quorum())) {
-    return absl::OkStatus();
-  }
+  const bool has_won =
+      std::cmp_greater_equal(Report(present, next).approvals.size(), present.quorum());
   std::vector<RosterStatus> chosen = seats_.Status().rosters;
   if (const NoticePtr own = About(NoticeKind::kApproval, self_, present)) {
     chosen.emplace_back().epoch = own->roster->epoch();
@@ -159,6 +158,7 @@ absl::Status RosterChanges::CheckFirstOfEpoch(const Roster& next, const Roster& 
   }
   for (const RosterStatus& one : chosen) {
     if (one.epoch < next.epoch() || one.cluster_id == next.cluster_id()) continue;
+    if (one.epoch == next.epoch() && has_won) continue;
     return absl::FailedPreconditionError(
         Concat("this node has already approved ", RosterCode(one.cluster_id), " for epoch ",
                one.epoch, ". If that roster finds no quorum, propose the change with --epoch ",

@@ -340,6 +340,19 @@ class OneMachine(unittest.TestCase):
         dave.wait(lambda: dave.roster()["epoch"] == 3, "follows")
         self.assertEqual(dave.json("ask", QUESTION)["roster_epoch"], 3)
 
+    def test_a_quorum_does_not_undo_the_approval_of_a_later_epoch(self):
+        hub = local(self, "hub", public=True)
+        *others, dave = members = [hub, *(local(self, name) for name in ("alice", "bob", "dave"))]
+        found(members)
+        later = dave.json("roster", "propose", "--remove", "dave", "--epoch", 3)["id"]
+        dave.run("roster", "approve", later)
+        winner = hub.json("roster", "propose", "--set", "patience_min=11s")
+        for member in others:
+            member.run("roster", "approve", winner["line"])
+        code = winner["id"]
+        dave.wait(lambda: len(dave.proposals().get(code, winner)["approvals"]) == 3, "has them")
+        dave.run("roster", "approve", code, expect=CONFIGURATION)
+
     def test_split_approvals_and_crashes(self):
         hub, alice = members = [local(self, "hub", public=True), local(self, "alice")]
         found(members)
