@@ -133,7 +133,9 @@ void BlankReasons(std::string& text) {
       const size_t before = std::min(at, kMaxObjectionBytes);
       if (!ContainsAny(std::string_view(text).substr(at - before, before), {kObjectionLabel}))
         continue;
-      end = std::min(text.find('\n', at), text.size());
+      const std::string_view rest =
+          Utf8Prefix(std::string_view(text).substr(at), kMaxObjectionBytes);
+      end = at + std::min(rest.find('\n'), rest.size());
     }
     text.replace(at, end - at, end - at, ' ');
   }

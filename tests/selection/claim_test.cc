@@ -22,6 +22,7 @@ TEST(PlainResult, DropsOnlyWordsThatCannotChangeTheResult) {
   }
   const Pairs plain = {{"Option (B)", "b"}, {"B", "b"},    {"New\nYork", "new york"},
                        {"PARIS", "paris"},  {"No.", "no"}, {"Zürich", "zürich"}};
+  EXPECT_EQ(PlainResult("A dose of Vitamin C at 3 PM"), "a dose of vitamin c at 3 pm");
   for (const auto& [written, result] : plain) EXPECT_EQ(PlainResult(written), result);
 }
 
@@ -49,16 +50,17 @@ TEST(PlainResult, KeepsUnitsAndSymbolsApartInAnyEnclosure) {
 
 TEST(ComparableClaim, IsEmptyWithoutAResult) {
   const std::string answer = "The answer is correct, and none of the others - N/A.";
-  for (const char* none : {"", "N/A", "no claim", "The answer", "None", "-", "<claim>"}) {
+  for (const char* none :
+       {"", "N/A", "no claim", "The answer", "None", "-", "correct", "<claim>"}) {
     EXPECT_EQ(ComparableClaim(none, answer), "") << none;
   }
   EXPECT_EQ(ComparableClaim(std::string(129, 'x'), answer), "");
 }
 
 TEST(ComparableClaim, TakesAGradeAsTheResultOnlyIfTheAnswerHasIt) {
-  for (const std::string result : {"right", "fail", "not correct", "ok", "n", "<"}) {
+  for (const std::string result : {"right", "fail", "not good", "ok", "n", "<"}) {
     EXPECT_EQ(ComparableClaim(result, "I think: **" + result + "**."), result);
-    EXPECT_EQ(ComparableClaim(result, "Upright bookends failed."), "") << result;
+    EXPECT_EQ(ComparableClaim(result, "The right one has failed, upright."), "") << result;
   }
   EXPECT_EQ(ComparableClaim("OK", "All is Ok."), "ok");
   EXPECT_EQ(ComparableClaim("The answer is correct.", "Canberra."), "");

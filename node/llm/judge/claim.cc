@@ -20,21 +20,25 @@ std::string WithoutEnclosure(std::string text) {
   return text;
 }
 
-// The case of short and mixed words has a meaning, as in "Co", "CO" and "mHz".
+// The case of units and symbols has a meaning, as in "5 Mb", "CO" and "mHz".
 std::string WithWordsInLowerCase(std::string_view text) {
   static const re2::RE2 next(R"((\PL*)(\pL*))");
-  static const re2::RE2 ordinary(R"(\p{Lu}(?:\p{Ll}{2,}|\p{Lu}{2,})|N[oO])");
+  static const re2::RE2 ordinary(R"(\p{Lu}(?:\p{Ll}{2,}|\p{Lu}{2,})|NO|[AP]M)");
+  static const re2::RE2 short_word(R"(\p{Lu}\p{Ll}?)");
   std::string result, gap, word;
   for (re2::StringPiece rest(text.data(), text.size());
        re2::RE2::Consume(&rest, next, &gap, &word) && !(gap + word).empty();) {
-    Append(result, gap, re2::RE2::FullMatch(word, ordinary) ? LowerCase(word) : word);
+    const bool is_word = re2::RE2::FullMatch(word, ordinary) ||
+                         (IsBlank(gap) && re2::RE2::FullMatch(word, short_word));
+    Append(result, gap, is_word ? LowerCase(word) : word);
   }
   return result;
 }
 
-bool HasWords(std::string_view text, const std::string& words) {
+// "Turn right." has this verdict, and "The right answer is B." does not.
+bool EndsAClause(std::string_view text, const std::string& words) {
   const re2::RE2 pattern(
-      Concat(R"((?i)(?:^|[^\pL\pN]))", re2::RE2::QuoteMeta(words), R"((?:[^\pL\pN]|$))"));
+      Concat(R"((?i)(?:^|[^\pL\pN]))", re2::RE2::QuoteMeta(words), R"( *(?:[^\pL\pN ]|$))"));
   return re2::RE2::PartialMatch({text.data(), text.size()}, pattern);
 }
 
@@ -63,13 +67,13 @@ std::string ComparableClaim(std::string_view claim, std::string_view answer) {
       R"((?:result|claim|solution|reason|answer|string|text|n|n/?a|none|null|unknown|unclear|applicable|empty|)"
       R"((?:in)?correct|(?:in)?accurate|right|wrong|good|bad|ok|pass|fail|same)(?: |\b))*)"
       R"([\pP\s<>]*)");
-  // Not "none" or "unknown": judges write them for essays, which often have these words.
+  // Not "none" or "correct": judges write them for answers that have these words by chance.
   static const re2::RE2 possible_result(
-      R"((?i)(?:not )?(?:(?:in)?correct|(?:in)?accurate|right|wrong|good|bad|ok|pass|fail|same)|[n<>])");
+      R"((?i)(?:not )?(?:right|wrong|good|bad|ok|pass|fail|same)|[n<>])");
   std::string text = PlainResult(claim);
   if (!re2::RE2::FullMatch(text, no_result)) return text;
-  return re2::RE2::FullMatch(text, possible_result) && HasWords(answer, text) ? LowerCase(text)
-                                                                              : "";
+  return re2::RE2::FullMatch(text, possible_result) && EndsAClause(answer, text) ? LowerCase(text)
+                                                                                 : "";
 }
 
 }  // namespace decentd::llm

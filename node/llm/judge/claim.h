@@ -13,7 +13,7 @@ namespace decentd::llm {
 std::string PlainResult(std::string_view answer);
 
 // The same for a judge's words about `answer`. Empty also for placeholders, and for a grade such as
-// "correct" that the answer lacks. Weak models write these for answers with different results.
+// "right" that the answer lacks. Weak models write these for answers with different results.
 std::string ComparableClaim(std::string_view claim, std::string_view answer);
 
 }  // namespace decentd::llm
