@@ -66,7 +66,7 @@ class DamagedDatabase(unittest.TestCase):
     def check_database(self, expect):
         return decentctl("db", "check", "--dir", self.dave.directory, "--json", expect=expect)
 
-    def check_each_file(self, end):
+    def check_each_file(self, end, crashed=False):
         asking = self.vote_and_end(end)
         names = sorted(path.name for path in (self.intact / "data").iterdir())
         (log,) = (name for name in names if name.endswith(".log"))
@@ -75,7 +75,9 @@ class DamagedDatabase(unittest.TestCase):
         for node in self.others:
             node.pause()
         for name in names:
-            for how in DAMAGES if holds_votes(name) else list(DAMAGES)[:3]:
+            # A crash can interrupt the log's last write, and the node may start without that one.
+            exact = holds_votes(name) and not (crashed and name == log)
+            for how in DAMAGES if exact else list(DAMAGES)[:3]:
                 self.damage(name, how)
                 with self.subTest(file=name, damage=how):
                     started = self.starts()
@@ -105,7 +107,7 @@ class DamagedDatabase(unittest.TestCase):
         self.cluster.check_unharmed()
 
     def test_after_a_crash(self):
-        asking, log = self.check_each_file(lambda node: node.kill())
+        asking, log = self.check_each_file(lambda node: node.kill(), crashed=True)
         self.damage(log, "deleted")
         self.dave.start(ACCEPT)
         self.assertFalse(self.dave.wait_status()["voting"])
