@@ -106,6 +106,7 @@ group_test=(
   libclang-rt-16-dev         # its sanitizers and libFuzzer
   libsystemd-dev             # builds of earlier releases
   curl openssl               # the commands of the documentation
+  golang-go golang-golang-x-mod-dev  # an independent verifier of the history
 )
 # shellcheck disable=SC2034
 group_wheel=(
