@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures `decentctl batch` on a new council of `up`, with three stand-in models.
+"""Measures `decentctl batch` on a new council of `up`, with stand-in models.
 
 Exits with 1 if the measure misses its limit. DECENTD_BIN is the folder of the programs.
 """
@@ -29,7 +29,7 @@ labellers, ports, programs, up_home = map(
 )
 RECORDED = ["gpt-4o-2024-05", "gemini-1.5-pro-002", "Meta-Llama-3_1-70B-Instruct"]
 MIN_ROWS_PER_SECOND, MIN_HIGH_ACCURACY, MIN_RATIO, SPARE_BYTES = 8204 / 300, 0.88, 0.8, 100e6
-REFUSED, ROWS_FAILED = 4, 15  # exit statuses
+ROWS_FAILED = 15  # an exit status
 
 
 class Council:
@@ -63,11 +63,11 @@ class Council:
 
 
 @contextlib.contextmanager
-def new_council(call_seconds: float = 0) -> Iterator[Council]:
+def new_council(call_seconds: float = 0, size: int = 3) -> Iterator[Council]:
     with tempfile.TemporaryDirectory() as home, labellers.Labellers(seconds=call_seconds) as models:
         models.reply = lambda node, row: "A"
         council = Council(pathlib.Path(home), models)
-        members = [f"fake-{i}@{models.url_of(i)}" for i in range(3)]
+        members = [f"fake-{i}@{models.url_of(i)}" for i in range(size)]
         try:
             council.run("up", *members, "--port-base", ports.free_base(up_home.PORTS))
             yield council
@@ -125,15 +125,16 @@ def rate(arguments: argparse.Namespace) -> bool:
 
 def memory(arguments: argparse.Namespace) -> bool:
     """Measures the peak memory of a run, and of its repetition from the stored proofs."""
-    budget = ["--max-total-tokens", arguments.tokens] if arguments.tokens else []
     peaks = []
-    with new_council() as council:
+    with new_council(size=arguments.members) as council:
         # A child's peak includes that of its parent, so the stand-ins must keep no records.
         council.models.requests = collections.deque(maxlen=1)
         council.models.reply = lambda node, row: council.models.asked.clear() or "A"
         for _ in range(2):
             texts = (" word" * (arguments.row_bytes // 5) for _ in range(arguments.rows))
-            peaks.append(council.batch(texts, *budget, allowed=(0, REFUSED if budget else 0))[1])
+            seconds, peak = council.batch(texts)  # the status 0 means that each row has an answer
+            print(f"{arguments.rows} rows in {seconds:.0f} s", flush=True)
+            peaks.append(peak)
         size = council.table.stat().st_size
     limit = 2 * size + SPARE_BYTES
     print(f"file {size / 1e6:.1f} MB, peaks {peaks[0] / 1e6:.1f} and {peaks[1] / 1e6:.1f} MB")
@@ -154,7 +155,7 @@ def main() -> int:
     )
     add["rate"]("--concurrency", type=int, default=16)
     add["memory"]("--row-bytes", type=int, default=300)
-    add["memory"]("--tokens", type=int, help="a budget; all rows are still read and written")
+    add["memory"]("--members", type=int, default=3, help="one member needs the least time")
     arguments = parser.parse_args()
     return int(not arguments.measure(arguments))
 
