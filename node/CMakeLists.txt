@@ -1,5 +1,5 @@
-foreach(room text json process documents core log codec proof council report config llm transport http api client
-             metrics runtime compat daemon)
+foreach(room text json process documents core log codec proof history council report config llm transport http api
+             client metrics runtime compat daemon)
   add_subdirectory(${room})
 endforeach()
 

@@ -180,11 +180,14 @@ absl::StatusOr<std::vector<RoundSummary>> CouncilClient::ListRounds(size_t limit
   return rounds;
 }
 
+absl::StatusOr<std::string> CouncilClient::Get(const std::string& path) const {
+  return BodyOf(Perform(
+      address_, options_,
+      {.path = path, .timeout = kBundleTimeout, .max_reply_bytes = limits::kMaxBundleBytes}));
+}
+
 absl::StatusOr<std::string> CouncilClient::GetBundle(const RoundId& round) const {
-  return BodyOf(Perform(address_, options_,
-                        {.path = PathOf(round, "/bundle"),
-                         .timeout = kBundleTimeout,
-                         .max_reply_bytes = limits::kMaxBundleBytes}));
+  return Get(PathOf(round, "/bundle"));
 }
 
 absl::StatusOr<std::vector<CostEstimate>> CouncilClient::GetEstimates(

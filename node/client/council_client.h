@@ -47,6 +47,8 @@ class CouncilClient {
       size_t question_bytes, bool only_judge, const std::vector<std::string>& members = {}) const;
   // The reply of GET /v1/members, an object. NOT_FOUND if the node's release lacks the route.
   absl::StatusOr<nlohmann::ordered_json> GetMembers() const;
+  // The body of any route, which can take as long and be as large as a bundle.
+  absl::StatusOr<std::string> Get(const std::string& path) const;
   absl::StatusOr<NodeStatus> GetStatus() const;
   absl::StatusOr<std::vector<PeerInfo>> ListPeers() const;
   absl::StatusOr<std::vector<RosterProposal>> ListProposals() const;  // NOT_FOUND before 0.3

@@ -28,6 +28,7 @@ void ReadRetention(MapReader reader, RetentionConfig& retention) {
   reader.Number("rounds", retention.rounds, 0, kMaxRounds, Need::kOptional);
   reader.Duration("age", retention.age_ms, 0, kMaxAgeMs, Need::kOptional);
   reader.Size("bytes", retention.bytes, 0, uint64_t{1} << 50, Need::kOptional);
+  reader.Number("leaves", retention.leaves, 0, kMaxRounds, Need::kOptional);
   reader.Finish();
 }
 

@@ -28,6 +28,7 @@ struct RetentionConfig {
   uint64_t rounds = 100'000;  // maximum number of finished rounds; 0 = no limit
   uint64_t age_ms = 0;        // maximum age of finished rounds; 0 = no limit
   size_t bytes = 0;           // maximum size of finished rounds, uncompressed; 0 = no limit
+  uint64_t leaves = 1'000'000;  // maximum number of leaves in the history; 0 = no limit
 };
 
 enum class LogLevel : uint8_t { kDebug, kInfo, kWarn, kError };

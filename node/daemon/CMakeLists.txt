@@ -7,6 +7,7 @@ decentd_library(daemon
     daemon.cc
     file_limit.cc
     handover.cc
+    history_keeper.cc
     logging.cc
     members_record.cc
     notice.cc

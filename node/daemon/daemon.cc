@@ -115,7 +115,7 @@ absl::StatusOr<std::shared_ptr<const Signer>> ApiSigner(const NodeConfig& config
 
 absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seats& seats,
                                                   RosterChanges& changes, members::Record& record,
-                                                  DiskStore& store, Store& budgets,
+                                                  HistoryKeeper& keeper, DiskStore& store, Store& budgets,
                                                   Metrics& metrics, OldListeners& old_listeners,
                                                   const std::shared_ptr<DraftBoard>& drafts,
                                                   const std::shared_ptr<spdlog::logger>& logger) {
@@ -141,6 +141,10 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
                   },
               .warn = [logger](const std::string& text) { logger->warn("http: {}", text); },
               .members_table = [&record] { return record.Read(); },
+              .history =
+                  [&keeper, &seats](const std::string& what, const std::string& query) {
+                    return what.empty() ? keeper.Standing(seats.present()) : keeper.Serve(what, query);
+                  },
               .drafts = drafts});
   if (!api.ok()) return api.status();
   const absl::StatusOr<std::string> socket = OperatorSocket(config.data_directory);
@@ -229,6 +233,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
         LogAbstention(*logger, model, why);
       });
   NoticeBoard notices;
+  HistoryKeeper keeper(**store, **identity, config.retention.leaves, logger);
   const SeatEnvironment environment{config,
                                     **identity,
                                     *tls,
@@ -241,11 +246,13 @@ absl::Status RunDaemon(const DaemonOptions& options) {
                                     logger,
                                     options.wrap_links,
                                     options.wrap_receiver,
-                                    &notices};
+                                    &notices,
+                                    &keeper};
   absl::StatusOr<std::unique_ptr<Seats>> opened = Seats::Open(environment, *roster);
   if (!opened.ok()) return opened.status();
   Seats& seats = **opened;
   RosterChanges changes(environment, seats, *roster);
+  const std::jthread keeper_thread = keeper.Start(seats);
 
   metrics.Watch([&seats] { return seats.Status(); }, [&seats] { return seats.Peers(); });
   // Started last, so that the node is ready when clients can connect.
@@ -253,7 +260,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   members::Record record(**store, [logger](const std::string& text) { logger->warn("{}", text); });
   OldListeners old_listeners;
   absl::StatusOr<std::unique_ptr<HttpApi>> api =
-      StartApi(config, seats, changes, record, **store, budgets, metrics, old_listeners,
+      StartApi(config, seats, changes, record, keeper, **store, budgets, metrics, old_listeners,
                environment.drafts, logger);
   if (!api.ok()) return api.status();
   const Roster present = seats.present();

@@ -108,11 +108,16 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
   if (environment.wrap_receiver) seat->receiver_ = environment.wrap_receiver(seat->driver_);
   link_options.receiver = seat->receiver_ ? seat->receiver_.get() : &seat->driver_;
   if (NoticeBoard* board = environment.notices) {
-    link_options.on_notice_link = [board, &roster](NodeIndex peer) { board->OnLink(roster, peer); };
-    link_options.on_notice = [board, seat = seat.get()](NodeIndex peer, std::string bytes) {
-      if (!board->Receive(seat->roster_, std::move(bytes)) && seat->has_links_) {
-        seat->links_->CountFault(peer);
-      }
+    HistoryKeeper* keeper = environment.history;
+    link_options.on_notice_link = [board, keeper, &roster](NodeIndex peer) {
+      board->OnLink(roster, peer);
+      keeper->OnLink(roster, peer);
+    };
+    link_options.on_notice = [board, keeper, seat = seat.get()](NodeIndex peer, std::string bytes) {
+      const bool valid = bytes.starts_with(history::Bulletin::kStart)
+                             ? keeper->Receive(seat->roster_, std::move(bytes))
+                             : board->Receive(seat->roster_, std::move(bytes));
+      if (!valid && seat->has_links_) seat->links_->CountFault(peer);
     };
   }
   absl::StatusOr<std::unique_ptr<GrpcLinks>> links = GrpcLinks::Start(std::move(link_options));
@@ -143,8 +148,8 @@ void Seat::SetAddresses(const Roster& moved) {
   }
 }
 
-void Seat::SendNotice(NodeIndex peer, const std::string& bytes) {
-  if (peer != self_) links_->SendNotice(peer, bytes);
+bool Seat::SendNotice(NodeIndex peer, const std::string& bytes) {
+  return peer != self_ && links_->SendNotice(peer, bytes);
 }
 
 void Seat::Stop() {

@@ -19,6 +19,7 @@
 #include "node/codec/verifier.h"
 #include "node/config/node_config.h"
 #include "node/daemon/daemon.h"
+#include "node/daemon/history_keeper.h"
 #include "node/daemon/notice_board.h"
 #include "node/llm/models.h"
 #include "node/metrics/metrics.h"
@@ -45,6 +46,7 @@ struct SeatEnvironment {
   WrapLinks wrap_links;
   WrapReceiver wrap_receiver;
   NoticeBoard* notices = nullptr;  // null: the links ignore notices
+  HistoryKeeper* history = nullptr;  // set if `notices` is
   std::shared_ptr<DraftBoard> drafts = std::make_shared<DraftBoard>();
 };
 
@@ -66,8 +68,8 @@ class Seat {
   std::vector<PeerInfo> Peers();
   // Uses the addresses of `moved`. REQUIRES: it has the same cluster_id.
   void SetAddresses(const Roster& moved);
-  // Does nothing if the peer has no link or does not accept notices.
-  void SendNotice(NodeIndex peer, const std::string& bytes);
+  // Returns false if the peer has no link or a full queue, or does not accept notices.
+  bool SendNotice(NodeIndex peer, const std::string& bytes);
 
   // Stops until the next start. Open rounds stay in the journal. Idempotent.
   void Stop();

@@ -179,6 +179,7 @@ class Replica {
   void Close(OpenRounds::iterator it, const Verdict& verdict, const SlotSet& answers,
              Bundle bundle);
   // Leaves the round undecided, and stores a tombstone. Returns the next round.
+  void QueueLeaf(const OpenRound& open, std::string verdict);
   OpenRounds::iterator GiveUp(OpenRounds::iterator it, const std::string& why);
   // Removes the round and its journal. Returns the next round.
   OpenRounds::iterator Remove(OpenRounds::iterator it);

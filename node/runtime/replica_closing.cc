@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/core/query_weight.h"
+#include "node/history/leaf.h"
 #include "node/proof/bundle.h"
 #include "node/proof/causes.h"
 #include "node/runtime/database/keys.h"
@@ -119,8 +120,19 @@ void Replica::Close(OpenRounds::iterator it, const Verdict& verdict, const SlotS
   for (const RoundEvent& event : open.events) *summary.add_events() = ToStored(event);
   archive_.AddRecord(id, summary, open.round.query()->expiry_unix_ms, std::move(record),
                      &out_.writes());
+  QueueLeaf(open, verdict.Encode());
   if (record_fetch_.Forget(id)) out_.Then(action::DropRecord{id});
   Remove(it);
+}
+
+// All seats share one log, so the Historian gives the leaf its index later.
+void Replica::QueueLeaf(const OpenRound& open, std::string verdict) {
+  const history::Leaf leaf{.cluster_id = roster_.cluster_id(),
+                           .round = open.round.id(),
+                           .unix_ms = now_.unix_ms,
+                           .expiry_unix_ms = open.round.query()->expiry_unix_ms,
+                           .verdict = std::move(verdict)};
+  out_.writes().Put(keys::OfPart(keys::kQueued, leaf.Id()), leaf.Encode());
 }
 
 Replica::OpenRounds::iterator Replica::GiveUp(OpenRounds::iterator it, const std::string& why) {

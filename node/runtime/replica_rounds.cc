@@ -224,6 +224,7 @@ AnyVerified Replica::SignAndJournal(OpenRound& open, const Statement& statement)
   Envelope envelope = std::visit(
       [&](const auto& s) { return SignStatement(signer_, roster_, self_, s); }, statement);
   journal::AppendOwn(envelope, &open.record);
+  if (const auto* decision = std::get_if<Decision>(&statement)) QueueLeaf(open, decision->verdict);
   exchange_.OnChange(open.round.id());
   out_.Relay(envelope);
   return verifier_.TrustOwn(std::move(envelope));

@@ -28,8 +28,9 @@ constexpr AddCommands kCommandGroups[] = {
     AddJoinCommand,        AddRosterCommands,   AddRosterChangeCommands, AddConfigCommands,
     AddClientCommands,     AddKeyCommands,      AddAskCommands,          AddMcpCommand,
     hook::AddHookCommands, AddRoundsCommands,   AddProofCommands,        AddNodeCommands,
-    AddMembersCommand,     AddEvidenceCommands, AddOperatorCommands,     AddDatabaseCommands,
-    AddDoctorCommand,      AddDrillCommand,     AddContainersCommand,    AddCompletionCommands,
+    AddMembersCommand,     AddAuditCommand,     AddEvidenceCommands,     AddOperatorCommands,
+    AddDatabaseCommands,   AddDoctorCommand,    AddDrillCommand,         AddContainersCommand,
+    AddCompletionCommands,
 };
 
 constexpr char kFirstSteps[] =

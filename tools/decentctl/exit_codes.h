@@ -21,6 +21,7 @@ enum class ExitCode : int {
   kBelowMinimum = 11,
   kCallWithheld = 12,
   kLowConfidence = 13,
+  kRewritten = 14,
   kRowsFailed = 15,
   kUsage = 64,
   kConfiguration = 78,
@@ -32,7 +33,7 @@ struct ExitCodeMeaning {
 };
 
 // For `decentctl --help`.
-inline constexpr std::array<ExitCodeMeaning, 17> kExitCodeMeanings = {{
+inline constexpr std::array<ExitCodeMeaning, 18> kExitCodeMeanings = {{
     {ExitCode::kOk, "success; the round is decided, or the proof is valid"},
     {ExitCode::kError, "local error: a file, the disk, or a bug"},
     {ExitCode::kFailedAsAgreed,
@@ -49,6 +50,7 @@ inline constexpr std::array<ExitCodeMeaning, 17> kExitCodeMeanings = {{
     {ExitCode::kBelowMinimum, "judge: the best answer is below --min-score, or was not read whole"},
     {ExitCode::kCallWithheld, "ask: the winning tool call is withheld"},
     {ExitCode::kLowConfidence, "ask: the answer is below --min-confidence"},
+    {ExitCode::kRewritten, "audit: a log was rewritten, or reset since the saved checkpoints"},
     {ExitCode::kRowsFailed, "batch: the output is written, but some rows have an error"},
     {ExitCode::kUsage, "invalid command line"},
     {ExitCode::kConfiguration, "invalid configuration file, roster, card or key"},

@@ -27,6 +27,7 @@ MAY_INCLUDE = {
     "node/core/": ("crypto/digest.h", "crypto/signer.h"),  # digests, and public keys as values
     "node/codec/": ("node/core/", "crypto/", "decentd/"),
     "node/proof/": ("node/core/", "node/codec/", "node/text/", "crypto/"),
+    "node/history/": ("crypto/", "node/text/", "node/proof/", "storage/store.h", *CORE_VALUES),
     "node/text/": (),
     "node/json/": ("node/text/", "node/core/limits.h"),
     "node/log/": (),
@@ -47,13 +48,13 @@ MAY_INCLUDE = {
     "node/metrics/": (*REPORT, "storage/", "node/llm/models.h"),
     "node/runtime/": ("node/core/", "node/codec/", "node/proof/", "crypto/", "storage/", "decentd/",
                       "node/transport/links.h", "node/llm/models.h", "node/council/council.h",
-                      "node/log/log.h", "node/text/"),
+                      "node/log/log.h", "node/text/", "node/history/"),
     "node/daemon/": ANYTHING,
     "node/": ANYTHING,         # main.cc
     "tools/cluster/": (*SHARED, "node/client/", "node/config/", "node/process/"),
     "tools/decentctl/": (*REPORT, "node/client/", "node/config/", "node/process/", "node/version.h",
                          "node/api/parse_tools.h", "tools/cluster/", "tools/evaluation/",
-                         "node/documents/",
+                         "node/documents/", "node/history/",
                          # `doctor` calls the models as a node does.
                          "node/daemon/model_config.h", "node/llm/compose/",
                          "node/llm/backends/http/http_backend.h", "node/llm/backends/exec/agent.h",
@@ -78,6 +79,7 @@ MUST_NOT_INCLUDE = {
                    "ctime", "filesystem", "fstream", "future", "iostream", "mutex", "random",
                    "shared_mutex", "thread", "unordered_map", "unordered_set"),
 }
+MUST_NOT_INCLUDE["node/history/"] = MUST_NOT_INCLUDE["node/core/"]
 
 # Each package of messages may only import this package.
 SHARED_PROTO = "decentd/types/"

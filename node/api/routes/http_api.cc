@@ -114,17 +114,34 @@ struct HttpApi::Impl {
     workers.Stop();  // before the objects that tasks use
     access.pdfs->Stop();
     operator_worker.Stop();
-    members_worker.Stop();
+    long_reads.Stop();
   }
 
-  void ReplyWithMembers(const Call& call) {
-    const bool queued = members_worker.Run([this, call] {
+  // A route that reads many stored rounds.
+  Route LongRead(std::string pattern, const char* type,
+                 const std::function<absl::StatusOr<std::string>(const HttpRequest&)>& read) {
+    const auto reply = [type, read](const Call& call) {
       if (call.exchange->gone()) return;
-      const absl::StatusOr<members::Table> table = node.members_table();
-      call.exchange->Reply(table.ok() ? HttpReply{.body = Dump(table->ToJson(node.roster())) + "\n"}
-                                      : ErrorReply(FromStatus(table.status())));
-    });
-    if (!queued) call.exchange->Reply(ErrorReply(TooManyWait()));
+      absl::StatusOr<std::string> body = read(call.exchange->request());
+      call.exchange->Reply(body.ok() ? HttpReply{.body = *std::move(body), .content_type = type}
+                                     : ErrorReply(FromStatus(body.status())));
+    };
+    return {"GET", std::move(pattern), Access::kKey, false, [this, reply](const Call& call) {
+              if (!long_reads.Run([reply, call] { reply(call); })) {
+                call.exchange->Reply(ErrorReply(TooManyWait()));
+              }
+            }};
+  }
+
+  Route HistoryRoute(const std::string& what, const char* type) {
+    return LongRead(what.empty() ? "/v1/history" : "/v1/history/" + what, type,
+                    [this, what](const HttpRequest& request) { return node.history(what, request.query); });
+  }
+
+  absl::StatusOr<std::string> MembersJson() const {
+    const absl::StatusOr<members::Table> table = node.members_table();
+    if (!table.ok()) return table.status();
+    return Dump(table->ToJson(node.roster())) + "\n";
   }
 
   std::vector<Route> MakeRoutes() {
@@ -161,7 +178,13 @@ struct HttpApi::Impl {
         {"GET", "/v1/rounds/{id}/bundle", kKey, kSlow, of_rounds(&RoundReplies::Bundle)},
         {"GET", "/v1/rounds/{id}/receipt", kKey, kSlow, of_rounds(&RoundReplies::ReceiptOfRound)},
         {"GET", "/v1/estimates", kKey, kSlow, of_rounds(&RoundReplies::Estimates)},
-        {"GET", "/v1/members", kKey, kQuick, [this](const Call& call) { ReplyWithMembers(call); }},
+        LongRead("/v1/members", "application/json", [this](const HttpRequest&) { return MembersJson(); }),
+        HistoryRoute("", "application/json"),
+        HistoryRoute("checkpoint", "text/plain; charset=utf-8"),
+        HistoryRoute("checkpoints", "text/plain; charset=utf-8"),
+        HistoryRoute("consistency", "application/octet-stream"),
+        HistoryRoute("inclusion", "application/octet-stream"),
+        HistoryRoute("leaves", "application/octet-stream"),
         {"GET", "/v1/nodes", kKey, kQuick, reply([this](const Call&) {
            return NodesReply(node.council.Status(), node.peers(), node.roster());
          })},
@@ -276,7 +299,7 @@ struct HttpApi::Impl {
   const ApiNode node;
   Workers workers;
   Workers operator_worker{1};  // a backup must not delay other requests
-  Workers members_worker{1};   // nor must a sum over all rounds
+  Workers long_reads{1};       // nor must a sum over all rounds, or an audit
   const ApiAccess access;
   RoundReplies rounds{access};
   const Router router{MakeRoutes()};

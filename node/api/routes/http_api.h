@@ -37,6 +37,9 @@ struct ApiNode {
   std::function<void(const std::string&)> warn;  // for the operator
   // The members' record over the stored rounds. It can need a large part of a second.
   std::function<absl::StatusOr<members::Table>()> members_table = [] { return members::Table(0); };
+  // The body of GET /v1/history/WHAT?QUERY. `what` is empty for /v1/history itself.
+  std::function<absl::StatusOr<std::string>(const std::string& what, const std::string& query)>
+      history = [](const std::string&, const std::string&) { return absl::UnavailableError("no history"); };
   std::shared_ptr<DraftBoard> drafts = std::make_shared<DraftBoard>();
   // Wraps the handler. If it is set, the caller decides whether other machines need API keys.
   std::function<HttpHandler(HttpHandler)> guard{};

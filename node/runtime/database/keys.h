@@ -39,6 +39,7 @@ inline constexpr std::string_view kEvidence = "e/";   // digest -> StoredEvidenc
 inline constexpr std::string_view kRoot = "q/";       // round -> top part of its large Query
 inline constexpr std::string_view kPart = "p/";       // digest -> part
 inline constexpr std::string_view kUses = "m/";       // digest -> rounds and parts that name it
+inline constexpr std::string_view kQueued = "a/";     // Leaf::Id -> leaf that awaits the history's log
 inline constexpr std::string_view kPartsState = "v";  // number of changes, bytes of all parts
 inline constexpr std::string_view kWatermark = "w";   // time, see archive.h
 inline constexpr std::string_view kHalted = "h";      // why this node must not vote
@@ -51,6 +52,7 @@ inline constexpr std::string_view kSeat = "s/";       // keyspace -> Seat
 inline constexpr std::string_view kKeyspace = "n/";   // prefix of the keyspaces of later rosters
 inline constexpr std::string_view kBudget = "u/";     // client of the HTTP API -> what it has spent
 inline constexpr std::string_view kNotice = "o/";     // kind, author, cluster_id -> signed notice
+inline constexpr std::string_view kHistory = "l/";    // see node/history/log.h
 
 inline std::string OfRound(std::string_view prefix, const RoundId& round) {
   return std::string(prefix) + std::string(round.digest.View());

@@ -1,0 +1,1 @@
+decentd_library(history DEPS core crypto proof storage text absl::status absl::statusor absl::strings)

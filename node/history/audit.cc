@@ -1,0 +1,189 @@
+#include "node/history/audit.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/history/page.h"
+#include "node/history/union.h"
+#include "node/text/text.h"
+
+namespace decentd::history {
+namespace {
+
+class Auditor {
+ public:
+  explicit Auditor(const AuditOptions& options)
+      : options_(options), roster_(options.rosters.front()), book_(options.saved) {
+    report_.logs.resize(roster_.nodes().size());
+    report_.errors.resize(options.sources.size());
+  }
+
+  // The heads are read after all other checkpoints. An honest log is then at least as long as each.
+  AuditReport Run() && {
+    ReadHeads("checkpoint?fresh=true&nonce=");
+    const std::vector<AuditedLog> at_start = report_.logs;
+    do {
+      CollectNotes();
+    } while (!AllWitnessed(at_start) && options_.wait());
+    ReadHeads("checkpoint?nonce=");
+    Union rounds(options_);
+    for (NodeIndex member{0}; member.value < roster_.n(); ++member.value) {
+      AuditedLog& log = report_.logs[member.value];
+      CompareNotes(roster_.node(member).key, log);
+      if (log.source && !log.rewritten) {
+        absl::Status status = CheckConsistency(log);
+        if (status.ok() && !log.rewritten) status = ReadLeaves(member, log, rounds);
+        report_.errors[*log.source] = status;
+        log.read = status.ok() && !log.rewritten;
+      }
+      const Note* witnessed = log.read ? book_.Witnessed(log.head.origin, roster_) : nullptr;
+      log.witnessed_size = witnessed != nullptr ? witnessed->checkpoint.size : 0;
+      log.witnessed =
+          witnessed != nullptr && log.witnessed_size >= at_start[member.value].head.size;
+      NoteSaved(roster_.node(member).key, log, witnessed);
+    }
+    for (const auto& [checkpoint, note] : options_.saved.notes()) {
+      report_.saved_logs += options_.saved.Of(checkpoint.origin.owner).back() == &note ? 1 : 0;
+    }
+    rounds.Conclude(report_);
+    return std::move(report_);
+  }
+
+ private:
+  // Returns the reply without its signature. `origin`: null if the reply is the log's checkpoint.
+  absl::StatusOr<std::string> GetSigned(size_t source, std::string request, const Origin* origin) {
+    request += options_.nonce;
+    absl::StatusOr<std::string> reply = options_.sources[source]("/v1/history/" + request);
+    if (!reply.ok()) return reply;
+    const size_t size = reply->size() - std::min(reply->size(), Ed25519Key::kSignatureSize);
+    const std::string signature = reply->substr(size);
+    reply->resize(size);
+    const auto notes = origin == nullptr ? ParseNotes(*reply) : std::nullopt;
+    if (notes && notes->size() == 1) origin = &notes->front().checkpoint.origin;
+    if (origin != nullptr &&
+        Ed25519Scheme().Verify(origin->owner, kReplyKind, {},
+                               SignedOfReply(*origin, request, *reply), signature)) {
+      return reply;
+    }
+    return absl::DataLossError("the reply has no valid signature of the log's owner");
+  }
+
+  void ReadHeads(const std::string& request) {
+    for (AuditedLog& log : report_.logs) log.source.reset();
+    for (size_t source = 0; source < options_.sources.size(); ++source) {
+      absl::Status& error = report_.errors[source];
+      if (!error.ok()) continue;
+      const absl::StatusOr<std::string> reply = GetSigned(source, request, nullptr);
+      error = absl::IsNotFound(reply.status())
+                  ? absl::NotFoundError("the node's release keeps no history; upgrade the node")
+                  : reply.status();
+      for (const Note& head : ParseNotes(reply.value_or("")).value_or(std::vector<Note>{})) {
+        const std::optional<NodeIndex> member = roster_.FindKey(head.checkpoint.origin.owner);
+        if (!member) {
+          error = absl::FailedPreconditionError("the node's key is not in the trusted roster");
+        } else if (AuditedLog& log = report_.logs[member->value]; !log.source) {
+          if (!book_.Add(head)) error = absl::DataLossError("the node's checkpoint is invalid");
+          if (error.ok()) log = {.source = source, .head = head.checkpoint};
+        }
+      }
+    }
+  }
+
+  void CollectNotes() {
+    for (size_t source = 0; source < options_.sources.size(); ++source) {
+      if (!report_.errors[source].ok()) continue;
+      const absl::StatusOr<std::string> text = options_.sources[source]("/v1/history/checkpoints");
+      report_.errors[source] = text.status();
+      for (const Note& note : ParseNotes(text.value_or("")).value_or(std::vector<Note>{})) {
+        if (roster_.FindKey(note.checkpoint.origin.owner)) book_.Add(note);
+      }
+    }
+  }
+
+  bool AllWitnessed(const std::vector<AuditedLog>& logs) const {
+    return std::ranges::all_of(logs, [&](const AuditedLog& log) {
+      const Note* witnessed = book_.Witnessed(log.head.origin, roster_);
+      return !log.source || (witnessed != nullptr && witnessed->checkpoint.size >= log.head.size);
+    });
+  }
+
+  // What the checkpoints alone show, also about a node that does not reply.
+  void CompareNotes(const PublicKey& owner, AuditedLog& log) const {
+    const std::vector<const Note*> notes = book_.Of(owner);
+    for (size_t i = 1; i < notes.size(); ++i) {
+      log.rewritten |= notes[i]->checkpoint.Contradicts(notes[i - 1]->checkpoint);
+      log.reset |= notes[i]->checkpoint.origin != notes[i - 1]->checkpoint.origin;
+    }
+    for (const Note* saved : options_.saved.Of(owner)) {
+      log.reset_since |=
+          saved->checkpoint.origin != (log.source ? log.head : notes.back()->checkpoint).origin;
+    }
+  }
+
+  absl::Status CheckConsistency(AuditedLog& log) {
+    const Checkpoint& head = log.head;
+    for (const Note* note : book_.Of(head.origin.owner)) {
+      const Checkpoint& old = note->checkpoint;
+      if (old.origin != head.origin || old == head) continue;
+      absl::StatusOr<std::string> proof = "";
+      if (old.size < head.size) {
+        proof = GetSigned(log.source.value_or(0),
+                          Concat("consistency?from=", old.size, "&size=", head.size, "&nonce="),
+                          &head.origin);
+      }
+      if (!proof.ok()) return proof.status();
+      log.rewritten = !VerifyConsistency(old.size, old.root, head.size, head.root,
+                                         SplitHashes(*proof).value_or(Hashes{}));
+      if (log.rewritten) break;
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status ReadLeaves(NodeIndex member, AuditedLog& log, Union& rounds) {
+    const Checkpoint& head = log.head;
+    const size_t source = log.source.value_or(0);
+    log.skipped = head.size - std::min(head.size, kMaxAuditedLeaves);
+    for (uint64_t next = log.skipped; next < head.size;) {
+      const absl::StatusOr<std::string> reply = GetSigned(
+          source, Concat("leaves?from=", next, "&size=", head.size, "&nonce="), &head.origin);
+      if (!reply.ok()) return reply.status();
+      const std::optional<Page> page = Page::Verify(*reply, head);
+      log.rewritten = !page || page->before.size < next;
+      if (!page || log.rewritten) break;
+      if (page->before.size > next) log.skipped = page->before.size;
+      next = page->before.size + page->entries.size();
+      rounds.Add(member, source, *page);
+    }
+    return absl::OkStatus();
+  }
+
+  // A log that was not read keeps its saved checkpoints, for a later audit.
+  void NoteSaved(const PublicKey& owner, const AuditedLog& log, const Note* witnessed) {
+    std::vector<const Note*> notes = options_.saved.Of(owner);
+    if (log.read && !notes.empty() && !log.reset_since) ++report_.saved_logs_verified;
+    if (log.read) notes = {&book_.notes().at(log.head)};
+    if (witnessed != nullptr) notes.push_back(witnessed);
+    for (const Note* note : notes) report_.to_save.Add(*note);
+  }
+
+  const AuditOptions& options_;
+  const Roster& roster_;
+  Book book_;
+  AuditReport report_;
+};
+
+}  // namespace
+
+bool AuditReport::Tampered() const {
+  return !disputed.empty() || std::ranges::any_of(logs, [](const AuditedLog& log) {
+    return log.rewritten || log.reset_since;
+  });
+}
+
+bool AuditReport::CoversSaved() const {
+  return saved_logs_verified >= saved_logs - limits::Faulty(std::max(saved_logs, 1));
+}
+
+AuditReport Audit(const AuditOptions& options) { return Auditor(options).Run(); }
+
+}  // namespace decentd::history

@@ -1,0 +1,70 @@
+// Checks the logs of a council against all checkpoints that its nodes and the auditor hold, and
+// unites their rounds (docs/HISTORY.md). Trusts no node. Pure: the caller makes the requests.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "node/history/note.h"
+
+namespace decentd::history {
+
+// Sends GET to one node, and returns the body or the errors of CouncilClient.
+using Source = std::function<absl::StatusOr<std::string>(const std::string& path)>;
+
+struct AuditOptions {
+  std::vector<Source> sources;
+  std::vector<Roster> rosters;  // trusted; the first one is the present one
+  std::string nonce;            // new for each audit; letters and digits
+  Book saved{};                 // of an earlier audit
+  bool all_proofs = false;      // otherwise only those of rounds with too few leaves
+  // Pauses while checkpoints await their cosignatures. Returns false to stop waiting.
+  std::function<bool()> wait = [] { return false; };
+  const SignatureScheme* scheme = &Ed25519Scheme();  // of the proofs
+};
+
+struct AuditedLog {
+  std::optional<size_t> source{};
+  Checkpoint head{};       // if it has a source
+  bool read = false;       // all leaves that it still has are verified
+  bool witnessed = false;  // up to its size at the start of the audit
+  uint64_t witnessed_size = 0;
+  uint64_t skipped = 0;      // the oldest leaves: pruned, or beyond kMaxAuditedLeaves
+  bool rewritten = false;    // its owner has signed things that contradict each other
+  bool reset = false;        // its owner has had another log
+  bool reset_since = false;  // than the saved one
+};
+
+struct AuditedRound {
+  RoundId round;
+  NodeSet logs;
+};
+
+struct AuditReport {
+  std::vector<AuditedLog> logs;      // one for each member of the present roster
+  std::vector<absl::Status> errors;  // one for each source
+  uint64_t rounds = 0;               // confirmed by the leaves of f + 1 members, or by a proof
+  uint64_t discarded = 0;            // of these: without a proof, as retention can leave them
+  std::vector<AuditedRound>
+      missing;  // of these: with a wrong proof, or none although older ones remain
+  std::vector<AuditedRound> uncertified;  // of these: decided, but still open or abandoned
+  std::vector<AuditedRound> unconfirmed;  // other rounds
+  std::vector<AuditedRound> disputed;     // one for each of the different verdicts of a round
+  int saved_logs = 0, saved_logs_verified = 0;
+  Book to_save;
+
+  bool Tampered() const;
+  // Whether enough of the saved logs were verified to contain each round that they had.
+  bool CoversSaved() const;
+};
+
+// Of each log, the newest. Bounds the memory that a faulty node can cost an auditor.
+inline constexpr uint64_t kMaxAuditedLeaves = 10'000'000;
+
+AuditReport Audit(const AuditOptions& options);
+
+}  // namespace decentd::history

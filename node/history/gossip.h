@@ -1,0 +1,63 @@
+// How checkpoints and cosignatures travel within one roster (docs/SPEC.md, "History"). Each member
+// has one bulletin, which a newer one replaces. Pure: the caller sends. Not thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/history/note.h"
+#include "node/history/tree.h"
+
+namespace decentd::history {
+
+// A notice of the kind `history`. Earlier releases ignore it.
+struct Bulletin {
+  static constexpr std::string_view kStart = "history\n";
+
+  NodeSet linked{};                     // the peers to which the author sends it directly
+  std::map<uint64_t, Hashes> proofs{};  // of consistency, from each size that a peer has cosigned
+  std::vector<Note> notes{};            // the author's checkpoint, and all that it has cosigned
+
+  // Only Read sets these.
+  NodeIndex author{};
+  uint64_t sequence = 0;
+  std::string bytes{};
+
+  std::string Payload(const Roster& roster) const;
+  // Verifies the author's signature, but not the notes. Thread-safe.
+  static std::optional<Bulletin> Read(std::string bytes, const Roster& roster);
+  bool Replaces(const Bulletin& other) const;
+};
+
+class Gossip {
+ public:
+  // Returns false if the bulletin was not queued.
+  using Send = std::function<bool(NodeIndex peer, const std::string& bytes)>;
+  struct Kept {
+    Bulletin bulletin;
+    NodeSet delivered{};
+    int64_t held_until_ms = 0;
+  };
+
+  // Returns whether it is news. This node's own bulletin can return, and continues the sequence
+  // after a restart.
+  bool Offer(Bulletin bulletin);
+  // The peer can have restarted, or lost what was sent on the previous link.
+  void OnLink(NodeIndex peer);
+  // Signs the bulletin if its content has changed.
+  void Publish(const Bulletin& own, const Roster& roster, const Signer& self, int64_t unix_ms);
+  // Sends each bulletin once on each link, and nothing while nothing changes.
+  void Flush(NodeIndex self, const NodeSet& linked, int64_t monotonic_ms, const Send& send);
+
+  const std::map<NodeIndex, Kept>& kept() const { return kept_; }
+
+ private:
+  std::map<NodeIndex, Kept> kept_;
+};
+
+}  // namespace decentd::history

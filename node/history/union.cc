@@ -1,0 +1,106 @@
+#include "node/history/union.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "node/history/leaf.h"
+#include "node/proof/verify.h"
+
+namespace decentd::history {
+namespace {
+
+// In a row. Then the audit stops asking this node, which could invent millions of leaves.
+constexpr int kMaxUselessRequests = 64;
+
+}  // namespace
+
+void Union::Add(NodeIndex member, size_t source, const Page& page) {
+  sources_[member] = source;
+  for (const Page::Entry& entry : page.entries) {
+    const std::optional<Leaf> leaf = Leaf::Decode(entry.leaf);
+    if (!leaf || leaf->type != Leaf::Type::kRound) continue;
+    const Key key{leaf->round, leaf->Id()};
+    Logged& logged = rounds_[key];
+    if (!logged.logs.Add(member)) continue;
+    const auto roster = std::ranges::find(options_.rosters, leaf->cluster_id, &Roster::cluster_id);
+    if (roster != options_.rosters.end()) logged.roster = &*roster;
+    logged.uncertified |= entry.finished_unix_ms == Page::kUncertified;
+    if (entry.finished_unix_ms == Page::kUncertified) continue;
+    const auto oldest = oldest_.find({member, leaf->cluster_id});
+    const Older* older = oldest == oldest_.end() ? nullptr : &olders_[oldest->second];
+    const bool expires_later = older != nullptr && older->expiry_unix_ms <= leaf->expiry_unix_ms;
+    if (expires_later && older->finished_unix_ms < leaf->unix_ms)
+      logged.older.push_back(oldest->second);
+    if (entry.finished_unix_ms == Page::kNoProof) continue;
+    logged.holders.Add(member);
+    if (expires_later) continue;
+    oldest_[{member, leaf->cluster_id}] = olders_.size();
+    olders_.push_back({member, leaf->round, entry.finished_unix_ms, leaf->expiry_unix_ms});
+  }
+}
+
+absl::StatusOr<std::string> Union::Fetch(NodeIndex member, const RoundId& round) {
+  if (useless_[member]++ >= kMaxUselessRequests) return absl::AbortedError("not asked");
+  return options_.sources[sources_.at(member)]("/v1/rounds/" + round.Hex() + "/bundle");
+}
+
+Union::Proof Union::FindProof(const Key& key, const Logged& logged) {
+  Proof best = Proof::kNone;
+  logged.holders.ForEach([&](NodeIndex member) {
+    if (best == Proof::kValid) return;
+    const absl::StatusOr<std::string> bytes = Fetch(member, key.first);
+    if (absl::IsNotFound(bytes.status())) return;
+    best = Proof::kWithheld;
+    const auto proof = VerifyBundle(bytes.value_or(""), logged.roster, 0, *options_.scheme);
+    if (!proof.ok()) return;
+    const Leaf leaf{.cluster_id = logged.roster->cluster_id(),
+                    .round = proof->round,
+                    .verdict = proof->verdict.Encode()};
+    if (leaf.Id() != key.second) return;
+    best = Proof::kValid;
+    useless_[member] = 0;
+  });
+  return best;
+}
+
+// Asks again, because retention can have run since the page.
+bool Union::IsMissing(const RoundId& round, const Logged& logged) {
+  return std::ranges::any_of(logged.older, [&](size_t index) {
+    const Older& older = olders_[index];
+    if (!absl::IsNotFound(Fetch(older.member, round).status())) return false;
+    if (!Fetch(older.member, older.round).ok()) return false;
+    useless_[older.member] = 0;
+    return true;
+  });
+}
+
+void Union::Conclude(AuditReport& report) {
+  for (auto it = rounds_.begin(); it != rounds_.end(); ++it) {
+    const Key& key = it->first;
+    const Logged& logged = it->second;
+    const AuditedRound round{key.first, logged.logs};
+    const auto same_round = [&](auto other) { return other->first.first == key.first; };
+    if ((it != rounds_.begin() && same_round(std::prev(it))) ||
+        (std::next(it) != rounds_.end() && same_round(std::next(it)))) {
+      report.disputed.push_back(round);
+    }
+    const bool by_leaves = logged.logs.Size() > options_.rosters.front().f();
+    Proof proof = logged.holders.Empty() ? Proof::kNone : Proof::kClaimed;
+    if (logged.roster != nullptr && (!by_leaves || options_.all_proofs))
+      proof = FindProof(key, logged);
+    if (!by_leaves && proof != Proof::kValid) {
+      report.unconfirmed.push_back(round);
+      continue;
+    }
+    ++report.rounds;
+    if (proof == Proof::kWithheld || (proof == Proof::kNone && IsMissing(key.first, logged))) {
+      report.missing.push_back(round);
+    } else if (proof == Proof::kNone && logged.uncertified) {
+      report.uncertified.push_back(round);
+    } else if (proof == Proof::kNone) {
+      ++report.discarded;
+    }
+  }
+}
+
+}  // namespace decentd::history

@@ -1,0 +1,53 @@
+// Unites the leaves of several logs by round and verdict, and finds the rounds whose proof is
+// missing. Only the audit uses it. Not thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "node/history/audit.h"
+#include "node/history/page.h"
+
+namespace decentd::history {
+
+class Union {
+ public:
+  explicit Union(const AuditOptions& options) : options_(options) {}
+
+  // In the order of the member's log.
+  void Add(NodeIndex member, size_t source, const Page& page);
+  // Fetches the necessary proofs, and fills the report's rounds.
+  void Conclude(AuditReport& report);
+
+ private:
+  using Key = std::pair<RoundId, Digest>;  // with Leaf::Id
+  // Retention discards the oldest of the expired rounds. A kept proof that finished before a round,
+  // and expired no later, shows that retention has not reached this round.
+  struct Older {
+    NodeIndex member;
+    RoundId round;
+    int64_t finished_unix_ms = 0, expiry_unix_ms = 0;
+  };
+  struct Logged {
+    NodeSet logs, holders;           // the holders claim to have the proof
+    bool uncertified = false;        // in one of the logs
+    const Roster* roster = nullptr;  // null if it is not trusted
+    std::vector<size_t> older;       // in olders_; at most one for each log
+  };
+  enum class Proof { kNone, kClaimed, kWithheld, kValid };
+
+  absl::StatusOr<std::string> Fetch(NodeIndex member, const RoundId& round);
+  Proof FindProof(const Key& key, const Logged& logged);  // REQUIRES: the roster is trusted
+  bool IsMissing(const RoundId& round, const Logged& logged);
+
+  const AuditOptions& options_;
+  std::map<NodeIndex, size_t> sources_;
+  std::map<NodeIndex, int> useless_;
+  std::map<Key, Logged> rounds_;
+  std::vector<Older> olders_;
+  std::map<std::pair<NodeIndex, Digest>, size_t> oldest_;  // by log and roster; in olders_
+};
+
+}  // namespace decentd::history

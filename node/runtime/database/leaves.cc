@@ -1,0 +1,148 @@
+#include "node/runtime/database/leaves.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "node/codec/peer_codec.h"
+#include "node/proof/bundle.h"
+#include "node/runtime/database/archive.h"
+#include "node/runtime/database/keys.h"
+#include "node/runtime/database/seat_table.h"
+#include "storage/keyspace.h"
+
+namespace decentd {
+namespace {
+
+using history::Leaf;
+
+constexpr size_t kLeavesPerWrite = 4096, kRoundsPerCheck = 256;
+
+// A round that is gone or damaged gets no leaf. `decentctl db check` reports the damage.
+absl::Status AddStoredRound(const Store& seat, const RoundId& round, const history::Log& log,
+                            std::vector<Leaf>& leaves) {
+  const auto unless_unreadable = [](const absl::Status& status) {
+    return absl::IsNotFound(status) || absl::IsDataLoss(status) ? absl::OkStatus() : status;
+  };
+  const auto summary = archive::ReadSummary(seat, round);
+  if (!summary.ok()) return unless_unreadable(summary.status());
+  const absl::StatusOr<bool> had = log.Had(round, summary->started_unix_ms());
+  if (!had.ok() || *had) return had.status();
+  const absl::StatusOr<std::string> bytes = archive::ReadBundle(seat, round);
+  if (!bytes.ok()) return unless_unreadable(bytes.status());
+  const absl::StatusOr<Bundle> bundle = DecodeBundle(*bytes);
+  if (!bundle.ok() || bundle->decisions.empty()) return absl::OkStatus();
+  const std::optional<Roster> roster = Roster::FromCanonicalBytes(bundle->roster);
+  const std::optional<Decision> decision = DecodeDecision(bundle->decisions.front()->body);
+  if (!roster || !decision) return absl::OkStatus();
+  leaves.push_back({Leaf::Type::kRound, roster->cluster_id(), round, summary->finished_unix_ms(),
+                    summary->expiry_unix_ms(), decision->verdict});
+  return absl::OkStatus();
+}
+
+absl::Status AddStoredRounds(const Store& seat, const history::Log& log, std::string& cursor,
+                             std::vector<Leaf>& leaves) {
+  std::vector<std::string> found;
+  absl::Status status = seat.Scan(cursor, PrefixEnd(keys::kByTime), false,
+                                  [&](std::string_view key, std::string_view) {
+                                    found.emplace_back(key);
+                                    return found.size() < kRoundsPerCheck;
+                                  });
+  for (const std::string& key : found) {
+    const std::optional<RoundId> round = keys::RoundOf(key.substr(std::min<size_t>(key.size(), 8)));
+    if (round) status.Update(AddStoredRound(seat, *round, log, leaves));
+  }
+  cursor = found.size() < kRoundsPerCheck ? "" : found.back() + '\0';
+  return status;
+}
+
+// Reads one key of each journal.
+absl::Status AddOpenRounds(const Store& seat, std::set<RoundId>& open) {
+  for (std::string from(keys::kJournal);;) {
+    std::optional<RoundId> round;
+    absl::Status status = seat.Scan(from, PrefixEnd(keys::kJournal), false,
+                                    [&](std::string_view key, std::string_view) {
+                                      round = keys::RoundOf(key);
+                                      return false;
+                                    });
+    if (!status.ok() || !round) return status;
+    open.insert(*round);
+    from = PrefixEnd(keys::OfRound(keys::kJournal, *round));
+  }
+}
+
+absl::StatusOr<int64_t> FinishedAt(const Store& seat, const RoundId& round) {
+  const auto summary = archive::ReadSummary(seat, round);
+  const absl::Status status =
+      summary.ok() ? seat.Get(keys::OfRound(keys::kBundle, round)).status() : summary.status();
+  if (status.ok()) return std::max<int64_t>(summary->finished_unix_ms(), 1);
+  if (!absl::IsNotFound(status) && !absl::IsDataLoss(status)) return status;
+  const bool abandoned =
+      archive::ReadTombstone(seat, round).value_or(Tombstone::kNone) == Tombstone::kGivenUp;
+  return abandoned ? history::Page::kUncertified : history::Page::kNoProof;
+}
+
+}  // namespace
+
+absl::StatusOr<bool> LeafCollector::AppendSome(Store& store, history::Log& log, int64_t unix_ms) {
+  const auto seats = seat_table::Read(store);
+  const auto keyspaces = seat_table::Keyspaces(store);
+  if (!seats.ok() || !keyspaces.ok()) return seats.ok() ? keyspaces.status() : seats.status();
+  std::vector<Leaf> leaves;
+  for (const SeatRecord& seat : *seats) {
+    leaves.push_back(
+        {Leaf::Type::kRoster, seat.roster.cluster_id(), {seat.roster.cluster_id()}, unix_ms});
+  }
+  const auto rosters = static_cast<std::ptrdiff_t>(leaves.size());
+  std::map<std::string, std::string> cursors = cursors_;
+  WriteBatch writes;
+  absl::Status status;
+  bool more = false;
+  for (const std::string& prefix : *keyspaces) {
+    const Keyspace seat(store, prefix);
+    std::string& cursor = cursors.try_emplace(prefix, keys::kByTime).first->second;
+    if (!cursor.empty()) status.Update(AddStoredRounds(seat, log, cursor, leaves));
+    more |= !cursor.empty();
+    if (!cursor.empty()) continue;  // the older rounds come first
+    const auto take = [&](std::string_view key, std::string_view value) {
+      if (std::optional<Leaf> leaf = Leaf::Decode(value)) leaves.push_back(*std::move(leaf));
+      writes.Delete(prefix + std::string(key));
+      return writes.operations().size() < kLeavesPerWrite;
+    };
+    status.Update(seat.Scan(keys::kQueued, PrefixEnd(keys::kQueued), false, take));
+  }
+  more |= writes.operations().size() >= kLeavesPerWrite;
+  std::ranges::stable_sort(leaves.begin() + rosters, leaves.end(), {}, &Leaf::unix_ms);
+  if (status.ok()) status = log.Append(leaves, std::move(writes));
+  if (!status.ok()) return status;
+  cursors_ = std::move(cursors);
+  return more;
+}
+
+absl::Status AddStoredProofs(Store& store, history::Page& page) {
+  const auto seats = seat_table::Read(store);
+  if (!seats.ok()) return seats.status();
+  // The journals are read first, so a round that finishes meanwhile appears in one of both.
+  std::set<RoundId> open;
+  absl::Status status = AddOpenRounds(store, open);
+  std::map<Digest, std::string> keyspaces;
+  for (const SeatRecord& seat : *seats) {
+    if (seat.keyspace.empty()) continue;
+    keyspaces[seat.roster.cluster_id()] = seat.keyspace;
+    status.Update(AddOpenRounds(Keyspace(store, seat.keyspace), open));
+  }
+  for (history::Page::Entry& entry : page.entries) {
+    const std::optional<Leaf> leaf = Leaf::Decode(entry.leaf);
+    if (!leaf || leaf->type != Leaf::Type::kRound) continue;
+    const absl::StatusOr<int64_t> finished =
+        open.contains(leaf->round)
+            ? history::Page::kUncertified
+            : FinishedAt(Keyspace(store, keyspaces[leaf->cluster_id]), leaf->round);
+    if (!finished.ok()) return finished.status();
+    entry.finished_unix_ms = *finished;
+  }
+  return status;
+}
+
+}  // namespace decentd

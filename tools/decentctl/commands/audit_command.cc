@@ -1,0 +1,137 @@
+// decentctl audit: checks that no member has rewritten its log of rounds.
+#include <algorithm>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "absl/time/clock.h"
+#include "node/config/files.h"
+#include "node/history/audit.h"
+#include "node/text/text.h"
+#include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/online_setup.h"
+#include "tools/decentctl/view/audit_report.h"
+
+namespace decentd {
+namespace {
+
+constexpr size_t kMaxSavedCheckpointBytes = 16 << 20;
+
+struct AuditCommandOptions : OnlineOptions {
+  std::string save, since;
+  bool proofs = false;
+};
+
+absl::Status ReadSavedCheckpoints(const std::string& path, history::Book& book) {
+  const absl::StatusOr<std::string> text = ReadTextFile(path, kMaxSavedCheckpointBytes);
+  if (!text.ok()) return text.status();
+  const std::vector<history::Note> notes =
+      history::ParseNotes(*text).value_or(std::vector<history::Note>{});
+  if (notes.empty())
+    return InvalidArgument(path, " is not a file of 'decentctl audit --save', or is damaged");
+  if (std::ranges::all_of(notes, [&](const history::Note& note) { return book.Add(note); })) {
+    return absl::OkStatus();
+  }
+  return InvalidArgument(path, " has a checkpoint with a wrong signature; the file was changed");
+}
+
+// The file that --save replaces is checked too. Otherwise, a regular audit could erase the
+// evidence.
+absl::Status ReadSavedFiles(const AuditCommandOptions& options, history::Book& book) {
+  absl::Status status;
+  if (!options.since.empty()) status.Update(ReadSavedCheckpoints(options.since, book));
+  if (options.save.empty()) return status;
+  status.Update(CheckReplaceable(options.save));
+  std::error_code missing;
+  if (status.ok() && std::filesystem::file_size(options.save, missing) > 0 && !missing) {
+    status.Update(ReadSavedCheckpoints(options.save, book));
+  }
+  return status;
+}
+
+ExitCode ExitOfAudit(const history::AuditReport& report, const Context& context) {
+  if (report.Tampered()) return ExitCode::kRewritten;
+  if (!report.missing.empty()) return ExitCode::kNotFound;
+  if (!report.CoversSaved()) {
+    return context.Fail(ExitCode::kUnreachable,
+                        "too few of the saved logs were read; start their nodes, or name them with "
+                        "--node. The file can also belong to another council");
+  }
+  return ExitCode::kOk;
+}
+
+ExitCode RunAudit(const Context& context, const AuditCommandOptions& options,
+                  const OnlineSetup& setup) {
+  if (!setup.roster) {
+    return context.Fail(ExitCode::kConfiguration,
+                        "an audit needs a trusted roster; set --roster or --config");
+  }
+  const Roster& roster = *setup.roster;
+  history::AuditOptions audit;
+  if (absl::Status status = ReadSavedFiles(options, audit.saved); !status.ok())
+    return context.Fail(status);
+  std::vector<std::string> urls;
+  for (const auto& client : setup.clients) {
+    urls.push_back(client->url());
+    audit.sources.emplace_back([&client](const std::string& path) { return client->Get(path); });
+  }
+  audit.rosters = setup.earlier;
+  audit.rosters.insert(audit.rosters.begin(), roster);
+  audit.nonce = NewEd25519Signer()->public_key().Hex();
+  audit.all_proofs = options.proofs;
+  // Nodes of a large council send their cosignatures less often.
+  audit.wait = [left = absl::Seconds(10) + absl::Milliseconds(10) * roster.n() * roster.n(),
+                pause = absl::Milliseconds(100)]() mutable {
+    absl::SleepFor(pause);
+    left -= pause;
+    pause += pause / 4;
+    return left > absl::ZeroDuration();
+  };
+  const history::AuditReport report = history::Audit(audit);
+  if (!report.Tampered() &&
+      std::ranges::count(report.logs, true, &history::AuditedLog::read) == 0) {
+    std::vector<std::pair<std::string, absl::Status>> reasons;
+    for (size_t i = 0; i < urls.size(); ++i) reasons.emplace_back(urls[i], report.errors[i]);
+    const bool rejected =
+        absl::IsUnauthenticated(report.errors[0]) || absl::IsPermissionDenied(report.errors[0]);
+    return FailOfCouncil(
+        {rejected ? report.errors[0].code() : absl::StatusCode::kUnavailable, JoinReasons(reasons)},
+        context);
+  }
+  context.out << (options.json ? DumpJson(AuditJson(report, roster, urls))
+                               : AuditText(report, roster, urls));
+  const ExitCode exit = ExitOfAudit(report, context);
+  if (options.save.empty()) return exit;
+  if (report.Tampered() || !report.CoversSaved()) {
+    context.Warn(options.save + " is not written, because the audit has failed");
+    return exit;
+  }
+  const absl::Status saved = ReplaceFile(options.save, report.to_save.Text());
+  return saved.ok() ? exit : context.Fail(saved);
+}
+
+}  // namespace
+
+void AddAuditCommand(CLI::App& app, Context& context) {
+  const auto [command, options] = AddOnlineCommand<AuditCommandOptions>(
+      app, context, "audit", "Check that no round has disappeared from the council's history",
+      RunAudit);
+  const CLI::Validator named(
+      [](const std::string& path) { return path.empty() ? "the file's name is empty" : ""; }, "");
+  command
+      ->add_option("--save", options->save,
+                   "Write the signed checkpoints to this file, after checking those that it has")
+      ->type_name("FILE")
+      ->check(named);
+  command
+      ->add_option("--since", options->since,
+                   "Fail unless the history has only grown since --save wrote this file")
+      ->type_name("FILE")
+      ->check(named);
+  command->add_flag("--proofs", options->proofs, "Also fetch and verify the proof of each round");
+  AddJsonFlag(command, options->json);
+  SetExamples(command, {"decentctl audit", "decentctl audit --save audit.txt",
+                        "decentctl audit --since audit.txt"});
+}
+
+}  // namespace decentd

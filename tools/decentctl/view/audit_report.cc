@@ -1,0 +1,162 @@
+#include "tools/decentctl/view/audit_report.h"
+
+#include <algorithm>
+
+#include "node/text/text.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+namespace {
+
+using history::AuditedLog;
+using history::AuditedRound;
+using history::AuditReport;
+
+constexpr size_t kMaxAuditedRoundsShown = 20;
+
+std::string CountWithCommas(uint64_t count, std::string_view noun, std::string_view plural = "") {
+  std::string digits = Concat(count);
+  for (size_t end = digits.size(); end > 3; end -= 3) digits.insert(end - 3, ",");
+  return Concat(digits, " ", count == 1 || plural.empty() ? noun : plural,
+                count != 1 && plural.empty() ? "s" : "");
+}
+
+std::vector<std::string> NamesOfLogs(const NodeSet& logs, const Roster& roster) {
+  std::vector<std::string> names;
+  logs.ForEach([&](NodeIndex member) { names.push_back(roster.node(member).name); });
+  return names;
+}
+
+int CountLogs(const AuditReport& report, bool AuditedLog::*fact) {
+  return static_cast<int>(std::ranges::count(report.logs, true, fact));
+}
+
+bool HasEnoughLogs(const AuditReport& report, const Roster& roster) {
+  return CountLogs(report, &AuditedLog::read) >= roster.n() - roster.f();
+}
+
+std::string AuditHeadline(const AuditReport& report) {
+  const int all = static_cast<int>(report.logs.size());
+  const int read = CountLogs(report, &AuditedLog::read);
+  const int witnessed = CountLogs(report, &AuditedLog::witnessed);
+  const std::string rounds = CountWithCommas(report.rounds, "round") + ". ";
+  if (report.Tampered()) return rounds + "The history was changed.";
+  if (witnessed < all) {
+    return Concat(rounds, "Read ", read, " of ", FormatCount(all, "log"), ", with ", witnessed,
+                  " witnessed. None of them was rewritten.");
+  }
+  return all == 1 ? rounds + "The only log has no other witness, and was not rewritten."
+                  : Concat(rounds, "All ", all, " logs are witnessed, and none was rewritten.");
+}
+
+void AppendAuditedLog(std::string& text, const std::string& name, const AuditedLog& log) {
+  const auto line = [&](const auto&... parts) { Append(text, name, ": ", parts..., "\n"); };
+  if (log.rewritten) line("REWRITTEN. The log contradicts a checkpoint that its owner has signed.");
+  if (log.reset_since) {
+    line("RESET since the saved checkpoints. The saved log is gone.");
+  } else if (log.reset) {
+    line("reset. The node has begun a new log, as it does after a lost database.");
+  }
+  if (!log.read && !log.rewritten) line("not read.");
+  if (log.read && !log.witnessed) {
+    line("a quorum has witnessed ", log.witnessed_size, " of ",
+         CountWithCommas(log.head.size, "leaf", "leaves"), ". The others are not protected yet.");
+  }
+  if (log.skipped > 0) {
+    line("without its oldest ", CountWithCommas(log.skipped, "leaf", "leaves"),
+         " (retention.leaves).");
+  }
+}
+
+void AppendAuditedRounds(std::string& text, std::string_view title,
+                         const std::vector<AuditedRound>& rounds, const Roster& roster) {
+  if (!rounds.empty()) Append(text, title, ":\n");
+  for (size_t i = 0; i < std::min(rounds.size(), kMaxAuditedRoundsShown); ++i) {
+    Append(text, "  ", rounds[i].round.Hex(), "  logged by ",
+           Join(NamesOfLogs(rounds[i].logs, roster), ", "), "\n");
+  }
+  if (rounds.size() > kMaxAuditedRoundsShown) {
+    Append(text, "  and ", rounds.size() - kMaxAuditedRoundsShown, " more; --json lists all\n");
+  }
+}
+
+}  // namespace
+
+std::string AuditText(const AuditReport& report, const Roster& roster,
+                      const std::vector<std::string>& urls) {
+  std::string text = AuditHeadline(report) + "\n";
+  if (report.saved_logs > 0) {
+    Append(text, report.saved_logs_verified, " of ", FormatCount(report.saved_logs, "saved log"),
+           " verified: they have only grown.\n");
+  }
+  for (size_t i = 0; i < report.logs.size(); ++i)
+    AppendAuditedLog(text, roster.nodes()[i].name, report.logs[i]);
+  for (size_t i = 0; i < urls.size(); ++i) {
+    if (!report.errors[i].ok())
+      Append(text, urls[i], ": ", PrintableLine(MessageOf(report.errors[i])), "\n");
+  }
+  if (!HasEnoughLogs(report, roster)) {
+    Append(text, "Rounds can be missing here: only ", roster.n() - roster.f(),
+           " logs together contain every round. Name further nodes with --node.\n");
+  }
+  AppendAuditedRounds(text, "DIFFERENT VERDICTS for one round", report.disputed, roster);
+  AppendAuditedRounds(text, "MISSING PROOFS, which retention does not explain", report.missing,
+                      roster);
+  AppendAuditedRounds(text, "Unconfirmed rounds, with too few leaves and no trusted proof",
+                      report.unconfirmed, roster);
+  AppendAuditedRounds(text, "Decided rounds that are still open, or were abandoned",
+                      report.uncertified, roster);
+  if (report.discarded > 0) {
+    Append(text, "The proofs of the oldest ", CountWithCommas(report.discarded, "round"),
+           " are deleted, as retention does.\n");
+  }
+  return text;
+}
+
+nlohmann::ordered_json AuditJson(const AuditReport& report, const Roster& roster,
+                                 const std::vector<std::string>& urls) {
+  using Document = nlohmann::ordered_json;
+  const auto rounds = [&](const std::vector<AuditedRound>& found) {
+    Document list = Document::array();
+    for (const AuditedRound& one : found) {
+      list.push_back({{"round", one.round.Hex()}, {"logs", NamesOfLogs(one.logs, roster)}});
+    }
+    return list;
+  };
+  Document logs = Document::array(), errors = Document::array();
+  for (size_t i = 0; i < report.logs.size(); ++i) {
+    const AuditedLog& log = report.logs[i];
+    const auto if_reached = [&](Document value) {
+      return log.source ? std::move(value) : Document();
+    };
+    logs.push_back({{"name", roster.nodes()[i].name},
+                    {"node", log.source ? Document(urls[*log.source]) : Document()},
+                    {"origin", if_reached(log.head.origin.Text())},
+                    {"size", if_reached(log.head.size)},
+                    {"read", log.read},
+                    {"witnessed", log.witnessed},
+                    {"witnessed_size", log.witnessed_size},
+                    {"skipped", log.skipped},
+                    {"rewritten", log.rewritten},
+                    {"reset", log.reset},
+                    {"reset_since", log.reset_since}});
+  }
+  for (size_t i = 0; i < urls.size(); ++i) {
+    if (!report.errors[i].ok())
+      errors.push_back({{"node", urls[i]}, {"message", MessageOf(report.errors[i])}});
+  }
+  return {{"rounds", report.rounds},
+          {"changed", report.Tampered()},
+          {"enough_logs", HasEnoughLogs(report, roster)},
+          {"logs", logs},
+          {"saved_logs", report.saved_logs},
+          {"saved_logs_verified", report.saved_logs_verified},
+          {"discarded_proofs", report.discarded},
+          {"missing_proofs", rounds(report.missing)},
+          {"different_verdicts", rounds(report.disputed)},
+          {"unconfirmed", rounds(report.unconfirmed)},
+          {"uncertified", rounds(report.uncertified)},
+          {"errors", errors}};
+}
+
+}  // namespace decentd
