@@ -50,7 +50,7 @@ add_licences() {
   done
   cp -rL /usr/share/common-licenses "$folder"
   {
-    echo "The libraries below lib/ are unchanged files of these Debian packages, and can be replaced."
+    echo "The libraries beside ld.so are unchanged files of these Debian packages, and can be replaced."
     echo "'apt-get source SOURCE=VERSION' or https://snapshot.debian.org provides their sources."
     dpkg-query --show --showformat '${Package} ${source:Package}=${source:Version}\n' "${packages[@]}" |
       sort -u

@@ -1,7 +1,7 @@
 # Packs a relocatable installation as a wheel. Source this file; it uses the caller's $root.
 #
-# The wheel has no Python code. Installers put its files into bin, lib and share of their prefix, and
-# not into site-packages, whose path has Python's version. A hook's command therefore stays valid
+# The wheel has no Python code. Installers put its files into bin, libexec and share of their prefix,
+# and not into site-packages, whose path has Python's version. A hook's command therefore stays valid
 # when the wheel or Python is upgraded.
 # shellcheck shell=bash disable=SC2154
 

@@ -134,7 +134,8 @@ class FirstUse(unittest.TestCase):
 
         self.shell(f"""python3 -m venv 'a b'; 'a b/bin/pip' install --no-index /opt/{wheel.name}
             UV_TOOL_BIN_DIR=$HOME/uv /opt/uv tool install --offline /opt/{wheel.name}
-            for bin in 'a b/bin' uv; do
+            'a b/bin/pip' install --no-index --target target /opt/{wheel.name}
+            for bin in 'a b/bin' target/bin uv; do
               "$bin/decentctl" down; "$bin/decentctl" up; "$bin/decentctl" ask Why? --save last
             done""")
         # The wheel's tags promise systems with an older glibc, or with musl. This one has neither.
