@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import tempfile
 import unittest
+import zipfile
 
 import roots
 from cluster import Cluster
@@ -153,13 +154,16 @@ class Release(unittest.TestCase):
         cls.files = cls.folder / "release"
         subprocess.run([ROOT / "deploy" / "release", "--out", cls.files], check=True)
 
-    def emulated(self, name):
-        """Returns a command for a program of the arm64 archive."""
-        (file,) = self.files.glob("*-aarch64.tar.gz")
+    def lib_of_archive(self, machine):
+        (file,) = self.files.glob(f"*-{machine}.tar.gz")
         target = self.folder / file.name.removesuffix(".tar.gz")
         if not target.exists():
             roots.output("tar", "-xzf", file, "-C", self.folder)
-        lib, command = target / "lib", self.folder / name
+        return target / "lib"
+
+    def emulated(self, name):
+        """Returns a command for a program of the arm64 archive."""
+        lib, command = self.lib_of_archive("aarch64"), self.folder / name
         loader = f"qemu-aarch64 {lib}/ld.so --library-path {lib}"
         command.write_text(f'#!/bin/sh\nexec {loader} {lib}/programs/{name} "$@"\n')
         command.chmod(0o755)
@@ -172,6 +176,16 @@ class Release(unittest.TestCase):
             for ending in ".tar.gz", ".whl":
                 (file,) = self.files.glob(f"*{machine}{ending}")
                 self.assertLess(file.stat().st_size, 100_000_000)
+
+    def test_each_wheel_has_the_programs_and_libraries_of_its_archive(self):
+        for machine in "x86_64", "aarch64":
+            lib = self.lib_of_archive(machine)
+            (file,) = self.files.glob(f"*{machine}.whl")
+            with zipfile.ZipFile(file) as packed:
+                names = {name.split("/decentd/lib/")[-1]: name for name in packed.namelist()}
+                for path in [lib / "ld.so", *lib.glob("*.so.*"), *lib.glob("programs/*")]:
+                    content = packed.read(names[str(path.relative_to(lib))])
+                    self.assertTrue(content == path.read_bytes(), path)
 
     def test_nodes_of_both_processors_decide_together(self):
         verifiers = program("decentctl"), self.emulated("decentctl")
