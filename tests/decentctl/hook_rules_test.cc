@@ -179,6 +179,7 @@ TEST(HookMasking, GivesEqualSecretsEqualKeyedMarks) {
       "APP_KEY=base64:@",
       "WEBHOOK=https://discord.com/api/webhooks/123456789012345678/@",
       "curl -u admin:@ a.org",
+      "curl a.org \\\n-u admin:@",
       "mysql -u root -p@ shop",
       "https://a.org/?token=@&b=1",
       "-----BEGIN RSA PRIVATE KEY-----\n     2\t@\n-----END RSA PRIVATE KEY-----"};
@@ -232,6 +233,25 @@ TEST(HookMasking, NoPlaceMakesANameASecret) {
       masker.Learn(absl::StrReplaceAll(place, {{"%", name}}));
       EXPECT_EQ(masker.Masked(Concat("ssh ", name)), Concat("ssh ", name)) << place;
     }
+  }
+}
+
+TEST(HookMasking, ShowsAHostThatIsWrittenLikeAKey) {
+  Masker masker("key");
+  const std::string host = "pRoDdB01eU1", mark = masker.Masked("KEY=" + host).substr(4);
+  ASSERT_NE(mark, host);
+  const auto with = [](const char* line, const std::string& text) {
+    return absl::StrReplaceAll(line, {{"%", text}});
+  };
+  for (const char* line :
+       {"ssh % reboot", "ssh -p 22 -i ~/id -t \\\"%\\\" id", "ssh root@%;id", "scp -r a %:/b",
+        "rsync a root@%:b", "nc % 80 <a", "curl -sS %:8080/a", "wget http://a@%/b", "psql -h %",
+        "mysql --host=%", "PGHOST=% psql", R"({"host": "%"})"}) {
+    EXPECT_EQ(masker.Masked(with(line, host)), with(line, host));
+  }
+  for (const char* line : {"curl -u %: a.org", "curl -d % a.org", "ssh a.org login %", "a://%@b",
+                           "sshpass -p % ssh a", "a://b:c@%@d", "scp a b; echo %:", "HOST_KEY=%"}) {
+    EXPECT_FALSE(ContainsAny(masker.Masked(with(line, host)), {host})) << line;
   }
 }
 

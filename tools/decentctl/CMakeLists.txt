@@ -7,6 +7,9 @@ target_link_libraries(decentctl_online PUBLIC
   api client codec config core crypto daemon_models documents evaluation history llm process proof runtime storage tool_cluster
   CLI11::CLI11 OpenSSL::Crypto PkgConfig::utf8proc nlohmann_json::nlohmann_json
   absl::cleanup absl::status absl::statusor absl::strings absl::str_format absl::time)
+# The rest is not optimised, but the masking reads megabytes before each call of an agent.
+set_source_files_properties(commands/hook/masking.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+                            COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)
 if(md4c_FOUND)
   target_link_libraries(decentctl_online PUBLIC PkgConfig::md4c)
 endif()

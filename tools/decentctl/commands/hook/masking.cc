@@ -35,10 +35,10 @@ const auto kUrlPassword =
     LazyPattern(R"(://[^\s/:@?#"']*:([\w%+~.!*,=^:@-]+)[^\s/?#"']*@)", re2::RE2::Latin1);
 // Places that suggest a secret without a variable's name. The group can be one.
 const re2::LazyRE2 kSecretPlaces[] = {
-    LazyPattern(R"(://([\w-]+)(?::\w*)?@)"),                             // a URL's user
-    LazyPattern(R"(://[^\s/:@]*:(/?\d*[A-Za-z+][\w+/-]*)=*@)"),          // a password with a slash
-    LazyPattern(R"((?:=|[A-Z]:)[ "'\\]*\w+://[\w.:/-]+/([\w-]{20,}))"),  // a path in a variable
-    LazyPattern(R"(\s(?:-u|--user)[ ="'\\]*[\w.@-]*:([\w+/-]+))"),       // of curl
+    LazyPattern(R"(://([\w-]+)(?::\w*)?@)"),                              // a URL's user
+    LazyPattern(R"(://[^\s/:@]*:(/?\d*[A-Za-z+][\w+/-]*)=*@)"),           // a password with a slash
+    LazyPattern(R"((?:=|[A-Z]:)[ "'\\]*\w+://[\w.:/-]+/([\w-]{20,}))"),   // a path in a variable
+    LazyPattern(R"((?:^|\s)(?:-u|--user)[ ="'\\]*[\w.@-]*:([\w+/-]+))"),  // of curl
     LazyPattern(R"((?:mysql|mariadb)[^\n;&|]*?\s-p["'\\]*([\w+/-]+))"),
 };
 // Such as Django's SECRET_KEY. Without a space, slash or dot, it holds no argument or address.
@@ -51,15 +51,22 @@ bool IsTokenCharacter(char c) {
   return absl::ascii_isalnum(c) || c == '_' || c == '-' || c == '+' || c == '/' || c == '.';
 }
 
-// The longest parts of the text that consist of such characters.
+// Removes the next run of such characters from the text, and returns it. Empty at the end.
+template <class Predicate>
+std::string_view TakeRun(std::string_view& text, Predicate belongs) {
+  size_t begin = 0;
+  while (begin < text.size() && !belongs(text[begin])) ++begin;
+  size_t end = begin;
+  while (end < text.size() && belongs(text[end])) ++end;
+  const std::string_view run = text.substr(begin, end - begin);
+  text.remove_prefix(end);
+  return run;
+}
+
 template <class Predicate>
 std::vector<std::string_view> RunsOf(std::string_view text, Predicate belongs) {
   std::vector<std::string_view> runs;
-  for (auto at = text.begin(); (at = std::find_if(at, text.end(), belongs)) != text.end();) {
-    const auto end = std::find_if_not(at, text.end(), belongs);
-    runs.emplace_back(at, end);
-    at = end;
-  }
+  for (std::string_view run; !(run = TakeRun(text, belongs)).empty();) runs.push_back(run);
   return runs;
 }
 
@@ -156,14 +163,25 @@ bool ContinuesSecret(std::string_view variable, std::string_view gap) {
          re2::RE2::PartialMatch(PieceOf(variable), *kSecretVariable);
 }
 
-// Whether a secret between these texts is the name under which a host is registered.
+// Whether a secret between these texts is a registered domain, or stands in the place of a host.
 bool NamesHost(std::string_view before, std::string_view after) {
   static const auto kLastLabel =
       LazyPattern(R"(^[\w-]*\.((com?|org|net)\.)?[A-Za-z]{2,24}\.?([^\w.-]|$))", re2::RE2::Latin1);
-  static const auto kEndOfHost = LazyPattern(R"(^(:\d+)?([/\s"'\\]|$))", re2::RE2::Latin1);
-  const re2::StringPiece next = PieceOf(after.substr(0, 128));
-  return re2::RE2::PartialMatch(next, *kLastLabel) ||
-         (before.ends_with("://") && re2::RE2::PartialMatch(next, *kEndOfHost));
+  // The zero byte stands for the secret.
+  static const auto kPlaceOfHost = LazyPattern(
+      R"((://|\w@|(\s-h|(?i:host(name)?)["'\\]*[ =:])[ "'\\]*)"
+      R"(|\b((ssh|sftp|mosh|telnet|nc|ncat|ping)( +-\w+( +[^\s\\-]\S*)?)*|(curl|wget)( +-[fkLOqsSv]+)*))"
+      R"( +["'\\]*)\x00(:\d+)?([/\s"'\\;&|)]|$))"
+      R"(|\b(scp|rsync) [^;&|\n]*[ @"']\x00:)",
+      re2::RE2::Latin1);
+  constexpr size_t kMargin = 128;
+  after = after.substr(0, kMargin);
+  before.remove_prefix(before.size() - std::min(before.size(), kMargin));
+  std::string place = Concat(before, " ", after);
+  std::ranges::replace(place, '\0', ' ');
+  place[before.size()] = '\0';
+  return re2::RE2::PartialMatch(PieceOf(after), *kLastLabel) ||
+         re2::RE2::PartialMatch(place, *kPlaceOfHost);
 }
 
 // The pieces of the passwords in URLs, in their order.
@@ -176,6 +194,17 @@ std::vector<std::string_view> PasswordPieces(std::string_view text) {
     }
   }
   return pieces;
+}
+
+// Few lines have such a place, and one search is quicker than one for each pattern.
+bool HasPlaceOfSecret(std::string_view line) {
+  static const std::string kAlternatives = [] {
+    std::string all = Concat(kUrlPassword->pattern(), "|", kValueWithSymbols->pattern());
+    for (const re2::LazyRE2& place : kSecretPlaces) Append(all, "|", place->pattern());
+    return all;
+  }();
+  static const auto kAnyPlace = LazyPattern(kAlternatives.c_str(), re2::RE2::Latin1);
+  return re2::RE2::PartialMatch(PieceOf(line), *kAnyPlace);
 }
 
 // The texts that are secrets because of their place, if they look random.
@@ -195,13 +224,16 @@ std::vector<std::string_view> PlacedValues(std::string_view text) {
 }  // namespace
 
 void Masker::Learn(std::string_view text) {
-  for (const std::string_view value : PlacedValues(text)) {
-    if (value.size() <= kMaxSecretBytes && LooksRandom(value)) Remember(value);
+  for (const std::string_view line : Split(text, '\n')) {
+    if (!HasPlaceOfSecret(line)) continue;
+    for (const std::string_view value : PlacedValues(line)) {
+      if (value.size() <= kMaxSecretBytes && LooksRandom(value)) Remember(value);
+    }
   }
   std::string_view name, before_name;  // the previous two tokens
   bool name_in_url = false, in_private_key = false;
   size_t end_of_name = 0, end_of_key_line = 0;
-  for (std::string_view token : RunsOf(text, IsTokenCharacter)) {
+  for (std::string_view rest = text, token; !(token = TakeRun(rest, IsTokenCharacter)).empty();) {
     size_t start = static_cast<size_t>(token.data() - text.data());
     const char before = start == 0 ? ' ' : text[start - 1];
     if (before == '\\' && (token[0] == 'n' || token[0] == 'r' || token[0] == 't')) {
