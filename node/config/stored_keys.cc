@@ -22,7 +22,10 @@ std::string KeyOwnerOfUrl(std::string_view url) {
   const std::string lower = LowerCase(url);
   if (!lower.starts_with("http://") && !lower.starts_with("https://")) return "";
   const size_t start = lower.find("//") + 2;
-  const std::string address = lower.substr(start, lower.find_first_of("/?#", start) - start);
+  std::string address = lower.substr(start, lower.find_first_of("/?#", start) - start);
+  if (address.ends_with(lower.starts_with("https") ? ":443" : ":80")) {
+    address.resize(address.rfind(':'));
+  }
   const bool valid = !address.empty() && std::ranges::all_of(address, [](char c) {
     return absl::ascii_isalnum(c) || std::string_view(".-_:[]").find(c) != std::string_view::npos;
   });

@@ -11,7 +11,8 @@
 
 namespace decentd {
 
-// The origin in lower case. Empty if the URL is invalid, or contains a user's name.
+// The origin in lower case, without a default port. Empty if the URL is invalid, or contains a
+// user's name.
 std::string KeyOwnerOfUrl(std::string_view url);
 
 // The file need not exist. Empty without a home folder.

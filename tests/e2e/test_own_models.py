@@ -80,7 +80,11 @@ class KeyRecorder(FakeModel):
     def _serve(self, handler):
         key = handler.headers["x-api-key"] or handler.headers["Authorization"] or ""
         self.keys.add(key.removeprefix("Bearer "))
-        super()._serve(handler)
+        if key.endswith("-revoked"):
+            handler.rfile.read(int(handler.headers["Content-Length"] or 0))
+            handler.send_error(401)
+        else:
+            super()._serve(handler)
 
 
 class Plans(unittest.TestCase):
@@ -181,11 +185,15 @@ class Keys(unittest.TestCase):
 
     def test_a_mistake_keeps_the_stored_key_and_prints_no_key(self):
         home = self.home
-        home.run("key", "set", "OpenAI", text="secret-a")
+        home.run("key", "set", "OpenAI", text="\ufeffsecret-a\r\n")
         for code, arguments, text in (
             *[
                 (CONFIGURATION, ["openai"], text)
                 for text in ("", "secret-1\nsecret-2", '"secret-"', "A_KEY=secret-", "x" * 5000)
+            ],
+            *[
+                (CONFIGURATION, ["openai"], text)
+                for text in ("$OPENAI_API_KEY", "secret-...abcd", "sk-ant-secret-")
             ],
             (USAGE, ["openai", "secret-b"], "x"),
             *[
@@ -195,6 +203,10 @@ class Keys(unittest.TestCase):
         ):
             done = home.run("keys", "set", *arguments, text=text, expect=code)
             self.assertNotIn("secret-", done.stderr + done.stdout)
+        done = home.run("keys", "remove", "openai", "secret-a", expect=USAGE)
+        self.assertNotIn("secret-", done.stderr)
+        home.run("keys", "set", "https://gateway.test:443/v1", text="sk-ant-secret-")
+        home.run("keys", "remove", "https://gateway.test")
         self.assertEqual([path.read_text() for path in self.folder.iterdir()], ["secret-a"])
         self.assertNotIn("secret-", home.run("keys").stdout)
 
@@ -206,21 +218,42 @@ class Keys(unittest.TestCase):
         home.run("keys", "remove", "openai", expect=CONFIGURATION)
         self.assertEqual(home.json("keys"), {"keys": []})
 
-    def test_the_prompt_hides_the_key(self):
+    def test_a_rejected_key_names_the_command_that_replaces_it(self):
+        self.home.run("keys", "set", "openai", text="secret-revoked")
+        done = self.home.run("up", THREE[0], expect=CONFIGURATION)
+        self.assertIn("decentctl keys set", done.stderr)
+
+    def test_the_prompt_hides_the_key_and_leaves_nothing_to_the_shell(self):
+        for typed, code, stored in (
+            (b"secret-typed\n", 0, "secret-typed"),
+            (b"\nsecret-pasted", 0, "secret-pasted"),
+            (b"secret-first\nsecret-second\n", CONFIGURATION, "secret-pasted"),
+            (b"secret-half\x04\x04", CONFIGURATION, "secret-pasted"),
+        ):
+            with self.subTest(typed):
+                self.assertEqual(self.type_at_prompt(typed), code)
+                self.assertEqual((self.folder / "openai").read_text(), stored)
+
+    def type_at_prompt(self, typed):
         ours, theirs = pty.openpty()
         self.addCleanup(os.close, ours)
+        self.addCleanup(os.close, theirs)
         command = ["setsid", "--ctty", "--wait", self.home.decentctl, "keys", "set", "openai"]
         streams = dict.fromkeys(["stdin", "stdout", "stderr"], theirs)
-        with subprocess.Popen(command, env=self.home.variables, **streams):
-            os.close(theirs)
-            shown = os.read(ours, 1000)
+        before = termios.tcgetattr(ours)
+        with subprocess.Popen(command, env=self.home.variables, **streams) as process:
             # OpenSSL writes the prompt before it switches the echo off.
             wait_until(lambda: not termios.tcgetattr(ours)[3] & termios.ECHO, "the echo is off")
-            os.write(ours, b"secret-typed\n")
-            while b"Stored" not in shown:
-                shown += os.read(ours, 1000)
+            os.write(ours, typed)
+        self.assertEqual(termios.tcgetattr(ours), before)
+        # The terminal returns its input and its output in their order.
+        os.write(ours, b"next\n")
+        self.assertEqual(os.read(theirs, 1000), b"next\n")
+        shown = b""
+        while b"next" not in shown:
+            shown += os.read(ours, 1000)
         self.assertNotIn(b"secret-", shown)
-        self.assertEqual((self.folder / "openai").read_text(), "secret-typed")
+        return process.returncode
 
 
 class Models(unittest.TestCase):

@@ -1,10 +1,13 @@
 // decentctl keys: the API keys that remain after a reboot.
+#include <termios.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/cleanup/cleanup.h"
@@ -52,24 +55,67 @@ std::string OverridingVariable(const std::string& owner) {
   return ProcessEnvironment()(provider->key_env).value_or("").empty() ? "" : provider->key_env;
 }
 
-std::string EnteredKey(const std::string& owner, std::istream& in) {
-  if (isatty(STDIN_FILENO)) return AskPassphrase(Concat("API key of ", owner, ": ")).value_or("");
-  std::string text(kMaxStoredKeyBytes + 1, '\0');
-  in.read(text.data(), std::ssize(text));
-  text.resize(in.gcount());
-  return text;
+// Reads the rest of a paste with several lines. Otherwise, the shell would run and record it.
+void AppendPendingInput(std::string& text) {
+  termios before{};
+  if (tcgetattr(STDIN_FILENO, &before) != 0) return;
+  termios brief = before;
+  brief.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO | ISIG);
+  brief.c_cc[VMIN] = 0;
+  brief.c_cc[VTIME] = 1;  // a tenth of a second
+  if (tcsetattr(STDIN_FILENO, TCSANOW, &brief) != 0) return;
+  text += '\n';
+  for (char c = 0; read(STDIN_FILENO, &c, 1) == 1;) text += c;
+  tcsetattr(STDIN_FILENO, TCSANOW, &before);
+}
+
+absl::StatusOr<std::string> EnteredKey(const std::string& owner, std::istream& in) {
+  if (!isatty(STDIN_FILENO)) {
+    constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";  // of editors on Windows
+    std::string text(kMaxStoredKeyBytes + 1, '\0');
+    in.read(text.data(), std::ssize(text));
+    text.resize(in.gcount());
+    if (text.starts_with(kByteOrderMark)) text.replace(0, kByteOrderMark.size(), "   ");
+    return text;
+  }
+  absl::StatusOr<std::string> text = AskPassphrase(Concat("API key of ", owner, ": "));
+  if (text.ok()) {
+    AppendPendingInput(*text);
+    return text;
+  }
+  tcflush(STDIN_FILENO, TCIFLUSH);
+  return InvalidArgument("the prompt ended without a key; a very long key needs standard input");
+}
+
+// The provider that issues keys with this prefix. Empty if it is unknown.
+std::string_view IssuerOfKey(std::string_view key) {
+  constexpr std::pair<std::string_view, std::string_view> kIssuers[] = {
+      {"sk-proj-", "openai"}, {"sk-ant-", "anthropic"}, {"AIza", "gemini"},
+      {"gsk_", "groq"},       {"xai-", "xai"},          {"sk-or-", "openrouter"}};
+  for (const auto& [prefix, issuer] : kIssuers) {
+    if (key.starts_with(prefix)) return issuer;
+  }
+  return "";
 }
 
 // Empty for a plausible key.
-std::string ProblemOfKey(std::string_view entered) {
+std::string ProblemOfKey(std::string_view entered, const std::string& owner) {
   const std::string_view key = Trim(entered);
   if (key.empty()) return "the key is empty";
   if (entered.size() > kMaxStoredKeyBytes) {
     return Concat("the key is longer than ", kMaxStoredKeyBytes, " bytes");
   }
   const bool printable = std::ranges::all_of(key, [](char c) { return absl::ascii_isgraph(c); });
-  if (printable && !ContainsAny(key, {"\"", "'", "_KEY="})) return "";
-  return "expected only the key: one line of ASCII, without spaces, quotes or a variable's name";
+  if (!printable || ContainsAny(key, {"\"", "'", "_KEY=", "_API_KEY"})) {
+    return "expected only the key: one line of ASCII, without spaces, quotes or a variable's name";
+  }
+  if (ContainsAny(key, {"...", "***"})) {
+    return "the key is abbreviated, as in a provider's list of keys; enter the whole key";
+  }
+  const std::string_view issuer = IssuerOfKey(key);
+  if (issuer.empty() || issuer == owner || ProviderNamed(owner) == nullptr) return "";
+  return Concat("this is a key of ", issuer, "; store it for ", issuer,
+                ", or for the URL of your gateway");
 }
 
 // The file has its mode from the start, and an interruption leaves the previous key.
@@ -90,16 +136,22 @@ ExitCode RunSetKey(const KeysArguments& arguments, const Context& context) {
   if (!owner.ok()) return context.Fail(ExitCode::kUsage, owner.status());
   const std::filesystem::path file = StoredKeyFile(*owner, ProcessEnvironment());
   if (file.empty()) return context.Fail(ExitCode::kConfiguration, "found no home folder; set HOME");
-  std::string entered = EnteredKey(*owner, context.in);
+  absl::StatusOr<std::string> input = EnteredKey(*owner, context.in);
+  std::string entered = input.ok() ? std::move(*input) : "";
   const absl::Cleanup wipe = [&] { WipeString(entered); };
-  if (const std::string problem = ProblemOfKey(entered); !problem.empty()) {
+  const std::string problem =
+      input.ok() ? ProblemOfKey(entered, *owner) : MessageOf(input.status());
+  if (!problem.empty()) {
     return context.Fail(ExitCode::kConfiguration, problem + "; nothing was changed");
   }
   const bool replaces = HasStoredKey(*owner, ProcessEnvironment());
   const absl::Status status = WriteKeyFile(std::filesystem::absolute(file), Trim(entered));
   if (!status.ok()) return context.Fail(status);
   context.err << "Stored the key of " << *owner << " in " << file.string() << ".\n";
-  if (replaces) context.err << "Running nodes keep the previous key until they restart.\n";
+  if (replaces) {
+    context.err << "Running nodes keep the previous key until they restart. For a local council, "
+                   "run 'decentctl down' and 'decentctl up'.\n";
+  }
   const std::string variable = OverridingVariable(*owner);
   if (!variable.empty() && ProcessEnvironment()(variable) != Trim(entered)) {
     context.Warn(Concat(variable, " contains another key, and has priority while it is set"));
@@ -168,15 +220,17 @@ void AddKeysCommands(CLI::App& app, Context& context) {
                     "decentctl keys set https://gateway.example.org/v1"});
   SetExamples(list, {"decentctl keys list"});
   SetExamples(remove, {"decentctl keys remove anthropic"});
-  set->allow_extras();  // the library's error would print a key on the command line
-  SetAction(set, context, [set, arguments, &context] {
-    if (set->remaining().empty()) return RunSetKey(*arguments, context);
-    return context.Fail(ExitCode::kUsage,
-                        "expected only the provider, because other users can read a command line; "
-                        "enter the key at the prompt, or pass it on standard input");
-  });
+  for (const auto& [command, run] :
+       {std::pair(set, &RunSetKey), std::pair(remove, &RunRemoveKey)}) {
+    command->allow_extras();  // the library's error would print a key on the command line
+    SetAction(command, context, [command = command, run = run, arguments, &context] {
+      if (command->remaining().empty()) return run(*arguments, context);
+      return context.Fail(ExitCode::kUsage,
+                          "expected only the provider, because other users can read a command "
+                          "line; 'keys set' reads the key from a prompt or standard input");
+    });
+  }
   SetAction(list, context, [arguments, &context] { return RunListKeys(*arguments, context); });
-  SetAction(remove, context, [arguments, &context] { return RunRemoveKey(*arguments, context); });
 }
 
 }  // namespace decentd

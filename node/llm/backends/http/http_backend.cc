@@ -87,9 +87,12 @@ std::string KeySource(const OpenAiBackend& options) {
 
 std::string KeyAdvice(const OpenAiBackend& options, const std::string& key) {
   if (key.empty()) return "; the node sends no key, so set api_key_env or api_key_file";
-  const bool quoted = key.find_first_of("\"'`") != std::string::npos;
-  return Concat("; check the key in ", KeySource(options),
-                quoted ? ": it contains quotation marks, so remove them" : "");
+  const std::string advice = "; check the key in " + KeySource(options);
+  if (key.find_first_of("\"'`") != std::string::npos) {
+    return advice + ": it contains quotation marks, so remove them";
+  }
+  if (options.api_key_env.empty()) return advice;
+  return advice + ", or if it is unset, replace the stored key with 'decentctl keys set'";
 }
 
 class HttpBackend final : public Backend {
