@@ -34,6 +34,11 @@ include-operation-id = "getResponse"
 parameters = {{ "id" = "resp_{round_id}" }}
 
 [[operations]]
+include-operation-id-regex = "^(get.*Proof|listLeaves)$"
+# The schema cannot express that the positions are inside the log.
+checks.positive_data_acceptance.enabled = false
+
+[[operations]]
 include-method = "POST"
 checks.positive_data_acceptance.enabled = false
 # A field without an effect is ignored, whatever its type. The tests of the formats cover wrong types.

@@ -24,12 +24,12 @@ using AddCommands = void (*)(CLI::App& app, Context& context);
 
 // In the order of --help. AddRosterChangeCommands needs the command that AddRosterCommands adds.
 constexpr AddCommands kCommandGroups[] = {
-    AddUpCommands,         AddModelsCommand,    AddKeysCommands,         AddInitCommands,
-    AddJoinCommand,        AddRosterCommands,   AddRosterChangeCommands, AddConfigCommands,
-    AddClientCommands,     AddKeyCommands,      AddAskCommands,          AddMcpCommand,
-    hook::AddHookCommands, AddRoundsCommands,   AddProofCommands,        AddNodeCommands,
-    AddMembersCommand,     AddAuditCommand,     AddEvidenceCommands,     AddOperatorCommands,
-    AddDatabaseCommands,   AddDoctorCommand,    AddDrillCommand,         AddContainersCommand,
+    AddUpCommands,         AddModelsCommand,  AddKeysCommands,         AddInitCommands,
+    AddJoinCommand,        AddRosterCommands, AddRosterChangeCommands, AddConfigCommands,
+    AddClientCommands,     AddKeyCommands,    AddAskCommands,          AddMcpCommand,
+    hook::AddHookCommands, AddRoundsCommands, AddProofCommands,        AddNodeCommands,
+    AddMembersCommand,     AddAuditCommand,   AddEvidenceCommands,     AddOperatorCommands,
+    AddDatabaseCommands,   AddDoctorCommand,  AddDrillCommand,         AddContainersCommand,
     AddCompletionCommands,
 };
 

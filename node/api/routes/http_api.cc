@@ -24,6 +24,7 @@
 #include "node/http/http_server.h"
 #include "node/http/server_tls.h"
 #include "node/text/host_port.h"
+#include "node/text/text.h"
 
 namespace decentd {
 namespace {
@@ -123,8 +124,9 @@ struct HttpApi::Impl {
     const auto reply = [type, read](const Call& call) {
       if (call.exchange->gone()) return;
       absl::StatusOr<std::string> body = read(call.exchange->request());
-      call.exchange->Reply(body.ok() ? HttpReply{.body = *std::move(body), .content_type = type}
-                                     : ErrorReply(FromStatus(body.status())));
+      if (!body.ok()) return call.exchange->Reply(ErrorReply(FromStatus(body.status())));
+      const char* sent = IsValidUtf8(*body) ? type : "application/octet-stream";  // with a signature
+      call.exchange->Reply({.body = *std::move(body), .content_type = sent});
     };
     return {"GET", std::move(pattern), Access::kKey, false, [this, reply](const Call& call) {
               if (!long_reads.Run([reply, call] { reply(call); })) {
@@ -134,8 +136,9 @@ struct HttpApi::Impl {
   }
 
   Route HistoryRoute(const std::string& what, const char* type) {
-    return LongRead(what.empty() ? "/v1/history" : "/v1/history/" + what, type,
-                    [this, what](const HttpRequest& request) { return node.history(what, request.query); });
+    return LongRead(
+        what.empty() ? "/v1/history" : "/v1/history/" + what, type,
+        [this, what](const HttpRequest& request) { return node.history(what, request.query); });
   }
 
   absl::StatusOr<std::string> MembersJson() const {
@@ -178,7 +181,8 @@ struct HttpApi::Impl {
         {"GET", "/v1/rounds/{id}/bundle", kKey, kSlow, of_rounds(&RoundReplies::Bundle)},
         {"GET", "/v1/rounds/{id}/receipt", kKey, kSlow, of_rounds(&RoundReplies::ReceiptOfRound)},
         {"GET", "/v1/estimates", kKey, kSlow, of_rounds(&RoundReplies::Estimates)},
-        LongRead("/v1/members", "application/json", [this](const HttpRequest&) { return MembersJson(); }),
+        LongRead("/v1/members", "application/json",
+                 [this](const HttpRequest&) { return MembersJson(); }),
         HistoryRoute("", "application/json"),
         HistoryRoute("checkpoint", "text/plain; charset=utf-8"),
         HistoryRoute("checkpoints", "text/plain; charset=utf-8"),
