@@ -219,6 +219,14 @@ TEST_F(RetriesTest, ANamedWaitCountsIfItFitsTheDeadline) {
   EXPECT_EQ(Always(ErrorReply(429, "busy", "86400")).requests, 1);
 }
 
+TEST_F(RetriesTest, AWaitInLargeOrUnknownUnitsProlongsNoCall) {
+  for (const char* wait :
+       {"2 hours", "3 days", "1 week", "1 month", "2 Stunden", "1 billing cycle"}) {
+    Restart();
+    EXPECT_LE(Always(ErrorReply(429, Concat("Try again in ", wait))).time, seconds(60)) << wait;
+  }
+}
+
 TEST_F(RetriesTest, ALongWaitIsInterruptedAfterFiveMinutes) {
   EXPECT_LT(FailsFor(seconds(1), ErrorReply(429, "busy", "800")).time, seconds(301));
 }

@@ -18,8 +18,15 @@ TEST(ServerError, DelaysAreReadAsServersWriteThem) {
   for (const auto& [text, ms] : delays) {
     EXPECT_EQ(ParseDelay(text), milliseconds(ms)) << text;
   }
-  for (const char* none : {"", "soon", "-1", "nan", "1e300", "inf"}) {
-    EXPECT_EQ(ParseDelay(none).value_or(milliseconds(1'000)), milliseconds(1'000)) << none;
+  // Soju06/codex-lb, pull request 1052
+  EXPECT_EQ(ParseDelay("1h2m3s"), milliseconds(3'723'000));
+  EXPECT_EQ(ParseDelay("2 hours"), std::chrono::hours(2));
+  EXPECT_EQ(ParseDelay("500 milliseconds"), milliseconds(500));
+  EXPECT_EQ(ParseDelay("1 day, 2 hrs and 30 min. 5 requests"), std::chrono::minutes(1'590));
+  EXPECT_EQ(ParseDelay("30."), milliseconds(30'000));
+  for (const char* none :
+       {"", "soon", "-1", "nan", "1e300", "inf", "3 business days", "12:30 utc", "5-10 minutes"}) {
+    EXPECT_EQ(ParseDelay(none), std::nullopt) << none;
   }
 }
 

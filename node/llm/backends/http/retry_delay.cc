@@ -1,7 +1,6 @@
 #include "node/llm/backends/http/retry_delay.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 #include <utility>
 
@@ -10,6 +9,7 @@
 #include "absl/time/time.h"
 #include "curl/curl.h"
 #include "node/json/members.h"
+#include "re2/re2.h"
 
 namespace decentd::llm {
 namespace {
@@ -55,6 +55,19 @@ std::optional<milliseconds> DelayInDetails(const nlohmann::json& error) {
   return std::nullopt;
 }
 
+// An unknown unit names no wait. As seconds, it would prolong the retries until the deadline.
+std::optional<double> MillisecondsOfUnit(const std::string& unit) {
+  constexpr double kMinute = 60'000, kHour = 60 * kMinute, kDay = 24 * kHour;
+  static const std::pair<re2::RE2, double> units[] = {
+      {"ms|msecs?|milliseconds?", 1}, {"s|secs?|seconds?", 1'000}, {"m|mins?|minutes?", kMinute},
+      {"h|hrs?|hours?", kHour},       {"d|days?", kDay},           {"weeks?", 7 * kDay},
+      {"months?", 30 * kDay}};
+  for (const auto& [names, length] : units) {
+    if (re2::RE2::FullMatch(unit, names)) return length;
+  }
+  return std::nullopt;
+}
+
 // "Please try again in 7.66s."
 std::optional<milliseconds> DelayInWords(std::string_view words) {
   for (const std::string_view phrase : {"try again in ", "retry in ", "retry after "}) {
@@ -67,32 +80,19 @@ std::optional<milliseconds> DelayInWords(std::string_view words) {
 }  // namespace
 
 std::optional<milliseconds> ParseDelay(std::string_view text) {
-  double total = 0;
-  bool any = false;
-  while (true) {
-    double value = 0;
-    const auto [end, problem] =
-        std::from_chars(text.data(), text.data() + text.size(), value, std::chars_format::fixed);
-    if (problem != std::errc()) break;
-    text.remove_prefix(static_cast<size_t>(end - text.data()));
-    struct Unit {
-      std::string_view name;
-      double ms;
-    };
-    double unit = any ? 0 : 1'000;  // after "6m", a bare number belongs to something else
-    for (const Unit& known :
-         {Unit{"ms", 1}, Unit{" ms", 1}, Unit{"s", 1'000}, Unit{" s", 1'000}, Unit{"m", 60'000},
-          Unit{" m", 60'000}, Unit{"h", 3'600'000}, Unit{"d", 86'400'000}}) {
-      if (!text.starts_with(known.name)) continue;
-      text.remove_prefix(known.name.size());
-      unit = known.ms;
-      break;
-    }
-    total += value * unit;
-    any = true;
+  static const re2::RE2 part(R"((\d+(?:\.\d*)?|\.\d+) ?([a-z]*)(?:,? and |,? )?)");
+  re2::StringPiece left(text.data(), text.size());
+  std::optional<double> total;
+  double value = 0;
+  for (std::string unit; re2::RE2::Consume(&left, part, &value, &unit);) {
+    // A bare number counts only at the end, because it also begins a date or a time of day.
+    if (unit.empty() && !total && (left.empty() || left == ".")) unit = "s";
+    const std::optional<double> length = MillisecondsOfUnit(unit);
+    if (!length) break;
+    total = total.value_or(0) + value * *length;
   }
-  if (!any || !(total >= 0 && total < 1e12)) return std::nullopt;
-  return milliseconds(static_cast<int64_t>(total + 0.999));
+  if (!total || *total >= 1e12) return std::nullopt;
+  return milliseconds(static_cast<int64_t>(*total + 0.999));
 }
 
 std::optional<milliseconds> RetryDelay(const HttpReply& reply, const nlohmann::json& error,

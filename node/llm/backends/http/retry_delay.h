@@ -15,7 +15,7 @@ std::optional<std::chrono::milliseconds> RetryDelay(const HttpReply& reply,
                                                     const nlohmann::json& error,
                                                     std::string_view words);
 
-// Reads "20ms", "1m26.4s" or "6m0s". A number without a unit is in seconds.
+// Reads "20ms", "1m26.4s" or "2 hours and 5 minutes". A number that stands alone is in seconds.
 std::optional<std::chrono::milliseconds> ParseDelay(std::string_view text);
 
 }  // namespace decentd::llm

@@ -58,6 +58,23 @@ std::string ErrorWords(const Json& json, int depth = 0) {
   return words;
 }
 
+// Some servers have a general message, and the cause in a member of their own. Appends each further
+// sentence that fits. Copies of the request or of the model's output are no words of the server.
+void AppendFurtherSentences(const Json& json, std::string& words, int depth = 0) {
+  static const re2::RE2 copy(
+      R"((?i)(\w*_)?(inputs?|prompt|messages|body|request|content|text|generation|output|choices|raw))");
+  if (json.is_string()) {
+    const std::string sentence = ShownWords(json.get_ref<const std::string&>());
+    const bool is_new = sentence.find(' ') != sentence.npos && words.find(sentence) == words.npos;
+    if (is_new && words.size() + sentence.size() < kMaxWordsBytes) Append(words, ": ", sentence);
+  } else if (json.is_structured() && depth <= 5) {
+    for (const auto& member : json.items()) {
+      if (re2::RE2::FullMatch(member.key(), copy)) continue;
+      AppendFurtherSentences(member.value(), words, depth + 1);
+    }
+  }
+}
+
 // Codes as text: "429", "context_length_exceeded", "resource_exhausted".
 void AddCodes(const Json& error, std::vector<std::string>& codes) {
   for (const Json& item : ItemsAt(error, {})) AddCodes(item, codes);
@@ -115,9 +132,13 @@ ServerError ReadServerError(const HttpReply& reply, const Json& body, const Sent
   const Json& error = found == nullptr ? body : *found;
   const long status = StatusOf(reply, error);
   std::string shown = ErrorWords(error);
-  if (IsBlank(shown)) shown = found != nullptr ? ReadableText(error.dump(-1, ' ', false, Json::error_handler_t::replace))
-                             : ReadableText(reply.body);
-  const std::string said = IsBlank(shown) ? "no message" : ShownWords(shown);
+  const bool has_message = !IsBlank(shown);
+  if (!has_message) {
+    shown = ReadableText(
+        found != nullptr ? error.dump(-1, ' ', false, Json::error_handler_t::replace) : reply.body);
+  }
+  std::string said = IsBlank(shown) ? "no message" : ShownWords(shown);
+  if (has_message) AppendFurtherSentences(error, said);
   ErrorFacts facts{status, OwnWords(LowerCase(shown), messages)};
   const Json forwarded = ParseJson<Json>(TextAt(error, {"metadata", "raw"}));
   std::string param;
@@ -145,7 +166,8 @@ ServerError ReadServerError(const HttpReply& reply, const Json& body, const Sent
   static const re2::RE2 busy(kBusyCodes);
   const auto is_busy = [](const std::string& code) { return re2::RE2::FullMatch(code, busy); };
   const bool as_429 = status == 200 && std::ranges::any_of(facts.codes, is_busy);
-  return {std::move(problem), delay, std::move(remedy), said, as_429 ? 429 : status, row->about_key};
+  return {std::move(problem),    delay,         std::move(remedy), said,
+          as_429 ? 429 : status, row->about_key};
 }
 
 }  // namespace decentd::llm
