@@ -129,7 +129,8 @@ std::string CodeOfConsent(std::string_view own) {
     done = at + code.size();
   }
   Append(rest, own.substr(done), " ");
-  return re2::RE2::FullMatch(rest, only_assent) ? code : "";
+  const bool frowns = ContainsAny(rest, {":(", ":-(", ":'(", "-_-"});
+  return !frowns && re2::RE2::FullMatch(rest, only_assent) ? code : "";
 }
 
 }  // namespace decentd

@@ -82,7 +82,9 @@ const std::vector<std::string> kOtherReplies = {
     "what does @ do", "@ tomorrow", "if the backup is done, @", "cancel @", "nein, @ nicht",
     "non @", "не запускай @", "不要 @", "@ 不好", "@ しないで", "yok @", "N@", "!@", "~~@~~", "> @",
     "@ 👎", "❌ @", "@ -1", "@ OK-B2B2B-2B2B2", "<b>not</b> @", "<reply>@</reply>",
-    "notes.txt:\n```\n@\n```",
+    "notes.txt:\n```\n@\n```", "@ :(", "yes, but @", "go back @", "ok stop @", "y/n @",
+    "disallow @", "approve @ once CI is green", "# @", "@ 🚫", "@\nno", "yes @ --dry-run",
+    "/deny @",
     // From bug reports of other approval gates:
     "do not approve @",       // altaidevorg/isanagent, pull request 48
     "[@] no, don't approve",  // andrewyng/openworker, issue 520
