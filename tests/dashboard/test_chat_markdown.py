@@ -101,6 +101,16 @@ AS_WRITTEN = [
     "# of apples = 5",
     "Total\n=====\n12\n---\n15",
     "def f():\n    a = 1\n\n    # twice\n    return a*2*a",
+    "find . -name *test* -o -name '*cache*'",
+    r"sed 's/id \(.*\)/\1/'",
+    "DO $$\nBEGIN\n  x := 1;\nEND\n$$;",
+    "Rated $$ or $$$",
+    "sort a \\\n  > sorted.txt",
+    "/*\n * Adds two numbers\n */",
+    "@@ -1,2 +1 @@\n- return old\n  done()",
+    "steps:\n  - name: build\n    run: make",
+    "- name: build\n  run: make\n- name: test",
+    "5! = 5*4*3*2*1",  # oobabooga/textgen, issue 5608
     "__init__.py",  # microsoft/vscode, issue 333121
     r"D:\proj\data\_scratch and \\server\*.csv",  # anthropics/claude-code, issue 88952
     "100*100/400*56",  # chatboxai/chatbox, issue 270
@@ -187,6 +197,8 @@ class Markdown(ChatTest):
             ("5. a\n3. b\n9) c", "li", ["5. a", "3. b", "9) c"]),
             ("- one\n* two", "li", ["• one", "• two"]),
             ("  75\n+ 48\n- 3", "li", ["+ 48", "- 3"]),
+            ("price\n* quantity\n= total", "li", ["* quantity"]),
+            ("- sin(x) + 1", "li", ["- sin(x) + 1"]),
             ("- old\n+ new", "li", ["- old", "+ new"]),
             ("- [x] done\n- [ ] open", "li", ["☑ done", "☐ open"]),
             ("a|b\n-|-\n1<br>2|`<br>` \\| 3", "td", ["1\n2", "<br> | 3"]),

@@ -10,7 +10,10 @@ const QUOTE = /^[ \t]*>(?: |$)/;
 const RULER = /^[ \t]*([-*_])(?: *\1){2,}[ \t]*$/;
 const TABLE_RULER = /^[ \t]*\|?(?: *:?-+:? *\|)+(?: *:?-+:?)?[ \t]*$/;
 // After a sign, this text continues a calculation.
-const OPERAND = /^[-($€£.\\]*(?:\d|\p{L}(?![\p{L}'’-]| [*_`"“]*\p{L}{2}))/u;
+const OPERAND = /^[-($€£.\\]*(?:\d|\p{Ll}+\(|\p{L}(?![\p{L}'’-]| [*_`"“]*\p{L}{2}))/u;
+const YAML_KEY = /^[ \t]*(?:- +)?[a-z_][\w.-]*:(?: |$)/;
+// Below a comment of C, the head of a patch, a key or a continued command, signs are code.
+const isCodeLine = (line) => /^\s*(?:\/\*|@@ )| \\$/.test(line) || YAML_KEY.test(line);
 
 const isBlank = (line = '') => line.trim() === '';
 const spaceOf = (line) => /^[ \t]*/.exec(line)[0];
@@ -153,17 +156,19 @@ function itemNode({ mark, box, inner, base }, isBulleted) {
 function list(lines, start) {
   const kindOf = (line = '') => ITEM.test(line) && !RULER.test(line) && (/^\s*\d/.test(line) ? 'ol' : 'ul');
   const tag = kindOf(lines[start]), items = [];
-  if (!tag) return false;
+  if (!tag || (YAML_KEY.test(lines[start]) && /^ +[a-z_][\w.-]*:(?: |$)/.test(lines[start + 1] ?? ''))) return false;
   for (let at = start; kindOf(lines[at]) === tag; at = items.at(-1).end) items.push(itemAt(lines, at));
-  const isBulleted = items.every(({ mark, text }) => '-*'.includes(mark) && !OPERAND.test(text));
+  const isBulleted = !/^\s*= /.test(lines[items.at(-1).end] ?? '') &&
+    items.every(({ mark, text }) => '-*'.includes(mark) && !OPERAND.test(text));
   const width = items.reduce((max, { mark }) => Math.max(max, mark.length), 0);
   return [[tag, { width }, items.map((item) => itemNode(item, isBulleted))], items.at(-1).end];
 }
 
 const RULES = [indentedCode, fence, ruler, heading, quote, table, list];
+const RULES_IN_CODE = [fence, heading, table];
 
-function ruleAt(lines, start, base) {
-  for (const rule of RULES) {
+function ruleAt(lines, start, base, rules = RULES) {
+  for (const rule of rules) {
     const found = rule(lines, start, base);
     if (found) return found;
   }
@@ -173,11 +178,12 @@ function ruleAt(lines, start, base) {
 /** Returns [node, next line], and the result of the rule that has ended the paragraph. */
 function paragraph(lines, start, base) {
   const isInner = (at) => at < lines.length && indentOf(lines[at]) > indentOf(lines[start]) + 1;
-  let end = lastLineOf(lines, start) + 1, found = null;
+  let end = lastLineOf(lines, start) + 1, found = null, rules = RULES;
   for (;;) {
+    if (isCodeLine(lines[end - 1])) rules = RULES_IN_CODE;
     const next = firstLine(lines, end, (line) => !isBlank(line));
     // Code without a fence continues after an empty line, and keeps its indentation.
-    const ends = next === lines.length || (next === end ? found = ruleAt(lines, next, base)
+    const ends = next === lines.length || (next === end ? found = ruleAt(lines, next, base, rules)
       : !isInner(end - 1) || !isInner(next) || FENCE.test(lines[next]));
     if (ends) break;
     end = lastLineOf(lines, next) + 1;

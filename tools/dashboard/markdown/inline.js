@@ -24,12 +24,16 @@ const isFormula = (tex) => /\\[a-z]{2}|\\[$%{]/i.test(tex) ||
   (count(tex, /[([{]/g) === count(tex, /[)\]}]/g) && !/[\p{L}\p{N}] +[\p{L}\p{N}]|\*\*|"|^\s*[;,:)]/u.test(tex) &&
     /[\p{L}\p{N}]/u.test(tex) && /(?:[\p{L}\p{N})\]}|!'%°]|\^.|\d\.)\s*$/u.test(tex));
 
+// SQL has the body of a function between such signs.
+const isDisplay = (tex) => /\\[a-z]{2}/i.test(tex) ||
+  (!/;\s*$|\p{L}{2}\s+[\p{L}\p{N}]/mu.test(tex) && (tex.includes('\n') || isFormula(tex)));
+
 const formula = (display, applies) => ({ tex }, source, before) =>
   applies(tex, before) && [['tex', { tex, display, source }, [source]]];
 
 // The same brackets are escaped in regular expressions, in strings, and around the options of a command.
 const standsAlone = (tex, before) => /\\[a-z]{2}|^\^|^_/i.test(tex) ||
-  !(/[\w/\\"'^|]/.test(before) || /\s-[a-z]{3,} [^-+=]/.test(tex));
+  !(/[\w/\\"'^|]/.test(before) || /\s-[a-z]{3,} [^-+=]|[^^_][*+]$/.test(tex));
 
 // A closing bracket belongs to the address only if the address opens it.
 const ADDRESS = raw`https?://(?:[^\s<>()[\]"\x60\u3000-\u303f\uff00-\uff20]|\([^\s<>()]*\))+`;
@@ -40,7 +44,7 @@ const wrap = (tag) => ({ inner }) => [[tag, {}, inline(inner)]];
 // The first rule that matches at a position applies. It returns nodes, or false to decline.
 const RULES = [
   [CODE, ({ code }) => [['code', {}, [/^ .*`.* $/.test(code) ? code.slice(1, -1) : code]]]],
-  [raw`\$\$(?<tex>[^\x60]+?)\$\$`, formula(true, (tex) => tex.includes('\n') || isFormula(tex))],
+  [raw`\$\$(?<tex>[^\x60]+?)\$\$(?!\$(?!\$))`, formula(true, isDisplay)],
   [raw`\\\[(?<tex>[^]+?)\\\]`,
     formula(true, (tex, before) => /^\s|[=+^]|\\[a-z]{2}/.test(tex) && standsAlone(tex, before))],
   [raw`\\\((?<tex>[^]+?)\\\)`, formula(false, standsAlone)],
@@ -52,8 +56,8 @@ const RULES = [
   [raw`${OPENS}\*\*\*(?<inner>${STRONG})\*\*\*${CLOSES}`, (groups) => [['em', {}, wrap('strong')(groups)]]],
   [raw`${OPENS}\*\*(?<inner>${STRONG})\*\*(?![\d(*])`, wrap('strong')],
   [raw`${OPENS}~~(?<inner>${STRONG})~~${CLOSES}`, wrap('del')],
-  // Without a space, underscores belong to a name.
-  [raw`${OPENS}(?<mark>\*|_(?=[^_]* ))(?<inner>${WORDS})\k<mark>${CLOSES}`,
+  // Without a space, underscores belong to a name. In quotation marks or after an option, it is a pattern.
+  [raw`${OPENS}(?<!["']|\s--?[a-z]+ )(?<mark>\*|_(?=[^_]* ))(?<inner>${WORDS})\k<mark>${CLOSES}`,
     (groups, source) => [['drawn', { source }, wrap('em')(groups)]]],
 ].map(([pattern, convert]) => [new RegExp(pattern, 'uy'), convert]);
 
