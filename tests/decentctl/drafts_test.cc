@@ -109,12 +109,26 @@ TEST(Markdown, ShowsHeadingsListsAndEmphasis) {
 }
 
 TEST(Markdown, FormulasAndCodeKeepEachCharacter) {
-  for (const char* text :
-       {"So 17*25 = 17*20 + 17*5.", "So 2**3 + 4**5 is (a+b)*(c+d)*(e).", "So 2 *3* 4 is 24.",
-        "Call __init__ with *args and **kwargs.", "Match src/*/a/* or a_b_c.", "So 5 * 3 * 2.",
-        "Write `**a**` or \\*b\\*.", "- 5 apples\n+ 3 pears", "```\n# a\n- **b**\n```",
-        "# Install it\npip install x", "steps:\n- run: make\n- run: test", "x = y *z* w\nprint(x)",
-        "    # a\n    - *b* c"}) {
+  for (const char* text : {"So 17*25 = 17*20 + 17*5.",
+                           "So 2**3 + 4**5 is (a+b)*(c+d)*(e).",
+                           "So 2 *3* 4 is 24.",
+                           "Call __init__ with *args and **kwargs.",
+                           "Match src/*/a/* or a_b_c.",
+                           "So 5 * 3 * 2.",
+                           "Write `**a**` or \\*b\\*.",
+                           "- 5 apples\n+ 3 pears",
+                           "```\n# a\n- **b**\n```",
+                           "# Install it\npip install x",
+                           "steps:\n- run: make\n- run: test",
+                           "x = y *z* w\nprint(x)",
+                           "    # a\n    - *b* c",
+                           "Use the pattern '*cache*' here.",
+                           "Run find . -name *test* now.",
+                           "- x + 3 = 5",
+                           "- sin(x) + 1",
+                           "- $5 for tax",
+                           "- (2 + 3)",
+                           "#\tmake all"}) {
     const std::string shown = WithoutStyles(AnswerText(text, kColoured));
     for (const std::string_view line : Split(text, '\n')) {
       EXPECT_THAT(shown, ::testing::HasSubstr(Concat(line, "\n")));

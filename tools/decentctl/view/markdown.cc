@@ -10,6 +10,7 @@
 
 #include "absl/strings/ascii.h"
 #include "node/text/text.h"
+#include "re2/re2.h"
 
 namespace decentd {
 namespace {
@@ -31,8 +32,18 @@ bool IsPhrase(std::string_view before, std::string_view mark, std::string_view i
   const std::string_view words = before.substr(0, before.find_last_not_of(' ') + 1);
   const bool multiplies =
       !words.empty() && absl::ascii_isdigit(words.back()) && absl::ascii_isdigit(inside.front());
-  return mark != "__" && !multiplies && inside.find('\n') == inside.npos &&
+  // In quotation marks or after an option, single marks belong to a pattern.
+  const std::string_view word = words.substr(words.find_last_of(" \n") + 1);
+  const bool is_option = word.size() > 1 && word.front() == '-' && absl::ascii_islower(word.back());
+  const bool is_pattern = mark.size() == 1 && (last == "\"" || last == "'" || is_option);
+  return mark != "__" && !multiplies && !is_pattern && inside.find('\n') == inside.npos &&
          is_edge(last, " \n(\"'*_") && is_edge(after, " \n.,;:!?)\"'*_");
+}
+
+// After a sign, this text continues a calculation: a number, a variable or a function.
+bool IsOperand(std::string_view text) {
+  static const re2::RE2 operand(R"(^[-($.]*(?:\d|[a-z]+\(|[A-Za-z](?:[\d^]| ?[+/=]| [-*] )))");
+  return re2::RE2::PartialMatch({text.data(), text.size()}, operand);
 }
 
 // The parser passes pieces of the source as text. The marks are the characters beside these pieces.
@@ -105,10 +116,10 @@ class MarkFinder {
     const size_t words = line.find_first_not_of(' ', mark + 1);
     if (words == line.npos) return;
     MarkdownLine& marked = lines_[line_];
-    if (begins_heading_ && mark > 0) marked.heading_marks = words;
+    if (begins_heading_ && mark > 0 && line[mark] == ' ') marked.heading_marks = words;
     marked.is_item = begins_item_;
     const bool is_bullet = (line[mark] == '-' || line[mark] == '*') && words > mark + 1;
-    if (begins_item_ && is_bullet && !absl::ascii_isdigit(line[words])) marked.bullet = mark;
+    if (begins_item_ && is_bullet && !IsOperand(line.substr(words))) marked.bullet = mark;
   }
 
   // From the innermost span outwards. Only the marks of code can stand between them and the text.
