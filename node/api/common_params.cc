@@ -9,6 +9,7 @@
 #include "node/council/council_models.h"
 #include "node/council/policies/guarded.h"
 #include "node/json/bounded_json.h"
+#include "node/report/low_confidence.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -32,7 +33,11 @@ OnWithheld ReadOnWithheld(const Param& choice) {
   return *parsed;
 }
 
-std::optional<ConfidenceLevel> ReadMinConfidence(const Param& level) {
+std::optional<ConfidenceLevel> ReadMinConfidence(const Param& body) {
+  if (const std::string error = MisspeltMinimumError(body.Peek()); !error.empty()) {
+    throw Refused{{.message = error, .param = "min_confidence", .code = "unsupported_parameter"}};
+  }
+  const Param level = body["min_confidence"];
   if (!level) return std::nullopt;
   const std::optional<ConfidenceLevel> parsed = ParseMinConfidence(level.Text());
   if (!parsed) level.Refuse("must be low, medium or high");
@@ -73,7 +78,7 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
   request.with_report = body["decent"].Flag(true);
   request.with_receipt = body["receipt"].Flag();
   request.on_withheld = ReadOnWithheld(body["on_withheld"]);
-  request.min_confidence = ReadMinConfidence(body["min_confidence"]);
+  request.min_confidence = ReadMinConfidence(body);
   request.wait_for_all = ReadSwitch(body["wait_for_all"], Feature::kWaitForAll, context.roster);
   request.cost_limits = {ReadCostLimit(body["max_total_tokens"]),
                          ReadCostLimit(body["max_cost_usd"])};

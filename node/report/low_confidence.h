@@ -1,8 +1,9 @@
-// The error for an answer below the client's min_confidence. Pure, thread-safe.
+// The errors of a client's min_confidence. Pure, thread-safe.
 #pragma once
 
 #include <string>
 
+#include "node/report/json.h"
 #include "node/report/round_report.h"
 
 namespace decentd {
@@ -10,5 +11,9 @@ namespace decentd {
 // The cause, and a judge's reason or the different results. Members' words are quoted.
 // REQUIRES: the delivery has the ending kLowConfidence.
 std::string LowConfidenceError(const RoundReport& report);
+
+// The error for a field that is meant as min_confidence, but has another spelling or place. Empty
+// if the request has none. If such a field were ignored, its client would trust each answer.
+std::string MisspeltMinimumError(const Json& request);
 
 }  // namespace decentd

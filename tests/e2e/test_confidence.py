@@ -211,11 +211,29 @@ class Minimum(CouncilOfThree):
                 self.answer(texts)
                 self.assertEqual(self.post(model=model, min_confidence=minimum)[0], status)
 
-    def test_the_error_mentions_a_missing_answer(self):
+    def test_the_error_names_a_member_that_has_lost_its_provider(self):
         self.answer(AGREED)
-        self.models.fail(0, ANSWER)
+        self.models.fail(0, ANSWER, "no credit")
         error = self.assert_withheld(self.post(min_confidence="high"))
-        self.assertRegex(error["message"], r"2 of 3 \w+ answered")
+        self.assertRegex(error["message"], r"2 of 3 \w+ answered.*alice")
+        self.assertIn("no credit", json.dumps(error["decent"]["causes"]))
+        ask = ["ask", "When?", "--min-confidence", "high", *self.cluster.at()]
+        self.assertRegex(decentctl(*ask, expect=LOW_CONFIDENCE).stderr, "alice.*no credit")
+        self.assertIn("no credit", self.mcp(min_confidence="high")["structuredContent"]["error"])
+
+    def test_a_misspelt_or_misplaced_minimum_is_an_error(self):
+        self.answer(DIVIDED)
+        asked, right = len(self.models.requests), {"min_confidence": "medium"}
+        names = "min_confidense", "minConfidence", "min-confidence", "minimum_confidence"
+        for wrong in *({name: "high"} for name in names), {"extra_body": right}, {"decent": right}:
+            for path in BODIES:
+                status, _, reply = self.post(path, **wrong)
+                self.assertEqual((status, error_code(reply)), (400, "unsupported_parameter"), wrong)
+        self.assertTrue(self.mcp(minConfidence="high")["isError"])
+        self.assertEqual(len(self.models.requests), asked)
+        own = {"min_confidence_score": 0.5, "confidence": "high", "metadata": right}
+        self.assertEqual(self.post(**own)[0], 200)
+        self.assert_withheld(self.post(extra_body=right, **right))
 
     def test_a_request_cannot_weaken_the_minimum_of_a_key_or_node(self):
         of_node, of_keys = map(HttpClient, self.cluster.nodes[1:])

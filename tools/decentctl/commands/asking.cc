@@ -13,6 +13,7 @@
 #include "absl/time/clock.h"
 #include "node/core/candidates.h"
 #include "node/council/council_models.h"
+#include "node/proof/causes.h"
 #include "node/proof/facts.h"
 #include "node/report/low_confidence.h"
 #include "node/text/text.h"
@@ -275,6 +276,12 @@ ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const Ro
     return context.Fail(ExitCode::kCallWithheld, report.delivery.Error());
   }
   if (report.delivery.ending == Delivery::Ending::kLowConfidence) {
+    for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
+      for (const Cause& cause : report.of(phase).causes) {
+        if (!cause.abstained) continue;
+        context.Warn(PrintableLine(DescribeCause(cause, report.proof.roster, phase)));
+      }
+    }
     return context.Fail(ExitCode::kLowConfidence,
                         Concat(PrintableLine(LowConfidenceError(report)),
                                " To see all answers, run: decentctl explain ",

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/report/json.h"
+#include "node/report/low_confidence.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/question_files.h"
 #include "tools/decentctl/commands/question_input.h"
@@ -46,6 +47,9 @@ Json ToolJson(const char* name, const char* description, Json properties, Json r
 
 // Also removes arguments that are null or unknown. Returns the first problem, or an empty text.
 std::string CheckArguments(const Json& schema, Json& arguments) {
+  if (schema["properties"].contains("min_confidence")) {
+    if (std::string error = MisspeltMinimumError(arguments); !error.empty()) return error;
+  }
   Json known = Json::object();
   for (const auto& [name, property] : schema["properties"].items()) {
     const Json value = arguments.is_object() ? arguments.value(name, Json()) : Json();
