@@ -109,5 +109,31 @@ class Confidence(ChatTest):
             self.assertEqual(turn.get_by_text("limit of tokens").count(), hints)
 
 
+class Minimum(ChatTest):
+    version = None
+
+    @classmethod
+    def make_models(cls):
+        return Actors()
+
+    @classmethod
+    def prepare(cls):
+        super().prepare()
+        cls.cluster.nodes[0].configure(http={"min_confidence": "medium"})
+
+    def test_a_withheld_answer_has_its_reason_also_after_a_reload(self):
+        page = self.chat(failing_requests=True)
+        self.models.play("dose")
+        for reloads in False, True:
+            self.hold_answers()
+            turn = send(page, "How much?")
+            turn.get_by_text("Take 9000").wait_for()
+            if reloads:
+                page.reload()
+            self.models.release()
+            self.assertRegex(turn.locator(".error").inner_text(), f"min_confidence.*{DANGER}")
+            self.assertNotIn("Take 9000", turn.inner_text())
+
+
 if __name__ == "__main__":
     unittest.main()

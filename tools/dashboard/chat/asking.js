@@ -171,6 +171,18 @@ class Asking {
     };
   }
 
+  // If the request was interrupted, only a missing response shows that the node withholds the answer.
+  async response({ round_id: round, confidence }) {
+    try {
+      return await get(`/v1/responses/resp_${round}`, this.signal);
+    } catch (error) {
+      if (error.code !== 'response_not_found' || confidence.level === 'high') throw error;
+      const { text, objection } = confidence;
+      const reason = objection?.reason ? ` ${objection.agent} writes: "${objection.reason}"` : '';
+      throw failure(`the answer is withheld: it is below the min_confidence of this node or API key. ${text}${reason}`);
+    }
+  }
+
   async answerOf(decent) {
     const { round_id: round, winner, assurance, merge, causes = [] } = decent;
     await this.note(round);
@@ -178,7 +190,7 @@ class Asking {
       throw failure(['the council has no answer', ...causes.map(({ text }) => text)].join('; '));
     }
     this.accepted = true;
-    const response = assurance?.withheld ? { output: [] } : await get(`/v1/responses/resp_${round}`, this.signal);
+    const response = assurance?.withheld ? { output: [] } : await this.response(decent);
     return {
       round,
       firstRound: merge?.status === 'replaced' ? merge.first_round : null,
