@@ -12,7 +12,8 @@ from programs import ROOT, wait_until
 MODEL_DIR = pathlib.Path(os.environ.get(
     "DECENTD_MODEL_DIR", pathlib.Path.home() / ".cache" / "decentd" / "small-model"))
 PYTHON = MODEL_DIR / "venv" / "bin" / "python"
-MISSING = None if PYTHON.exists() else (
+# The quickstart installs the same server with another model.
+MISSING = None if PYTHON.exists() and (MODEL_DIR / "model.gguf").exists() else (
     f"the small model is not installed in {MODEL_DIR}; deploy/models/install_small_model.sh "
     "installs it and needs the network")
 
