@@ -26,6 +26,10 @@ Usage Discarded(Usage usage) {
   return usage;
 }
 
+std::optional<Usage> IfBilled(std::optional<Usage> sum) {
+  return sum && sum->prompt_tokens == 0U && sum->completion_tokens == 0U ? std::nullopt : sum;
+}
+
 Usage KeptTokens(const Usage& usage) {
   Usage kept;
   if (usage.prompt_tokens)

@@ -16,6 +16,9 @@ Usage Discarded(Usage usage);
 // The tokens that are not discarded: those of a call's last reply.
 Usage KeptTokens(const Usage& usage);
 
+// While a server works on a further attempt, a sum of 0 would be wrong, and becomes unknown.
+std::optional<Usage> IfBilled(std::optional<Usage> sum);
+
 // Of a request that the server rejected or never received.
 inline Usage Unbilled() { return {0, 0, 0, std::nullopt}; }
 

@@ -211,6 +211,16 @@ TEST_F(OpenAiTest, AnInterruptedCallKeepsItsBill) {
   EXPECT_EQ(std::get<CallFailure>(result.Wait()).usage.completion_tokens, 500u);
 }
 
+TEST_F(OpenAiTest, AnInterruptedCallIsNotFreeAfterAFreeAttempt) {
+  Serve([](const auto&, int number) { return HttpServer::Response{503, "", "", number > 0}; });
+  const auto backend = Make();
+  CallPromise result;
+  backend->Complete(1, CallFor("?"), result.Setter());
+  server_->WaitForRequests(2);
+  backend->Cancel(1);
+  EXPECT_EQ(std::get<CallFailure>(result.Wait()).usage.cost_micro_usd, std::nullopt);
+}
+
 // Replaces some values by values of other types.
 void Damage(json& value, std::mt19937& random) {
   static const json kOdd = json::parse(R"([null, -1, "x", [], {}, [[1]], true])");

@@ -220,6 +220,7 @@ class HttpBackend final : public Backend {
     call.spent = work.attempts->spent();
     if (auto* failure = std::get_if<CallFailure>(&next))
       return calls_.End(call, std::move(*failure));
+    call.spent = IfBilled(call.spent);
     auto& request = std::get<Attempts::Request>(next);
     work.route = request.route;
     work.format = request.format;
@@ -310,8 +311,8 @@ class HttpBackend final : public Backend {
     using enum Setback::Kind;
     const bool connected = post.connected();
     call.work.attempts->ReadBroken(part, connected && code != CURLE_OPERATION_TIMEDOUT);
-    call.spent = call.work.attempts->spent();
-    if (!call.spent && !connected) call.spent = Unbilled();
+    const std::optional<Usage> spent = call.work.attempts->spent();
+    call.spent = connected ? IfBilled(spent) : spent.value_or(Unbilled());
     if (connected && code == CURLE_OPERATION_TIMEDOUT) {
       return Repeat(call,
                     {kTimedOut, Failure(AbstainReason::kModelTimedOut,
