@@ -89,12 +89,14 @@ void MessageDraft::AddFile(const Param& part, std::string_view name, std::string
                     "send a file that is not empty in base64, because the node stores no files and "
                     "fetches no URL");
   }
-  absl::StatusOr<Document> file = ReadDocument(std::move(bytes), read_pdf_);
+  absl::StatusOr<Document> file = ReadDocument(std::move(bytes), name, read_pdf_);
   const std::string label = name.empty() ? "" : Concat("(", OneLine(name, 100), ") ");
   if (!file.ok()) {
     const std::string problem = Concat(label, file.status().message());
-    if (is_new_) part.Refuse(problem, DocumentErrorCode(file.status()));
-    part.Warn(problem, DocumentErrorCode(file.status()));
+    const char* code = DocumentErrorCode(file.status());
+    if (is_new_) part.Refuse(problem, code);
+    if (builder_ != nullptr) builder_->RefuseInFirstTurn([=] { part.Refuse(problem, code); });
+    part.Warn(problem, code);
     return LeaveOut(part, problem);
   }
   for (const DocumentWarning& warning : file->warnings) {
@@ -140,8 +142,10 @@ void MessageDraft::EndPart() {
 void MessageBuilder::Add(ChatMessage message) { Add(std::move(message), list_); }
 
 void MessageBuilder::Add(ChatMessage message, const Param& call_id) {
-  if (message.role == "assistant")
+  if (message.role == "assistant") {
+    NoteLaterTurn();
     message.content = std::string(WithoutOwnProgress(message.content));
+  }
   if (message.role == "tool") {
     const auto found = open_.find(message.tool_call_id);
     if (found == open_.end()) call_id.Refuse("names no call of an earlier message");
@@ -170,6 +174,7 @@ void MessageBuilder::Add(ChatMessage message, const Param& call_id) {
 }
 
 void MessageBuilder::AddCall(ToolCall call) {
+  NoteLaterTurn();
   if (messages_.empty() || messages_.back().role != "assistant") {
     messages_.push_back({"assistant", ""});
   }
@@ -194,6 +199,7 @@ void MessageBuilder::Finish(const char* to_continue, const Param& cache_hint,
 }
 
 void MessageBuilder::EndWithQuestion(const char* to_continue, const Param& cache_hint) {
+  if (is_first_turn_ && refuse_first_turn_) refuse_first_turn_();
   PutResultsBehindCalls(messages_);
   if (messages_.empty() || ends_with_call_) {
     const bool has_last = list_.Peek().is_array() && !list_.Peek().empty();

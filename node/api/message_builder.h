@@ -3,10 +3,12 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <list>
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "node/api/client_format.h"
@@ -73,6 +75,10 @@ class MessageBuilder {
   bool HasCall(const std::string& id) const { return open_.contains(id); }
 
   void NoteQuestionsPicture() { asks_about_picture_ = true; }
+  // Before the first answer, an unusable file in any message is an error. Finish calls `refuse`.
+  void RefuseInFirstTurn(std::function<void()> refuse) { refuse_first_turn_ = std::move(refuse); }
+  // For a summary, which replaces earlier answers.
+  void NoteLaterTurn() { is_first_turn_ = false; }
 
   // Moves the messages into `request`. If the last one is an answer, `to_continue` follows it as
   // the user's message. `cache_hint`: for the whole conversation.
@@ -97,7 +103,8 @@ class MessageBuilder {
   size_t calls_ = 0, bytes_ = 0;
   bool ends_with_call_ = false;    // in the order of the client
   size_t before_empty_reply_ = 0;  // the messages before the assistant's last empty turn
-  bool asks_about_picture_ = false;
+  bool asks_about_picture_ = false, is_first_turn_ = true;
+  std::function<void()> refuse_first_turn_;
 };
 
 }  // namespace decentd

@@ -1,10 +1,13 @@
 #include "node/documents/document.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_replace.h"
 #include "node/council/pictures.h"
+#include "node/documents/picture_damage.h"
 #include "node/text/encoding.h"
 #include "node/text/text.h"
 
@@ -58,12 +61,16 @@ absl::StatusOr<Document> ReadLegacyText(std::string_view bytes) {
 
 }  // namespace
 
-absl::StatusOr<Document> ReadDocument(std::string bytes, const PdfReader& read_pdf) {
+absl::StatusOr<Document> ReadDocument(std::string bytes, std::string_view name,
+                                      const PdfReader& read_pdf) {
   constexpr size_t kMaxBytesBeforePdf = 1024;  // viewers accept them, so some servers add them
   if (bytes.size() > kMaxDocumentBytes) {
     return absl::ResourceExhaustedError(Concat("has more than ", kMaxDocumentBytes, " bytes"));
   }
   if (std::string type = PictureType(bytes); !type.empty()) {
+    if (IsDamagedPicture(bytes)) {
+      return absl::DataLossError("is a damaged or incomplete picture; get the file again");
+    }
     return Document{std::move(type), std::move(bytes)};
   }
   if (bytes.starts_with(kUtf8Mark)) bytes.erase(0, kUtf8Mark.size());
@@ -83,6 +90,13 @@ absl::StatusOr<Document> ReadDocument(std::string bytes, const PdfReader& read_p
     return read_pdf ? read_pdf(std::move(text)) : ReadPdf(std::move(text));
   }
   if (is_binary) return UnsupportedFormat(is_known ? format : kUnknownBinary);
+  static const re2::RE2 binary_name(R"((?i)\.(pdf|png|jpe?g|gif|webp|docx|xlsx|pptx)$)");
+  if (std::string ending; re2::RE2::PartialMatch(std::string(name), binary_name, &ending)) {
+    const bool is_page = ContainsAny(LowerCase(head), {"<html", "<!doctype html"});
+    return absl::DataLossError(Concat("contains ", is_page ? "an HTML page" : "plain text",
+                                      " instead of .", ending,
+                                      " data; download the file again, or correct its name"));
+  }
   if (!is_utf8) return ReadLegacyText(text);
   return Document{"text/plain", std::move(text)};
 }

@@ -35,9 +35,11 @@ using PdfReader = std::function<absl::StatusOr<Document>(std::string bytes)>;
 // equal text. CANCELLED as soon as `cancelled` returns true.
 absl::StatusOr<Document> ReadPdf(std::string bytes, std::function<bool()> cancelled = {});
 
-// Only the bytes decide the type, because names and declared types are often wrong. `read_pdf`
+// Only the bytes decide the type, because names and declared types are often wrong. But a text with
+// a name such as "a.pdf" is an error: servers return such texts after a failed download. `read_pdf`
 // replaces ReadPdf.
-absl::StatusOr<Document> ReadDocument(std::string bytes, const PdfReader& read_pdf = {});
+absl::StatusOr<Document> ReadDocument(std::string bytes, std::string_view name = "",
+                                      const PdfReader& read_pdf = {});
 
 // The cause of an error of these functions, for programs: "file_encrypted".
 const char* DocumentErrorCode(const absl::Status& status);

@@ -1,5 +1,7 @@
 // Reads a PDF with poppler's pdftotext. A child process keeps the parser's crashes, loops and
 // memory away from the node.
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -106,6 +108,18 @@ bool IsPlaceholder(const Document& pdf) {
                                                      "open this PDF portfolio in"});
 }
 
+// pdftotext reverses Hebrew and Arabic, because most files store them from left to right. Some do
+// not. Their words then begin with the letters that can only end a word.
+bool HasReversedWords(const std::string& text) {
+  const auto count = [&](const char* before, const char* after) {
+    const re2::RE2 pattern(Concat(before, "[ךםןףץةىﺓﺔﻯﻰ]", after));
+    size_t found = 0;
+    for (re2::StringPiece rest(text); re2::RE2::FindAndConsume(&rest, pattern);) ++found;
+    return found;
+  };
+  return count(R"([^\pL\pM])", R"(\pL\pL)") > count(R"(\pL\pL)", R"(\PL)");
+}
+
 }  // namespace
 
 absl::StatusOr<Document> ReadPdf(std::string bytes, std::function<bool()> cancelled) {
@@ -150,6 +164,10 @@ absl::StatusOr<Document> ReadPdf(std::string bytes, std::function<bool()> cancel
   if (!unreadable.empty()) {
     pdf.warnings.push_back(
         {"unreadable_characters", "has unreadable characters on " + PageRanges(unreadable)});
+  }
+  if (HasReversedWords(pdf.content)) {
+    pdf.warnings.push_back(
+        {"reversed_text", Concat("has Hebrew or Arabic in reversed order; ", kAdviseOcr)});
   }
   if (damaged) pdf.warnings.push_back({"damaged_parts", "has errors, so text can be missing"});
   return pdf;

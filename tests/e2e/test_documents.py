@@ -18,8 +18,10 @@ from shared_cluster import SharedCluster
 USAGE = 64
 CONTRACT = pdf(["Rent\t900 €\nDeposit\t2700 €", PICTURE, "Notice: 3 months"])
 CONTRACT_TEXT = r"\[Page 1\]\nRent +900 €\nDeposit +2700 €\n\n\[Page 2 .*\n\n\[Page 3\]\nNotice"
-GIF = b"GIF89a\x01\x00"
+GIF = base64.b64decode("R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7")
 UNNAMED_LETTERS = HELVETICA.replace(b"/WinAnsiEncoding", b"<</Differences[97/uniE001]>>")
+# "abcd" is a Hebrew word, whose last letter occurs only at the end of words.
+HEBREW = UNNAMED_LETTERS.replace(b"/uniE001", b"/uni05E9/uni05DC/uni05D5/uni05DD")
 
 # Counts its calls. A comment at the end of a file selects a misbehaviour.
 CONVERTER = """#!/bin/sh
@@ -50,7 +52,7 @@ UNUSABLE = {
 }
 
 
-def part_for(client, content, name="a.pdf"):
+def part_for(client, content, name="a"):
     data = base64.b64encode(content).decode()
     file = {"filename": name, "file_data": f"data:application/pdf;base64,{data}"}
     source = {"type": "base64", "media_type": "application/pdf", "data": data}
@@ -126,7 +128,7 @@ class Documents(SharedCluster):
 
     def test_a_single_text_or_picture_stands_alone(self):
         for encoding in "utf-8", "utf-8-sig", "utf-16", "utf-32", "cp1252":
-            done = self.ask("--file", self.file("a.pdf", "5 € für %PDF-\r\n".encode(encoding)))
+            done = self.ask("--file", self.file("a.txt", "5 € für %PDF-\r\n".encode(encoding)))
             self.assertEqual(self.models.last_question["messages"][-1], user("5 € für %PDF-"))
             self.assertEqual(bool(done.stderr), encoding == "cp1252")
         self.ask("Why?", "--image", self.file("a.txt", GIF))
@@ -147,6 +149,19 @@ class Documents(SharedCluster):
                 self.assertEqual((status, error_code(reply)), (400, code))
         self.assertEqual(self.models.requests, [])
 
+    def test_a_failed_download_is_an_error(self):
+        for name, content in ("a.pdf", b"<!DOCTYPE html><p>Log in"), ("a.gif", GIF[:-4]):
+            self.assertIn(name, self.ask("--file", self.file(name, content), expect=USAGE).stderr)
+            reply = self.cluster.chat(user([part_for(Chat, content, name)]))[2]
+            self.assertEqual(error_code(reply), "file_damaged")
+        self.assertEqual(self.models.requests, [])
+
+    def test_a_blank_file_or_one_without_its_option_is_an_error(self):
+        self.ask("Why?", "--file", self.file("a.txt", b" \n"), expect=USAGE)
+        files = self.file("a.md", b"one"), self.file("b.md", b"two")
+        self.assertIn("b.md", self.ask("--file", *files, "Why?", expect=USAGE).stderr)
+        self.assertEqual(self.models.requests, [])
+
     def test_text_that_is_missing_causes_a_warning_or_an_error(self):
         text = "This page has enough text to count as a page of an ordinary document."
         broken = pdf([text, b"BT /F 10 Tf 50 700 Td (One) Tj ) ET"])
@@ -157,6 +172,8 @@ class Documents(SharedCluster):
             (pdf(["Scanned by X"]) + b" " * 50_000, ["pages_without_text"]),
             (pdf(["text in order", "aaaa"], font=UNNAMED_LETTERS), ["unreadable_characters"]),
             (broken, ["damaged_parts"]),
+            (pdf(["dcba dcba"], font=HEBREW), []),
+            (pdf(["abcd abcd"], font=HEBREW), ["reversed_text"]),
         ):
             self.assertEqual([warning["code"] for warning in self.read(content)["warnings"]], codes)
         pages = self.read(pdf(["", text, "", "", "", text]))
@@ -174,7 +191,7 @@ class Documents(SharedCluster):
         for kind in Chat, Responses, Messages:
             with self.subTest(kind.path):
                 self.models.reset()
-                client, contract = kind(self.cluster.port), part_for(kind, CONTRACT)
+                client, contract = kind(self.cluster.port), part_for(kind, CONTRACT, "a.pdf")
                 tools = [client.tool("open", {"type": "object"})]
                 self.models.call_tool(0, "open")
                 messages = [user([contract])]
@@ -210,9 +227,19 @@ class Documents(SharedCluster):
             reply = self.cluster.chat(user([{"type": "file", "file": file}]))[2]
             self.assertEqual(error_code(reply), "unsupported_parameter")
 
-    def test_a_later_turn_continues_behind_an_unusable_file(self):
+    def test_only_a_later_turn_continues_behind_an_unusable_file(self):
+        for kind, path, field in (
+            (Chat, CHAT, "messages"),
+            (Responses, "/v1/responses", "input"),
+            (Messages, "/v1/messages", "messages"),
+        ):
+            turn = [user([part_for(kind, scan())]), user("What does it say?")]
+            body = {"model": "decent", field: turn}
+            self.assertEqual(self.cluster.call("POST", path, body)[0], 400)
+        self.assertEqual(self.models.requests, [])
+        later = {"role": "assistant", "content": "Which file?"}, "Never mind."
         for code, content in UNUSABLE.items():
-            status, headers, _ = self.cluster.chat(user([part_for(Chat, content)]), "Never mind.")
+            status, headers, _ = self.cluster.chat(user([part_for(Chat, content)]), *later)
             self.assertEqual(status, 200)
             self.assertEqual(headers["Decent-Warning"], f"{code}; param=messages[0].content[0]")
 

@@ -21,7 +21,8 @@ if not MISSING:
     from sdk_fields import RequestWalk, reply_fields
 
 DECISIONS = tomllib.loads(pathlib.Path(__file__).with_name("sdk_fields.toml").read_text())
-PICTURES = [data_url(b"GIF89a"), data_url(b"GIF87a")]
+FRAME = b"\1\0\1\0\0\0\0,\0\0\0\0\1\0\1\0\0\2\1D\0;"
+PICTURES = [data_url(b"GIF89a" + FRAME), data_url(b"GIF87a" + FRAME)]
 NONCE_FIELD = 8  # of Query in types.proto; the expiry follows it
 EXPIRY_BYTES = 7
 

@@ -50,6 +50,7 @@ class InputReader {
     const Param input = body_["input"], previous = body_["previous_response_id"];
     messages_.Add({"system", body_["instructions"].String()});
     const char* to_continue = kRepeatOrContinue;
+    if (previous) messages_.NoteLaterTurn();
     if (previous) kept_ = AddPreviousResponse(previous, request_.on_withheld, context_, messages_);
     if (input.Peek().is_string()) {
       messages_.Add({"user", input.Text()});
@@ -111,6 +112,7 @@ class InputReader {
     } else if (type == "compaction" || type == "compaction_summary" ||
                (type == "context_compaction" && item["encrypted_content"])) {
       messages_.Add(ReadCompactionItem(item, kept_));
+      messages_.NoteLaterTurn();
     } else if (type.ends_with("reasoning") || type == "context_compaction" ||
                type == "mcp_list_tools") {
       item.Ignore();  // progress, or a record of another provider

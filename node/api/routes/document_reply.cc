@@ -29,7 +29,7 @@ HttpReply DocumentReply(const absl::StatusOr<Document>& document) {
 void ReplyWithDocument(const ApiAccess& access, const Call& call) {
   access.pdfs->Run(call.exchange, [exchange = call.exchange](const PdfReader& read_pdf) {
     try {
-      exchange->Reply(DocumentReply(ReadDocument(exchange->request().body, read_pdf)));
+      exchange->Reply(DocumentReply(ReadDocument(exchange->request().body, "", read_pdf)));
     } catch (const Refused& refused) {
       exchange->Reply(ErrorReply(refused.error));
     }

@@ -28,7 +28,7 @@ absl::Status AppendFiles(const Context& context, const std::vector<std::string>&
   for (const std::string& path : paths) {
     absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
     if (!bytes.ok()) return bytes.status();
-    absl::StatusOr<Document> file = ReadDocument(*std::move(bytes));
+    absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path);
     if (!file.ok()) return InvalidArgument(path, " ", file.status().message());
     for (const DocumentWarning& warning : file->warnings) {
       context.Warn(Concat(path, " ", warning.message));
@@ -43,7 +43,7 @@ absl::Status AppendFiles(const Context& context, const std::vector<std::string>&
       continue;
     }
     content.erase(content.find_last_not_of("\r\n") + 1);
-    if (content.empty()) return InvalidArgument(path, " is empty");
+    if (IsBlank(content)) return InvalidArgument(path, " is empty");
     Append(text, text.empty() ? "" : "\n\n", is_named ? QuoteDocument(name, content) : content);
   }
   return absl::OkStatus();

@@ -120,6 +120,10 @@ absl::StatusOr<std::string> JoinQuestionWords(const std::string& first,
     return InvalidArgument("the shell seems to have replaced * by the files of this folder; ",
                            "put the question in quotation marks");
   }
+  // As after "--file *.pdf", where the option receives only the first name.
+  if (first.find('.') != first.npos && access(first.c_str(), F_OK) == 0) {
+    return InvalidArgument("to send the file ", PrintableLine(first), ", put --file before it");
+  }
   return Join(words, " ");
 }
 
