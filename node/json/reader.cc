@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdint>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "node/json/exact_json.h"
 
 namespace decentd {
 namespace {
@@ -27,6 +29,9 @@ std::string CauseOf(std::string_view text, size_t at, std::string_view message) 
     return "a comma stands behind the last element";
   }
   if (text[at] == '\'') return "strings need double quotes";
+  for (const std::string_view word : {"NaN", "Infinity", "None"}) {
+    if (text.substr(at).starts_with(word)) return "JSON has no NaN, Infinity or None; write null";
+  }
   const size_t start = message.find(" - ");
   if (start == message.npos) return "the number is too large";
   message.remove_prefix(start + 3);
@@ -99,13 +104,16 @@ class LimitChecker final : public nlohmann::json::json_sax_t {
 template <class Json>
 class ValueBuilder final : public nlohmann::json::json_sax_t {
  public:
+  explicit ValueBuilder(bool exact) : exact_(exact) {}
   Json Take() { return std::move(values_.front()); }
 
   bool null() override { return Add(nullptr); }
   bool boolean(bool value) override { return Add(value); }
   bool number_integer(number_integer_t value) override { return Add(value); }
   bool number_unsigned(number_unsigned_t value) override { return Add(value); }
-  bool number_float(number_float_t value, const string_t&) override { return Add(value); }
+  bool number_float(number_float_t value, const string_t& text) override {
+    return Add(exact_ ? Json::binary(std::vector<uint8_t>(text.begin(), text.end())) : Json(value));
+  }
   bool string(string_t& value) override { return Add(value); }
   bool binary(binary_t&) override { return false; }
   bool key(string_t& name) override { return Add(name); }
@@ -141,6 +149,7 @@ class ValueBuilder final : public nlohmann::json::json_sax_t {
     return Add(std::move(container));
   }
 
+  const bool exact_;
   std::vector<Json> values_;  // of the innermost container; in objects, names and values alternate
   std::vector<std::vector<Json>> outer_;
 };
@@ -168,6 +177,15 @@ std::string WithoutHalfPairs(std::string text) {
   return text;
 }
 
+template <class Json>
+absl::Status BuildValue(std::string_view text, Json& value, const JsonLimits& limits, bool exact) {
+  const std::string whole = WithoutHalfPairs(std::string(text));
+  absl::Status status = CheckJson(whole, limits);
+  ValueBuilder<Json> builder(exact);
+  if (status.ok() && nlohmann::json::sax_parse(whole, &builder)) value = builder.Take();
+  return status;
+}
+
 }  // namespace
 
 absl::Status CheckJson(std::string_view text, const JsonLimits& limits) {
@@ -180,14 +198,19 @@ absl::Status CheckJson(std::string_view text, const JsonLimits& limits) {
 
 template <class Json>
 absl::Status ReadJson(std::string_view text, Json& value, const JsonLimits& limits) {
-  const std::string whole = WithoutHalfPairs(std::string(text));
-  absl::Status status = CheckJson(whole, limits);
-  ValueBuilder<Json> builder;
-  if (status.ok() && nlohmann::json::sax_parse(whole, &builder)) value = builder.Take();
-  return status;
+  return BuildValue(text, value, limits, /*exact=*/false);
+}
+
+template <class Json>
+Json ParseExactJson(std::string_view text, const JsonLimits& limits) {
+  Json value(Json::value_t::discarded);
+  BuildValue(text, value, limits, /*exact=*/true).IgnoreError();
+  return value;
 }
 
 template absl::Status ReadJson(std::string_view, nlohmann::json&, const JsonLimits&);
 template absl::Status ReadJson(std::string_view, nlohmann::ordered_json&, const JsonLimits&);
+template nlohmann::json ParseExactJson(std::string_view, const JsonLimits&);
+template nlohmann::ordered_json ParseExactJson(std::string_view, const JsonLimits&);
 
 }  // namespace decentd

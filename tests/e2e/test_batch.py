@@ -179,6 +179,56 @@ class Batch(unittest.TestCase):
         self.batch(*prompt, "--labels", "-1,0,1")
         self.assertEqual((self.column("answer"), self.column("note")), (["-1"], ["'=A1"]))
 
+    def test_numbers_keep_their_spelling(self):
+        numbers = ["1" + "0" * 29 + "1", "0.1234567890123456789012", "19.90", "-1E5"]
+        inner = f'{{"b":[{",".join(numbers)}]}}'
+        row = f'{{"a":{inner},"n":{numbers[0]},"text":"Row 1"}}'
+        quoted = inner.replace('"', '""')
+        self.models.reply = lambda node, row: 10**30 + 2
+        (schema := self.file.with_suffix(".json")).write_text('{"type": "number"}')
+        for text in row, f'{{"rows": [{row}]}}', f'a,n,text\n"{quoted}",{numbers[0]},Row 1':
+            self.file.write_text(text)
+            self.batch("--prompt", "{text} {n} {a.b}", "--schema", schema)
+            cells = [self.rows()[0][name] for name in ("a", "n", "answer")]
+            self.assertEqual(cells, [inner, numbers[0], str(10**30 + 2)])
+        self.check_asked_once(1)
+        asked = self.models.last_question["messages"][-1]["content"]
+        self.assertEqual(asked.split("\n")[0], f"Row 1 {numbers[0]} [{','.join(numbers)}]")
+
+    def test_a_bad_row_keeps_its_text(self):
+        for text, kept in (
+            ('id,text\n1,Row 1\n2,"a,b",c\n3,"d\n4,e\n', [("2", "a,b,c"), ("3", '"d\n4,e')]),
+            ('{"id":1,"text":"Row 1"}\n{"id":2,"text":}\n', [("", '{"id":2,"text":}')]),
+        ):
+            self.file.write_text(text)
+            for ending in ".csv", ".jsonl":
+                self.out = self.out.with_suffix(ending)
+                self.batch(*LABELS, "--skip-bad-rows", expect=ROWS_FAILED)
+                bad = [(row["id"], row["text"]) for row in self.rows() if row["error"]]
+                self.assertEqual(bad, kept)
+
+    def test_a_cell_does_not_become_the_header(self):
+        for text in (
+            "id,team\n1,bug\n2,Row 2\n",
+            "team\nbug\nRow 2\n",
+            "id;team\n1;a,bug,c\n2;Row 2\n",
+            'id;team\n1;"a\nb,bug,c\nd"\n2;Row 2\n',
+        ):
+            self.file.write_text(text)
+            self.assertIn("team", self.batch("--prompt", "{bug}", expect=BAD_FILE).stderr)
+        self.file.write_text("Tickets, March\n# a;b\nid;bug\n1;Row 1\n")
+        self.batch("--prompt", "{bug}", "--estimate")
+        self.assertEqual(self.models.requests, [])
+
+    def test_a_row_that_times_out_is_not_free_and_not_paid_twice(self):
+        self.write(1)
+        self.models.stall()
+        done = self.batch(*LABELS, "--timeout", "1s", "--json", expect=ROWS_FAILED)
+        self.assertIsNone(json.loads(done.stdout)["spent"]["cost_usd"])
+        self.models.release()
+        self.batch(*LABELS)
+        self.check_asked_once(1)
+
     def test_failed_rows_stop_no_others_and_are_asked_again(self):
         self.write(16, lambda row: " forbidden" * (row < 12))
         self.models.reply = lambda node, row: "no label" if row == 12 else "bug"
@@ -225,6 +275,10 @@ class Batch(unittest.TestCase):
 
     def test_mistakes_cost_nothing(self):
         self.write(2)
+        schema = self.file.with_suffix(".json")
+        schema.write_text('```json\n{"properties": {"type": {"items": {"type": ["int"]}}}}\n```')
+        self.assertIn('"int"', self.batch(*PROMPT, "--schema", schema, expect=USAGE).stderr)
+        self.assertIn("text.a", self.batch("--prompt", "{id} {text.a}", expect=BAD_FILE).stderr)
         for options in (
             ["--prompt", "No {{text}}"],
             [*PROMPT, "--labels", "one two"],

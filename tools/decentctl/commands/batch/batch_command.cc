@@ -104,7 +104,8 @@ void PrintTotals(const Context& context, const BatchOptions& options, LabelTotal
     out << absl::StrFormat("  %-9s %7d %5.1f %%\n", count.key(), number, percent);
   }
   if (totals.withheld > 0) out << "Empty because of --min-confidence: " << totals.withheld << "\n";
-  out << "Cost: " << DescribeBill(spent) << "\n";
+  out << "Cost: " << (spent.usd() || spent.total_tokens() > 0 ? DescribeBill(spent) : "unknown")
+      << "\n";
 }
 
 ExitCode ReportLabels(const Context& context, const BatchOptions& options, const Labelling& job,
@@ -126,7 +127,7 @@ ExitCode ReportLabels(const Context& context, const BatchOptions& options, const
   return context.Fail(
       ExitCode::kRowsFailed,
       Concat("no answer in ", FormatCount(totals.failures.size() + totals.not_asked, "row"),
-             "; see the column 'error'. The next run tries them again"));
+             "; see the column 'error'. Correct the cause, and repeat the command"));
 }
 
 ExitCode FailOfInput(const Context& context, const BatchOptions& options, Texts problems) {
@@ -137,8 +138,15 @@ ExitCode FailOfInput(const Context& context, const BatchOptions& options, Texts 
 ExitCode LabelRows(const Context& context, const BatchOptions& options, const Roster& roster,
                    const Rows& rows) {
   const Texts columns = rows.ColumnNames();
-  if (const std::string problem = PromptProblem(options.prompt, columns); !problem.empty()) {
+  if (std::string problem = PromptProblem(options.prompt, rows, columns); !problem.empty()) {
     return FailOfInput(context, options, {problem});
+  }
+  if (!rows.rival_header().empty()) {
+    return FailOfInput(
+        context, options,
+        {Concat("only line ", rows.late_header_line(), " has the columns of --prompt, but the ",
+                "table seems to begin above it, with: ", OneLine(rows.rival_header(), 300),
+                ". Correct --prompt, or delete the lines above the header")});
   }
   if (rows.size() == 0) return FailOfInput(context, options, {"the file has no rows"});
   const absl::StatusOr<char> separator = SeparatorFor(options.out, rows);

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "node/codec/peer_codec.h"
-#include "node/json/reader.h"
+#include "node/json/exact_json.h"
 #include "node/report/disagreement.h"
 
 namespace decentd::evaluation {
@@ -43,7 +43,7 @@ Json OtherResults(const AnswerForm& form, const RoundReport& report, const Json*
     if (!value.ok()) continue;
     if (shown != nullptr && (*value == *shown || held.answer == report.winner->answer)) continue;
     const Json result = form.fixed() || held.claim.empty() ? *value : Json(held.claim);
-    others[Dump(result)] = TypedLabel(form, result);
+    others[DumpExactJson(result)] = TypedLabel(form, result);
   }
   Json list = Json::array();
   for (auto& [text, result] : others) list.push_back(std::move(result));
@@ -75,7 +75,7 @@ Labelling::Labelling(const Rows& rows, const TableWriter& writer, const SessionO
 Query Labelling::QueryOf(const Row& row) const {
   if (!row.problem.empty()) throw BadRow("", row.problem);
   Question question{.query = options_.base};
-  question.reference.question = FillPrompt(options_.prompt, row.cells);
+  question.reference.question = FillPrompt(options_.prompt, row.Exact());
   if (!options_.system.empty()) question.query.messages.push_back({"system", options_.system});
   question.query.messages.push_back({"user", ""});
   return question.WithInstruction(options_.form.instruction());

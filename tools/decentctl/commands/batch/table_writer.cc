@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
+#include "node/json/exact_json.h"
 #include "tools/decentctl/commands/evaluate/row_prompt.h"
 
 namespace decentd::evaluation {
@@ -77,8 +78,10 @@ std::string TableWriter::Header() const {
 std::string TableWriter::Start(size_t row) const {
   const Row read = rows_.At(row);
   const bool readable = read.problem.empty(), from_json = rows_.separator() == 0;
-  if (from_json && separator_ == 0) return readable ? OpenObject(rows_.Source(row)) : "{";
-  Texts cells = readable && !from_json ? rows_.ExactCells(row) : Texts();
+  if (readable && from_json && separator_ == 0) return OpenObject(read.json);
+  const Json values = readable ? read.Exact() : Json::object();
+  Texts cells = readable ? Texts() : rows_.RescuedCells(row, columns_.size());
+  if (readable && !from_json) cells = rows_.ExactCells(row);
   cells.resize(columns_.size());
   std::string line = separator_ == 0 ? "{" : "";
   for (size_t i = 0; i < columns_.size(); ++i) {
@@ -87,8 +90,9 @@ std::string TableWriter::Start(size_t row) const {
       Append(line, Dump(name.empty() ? Concat("column_", i + 1) : name), ":", Dump(cells[i]), ",");
       continue;
     }
-    // A cell of CSV keeps its meaning. A text of JSON was no formula, and must not become one.
-    line += from_json && readable ? InertField(read.cells.value(name, Json())) : Field(cells[i]);
+    // A cell of CSV keeps its meaning. Any other text was no formula, and must not become one.
+    line +=
+        readable && !from_json ? Field(cells[i]) : InertField(values.value(name, Json(cells[i])));
     line += separator_;
   }
   return line;
@@ -101,7 +105,7 @@ std::string TableWriter::End(const AddedCells& added) const {
                          separator_ == 0 ? added.other_results : Json(Join(others, " | ")),
                          added.error, added.round};
   for (size_t i = 0; i < added_.size(); ++i) {
-    fields.push_back(separator_ == 0 ? Concat(Dump(added_[i]), ":", Dump(values[i]))
+    fields.push_back(separator_ == 0 ? Concat(Dump(added_[i]), ":", DumpExactJson(values[i]))
                                      : InertField(values[i]));
   }
   return separator_ == 0 ? Join(fields, ",") + "}\n" : Join(fields, {&separator_, 1}) + "\n";

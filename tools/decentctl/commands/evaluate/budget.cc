@@ -38,6 +38,11 @@ void Budget::Add(const CheckedBundle& proof, bool stored) {
   largest_.usd = std::max(largest_.usd, bill.usd());
 }
 
+void Budget::AddUnproved() {
+  ++unproved_;
+  spent_ += {.tokens_known = false, .cost_known = false};
+}
+
 std::string Budget::Objection(size_t open) const {
   if (unpriced_) {
     return "recent rounds lack costs; replace --max-cost-usd with --max-total-tokens, or set the "
@@ -48,7 +53,7 @@ std::string Budget::Objection(size_t open) const {
   }
   if (limits_.any() && !any_decided_ && open > 1) return "the cost of a question is unknown";
   const Cost& each = any_decided_ ? largest_ : estimate_;
-  const auto count = static_cast<double>(open);
+  const auto count = static_cast<double>(open + unproved_);
   const Cost total{
       static_cast<double>(spent_.total_tokens()) + count * each.total_tokens.value_or(0),
       spent_.usd().value_or(0) + count * each.usd.value_or(0)};

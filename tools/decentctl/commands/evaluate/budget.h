@@ -18,6 +18,9 @@ class Budget {
   // A `stored` round without prices is no objection, because they can have been set since.
   void Add(const CheckedBundle& proof, bool stored);
 
+  // A round that has given no proof in time. Its models have probably been called.
+  void AddUnproved();
+
   // Why this number of questions must not be open concurrently, or empty. Each one counts like the
   // most expensive round so far. Under a limit, the first question runs alone.
   std::string Objection(size_t open) const;
@@ -28,6 +31,7 @@ class Budget {
   CostLimits limits_;
   Cost estimate_, largest_;
   Bill spent_;
+  size_t unproved_ = 0;  // they count like open questions
   bool any_decided_ = false, unpriced_ = false;
 };
 

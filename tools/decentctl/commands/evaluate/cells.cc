@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/json/reader.h"
+#include "node/json/exact_json.h"
 #include "tools/decentctl/commands/evaluate/python_value.h"
 #include "tools/decentctl/commands/evaluate/rows.h"
 
@@ -11,12 +11,13 @@ namespace decentd::evaluation {
 namespace {
 
 // The list or object that a text spells, or else the cell.
-Json StructureOf(const Json& cell) {
+Json StructureOf(const Json& cell, bool exact = false) {
   if (!cell.is_string()) return cell;
   const std::string text = CellText(cell);
   if (text.find_first_of("[{") == std::string::npos) return cell;
-  if (Json value = ParseJson<Json>(text); value.is_structured()) return value;
-  if (Json value = ParseJson<Json>(PythonAsJson(text)); value.is_structured()) return value;
+  const auto parse = exact ? &ParseExactJson<Json> : &ParseJson<Json>;
+  if (Json value = parse(text, {}); value.is_structured()) return value;
+  if (Json value = parse(PythonAsJson(text), {}); value.is_structured()) return value;
   return cell;
 }
 
@@ -34,7 +35,7 @@ Cells::Cells(const Json& row, const Texts& ignored) {
   used_.resize(cells_.size());
 }
 
-Cell Cells::Take(const Texts& names) {
+Cell Cells::Take(const Texts& names, bool exact) {
   for (const std::string& name : names) {
     const std::string key = ColumnKey(name);
     for (size_t i = 0; i < cells_.size(); ++i) {
@@ -43,7 +44,8 @@ Cell Cells::Take(const Texts& names) {
       if (key == cell.key) {
         if (!used_[i]) value = cell.value;
       } else if (key.starts_with(cell.key) && key[cell.key.size()] == '.') {
-        value = Member(StructureOf(cell.value), {key.substr(cell.key.size() + 1)});
+        Cells inner(StructureOf(cell.value, exact));
+        value = inner.Take({key.substr(cell.key.size() + 1)}, exact).value;
       }
       if (value.is_null()) continue;
       used_[i] = true;

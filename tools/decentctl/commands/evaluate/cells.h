@@ -31,7 +31,8 @@ class Cells {
   explicit Cells(const Json& row, const Texts& ignored = {});
 
   // Uses the first of these columns that is unused and not blank. "a.b" also names a member of a.
-  Cell Take(const Texts& names);
+  // `exact`: if a is a text, ParseExactJson reads it.
+  Cell Take(const Texts& names, bool exact = false);
   // Includes blank cells.
   std::vector<Cell> Unused() const;
 

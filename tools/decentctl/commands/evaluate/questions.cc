@@ -9,7 +9,6 @@
 #include "node/text/encoding.h"
 #include "tools/decentctl/commands/evaluate/columns.h"
 #include "tools/decentctl/commands/evaluate/row_reader.h"
-#include "tools/decentctl/commands/evaluate/rows.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::evaluation {
@@ -62,6 +61,18 @@ Texts AddQuestions(const Rows& rows, RowReader& reader, size_t max_bytes, Questi
   return problems;
 }
 
+// A mistyped member, as in {mail.bdy}, would be empty in each question.
+std::string MissingMember(const std::string& prompt, const Rows& rows, const Texts& columns) {
+  for (const std::string& name : ColumnsOfPrompt(prompt)) {
+    bool found = std::ranges::count(columns, ColumnKey(name), ColumnKey) > 0;
+    for (size_t i = 0; !found && i < rows.size(); ++i) {
+      found = !Member(rows.At(i).cells, {name}).is_null();
+    }
+    if (!found) return Concat("--prompt names '", name, "', but no row has this member");
+  }
+  return "";
+}
+
 }  // namespace
 
 Query Question::WithInstruction(const std::string& instruction) const {
@@ -87,9 +98,10 @@ std::string FormatProblem(const std::string& bytes) {
   return Concat("the format is ", format, "; unpack or save it as CSV or JSON Lines");
 }
 
-std::string PromptProblem(const std::string& prompt, const Texts& columns) {
+std::string PromptProblem(const std::string& prompt, const Rows& rows, const Texts& columns) {
   const Texts missing = MissingColumns(prompt, columns);
-  if (missing.empty()) return "";
+  if (missing.empty()) return MissingMember(prompt, rows, columns);
+  if (columns.empty() && rows.size() == 0) return "the file has no rows";
   return Concat("--prompt names the column '", missing[0], "', but the file has ",
                 columns.empty() ? "none" : "only: " + OneLine(Join(columns, ", "), 300),
                 ". --header names the columns of CSV without a header, and {{", missing[0],
@@ -101,7 +113,7 @@ Questions ReadQuestions(std::string text, const QuestionOptions& options) {
   const Rows rows(std::move(text), options.header,
                   [&](const Texts& names) { return Columns(names, options).sufficient(); });
   const Texts names = rows.ColumnNames();
-  if (std::string problem = PromptProblem(options.prompt, names); !problem.empty()) {
+  if (std::string problem = PromptProblem(options.prompt, rows, names); !problem.empty()) {
     return {.problems = {problem}};
   }
   if (rows.size() == 0 && !options.prompt.empty()) {

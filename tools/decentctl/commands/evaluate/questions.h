@@ -10,6 +10,7 @@
 #include "node/core/message.h"
 #include "node/proof/tool_policy.h"
 #include "tools/decentctl/commands/evaluate/row_prompt.h"
+#include "tools/decentctl/commands/evaluate/rows.h"
 #include "tools/evaluation/grading.h"
 
 namespace decentd::evaluation {
@@ -52,7 +53,7 @@ Questions ReadQuestions(std::string text, const QuestionOptions& options);
 // Why a file is no table, or empty.
 std::string FormatProblem(const std::string& bytes);
 // Why the prompt does not fit a file with these columns, or empty.
-std::string PromptProblem(const std::string& prompt, const Texts& columns);
+std::string PromptProblem(const std::string& prompt, const Rows& rows, const Texts& columns);
 inline constexpr char kWindows1252Warning[] = "the file is not UTF-8, and is read as Windows-1252";
 
 // Throws BadRow if nodes would reject the query.

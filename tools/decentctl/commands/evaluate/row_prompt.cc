@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "node/core/limits.h"
+#include "node/json/exact_json.h"
 #include "node/json/json_schema.h"
-#include "node/json/reader.h"
 #include "tools/decentctl/commands/evaluate/rows.h"
 
 namespace decentd::evaluation {
@@ -39,6 +39,25 @@ Json InObject(Json schema) {
   return object;
 }
 
+Texts SchemaTypes() {
+  return {"string", "integer", "number", "boolean", "array", "object", "null"};
+}
+
+// As JSON, or empty. Providers reject a mistyped type, and the nodes' check ignores it.
+std::string UnknownType(const Json& schema) {
+  if (!schema.is_object()) return "";
+  for (const Json& type : schema.value("type", Json())) {
+    if (std::ranges::count(SchemaTypes(), PlainValue(type)) == 0) return Dump(type);
+  }
+  if (std::string type = UnknownType(schema.value("items", Json())); !type.empty()) return type;
+  for (const char* list : {"properties", "$defs", "definitions", "anyOf", "oneOf", "allOf"}) {
+    for (const Json& inner : schema.value(list, Json())) {
+      if (std::string type = UnknownType(inner); !type.empty()) return type;
+    }
+  }
+  return "";
+}
+
 }  // namespace
 
 Texts ColumnsOfPrompt(const std::string& prompt) {
@@ -60,7 +79,7 @@ Texts MissingColumns(const std::string& prompt, const Texts& names) {
 std::string FillPrompt(const std::string& prompt, const Json& row) {
   bool all_blank = true;
   const std::string text = ExpandPrompt(prompt, [&](const std::string& column) {
-    std::string cell(Trim(PlainValue(Member(row, {column}))));
+    std::string cell(Trim(PlainValue(Cells(row).Take({column}, /*exact=*/true).value)));
     all_blank &= cell.empty();
     return cell;
   });
@@ -85,9 +104,10 @@ absl::StatusOr<AnswerForm> AnswerForm::OfLabels(const Texts& labels) {
   return form;
 }
 
-absl::StatusOr<AnswerForm> AnswerForm::OfSchema(const std::string& text) {
+absl::StatusOr<AnswerForm> AnswerForm::OfSchema(std::string text) {
   constexpr JsonLimits kSchemaLimits{.max_depth = limits::kMaxResponseFormatDepth - 4,
                                      .max_names = limits::kMaxResponseFormatProperties - 10};
+  RemoveMarkdownFence(text);
   Json schema;
   if (absl::Status read = ReadJson(Trim(text), schema, kSchemaLimits); !read.ok()) return read;
   for (const char* outer : {"json_schema", "schema"}) {
@@ -96,6 +116,9 @@ absl::StatusOr<AnswerForm> AnswerForm::OfSchema(const std::string& text) {
   const auto keywords = {"type", "properties", "enum", "anyOf", "oneOf", "allOf", "$ref"};
   if (std::ranges::none_of(keywords, [&](const char* name) { return schema.contains(name); })) {
     return InvalidArgument(R"(expected a JSON schema, such as {"type": "integer"})");
+  }
+  if (const std::string type = UnknownType(schema); !type.empty()) {
+    return InvalidArgument("the type ", type, " is unknown; expected ", Join(SchemaTypes(), ", "));
   }
   AnswerForm form;
   if (schema.contains("properties")) schema.emplace("type", "object");
@@ -121,12 +144,13 @@ absl::StatusOr<Json> AnswerForm::ValueOf(const std::string& answer) const {
       value.is_object() ? llm::SchemaViolation(nlohmann::json(schema_), nlohmann::json(value))
                         : "it is no JSON object";
   if (!violation.empty()) return InvalidArgument("the answer has another form: ", violation);
-  return wrapped_ ? value.value("answer", Json()) : value;
+  const Json exact = ParseExactJson<Json>(answer);
+  return wrapped_ ? exact.value("answer", Json()) : exact;
 }
 
 std::string PlainValue(const Json& value) {
   if (value.is_null()) return "";
-  return value.is_string() ? value.get<std::string>() : Dump(value);
+  return value.is_string() ? value.get<std::string>() : DumpExactJson(value);
 }
 
 }  // namespace decentd::evaluation

@@ -15,7 +15,7 @@ namespace decentd::evaluation {
 Texts ColumnsOfPrompt(const std::string& prompt);
 // The prompt's columns that are not among `names`.
 Texts MissingColumns(const std::string& prompt, const Texts& names);
-// Throws BadRow if all inserted cells are blank.
+// `row`: of Row::Exact. Throws BadRow if all inserted cells are blank.
 std::string FillPrompt(const std::string& prompt, const Json& row);
 
 // By default, an answer is free text.
@@ -23,7 +23,7 @@ class AnswerForm {
  public:
   static absl::StatusOr<AnswerForm> OfLabels(const Texts& labels);
   // `text`: a JSON schema, alone or inside OpenAI's response_format.
-  static absl::StatusOr<AnswerForm> OfSchema(const std::string& text);
+  static absl::StatusOr<AnswerForm> OfSchema(std::string text);
 
   bool fixed() const { return !instruction_.empty(); }
   const Texts& labels() const { return labels_; }
@@ -32,6 +32,7 @@ class AnswerForm {
   void ApplyTo(Query& query) const;
 
   // The text, the label or the schema's value in an answer. A faulty member can violate the form.
+  // Its numbers are those of ParseExactJson.
   absl::StatusOr<Json> ValueOf(const std::string& answer) const;
 
  private:

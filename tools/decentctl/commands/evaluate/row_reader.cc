@@ -72,7 +72,7 @@ RowReader::Parts RowReader::PartsOf(const Row& row) const {
   AnswerCells answer = TakeAnswer(cells, columns_.answers(), options_);
   if (!options_.form.labels().empty()) answer.grade = "exact";
   if (!options_.prompt.empty()) {
-    return {Cells(Json()), {.value = FillPrompt(options_.prompt, row.cells)}, std::move(answer)};
+    return {Cells(Json()), {.value = FillPrompt(options_.prompt, row.Exact())}, std::move(answer)};
   }
   Cell question = cells.Take(columns_.questions());
   answer.choices = ListedChoices(cells, options_.option_columns, !answer.answer.value.is_null());

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
-#include "node/json/reader.h"
+#include "node/json/exact_json.h"
 #include "node/text/encoding.h"
 #include "node/text/text.h"
 
@@ -52,8 +52,8 @@ size_t ObjectLength(std::string_view text) {
 }
 
 Row JsonRow(size_t line, std::string_view text) {
-  Row row{line};
-  row.problem = MessageOf(ReadJson(Trim(text), row.cells, {.unique_names = true}));
+  Row row{.line = line, .json = std::string(Trim(text))};
+  row.problem = MessageOf(ReadJson(row.json, row.cells, {.unique_names = true}));
   // The reader counts from the row's beginning.
   if (!re2::RE2::Replace(&row.problem, "^line 1, ", "")) {
     re2::RE2::Replace(&row.problem, "^line", "this row's line");
@@ -128,16 +128,36 @@ char SeparatorOf(std::string_view text, size_t width) {
   return std::ranges::max(kSeparators, {}, fitting_rows);
 }
 
+// The first row of a table that `line` can continue, or empty. A title is narrower than its table.
+// `width`: the number of cells in `line` as a header.
+std::string TableAbove(std::string_view text, const Cursor& line, size_t width) {
+  for (const char separator : kSeparators) {
+    Cursor own = line;
+    const size_t cells = CsvRecord(own, separator).value_or(std::vector<std::string>()).size();
+    std::string first;
+    for (Cursor in{text}; in.line < line.line;) {
+      const bool is_comment = in.rest.starts_with('#');
+      const auto above = CsvRecord(in, separator);
+      if (!above || above->empty() || is_comment) continue;
+      if (first.empty()) first = Join(*above, ", ");
+      if (in.line > line.line) return first;  // `line` is inside a cell
+      if (above->size() >= cells && cells >= std::min<size_t>(width, 2)) return Join(*above, ", ");
+    }
+  }
+  return "";
+}
+
 }  // namespace
+
+nlohmann::ordered_json Row::Exact() const {
+  return json.empty() ? cells : ParseExactJson<nlohmann::ordered_json>(json);
+}
 
 Rows::Rows(std::string text, const std::vector<std::string>& header, const HeaderTest& is_header)
     : text_(std::move(text)), header_(header), windows_1252_(!IsValidUtf8(text_)) {
   if (windows_1252_) text_ = FromWindows1252(text_);
   text_ = absl::StrReplaceAll(text_, {{"\r\n", "\n"}, {"\r", "\n"}, {"\uFEFF", ""}, {"\x1A", ""}});
-  // Chat programs put a fence of Markdown around a file.
-  if (re2::RE2::Replace(&text_, R"(^(\s*)```\w*)", R"(\1)")) {
-    re2::RE2::Replace(&text_, R"(\n```\s*$)", "");
-  }
+  RemoveMarkdownFence(text_);
   if (re2::RE2::PartialMatch(text_, R"(^([\s\[]|(#|//).*\n)*\{)")) {
     header_.clear();
     FindJsonRows();
@@ -159,6 +179,7 @@ Rows::Rows(std::string text, const std::vector<std::string>& header, const Heade
       separator_ = separator;
       const std::string_view above(text_.data(), text_.size() - start.rest.size());
       if (!IsBlank(above)) late_header_line_ = start.line;
+      rival_header_ = TableAbove(text_, start, names->size());
       padded_ = CsvRecord(again, separator, /*trim=*/false) != names;
       FindCsvRows(text_.size() - in.rest.size(), in.line);
       return;
@@ -187,12 +208,12 @@ void Rows::FindInnerRows(const HeaderTest& is_header) {
                                .max_names = 10'000'000,
                                .max_values = 10'000'000,
                                .unique_names = true};
-  const auto inner = InnerRows(ParseJson<nlohmann::json>(text_, kLimits), is_header);
+  const auto inner = InnerRows(ParseExactJson<nlohmann::json>(text_, kLimits), is_header);
   if (inner.empty()) return;
   text_.clear();
   places_.clear();
   for (const auto& [index, cells] : inner) {
-    const std::string row = cells.dump();
+    const std::string row = DumpExactJson(cells);
     places_.push_back({size() + 1, text_.size(), row.size()});
     text_ += row;
   }
@@ -245,6 +266,19 @@ std::vector<std::string> Rows::ExactCells(size_t row) const {
   return CsvRecord(in, separator_, /*trim=*/padded_).value_or(std::vector<std::string>());
 }
 
+std::vector<std::string> Rows::RescuedCells(size_t row, size_t columns) const {
+  const std::string source = Source(row);
+  std::vector<std::string> cells = separator_ == 0 ? std::vector<std::string>() : ExactCells(row);
+  if (cells.empty() && separator_ != 0) {
+    for (const std::string_view cell : Split(Trim(source), separator_)) cells.emplace_back(cell);
+  }
+  cells.resize(std::max(cells.size(), columns));
+  if (separator_ == 0) cells.back() = Trim(source);
+  for (size_t i = columns; i < cells.size(); ++i) cells[columns - 1] += separator_ + cells[i];
+  cells.resize(columns);
+  return cells;
+}
+
 std::vector<std::string> Rows::ColumnNames() const {
   std::vector<std::string> names = header_;
   std::set<std::string> known;
@@ -256,6 +290,12 @@ std::vector<std::string> Rows::ColumnNames() const {
     }
   }
   return names;
+}
+
+void RemoveMarkdownFence(std::string& text) {
+  if (re2::RE2::Replace(&text, R"(^(\s*)```\w*)", R"(\1)")) {
+    re2::RE2::Replace(&text, R"(\n```\s*$)", "");
+  }
 }
 
 std::string ColumnKey(std::string_view name) {

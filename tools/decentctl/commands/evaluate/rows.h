@@ -14,6 +14,10 @@ struct Row {
   size_t line = 0;                 // or the position from 1, if one JSON object contains all rows
   nlohmann::ordered_json cells{};  // by the names in the file; cells of CSV are texts
   std::string problem{};           // if set, the row has no cells
+  std::string json{};              // the source of a row of JSON
+
+  // The cells, with the numbers of ParseExactJson.
+  nlohmann::ordered_json Exact() const;
 };
 
 // Keeps only the text and each row's place in it, because parsed rows need many times their size.
@@ -30,12 +34,16 @@ class Rows {
   std::string Source(size_t row) const;  // as the file spells it
   // Of CSV. The cells keep their outer spaces, unless the header shows that these are the layout.
   std::vector<std::string> ExactCells(size_t row) const;
+  // Of a row with a problem: one text for each column. The last one has all that is left.
+  std::vector<std::string> RescuedCells(size_t row, size_t columns) const;
   std::vector<std::string> ColumnNames() const;  // in the file's order
 
   char separator() const { return separator_; }        // 0 for JSON
   bool windows_1252() const { return windows_1252_; }  // the text was not UTF-8
   // The line of the header if the file has text above it, and otherwise 0.
   size_t late_header_line() const { return late_header_line_; }
+  // If that header can also be a row of a table that begins above it: the table's first row.
+  const std::string& rival_header() const { return rival_header_; }
   // Of CSV. Without one, the cells of the first row.
   const std::vector<std::string>& header() const { return header_; }
 
@@ -50,11 +58,14 @@ class Rows {
   std::string text_;
   std::vector<Place> places_;
   std::vector<std::string> header_;
-  std::string header_problem_;
+  std::string header_problem_, rival_header_;
   size_t late_header_line_ = 0;
   char separator_ = 0;
   bool windows_1252_, padded_ = false;
 };
+
+// Chat programs put such a fence around a file. All lines keep their numbers.
+void RemoveMarkdownFence(std::string& text);
 
 // The name without case, spaces, '_' and '-'.
 std::string ColumnKey(std::string_view name);
