@@ -77,7 +77,7 @@ models:
     extra_tokens: 900
     prompts: prompts
 limits: {max_open_rounds: 10, max_waiting_model_calls: 3}
-retention: {rounds: 50, age: 30d}
+retention: {rounds: 50, age: 30d, leaves: 70}
 log: {level: debug, format: json}
 )";
 
@@ -114,6 +114,7 @@ TEST(NodeConfigFile, ParsesAllSettings) {
   EXPECT_EQ(config.judge_model->prompt_directory, "/etc/decentd/prompts");
   EXPECT_EQ(config.limits.max_open_rounds, 10u);
   EXPECT_EQ(config.retention.age_ms, 30ull * 86'400'000);
+  EXPECT_EQ(config.retention.leaves, 70u);
   EXPECT_EQ(config.log.level, LogLevel::kDebug);
   EXPECT_EQ(config.log.format, LogFormat::kJson);
 }

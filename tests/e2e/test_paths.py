@@ -7,6 +7,7 @@ import re
 import time
 import unittest
 
+from audits import audit, check_clean
 from cluster import Cluster
 from connect_proxy import ConnectProxy
 from fake_model import ANSWER, FakeModel
@@ -78,6 +79,10 @@ class MissingLinks(unittest.TestCase):
             subjects = [finding["subject"] for finding in report["findings"]]
             self.assertEqual([one[4:] for one in subjects if one.startswith("hub ")], hubs)
             cluster.check_unharmed()
+
+            # A quorum of witnesses needs the members without a direct link.
+            cluster.wait_decided(asking.round_id())
+            check_clean(audit(cluster), 1, cluster.nodes)
 
     def test_two_members_behind_nat(self):
         paths = {"alice": [], "bob": [], "carol": ["alice", "bob"]}

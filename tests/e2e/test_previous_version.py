@@ -7,6 +7,7 @@ import shutil
 import unittest
 
 import test_quickstart
+from audits import audit, check_clean, logged_rounds
 from fake_model import FakeModel
 from http_cluster import HttpClient
 from load import Load
@@ -125,6 +126,45 @@ class Proposals(unittest.TestCase):
             shutil.copy(cluster.nodes[0].directory / "roster.yaml", cluster.roster)
             asked = NEWEST.json("ask", "Why?", *cluster.at(cluster.nodes[0]))
             self.assertEqual((asked["roster_epoch"], asked["missing_agents"]), (3, []))
+            cluster.check_unharmed()
+
+
+class History(unittest.TestCase):
+    def test_an_old_node_only_does_not_witness_and_logs_its_rounds_after_the_upgrade(self):
+        with FakeModel() as models, OldCouncil(NEWEST, models) as cluster:
+            *new, dave = cluster.nodes
+            for node in cluster.nodes:
+                node.daemon = "decentd"
+            saved, rounds = cluster.directory / "audit.txt", []
+
+            def decide():
+                rounds.append(cluster.ask(f"Question {len(rounds)}?")["round_id"])
+                cluster.wait_decided(rounds[-1])
+
+            cluster.start()
+            decide()
+            audit(cluster, "--save", saved)
+            decide()  # its leaf waits for the next minute
+            self.assertEqual(dave.stop(), 0)
+            dave.daemon = NEWEST.program("decentd")
+            cluster.start([dave])
+            decide()
+            report = audit(cluster, "--since", saved)
+            check_clean(report, 3, new)
+            self.assertEqual([one["node"] for one in report["errors"]], [f"http://{dave.http}"])
+            decide()
+            for node in cluster.nodes:
+                for link in cluster.peers(node).values():
+                    self.assertTrue(link["linked"] and not any(link["faults"].values()), link)
+            self.assertEqual(dave.stop(), 0)
+            self.assertTrue(NEWEST.json("db", "check", "--dir", dave.directory)["sound"])
+
+            cluster.upgrade(dave)
+            cluster.wait_linked([dave])
+            self.assertEqual(logged_rounds(dave), rounds)
+            report = audit(cluster, "--since", saved, "--proofs")
+            check_clean(report, 4, cluster.nodes)
+            self.assertEqual(report["saved_logs_verified"], 4)
             cluster.check_unharmed()
 
 

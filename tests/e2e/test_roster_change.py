@@ -4,6 +4,7 @@ import re
 import shutil
 import unittest
 
+from audits import audit, check_clean, leaves, logged_rounds
 from bundle import Bundle
 from cluster import Cluster, set_models
 from fake_model import JUDGE, FakeModel
@@ -72,6 +73,8 @@ class RosterChange(unittest.TestCase):
             cluster.start()
             alice, bob, carol, dave = cluster.nodes
             before = cluster.ask("What is 17 + 25?")["round_id"]
+            saved = cluster.directory / "audit.txt"
+            audit(cluster, "--save", saved)
             erin, card = make_node(cluster, models, 4)
             change = Change(cluster, "add", card)
             shutil.copy(change.next, erin.directory / "roster.yaml")
@@ -136,7 +139,17 @@ class RosterChange(unittest.TestCase):
             self.assertEqual(dave.stop(), 0)
             cluster.nodes.remove(dave)
             shutil.copy(leave.next, cluster.roster)
-            self.assertEqual(cluster.ask("What is 20 + 25?", node=alice)["roster_epoch"], 3)
+            last = cluster.ask("What is 20 + 25?", node=alice)
+            self.assertEqual(last["roster_epoch"], 3)
+
+            # Each log continues across the three rosters, and has a leaf for each of them.
+            cluster.wait_decided(last["round_id"])
+            logged = {one for node in staying for one in logged_rounds(node)}
+            self.assertLessEqual({before, new["round_id"], *load.decided()}, logged)
+            self.assertEqual(len(leaves(alice)), len(logged_rounds(alice)) + 3)
+            report = audit(cluster, "--since", saved)
+            check_clean(report, len(logged), staying)
+            self.assertEqual((report["saved_logs"], report["saved_logs_verified"]), (4, 3))
             self.assertEqual(alice.stop(), 0)
             self.assertTrue(decentctl_json("db", "check", "--dir", alice.directory)["sound"])
 

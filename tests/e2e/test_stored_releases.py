@@ -8,6 +8,7 @@ import unittest
 
 import stored_home
 import stored_work
+from audits import audit, check_clean, logged_rounds, logs_with
 from fake_model import ANSWER, JUDGE, FakeModel, text_of
 from hook_events import event
 from interface import interface
@@ -45,7 +46,9 @@ class StoredReleases(unittest.TestCase):
                 self.assertEqual({one["id"] for one in council.rounds(node)}, set(saved))
                 for round_id, proof in saved.items():
                     self.assertEqual(node.get(f"/v1/rounds/{round_id}/bundle"), (200, proof))
+                self.assertCountEqual(logged_rounds(node), saved)
             council.agreed(saved)
+            check_clean(audit(council, "--proofs"), len(saved), council.nodes)
             recorded = (PREVIOUS / f"{release.name}.interface.txt").read_text().splitlines()
             lost = set(recorded) - CONTRADICTIONS - interface(PRESENT, council, models)
             self.assertEqual([line for line in sorted(lost) if not is_hidden_flag(line)], [])
@@ -115,10 +118,15 @@ class StoredReleases(unittest.TestCase):
         council = home.json("up")
         self.assertEqual(home.settings(), settings)
         self.assertEqual([node["model"] for node in council["nodes"]], [*THREE, None])
+        stored = json.loads((home.path / "proofs.json").read_text())
         self.assertEqual(
             {node["name"]: stored_home.proof_digests(home, node) for node in council["nodes"]},
-            json.loads((home.path / "proofs.json").read_text()),
+            stored,
         )
+
+        report = home.json("audit", "--proofs")
+        self.assertEqual(report["rounds"], len(set().union(*stored.values())))
+        self.assertEqual(logs_with(report, "witnessed"), sorted(stored))
 
         receipt = home.json("verify", "reply.json")
         witness = council["nodes"][3]["url"]

@@ -87,7 +87,7 @@ std::string AuditText(const AuditReport& report, const Roster& roster,
   std::string text = AuditHeadline(report) + "\n";
   if (report.saved_logs > 0) {
     Append(text, report.saved_logs_verified, " of ", FormatCount(report.saved_logs, "saved log"),
-           " verified: they have only grown.\n");
+           " verified", report.saved_logs_verified > 0 ? ": they have only grown.\n" : ".\n");
   }
   for (size_t i = 0; i < report.logs.size(); ++i)
     AppendAuditedLog(text, roster.nodes()[i].name, report.logs[i]);
@@ -95,7 +95,7 @@ std::string AuditText(const AuditReport& report, const Roster& roster,
     if (!report.errors[i].ok())
       Append(text, urls[i], ": ", PrintableLine(MessageOf(report.errors[i])), "\n");
   }
-  if (!HasEnoughLogs(report, roster)) {
+  if (!HasEnoughLogs(report, roster) && !report.Tampered()) {
     Append(text, "Rounds can be missing here: only ", roster.n() - roster.f(),
            " logs together contain every round. Name further nodes with --node.\n");
   }
