@@ -55,7 +55,8 @@ def a_council(members, **more):
                          "worker": True, "evaluator": True, "addresses": []}
                         for one in members]}
     return {"/v1/nodes": {"object": "list", "data": members, "node": status},
-            "/v1/roster": roster}
+            "/v1/roster": roster,
+            "/v1/history": {"size": 1, "witnessed_size": 1, "rewritten": [], "reset": []}}
 
 
 def an_event(number, kind, **more):

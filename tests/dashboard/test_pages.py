@@ -6,6 +6,8 @@ import unittest
 
 from pages import PHONE, PagesTest, query_signature_changed, row
 
+from audits import leaves  # isort: skip
+
 
 def cell(page, table, name, label):
     """The cell of a table in the row `name` and the column `label`."""
@@ -197,8 +199,10 @@ class Pages(PagesTest):
         self.wait_text(page, "abandoned without a decision; missing: sheets of bob, carol")
 
     def test_nodes_and_links(self):
+        size = len(leaves(self.cluster.nodes[0]))
         page = self.visit("nodes")
         self.wait_text(page, "4 of 4")
+        self.assertIn(f"{size} entries", page.locator("#history").inner_text())
         page.get_by_role("heading", name="Roster").wait_for()
         self.assertIn(self.cluster_id(), page.get_by_role("main").inner_text())
         links = page.get_by_role("table", name="Nodes of the roster")

@@ -4,6 +4,8 @@ import unittest
 
 from played import Node, Played, a_council, a_member, a_round, an_event, round_id
 
+from programs import wait_until  # isort: skip
+
 
 def certified(number, winner="alice"):
     """A round with answers and score sheets from alice and bob."""
@@ -101,6 +103,28 @@ class Nodes(Played):
         status["reachable"] = 3
         page.get_by_text("Too few nodes.").wait_for(state="detached")
         self.wait_text(page, "3 of 3, 3 needed, quorum 2, tolerates 0 faulty")
+
+    def test_only_a_rewritten_log_is_a_warning(self):
+        for fields, facts, warnings in (
+                ({"size": 1204, "witnessed_size": 1200}, r"1,204 entries.* 1,200\.", 0),
+                ({"reset": ["carol"]}, "1 entry.*carol began a new log", 0),
+                ({"rewritten": ["bob", "<b>carol"]}, "bob, <b>carol rewrote.*decentctl audit", 1)):
+            with self.subTest(fields):
+                answers = a_council(self.MEMBERS)
+                answers["/v1/history"] |= fields
+                page = self.visit("nodes", Node([], answers))
+                self.assertRegex(page.locator("#history").inner_text(), facts)
+                self.assertEqual(page.locator(".notice.warn #history").count(), warnings)
+
+    def test_the_nodes_do_not_wait_for_the_history(self):
+        page = self.visit("rounds", Node([], a_council(self.MEMBERS)))
+        held = []
+        page.route("**/v1/history", lambda route: held.append(route))
+        page.get_by_role("link", name="Nodes").click()
+        page.get_by_role("heading", name="Roster").wait_for()
+        wait_until(lambda: page.wait_for_timeout(1) or held, "the page requests the history")
+        held[0].fulfill(body="from a proxy")
+        self.assertIn("not available", page.locator("#history").inner_text())
 
     def test_links_a_node_that_is_down_and_faults(self):
         down = {"up": False, "state": "waiting", "detail": "connection refused", "version": None,

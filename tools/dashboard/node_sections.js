@@ -33,6 +33,21 @@ export function selfSection(node) {
     ]));
 }
 
+/** `history`: the reply of GET /v1/history, or null after an error. */
+export function historyLine(history) {
+  const line = (...parts) => h('p', { id: 'history' }, h('strong', {}, 'History: '), parts);
+  if (history === null) return line('not available.');
+  const { size, witnessed_size: witnessed, rewritten, reset } = history;
+  const own = `This node's log has ${plural(size, 'entry', 'entries')}, and a quorum has ` +
+    `witnessed ${witnessed < size ? count(witnessed) : 'the whole log'}. `;
+  const resets = reset.length === 0 ? null
+    : [' ', listed(reset), ' began a new log, as a node does after a lost database.'];
+  if (rewritten.length === 0) return line(own, 'It knows of no rewritten log.', resets);
+  return notice('warn', line(
+    h('strong', {}, listed(rewritten), ` rewrote ${rewritten.length > 1 ? 'their logs' : 'its log'}.`),
+    ' Run ', h('code', {}, 'decentctl audit'), '. ', own.trim(), resets));
+}
+
 const panel = ({ size, faulty, gate, minimum }) =>
   `from ${size} members; tolerates ${faulty} faulty; waits for ${gate}, needs ${minimum}`;
 

@@ -3,16 +3,16 @@
 import { getOnce, poll } from './api.js';
 import { announce, errorNotice, fill, h, notice, section, words } from './dom.js';
 import { linkTable } from './link_table.js';
-import { rosterSection, selfSection } from './node_sections.js';
+import { historyLine, rosterSection, selfSection } from './node_sections.js';
 import { recentNames } from './recent_names.js';
 
 const PAUSE_MS = 5000;
 
 export async function render(main, { signal }) {
-  const parts =
-    Object.fromEntries(['problem', 'self', 'hubs', 'roster'].map((name) => [name, h('div', {})]));
+  const parts = Object.fromEntries(
+    ['problem', 'self', 'history', 'hubs', 'roster'].map((name) => [name, h('div', {})]));
   const nodes = linkTable();
-  fill(main, h('h1', {}, 'Nodes'), parts.problem, parts.self,
+  fill(main, h('h1', {}, 'Nodes'), parts.problem, parts.self, parts.history,
     section('Links',
       h('p', { class: 'hint' },
         'The links of this node. Other nodes can have links that this node does not have.'),
@@ -27,9 +27,15 @@ export async function render(main, { signal }) {
     failing = true;
   };
 
+  // Polled separately, because an audit can delay this reply.
+  const showHistory = async () => {
+    const history = await getOnce('/v1/history', signal).catch(() => null);
+    replace(parts.history, history, () => historyLine(history));
+  };
+
   const names = recentNames(signal);
   let before = null;
-  await poll(async () => {
+  const showNodes = async () => {
     try {
       const [list, roster, who] =
         await Promise.all([getOnce('/v1/nodes', signal), getOnce('/v1/roster', signal), names]);
@@ -53,7 +59,8 @@ export async function render(main, { signal }) {
     } catch (error) {
       fail(error);
     }
-  }, PAUSE_MS, signal);
+  };
+  await Promise.all([showNodes, showHistory].map((show) => poll(show, PAUSE_MS, signal)));
 }
 
 function hubWarning(name) {
