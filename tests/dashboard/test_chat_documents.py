@@ -6,7 +6,7 @@ import pdf_files
 from chats import ChatTest, answer, posted, question, send, upload
 from pages import FAINT_TEXTS
 
-DOCUMENTS = "**/v1/documents"
+DOCUMENTS = "**/v1/documents*"
 
 
 def attach(page, *files):
@@ -43,6 +43,7 @@ class Documents(ChatTest):
         files = [
             ("scan.pdf", pdf_files.scan()),
             ("locked.pdf", pdf_files.encrypted()),
+            ("login.pdf", b"<html>Log in"),
             ("cut.png", b"\x89PNG\r\n\x1a\n\0\0"),
         ]
         with page.expect_request(DOCUMENTS):

@@ -1,5 +1,6 @@
 #include "node/api/routes/document_reply.h"
 
+#include <string_view>
 #include <utility>
 
 #include "node/api/json_request.h"
@@ -28,8 +29,12 @@ HttpReply DocumentReply(const absl::StatusOr<Document>& document) {
 
 void ReplyWithDocument(const ApiAccess& access, const Call& call) {
   access.pdfs->Run(call.exchange, [exchange = call.exchange](const PdfReader& read_pdf) {
+    std::string_view name;  // only its ending counts, so it can stay encoded
+    for (const std::string_view parameter : Split(exchange->request().query, '&')) {
+      if (parameter.starts_with("name=")) name = parameter;
+    }
     try {
-      exchange->Reply(DocumentReply(ReadDocument(exchange->request().body, "", read_pdf)));
+      exchange->Reply(DocumentReply(ReadDocument(exchange->request().body, name, read_pdf)));
     } catch (const Refused& refused) {
       exchange->Reply(ErrorReply(refused.error));
     }

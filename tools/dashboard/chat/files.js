@@ -17,8 +17,9 @@ function refuse(reason) {
   throw new Error(reason);
 }
 
-async function documentOf(data, signal) {
-  const { type, text, pages, warnings } = await postBytes('/v1/documents', data, signal);
+async function documentOf(name, data, signal) {
+  const path = `/v1/documents?${new URLSearchParams({ name })}`;
+  const { type, text, pages, warnings } = await postBytes(path, data, signal);
   if (type.startsWith('image/')) refuse('the picture is damaged, or too large for this browser');
   return { text, pages, warnings };
 }
@@ -30,7 +31,7 @@ async function documentOf(data, signal) {
 export async function readFile(file, others, signal) {
   if (file.size > MAX_FILE_BYTES) refuse(`a file can have at most ${size(MAX_FILE_BYTES)}`);
   const data = new Uint8Array(await file.arrayBuffer().catch(() => refuse('it cannot be read')));
-  const read = await preparedPicture(data) ?? await documentOf(data, signal);
+  const read = await preparedPicture(data) ?? await documentOf(file.name, data, signal);
   const all = [...others, read];
   if (all.filter((one) => one.data).length > MAX_PICTURES) refuse(`a question can have ${MAX_PICTURES} pictures`);
   if (all.reduce((sum, one) => sum + sizeOf(one), 0) > MAX_BYTES)
