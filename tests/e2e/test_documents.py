@@ -156,8 +156,8 @@ class Documents(SharedCluster):
             self.assertEqual(error_code(reply), "file_damaged")
         self.assertEqual(self.models.requests, [])
 
-    def test_a_blank_file_or_one_without_its_option_is_an_error(self):
-        self.ask("Why?", "--file", self.file("a.txt", b" \n"), expect=USAGE)
+    def test_an_empty_file_or_one_without_its_option_is_an_error(self):
+        self.ask("Why?", "--file", self.file("a.txt", b"\n"), expect=USAGE)
         files = self.file("a.md", b"one"), self.file("b.md", b"two")
         self.assertIn("b.md", self.ask("--file", *files, "Why?", expect=USAGE).stderr)
         self.assertEqual(self.models.requests, [])

@@ -43,7 +43,7 @@ absl::Status AppendFiles(const Context& context, const std::vector<std::string>&
       continue;
     }
     content.erase(content.find_last_not_of("\r\n") + 1);
-    if (IsBlank(content)) return InvalidArgument(path, " is empty");
+    if (content.empty()) return InvalidArgument(path, " is empty");
     Append(text, text.empty() ? "" : "\n\n", is_named ? QuoteDocument(name, content) : content);
   }
   return absl::OkStatus();
