@@ -48,9 +48,10 @@ absl::StatusOr<Log> Log::Open(Store& store, const PublicKey& owner, uint32_t dat
   head.tree = {in.U64(), SplitHashes(in.String()).value_or(Hashes{})};
   head.pruned = in.U64();
   head.pruned_until_unix_ms = static_cast<int64_t>(in.U64());
-  if (in.AtEnd() && head.tree.valid() && head.origin.owner == owner &&
-      head.origin.database == database) {
-    return log;
+  if (head.origin.owner == owner && head.origin.database == database) {
+    if (in.AtEnd() && head.tree.valid() && head.pruned <= head.tree.size) return log;
+    return absl::DataLossError(
+        "the head of the history's log does not decode; --accept-lost-database begins a new log");
   }
   WriteBatch writes;
   writes.DeleteRange(std::string(kLeafKeys), PrefixEnd(kLoggedKeys));

@@ -26,7 +26,8 @@ inline constexpr std::string_view kWitnessKeys = "l/w";  // member's key -> its 
 class Log {
  public:
   // If the store has no log of this owner and database, begins a new one. Such a store can be an
-  // old copy, whose log would contradict later checkpoints. The store outlives the log.
+  // old copy, whose log would contradict later checkpoints. DATA_LOSS if the log's head is damaged.
+  // The store outlives the log.
   static absl::StatusOr<Log> Open(Store& store, const PublicKey& owner, uint32_t database,
                                   int64_t unix_ms);
 

@@ -19,9 +19,10 @@ std::string Page::Encode() const {
 
 std::optional<Page> Page::Verify(std::string_view bytes, const Checkpoint& checkpoint) {
   ByteReader in(bytes);
-  Page page;
-  page.before = {in.U64(), SplitHashes(in.String()).value_or(Hashes{})};
-  page.proof = SplitHashes(in.String()).value_or(Hashes{});
+  const uint64_t first = in.U64();
+  const std::optional<Hashes> peaks = SplitHashes(in.String()), proof = SplitHashes(in.String());
+  if (!peaks || !proof) return std::nullopt;
+  Page page{{first, *peaks}, {}, *proof};
   if (!page.before.valid()) return std::nullopt;
   Frontier tree = page.before;
   while (in.ok() && !in.AtEnd() && tree.size < checkpoint.size &&
