@@ -1,6 +1,7 @@
 #include "node/history/audit.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "node/history/page.h"
@@ -30,10 +31,13 @@ class Auditor {
     for (NodeIndex member{0}; member.value < roster_.n(); ++member.value) {
       AuditedLog& log = report_.logs[member.value];
       CompareNotes(roster_.node(member).key, log);
-      if (log.source && !log.rewritten) {
+      // A faulty node can forward the replies of another one, and then stop.
+      for (const size_t source : sources_of_[member]) {
+        if (log.read || log.rewritten) break;
+        log.source = source;
         absl::Status status = CheckConsistency(log);
         if (status.ok() && !log.rewritten) status = ReadLeaves(member, log, rounds);
-        report_.errors[*log.source] = status;
+        report_.errors[source] = status;
         log.read = status.ok() && !log.rewritten;
       }
       const Note* witnessed = log.read ? book_.Witnessed(log.head.origin, roster_) : nullptr;
@@ -52,7 +56,9 @@ class Auditor {
  private:
   // Returns the reply without its signature. `origin`: null if the reply is the log's checkpoint.
   absl::StatusOr<std::string> GetSigned(size_t source, std::string request, const Origin* origin) {
-    request += options_.nonce;
+    // With a known nonce, a faulty node could fetch the head of another log early, and show it
+    // late.
+    request += Sha256(Concat(options_.nonce, " ", ++requests_)).Hex();
     absl::StatusOr<std::string> reply = options_.sources[source]("/v1/history/" + request);
     if (!reply.ok()) return reply;
     const size_t size = reply->size() - std::min(reply->size(), Ed25519Key::kSignatureSize);
@@ -70,6 +76,7 @@ class Auditor {
 
   void ReadHeads(const std::string& request) {
     for (AuditedLog& log : report_.logs) log.source.reset();
+    sources_of_.clear();
     for (size_t source = 0; source < options_.sources.size(); ++source) {
       absl::Status& error = report_.errors[source];
       if (!error.ok()) continue;
@@ -85,6 +92,7 @@ class Auditor {
           if (!book_.Add(head)) error = absl::DataLossError("the node's checkpoint is invalid");
           if (error.ok()) log = {.source = source, .head = head.checkpoint};
         }
+        if (member && error.ok()) sources_of_[*member].push_back(source);
       }
     }
   }
@@ -94,7 +102,10 @@ class Auditor {
       if (!report_.errors[source].ok()) continue;
       const absl::StatusOr<std::string> text = options_.sources[source]("/v1/history/checkpoints");
       report_.errors[source] = text.status();
-      for (const Note& note : ParseNotes(text.value_or("")).value_or(std::vector<Note>{})) {
+      for (Note& note : ParseNotes(text.value_or("")).value_or(std::vector<Note>{})) {
+        // A faulty node could fill the saved file with the cosignatures of invented keys.
+        std::erase_if(note.cosignatures,
+                      [&](const auto& by) { return !roster_.FindKey(by.first); });
         if (roster_.FindKey(note.checkpoint.origin.owner)) book_.Add(note);
       }
     }
@@ -170,6 +181,8 @@ class Auditor {
   const Roster& roster_;
   Book book_;
   AuditReport report_;
+  std::map<NodeIndex, std::vector<size_t>> sources_of_;
+  uint64_t requests_ = 0;
 };
 
 }  // namespace

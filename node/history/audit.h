@@ -19,7 +19,7 @@ using Source = std::function<absl::StatusOr<std::string>(const std::string& path
 struct AuditOptions {
   std::vector<Source> sources;
   std::vector<Roster> rosters;  // trusted; the first one is the present one
-  std::string nonce;            // new for each audit; letters and digits
+  std::string nonce;            // random, and new for each audit; it is never sent
   Book saved{};                 // of an earlier audit
   bool all_proofs = false;      // otherwise only those of rounds with too few leaves
   // Pauses while checkpoints await their cosignatures. Returns false to stop waiting.

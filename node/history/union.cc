@@ -19,11 +19,8 @@ void Union::Add(NodeIndex member, size_t source, const Page& page) {
   for (const Page::Entry& entry : page.entries) {
     const std::optional<Leaf> leaf = Leaf::Decode(entry.leaf);
     if (!leaf || leaf->type != Leaf::Type::kRound) continue;
-    const Key key{leaf->round, leaf->Id()};
-    Logged& logged = rounds_[key];
+    Logged& logged = rounds_[{leaf->round, leaf->cluster_id, Sha256(leaf->verdict)}];
     if (!logged.logs.Add(member)) continue;
-    const auto roster = std::ranges::find(options_.rosters, leaf->cluster_id, &Roster::cluster_id);
-    if (roster != options_.rosters.end()) logged.roster = &*roster;
     logged.uncertified |= entry.finished_unix_ms == Page::kUncertified;
     if (entry.finished_unix_ms == Page::kUncertified) continue;
     const auto oldest = oldest_.find({member, leaf->cluster_id});
@@ -44,19 +41,16 @@ absl::StatusOr<std::string> Union::Fetch(NodeIndex member, const RoundId& round)
   return options_.sources[sources_.at(member)]("/v1/rounds/" + round.Hex() + "/bundle");
 }
 
-Union::Proof Union::FindProof(const Key& key, const Logged& logged) {
+Union::Proof Union::FindProof(const Key& key, const Logged& logged, const Roster& roster) {
   Proof best = Proof::kNone;
   logged.holders.ForEach([&](NodeIndex member) {
     if (best == Proof::kValid) return;
-    const absl::StatusOr<std::string> bytes = Fetch(member, key.first);
+    const absl::StatusOr<std::string> bytes = Fetch(member, key.round);
     if (absl::IsNotFound(bytes.status())) return;
     best = Proof::kWithheld;
-    const auto proof = VerifyBundle(bytes.value_or(""), logged.roster, 0, *options_.scheme);
-    if (!proof.ok()) return;
-    const Leaf leaf{.cluster_id = logged.roster->cluster_id(),
-                    .round = proof->round,
-                    .verdict = proof->verdict.Encode()};
-    if (leaf.Id() != key.second) return;
+    const auto proof = VerifyBundle(bytes.value_or(""), &roster, 0, *options_.scheme);
+    if (!proof.ok() || proof->round != key.round || Sha256(proof->verdict.Encode()) != key.verdict)
+      return;
     best = Proof::kValid;
     useless_[member] = 0;
   });
@@ -78,22 +72,25 @@ void Union::Conclude(AuditReport& report) {
   for (auto it = rounds_.begin(); it != rounds_.end(); ++it) {
     const Key& key = it->first;
     const Logged& logged = it->second;
-    const AuditedRound round{key.first, logged.logs};
-    const auto same_round = [&](auto other) { return other->first.first == key.first; };
+    const AuditedRound round{key.round, logged.logs};
+    const auto same_round = [&](auto other) {
+      return other->first.round == key.round && other->first.cluster_id == key.cluster_id;
+    };
     if ((it != rounds_.begin() && same_round(std::prev(it))) ||
         (std::next(it) != rounds_.end() && same_round(std::next(it)))) {
       report.disputed.push_back(round);
     }
     const bool by_leaves = logged.logs.Size() > options_.rosters.front().f();
     Proof proof = logged.holders.Empty() ? Proof::kNone : Proof::kClaimed;
-    if (logged.roster != nullptr && (!by_leaves || options_.all_proofs))
-      proof = FindProof(key, logged);
+    const auto roster = std::ranges::find(options_.rosters, key.cluster_id, &Roster::cluster_id);
+    if (roster != options_.rosters.end() && (!by_leaves || options_.all_proofs))
+      proof = FindProof(key, logged, *roster);
     if (!by_leaves && proof != Proof::kValid) {
       report.unconfirmed.push_back(round);
       continue;
     }
     ++report.rounds;
-    if (proof == Proof::kWithheld || (proof == Proof::kNone && IsMissing(key.first, logged))) {
+    if (proof == Proof::kWithheld || (proof == Proof::kNone && IsMissing(key.round, logged))) {
       report.missing.push_back(round);
     } else if (proof == Proof::kNone && logged.uncertified) {
       report.uncertified.push_back(round);

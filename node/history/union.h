@@ -2,6 +2,7 @@
 // missing. Only the audit uses it. Not thread-safe.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <map>
 #include <utility>
@@ -22,7 +23,12 @@ class Union {
   void Conclude(AuditReport& report);
 
  private:
-  using Key = std::pair<RoundId, Digest>;  // with Leaf::Id
+  // A client can sign one query for two rosters. These are two rounds with one id.
+  struct Key {
+    RoundId round;
+    Digest cluster_id, verdict;  // the hash of the verdict
+    friend auto operator<=>(const Key&, const Key&) = default;
+  };
   // Retention discards the oldest of the expired rounds. A kept proof that finished before a round,
   // and expired no later, shows that retention has not reached this round.
   struct Older {
@@ -31,15 +37,14 @@ class Union {
     int64_t finished_unix_ms = 0, expiry_unix_ms = 0;
   };
   struct Logged {
-    NodeSet logs, holders;           // the holders claim to have the proof
-    bool uncertified = false;        // in one of the logs
-    const Roster* roster = nullptr;  // null if it is not trusted
-    std::vector<size_t> older;       // in olders_; at most one for each log
+    NodeSet logs, holders;      // the holders claim to have the proof
+    bool uncertified = false;   // in one of the logs
+    std::vector<size_t> older;  // in olders_; at most one for each log
   };
   enum class Proof { kNone, kClaimed, kWithheld, kValid };
 
   absl::StatusOr<std::string> Fetch(NodeIndex member, const RoundId& round);
-  Proof FindProof(const Key& key, const Logged& logged);  // REQUIRES: the roster is trusted
+  Proof FindProof(const Key& key, const Logged& logged, const Roster& roster);
   bool IsMissing(const RoundId& round, const Logged& logged);
 
   const AuditOptions& options_;
