@@ -227,6 +227,12 @@ TEST(HistoryAudit, TellsMissingProofsFromRetention) {
          c.Settle(), c.Retain(3), c.DeleteProof(6);
        },
        "rounds=6 discarded=3 missing=6:0123"},
+      {"retention follows the times of the records, not of the leaves",
+       [](C& c) {
+         c.Decide({.number = 4, .open_ms = 100}), c.Decide({5});
+         c.Settle(), c.Retain(1);
+       },
+       "rounds=5 discarded=4"},
       {"each roster has its own retention",
        [](C& c) {
          c.Decide({.number = 4, .earlier_roster = true}), c.Decide({5}), c.Decide({6});

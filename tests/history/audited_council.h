@@ -29,7 +29,7 @@ using Reply = absl::StatusOr<std::string>;
 struct RoundSpec {
   int number = 0;
   std::vector<int> nodes{0, 1, 2, 3};
-  int64_t lifetime_ms = 1000;
+  int64_t lifetime_ms = 1000, open_ms = 1;  // from the decision to the expiry, and to the record
   bool other_verdict = false, earlier_roster = false;
   bool record = true;  // otherwise only the leaf
 };
@@ -71,7 +71,7 @@ class AuditedCouncil {
                     now_.unix_ms,       now_.unix_ms + spec.lifetime_ms, proof.verdict.Encode()};
     store::v1::RoundSummary summary;
     summary.set_started_unix_ms(now_.unix_ms - 1);
-    summary.set_finished_unix_ms(now_.unix_ms + 1);
+    summary.set_finished_unix_ms(now_.unix_ms + spec.open_ms);
     summary.set_expiry_unix_ms(leaf.expiry_unix_ms);
     const auto store = [&](Archive& archive, WriteBatch& writes) {
       writes.Put(keys::OfPart(keys::kQueued, leaf.Id()), leaf.Encode());
