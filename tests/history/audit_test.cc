@@ -233,6 +233,23 @@ TEST(HistoryAudit, TellsMissingProofsFromRetention) {
          c.Settle(), c.Retain(1);
        },
        "rounds=5 discarded=4"},
+      {"the watermark hides no record",
+       [](C& c) {
+         c.Settle(), c.Decide({4}), c.Retain(3), c.DeleteProof(4);
+         c.Change([](Archive& archive, WriteBatch& writes) {
+           archive.RaiseWatermark(int64_t{1} << 60, &writes);
+         });
+       },
+       "rounds=4 discarded=2 missing=4:0123"},
+      {"an abandoned round is older than all records",
+       [](C& c) {
+         c.Decide({.number = 4, .record = false}), c.Decide({5}), c.Settle(), c.Retain(1);
+         c.Change([&](Archive& archive, WriteBatch& writes) {
+           archive.AddTombstone(c.RoundNumber(4), 0, &writes);
+           archive.RaiseWatermark(1, &writes);
+         });
+       },
+       "rounds=5 discarded=3 uncertified=4:0123"},
       {"each roster has its own retention",
        [](C& c) {
          c.Decide({.number = 4, .earlier_roster = true}), c.Decide({5}), c.Decide({6});
