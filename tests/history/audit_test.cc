@@ -240,7 +240,7 @@ TEST(HistoryAudit, TellsMissingProofsFromRetention) {
            archive.RaiseWatermark(int64_t{1} << 60, &writes);
          });
        },
-       "rounds=4 discarded=2 missing=4:0123"},
+       "rounds=4 discarded=1 missing=4:0123"},
       {"an abandoned round is older than all records",
        [](C& c) {
          c.Decide({.number = 4, .record = false}), c.Decide({5}), c.Settle(), c.Retain(1);
