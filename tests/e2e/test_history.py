@@ -14,7 +14,6 @@ import unittest
 
 from audits import audit, check_clean, fetch, leaves, logged_rounds, logs_with
 from cluster import Cluster
-from fake_model import FakeModel
 from faked_clock import FakedClock, why_no_clock
 from http_cluster import KEY, HttpCluster
 from programs import PATIENCE_SECONDS, UNREACHABLE, decentctl, program, wait_until
@@ -226,14 +225,13 @@ class HonestCouncil(SharedCluster):
                 self.assertFalse(accepts(*command, changed_at(proof, 5)))
 
 
-class StoppedCouncil(unittest.TestCase):
+class StoppedCouncil(SharedCluster):
     """Each test begins with the same stopped nodes, three rounds, and an auditor's saved file."""
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cls.enterClassContext(Cluster(cls.enterClassContext(FakeModel())))
+        super().setUpClass()
         cls.nodes, cls.saved = cls.cluster.nodes, cls.cluster.directory / "audit.txt"
-        cls.cluster.start()
         cls.rounds = [decide(cls.cluster) for _ in range(3)]
         cls.origins = [log["origin"] for log in audit(cls.cluster, "--save", cls.saved)["logs"]]
         cls.saved_text = cls.saved.read_text()

@@ -5,6 +5,7 @@ import json
 import shutil
 import unittest
 
+from audits import audit, check_clean
 from cluster import Cluster
 from fake_model import JUDGE
 from load import Load
@@ -115,6 +116,8 @@ class RestoredDatabase(DatabaseTest):
         # The node has the rounds of the copy, and fetches all later ones.
         self.cluster.agreed(before)
         self.check_no_evidence()
+        # The copy's log would contradict later checkpoints, so dave begins a new one.
+        check_clean(audit(self.cluster), len(before), self.cluster.nodes, reset=["dave"])
 
     def test_a_damaged_database_is_found_and_repaired(self):
         *others, _ = self.cluster.nodes
