@@ -83,6 +83,20 @@ absl::StatusOr<int64_t> FinishedAt(const Store& seat, const RoundId& round) {
   return abandoned ? history::Page::kUncertified : history::Page::kNoProof;
 }
 
+// Retention has discarded even the tombstones of rounds that were decided and expired before this
+// time. Most leaves of a long log are that old, and need no read of the store.
+absl::Status ReadHorizon(const Store& seat, int64_t& unix_ms) {
+  const absl::StatusOr<std::string> watermark = seat.Get(keys::kWatermark);
+  if (absl::IsNotFound(watermark.status())) return absl::OkStatus();
+  if (!watermark.ok()) return watermark.status();
+  const auto oldest_record = [&](std::string_view key, std::string_view) {
+    const uint64_t finished = keys::FromBigEndian(key.substr(keys::kByTime.size(), 8));
+    unix_ms = static_cast<int64_t>(std::min(finished, keys::FromBigEndian(*watermark)));
+    return false;
+  };
+  return seat.Scan(keys::kByTime, PrefixEnd(keys::kByTime), false, oldest_record);
+}
+
 }  // namespace
 
 absl::StatusOr<bool> LeafCollector::AppendSome(Store& store, history::Log& log, int64_t unix_ms) {
@@ -127,7 +141,9 @@ absl::Status AddStoredProofs(Store& store, history::Page& page) {
   std::set<RoundId> open;
   absl::Status status = AddOpenRounds(store, open);
   std::map<Digest, std::string> keyspaces;
+  std::map<Digest, int64_t> horizons;
   for (const SeatRecord& seat : *seats) {
+    status.Update(ReadHorizon(Keyspace(store, seat.keyspace), horizons[seat.roster.cluster_id()]));
     if (seat.keyspace.empty()) continue;
     keyspaces[seat.roster.cluster_id()] = seat.keyspace;
     status.Update(AddOpenRounds(Keyspace(store, seat.keyspace), open));
@@ -135,6 +151,8 @@ absl::Status AddStoredProofs(Store& store, history::Page& page) {
   for (history::Page::Entry& entry : page.entries) {
     const std::optional<Leaf> leaf = Leaf::Decode(entry.leaf);
     if (!leaf || leaf->type != Leaf::Type::kRound) continue;
+    const bool gone = std::max(leaf->unix_ms, leaf->expiry_unix_ms) < horizons[leaf->cluster_id];
+    if (gone && !open.contains(leaf->round)) continue;
     const absl::StatusOr<int64_t> finished =
         open.contains(leaf->round)
             ? history::Page::kUncertified
