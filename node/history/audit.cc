@@ -49,6 +49,9 @@ class Auditor {
     for (const auto& [checkpoint, note] : options_.saved.notes()) {
       report_.saved_logs += options_.saved.Of(checkpoint.origin.owner).back() == &note ? 1 : 0;
     }
+    for (const Roster& roster : options_.rosters) {
+      if (!HasEnoughLogs(roster)) report_.thin_epochs.insert(roster.epoch());
+    }
     rounds.Conclude(report_);
     return std::move(report_);
   }
@@ -121,14 +124,25 @@ class Auditor {
   // What the checkpoints alone show, also about a node that does not reply.
   void CompareNotes(const PublicKey& owner, AuditedLog& log) const {
     const std::vector<const Note*> notes = book_.Of(owner);
+    if (notes.empty()) return;
+    const Origin& present = (log.source ? log.head : notes.back()->checkpoint).origin;
     for (size_t i = 1; i < notes.size(); ++i) {
-      log.rewritten |= notes[i]->checkpoint.Contradicts(notes[i - 1]->checkpoint);
-      log.reset |= notes[i]->checkpoint.origin != notes[i - 1]->checkpoint.origin;
+      const Checkpoint &one = notes[i - 1]->checkpoint, &next = notes[i]->checkpoint;
+      (next.origin < present ? log.rewritten_before : log.rewritten) |= next.Contradicts(one);
+      log.reset |= next.origin != one.origin;
     }
     for (const Note* saved : options_.saved.Of(owner)) {
-      log.reset_since |=
-          saved->checkpoint.origin != (log.source ? log.head : notes.back()->checkpoint).origin;
+      log.reset_since |= saved->checkpoint.origin != present;
     }
+  }
+
+  // A round is in the logs of its own roster. Members that have joined later do not have it.
+  bool HasEnoughLogs(const Roster& roster) const {
+    return roster.n() - roster.f() <=
+           std::ranges::count_if(roster.nodes(), [&](const RosterNode& node) {
+             const std::optional<NodeIndex> member = roster_.FindKey(node.key);
+             return member && report_.logs[member->value].read;
+           });
   }
 
   absl::Status CheckConsistency(AuditedLog& log) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,10 +34,11 @@ struct AuditedLog {
   bool read = false;       // all leaves that it still has are verified
   bool witnessed = false;  // up to its size at the start of the audit
   uint64_t witnessed_size = 0;
-  uint64_t skipped = 0;      // the oldest leaves: pruned, or beyond kMaxAuditedLeaves
-  bool rewritten = false;    // its owner has signed things that contradict each other
-  bool reset = false;        // its owner has had another log
-  bool reset_since = false;  // than the saved one
+  uint64_t skipped = 0;           // the oldest leaves: pruned, or beyond kMaxAuditedLeaves
+  bool rewritten = false;         // its owner has signed things that contradict each other
+  bool reset = false;             // its owner has had another log
+  bool reset_since = false;       // than the saved one
+  bool rewritten_before = false;  // that earlier log was rewritten
 };
 
 struct AuditedRound {
@@ -54,6 +56,8 @@ struct AuditReport {
   std::vector<AuditedRound> uncertified;  // of these: decided, but still open or abandoned
   std::vector<AuditedRound> unconfirmed;  // other rounds
   std::vector<AuditedRound> disputed;     // one for each of the different verdicts of a round
+  uint64_t of_other_rosters = 0;          // of `rounds`: their roster is not trusted
+  std::set<uint32_t> thin_epochs;         // the rosters with fewer than n - f read logs
   int saved_logs = 0, saved_logs_verified = 0;
   Book to_save;
 

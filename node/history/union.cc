@@ -90,6 +90,7 @@ void Union::Conclude(AuditReport& report) {
       continue;
     }
     ++report.rounds;
+    if (roster == options_.rosters.end()) ++report.of_other_rosters;
     if (proof == Proof::kWithheld || (proof == Proof::kNone && IsMissing(key.round, logged))) {
       report.missing.push_back(round);
     } else if (proof == Proof::kNone && logged.uncertified) {

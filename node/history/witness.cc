@@ -12,15 +12,14 @@ absl::StatusOr<Witness> Witness::Open(Store& store, const Ed25519Identity& self)
   absl::Status damage;
   const auto read = [&](std::string_view, std::string_view text) {
     const std::vector<Note> notes = ParseNotes(text).value_or(std::vector<Note>{});
-    if (notes.empty())
+    if (notes.empty() || notes.size() > 4) {
       damage = absl::DataLossError("a stored checkpoint of a peer does not decode");
-    for (const Note& note : notes) {
-      const Origin& origin = note.checkpoint.origin;
-      const auto [it, is_first] = witness.held_.try_emplace(origin.owner, Held{note});
-      Held& held = it->second;
-      if (is_first) continue;
-      (origin == held.newest.checkpoint.origin ? held.conflict : held.earlier).push_back(note);
+      return false;
     }
+    // The newest note, at most one earlier note, and perhaps a pair.
+    const auto pair = notes.begin() + (notes.size() % 2 == 0 ? 2 : 1);
+    witness.held_[notes[0].checkpoint.origin.owner] = {
+        notes[0], {notes.begin() + 1, pair}, {pair, notes.end()}};
     return true;
   };
   const absl::Status status = store.Scan(kWitnessKeys, PrefixEnd(kWitnessKeys), false, read);
@@ -33,7 +32,7 @@ std::optional<Witness::Held> Witness::After(const Held* held, const Note& note,
                                             int64_t unix_ms) const {
   const Checkpoint& next = note.checkpoint;
   if (held != nullptr && held->newest.checkpoint.Contradicts(next)) {
-    if (!held->conflict.empty() || !note.SignedByOwner()) return std::nullopt;
+    if (held->IsRewritten() || !note.SignedByOwner()) return std::nullopt;
     return Held{held->newest, held->earlier, {held->newest, {next, note.signature}}};
   }
   if (proofs == nullptr || (held != nullptr && next <= held->newest.checkpoint))
@@ -49,6 +48,7 @@ std::optional<Witness::Held> Witness::After(const Held* held, const Note& note,
     after = *held;
   } else if (held != nullptr) {
     after.earlier = {held->newest};
+    after.conflict = held->conflict;
   }
   if (!note.SignedByOwner()) return std::nullopt;
   after.newest = note.CosignedBy(*self_, unix_ms);

@@ -20,7 +20,11 @@ class Witness {
   struct Held {
     Note newest;                   // with this node's cosignature
     std::vector<Note> earlier{};   // the last one of the member's previous log, after a reset
-    std::vector<Note> conflict{};  // two that contradict each other
+    std::vector<Note> conflict{};  // the last two that contradict each other, also after a reset
+
+    bool IsRewritten() const {
+      return !conflict.empty() && conflict[0].checkpoint.origin == newest.checkpoint.origin;
+    }
   };
 
   // The arguments outlive the witness.

@@ -189,7 +189,7 @@ absl::StatusOr<std::string> Historian::Serve(std::string_view what, std::string_
 Historian::Standing Historian::standing() const {
   Standing standing{log_.checkpoint(), log_.pruned(), witnessed_ ? witnessed_->checkpoint.size : 0};
   for (const auto& [owner, held] : witness_.held()) {
-    if (!held.conflict.empty()) standing.rewritten.insert(owner);
+    if (held.IsRewritten()) standing.rewritten.insert(owner);
     if (!held.earlier.empty()) standing.reset.insert(owner);
   }
   return standing;

@@ -39,6 +39,21 @@ void ChangePages(C& c, void (*change)(Page&)) {
   });
 }
 
+TEST(HistoryAudit, NamesWhatItCannotCheck) {
+  C council;
+  council.Decide({.number = 4, .earlier_roster = true});
+  // In place of the round's roster, the auditor trusts one of node 0 alone.
+  const std::vector<RosterNode>& nodes = council.options.rosters[0].nodes();
+  council.options.rosters[1] = Roster(7, {nodes[0]}, RosterParameters());
+  AuditReport report = council.RunAudit();
+  EXPECT_EQ(report.of_other_rosters, 1u);
+  EXPECT_EQ(report.thin_epochs, std::set<uint32_t>());
+  council.Intercept(0, "", Refusal());
+  EXPECT_EQ(council.RunAudit().thin_epochs, std::set<uint32_t>({7}));
+  council.Intercept(1, "", Refusal());
+  EXPECT_EQ(council.RunAudit().thin_epochs.size(), 2u);
+}
+
 TEST(HistoryAudit, ComparesLogsWithCheckpoints) {
   CheckAudits({
       {"honest", [](C&) {}, "rounds=3"},
@@ -70,6 +85,11 @@ TEST(HistoryAudit, ComparesLogsWithCheckpoints) {
        },
        "rounds=0 unread=0123 unwitnessed=0123 rewritten=0123 saved=0 TAMPERED UNCOVERED"},
       {"a reset", [](C& c) { c.AcceptLostDatabase(0); }, "rounds=3 reset=0"},
+      {"a reset after a fork",
+       [](C& c) {
+         c.RestoreBackup(0), c.Decide({4, {0}}), c.Settle(), c.AcceptLostDatabase(0);
+       },
+       "rounds=4 rewritten_before=0 reset=0"},
       {"a reset before saving", [](C& c) { c.AcceptLostDatabase(0), c.Save(); },
        "rounds=3 reset=0 saved=4"},
       {"a reset since saving", [](C& c) { c.Save(), c.AcceptLostDatabase(0); },

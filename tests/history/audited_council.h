@@ -190,6 +190,7 @@ class AuditedCouncil {
     logs("unwitnessed", &AuditedLog::witnessed, false);
     logs("pruned", &AuditedLog::skipped, true);
     logs("rewritten", &AuditedLog::rewritten, true);
+    logs("rewritten_before", &AuditedLog::rewritten_before, true);
     logs("reset", &AuditedLog::reset, true);
     logs("reset_since", &AuditedLog::reset_since, true);
     field("discarded", report.discarded > 0 ? Concat(report.discarded) : "");

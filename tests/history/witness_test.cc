@@ -74,6 +74,8 @@ TEST(HistoryWitness, CosignsOnlyWhatExtendsItsLastCheckpoint) {
       {{{"a3"}, {.name = "b3", .author = 2, .signer = 2}}, "a3"},
       {{{"a3"}, {"b3"}, {"a5"}, {"b5"}}, "a5 !a3 !b3"},
       {{{"a5"}, {"B3"}}, "B3 after a5"},
+      {{{"a3"}, {"b3"}, {"B4"}}, "B4 after a3 !a3 !b3"},
+      {{{"a3"}, {"b3"}, {"B4"}, {"A4"}}, "B4 after a3 !B4 !A4"},
       {{{"a5"}, {"B3"}, {"a7"}, {"B4"}}, "B4 after a5"},
       {{{"a5"}, {.name = "B3", .signer = 2}}, "a5"},
   };

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/time/clock.h"
@@ -27,8 +28,10 @@ absl::Status ReadSavedCheckpoints(const std::string& path, history::Book& book) 
   if (!text.ok()) return text.status();
   const std::vector<history::Note> notes =
       history::ParseNotes(*text).value_or(std::vector<history::Note>{});
-  if (notes.empty())
-    return InvalidArgument(path, " is not a file of 'decentctl audit --save', or is damaged");
+  if (notes.empty()) {
+    return InvalidArgument(path, " is not a file of 'decentctl audit --save', or an editor or a ",
+                           "mail program has changed its lines");
+  }
   if (std::ranges::all_of(notes, [&](const history::Note& note) { return book.Add(note); })) {
     return absl::OkStatus();
   }
@@ -49,22 +52,42 @@ absl::Status ReadSavedFiles(const AuditCommandOptions& options, history::Book& b
   return status;
 }
 
-ExitCode ExitOfAudit(const history::AuditReport& report, const Context& context) {
+ExitCode ExitOfAudit(const history::AuditReport& report, const history::AuditOptions& audit,
+                     const Context& context) {
   if (report.Tampered()) return ExitCode::kRewritten;
   if (!report.missing.empty()) return ExitCode::kNotFound;
-  if (!report.CoversSaved()) {
-    return context.Fail(ExitCode::kUnreachable,
-                        "too few of the saved logs were read; start their nodes, or name them with "
-                        "--node. The file can also belong to another council");
+  if (report.CoversSaved()) return ExitCode::kOk;
+  const bool of_members = std::ranges::all_of(audit.saved.notes(), [&](const auto& saved) {
+    return audit.rosters.front().FindKey(saved.first.origin.owner).has_value();
+  });
+  return context.Fail(
+      ExitCode::kUnreachable,
+      of_members
+          ? "too few of the saved logs were read; start their nodes, or name them with --node"
+          : "too many of the saved logs belong to no present member; if the file is of this "
+            "council and its members have changed, move it away, and save a new one");
+}
+
+ExitCode FailWithoutLogs(const history::AuditReport& report, const std::vector<std::string>& urls,
+                         const Context& context) {
+  std::vector<std::pair<std::string, absl::Status>> reasons;
+  reasons.reserve(urls.size());
+  for (size_t i = 0; i < urls.size(); ++i) reasons.emplace_back(urls[i], report.errors[i]);
+  if (std::ranges::any_of(report.errors, &absl::IsUnauthenticated)) {
+    return context.Fail(ExitCode::kRefused, "the nodes need a valid API key; set --api-key-file");
   }
-  return ExitCode::kOk;
+  if (std::ranges::all_of(report.errors, &IsUnreachable)) {
+    return FailOfCouncil(absl::UnavailableError(JoinReasons(reasons)), context);
+  }
+  return context.Fail(ExitCode::kUnreachable, "cannot read any log: " + JoinReasons(reasons));
 }
 
 ExitCode RunAudit(const Context& context, const AuditCommandOptions& options,
                   const OnlineSetup& setup) {
   if (!setup.roster) {
     return context.Fail(ExitCode::kConfiguration,
-                        "an audit needs a trusted roster; set --roster or --config");
+                        "an audit needs a trusted roster; set --roster or --config. The roster of "
+                        "'up' applies only to the addresses that it has printed");
   }
   const Roster& roster = *setup.roster;
   history::AuditOptions audit;
@@ -90,24 +113,22 @@ ExitCode RunAudit(const Context& context, const AuditCommandOptions& options,
   const history::AuditReport report = history::Audit(audit);
   if (!report.Tampered() &&
       std::ranges::count(report.logs, true, &history::AuditedLog::read) == 0) {
-    std::vector<std::pair<std::string, absl::Status>> reasons;
-    for (size_t i = 0; i < urls.size(); ++i) reasons.emplace_back(urls[i], report.errors[i]);
-    const bool rejected =
-        absl::IsUnauthenticated(report.errors[0]) || absl::IsPermissionDenied(report.errors[0]);
-    return FailOfCouncil(
-        {rejected ? report.errors[0].code() : absl::StatusCode::kUnavailable, JoinReasons(reasons)},
-        context);
+    return FailWithoutLogs(report, urls, context);
   }
   context.out << (options.json ? DumpJson(AuditJson(report, roster, urls))
                                : AuditText(report, roster, urls));
-  const ExitCode exit = ExitOfAudit(report, context);
+  const ExitCode exit = ExitOfAudit(report, audit, context);
   if (options.save.empty()) return exit;
   if (report.Tampered() || !report.CoversSaved()) {
     context.Warn(options.save + " is not written, because the audit has failed");
     return exit;
   }
   const absl::Status saved = ReplaceFile(options.save, report.to_save.Text());
-  return saved.ok() ? exit : context.Fail(saved);
+  if (!saved.ok()) return context.Fail(saved);
+  if (report.saved_logs == 0) {
+    context.err << "Began " << options.save << ". There were no saved checkpoints to compare.\n";
+  }
+  return exit;
 }
 
 }  // namespace
@@ -117,7 +138,10 @@ void AddAuditCommand(CLI::App& app, Context& context) {
       app, context, "audit", "Check that no round has disappeared from the council's history",
       RunAudit);
   const CLI::Validator named(
-      [](const std::string& path) { return path.empty() ? "the file's name is empty" : ""; }, "");
+      [](const std::string& path) {
+        return path.empty() || path == "-" ? "expected the name of a file" : "";
+      },
+      "");
   command
       ->add_option("--save", options->save,
                    "Write the signed checkpoints to this file, after checking those that it has")

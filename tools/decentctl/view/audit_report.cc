@@ -31,8 +31,26 @@ int CountLogs(const AuditReport& report, bool AuditedLog::*fact) {
   return static_cast<int>(std::ranges::count(report.logs, true, fact));
 }
 
-bool HasEnoughLogs(const AuditReport& report, const Roster& roster) {
-  return CountLogs(report, &AuditedLog::read) >= roster.n() - roster.f();
+// What the audit could not check.
+void AppendGapsOfAudit(std::string& text, const AuditReport& report, const Roster& roster) {
+  const int needed = roster.n() - roster.f();
+  for (const uint32_t epoch : report.thin_epochs) {
+    if (epoch == roster.epoch()) {
+      Append(text, "Rounds can be missing: the audit needs ", FormatCount(needed, "log"),
+             ". Start or upgrade the nodes, and name each in client.yaml or with --node.\n");
+    } else {
+      Append(text, "Rounds of epoch ", epoch,
+             " can be missing: too few of its members were read.\n");
+    }
+  }
+  if (report.of_other_rosters > 0) {
+    Append(text, "No proof was checked for ", CountWithCommas(report.of_other_rosters, "round"),
+           " of other rosters. Update roster and earlier_rosters in client.yaml.\n");
+  }
+  if (report.saved_logs > 0 && report.saved_logs < needed) {
+    Append(text, "The saved file has only ", FormatCount(report.saved_logs, "log"),
+           ", so it does not protect every round.\n");
+  }
 }
 
 std::string AuditHeadline(const AuditReport& report) {
@@ -41,12 +59,16 @@ std::string AuditHeadline(const AuditReport& report) {
   const int witnessed = CountLogs(report, &AuditedLog::witnessed);
   const std::string rounds = CountWithCommas(report.rounds, "round") + ". ";
   if (report.Tampered()) return rounds + "The history was changed.";
+  if (CountLogs(report, &AuditedLog::rewritten_before) > 0) {
+    return rounds + "An earlier log was rewritten, but no present one.";
+  }
   if (witnessed < all) {
     return Concat(rounds, "Read ", read, " of ", FormatCount(all, "log"), ", with ", witnessed,
                   " witnessed. None of them was rewritten.");
   }
   return all == 1 ? rounds + "The only log has no other witness, and was not rewritten."
-                  : Concat(rounds, "All ", all, " logs are witnessed, and none was rewritten.");
+                  : Concat(rounds, all == 2 ? "Both" : Concat("All ", all),
+                           " logs are witnessed, and none was rewritten.");
 }
 
 void AppendAuditedLog(std::string& text, const std::string& name, const AuditedLog& log) {
@@ -57,6 +79,7 @@ void AppendAuditedLog(std::string& text, const std::string& name, const AuditedL
   } else if (log.reset) {
     line("reset. The node has begun a new log, as it does after a lost database.");
   }
+  if (log.rewritten_before) line("its earlier log was rewritten.");
   if (!log.read && !log.rewritten) line("not read.");
   if (log.read && !log.witnessed) {
     line("a quorum has witnessed ", log.witnessed_size, " of ",
@@ -86,8 +109,8 @@ std::string AuditText(const AuditReport& report, const Roster& roster,
                       const std::vector<std::string>& urls) {
   std::string text = AuditHeadline(report) + "\n";
   if (report.saved_logs > 0) {
-    Append(text, report.saved_logs_verified, " of ", FormatCount(report.saved_logs, "saved log"),
-           " verified", report.saved_logs_verified > 0 ? ": they have only grown.\n" : ".\n");
+    Append(text, "Saved logs that have only grown: ", report.saved_logs_verified, " of ",
+           report.saved_logs, ".\n");
   }
   for (size_t i = 0; i < report.logs.size(); ++i)
     AppendAuditedLog(text, roster.nodes()[i].name, report.logs[i]);
@@ -95,10 +118,7 @@ std::string AuditText(const AuditReport& report, const Roster& roster,
     if (!report.errors[i].ok())
       Append(text, urls[i], ": ", PrintableLine(MessageOf(report.errors[i])), "\n");
   }
-  if (!HasEnoughLogs(report, roster) && !report.Tampered()) {
-    Append(text, "Rounds can be missing here: only ", roster.n() - roster.f(),
-           " logs together contain every round. Name further nodes with --node.\n");
-  }
+  if (!report.Tampered()) AppendGapsOfAudit(text, report, roster);
   AppendAuditedRounds(text, "DIFFERENT VERDICTS for one round", report.disputed, roster);
   AppendAuditedRounds(text, "MISSING PROOFS, which retention does not explain", report.missing,
                       roster);
@@ -138,6 +158,7 @@ nlohmann::ordered_json AuditJson(const AuditReport& report, const Roster& roster
                     {"witnessed_size", log.witnessed_size},
                     {"skipped", log.skipped},
                     {"rewritten", log.rewritten},
+                    {"rewritten_before", log.rewritten_before},
                     {"reset", log.reset},
                     {"reset_since", log.reset_since}});
   }
@@ -147,7 +168,8 @@ nlohmann::ordered_json AuditJson(const AuditReport& report, const Roster& roster
   }
   return {{"rounds", report.rounds},
           {"changed", report.Tampered()},
-          {"enough_logs", HasEnoughLogs(report, roster)},
+          {"enough_logs", report.thin_epochs.empty()},
+          {"rounds_of_other_rosters", report.of_other_rosters},
           {"logs", logs},
           {"saved_logs", report.saved_logs},
           {"saved_logs_verified", report.saved_logs_verified},
