@@ -15,6 +15,9 @@
 
 namespace decentd::history {
 
+// A key of the store, beside those of log.h: a limit of the sequences that the node has used.
+inline constexpr std::string_view kSequenceKey = "l/s";
+
 // A notice of the kind `history`. Earlier releases ignore it.
 struct Bulletin {
   static constexpr std::string_view kStart = "history\n";

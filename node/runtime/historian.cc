@@ -10,6 +10,7 @@ namespace decentd {
 namespace {
 
 constexpr int64_t kExtendEveryMs = 60'000;
+constexpr int64_t kSequencesPerWrite = 1000;
 constexpr size_t kMaxProofsInBulletin = 64;  // the other peers follow in the next one
 
 struct HistoryQuery {
@@ -60,7 +61,11 @@ absl::StatusOr<Historian> Historian::Open(Store& store, const Ed25519Identity& s
   if (!log.ok()) return log.status();
   auto witness = history::Witness::Open(store, self);
   if (!witness.ok()) return witness.status();
-  return Historian(store, self, max_leaves, *std::move(log), *std::move(witness));
+  const absl::StatusOr<std::string> reserved = store.Get(history::kSequenceKey);
+  if (!reserved.ok() && !absl::IsNotFound(reserved.status())) return reserved.status();
+  Historian historian(store, self, max_leaves, *std::move(log), *std::move(witness));
+  historian.sequence_ = static_cast<int64_t>(keys::FromBigEndian(reserved.value_or("")));
+  return historian;
 }
 
 void Historian::OnBulletin(const Digest& cluster_id, history::Bulletin bulletin) {
@@ -130,8 +135,22 @@ absl::Status Historian::Publish(const Served& served, history::Gossip& gossip, N
   if (witnessed != nullptr && (!witnessed_ || witnessed->checkpoint >= witnessed_->checkpoint)) {
     witnessed_ = *witnessed;
   }
-  gossip.Publish(own, roster, *self_, now.unix_ms);
-  return absl::OkStatus();
+  absl::Status status = AdvanceSequence(now);
+  if (status.ok()) gossip.Publish(own, roster, *self_, sequence_);
+  return status;
+}
+
+// The clock alone is not enough. If it is earlier after a restart, a peer without a direct link
+// would ignore this node's bulletins until the clock has caught up.
+absl::Status Historian::AdvanceSequence(Now now) {
+  sequence_ = std::max(sequence_ + 1, now.unix_ms);
+  if (sequence_ <= reserved_sequence_) return absl::OkStatus();
+  const int64_t reserved = sequence_ + kSequencesPerWrite;
+  WriteBatch writes;
+  writes.Put(std::string(history::kSequenceKey), keys::BigEndian(static_cast<uint64_t>(reserved)));
+  absl::Status status = store_->WriteSynced(writes);
+  if (status.ok()) reserved_sequence_ = reserved;
+  return status;
 }
 
 history::Book Historian::KnownNotes() const {

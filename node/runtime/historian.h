@@ -54,6 +54,7 @@ class Historian {
             history::Witness witness);
   absl::Status Extend(Now now);
   absl::Status Publish(const Served& served, history::Gossip& gossip, Now now);
+  absl::Status AdvanceSequence(Now now);
   history::Book KnownNotes() const;
   absl::StatusOr<std::string> ServeRange(std::string_view what, uint64_t from, uint64_t size) const;
 
@@ -67,6 +68,7 @@ class Historian {
   std::map<Digest, NodeSet> linked_;          // of the served rosters, at the last step
   std::optional<history::Note> witnessed_;    // the largest witnessed checkpoint of the own log
   int64_t extended_minute_ = -1;
+  int64_t sequence_ = 0, reserved_sequence_ = 0;  // of the own bulletins; the second is durable
   bool busy_ = false, changed_ = true;
 };
 
