@@ -38,8 +38,13 @@ set(sim_sources
   world.cc)
 decentd_library(sim SOURCES ${sim_sources} DEPS runtime)
 
+decentd_library(sim_history DEPS sim
+  SOURCES history/audits.cc history/forger.cc history/machine.cc history/oracle.cc history/run.cc
+          history/site.cc)
+decentd_optimise_less(sim_history)  # its time goes into signatures
+
 add_library(sim_main OBJECT main.cc)
-target_link_libraries(sim_main PUBLIC sim CLI11::CLI11 nlohmann_json::nlohmann_json)
+target_link_libraries(sim_main PUBLIC sim_history CLI11::CLI11 nlohmann_json::nlohmann_json)
 add_executable(simulate)
 target_link_libraries(simulate PRIVATE sim_main)
 
@@ -56,6 +61,10 @@ set_tests_properties(sim_short_swarm_test sim_swarm_test PROPERTIES LABELS sim T
 
 add_test(NAME sim_choice_test COMMAND simulate --focus choice --seeds 100)
 set_tests_properties(sim_choice_test PROPERTIES LABELS sim TIMEOUT 600)
+
+add_test(NAME sim_history_test COMMAND simulate --focus history --seeds 40)
+add_test(NAME sim_history_crashes_test COMMAND simulate --focus history --each-write --seed 1)
+set_tests_properties(sim_history_test sim_history_crashes_test PROPERTIES LABELS sim TIMEOUT 600)
 
 # A faulty sponsor begins a round after all other rounds have ended.
 add_test(NAME sim_late_round_test COMMAND simulate --seed 24793 --nodes 4 --focus parts)
@@ -83,7 +92,7 @@ decentd_library(sim_unoptimised SOURCES ${sim_sources} DEPS runtime)
 target_compile_options(sim_unoptimised PRIVATE -O0)
 add_executable(simulate_unoptimised main.cc)
 target_compile_options(simulate_unoptimised PRIVATE -O0)
-target_link_libraries(simulate_unoptimised PRIVATE sim_unoptimised CLI11::CLI11
+target_link_libraries(simulate_unoptimised PRIVATE sim_unoptimised sim_history CLI11::CLI11
                       nlohmann_json::nlohmann_json)
 add_test(NAME sim_same_run_test
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/same_run_test.py
@@ -108,7 +117,7 @@ set_tests_properties(sim_bugs_apply_test PROPERTIES LABELS "unit;sim")
 
 add_dependencies(short_tests simulate golden_runs)
 decentd_slow_tests(sim_swarm_test sim_large_test sim_largest_test sim_growth_test sim_soak_test
-                   sim_same_run_test sim_golden_unoptimised_test)
+                   sim_same_run_test sim_golden_unoptimised_test sim_history_crashes_test)
 
 add_subdirectory(explore)
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "crypto/ed25519_signer.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/bytes.h"
 #include "tests/sim/random.h"
@@ -14,13 +13,17 @@ namespace {
 
 std::unique_ptr<Signer> MakeSigner(bool real, uint64_t number) {
   if (!real) return StandInSigner(number);
+  return IdentityOf(number);
+}
+
+}  // namespace
+
+std::unique_ptr<Ed25519Identity> IdentityOf(uint64_t number) {
   std::array<uint8_t, 32> seed{};
   seed[0] = static_cast<uint8_t>(number);
   seed[1] = static_cast<uint8_t>(number >> 8);
   return SignerFromSeed(seed);
 }
-
-}  // namespace
 
 Cluster::Cluster(const Plan& plan, SignatureCounts* counts)
     : scheme_(plan.real_signatures ? &Ed25519Scheme() : &StandInScheme()),
@@ -34,7 +37,8 @@ Cluster::Cluster(const Plan& plan, SignatureCounts* counts)
   };
   std::vector<RosterNode> nodes;
   for (int i = 0; i < plan.n; ++i) {
-    signers_.push_back(MakeSigner(plan.real_signatures, static_cast<uint64_t>(i)));
+    signers_.push_back(plan.keys.empty() ? MakeSigner(plan.real_signatures, static_cast<uint64_t>(i))
+                                         : StandInSigner(plan.keys[static_cast<size_t>(i)]));
     if (counts != nullptr) {
       signers_.back() = std::make_unique<CountingSigner>(std::move(signers_.back()), *counts);
     }
@@ -45,7 +49,7 @@ Cluster::Cluster(const Plan& plan, SignatureCounts* counts)
     node.evaluator = !has(plan.only_workers, i);
     nodes.push_back(std::move(node));
   }
-  roster_ = std::make_unique<const Roster>(1, std::move(nodes), plan.parameters);
+  roster_ = std::make_unique<const Roster>(plan.epoch, std::move(nodes), plan.parameters);
 }
 
 std::vector<std::string> Cluster::NamesOf(const std::vector<int>& nodes) const {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "crypto/signer.h"
+#include "crypto/ed25519_signer.h"
 #include "node/core/message.h"
 #include "node/core/roster.h"
 #include "tests/sim/counting_signatures.h"
@@ -39,6 +39,8 @@ class Cluster {
   std::unique_ptr<Signer> client_;
   std::unique_ptr<const Roster> roster_;
 };
+
+std::unique_ptr<Ed25519Identity> IdentityOf(uint64_t number);
 
 inline NodeIndex Index(int node) { return NodeIndex{static_cast<uint16_t>(node)}; }
 

@@ -17,7 +17,7 @@ absl::Status Disk::Finish() {
 
 void Disk::Crash() {
   const WriteBatch batch = std::exchange(pending_, {});
-  if (state_ == State::kGood && random_.Chance(500)) content_->WriteSynced(batch).IgnoreError();
+  if (state_ == State::kGood && random_.Chance(500)) store().WriteSynced(batch).IgnoreError();
 }
 
 absl::Status Disk::WriteSynced(const WriteBatch& batch) {
@@ -25,12 +25,12 @@ absl::Status Disk::WriteSynced(const WriteBatch& batch) {
     case State::kFull:
       return absl::ResourceExhaustedError("the disk is full");
     case State::kBroken:
-      if (random_.Chance(500)) content_->WriteSynced(batch).IgnoreError();
+      if (random_.Chance(500)) store().WriteSynced(batch).IgnoreError();
       return absl::UnavailableError("the disk is broken");
     case State::kGood:
       break;
   }
-  return content_->WriteSynced(batch);
+  return store().WriteSynced(batch);
 }
 
 }  // namespace decentd::sim

@@ -17,7 +17,8 @@ class Disk final : public Store {
  public:
   enum class State { kGood, kFull, kBroken };
 
-  explicit Disk(Random random) : random_(random) {}
+  // `shared`: if set, it has the content, and outlives the disk. Copy and Replace are then useless.
+  explicit Disk(Random random, Store* shared = nullptr) : random_(random), shared_(shared) {}
 
   // What is durable; Replace puts another disk, or a copy, in its place.
   std::unique_ptr<MemStore> Copy() const { return content_->Clone(); }
@@ -35,17 +36,20 @@ class Disk final : public Store {
 
   absl::Status WriteSynced(const WriteBatch& batch) override;
   absl::StatusOr<std::string> Get(std::string_view key) const override {
-    return content_->Get(key);
+    return store().Get(key);
   }
   absl::Status Scan(
       std::string_view begin, std::string_view end, bool reverse,
       const std::function<bool(std::string_view, std::string_view)>& visit) const override {
-    return content_->Scan(begin, end, reverse, visit);
+    return store().Scan(begin, end, reverse, visit);
   }
-  uint64_t ApproximateBytes() const override { return content_->ApproximateBytes(); }
+  uint64_t ApproximateBytes() const override { return store().ApproximateBytes(); }
 
  private:
+  Store& store() const { return shared_ != nullptr ? *shared_ : *content_; }
+
   Random random_;
+  Store* shared_;
   State state_ = State::kGood;
   std::unique_ptr<MemStore> content_ = std::make_unique<MemStore>();
   WriteBatch pending_;

@@ -15,6 +15,7 @@
 
 #include "tests/sim/adversaries.h"
 #include "tests/sim/coverage.h"
+#include "tests/sim/history/run.h"
 #include "tests/sim/swarm.h"
 
 namespace decentd::sim {
@@ -28,18 +29,30 @@ struct Arguments {
   std::vector<std::string> without;
   std::string strategy;
   bool trace = false, json = false, stop_at_first = false, no_coverage = false, digests = false;
+  bool each_write = false;
   int threads = static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
+
+  bool history() const { return changes.focus == "history"; }
+  Result RunHistory(uint64_t of, std::ostream* text) const {
+    return each_write ? RunHistoryWithEachCrash(of, text) : sim::RunHistory(of, changes.n, text);
+  }
 };
 
 double SecondsSince(std::chrono::steady_clock::time_point start) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
 }
 
-int ReplayOne(Arguments& arguments) {
+Result Replay(Arguments& arguments) {
+  std::ostream* const text = arguments.trace ? &std::cout : nullptr;
+  if (arguments.history()) return arguments.RunHistory(*arguments.seed, text);
   arguments.changes.without.insert(arguments.without.begin(), arguments.without.end());
   const Plan plan = MakePlan(*arguments.seed, arguments.changes);
   std::cout << plan.Describe();
-  const Result result = RunPlan(plan, arguments.trace ? &std::cout : nullptr);
+  return RunPlan(plan, text);
+}
+
+int ReplayOne(Arguments& arguments) {
+  const Result result = Replay(arguments);
   for (const Violation& v : result.violations) {
     std::cout << "VIOLATED at " << v.at_ms << " ms: " << v.claim << "\n  " << v.text << "\n";
   }
@@ -59,11 +72,17 @@ void OnDeath(int signal) {
   std::raise(signal);
 }
 
-void PrintFailure(const Result& result, const Changes& changes) {
+void PrintFailure(const Result& result, const Arguments& arguments) {
   const Violation& v = result.violations.front();
   std::cout << "\nseed " << result.seed << " violates: " << v.claim << "\n  at " << v.at_ms
-            << " ms: " << v.text << "\n  making it small ..." << std::endl;
-  const Changes small = Shrink(result.seed, changes, v.claim);
+            << " ms: " << v.text << "\n";
+  if (arguments.history()) {
+    std::cout << "replay: " << ReplayLine(result.seed, arguments.changes)
+              << (arguments.each_write ? " --each-write" : "") << std::endl;
+    return;
+  }
+  std::cout << "  making it small ..." << std::endl;
+  const Changes small = Shrink(result.seed, arguments.changes, v.claim);
   std::cout << MakePlan(result.seed, small).Describe() << "replay: "
             << ReplayLine(result.seed, small) << std::endl;
 }
@@ -85,7 +104,12 @@ int Swarm(const Arguments& arguments) {
              return liar.strategy == arguments.strategy;
            });
   };
-  RunSeeds(arguments.first, arguments.changes, more, wanted, arguments.threads, [&](const Result& result) {
+  const auto run = [&](uint64_t seed) -> std::optional<Result> {
+    if (arguments.history()) return arguments.RunHistory(seed, nullptr);
+    const Plan plan = MakePlan(seed, arguments.changes);
+    return wanted(plan) ? std::optional(RunPlan(plan)) : std::nullopt;
+  };
+  RunSeeds(arguments.first, more, run, arguments.threads, [&](const Result& result) {
     ++runs;
     rounds += result.rounds;
     steps += result.steps;
@@ -106,11 +130,12 @@ int Swarm(const Arguments& arguments) {
   const double seconds = SecondsSince(start);
 
   std::vector<std::string> missed;
-  for (const std::string& branch : ExpectedBranches()) {
+  for (const std::string& branch : arguments.history() ? HistoryBranches() : ExpectedBranches()) {
     if (!reached.contains(branch)) missed.push_back(branch);
   }
-  const bool judge_coverage = !arguments.no_coverage && failures.empty() && runs >= 1000 &&
-                              arguments.changes.focus.empty();
+  const bool enough = arguments.history() ? runs >= 40 && !arguments.each_write
+                                          : runs >= 1000 && arguments.changes.focus.empty();
+  const bool judge_coverage = !arguments.no_coverage && failures.empty() && enough;
   if (arguments.json) {
     nlohmann::json out = {{"runs", runs},       {"rounds", rounds}, {"steps", steps},
                           {"seconds", seconds}, {"reached", reached}, {"missed", missed}};
@@ -132,7 +157,7 @@ int Swarm(const Arguments& arguments) {
       for (const std::string& branch : missed) std::printf("NOT REACHED: %s\n", branch.c_str());
     }
     std::fflush(stdout);
-    for (const Result& failure : failures) PrintFailure(failure, arguments.changes);
+    for (const Result& failure : failures) PrintFailure(failure, arguments);
   }
   return failures.empty() && !(judge_coverage && !missed.empty()) ? 0 : 1;
 }
@@ -150,8 +175,11 @@ int Main(int argc, char** argv) {
       ->check(CLI::IsMember(Strategies()));
   app.add_option("--focus", arguments.changes.focus,
                  "parts: long conversations in each run; models: bad models under majority; "
-                 "paths: members without a direct link; choice: clients choose the members")
-      ->check(CLI::IsMember({"parts", "models", "paths", "choice"}));
+                 "paths: members without a direct link; choice: clients choose the members; "
+                 "history: logs, witnesses and audits")
+      ->check(CLI::IsMember({"parts", "models", "paths", "choice", "history"}));
+  app.add_flag("--each-write", arguments.each_write,
+               "with --focus history: repeat a short run, with a crash at each write in turn");
   app.add_option("--without", arguments.without, "with --seed: parts of its plan to leave out")
       ->delimiter(',');
   app.add_flag("--trace", arguments.trace, "with --seed: print what happens");

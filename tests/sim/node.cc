@@ -38,7 +38,7 @@ Node::Node(const Cluster& cluster, Scheduler& scheduler, Outside& outside, SimMo
       random_(options.random),
       monotonic_offset_ms_(random_.Between(0, 1'000'000'000)),
       unix_offset_ms_(random_.Between(-kSkewMs, kSkewMs)),
-      disk_(random_.Fork(1)) {}
+      disk_(random_.Fork(1), options.shared_store) {}
 
 Now Node::Clock() const {
   return {scheduler_.now_ms() + monotonic_offset_ms_,

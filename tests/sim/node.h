@@ -42,6 +42,7 @@ class Node {
     Random random;
     KeepPlan keep;
     bool gossips = true;
+    Store* shared_store = nullptr;  // see Disk
   };
 
   Node(const Cluster& cluster, Scheduler& scheduler, Outside& outside, SimModels& models,

@@ -87,6 +87,8 @@ struct Plan {
   // Paths of new, honest nodes connect the honest members, and their models are punctual.
   bool only_relays_fail = false;
   bool real_signatures = false;
+  std::vector<PublicKey> keys{};  // if set, the nodes make stand-in signatures for these keys
+  uint32_t epoch = 1;
   int64_t longest_sync_ms = 3;
   LinkPlan links;
   ModelPlan models;

@@ -46,6 +46,7 @@ class StandIn final : public Signer {
       std::memcpy(key_.bytes.data() + i, &word, 8);
     }
   }
+  explicit StandIn(const PublicKey& key) : key_(key) {}
   const PublicKey& public_key() const override { return key_; }
   std::string Sign(std::string_view kind, const Digest& cluster_id,
                    std::string_view body) const override {
@@ -72,5 +73,8 @@ const SignatureScheme& StandInScheme() {
 }
 
 std::unique_ptr<Signer> StandInSigner(uint64_t seed) { return std::make_unique<StandIn>(seed); }
+std::unique_ptr<Signer> StandInSigner(const PublicKey& key) {
+  return std::make_unique<StandIn>(key);
+}
 
 }  // namespace decentd::sim

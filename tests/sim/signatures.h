@@ -13,5 +13,6 @@ namespace decentd::sim {
 // Verifies what StandInSigner signs. Thread-safe.
 const SignatureScheme& StandInScheme();
 std::unique_ptr<Signer> StandInSigner(uint64_t seed);
+std::unique_ptr<Signer> StandInSigner(const PublicKey& key);
 
 }  // namespace decentd::sim

@@ -108,6 +108,7 @@ class Sampler final : public Observer {
     std::array<double, kQuantities.size()> values{};
     const absl::Status status =
         node.disk().Scan("", "", false, [&](std::string_view key, std::string_view value) {
+          if (key.starts_with(keys::kQueued)) return true;  // no Historian takes the leaves here
           const double size = static_cast<double>(key.size() + value.size()) / 1024;
           values[kDatabase] += size;
           if (key.starts_with(keys::kJournal)) values[kJournal] += size;

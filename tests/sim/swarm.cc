@@ -41,9 +41,8 @@ Result RunPlan(const Plan& plan, std::ostream* text) {
 
 uint64_t SeedOfThisThread() { return seed_of_this_thread; }
 
-void RunSeeds(uint64_t first, const Changes& changes,
-              const std::function<bool(uint64_t seed)>& more,
-              const std::function<bool(const Plan&)>& wanted, int threads,
+void RunSeeds(uint64_t first, const std::function<bool(uint64_t seed)>& more,
+              const std::function<std::optional<Result>(uint64_t seed)>& run, int threads,
               const std::function<bool(const Result&)>& done) {
   std::mutex mutex;  // guards next, stopped and the calls of done
   uint64_t next = first;
@@ -57,11 +56,9 @@ void RunSeeds(uint64_t first, const Changes& changes,
         seed = next++;
       }
       seed_of_this_thread = seed;
-      const Plan plan = MakePlan(seed, changes);
-      if (!wanted(plan)) continue;
-      const Result result = RunPlan(plan);
+      const std::optional<Result> result = run(seed);
       const std::lock_guard lock(mutex);
-      if (!stopped && !done(result)) stopped = true;
+      if (result && !stopped && !done(*result)) stopped = true;
     }
   };
   std::vector<std::thread> workers;
