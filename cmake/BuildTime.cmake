@@ -1,5 +1,5 @@
 # Shortens the release build. Most of its time goes into the libraries' headers and templates, which
-# each unit compiles again. Precompiled headers save nothing measurable with GCC.
+# each unit compiles again. Precompiled headers help only where nothing is optimised.
 
 # GCC collects its garbage later. This saves a tenth of the time.
 add_compile_options("$<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=400000>")
@@ -18,6 +18,27 @@ endfunction()
 function(decentd_do_not_optimise)
   foreach(target ${ARGN})
     target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O0 -g0>)
+  endforeach()
+endfunction()
+
+# decentd_precompile(name header ...): a library that has only these headers and
+# tests/library_headers.h, precompiled.
+function(decentd_precompile name)
+  set(empty ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
+  file(CONFIGURE OUTPUT ${empty} CONTENT "")
+  add_library(${name} OBJECT EXCLUDE_FROM_ALL ${empty})
+  target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/tests/library_headers.h ${ARGN})
+  target_link_libraries(${name} PRIVATE absl::statusor protobuf::libprotobuf
+                        nlohmann_json::nlohmann_json)
+  target_compile_options(${name} PRIVATE -pthread)
+endfunction()
+
+# decentd_use_precompiled(name target ...): the targets must be optimised like that library. GCC
+# otherwise reads the headers again. ccache does not store their units.
+function(decentd_use_precompiled name)
+  foreach(target ${ARGN})
+    target_precompile_headers(${target} REUSE_FROM ${name})
+    target_compile_options(${target} PRIVATE -pthread -Wno-error=invalid-pch)
   endforeach()
 endfunction()
 

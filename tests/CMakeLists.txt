@@ -3,6 +3,13 @@ if(MOLD_PROGRAM)
   add_link_options(-fuse-ld=mold)
 endif()
 
+# Only in a unity build, because the other kind must find missing includes.
+if(CMAKE_UNITY_BUILD AND CMAKE_BUILD_TYPE STREQUAL "Release")
+  decentd_precompile(test_headers <gmock/gmock.h> <gtest/gtest.h>)
+  target_link_libraries(test_headers PRIVATE GTest::gmock)
+  decentd_do_not_optimise(test_headers)
+endif()
+
 file(GLOB modules CONFIGURE_DEPENDS */CMakeLists.txt)
 foreach(module ${modules})
   cmake_path(GET module PARENT_PATH folder)

@@ -23,7 +23,7 @@ def portable_flags(command: str) -> tuple[str, ...]:
     flags = []
     words = iter(shlex.split(command))
     for word in words:
-        if word in ("-isystem", "-include"):
+        if word == "-isystem":
             flags += [word, next(words)]
         elif word.startswith(("-I", "-D", "-U", "-std=")):
             flags.append(word)
@@ -53,16 +53,20 @@ def units(root: Path, files: list[Path], build: Path) -> dict[Unit, list[Path]]:
     # A header prefers a unit that is needed anyway.
     candidates = sorted(filter(Path.is_file, sources), key=lambda source: source not in selected)
 
-    def unit_of(file: Path) -> Unit:
+    def unit_of(file: Path, headers: list[Path]) -> Unit:
         if root / file in sources:
             return sources[root / file]
         for source in candidates:
             if f'#include "{file}"'.encode() in source.read_bytes():
                 return sources[source]
+        for header in headers:
+            if f'#include "{file}"'.encode() in (root / header).read_bytes():
+                return unit_of(header, [other for other in headers if other != header])
         nearest = max(sources, key=lambda source: len(os.path.commonpath([source, root / file])))
         return Unit(str(file), sources[nearest].flags)
 
     grouped: dict[Unit, list[Path]] = {}
+    headers = [file for file in files if file.suffix == ".h"]
     for file in files:
-        grouped.setdefault(unit_of(file), []).append(file)
+        grouped.setdefault(unit_of(file, headers), []).append(file)
     return grouped
