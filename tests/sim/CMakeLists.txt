@@ -52,6 +52,8 @@ add_executable(simulate_growth growth.cc)
 target_link_libraries(simulate_growth PRIVATE sim CLI11::CLI11 nlohmann_json::nlohmann_json)
 add_executable(simulate_soak soak.cc heap_account.cc)
 target_link_libraries(simulate_soak PRIVATE sim CLI11::CLI11 nlohmann_json::nlohmann_json)
+# Their command lines take longer to optimise than to run.
+decentd_optimise_less(sim_main simulate_growth simulate_soak)
 
 decentd_test(sim_delays_test SOURCES delays_test.cc DEPS sim)
 
