@@ -81,7 +81,7 @@ def compiled_files(build: Path) -> dict[str, list[Path]]:
         file = Path(entry["file"])
         united = file.parent.name == "Unity"
         names = re.findall(r'#include "(.+)"', file.read_text()) if united else [file]
-        target = re.findall(r"CMakeFiles/([^/]+)\.dir/", entry["command"])[0]
+        target = re.findall(r" -o .*?CMakeFiles/([^/]+)\.dir/", entry["command"])[0]
         targets.setdefault(target, []).extend(Path(name).resolve() for name in names)
     return targets
 
