@@ -56,6 +56,7 @@ class HistoryRun {
       site_.RunFor(15'000);
       CheckWitnesses();
       CheckLastAudit();
+      if (hub_ && site_.plan.victim < 0) CheckClockBehindHub(*hub_);
     }
     std::set<PublicKey> faulty;
     for (const auto& machine : site_.machines) {
@@ -124,6 +125,7 @@ class HistoryRun {
     for (int id = first; id < end; ++id) {
       if (site_.machine(id).role() != Role::kForges) hubs.push_back(id);
     }
+    hub_ = hubs.front();
     const bool star = draw_.Chance(500);
     std::set<std::pair<int, int>> kept;
     const int size = static_cast<int>(site_.machines.size());
@@ -147,11 +149,9 @@ class HistoryRun {
     Scheduler& scheduler = site_.scheduler;
     if (kind <= 1) {
       const int64_t back_ms = draw_.Chance(500) ? 2 * ms : 600'000;
-      scheduler.At(from_ms, [this, &machine, other, ms, kind, back_ms] {
+      scheduler.At(from_ms, [&machine, ms, kind, back_ms] {
         machine.Crash(ms);
-        if (kind == 0) return;
-        machine.SetClockBack(back_ms);
-        site_.machine(other).Crash(ms);  // the hub can forget the machine's last bulletin
+        if (kind == 1) machine.SetClockBack(back_ms);
       });
     } else if (kind == 2) {
       scheduler.At(from_ms, [this, id, other] { site_.Block(id, other, true); });
@@ -239,8 +239,21 @@ class HistoryRun {
     CheckRewriteByAll(site_, term, report.to_save);
   }
 
+  // The hub forgets a node's last bulletin, and the node's clock goes back. Then the logs grow.
+  void CheckClockBehindHub(int hub) {
+    Machine& machine = site_.machine(AnyId());
+    machine.Crash(1'000);
+    machine.SetClockBack(600'000);
+    site_.machine(hub).Crash(1'000);
+    site_.RunFor(5'000);
+    site_.machine(hub).Ask(0);
+    site_.last_bulletin_ms = site_.scheduler.now_ms();
+    if (Settle()) CheckWitnesses();
+  }
+
   Site site_;
   Random draw_;
+  std::optional<int> hub_;
   std::map<size_t, history::Book> saved_;  // by term
 };
 
