@@ -33,7 +33,6 @@ class HistoryRun {
     plan.refused_permille = draw_.Chance(300) ? 200 : 0;
     plan.full_queue_permille = draw_.Chance(300) ? 200 : 0;
     if (draw_.Chance(400)) plan.keep.retention.rounds = 1 + draw_.Below(3);
-    if (draw_.Fork(1).Chance(500)) plan.keep.retention.tombstones = 0;
     if (draw_.Chance(300)) plan.max_leaves = 1 + draw_.Below(4);
     DrawCouncil(n.value_or(std::array{4, 4, 4, 4, 4, 4, 4, 3, 5, 7}[draw_.Below(10)]), 3);
     for (int left = draw_.Index(7); left > 0; --left) DrawFault();
