@@ -16,6 +16,7 @@
 #include "node/config/files.h"
 #include "node/config/providers.h"
 #include "node/config/stored_keys.h"
+#include "node/text/text.h"
 #include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/passphrase.h"
