@@ -1,7 +1,6 @@
 #include "node/history/audit.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "node/history/page.h"
@@ -17,6 +16,7 @@ class Auditor {
       : options_(options), roster_(options.rosters.front()), book_(options.saved) {
     report_.logs.resize(roster_.nodes().size());
     report_.errors.resize(options.sources.size());
+    requests_.resize(options.sources.size());
   }
 
   // The heads are read after all other checkpoints. An honest log is then at least as long as each.
@@ -28,18 +28,14 @@ class Auditor {
     } while (!AllWitnessed(at_start) && options_.wait());
     ReadHeads("checkpoint?nonce=");
     Union rounds(options_);
+    std::vector<Task> readers;
+    for (NodeIndex member{0}; member.value < roster_.n(); ++member.value) {
+      CompareNotes(roster_.node(member).key, report_.logs[member.value]);
+      readers.emplace_back([this, member, &rounds] { ReadLog(member, rounds); });
+    }
+    options_.run_all(readers);
     for (NodeIndex member{0}; member.value < roster_.n(); ++member.value) {
       AuditedLog& log = report_.logs[member.value];
-      CompareNotes(roster_.node(member).key, log);
-      // A faulty node can forward the replies of another one, and then stop.
-      for (const size_t source : sources_of_[member]) {
-        if (log.read || log.rewritten) break;
-        log.source = source;
-        absl::Status status = CheckConsistency(log);
-        if (status.ok() && !log.rewritten) status = ReadLeaves(member, log, rounds);
-        report_.errors[source] = status;
-        log.read = status.ok() && !log.rewritten;
-      }
       const Note* witnessed = log.read ? book_.Witnessed(log.head.origin, roster_) : nullptr;
       log.witnessed_size = witnessed != nullptr ? witnessed->checkpoint.size : 0;
       log.witnessed =
@@ -61,7 +57,7 @@ class Auditor {
   absl::StatusOr<std::string> GetSigned(size_t source, std::string request, const Origin* origin) {
     // With a known nonce, a faulty node could fetch the head of another log early, and show it
     // late.
-    request += Sha256(Concat(options_.nonce, " ", ++requests_)).Hex();
+    request += Sha256(Concat(options_.nonce, " ", source, " ", ++requests_[source])).Hex();
     absl::StatusOr<std::string> reply = options_.sources[source]("/v1/history/" + request);
     if (!reply.ok()) return reply;
     const size_t size = reply->size() - std::min(reply->size(), Ed25519Key::kSignatureSize);
@@ -79,7 +75,7 @@ class Auditor {
 
   void ReadHeads(const std::string& request) {
     for (AuditedLog& log : report_.logs) log.source.reset();
-    sources_of_.clear();
+    sources_of_.assign(report_.logs.size(), {});
     for (size_t source = 0; source < options_.sources.size(); ++source) {
       absl::Status& error = report_.errors[source];
       if (!error.ok()) continue;
@@ -95,7 +91,7 @@ class Auditor {
           if (!book_.Add(head)) error = absl::DataLossError("the node's checkpoint is invalid");
           if (error.ok()) log = {.source = source, .head = head.checkpoint};
         }
-        if (member && error.ok()) sources_of_[*member].push_back(source);
+        if (member && error.ok()) sources_of_[member->value].push_back(source);
       }
     }
   }
@@ -145,6 +141,20 @@ class Auditor {
            });
   }
 
+  // Runs concurrently for all members, which share only `rounds`.
+  void ReadLog(NodeIndex member, Union& rounds) {
+    AuditedLog& log = report_.logs[member.value];
+    // A faulty node can forward the replies of another one, and then stop.
+    for (const size_t source : sources_of_[member.value]) {
+      if (log.read || log.rewritten) break;
+      log.source = source;
+      absl::Status status = CheckConsistency(log);
+      if (status.ok() && !log.rewritten) status = ReadLeaves(member, log, rounds);
+      report_.errors[source] = status;
+      log.read = status.ok() && !log.rewritten;
+    }
+  }
+
   absl::Status CheckConsistency(AuditedLog& log) {
     const Checkpoint& head = log.head;
     for (const Note* note : book_.Of(head.origin.owner)) {
@@ -177,7 +187,7 @@ class Auditor {
       if (!page || log.rewritten) break;
       if (page->before.size > next) log.skipped = page->before.size;
       next = page->before.size + page->entries.size();
-      rounds.Add(member, source, *page);
+      options_.run_alone([&] { rounds.Add(member, source, *page); });
     }
     return absl::OkStatus();
   }
@@ -195,8 +205,8 @@ class Auditor {
   const Roster& roster_;
   Book book_;
   AuditReport report_;
-  std::map<NodeIndex, std::vector<size_t>> sources_of_;
-  uint64_t requests_ = 0;
+  std::vector<std::vector<size_t>> sources_of_;  // by member
+  std::vector<uint64_t> requests_;               // by source
 };
 
 }  // namespace

@@ -17,6 +17,8 @@ namespace decentd::history {
 // Sends GET to one node, and returns the body or the errors of CouncilClient.
 using Source = std::function<absl::StatusOr<std::string>(const std::string& path)>;
 
+using Task = std::function<void()>;
+
 struct AuditOptions {
   std::vector<Source> sources;
   std::vector<Roster> rosters;  // trusted; the first one is the present one
@@ -25,6 +27,11 @@ struct AuditOptions {
   bool all_proofs = false;      // otherwise only those of rounds with too few leaves
   // Pauses while checkpoints await their cosignatures. Returns false to stop waiting.
   std::function<bool()> wait = [] { return false; };
+  // A caller with threads can read the logs concurrently. run_alone must then hold a mutex.
+  std::function<void(const std::vector<Task>&)> run_all = [](const std::vector<Task>& tasks) {
+    for (const Task& task : tasks) task();
+  };
+  std::function<void(const Task&)> run_alone = [](const Task& task) { task(); };
   const SignatureScheme* scheme = &Ed25519Scheme();  // of the proofs
 };
 

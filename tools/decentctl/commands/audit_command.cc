@@ -1,7 +1,9 @@
 // decentctl audit: checks that no member has rewritten its log of rounds.
 #include <algorithm>
 #include <filesystem>
+#include <mutex>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -109,6 +111,14 @@ ExitCode RunAudit(const Context& context, const AuditCommandOptions& options,
     left -= pause;
     pause += pause / 4;
     return left > absl::ZeroDuration();
+  };
+  std::mutex mutex;
+  audit.run_all = [](const std::vector<history::Task>& tasks) {
+    const std::vector<std::jthread> threads(tasks.begin(), tasks.end());
+  };
+  audit.run_alone = [&mutex](const history::Task& task) {
+    const std::lock_guard lock(mutex);
+    task();
   };
   const history::AuditReport report = history::Audit(audit);
   if (!report.Tampered() &&
