@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 import unittest
 
+import small_model
 from container_cluster import (IMAGE, USER, build_image, compose_command, docker, fake_model, run,
                                why_no_containers)
 from http_client import ask, check_dashboard, get
@@ -18,12 +19,8 @@ from ports import free_ports
 from programs import PATIENCE_SECONDS, ROOT, program, wait_until
 from up_home import KEYS, THREE, provider_variables
 
-MODEL_DIR = pathlib.Path(os.environ.get(
-    "DECENTD_MODEL_DIR", pathlib.Path.home() / ".cache" / "decentd" / "small-model"))
 NAMES = {"alice", "bob", "carol", "dave"}
-_REASON = why_no_containers() or (None if (MODEL_DIR / "venv" / "bin" / "python").exists() else
-                                  f"the small model is not installed in {MODEL_DIR}; run "
-                                  "deploy/models/install_small_model.sh, which needs the network")
+_REASON = why_no_containers() or small_model.MISSING
 
 
 def secrets_in(container):
@@ -57,7 +54,7 @@ class Compose(unittest.TestCase):
             [ROOT / "deploy" / "compose", *arguments, "--dir", self.home],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
             timeout=10 * PATIENCE_SECONDS, check=False, cwd="/",
-            env={**os.environ, "DECENTD_MODEL_DIR": str(MODEL_DIR), **variables})
+            env={**os.environ, "DECENTD_MODEL_DIR": str(small_model.MODEL_DIR), **variables})
         if expect is not None:
             self.assertEqual(done.returncode, expect, done.stdout)
         return done.stdout

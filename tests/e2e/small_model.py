@@ -12,10 +12,15 @@ from programs import ROOT, wait_until
 MODEL_DIR = pathlib.Path(os.environ.get(
     "DECENTD_MODEL_DIR", pathlib.Path.home() / ".cache" / "decentd" / "small-model"))
 PYTHON = MODEL_DIR / "venv" / "bin" / "python"
+REFUSAL = MODEL_DIR / "refused"  # tests/run writes the hub's error into it
 # The quickstart installs the same server with another model.
-MISSING = None if PYTHON.exists() and (MODEL_DIR / "model.gguf").exists() else (
-    f"the small model is not installed in {MODEL_DIR}; deploy/models/install_small_model.sh "
-    "installs it and needs the network")
+if PYTHON.exists() and (MODEL_DIR / "model.gguf").exists():
+    MISSING = None
+elif REFUSAL.exists() and REFUSAL.read_text():
+    MISSING = f"the hub refuses the small model: {REFUSAL.read_text().strip()}"
+else:
+    MISSING = (f"the small model is not installed in {MODEL_DIR}; "
+               "deploy/models/install_small_model.sh installs it and needs the network")
 
 
 class SmallModel:
