@@ -13,6 +13,7 @@
 #include "absl/time/clock.h"
 #include "node/core/verdict.h"
 #include "node/history/log.h"
+#include "node/json/reader.h"
 #include "node/process/run_program.h"
 #include "node/process/scratch_directory.h"
 #include "node/proof/members_tally.h"
@@ -177,7 +178,7 @@ absl::Status TimeAudit(const std::vector<std::string>& command, const LocalCounc
       "| memory of the auditor, at most | %d MiB |\n",
       seconds, absl::ToDoubleSeconds(cpu_of(after) - cpu_of(before)), cpu_of_nodes() - cpu_before,
       after.ru_maxrss / 1024);
-  const auto report = nlohmann::json::parse(audit->output, nullptr, false);
+  const auto report = ParseJson<nlohmann::json>(audit->output);
   const auto witnessed = [](const nlohmann::json& log) { return log.value("witnessed", false); };
   if (!audit->failure.empty() || !report.is_object() || report.at("rounds") != past.count ||
       report.at("discarded_proofs") != past.count - past.records() ||
