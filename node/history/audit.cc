@@ -117,7 +117,7 @@ class Auditor {
     });
   }
 
-  // What the checkpoints alone show, also about a node that does not reply.
+  // Needs only the checkpoints, so it also covers a node that does not reply.
   void CompareNotes(const PublicKey& owner, AuditedLog& log) const {
     const std::vector<const Note*> notes = book_.Of(owner);
     if (notes.empty()) return;

@@ -1,6 +1,6 @@
-// What a node has cosigned of the other members' logs. It cosigns only what extends the last
-// checkpoint of that log. Two quorums of a roster share an honest node, so two witnessed
-// checkpoints cannot conflict. Not thread-safe.
+// The checkpoints of other members that a node has cosigned. Each must extend the previous one of
+// its log. Two quorums of a roster share an honest node, so two witnessed checkpoints cannot
+// conflict. Not thread-safe.
 #pragma once
 
 #include <cstdint>

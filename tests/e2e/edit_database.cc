@@ -1,4 +1,4 @@
-// What a dishonest operator can do to the database of a stopped node, for test_history.py.
+// Edits the database of a stopped node as a dishonest operator would, for test_history.py.
 //
 // Usage: edit_database DIRECTORY ACTION...
 //   ROUND        deletes the round with this id, but not its leaf

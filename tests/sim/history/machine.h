@@ -89,7 +89,7 @@ class Machine final : private Node::Outside, private Store {
   std::map<size_t, Seat> seats_;  // by term
   std::optional<Historian> historian_;
   std::optional<Forger> forger_;
-  // What arrives while the Historian cannot be opened.
+  // Inputs that arrive while the Historian cannot be opened.
   std::vector<std::pair<Digest, history::Bulletin>> inbox_;
   std::optional<int64_t> wake_ms_;
   std::map<size_t, std::string> last_sent_;  // by term

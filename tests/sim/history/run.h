@@ -18,7 +18,7 @@ Result RunHistory(uint64_t seed, std::optional<int> n, std::ostream* text);
 // once before this write is durable, and once after.
 Result RunHistoryWithEachCrash(uint64_t seed, std::ostream* text);
 
-// What 40 seeds must reach.
+// The situations that 40 seeds must reach.
 const std::vector<std::string>& HistoryBranches();
 
 }  // namespace decentd::sim

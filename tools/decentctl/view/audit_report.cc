@@ -31,7 +31,7 @@ int CountLogs(const AuditReport& report, bool AuditedLog::*fact) {
   return static_cast<int>(std::ranges::count(report.logs, true, fact));
 }
 
-// What the audit could not check.
+// Names the rounds and logs that the audit could not check.
 void AppendGapsOfAudit(std::string& text, const AuditReport& report, const Roster& roster) {
   const int needed = roster.n() - roster.f();
   for (const uint32_t epoch : report.thin_epochs) {
