@@ -8,20 +8,22 @@
 #include "node/config/card.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_line.h"
+#include "node/proof/notice_form.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
 
-constexpr std::string_view kNoticeDomain = "notice";
-constexpr size_t kNoticeSignatureBytes = 64;
 constexpr std::array<std::string_view, 4> kNoticeKinds = {"addresses", "proposal", "approval",
                                                           "switched"};
 
-std::string_view TakeLine(std::string_view& text) {
-  const std::string_view line = text.substr(0, text.find('\n'));
-  text.remove_prefix(std::min(text.size(), line.size() + 1));
-  return line;
+std::optional<SignedNotice> OfKnownKind(const NoticeForm& form, std::string_view bytes) {
+  const auto kind = std::ranges::find(kNoticeKinds, form.kind);
+  if (kind == kNoticeKinds.end()) return std::nullopt;
+  return SignedNotice{
+      {static_cast<NoticeKind>(kind - kNoticeKinds.begin()), form.author, form.cluster_id},
+      form.sequence,
+      std::string(bytes)};
 }
 
 }  // namespace
@@ -37,42 +39,22 @@ bool SignedNotice::Replaces(const SignedNotice& other) const {
 
 std::string SignNotice(const Signer& signer, NoticeKind kind, const Digest& cluster_id,
                        uint64_t sequence, std::string_view payload) {
-  const std::string body =
-      Concat(kNoticeKinds[static_cast<size_t>(kind)], "\n", signer.public_key().Hex(), "\n",
-             cluster_id.Hex(), "\n", sequence, "\n", payload);
-  return body + signer.Sign(kNoticeDomain, cluster_id, body);
+  return NoticeForm::Sign(signer, kNoticeKinds[static_cast<size_t>(kind)], cluster_id, sequence,
+                          payload);
 }
 
 std::optional<SignedNotice> PeekNotice(std::string_view bytes) {
-  std::string_view rest = bytes;
-  const auto kind = std::ranges::find(kNoticeKinds, TakeLine(rest));
-  const std::optional<PublicKey> author = PublicKey::FromHex(TakeLine(rest));
-  const std::optional<Digest> cluster_id = Digest::FromHex(TakeLine(rest));
-  SignedNotice notice;
-  if (kind == kNoticeKinds.end() || !author || !cluster_id ||
-      !ParseNumber(TakeLine(rest), notice.sequence)) {
-    return std::nullopt;
-  }
-  notice.slot = {static_cast<NoticeKind>(kind - kNoticeKinds.begin()), *author, *cluster_id};
-  notice.bytes = bytes;
-  return notice;
+  const std::optional<NoticeForm> form = NoticeForm::Parse(bytes);
+  return form ? OfKnownKind(*form, bytes) : std::nullopt;
 }
 
-absl::StatusOr<SignedNotice> ReadNotice(std::string bytes) {
-  const size_t size = bytes.size() - std::min(bytes.size(), kNoticeSignatureBytes);
-  const std::string_view body(bytes.data(), size);
-  std::string_view payload = body;
-  const auto kind = std::ranges::find(kNoticeKinds, TakeLine(payload));
-  const std::optional<PublicKey> author = PublicKey::FromHex(TakeLine(payload));
-  const std::optional<Digest> cluster_id = Digest::FromHex(TakeLine(payload));
-  SignedNotice notice;
-  if (!author || !cluster_id || !ParseNumber(TakeLine(payload), notice.sequence) ||
-      !Ed25519Scheme().Verify(*author, kNoticeDomain, *cluster_id, body,
-                              std::string_view(bytes).substr(size))) {
-    return InvalidArgument("the notice has a wrong form or signature");
-  }
-  if (kind == kNoticeKinds.end()) return absl::UnimplementedError("unknown kind of notice");
-  notice.slot = {static_cast<NoticeKind>(kind - kNoticeKinds.begin()), *author, *cluster_id};
+absl::StatusOr<SignedNotice> ReadNotice(std::string_view bytes) {
+  const std::optional<NoticeForm> form = NoticeForm::Parse(bytes);
+  if (!form || !form->Verify()) return InvalidArgument("the notice has a wrong form or signature");
+  std::optional<SignedNotice> known = OfKnownKind(*form, bytes);
+  if (!known) return absl::UnimplementedError("unknown kind of notice");
+  SignedNotice notice = *std::move(known);
+  const std::string_view payload = form->payload;
   if (notice.slot.kind == NoticeKind::kAddresses && !payload.empty()) {
     RosterNode node;
     node.name = "author";
@@ -82,7 +64,6 @@ absl::StatusOr<SignedNotice> ReadNotice(std::string bytes) {
   } else if (absl::StatusOr<Roster> roster = StorableRoster(payload); roster.ok()) {
     notice.roster = *std::move(roster);
   }
-  notice.bytes = std::move(bytes);
   return notice;
 }
 

@@ -1,6 +1,4 @@
 // The signed statements of members about the roster (docs/SPEC.md, "Notices"). Pure, thread-safe.
-//
-//   <kind> LF <author's key> LF <cluster_id> LF <sequence> LF <payload> <64 bytes of signature>
 #pragma once
 
 #include <cstdint>
@@ -52,7 +50,7 @@ std::optional<SignedNotice> PeekNotice(std::string_view bytes);
 
 // UNIMPLEMENTED for a kind of a later release. INVALID_ARGUMENT for a wrong form or signature. A
 // roster that this release cannot read or write is left out, as in a withdrawal.
-absl::StatusOr<SignedNotice> ReadNotice(std::string bytes);
+absl::StatusOr<SignedNotice> ReadNotice(std::string_view bytes);
 
 // The roster of a line, if roster.yaml can hold it.
 absl::StatusOr<Roster> StorableRoster(std::string_view line);

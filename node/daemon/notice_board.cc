@@ -2,14 +2,14 @@
 
 namespace decentd {
 
-bool NoticeBoard::Receive(const Roster& roster, std::string bytes) {
+bool NoticeBoard::Receive(const Roster& roster, std::string_view bytes) {
   // A replay changes nothing, so it needs none of the expensive checks.
   if (const std::optional<SignedNotice> claimed = PeekNotice(bytes)) {
     if (!claimed->slot.BelongsTo(roster)) return false;
     const NoticePtr kept = Find(claimed->slot);
     if (kept && !claimed->Replaces(*kept)) return true;
   }
-  absl::StatusOr<SignedNotice> notice = ReadNotice(std::move(bytes));
+  absl::StatusOr<SignedNotice> notice = ReadNotice(bytes);
   if (!notice.ok()) return absl::IsUnimplemented(notice.status());
   if (!notice->slot.BelongsTo(roster)) return false;
   Offer(*std::move(notice), /*is_news=*/true);

@@ -29,7 +29,7 @@ class NoticeBoard {
 
   // From a link of `roster`. Returns false if an honest peer would not have sent these bytes.
   // Ignores an outdated notice without checking its signature.
-  bool Receive(const Roster& roster, std::string bytes);
+  bool Receive(const Roster& roster, std::string_view bytes);
   void OnLink(const Roster& roster, NodeIndex peer);
   // Holds back a slot that has recently changed, so that it uses at most kBytesPerMs.
   News TakeNews(int64_t monotonic_ms);

@@ -116,7 +116,7 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
     link_options.on_notice = [board, keeper, seat = seat.get()](NodeIndex peer, std::string bytes) {
       const bool valid = bytes.starts_with(history::Bulletin::kStart)
                              ? keeper->Receive(seat->roster_, std::move(bytes))
-                             : board->Receive(seat->roster_, std::move(bytes));
+                             : board->Receive(seat->roster_, bytes);
       if (!valid && seat->has_links_) seat->links_->CountFault(peer);
     };
   }

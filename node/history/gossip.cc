@@ -4,28 +4,23 @@
 #include <tuple>
 #include <utility>
 
+#include "node/proof/notice_form.h"
 #include "node/text/text.h"
 
 namespace decentd::history {
 namespace {
 
-constexpr std::string_view kNoticeKind = "notice";
+constexpr std::string_view kBulletinKind = Bulletin::kStart.substr(0, Bulletin::kStart.size() - 1);
 // For one author on all links together. Bounds the traffic that a faulty author can cause.
 constexpr size_t kBulletinBytesPerMs = 128;
 
-std::string_view NextLine(std::string_view& text) {
-  const std::string_view line = text.substr(0, text.find('\n'));
-  text.remove_prefix(std::min(text.size(), line.size() + 1));
-  return line;
-}
-
 bool ReadPayload(std::string_view text, const Roster& roster, Bulletin& bulletin) {
-  const std::string_view linked = NextLine(text);
+  const std::string_view linked = TakeLine(text);
   if (linked.size() != roster.nodes().size()) return false;
   for (NodeIndex peer{0}; peer.value < roster.n(); ++peer.value) {
     if (linked[peer.value] == '1') bulletin.linked.Add(peer);
   }
-  for (std::string_view line = NextLine(text); !line.empty(); line = NextLine(text)) {
+  for (std::string_view line = TakeLine(text); !line.empty(); line = TakeLine(text)) {
     const std::vector<std::string_view> words = Split(line, ' ');
     const std::optional<std::string> bytes = FromBase64(words.back());
     const std::optional<Hashes> proof = bytes ? SplitHashes(*bytes) : std::nullopt;
@@ -60,24 +55,15 @@ std::string Bulletin::Payload(const Roster& roster) const {
 }
 
 std::optional<Bulletin> Bulletin::Read(std::string bytes, const Roster& roster) {
-  if (!bytes.starts_with(kStart) || bytes.size() < kStart.size() + Ed25519Key::kSignatureSize) {
+  const std::optional<NoticeForm> form = NoticeForm::Parse(bytes);
+  if (!form || form->kind != kBulletinKind || form->cluster_id != roster.cluster_id())
     return std::nullopt;
-  }
-  const std::string_view body(bytes.data(), bytes.size() - Ed25519Key::kSignatureSize);
-  std::string_view rest = body.substr(kStart.size());
-  const std::optional<PublicKey> key = PublicKey::FromHex(NextLine(rest));
-  const std::optional<NodeIndex> author = key ? roster.FindKey(*key) : std::nullopt;
-  if (!key || !author) return std::nullopt;
-  Bulletin bulletin{.author = *author};
-  if (NextLine(rest) != roster.cluster_id().Hex() ||
-      !ParseNumber(NextLine(rest), bulletin.sequence) ||
-      !Ed25519Scheme().Verify(*key, kNoticeKind, roster.cluster_id(), body,
-                              std::string_view(bytes).substr(body.size()))) {
-    return std::nullopt;
-  }
+  const std::optional<NodeIndex> author = roster.FindKey(form->author);
+  if (!author || !form->Verify()) return std::nullopt;
+  Bulletin bulletin{.author = *author, .sequence = form->sequence};
   // The sender may only have forwarded it, so a wrong payload is no fault. It says nothing.
-  if (!ReadPayload(rest, roster, bulletin))
-    bulletin = {.author = *author, .sequence = bulletin.sequence};
+  if (!ReadPayload(form->payload, roster, bulletin))
+    bulletin = {.author = *author, .sequence = form->sequence};
   bulletin.bytes = std::move(bytes);
   return bulletin;
 }
@@ -106,11 +92,9 @@ void Gossip::Publish(const Bulletin& own, const Roster& roster, const Signer& se
   const Bulletin& last = kept_[*index].bulletin;
   const std::string payload = own.Payload(roster);
   if (payload == last.Payload(roster)) return;
-  const std::string body =
-      Concat(Bulletin::kStart, self.public_key().Hex(), "\n", roster.cluster_id().Hex(), "\n",
-             std::max(last.sequence + 1, static_cast<uint64_t>(unix_ms)), "\n", payload);
-  std::optional<Bulletin> next =
-      Bulletin::Read(body + self.Sign(kNoticeKind, roster.cluster_id(), body), roster);
+  const uint64_t sequence = std::max(last.sequence + 1, static_cast<uint64_t>(unix_ms));
+  std::optional<Bulletin> next = Bulletin::Read(
+      NoticeForm::Sign(self, kBulletinKind, roster.cluster_id(), sequence, payload), roster);
   if (next) Offer(*std::move(next));
 }
 

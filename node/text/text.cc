@@ -82,6 +82,12 @@ std::string_view Utf8Prefix(std::string_view text, size_t limit) {
   return text.substr(0, limit);
 }
 
+std::string_view TakeLine(std::string_view& text) {
+  const std::string_view line = text.substr(0, text.find('\n'));
+  text.remove_prefix(std::min(text.size(), line.size() + 1));
+  return line;
+}
+
 std::string OneLine(std::string_view text, size_t limit) {
   std::string line;
   while (!text.empty() && line.size() < limit) {

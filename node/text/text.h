@@ -87,6 +87,9 @@ bool IsValidUtf8(std::string_view text);
 // The longest prefix of at most `limit` bytes that does not split a character.
 std::string_view Utf8Prefix(std::string_view text, size_t limit);
 
+// Removes the first line and its line feed from `text`, and returns the line.
+std::string_view TakeLine(std::string_view& text);
+
 // One line for logs and error messages: control characters become spaces, and invalid bytes become
 // '?'. OneLine keeps the first `limit` bytes, LastOneLine the last.
 std::string OneLine(std::string_view text, size_t limit);
