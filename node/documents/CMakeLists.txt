@@ -1,1 +1,2 @@
-decentd_library(documents DEPS process text absl::status absl::statusor absl::strings PkgConfig::regex)
+decentd_library(documents
+  DEPS process text Boost::headers absl::status absl::statusor absl::strings PkgConfig::regex)

@@ -1,6 +1,6 @@
 #include "node/documents/picture_damage.h"
 
-#include <array>
+#include <boost/crc.hpp>
 #include <cstddef>
 #include <cstdint>
 
@@ -17,17 +17,9 @@ size_t NumberAt(std::string_view bytes, size_t at, size_t length = 1) {
 }
 
 uint32_t Crc32(std::string_view bytes) {
-  static constexpr auto kTable = [] {
-    std::array<uint32_t, 256> table{};
-    for (uint32_t i = 0; i < table.size(); ++i) {
-      table[i] = i;
-      for (int bit = 0; bit < 8; ++bit) table[i] = table[i] >> 1 ^ (table[i] & 1) * 0xEDB88320;
-    }
-    return table;
-  }();
-  uint32_t crc = ~0U;
-  for (const unsigned char byte : bytes) crc = crc >> 8 ^ kTable[(crc ^ byte) & 0xFF];
-  return ~crc;
+  boost::crc_32_type crc;
+  crc.process_bytes(bytes.data(), bytes.size());
+  return crc.checksum();
 }
 
 // A chunk has a length, a type, data and a checksum. Decoders skip the chunks of other types.
