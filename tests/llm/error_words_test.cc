@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "node/llm/backends/exec/exec.h"
+#include "node/llm/backends/http/reply_body.h"
+#include "node/llm/compose/formats.h"
 #include "node/llm/compose/make_models.h"
 #include "node/llm/output/without_keys.h"
 #include "node/text/text.h"
@@ -77,6 +79,36 @@ TEST_F(OpenAiTest, ReportedErrorsEndWithTheirWords) {
   }
 }
 
+TEST_F(OpenAiTest, AStreamThatStaysOpenEndsWithItsLastEvent) {
+  const std::string start = "data: {\"choices\":[{\"delta\":{\"content\":\"Can\"}}]}\n\n";
+  const auto result_with = [&](const char* rest) {
+    Serve([&](const auto&, int) {
+      return HttpServer::Response{200, start + rest, "x-should-retry: false\r\n", false, true};
+    });
+    return Complete(CallFor("?", std::chrono::seconds(*rest == '\0' ? 2 : 30)));
+  };
+  EXPECT_EQ(TextOf(result_with("data: {\"choices\":[{\"delta\":{\"content\":\"berra\"},"
+                               "\"finish_reason\":\"stop\"}]}\n\ndata: [DONE]\n\n")),
+            "Canberra");
+  EXPECT_THAT(
+      AbstainOf(result_with("data: {\"error\":{\"message\":\"worker crashed\"}}\n\n")).detail,
+      HasSubstr("worker crashed"));
+  // The model can still be thinking.
+  EXPECT_EQ(AbstainOf(result_with("")).reason, AbstainReason::kModelTimedOut);
+}
+
+TEST(ReplyBody, EachFormatHasALastEvent) {
+  const WireFormat& format = *FindFormat("openai");
+  for (const char* last : {R"(data: {"type":"message_stop"})", R"({"done":true})",
+                           R"(data:{"type":"response.completed"})", "event: error\ndata: busy"}) {
+    EXPECT_TRUE(HasLastEvent(format, Concat("data: {}\n\n", last, "\n\n"))) << last;
+  }
+  for (const char* other : {R"({"done":false})", R"(data: {"error":null,"text":"data: [DONE]"})",
+                            R"(data: {"text":"data: [DONE])", ": keep-alive", ""}) {
+    EXPECT_FALSE(HasLastEvent(format, other)) << other;
+  }
+}
+
 TEST_F(OpenAiTest, ALongErrorKeepsItsStartAndItsEnd) {
   std::string traceback = "Traceback:";
   for (int i = 0; i < 100; ++i) traceback += "\n  in größe";
@@ -84,6 +116,22 @@ TEST_F(OpenAiTest, ALongErrorKeepsItsStartAndItsEnd) {
   Serve([&](const auto&, int) { return HttpServer::Response{500, traceback, "", false}; });
   EXPECT_THAT(AbstainOf(Complete()).detail,
               testing::AllOf(HasSubstr("Traceback"), HasSubstr("CUDA out of memory")));
+}
+
+TEST_F(OpenAiTest, ACauseInAHeaderIsShownWithoutTheKey) {
+  account_.api_key = "short-key";
+  for (const char* body : {"", R"({"error": "denied"})"}) {
+    for (const char* header :
+         {"WWW-Authenticate: Bearer error_description=\"short-key expired\"",  // RFC 6750
+          "Proxy-Status: gateway; details=\"short-key expired\"",              // RFC 9209
+          "X-Error-Message: short-key expired", "x-amzn-ErrorType: short-key expired"}) {
+      Serve([&](const auto&, int) {
+        return HttpServer::Response{401, body, Concat(header, "\r\nX-Message-Id: 4711\r\n"), false};
+      });
+      EXPECT_THAT(AbstainOf(Complete()).detail,
+                  testing::AllOf(HasSubstr("[secret] expired"), Not(HasSubstr("4711"))));
+    }
+  }
 }
 
 TEST_F(OpenAiTest, ARejectedKeyNamesItsVariableAndTheCause) {

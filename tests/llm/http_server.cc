@@ -108,15 +108,18 @@ void HttpServer::Serve(int socket) {
       ++hang_ups_;
       changed_.notify_all();
     } else if (response.status != 0) {
-      const std::string bytes =
-          "HTTP/1.1 " + std::to_string(response.status) +
-          " X\r\nConnection: close\r\nContent-Length: " + std::to_string(response.body.size()) +
-          "\r\n" + response.headers + "\r\n" + response.body;
+      const std::string length =
+          response.stays_open ? "" : "Content-Length: " + std::to_string(response.body.size()) + "\r\n";
+      const std::string bytes = "HTTP/1.1 " + std::to_string(response.status) +
+                                " X\r\nConnection: close\r\n" + length + response.headers + "\r\n" +
+                                response.body;
       size_t sent = 0;
       while (sent < bytes.size()) {
         const ssize_t size = ::send(socket, bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
         if (size <= 0) break;
         sent += static_cast<size_t>(size);
+      }
+      while (response.stays_open && receive()) {
       }
     }
   }

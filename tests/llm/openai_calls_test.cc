@@ -57,8 +57,9 @@ TEST_F(OpenAiTest, ARateLimitBeyondTheDeadlineEndsTheCallAndTheNextOnes) {
   });
   auto backend = Make();
   for (CallId id = 1; id <= 2; ++id) {
-    EXPECT_TRUE(TextOf(CompleteNow(*backend, CallFor("?"), id))
-                    .ends_with("HTTP 429 from the model server: busy"));
+    // The server's words, its wait of 14 days, and the end of the node's pause.
+    EXPECT_THAT(TextOf(CompleteNow(*backend, CallFor("?"), id)),
+                testing::ContainsRegex("HTTP 429 .* busy.* 336h.* [0-9:]{8} UTC"));
   }
   EXPECT_EQ(server_->requests().size(), 1u);
 }

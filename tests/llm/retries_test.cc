@@ -193,10 +193,13 @@ TEST_F(RetriesTest, AClientsRequestStartsNoOutage) {
   for (const long status : {400, 413, 500, 520}) {
     for (int i = 0; i < 5; ++i, now_ += seconds(30)) Always(ErrorReply(status, "no"));
   }
-  EXPECT_EQ(Always(ErrorReply(504, "too slow")).time, seconds(60));
-  EXPECT_FALSE(retries_->in_outage());
-  EXPECT_FALSE(FailsFor(seconds(20), ErrorReply(503, "busy")).abstain);
-  EXPECT_EQ(Always(ErrorReply(504, "too slow")).requests, 1) << "two rounds have failed so";
+  for (const HttpReply& reply : {ErrorReply(504, "too slow"), ErrorReply(429, "too many tokens")}) {
+    Restart();
+    EXPECT_EQ(Always(reply).time, seconds(60));
+    EXPECT_FALSE(retries_->in_outage());
+    EXPECT_FALSE(FailsFor(seconds(20), ErrorReply(503, "busy")).abstain);
+    EXPECT_EQ(Always(reply).requests, 1) << "two rounds have failed so";
+  }
 }
 
 TEST_F(RetriesTest, AServerHasTimeToLoadItsModel) {

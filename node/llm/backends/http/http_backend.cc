@@ -12,6 +12,7 @@
 #include <variant>
 
 #include "absl/strings/ascii.h"
+#include "absl/time/clock.h"
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/llm/backends/call_queue.h"
@@ -30,7 +31,8 @@ namespace {
 using std::chrono::milliseconds;
 using CurlMulti = std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)>;
 
-constexpr milliseconds kIdlePoll{60'000};   // the maximum; events end the wait earlier
+constexpr milliseconds kIdlePoll{60'000};  // the maximum; events end the wait earlier
+constexpr std::chrono::seconds kMinShownWait{10};
 constexpr int kMaxRedirects = 5;            // of one call
 constexpr size_t kMinRedactedKeyBytes = 4;  // shorter "keys" are placeholders found in any text
 constexpr size_t kMinUniqueKeyBytes =
@@ -93,6 +95,15 @@ std::string KeyAdvice(const OpenAiBackend& options, const std::string& key) {
   }
   if (options.api_key_env.empty()) return advice;
   return advice + ", or if it is unset, replace the stored key with 'decentctl keys set'";
+}
+
+// With the time of day, because `status` shows the error until the next request.
+std::string WaitInWords(milliseconds named, Clock::duration pause) {
+  return Concat(
+      "; the server asks to wait ",
+      absl::FormatDuration(absl::Ceil(absl::FromChrono(named), absl::Seconds(1))),
+      ", and the node pauses its requests until ",
+      absl::FormatTime("%H:%M:%S UTC", absl::Now() + absl::FromChrono(pause), absl::UTCTimeZone()));
 }
 
 class HttpBackend final : public Backend {
@@ -254,13 +265,21 @@ class HttpBackend final : public Backend {
       curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &call);
       EndRequest(*static_cast<Queue::Call*>(call), code);
     }
+    for (Queue::Call& call : calls_.running()) {
+      if (call.work.post == nullptr || !call.work.post->IsLeftOpen(Clock::now())) continue;
+      EndRequest(call, CURLE_OK);
+      return true;  // the list has changed
+    }
     return any;
   }
 
-  milliseconds UntilNextTurn() const {
+  milliseconds UntilNextTurn() {
     const auto now = Clock::now();
-    const auto no_later =
+    auto no_later =
         now < paused_until_ ? std::min(paused_until_, now + kIdlePoll) : now + kIdlePoll;
+    for (const Queue::Call& call : calls_.running()) {
+      if (call.work.post != nullptr) no_later = std::min(no_later, call.work.post->next_check());
+    }
     const auto next = calls_.NextTurn(no_later, paused_until_);
     return std::max(std::chrono::ceil<milliseconds>(next - now), milliseconds(0));
   }
@@ -279,6 +298,9 @@ class HttpBackend final : public Backend {
     // Servers can repeat a wrong key in their errors.
     if (RevealsKey(reply, *call.work.format, account_.api_key))
       reply.body = Redact(std::move(reply.body), account_.api_key);
+    if (account_.api_key.size() >= kMinRedactedKeyBytes && reply.status != 200) {
+      for (auto& [name, value] : reply.headers) value = Redact(std::move(value), account_.api_key);
+    }
     const WireRoute route = call.work.route;
     if (!reply.redirect.empty() && IsSameApi(UrlOf(route), reply.redirect, route) &&
         ++call.work.redirects <= kMaxRedirects) {
@@ -335,7 +357,9 @@ class HttpBackend final : public Backend {
     CallFailure& failure = setback.failure;
     if (setback.pauses_server()) {
       const milliseconds named = setback.named_wait.value_or(milliseconds(0));
-      Pause(next.value_or(now + std::min(named, kMaxPause)), now + named, failure);
+      const Clock::time_point until = next.value_or(now + std::min(named, kMaxPause));
+      if (named >= kMinShownWait) failure.abstain.detail += WaitInWords(named, until - now);
+      Pause(until, now + named, failure);
     }
     if (!next) return calls_.End(call, std::move(failure));
     HideKeys(failure.abstain);

@@ -15,6 +15,7 @@ namespace decentd::llm {
 namespace {
 
 constexpr long kConnectTimeoutMs = 10'000;  // leaves time for a retry elsewhere
+constexpr std::chrono::seconds kSilenceAfterLastEvent{1};
 // With interim replies and trailers. Before version 8.3, libcurl keeps any number of headers.
 constexpr size_t kMaxHeaderBytes = size_t{256} << 10;
 
@@ -110,10 +111,17 @@ size_t HttpPost::Receive(char* data, size_t size, size_t count, void* self) {
   auto* post = static_cast<HttpPost*>(self);
   const size_t bytes = size * count;
   post->reply_.body.append(data, bytes);
+  post->next_check_ = std::chrono::steady_clock::now() + kSilenceAfterLastEvent;
   if (post->on_data_) post->on_data_({data, bytes});
   // Twice the limit, so that joining needs linear time in total.
   const bool fits = post->reply_.body.size() <= 2 * post->max_reply_bytes_ || post->FitReply();
   return fits ? bytes : 0;  // 0 ends the transfer
+}
+
+bool HttpPost::IsLeftOpen(std::chrono::steady_clock::time_point now) {
+  if (now < next_check_) return false;
+  next_check_ = std::chrono::steady_clock::time_point::max();
+  return HasLastEvent(format_, reply_.body);
 }
 
 bool HttpPost::FitReply() {

@@ -43,6 +43,11 @@ class HttpPost {
   HttpPost(const HttpPost&) = delete;
   HttpPost& operator=(const HttpPost&) = delete;
 
+  // Some servers and proxies keep a complete stream open. IsLeftOpen checks this once for each
+  // silence, from `next_check` on. The caller then ends the transfer.
+  std::chrono::steady_clock::time_point next_check() const { return next_check_; }
+  bool IsLeftOpen(std::chrono::steady_clock::time_point now);
+
   // For use after the end of the transfer:
   HttpReply TakeReply();
   // Whether the reply has at most max_reply_bytes(). Joins the chunks of a longer stream first.
@@ -62,6 +67,7 @@ class HttpPost {
   const std::string body_;
   const std::function<void(std::string_view)> on_data_;
   HttpReply reply_;
+  std::chrono::steady_clock::time_point next_check_ = std::chrono::steady_clock::time_point::max();
   size_t header_bytes_ = 0;
   int encodings_ = 0;
   std::string refusal_;  // why the headers ended the transfer

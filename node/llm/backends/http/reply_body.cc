@@ -96,6 +96,21 @@ void CompactStream(const WireFormat& format, std::string& body) {
   body = Concat(whole.is_null() ? "" : whole.dump(), body.substr(end));
 }
 
+bool HasLastEvent(const WireFormat& format, std::string_view body) {
+  body = Trim(body);
+  const std::string_view line = Trim(WithoutPrefix(body.substr(body.rfind('\n') + 1), "data:"));
+  if (line == "[DONE]") return true;
+  Json chunk;
+  ReadChunk(format, line, chunk).IgnoreError();
+  const std::string type = TextAt(chunk, {"type"});
+  if (ValueAt(chunk, {"done"}) == true || type == "message_stop" || type == "response.completed" ||
+      type == "response.incomplete" || type == "response.failed") {
+    return true;
+  }
+  ReadReplyBody(format, body, chunk).IgnoreError();
+  return ReportedError(chunk) != nullptr;
+}
+
 const Json* ReportedError(const Json& body) {
   // Some put the code beside a message in `error`.
   if (const Json* error = Error(body)) return error->is_string() ? &body : error;

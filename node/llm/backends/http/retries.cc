@@ -62,7 +62,8 @@ bool Retries::in_outage() const {
 Retries::Streak* Retries::StreakOf(const Setback& setback, const RoundId& round) {
   using enum Setback::Kind;
   if (!setback.temporary() || (setback.kind == kRateLimit && setback.named_wait)) return nullptr;
-  if (setback.kind != kInterrupted && setback.kind != kTimedOut) return &of_server_;
+  // One long prompt can exceed the tokens per minute, or break the connection.
+  if (setback.kind == kUnreachable || setback.kind == kUnavailable) return &of_server_;
   interrupted_several_ |= interrupted_round_.value_or(round) != round;
   interrupted_round_ = round;
   return &of_requests_;

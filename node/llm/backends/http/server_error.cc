@@ -75,6 +75,19 @@ void AppendFurtherSentences(const Json& json, std::string& words, int depth = 0)
   }
 }
 
+// Gateways and OAuth servers (RFC 6750, RFC 9209) can have their cause only in a header.
+void AppendCausesInHeaders(const HttpReply& reply, std::string& words) {
+  static const re2::RE2 cause("(error(type|-code)?|message|reason|authenticate|proxy-status)$");
+  for (const auto& [name, value] : reply.headers) {
+    if (value.empty() || !re2::RE2::PartialMatch(name, cause)) continue;
+    const std::string header = ShownWords(Concat(name, ": ", value));
+    if (words.empty() || (words.find(value) == words.npos &&
+                          words.size() + header.size() < kMaxWordsBytes)) {
+      Append(words, words.empty() ? "" : "; ", header);
+    }
+  }
+}
+
 // Codes as text: "429", "context_length_exceeded", "resource_exhausted".
 void AddCodes(const Json& error, std::vector<std::string>& codes) {
   for (const Json& item : ItemsAt(error, {})) AddCodes(item, codes);
@@ -137,8 +150,10 @@ ServerError ReadServerError(const HttpReply& reply, const Json& body, const Sent
     shown = ReadableText(
         found != nullptr ? error.dump(-1, ' ', false, Json::error_handler_t::replace) : reply.body);
   }
-  std::string said = IsBlank(shown) ? "no message" : ShownWords(shown);
+  std::string said = IsBlank(shown) ? "" : ShownWords(shown);
   if (has_message) AppendFurtherSentences(error, said);
+  AppendCausesInHeaders(reply, said);
+  if (said.empty()) said = "no message";
   ErrorFacts facts{status, OwnWords(LowerCase(shown), messages)};
   const Json forwarded = ParseJson<Json>(TextAt(error, {"metadata", "raw"}));
   std::string param;
