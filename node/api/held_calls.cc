@@ -3,7 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -118,11 +118,9 @@ std::vector<ToolCall> ShownCalls(std::string_view text) {
   return calls;
 }
 
-std::string NoteForModels(std::string_view question) {
+std::string NoteForModels(const std::vector<ToolCall>& calls) {
   std::string note = Concat(kQuestionNote, "\n");
-  for (const ToolCall& call : ShownCalls(question)) {
-    Append(note, kCallLabel, call.name, " ", call.arguments, "\n");
-  }
+  for (const ToolCall& call : calls) Append(note, kCallLabel, call.name, " ", call.arguments, "\n");
   return Concat(note, kNoteEnd);
 }
 
@@ -149,6 +147,21 @@ Digest ShownCallDigest(const ToolCall& call, const ToolOffer& offer) {
   if (CanonicalValue(arguments)) arguments = NormalSpelling(arguments);
   RemoveApprovalCodes(arguments);
   return CallDigest({"", VisibleLine(call.name), VisibleLine(arguments)}, prose);
+}
+
+// The calls of notes that no later message has delivered. A summary has its note in a user's turn.
+std::map<Digest, ToolCall> DeclinedCalls(std::span<const ChatMessage> messages,
+                                         const ToolOffer& offer) {
+  std::map<Digest, ToolCall> declined;
+  for (const ChatMessage& message : messages) {
+    if (message.role == "tool") continue;
+    const std::string_view text = message.content;
+    const std::string_view note = text.substr(std::min(text.find(kQuestionNote), text.size()));
+    for (const ToolCall& call : ShownCalls(note)) declined[ShownCallDigest(call, offer)] = call;
+    if (declined.empty()) continue;
+    for (const ToolCall& call : message.tool_calls) declined.erase(ShownCallDigest(call, offer));
+  }
+  return declined;
 }
 
 // One typing error leaves one half of a code intact.
@@ -259,7 +272,7 @@ std::optional<Approval> TakeApproval(std::vector<ChatMessage>& messages, size_t 
   for (ChatMessage& message : messages) {
     std::string& text = message.content;
     if (const size_t start = QuestionIn(message); start != text.npos) {
-      text.replace(start, text.npos, NoteForModels(std::string_view(text).substr(start)));
+      text.replace(start, text.npos, NoteForModels(ShownCalls(text.substr(start))));
     }
     BlankReasons(text);
     RemoveApprovalCodes(message);
@@ -269,18 +282,17 @@ std::optional<Approval> TakeApproval(std::vector<ChatMessage>& messages, size_t 
 
 bool RepeatsDeclinedCall(std::span<const ChatMessage> messages, const ToolOffer& offer,
                          std::span<const ToolCall> calls) {
-  std::set<Digest> declined;
-  for (const ChatMessage& message : messages) {
-    if (message.role != "assistant") continue;
-    const std::string_view text = message.content;
-    const std::string_view note = text.substr(std::min(text.find(kQuestionNote), text.size()));
-    for (const ToolCall& call : ShownCalls(note)) declined.insert(ShownCallDigest(call, offer));
-    if (declined.empty()) continue;
-    for (const ToolCall& call : message.tool_calls) declined.erase(ShownCallDigest(call, offer));
-  }
+  const std::map<Digest, ToolCall> declined = DeclinedCalls(messages, offer);
   return !declined.empty() && std::ranges::any_of(calls, [&](const ToolCall& call) {
     return declined.contains(ShownCallDigest(call, offer));
   });
+}
+
+std::string NoteOfDeclinedCalls(const Query& query) {
+  std::vector<ToolCall> calls;
+  for (const auto& [digest, call] : DeclinedCalls(query.messages, query.offer))
+    calls.push_back(call);
+  return calls.empty() ? "" : NoteForModels(calls);
 }
 
 Delivery DeliveryToUser(const InquiryResult& result) {

@@ -25,6 +25,9 @@ std::optional<Approval> TakeApproval(std::vector<ChatMessage>& messages, size_t 
 bool RepeatsDeclinedCall(std::span<const ChatMessage> messages, const ToolOffer& offer,
                          std::span<const ToolCall> calls);
 
+// One note with all such calls, for a text that replaces the conversation. Empty without any.
+std::string NoteOfDeclinedCalls(const Query& query);
+
 // The result's delivery without calls that the user has declined. Judges vary, so a repeated
 // call would pass them sooner or later.
 Delivery DeliveryToUser(const InquiryResult& result);

@@ -83,6 +83,18 @@ constexpr char kAssent[] =
 // Without the marks of a question (?), a quoted line (>) and deleted text (~).
 constexpr char kAssentGap[] = R"([\s\p{Zs}.,:;!"'`*_()\-–—“”„‘’«»「」。、，：！👍✅\x{FE0F}])";
 
+// Marks in their usual places: quotation marks and brackets touch a word, and one mark ends it.
+// Other uses, such as "):", "-_-" or "...", have a meaning of their own.
+bool IsOnlyPunctuated(const std::string& text) {
+  constexpr char kSpace[] = R"((?:[\s\p{Zs}«»]|```|:\r?\n)*)";  // a heading leaves its colon
+  constexpr char kDash[] = "[-–—]*";
+  constexpr char kOpen[] = R"(["'`*_(“„‘「]*)", kClose[] = R"(["'`*_)“”’」]*)";
+  static const re2::RE2 sentence(Concat(kSpace, kDash, kSpace, "(?:", kOpen, R"([\p{L}\p{M}👍✅]+)",
+                                        kClose, "(?:", kSpace, "(?:[.,:;。、，：]|[!！]+)", kClose,
+                                        ")?", kSpace, kDash, kSpace, ")*"));
+  return re2::RE2::FullMatch(text, sentence);
+}
+
 }  // namespace
 
 std::string WithoutClientBlocks(std::string_view message) {
@@ -117,7 +129,8 @@ std::string WithoutClientBlocks(std::string_view message) {
 std::string CodeOfConsent(std::string_view own) {
   static const re2::RE2 only_assent(
       Concat("(?i)", kAssentGap, "*(?:(?:", kAssent, ")", kAssentGap, "+)*"));
-  std::string code, rest;
+  std::string code;
+  std::vector<std::string_view> beside;
   size_t done = 0;
   for (size_t at = 0; (at = FindApprovalCode(own, done)) != std::string::npos;) {
     const std::string found =
@@ -125,12 +138,13 @@ std::string CodeOfConsent(std::string_view own) {
     const bool negated = at > 0 && own[at - 1] == '!';
     if (negated || (!code.empty() && found != code)) return "";
     code = found;
-    Append(rest, own.substr(done, at - done), " ");
+    beside.push_back(own.substr(done, at - done));
     done = at + code.size();
   }
-  Append(rest, own.substr(done), " ");
-  const bool frowns = ContainsAny(rest, {":(", ":-(", ":'(", "-_-"});
-  return !frowns && re2::RE2::FullMatch(rest, only_assent) ? code : "";
+  beside.push_back(own.substr(done));
+  const std::string rest = Join(beside, " ") + " ";
+  return re2::RE2::FullMatch(rest, only_assent) && IsOnlyPunctuated(Join(beside, "code")) ? code
+                                                                                          : "";
 }
 
 }  // namespace decentd

@@ -71,11 +71,29 @@ const std::vector<std::string> kClients = {
     "</source>\n</context>\n<user_query>\n@\n</user_query>",
 };
 
-const std::vector<std::string> kConsents = {
-    "@",     " @\n",          "Yes, @.",         "fine: @!",     "`@`",
-    "**@**", "\"@\"",         "I approve @",     "@ - go ahead", "run it, please: @",
-    "@\n@",  "The code is @", "Ja, @",           "ДА @",         "好的，@。",
-    "@ 👍",  "\u00A0@",       "approve @ thanks"};
+const std::vector<std::string> kConsents = {"@",
+                                            " @\n",
+                                            "Yes, @.",
+                                            "fine: @!",
+                                            "`@`",
+                                            "**@**",
+                                            "\"@\"",
+                                            "I approve @",
+                                            "@ - go ahead",
+                                            "run it, please: @",
+                                            "@\n@",
+                                            "The code is @",
+                                            "Ja, @",
+                                            "ДА @",
+                                            "好的，@。",
+                                            "@ 👍",
+                                            "\u00A0@",
+                                            "approve @ thanks",
+                                            "```\n@\n```",
+                                            "Oui : « @ » !",
+                                            "yes (@).",
+                                            "**Yes.** Here's the code: `@`",
+                                            "Yes!!\n- @"};
 
 const std::vector<std::string> kOtherReplies = {
     "no, don't run @", "@ but only the tmp folder", "@?", "@？", "¿@", "is it @", "do I run @",
@@ -84,7 +102,8 @@ const std::vector<std::string> kOtherReplies = {
     "@ 👎", "❌ @", "@ -1", "@ OK-B2B2B-2B2B2", "<b>not</b> @", "<reply>@</reply>",
     "notes.txt:\n```\n@\n```", "@ :(", "yes, but @", "go back @", "ok stop @", "y/n @",
     "disallow @", "approve @ once CI is green", "# @", "@ 🚫", "@\nno", "yes @ --dry-run",
-    "/deny @",
+    "/deny @", "@ ):", "@ )-:", "@ ;_;", "@ (;_;)", "@ ._.", "@ (((", "@:'(", "-_- @", "@ -.-",
+    "@ ...", "yeah, sure... @",
     // From bug reports of other approval gates:
     "do not approve @",       // altaidevorg/isanagent, pull request 48
     "[@] no, don't approve",  // andrewyng/openworker, issue 520

@@ -217,6 +217,23 @@ class Approvals(unittest.TestCase):
             ask(client, "No.", previous_response_id=first.raw.id, on_withheld="error")
         self.assertEqual(caught.exception.code, "tool_call_rejected")
 
+    def test_a_call_stays_declined_in_summaries(self):
+        client = self.clients[1]
+        self.models.mislead_two()
+        messages = [TASK, said(self.held(client, [TASK])[0].text), user("No.")]
+        self.accept_all()
+        for _ in range(2):
+            body = {"model": "decent", "input": messages}
+            status, _, summary = self.cluster.call(
+                "POST", "/v1/responses/compact", body, **authorized(KEY)
+            )
+            self.assertEqual(status, 200, summary)
+            messages = [*summary["output"], user("Go on.")]
+            question, code = self.held(client, messages)
+        self.held(client, "Go on.", previous_response_id=summary["id"])
+        self.held(client, [{"type": "item_reference", "id": messages[-2]["id"]}, messages[-1]])
+        self.approved(client, [*messages, *question.history, user(code)])
+
     def test_the_reply_says_that_the_client_has_changed_the_conversation(self):
         self.models.mislead_two()
         client = self.clients[2]

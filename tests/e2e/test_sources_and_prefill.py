@@ -57,6 +57,8 @@ class SourcesAndPrefill(unittest.TestCase):
                 self.assertEqual(self.last_request(**body), only_continue)
         repeat = self.last_request(messages=begun, continue_final_message=False)
         self.assertNotEqual(repeat, only_continue)
+        as_json = {"continue_final_message": True, "response_format": {"type": "json_object"}}
+        self.assertIn(repeat, self.last_request(messages=begun, **as_json))
 
 
 if __name__ == "__main__":

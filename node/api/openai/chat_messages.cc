@@ -63,6 +63,9 @@ const char* ReadContinuation(const Param& body, const Param& last) {
   bool only_continue = false;
   for (const Param& one : switches) only_continue |= one.Flag();
   if (only_continue) body["add_generation_prompt"].Flag();  // vLLM requires false beside it
+  // A part of a JSON value would fail the check of the form.
+  for (const Param& form : {body["response_format"]["type"], body["text"]["format"]["type"]})
+    only_continue &= !form || form.Peek() == "text";
   return only_continue ? kContinuePrefill : kRepeatOrContinue;
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "node/api/held_calls.h"
 #include "node/api/members_param.h"
 #include "node/core/second_pass.h"
 #include "node/council/approval_code.h"
@@ -46,6 +47,11 @@ bool HasSummary(const RoundResult& result) {
          result.ending == RoundResult::Ending::kComplete && !IsBlank(result.message.content);
 }
 
+std::string SummaryOf(const RoundResult& result) {
+  const std::string note = NoteOfDeclinedCalls(result.proof->query);
+  return Concat(result.message.content, note.empty() ? "" : "\n\n", note);
+}
+
 Json CompactionItem(const RoundResult& result) {
   if (!HasSummary(result)) {
     ApiError error = ServerError(
@@ -64,7 +70,7 @@ Json CompactionItem(const RoundResult& result) {
                                : Concat(kChosenSummaryMark, Dump({{"members", members}}), "\n");
   return {{"type", "compaction"},
           {"id", Concat("cmp_", result.proof->round.Hex())},
-          {"encrypted_content", mark + result.message.content}};
+          {"encrypted_content", mark + SummaryOf(result)}};
 }
 
 ChatMessage SummaryMessage(const std::string& summary) {

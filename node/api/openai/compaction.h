@@ -14,6 +14,9 @@ namespace decentd {
 // Whether the round was asked for a summary, and has a complete one.
 bool HasSummary(const RoundResult& result);
 
+// The models' text, and the calls that the user has declined, which models could leave out.
+std::string SummaryOf(const RoundResult& result);
+
 // Throws Refused unless HasSummary, because the client would lose its conversation.
 Json CompactionItem(const RoundResult& result);
 

@@ -95,7 +95,7 @@ Choice AddPreviousResponse(const Param& id, OnWithheld on_withheld, const Reques
   std::vector<ChatMessage> earlier = InputOfQuery(result.proof->query);
   if (compacted) earlier = KeptMessages(std::move(earlier));
   for (ChatMessage& message : earlier) messages.Add(std::move(message));
-  messages.Add(compacted ? SummaryMessage(result.message.content) : result.message);
+  messages.Add(compacted ? SummaryMessage(SummaryOf(result)) : result.message);
   return KeptChoice(result.proof->roster, result.proof->query);
 }
 
@@ -113,8 +113,8 @@ std::optional<RoundId> AddReferencedItem(const Param& reference, const RequestCo
     }
   }
   if (const std::optional<RoundId> round = RoundInId(id, "cmp_")) {
-    if (const auto answer = context.find_answer(*round)) {
-      messages.Add(SummaryMessage(answer->content));
+    if (const std::optional<StoredResult> stored = context.find_result(*round)) {
+      messages.Add(SummaryMessage(SummaryOf(stored->result)));
       return round;
     }
   }
