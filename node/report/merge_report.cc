@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/council/council_models.h"
+#include "node/proof/causes.h"
 #include "node/proof/facts.h"
 #include "node/proof/merge.h"
 #include "node/text/text.h"
@@ -32,6 +33,8 @@ MergeReport OfSecondPass(const CheckedBundle& second, bool has_first_proof) {
                                 : "The first winner stays: ",
                votes.for_new, " of ", sheets.size(), " judges clearly prefer the best new answer (",
                votes.needed, " needed), and ", votes.for_first, " the first winner.");
+  } else {
+    merge.cause = WhyFailed(second);
   }
   if (!KnowsMergePrompt(*second.query.parent)) {
     Append(merge.text, " Not checked: the quotation has version ",
@@ -79,6 +82,7 @@ Json MergeJson(const MergeReport& merge) {
   }
   return {{"status", merge.status},
           {"text", merge.text},
+          {"cause", merge.cause.empty() ? Json() : Json(merge.cause)},
           {"first_round", merge.first_round.Hex()},
           {"second_round", merge.second_round ? Json(merge.second_round->Hex()) : Json()},
           {"judges", std::move(judges)},

@@ -18,6 +18,7 @@ struct MergeReport {
   std::optional<Preferences> preferences{};  // if the second pass is decided
   // With the proof of the second pass: whether the proof of the first round confirms its query.
   std::optional<bool> quotation_checked{};
+  std::string cause{};  // of "failed": one line with the members' errors
 };
 
 // No value for the rounds of other models.

@@ -137,11 +137,13 @@ class MergeTest(unittest.TestCase):
 
     def test_a_failed_second_pass_gives_the_first_winner(self):
         def break_the_judges(node, _):
-            self.models.fail(node, JUDGE)
+            self.models.fail(node, JUDGE, "the judge is away")
             return review(node, FAULTS)
 
         self.models.second = break_the_judges
-        self.assertIn(text_in(self.chat("failed")), map(self.models.first, range(3)))
+        reply = self.chat("failed")
+        self.assertIn(text_in(reply), map(self.models.first, range(3)))
+        self.assertIn("the judge is away", reply["decent"]["merge"]["cause"])
 
     def test_a_late_second_pass_gives_the_first_winner(self):
         def hold_the_judges(node, _):

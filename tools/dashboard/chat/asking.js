@@ -201,7 +201,7 @@ class Asking {
         .map((call) => ({ name: call.name, arguments: call.arguments })),
       incomplete: response.incomplete_details?.reason ?? null,
       interrupted: Boolean(decent.interrupted),
-      mergeText: merge?.text ?? null,
+      mergeText: merge ? [merge.text, merge.cause].filter(Boolean).join(' Cause: ') : null,
       warnings: decent.warnings ?? [],
       // The node's account, for the time without a proof.
       facts: {

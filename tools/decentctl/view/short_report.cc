@@ -155,8 +155,10 @@ class ShortForm {
   // Late scores matter only if the round has failed for lack of them. A judge's error always does.
   std::string Missing() const {
     if (!report_.winner) return Missing(FailedPhase(report_.proof.verdict.outcome));
-    return Missing(Phase::kAnswer) +
-           (screen_.terminal ? Missing(Phase::kSheet, /*only_errors=*/true) : "");
+    if (!screen_.terminal) return Missing(Phase::kAnswer);
+    return Missing(Phase::kAnswer) + Missing(Phase::kSheet, /*only_errors=*/true) +
+           (merge_ && !merge_->cause.empty() ? "Not merged:\n" + screen_.Indented(merge_->cause)
+                                             : "");
   }
 
   std::string Missing(Phase phase, bool only_errors = false) const {
