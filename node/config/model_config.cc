@@ -1,10 +1,12 @@
 #include "node/config/model_config.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <limits>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "nlohmann/json.hpp"
 #include "node/config/list_prices.h"
 #include "node/config/providers.h"
@@ -32,6 +34,17 @@ void RefuseInlineKey(MapReader& reader) {
         "secrets are not allowed in this file; store the key in an environment variable "
         "(api_key_env) or in a file with mode 0600 (api_key_file)");
   }
+}
+
+// Errors and `config show` print the names of variables and files, so a key there would be public.
+void RefuseKeyAsName(MapReader& reader, std::string_view setting, std::string_view name) {
+  name.remove_prefix(name.rfind('/') + 1);
+  const auto begins = [&](const char* start) { return name.starts_with(start); };
+  const bool has_prefix = std::ranges::any_of(std::array{"sk-", "gsk_", "xai-", "AIza"}, begins);
+  const bool is_random = setting == "api_key_env" && name.find('_') == name.npos &&
+                         std::ranges::count_if(name, absl::ascii_isdigit) > 2;
+  if (name.size() < 32 || !(has_prefix || is_random)) return;
+  reader.ProblemAt(setting, "this looks like the key itself; expected the name of its place");
 }
 
 // Empty if the URL is valid.
@@ -203,6 +216,8 @@ OpenAiBackend ReadOpenAi(MapReader& reader, std::string format) {
   }
   reader.String("api_key_header", backend.api_key_header, Need::kOptional);
   RefuseInlineKey(reader);
+  RefuseKeyAsName(reader, "api_key_env", backend.api_key_env);
+  RefuseKeyAsName(reader, "api_key_file", backend.api_key_file);
   const auto structured =
       reader.Word("structured_output", {"auto", "json_schema", "off"}, "auto", Need::kOptional);
   if (structured == "json_schema") backend.structured_output = StructuredOutput::kJsonSchema;

@@ -65,8 +65,9 @@ class TreeBuilder : public YAML::EventHandler {
   void OnSequenceEnd() override { Close(); }
 
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
-                  YAML::EmitterStyle::value) override {
+                  YAML::EmitterStyle::value style) override {
     Open(mark, tag, anchor, YamlValue::Type::kMap);
+    levels_.back().in_braces = style == YAML::EmitterStyle::Flow;
   }
   void OnMapEnd() override { Close(); }
 
@@ -76,6 +77,7 @@ class TreeBuilder : public YAML::EventHandler {
     YamlValue value;
     std::optional<YamlValue> key;
     std::map<std::string, int> lines{};  // of the map's keys
+    bool in_braces = false;
   };
 
   static YamlValue At(const YAML::Mark& mark, YamlValue::Type type) {
@@ -133,6 +135,11 @@ class TreeBuilder : public YAML::EventHandler {
     } else {
       if (value.type == YamlValue::Type::kNull && !level.value.items.empty()) {
         CheckSplitNumber(level.value.items.back(), *level.key);
+      }
+      // YAML reads {a:1} as the key "a:1" without a value.
+      if (const YamlValue& key = *level.key; value.type == YamlValue::Type::kNull &&
+                                             level.in_braces && ContainsAny(key.text, {":"})) {
+        throw Stop{key.line, key.column, "this key has no value; add a space after its colon"};
       }
       level.value.keys.push_back(std::move(*level.key));
       level.value.items.push_back(std::move(value));

@@ -137,6 +137,21 @@ TEST(NodeConfigFile, RecordsTheOriginOfEachValue) {
   EXPECT_EQ(Find(loaded->settings, "data_directory").value, "/etc/decentd/data");
 }
 
+TEST(NodeConfigFile, RejectsAKeyInPlaceOfItsName) {
+  const auto error = [](const char* setting, const std::string& value) {
+    return ConfigError("models: {answer: {backend: openai, url: 'http://h/v1', model: m, " +
+                       std::string(setting) + ": " + value + "}}\n");
+  };
+  const std::string random = "Zq7xW2vB9nM4kL1pR8tYZq7xW2vB9nM4";
+  for (const char* setting : {"api_key_env", "api_key_file"}) {
+    for (const char* prefix : {"sk-proj-", "gsk_"}) {
+      EXPECT_THAT(error(setting, prefix + random), AllOf(HasSubstr(setting), Not(HasSubstr(random))));
+    }
+    EXPECT_THAT(error(setting, "Company_2026_Production_OpenAI_Key_1"), Not(HasSubstr(setting)));
+  }
+  EXPECT_THAT(error("api_key_env", random), HasSubstr("api_key_env"));
+}
+
 TEST(NodeConfigFile, RejectsSecretsWithoutPrintingThem) {
   const std::string error = ConfigError(
       "models:\n  answer:\n    backend: openai\n    url: http://h/v1\n    model: m\n"

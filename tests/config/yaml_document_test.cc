@@ -43,6 +43,13 @@ TEST(YamlDocument, ACommaInANumberIsAnErrorAtThisNumber) {
   }
 }
 
+TEST(YamlDocument, AColonWithoutASpaceIsAnErrorInBraces) {
+  EXPECT_THAT(YamlError("m: {a: 1, top_p:0.9}"), StartsWith("f.yaml:1:11: "));
+  for (const char* text : {"m: {llama3:8b: 1}", "m: [a:1]", "llama3:8b:\n", "m: {a: http://h}"}) {
+    EXPECT_EQ(YamlError(text), "") << text;
+  }
+}
+
 TEST(YamlDocument, RejectsAnchorsTagsAndDeepNesting) {
   EXPECT_THAT(YamlError("a: &x [1]\nb: 2\n"), StartsWith("f.yaml:1:4: "));
   EXPECT_THAT(YamlError("a: &x 1\nb: *x\n"), StartsWith("f.yaml:1:4: "));
