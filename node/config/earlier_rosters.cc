@@ -15,13 +15,6 @@
 namespace decentd {
 namespace {
 
-// Replacing a link would hide the change from the other readers of its target.
-std::string TargetOf(const std::string& file) {
-  std::error_code error;
-  const std::filesystem::path target = std::filesystem::canonical(file, error);
-  return error ? file : target.string();
-}
-
 std::string EarlierFolder(const std::string& file) { return TargetOf(file) + ".earlier"; }
 
 absl::Status KeepEarlier(const std::string& file, const Roster& roster) {

@@ -168,9 +168,20 @@ absl::Status CreateFile(const std::string& path, std::string_view content, int m
   return status;
 }
 
+std::string TargetOf(const std::string& path) {
+  constexpr int kMaxLinks = 40;
+  // The kernel can refuse to follow a stranger's link in a shared folder.
+  if (access(path.c_str(), F_OK) != 0 && errno == EACCES) return path;
+  std::filesystem::path target = path;
+  std::error_code error;
+  for (int i = 0; i < kMaxLinks && std::filesystem::is_symlink(target, error); ++i)
+    target = target.parent_path() / std::filesystem::read_symlink(target, error);
+  return target.string();
+}
+
 absl::Status CheckReplaceable(const std::string& path) {
   if (absl::Status kind = ExpectFileOrNothing(path); !kind.ok()) return kind;
-  std::string name = path + ".XXXXXX";
+  std::string name = TargetOf(path) + ".XXXXXX";
   const FileHandle file(mkostemp(name.data(), O_CLOEXEC));
   if (!file.ok()) return DiskError(errno, "write", path);
   const int error = write(file.get(), "\n", 1) < 0 ? errno : 0;  // finds a full disk
@@ -182,18 +193,19 @@ absl::Status ReplaceFile(const std::string& path, std::string_view content) {
   if (absl::Status kind = ExpectFileOrNothing(path); !kind.ok()) return kind;
   struct stat status {};
   const mode_t mode = stat(path.c_str(), &status) == 0 ? status.st_mode & 0777 : 0644;
-  std::string name = path + ".XXXXXX";
+  const std::string target = TargetOf(path);
+  std::string name = target + ".XXXXXX";
   FileHandle file(mkostemp(name.data(), O_CLOEXEC));
   if (!file.ok()) return DiskError(errno, "write beside", path);
   absl::Status written = WriteAll(file, name, content);
-  if (written.ok() && (fchmod(file.get(), mode) != 0 || rename(name.c_str(), path.c_str()) != 0)) {
+  if (written.ok() && (fchmod(file.get(), mode) != 0 || rename(name.c_str(), target.c_str()) != 0)) {
     written = DiskError(errno, "replace", path);
   }
   if (!written.ok()) {
     unlink(name.c_str());
     return written;
   }
-  return SyncFolder(FolderOf(path));
+  return SyncFolder(FolderOf(target));
 }
 
 absl::Status SyncFolderOf(const std::string& path) { return SyncFolder(FolderOf(path)); }

@@ -32,7 +32,11 @@ absl::StatusOr<std::string> ReadApiKeyFile(const std::string& path);
 // After any other error, the file does not exist.
 absl::Status CreateFile(const std::string& path, std::string_view content, int mode = 0644);
 
-// Replaces a file atomically and keeps its mode. The new content is durable on return.
+// The file that a symbolic link names, also if it does not exist yet, or else `path`. Replacing the
+// link would hide the change from the other readers of its target.
+std::string TargetOf(const std::string& path);
+
+// Replaces the target atomically and keeps its mode. The new content is durable on return.
 // INVALID_ARGUMENT for a directory, a pipe or a device.
 absl::Status ReplaceFile(const std::string& path, std::string_view content);
 

@@ -1,5 +1,7 @@
 #include "node/config/roster_words.h"
 
+#include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "nlohmann/json.hpp"
@@ -52,6 +54,25 @@ nlohmann::json PanelInJson(const Roster& roster, Phase phase) {
 
 }  // namespace
 
+std::vector<std::string> RuleWarnings(const Roster& roster) {
+  std::vector<std::string> warnings;
+  if (roster.parameters().rule == Rule::kUnsafeMean) {
+    warnings.push_back(
+        "with the rule unsafe_mean, a single evaluator can choose the winner; use members_first");
+  }
+  if (const uint32_t score = roster.parameters().min_call_score;
+      score < RosterParameters{}.min_call_score) {
+    warnings.push_back(Concat("with min_call_score ", score, ", the guard delivers calls that ",
+                              "judges score below half of the points; use 10 or more"));
+  }
+  return warnings;
+}
+
+int WithstoodMembers(const Roster& roster) {
+  if (roster.parameters().rule == Rule::kUnsafeMean) return 0;
+  return std::min(roster.panel_faulty(Phase::kAnswer), roster.panel_faulty(Phase::kSheet));
+}
+
 std::vector<std::string> RosterWarnings(const Roster& roster) {
   std::vector<std::string> warnings;
   if (roster.n() < 4) {
@@ -68,10 +89,7 @@ std::vector<std::string> RosterWarnings(const Roster& roster) {
                               ", all answers can come from faulty nodes; give the role worker to 3 "
                               "or more nodes"));
   }
-  if (roster.parameters().rule == Rule::kUnsafeMean) {
-    warnings.push_back(
-        "with the rule unsafe_mean, a single evaluator can choose the winner; use members_first");
-  }
+  for (std::string& warning : RuleWarnings(roster)) warnings.push_back(std::move(warning));
   return warnings;
 }
 

@@ -10,6 +10,11 @@ namespace decentd {
 
 // One sentence for each weak setting.
 std::vector<std::string> RosterWarnings(const Roster& roster);
+// Those of them that do not depend on the members.
+std::vector<std::string> RuleWarnings(const Roster& roster);
+
+// The number of members that may answer and score falsely.
+int WithstoodMembers(const Roster& roster);
 
 // Several lines: the cluster id, the number of tolerated faults, the quorum, the panels, the nodes,
 // and warnings about weak settings.

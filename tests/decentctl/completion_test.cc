@@ -59,6 +59,20 @@ TEST(Usage, AnInvalidCommandLineNamesTheHelp) {
   EXPECT_EQ(RunDecentctl({"frobnicate"}).exit_code, kUsage);
 }
 
+TEST(Usage, AnOptionIsNotTheNameOfANewFile) {
+  for (const std::vector<std::string>& words : {std::vector<std::string>{"audit", "--save"},
+                                                {"ask", "why?", "--save"},
+                                                {"ask", "why?", "--id-file"},
+                                                {"rounds", "export", "0a", "--out"},
+                                                {"init", "--name", "alice", "--dir"}}) {
+    std::vector<std::string> mistyped = words;
+    mistyped.emplace_back("--json");
+    const CommandResult result = RunDecentctl(mistyped);
+    EXPECT_EQ(result.exit_code, kUsage) << result.err;
+    EXPECT_THAT(result.err, AllOf(HasSubstr(words.back()), HasSubstr("--json")));
+  }
+}
+
 TEST(Completion, ContainsAllCommandsAndTheirOptions) {
   const std::string script = RunDecentctl({"completion", "bash"}).out;
   for (const std::string& group : CommandsIn(RunDecentctl({"--help"}).out)) {

@@ -60,7 +60,16 @@ class Founding(unittest.TestCase):
 
     def test_a_new_member_sees_the_rules_of_a_line_beside_its_own_card(self):
         chat(self.alice, self.alice.card, self.line, f"> {self.line[:60]}… Thanks")
-        self.assertIn(UNSAFE, self.alice.run("join", "--no-start", "chat.txt").stderr)
+        stopped = self.alice.run("join", "--no-start", "chat.txt", expect=CONFIGURATION)
+        self.assertIn(UNSAFE, stopped.stderr)
+        self.hub.run("join", "--no-start", *self.cards)
+        chat(self.alice, self.alice.card, self.hub.run("roster", "line").stdout)
+        self.assertEqual(self.alice.json("join", "--no-start", "chat.txt")["rules"], [])
+
+    def test_marks_and_other_scripts_are_other_text(self):
+        for reply in ("> {}", "~~{}~~", "{} 👎", "не используйте {}"):
+            self.alice.run("join", "--no-start", reply.format(self.line), expect=CONFIGURATION)
+        self.alice.run("join", "--no-start", f"`{self.line[:50]}\n{self.line[50:]}`\n")
 
     def test_a_line_changes_no_address_of_a_card_and_no_file_that_mentions_it(self):
         self.bob.run("join", "--no-start", *self.cards)

@@ -3,6 +3,7 @@
 With DECENTD_ALL_CRASHES=1, the command is killed at each of its writes instead of a sample."""
 
 import itertools
+import json
 import os
 import pathlib
 import re
@@ -17,7 +18,7 @@ import small_model
 from fake_model import ANSWER, JUDGE
 from http_client import ask, check_dashboard
 from ports import free_base
-from programs import concurrently, wait_until
+from programs import concurrently, program, wait_until
 from releases import edit
 from up_home import KEYS, PORTS, THREE, Home
 
@@ -75,6 +76,20 @@ class Up(unittest.TestCase):
         self.assertEqual(home.json("up", OPENAI_BASE_URL=first["base_url"])["roster_epoch"], 1)
         self.assertEqual(home.json("rounds", "show", asked["round_id"])["status"], "decided")
         self.assertEqual(home.ask()["winner"], "alice")
+
+    def test_a_member_with_a_lost_database_does_not_block_the_start(self):
+        home = self.home
+        home.up(*THREE)
+        home.run("down")
+        folder = home.council / "nodes/node4"
+        shutil.rmtree(folder / "data")
+        command = [program("decentd"), "--config", folder / "node.yaml", "--accept-lost-database"]
+        with subprocess.Popen(command, env=home.variables, stderr=subprocess.PIPE) as node:
+            self.assertTrue(any(b"ready:" in line for line in node.stderr))
+            node.send_signal(signal.SIGINT)
+            node.communicate()
+        self.assertEqual(len(pids(home.up())), 4)
+        self.assertEqual(home.ask()["status"], "decided")
 
     def test_other_lists_and_ports_keep_all_rounds_and_edits(self):
         home = self.home
@@ -246,6 +261,34 @@ class Up(unittest.TestCase):
             self.assertEqual((report["roster_epoch"], home.up()), (after, report))
         for epoch, *_ in steps:
             self.assertEqual(home.json("verify", f"proof{epoch}")["roster_epoch"], epoch)
+
+    def test_an_output_replaces_no_key_no_roster_and_no_input(self):
+        home = self.home
+        home.up(*THREE)
+        document = home.path / "notes.txt"
+        document.write_text("Canberra")
+        home.ask("--save", "proof")
+        home.ask("--save", "proof")
+        nodes = home.council / "nodes"
+        for file in (document, nodes / "roster.yaml", nodes / "node1/identity.key"):
+            before = file.read_bytes()
+            for option in ("--save", "--id-file"):
+                home.run("ask", "Why?", "--file", document, option, file, expect=1)
+            if file != document:
+                home.run("rounds", "export", "last", "--out", file, expect=1)
+            self.assertEqual(file.read_bytes(), before)
+
+    def test_weak_rules_are_named(self):
+        home = self.home
+        home.up(*THREE)
+        home.run("down")
+        file = home.council / "nodes/roster.yaml"
+        weak = re.sub(r"(?m)^(\s*)rule: .*", r"\1rule: unsafe_mean", file.read_text())
+        file.write_text(re.sub(r"min_call_score: \d+", "min_call_score: 1", weak))
+        done = home.run("up", "--json")
+        self.assertEqual(json.loads(done.stdout)["withstands"], {"models": 0, "nodes": 1})
+        for rule in ("unsafe_mean", "min_call_score"):
+            self.assertRegex(done.stderr, f"warning: .*{rule}")
 
     def test_models_with_paths_as_names(self):
         url = self.home.servers[0].url_of(0)

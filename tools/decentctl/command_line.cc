@@ -99,6 +99,20 @@ void AddExamplesOfGroups(CLI::App& app) {
   }
 }
 
+// The library passes the next word to an option, even if the word is another option.
+void RejectOptionsAsNewFiles(CLI::App& command) {
+  const CLI::Validator is_path(
+      [](const std::string& path) {
+        return path.starts_with("--") ? "expected a path, found the option " + path : "";
+      },
+      "");
+  for (const char* name : {"--save", "--out", "--html", "--id-file", "--dir"}) {
+    if (CLI::Option* option = command.get_option_no_throw(name)) option->check(is_path);
+  }
+  for (CLI::App* inner : command.get_subcommands([](CLI::App*) { return true; }))
+    RejectOptionsAsNewFiles(*inner);
+}
+
 // The innermost command on the command line. Usage errors refer to its help.
 const CLI::App* NamedCommand(const CLI::App& app) {
   const CLI::App* command = &app;
@@ -144,6 +158,7 @@ int RunCommandLine(int argc, char** argv, const char* version) {
   for (AddCommands add : kCommandGroups) add(app, context);
   AddExamplesOfGroups(app);
   AddOtherOldFlags(app, context);
+  RejectOptionsAsNewFiles(app);
   app.footer(ExitCodeHelp());  // last, because commands inherit it when they are added
 
   try {

@@ -13,6 +13,7 @@
 #include "tools/decentctl/commands/asking.h"
 #include "tools/decentctl/commands/question_input.h"
 #include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/output_file.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/short_report.h"
 
@@ -33,10 +34,13 @@ std::string QuietAnswer(const Context& context, const AskOptions& options,
 // Runs before the question is sent, because a round costs money.
 absl::Status CheckOutputFiles(const AskOptions& options) {
   if (options.estimate) return absl::OkStatus();
+  std::vector<std::string> inputs = {options.tools, options.config};
+  for (const auto* files : {&options.files, &options.answer_files, &options.images})
+    inputs.insert(inputs.end(), files->begin(), files->end());
   for (const auto& [flag, file] :
        {std::pair("--save", options.save), std::pair("--id-file", options.id_file)}) {
     if (file.empty()) continue;
-    if (const absl::Status usable = CheckReplaceable(file); !usable.ok()) {
+    if (const absl::Status usable = CheckOutputFile(file, inputs); !usable.ok()) {
       return absl::Status(usable.code(),
                           absl::StrCat(flag, ": ", usable.message(), "; no question was asked"));
     }

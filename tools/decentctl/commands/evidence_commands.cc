@@ -10,6 +10,7 @@
 #include "node/core/limits.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/online_setup.h"
+#include "tools/decentctl/output_file.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -75,9 +76,9 @@ ExitCode ExportEvidence(const Context& context, const EvidenceOptions& options,
         return found;
       });
   if (!evidence.ok()) return FailOfCouncil(evidence.status(), context);
-  if (absl::Status saved = ReplaceFile(options.file, evidence->bytes); !saved.ok()) {
-    return context.Fail(ExitCode::kError, saved);
-  }
+  absl::Status saved = CheckOutputFile(options.file);
+  if (saved.ok()) saved = ReplaceFile(options.file, evidence->bytes);
+  if (!saved.ok()) return context.Fail(ExitCode::kError, saved);
   context.out << "Saved evidence against "
               << RoundProgress(setup.trusted()).NodeName(evidence->author) << " to " << options.file
               << " (" << FormatBytes(evidence->bytes.size())

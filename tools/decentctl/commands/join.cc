@@ -19,6 +19,7 @@
 #include "node/config/roster_line.h"
 #include "node/config/roster_plan.h"
 #include "node/config/roster_words.h"
+#include "re2/re2.h"
 #include "tools/cluster/find_program.h"
 #include "tools/decentctl/cards.h"
 #include "tools/decentctl/commands.h"
@@ -46,6 +47,14 @@ struct JoinArguments {
 
 bool HasOtherRoster(const PeerInfo& peer) {
   return peer.state == "other roster" || peer.state == "refused";
+}
+
+// WithoutFormatting also removes ">", "~~", emoji and words in other scripts, which can be a
+// refusal.
+bool HasOnlyQuotesAroundLine(const std::string& text) {
+  static const re2::RE2 alone(
+      R"((?s)[\s\p{Zs}\x00`"'“”‘’]*[Dd].*[[:xdigit:]][\s\p{Zs}\x00`"'“”‘’]*)");
+  return re2::RE2::FullMatch(text, alone);
 }
 
 class Joiner {
@@ -117,8 +126,8 @@ class Joiner {
     return MakeRoster(roster->epoch(), roster->nodes(), roster->parameters());
   }
 
-  // Anyone in a chat can post a line. A line among other text therefore neither overrules the cards
-  // nor changes the node's roster. To choose it, the operator passes it alone.
+  // Anyone in a chat can post a line. A line among other text therefore changes neither the cards'
+  // roster, nor the node's, nor the default rules. To choose it, the operator passes it alone.
   absl::StatusOr<Roster> FromTextWithLine(const std::string& text,
                                           const absl::StatusOr<Roster>& stored,
                                           const PublicKey& self) const {
@@ -129,7 +138,8 @@ class Joiner {
       return InvalidArgument(MessageOf(lines.status()),
                              has_cards ? ". To use the cards instead, add --only-cards" : "");
     }
-    if (plain == EncodeRosterLine(lines->front())) return lines->front();
+    if (plain == EncodeRosterLine(lines->front()) && HasOnlyQuotesAroundLine(text))
+      return lines->front();
 
     // The chat of a new member has its own card, which founds no council.
     const absl::StatusOr<std::vector<RosterNode>> members = ParseCards(text);
@@ -147,7 +157,8 @@ class Joiner {
     });
     if (lines->empty() && !new_cards) return stored;
     if (lines->empty() && !repeated) return cards;
-    if (lines->size() == 1 && !founds && !stored.ok()) return lines->front();
+    if (lines->size() == 1 && !founds && !stored.ok() && UnusualRules(lines->front()).empty())
+      return lines->front();
 
     std::string ways;
     if (new_cards) {

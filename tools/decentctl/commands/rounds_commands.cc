@@ -10,6 +10,7 @@
 #include "node/core/second_pass.h"
 #include "node/council/proof_file.h"
 #include "node/text/text.h"
+#include "tools/decentctl/output_file.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
@@ -256,9 +257,9 @@ ExitCode Export(const Context& context, const RoundsOptions& options, const Onli
   const std::string bytes = (first ? first->bytes : "") + bundle.bytes;
   const std::string file =
       options.out.empty() ? bundle.round.Hex().substr(0, 12) + ".bundle" : options.out;
-  if (absl::Status saved = ReplaceFile(file, bytes); !saved.ok()) {
-    return context.Fail(ExitCode::kError, saved);
-  }
+  absl::Status saved = CheckOutputFile(file);
+  if (saved.ok()) saved = ReplaceFile(file, bytes);
+  if (!saved.ok()) return context.Fail(ExitCode::kError, saved);
   context.out << "Saved the proof of round " << bundle.round.Hex() << " from " << from << " to "
               << file << " (" << FormatBytes(bytes.size()) << ")\n"
               << DescribeTrust(bundle) << "\n";

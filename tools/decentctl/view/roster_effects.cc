@@ -25,7 +25,7 @@ int ToleratedFamilies(const Roster& roster) {
   sizes.reserve(families.size());
   for (const auto& [family, size] : families) sizes.push_back(size);
   std::ranges::sort(sizes, std::greater());
-  int left = std::min(roster.panel_faulty(Phase::kAnswer), roster.panel_faulty(Phase::kSheet));
+  int left = WithstoodMembers(roster);
   return static_cast<int>(
       std::ranges::count_if(sizes, [&](int size) { return (left -= size) >= 0; }));
 }
@@ -56,7 +56,7 @@ std::string MissingWitnessesInWords(const Roster& roster) {
   if (missing == 0 || std::cmp_greater(roster.n() + missing, limits::kMaxNodes)) return "";
   return Concat("With ", missing, missing == 1 ? " more witness" : " more witnesses",
                 roster.parameters().majority ? "" : " and the option majority", ": ",
-                FormatCount(LargestMinority(roster), "stopped or faulty member"),
+                FormatCount(LargestMinority(roster), "stopped or faulty node"),
                 ". See 'decentctl init --witness'.");
 }
 
@@ -67,7 +67,9 @@ std::vector<std::string> FaultsInWords(const Roster& roster) {
           ? "no stopped node. Four nodes withstand one, and a witness needs no model."
           : Concat(FormatCount(roster.f(), "stopped or faulty node"),
                    models > 0 ? ", or " + FormatCount(models, "faulty model") + "."
-                              : ", but no faulty model. Three different models withstand one.")};
+                   : roster.parameters().rule == Rule::kUnsafeMean
+                       ? ", but no faulty model."
+                       : ", but no faulty model. Three different models withstand one.")};
   std::vector<std::string> open;
   for (const RosterNode& node : roster.nodes()) {
     if (!node.addresses.empty()) open.push_back(node.name);

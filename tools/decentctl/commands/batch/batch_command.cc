@@ -12,6 +12,7 @@
 #include "node/core/candidates.h"
 #include "tools/decentctl/commands/batch/labelling.h"
 #include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/output_file.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -34,10 +35,9 @@ absl::Status ReadBatchFlags(BatchOptions& options) {
   if (options.json && options.out.empty() && !options.estimate) {
     return InvalidArgument("--json prints the totals, so the rows need --out, such as rows.jsonl");
   }
-  if (std::error_code error; std::filesystem::equivalent(options.file, options.out, error)) {
-    return InvalidArgument("--out would replace the input; name another file");
-  }
-  const absl::Status out = options.out.empty() ? absl::OkStatus() : CheckReplaceable(options.out);
+  const absl::Status out = options.out.empty()
+                               ? absl::OkStatus()
+                               : CheckOutputFile(options.out, {options.file, options.schema});
   if (!out.ok()) return InvalidArgument("--out: ", MessageOf(out));
   if (!options.schema.empty()) {
     const absl::StatusOr<std::string> text = ReadTextFile(options.schema);

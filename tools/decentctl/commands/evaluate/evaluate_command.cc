@@ -17,6 +17,7 @@
 #include "tools/decentctl/commands/evaluate/session.h"
 #include "tools/decentctl/commands/evaluate/summary.h"
 #include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/output_file.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::evaluation {
@@ -110,8 +111,7 @@ ExitCode RunEvaluation(const Context& context, const EvaluateOptions& options,
     return !absl::IsNotFound(Attempt(options.state, roster, query).Signed().status());
   });
   if (!questions.ok()) return context.Fail(questions.status());
-  const absl::Status page =
-      options.html.empty() ? absl::OkStatus() : CheckReplaceable(options.html);
+  const absl::Status page = options.html.empty() ? absl::OkStatus() : CheckOutputFile(options.html);
   if (!page.ok()) return context.Fail(ExitCode::kUsage, "--html: " + MessageOf(page));
   GradedJob job(*questions, options, options.retry_failed);
   Run run(roster, options, job);

@@ -23,6 +23,7 @@ std::vector<ChatMessage> MessagesOf(const Cell& cell, const Texts& systems) {
   for (const Json& message : question) {
     messages.push_back(
         {CellText(Member(message, {"role"})), CellText(Member(message, {"content"}))});
+    if (messages.back().role == "developer") messages.back().role = "system";
     if (messages.back().role == "system" && messages.back().content.empty()) {
       messages.pop_back();
     } else if (message.contains("tool_calls") || messages.back().content.empty()) {

@@ -23,7 +23,6 @@ using Settings = nlohmann::ordered_json;
 // the command also marks the entry as ours, so it must never change. Codex uses the user's shell.
 constexpr std::string_view kOrBlock =
     " || /bin/sh -c 'echo decentctl hook failed, so the call is blocked >&2; exit 2'";
-constexpr int kMaxLinks = 40;
 
 std::string ShellWord(const std::string& word) {
   constexpr char kPlain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:";
@@ -61,15 +60,6 @@ std::string InStyleOf(std::string_view former, const Settings& settings) {
   if (second_line == 0 || width == 0 || width > 8) return settings.dump(2) + "\n";
   return settings.dump(static_cast<int>(width), former[second_line]) +
          (former.ends_with('\n') ? "\n" : "");
-}
-
-// Also follows a link whose target does not exist yet.
-std::filesystem::path TargetOf(std::filesystem::path path) {
-  std::error_code error;
-  for (int i = 0; i < kMaxLinks && std::filesystem::is_symlink(path, error); ++i) {
-    path = path.parent_path() / std::filesystem::read_symlink(path, error);
-  }
-  return path;
 }
 
 absl::StatusOr<Settings> ParseSettings(const std::string& text) {

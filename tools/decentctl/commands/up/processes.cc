@@ -131,8 +131,13 @@ absl::Status NodeIsReady(const NodeConfig& config, const Roster& roster) {
     return absl::FailedPreconditionError(
         "it uses another roster than nodes/roster.yaml; after an edit, run 'decentctl down' first");
   }
-  if (served->missing.empty()) return absl::OkStatus();
-  return absl::UnavailableError("it does not reach " + Join(served->missing, ", "));
+  // A member that does not vote counts as missing, and can stay so for an hour.
+  std::vector<std::string> missing = served->missing;
+  for (const MemberPace& member : status->members) {
+    if (!member.not_voting_because.empty()) std::erase(missing, member.name);
+  }
+  if (missing.empty()) return absl::OkStatus();
+  return absl::UnavailableError("it does not reach " + Join(missing, ", "));
 }
 
 absl::Status ModelIsReady(const std::string& address) {

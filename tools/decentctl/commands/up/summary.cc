@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/config/list_prices.h"
+#include "node/config/roster_words.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -102,8 +103,7 @@ int ToleratedModels(const Plan& plan) {
   counts.reserve(members.size());
   for (const auto& [model, count] : members) counts.push_back(count);
   std::ranges::sort(counts, std::greater());
-  int left =
-      std::min(plan.roster.panel_faulty(Phase::kAnswer), plan.roster.panel_faulty(Phase::kSheet));
+  int left = WithstoodMembers(plan.roster);
   int models = 0;
   for (const int count : counts) {
     left -= count;
@@ -118,6 +118,8 @@ std::string DescribeCouncil(const Plan& plan, const Screen& screen) {
   if (models > 0) {
     faults = Concat(FormatCount(models, "faulty model"), " (lying, failing or silent), or ",
                     FormatCount(nodes, "stopped node"), ".");
+  } else if (plan.roster.parameters().rule == Rule::kUnsafeMean) {
+    faults = "no faulty model, because of the rule unsafe_mean.";
   } else if (plan.roster.panel_faulty(Phase::kSheet) > 0) {
     faults = Concat(FormatCount(nodes, "stopped node"),
                     ", but no faulty model: members with the same model make the same mistakes.");

@@ -9,6 +9,7 @@
 #include "node/config/client_config.h"
 #include "node/config/node_check.h"
 #include "node/config/providers.h"
+#include "node/config/roster_words.h"
 #include "tools/cluster/find_program.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/up/folder.h"
@@ -72,6 +73,7 @@ class Starter {
                            Concat(MessageOf(status), "\n  To stop the other nodes, run ", Down()));
     }
     Print(*plan, is_default);
+    for (const std::string& warning : RuleWarnings(plan->roster)) context_.Warn(warning);
     return ExitCode::kOk;
   }
 

@@ -1,0 +1,26 @@
+#include "tools/decentctl/output_file.h"
+
+#include <filesystem>
+
+#include "crypto/keyfile.h"
+#include "node/config/files.h"
+#include "node/config/roster_file.h"
+#include "node/text/text.h"
+
+namespace decentd {
+
+absl::Status CheckOutputFile(const std::string& path, const std::vector<std::string>& inputs) {
+  // First, because reading a pipe would block.
+  if (absl::Status status = CheckReplaceable(path); !status.ok()) return status;
+  const char* content = nullptr;
+  if (ReadKeyFileInfo(path).ok()) content = "a secret key";
+  if (LoadRoster(path).ok()) content = "a roster";
+  for (const std::string& input : inputs) {
+    if (std::error_code error; std::filesystem::equivalent(input, path, error))
+      content = "an input of this command";
+  }
+  return content == nullptr ? absl::OkStatus()
+                            : InvalidArgument(path, " is ", content, "; name another file");
+}
+
+}  // namespace decentd

@@ -1,0 +1,14 @@
+// Keeps a mistyped option from destroying a file that the user still needs.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+
+namespace decentd {
+
+// Like CheckReplaceable, but also rejects a key file, a roster, and the command's `inputs`.
+absl::Status CheckOutputFile(const std::string& path, const std::vector<std::string>& inputs = {});
+
+}  // namespace decentd
