@@ -43,7 +43,9 @@ class Auditor {
       NoteSaved(roster_.node(member).key, log, witnessed);
     }
     for (const auto& [checkpoint, note] : options_.saved.notes()) {
-      report_.saved_logs += options_.saved.Of(checkpoint.origin.owner).back() == &note ? 1 : 0;
+      if (options_.saved.Of(checkpoint.origin.owner).back() != &note) continue;
+      ++report_.saved_logs;
+      report_.saved_of_former_members += roster_.FindKey(checkpoint.origin.owner) ? 0 : 1;
     }
     for (const Roster& roster : options_.rosters) {
       if (!HasEnoughLogs(roster)) report_.thin_epochs.insert(roster.epoch());
@@ -65,8 +67,9 @@ class Auditor {
     reply->resize(size);
     const auto notes = origin == nullptr ? ParseNotes(*reply) : std::nullopt;
     if (notes && notes->size() == 1) origin = &notes->front().checkpoint.origin;
-    if (origin != nullptr &&
-        Ed25519Scheme().Verify(origin->owner, kReplyKind, {},
+    if (origin == nullptr)
+      return absl::DataLossError("the reply is no checkpoint; check that this is a node's address");
+    if (Ed25519Scheme().Verify(origin->owner, kReplyKind, {},
                                SignedOfReply(*origin, request, *reply), signature)) {
       return reply;
     }

@@ -58,6 +58,7 @@ struct AuditReport {
   std::vector<absl::Status> errors;  // one for each source
   uint64_t rounds = 0;               // confirmed by the leaves of f + 1 members, or by a proof
   uint64_t discarded = 0;            // of these: without a proof, as retention can leave them
+  uint64_t unfetched = 0;            // of these: the requests for their proofs have failed
   std::vector<AuditedRound>
       missing;  // of these: with a wrong proof, or none although older ones remain
   std::vector<AuditedRound> uncertified;  // of these: decided, but still open or abandoned
@@ -66,9 +67,12 @@ struct AuditReport {
   uint64_t of_other_rosters = 0;          // of `rounds`: their roster is not trusted
   std::set<uint32_t> thin_epochs;         // the rosters with fewer than n - f read logs
   int saved_logs = 0, saved_logs_verified = 0;
+  int saved_of_former_members = 0;  // of `saved_logs`; `to_save` lacks them
   Book to_save;
 
   bool Tampered() const;
+  // Whether the read logs contain each round of all rosters that the audit has met.
+  bool HasEnoughLogs() const { return thin_epochs.empty() && of_other_rosters == 0; }
   // Whether enough of the saved logs were verified to contain each round that they had.
   bool CoversSaved() const;
 };

@@ -38,7 +38,11 @@ void Union::Add(NodeIndex member, size_t source, const Page& page) {
 
 absl::StatusOr<std::string> Union::Fetch(NodeIndex member, const RoundId& round) {
   if (useless_[member]++ >= kMaxUselessRequests) return absl::AbortedError("not asked");
-  return options_.sources[sources_.at(member)]("/v1/rounds/" + round.Hex() + "/bundle");
+  const size_t source = sources_.at(member);
+  absl::StatusOr<std::string> proof =
+      options_.sources[source]("/v1/rounds/" + round.Hex() + "/bundle");
+  if (!absl::IsNotFound(proof.status())) errors_[source].Update(proof.status());
+  return proof;
 }
 
 Union::Proof Union::FindProof(const Key& key, const Logged& logged, const Roster& roster) {
@@ -47,7 +51,7 @@ Union::Proof Union::FindProof(const Key& key, const Logged& logged, const Roster
     if (best == Proof::kValid) return;
     const absl::StatusOr<std::string> bytes = Fetch(member, key.round);
     if (absl::IsNotFound(bytes.status())) return;
-    best = Proof::kWithheld;
+    best = std::max(best, bytes.ok() ? Proof::kWrong : Proof::kUnfetched);
     const auto proof = VerifyBundle(bytes.value_or(""), &roster, 0, *options_.scheme);
     if (!proof.ok() || proof->round != key.round || Sha256(proof->verdict.Encode()) != key.verdict)
       return;
@@ -91,7 +95,9 @@ void Union::Conclude(AuditReport& report) {
     }
     ++report.rounds;
     if (roster == options_.rosters.end()) ++report.of_other_rosters;
-    if (proof == Proof::kWithheld || (proof == Proof::kNone && IsMissing(key.round, logged))) {
+    if (proof == Proof::kUnfetched) {
+      ++report.unfetched;
+    } else if (proof == Proof::kWrong || (proof == Proof::kNone && IsMissing(key.round, logged))) {
       report.missing.push_back(round);
     } else if (proof == Proof::kNone && logged.uncertified) {
       report.uncertified.push_back(round);
@@ -99,6 +105,7 @@ void Union::Conclude(AuditReport& report) {
       ++report.discarded;
     }
   }
+  for (const auto& [source, error] : errors_) report.errors[source].Update(error);
 }
 
 }  // namespace decentd::history

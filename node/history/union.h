@@ -41,7 +41,8 @@ class Union {
     bool uncertified = false;   // in one of the logs
     std::vector<size_t> older;  // in olders_; at most one for each log
   };
-  enum class Proof { kNone, kClaimed, kWithheld, kValid };
+  // kUnfetched: a request has failed, so this node can still have the proof.
+  enum class Proof { kNone, kClaimed, kWrong, kUnfetched, kValid };
 
   absl::StatusOr<std::string> Fetch(NodeIndex member, const RoundId& round);
   Proof FindProof(const Key& key, const Logged& logged, const Roster& roster);
@@ -50,6 +51,7 @@ class Union {
   const AuditOptions& options_;
   std::map<NodeIndex, size_t> sources_;
   std::map<NodeIndex, int> useless_;
+  std::map<size_t, absl::Status> errors_;  // by source, the first one
   std::map<Key, Logged> rounds_;
   std::vector<Older> olders_;
   std::map<std::pair<NodeIndex, Digest>, size_t> oldest_;  // by log and roster; in olders_

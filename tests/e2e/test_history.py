@@ -8,6 +8,7 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import subprocess
 import time
 import unittest
@@ -86,6 +87,28 @@ class HonestCouncil(SharedCluster):
         self.saved.write_bytes(b"\xef\xbb\xbf" + first.replace("\n", " \r\n").encode())
         self.assertEqual(audit(self.cluster, "--since", self.saved)["saved_logs_verified"], 4)
 
+    def test_a_link_to_the_saved_file_stays_a_link(self):
+        link = self.saved.with_suffix(".link")
+        link.symlink_to(self.saved.name)
+        audit(self.cluster, "--save", link)
+        first = self.saved.read_text()
+        self.decide()
+        self.assertEqual(audit(self.cluster, "--save", link)["saved_logs_verified"], 4)
+        self.assertTrue(link.is_symlink())
+        self.assertNotEqual(self.saved.read_text(), first)
+
+    def test_a_frozen_node_is_named_before_the_report(self):
+        dave = self.nodes[3]
+        dave.process.send_signal(signal.SIGSTOP)
+        command = [program("decentctl"), "audit", *map(str, self.at_all)]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as auditor:
+            try:
+                self.assertTrue(any(dave.http.encode() in line for line in auditor.stderr))
+            finally:
+                dave.process.send_signal(signal.SIGCONT)
+            auditor.communicate(timeout=PATIENCE_SECONDS)
+        self.assertEqual(auditor.returncode, 0)
+
     def test_a_damaged_file_is_rejected_and_kept(self):
         audit(self.cluster, "--save", self.saved)
         good = self.saved.read_text()
@@ -95,6 +118,7 @@ class HonestCouncil(SharedCluster):
 
         for name, text in {
             "another text": "My notes\n",
+            "empty": "",
             "cut": good[: good.index("\n\n") + 40],
             "size": re.sub(r"(?m)^\d+$", "99", good, count=1),
             "cosignature": changed_at(good, len(good.rstrip()) - 20),
@@ -104,8 +128,6 @@ class HonestCouncil(SharedCluster):
                 with self.subTest(name, option=option):
                     self.assertIn(str(self.saved), rejection(option))
                     self.assertEqual(self.saved.read_text(), text)
-        self.saved.write_text("")
-        rejection("--since")
         self.saved.unlink()
         rejection("--since")
 
@@ -134,6 +156,8 @@ class HonestCouncil(SharedCluster):
             check_clean(audit(other, "--save", self.saved), 1, other.nodes)
         report = audit(self.cluster, "--since", self.saved, expect=UNREACHABLE)
         self.assertEqual((report["saved_logs"], report["saved_logs_verified"]), (1, 0))
+        self.assertEqual(report["saved_logs_of_former_members"], 1)
+        self.assertFalse(report["enough_saved_logs"])
 
     def test_killed_nodes_are_not_accused(self):
         audit(self.cluster, "--save", self.saved)

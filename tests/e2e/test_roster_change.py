@@ -147,7 +147,10 @@ class RosterChange(unittest.TestCase):
             logged = {one for node in staying for one in logged_rounds(node)}
             self.assertLessEqual({before, new["round_id"], *load.decided()}, logged)
             self.assertEqual(len(leaves(alice)), len(logged_rounds(alice)) + 3)
-            report = audit(cluster, "--since", saved)
+            with_dave = saved.read_text()
+            report = audit(cluster, "--save", saved)
+            self.assertEqual(report["saved_logs_of_former_members"], 1)
+            self.assertEqual(saved.with_name("audit.txt.before-epoch-3").read_text(), with_dave)
             check_clean(report, len(logged), staying)
             self.assertEqual((report["saved_logs"], report["saved_logs_verified"]), (4, 3))
             self.assertEqual(alice.stop(), 0)

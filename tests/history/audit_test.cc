@@ -47,6 +47,7 @@ TEST(HistoryAudit, NamesWhatItCannotCheck) {
   council.options.rosters[1] = Roster(7, {nodes[0]}, RosterParameters());
   AuditReport report = council.RunAudit();
   EXPECT_EQ(report.of_other_rosters, 1u);
+  EXPECT_FALSE(report.HasEnoughLogs());
   EXPECT_EQ(report.thin_epochs, std::set<uint32_t>());
   council.Intercept(0, "", Refusal());
   EXPECT_EQ(council.RunAudit().thin_epochs, std::set<uint32_t>({7}));
@@ -302,6 +303,12 @@ TEST(HistoryAudit, TellsMissingProofsFromRetention) {
          c.Intercept(0, "bundle", Always("x"));
        },
        "rounds=3 missing=1:0123"},
+      {"the only node with a proof stops during the audit",
+       [](C& c) {
+         c.options.all_proofs = true;
+         c.DeleteProof(2, {0, 1, 2}), c.Intercept(3, "bundle", Refusal());
+       },
+       "rounds=3 unfetched=1 3:UNAVAILABLE"},
       {"an open round",
        [](C& c) {
          c.Decide({.number = 4, .record = false});
@@ -319,6 +326,20 @@ TEST(HistoryAudit, TellsMissingProofsFromRetention) {
        },
        "rounds=4 uncertified=4:01"},
   });
+}
+
+TEST(HistoryAudit, RetentionOfManyProofsDuringTheAuditAccusesNoNode) {
+  C c;
+  for (int number = 10; number < 110; ++number) c.Decide({number});
+  c.options.all_proofs = true;
+  c.Intercept(3, "leaves", [&c](const std::string& path) {
+    Reply page = c.Get(3, path);
+    c.Retain(1);
+    return page;
+  });
+  const AuditReport report = c.RunAudit();
+  EXPECT_EQ(report.missing.size(), 0u);
+  EXPECT_GE(report.discarded + report.unfetched, 102u);
 }
 
 TEST(HistoryAudit, StopsAskingForProofsOfInventedRounds) {

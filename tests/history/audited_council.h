@@ -194,6 +194,7 @@ class AuditedCouncil {
     logs("reset", &AuditedLog::reset, true);
     logs("reset_since", &AuditedLog::reset_since, true);
     field("discarded", report.discarded > 0 ? Concat(report.discarded) : "");
+    field("unfetched", report.unfetched > 0 ? Concat(report.unfetched) : "");
     rounds("missing", report.missing);
     rounds("uncertified", report.uncertified);
     rounds("unconfirmed", report.unconfirmed);

@@ -1,6 +1,8 @@
 // decentctl audit: checks that no member has rewritten its log of rounds.
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
+#include <future>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -31,8 +33,8 @@ absl::Status ReadSavedCheckpoints(const std::string& path, history::Book& book) 
   const std::vector<history::Note> notes =
       history::ParseNotes(*text).value_or(std::vector<history::Note>{});
   if (notes.empty()) {
-    return InvalidArgument(path, " is not a file of 'decentctl audit --save', or an editor or a ",
-                           "mail program has changed its lines");
+    return InvalidArgument(path, " is not a file of 'decentctl audit --save', or it is cut, or an ",
+                           "editor or a mail program has changed its lines");
   }
   if (std::ranges::all_of(notes, [&](const history::Note& note) { return book.Add(note); })) {
     return absl::OkStatus();
@@ -47,24 +49,19 @@ absl::Status ReadSavedFiles(const AuditCommandOptions& options, history::Book& b
   if (!options.since.empty()) status.Update(ReadSavedCheckpoints(options.since, book));
   if (options.save.empty()) return status;
   status.Update(CheckReplaceable(options.save));
-  std::error_code missing;
-  if (status.ok() && std::filesystem::file_size(options.save, missing) > 0 && !missing) {
+  if (std::error_code error; status.ok() && std::filesystem::exists(options.save, error)) {
     status.Update(ReadSavedCheckpoints(options.save, book));
   }
   return status;
 }
 
-ExitCode ExitOfAudit(const history::AuditReport& report, const history::AuditOptions& audit,
-                     const Context& context) {
+ExitCode ExitOfAudit(const history::AuditReport& report, const Context& context) {
   if (report.Tampered()) return ExitCode::kRewritten;
   if (!report.missing.empty()) return ExitCode::kNotFound;
-  if (report.CoversSaved()) return ExitCode::kOk;
-  const bool of_members = std::ranges::all_of(audit.saved.notes(), [&](const auto& saved) {
-    return audit.rosters.front().FindKey(saved.first.origin.owner).has_value();
-  });
+  if (report.CoversSaved()) return report.unfetched > 0 ? ExitCode::kUnreachable : ExitCode::kOk;
   return context.Fail(
       ExitCode::kUnreachable,
-      of_members
+      report.saved_of_former_members == 0
           ? "too few of the saved logs were read; start their nodes, or name them with --node"
           : "too many of the saved logs belong to no present member; if the file is of this "
             "council and its members have changed, move it away, and save a new one");
@@ -84,6 +81,19 @@ ExitCode FailWithoutLogs(const history::AuditReport& report, const std::vector<s
   return context.Fail(ExitCode::kUnreachable, "cannot read any log: " + JoinReasons(reasons));
 }
 
+// A frozen node delays the audit by a minute, so the user learns its address earlier.
+history::Source SourceOf(const CouncilClient& client, std::ostream& progress, std::mutex& mutex) {
+  return [&, is_named = false](const std::string& path) mutable {
+    auto reply = std::async(std::launch::async, [&] { return client.Get(path); });
+    if (reply.wait_for(std::chrono::seconds(3)) == std::future_status::timeout &&
+        !std::exchange(is_named, true)) {
+      const std::lock_guard lock(mutex);
+      progress << "Waiting for " << client.url() << "\n";
+    }
+    return reply.get();
+  };
+}
+
 ExitCode RunAudit(const Context& context, const AuditCommandOptions& options,
                   const OnlineSetup& setup) {
   if (!setup.roster) {
@@ -96,9 +106,10 @@ ExitCode RunAudit(const Context& context, const AuditCommandOptions& options,
   if (absl::Status status = ReadSavedFiles(options, audit.saved); !status.ok())
     return context.Fail(status);
   std::vector<std::string> urls;
+  std::mutex mutex, progress_mutex;
   for (const auto& client : setup.clients) {
     urls.push_back(client->url());
-    audit.sources.emplace_back([&client](const std::string& path) { return client->Get(path); });
+    audit.sources.push_back(SourceOf(*client, context.err, progress_mutex));
   }
   audit.rosters = setup.earlier;
   audit.rosters.insert(audit.rosters.begin(), roster);
@@ -112,7 +123,6 @@ ExitCode RunAudit(const Context& context, const AuditCommandOptions& options,
     pause += pause / 4;
     return left > absl::ZeroDuration();
   };
-  std::mutex mutex;
   audit.run_all = [](const std::vector<history::Task>& tasks) {
     const std::vector<std::jthread> threads(tasks.begin(), tasks.end());
   };
@@ -127,16 +137,26 @@ ExitCode RunAudit(const Context& context, const AuditCommandOptions& options,
   }
   context.out << (options.json ? DumpJson(AuditJson(report, roster, urls))
                                : AuditText(report, roster, urls));
-  const ExitCode exit = ExitOfAudit(report, audit, context);
+  const ExitCode exit = ExitOfAudit(report, context);
   if (options.save.empty()) return exit;
   if (report.Tampered() || !report.CoversSaved()) {
     context.Warn(options.save + " is not written, because the audit has failed");
     return exit;
   }
-  const absl::Status saved = ReplaceFile(options.save, report.to_save.Text());
+  // Only the previous file still binds the members that have left.
+  const std::string previous = Concat(options.save, ".before-epoch-", roster.epoch());
+  absl::Status saved;
+  if (report.saved_of_former_members > 0) saved = ReplaceFile(previous, audit.saved.Text());
+  if (saved.ok()) saved = ReplaceFile(options.save, report.to_save.Text());
   if (!saved.ok()) return context.Fail(saved);
   if (report.saved_logs == 0) {
     context.err << "Began " << options.save << ". There were no saved checkpoints to compare.\n";
+    if (!report.thin_epochs.empty())
+      context.Warn(options.save + " has too few logs to protect every round");
+  }
+  if (report.saved_of_former_members > 0) {
+    context.Warn(Concat(options.save, " no longer has the logs of former members; the previous ",
+                        "file is ", previous));
   }
   return exit;
 }

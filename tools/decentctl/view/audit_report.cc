@@ -44,8 +44,9 @@ void AppendGapsOfAudit(std::string& text, const AuditReport& report, const Roste
     }
   }
   if (report.of_other_rosters > 0) {
-    Append(text, "No proof was checked for ", CountWithCommas(report.of_other_rosters, "round"),
-           " of other rosters. Update roster and earlier_rosters in client.yaml.\n");
+    Append(text, "Rounds of other rosters can be missing, and no proof was checked for ",
+           CountWithCommas(report.of_other_rosters, "round"),
+           " of them. Update roster and earlier_rosters in client.yaml.\n");
   }
   if (report.saved_logs > 0 && report.saved_logs < needed) {
     Append(text, "The saved file has only ", FormatCount(report.saved_logs, "log"),
@@ -112,6 +113,11 @@ std::string AuditText(const AuditReport& report, const Roster& roster,
     Append(text, "Saved logs that have only grown: ", report.saved_logs_verified, " of ",
            report.saved_logs, ".\n");
   }
+  if (report.saved_of_former_members > 0) {
+    Append(text,
+           "Saved logs of former members, which were not read: ", report.saved_of_former_members,
+           ".\n");
+  }
   for (size_t i = 0; i < report.logs.size(); ++i)
     AppendAuditedLog(text, roster.nodes()[i].name, report.logs[i]);
   for (size_t i = 0; i < urls.size(); ++i) {
@@ -126,9 +132,12 @@ std::string AuditText(const AuditReport& report, const Roster& roster,
                       report.unconfirmed, roster);
   AppendAuditedRounds(text, "Decided rounds that are still open, or were abandoned",
                       report.uncertified, roster);
+  if (report.unfetched > 0) {
+    Append(text, "Could not fetch ", CountWithCommas(report.unfetched, "proof"),
+           ". Repeat the audit.\n");
+  }
   if (report.discarded > 0) {
-    Append(text, "The proofs of the oldest ", CountWithCommas(report.discarded, "round"),
-           " are deleted, as retention does.\n");
+    Append(text, "Deleted, as retention does: ", CountWithCommas(report.discarded, "proof"), ".\n");
   }
   return text;
 }
@@ -168,12 +177,15 @@ nlohmann::ordered_json AuditJson(const AuditReport& report, const Roster& roster
   }
   return {{"rounds", report.rounds},
           {"changed", report.Tampered()},
-          {"enough_logs", report.thin_epochs.empty()},
+          {"enough_logs", report.HasEnoughLogs()},
           {"rounds_of_other_rosters", report.of_other_rosters},
           {"logs", logs},
           {"saved_logs", report.saved_logs},
           {"saved_logs_verified", report.saved_logs_verified},
+          {"saved_logs_of_former_members", report.saved_of_former_members},
+          {"enough_saved_logs", report.CoversSaved()},
           {"discarded_proofs", report.discarded},
+          {"unfetched_proofs", report.unfetched},
           {"missing_proofs", rounds(report.missing)},
           {"different_verdicts", rounds(report.disputed)},
           {"unconfirmed", rounds(report.unconfirmed)},
