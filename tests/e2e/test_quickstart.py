@@ -157,6 +157,20 @@ class Quickstart(WithScript):
         self.run_it("clean")
         self.assertFalse(self.directory.exists())
 
+    def test_scripted_members_replace_a_model_that_cannot_be_downloaded(self):
+        clone = self.directory.parent / "clone"
+        shutil.copytree(ROOT / "deploy", clone / "deploy")
+        (clone / "deploy/models/install_small_model.sh").write_text(
+            "#!/bin/sh\necho 403 Forbidden >&2\nexit 1\n")
+        tree = shutil.copytree(self.programs, clone / "build/release", symlinks=True)
+        (tree / "build.ninja").write_text("build decentd decentctl decentd-drill: phony\n")
+        self.addCleanup(self.run_it, "stop", root=clone)
+        shown = self.run_it("--no-install", "--port-base", str(self.base), root=clone,
+                            DECENTD_MODEL_DIR="", XDG_CACHE_HOME=str(clone / "cache"))
+        for words in ("403 Forbidden", "scripted", "local/360m"):
+            self.assertIn(words, shown)
+        self.assertEqual(self.proofs(), 1)
+
     def test_the_commands_of_the_first_steps(self):
         home = Home(self)
         pages = (ROOT / "README.md").read_text() + (ROOT / "docs" / "SETUP.md").read_text()
