@@ -97,6 +97,8 @@ AS_WRITTEN = [
     "handlers[0](event) and a[i][j]",
     "42.",
     "> 5",
+    ">",
+    "* * * * *",
     ">>> 1 + 1",
     "# of apples = 5",
     "Total\n=====\n12\n---\n15",
@@ -178,9 +180,34 @@ class Markdown(ChatTest):
         self.show(page, f"```markdown\n{quoted}\n```")
         self.assertEqual(page.locator("#shown pre").all_text_contents(), [quoted])
 
+    def test_code_can_begin_in_the_line_of_its_fence(self):
+        page = self.chat()
+        for first, code in [
+            ("SELECT * FROM t", "SELECT * FROM t\nb"),
+            ('{"a": 1,', '{"a": 1,\nb'),
+            ("SQL", "b"),
+            ('Python title="a.py"', "b"),
+            ("{r setup}", "b"),
+        ]:
+            self.show(page, f"```{first}\nb\n```")
+            self.assertEqual(page.locator("#shown pre").all_text_contents(), [code])
+
+    def test_a_formula_that_tex_would_misread_keeps_its_source(self):
+        page = self.chat()
+        for tex in "2^10 = 1024", "10^-3", "X ~ N(0,1)", "S = {{}, {1,2}}", r"p \not\implies q":
+            self.assertEqual(self.show(page, rf"\({tex}\)"), rf"\({tex}\)")
+        self.show(page, r"\(2^{10} + 1{,}000~\text{m} + 0.\overline{142857}\)")
+        period = page.locator("#shown menclose")
+        self.assertEqual(period.text_content(), "142857")
+        self.assertEqual(period.evaluate("one => getComputedStyle(one).borderTopStyle"), "solid")
+
     def test_a_formula_keeps_its_lines_and_is_copied_as_its_source(self):
         page = self.chat(permissions=["clipboard-read", "clipboard-write"])
-        for tex in r"12 \times 3 = 36 \\ 36 + 4 = 40", r"\boxed{12 = 36 \\[2pt] 36 = 40}":
+        for tex in (
+            r"12 \times 3 = 36 \\ 36 + 4 = 40",
+            r"\boxed{12 = 36 \\[2pt] 36 = 40}",
+            "x = 36\ny = 36",
+        ):
             self.show(page, rf"\[ {tex} \]")
             upper, lower = (one.bounding_box() for one in page.locator("mn:text-is('36')").all())
             self.assertGreater(lower["y"], upper["y"] + upper["height"])

@@ -34,6 +34,9 @@ class Recovery(ChatTest):
         turn.locator("[data-member=carol]", has_text="no credit").wait_for()
         self.models.recover()
         answer(turn)
+        turn.locator("details.summary > summary").click()
+        turn.locator("[data-missing=carol]", has_text="no credit").wait_for()
+        self.assertEqual(turn.locator("[data-chosen]").count(), 0)
 
     def test_a_reload_pays_once(self):
         for model, script, rounds in [

@@ -56,6 +56,7 @@ TEST(PrintableLine, WhiteSpaceBecomesOneSpace) {
 
 TEST(Shorten, CutsByColumnsNotBytes) {
   EXPECT_EQ(DisplayWidth("世界e\u0301"), 5u);
+  EXPECT_EQ(DisplayWidth("a\u0903\u093E\u3248\u4DC0"), 7u);
   EXPECT_EQ(Shorten("世界世界", 5), "世界…");
   EXPECT_EQ(Shorten("世界世界", 4), "世…");
   EXPECT_EQ(Shorten("abc", 3), "abc");

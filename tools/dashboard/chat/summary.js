@@ -99,7 +99,8 @@ function answerCards(report, label, isFinal, { chosen, choose }) {
   const missing = withMissing(report).answers.filter(({ usable }) => !usable);
   return [
     h('h3', {}, label), h('div', { class: 'side-by-side' }, rankedAnswers(report).map(card)),
-    missing.length > 0 && h('p', { class: 'hint' }, 'No answer from ', who.all(missing.map(({ name }) => name)), '.'),
+    missing.map(({ name, abstain }) => h('p', { class: 'hint', 'data-missing': name }, 'No answer from ', who(name),
+      abstain ? [': ', words(abstain.detail || abstain.reason)] : ' in time.')),
   ];
 }
 
@@ -134,7 +135,7 @@ function proofInWords(checked, checkAgain) {
   return [
     h('p', {}, `This browser has verified that ${decisions.length} of ${roster.n} nodes signed this `,
       'result for this conversation. A signature does not make an answer true.'),
-    query.members && h('p', {}, 'Chosen members: ',
+    query.members.length > 0 && h('p', {}, 'Chosen members: ',
       choiceFact(query.members, { workers: panels.answers.faulty, judges: panels.sheets.faulty })[1]),
     advice && h('p', {}, advice, ' Compare the id with ', h('code', {}, 'decentctl roster show'), ': ',
       h('code', { class: 'id' }, clusterId), ' ',

@@ -7,7 +7,7 @@ const FENCE = /^([ \t]*)(`{3,}(?=[^`]*$)|~{3,}(?=[^~]*$))(.*)$/;
 // A row of stars begins a line of a crontab.
 const ITEM = /^([ \t]*)([-+]|\*(?! +\*[ /])|\d{1,9}[.)])([ \t]+)(?=\S)(\[[ xX]\] )?/;
 const QUOTE = /^[ \t]*>(?: |$)/;
-const RULER = /^[ \t]*([-*_])(?: *\1){2,}[ \t]*$/;
+const RULER = /^[ \t]*(?:([-_])(?: *\1){2,}|\*{3,}|\* \* \*)[ \t]*$/;
 const TABLE_RULER = /^[ \t]*\|?(?: *:?-+:? *\|)+(?: *:?-+:?)?[ \t]*$/;
 // After a sign, this text continues a calculation.
 const OPERAND = /^[-($€£.\\]*(?:\d|\p{Ll}+\(|\p{L}(?![\p{L}'’-]| [*_`"“]*\p{L}{2}))/u;
@@ -67,6 +67,10 @@ function lastLineOf(lines, start) {
 function fence(lines, start) {
   const [, space, mark, language] = FENCE.exec(lines[start]) ?? [];
   const end = mark && closingFence(lines, start);
+  // Some models begin their code in the line of the fence.
+  if (mark && /^[^\p{Ll}\s]\S*\s+\S/u.test(language) && !/^\{[.a-z]|^\w+ +\w+=/.test(language)) {
+    return [codeNode([space + language, ...lines.slice(start + 1, end)], space, ''), end + 1];
+  }
   return mark && [codeNode(lines.slice(start + 1, end), space, language.trim()), end + 1];
 }
 
@@ -95,6 +99,7 @@ const ruler = (lines, start) => RULER.test(lines[start]) && isBlank(lines[start 
 function quote(lines, start) {
   if (!QUOTE.test(lines[start]) || OPERAND.test(lines[start].replace(QUOTE, '').replace(ITEM, ''))) return false;
   const end = firstLine(lines, start, (line) => !QUOTE.test(line));
+  if (lines.slice(start, end).every((line) => isBlank(line.replace(QUOTE, '')))) return false;
   return [['blockquote', {}, blocks(lines.slice(start, end).map((line) => line.replace(QUOTE, '')), 0)], end];
 }
 

@@ -5,6 +5,8 @@ import { countHidden } from '../dom.js';
 const MAX_FORMULA_LENGTH = 10_000;
 // Macros can expand without a limit, and messages go to the browser's console.
 const PROGRAMS = /\\(?:[gex]?def|(?:future)?let|(?:new|renew|provide)command|(?:err)?message|show)(?![a-zA-Z])/;
+// The typeset formula would mean something else: 2^10, 10^-3, X ~ N, S = {1, 2}, and a negated long arrow.
+const MISREAD = /[\^_]\d\d|\^-\d|(?:^|[\s(])~|(?:^|[=(])\s*\{[^\\=]*,|\\not\s*\\(?:[!,;]|implie|iff|[lL]ong)/;
 // The parts of a formula that only arrange it. A phantom of zeros and signs aligns a sum.
 const LAYOUT = new RegExp(String.raw`\\begin\{(?:array|alignedat)\}\{[^}]*\}|\\phantom\{[0\s.,+=-]*\}|` +
   String.raw`\\(?:begin|end|color|textcolor|[hv]space)\{[^}]*\}|\\\\(?:\[[\d.]+[a-z]{2}\])?|\\[a-zA-Z]+\*?`, 'g');
@@ -53,16 +55,18 @@ function inLines(children) {
     : [['mtable', { displaystyle: 'true' }, lines.map((line) => ['mtr', {}, [['mtd', {}, line]]])]];
 }
 
+const textOf = (node) => (typeof node === 'string' ? node : node[0] === 'mphantom' ? '' : node[2].map(textOf).join(''));
+
 function mathOf(node, alphabet) {
   if (typeof node === 'string') return alphabet ? inAlphabet(node, alphabet) : node;
   const [tag, attributes, children] = node;
+  // Chromium does not stretch this bar, which marks the period of 0.142857…
+  if (tag === 'mover' && textOf(children[1]) === '‾') return mathOf(['menclose', { notation: 'top' }, [children[0]]]);
   // The page ignores wider spaces, which would join the numbers beside them.
   if (tag === 'mspace' && parseFloat(attributes.width) > 2) attributes.width = '2em';
   return [tag, attributes, inLines(children.filter(([name]) => name !== 'annotation')
     .map((child) => mathOf(child, ALPHABETS.get(attributes.mathvariant))))];
 }
-
-const textOf = (node) => (typeof node === 'string' ? node : node[0] === 'mphantom' ? '' : node[2].map(textOf).join(''));
 
 const symbolsOf = (text) =>
   text.normalize('NFKD').replaceAll('−', '-').replaceAll('∗', '*').match(/[\p{L}\p{N}+*/=<>%-]/gu) ?? [];
@@ -75,9 +79,11 @@ function showsAll(math, tex) {
 
 /** Null if the formula would lose a letter, a digit, an operator or an invisible character. */
 function formula(katex, { tex, display, source }) {
-  if (tex.length > MAX_FORMULA_LENGTH || countHidden(tex) > 0 || PROGRAMS.test(tex)) return null;
-  // In TeX, "%" would hide the rest of the line, and "2 3" would become "23".
+  if (tex.length > MAX_FORMULA_LENGTH || countHidden(tex) > 0 || PROGRAMS.test(tex) || MISREAD.test(tex)) return null;
+  // In TeX, "%" would hide the rest of the line, and "2 3" would become "23", also in two lines.
   const literal = tex.replaceAll(/\\.|%/g, (match) => (match === '%' ? '\\%' : match))
+    .replaceAll(/\\begin[^]*|(?<=[A-Za-z\d])(?<!\\[A-Za-z]+)(?<gap> *\n\s*)(?=[A-Za-z\d])/g,
+      (match, gap) => (gap && display ? ' \\\\ ' : match))
     .replaceAll(/(?<=\d)(?<!\\[dt]?(?:frac|binom)\s*\d)\s+(?=\d)/g, '\\ ');
   const [[, , [markup]]] = treeOfMarkup(katex.renderToString(literal,
     { output: 'mathml', displayMode: display, strict: 'ignore', trust: false }));

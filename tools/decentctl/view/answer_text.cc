@@ -92,10 +92,17 @@ size_t AppendCodeRows(std::vector<std::string>& rows, std::span<const std::strin
   const std::string_view fence = FenceOf(lines[0]);
   std::string margin(MarksOf(lines[0]));
   for (char& c : margin) c = c == '\t' || c == '>' ? c : ' ';
+  // Models nest equal fences when they quote Markdown.
+  const bool nests = Trim(lines[0]).ends_with("markdown") || Trim(lines[0]).ends_with("`md");
+  int depth = 1;
   const auto close = std::find_if(lines.begin() + 1, lines.end(), [&](std::string_view line) {
     const size_t marks = MarksOf(line).size();
-    return marks < margin.size() + 4 && FenceOf(line).starts_with(fence) &&
-           line.find_first_not_of(" \t>") == marks && FenceOf(line) == Trim(line.substr(marks));
+    if (marks >= margin.size() + 4 || !FenceOf(line).starts_with(fence) ||
+        line.find_first_not_of(" \t>") != marks) {
+      return false;
+    }
+    depth += FenceOf(line) == Trim(line.substr(marks)) ? -1 : static_cast<int>(nests);
+    return depth == 0;
   });
   const std::span<const std::string_view> code(lines.begin() + 1, close);
   for (const std::string_view line : code) {

@@ -36,6 +36,9 @@ bool IsPhrase(std::string_view before, std::string_view mark, std::string_view i
   const std::string_view word = words.substr(words.find_last_of(" \n") + 1);
   const bool is_option = word.size() > 1 && word.front() == '-' && absl::ascii_islower(word.back());
   const bool is_pattern = mark.size() == 1 && (last == "\"" || last == "'" || is_option);
+  // Beside other signs, the marks are those of COUNT(*), *.* or src/**/*.js.
+  static const re2::RE2 words_inside(R"([*_]*["'(`$\\]*[^\x00-/:-@\[-`{-~].*[^/(\\]|[\pL\pN])");
+  if (!re2::RE2::FullMatch({inside.data(), inside.size()}, words_inside)) return false;
   return mark != "__" && !multiplies && !is_pattern && inside.find('\n') == inside.npos &&
          is_edge(last, " \n(\"'*_") && is_edge(after, " \n.,;:!?)\"'*_");
 }

@@ -43,8 +43,13 @@ bool IsHidden(char32_t code) {
   return category == UTF8PROC_CATEGORY_CC || category == UTF8PROC_CATEGORY_CF;
 }
 
+// Terminals follow the C library, which has more columns for vowel signs and two ranges of symbols.
 size_t Width(char32_t code) {
-  return static_cast<size_t>(utf8proc_charwidth(static_cast<utf8proc_int32_t>(code)));
+  const auto point = static_cast<utf8proc_int32_t>(code);
+  if (utf8proc_category(point) == UTF8PROC_CATEGORY_MC)
+    return std::max(utf8proc_charwidth(point), 1);
+  if ((code >= 0x3248 && code <= 0x324F) || (code >= 0x4DC0 && code <= 0x4DFF)) return 2;
+  return static_cast<size_t>(utf8proc_charwidth(point));
 }
 
 // As in systemd's tools, an unset locale counts as UTF-8, because containers have none.
