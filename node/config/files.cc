@@ -99,8 +99,16 @@ std::string FolderOf(const std::string& path) {
 // A rename would fail on a directory, and would delete a device such as /dev/null.
 absl::Status ExpectFileOrNothing(const std::string& path) {
   struct stat status {};
-  if (stat(path.c_str(), &status) != 0 || S_ISREG(status.st_mode)) return absl::OkStatus();
-  return InvalidArgument(path, " is a directory, a pipe or a device; expected a file");
+  if (stat(path.c_str(), &status) != 0) return absl::OkStatus();
+  if (!S_ISREG(status.st_mode))
+    return InvalidArgument(path, " is a directory, a pipe or a device; expected a file");
+  // /dev/stdout can be a link to a log.
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) {
+    struct stat own {};
+    if (fstat(stream, &own) == 0 && own.st_dev == status.st_dev && own.st_ino == status.st_ino)
+      return InvalidArgument(path, " receives this program's output; name another file");
+  }
+  return absl::OkStatus();
 }
 
 absl::Status SyncFolder(const std::string& folder) {

@@ -37,7 +37,7 @@ absl::Status CreateFile(const std::string& path, std::string_view content, int m
 std::string TargetOf(const std::string& path);
 
 // Replaces the target atomically and keeps its mode. The new content is durable on return.
-// INVALID_ARGUMENT for a directory, a pipe or a device.
+// INVALID_ARGUMENT for a directory, a pipe, a device, or the file of standard output.
 absl::Status ReplaceFile(const std::string& path, std::string_view content);
 
 // Tries the first steps of ReplaceFile, before work whose result the file is to hold. The file

@@ -270,13 +270,17 @@ class Up(unittest.TestCase):
         home.ask("--save", "proof")
         home.ask("--save", "proof")
         nodes = home.council / "nodes"
-        for file in (document, nodes / "roster.yaml", nodes / "node1/identity.key"):
+        of_node = [nodes / "node1" / name for name in ("identity.key", "identity.binding")]
+        for file in (document, nodes / "roster.yaml", *of_node):
             before = file.read_bytes()
             for option in ("--save", "--id-file"):
                 home.run("ask", "Why?", "--file", document, option, file, expect=1)
             if file != document:
                 home.run("rounds", "export", "last", "--out", file, expect=1)
             self.assertEqual(file.read_bytes(), before)
+        appending = ("sh", "-c", '"$@" >>notes.txt', "sh")
+        home.run("ask", "Why?", "--id-file", "/proc/self/fd/1", before=appending, expect=1)
+        self.assertEqual(document.read_text(), "Canberra")
 
     def test_weak_rules_are_named(self):
         home = self.home

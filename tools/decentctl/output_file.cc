@@ -15,6 +15,9 @@ absl::Status CheckOutputFile(const std::string& path, const std::vector<std::str
   const char* content = nullptr;
   if (ReadKeyFileInfo(path).ok()) content = "a secret key";
   if (LoadRoster(path).ok()) content = "a roster";
+  const std::filesystem::path name = std::filesystem::path(TargetOf(path)).filename();
+  if (name == "identity.binding" || name == "node.yaml" || name == "client.yaml")
+    content = "a file of a node or client";
   for (const std::string& input : inputs) {
     if (std::error_code error; std::filesystem::equivalent(input, path, error))
       content = "an input of this command";

@@ -8,7 +8,8 @@
 
 namespace decentd {
 
-// Like CheckReplaceable, but also rejects a key file, a roster, and the command's `inputs`.
+// Like CheckReplaceable, but also rejects the files of nodes and clients, and the command's
+// `inputs`.
 absl::Status CheckOutputFile(const std::string& path, const std::vector<std::string>& inputs = {});
 
 }  // namespace decentd
