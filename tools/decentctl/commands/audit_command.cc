@@ -146,7 +146,11 @@ ExitCode RunAudit(const Context& context, const AuditCommandOptions& options,
   // Only the previous file still binds the members that have left.
   const std::string previous = Concat(options.save, ".before-epoch-", roster.epoch());
   absl::Status saved;
-  if (report.saved_of_former_members > 0) saved = ReplaceFile(previous, audit.saved.Text());
+  if (report.saved_of_former_members > 0) {
+    if (std::error_code error; std::filesystem::exists(previous, error))
+      saved = ReadSavedCheckpoints(previous, audit.saved);
+    if (saved.ok()) saved = ReplaceFile(previous, audit.saved.Text());
+  }
   if (saved.ok()) saved = ReplaceFile(options.save, report.to_save.Text());
   if (!saved.ok()) return context.Fail(saved);
   if (report.saved_logs == 0) {
