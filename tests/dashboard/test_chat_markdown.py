@@ -185,7 +185,8 @@ class Markdown(ChatTest):
         for first, code in [
             ("SELECT * FROM t", "SELECT * FROM t\nb"),
             ('{"a": 1,', '{"a": 1,\nb'),
-            ("SQL", "b"),
+            ("Visual Basic", "b"),
+            ("C++ (main.cpp)", "b"),
             ('Python title="a.py"', "b"),
             ("{r setup}", "b"),
         ]:
@@ -194,7 +195,8 @@ class Markdown(ChatTest):
 
     def test_a_formula_that_tex_would_misread_keeps_its_source(self):
         page = self.chat()
-        for tex in "2^10 = 1024", "10^-3", "X ~ N(0,1)", "S = {{}, {1,2}}", r"p \not\implies q":
+        powers = "2^10 = 1024", "10^-3", "2^0.5", "e^-x", "e^(2x)", r"\sqrt 25"
+        for tex in *powers, "X ~ N(0,1)", "S = {{}, {1,2}}", r"p \not\implies q":
             self.assertEqual(self.show(page, rf"\({tex}\)"), rf"\({tex}\)")
         self.show(page, r"\(2^{10} + 1{,}000~\text{m} + 0.\overline{142857}\)")
         period = page.locator("#shown menclose")
@@ -207,10 +209,13 @@ class Markdown(ChatTest):
             r"12 \times 3 = 36 \\ 36 + 4 = 40",
             r"\boxed{12 = 36 \\[2pt] 36 = 40}",
             "x = 36\ny = 36",
+            "\\alpha = \\sqrt{36}\n-(y + 1) = 36",
         ):
             self.show(page, rf"\[ {tex} \]")
             upper, lower = (one.bounding_box() for one in page.locator("mn:text-is('36')").all())
             self.assertGreater(lower["y"], upper["y"] + upper["height"])
+        self.show(page, "\\[\nI = \\sum_{i=1}^n\ni^2\n= 5\n\\]")
+        self.assertEqual(page.locator("#shown math:not(:has(mtable))").count(), 1)
         text = r"So $2^{10}$ is *not* \(\frac{1}{2}\)."
         self.show(page, text)
         page.evaluate(SELECT_ALL)

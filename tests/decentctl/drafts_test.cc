@@ -106,6 +106,9 @@ TEST(Markdown, ShowsHeadingsListsAndEmphasis) {
       "  1. \x1b[3m\x1b[0m\x1b[1m\x1b[3mAll\x1b[0m\x1b[3m\x1b[0m of it.\n");
   EXPECT_EQ(WithoutStyles(AnswerText("So **`a*b`** is **17*25 = 425**.", kColoured)),
             "  So `a*b` is 17*25 = 425.\n");
+  EXPECT_EQ(
+      WithoutStyles(AnswerText("So **-3**, **[Name]**, *(a note)* and 是**重要**的.", kColoured)),
+      "  So -3, [Name], (a note) and 是重要的.\n");
 }
 
 TEST(Markdown, FormulasAndCodeKeepEachCharacter) {
@@ -118,6 +121,10 @@ TEST(Markdown, FormulasAndCodeKeepEachCharacter) {
                            "Use COUNT(*), because COUNT(*) counts all rows.",
                            "Delete *.log and *.tmp, also src/**/*.js and **/test/**.",
                            "Read (*p) and (*q), or ****-****-1234.",
+                           "The **A* algorithm** finds paths.",
+                           "Use *p to read, and char* to declare.",
+                           "Use *args and **kwargs; a char* points.",
+                           "Read (*p) and (*q) or \"*\" and \"*\".",
                            "Send */*, or match *.* there.",
                            "Multiply (*), raise (**) or unpack (*).",
                            "```markdown\n```sh\nls\n```\n## Usage\n- **fast** mode\n```",

@@ -6,7 +6,8 @@ const MAX_FORMULA_LENGTH = 10_000;
 // Macros can expand without a limit, and messages go to the browser's console.
 const PROGRAMS = /\\(?:[gex]?def|(?:future)?let|(?:new|renew|provide)command|(?:err)?message|show)(?![a-zA-Z])/;
 // The typeset formula would mean something else: 2^10, 10^-3, X ~ N, S = {1, 2}, and a negated long arrow.
-const MISREAD = /[\^_]\d\d|\^-\d|(?:^|[\s(])~|(?:^|[=(])\s*\{[^\\=]*,|\\not\s*\\(?:[!,;]|implie|iff|[lL]ong)/;
+const MISREAD =
+  /[\^_]\d\.?\d|\^-\w|\^\(|\\sqrt *\d\d|(?:^|[\s(])~|(?:^|[=(])\s*\{[^\\=]*,|\\not\s*\\(?:[!,;]|implie|iff|[lL]ong)/;
 // The parts of a formula that only arrange it. A phantom of zeros and signs aligns a sum.
 const LAYOUT = new RegExp(String.raw`\\begin\{(?:array|alignedat)\}\{[^}]*\}|\\phantom\{[0\s.,+=-]*\}|` +
   String.raw`\\(?:begin|end|color|textcolor|[hv]space)\{[^}]*\}|\\\\(?:\[[\d.]+[a-z]{2}\])?|\\[a-zA-Z]+\*?`, 'g');
@@ -77,13 +78,19 @@ function showsAll(math, tex) {
   return symbolsOf(tex.replaceAll(LAYOUT, '')).every((symbol) => shown.set(symbol, shown.get(symbol) - 1).get(symbol) >= 0);
 }
 
+// TeX would join equations that stand below each other: "x = 5y = 6".
+function withBreaks(tex) {
+  if (/\\begin|\\\\/.test(tex)) return tex;
+  const isEquation = (line = '') => /^\s*[^=\s][^=]*=.*[^\s=+*/,-]\s*$/.test(line.replaceAll(/\{[^{}]*\}/g, 'x'));
+  return tex.split('\n').map((line, i, lines) => (isEquation(line) && isEquation(lines[i + 1]) ? `${line} \\\\` : line))
+    .join('\n');
+}
+
 /** Null if the formula would lose a letter, a digit, an operator or an invisible character. */
 function formula(katex, { tex, display, source }) {
   if (tex.length > MAX_FORMULA_LENGTH || countHidden(tex) > 0 || PROGRAMS.test(tex) || MISREAD.test(tex)) return null;
-  // In TeX, "%" would hide the rest of the line, and "2 3" would become "23", also in two lines.
-  const literal = tex.replaceAll(/\\.|%/g, (match) => (match === '%' ? '\\%' : match))
-    .replaceAll(/\\begin[^]*|(?<=[A-Za-z\d])(?<!\\[A-Za-z]+)(?<gap> *\n\s*)(?=[A-Za-z\d])/g,
-      (match, gap) => (gap && display ? ' \\\\ ' : match))
+  // In TeX, "%" would hide the rest of the line, and "2 3" would become "23".
+  const literal = (display ? withBreaks(tex) : tex).replaceAll(/\\.|%/g, (match) => (match === '%' ? '\\%' : match))
     .replaceAll(/(?<=\d)(?<!\\[dt]?(?:frac|binom)\s*\d)\s+(?=\d)/g, '\\ ');
   const [[, , [markup]]] = treeOfMarkup(katex.renderToString(literal,
     { output: 'mathml', displayMode: display, strict: 'ignore', trust: false }));

@@ -19,13 +19,31 @@ constexpr char kDroppedMark = '\x03';
 
 #ifdef MD_FLAG_NOHTML
 
+// Equal runs of marks stand on both sides, and a single mark encloses only words. Otherwise, they
+// belong to code such as COUNT(*), src/**/*.js, or *p and char*.
+bool EnclosesText(std::string_view before, std::string_view mark, std::string_view inside,
+                  std::string_view after) {
+  static const re2::RE2 words(
+      R"(["“(]?(?:\pL[\pL\pM]|[a\p{Lu}] \pL{2})[\pL\pM\pN .,:!?'’"“”()&—–-]*)");
+  static const re2::RE2 text(R"([^\s/.,)](?:.*[^\s/\\])?)");
+  const char sign = mark.front();
+  const size_t start = inside.find_first_not_of(sign), end = inside.find_last_not_of(sign) + 1;
+  if (start == inside.npos) return false;
+  const size_t opening = before.size() - (before.find_last_not_of(sign) + 1) + mark.size() + start;
+  const size_t closing =
+      inside.size() - end + mark.size() + std::min(after.find_first_not_of(sign), after.size());
+  return opening == closing && (opening == mark.size() || opening == 3) &&
+         re2::RE2::FullMatch({inside.data() + start, end - start}, opening == 1 ? words : text);
+}
+
 // Whether the marks around `inside` stand apart as those of a phrase do. CommonMark also finds
 // emphasis in 17*25 = 17*20, in 2 *3* 4 and in __init__.
 bool IsPhrase(std::string_view before, std::string_view mark, std::string_view inside,
               std::string_view after) {
-  const auto is_edge = [](std::string_view side, std::string_view signs) {
+  const auto is_edge = [&](std::string_view side, std::string_view signs) {
+    // Chinese and Japanese have their own punctuation, and no spaces around bold words.
     return side.empty() || signs.find(side.front()) != signs.npos || side.starts_with("\xE3\x80") ||
-           side.starts_with("\xEF\xBC");  // the punctuation of Chinese and Japanese
+           side.starts_with("\xEF\xBC") || (mark == "**" && !absl::ascii_isascii(side.front()));
   };
   const size_t last_bytes = before.empty() || absl::ascii_isascii(before.back()) ? 1 : 3;
   const std::string_view last = before.substr(before.size() - std::min(last_bytes, before.size()));
@@ -36,11 +54,9 @@ bool IsPhrase(std::string_view before, std::string_view mark, std::string_view i
   const std::string_view word = words.substr(words.find_last_of(" \n") + 1);
   const bool is_option = word.size() > 1 && word.front() == '-' && absl::ascii_islower(word.back());
   const bool is_pattern = mark.size() == 1 && (last == "\"" || last == "'" || is_option);
-  // Beside other signs, the marks are those of COUNT(*), *.* or src/**/*.js.
-  static const re2::RE2 words_inside(R"([*_]*["'(`$\\]*[^\x00-/:-@\[-`{-~].*[^/(\\]|[\pL\pN])");
-  if (!re2::RE2::FullMatch({inside.data(), inside.size()}, words_inside)) return false;
   return mark != "__" && !multiplies && !is_pattern && inside.find('\n') == inside.npos &&
-         is_edge(last, " \n(\"'*_") && is_edge(after, " \n.,;:!?)\"'*_");
+         is_edge(last, " \n(\"'*_") && is_edge(after, " \n.,;:!?)\"'*_") &&
+         EnclosesText(before, mark, inside, after);
 }
 
 // After a sign, this text continues a calculation: a number, a variable or a function.
