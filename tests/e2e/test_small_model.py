@@ -2,12 +2,15 @@
 
 The scores of this model are almost random, so the tests do not check the content of answers."""
 
+import socket
 import unittest
 
 import python_packages
 import small_model
 from cluster import set_models
+from http_client import ask
 from http_cluster import HttpCluster, openai_client
+from up_home import Home
 
 NO_CLIENT = python_packages.missing("openai")
 QUESTION = [{"role": "user", "content": "What is the capital of France?"}]
@@ -79,6 +82,19 @@ class RealModel(unittest.TestCase):
         self.assertTrue(text.strip())
         self.assertIn(finished[-1], ("stop", "length"))
         self.assertGreater(usage.total_tokens, 0)
+
+
+@unittest.skipIf(small_model.MISSING, small_model.MISSING)
+class Up(unittest.TestCase):
+    def test_without_arguments_the_local_model_answers(self):
+        home = Home(self)
+        report = home.up(DECENTD_MODEL_DIR=str(small_model.MODEL_DIR))
+        self.assertEqual([node["model"] for node in report["nodes"]], ["smollm2"] * 4)
+        self.assertEqual(report["withstands"], {"models": 0, "nodes": 1})
+        self.assertTrue(ask(report["dashboard"].rstrip("/"), "Say hello.", model="decent-1"))
+        home.up("scripted")
+        with self.assertRaises(ConnectionRefusedError):
+            socket.create_connection(("127.0.0.1", home.base + 200))
 
 
 if __name__ == "__main__":

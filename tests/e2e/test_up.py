@@ -14,7 +14,6 @@ import subprocess
 import time
 import unittest
 
-import small_model
 from fake_model import ANSWER, JUDGE
 from http_client import ask, check_dashboard
 from ports import free_base
@@ -406,17 +405,6 @@ class Up(unittest.TestCase):
             name = f"{THREE[faulty]} {fault}"
             with self.subTest(name):
                 self.assertEqual([ask(url, f"{name}: {i}?") for i in range(20)], [HONEST] * 20)
-
-    @unittest.skipIf(small_model.MISSING, small_model.MISSING)
-    def test_without_arguments_the_local_model_answers(self):
-        home = self.home
-        report = home.up(DECENTD_MODEL_DIR=str(small_model.MODEL_DIR))
-        self.assertEqual([node["model"] for node in report["nodes"]], ["smollm2"] * 4)
-        self.assertEqual(report["withstands"], {"models": 0, "nodes": 1})
-        self.assertTrue(ask(report["dashboard"].rstrip("/"), "Say hello.", model="decent-1"))
-        home.up("scripted")
-        with self.assertRaises(ConnectionRefusedError):
-            socket.create_connection(("127.0.0.1", home.base + 200))
 
 
 if __name__ == "__main__":
