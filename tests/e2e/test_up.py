@@ -267,7 +267,13 @@ class Up(unittest.TestCase):
         document = home.path / "notes.txt"
         document.write_text("Canberra")
         home.ask("--save", "proof")
-        home.ask("--save", "proof")
+        home.ask("--save", "proof", "--id-file", "node.yaml")  # which does not exist
+        (home.path / "rows.csv").write_text("text\nCanberra\n")
+        link = home.path / "link.csv"
+        link.symlink_to("labelled.csv")
+        home.run("batch", "rows.csv", "--prompt", "Is {text} a city?", "--out", link)
+        self.assertTrue(link.is_symlink())
+        self.assertIn("Canberra", (home.path / "labelled.csv").read_text())
         nodes = home.council / "nodes"
         of_node = [nodes / "node1" / name for name in ("identity.key", "identity.binding")]
         for file in (document, nodes / "roster.yaml", *of_node):

@@ -12,6 +12,7 @@ namespace decentd {
 absl::Status CheckOutputFile(const std::string& path, const std::vector<std::string>& inputs) {
   // First, because reading a pipe would block.
   if (absl::Status status = CheckReplaceable(path); !status.ok()) return status;
+  if (std::error_code error; !std::filesystem::exists(path, error)) return absl::OkStatus();
   const char* content = nullptr;
   if (ReadKeyFileInfo(path).ok()) content = "a secret key";
   if (LoadRoster(path).ok()) content = "a roster";

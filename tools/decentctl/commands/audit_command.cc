@@ -33,8 +33,9 @@ absl::Status ReadSavedCheckpoints(const std::string& path, history::Book& book) 
   const std::vector<history::Note> notes =
       history::ParseNotes(*text).value_or(std::vector<history::Note>{});
   if (notes.empty()) {
-    return InvalidArgument(path, " is not a file of 'decentctl audit --save', or it is cut, or an ",
-                           "editor or a mail program has changed its lines");
+    return InvalidArgument(
+        path, " is not a file of 'decentctl audit --save', or it is cut, or an ",
+        "editor or a mail program has changed it. Restore it, or name another file");
   }
   if (std::ranges::all_of(notes, [&](const history::Note& note) { return book.Add(note); })) {
     return absl::OkStatus();

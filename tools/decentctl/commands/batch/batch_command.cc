@@ -70,7 +70,7 @@ absl::Status WriteOutput(const Context& context, const std::string& path, const 
     context.out << PrintableText(text.str());
     return written;
   }
-  return path.empty() ? job.WriteTo(context.out) : ReplaceOutput(path, job);
+  return path.empty() ? job.WriteTo(context.out) : ReplaceOutput(TargetOf(path), job);
 }
 
 void PrintTotals(const Context& context, const BatchOptions& options, LabelTotals totals,
