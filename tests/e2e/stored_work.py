@@ -51,11 +51,15 @@ def hold_call(home, node):
 
 def leave(home, node):
     """Returns what the user has seen. REQUIRES: the models are Reviewers."""
+    # Each judge then prefers its own answer, so both reports always name dissenting judges.
+    for server in home.servers:
+        server.noise = 0
     request = question(QUESTIONS[0], model="decent-merge", receipt=True, wait_for_all=True)
     merged = chat(node, request)
     assert merged["decent"]["merge"]["status"] == "replaced", merged
     (home.path / "merged.json").write_text(json.dumps(merged))
-    home.run("ask", QUESTIONS[0], "--model", "decent-merge", "--save", "merged.bundle")
+    merge = ("--model", "decent-merge", "--wait-for-all", "--save", "merged.bundle")
+    home.run("ask", QUESTIONS[0], *merge)
     home.run("ask", QUESTIONS[1], "--continue")
     assert conversation_file(home).exists()
     home.run("hook", "install")
