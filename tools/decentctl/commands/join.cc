@@ -9,20 +9,17 @@
 
 #include "absl/time/clock.h"
 #include "crypto/keyfile.h"
-#include "node/config/card.h"
 #include "node/config/client_config.h"
 #include "node/config/earlier_rosters.h"
 #include "node/config/files.h"
 #include "node/config/node_check.h"
-#include "node/config/pasted_line.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_line.h"
 #include "node/config/roster_plan.h"
 #include "node/config/roster_words.h"
-#include "re2/re2.h"
 #include "tools/cluster/find_program.h"
-#include "tools/decentctl/cards.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/commands/pasted_roster.h"
 #include "tools/decentctl/commands/roster_proposals.h"
 #include "tools/decentctl/commands/up/folder.h"
 #include "tools/decentctl/commands/up/processes.h"
@@ -36,25 +33,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
-struct JoinArguments {
-  std::vector<std::string> cards{};
-  std::string directory{};
+struct JoinArguments : PastedRoster {
   std::string bin{};
-  uint32_t epoch = 1;
   int wait_seconds = 5;
-  bool only_cards = false, no_start = false, json = false;
+  bool no_start = false, json = false;
 };
 
 bool HasOtherRoster(const PeerInfo& peer) {
   return peer.state == "other roster" || peer.state == "refused";
-}
-
-// WithoutFormatting also removes ">", "~~", emoji and words in other scripts, which can be a
-// refusal.
-bool HasOnlyQuotesAroundLine(const std::string& text) {
-  static const re2::RE2 alone(
-      R"((?s)[\s\p{Zs}\x00`"'“”‘’]*[Dd].*[[:xdigit:]][\s\p{Zs}\x00`"'“”‘’]*)");
-  return re2::RE2::FullMatch(text, alone);
 }
 
 class Joiner {
@@ -75,9 +61,11 @@ class Joiner {
     const absl::StatusOr<Roster> stored = LoadRoster(config_.roster);
     if (!stored.ok() && !absl::IsNotFound(stored.status())) return context_.Fail(stored.status());
     absl::StatusOr<Roster> roster =
-        arguments_.cards.empty() && stored.ok() ? stored : Wanted(stored);
+        arguments_.cards.empty() && stored.ok()
+            ? stored
+            : WantedRoster(arguments_, site_.common, config_, stored, context_);
     if (!roster.ok()) return context_.Fail(roster.status());
-    if (stored.ok() && IsPresentOrEarlier(*stored, *roster)) {
+    if (stored.ok() && IsPresentOrEarlier(config_, *stored, *roster)) {
       if (roster->epoch() == stored->epoch() &&
           EncodeRosterLine(*roster) != EncodeRosterLine(*stored)) {
         context_.Warn(Concat("the node keeps its own list of addresses. To correct one, edit ",
@@ -104,86 +92,6 @@ class Joiner {
   }
 
  private:
-  absl::StatusOr<Roster> Wanted(const absl::StatusOr<Roster>& stored) const {
-    std::vector<std::string> texts;
-    for (const std::string& argument : arguments_.cards) {
-      absl::StatusOr<std::string> text = PastedText(argument);
-      if (!text.ok()) return text.status();
-      texts.push_back(*std::move(text));
-    }
-    const absl::StatusOr<KeyFileInfo> key = ReadKeyFileInfo(config_.identity_key);
-    if (!key.ok()) return key.status();
-    const std::string all = Join(texts, "\n");
-    const absl::StatusOr<Roster> roster =
-        arguments_.only_cards || !ContainsAny(WithoutFormatting(all), {kRosterLineStart})
-            ? FromCards(texts)
-            : FromTextWithLine(all, stored, key->public_key);
-    if (!roster.ok()) return roster.status();
-    if (!roster->FindKey(key->public_key)) {
-      return InvalidArgument("this roster does not contain the key of ", config_.name,
-                             "; send the line of 'decentctl card' to a member, who proposes it");
-    }
-    return MakeRoster(roster->epoch(), roster->nodes(), roster->parameters());
-  }
-
-  // Anyone in a chat can post a line. A line among other text therefore changes neither the cards'
-  // roster, nor the node's, nor the default rules. To choose it, the operator passes it alone.
-  absl::StatusOr<Roster> FromTextWithLine(const std::string& text,
-                                          const absl::StatusOr<Roster>& stored,
-                                          const PublicKey& self) const {
-    const std::string plain = WithoutFormatting(text);
-    const bool has_cards = ContainsAny(plain, {kCardStart});
-    absl::StatusOr<std::vector<Roster>> lines = ParseRosterLines(text);
-    if (!lines.ok()) {
-      return InvalidArgument(MessageOf(lines.status()),
-                             has_cards ? ". To use the cards instead, add --only-cards" : "");
-    }
-    if (plain == EncodeRosterLine(lines->front()) && HasOnlyQuotesAroundLine(text))
-      return lines->front();
-
-    // The chat of a new member has its own card, which founds no council.
-    const absl::StatusOr<std::vector<RosterNode>> members = ParseCards(text);
-    const auto is_other = [&](const RosterNode& node) { return node.key != self; };
-    const bool founds = has_cards && (!members.ok() || std::ranges::any_of(*members, is_other));
-    const absl::StatusOr<Roster> cards = founds ? FromCards({text}) : absl::NotFoundError("");
-    const auto is_known = [&](const Roster& one) {
-      return stored.ok() && IsPresentOrEarlier(*stored, one);
-    };
-    const bool new_cards = founds && !(cards.ok() && is_known(*cards));
-    const bool repeated = std::erase_if(*lines, is_known) > 0 || (founds && !new_cards);
-    // The cards sign the addresses, and the code omits them.
-    std::erase_if(*lines, [&](const Roster& line) {
-      return cards.ok() && line.cluster_id() == cards->cluster_id();
-    });
-    if (lines->empty() && !new_cards) return stored;
-    if (lines->empty() && !repeated) return cards;
-    if (lines->size() == 1 && !founds && !stored.ok() && UnusualRules(lines->front()).empty())
-      return lines->front();
-
-    std::string ways;
-    if (new_cards) {
-      ways = cards.ok() ? "\nTo use the cards, with the default rules, add --only-cards."
-                        : Concat("\nThe cards are no roster: ", MessageOf(cards.status()));
-    }
-    for (const Roster& line : *lines) ways += WayToUse(line, stored.ok() ? stored : cards);
-    if (!repeated || !has_cards) {
-      return InvalidArgument("a roster line among other text needs your choice, so nothing was ",
-                             "changed.", ways);
-    }
-    context_.Warn("the node keeps its roster, although the text has another one." + ways);
-    return stored;
-  }
-
-  std::string WayToUse(const Roster& line, const absl::StatusOr<Roster>& base) const {
-    return Concat(
-        "\nThe line of epoch ", line.epoch(), " with the code ", RosterCode(line.cluster_id()),
-        "\n",
-        DescribeRosterChange(base.ok() ? RosterDifferences(*base, line) : UnusualRules(line), line),
-        "To agree to this line, run:\n  decentctl join",
-        arguments_.directory.empty() ? "" : " --dir " + up::ShellWord(arguments_.directory), " ",
-        up::ShellWord(EncodeRosterLine(line)));
-  }
-
   void ShowBeforeUse(const absl::StatusOr<Roster>& stored, const Roster& roster) const {
     const std::vector<std::string> rules = UnusualRules(roster);
     if (stored.ok() && stored->cluster_id() != roster.cluster_id()) {
@@ -195,34 +103,6 @@ class Joiner {
     } else {
       for (const std::string& warning : RosterWarnings(roster)) context_.Warn(warning);
     }
-  }
-
-  absl::StatusOr<Roster> FromCards(const std::vector<std::string>& texts) const {
-    absl::StatusOr<std::vector<RosterNode>> cards = CardsIn(texts);
-    if (!cards.ok()) return cards.status();
-    if (const fs::path file = site_.common / "node.card"; up::Exists(file)) {
-      const absl::StatusOr<std::vector<RosterNode>> own = ReadCards({file});
-      if (!own.ok()) return InvalidArgument(file.string(), ": ", MessageOf(own.status()));
-      cards->push_back(own->front());
-    }
-    // An earlier release has founded an older version from the same cards.
-    if (const absl::StatusOr<Roster> stored = LoadRoster(config_.roster); stored.ok()) {
-      for (int version = RowOf(Feature::kMembersFirst).since; version < kNewestRosterVersion;
-           ++version) {
-        absl::StatusOr<Roster> older = FoundRoster(*cards, arguments_.epoch, version);
-        if (older.ok() && IsPresentOrEarlier(*stored, *older)) return older;
-      }
-    }
-    return FoundRoster(*std::move(cards), arguments_.epoch);
-  }
-
-  // The command can come from the shell's history.
-  bool IsPresentOrEarlier(const Roster& stored, const Roster& wanted) const {
-    return stored.cluster_id() == wanted.cluster_id() ||
-           std::ranges::any_of(EarlierRosterFiles(config_.roster), [&](const std::string& file) {
-             const absl::StatusOr<Roster> earlier = LoadRoster(file);
-             return earlier.ok() && earlier->cluster_id() == wanted.cluster_id();
-           });
   }
 
   // For a member that has missed a change, or that has left out a card.
