@@ -81,9 +81,10 @@ TEST_F(OpenAiTest, ReportedErrorsEndWithTheirWords) {
 
 TEST_F(OpenAiTest, AStreamThatStaysOpenEndsWithItsLastEvent) {
   const std::string start = "data: {\"choices\":[{\"delta\":{\"content\":\"Can\"}}]}\n\n";
-  const auto result_with = [&](const char* rest) {
+  const auto result_with = [&](const char* rest, const char* ping = "") {
     Serve([&](const auto&, int) {
-      return HttpServer::Response{200, start + rest, "x-should-retry: false\r\n", false, true};
+      return HttpServer::Response{200,   start + rest, "x-should-retry: false\r\n",
+                                  false, true,         ping};
     });
     return Complete(CallFor("?", std::chrono::seconds(*rest == '\0' ? 2 : 30)));
   };
@@ -93,6 +94,10 @@ TEST_F(OpenAiTest, AStreamThatStaysOpenEndsWithItsLastEvent) {
   EXPECT_THAT(
       AbstainOf(result_with("data: {\"error\":{\"message\":\"worker crashed\"}}\n\n")).detail,
       HasSubstr("worker crashed"));
+  EXPECT_EQ(
+      TextOf(result_with("data: {\"choices\":[{\"finish_reason\":\"stop\"}]}\n\ndata: [DONE]\n\n",
+                         ": ping\n\n")),
+      "Can");
   // The model can still be thinking.
   EXPECT_EQ(AbstainOf(result_with("")).reason, AbstainReason::kModelTimedOut);
 }
@@ -101,7 +106,9 @@ TEST(ReplyBody, EachFormatHasALastEvent) {
   const WireFormat& format = *FindFormat("openai");
   for (const char* last : {R"(data: {"type":"message_stop"})", R"({"done":true})",
                            R"(data:{"type":"response.completed"})", "event: error\ndata: busy"}) {
-    EXPECT_TRUE(HasLastEvent(format, Concat("data: {}\n\n", last, "\n\n"))) << last;
+    for (const char* ping : {"", ": ping\r\n\r\n", "event: ping\ndata: {\"type\": \"ping\"}\n\n"}) {
+      EXPECT_TRUE(HasLastEvent(format, Concat("data: {}\n\n", last, "\n\n", ping, ping))) << last;
+    }
   }
   for (const char* other : {R"({"done":false})", R"(data: {"error":null,"text":"data: [DONE]"})",
                             R"(data: {"text":"data: [DONE])", ": keep-alive", ""}) {
@@ -131,6 +138,17 @@ TEST_F(OpenAiTest, ACauseInAHeaderIsShownWithoutTheKey) {
       EXPECT_THAT(AbstainOf(Complete()).detail,
                   testing::AllOf(HasSubstr("[secret] expired"), Not(HasSubstr("4711"))));
     }
+  }
+}
+
+TEST_F(OpenAiTest, AnEscapedKeyIsHiddenToo) {
+  account_.api_key = "p@ss/w+d";
+  for (const char* echo :
+       {"p%40ss%2Fw%2Bd", "p%40ss/w%2bd", R"(p@ss\/w\u002Bd)", "p&#64;ss&#x2F;w+d"}) {
+    Serve([&](const auto&, int) {
+      return HttpServer::Response{401, Concat(R"({"error": "no )", echo, R"( here"})"), "", false};
+    });
+    EXPECT_THAT(AbstainOf(Complete()).detail, HasSubstr("no [secret] here")) << echo;
   }
 }
 

@@ -119,6 +119,10 @@ void HttpServer::Serve(int socket) {
         if (size <= 0) break;
         sent += static_cast<size_t>(size);
       }
+      while (!response.ping.empty() &&
+             ::send(socket, response.ping.data(), response.ping.size(), MSG_NOSIGNAL) > 0) {
+        ::usleep(50'000);
+      }
       while (response.stays_open && receive()) {
       }
     }

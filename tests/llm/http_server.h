@@ -24,6 +24,7 @@ class HttpServer {
     std::string headers;  // more of them, each ended by \r\n
     bool hang = false;    // never replies
     bool stays_open = false;  // after the body, which has no length
+    std::string ping{};       // repeated while it stays open
   };
   // `number` counts requests from 0. Called on the connection's thread.
   using Handler = std::function<Response(const Request& request, int number)>;

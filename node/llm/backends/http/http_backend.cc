@@ -16,9 +16,9 @@
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/llm/backends/call_queue.h"
+#include "node/llm/backends/http/api_key.h"
 #include "node/llm/backends/http/attempts.h"
 #include "node/llm/backends/http/http_post.h"
-#include "node/llm/backends/http/reply_body.h"
 #include "node/llm/backends/http/streamed_draft.h"
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/output/without_keys.h"
@@ -33,10 +33,7 @@ using CurlMulti = std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)>;
 
 constexpr milliseconds kIdlePoll{60'000};  // the maximum; events end the wait earlier
 constexpr std::chrono::seconds kMinShownWait{10};
-constexpr int kMaxRedirects = 5;            // of one call
-constexpr size_t kMinRedactedKeyBytes = 4;  // shorter "keys" are placeholders found in any text
-constexpr size_t kMinUniqueKeyBytes =
-    20;  // a shorter key, such as "none", can be a word of an answer
+constexpr int kMaxRedirects = 5;  // of one call
 
 // Wrong certificates and addresses are permanent errors.
 bool IsTemporary(CURLcode code) {
@@ -74,29 +71,6 @@ HttpPost::Options PostOptions(const OpenAiBackend& options, const WireFormat& fo
   return post;
 }
 
-bool RevealsKey(const HttpReply& reply, const WireFormat& format, const std::string& key) {
-  if (key.size() < kMinRedactedKeyBytes || reply.body.find(key) == std::string::npos) return false;
-  nlohmann::json body;
-  return key.size() >= kMinUniqueKeyBytes || reply.status != 200 ||
-         !ReadReplyBody(format, reply.body, body).ok() || ReportedError(body) != nullptr ||
-         !format.read(body);
-}
-
-// Peers and clients read errors, so they do not get the path of a file.
-std::string KeySource(const OpenAiBackend& options) {
-  return options.api_key_env.empty() ? "api_key_file" : options.api_key_env;
-}
-
-std::string KeyAdvice(const OpenAiBackend& options, const std::string& key) {
-  if (key.empty()) return "; the node sends no key, so set api_key_env or api_key_file";
-  const std::string advice = "; check the key in " + KeySource(options);
-  if (key.find_first_of("\"'`") != std::string::npos) {
-    return advice + ": it contains quotation marks, so remove them";
-  }
-  if (options.api_key_env.empty()) return advice;
-  return advice + ", or if it is unset, replace the stored key with 'decentctl keys set'";
-}
-
 // With the time of day, because `status` shows the error until the next request.
 std::string WaitInWords(milliseconds named, Clock::duration pause) {
   return Concat(
@@ -131,7 +105,7 @@ class HttpBackend final : public Backend {
       if (auto* failure = std::get_if<CallFailure>(&result)) HideKeys(failure->abstain);
       // The chunks of a stream can split the key, so that the body does not show it.
       if (auto* completion = std::get_if<Completion>(&result)) {
-        completion->text = Redact(std::move(completion->text), UniqueKey());
+        completion->text = Redact(std::move(completion->text), UniqueKey(account_.api_key));
       }
       done(std::move(result));
     });
@@ -158,10 +132,6 @@ class HttpBackend final : public Backend {
 
   const OpenAiBackend& OptionsOf(const Queue::Call& call) const {
     return IsJudgement(call.call) ? judgements_ : answers_;
-  }
-
-  std::string UniqueKey() const {
-    return account_.api_key.size() >= kMinUniqueKeyBytes ? account_.api_key : "";
   }
 
   void HideKeys(Abstain& abstain) const {
@@ -240,7 +210,8 @@ class HttpBackend final : public Backend {
     post.decompress = work.decompress;
     if (call.call.on_text) {
       if (work.draft != nullptr) work.draft->Withdraw();
-      work.draft = std::make_unique<StreamedDraft>(*work.format, call.call.on_text, UniqueKey(),
+      work.draft = std::make_unique<StreamedDraft>(*work.format, call.call.on_text,
+                                                   UniqueKey(account_.api_key),
                                                    models_[options.model].begins_in_thought);
       post.on_data = std::bind_front(&StreamedDraft::Add, work.draft.get());
     }
@@ -295,12 +266,7 @@ class HttpBackend final : public Backend {
     HttpReply reply = post->TakeReply();
     if (code != CURLE_OK && !call.work.attempts->StatesError(reply))
       return EndBrokenTransfer(call, *post, reply, code);
-    // Servers can repeat a wrong key in their errors.
-    if (RevealsKey(reply, *call.work.format, account_.api_key))
-      reply.body = Redact(std::move(reply.body), account_.api_key);
-    if (account_.api_key.size() >= kMinRedactedKeyBytes && reply.status != 200) {
-      for (auto& [name, value] : reply.headers) value = Redact(std::move(value), account_.api_key);
-    }
+    HideKey(account_.api_key, *call.work.format, reply);
     const WireRoute route = call.work.route;
     if (!reply.redirect.empty() && IsSameApi(UrlOf(route), reply.redirect, route) &&
         ++call.work.redirects <= kMaxRedirects) {

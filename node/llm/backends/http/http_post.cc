@@ -110,8 +110,9 @@ HttpPost::~HttpPost() { curl_multi_remove_handle(multi_, easy_.get()); }
 size_t HttpPost::Receive(char* data, size_t size, size_t count, void* self) {
   auto* post = static_cast<HttpPost*>(self);
   const size_t bytes = size * count;
+  if (!post->reply_.body.ends_with('\n') || !WithoutKeepAlives({data, bytes}).empty())
+    post->next_check_ = std::chrono::steady_clock::now() + kSilenceAfterLastEvent;
   post->reply_.body.append(data, bytes);
-  post->next_check_ = std::chrono::steady_clock::now() + kSilenceAfterLastEvent;
   if (post->on_data_) post->on_data_({data, bytes});
   // Twice the limit, so that joining needs linear time in total.
   const bool fits = post->reply_.body.size() <= 2 * post->max_reply_bytes_ || post->FitReply();

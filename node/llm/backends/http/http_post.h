@@ -44,7 +44,7 @@ class HttpPost {
   HttpPost& operator=(const HttpPost&) = delete;
 
   // Some servers and proxies keep a complete stream open. IsLeftOpen checks this once for each
-  // silence, from `next_check` on. The caller then ends the transfer.
+  // silence, from `next_check` on. Keep-alives count as silence. The caller then ends the transfer.
   std::chrono::steady_clock::time_point next_check() const { return next_check_; }
   bool IsLeftOpen(std::chrono::steady_clock::time_point now);
 

@@ -1,0 +1,65 @@
+#include "node/llm/backends/http/api_key.h"
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_format.h"
+#include "node/llm/backends/http/reply_body.h"
+#include "node/text/text.h"
+#include "re2/re2.h"
+
+namespace decentd::llm {
+namespace {
+
+constexpr size_t kMinHiddenKeyBytes = 4;  // shorter "keys" are placeholders found in any text
+constexpr size_t kMinUniqueKeyBytes = 20;
+
+// Each sign can stand as it is, or with an escape of URLs, JSON or HTML.
+std::string PatternOf(const std::string& key) {
+  std::string pattern;
+  for (const char c : key) {
+    const int code = static_cast<unsigned char>(c);
+    pattern += absl::ascii_isalnum(c)
+                   ? std::string(1, c)
+                   : absl::StrFormat(R"((?:\\?\x%02x|(?i:%%%02x|\\u00%02x|&#x%02x;)|&#0*%d;))",
+                                     code, code, code, code, code);
+  }
+  return pattern;
+}
+
+bool IsAnswer(const HttpReply& reply, const WireFormat& format) {
+  nlohmann::json body;
+  return reply.status == 200 && ReadReplyBody(format, reply.body, body).ok() &&
+         ReportedError(body) == nullptr && format.read(body);
+}
+
+}  // namespace
+
+std::string UniqueKey(const std::string& key) {
+  return key.size() >= kMinUniqueKeyBytes ? key : "";
+}
+
+void HideKey(const std::string& key, const WireFormat& format, HttpReply& reply) {
+  if (key.size() < kMinHiddenKeyBytes) return;
+  const re2::RE2 pattern(PatternOf(key), re2::RE2::Latin1);
+  if (re2::RE2::PartialMatch(reply.body, pattern) &&
+      (key.size() >= kMinUniqueKeyBytes || !IsAnswer(reply, format))) {
+    re2::RE2::GlobalReplace(&reply.body, pattern, "[secret]");
+  }
+  if (reply.status == 200) return;
+  for (auto& [name, value] : reply.headers) re2::RE2::GlobalReplace(&value, pattern, "[secret]");
+}
+
+std::string KeySource(const OpenAiBackend& options) {
+  return options.api_key_env.empty() ? "api_key_file" : options.api_key_env;
+}
+
+std::string KeyAdvice(const OpenAiBackend& options, const std::string& key) {
+  if (key.empty()) return "; the node sends no key, so set api_key_env or api_key_file";
+  const std::string advice = "; check the key in " + KeySource(options);
+  if (key.find_first_of("\"'`") != std::string::npos) {
+    return advice + ": it contains quotation marks, so remove them";
+  }
+  if (options.api_key_env.empty()) return advice;
+  return advice + ", or if it is unset, replace the stored key with 'decentctl keys set'";
+}
+
+}  // namespace decentd::llm
