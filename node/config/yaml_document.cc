@@ -136,10 +136,10 @@ class TreeBuilder : public YAML::EventHandler {
       if (value.type == YamlValue::Type::kNull && !level.value.items.empty()) {
         CheckSplitNumber(level.value.items.back(), *level.key);
       }
-      // YAML reads {a:1} as the key "a:1" without a value.
+      // YAML reads {a:1} and {a=1} as a key without a value.
       if (const YamlValue& key = *level.key; value.type == YamlValue::Type::kNull &&
-                                             level.in_braces && ContainsAny(key.text, {":"})) {
-        throw Stop{key.line, key.column, "this key has no value; add a space after its colon"};
+                                             level.in_braces && ContainsAny(key.text, {":", "="})) {
+        throw Stop{key.line, key.column, "this key has no value; write a colon and a space after it"};
       }
       level.value.keys.push_back(std::move(*level.key));
       level.value.items.push_back(std::move(value));

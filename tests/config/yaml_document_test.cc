@@ -44,7 +44,9 @@ TEST(YamlDocument, ACommaInANumberIsAnErrorAtThisNumber) {
 }
 
 TEST(YamlDocument, AColonWithoutASpaceIsAnErrorInBraces) {
-  EXPECT_THAT(YamlError("m: {a: 1, top_p:0.9}"), StartsWith("f.yaml:1:11: "));
+  for (const char* typed : {"top_p:0.9", "top_p=0.9", "top_p = 0.9"}) {
+    EXPECT_THAT(YamlError(std::string("m: {a: 1, ") + typed + "}"), StartsWith("f.yaml:1:11: "));
+  }
   for (const char* text : {"m: {llama3:8b: 1}", "m: [a:1]", "llama3:8b:\n", "m: {a: http://h}"}) {
     EXPECT_EQ(YamlError(text), "") << text;
   }
