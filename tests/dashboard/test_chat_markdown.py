@@ -185,6 +185,11 @@ class Markdown(ChatTest):
         for first, code in [
             ("SELECT * FROM t", "SELECT * FROM t\nb"),
             ('{"a": 1,', '{"a": 1,\nb'),
+            ("print(1)", "print(1)\nb"),
+            ("total = 0", "total = 0\nb"),
+            ("use std::io;", "use std::io;\nb"),
+            ("rust,ignore", "b"),
+            ("js {1,3}", "b"),
             ("Visual Basic", "b"),
             ("C++ (main.cpp)", "b"),
             ('Python title="a.py"', "b"),

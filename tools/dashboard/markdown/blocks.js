@@ -68,7 +68,7 @@ function fence(lines, start) {
   const [, space, mark, language] = FENCE.exec(lines[start]) ?? [];
   const end = mark && closingFence(lines, start);
   // Some models begin their code in the line of the fence.
-  if (mark && /^[^\p{Ll}\s].*[*=;,]/u.test(language) && !/^\{[.a-z]|^\w+ +\w+=/.test(language)) {
+  if (mark && /^[^\p{Ll}\s].*[*=;,]|^\S*\w\(| = |;$/u.test(language) && !/^\{[.a-z]|^\w+ +\w+=/.test(language)) {
     return [codeNode([space + language, ...lines.slice(start + 1, end)], space, ''), end + 1];
   }
   return mark && [codeNode(lines.slice(start + 1, end), space, language.trim()), end + 1];
