@@ -370,6 +370,18 @@ class WithCouncil(unittest.TestCase):
         self.assertEqual(self.shown("status").text.count("fake-1"), 1)
         nodes = {finding["node"] for finding in self.home.json("doctor")["findings"]}
         self.assertEqual(nodes, {"alice", "bob", "carol", "dave"})
+        # The folder of `up` means the same nodes as no --dir.
+        named = ("--dir", self.home.council)
+        findings = self.home.json("doctor", *named)["findings"]
+        self.assertEqual({finding["node"] for finding in findings}, nodes)
+        for command in "config check", "roster show":
+            self.home.run(*command.split(), *named)
+        backup = self.home.run("backup", "--out", "copy", *named, expect=CONFIGURATION)
+        self.assertIn("node1", backup.stderr)
+        settings = ("--settings", self.home.path / "hook.json")
+        self.assertIn("fake-1", self.shown("hook", "install", *settings).text)
+        self.assertNotIn("fake-1", self.home.run("hook", "install", *settings).stdout)
+        self.home.run("hook", "uninstall", *settings)
         for command in "db repair --yes", "log-level debug", "doctor --dir .":
             self.home.run(*command.split(), expect=CONFIGURATION)
         for command in ["verify", ""], ["doctor", "--dir", ""], ["status", "--dir", ""]:

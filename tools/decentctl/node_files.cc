@@ -23,26 +23,27 @@ void AddNodeFiles(CLI::App* command, NodeFiles& files) {
       ->excludes(directory);
 }
 
-std::vector<std::string> NodeFolders() {
-  const up::fs::path last = up::LastFolder();
-  if (up::Exists("node.yaml") || last.empty()) return {"."};
-  if (up::Exists(last / "node.yaml")) return {last.string()};
-  const up::Site site{last, last / "nodes", {}};
+std::vector<std::string> NodeFolders(const std::string& directory) {
+  const std::string given = directory.empty() ? "." : directory;
+  const up::fs::path folder = directory.empty() ? up::LastFolder() : up::fs::path(directory);
+  if (up::Exists(up::fs::path(given) / "node.yaml") || folder.empty()) return {given};
+  if (up::Exists(folder / "node.yaml")) return {folder.string()};
+  const up::Site site{folder, folder / "nodes", {}};
   std::vector<std::string> folders;
   while (up::Exists(site.Config(folders.size()))) folders.push_back(site.Folder(folders.size()));
-  if (folders.empty()) return {"."};
+  if (folders.empty()) return {given};
   return folders;
 }
 
 absl::StatusOr<std::string> NodeFolder(const NodeFiles& files) {
-  if (!files.directory.empty()) return files.directory;
-  const std::vector<std::string> folders = NodeFolders();
+  const std::vector<std::string> folders = NodeFolders(files.directory);
   const std::string option = "--dir " + up::ShellWord(folders.front());
   if (folders.size() > 1 && !files.first_of_many) {
     return InvalidArgument("the council has ", folders.size(),
                            " nodes on this machine; select one, for example with ", option);
   }
-  if (folders.front() != ".") std::cerr << "decentctl: using " << option << "\n";
+  if (folders.front() != "." && folders.front() != files.directory)
+    std::cerr << "decentctl: using " << option << "\n";
   return folders.front();
 }
 

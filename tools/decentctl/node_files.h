@@ -13,7 +13,7 @@
 namespace decentd {
 
 struct NodeFiles {
-  std::string directory{};  // contains node.yaml; empty: see NodeFolders
+  std::string directory{};  // see NodeFolders
   std::string file{};       // node.yaml itself; overrides `directory`
   bool first_of_many = false;  // the command only reads, so any node of a council serves
 };
@@ -24,10 +24,10 @@ std::string ExpectFolder(const std::string& value);
 // Adds --dir and --config.
 void AddNodeFiles(CLI::App* command, NodeFiles& files);
 
-// The folders that a command without --dir means: the current one if it has a node.yaml, or else
-// those of the last `up` or `join`. Never empty.
-std::vector<std::string> NodeFolders();
-// `files.directory`, or else the default, which is then named on standard error.
+// The folders of the nodes that --dir means: several for a folder of `up`. Without --dir, this is
+// the current folder if it has a node.yaml, or else that of the last `up` or `join`. Never empty.
+std::vector<std::string> NodeFolders(const std::string& directory);
+// The only one of these. If the user has not typed it, it is named on standard error.
 absl::StatusOr<std::string> NodeFolder(const NodeFiles& files);
 
 absl::StatusOr<LoadedNodeConfig> LoadNodeSettings(const NodeFiles& files);

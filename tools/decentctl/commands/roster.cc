@@ -208,7 +208,7 @@ ExitCode RunRemove(const RosterArguments& arguments, const Context& context) {
 absl::StatusOr<Roster> RosterToShow(const RosterArguments& arguments) {
   if (!arguments.shown.empty()) return LoadRoster(arguments.shown);
   if (!arguments.directory.empty()) {
-    const absl::StatusOr<NodeConfig> node = LoadNode({arguments.directory, ""});
+    const absl::StatusOr<NodeConfig> node = LoadNode({arguments.directory, "", true});
     return node.ok() ? LoadRoster(node->roster) : node.status();
   }
   if (std::error_code ignored; !std::filesystem::exists(arguments.file, ignored)) {

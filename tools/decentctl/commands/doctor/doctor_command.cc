@@ -186,11 +186,13 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
 ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
   std::vector<NodeFiles> nodes = {arguments};
   std::string start = kStartWithConfig;
-  if (arguments.directory.empty() && arguments.file.empty() && NodeFolders().front() != ".") {
+  const std::vector<std::string> folders = NodeFolders(arguments.directory);
+  if (arguments.file.empty() && folders.front() != "." && folders.front() != arguments.directory) {
     nodes.clear();
-    for (const std::string& folder : NodeFolders()) nodes.push_back({folder});
-    const up::fs::path last = up::LastFolder();
-    start = up::CommandFor(up::Exists(last / "node.yaml") ? "join" : "up", last);
+    for (const std::string& folder : folders) nodes.push_back({folder});
+    const up::fs::path council =
+        arguments.directory.empty() ? up::LastFolder() : up::fs::path(arguments.directory);
+    start = up::CommandFor(up::Exists(council / "node.yaml") ? "join" : "up", council);
   }
   bool failed = false;
   nlohmann::ordered_json all = nlohmann::ordered_json::array();

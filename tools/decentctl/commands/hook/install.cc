@@ -180,6 +180,13 @@ ExitCode InstallHook(const Context& context, const HookOptions& given) {
               << (codex ? "Codex SKIPS the hook until you trust it: start Codex, and enter /hooks."
                         : "Restart Claude Code, and enter /hooks to see the hook.")
               << "\n";
+  if (context.screen.terminal && !options.judge_models.empty()) {
+    context.out << context.screen.Entry(
+                       "Judges  ",
+                       Join(options.judge_models, ", ") +
+                           ". They receive each judged call, and parts of the conversation.")
+                << "Council " << PrintableLine(options.config) << "\n";
+  }
   if (change->hooks_disabled) context.Warn("disableAllHooks in this file turns the hook off");
   return ExitCode::kOk;
 }
