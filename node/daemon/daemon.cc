@@ -216,6 +216,9 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   if (!store.ok()) return store.status();
   absl::StatusOr<uint64_t> boot = BindDatabase(options, *roster, **store);
   if (!boot.ok()) return boot.status();
+  if (options.accept_lost_database) {
+    logger->warn("history: this node begins a new log; 'decentctl audit' reports it as reset");
+  }
 
   absl::StatusOr<std::unique_ptr<Models>> models = MakeModels(options, *roster, logger);
   if (!models.ok()) return models.status();
