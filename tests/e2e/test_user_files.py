@@ -155,6 +155,7 @@ class TypedFiles(unittest.TestCase):
             [("system", "Be short."), ("system", "B?")],
             [("system", ""), ("user", "C?")],
             [("user", "1 + 1"), ("assistant", "2"), ("system", "D?")],
+            [("developer", "Be short."), ("developer", "E?")],
         ]
 
         def write(*rows):
@@ -165,7 +166,7 @@ class TypedFiles(unittest.TestCase):
 
         write(*layouts)
         read = self.home.json("evaluate", "rows", "--check")
-        self.assertEqual([one["prompt"][:2] for one in read], ["A?", "B?", "C?", "D?"])
+        self.assertEqual([one["prompt"][:2] for one in read], ["A?", "B?", "C?", "D?", "E?"])
         for bad in [("system", "")], [("system", "Be short."), ("user", "")]:
             write(bad)
             self.home.run("evaluate", "rows", "--check", "--system", "Hi.", expect=CONFIGURATION)
