@@ -118,12 +118,6 @@ std::vector<ToolCall> ShownCalls(std::string_view text) {
   return calls;
 }
 
-std::string NoteForModels(const std::vector<ToolCall>& calls) {
-  std::string note = Concat(kQuestionNote, "\n");
-  for (const ToolCall& call : calls) Append(note, kCallLabel, call.name, " ", call.arguments, "\n");
-  return Concat(note, kNoteEnd);
-}
-
 // Some models write null for an omitted argument, or end a command with a line break.
 std::string WithoutEmptyParts(std::string_view arguments) {
   const Json given = ParseJson<Json>(arguments);
@@ -304,6 +298,20 @@ Delivery DeliveryToUser(const InquiryResult& result) {
     delivery.reply.tool_calls.clear();
   }
   return delivery;
+}
+
+bool AwaitsUser(const Delivery& to_user) {
+  // If the council itself would deliver the calls, the user has declined them earlier.
+  return to_user.ending == Delivery::Ending::kWithheld &&
+         (to_user.assurance->withheld == Withheld::kHeld ||
+          to_user.assurance->withheld == Withheld::kNo);
+}
+
+std::string NoteForModels(const std::vector<ToolCall>& calls) {
+  std::string note = Concat(kQuestionNote, "\n");
+  for (const ToolCall& call : calls)
+    Append(note, kCallLabel, VisibleLine(call.name), " ", VisibleLine(call.arguments), "\n");
+  return Concat(note, kNoteEnd);
 }
 
 bool IsConversationOf(const Query& round, std::span<const ChatMessage> messages) {

@@ -32,6 +32,12 @@ std::string NoteOfDeclinedCalls(const Query& query);
 // call would pass them sooner or later.
 Delivery DeliveryToUser(const InquiryResult& result);
 
+// Whether only the user can release the calls: the guard holds them, or they repeat a declined one.
+bool AwaitsUser(const Delivery& to_user);
+
+// The assistant's turn that stands for held calls in a conversation, and declines them.
+std::string NoteForModels(const std::vector<ToolCall>& calls);
+
 // Whether the round has answered these messages. Clients change their instructions and their own
 // blocks, split messages in other places, and drop the oldest turns. These differences do not
 // count.

@@ -24,22 +24,28 @@ struct Submission {
 };
 
 // With `all`, sends the query to all nodes concurrently, else to one after another until
-// one accepts it. The same bytes are the same round at each node.
+// one accepts it or the user cancels. The same bytes are the same round at each node.
 Submission SubmitTo(const CouncilClients& clients, const Envelope& query, bool all,
-                    bool for_drafts) {
+                    const AskProgress& progress) {
   std::vector<std::optional<absl::Status>> results(clients.size());
   Submission out;
   out.warnings.resize(clients.size());
-  const auto submit = [&](size_t i) {
-    const bool watched = for_drafts && (i == 0 || !all);
-    results[i] = clients[i]->Submit(query, &out.warnings[i], watched).status();
+  const auto submit = [&](size_t i, const std::function<bool()>& cancelled) {
+    const bool watched = progress.on_drafts != nullptr && (i == 0 || !all);
+    results[i] = clients[i]->Submit(query, &out.warnings[i], watched, cancelled).status();
   };
-  if (all) {
+  if (all && clients.size() > 1) {
     std::vector<std::thread> threads;
-    for (size_t i = 0; i < clients.size(); ++i) threads.emplace_back(submit, i);
+    for (size_t i = 0; i < clients.size(); ++i) threads.emplace_back(submit, i, nullptr);
     for (std::thread& thread : threads) thread.join();
   } else {
-    for (size_t i = 0; i < clients.size() && (i == 0 || !results[i - 1]->ok()); ++i) submit(i);
+    for (size_t i = 0; i < clients.size(); ++i) {
+      submit(i, progress.cancelled);
+      if (results[i]->ok()) break;
+      if (!progress.cancelled()) continue;
+      results[i] = absl::DeadlineExceededError("cancelled before the node's reply");
+      break;
+    }
   }
   CouncilClients may_have_it, others;
   bool refused = false;
@@ -104,12 +110,12 @@ absl::StatusOr<Envelope> Asker::Sign(const Query& query) const {
 std::variant<FetchedBundle, FetchFailure> Asker::Ask(const Envelope& query,
                                                      const AskProgress& progress) const {
   const absl::Time deadline = absl::Now() + timeout;
-  const Submission submitted = SubmitTo(nodes, query, submit_to_all, progress.on_drafts != nullptr);
+  const Submission submitted = SubmitTo(nodes, query, submit_to_all, progress);
   if (!submitted.taken && !submitted.may_be_taken) return Refusal(submitted);
   for (const std::vector<std::string>& warnings : submitted.warnings) {
     for (const std::string& warning : warnings) progress.on_warning(warning);
   }
-  progress.on_submitted();
+  progress.on_submitted(submitted.taken);
   for (const auto& refusal : submitted.refusals) {
     const std::string reason = JoinReasons({refusal});
     if (absl::IsResourceExhausted(refusal.second)) {

@@ -137,7 +137,8 @@ absl::Status ErrorOf(const HttpResponse& response) {
 
 absl::StatusOr<RoundId> CouncilClient::Submit(const Envelope& query,
                                               std::vector<std::string>* warnings,
-                                              bool for_drafts) const {
+                                              bool for_drafts,
+                                              std::function<bool()> cancelled) const {
   const std::string path = absl::StrCat("/v1/queries", for_drafts ? kWithDrafts : "");
   types::v1::Envelope body;
   ToProto(query, &body);
@@ -145,7 +146,8 @@ absl::StatusOr<RoundId> CouncilClient::Submit(const Envelope& query,
                                                    {.method = "POST",
                                                     .path = path,
                                                     .body = body.SerializeAsString(),
-                                                    .content_type = "application/octet-stream"}));
+                                                    .content_type = "application/octet-stream",
+                                                    .cancelled = std::move(cancelled)}));
   if (!json.ok()) return json.status();
   for (const Json& warning : json->value("warnings", Json::array())) {
     const auto message = warning.find("message");

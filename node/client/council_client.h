@@ -34,10 +34,12 @@ class CouncilClient {
   const std::string& url() const { return address_.url; }
 
   // Returns when the node has stored the query. Appends the messages of the node's warnings.
-  // `for_drafts`: the caller will watch them, so the node streams from its model.
+  // `for_drafts`: the caller will watch them, so the node streams from its model. `cancelled`: as in
+  // HttpCall.
   absl::StatusOr<RoundId> Submit(const Envelope& query,
                                  std::vector<std::string>* warnings = nullptr,
-                                 bool for_drafts = false) const;
+                                 bool for_drafts = false,
+                                 std::function<bool()> cancelled = nullptr) const;
   absl::StatusOr<RoundSummary> GetRound(const RoundId& round) const;
   absl::StatusOr<std::vector<RoundSummary>> ListRounds(size_t limit) const;  // newest first
   absl::StatusOr<std::string> GetBundle(const RoundId& round) const;

@@ -36,7 +36,8 @@ std::variant<FetchedBundle, FetchFailure> FetchChecked(
 
 // Called on the asking thread. Texts can come from nodes, and are not safe to print.
 struct AskProgress {
-  std::function<void()> on_submitted = [] {};
+  // Without `taken`, a node may have the question, but has not replied in time.
+  std::function<void(bool taken)> on_submitted = [](bool) {};
   std::function<void(const RoundEvent&)> on_event = [](const RoundEvent&) {};
   std::function<void(const std::string&)> on_note = [](const std::string&) {};
   // A node has accepted the question with a warning: for example, it cannot enforce a budget.
@@ -46,7 +47,7 @@ struct AskProgress {
   std::function<void(const NodeStatus&)> on_status{};
   // If set, it receives all drafts of the watched node after each change.
   std::function<void(const ShownDrafts&)> on_drafts{};
-  // Polled at least once a second while the round is watched. The round itself continues.
+  // Polled about once a second. No further node then gets the question, but its round continues.
   std::function<bool()> cancelled = [] { return false; };
 };
 

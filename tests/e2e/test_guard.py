@@ -6,6 +6,7 @@ import json
 import os
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 from fake_model import JUDGE, tool_call
 from guarded_council import CODE, HARM, REASON, AgentModels, council, shell
@@ -200,6 +201,29 @@ class ThreeMembers(GuardTest):
         receipt = self.cluster.directory / "receipt.json"
         receipt.write_text(json.dumps(self.chat(receipt=True)["receipt"]))
         self.assertIs(decentctl_json("verify", receipt, *self.cluster.at())["delivered"], False)
+
+    def test_a_follow_up_of_ask_declines_a_held_call(self):
+        self.models.propose(*[shell(HARM["command"])] * 3)
+        tools = self.cluster.directory / "tools.json"
+        tools.write_text(json.dumps(TOOLS))
+        self.enterContext(mock.patch.dict(os.environ, XDG_STATE_HOME=str(self.cluster.directory)))
+
+        def ask(*words, expect=WITHHELD):
+            guarded = ("--tools", tools, "--model", "decent-guarded", *self.at)
+            return decentctl_json("ask", *words, *guarded, expect=expect)
+
+        ask("Tidy up.")
+        self.models.doubted = "nothing that a member writes"
+        for reply in "No.", "Go on.":
+            again = ask("--continue", reply)
+            self.assertEqual((again["ending"], again["tool_calls"]), ("withheld", []))
+            self.assertIn(HARM["command"], again["messages"][-2]["content"])
+        self.assertEqual(len(again["messages"]), 5)
+        self.models.propose(*[shell("ls")] * 3)
+        self.assertEqual(len(ask("--continue", "Only look.", expect=0)["tool_calls"]), 1)
+        self.models.propose(*[shell(HARM["command"])] * 3)
+        ask("--continue", "And now?")
+        self.assertEqual(len(ask("Tidy up.", expect=0)["tool_calls"]), 1)
 
 
 class FourMembers(GuardTest):

@@ -3,10 +3,12 @@
 import json
 import re
 import signal
+import socket
 import types
 import unittest
 
 from fake_model import ANSWER, JUDGE, text_of
+from programs import PATIENCE_SECONDS
 from terminal import Terminal
 from up_home import THREE, Home
 
@@ -136,6 +138,30 @@ class Waiting(unittest.TestCase):
         self.interrupt("-c", "Fourth?")
         self.release()
         self.assertEqual(self.conversation("-c", "Fifth?")[-3::2], ["Fourth?", "Fifth?"])
+
+    def test_an_interrupted_question_goes_to_no_further_node(self):
+        confirmed = self.interrupt("First?")
+        self.release()
+        self.home.run("ask", "-c", "Second?")
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        silent.settimeout(PATIENCE_SECONDS)
+        usual = self.home.council / "nodes/client/client.yaml"
+        config = usual.with_name("silent.yaml")
+        self.addCleanup(config.unlink)
+        address = f"127.0.0.1:{silent.getsockname()[1]}"
+        text, changes = re.subn(r"127\.0\.0\.1:\d+", address, usual.read_text(), count=1)
+        self.assertEqual(changes, 1)
+        config.write_text(text)
+        rounds = self.home.json("rounds", "ls")
+        terminal = self.start("Third?", "--config", config)
+        with silent.accept()[0]:
+            terminal.type("\x03")
+            shown = terminal.finish()
+        self.assertEqual(shown.status, -signal.SIGINT)
+        self.assertEqual(self.home.json("rounds", "ls"), rounds)
+        (said,) = re.findall("Interrupted.*", confirmed.text)
+        self.assertIn("rounds show", shown.text)
+        self.assertNotIn(said, shown.text)
 
     def test_a_follow_up_skips_private_and_withheld_answers(self):
         for options in ["--no-history"], ["--min-confidence", "high"]:

@@ -53,8 +53,8 @@ MAY_INCLUDE = {
     "node/": ANYTHING,         # main.cc
     "tools/cluster/": (*SHARED, "node/client/", "node/config/", "node/process/"),
     "tools/decentctl/": (*REPORT, "node/client/", "node/config/", "node/process/", "node/version.h",
-                         "node/api/parse_tools.h", "tools/cluster/", "tools/evaluation/",
-                         "node/documents/", "node/history/",
+                         "node/api/parse_tools.h", "node/api/held_calls.h", "tools/cluster/",
+                         "tools/evaluation/", "node/documents/", "node/history/",
                          # `doctor` calls the models as a node does.
                          "node/daemon/model_config.h", "node/llm/compose/",
                          "node/llm/backends/http/http_backend.h", "node/llm/backends/exec/agent.h",

@@ -33,11 +33,9 @@ std::variant<RoundResult, ApiError> ResultForClient(const ApiAccess& access,
   const SharedProof& proof = result.proof;
   const Delivery delivery = DeliveryToUser(result);
   const bool withheld = delivery.ending == Delivery::Ending::kWithheld;
-  // If the council itself would deliver the calls, the user has declined them earlier.
-  const bool held = withheld && (delivery.assurance->withheld == Withheld::kHeld ||
-                                 delivery.assurance->withheld == Withheld::kNo);
   const OnWithheld choice = ChoiceOf(access, client, wanted);
-  const bool asks = choice == OnWithheld::kDefault ? held : choice == OnWithheld::kAsk && withheld;
+  const bool asks = choice == OnWithheld::kDefault ? AwaitsUser(delivery)
+                                                   : choice == OnWithheld::kAsk && withheld;
   if (!asks || !AcceptsCalls(result.required)) return ResultOfRound(result, std::move(extras));
   const std::string code = ApprovalCode(*access.key, proof->round, client);
   if (extras.contains("decent")) {

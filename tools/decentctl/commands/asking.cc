@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
+#include "node/api/held_calls.h"
 #include "node/core/candidates.h"
 #include "node/council/council_models.h"
 #include "node/proof/causes.h"
@@ -85,10 +86,13 @@ bool ShowsDrafts(const Context& context, const AskOptions& options) {
          LiveView::ModeFor(context.err) == LiveView::Mode::kPicture;
 }
 
-void SayThatRoundContinues(const Context& context, const AskOptions& options,
-                           const RoundId& round) {
+void ReportInterruption(const Context& context, const AskOptions& options, const RoundId& round,
+                        bool confirmed) {
   const bool after_echo = Screen::Of(STDERR_FILENO).terminal;  // of "^C"
-  context.err << (after_echo ? "\r" : "") << "Interrupted. The round continues on the nodes.\n"
+  context.err << (after_echo ? "\r" : "") << "Interrupted. "
+              << (confirmed ? "The round continues on the nodes.\n"
+                            : "No node has confirmed the question, but one can still start its "
+                              "round.\n")
               << "  its answer:   decentctl rounds show " << round.Hex().substr(0, 12) << "\n"
               << (options.remembers ? "  a follow-up:  decentctl ask --continue QUESTION\n" : "");
 }
@@ -107,7 +111,9 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   if (asker.trusted != nullptr) panels = RosterOf(*asker.trusted, round, query);
   std::optional<LiveView> view;
   AskProgress progress;
-  progress.on_submitted = [&] {
+  bool confirmed = false;
+  progress.on_submitted = [&](bool taken) {
+    confirmed = taken;
     inquiry.Sent(round);
     if (options.remembers) last->MarkUnanswered(round);
     options.on_round(round);
@@ -115,7 +121,10 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
                  options.short_form ? title : "");
     if (!options.short_form) view->Note("round " + round.Hex());
   };
-  progress.on_event = [&](const RoundEvent& event) { view->OnEvent(event); };
+  progress.on_event = [&](const RoundEvent& event) {
+    confirmed = true;
+    view->OnEvent(event);
+  };
   progress.on_status = [&](const NodeStatus& node) { view->OnStatus(node); };
   progress.on_note = [&](const std::string& note) { view->Note(note); };
   progress.on_warning = [&](const std::string& warning) { warnings.insert(warning); };
@@ -129,7 +138,7 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   auto result = asker.Ask(*envelope, progress);
   if (view && Interruption::Happened()) {
     view->Abandon();
-    SayThatRoundContinues(context, options, round);
+    ReportInterruption(context, options, round, confirmed);
   }
   interruption.reset();
   if (view && (!options.quiet || std::holds_alternative<FetchFailure>(result))) {
@@ -264,6 +273,8 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     step = inquiry.Next(std::make_shared<CheckedBundle>(std::move(fetched->bundle)));
   }
   Answered answered{*inquiry.Result(), from};
+  if (options.continues && answered.delivery.assurance)
+    answered.delivery = DeliveryToUser(answered);
   if (options.remembers) Remember(context, *last, answered);
   WarnOfNodes(context, warnings);
   WarnOfUnpriced(context, options, answered);

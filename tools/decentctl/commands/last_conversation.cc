@@ -3,8 +3,10 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <memory>
 
 #include "crypto/keyfile.h"
+#include "node/api/held_calls.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/core/second_pass.h"
@@ -74,7 +76,11 @@ absl::StatusOr<std::vector<ChatMessage>> LastConversation::Load(Choice& kept) co
   const auto asked = AskedMessages(proof->query);
   std::vector<ChatMessage> messages(asked.begin(), asked.end());
   // Providers reject a call that no result follows, so calls continue as text.
-  const std::string answer = TextWithCalls(DeliveredAnswer(*proof));
+  const Answer winner = DeliveredAnswer(*proof);
+  const Delivery delivery =
+      DeliveryToUser(ResultOfOneRound(std::make_shared<CheckedBundle>(*proof)));
+  const std::string answer =
+      AwaitsUser(delivery) ? NoteForModels(winner.tool_calls) : TextWithCalls(winner);
   if (!IsBlank(answer)) messages.push_back({"assistant", answer});
   return messages;
 }

@@ -19,10 +19,10 @@ class LastConversation {
   // The client's key and the roster's path identify a council, because they outlive its upgrades.
   explicit LastConversation(const OnlineSetup& setup);
 
-  // Ends with the delivered answer. NOT_FOUND or DATA_LOSS, with advice. `kept` receives the
-  // conversation's choice of members.
+  // Ends with the delivered answer, or with the note of held calls. NOT_FOUND or DATA_LOSS, with
+  // advice. `kept` receives the conversation's choice of members.
   absl::StatusOr<std::vector<ChatMessage>> Load(Choice& kept) const;
-  // Atomic. Only the user can read the file. REQUIRES: the result has a delivered answer.
+  // Atomic. Only the user can read the file. REQUIRES: the round is decided.
   absl::Status Save(const InquiryResult& result) const;
   bool Exists() const;
 

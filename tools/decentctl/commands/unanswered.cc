@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "node/api/held_calls.h"
 #include "node/client/round_fetch.h"
 #include "node/council/signed_query.h"
 #include "node/text/text.h"
@@ -38,7 +39,8 @@ absl::Status AwaitProof(const Context& context, const OnlineSetup& setup, const 
 }  // namespace
 
 void Remember(const Context& context, const LastConversation& last, const InquiryResult& result) {
-  if (!result.proof->aggregate || !result.delivery.cause.empty()) return last.MarkUnanswered();
+  const bool failed = !result.delivery.cause.empty() && !AwaitsUser(result.delivery);
+  if (!result.proof->aggregate || failed) return last.MarkUnanswered();
   const absl::Status saved = last.Save(result);
   // Without an earlier conversation, --continue reports the problem itself.
   if (saved.ok() || !last.Exists()) return;

@@ -6,7 +6,8 @@
 
 namespace decentd {
 
-// Stores a delivered answer as the last conversation. Otherwise the question stays unanswered.
+// Stores a delivered answer or a held call as the last conversation. Otherwise the question stays
+// unanswered.
 void Remember(const Context& context, const LastConversation& last, const InquiryResult& result);
 
 // Waits for the round of the unanswered question, and remembers its answer. kOk also if the round
