@@ -96,8 +96,12 @@ TEST_F(OpenAiTest, AStreamThatStaysOpenEndsWithItsLastEvent) {
       HasSubstr("worker crashed"));
   EXPECT_EQ(
       TextOf(result_with("data: {\"choices\":[{\"finish_reason\":\"stop\"}]}\n\ndata: [DONE]\n\n",
-                         ": ping\n\n")),
+                         "data: {\"choices\":[]}\n\n")),
       "Can");
+  EXPECT_THAT(AbstainOf(result_with("data: {\"error\":{\"message\":\"lost\"}}\n\n",
+                                    "event: ping\ndata: {}\n\n"))
+                  .detail,
+              HasSubstr("lost"));
   // The model can still be thinking.
   EXPECT_EQ(AbstainOf(result_with("")).reason, AbstainReason::kModelTimedOut);
 }
@@ -143,8 +147,8 @@ TEST_F(OpenAiTest, ACauseInAHeaderIsShownWithoutTheKey) {
 
 TEST_F(OpenAiTest, AnEscapedKeyIsHiddenToo) {
   account_.api_key = "p@ss/w+d";
-  for (const char* echo :
-       {"p%40ss%2Fw%2Bd", "p%40ss/w%2bd", R"(p@ss\/w\u002Bd)", "p&#64;ss&#x2F;w+d"}) {
+  for (const char* echo : {"p%40ss%2Fw%2Bd", "p%2540ss/w%2bd", R"(p@ss\\\/w\\u002bd)",
+                           R"(p@ss\/w\u002Bd)", "p&#64;ss&#x2F;w+d"}) {
     Serve([&](const auto&, int) {
       return HttpServer::Response{401, Concat(R"({"error": "no )", echo, R"( here"})"), "", false};
     });

@@ -12,15 +12,15 @@ namespace {
 constexpr size_t kMinHiddenKeyBytes = 4;  // shorter "keys" are placeholders found in any text
 constexpr size_t kMinUniqueKeyBytes = 20;
 
-// Each sign can stand as it is, or with an escape of URLs, JSON or HTML.
+// Each sign can stand as it is, or with the escapes of URLs, JSON or HTML. Gateways nest them.
 std::string PatternOf(const std::string& key) {
   std::string pattern;
   for (const char c : key) {
     const int code = static_cast<unsigned char>(c);
-    pattern += absl::ascii_isalnum(c)
-                   ? std::string(1, c)
-                   : absl::StrFormat(R"((?:\\?\x%02x|(?i:%%%02x|\\u00%02x|&#x%02x;)|&#0*%d;))",
-                                     code, code, code, code, code);
+    const std::string escaped = absl::StrFormat(
+        R"((?:\\*\x%1$02x|(?i:%%(?:25)*%1$02x|\\+u00%1$02x|&(?:amp;)*#(?:x%1$02x|0*%1$d);)))",
+        code);
+    pattern += absl::ascii_isalnum(c) ? std::string(1, c) : escaped;
   }
   return pattern;
 }

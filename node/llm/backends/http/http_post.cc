@@ -15,7 +15,7 @@ namespace decentd::llm {
 namespace {
 
 constexpr long kConnectTimeoutMs = 10'000;  // leaves time for a retry elsewhere
-constexpr std::chrono::seconds kSilenceAfterLastEvent{1};
+constexpr std::chrono::seconds kWaitAfterLastEvent{1};
 // With interim replies and trailers. Before version 8.3, libcurl keeps any number of headers.
 constexpr size_t kMaxHeaderBytes = size_t{256} << 10;
 
@@ -110,19 +110,30 @@ HttpPost::~HttpPost() { curl_multi_remove_handle(multi_, easy_.get()); }
 size_t HttpPost::Receive(char* data, size_t size, size_t count, void* self) {
   auto* post = static_cast<HttpPost*>(self);
   const size_t bytes = size * count;
-  if (!post->reply_.body.ends_with('\n') || !WithoutKeepAlives({data, bytes}).empty())
-    post->next_check_ = std::chrono::steady_clock::now() + kSilenceAfterLastEvent;
   post->reply_.body.append(data, bytes);
+  post->FindEnd({data, bytes});
   if (post->on_data_) post->on_data_({data, bytes});
   // Twice the limit, so that joining needs linear time in total.
   const bool fits = post->reply_.body.size() <= 2 * post->max_reply_bytes_ || post->FitReply();
   return fits ? bytes : 0;  // 0 ends the transfer
 }
 
+// Behind the last event, further data such as pings does not postpone the check.
+void HttpPost::FindEnd(std::string_view added) {
+  const size_t unread = open_line_bytes_ + added.size(), line_end = added.rfind('\n');
+  open_line_bytes_ = line_end == added.npos ? unread : added.size() - line_end - 1;
+  if (ended_) return;
+  next_check_ = std::chrono::steady_clock::now() + kWaitAfterLastEvent;
+  if (line_end == added.npos) return;
+  const std::string_view body = reply_.body;
+  ended_ = HasLastEvent(format_, body.substr(body.size() - unread, unread - open_line_bytes_));
+}
+
 bool HttpPost::IsLeftOpen(std::chrono::steady_clock::time_point now) {
   if (now < next_check_) return false;
   next_check_ = std::chrono::steady_clock::time_point::max();
-  return HasLastEvent(format_, reply_.body);
+  if (ended_) reply_.body.resize(reply_.body.size() - open_line_bytes_);
+  return ended_ || HasLastEvent(format_, reply_.body);
 }
 
 bool HttpPost::FitReply() {

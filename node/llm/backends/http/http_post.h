@@ -43,8 +43,8 @@ class HttpPost {
   HttpPost(const HttpPost&) = delete;
   HttpPost& operator=(const HttpPost&) = delete;
 
-  // Some servers and proxies keep a complete stream open. IsLeftOpen checks this once for each
-  // silence, from `next_check` on. Keep-alives count as silence. The caller then ends the transfer.
+  // Some servers and proxies keep a complete stream open. From `next_check` on, IsLeftOpen checks
+  // this once. The caller then ends the transfer.
   std::chrono::steady_clock::time_point next_check() const { return next_check_; }
   bool IsLeftOpen(std::chrono::steady_clock::time_point now);
 
@@ -59,6 +59,7 @@ class HttpPost {
  private:
   static size_t Receive(char* data, size_t size, size_t count, void* self);
   static size_t ReceiveHeader(char* data, size_t size, size_t count, void* self);
+  void FindEnd(std::string_view added);
   void CheckEncodings(std::string_view list);
 
   CURLM* const multi_;
@@ -68,6 +69,8 @@ class HttpPost {
   const std::function<void(std::string_view)> on_data_;
   HttpReply reply_;
   std::chrono::steady_clock::time_point next_check_ = std::chrono::steady_clock::time_point::max();
+  size_t open_line_bytes_ = 0;  // behind the body's last line break
+  bool ended_ = false;          // a complete line was the last event
   size_t header_bytes_ = 0;
   int encodings_ = 0;
   std::string refusal_;  // why the headers ended the transfer

@@ -7,7 +7,6 @@
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
-#include "re2/re2.h"
 
 namespace decentd::llm {
 namespace {
@@ -97,30 +96,19 @@ void CompactStream(const WireFormat& format, std::string& body) {
   body = Concat(whole.is_null() ? "" : whole.dump(), body.substr(end));
 }
 
-std::string_view WithoutKeepAlives(std::string_view lines) {
-  static const re2::RE2 keep_alive(
-      R"re(:.*|(?:event|id|retry):.*|data:\s*(?:(?:ping|keep-?alive)|)re"
-      R"re(\{\s*"type":\s*"(?:ping|keep-?alive)"[^{]*)?)re");
-  for (lines = Trim(lines); !lines.empty();) {
-    const size_t start = lines.rfind('\n') + 1;
-    if (!re2::RE2::FullMatch(std::string(lines.substr(start)), keep_alive)) break;
-    lines = Trim(lines.substr(0, start));
-  }
-  return lines;
-}
-
-bool HasLastEvent(const WireFormat& format, std::string_view body) {
-  body = WithoutKeepAlives(body);
-  const std::string_view line = Trim(WithoutPrefix(body.substr(body.rfind('\n') + 1), "data:"));
-  if (line == "[DONE]") return true;
+bool HasLastEvent(const WireFormat& format, std::string_view lines) {
   Json chunk;
-  ReadChunk(format, line, chunk).IgnoreError();
-  const std::string type = TextAt(chunk, {"type"});
-  if (ValueAt(chunk, {"done"}) == true || type == "message_stop" || type == "response.completed" ||
-      type == "response.incomplete" || type == "response.failed") {
-    return true;
+  for (std::string_view line : Split(lines, '\n')) {
+    line = Trim(WithoutPrefix(Trim(line), "data:"));
+    if (line == "[DONE]") return true;
+    if (!line.starts_with('{') || !ReadChunk(format, line, chunk).ok()) continue;
+    const std::string type = TextAt(chunk, {"type"});
+    if (ValueAt(chunk, {"done"}) == true || type == "message_stop" ||
+        type == "response.completed" || type == "response.incomplete" || type == "response.failed") {
+      return true;
+    }
   }
-  ReadReplyBody(format, body, chunk).IgnoreError();
+  ReadReplyBody(format, lines, chunk).IgnoreError();
   return ReportedError(chunk) != nullptr;
 }
 

@@ -22,11 +22,8 @@ absl::Status JoinLines(const WireFormat& format, std::string_view lines, nlohman
 // stream can be appended later. Other bodies keep their meaning too.
 void CompactStream(const WireFormat& format, std::string& body);
 
-// Without the comments, pings and fields without data at its end.
-std::string_view WithoutKeepAlives(std::string_view lines);
-
-// Whether a stream has reported an error, or ends with the last event of its format.
-bool HasLastEvent(const WireFormat& format, std::string_view body);
+// Whether these lines of a stream report an error, or have the last event of their format.
+bool HasLastEvent(const WireFormat& format, std::string_view lines);
 
 // The object that describes an error, or null. Some errors have the status 200.
 const nlohmann::json* ReportedError(const nlohmann::json& body);
