@@ -65,14 +65,16 @@ struct AuditReport {
   std::vector<AuditedRound> unconfirmed;  // other rounds
   std::vector<AuditedRound> disputed;     // one for each of the different verdicts of a round
   uint64_t of_other_rosters = 0;          // of `rounds`: their roster is not trusted
+  NodeSet with_other_rosters;             // logs with such a round, also an unconfirmed one
   std::set<uint32_t> thin_epochs;         // the rosters with fewer than n - f read logs
   int saved_logs = 0, saved_logs_verified = 0;
   int saved_of_former_members = 0;  // of `saved_logs`; `to_save` lacks them
   Book to_save;
 
   bool Tampered() const;
-  // Whether the read logs contain each round of all rosters that the audit has met.
-  bool HasEnoughLogs() const { return thin_epochs.empty() && of_other_rosters == 0; }
+  // Whether the read logs contain each round of all rosters that the audit has met. One log can be
+  // the only honest witness of another roster, so its word is enough for a doubt.
+  bool HasEnoughLogs() const { return thin_epochs.empty() && with_other_rosters.Empty(); }
   // Whether enough of the saved logs were verified to contain each round that they had.
   bool CoversSaved() const;
 };

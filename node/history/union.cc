@@ -87,8 +87,11 @@ void Union::Conclude(AuditReport& report) {
     const bool by_leaves = logged.logs.Size() > options_.rosters.front().f();
     Proof proof = logged.holders.Empty() ? Proof::kNone : Proof::kClaimed;
     const auto roster = std::ranges::find(options_.rosters, key.cluster_id, &Roster::cluster_id);
-    if (roster != options_.rosters.end() && (!by_leaves || options_.all_proofs))
+    if (roster == options_.rosters.end()) {
+      logged.logs.ForEach([&](NodeIndex member) { report.with_other_rosters.Add(member); });
+    } else if (!by_leaves || options_.all_proofs) {
       proof = FindProof(key, logged, *roster);
+    }
     if (!by_leaves && proof != Proof::kValid) {
       report.unconfirmed.push_back(round);
       continue;

@@ -55,6 +55,18 @@ TEST(HistoryAudit, NamesWhatItCannotCheck) {
   EXPECT_EQ(council.RunAudit().thin_epochs.size(), 2u);
 }
 
+TEST(HistoryAudit, OneLogWithAnUnknownRosterLeavesTheAuditIncomplete) {
+  C council;
+  council.Decide({.number = 4, .nodes = {2}, .earlier_roster = true});
+  EXPECT_TRUE(council.RunAudit().HasEnoughLogs());
+  council.options.rosters.pop_back();
+  const AuditReport report = council.RunAudit();
+  EXPECT_FALSE(report.HasEnoughLogs());
+  EXPECT_EQ(report.with_other_rosters.Size(), 1);
+  EXPECT_TRUE(report.with_other_rosters.Has({2}));
+  EXPECT_FALSE(report.Tampered());
+}
+
 TEST(HistoryAudit, ComparesLogsWithCheckpoints) {
   CheckAudits({
       {"honest", [](C&) {}, "rounds=3"},

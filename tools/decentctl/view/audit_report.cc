@@ -37,16 +37,17 @@ void AppendGapsOfAudit(std::string& text, const AuditReport& report, const Roste
   for (const uint32_t epoch : report.thin_epochs) {
     if (epoch == roster.epoch()) {
       Append(text, "Rounds can be missing: the audit needs ", FormatCount(needed, "log"),
-             ". Start or upgrade the nodes, and name each in client.yaml or with --node.\n");
+             ". Name each node's HTTP API in client.yaml or with --node. The node must run, and ",
+             "needs a tunnel if it is behind NAT.\n");
     } else {
       Append(text, "Rounds of epoch ", epoch,
              " can be missing: too few of its members were read.\n");
     }
   }
-  if (report.of_other_rosters > 0) {
-    Append(text, "Rounds of other rosters can be missing, and no proof was checked for ",
-           CountWithCommas(report.of_other_rosters, "round"),
-           " of them. Update roster and earlier_rosters in client.yaml.\n");
+  if (!report.with_other_rosters.Empty()) {
+    Append(text, "Rounds of other rosters can be missing, and their proofs were not checked. Such ",
+           "rounds are logged by ", Join(NamesOfLogs(report.with_other_rosters, roster), ", "),
+           ". Update roster and earlier_rosters in client.yaml.\n");
   }
   if (report.saved_logs > 0 && report.saved_logs < needed) {
     Append(text, "The saved file has only ", FormatCount(report.saved_logs, "log"),
@@ -179,6 +180,7 @@ nlohmann::ordered_json AuditJson(const AuditReport& report, const Roster& roster
           {"changed", report.Tampered()},
           {"enough_logs", report.HasEnoughLogs()},
           {"rounds_of_other_rosters", report.of_other_rosters},
+          {"logs_with_other_rosters", NamesOfLogs(report.with_other_rosters, roster)},
           {"logs", logs},
           {"saved_logs", report.saved_logs},
           {"saved_logs_verified", report.saved_logs_verified},
