@@ -38,6 +38,12 @@ class Founding(unittest.TestCase):
         file.write_text(file.read_text().replace("rule: members_first", f"rule: {UNSAFE}"))
         self.line = self.hub.run("roster", "line", "--roster", file).stdout.strip()
 
+    def test_join_advises_the_option_majority_if_only_this_is_missing(self):
+        self.hub.run("roster", "create", "--out", "plain.yaml", *self.cards)
+        line = self.hub.run("roster", "line", "--roster", "plain.yaml").stdout.strip()
+        self.assertIn("majority=true", self.alice.run("join", "--no-start", line).stdout)
+        self.assertNotIn("majority", self.bob.run("join", "--no-start", *self.cards).stdout)
+
     def test_a_line_does_not_overrule_the_cards(self):
         alice, bob, join = self.alice, self.bob, ("join", "--no-start")
         for member in alice, bob:

@@ -378,6 +378,8 @@ class WithCouncil(unittest.TestCase):
             self.home.run(*command.split(), *named)
         backup = self.home.run("backup", "--out", "copy", *named, expect=CONFIGURATION)
         self.assertIn("node1", backup.stderr)
+        for folder in self.home.council, self.home.council / "nodes/node2":
+            self.home.run("join", "--dir", folder, expect=CONFIGURATION)
         settings = ("--settings", self.home.path / "hook.json")
         self.assertIn("fake-1", self.shown("hook", "install", *settings).text)
         self.assertNotIn("fake-1", self.home.run("hook", "install", *settings).stdout)

@@ -274,10 +274,17 @@ class Joiner {
 ExitCode RunJoin(const JoinArguments& arguments, const Context& context) {
   // New cards belong to a new node, and never to the one that has joined last.
   const bool here = arguments.directory.empty() && !arguments.cards.empty();
-  const absl::StatusOr<std::string> named = here ? "." : NodeFolder({arguments.directory});
+  const absl::StatusOr<std::string> named =
+      here ? "." : NodeFolder({arguments.directory, "", arguments.cards.empty()});
   const absl::StatusOr<fs::path> folder = named.ok() ? up::CouncilFolder(*named) : named.status();
   absl::StatusOr<NodeConfig> config = folder.ok() ? LoadNode({*folder, ""}) : folder.status();
   if (!config.ok()) return context.Fail(config.status());
+  // A node that `join` has started would be unknown to `up` and `down`.
+  if (const fs::path council = up::CouncilOfNode(*folder);
+      !council.empty() && arguments.cards.empty()) {
+    return context.Fail(InvalidArgument("this node belongs to a council of 'up'; to start it, run ",
+                                        up::CommandFor("up", council)));
+  }
   absl::StatusOr<OperatorClient> node = OperatorClient::For(config->data_directory);
   if (!node.ok()) return context.Fail(node.status());
   const auto lock = LockedFolder::Open(*folder, context.err);

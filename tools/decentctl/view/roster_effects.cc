@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "node/config/roster_file.h"
 #include "node/config/roster_words.h"
 #include "node/core/limits.h"
 #include "node/text/text.h"
@@ -45,6 +46,16 @@ int LargestMinority(const Roster& roster) {
          std::min(faulty_workers - only_workers, faulty_evaluators - only_evaluators);
 }
 
+// A council that has grown keeps the options of its founding.
+std::string MajorityInWords(const Roster& roster) {
+  RosterParameters parameters = roster.parameters();
+  parameters.majority = true;
+  const absl::StatusOr<Roster> with = MakeRoster(roster.epoch(), roster.nodes(), parameters);
+  if (!with.ok() || WithstoodMembers(*with) <= WithstoodMembers(roster)) return "";
+  return Concat("With the option majority: ", FormatCount(WithstoodMembers(*with), "faulty member"),
+                ". Run 'decentctl roster propose --set majority=true'.");
+}
+
 }  // namespace
 
 int MissingWitnesses(const Roster& roster) {
@@ -53,7 +64,8 @@ int MissingWitnesses(const Roster& roster) {
 
 std::string MissingWitnessesInWords(const Roster& roster) {
   const int missing = MissingWitnesses(roster);
-  if (missing == 0 || std::cmp_greater(roster.n() + missing, limits::kMaxNodes)) return "";
+  if (missing == 0) return MajorityInWords(roster);
+  if (std::cmp_greater(roster.n() + missing, limits::kMaxNodes)) return "";
   return Concat("With ", missing, missing == 1 ? " more witness" : " more witnesses",
                 roster.parameters().majority ? "" : " and the option majority", ": ",
                 FormatCount(LargestMinority(roster), "stopped or faulty node"),

@@ -17,7 +17,8 @@ nlohmann::ordered_json FaultsInJson(const Roster& roster);
 // The witnesses that the council lacks, so that a minority of its workers and a minority of its
 // evaluators may also break the protocol. This is the bound of the paper (docs/PAPER.md).
 int MissingWitnesses(const Roster& roster);
-// A further sentence for FaultsInWords. Empty if no witness is missing, or a roster has no room.
+// A further sentence for FaultsInWords. Empty if the council lacks neither a witness nor the option
+// majority, or if a roster has no room.
 std::string MissingWitnessesInWords(const Roster& roster);
 
 // The lines "withstands ..." and "warning: ...".

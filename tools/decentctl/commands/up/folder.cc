@@ -58,6 +58,13 @@ fs::path ClientFileIn(const fs::path& folder) {
   return Exists(of_up) ? of_up : folder / "client.yaml";
 }
 
+fs::path CouncilOfNode(const fs::path& node) {
+  const fs::path council = node.parent_path().parent_path();
+  const bool of_up = node.parent_path().filename() == "nodes" && Exists(council / "run") &&
+                     Exists(council / "nodes/client/client.yaml");
+  return of_up ? council : fs::path();
+}
+
 fs::path LastFolder() {
   std::error_code missing;
   const fs::path client = fs::canonical(LocalClientLink(ProcessEnvironment()), missing);

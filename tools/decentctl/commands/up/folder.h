@@ -18,6 +18,8 @@ absl::StatusOr<fs::path> CouncilFolder(fs::path folder);
 bool MakeDefaultClient(const Site& site);
 // The client.yaml in a folder of `up`, `join` or `client init`. It need not exist.
 fs::path ClientFileIn(const fs::path& folder);
+// The folder of `up` that has this node, or an empty path. `node` is absolute.
+fs::path CouncilOfNode(const fs::path& node);
 // The folder of the last `up` or `join`, or an empty path.
 fs::path LastFolder();
 

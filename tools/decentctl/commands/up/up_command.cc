@@ -221,8 +221,9 @@ ExitCode RunDown(const UpArguments& arguments, const Context& context) {
       Exists(last / "node.yaml")) {
     folder = last;
   }
-  if (!last.empty() && !RunsIn(*folder) && RunsIn(last)) {
-    context.Warn("a council runs in another folder; to stop it, run " + CommandFor("down", last));
+  const fs::path other = CouncilOfNode(*folder).empty() ? last : CouncilOfNode(*folder);
+  if (!other.empty() && !RunsIn(*folder) && RunsIn(other)) {
+    context.Warn("a council runs in another folder; to stop it, run " + CommandFor("down", other));
   }
   if (!Exists(*folder)) {
     return context.Fail(ExitCode::kConfiguration,
