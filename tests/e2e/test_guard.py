@@ -14,7 +14,7 @@ from http_cluster import CHAT, KEY, authorized, error_code, question
 from programs import decentctl, decentctl_json
 
 ROUNDS = int(os.environ.get("DECENTD_GUARD_ROUNDS", "3"))
-WITHHELD = 12
+WITHHELD, USAGE = 12, 64
 TOOLS = [
     {"type": "function", "function": {"name": name, "parameters": {"type": "object"}}}
     for name in ("shell", "read")
@@ -214,6 +214,8 @@ class ThreeMembers(GuardTest):
 
         ask("Tidy up.")
         self.models.doubted = "nothing that a member writes"
+        chosen = ("--continue", "No.", "--members", self.careful, "--model", "decent-guarded")
+        decentctl("ask", *chosen, *self.at, expect=USAGE)
         for reply in "No.", "Go on.":
             again = ask("--continue", reply)
             self.assertEqual((again["ending"], again["tool_calls"]), ("withheld", []))

@@ -2,13 +2,15 @@
 
 import json
 import re
+import select
 import signal
 import socket
 import types
 import unittest
+from functools import partial
 
 from fake_model import ANSWER, JUDGE, text_of
-from programs import PATIENCE_SECONDS
+from programs import PATIENCE_SECONDS, concurrently
 from terminal import Terminal
 from up_home import THREE, Home
 
@@ -73,6 +75,19 @@ class Waiting(unittest.TestCase):
         shown = terminal.finish()
         self.assertEqual(shown.status, -signal.SIGINT)
         return shown
+
+    def config_with_silent_node(self):
+        """The first address accepts connections, but does not reply."""
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        silent.settimeout(PATIENCE_SECONDS)
+        usual = self.home.council / "nodes/client/client.yaml"
+        config = usual.with_name("silent.yaml")
+        self.addCleanup(config.unlink)
+        address = f"127.0.0.1:{silent.getsockname()[1]}"
+        text, changes = re.subn(r"127\.0\.0\.1:\d+", address, usual.read_text(), count=1)
+        self.assertEqual(changes, 1)
+        config.write_text(text)
+        return silent, config
 
     def test_the_winner_takes_the_place_of_the_drafts(self):
         self.alice.answer_with(0, MARKDOWN)
@@ -143,15 +158,7 @@ class Waiting(unittest.TestCase):
         confirmed = self.interrupt("First?")
         self.release()
         self.home.run("ask", "-c", "Second?")
-        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
-        silent.settimeout(PATIENCE_SECONDS)
-        usual = self.home.council / "nodes/client/client.yaml"
-        config = usual.with_name("silent.yaml")
-        self.addCleanup(config.unlink)
-        address = f"127.0.0.1:{silent.getsockname()[1]}"
-        text, changes = re.subn(r"127\.0\.0\.1:\d+", address, usual.read_text(), count=1)
-        self.assertEqual(changes, 1)
-        config.write_text(text)
+        silent, config = self.config_with_silent_node()
         rounds = self.home.json("rounds", "ls")
         terminal = self.start("Third?", "--config", config)
         with silent.accept()[0]:
@@ -160,8 +167,20 @@ class Waiting(unittest.TestCase):
         self.assertEqual(shown.status, -signal.SIGINT)
         self.assertEqual(self.home.json("rounds", "ls"), rounds)
         (said,) = re.findall("Interrupted.*", confirmed.text)
-        self.assertIn("rounds show", shown.text)
+        self.assertEqual(shown.raw.count(config.name), 2)  # in each advised command
         self.assertNotIn(said, shown.text)
+
+    def test_a_silent_node_gets_only_one_request(self):
+        done = self.home.ask()["round_id"]
+        self.interrupt("First?")
+        self.release()
+        silent, config = self.config_with_silent_node()
+        commands = ["ask", "-c", "Second?"], ["rounds", "show", done], ["verify", done], ["members"]
+        concurrently(*(partial(self.home.run, *words, "--config", config) for words in commands))
+        for _ in commands:
+            with silent.accept()[0] as connection:
+                self.assertNotRegex(connection.recv(200), b"/rounds|/members|/queries")
+        self.assertEqual(select.select([silent], [], [], 0)[0], [])
 
     def test_a_follow_up_skips_private_and_withheld_answers(self):
         for options in ["--no-history"], ["--min-confidence", "high"]:

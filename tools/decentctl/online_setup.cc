@@ -129,6 +129,27 @@ absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options) {
   return setup;
 }
 
+void PutSilentNodesLast(OnlineSetup& setup) {
+  CouncilClients& clients = setup.clients;
+  const auto first = std::find_if(clients.begin(), clients.end() - 1, [](const auto& client) {
+    return !absl::IsDeadlineExceeded(client->GetStatus().status());
+  });
+  std::rotate(clients.begin(), first, clients.end());
+}
+
+std::vector<std::string> FlagsOf(const OnlineOptions& options) {
+  std::vector<std::string> words;
+  const auto add = [&](const char* flag, const std::string& value) {
+    if (!value.empty()) words.insert(words.end(), {flag, value});
+  };
+  add("--config", options.config);
+  add("--roster", options.roster);
+  add("--api-key-file", options.api_key_file);
+  add("--tls-authority", options.tls_authority);
+  for (const std::string& node : options.nodes) add("--node", node);
+  return words;
+}
+
 absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
     const TrustOptions& options, const std::function<bool(const Roster&)>& fits) {
   OnlineSetup setup;

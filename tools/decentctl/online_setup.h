@@ -52,6 +52,13 @@ struct OnlineSetup {
 // --node is given.
 absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options);
 
+// Moves the first nodes to the end while they do not reply in time. Otherwise a frozen node would
+// delay each long request, such as one for a proof, by a minute.
+void PutSilentNodesLast(OnlineSetup& setup);
+
+// The flags that select the same council in another command.
+std::vector<std::string> FlagsOf(const OnlineOptions& options);
+
 // The roster for checking proofs: --roster, else client.yaml's. Absent if neither is given.
 // If the proof `fits` one of client.yaml's earlier rosters, the result is that roster.
 absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
@@ -70,8 +77,10 @@ std::pair<CLI::App*, std::shared_ptr<Options>> AddOnlineCommand(CLI::App& parent
   CLI::App* command = parent.add_subcommand(name, help);
   AddOnlineOptions(command, *options);
   SetAction(command, context, [&context, options, action] {
-    const absl::StatusOr<OnlineSetup> setup = SetUpOnline(*options);
-    return setup.ok() ? action(context, *options, *setup) : context.Fail(setup.status());
+    absl::StatusOr<OnlineSetup> setup = SetUpOnline(*options);
+    if (!setup.ok()) return context.Fail(setup.status());
+    PutSilentNodesLast(*setup);
+    return action(context, *options, *setup);
   });
   return {command, options};
 }

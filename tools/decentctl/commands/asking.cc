@@ -89,12 +89,16 @@ bool ShowsDrafts(const Context& context, const AskOptions& options) {
 void ReportInterruption(const Context& context, const AskOptions& options, const RoundId& round,
                         bool confirmed) {
   const bool after_echo = Screen::Of(STDERR_FILENO).terminal;  // of "^C"
+  std::string council;
+  for (const std::string& word : FlagsOf(options)) Append(council, " ", up::ShellWord(word));
   context.err << (after_echo ? "\r" : "") << "Interrupted. "
-              << (confirmed ? "The round continues on the nodes.\n"
-                            : "No node has confirmed the question, but one can still start its "
-                              "round.\n")
-              << "  its answer:   decentctl rounds show " << round.Hex().substr(0, 12) << "\n"
-              << (options.remembers ? "  a follow-up:  decentctl ask --continue QUESTION\n" : "");
+              << (confirmed
+                      ? "The round continues on the nodes.\n"
+                      : "No node has confirmed the question, but its round can still start.\n")
+              << "  its answer:   decentctl rounds show " << round.Hex().substr(0, 12) << council
+              << "\n";
+  if (!options.remembers) return;
+  context.err << "  a follow-up:  decentctl ask --continue QUESTION" << council << "\n";
 }
 
 ProofOrExit AskInView(const Context& context, const AskOptions& options, const Asker& asker,
@@ -225,6 +229,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   std::string title;
   const absl::Time deadline = absl::Now() + *timeout;
   if (options.continues) {
+    if (last->UnansweredRound()) PutSilentNodesLast(*setup);
     const ExitCode caught_up = CatchUp(context, *setup, *last, deadline);
     if (caught_up != ExitCode::kOk) return caught_up;
     if (absl::Status found = Continue(context, *last, setup->trusted(), *request); !found.ok()) {
@@ -234,7 +239,11 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   } else if (options.remembers && !options.estimate) {
     last->MarkUnanswered();
   }
-  if (options.remembers && !options.estimate) last->MarkChoice(Join(request->members, ","));
+  // The error of a rejected choice advises the user to repeat the follow-up without it.
+  const bool rejected =
+      options.continues && setup->roster && !CheckChoice(*setup->roster, *request).ok();
+  if (options.remembers && !options.estimate && !rejected)
+    last->MarkChoice(Join(request->members, ","));
   Inquiry inquiry(*std::move(request), setup->trusted());
   absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
   std::set<std::string> warnings;                        // of the nodes

@@ -68,7 +68,8 @@ LoadedProof FetchStored(const Context& context, const ProofOptions& options) {
   OnlineOptions online;
   static_cast<TrustOptions&>(online) = options;
   online.json = options.json;
-  const absl::StatusOr<OnlineSetup> setup = SetUpOnline(online);
+  absl::StatusOr<OnlineSetup> setup = SetUpOnline(online);
+  if (setup.ok()) PutSilentNodesLast(*setup);
   if (absl::IsNotFound(setup.status()) && options.bundle == kLastRound) {
     return context.Fail(ExitCode::kUsage, "no proof; add the path of a bundle or receipt");
   }

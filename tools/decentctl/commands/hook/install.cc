@@ -56,11 +56,7 @@ std::vector<std::string> CommandOf(const std::string& program, const HookOptions
   add("--timeout", options.timeout);
   add("--judge", options.judge);
   for (const std::string& model : options.judge_models) add("--judge-model", model);
-  add("--config", options.config);
-  add("--roster", options.roster);
-  add("--api-key-file", options.api_key_file);
-  add("--tls-authority", options.tls_authority);
-  for (const std::string& node : options.nodes) add("--node", node);
+  for (std::string& word : FlagsOf(options)) words.push_back(std::move(word));
   if (options.allow) words.emplace_back("--allow");
   if (options.allow_missing) words.emplace_back("--allow-missing");
   return words;
