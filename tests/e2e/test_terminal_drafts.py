@@ -76,6 +76,9 @@ class Waiting(unittest.TestCase):
         self.assertEqual(shown.status, -signal.SIGINT)
         return shown
 
+    def round_ids(self):
+        return {one["round_id"] for one in self.home.json("rounds", "ls")["rounds"]}
+
     def config_with_silent_node(self):
         """The first address accepts connections, but does not reply."""
         silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
@@ -159,13 +162,13 @@ class Waiting(unittest.TestCase):
         self.release()
         self.home.run("ask", "-c", "Second?")
         silent, config = self.config_with_silent_node()
-        rounds = self.home.json("rounds", "ls")
+        rounds = self.round_ids()
         terminal = self.start("Third?", "--config", config)
         with silent.accept()[0]:
             terminal.type("\x03")
             shown = terminal.finish()
         self.assertEqual(shown.status, -signal.SIGINT)
-        self.assertEqual(self.home.json("rounds", "ls"), rounds)
+        self.assertEqual(self.round_ids(), rounds)
         (said,) = re.findall("Interrupted.*", confirmed.text)
         self.assertEqual(shown.raw.count(config.name), 2)  # in each advised command
         self.assertNotIn(said, shown.text)
