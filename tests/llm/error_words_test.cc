@@ -83,8 +83,9 @@ TEST_F(OpenAiTest, AStreamThatStaysOpenEndsWithItsLastEvent) {
   const std::string start = "data: {\"choices\":[{\"delta\":{\"content\":\"Can\"}}]}\n\n";
   const auto result_with = [&](const char* rest, const char* ping = "") {
     Serve([&](const auto&, int) {
-      return HttpServer::Response{200,   start + rest, "x-should-retry: false\r\n",
-                                  false, true,         ping};
+      return HttpServer::Response{
+          200,   start + rest, "x-should-retry: false\r\nContent-Type: text/event-stream\r\n",
+          false, true,         ping};
     });
     return Complete(CallFor("?", std::chrono::seconds(*rest == '\0' ? 2 : 30)));
   };
@@ -104,6 +105,19 @@ TEST_F(OpenAiTest, AStreamThatStaysOpenEndsWithItsLastEvent) {
               HasSubstr("lost"));
   // The model can still be thinking.
   EXPECT_EQ(AbstainOf(result_with("")).reason, AbstainReason::kModelTimedOut);
+}
+
+TEST_F(OpenAiTest, ALineInsideOfJsonEndsNoReply) {
+  Serve([](const auto&, int) {
+    return HttpServer::Response{200,
+                                "{\"tried\": [\n{\"error\": \"lost\"}\n",
+                                "Content-Type: application/json\r\n",
+                                false,
+                                true,
+                                "{\"error\": \"lost\"}\n"};
+  });
+  EXPECT_EQ(AbstainOf(Complete(CallFor("?", std::chrono::seconds(2)))).reason,
+            AbstainReason::kModelTimedOut);
 }
 
 TEST(ReplyBody, EachFormatHasALastEvent) {

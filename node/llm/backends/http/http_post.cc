@@ -124,7 +124,12 @@ void HttpPost::FindEnd(std::string_view added) {
   open_line_bytes_ = line_end == added.npos ? unread : added.size() - line_end - 1;
   if (ended_) return;
   next_check_ = std::chrono::steady_clock::now() + kWaitAfterLastEvent;
-  if (line_end == added.npos) return;
+  // In another body, a line can look like an event, and be only a part of the reply.
+  const auto type = reply_.headers.find("content-type");
+  if (line_end == added.npos || type == reply_.headers.end() ||
+      !ContainsAny(LowerCase(type->second), {"event-stream", "ndjson"})) {
+    return;
+  }
   const std::string_view body = reply_.body;
   ended_ = HasLastEvent(format_, body.substr(body.size() - unread, unread - open_line_bytes_));
 }
