@@ -28,7 +28,10 @@ std::variant<FetchedBundle, FetchFailure> FetchChecked(
     const size_t index = (first + i) % clients.size();
     if (distrusted.contains(index)) continue;
     CouncilClient& client = *clients[index];
-    const absl::StatusOr<std::string> bytes = client.GetBundle(round);
+    // A frozen node would delay the request for a proof by a minute. Callers choose the first one.
+    const absl::Status replied = i == 0 ? absl::OkStatus() : client.GetRound(round).status();
+    const absl::StatusOr<std::string> bytes =
+        absl::IsDeadlineExceeded(replied) ? replied : client.GetBundle(round);
     if (!bytes.ok() && bytes.status().code() != absl::StatusCode::kInvalidArgument) {
       reasons.emplace_back(client.url(), bytes.status());
       continue;
@@ -181,7 +184,13 @@ absl::StatusOr<RoundId> FindRound(const CouncilClients& clients, const std::stri
   }
   if (found.size() == 1) return *found.begin();
   if (found.empty()) {
-    if (!any) return absl::UnavailableError(JoinReasons(reasons));
+    if (!any) {
+      const auto reached =
+          std::ranges::find_if(reasons, [](const auto& one) { return !IsUnreachable(one.second); });
+      return absl::Status(
+          reached == reasons.end() ? absl::StatusCode::kUnavailable : reached->second.code(),
+          JoinReasons(reasons));
+    }
     if (!reasons.empty()) {
       return absl::UnavailableError(absl::StrCat("the reachable nodes have no round ", prefix,
                                                  "..., and some nodes did not reply: ",

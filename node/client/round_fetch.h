@@ -66,7 +66,7 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
                                                        const AskProgress& progress);
 
 // Finds a round by its id, or by at least the first 4 digits. INVALID_ARGUMENT if several rounds match,
-// NOT_FOUND, or UNAVAILABLE.
+// NOT_FOUND, UNAVAILABLE, or the error with which the nodes reject the request.
 absl::StatusOr<RoundId> FindRound(const CouncilClients& clients, const std::string& id);
 
 }  // namespace decentd

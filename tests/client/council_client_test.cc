@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "node/client/round_fetch.h"
 #include "node/council/signed_query.h"
 #include "node/codec/verifier.h"
 #include "tests/api/fake_council.h"
@@ -134,6 +135,9 @@ TEST_F(CouncilClientTest, AnApiKeyIsSent) {
   EXPECT_TRUE(Client("secret").GetStatus().ok());
   EXPECT_EQ(Client("wrong").GetStatus().status().code(), Code::kUnauthenticated);
   EXPECT_EQ(Client().GetStatus().status().code(), Code::kUnauthenticated);
+  CouncilClients nodes;
+  nodes.push_back(std::make_unique<CouncilClient>(Client("wrong")));
+  EXPECT_EQ(FindRound(nodes, "abcd").status().code(), Code::kUnauthenticated);
 }
 
 TEST_F(CouncilClientTest, ANodeThatIsNotThereIsUnreachable) {

@@ -185,6 +185,15 @@ class Waiting(unittest.TestCase):
                 self.assertNotRegex(connection.recv(200), b"/rounds|/members|/queries")
         self.assertEqual(select.select([silent], [], [], 0)[0], [])
 
+    def test_a_silent_node_is_not_asked_for_the_proof_of_a_running_round(self):
+        (round_id,) = re.findall(r"rounds show (\w+)", self.interrupt("First?").text)
+        self.addCleanup(self.release)
+        silent, config = self.config_with_silent_node()
+        self.home.run("rounds", "show", round_id, "--config", config, expect=TIMED_OUT)
+        while select.select([silent], [], [], 0)[0]:
+            with silent.accept()[0] as connection:
+                self.assertNotIn(b"/bundle", connection.recv(200))
+
     def test_a_follow_up_skips_private_and_withheld_answers(self):
         for options in ["--no-history"], ["--min-confidence", "high"]:
             self.interrupt("First?", *options)
