@@ -186,7 +186,12 @@ TEST_F(CardTest, NoDamageHidesACardAmongOthers) {
   const std::string card = Encode(Alice()), other = *EncodeCard(Alice(), *NewEd25519Signer());
   for (size_t i = 0; i < card.size(); ++i) {
     const std::string damaged = std::string(other).erase(i, 1);
-    EXPECT_FALSE(ParseCards(card + "\n" + damaged + " x\n" + card).ok()) << i;
+    const auto among = ParseCards(card + "\n" + damaged + " x\n" + card);
+    // A checksum that ends with "d" restores the first letter of the next card.
+    ASSERT_EQ(among.ok(), i == 0 && card.back() == 'd') << i << " " << card;
+    if (among.ok()) {
+      EXPECT_EQ(among->front().key, ParseCard(other)->key);
+    }
     EXPECT_FALSE(ParseCards(damaged + " x\n" + card).ok()) << i;
     const auto wrapped = ParseCards(card + "\n" + std::string(card).insert(i, "\n"));
     EXPECT_EQ(wrapped.value_or(std::vector<RosterNode>()).size(), 2u) << i;

@@ -75,9 +75,10 @@ class Round(SharedCluster):
                          ["too_few_answers"] * 4)
 
     def test_a_rejected_answer_costs_only_the_scores_of_that_answer(self):
+        # After another test has failed a member's model, a round need not wait for its sheet.
         self.models.refuse(0, self.models.answer_of(3))
         self.models.refuse(1, self.models.answer_of(3))
-        result = self.cluster.ask("Which answer is rejected?")
+        result = self.cluster.ask("Which answer is rejected?", options=["--wait-for-all"])
         self.assertEqual((result["status"], result["winner"]), ("decided", "alice"))
         self.assertEqual([agent["sheet"]["declined"] for agent in result["agents"]],
                          [["dave"], ["dave"], [], []])
