@@ -132,6 +132,21 @@ TEST_F(OpenAiTest, AShortKeyIsHiddenOnlyInErrors) {
   EXPECT_EQ(AbstainOf(Complete()).detail.find("none"), std::string::npos);
 }
 
+TEST_F(OpenAiTest, AnEmptyErrorBesideAReplyIsIgnored) {
+  const std::vector<std::string> errors = {
+      "null", "false", "0", "{}", R"("")", R"({"code":0,"message":""})",
+      R"({"code":null,"details":[]})", R"({"code":7,"message":""})"};
+  Serve([errors](const auto&, int number) {
+    const std::string& error = errors[std::min<size_t>(number, errors.size() - 1)];
+    const std::string body = ReplyBody("Paris").insert(1, Concat(R"("error":)", error, ","));
+    return Response{200, body, "", false};
+  });
+  for (size_t i = 0; i + 1 < errors.size(); ++i) {
+    EXPECT_EQ(TextOf(Complete()), "Paris") << errors[i];
+  }
+  EXPECT_FALSE(AbstainOf(Complete()).detail.empty());
+}
+
 TEST_F(OpenAiTest, AServerThatNeverRepliesTimesOut) {
   Serve([](const auto&, int) { return Response{200, "", "", true}; });
   EXPECT_EQ(AbstainOf(Complete(CallFor("?", milliseconds(300)))).reason,

@@ -51,6 +51,22 @@ TEST(Thoughts, ThoughtsAndMarkersAreRemoved) {
   }
 }
 
+TEST(Thoughts, CodeKeepsTheIndentationOfItsFirstLine) {
+  for (const std::string code : {"    x = 1\n    y = 2", "\tmake\n\tmake test"}) {
+    for (const std::string& reply : {
+             "<think>\nnotes\n</think>\n\n" + code + "\n",
+             "notes</think> \r\n" + code,
+             "<think>notes</think><answer>\n" + code + "\n</answer>",
+             "<|channel|>final<|message|>\n" + code,
+             "<|im_start|>assistant\n" + code,
+             code + "<|im_end|>",
+         }) {
+      EXPECT_EQ(WithoutThoughts(reply).text, code) << reply;
+    }
+  }
+  EXPECT_EQ(WithoutThoughts("<think>notes</think> Canberra.").text, "Canberra.");
+}
+
 TEST(Thoughts, AnAnswerCanQuoteTheMarkersOfChannels) {
   const std::string answer = "GPT-OSS writes <|channel|>final<|message|> before its answer.";
   for (const char* before : {

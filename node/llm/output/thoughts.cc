@@ -49,6 +49,16 @@ void DropSpace(std::string_view& text) {
   text.remove_prefix(std::min(text.size(), text.find_first_not_of(" \t\r\n")));
 }
 
+// Trims the text, but keeps the indentation of a first line, which code needs.
+// REQUIRES: `text` lies in `reply`.
+std::string TrimmedLines(std::string_view text, std::string_view reply) {
+  text = Trim(text);
+  if (text.empty()) return "";
+  const std::string_view before = reply.substr(0, static_cast<size_t>(text.data() - reply.data()));
+  const std::string_view line = before.substr(before.rfind('\n') + 1);
+  return Concat(line.find_first_not_of(" \t") == npos ? line : "", text);
+}
+
 bool Drop(std::string_view& text, std::string_view prefix) {
   if (!text.starts_with(prefix)) return false;
   text.remove_prefix(prefix.size());
@@ -257,8 +267,7 @@ SpokenText WithoutThoughts(std::string_view reply, const Tags& requested) {
   if (const auto channel = FinalChannel(text)) {
     text = *channel;
     DropEndMarkers(text);
-    text = Trim(text);
-    return {std::string(text), text.empty()};
+    return {TrimmedLines(text, unboxed), IsBlank(text)};
   }
   const auto rest =
       StartsWithMention(text, requested) ? text : AfterThoughts(text, false, requested);
@@ -279,7 +288,7 @@ SpokenText WithoutThoughts(std::string_view reply, const Tags& requested) {
     case Inner::kNone:
       break;
   }
-  if (!changed) text = reply;
+  if (!changed) text = unboxed;
   if (thought) DropSpace(text);
   if (DropEndMarkers(text)) changed = true;
   for (const Pair& tags : kAnswers) {
@@ -288,8 +297,7 @@ SpokenText WithoutThoughts(std::string_view reply, const Tags& requested) {
     }
   }
   if (!changed) return {std::string(reply)};
-  const std::string_view answer = Trim(text);
-  return {std::string(answer), thought && answer.empty()};
+  return {TrimmedLines(text, unboxed), thought && IsBlank(text)};
 }
 
 }  // namespace decentd::llm

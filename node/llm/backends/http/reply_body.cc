@@ -23,8 +23,11 @@ std::string_view WithoutPrefix(std::string_view text, std::string_view prefix) {
 // Some servers put an empty error beside every reply.
 const Json* Error(const Json& json) {
   const Json* error = MemberAt(json, {"error"});
-  if (error == nullptr || error->empty() || *error == "" || *error == false) return nullptr;
-  return error;
+  const auto is_empty = [](const Json& part) {
+    return part.empty() || part == "" || part == false || part == 0;
+  };
+  // A plain value is its own only part.
+  return error == nullptr || std::all_of(error->begin(), error->end(), is_empty) ? nullptr : error;
 }
 
 void AddChunk(const WireFormat& format, Json chunk, Json& whole) {
