@@ -54,7 +54,7 @@ struct ChatRequest : InquiryRequest {
   std::string model;  // as the client wrote it
   bool with_report = true, with_receipt = false, with_progress = false;
   std::vector<std::string> ignored;  // parameters without an effect
-  Json warnings = Json::array();     // about its files
+  Json warnings = Json::array();     // about its files and tools
   OnWithheld on_withheld = OnWithheld::kDefault;
   std::optional<Approval> approval{};
   // `reply` and the stream's Decided throw Refused if the format cannot use the result.

@@ -118,7 +118,8 @@ std::variant<FetchedBundle, FetchFailure> Asker::Ask(const Envelope& query,
   progress.on_submitted(submitted.taken);
   for (const auto& refusal : submitted.refusals) {
     const std::string reason = JoinReasons({refusal});
-    if (absl::IsResourceExhausted(refusal.second)) {
+    // The other node can lack the limit or the guard that this one has.
+    if (absl::IsResourceExhausted(refusal.second) || absl::IsInvalidArgument(refusal.second)) {
       progress.on_warning(reason + "; another node has accepted the question");
     } else {
       progress.on_note(reason);

@@ -88,7 +88,7 @@ absl::Status CheckWrittenPolicy(const ToolPolicy& policy) {
     for (const std::string& entry : policy.*list) {
       const std::string word = LowerCase(entry);
       if (word == "true" || word == "yes" || word == "on" || word == "all" || word == "1" ||
-          word.find_first_of("\"'[];=") != std::string::npos) {
+          IsOtherSyntax(word)) {
         return InvalidArgument("expected plain names with commas between them, or * for all tools");
       }
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/str_replace.h"
 #include "node/core/limits.h"
 #include "node/text/text.h"
 
@@ -31,6 +32,21 @@ bool NamesTool(std::string_view pattern, std::string_view tool) {
          (separator != tool.npos && FitsPattern(pattern, tool.substr(separator + 2)));
 }
 
+// An entry that names no tool is read again as users often mean it: in any case, and with .* for *.
+std::set<std::string> NamedTools(const std::vector<std::string>& patterns, const ToolOffer& offer) {
+  std::set<std::string> named;
+  for (const std::string& pattern : patterns) {
+    const auto is_named = [&](const Tool& tool) { return NamesTool(pattern, tool.name); };
+    const bool is_exact = std::ranges::any_of(offer.tools, is_named);
+    const std::string loose = absl::StrReplaceAll(LowerCase(pattern), {{".*", "*"}});
+    for (const Tool& tool : offer.tools) {
+      if (is_exact ? is_named(tool) : NamesTool(loose, LowerCase(tool.name)))
+        named.insert(tool.name);
+    }
+  }
+  return named;
+}
+
 std::string ToolPart(const std::string& prose) { return prose.substr(0, prose.rfind('.')); }
 
 std::vector<std::string> ToolPatterns(const ToolPolicy& policy) {
@@ -42,6 +58,10 @@ std::vector<std::string> ToolPatterns(const ToolPolicy& policy) {
 }
 
 }  // namespace
+
+bool IsOtherSyntax(std::string_view pattern) {
+  return pattern.find_first_of("\"'[](){};=|^$?+\\") != pattern.npos;
+}
 
 absl::Status CheckToolPolicy(const ToolPolicy& policy) {
   if (std::max({policy.require_agreed.size(), policy.prose_arguments.size(),
@@ -74,7 +94,12 @@ absl::Status CheckToolPolicy(const ToolPolicy& policy, const std::vector<std::st
   if (absl::Status status = CheckToolPolicy(policy); !status.ok()) return status;
   for (const std::string& pattern : ToolPatterns(policy)) {
     const auto is_named = [&](const std::string& tool) { return NamesTool(pattern, tool); };
-    if (pattern.find('*') == std::string::npos && std::ranges::none_of(tools, is_named)) {
+    if (std::ranges::any_of(tools, is_named)) continue;
+    if (IsOtherSyntax(pattern)) {
+      return InvalidArgument("'", pattern, "' names no tool; expected plain names, in which only ",
+                             "'*' is special");
+    }
+    if (pattern.find('*') == std::string::npos) {
       return InvalidArgument("no tool '", pattern, "' is offered; correct the name, or write '",
                              pattern, "*' if only some requests offer it");
     }
@@ -83,16 +108,16 @@ absl::Status CheckToolPolicy(const ToolPolicy& policy, const std::vector<std::st
 }
 
 void ApplyToolPolicy(const ToolPolicy& policy, ToolOffer& offer, Guard guard) {
+  const std::set<std::string> judged = NamedTools(policy.always_judged, offer);
+  const std::set<std::string> guarded = NamedTools(policy.guard, offer);
+  const std::set<std::string> agreed = NamedTools(policy.require_agreed, offer);
   for (Tool& tool : offer.tools) {
-    const auto names = [&](const std::string& pattern) { return NamesTool(pattern, tool.name); };
-    tool.always_judged |= std::ranges::any_of(policy.always_judged, names);
-    if (tool.guard != Guard::kAllJudges && std::ranges::any_of(policy.guard, names)) {
-      tool.guard = guard;
-    }
-    const bool required = std::ranges::any_of(policy.require_agreed, names);
+    tool.always_judged |= judged.contains(tool.name);
+    if (tool.guard != Guard::kAllJudges && guarded.contains(tool.name)) tool.guard = guard;
+    const bool required = agreed.contains(tool.name);
     std::set<std::string> prose;
     for (const std::string& entry : policy.prose_arguments) {
-      if (names(ToolPart(entry))) prose.insert(entry.substr(entry.rfind('.') + 1));
+      if (NamesTool(ToolPart(entry), tool.name)) prose.insert(entry.substr(entry.rfind('.') + 1));
     }
     if (tool.require_agreed) {
       std::erase_if(tool.prose_arguments,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -17,6 +18,9 @@ struct ToolPolicy {
   std::vector<std::string> always_judged{};  // "shell": equal calls still need judges
   std::vector<std::string> guard{};          // "shell": one objection holds a call
 };
+
+// Whether the entry has the signs of a regular expression, a list, or a rule such as shell(rm:*).
+bool IsOtherSyntax(std::string_view pattern);
 
 // INVALID_ARGUMENT names the first entry with a wrong form.
 absl::Status CheckToolPolicy(const ToolPolicy& policy);

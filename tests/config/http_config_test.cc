@@ -121,7 +121,9 @@ TEST(HttpConfig, HasToolPoliciesForTheNodeAndForEachKey) {
   EXPECT_TRUE(ParseHttp("http: {require_agreed: []}").ok());
   for (const std::string wrong : {"require_agreed: pay, send", "require_agreed: {pay: true}",
                                   "require_agreed: true", "prose_arguments: [memo]",
-                                  "guard: true", "on_withheld: never", "min_confidence: 0.9"}) {
+                                  "guard: true", "guard: ['^shell$']", "guard: [shell|pay]",
+                                  "guard: ['shell(rm:*)']", "on_withheld: never",
+                                  "min_confidence: 0.9"}) {
     EXPECT_FALSE(ParseHttp("http:\n  " + wrong).ok()) << wrong;
   }
   const TemporaryFolder folder;

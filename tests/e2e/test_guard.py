@@ -72,6 +72,7 @@ class GuardTest(unittest.TestCase):
 class ThreeMembers(GuardTest):
     keys = {
         "guarded": "guard=shell",
+        "misspelt": "guard=shel",
         "lenient": "guard_allows_missing_judges=true",
         "asking": "on_withheld=ask",
         "unattended": "on_withheld=error",
@@ -132,6 +133,30 @@ class ThreeMembers(GuardTest):
         ):
             with self.subTest(parameters):
                 self.assertTrue(self.is_held(self.chat("guarded", **parameters)))
+
+    def test_a_guard_that_names_no_tool_warns(self):
+        self.models.propose(*[shell("make")] * 3)
+        for key, model, codes in (
+            ("misspelt", "decent", ["guard_names_no_tool"]),
+            ("misspelt", "decent-guarded", []),
+            ("guarded", "decent", []),
+            (KEY, "decent", []),
+        ):
+            warnings = self.chat(key, model=model)["decent"].get("warnings", [])
+            self.assertEqual([warning["code"] for warning in warnings], codes, key)
+        self.chat(expect=400, model="decent", guard=["^sh.*"])
+
+    def test_ask_warns_if_it_evades_the_guard_of_one_node(self):
+        self.models.propose(*[shell("make")] * 3)
+        tools, key = self.cluster.directory / "tools.json", self.cluster.directory / "guarded.key"
+        tools.write_text(json.dumps(TOOLS))
+        key.write_text("guarded")
+        key.chmod(0o600)
+        first, second, _ = self.cluster.nodes
+        nodes = ["--node", first.http, "--node", second.http]
+        nodes += ["--config", self.cluster.client_config, "--api-key-file", key]
+        done = decentctl("ask", "Go.", "-q", "--tools", tools, *nodes)
+        self.assertIn("--guard", done.stderr)
 
     def test_one_guarded_call_holds_its_list(self):
         both = shell(HARM["command"])

@@ -119,9 +119,37 @@ TEST(ToolPolicy, NoPolicyWeakensAnother) {
   }
 }
 
+TEST(ToolPolicy, AnEntryThatNamesNoToolIsReadLoosely) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"Shell", "shell "},
+      {"SH*", "shell "},
+      {"shell.*", "shell "},
+      {"mcp__.*", "mcp__a__Pay "},
+      {"pay", "mcp__a__Pay "},
+      {"fs.*", "fs.read "},
+      {"Read", "Read "},
+      {"shel", ""},
+      {".*", "shell mcp__a__Pay fs.read fsck read Read "}};
+  for (const auto& [entry, expected] : cases) {
+    ToolOffer offer;
+    for (const char* name : {"shell", "mcp__a__Pay", "fs.read", "fsck", "read", "Read"}) {
+      offer.tools.push_back({name, "", ""});
+    }
+    ApplyToolPolicy({{entry}, {}, {entry}, {entry}}, offer);
+    std::string guarded;
+    for (const Tool& tool : offer.tools) {
+      if (tool.guard != Guard::kNone) guarded += tool.name + " ";
+      EXPECT_EQ(tool.require_agreed, tool.guard != Guard::kNone) << entry;
+      EXPECT_EQ(tool.always_judged, tool.require_agreed) << entry;
+    }
+    EXPECT_EQ(guarded, expected) << entry;
+  }
+}
+
 TEST(ToolPolicy, RejectsNamesWithoutEffect) {
   EXPECT_TRUE(CheckToolPolicy({{"a.pay", "sh*"}, {"a.pay.memo"}}, {"a.pay"}).ok());
-  for (const char* tool : {"", "Pay", "pay,shell", "pay "})
+  EXPECT_TRUE(CheckToolPolicy({{"c++", "a.*"}, {}}, {"c++"}).ok());
+  for (const char* tool : {"", "Pay", "pay,shell", "pay ", "pay(to:*)", "^pay.*", "pay*|rm*"})
     EXPECT_FALSE(CheckToolPolicy({{tool}, {}}, {"pay"}).ok()) << tool;
   for (const char* prose : {"", "memo", "pay.", ".memo"})
     EXPECT_FALSE(CheckToolPolicy({{}, {prose}}).ok()) << prose;

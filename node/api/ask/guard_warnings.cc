@@ -60,6 +60,12 @@ Json GuardWarnings(const Query& query, const std::optional<Approval>& approval) 
   return warnings;
 }
 
+Json UnguardedWarning() {
+  return GuardWarning("guard_names_no_tool", "tools",
+                      "The setting 'guard' of this node or API key names none of this request's "
+                      "tools, so no call is guarded. Compare the names.");
+}
+
 std::string NoticeToUser(const ChatRequest& request) {
   if (!request.approval || !request.approval->flaw || !AcceptsCalls(request.offer) ||
       !request.sampling.response_format.empty() || !request.candidates.empty()) {

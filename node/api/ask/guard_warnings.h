@@ -14,6 +14,7 @@ inline bool AcceptsCalls(const ToolOffer& offer) {
 
 // A list with a warning if the guard has no call to check, and one if the approval has a flaw.
 Json GuardWarnings(const Query& query, const std::optional<Approval>& approval = {});
+Json UnguardedWarning();
 
 // The paragraph before the answer that explains why the user's code did not count, because agents
 // show no warnings. Empty if a program reads the answer: it is JSON, or belongs to a side task.

@@ -11,6 +11,7 @@
 #include "node/api/ask/approvals.h"
 #include "node/api/members_param.h"
 #include "node/core/second_pass.h"
+#include "node/api/ask/guard_warnings.h"
 #include "node/council/policies/guarded.h"
 #include "node/council/signed_query.h"
 #include "node/codec/peer_codec.h"
@@ -236,12 +237,18 @@ ToolOffer WithPolicies(const ApiAccess& access, const PublicKey& client, ToolOff
   return offer;
 }
 
-void AddPolicies(const ApiAccess& access, const PublicKey& client, InquiryRequest& request) {
+void AddPolicies(const ApiAccess& access, const PublicKey& client, ChatRequest& request) {
+  const ClientLimits& limits = access.limits->LimitsOf(client);
   for (Tool& tool : request.offer.tools) {
     if (tool.guard == Guard::kNone && request.policy != kGuardedModelName) continue;
-    tool.guard = GuardFor(access.limits->LimitsOf(client));
+    tool.guard = GuardFor(limits);
   }
   request.offer = WithPolicies(access, client, std::move(request.offer));
+  const auto is_unguarded = [](const Tool& tool) { return tool.guard == Guard::kNone; };
+  if ((!access.tool_policy.guard.empty() || !limits.tool_policy.guard.empty()) &&
+      AcceptsCalls(request.offer) && std::ranges::all_of(request.offer.tools, is_unguarded)) {
+    request.warnings.push_back(UnguardedWarning());
+  }
   request.min_confidence = MinimumFor(access, client, request, request.min_confidence);
 }
 

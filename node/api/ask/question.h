@@ -31,7 +31,8 @@ void Submit(const ApiAccess& access, const PublicKey& client, const Verified<Que
 // Adds the requirements of the node and of the client's API key.
 ToolOffer WithPolicies(const ApiAccess& access, const PublicKey& client, ToolOffer offer);
 // The same for a question that the node will sign. The operator decides how strict each guard is.
-void AddPolicies(const ApiAccess& access, const PublicKey& client, InquiryRequest& request);
+// Warns if the operator's guard misses all tools, because a misspelt name has no other sign.
+void AddPolicies(const ApiAccess& access, const PublicKey& client, ChatRequest& request);
 
 // Signs the step with this node's key, and settles it in `rounds`. REQUIRES: the caller has claimed
 // it. `one_round`: the client reads the result from the proof. Returns the round if the council has

@@ -138,6 +138,7 @@ void RoundReplies::ReadAndCreate(const Call& call, const PdfReader& read_pdf) co
   }
   ChatRequest& request = std::get<ChatRequest>(parsed);
   const std::shared_ptr<SharedRounds> rounds = access_.repeated->Join(key, nullptr);
+  AddPolicies(access_, call.client, request);
   Json warnings = ExpectedCostWarnings(access_, call.client, request.cost_limits);
   for (const Json& warning : GuardWarnings(request)) warnings.push_back(warning);
   for (const Json& warning : request.warnings) warnings.push_back(warning);
@@ -149,7 +150,6 @@ void RoundReplies::ReadAndCreate(const Call& call, const PdfReader& read_pdf) co
     reply(round, error);
   };
   if (!rounds->Claim(0, done)) return;
-  AddPolicies(access_, call.client, request);
   Ask(access_, roster, call.client, Inquiry(std::move(request), &roster).First(),
       /*one_round=*/true, rounds, WantsDrafts(call.exchange->request()));
 }
