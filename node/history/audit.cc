@@ -10,6 +10,10 @@
 namespace decentd::history {
 namespace {
 
+bool AreEnough(int verified, int saved) {
+  return verified >= saved - limits::Faulty(std::max(saved, 1));
+}
+
 class Auditor {
  public:
   explicit Auditor(const AuditOptions& options)
@@ -49,6 +53,7 @@ class Auditor {
     }
     for (const Roster& roster : options_.rosters) {
       if (!HasEnoughLogs(roster)) report_.thin_epochs.insert(roster.epoch());
+      report_.covers_saved_rosters &= CoversSaved(roster);
     }
     rounds.Conclude(report_);
     return std::move(report_);
@@ -144,6 +149,17 @@ class Auditor {
            });
   }
 
+  bool CoversSaved(const Roster& roster) const {
+    int saved = 0, verified = 0;
+    for (const RosterNode& node : roster.nodes()) {
+      if (options_.saved.Of(node.key).empty()) continue;
+      const std::optional<NodeIndex> member = roster_.FindKey(node.key);
+      ++saved;
+      verified += member && report_.logs[member->value].read ? 1 : 0;
+    }
+    return AreEnough(verified, saved);
+  }
+
   // Runs concurrently for all members, which share only `rounds`.
   void ReadLog(NodeIndex member, Union& rounds) {
     AuditedLog& log = report_.logs[member.value];
@@ -221,7 +237,7 @@ bool AuditReport::Tampered() const {
 }
 
 bool AuditReport::CoversSaved() const {
-  return saved_logs_verified >= saved_logs - limits::Faulty(std::max(saved_logs, 1));
+  return covers_saved_rosters && AreEnough(saved_logs_verified, saved_logs);
 }
 
 AuditReport Audit(const AuditOptions& options) { return Auditor(options).Run(); }

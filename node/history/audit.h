@@ -68,7 +68,8 @@ struct AuditReport {
   NodeSet with_other_rosters;             // logs with such a round, also an unconfirmed one
   std::set<uint32_t> thin_epochs;         // the rosters with fewer than n - f read logs
   int saved_logs = 0, saved_logs_verified = 0;
-  int saved_of_former_members = 0;  // of `saved_logs`; `to_save` lacks them
+  int saved_of_former_members = 0;   // of `saved_logs`; `to_save` lacks them
+  bool covers_saved_rosters = true;  // enough saved logs of each trusted roster were read
   Book to_save;
 
   bool Tampered() const;

@@ -149,6 +149,16 @@ class HonestCouncil(SharedCluster):
         decentctl("audit", *nobody, "--save", self.saved, expect=UNREACHABLE)
         self.assertEqual(self.saved.read_text(), before)
 
+    def test_a_file_with_too_few_logs_is_not_enough(self):
+        self.decide()
+        audit(self.cluster, "--save", self.saved)
+        first, *others = re.split(r"(?m)^(?=decentd/log/)", self.saved.read_text())[1:]
+        for kept, enough in ([first, *others[:2]], True), ([first], False):
+            self.saved.write_text("".join(kept))
+            report = audit(self.cluster, "--since", self.saved)
+            self.assertEqual(report["saved_logs_verified"], len(kept))
+            self.assertEqual(report["enough_saved_logs"], enough)
+
     def test_the_file_of_another_council_proves_nothing(self):
         with Cluster(self.models, n=1) as other:
             other.start()

@@ -55,6 +55,20 @@ TEST(HistoryAudit, NamesWhatItCannotCheck) {
   EXPECT_EQ(council.RunAudit().thin_epochs.size(), 2u);
 }
 
+TEST(HistoryAudit, TheSavedLogsOfEachRosterMustBeRead) {
+  for (const int silent : {0, 1}) {
+    C council;
+    // The council has grown from node 0 alone.
+    council.options.rosters[1] =
+        Roster(7, {council.options.rosters[0].nodes()[0]}, RosterParameters());
+    council.Save();
+    council.Intercept(silent, "", Refusal());
+    const AuditReport report = council.RunAudit();
+    EXPECT_EQ(report.saved_logs_verified, 3);
+    EXPECT_EQ(report.CoversSaved(), silent != 0);
+  }
+}
+
 TEST(HistoryAudit, OneLogWithAnUnknownRosterLeavesTheAuditIncomplete) {
   C council;
   council.Decide({.number = 4, .nodes = {2}, .earlier_roster = true});

@@ -31,6 +31,10 @@ int CountLogs(const AuditReport& report, bool AuditedLog::*fact) {
   return static_cast<int>(std::ranges::count(report.logs, true, fact));
 }
 
+bool SavedTooFewLogs(const AuditReport& report, const Roster& roster) {
+  return report.saved_logs > 0 && report.saved_logs < roster.n() - roster.f();
+}
+
 // Names the rounds and logs that the audit could not check.
 void AppendGapsOfAudit(std::string& text, const AuditReport& report, const Roster& roster) {
   const int needed = roster.n() - roster.f();
@@ -45,11 +49,12 @@ void AppendGapsOfAudit(std::string& text, const AuditReport& report, const Roste
     }
   }
   if (!report.with_other_rosters.Empty()) {
-    Append(text, "Rounds of other rosters can be missing, and their proofs were not checked. Such ",
-           "rounds are logged by ", Join(NamesOfLogs(report.with_other_rosters, roster), ", "),
-           ". Update roster and earlier_rosters in client.yaml.\n");
+    Append(
+        text, "Rounds of other rosters can be missing, and their proofs were not checked. Such ",
+        "rounds are logged by ", Join(NamesOfLogs(report.with_other_rosters, roster), ", "),
+        ". Update roster and earlier_rosters in client.yaml. The option --roster replaces both.\n");
   }
-  if (report.saved_logs > 0 && report.saved_logs < needed) {
+  if (SavedTooFewLogs(report, roster)) {
     Append(text, "The saved file has only ", FormatCount(report.saved_logs, "log"),
            ", so it does not protect every round.\n");
   }
@@ -62,7 +67,8 @@ std::string AuditHeadline(const AuditReport& report) {
   const std::string rounds = CountWithCommas(report.rounds, "round") + ". ";
   if (report.Tampered()) return rounds + "The history was changed.";
   if (CountLogs(report, &AuditedLog::rewritten_before) > 0) {
-    return rounds + "An earlier log was rewritten, but no present one.";
+    return Concat(rounds, "An earlier log was rewritten, but no present one",
+                  read < all ? Concat(" among the ", read, " of ", all, " that were read.") : ".");
   }
   if (witnessed < all) {
     return Concat(rounds, "Read ", read, " of ", FormatCount(all, "log"), ", with ", witnessed,
@@ -185,7 +191,7 @@ nlohmann::ordered_json AuditJson(const AuditReport& report, const Roster& roster
           {"saved_logs", report.saved_logs},
           {"saved_logs_verified", report.saved_logs_verified},
           {"saved_logs_of_former_members", report.saved_of_former_members},
-          {"enough_saved_logs", report.CoversSaved()},
+          {"enough_saved_logs", report.CoversSaved() && !SavedTooFewLogs(report, roster)},
           {"discarded_proofs", report.discarded},
           {"unfetched_proofs", report.unfetched},
           {"missing_proofs", rounds(report.missing)},
