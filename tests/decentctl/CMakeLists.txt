@@ -19,6 +19,7 @@ decentd_test(decentctl_online_test
     live_view_test.cc
     proof_commands_test.cc
     reserved_port_test.cc
+    roster_effects_test.cc
     round_progress_test.cc
     rounds_commands_test.cc
     ruling_test.cc

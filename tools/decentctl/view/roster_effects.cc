@@ -46,11 +46,27 @@ int LargestMinority(const Roster& roster) {
          std::min(faulty_workers - only_workers, faulty_evaluators - only_evaluators);
 }
 
-// A council that has grown keeps the options of its founding.
-std::string MajorityInWords(const Roster& roster) {
+// Witnesses replace votes, but neither answers nor sheets.
+std::string FaultyNodesInWords(int nodes, const Roster& roster) {
+  std::vector<std::string> limits;
+  for (const auto& [phase, role] :
+       {std::pair(Phase::kAnswer, "worker"), {Phase::kSheet, "evaluator"}}) {
+    const int faulty = roster.panel_faulty(phase);
+    if (faulty < nodes) limits.push_back(FormatCount(faulty, role));
+  }
+  return Concat(FormatCount(nodes, "stopped or faulty node"),
+                limits.empty() ? "" : Concat(" (at most ", Join(limits, " and "), ")"));
+}
+
+absl::StatusOr<Roster> WithMajority(const Roster& roster) {
   RosterParameters parameters = roster.parameters();
   parameters.majority = true;
-  const absl::StatusOr<Roster> with = MakeRoster(roster.epoch(), roster.nodes(), parameters);
+  return MakeRoster(roster.epoch(), roster.nodes(), parameters);
+}
+
+// A council that has grown keeps the options of its founding.
+std::string MajorityInWords(const Roster& roster) {
+  const absl::StatusOr<Roster> with = WithMajority(roster);
   if (!with.ok() || WithstoodMembers(*with) <= WithstoodMembers(roster)) return "";
   return Concat("With the option majority: ", FormatCount(WithstoodMembers(*with), "faulty member"),
                 ". Run 'decentctl roster propose --set majority=true'.");
@@ -68,7 +84,7 @@ std::string MissingWitnessesInWords(const Roster& roster) {
   if (std::cmp_greater(roster.n() + missing, limits::kMaxNodes)) return "";
   return Concat("With ", missing, missing == 1 ? " more witness" : " more witnesses",
                 roster.parameters().majority ? "" : " and the option majority", ": ",
-                FormatCount(LargestMinority(roster), "stopped or faulty node"),
+                FaultyNodesInWords(LargestMinority(roster), WithMajority(roster).value_or(roster)),
                 ". See 'decentctl init --witness'.");
 }
 
@@ -77,7 +93,7 @@ std::vector<std::string> FaultsInWords(const Roster& roster) {
   std::vector<std::string> lines = {
       roster.f() == 0
           ? "no stopped node. Four nodes withstand one, and a witness needs no model."
-          : Concat(FormatCount(roster.f(), "stopped or faulty node"),
+          : Concat(FaultyNodesInWords(roster.f(), roster),
                    models > 0 ? ", or " + FormatCount(models, "faulty model") + "."
                    : roster.parameters().rule == Rule::kUnsafeMean
                        ? ", but no faulty model."
