@@ -7,8 +7,8 @@ import signal
 import subprocess
 import unittest
 
-from programs import program
-from terminal import on_terminal
+from programs import UNREACHABLE, program
+from terminal import Terminal, on_terminal
 from test_founding import CONFIGURATION, QUESTION, Member, found, local
 from up_home import Home
 
@@ -118,6 +118,37 @@ class WorkingCouncil(unittest.TestCase):
             self.assertIn("withstands no stopped node", text)
         self.assertNotIn("withstands", proposed.stdout + alice.run("status").stdout)
         self.assertTrue(alice.proposals()[proposal["id"]]["approved"])
+
+        hub.run("roster", "propose", "--withdraw")
+        alice.wait(lambda: not alice.proposals()[proposal["id"]]["proposers"], "has the withdrawal")
+        later = on_terminal([program("decentctl"), "status"], alice.variables, alice.home).raw
+        self.assertEqual(["withdrawn" in text for text in (shown, later)], [False, True])
+
+    def test_a_person_sees_a_change_before_join_makes_it(self):
+        _, alice, _, carol = members = four_members(self)
+        found(members)
+        before = alice.roster()
+        too_few = [member.card for member in members if member is not carol]
+
+        def join(keys, *arguments):
+            command = [program("decentctl"), "join", "--wait", 0, *arguments]
+            with Terminal(command, alice.variables, alice.home) as terminal:
+                terminal.type(keys)
+                shown = terminal.finish()
+            self.assertIn("carol", shown.raw.partition("[y/N]")[0])
+            return shown.status
+
+        for epoch in 1, 2:
+            for refusal in "\n", "no\n", "\x04":
+                self.assertEqual(join(refusal, "--epoch", epoch, *too_few), CONFIGURATION)
+                self.assertEqual((alice.roster(), alice.proposals()), (before, {}))
+        alice.run("down", "--dir", ".")
+        self.assertEqual(join("no\n", "--epoch", 2, *too_few), CONFIGURATION)
+        alice.run("status", expect=UNREACHABLE)
+        pasted = "\n".join(too_few) + "\n\x04"
+        self.assertEqual(join(pasted + "yes\n", "--epoch", 2, "-"), 0)
+        (proposal,) = alice.proposals().values()
+        self.assertEqual(proposal["approvals"], ["alice"])
 
     def test_no_command_overwrites_the_roster_of_a_node(self):
         hub, alice = members = [local(self, "hub", public=True), local(self, "alice")]

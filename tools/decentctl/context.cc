@@ -1,5 +1,7 @@
 #include "tools/decentctl/context.h"
 
+#include <unistd.h>
+
 #include <utility>
 
 #include "node/text/text.h"
@@ -26,6 +28,15 @@ ExitCode Context::Fail(const absl::Status& status) const {
 
 void Context::Warn(std::string_view message) const {
   err << "decentctl: warning: " << message << std::endl;
+}
+
+std::optional<bool> Context::Confirms(std::string_view question) const {
+  if (isatty(STDIN_FILENO) == 0 || isatty(STDERR_FILENO) == 0) return std::nullopt;
+  err << question << " [y/N] " << std::flush;
+  std::string reply;
+  std::getline(in, reply);
+  reply = LowerCase(Trim(reply));
+  return reply == "y" || reply == "yes";
 }
 
 void SetAction(CLI::App* command, Context& context, std::function<ExitCode()> action) {

@@ -4,6 +4,7 @@
 #include <functional>
 #include <initializer_list>
 #include <istream>
+#include <optional>
 #include <ostream>
 #include <string>
 #include <string_view>
@@ -24,6 +25,7 @@ struct Context {
   ExitCode exit = ExitCode::kOk;  // of the command that ran
   Screen screen{};                // of `out`
   const char* failure = "error";  // the word of Fail; "note" if the command still succeeds
+  std::string client_file{};      // of --config or --dir, for a command that uses nodes
 
   // Writes "decentctl: error: <message>" to `err` and returns `code`. The message states what
   // failed, and what to do.
@@ -34,6 +36,8 @@ struct Context {
   ExitCode Fail(const absl::Status& status) const;
   // Writes "decentctl: warning: <message>" to `err`.
   void Warn(std::string_view message) const;
+  // Asks the person at the terminal. No value if `in` or `err` is not a terminal.
+  std::optional<bool> Confirms(std::string_view question) const;
 };
 
 // Runs `action` if the command line names `command`. Its result is the exit status. `action` owns

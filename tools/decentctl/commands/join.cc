@@ -105,27 +105,47 @@ class Joiner {
     }
   }
 
+  // A person sees the change only after typing the command. A program has chosen its arguments.
+  absl::Status Consent(std::string_view question) const {
+    if (arguments_.json || !context_.screen.terminal) return absl::OkStatus();
+    if (context_.Confirms(question).value_or(true)) return absl::OkStatus();
+    return absl::FailedPreconditionError("the node keeps its roster");
+  }
+
+  // Only the running node knows its rounds.
+  absl::Status CheckReplaceable(const Roster& stored, const Roster& wanted) const {
+    const NodeStatus node = node_.GetStatus().value_or(NodeStatus{});
+    const bool is_used = node.rounds_open + node.rounds_stored > 0 || node.rosters.size() > 1;
+    if (wanted.epoch() > stored.epoch() || (wanted.epoch() == stored.epoch() && !is_used)) {
+      return absl::OkStatus();
+    }
+    return absl::FailedPreconditionError(Concat(
+        "this node has already used another roster, with the code ",
+        RosterCode(stored.cluster_id()),
+        ". To change a working council, use 'decentctl roster propose'. If a card was missing, "
+        "each member repeats 'decentctl join' with all cards and --epoch ",
+        stored.epoch() + uint64_t{1}));
+  }
+
   // For a member that has missed a change, or that has left out a card.
   absl::Status Replace(const Roster& stored, const Roster& wanted) const {
-    // Only the running node knows its rounds.
-    if (absl::Status status = Start(stored); !status.ok()) return status;
+    const bool approves = wanted.epoch() > stored.epoch();
+    absl::Status status = CheckReplaceable(stored, wanted);
+    if (status.ok()) {
+      status = Consent(approves ? "Approve this change? You cannot withdraw an approval."
+                                : "Replace the roster?");
+    }
+    if (status.ok()) status = Start(stored);
+    if (status.ok()) status = CheckReplaceable(stored, wanted);
+    if (!status.ok()) return status;
     const absl::StatusOr<NodeStatus> node = node_.GetStatus();
-    if (wanted.epoch() > stored.epoch()) {
+    if (approves) {
       if (!node.ok()) return AdvanceRosterFile(config_.roster, stored, wanted);
       auto approved = ApproveWhenFree(node_, EncodeRosterLine(wanted), context_);
       if (!approved.ok()) return approved.status();
       approved->changes.clear();  // ShowBeforeUse has printed them
       context_.err << "Approved this change:\n" << DescribeProposals({*approved}, Screen{});
       return absl::OkStatus();
-    }
-    if (wanted.epoch() < stored.epoch() ||
-        (node.ok() && (node->rounds_open + node->rounds_stored > 0 || node->rosters.size() > 1))) {
-      return absl::FailedPreconditionError(Concat(
-          "this node has already used another roster, with the code ",
-          RosterCode(stored.cluster_id()),
-          ". To change a working council, use 'decentctl roster propose'. If a card was missing, "
-          "each member repeats 'decentctl join' with all cards and --epoch ",
-          stored.epoch() + uint64_t{1}));
     }
     // A node that has used its roster would not start with the other one.
     if (!node.ok() && up::Exists(fs::path(config_.data_directory) / "CURRENT")) {
@@ -135,7 +155,6 @@ class Joiner {
                  ". Start the node and repeat the command, which then checks for its rounds"));
     }
     // In this order, the next attempt continues after a crash.
-    absl::Status status;
     if (!arguments_.no_start) status = StopProcesses({processes_.Node(0)});
     if (status.ok()) status = ReplaceFile(config_.roster + ".replaced", RenderRoster(stored));
     if (status.ok()) status = ReplaceFile(config_.roster, RenderRoster(wanted));

@@ -215,6 +215,9 @@ std::string DescribeProposals(const std::vector<RosterProposal>& proposals, cons
            "\n");
     for (const std::string& change : one.changes) line(change);
     if (screen.terminal) std::ranges::for_each(EffectsOfProposal(one), line);
+    if (screen.terminal && one.proposers.empty()) {
+      line("no member proposes it: it was withdrawn, or it comes from 'decentctl join'");
+    }
     line("approved by ", one.approvals.empty() ? "no member" : Join(one.approvals, ", "),
          "; needs ", one.approvals_needed);
     const bool has_quorum = std::cmp_greater_equal(one.approvals.size(), one.approvals_needed);

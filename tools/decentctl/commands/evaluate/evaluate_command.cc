@@ -1,6 +1,4 @@
 // decentctl evaluate: asks questions with known answers, and reports whether the council helps.
-#include <unistd.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <memory>
@@ -79,12 +77,7 @@ ExitCode PrintQuestions(const Context& context, const EvaluateOptions& options) 
 // The command without arguments must not spend money without consent.
 bool MaySpend(const Context& context, const EvaluateOptions& options, const Cost& each) {
   if (!options.file.empty() || options.sample || options.limits.any() || each.usd == 0) return true;
-  if (isatty(STDIN_FILENO) == 0 || isatty(STDERR_FILENO) == 0) return false;
-  context.err << "Ask the questions of " << kBuiltInName << "? [y/N] " << std::flush;
-  std::string reply;
-  std::getline(context.in, reply);
-  reply = LowerCase(Trim(reply));
-  return reply == "y" || reply == "yes";
+  return context.Confirms(Concat("Ask the questions of ", kBuiltInName, "?")).value_or(false);
 }
 
 absl::Status PrintResults(const Context& context, const EvaluateOptions& options,
