@@ -270,6 +270,17 @@ class Installation(InFolder):
             check=False,
         )
         self.assertEqual(done.returncode, expect, done.stderr)
+        return done
+
+    def test_an_installation_names_the_options_that_it_drops(self):
+        def named(*options):
+            warnings = self.run_in_home("install", *options).stderr
+            return {one for one in ("--judge all", "--tools", "--timeout 5m") if one in warnings}
+
+        strict = ("--tools", "Bash|Read", "--timeout", "5m")
+        self.assertEqual([named(*strict), named(*strict)], [set(), set()])
+        self.assertEqual(named("--timeout", "5m"), {"--judge all", "--tools"})
+        self.assertEqual(named(), {"--timeout 5m"})
 
     def test_uninstall_restores_the_file(self):
         with_hooks = {"z": "é", "hooks": {"Stop": [], "PreToolUse": [self.OTHER]}, "a": [1.5, None]}

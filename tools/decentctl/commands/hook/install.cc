@@ -5,9 +5,11 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "node/config/client_config.h"
 #include "node/process/own_program.h"
@@ -79,6 +81,25 @@ std::string PresentConfig(const std::string& flag) {
   const std::string of_latest = std::filesystem::canonical(LocalClientLink(environment), missing);
   const std::string folder = UserConfigDirectory(environment);
   return !missing || folder.empty() ? of_latest : folder + "/client.yaml";
+}
+
+// Each option of a hook's command, with its value.
+std::set<std::string> OptionsIn(std::string_view command) {
+  const std::vector<std::string> parts =
+      absl::StrSplit(std::string(command.substr(0, command.rfind(" || "))), " --");
+  return {parts.begin() + 1, parts.end()};
+}
+
+// A repeated installation without the earlier options can make the hook judge fewer calls.
+void WarnOfDroppedOptions(const Context& context, const InstalledHook& earlier,
+                          const Installation& next) {
+  const std::set<std::string> kept = OptionsIn(ShellLineOf(next));
+  std::string dropped;
+  for (const std::string& option : OptionsIn(earlier.command)) {
+    if (!kept.contains(option)) Append(dropped, " --", option);
+  }
+  if (earlier.matcher != next.matcher) Append(dropped, " --tools '", earlier.matcher, "'");
+  if (!dropped.empty()) context.Warn("the hook no longer has " + PrintableLine(dropped));
 }
 
 }  // namespace
@@ -163,8 +184,10 @@ ExitCode InstallHook(const Context& context, const HookOptions& given) {
   if (!IsValidUtf8(Join(installation.command, " ") + installation.matcher)) {
     return context.Fail(ExitCode::kUsage, "a path or an option is not UTF-8, which JSON requires");
   }
+  const auto earlier = InstalledHooks(*file).value_or(std::vector<InstalledHook>());
   const absl::StatusOr<SettingsChange> change = ChangeSettings(*file, installation);
   if (!change.ok()) return context.Fail(change.status());
+  for (const InstalledHook& hook : earlier) WarnOfDroppedOptions(context, hook, installation);
   if (const absl::Status noted = Journal().AddInstalled(ShellLineOf(installation)); !noted.ok()) {
     context.Warn("the hook can neither log nor skip edits: " + MessageOf(noted));
   }
