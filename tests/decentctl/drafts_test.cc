@@ -130,6 +130,8 @@ TEST(Markdown, FormulasAndCodeKeepEachCharacter) {
                            "```markdown\n```sh\nls\n```\n## Usage\n- **fast** mode\n```",
                            "Write `**a**` or \\*b\\*.",
                            "- 5 apples\n+ 3 pears",
+                           "The diff:\n- timeout 30\n+ timeout 60",
+                           "+ retry twice\n- retry once",
                            "```\n# a\n- **b**\n```",
                            "# Install it\npip install x",
                            "steps:\n- run: make\n- run: test",

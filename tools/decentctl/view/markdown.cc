@@ -137,7 +137,8 @@ class MarkFinder {
     MarkdownLine& marked = lines_[line_];
     if (begins_heading_ && mark > 0 && line[mark] == ' ') marked.heading_marks = words;
     marked.is_item = begins_item_;
-    const bool is_bullet = (line[mark] == '-' || line[mark] == '*') && words > mark + 1;
+    const bool is_bullet =
+        (line[mark] == '*' || (line[mark] == '-' && !may_have_diff_)) && words > mark + 1;
     if (begins_item_ && is_bullet && !IsOperand(line.substr(words))) marked.bullet = mark;
   }
 
@@ -175,6 +176,7 @@ class MarkFinder {
   static bool IsMark(std::string_view text) { return text.find_first_not_of("*_") == text.npos; }
 
   const std::string_view source_;
+  const bool may_have_diff_ = source_.starts_with('+') || ContainsAny(source_, {"\n+"});
   std::string& coded_;  // as long as the source
   std::vector<MarkdownLine>& lines_;
   size_t end_ = 0;                                     // of the last text or mark
