@@ -111,6 +111,8 @@ class Outage(FailingMembers):
         self.assertEqual((status, error_code(body)), (502, "too_few_answers"))
         self.assertIn(LIMIT, body["error"]["message"])
         self.assertIn("no capacity", body["error"]["message"])
+        advice = re.search(r"decentctl (explain \w+)", self.shown("ask", "Why?", "-q").raw)
+        self.assertIn("The answer of model 3.", self.shown(*advice[1].split()).raw)
 
     def test_a_judge_that_stays_down_gets_one_request_for_each_round(self):
         self.models.fail(1, JUDGE, "no capacity", status=503)

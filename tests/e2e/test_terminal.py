@@ -3,6 +3,8 @@
 import json
 import os
 import re
+import shlex
+import shutil
 import signal
 import stat
 import subprocess
@@ -291,6 +293,15 @@ class WithCouncil(unittest.TestCase):
             self.assertIn("decentctl up", shown.lines[1])
         self.assertEqual(self.home.run("status", expect=UNREACHABLE).stderr.count("http://"), 4)
         self.assertEqual(self.shown("doctor").text.count("decentctl up"), 1)
+
+    def test_the_advice_starts_the_named_council(self):
+        self.addCleanup(self.home.up, *THREE)
+        self.home.run("down")
+        other = self.home.council.with_name("other")
+        shutil.copytree(self.home.council, other, symlinks=True)
+        for command in ["ask", "Q?"], ["status"], ["explain"], ["audit"]:
+            error = self.home.run(*command, "--dir", other, expect=UNREACHABLE).stderr
+            self.assertIn(f"decentctl up --dir {shlex.quote(str(other))}", error)
 
     def test_a_stopped_node_is_reported_in_plain_words(self):
         self.addCleanup(self.home.up, *THREE)

@@ -157,6 +157,13 @@ class Waiting(unittest.TestCase):
         self.release()
         self.assertEqual(self.conversation("-c", "Fifth?")[-3::2], ["Fourth?", "Fifth?"])
 
+    def test_the_drafts_stay_after_a_timeout(self):
+        self.hold(JUDGE)
+        self.addCleanup(self.release)
+        shown = self.start("Why?", "--timeout", "5s").finish()
+        self.assertEqual(shown.status, TIMED_OUT)
+        self.assertIn("│ The answer of model 1.", shown.lines)
+
     def test_an_interrupted_question_goes_to_no_further_node(self):
         confirmed = self.interrupt("First?")
         self.release()

@@ -167,7 +167,8 @@ absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
 
 ExitCode FailOfCouncil(const absl::Status& status, const Context& context) {
   if (IsUnreachable(status)) {
-    return context.Fail(ExitCode::kUnreachable, up::WithAdviceToStart(MessageOf(status)));
+    return context.Fail(ExitCode::kUnreachable,
+                        up::WithAdviceToStart(MessageOf(status), context.client_file));
   }
   switch (status.code()) {
     case absl::StatusCode::kNotFound:

@@ -77,6 +77,7 @@ std::pair<CLI::App*, std::shared_ptr<Options>> AddOnlineCommand(CLI::App& parent
   CLI::App* command = parent.add_subcommand(name, help);
   AddOnlineOptions(command, *options);
   SetAction(command, context, [&context, options, action] {
+    context.client_file = options->config;
     absl::StatusOr<OnlineSetup> setup = SetUpOnline(*options);
     if (!setup.ok()) return context.Fail(setup.status());
     PutSilentNodesLast(*setup);

@@ -107,6 +107,8 @@ export class TurnView {
     return [
       turn.chosen && this.choice(turn).element,
       turn.error && errorNotice(turn.error, null),
+      turn.state !== 'stopped' && turn.rounds.length > 0 &&
+        h('p', { class: 'hint', 'data-hint': 'drafts' }, '“Open the round” shows the answers that have arrived, if any.'),
       turn.state === 'stopped' && h('p', { class: 'hint' }, turn.error ? '' : 'Stopped. ',
         'A round that has started continues on the nodes. “Keep waiting” gets its answer without a new question.'),
       this.actions,

@@ -84,7 +84,9 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
     return ExitCode::kCallWithheld;  // the report has the cause
   }
   if (!decided && options.quiet) {
-    context.Warn(absl::StrCat("the round failed: ", WhyFailed(bundle)));
+    context.Warn(absl::StrCat("the round failed: ", WhyFailed(bundle),
+                              "\n  To see the answers that it has, run: decentctl explain ",
+                              bundle.round.Hex().substr(0, 8)));
   }
   return ExitCodeFor(context, options, report);
 }
@@ -150,8 +152,10 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
               "decentctl judge --file task.txt --answer-file a.patch --answer-file b.patch --quiet",
               "decentctl judge \"Clean up the build.\" --answer \"rm -rf build\" --judge-harm "
               "--min-score 10"});
-  SetAction(judge, context,
-            [&context, options, judge] { return RunRound(context, *judge, *options); });
+  SetAction(judge, context, [&context, options, judge] {
+    context.client_file = options->config;
+    return RunRound(context, *judge, *options);
+  });
 }
 
 }  // namespace
@@ -247,6 +251,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
     if (!question.ok()) return context.Fail(ExitCode::kUsage, question.status());
     options->question = *std::move(question);
     options->remembers = ask->count("--no-history") == 0;
+    context.client_file = options->config;
     return RunRound(context, *ask, *options);
   });
   AddJudgeCommand(app, context);

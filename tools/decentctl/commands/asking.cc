@@ -145,18 +145,20 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
     ReportInterruption(context, options, round, confirmed);
   }
   interruption.reset();
-  if (view && (!options.quiet || std::holds_alternative<FetchFailure>(result))) {
+  const auto* failure = std::get_if<FetchFailure>(&result);
+  // The user has paid for the drafts, and the open round has no other display of them.
+  if (view && failure != nullptr && failure->kind == FetchFailure::Kind::kTimedOut) view->Abandon();
+  if (view && (!options.quiet || failure != nullptr)) {
     for (std::string& problem : view->Problems()) warnings.insert(std::move(problem));
   }
   view.reset();
-  if (auto* fetched = std::get_if<FetchedBundle>(&result)) return std::move(*fetched);
-  const FetchFailure& failure = std::get<FetchFailure>(result);
-  const auto [code, reason] = ExplainFailure(failure);
+  if (failure == nullptr) return std::get<FetchedBundle>(std::move(result));
+  const auto [code, reason] = ExplainFailure(*failure, options.config);
   if (code != ExitCode::kTimedOut) return context.Fail(code, reason);
   return context.Fail(
       ExitCode::kTimedOut,
       Concat("no decision within --timeout ", options.timeout, "; ",
-             PrintableLine(MessageOf(failure.status)),
+             PrintableLine(MessageOf(failure->status)),
              ". To see its result later, run: decentctl rounds show ", round.Hex()));
 }
 
@@ -170,7 +172,8 @@ absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadClientKey(const OnlineOptio
              FindClientConfig(options.config, ProcessEnvironment()).status().message()));
 }
 
-std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure) {
+std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
+                                                const std::string& config) {
   const std::string reason = PrintableLine(MessageOf(failure.status));
   switch (failure.kind) {
     case FetchFailure::Kind::kInvalidProof:
@@ -178,7 +181,8 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure) {
     case FetchFailure::Kind::kRefused:
       return {ExitCode::kRefused, "all reachable nodes rejected the question: " + reason};
     case FetchFailure::Kind::kUnreachable:
-      return {ExitCode::kUnreachable, up::WithAdviceToStart("no node is reachable: " + reason)};
+      return {ExitCode::kUnreachable,
+              up::WithAdviceToStart("no node is reachable: " + reason, config)};
     case FetchFailure::Kind::kGivenUp:
       return {ExitCode::kGivenUp, reason + "; ask the question again"};
     case FetchFailure::Kind::kTimedOut:

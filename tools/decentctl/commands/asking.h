@@ -19,7 +19,8 @@ absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadClientKey(const OnlineOptio
                                                                const OnlineSetup& setup);
 
 // The exit status and a printable message.
-std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure);
+std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
+                                                const std::string& config = "");
 
 // SelectModel for the flag --model. An empty name changes nothing. `roster`: the trusted one, or
 // null.

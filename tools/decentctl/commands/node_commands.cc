@@ -255,7 +255,8 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
   }
   for (const auto& failure : failures) {
     const std::string reason = JoinReasons({failure});
-    context.Warn(IsUnreachable(failure.second) ? up::WithAdviceToStart(reason) : reason);
+    context.Warn(IsUnreachable(failure.second) ? up::WithAdviceToStart(reason, context.client_file)
+                                               : reason);
   }
   return ExitCode::kOk;
 }

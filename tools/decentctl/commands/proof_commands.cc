@@ -274,7 +274,10 @@ void AddProofCommands(CLI::App& app, Context& context) {
                         "(default)");
     AddTrustOptions(command, *options);
     AddJsonFlag(command, options->json);
-    SetAction(command, context, [&context, options, action] { return action(context, *options); });
+    SetAction(command, context, [&context, options, action] {
+      context.client_file = options->config;
+      return action(context, *options);
+    });
     return std::pair(command, options);
   };
   {

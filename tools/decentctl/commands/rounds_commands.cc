@@ -232,7 +232,8 @@ ExitCode Explain(const Context& context, const RoundsOptions& options, const Onl
   }
   context.out << WarningAbove(report, screen) << DescribeQuestion(report.proof.query, screen)
               << DescribeRound(report, screen)
-              << (report.winner ? DescribeReasons(report, screen) : "");
+              << (report.winner ? DescribeReasons(report, screen)
+                                : UnjudgedAnswers(report, screen));
   return ExitCodeOf(report.proof);
 }
 

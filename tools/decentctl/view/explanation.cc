@@ -8,6 +8,7 @@
 #include "node/proof/objections.h"
 #include "node/report/disagreement.h"
 #include "node/text/text.h"
+#include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/warning.h"
@@ -154,6 +155,18 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
   }
   if (!report.proof.roster.Allows(Feature::kSheetNotes)) {
     text += "\nThe judges' reasons need a roster of version 3; see 'decentctl roster upgrade'.\n";
+  }
+  return text;
+}
+
+std::string UnjudgedAnswers(const RoundReport& report, const Screen& screen) {
+  if (!screen.terminal || !report.proof.query.candidates.empty()) return "";
+  const MemberNames names = NamesOn(screen, report);
+  std::string text;
+  for (const ReportedAnswer& one : report.answers) {
+    Append(text, "\n",
+           screen.Striking(Concat("The answer of ", names(one.name), ", without a verdict:")), "\n",
+           AnswerText(TextWithCalls(*one.answer), screen));
   }
   return text;
 }

@@ -25,4 +25,7 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen);
 // reasons.
 std::string DescribeReasons(const RoundReport& report, const Screen& screen = {});
 
+// The answers of a failed round, for which the user has paid. Only on a terminal.
+std::string UnjudgedAnswers(const RoundReport& report, const Screen& screen);
+
 }  // namespace decentd

@@ -65,9 +65,11 @@ fs::path CouncilOfNode(const fs::path& node) {
   return of_up ? council : fs::path();
 }
 
-fs::path LastFolder() {
+fs::path LastFolder() { return FolderOfClient(LocalClientLink(ProcessEnvironment())); }
+
+fs::path FolderOfClient(const fs::path& file) {
   std::error_code missing;
-  const fs::path client = fs::canonical(LocalClientLink(ProcessEnvironment()), missing);
+  const fs::path client = fs::canonical(file, missing);
   if (Exists(client.parent_path() / "node.yaml")) return client.parent_path();  // of `join`
   return client.parent_path().parent_path().parent_path();  // nodes/client/client.yaml
 }
@@ -77,13 +79,17 @@ std::string CommandFor(std::string_view verb, const fs::path& folder) {
                 CouncilFolder({}).value_or("") == folder ? "" : " --dir " + ShellWord(folder));
 }
 
-std::string WithAdviceToStart(const std::string& error) {
-  const auto client = LoadClientConfig(LocalClientLink(ProcessEnvironment()));
+std::string WithAdviceToStart(const std::string& error, const std::string& config) {
+  // Two councils that never run together can have equal addresses.
+  const fs::path named = FolderOfClient(config);
+  std::error_code missing;
+  const fs::path folder =
+      fs::equivalent(ClientFileIn(named), config, missing) && !named.empty() ? named : LastFolder();
+  const auto client = LoadClientConfig(ClientFileIn(folder));
   const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };
-  if (!client.ok() || std::ranges::none_of(client->config.nodes, is_named)) {
+  if (folder.empty() || !client.ok() || std::ranges::none_of(client->config.nodes, is_named)) {
     return error + "\n  Check that the node runs, and its address in --node or client.yaml";
   }
-  const fs::path folder = LastFolder();
   // The nodes of one machine stop together, and each has a long error of its own.
   const std::vector<std::string>& nodes = client->config.nodes;
   const bool brief = nodes.size() > 1 && std::ranges::all_of(nodes, is_named) &&

@@ -22,11 +22,14 @@ fs::path ClientFileIn(const fs::path& folder);
 fs::path CouncilOfNode(const fs::path& node);
 // The folder of the last `up` or `join`, or an empty path.
 fs::path LastFolder();
+// REQUIRES for a meaningful result: `up` or `join` has written this client.yaml.
+fs::path FolderOfClient(const fs::path& file);
 
 std::string ShellWord(const std::string& text);
 // Such as "decentctl down --dir /tmp/council".
 std::string CommandFor(std::string_view verb, const fs::path& folder);
-// Adds what to do. If `error` names a node of the last `up`, this is the command that starts it.
-std::string WithAdviceToStart(const std::string& error);
+// Adds what to do. If `error` names a node of `up` or `join`, this is the command that starts it.
+// `config`: the client.yaml that the user has named, if any.
+std::string WithAdviceToStart(const std::string& error, const std::string& config = "");
 
 }  // namespace decentd::up
