@@ -60,7 +60,9 @@ std::vector<std::string> ToolPatterns(const ToolPolicy& policy) {
 }  // namespace
 
 bool IsOtherSyntax(std::string_view pattern) {
-  return pattern.find_first_of("\"'[](){};=|^$?+\\") != pattern.npos;
+  // Tools can have names such as c++ or $web_search.
+  return pattern.find_first_of("\"'[](){};=|^?\\") != pattern.npos || pattern.ends_with('$') ||
+         ContainsAny(pattern, {".+"});
 }
 
 absl::Status CheckToolPolicy(const ToolPolicy& policy) {

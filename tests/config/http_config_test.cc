@@ -119,6 +119,7 @@ TEST(HttpConfig, HasToolPoliciesForTheNodeAndForEachKey) {
   EXPECT_EQ(loaded->config.http.tool_policy.require_agreed, (Names{"pay", "rm*"}));
   EXPECT_EQ(loaded->config.http.tool_policy.prose_arguments, Names{"pay.memo"});
   EXPECT_TRUE(ParseHttp("http: {require_agreed: []}").ok());
+  EXPECT_TRUE(ParseHttp("http: {guard: [c++, $web_search, 'fs.*']}").ok());
   for (const std::string wrong : {"require_agreed: pay, send", "require_agreed: {pay: true}",
                                   "require_agreed: true", "prose_arguments: [memo]",
                                   "guard: true", "guard: ['^shell$']", "guard: [shell|pay]",

@@ -149,7 +149,8 @@ TEST(ToolPolicy, AnEntryThatNamesNoToolIsReadLoosely) {
 TEST(ToolPolicy, RejectsNamesWithoutEffect) {
   EXPECT_TRUE(CheckToolPolicy({{"a.pay", "sh*"}, {"a.pay.memo"}}, {"a.pay"}).ok());
   EXPECT_TRUE(CheckToolPolicy({{"c++", "a.*"}, {}}, {"c++"}).ok());
-  for (const char* tool : {"", "Pay", "pay,shell", "pay ", "pay(to:*)", "^pay.*", "pay*|rm*"})
+  for (const char* tool :
+       {"", "Pay", "pay,shell", "pay ", "pay(to:*)", "^pay.*", "pay*|rm*", "p*$"})
     EXPECT_FALSE(CheckToolPolicy({{tool}, {}}, {"pay"}).ok()) << tool;
   for (const char* prose : {"", "memo", "pay.", ".memo"})
     EXPECT_FALSE(CheckToolPolicy({{}, {prose}}).ok()) << prose;
