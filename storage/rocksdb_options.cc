@@ -71,6 +71,8 @@ rocksdb::Options TunedRocksDbOptions(rocksdb::Env* environment,
   options.write_buffer_size = 8 * kMiB;
   options.max_write_buffer_number = 2;
   options.max_open_files = 64;
+  // One shard. Each of the default 64 would hold one file, and reads would reopen files constantly.
+  options.table_cache_numshardbits = 0;
   options.max_background_jobs = 2;
   options.max_file_opening_threads = 1;
   options.allow_mmap_reads = false;
@@ -99,7 +101,8 @@ rocksdb::Options TunedRocksDbOptions(rocksdb::Env* environment,
   // Debian 12's RocksDB 7.8 must be able to read the tables. RocksDB 9 writes format 6 by default.
   table.format_version = 5;
   table.checksum = rocksdb::kXXH3;
-  table.block_cache = rocksdb::NewLRUCache(8 * kMiB);
+  // One shard, because the filter of a file with small keys would fill one of the default 16.
+  table.block_cache = rocksdb::NewLRUCache(8 * kMiB, /*num_shard_bits=*/0);
   table.cache_index_and_filter_blocks = true;
   table.block_size = 16 * 1024;
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
