@@ -148,17 +148,21 @@ absl::Status AddStoredProofs(Store& store, history::Page& page) {
     keyspaces[seat.roster.cluster_id()] = seat.keyspace;
     status.Update(AddOpenRounds(Keyspace(store, seat.keyspace), open));
   }
+  // In the order of the store's keys, so that each file and block is read once.
+  std::multimap<RoundId, std::pair<Digest, int64_t*>> to_read;
   for (history::Page::Entry& entry : page.entries) {
     const std::optional<Leaf> leaf = Leaf::Decode(entry.leaf);
     if (!leaf || leaf->type != Leaf::Type::kRound) continue;
-    const bool gone = std::max(leaf->unix_ms, leaf->expiry_unix_ms) < horizons[leaf->cluster_id];
-    if (gone && !open.contains(leaf->round)) continue;
-    const absl::StatusOr<int64_t> finished =
-        open.contains(leaf->round)
-            ? history::Page::kUncertified
-            : FinishedAt(Keyspace(store, keyspaces[leaf->cluster_id]), leaf->round);
+    if (open.contains(leaf->round)) {
+      entry.finished_unix_ms = history::Page::kUncertified;
+    } else if (std::max(leaf->unix_ms, leaf->expiry_unix_ms) >= horizons[leaf->cluster_id]) {
+      to_read.emplace(leaf->round, std::pair(leaf->cluster_id, &entry.finished_unix_ms));
+    }
+  }
+  for (const auto& [round, place] : to_read) {
+    const auto finished = FinishedAt(Keyspace(store, keyspaces[place.first]), round);
     if (!finished.ok()) return finished.status();
-    entry.finished_unix_ms = *finished;
+    *place.second = *finished;
   }
   return status;
 }
