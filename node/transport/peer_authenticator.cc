@@ -24,8 +24,10 @@ grpc::Status PeerAuthenticator::Process(const InputMetadata&, grpc::AuthContext*
   if (!First(*context, kPeerProperty).empty() || !First(*context, kProblemProperty).empty()) {
     return grpc::Status::OK;
   }
+  const std::vector<PublicKey> keys = keys_.Keys();
+  if (keys.empty()) return grpc::Status::OK;  // the connection's next call is checked again
   const std::string leaf = First(*context, GRPC_X509_PEM_CERT_PROPERTY_NAME);
-  const absl::StatusOr<PublicKey> key = IdentifyLeaf(leaf, keys_.Keys());
+  const absl::StatusOr<PublicKey> key = IdentifyLeaf(leaf, keys);
   if (key.ok()) {
     context->AddProperty(kPeerProperty, key->Hex());
   } else {
@@ -40,7 +42,7 @@ grpc::Status PeerAuthenticator::Process(const InputMetadata&, grpc::AuthContext*
 absl::StatusOr<PublicKey> PeerAuthenticator::KeyOf(const grpc::AuthContext& context) {
   if (const auto key = PublicKey::FromHex(First(context, kPeerProperty))) return *key;
   const std::string problem = First(context, kProblemProperty);
-  return absl::UnauthenticatedError(problem.empty() ? "the caller is not authenticated" : problem);
+  return problem.empty() ? absl::UnavailableError("") : absl::UnauthenticatedError(problem);
 }
 
 }  // namespace decentd

@@ -31,6 +31,7 @@ class PeerAuthenticator final : public grpc::AuthMetadataProcessor {
                        OutputMetadata*) override;
 
   // Returns the result of Process. UNAUTHENTICATED, with the reason, for an unknown peer.
+  // UNAVAILABLE if no roster was active.
   static absl::StatusOr<PublicKey> KeyOf(const grpc::AuthContext& context);
 
  private:

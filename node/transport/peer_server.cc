@@ -125,7 +125,7 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
     const auto opened = std::ranges::find_if(opened_, fits);
     grpc::StatusCode code = grpc::StatusCode::UNAUTHENTICATED;
     std::string reason;
-    if (opened_.empty()) {
+    if (opened_.empty() || absl::IsUnavailable(key.status())) {
       code = grpc::StatusCode::UNAVAILABLE;
       reason = "this node is starting or stopping";
     } else if (!key.ok()) {

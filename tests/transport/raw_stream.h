@@ -61,14 +61,11 @@ class RawStream {
     const grpc::SslCredentialsOptions ssl{TrustAnchorPem(roster.node(NodeIndex{0}).key).value(),
                                           tls.private_key_pem, tls.certificate_pem};
     channel_ = grpc::CreateCustomChannel(address, grpc::SslCredentials(ssl), arguments);
-    context_.set_deadline(std::chrono::system_clock::now() + std::chrono::minutes(10));
-    context_.set_compression_algorithm(compression);
-    using grpc::internal::RpcMethod;
-    stream_.reset(
-        grpc::internal::ClientReaderWriterFactory<grpc::ByteBuffer, grpc::ByteBuffer>::Create(
-            channel_.get(), RpcMethod("/decentd.peer.v1.Peer/Link", RpcMethod::BIDI_STREAMING),
-            &context_));
-    std::ranges::for_each(Greeting(roster), [this](const auto& frame) { Write(frame); });
+    Begin(roster, compression);
+  }
+  // Another call on the connection of `earlier`.
+  RawStream(const Roster& roster, const RawStream& earlier) : channel_(earlier.channel_) {
+    Begin(roster, GRPC_COMPRESS_NONE);
   }
 
   bool Write(const grpc::ByteBuffer& message) { return stream_->Write(message); }
@@ -82,6 +79,17 @@ class RawStream {
   }
 
  private:
+  void Begin(const Roster& roster, grpc_compression_algorithm compression) {
+    context_.set_deadline(std::chrono::system_clock::now() + std::chrono::minutes(10));
+    context_.set_compression_algorithm(compression);
+    using grpc::internal::RpcMethod;
+    stream_.reset(
+        grpc::internal::ClientReaderWriterFactory<grpc::ByteBuffer, grpc::ByteBuffer>::Create(
+            channel_.get(), RpcMethod("/decentd.peer.v1.Peer/Link", RpcMethod::BIDI_STREAMING),
+            &context_));
+    std::ranges::for_each(Greeting(roster), [this](const auto& frame) { Write(frame); });
+  }
+
   std::shared_ptr<grpc::Channel> channel_;
   grpc::ClientContext context_;
   std::unique_ptr<grpc::ClientReaderWriter<grpc::ByteBuffer, grpc::ByteBuffer>> stream_;

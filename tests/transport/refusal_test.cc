@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/transport/nodes.h"
+#include "tests/transport/raw_stream.h"
 
 namespace decentd {
 namespace {
@@ -34,6 +35,20 @@ TEST(Refusal, AWrongKeyIsNamedOnBothSides) {
   EXPECT_EQ(bob->State(kAlice).state, "refused");
   EXPECT_EQ(alice->recorder.seen(kBob).ups, 0);
   EXPECT_EQ(bob->recorder.seen(kAlice).ups, 0);
+}
+
+TEST(Refusal, APeerThatConnectedBeforeTheStartIsNoStranger) {
+  const std::vector<Identity> identities = NewIdentities(2);
+  const Roster roster = MakeRoster(identities);
+  std::optional<testing::RawStream> early;
+  const auto alice = StartNode(roster, identities[0], 0, [&](LinkOptions& options) {
+    early.emplace(roster, absl::StrCat("127.0.0.1:", options.server->port()),
+                  testing::MakeTls(identities[1]));
+    EXPECT_EQ(early->End().error_code(), grpc::StatusCode::UNAVAILABLE);
+  });
+  testing::RawStream again(roster, *early);
+  EXPECT_NE(again.End().error_code(), grpc::StatusCode::UNAUTHENTICATED);
+  EXPECT_EQ(alice->log.Lines("rejected a peer").size(), 1u) << alice->log.Text();
 }
 
 TEST(Refusal, ARefusalThatGoesOnIsLoggedOnce) {
