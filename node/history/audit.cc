@@ -53,8 +53,10 @@ class Auditor {
     }
     for (const Roster& roster : options_.rosters) {
       if (!HasEnoughLogs(roster)) report_.thin_epochs.insert(roster.epoch());
-      report_.covers_saved_rosters &= CoversSaved(roster);
+      CompareWithSaved(roster);
     }
+    report_.lost_saved_members |=
+        !AreEnough(report_.saved_logs - report_.saved_of_former_members, report_.saved_logs);
     rounds.Conclude(report_);
     return std::move(report_);
   }
@@ -149,15 +151,18 @@ class Auditor {
            });
   }
 
-  bool CoversSaved(const Roster& roster) const {
-    int saved = 0, verified = 0;
+  void CompareWithSaved(const Roster& roster) {
+    int saved = 0, present = 0, verified = 0;
     for (const RosterNode& node : roster.nodes()) {
       if (options_.saved.Of(node.key).empty()) continue;
       const std::optional<NodeIndex> member = roster_.FindKey(node.key);
       ++saved;
+      present += member ? 1 : 0;
       verified += member && report_.logs[member->value].read ? 1 : 0;
     }
-    return AreEnough(verified, saved);
+    report_.covers_saved_rosters &= AreEnough(verified, saved);
+    report_.lost_saved_members |= !AreEnough(present, saved);
+    report_.saved_too_few |= report_.saved_logs > 0 && saved < roster.n() - roster.f();
   }
 
   // Runs concurrently for all members, which share only `rounds`.

@@ -70,6 +70,8 @@ struct AuditReport {
   int saved_logs = 0, saved_logs_verified = 0;
   int saved_of_former_members = 0;   // of `saved_logs`; `to_save` lacks them
   bool covers_saved_rosters = true;  // enough saved logs of each trusted roster were read
+  bool lost_saved_members = false;   // too many have left for this, even if all logs are read
+  bool saved_too_few = false;        // fewer than n - f logs of a trusted roster
   Book to_save;
 
   bool Tampered() const;

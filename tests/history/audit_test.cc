@@ -69,6 +69,34 @@ TEST(HistoryAudit, TheSavedLogsOfEachRosterMustBeRead) {
   }
 }
 
+TEST(HistoryAudit, AFileNeedsEnoughLogsOfEachRoster) {
+  for (const int silent : {0, 1}) {
+    C council;
+    council.options.rosters[1] =
+        Roster(7, {council.options.rosters[0].nodes()[0]}, RosterParameters());
+    const Source usual = std::exchange(council.options.sources[silent], Refusal());
+    council.options.saved = council.RunAudit().to_save;
+    council.options.sources[silent] = usual;
+    const AuditReport report = council.RunAudit();
+    EXPECT_TRUE(report.CoversSaved());
+    EXPECT_EQ(report.saved_too_few, silent == 0);
+  }
+}
+
+TEST(HistoryAudit, TellsFormerMembersFromStoppedOnes) {
+  for (const int staying : {2, 3}) {
+    C council;
+    council.Save();
+    std::vector<RosterNode> nodes = council.options.rosters[0].nodes();
+    nodes.resize(staying);
+    council.options.rosters = {Roster(7, nodes, RosterParameters())};
+    council.Intercept(0, "", Refusal());
+    const AuditReport report = council.RunAudit();
+    EXPECT_FALSE(report.CoversSaved());
+    EXPECT_EQ(report.lost_saved_members, staying == 2);
+  }
+}
+
 TEST(HistoryAudit, OneLogWithAnUnknownRosterLeavesTheAuditIncomplete) {
   C council;
   council.Decide({.number = 4, .nodes = {2}, .earlier_roster = true});

@@ -62,8 +62,7 @@ ExitCode ExitOfAudit(const history::AuditReport& report, const Context& context)
   if (report.CoversSaved()) return report.unfetched > 0 ? ExitCode::kUnreachable : ExitCode::kOk;
   return context.Fail(
       ExitCode::kUnreachable,
-      report.saved_of_former_members == 0 ||
-              !std::ranges::all_of(report.logs, &history::AuditedLog::read)
+      !report.lost_saved_members
           ? "too few of the saved logs were read; start their nodes, or name them with --node"
           : "too many of the saved logs belong to no present member; if the file is of this "
             "council and its members have changed, move it away, and save a new one");

@@ -31,10 +31,6 @@ int CountLogs(const AuditReport& report, bool AuditedLog::*fact) {
   return static_cast<int>(std::ranges::count(report.logs, true, fact));
 }
 
-bool SavedTooFewLogs(const AuditReport& report, const Roster& roster) {
-  return report.saved_logs > 0 && report.saved_logs < roster.n() - roster.f();
-}
-
 // Names the rounds and logs that the audit could not check.
 void AppendGapsOfAudit(std::string& text, const AuditReport& report, const Roster& roster) {
   const int needed = roster.n() - roster.f();
@@ -54,9 +50,8 @@ void AppendGapsOfAudit(std::string& text, const AuditReport& report, const Roste
         "rounds are logged by ", Join(NamesOfLogs(report.with_other_rosters, roster), ", "),
         ". Update roster and earlier_rosters in client.yaml. The option --roster replaces both.\n");
   }
-  if (SavedTooFewLogs(report, roster)) {
-    Append(text, "The saved file has only ", FormatCount(report.saved_logs, "log"),
-           ", so it does not protect every round.\n");
+  if (report.saved_too_few) {
+    text += "The saved file has too few logs of a roster, so it does not protect every round.\n";
   }
 }
 
@@ -191,7 +186,7 @@ nlohmann::ordered_json AuditJson(const AuditReport& report, const Roster& roster
           {"saved_logs", report.saved_logs},
           {"saved_logs_verified", report.saved_logs_verified},
           {"saved_logs_of_former_members", report.saved_of_former_members},
-          {"enough_saved_logs", report.CoversSaved() && !SavedTooFewLogs(report, roster)},
+          {"enough_saved_logs", report.CoversSaved() && !report.saved_too_few},
           {"discarded_proofs", report.discarded},
           {"unfetched_proofs", report.unfetched},
           {"missing_proofs", rounds(report.missing)},
