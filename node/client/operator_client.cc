@@ -64,6 +64,14 @@ absl::StatusOr<std::vector<RosterProposal>> OperatorClient::ListProposals() cons
   return CouncilClient(address_, {}).ListProposals();
 }
 
+absl::StatusOr<std::vector<std::string>> OperatorClient::ListRewrittenLogs() const {
+  const absl::StatusOr<std::string> body = CouncilClient(address_, {}).Get("/v1/history");
+  if (!body.ok()) return body.status();
+  const Json history = ParseJson<Json>(*body);
+  if (!history.is_object()) return absl::DataLossError("the node's reply is no JSON object");
+  return history.value("rewritten", std::vector<std::string>());
+}
+
 absl::StatusOr<std::string> OperatorClient::SetLogLevel(const std::string& level) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
   const auto reply = CallNode(address_, "PUT", "/admin/log-level", {{"level", level}}, absl::Seconds(10));

@@ -20,6 +20,8 @@ class OperatorClient {
   absl::StatusOr<NodeStatus> GetStatus() const;
   absl::StatusOr<std::vector<PeerInfo>> ListPeers() const;
   absl::StatusOr<std::vector<RosterProposal>> ListProposals() const;
+  // The members whose logs this node has found to contradict their checkpoints.
+  absl::StatusOr<std::vector<std::string>> ListRewrittenLogs() const;
 
   // As OperatorActions.
   absl::StatusOr<std::string> SetLogLevel(const std::string& level) const;

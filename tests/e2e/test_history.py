@@ -17,7 +17,7 @@ from audits import audit, check_clean, fetch, leaves, logged_rounds, logs_with
 from cluster import Cluster
 from faked_clock import FakedClock, why_no_clock
 from http_cluster import KEY, HttpCluster
-from programs import PATIENCE_SECONDS, UNREACHABLE, decentctl, program, wait_until
+from programs import PATIENCE_SECONDS, UNREACHABLE, decentctl, decentctl_json, program, wait_until
 from shared_cluster import SharedCluster
 
 REFUSED, MISSING_PROOF, REWRITTEN, CONFIGURATION = 4, 8, 14, 78  # exit statuses of decentctl
@@ -35,6 +35,11 @@ def decide(cluster):
 
 def standing(node):
     return wait_until(lambda: node.read("/v1/history"), f"{node.name} returns its history")
+
+
+def doctor_on_history(node):
+    findings = decentctl_json("doctor", "--dir", node.directory, expect=None)["findings"]
+    return [one for one in findings if one["subject"] == "history"]
 
 
 def changed_at(text, position):
@@ -79,6 +84,7 @@ class HonestCouncil(SharedCluster):
             expected |= {"witnessed_size": size, "rewritten": [], "reset": []}
             wait_until(lambda node=node, expected=expected: standing(node) == expected, expected)
             self.assertNotIn(b"17 + 25", b"".join(leaves(node)))
+        self.assertEqual(doctor_on_history(self.nodes[0]), [])
 
         text = decentctl("audit", *self.at_all, "--save", self.saved).stdout
         self.assertRegex(text, rf"^{rounds + 1} rounds\b")
@@ -334,6 +340,8 @@ class StoppedCouncil(SharedCluster):
         self.cluster.start()
         for node in others:
             wait_until(lambda node=node: standing(node)["rewritten"] == ["dave"], "it is noticed")
+        (finding,) = doctor_on_history(others[0])
+        self.assertEqual((finding["state"], finding["detail"].split()[-1]), ("warning", "dave"))
         # The peers keep the evidence, also after a restart and without dave.
         for node in self.nodes:
             node.kill()

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "node/config/roster_file.h"
+#include "node/text/text.h"
 #include "tools/decentctl/check_node_files.h"
 #include "tools/decentctl/commands/doctor/hooks.h"
 #include "tools/decentctl/commands/doctor/machine.h"
@@ -110,6 +111,15 @@ Finding ComparePeerClocks(const absl::StatusOr<NodeStatus>& status) {
                 "minutes"};
 }
 
+Findings CheckHistory(const absl::StatusOr<std::vector<std::string>>& rewritten) {
+  // A node of a release before 0.4 has no history.
+  if (rewritten.ok() ? rewritten->empty() : absl::IsNotFound(rewritten.status())) return {};
+  return {
+      {State::kWarning, "history",
+       rewritten.ok() ? "rewritten logs: " + Join(*rewritten, ", ") : MessageOf(rewritten.status()),
+       "run 'decentctl audit', and see 'Findings' in docs/HISTORY.md"}};
+}
+
 Finding CheckRule(const Roster& roster) {
   const std::string rule = RuleName(roster.parameters().rule);
   if (roster.parameters().rule == Rule::kMembersFirst) return {State::kOk, "rule", rule, ""};
@@ -166,6 +176,7 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
     AddFindings(doctor::CheckLinks(*status, peers), &findings);
     AddFindings(doctor::CheckMembers(*status, names), &findings);
     AddFindings(doctor::CheckOldestRound(*status, absl::Now()), &findings);
+    AddFindings(CheckHistory(node->ListRewrittenLogs()), &findings);
   }
   findings.push_back(doctor::CheckFreeSpace(config.data_directory));
   findings.push_back(doctor::MeasureSync(config.data_directory));
