@@ -20,6 +20,8 @@ const INCOMPLETE = new Map([
 
 const button = (label, onclick) => h('button', { type: 'button', class: 'quiet', onclick }, label);
 
+const roundLink = (rounds) => h('a', { href: `#/rounds/${rounds.at(-1)}` }, 'Open the round');
+
 const callList = (calls) => calls.map((call) =>
   h('div', { class: 'call' }, h('code', {}, words(call.name)),
     call.arguments && longText(call.arguments, `Arguments of ${call.name}`)));
@@ -96,7 +98,7 @@ export class TurnView {
       state === 'stopped' && button('Keep waiting', this.on.resume),
       button(state === 'stopped' ? 'Ask again' : 'Try again', this.on.retry),
       button('Edit', () => this.asked.openEditor()),
-      rounds.length > 0 && h('a', { href: `#/rounds/${rounds.at(-1)}` }, 'Open the round'),
+      state === 'stopped' && rounds.length > 0 && roundLink(rounds),
     ];
   }
 
@@ -107,8 +109,8 @@ export class TurnView {
     return [
       turn.chosen && this.choice(turn).element,
       turn.error && errorNotice(turn.error, null),
-      turn.state !== 'stopped' && turn.rounds.length > 0 &&
-        h('p', { class: 'hint', 'data-hint': 'drafts' }, '“Open the round” shows the answers that have arrived, if any.'),
+      turn.state !== 'stopped' && turn.rounds.length > 0 && h('p', { class: 'hint', 'data-hint': 'drafts' },
+        roundLink(turn.rounds), ' to see the answers that have arrived, if any.'),
       turn.state === 'stopped' && h('p', { class: 'hint' }, turn.error ? '' : 'Stopped. ',
         'A round that has started continues on the nodes. “Keep waiting” gets its answer without a new question.'),
       this.actions,
