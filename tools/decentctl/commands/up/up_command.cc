@@ -203,7 +203,13 @@ class Starter {
 ExitCode RunUp(const UpArguments& arguments, const Context& context) {
   RestoreHomeVariable();
   const absl::StatusOr<fs::path> folder = CouncilFolder(arguments.directory);
-  return folder.ok() ? Starter(arguments, *folder, context).Run() : context.Fail(folder.status());
+  if (!folder.ok()) return context.Fail(folder.status());
+  // Both commands would record their processes in the same files.
+  if (Exists(*folder / "node.yaml") && Exists(*folder / "run") && !Exists(*folder / "nodes")) {
+    return context.Fail(InvalidArgument("this folder has a node of 'join'; to start it, run ",
+                                        CommandFor("join", *folder)));
+  }
+  return Starter(arguments, *folder, context).Run();
 }
 
 bool RunsIn(const fs::path& folder) {
