@@ -95,7 +95,7 @@ std::string ShortReportOf(const testing::BundleOptions& options, bool trusted = 
   const CheckedBundle proof =
       *VerifyBundle(EncodeBundle(testing::BundleMaker(cluster, options).Make()),
                     trusted ? &cluster.roster() : nullptr);
-  return ShortReport(proof, {});
+  return ShortReport(proof, {}, "decentctl explain");
 }
 
 TEST(ShortReport, EquallyGoodEssaysAreNoDisagreement) {

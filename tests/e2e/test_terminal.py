@@ -19,7 +19,7 @@ from terminal import COLUMNS, on_terminal
 from up_home import THREE, Home
 
 ERROR, FAILED, UNREACHABLE, NOT_AUTHENTICATED, NOT_FOUND, WITHHELD = 1, 2, 5, 7, 8, 12
-BELOW_MINIMUM, USAGE, CONFIGURATION = 11, 64, 78
+BELOW_MINIMUM, LOW_CONFIDENCE, USAGE, CONFIGURATION = 11, 13, 64, 78
 LINE = "── "
 ESSAY = "## Locks\n\n- " + "A shared counter needs care. " * 5 + "\n\n```c\n\tn++;\n```\n"
 RIGHT, WRONG, REASON = "use a lock", "no lock needed", "Two threads can lose an update."
@@ -366,6 +366,22 @@ class WithCouncil(unittest.TestCase):
         self.answer(f"\n{long}prose.\n".join([*code, "```span```", "End."]))
         rows = self.ask("Q?").raw.split("\r\n")
         self.assertEqual([row[-1] for row in rows if long in row], ["A", "B", "|"])
+
+    def test_advised_commands_reach_the_named_council(self):
+        elsewhere = {"HOME": str(self.state)}  # without a default council
+
+        def follow(*options, expect):
+            shown = self.ask("Q?", "--dir", self.home.council, *options, expect=expect, **elsewhere)
+            (advice,) = re.findall(r"(?:more|run): decentctl ([^)\r]*)", shown.raw)
+            return self.home.run(*shlex.split(advice), "--json", expect=None, **elsewhere).stdout
+
+        self.answer(f"Yes, {RIGHT}.", f"Please {RIGHT}.", f"There is {WRONG}.")
+        self.assertIn("round_id", follow(expect=0))
+        self.answer("One.", "Two.", "Three.")
+        self.assertIn("round_id", follow("--min-confidence", "high", expect=LOW_CONFIDENCE))
+        for node, server in enumerate(self.home.servers):
+            server.fail(node, JUDGE)
+        self.assertIn("round_id", follow("--quiet", expect=FAILED))
 
     def test_commands_need_no_arguments(self):
         newest = self.home.ask()["round_id"]

@@ -150,6 +150,12 @@ std::vector<std::string> FlagsOf(const OnlineOptions& options) {
   return words;
 }
 
+std::string CommandLike(const OnlineOptions& options, const std::string& words) {
+  std::string command = "decentctl " + words;
+  for (const std::string& word : FlagsOf(options)) command += " " + up::ShellWord(word);
+  return command;
+}
+
 absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
     const TrustOptions& options, const std::function<bool(const Roster&)>& fits) {
   OnlineSetup setup;

@@ -58,6 +58,8 @@ void PutSilentNodesLast(OnlineSetup& setup);
 
 // The flags that select the same council in another command.
 std::vector<std::string> FlagsOf(const OnlineOptions& options);
+// For advice: "decentctl", the words and these flags, as a shell reads them.
+std::string CommandLike(const OnlineOptions& options, const std::string& words);
 
 // The roster for checking proofs: --roster, else client.yaml's. Absent if neither is given.
 // If the proof `fits` one of client.yaml's earlier rosters, the result is that roster.

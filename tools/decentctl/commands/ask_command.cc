@@ -71,7 +71,9 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
   if (options.quiet) {
     context.out << QuietAnswer(context, options, report);
   } else if (options.short_form) {
-    context.out << ShortReport(report, context.screen);
+    OnlineOptions council;  // text into a pipe keeps its lines
+    if (context.screen.terminal) council = options;
+    context.out << ShortReport(report, context.screen, ExplainCommand(council, report));
   } else {
     const std::string answers = DescribeAnswers(report, context.screen);
     if (context.screen.terminal) context.out << "\n";  // below the progress
@@ -85,8 +87,8 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
   }
   if (!decided && options.quiet) {
     context.Warn(absl::StrCat("the round failed: ", WhyFailed(bundle),
-                              "\n  To see the answers that it has, run: decentctl explain ",
-                              bundle.round.Hex().substr(0, 8)));
+                              "\n  To see the answers that it has, run: ",
+                              ExplainCommand(options, report)));
   }
   return ExitCodeFor(context, options, report);
 }
@@ -188,8 +190,8 @@ ExitCode RunAsk(Context& context, const AskOptions& options) {
   if (proof_file.ok()) return code;
   return context.Fail(
       ExitCode::kError,
-      absl::StrCat(proof_file.message(), ". To save the proof, run: decentctl rounds export ",
-                   answered->proof->round.Hex()));
+      absl::StrCat(proof_file.message(), ". To save the proof, run: ",
+                   CommandLike(options, "rounds export " + answered->proof->round.Hex())));
 }
 
 void AddAskCommands(CLI::App& app, Context& context) {

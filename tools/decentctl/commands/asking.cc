@@ -89,16 +89,14 @@ bool ShowsDrafts(const Context& context, const AskOptions& options) {
 void ReportInterruption(const Context& context, const AskOptions& options, const RoundId& round,
                         bool confirmed) {
   const bool after_echo = Screen::Of(STDERR_FILENO).terminal;  // of "^C"
-  std::string council;
-  for (const std::string& word : FlagsOf(options)) Append(council, " ", up::ShellWord(word));
   context.err << (after_echo ? "\r" : "") << "Interrupted. "
               << (confirmed
                       ? "The round continues on the nodes.\n"
                       : "No node has confirmed the question, but its round can still start.\n")
-              << "  its answer:   decentctl rounds show " << round.Hex().substr(0, 12) << council
-              << "\n";
+              << "  its answer:   "
+              << CommandLike(options, "rounds show " + round.Hex().substr(0, 12)) << "\n";
   if (!options.remembers) return;
-  context.err << "  a follow-up:  decentctl ask --continue QUESTION" << council << "\n";
+  context.err << "  a follow-up:  " << CommandLike(options, "ask --continue QUESTION") << "\n";
 }
 
 ProofOrExit AskInView(const Context& context, const AskOptions& options, const Asker& asker,
@@ -158,8 +156,8 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   return context.Fail(
       ExitCode::kTimedOut,
       Concat("no decision within --timeout ", options.timeout, "; ",
-             PrintableLine(MessageOf(failure->status)),
-             ". To see its result later, run: decentctl rounds show ", round.Hex()));
+             PrintableLine(MessageOf(failure->status)), ". To see its result later, run: ",
+             CommandLike(options, "rounds show " + round.Hex())));
 }
 
 }  // namespace
@@ -294,6 +292,10 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   return answered;
 }
 
+std::string ExplainCommand(const OnlineOptions& options, const RoundReport& report) {
+  return CommandLike(options, "explain " + report.proof.round.Hex().substr(0, 8));
+}
+
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report) {
   const ExitCode code = ExitCodeOf(report.proof);
   if (report.delivery.ending == Delivery::Ending::kWithheld) {
@@ -308,8 +310,7 @@ ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const Ro
     }
     return context.Fail(ExitCode::kLowConfidence,
                         Concat(PrintableLine(LowConfidenceError(report)),
-                               " To see all answers, run: decentctl explain ",
-                               report.proof.round.Hex().substr(0, 8)));
+                               " To see all answers, run: ", ExplainCommand(options, report)));
   }
   if (code != ExitCode::kOk || !options.min_score) return code;
   if (PassesGate(report.proof, WinnerIn(*report.proof.aggregate), *options.min_score)) return code;

@@ -45,6 +45,9 @@ struct Answered : InquiryResult {
 std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
                                          std::string question);
 
+// The command that shows this round of the same council.
+std::string ExplainCommand(const OnlineOptions& options, const RoundReport& report);
+
 // Also depends on withheld calls and on --min-score, so that scripts can use it as a gate.
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report);
 

@@ -254,7 +254,6 @@ class ShortForm {
 }  // namespace
 
 std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more) {
-  if (more.empty()) more = "decentctl explain " + report.proof.round.Hex().substr(0, 8);
   return ShortForm(report, screen, std::move(more)).ToString();
 }
 

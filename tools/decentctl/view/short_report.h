@@ -10,7 +10,7 @@
 namespace decentd {
 
 // Safe to print on a terminal. Outside a frame, members' texts never begin in the first column.
-// `more`: the command or flag that shows the judges' reasons; by default `decentctl explain`.
-std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more = "");
+// `more`: the command or flag that shows the judges' reasons.
+std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more);
 
 }  // namespace decentd
