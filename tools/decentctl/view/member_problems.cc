@@ -1,8 +1,17 @@
 #include "tools/decentctl/view/member_problems.h"
 
+#include <algorithm>
+
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
+
+bool IsOffline(const NodeStatus& status, const std::string& name) {
+  return std::ranges::any_of(status.rosters, [&](const RosterStatus& roster) {
+    return roster.epoch == status.epoch &&
+           std::ranges::find(roster.missing, name) != roster.missing.end();
+  });
+}
 
 std::vector<std::string> ReportedProblems(const MemberPace& member) {
   std::vector<std::string> problems;

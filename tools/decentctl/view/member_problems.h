@@ -8,6 +8,9 @@
 
 namespace decentd {
 
+// Under the node's present roster. Also true for a member that does not vote.
+bool IsOffline(const NodeStatus& status, const std::string& name);
+
 // Printable lines, such as "its judge fails: HTTP 503 from the model server: busy".
 std::vector<std::string> ReportedProblems(const MemberPace& member);
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "tools/decentctl/view/member_problems.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
@@ -84,10 +85,10 @@ void RoundProgress::Apply(const NodeStatus& status) {
   if (roster_ != nullptr && roster_->cluster_id() != status.cluster_id) return;
   for (uint16_t i = 0; i < std::min<size_t>(status.members.size(), limits::kMaxNodes); ++i) {
     const MemberPace& member = status.members[i];
-    const bool votes = member.not_voting_because.empty();
-    phases_[0].reported[{i}] =
-        PrintableLine(votes ? member.answer_error : "does not vote: " + member.not_voting_because);
-    phases_[1].reported[{i}] = PrintableLine(member.judge_error);
+    std::string absent = IsOffline(status, member.name) ? "its node is unreachable" : "";
+    if (!member.not_voting_because.empty()) absent = "does not vote: " + member.not_voting_because;
+    phases_[0].reported[{i}] = PrintableLine(absent.empty() ? member.answer_error : absent);
+    phases_[1].reported[{i}] = PrintableLine(absent.empty() ? member.judge_error : absent);
   }
 }
 

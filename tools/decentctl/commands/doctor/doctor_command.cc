@@ -64,13 +64,23 @@ Findings CheckFiles(const NodeConfig& config) {
   return findings;
 }
 
-constexpr char kStartWithConfig[] = "decentd --config";
+constexpr char kStartWithConfig[] = "decentd --config ";
+
+std::string StartCommand(const NodeFiles& files) {
+  const up::fs::path config =
+      files.file.empty() ? up::fs::path(files.directory) / "node.yaml" : up::fs::path(files.file);
+  const up::fs::path folder = up::CouncilFolder(config).value_or("").parent_path();
+  const up::fs::path council = up::CouncilOfNode(folder);
+  if (!council.empty()) return up::CommandFor("up", council);
+  if (up::Exists(folder / "run")) return up::CommandFor("join", folder);
+  return kStartWithConfig + up::ShellWord(config);
+}
 
 Finding CheckRunning(const absl::StatusOr<NodeStatus>& status, const std::string& start) {
   if (!status.ok()) {
     // The client's error advises --config, which a node of `up` or `join` does not need.
     const std::string error(status.status().message());
-    const bool stopped = start != kStartWithConfig && error.starts_with("no node runs");
+    const bool stopped = !start.starts_with(kStartWithConfig) && error.starts_with("no node runs");
     return {State::kWarning, "node", stopped ? "not running" : error,
             absl::IsDeadlineExceeded(status.status())
                 ? "it runs, but hangs or is stopped: read its log, and restart it"
@@ -163,9 +173,9 @@ void RemoveRepeatedPorts(Findings& findings) {
   });
 }
 
-// `start`: the command that starts the node.
+// `start`: the command that starts the node. `own`: selects it or its council in another `doctor`.
 Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
-                 const MemberNames& names, const std::string& start) {
+                 const MemberNames& names, const std::string& start, const std::string& own) {
   Findings findings = CheckFiles(config);
   findings.push_back(doctor::CheckKey(config.identity_key));
   const auto node = OperatorClient::For(config.data_directory);
@@ -174,7 +184,8 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
   if (status.ok()) {
     const auto peers = node->ListPeers().value_or(std::vector<PeerInfo>());
     AddFindings(doctor::CheckLinks(*status, peers), &findings);
-    AddFindings(doctor::CheckMembers(*status, names), &findings);
+    const bool of_up = start.starts_with("decentctl up");
+    AddFindings(doctor::CheckMembers(*status, names, own, of_up), &findings);
     AddFindings(doctor::CheckOldestRound(*status, absl::Now()), &findings);
     AddFindings(CheckHistory(node->ListRewrittenLogs()), &findings);
   }
@@ -196,14 +207,13 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
 
 ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
   std::vector<NodeFiles> nodes = {arguments};
-  std::string start = kStartWithConfig;
+  std::string own;
+  if (!arguments.directory.empty()) own = " --dir " + up::ShellWord(arguments.directory);
+  if (!arguments.file.empty()) own = " --config " + up::ShellWord(arguments.file);
   const std::vector<std::string> folders = NodeFolders(arguments.directory);
   if (arguments.file.empty() && folders.front() != "." && folders.front() != arguments.directory) {
     nodes.clear();
     for (const std::string& folder : folders) nodes.push_back({folder});
-    const up::fs::path council =
-        arguments.directory.empty() ? up::LastFolder() : up::fs::path(arguments.directory);
-    start = up::CommandFor(up::Exists(council / "node.yaml") ? "join" : "up", council);
   }
   bool failed = false;
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
@@ -218,8 +228,7 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
     }
   };
   const Findings hooks = doctor::CheckHooks(arguments.deep);
-  const bool is_client = arguments.directory.empty() && arguments.file.empty() &&
-                         start == kStartWithConfig && !up::Exists("node.yaml");
+  const bool is_client = own.empty() && folders.front() == "." && !up::Exists("node.yaml");
   if (is_client && !hooks.empty()) nodes.clear();
   std::set<std::string> printed;
   for (const NodeFiles& files : nodes) {
@@ -243,7 +252,7 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
       }
       Print(findings, context);
     };
-    Findings findings = Examine(*config, roster, names, start);
+    Findings findings = Examine(*config, roster, names, StartCommand(files), own);
     if (!arguments.deep) findings.push_back({State::kSkipped, "models", "use --deep to test them", ""});
     report(std::move(findings), nodes.size() > 1);
     if (arguments.deep && roster.ok()) report(doctor::AskModels(*config, *roster, context.err), false);

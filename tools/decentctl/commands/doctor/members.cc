@@ -25,13 +25,6 @@ double MedianPace(const std::vector<MemberPace>& members) {
   return times[(times.size() - 1) / 2];
 }
 
-bool IsOffline(const NodeStatus& status, const std::string& name) {
-  return std::ranges::any_of(status.rosters, [&](const RosterStatus& roster) {
-    return roster.epoch == status.epoch &&
-           std::ranges::find(roster.missing, name) != roster.missing.end();
-  });
-}
-
 // "through alice, bob", or empty if the member has a direct link or no path.
 std::string PathTo(const NodeStatus& status, const std::string& name) {
   const auto path = std::ranges::find(status.paths, name, &MemberPath::name);
@@ -73,7 +66,8 @@ Findings CheckOldestRound(const NodeStatus& status, absl::Time now) {
            "ask the operators of the missing members to run 'decentctl doctor --deep'"}};
 }
 
-Findings CheckMembers(const NodeStatus& status, const MemberNames& names) {
+Findings CheckMembers(const NodeStatus& status, const MemberNames& names, const std::string& own,
+                      bool owns_all) {
   constexpr double kOften = 0.2, kMuchSlower = 3, kNoticeableMs = 2'000;
   Findings findings;
   const double median = MedianPace(status.members);
@@ -82,14 +76,15 @@ Findings CheckMembers(const NodeStatus& status, const MemberNames& names) {
     // The link, or this node itself, has a finding of its own.
     if (votes ? IsOffline(status, member.name) : member.name == status.name) continue;
     const std::string owner = member.name == status.name ? "" : "ask its operator to ";
-    const auto warn = [&](std::string problem, const char* advice) {
+    const std::string test = absl::StrCat("test both models with 'decentctl doctor --deep",
+                                          owner.empty() || owns_all ? own : "", "'");
+    const auto warn = [&](std::string problem, const std::string& advice) {
       findings.push_back({State::kWarning, absl::StrCat("member ", names.WithName(member.name)),
                           std::move(problem), absl::StrCat(owner, advice)});
     };
     const std::vector<std::string> problems = ReportedProblems(member);
     for (const std::string& problem : problems) {
-      warn(problem, votes ? "test both models with 'decentctl doctor --deep'"
-                          : "see 'DecentdNotVoting' in docs/RUNBOOKS.md");
+      warn(problem, votes ? test : "see 'DecentdNotVoting' in docs/RUNBOOKS.md");
     }
     if (!problems.empty()) continue;
     const double no_answer = member.missed_answers.value_or(0);
@@ -103,8 +98,8 @@ Findings CheckMembers(const NodeStatus& status, const MemberNames& names) {
                                                    : "scores are",
                            std::max(no_answer, no_scores) * 100,
                            path.empty() ? "" : "; the cause may also be its path " + path),
-           "test both models with 'decentctl doctor --deep'; if one is too slow, reduce its "
-           "reasoning effort, or raise patience_factor in the roster");
+           test + "; if one is too slow, reduce its reasoning effort, or raise patience_factor in "
+                  "the roster");
       continue;
     }
     const double time = member.answer_ms.value_or(0) + member.sheet_ms.value_or(0);
