@@ -53,13 +53,15 @@ std::string KeySource(const OpenAiBackend& options) {
 }
 
 std::string KeyAdvice(const OpenAiBackend& options, const std::string& key) {
-  if (key.empty()) return "; the node sends no key, so set api_key_env or api_key_file";
+  if (key.empty()) {
+    return "; the node sends no key, so set api_key_env or api_key_file (DECENTD_API_KEY_N for up)";
+  }
   const std::string advice = "; check the key in " + KeySource(options);
   if (key.find_first_of("\"'`") != std::string::npos) {
     return advice + ": it contains quotation marks, so remove them";
   }
   if (options.api_key_env.empty()) return advice;
-  return advice + ", or if it is unset, replace the stored key with 'decentctl keys set'";
+  return advice + ", or if it is unset, replace the stored key with 'decentctl keys set PROVIDER'";
 }
 
 }  // namespace decentd::llm
