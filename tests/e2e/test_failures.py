@@ -1,7 +1,10 @@
 """A member that fails is named with its error, and rounds soon stop waiting for it."""
 
+import os
 import re
+import shlex
 import shutil
+import signal
 import unittest
 
 from fake_model import ANSWER, JUDGE
@@ -11,6 +14,7 @@ from shared_cluster import SharedCluster
 from terminal import on_terminal
 from up_home import THREE, Home
 
+TIMED_OUT, CONFIGURATION = 3, 78  # exit statuses
 LIMIT = "you have reached your weekly usage limit"
 KEY = "sk-0123456789abcdefghijklmn"
 
@@ -137,6 +141,52 @@ class NotVoting(FailingMembers):
         self.assertRegex(alice.get("/metrics")[1].decode(), r"(?m)^decentd_nodes_reachable 3")
         # Only absence ends these waits before the soft deadline of ten minutes.
         self.assertEqual(self.cluster.ask("Why?", options=["--wait-for-all"])["status"], "decided")
+
+
+class AdviceAfterUp(unittest.TestCase):
+    def setUp(self):
+        self.home = Home(self)
+        self.home.up(*THREE)
+        self.folder = self.home.council
+
+    def findings(self, folder, *options):
+        return self.home.json("doctor", "--dir", folder, *options, expect=None)["findings"]
+
+    def advised(self, folder, subject):
+        """The arguments of the command that the first finding about this subject advises."""
+        finding = next(one for one in self.findings(folder) if one["subject"].startswith(subject))
+        return shlex.split(re.search(r"'decentctl (.*)'", finding["advice"])[1])
+
+    def test_ask_names_a_stopped_node_that_the_round_waits_for(self):
+        os.kill(int((self.folder / "run/node2.pid").read_text().split()[0]), signal.SIGKILL)
+        self.home.servers[2].fail(2, ANSWER, status=401)
+        wait_until(lambda: self.home.json("status")["nodes"][0]["reachable"] == 3, "it is noticed")
+        waited = self.home.run("ask", "Why?", "-q", "--timeout", "5s", expect=TIMED_OUT)
+        self.assertRegex(waited.stderr, "warning: .*bob.*unreachable")
+
+        node = self.folder / "nodes/node2"
+        self.home.run("up", "--dir", node, "scripted", expect=CONFIGURATION)
+        self.home.run(*self.advised(node, "node"), "--no-test")
+        self.assertEqual(len(self.home.daemons()), 4)
+
+    def test_doctor_advises_a_test_of_the_same_council(self):
+        self.home.servers[2].fail(2, ANSWER, status=401)
+        self.home.ask("--wait-for-all")
+        wait_until(lambda: "member carol" in str(self.findings(self.folder)), "it is reported")
+        advice = self.advised(self.folder, "member carol")
+        self.assertEqual(advice, ["doctor", "--deep", "--dir", str(self.folder)])
+
+    def test_doctor_tests_the_present_members_as_a_round_does(self):
+        self.home.up(*THREE[:2])
+        self.home.ask("--wait-for-all")
+        server, former = self.home.servers[0], self.home.servers[2]
+        asked = len(former.requests)
+        in_round = str(server.last_bodies[0, JUDGE])
+        findings = self.findings(self.folder, "--deep")
+        self.assertEqual({one["node"] for one in findings}, {"alice", "bob"})
+        self.assertEqual(len(former.requests), asked)
+        tested = str(server.last_bodies[0, JUDGE])
+        self.assertEqual(("overall" in in_round, "overall" in tested), (True, True))
 
 
 class WrongKey(unittest.TestCase):

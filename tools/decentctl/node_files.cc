@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "node/config/files.h"
+#include "node/config/roster_file.h"
+#include "node/core/limits.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/up/folder.h"
 
@@ -28,9 +30,14 @@ std::vector<std::string> NodeFolders(const std::string& directory) {
   const up::fs::path folder = directory.empty() ? up::LastFolder() : up::fs::path(directory);
   if (up::Exists(up::fs::path(given) / "node.yaml") || folder.empty()) return {given};
   if (up::Exists(folder / "node.yaml")) return {folder.string()};
-  const up::Site site{folder, folder / "nodes", {}};
+  const up::Site site{folder / "nodes", folder / "nodes", {}};
+  // The folders of former members follow those of the present ones.
+  const absl::StatusOr<Roster> roster = LoadRoster(site.RosterFile());
+  const size_t members = roster.ok() ? roster->nodes().size() : limits::kMaxNodes;
   std::vector<std::string> folders;
-  while (up::Exists(site.Config(folders.size()))) folders.push_back(site.Folder(folders.size()));
+  while (folders.size() < members && up::Exists(site.Config(folders.size()))) {
+    folders.push_back(site.Folder(folders.size()));
+  }
   if (folders.empty()) return {given};
   return folders;
 }

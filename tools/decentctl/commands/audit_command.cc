@@ -63,7 +63,8 @@ ExitCode ExitOfAudit(const history::AuditReport& report, const Context& context)
   return context.Fail(
       ExitCode::kUnreachable,
       !report.lost_saved_members
-          ? "too few of the saved logs were read; start their nodes, or name them with --node"
+          ? "too few of the saved logs of the present or an earlier roster were read; start their "
+            "nodes, or name them with --node"
           : "too many of the saved logs belong to no present member; if the file is of this "
             "council and its members have changed, move it away, and save a new one");
 }

@@ -220,6 +220,7 @@ class Examination {
                 {NodeIndex{static_cast<uint16_t>(author)}, Sha256(text), std::move(text)});
           }
           request.schedule.time_limit = TimeLimit(deadlines);
+          request.overall = roster_.Allows(Feature::kClaims);
           models_.Judge(std::move(request), std::move(done));
         });
     Load load{Phase::kSheet, absl::StrCat(answers, " answers of ", tokens, " tokens")};

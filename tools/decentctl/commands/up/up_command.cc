@@ -204,6 +204,10 @@ ExitCode RunUp(const UpArguments& arguments, const Context& context) {
   RestoreHomeVariable();
   const absl::StatusOr<fs::path> folder = CouncilFolder(arguments.directory);
   if (!folder.ok()) return context.Fail(folder.status());
+  if (const fs::path council = CouncilOfNode(*folder); !council.empty()) {
+    return context.Fail(InvalidArgument("this folder has one node of a council; to start it, run ",
+                                        CommandFor("up", council)));
+  }
   // Both commands would record their processes in the same files.
   if (Exists(*folder / "node.yaml") && Exists(*folder / "run") && !Exists(*folder / "nodes")) {
     return context.Fail(InvalidArgument("this folder has a node of 'join'; to start it, run ",
