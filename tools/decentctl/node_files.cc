@@ -5,7 +5,6 @@
 
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
-#include "node/core/limits.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/up/folder.h"
 
@@ -31,12 +30,12 @@ std::vector<std::string> NodeFolders(const std::string& directory) {
   if (up::Exists(up::fs::path(given) / "node.yaml") || folder.empty()) return {given};
   if (up::Exists(folder / "node.yaml")) return {folder.string()};
   const up::Site site{folder / "nodes", folder / "nodes", {}};
-  // The folders of former members follow those of the present ones.
   const absl::StatusOr<Roster> roster = LoadRoster(site.RosterFile());
-  const size_t members = roster.ok() ? roster->nodes().size() : limits::kMaxNodes;
   std::vector<std::string> folders;
-  while (folders.size() < members && up::Exists(site.Config(folders.size()))) {
-    folders.push_back(site.Folder(folders.size()));
+  for (size_t i = 0; up::Exists(site.Config(i)); ++i) {
+    const absl::StatusOr<LoadedNodeConfig> node = LoadNodeConfig(site.Config(i));
+    const bool has_left = roster.ok() && node.ok() && !roster->FindName(node->config.name);
+    if (!has_left) folders.push_back(site.Folder(i));
   }
   if (folders.empty()) return {given};
   return folders;
