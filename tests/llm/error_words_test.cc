@@ -79,6 +79,25 @@ TEST_F(OpenAiTest, ReportedErrorsEndWithTheirWords) {
   }
 }
 
+TEST_F(OpenAiTest, AnErrorWithoutAWrapperEndsAStream) {
+  const auto result_with = [&](const char* event) {
+    Serve([&](const auto&, int) {
+      return HttpServer::Response{
+          200,
+          Concat(R"(data: {"choices":[{"delta":{"content":"Take 5"}}]})", "\n\ndata: ", event,
+                 "\n\n", R"(data: {"choices":[{"delta":{},"finish_reason":"stop"}]})", "\n\n"),
+          ""};
+    });
+    return Complete();
+  };
+  for (const char* error :
+       {R"({"object":"error","message":"it died"})", R"({"code":500,"message":"it died"})",
+        R"({"detail":"it died"})", R"({"errors":[{"message":"it died"}]})"}) {
+    EXPECT_THAT(AbstainOf(result_with(error)).detail, HasSubstr("it died")) << error;
+  }
+  EXPECT_EQ(TextOf(result_with(R"({"code":0,"message":"waiting","errors":[]})")), "Take 5");
+}
+
 TEST_F(OpenAiTest, AStreamThatStaysOpenEndsWithItsLastEvent) {
   const std::string start = "data: {\"choices\":[{\"delta\":{\"content\":\"Can\"}}]}\n\n";
   const auto result_with = [&](const char* rest, const char* ping = "") {

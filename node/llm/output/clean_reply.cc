@@ -160,9 +160,9 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
                                OneLine(reply.refusal.empty() ? reply.reason : reply.refusal, 200))};
   }
   if (reply.ending == Ending::kBroken) {
-    return ReplyProblem{ProblemKind::kRepeatable,
-                        Concat("the model server broke its reply off (finish_reason ",
-                               OneLine(reply.reason, 40), ")")};
+    const std::string reason =
+        reply.reason.empty() ? "" : Concat(" (finish_reason ", OneLine(reply.reason, 40), ")");
+    return ReplyProblem{ProblemKind::kRepeatable, "the model server broke its reply off" + reason};
   }
   if (reply.ending == Ending::kInvalid) {
     const bool has_tools = !call.conversation->offer.tools.empty();

@@ -120,7 +120,12 @@ const Json* ReportedError(const Json& body) {
   if (const Json* error = Error(body)) return error->is_string() ? &body : error;
   if (CountAt(body, {"base_resp", "status_code"}) > 0u) return &body["base_resp"];  // MiniMax
   const Json& choices = ItemsAt(body, {"choices"});
-  return choices.empty() ? nullptr : Error(choices.front());
+  if (!choices.empty()) return Error(choices.front());
+  // The error can also lack a wrapper, as those of vLLM and FastAPI do.
+  const uint64_t code = CountAt(body, {"code"}).value_or(0);
+  const bool is_error = TextAt(body, {"object"}) == "error" || (code >= 400 && code < 600) ||
+                        !ValueAt(body, {"errors"}).empty() || !TextAt(body, {"detail"}).empty();
+  return is_error ? &body : nullptr;
 }
 
 }  // namespace decentd::llm
