@@ -54,19 +54,20 @@ std::string WithinClaimLimit(std::string text) {
 }  // namespace
 
 std::string PlainResult(std::string_view answer) {
-  static const re2::RE2 spaces(R"(\s+)"), equals(" ?= ?");
+  static const re2::RE2 spaces(R"(\s+)"), equals(" ?= ?"), beyond_equation(R"([$;!<>"'[])");
   static const re2::RE2 labels(
       R"((?i)^(?:(?:the|in|it|is|was|year|number|option|choice|(?:final )?answer|result):? )+)");
   static const re2::RE2 letter(R"(\(?([a-zA-Z])\)?)");
   // Two zeros at most, because 1.000 is a thousand in many languages.
   static const re2::RE2 zeros(R"(^(-?\d+)\.00?$)");
-  static const re2::RE2 code(R"([/\\_=;$<>|{}"`]| --?\pL|\pL[.(]\pL)");
+  // A command begins in lower case, and then each capital is meant: "git checkout Main".
+  static const re2::RE2 code(R"([/\\_=;$<>|{}"`]| --?\pL|\pL[.(]\pL|^[a-z]{2,} )");
   std::string text(answer);
   re2::RE2::GlobalReplace(&text, spaces, " ");
-  re2::RE2::GlobalReplace(&text, equals, "=");
   text = WithoutEnclosure(text);
   re2::RE2::Replace(&text, labels, "");
   text = WithoutEnclosure(text);
+  if (!re2::RE2::PartialMatch(text, beyond_equation)) re2::RE2::GlobalReplace(&text, equals, "=");
   re2::RE2::Replace(&text, zeros, R"(\1)");
   if (std::string option; re2::RE2::FullMatch(text, letter, &option)) return LowerCase(option);
   return WithinClaimLimit(re2::RE2::PartialMatch(text, code) ? text : WithWordsInLowerCase(text));
