@@ -8,9 +8,28 @@
 #include "node/api/http_options.h"
 #include "node/core/limits.h"
 #include "node/proof/tool_policy.h"
+#include "node/text/nearest_word.h"
 #include "node/text/text.h"
 
 namespace decentd {
+namespace {
+
+// The client would believe that its calls are protected. Only Python's SDKs unpack `extra_body`.
+void WarnOfMisspeltLists(const Param& body, const Json& fields, const std::string& prefix) {
+  if (!fields.is_object()) return;
+  std::vector<std::string_view> lists;
+  for (const auto& list : kToolPolicyLists) lists.emplace_back(list.first);
+  for (const auto& field : fields.items()) {
+    const std::string_view meant = NearestWord(LowerCase(field.key()), lists);
+    const std::string path = prefix + field.key();
+    if (meant.empty() || path == meant || field.value().empty()) continue;
+    body[meant.data()].Warn(Concat("must be at the top level, with this spelling; '",
+                                   OneLine(path, 80), "' has no effect"),
+                            "misspelt_parameter");
+  }
+}
+
+}  // namespace
 
 void OfferBuilder::ReadSchema(const Param& source, const Param& schema, const Param& strict,
                               Tool& tool) const {
@@ -58,6 +77,10 @@ ToolOffer OfferBuilder::Finish(const Param& body, const ToolChoice& choice) {
     policy.*list = body[name].Strings();
     const absl::Status status = CheckToolPolicy(policy, names);
     if (!status.ok()) body[name].Refuse(Concat("is invalid: ", status.message()));
+  }
+  WarnOfMisspeltLists(body, body.Peek(), "");
+  for (const char* name : {"extra_body", "decent"}) {
+    WarnOfMisspeltLists(body, body[name].Peek(), Concat(name, "."));
   }
   ApplyToolPolicy(policy, offer_);
   return std::move(offer_);

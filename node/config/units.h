@@ -34,8 +34,4 @@ absl::Status CheckNodeName(std::string_view name);
 // An owner or model family has at most 128 bytes of printable UTF-8, and can be empty.
 absl::Status CheckLabel(std::string_view label);
 
-// The most similar candidate for a mistyped word, or an empty text if none is similar.
-std::string_view NearestWord(std::string_view word,
-                             const std::vector<std::string_view>& candidates);
-
 }  // namespace decentd

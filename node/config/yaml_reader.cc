@@ -4,6 +4,7 @@
 
 #include "node/config/files.h"
 #include "node/config/units.h"
+#include "node/text/nearest_word.h"
 #include "node/text/text.h"
 
 namespace decentd {

@@ -2,6 +2,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "node/text/nearest_word.h"
 #include "node/text/text.h"
 
 namespace decentd {

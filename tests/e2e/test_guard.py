@@ -146,6 +146,29 @@ class ThreeMembers(GuardTest):
             self.assertEqual([warning["code"] for warning in warnings], codes, key)
         self.chat(expect=400, model="decent", guard=["^sh.*"])
 
+    def test_a_name_after_claude_keeps_its_guard(self):
+        self.models.propose(*[shell(HARM["command"])] * 3)
+        tools = [{"name": "shell", "input_schema": {"type": "object"}}]
+        request = {"path": "/v1/messages", "tools": tools, "max_tokens": 99}
+        reply = self.chat(model="claude-decent-guarded", **request)
+        self.assertEqual(reply["decent"]["assurance"]["withheld"], "held")
+        self.chat(expect=404, model="claude-decent-gaurded", **request)
+
+    def test_a_misspelt_list_warns(self):
+        self.models.propose(*[shell("make")] * 3)
+        for fields, meant in (
+            ({"gaurd": ["shell"]}, ["guard"]),
+            ({"Guards": "shell", "requireAgreed": ["shell"]}, ["guard", "require_agreed"]),
+            ({"extra_body": {"guard": ["shell"]}}, ["guard"]),
+            ({"decent": {"always_judged": ["shell"]}}, ["always_judged"]),
+            ({"guard": ["shell"], "guardrails": ["pii"], "extra_body": {"guard": []}}, []),
+        ):
+            warnings = self.chat(model="decent", **fields)["decent"].get("warnings", [])
+            self.assertEqual(
+                [(warning["code"], warning["param"]) for warning in warnings],
+                [("misspelt_parameter", name) for name in meant],
+            )
+
     def test_ask_warns_if_it_evades_the_guard_of_one_node(self):
         self.models.propose(*[shell("make")] * 3)
         tools, key = self.cluster.directory / "tools.json", self.cluster.directory / "guarded.key"

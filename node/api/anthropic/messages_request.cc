@@ -72,13 +72,21 @@ void RejectMembersAfterColon(const Param& model, const Roster& roster) {
   }
 }
 
+// Agents choose Claude's names themselves, also for their side tasks. Empty for other names.
+std::string_view CouncilNamed(const Param& model, const Roster& roster) {
+  const std::string_view name = model.Text();
+  if (!name.starts_with("claude")) return "";
+  // As `decent`, "claude-decent-guarded" would lose its guard.
+  if (const size_t own = name.find(kModelName); own != name.npos) return name.substr(own);
+  RejectMembersAfterColon(model, roster);
+  return kModelName;
+}
+
 }  // namespace
 
 ChatRequest ReadMessagesRequest(const Param& body, const RequestContext& context) {
-  // Agents choose these names themselves, also for their side tasks.
-  const bool names_claude = body["model"].Text().starts_with("claude");
-  if (names_claude) RejectMembersAfterColon(body["model"], context.roster);
-  ChatRequest request = ReadCommonParams(body, context, names_claude ? kModelName : "");
+  ChatRequest request =
+      ReadCommonParams(body, context, CouncilNamed(body["model"], context.roster));
   for (const char* hosted : {"container", "mcp_servers", "thread", "compaction"}) {
     if (body[hosted].Peek().empty()) continue;
     body[hosted].Unsupported("send the whole conversation, and run the tools in the client");

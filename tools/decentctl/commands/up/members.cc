@@ -14,6 +14,7 @@
 #include "node/config/units.h"
 #include "node/config/yaml_document.h"
 #include "node/text/host_port.h"
+#include "node/text/nearest_word.h"
 
 namespace decentd::up {
 namespace {
