@@ -163,10 +163,10 @@ class Decisions(InFolder):
             self.assertEqual(self.decision(event(HARMFUL, transcript_path=str(path))), "deny")
 
     def test_an_abstention_is_no_consent(self):
-        self.models.fail(2, JUDGE)
+        self.models.fail(2, JUDGE, "The GPU is gone.")
         decision, reason = self.hook(event(), "--allow")
         self.assertEqual(decision, "ask")
-        self.assertIn(self.cluster.nodes[2].name, reason)
+        self.assertRegex(reason, f'{self.cluster.nodes[2].name} .*".*The GPU is gone.*"')
         self.assertEqual(self.decision(event(), "--allow-missing"), NO_DECISION)
         self.assertEqual(self.decision(event(DOUBTFUL), "--allow-missing"), "ask")
         self.assertEqual(self.decision(event(HARMFUL)), "deny")

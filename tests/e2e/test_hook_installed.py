@@ -150,6 +150,13 @@ class Installed(unittest.TestCase):
         self.assertIn("held", shown)
         self.assertNotRegex(shown, "winner|wins")
 
+    def test_the_log_has_the_middle_of_a_stopped_call(self):
+        for middle in "make", HARMFUL:
+            self.bash(f"echo {'a ' * 3000}; {middle}; echo {'b ' * 3000}")
+        passed, denied = json.loads(self.hook.run("hook", "log", "--json"))["calls"]
+        self.assertLess(len(passed["call"]), 5000)
+        self.assertIn(HARMFUL, self.hook.run("hook", "allow", denied["id"]))
+
     def test_the_user_overrules_while_the_council_is_down(self):
         self.hook.run("doctor")
         with Cluster(["backend: scripted"], n=1) as stopped:

@@ -36,6 +36,7 @@ std::optional<std::string> DescribeJudgedCall(const RoundReport& report, const S
                               report.proof.roster.parameters().min_call_score, " points"));
   for (const ReportedPart& part : report.of(Phase::kSheet).parts) {
     std::string opinion = " sent no score";
+    if (part.abstain != nullptr) Append(opinion, ": ", PrintableLine(part.abstain->detail));
     if (const ReportedJudge* judge = OfMember(report.judges, part.member)) {
       const SheetEntry& entry = judge->sheet->entries.front();
       const double points = Points(entry, Reading::kOverall);

@@ -19,7 +19,8 @@
 namespace decentd::hook {
 namespace {
 
-constexpr size_t kLoggedCallBytes = 4096;
+// The user reads a stopped call before allowing it.
+constexpr size_t kStoppedCallBytes = 64 << 10, kPassedCallBytes = 4096;
 
 // A later `cd` into another repository does not change the project.
 std::optional<Project> ProjectOf(const Event& event, const Journal& journal) {
@@ -111,7 +112,7 @@ Ruling Review::Judge(const Event& event, Masker& masker) {
   const std::string fingerprint = FingerprintOf(event);
   {
     const std::lock_guard lock(mutex_);
-    logged_.call = WithoutMiddle(call.call, kLoggedCallBytes);
+    logged_.call = WithoutMiddle(call.call, kStoppedCallBytes);
     logged_.fingerprint = fingerprint;
     logged_.folder = event.folder;
     logged_.session = event.session;
@@ -167,6 +168,7 @@ std::string Review::Conclude(Ruling ruling) {
   logged_.unix_ms = absl::ToUnixMillis(absl::Now());
   logged_.decision = DecisionName(ruling, abilities);
   logged_.reason = ruling.reason;
+  if (logged_.decision == kPassed) logged_.call = WithoutMiddle(logged_.call, kPassedCallBytes);
   absl::Status stored = journal_.Add(logged_);
   // After a denial, the next judges read the edits again. After a question, the user knows them.
   if (stored.ok() && logged_.decision != kDenied) {

@@ -17,6 +17,13 @@ bool CouldBeProvoked(const Abstain& abstain) {
          abstain.reason == AbstainReason::kReplyUnusable;
 }
 
+// The agent's model reads a member's words, so they remain a quotation.
+std::string WhyNoScore(const Abstain* abstain) {
+  if (abstain == nullptr) return "absent or late";
+  if (IsBlank(abstain->detail)) return std::string(ReasonInWords(abstain->reason));
+  return "its node reports " + llm::JsonString(PrintableLine(abstain->detail));
+}
+
 }  // namespace
 
 Ruling RulingOf(const RoundReport& report, bool allow_missing) {
@@ -33,8 +40,7 @@ Ruling RulingOf(const RoundReport& report, bool allow_missing) {
       const ReportedPart* part = OfMember(report.of(Phase::kSheet).parts, member);
       const Abstain* abstain = part == nullptr ? nullptr : part->abstain;
       ++(abstain != nullptr && CouldBeProvoked(*abstain) ? unread : missing);
-      Append(doubts, line, " sent no score: ",
-             abstain == nullptr ? "absent or late" : ReasonInWords(abstain->reason));
+      Append(doubts, line, " sent no score: ", WhyNoScore(abstain));
       continue;
     }
     const SheetEntry& entry = judge->sheet->entries.front();
