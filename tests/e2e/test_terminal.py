@@ -117,6 +117,15 @@ class WithCouncil(unittest.TestCase):
         self.assertIn("fake-2", dissent)
         self.assertNotRegex(dissent, "fake-[01]")
 
+    def test_explain_keeps_the_code_of_each_answer(self):
+        loop = "```py\nfor x in xs:\n    a()\n"
+        answers = f"{loop}b()\n```", f"{loop}    b()\n```", 'print("a   b")'
+        self.answer(*answers)
+        self.ask("A loop?")
+        shown = self.shown("explain").text
+        for answer in answers:
+            self.assertIn(answer, shown)
+
     def test_judge_shows_the_best_answer_and_each_score(self):
         command = ["judge", "Is n++ safe?", "--answer", f"So {WRONG}.", "--answer", f"So {RIGHT}."]
         shown = self.shown(*command)

@@ -202,6 +202,11 @@ std::string AnswerText(std::string_view text, const Screen& screen) {
                 screen.Faint(Concat(Symbol("└─ ", "+- "), "end of text ", FrameTag())), "\n");
 }
 
+bool IsOnlyProse(std::string_view text) {
+  return !ContainsAny(Trim(text), {"  ", "\t"}) &&
+         LayOutAnswer(text, kMinProseColumns, /*styled=*/false).only_prose;
+}
+
 std::vector<std::string> FittedRows(std::string_view text, size_t columns, bool styled) {
   const Screen narrow{.terminal = true, .width = columns + 1};
   std::vector<std::string> rows;

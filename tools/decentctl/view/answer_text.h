@@ -15,8 +15,11 @@ namespace decentd {
 // Screen::Indented.
 std::string AnswerText(std::string_view text, const Screen& screen);
 
-// The same rows for a picture that is redrawn, so code is broken too. REQUIRES: at least 24
-// columns.
+// Whether the text would lose no meaning on one line.
+bool IsOnlyProse(std::string_view text);
+
+// The rows of AnswerText for a picture that is redrawn, so code is broken too. REQUIRES: at least
+// 24 columns.
 std::vector<std::string> FittedRows(std::string_view text, size_t columns, bool styled);
 
 // Example: "#7f3a9c". Random for each process, so a model cannot write it.

@@ -142,7 +142,13 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
   for (const ReportedAnswer* one : report.ranking) {
     Append(text, "\n", one->rank, ". ", names(one->name), ", ",
            one->score ? FormatMicroPoints(*one->score) + " points" : "not judged", ": ",
-           WhyRanked(report, *one), "\n", screen.Entry("   > ", ExcerptOf(*one->answer)));
+           WhyRanked(report, *one), "\n");
+    const Answer& answer = *one->answer;
+    if (!screen.terminal || !answer.tool_calls.empty() || IsOnlyProse(answer.text)) {
+      text += screen.Entry("   > ", ExcerptOf(answer));
+    } else if (one == report.winner || answer.text != report.winner->answer->text) {
+      text += AnswerText(answer.text, screen);
+    }
     for (const ReportedJudge& judge : report.judges) {
       const SheetEntry& entry = judge.sheet->entries[one - report.answers.data()];
       const double points = PointsUnder(report.proof.verdict.rule, entry);
