@@ -136,4 +136,11 @@ std::vector<std::string> UnusualRules(const Roster& roster) {
   return RuleDifferences(FoundRoster(roster.nodes()).value_or(roster), roster);
 }
 
+std::vector<std::string> MembersAndRules(const Roster& roster) {
+  std::vector<std::string> lines;
+  for (const RosterNode& node : roster.nodes()) lines.push_back("has " + MemberInWords(node));
+  std::ranges::move(UnusualRules(roster), std::back_inserter(lines));
+  return lines;
+}
+
 }  // namespace decentd

@@ -27,5 +27,7 @@ bool IsRosterCode(std::string_view typed, const Digest& cluster_id);
 std::vector<std::string> RosterDifferences(const Roster& before, const Roster& after);
 // These lines for the rules that differ from those of FoundRoster.
 std::vector<std::string> UnusualRules(const Roster& roster);
+// The same after a line for each member.
+std::vector<std::string> MembersAndRules(const Roster& roster);
 
 }  // namespace decentd

@@ -92,6 +92,11 @@ class Terminal:
     def type(self, keys):
         os.write(self._ours, keys.encode())
 
+    def reply(self, question, keys):
+        while question.encode() not in self._output:
+            assert self._read(), self.shown.text
+        self.type(keys)
+
     def until(self, condition):
         """Returns the first screen that meets the condition."""
         deadline = time.monotonic() + PATIENCE_SECONDS

@@ -67,7 +67,8 @@ class Founding(unittest.TestCase):
     def test_a_new_member_sees_the_rules_of_a_line_beside_its_own_card(self):
         chat(self.alice, self.alice.card, self.line, f"> {self.line[:60]}… Thanks")
         stopped = self.alice.run("join", "--no-start", "chat.txt", expect=CONFIGURATION)
-        self.assertIn(UNSAFE, stopped.stderr)
+        for shown in UNSAFE, "hub", "bob", "carol":
+            self.assertIn(shown, stopped.stderr.partition("decentctl join")[0])
         self.hub.run("join", "--no-start", *self.cards)
         chat(self.alice, self.alice.card, self.hub.run("roster", "line").stdout)
         self.assertEqual(self.alice.json("join", "--no-start", "chat.txt")["rules"], [])
@@ -130,10 +131,11 @@ class WorkingCouncil(unittest.TestCase):
         before = alice.roster()
         too_few = [member.card for member in members if member is not carol]
 
-        def join(keys, *arguments):
+        def join(keys, *arguments, ahead=""):
             command = [program("decentctl"), "join", "--wait", 0, *arguments]
             with Terminal(command, alice.variables, alice.home) as terminal:
-                terminal.type(keys)
+                terminal.type(ahead)
+                terminal.reply("[y/N]", keys)
                 shown = terminal.finish()
             self.assertIn("carol", shown.raw.partition("[y/N]")[0])
             return shown.status
@@ -142,11 +144,12 @@ class WorkingCouncil(unittest.TestCase):
             for refusal in "\n", "no\n", "\x04":
                 self.assertEqual(join(refusal, "--epoch", epoch, *too_few), CONFIGURATION)
                 self.assertEqual((alice.roster(), alice.proposals()), (before, {}))
+        self.assertEqual(join("no\n", "--epoch", 2, *too_few, ahead="y\n"), CONFIGURATION)
         alice.run("down", "--dir", ".")
         self.assertEqual(join("no\n", "--epoch", 2, *too_few), CONFIGURATION)
         alice.run("status", expect=UNREACHABLE)
         pasted = "\n".join(too_few) + "\n\x04"
-        self.assertEqual(join(pasted + "yes\n", "--epoch", 2, "-"), 0)
+        self.assertEqual(join("yes\n", "--epoch", 2, "-", ahead=pasted), 0)
         (proposal,) = alice.proposals().values()
         self.assertEqual(proposal["approvals"], ["alice"])
 

@@ -1,5 +1,6 @@
 #include "tools/decentctl/context.h"
 
+#include <termios.h>
 #include <unistd.h>
 
 #include <utility>
@@ -32,6 +33,7 @@ void Context::Warn(std::string_view message) const {
 
 std::optional<bool> Context::Confirms(std::string_view question) const {
   if (isatty(STDIN_FILENO) == 0 || isatty(STDERR_FILENO) == 0) return std::nullopt;
+  tcflush(STDIN_FILENO, TCIFLUSH);  // keys from before the question do not answer it
   err << question << " [y/N] " << std::flush;
   std::string reply;
   std::getline(in, reply);

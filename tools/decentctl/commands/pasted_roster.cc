@@ -106,13 +106,13 @@ class RosterFinder {
   }
 
   std::string WayToUse(const Roster& line, const absl::StatusOr<Roster>& base) const {
-    return Concat(
-        "\nThe line of epoch ", line.epoch(), " with the code ", RosterCode(line.cluster_id()),
-        "\n",
-        DescribeRosterChange(base.ok() ? RosterDifferences(*base, line) : UnusualRules(line), line),
-        "To agree to this line, run:\n  decentctl join",
-        pasted_.directory.empty() ? "" : " --dir " + up::ShellWord(pasted_.directory), " ",
-        up::ShellWord(EncodeRosterLine(line)));
+    return Concat("\nThe line of epoch ", line.epoch(), " with the code ",
+                  RosterCode(line.cluster_id()), "\n",
+                  DescribeRosterChange(
+                      base.ok() ? RosterDifferences(*base, line) : MembersAndRules(line), line),
+                  "To agree to this line, run:\n  decentctl join",
+                  pasted_.directory.empty() ? "" : " --dir " + up::ShellWord(pasted_.directory),
+                  " ", up::ShellWord(EncodeRosterLine(line)));
   }
 
   absl::StatusOr<Roster> FromCards(const std::vector<std::string>& texts) const {
