@@ -125,6 +125,25 @@ class WorkingCouncil(unittest.TestCase):
         later = on_terminal([program("decentctl"), "status"], alice.variables, alice.home).raw
         self.assertEqual(["withdrawn" in text for text in (shown, later)], [False, True])
 
+    def test_the_advised_approval_is_that_of_the_named_node(self):
+        hub, alice, bob, _ = members = four_members(self)
+        found(members)
+
+        def as_alice(*command):
+            """From the account of bob, whose node is the default."""
+            command = [program("decentctl"), *command, "--dir", alice.home]
+            return on_terminal(command, bob.variables, bob.home, columns=200).raw
+
+        self.assertIn(f"--dir {alice.home}", as_alice("roster", "propose", "--remove", "carol"))
+        (name,) = alice.proposals()
+        (advice,) = {
+            re.search(r"decentctl (roster approve .*)", as_alice(*command))[1]
+            for command in (["status"], ["status", "--details"], ["roster", "status"])
+        }
+        bob.run(*shlex.split(advice))
+        hub.wait(lambda: hub.proposals().get(name, {}).get("approvals"), "has an approval")
+        self.assertEqual(hub.proposals()[name]["approvals"], ["alice"])
+
     def test_a_person_sees_a_change_before_join_makes_it(self):
         _, alice, _, carol = members = four_members(self)
         found(members)

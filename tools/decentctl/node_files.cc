@@ -24,6 +24,11 @@ void AddNodeFiles(CLI::App* command, NodeFiles& files) {
       ->excludes(directory);
 }
 
+std::string FlagOf(const NodeFiles& files) {
+  if (!files.file.empty()) return " --config " + up::ShellWord(files.file);
+  return files.directory.empty() ? "" : " --dir " + up::ShellWord(files.directory);
+}
+
 std::vector<std::string> NodeFolders(const std::string& directory) {
   const std::string given = directory.empty() ? "." : directory;
   const up::fs::path folder = directory.empty() ? up::LastFolder() : up::fs::path(directory);

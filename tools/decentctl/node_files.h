@@ -24,6 +24,9 @@ std::string ExpectFolder(const std::string& value);
 // Adds --dir and --config.
 void AddNodeFiles(CLI::App* command, NodeFiles& files);
 
+// For advice: " --dir FOLDER" or " --config FILE" as a shell reads it, or nothing.
+std::string FlagOf(const NodeFiles& files);
+
 // The folders of the nodes that --dir means: several for a folder of `up`. Without --dir, this is
 // the current folder if it has a node.yaml, or else that of the last `up` or `join`. Never empty.
 std::vector<std::string> NodeFolders(const std::string& directory);

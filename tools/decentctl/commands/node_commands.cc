@@ -228,13 +228,14 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     if (options.json) continue;
     if (reached.empty()) first_url = client->url();
     reached.push_back(*status);
+    const std::string proposed = DescribeProposals(proposals, context.screen, options.config);
     if (!one_table) {
       context.out << Describe(*status, problems, client->url(),
                               NamesOn(context.screen, setup.TrustedFor(status->cluster_id)))
-                  << DescribeProposals(proposals, context.screen);
+                  << proposed;
       continue;
     }
-    const std::string note = DescribeProblems(*status, problems) + DescribeProposals(proposals, context.screen);
+    const std::string note = DescribeProblems(*status, problems) + proposed;
     if (note.empty() || !noted.insert(note).second) continue;
     absl::StrAppend(&notes, PrintableLine(status->name), " reports:\n", note);
   }

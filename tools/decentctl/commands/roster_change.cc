@@ -128,7 +128,7 @@ ExitCode RunStatus(const Context& context, const OnlineOptions& options, const O
                served ? absl::StrCat(roster.rounds_open) : "-"});
   }
   context.out << "Reported by " << url << ":\n" << table.ToString()
-              << DescribeProposals(proposals, context.screen);
+              << DescribeProposals(proposals, context.screen, options.config);
   return ExitCode::kOk;
 }
 

@@ -13,6 +13,7 @@
 #include "node/text/host_port.h"
 #include "node/text/text.h"
 #include "tools/decentctl/cards.h"
+#include "tools/decentctl/commands/up/folder.h"
 #include "tools/decentctl/node_files.h"
 #include "tools/decentctl/view/roster_effects.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -136,6 +137,9 @@ ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config
   ShowEffects(*sent, context);
   context.out << "\nEach member runs this, and so do you:\n  decentctl roster approve " << sent->id
               << "\n";
+  if (const std::string own = FlagOf(arguments); context.screen.terminal && !own.empty()) {
+    context.out << "For your node, add" << own << "\n";
+  }
   if (!arguments.add.empty() || !arguments.replace.empty() || !arguments.roster.empty()) {
     context.out << "\nA new member runs:\n  decentctl join '" << sent->line << "'\n";
   }
@@ -203,7 +207,10 @@ nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal) {
   return json;
 }
 
-std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen) {
+std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen,
+                              const std::string& client_file) {
+  // Without its folder, the advice would approve for the node that has joined last.
+  const std::string own = screen.terminal ? FlagOf({up::FolderNamedBy(client_file)}) : "";
   std::string text;
   const auto line = [&](const auto&... parts) {
     Append(text, "             ", PrintableLine(Concat(parts...)), "\n");
@@ -227,7 +234,7 @@ std::string DescribeProposals(const std::vector<RosterProposal>& proposals, cons
       if (!one.removes_this_node) line("the node switches when a quorum serves the new roster");
     } else {
       line(has_quorum ? "this node is left behind until you run: " : "to agree, run: ",
-           "decentctl roster approve ", one.id);
+           "decentctl roster approve ", one.id, own);
     }
   }
   return text;

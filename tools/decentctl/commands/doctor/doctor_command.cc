@@ -207,9 +207,7 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
 
 ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
   std::vector<NodeFiles> nodes = {arguments};
-  std::string own;
-  if (!arguments.directory.empty()) own = " --dir " + up::ShellWord(arguments.directory);
-  if (!arguments.file.empty()) own = " --config " + up::ShellWord(arguments.file);
+  const std::string own = FlagOf(arguments);
   const std::vector<std::string> folders = NodeFolders(arguments.directory);
   if (arguments.file.empty() && folders.front() != "." && folders.front() != arguments.directory) {
     nodes.clear();

@@ -74,6 +74,12 @@ fs::path FolderOfClient(const fs::path& file) {
   return client.parent_path().parent_path().parent_path();  // nodes/client/client.yaml
 }
 
+fs::path FolderNamedBy(const fs::path& file) {
+  const fs::path folder = FolderOfClient(file);
+  std::error_code missing;
+  return fs::equivalent(ClientFileIn(folder), file, missing) ? folder : fs::path();
+}
+
 std::string CommandFor(std::string_view verb, const fs::path& folder) {
   return Concat("decentctl ", verb,
                 CouncilFolder({}).value_or("") == folder ? "" : " --dir " + ShellWord(folder));
@@ -81,10 +87,8 @@ std::string CommandFor(std::string_view verb, const fs::path& folder) {
 
 std::string WithAdviceToStart(const std::string& error, const std::string& config) {
   // Two councils that never run together can have equal addresses.
-  const fs::path named = FolderOfClient(config);
-  std::error_code missing;
-  const fs::path folder =
-      fs::equivalent(ClientFileIn(named), config, missing) && !named.empty() ? named : LastFolder();
+  const fs::path named = FolderNamedBy(config);
+  const fs::path folder = named.empty() ? LastFolder() : named;
   const auto client = LoadClientConfig(ClientFileIn(folder));
   const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };
   if (folder.empty() || !client.ok() || std::ranges::none_of(client->config.nodes, is_named)) {

@@ -24,6 +24,8 @@ fs::path CouncilOfNode(const fs::path& node);
 fs::path LastFolder();
 // REQUIRES for a meaningful result: `up` or `join` has written this client.yaml.
 fs::path FolderOfClient(const fs::path& file);
+// The same for any file. Empty if it belongs to no such folder.
+fs::path FolderNamedBy(const fs::path& file);
 
 std::string ShellWord(const std::string& text);
 // Such as "decentctl down --dir /tmp/council".
