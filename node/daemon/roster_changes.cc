@@ -291,16 +291,22 @@ void RosterChanges::Advance(int64_t monotonic_ms) {
                         .open_rounds = of_old.rounds_open,
                         .stored_rounds = of_old.rounds_stored};
   // Two quorums of the old roster share an honest member, so an epoch has only one roster.
-  int supporters = 0;
+  int supporters = 0, voters = of_next.reachable;
   for (const RosterNode& node : old.nodes()) {
     const std::optional<NodeIndex> stays = next.FindKey(node.key);
+    const bool reached =
+        stays && std::ranges::count(of_next.rosters.front().reached, next.node(*stays).name) > 0;
     const bool serves =
-        stays && (std::ranges::count(of_next.rosters.front().reached, next.node(*stays).name) > 0 ||
-                  !of_next.members[stays->value].not_voting_because.empty());
+        reached || (stays && !of_next.members[stays->value].not_voting_because.empty());
+    // A new link has not yet carried the node's report.
+    if (reached && !of_old.members[old.FindKey(node.key)->value].not_voting_because.empty())
+      --voters;
     if (serves || HasApproved(node.key, old, next)) ++supporters;
     if (stays && !has_switched(node.key)) facts.all_switched = false;
   }
-  facts.accepted = supporters >= old.quorum();
+  // A council that can decide does not move to a roster that cannot.
+  facts.accepted = supporters >= old.quorum() &&
+                   (voters >= of_next.n - of_next.f || of_old.reachable < of_old.n - of_old.f);
 
   absl::Status status;
   if (facts.closing && facts.open_rounds == 0 && !has_switched(self_)) {

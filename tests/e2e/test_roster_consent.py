@@ -5,6 +5,7 @@ import shlex
 import shutil
 import signal
 import subprocess
+import time
 import unittest
 
 from programs import UNREACHABLE, program
@@ -23,6 +24,15 @@ def advised(done, verb):
 def chat(member, *messages):
     text = "".join(f"12/26/26, 9:0{i} - someone: {one}\n" for i, one in enumerate(messages))
     (member.home / "chat.txt").write_text(text)
+
+
+def accept_lost_database(member):
+    command = [program("decentd"), "--config", member.home / "node.yaml", "--accept-lost-database"]
+    with subprocess.Popen(command, env=member.variables, stderr=subprocess.PIPE) as node:
+        assert any(b"ready:" in line for line in node.stderr)
+        node.send_signal(signal.SIGINT)
+        node.communicate()
+    member.run("join", "--wait", 0)
 
 
 def four_members(test):
@@ -219,6 +229,25 @@ class WorkingCouncil(unittest.TestCase):
         client.run("roster", "upgrade", "--roster", "link.yaml")
         self.assertEqual(client.json("roster", "show", "--roster", "next.yaml")["epoch"], 3)
 
+    def test_a_node_that_does_not_vote_completes_no_quorum_of_a_new_roster(self):
+        hub, alice, bob, carol = members = four_members(self)
+        found(members)
+        carol.kill()
+        shutil.rmtree(carol.home / "data")
+        accept_lost_database(carol)
+        hub.wait(
+            lambda: any(one["not_voting_because"] for one in hub.status()["members"]),
+            "knows that carol does not vote",
+        )
+        line = hub.json("roster", "propose", "--set", "patience_min=12s")["line"]
+        for member in carol, alice, hub:
+            member.run("roster", "approve", line)
+        time.sleep(3)  # a switch would take less than a second
+        self.assertEqual(hub.roster()["epoch"], 1)
+        hub.run("ask", QUESTION)
+        bob.run("roster", "approve", line)
+        hub.wait(lambda: hub.roster()["epoch"] == 2, "has switched")
+
     def test_a_node_approves_after_the_restore_of_a_backup_of_an_earlier_roster(self):
         hub, alice = members = [local(self, "hub", public=True), local(self, "alice")]
         found(members)
@@ -238,14 +267,7 @@ class WorkingCouncil(unittest.TestCase):
         alice.kill()
         shutil.rmtree(alice.home / "data")
         (alice.home / "backup").rename(alice.home / "data")
-        command = [program("decentd"), "--config", alice.home / "node.yaml"]
-        with subprocess.Popen(
-            [*command, "--accept-lost-database"], env=alice.variables, stderr=subprocess.PIPE
-        ) as node:
-            self.assertTrue(any(b"ready:" in line for line in node.stderr))
-            node.send_signal(signal.SIGINT)
-            node.communicate()
-        alice.run("join", "--wait", 0)
+        accept_lost_database(alice)
         change(3)
         # As OPERATIONS.md says, another member still has the rounds of the retired roster.
         hub.run("rounds", "export", later, "--out", alice.home / "later.bundle")
