@@ -160,8 +160,8 @@ class WorkingCouncil(unittest.TestCase):
         before = alice.roster()
         too_few = [member.card for member in members if member is not carol]
 
-        def join(keys, *arguments, ahead=""):
-            command = [program("decentctl"), "join", "--wait", 0, *arguments]
+        def join(keys, *arguments, ahead="", before=()):
+            command = [*before, program("decentctl"), "join", "--wait", 0, *arguments]
             with Terminal(command, alice.variables, alice.home) as terminal:
                 terminal.type(ahead)
                 terminal.reply("[y/N]", keys)
@@ -174,6 +174,8 @@ class WorkingCouncil(unittest.TestCase):
                 self.assertEqual(join(refusal, "--epoch", epoch, *too_few), CONFIGURATION)
                 self.assertEqual((alice.roster(), alice.proposals()), (before, {}))
         self.assertEqual(join("no\n", "--epoch", 2, *too_few, ahead="y\n"), CONFIGURATION)
+        piped = ["sh", "-c", 'echo "$0" | "$@"', "\n".join(too_few)]
+        self.assertEqual(join("no\n", "--epoch", 2, "-", before=piped), CONFIGURATION)
         alice.run("down", "--dir", ".")
         self.assertEqual(join("no\n", "--epoch", 2, *too_few), CONFIGURATION)
         alice.run("status", expect=UNREACHABLE)

@@ -3,6 +3,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include <fstream>
 #include <utility>
 
 #include "node/text/text.h"
@@ -32,11 +33,15 @@ void Context::Warn(std::string_view message) const {
 }
 
 std::optional<bool> Context::Confirms(std::string_view question) const {
-  if (isatty(STDIN_FILENO) == 0 || isatty(STDERR_FILENO) == 0) return std::nullopt;
-  tcflush(STDIN_FILENO, TCIFLUSH);  // keys from before the question do not answer it
+  if (isatty(STDERR_FILENO) == 0) return std::nullopt;
+  // After `xclip -o | decentctl join -`, the person still has the keyboard.
+  std::ifstream keyboard;
+  if (tcgetpgrp(STDERR_FILENO) >= 0) keyboard.open("/dev/tty");
+  if (!keyboard.is_open() && isatty(STDIN_FILENO) == 0) return std::nullopt;
+  tcflush(STDERR_FILENO, TCIFLUSH);  // keys from before the question do not answer it
   err << question << " [y/N] " << std::flush;
   std::string reply;
-  std::getline(in, reply);
+  std::getline(keyboard.is_open() ? keyboard : in, reply);
   reply = LowerCase(Trim(reply));
   return reply == "y" || reply == "yes";
 }

@@ -36,7 +36,7 @@ struct Context {
   ExitCode Fail(const absl::Status& status) const;
   // Writes "decentctl: warning: <message>" to `err`.
   void Warn(std::string_view message) const;
-  // Asks the person at the terminal. No value if `in` or `err` is not a terminal.
+  // Asks the person at the terminal. No value if `err` is not a terminal with a keyboard.
   std::optional<bool> Confirms(std::string_view question) const;
 };
 
