@@ -240,7 +240,7 @@ std::vector<std::pair<std::string, std::string>> TurnsOf(std::span<const ChatMes
 }  // namespace
 
 std::string QuestionToUser(const CheckedBundle& proof, const Delivery& delivery,
-                           std::string_view code) {
+                           std::string_view code, const JudgeErrors& errors) {
   // Each line of the block begins with our own words, so members cannot end it and write Markdown.
   std::string text =
       Concat(kQuestionHead, ", and needs your decision. It has not run.\n\n```text\n");
@@ -252,6 +252,9 @@ std::string QuestionToUser(const CheckedBundle& proof, const Delivery& delivery,
   }
   for (JudgeObjection& objection : ObjectionsOf(proof, *delivery.assurance)) {
     Append(text, kObjectionLabel, objection.text, "\n");
+    if (objection.kind == "missing" && errors.contains(objection.judge)) {
+      objection.reason = OneLine(errors.at(objection.judge), 300);
+    }
     RemoveApprovalCodes(objection.reason);
     if (IsBlank(objection.reason)) continue;
     Append(text, kReasonLabel, "\"", VisibleLine(objection.reason), "\"\n");

@@ -14,7 +14,7 @@ namespace decentd {
 
 // REQUIRES: the delivery is withheld.
 std::string QuestionToUser(const CheckedBundle& proof, const Delivery& delivery,
-                           std::string_view code);
+                           std::string_view code, const JudgeErrors& errors);
 
 // Replaces each such question by a note with its calls, and removes all codes. Returns a value if
 // the user's last reply tries to approve. The first `answered` messages are no part of this reply.

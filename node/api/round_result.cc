@@ -60,9 +60,10 @@ std::variant<RoundResult, ApiError> ResultOfRound(const InquiryResult& result, J
       delivery.ending, proof->aggregate ? LastAttempt(delivery.reply) : Bill{}, std::move(extras)};
 }
 
-RoundResult QuestionResult(const InquiryResult& result, std::string_view code, Json extras) {
+RoundResult QuestionResult(const InquiryResult& result, std::string_view code, Json extras,
+                           const JudgeErrors& errors) {
   return {result.proof,
-          {"assistant", QuestionToUser(*result.proof, DeliveryToUser(result), code)},
+          {"assistant", QuestionToUser(*result.proof, DeliveryToUser(result), code, errors)},
           Delivery::Ending::kComplete,
           LastAttempt(result.delivery.reply),
           std::move(extras)};

@@ -1,6 +1,7 @@
 // The result of a round for its client, in no vendor's format. Pure, thread-safe.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -42,9 +43,11 @@ struct RoundResult {
 std::variant<RoundResult, ApiError> ResultOfRound(const InquiryResult& result,
                                                   Json extras = Json::object());
 
+using JudgeErrors = std::map<std::string, std::string>;  // by the judge's name
+
 // The message that asks the user about the round's calls. REQUIRES: they are withheld.
 RoundResult QuestionResult(const InquiryResult& result, std::string_view code,
-                           Json extras = Json::object());
+                           Json extras = Json::object(), const JudgeErrors& errors = {});
 
 // The round's calls without the text beside them, which the user has not seen.
 // REQUIRES: an answer with calls has won.

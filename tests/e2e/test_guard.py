@@ -310,6 +310,13 @@ class SilentJudge(GuardTest):
             replies = list(pool.map(lambda i: self.chat(seed=i), range(ROUNDS)))
         self.assertEqual([self.is_held(reply) for reply in replies], [True] * ROUNDS)
 
+    def test_the_question_has_the_error_of_the_judge(self):
+        self.models.propose(*[shell("make")] * 3)
+        for status in 400, 503:  # an abstention, and a judge that still retries
+            self.models.fail(2, JUDGE, f"gone {status}", status=status)
+            message = self.chat(seed=status)["choices"][0]["message"]
+            self.assertRegex(message["content"], f"reason: .*gone {status}")
+
 
 class OlderRoster(GuardTest):
     how = {"version": 3, "rule": "guarded_duels"}

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "node/api/ask/guard_warnings.h"
+#include "node/api/ask/member_warnings.h"
 #include "node/api/held_calls.h"
 #include "node/council/approval_code.h"
 #include "node/report/decent_json.h"
@@ -44,7 +45,7 @@ std::variant<RoundResult, ApiError> ResultForClient(const ApiAccess& access,
         {"code", code},
         {"tool_calls", ProposedCallsJson(DeliveredAnswer(*proof).tool_calls)}};
   }
-  return QuestionResult(result, code, std::move(extras));
+  return QuestionResult(result, code, std::move(extras), ErrorsOfJudges(access.council, *proof));
 }
 
 std::optional<Unapproved> WhyUnapproved(const ChatRequest& request, std::string_view code,

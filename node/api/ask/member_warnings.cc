@@ -50,6 +50,17 @@ Json MemberWarnings(Council& council, const RoundSummary& round) {
   return warnings;
 }
 
+JudgeErrors ErrorsOfJudges(Council& council, const CheckedBundle& proof) {
+  JudgeErrors errors;
+  for (const MemberPace& member : council.Status().members)
+    errors[member.name] = member.judge_error;
+  for (const Cause& cause : CausesOf(proof, Phase::kSheet)) {
+    if (!cause.abstained) continue;
+    for (const NodeIndex node : cause.members) errors[proof.roster.node(node).name] = cause.text;
+  }
+  return errors;
+}
+
 std::string MemberErrorsInWords(const Json& warnings) {
   std::string words;
   for (const Json& warning : warnings) Append(words, "; ", warning.value("message", ""));

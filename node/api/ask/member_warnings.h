@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "node/api/round_result.h"
 #include "node/council/council.h"
 #include "node/proof/verify.h"
 #include "node/report/json.h"
@@ -14,6 +15,8 @@ namespace decentd {
 Json MemberWarnings(Council& council, const CheckedBundle& proof);
 // The same for all members of a running round.
 Json MemberWarnings(Council& council, const RoundSummary& round);
+// The cause of each judge's abstention, or else the error that its node now reports.
+JudgeErrors ErrorsOfJudges(Council& council, const CheckedBundle& proof);
 
 // The messages, each behind "; ", for the end of an error's message.
 std::string MemberErrorsInWords(const Json& warnings);
