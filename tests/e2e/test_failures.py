@@ -97,6 +97,13 @@ class RoundsThatEndEarlier(FailingMembers):
         self.assertRegex(body["error"]["message"], f"carol.*no capacity.*dave.*{LIMIT}")
         self.assertRegex(self.shown("ask", "Why?", "-q", "--timeout", "5s").raw, f"dave.*{LIMIT}")
 
+    def test_a_timeout_of_ask_has_the_errors_of_members_that_gave_up(self):
+        self.models.fail(2, ANSWER, "no such model", status=404)
+        self.models.hold(3, ANSWER)
+        command = ["ask", "Why?", "-q", "--wait-for-all", "--timeout", "3s"]
+        done = decentctl(*command, *self.cluster.at(self.cluster.nodes[0]), expect=TIMED_OUT)
+        self.assertRegex(done.stderr, "carol.*no such model")
+
 
 class Outage(FailingMembers):
     @classmethod

@@ -147,7 +147,10 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   // The user has paid for the drafts, and the open round has no other display of them.
   if (view && failure != nullptr && failure->kind == FetchFailure::Kind::kTimedOut) view->Abandon();
   if (view && (!options.quiet || failure != nullptr)) {
-    for (std::string& problem : view->Problems()) warnings.insert(std::move(problem));
+    // The report of a round that has ended names the members that abstained.
+    for (std::string& problem : view->Problems(/*abstained=*/failure != nullptr)) {
+      warnings.insert(std::move(problem));
+    }
   }
   view.reset();
   if (failure == nullptr) return std::get<FetchedBundle>(std::move(result));

@@ -31,8 +31,8 @@ class LiveView {
   // Only the picture shows them.
   void OnDrafts(const ShownDrafts& drafts);
   void OnStatus(const NodeStatus& status);
-  // The errors of the members that have neither delivered nor abstained.
-  std::vector<std::string> Problems();
+  // The errors of the members that have not delivered; `abstained` includes those that gave up.
+  std::vector<std::string> Problems(bool abstained);
   // Writes a permanent line, for example about a lost connection.
   void Note(const std::string& text);
   // The events start again, from another node.
