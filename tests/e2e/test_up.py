@@ -89,6 +89,7 @@ class Up(unittest.TestCase):
             node.communicate()
         self.assertEqual(len(pids(home.up())), 4)
         self.assertEqual(home.ask()["status"], "decided")
+        self.assertRegex(home.run("up").stderr, "warning: dave .*vote")
 
     def test_other_lists_and_ports_keep_all_rounds_and_edits(self):
         home = self.home

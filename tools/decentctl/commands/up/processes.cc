@@ -225,6 +225,16 @@ std::vector<std::string> DefaultModels() {
   return std::vector<std::string>(4, prepared ? "local/135m" : "local/360m");
 }
 
+std::vector<std::string> NodesWithoutVote(const Plan& plan) {
+  std::vector<std::string> lines;
+  for (const PlannedNode& node : plan.nodes) {
+    const absl::StatusOr<NodeStatus> status = StatusOfNode(node.config);
+    if (!status.ok() || status->voting) continue;
+    lines.push_back(Concat(node.config.name, " does not vote: ", status->not_voting_because));
+  }
+  return lines;
+}
+
 absl::Status InstallLocalModels(const std::set<size_t>& models, std::ostream& progress) {
   if (models.empty()) return absl::OkStatus();
   const absl::StatusOr<std::string> script = FindSharedFile("models/install_small_model.sh");

@@ -17,6 +17,8 @@ namespace decentd::up {
 std::set<size_t> LocalModelsOf(const Plan& plan, const Site& site);
 // The list of models if the user gives none.
 std::vector<std::string> DefaultModels();
+// A line for each running node that does not vote.
+std::vector<std::string> NodesWithoutVote(const Plan& plan);
 // Downloads the missing local models and their server.
 absl::Status InstallLocalModels(const std::set<size_t>& models, std::ostream& progress);
 

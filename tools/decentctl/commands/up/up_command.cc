@@ -74,6 +74,7 @@ class Starter {
     }
     Print(*plan, is_default);
     for (const std::string& warning : RuleWarnings(plan->roster)) context_.Warn(warning);
+    for (const std::string& warning : NodesWithoutVote(*plan)) context_.Warn(warning);
     return ExitCode::kOk;
   }
 
