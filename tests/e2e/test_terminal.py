@@ -125,6 +125,7 @@ class WithCouncil(unittest.TestCase):
         shown = self.shown("explain").text
         for answer in answers:
             self.assertIn(answer, shown)
+        self.assertRegex(shown, r'text #\w+\nprint\("a   b"\)\n.*end of text')
 
     def test_judge_shows_the_best_answer_and_each_score(self):
         command = ["judge", "Is n++ safe?", "--answer", f"So {WRONG}.", "--answer", f"So {RIGHT}."]
@@ -186,6 +187,13 @@ class WithCouncil(unittest.TestCase):
         self.assertTrue(shown.lines[0].startswith(LINE))
         self.assertRegex(shown.text, r"(?s)rm -rf /work.*fake-\d gives it 0")
         self.assertNotIn("alice", shown.text)
+
+        command = f"rm -rf '/work/a  b'; {'true; ' * 70}rm -r ~"
+        for node, server in enumerate(self.home.servers):
+            server.call_tool(node, "shell", command=command)
+        shown = self.ask("Clean up.", "--tools", tools, "--guard", "shell", expect=WITHHELD)
+        for screen in shown, self.shown("explain"):
+            self.assertIn(command, screen.raw)
 
     def test_mcp_names_models_and_stores_no_conversation(self):
         call = {"name": "ask_council", "arguments": {"question": "Q?"}}

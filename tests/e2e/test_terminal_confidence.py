@@ -47,6 +47,10 @@ class OnATerminal(unittest.TestCase):
         self.assertNotRegex(short[0], "agree|verified")
         self.assertRegex(self.ask("dose", "--quiet"), "(?s)reject.*Take 9000")
 
+    def test_quiet_warns_of_a_cut_answer(self):
+        self.assertNotIn("warning", self.ask("agreed", "--quiet"))
+        self.assertRegex(self.ask("cut wins", "--quiet"), "warning: .*token limit")
+
     def test_good_answers_have_no_warning_and_no_disagreement(self):
         for scene, line in [
             ("agreed", "high confidence: 3 of 3"),

@@ -69,7 +69,12 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
     context.Warn(report.confidence.text);
   }
   if (options.quiet) {
-    context.out << QuietAnswer(context, options, report);
+    context.out << QuietAnswer(context, options, report) << std::flush;
+    if (decided && Screen::Of(STDERR_FILENO).terminal) {
+      using enum Delivery::Ending;
+      if (report.delivery.ending == kTokenLimit) context.Warn("the token limit cut the answer");
+      if (report.delivery.ending == kFiltered) context.Warn("a content filter cut the answer");
+    }
   } else if (options.short_form) {
     OnlineOptions council;  // text into a pipe keeps its lines
     if (context.screen.terminal) council = options;

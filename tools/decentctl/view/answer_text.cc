@@ -187,13 +187,13 @@ const std::string& FrameTag() {
   return tag;
 }
 
-std::string AnswerText(std::string_view text, const Screen& screen) {
+std::string AnswerText(std::string_view text, const Screen& screen, bool among_rows) {
   if (!screen.terminal) return screen.Indented(text);
   const size_t columns = std::max(screen.MaxLineWidth(), kMinProseColumns) - 2;
   auto [rows, only_prose] = LayOutAnswer(text, columns, screen.color);
-  const bool indented = only_prose && std::ranges::all_of(rows, [&](const std::string& row) {
-                          return FitsColumns(row, columns);
-                        });
+  const bool indented =
+      only_prose && !among_rows &&
+      std::ranges::all_of(rows, [&](const std::string& row) { return FitsColumns(row, columns); });
   PaintRows(rows);
   std::string body;
   for (const std::string& row : rows) Append(body, indented && !row.empty() ? "  " : "", row, "\n");

@@ -13,7 +13,8 @@ namespace decentd {
 // between two lines with FrameTag(). Both forms break only prose, at spaces outside of inline code.
 // A screen with colours shows the headings, lists and emphasis of prose. A pipe gets
 // Screen::Indented.
-std::string AnswerText(std::string_view text, const Screen& screen);
+// `among_rows`: the text stands between indented rows of a report, so it always has the frame.
+std::string AnswerText(std::string_view text, const Screen& screen, bool among_rows = false);
 
 // Whether the text would lose no meaning on one line.
 bool IsOnlyProse(std::string_view text);

@@ -144,10 +144,11 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
            one->score ? FormatMicroPoints(*one->score) + " points" : "not judged", ": ",
            WhyRanked(report, *one), "\n");
     const Answer& answer = *one->answer;
-    if (!screen.terminal || !answer.tool_calls.empty() || IsOnlyProse(answer.text)) {
+    const std::string whole = TextWithCalls(answer);
+    if (!screen.terminal || (answer.tool_calls.empty() && IsOnlyProse(whole))) {
       text += screen.Entry("   > ", ExcerptOf(answer));
-    } else if (one == report.winner || answer.text != report.winner->answer->text) {
-      text += AnswerText(answer.text, screen);
+    } else if (one == report.winner || whole != TextWithCalls(*report.winner->answer)) {
+      text += AnswerText(whole, screen, /*among_rows=*/true);
     }
     for (const ReportedJudge& judge : report.judges) {
       const SheetEntry& entry = judge.sheet->entries[one - report.answers.data()];

@@ -183,10 +183,18 @@ class ShortForm {
     return screen_.Indented(DescribePosition(result, names_));
   }
 
+  // An excerpt cuts long calls, and joins their spaces.
+  std::string CallsBeyondExcerpt(Answer answer) const {
+    answer.text.clear();
+    const std::string calls = TextWithCalls(answer);
+    return calls == ExcerptOf(answer) ? "" : AnswerText(calls, screen_, /*among_rows=*/true);
+  }
+
   std::string Held() const {
     std::string text = Heading("Proposed");
     for (size_t i = 0; i < std::min(results_.size(), kMaxShownResults); ++i) {
       text += Position(results_[i]);
+      if (i == 0 && screen_.terminal) text += CallsBeyondExcerpt(*results_[i].answer);
     }
     const auto objections = ObjectionsOf(report_.proof, *report_.delivery.assurance);
     if (objections.empty()) {
