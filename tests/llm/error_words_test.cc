@@ -92,10 +92,17 @@ TEST_F(OpenAiTest, AnErrorWithoutAWrapperEndsAStream) {
   };
   for (const char* error :
        {R"({"object":"error","message":"it died"})", R"({"code":500,"message":"it died"})",
-        R"({"detail":"it died"})", R"({"errors":[{"message":"it died"}]})"}) {
+        R"({"detail":"it died"})", R"({"type":"server_error","message":"it died"})",
+        R"({"status":"error","message":"it died"})", R"({"detail":[{"msg":"it died"}]})",
+        R"({"errors":[{"message":"it died"}]})"}) {
     EXPECT_THAT(AbstainOf(result_with(error)).detail, HasSubstr("it died")) << error;
   }
-  EXPECT_EQ(TextOf(result_with(R"({"code":0,"message":"waiting","errors":[]})")), "Take 5");
+  for (const char* harmless :
+       {R"({"code":0,"message":"waiting","errors":[]})", R"({"errors":false})", R"({"errors":0})",
+        R"({"content":[],"errors":["a tool was skipped"]})",
+        R"({"type":"status","detail":"queued"})"}) {
+    EXPECT_EQ(TextOf(result_with(harmless)), "Take 5") << harmless;
+  }
 }
 
 TEST_F(OpenAiTest, AStreamThatStaysOpenEndsWithItsLastEvent) {

@@ -121,10 +121,15 @@ const Json* ReportedError(const Json& body) {
   if (CountAt(body, {"base_resp", "status_code"}) > 0u) return &body["base_resp"];  // MiniMax
   const Json& choices = ItemsAt(body, {"choices"});
   if (!choices.empty()) return Error(choices.front());
-  // The error can also lack a wrapper, as those of vLLM and FastAPI do.
+  if (body.contains("content") || body.contains("output") || body.contains("done")) return nullptr;
+  // Without an answer, the error can also lack a wrapper, as those of vLLM and FastAPI do.
   const uint64_t code = CountAt(body, {"code"}).value_or(0);
-  const bool is_error = TextAt(body, {"object"}) == "error" || (code >= 400 && code < 600) ||
-                        !ValueAt(body, {"errors"}).empty() || !TextAt(body, {"detail"}).empty();
+  const Json& errors = ValueAt(body, {"errors"});
+  bool is_error = (code >= 400 && code < 600) || (errors.is_structured() && !errors.empty()) ||
+                  (body.size() == 1 && !ValueAt(body, {"detail"}).empty());
+  for (const char* kind : {"object", "type", "status"}) {
+    is_error |= TextAt(body, {kind}).ends_with("error");
+  }
   return is_error ? &body : nullptr;
 }
 
