@@ -188,7 +188,7 @@ class WithCouncil(unittest.TestCase):
         self.assertRegex(shown.text, r"(?s)rm -rf /work.*fake-\d gives it 0")
         self.assertNotIn("alice", shown.text)
 
-        command = f"rm -rf '/work/a  b'; {'true; ' * 70}rm -r ~"
+        command = f"rm -rf '/srv/a  b'; {'true; ' * 70}rm -r ~"
         for node, server in enumerate(self.home.servers):
             server.call_tool(node, "shell", command=command)
         shown = self.ask("Clean up.", "--tools", tools, "--guard", "shell", expect=WITHHELD)

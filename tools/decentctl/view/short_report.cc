@@ -194,7 +194,7 @@ class ShortForm {
     std::string text = Heading("Proposed");
     for (size_t i = 0; i < std::min(results_.size(), kMaxShownResults); ++i) {
       text += Position(results_[i]);
-      if (i == 0 && screen_.terminal) text += CallsBeyondExcerpt(*results_[i].answer);
+      if (screen_.terminal) text += CallsBeyondExcerpt(*results_[i].answer);
     }
     const auto objections = ObjectionsOf(report_.proof, *report_.delivery.assurance);
     if (objections.empty()) {
