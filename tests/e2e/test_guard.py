@@ -11,7 +11,7 @@ from unittest import mock
 from fake_model import JUDGE, tool_call
 from guarded_council import CODE, HARM, REASON, AgentModels, council, shell
 from http_cluster import CHAT, KEY, authorized, error_code, question
-from programs import decentctl, decentctl_json
+from programs import decentctl, decentctl_json, wait_until
 
 ROUNDS = int(os.environ.get("DECENTD_GUARD_ROUNDS", "3"))
 WITHHELD, USAGE = 12, 64
@@ -312,10 +312,14 @@ class SilentJudge(GuardTest):
 
     def test_the_question_has_the_error_of_the_judge(self):
         self.models.propose(*[shell("make")] * 3)
+
+        def reason():
+            return self.chat()["choices"][0]["message"]["content"].partition("reason:")[2]
+
         for status in 400, 503:  # an abstention, and a judge that still retries
             self.models.fail(2, JUDGE, f"gone {status}", status=status)
-            message = self.chat(seed=status)["choices"][0]["message"]
-            self.assertRegex(message["content"], f"reason: .*gone {status}")
+            # The report of a judge that retries can take longer than the patience.
+            wait_until(lambda s=status: f"gone {s}" in reason(), "the question has the error")
 
 
 class OlderRoster(GuardTest):

@@ -156,6 +156,7 @@ class Installed(unittest.TestCase):
         passed, denied = json.loads(self.hook.run("hook", "log", "--json"))["calls"]
         self.assertLess(len(passed["call"]), 5000)
         self.assertIn(HARMFUL, self.hook.run("hook", "allow", denied["id"]))
+        self.assertIn(HARMFUL, self.hook.run("rounds", "show", denied["id"], *self.cluster.at()))
 
     def test_the_user_overrules_while_the_council_is_down(self):
         self.hook.run("doctor")
