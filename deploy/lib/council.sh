@@ -46,7 +46,7 @@ resolve_models() {
   options+=(--no-test)
 }
 
-# node_name NUMBER: as in tools/decentctl/commands/up/site.h.
+# node_name NUMBER: as in tools/decentctl/base/site.h.
 node_name() {
   local names=(- alice bob carol dave)
   echo "${names[$1]:-node$1}"

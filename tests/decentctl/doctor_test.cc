@@ -1,5 +1,5 @@
 #include "node/llm/output/cut_prompt.h"
-#include "tools/decentctl/commands/doctor/models.h"
+#include "tools/decentctl/base/models.h"
 
 #include <gmock/gmock.h>
 
@@ -16,7 +16,7 @@
 #include "nlohmann/json.hpp"
 #include "tests/codec/test_cluster.h"
 #include "tests/llm/http_server.h"
-#include "tools/decentctl/commands/doctor/load.h"
+#include "tools/decentctl/base/load.h"
 #include "tools/decentctl/commands/doctor/members.h"
 
 namespace decentd::doctor {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/decentctl/exit_codes.h"
+#include "tools/decentctl/base/exit_codes.h"
 
 namespace decentd {
 

@@ -92,6 +92,13 @@ class IncludeDirections(unittest.TestCase):
                        "node/compat/settings.h", "tools/drill/copier.h", "tests/sim/world.h"):
             self.assert_caught(path, f'#include "{header}"')
 
+    def test_decentctl_has_layers(self):
+        line = '#include "tools/decentctl/{}/b.h"'.format
+        for upper, lower in (("commands/batch", "table"), ("table", "asking"), ("asking", "base")):
+            self.assert_allowed(f"tools/decentctl/{upper}/a.cc", line(lower))
+            self.assert_caught(f"tools/decentctl/{lower}/a.cc", line(upper))
+        self.assert_caught("tools/decentctl/commands/batch/a.cc", line("commands/evaluate"))
+
     def test_a_new_module_must_say_what_it_may_include(self):
         self.assert_caught("node/attic/a.cc", '#include "node/core/ids.h"')
 

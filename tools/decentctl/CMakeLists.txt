@@ -7,6 +7,18 @@ target_link_libraries(decentctl_online PUBLIC
   api client codec config core crypto daemon_models documents evaluation history llm process proof runtime storage tool_cluster
   CLI11::CLI11 OpenSSL::Crypto PkgConfig::utf8proc nlohmann_json::nlohmann_json
   absl::cleanup absl::status absl::statusor absl::strings absl::str_format absl::time)
+# A few units, so that an edit compiles only a part of the program. Other sources are in "shared".
+set(unit_asking "asking|commands/(ask|review|rounds)")
+set(unit_tables "table|commands/(batch|evaluate)")
+set(unit_hook "commands/(hook|doctor|drill)")
+set(unit_setup "commands/(node|roster|up)")
+set_target_properties(decentctl_online PROPERTIES UNITY_BUILD_MODE GROUP)
+set_source_files_properties(${sources} PROPERTIES UNITY_GROUP shared)
+foreach(unit asking tables hook setup)
+  set(members ${sources})
+  list(FILTER members INCLUDE REGEX "^(${unit_${unit}})/")
+  set_source_files_properties(${members} PROPERTIES UNITY_GROUP ${unit})
+endforeach()
 # The rest is not optimised, but the masking reads megabytes before each call of an agent.
 set_source_files_properties(commands/hook/masking.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
                             COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)

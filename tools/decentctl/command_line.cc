@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "CLI/CLI.hpp"
+#include "tools/decentctl/base/context.h"
+#include "tools/decentctl/base/exit_codes.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/hook/hook.h"
 #include "tools/decentctl/compat/flags.h"
-#include "tools/decentctl/context.h"
-#include "tools/decentctl/exit_codes.h"
 #include "tools/decentctl/online_commands.h"
 
 namespace decentd {

@@ -4,7 +4,7 @@
 
 #include "node/version.h"
 #include "tools/decentctl/command_line.h"
-#include "tools/decentctl/exit_codes.h"
+#include "tools/decentctl/base/exit_codes.h"
 
 int main(int argc, char** argv) {
   try {

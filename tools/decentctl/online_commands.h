@@ -2,7 +2,7 @@
 #pragma once
 
 #include "CLI/CLI.hpp"
-#include "tools/decentctl/context.h"
+#include "tools/decentctl/base/context.h"
 
 namespace decentd {
 

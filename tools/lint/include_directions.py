@@ -69,6 +69,20 @@ MAY_INCLUDE = {
 LAYERS = {
     "node/llm/": {"judge/": ("output/",), "backends/": ("output/",), "compose/": ANYTHING},
     "node/api/": {"routes/": ANYTHING},
+    "tools/decentctl/": {
+        "command_line.cc": ANYTHING,
+        "": ("base/", "view/", "compat/"),
+        "table/": ("asking/",),
+        "commands/": ("asking/",),
+        "commands/batch/": ("table/",),
+        "commands/evaluate/": ("table/",),
+        "commands/hook/": ("commands/hook/",),
+        # These commands report on another command's work, or continue it.
+        "commands/doctor/": ("commands/hook/",),
+        "commands/rounds/": ("commands/hook/call_report.h",),
+        "commands/node/": ("commands/roster/roster_proposals.h",),
+        "commands/roster/": ("commands/up/model_check.h", "commands/up/processes.h"),
+    },
 }
 
 # Module -> headers that a pure module must not include: IO, threads, clocks, random numbers, and

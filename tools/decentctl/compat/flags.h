@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/decentctl/context.h"
+#include "tools/decentctl/base/context.h"
 
 namespace decentd {
 

@@ -7,7 +7,7 @@
 
 #include "nlohmann/json.hpp"
 #include "node/report/round_report.h"
-#include "tools/decentctl/context.h"
+#include "tools/decentctl/base/context.h"
 #include "tools/decentctl/view/screen.h"
 
 namespace decentd {

@@ -10,9 +10,9 @@
 #include "absl/strings/str_format.h"
 #include "node/config/files.h"
 #include "node/core/candidates.h"
+#include "tools/decentctl/base/output_file.h"
 #include "tools/decentctl/commands/batch/labelling.h"
 #include "tools/decentctl/online_commands.h"
-#include "tools/decentctl/output_file.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/terminal_text.h"
 

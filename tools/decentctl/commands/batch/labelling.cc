@@ -74,11 +74,12 @@ Labelling::Labelling(const Rows& rows, const TableWriter& writer, const SessionO
 
 Query Labelling::QueryOf(const Row& row) const {
   if (!row.problem.empty()) throw BadRow("", row.problem);
-  Question question{.query = options_.base};
-  question.reference.question = FillPrompt(options_.prompt, row.Exact());
-  if (!options_.system.empty()) question.query.messages.push_back({"system", options_.system});
-  question.query.messages.push_back({"user", ""});
-  return question.WithInstruction(options_.form.instruction());
+  Query query = options_.base;
+  if (!options_.system.empty()) query.messages.push_back({"system", options_.system});
+  const std::string instruction = options_.form.instruction();
+  query.messages.push_back({"user", Concat(FillPrompt(options_.prompt, row.Exact()),
+                                           instruction.empty() ? "" : "\n\n", instruction)});
+  return query;
 }
 
 Job::Item Labelling::At(size_t item) const {

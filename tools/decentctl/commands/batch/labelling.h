@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "tools/decentctl/commands/batch/table_writer.h"
-#include "tools/decentctl/commands/evaluate/job.h"
-#include "tools/decentctl/commands/evaluate/session.h"
+#include "tools/decentctl/table/job.h"
+#include "tools/decentctl/table/session.h"
 
 namespace decentd::evaluation {
 

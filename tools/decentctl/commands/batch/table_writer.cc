@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "node/json/exact_json.h"
-#include "tools/decentctl/commands/evaluate/row_prompt.h"
+#include "tools/decentctl/table/row_prompt.h"
 
 namespace decentd::evaluation {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "tools/decentctl/commands/evaluate/cells.h"
-#include "tools/decentctl/commands/evaluate/rows.h"
+#include "tools/decentctl/table/cells.h"
+#include "tools/decentctl/table/rows.h"
 
 namespace decentd::evaluation {
 

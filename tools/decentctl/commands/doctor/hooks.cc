@@ -10,9 +10,9 @@
 #include "node/process/run_program.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/hook/hook.h"
+#include "tools/decentctl/commands/hook/install/matcher.h"
+#include "tools/decentctl/commands/hook/install/settings.h"
 #include "tools/decentctl/commands/hook/journal.h"
-#include "tools/decentctl/commands/hook/matcher.h"
-#include "tools/decentctl/commands/hook/settings.h"
 
 namespace decentd::doctor {
 namespace {

@@ -1,7 +1,7 @@
 // Tests the hooks in the settings of Claude Code and Codex, by starting them as the agent would.
 #pragma once
 
-#include "tools/decentctl/commands/doctor/finding.h"
+#include "tools/decentctl/base/finding.h"
 
 namespace decentd::doctor {
 

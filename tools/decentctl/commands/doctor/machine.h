@@ -6,7 +6,7 @@
 
 #include "node/config/node_config.h"
 #include "node/core/roster.h"
-#include "tools/decentctl/commands/doctor/finding.h"
+#include "tools/decentctl/base/finding.h"
 
 namespace decentd::doctor {
 

@@ -5,7 +5,7 @@
 
 #include "node/council/council.h"
 #include "node/council/peer_info.h"
-#include "tools/decentctl/commands/doctor/finding.h"
+#include "tools/decentctl/base/finding.h"
 #include "tools/decentctl/view/member_names.h"
 
 namespace decentd::doctor {

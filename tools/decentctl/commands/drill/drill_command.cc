@@ -18,7 +18,7 @@
 #include "node/process/scratch_directory.h"
 #include "tools/decentctl/commands/drill/report.h"
 #include "tools/decentctl/commands/drill/run.h"
-#include "tools/decentctl/node_files.h"
+#include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/terminal_text.h"
 

@@ -2,7 +2,7 @@
 
 #include <re2/re2.h>
 
-#include "tools/decentctl/commands/evaluate/cells.h"
+#include "tools/decentctl/table/cells.h"
 
 namespace decentd::evaluation {
 

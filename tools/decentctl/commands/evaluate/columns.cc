@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "tools/decentctl/commands/evaluate/rows.h"
+#include "tools/decentctl/table/rows.h"
 
 namespace decentd::evaluation {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/decentctl/commands/evaluate/cells.h"
 #include "tools/decentctl/commands/evaluate/questions.h"
+#include "tools/decentctl/table/cells.h"
 
 namespace decentd::evaluation {
 

@@ -8,14 +8,14 @@
 #include "node/config/files.h"
 #include "node/report/json.h"
 #include "node/text/text.h"
+#include "tools/decentctl/base/output_file.h"
 #include "tools/decentctl/commands/evaluate/built_in.h"
 #include "tools/decentctl/commands/evaluate/choice_notation.h"
 #include "tools/decentctl/commands/evaluate/graded_job.h"
 #include "tools/decentctl/commands/evaluate/sample.h"
-#include "tools/decentctl/commands/evaluate/session.h"
 #include "tools/decentctl/commands/evaluate/summary.h"
 #include "tools/decentctl/online_commands.h"
-#include "tools/decentctl/output_file.h"
+#include "tools/decentctl/table/session.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::evaluation {
@@ -135,6 +135,7 @@ ExitCode Evaluate(const Context& context, EvaluateOptions options) {
     return context.Fail(ExitCode::kUsage, "--html would replace the questions; name another file");
   }
   if (options.check) return PrintQuestions(context, options);
+  if (options.state.empty() && options.file.empty()) options.state = BuiltInState();
   const auto roster = ChooseCouncil(context, options);
   if (const auto* code = std::get_if<ExitCode>(&roster)) return *code;
   return RunEvaluation(context, options, std::get<Roster>(roster));

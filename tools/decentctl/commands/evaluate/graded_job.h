@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "tools/decentctl/commands/evaluate/graded_round.h"
-#include "tools/decentctl/commands/evaluate/job.h"
+#include "tools/decentctl/table/job.h"
 
 namespace decentd::evaluation {
 

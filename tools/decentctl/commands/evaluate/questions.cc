@@ -61,18 +61,6 @@ Texts AddQuestions(const Rows& rows, RowReader& reader, size_t max_bytes, Questi
   return problems;
 }
 
-// A mistyped member, as in {mail.bdy}, would be empty in each question.
-std::string MissingMember(const std::string& prompt, const Rows& rows, const Texts& columns) {
-  for (const std::string& name : ColumnsOfPrompt(prompt)) {
-    bool found = std::ranges::count(columns, ColumnKey(name), ColumnKey) > 0;
-    for (size_t i = 0; !found && i < rows.size(); ++i) {
-      found = !Member(rows.At(i).cells, {name}).is_null();
-    }
-    if (!found) return Concat("--prompt names '", name, "', but no row has this member");
-  }
-  return "";
-}
-
 }  // namespace
 
 Query Question::WithInstruction(const std::string& instruction) const {
@@ -80,32 +68,6 @@ Query Question::WithInstruction(const std::string& instruction) const {
   out.messages.back().content =
       Concat(reference.question, instruction.empty() ? "" : "\n\n", instruction);
   return out;
-}
-
-void CheckQuery(Query query, size_t max_bytes) {
-  query.nonce.resize(limits::kNonceBytes);
-  query.expiry_unix_ms = int64_t{1} << 42;  // at least as long in bytes as a real one
-  const std::string body = EncodeBody(query);
-  if (body.size() > max_bytes)
-    throw BadRow("the question has ", body.size(), " bytes; the limit is ", max_bytes);
-  if (!DecodeQuery(body))
-    throw BadRow("nodes would reject this question; check its roles and its tools");
-}
-
-std::string FormatProblem(const std::string& bytes) {
-  const std::string format = BinaryFormat(bytes);
-  if (format.empty()) return "";
-  return Concat("the format is ", format, "; unpack or save it as CSV or JSON Lines");
-}
-
-std::string PromptProblem(const std::string& prompt, const Rows& rows, const Texts& columns) {
-  const Texts missing = MissingColumns(prompt, columns);
-  if (missing.empty()) return MissingMember(prompt, rows, columns);
-  if (columns.empty() && rows.size() == 0) return "the file has no rows";
-  return Concat("--prompt names the column '", missing[0], "', but the file has ",
-                columns.empty() ? "none" : "only: " + OneLine(Join(columns, ", "), 300),
-                ". --header names the columns of CSV without a header, and {{", missing[0],
-                "}} is plain text");
 }
 
 Questions ReadQuestions(std::string text, const QuestionOptions& options) {

@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "tools/decentctl/commands/evaluate/cells.h"
 #include "tools/decentctl/commands/evaluate/choice_notation.h"
 #include "tools/decentctl/commands/evaluate/questions.h"
+#include "tools/decentctl/table/cells.h"
 
 namespace decentd::evaluation {
 

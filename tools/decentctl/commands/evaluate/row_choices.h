@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/decentctl/commands/evaluate/cells.h"
 #include "tools/decentctl/commands/evaluate/choice_notation.h"
+#include "tools/decentctl/table/cells.h"
 
 namespace decentd::evaluation {
 

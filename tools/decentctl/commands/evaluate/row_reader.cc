@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
+#include "tools/decentctl/asking/tool_list.h"
 #include "tools/decentctl/commands/evaluate/default_grading.h"
 #include "tools/decentctl/commands/evaluate/row_choices.h"
-#include "tools/decentctl/commands/tool_list.h"
 
 namespace decentd::evaluation {
 namespace {

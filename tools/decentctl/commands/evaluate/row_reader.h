@@ -7,7 +7,7 @@
 #include "tools/decentctl/commands/evaluate/columns.h"
 #include "tools/decentctl/commands/evaluate/questions.h"
 #include "tools/decentctl/commands/evaluate/row_answers.h"
-#include "tools/decentctl/commands/evaluate/rows.h"
+#include "tools/decentctl/table/rows.h"
 
 namespace decentd::evaluation {
 

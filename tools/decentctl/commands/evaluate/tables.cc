@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/evaluate/budget.h"
+#include "tools/decentctl/table/budget.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"

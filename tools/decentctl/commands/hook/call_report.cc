@@ -2,9 +2,9 @@
 
 #include "node/core/points.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/hook/conversation.h"
 #include "tools/decentctl/commands/hook/journal.h"
 #include "tools/decentctl/commands/hook/ruling.h"
+#include "tools/decentctl/commands/hook/transcript/conversation.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
-#include "tools/decentctl/commands/hook/entry.h"
+#include "tools/decentctl/commands/hook/transcript/entry.h"
 
 namespace decentd::hook {
 

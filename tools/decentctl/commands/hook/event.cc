@@ -8,7 +8,7 @@
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
-#include "tools/decentctl/context.h"
+#include "tools/decentctl/base/context.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::hook {

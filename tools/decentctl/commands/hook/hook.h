@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/decentctl/context.h"
-#include "tools/decentctl/online_setup.h"
+#include "tools/decentctl/base/context.h"
+#include "tools/decentctl/base/online_setup.h"
 
 namespace decentd::hook {
 

@@ -11,7 +11,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "node/proof/bill.h"
-#include "tools/decentctl/commands/hook/conversation.h"
+#include "tools/decentctl/commands/hook/transcript/conversation.h"
 
 namespace decentd::hook {
 

@@ -10,10 +10,10 @@
 
 #include "absl/time/clock.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/asking.h"
+#include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/commands/hook/ruling.h"
 #include "tools/decentctl/commands/hook/skipping.h"
-#include "tools/decentctl/commands/hook/transcripts.h"
+#include "tools/decentctl/commands/hook/transcript/transcripts.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::hook {

@@ -9,7 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/config/node_config.h"
-#include "tools/decentctl/commands/up/site.h"
+#include "tools/decentctl/base/site.h"
 
 namespace decentd::up {
 

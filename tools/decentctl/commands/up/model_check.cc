@@ -7,7 +7,7 @@
 #include <string>
 
 #include "crypto/secret_bytes.h"
-#include "tools/decentctl/commands/doctor/models.h"
+#include "tools/decentctl/base/models.h"
 #include "tools/decentctl/commands/up/members.h"
 #include "tools/decentctl/view/terminal_text.h"
 

@@ -6,7 +6,7 @@
 #include "absl/status/status.h"
 #include "node/config/node_config.h"
 #include "node/core/roster.h"
-#include "tools/decentctl/context.h"
+#include "tools/decentctl/base/context.h"
 
 namespace decentd::up {
 

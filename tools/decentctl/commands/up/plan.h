@@ -11,8 +11,8 @@
 #include "node/config/node_config.h"
 #include "node/core/roster.h"
 #include "tools/cluster/locked_folder.h"
+#include "tools/decentctl/base/site.h"
 #include "tools/decentctl/commands/up/members.h"
-#include "tools/decentctl/commands/up/site.h"
 
 namespace decentd::up {
 

@@ -11,13 +11,13 @@
 #include "node/config/providers.h"
 #include "node/config/roster_words.h"
 #include "tools/cluster/find_program.h"
+#include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/commands.h"
-#include "tools/decentctl/commands/up/folder.h"
 #include "tools/decentctl/commands/up/key_servers.h"
 #include "tools/decentctl/commands/up/model_check.h"
 #include "tools/decentctl/commands/up/processes.h"
 #include "tools/decentctl/commands/up/summary.h"
-#include "tools/decentctl/node_files.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::up {

@@ -1,0 +1,99 @@
+#include "tools/decentctl/asking/ask_cost.h"
+
+#include <cmath>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "node/council/cost.h"
+#include "node/council/unpriced.h"
+#include "node/report/json.h"
+#include "node/codec/peer_codec.h"
+#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/view/text_table.h"
+
+namespace decentd {
+namespace {
+
+void PrintEstimates(const Context& context, const AskOptions& options,
+                    const std::vector<CostEstimate>& estimates) {
+  if (options.json) {
+    Json list = Json::array();
+    for (const CostEstimate& estimate : estimates) list.push_back(ToJson(estimate));
+    context.out << DumpJson(list);
+    return;
+  }
+  using Align = TextTable::Align;
+  TextTable table({{"MEMBERS"}, {"TOKENS", Align::kRight}, {"USD", Align::kRight}});
+  for (const auto& [committee, cost] : estimates) {
+    table.Add({committee == 0 ? "all" : absl::StrCat(committee),
+               cost.total_tokens ? absl::StrFormat("%.0f", *cost.total_tokens) : "unknown",
+               cost.usd ? absl::StrFormat("%.6f", *cost.usd) : "unknown"});
+  }
+  context.out << table.ToString();
+}
+
+}  // namespace
+
+std::string IsLimit(const std::string& text) {
+  double value = 0;
+  return absl::SimpleAtod(text, &value) && std::isfinite(value) && value > 0
+             ? ""
+             : "expected a number above 0";
+}
+
+void AddCostOptions(CLI::App* command, AskOptions& options) {
+  command
+      ->add_option("--max-cost-usd", options.cost_limits.max_cost_usd,
+                   "Maximum expected cost; if necessary, a smaller committee is asked")
+      ->check(IsLimit);
+  command
+      ->add_option("--max-total-tokens", options.cost_limits.max_total_tokens,
+                   "The same for the number of tokens of all members")
+      ->check(IsLimit);
+  command->add_flag("--estimate", options.estimate,
+                    "Print the expected cost for the council and its committees, and do not ask");
+}
+
+std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOptions& options,
+                                         const OnlineSetup& setup, Step& step) {
+  const Query& query = step.query;
+  if (!options.estimate && !options.cost_limits.any()) return std::nullopt;
+  using Estimates = std::vector<CostEstimate>;
+  const auto estimates = AskOneOf<Estimates>(setup, [&](const CouncilClient& client) {
+    return client.GetEstimates(QuestionBytes(query, EncodeBody(query)), !query.candidates.empty(),
+                               query.members);
+  });
+  if (!estimates.ok()) return FailOfCouncil(estimates.status(), context);
+  if (options.estimate) {
+    PrintEstimates(context, options, estimates->value);
+    return ExitCode::kOk;
+  }
+  const uint32_t wanted = query.committee;
+  if (const auto overrun = step.Afford(estimates->value, setup.trusted())) {
+    return context.Fail(ExitCode::kRefused,
+                        overrun->message + "; --estimate shows the expected costs");
+  }
+  if (options.cost_limits.max_cost_usd && !estimates->value.front().cost.usd) {
+    context.Warn(UnpricedWarning("--max-cost-usd", {}));
+  }
+  if (query.committee != 0 && query.committee != wanted) {
+    context.Warn(absl::StrCat("only ", query.committee, " members are asked because of the limit"));
+  }
+  return std::nullopt;
+}
+
+void WarnOfNodes(const Context& context, const std::set<std::string>& warnings) {
+  for (const std::string& warning : warnings) context.Warn(Shorten(PrintableLine(warning), 1000));
+}
+
+void WarnOfUnpriced(const Context& context, const AskOptions& options, const InquiryResult& result) {
+  if (!options.cost_limits.max_cost_usd) return;
+  const std::set<std::string> members = UnpricedMembers(result);
+  if (!members.empty()) context.Warn(UnpricedWarning("--max-cost-usd", members));
+}
+
+}  // namespace decentd

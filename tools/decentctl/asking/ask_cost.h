@@ -1,0 +1,32 @@
+// The options of `ask` and `judge` that estimate and limit the cost.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "CLI/CLI.hpp"
+#include "node/core/message.h"
+#include "tools/decentctl/base/context.h"
+#include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/asking/query_options.h"
+
+namespace decentd {
+
+// The problem of a value, as CLI11 expects it.
+std::string IsLimit(const std::string& text);
+
+void AddCostOptions(CLI::App* command, AskOptions& options);
+
+// Reduces the step's committee if a limit requires it. Returns the exit status if the step is not
+// asked: after --estimate, or if the limits are too low.
+std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOptions& options,
+                                         const OnlineSetup& setup, Step& step);
+
+// Prints the warnings with which nodes have accepted questions.
+void WarnOfNodes(const Context& context, const std::set<std::string>& warnings);
+
+// Warns if --max-cost-usd has missed a part of the result's cost.
+void WarnOfUnpriced(const Context& context, const AskOptions& options, const InquiryResult& result);
+
+}  // namespace decentd

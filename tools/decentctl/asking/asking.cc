@@ -1,0 +1,331 @@
+#include "tools/decentctl/asking/asking.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <sstream>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/time/clock.h"
+#include "node/api/held_calls.h"
+#include "node/core/candidates.h"
+#include "node/council/council_models.h"
+#include "node/proof/causes.h"
+#include "node/proof/facts.h"
+#include "node/report/low_confidence.h"
+#include "node/text/text.h"
+#include "tools/decentctl/asking/ask_cost.h"
+#include "tools/decentctl/asking/interruption.h"
+#include "tools/decentctl/asking/last_conversation.h"
+#include "tools/decentctl/asking/unanswered.h"
+#include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/passphrase.h"
+#include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/live_view.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+namespace {
+
+LiveView::Mode ProgressMode(const Context& context, const AskOptions& options) {
+  using Mode = LiveView::Mode;
+  if (options.quiet) return Mode::kQuiet;
+  const Mode mode = LiveView::ModeFor(context.err);
+  if (!options.short_form) return mode;
+  return mode == Mode::kPicture ? Mode::kPassing : Mode::kQuiet;
+}
+
+std::string TitleOf(const std::vector<ChatMessage>& messages) {
+  const auto first = std::ranges::find(messages, "user", &ChatMessage::role);
+  return first == messages.end() ? "" : Shorten(PrintableLine(Utf8Prefix(first->content, 400)), 60);
+}
+
+// A node's roster could give a name to any member.
+absl::Status ApplyTrustedChoice(const Choice& choice, const Roster* roster, Query& query) {
+  if (choice.empty()) return absl::OkStatus();
+  if (roster != nullptr) return ChooseMembers(*roster, choice, query);
+  return InvalidArgument("a choice of members needs a trusted roster; use --roster");
+}
+
+// Puts the last conversation before the request's messages. A new system message replaces the old,
+// and so does a new choice of members.
+absl::Status Continue(const Context& context, const LastConversation& last, const Roster* roster,
+                      Query& query) {
+  Choice kept;
+  absl::StatusOr<std::vector<ChatMessage>> earlier = last.Load(kept);
+  if (!earlier.ok()) return earlier.status();
+  if (query.members.empty()) {
+    if (absl::Status same = ApplyTrustedChoice(kept, roster, query); !same.ok()) return same;
+    // The follow-up can be as private as the question that has no answer.
+    const std::string chosen = last.UnansweredChoice();
+    if (!chosen.empty() && chosen != Join(query.members, ",")) {
+      return absl::FailedPreconditionError(Concat(
+          "your last question, for only ", PrintableLine(chosen),
+          ", has no answer; ask it again, or add --members to follow \"", TitleOf(*earlier), "\""));
+    }
+  }
+  if (last.HasUnanswered()) {
+    context.Warn(Concat("your last question has no answer, so this one follows \"",
+                        TitleOf(*earlier), "\""));
+  }
+  if (query.messages.size() > 1 && earlier->front().role == "system") {
+    earlier->erase(earlier->begin());
+  }
+  query.messages.insert(query.messages.end() - 1, earlier->begin(), earlier->end());
+  return absl::OkStatus();
+}
+
+// Only for a person. Drafts would also show an answer that --min-confidence withholds.
+bool ShowsDrafts(const Context& context, const AskOptions& options) {
+  return options.interactive && context.screen.terminal && !options.quiet && !options.json &&
+         options.min_confidence.empty() &&
+         LiveView::ModeFor(context.err) == LiveView::Mode::kPicture;
+}
+
+void ReportInterruption(const Context& context, const AskOptions& options, const RoundId& round,
+                        bool confirmed) {
+  const bool after_echo = Screen::Of(STDERR_FILENO).terminal;  // of "^C"
+  context.err << (after_echo ? "\r" : "") << "Interrupted. "
+              << (confirmed
+                      ? "The round continues on the nodes.\n"
+                      : "No node has confirmed the question, but its round can still start.\n")
+              << "  its answer:   "
+              << CommandLike(options, "rounds show " + round.Hex().substr(0, 12)) << "\n";
+  if (!options.remembers) return;
+  context.err << "  a follow-up:  " << CommandLike(options, "ask --continue QUESTION") << "\n";
+}
+
+ProofOrExit AskInView(const Context& context, const AskOptions& options, const Asker& asker,
+                      const Query& query, const std::string& title, Inquiry& inquiry,
+                      const std::optional<LastConversation>& last,
+                      std::set<std::string>& warnings) {
+  const absl::StatusOr<Envelope> envelope = asker.Sign(query);
+  if (absl::IsInvalidArgument(envelope.status()) || absl::IsOutOfRange(envelope.status())) {
+    return context.Fail(ExitCode::kUsage, envelope.status());
+  }
+  if (!envelope.ok()) return FailOfCouncil(envelope.status(), context);
+  const RoundId round{Sha256(envelope->body)};
+  std::optional<Roster> panels;
+  if (asker.trusted != nullptr) panels = RosterOf(*asker.trusted, round, query);
+  std::optional<LiveView> view;
+  AskProgress progress;
+  bool confirmed = false;
+  progress.on_submitted = [&](bool taken) {
+    confirmed = taken;
+    inquiry.Sent(round);
+    if (options.remembers) last->MarkUnanswered(round);
+    options.on_round(round);
+    view.emplace(context.err, ProgressMode(context, options), panels ? &*panels : nullptr,
+                 options.short_form ? title : "");
+    if (!options.short_form) view->Note("round " + round.Hex());
+  };
+  progress.on_event = [&](const RoundEvent& event) {
+    confirmed = true;
+    view->OnEvent(event);
+  };
+  progress.on_status = [&](const NodeStatus& node) { view->OnStatus(node); };
+  progress.on_note = [&](const std::string& note) { view->Note(note); };
+  progress.on_warning = [&](const std::string& warning) { warnings.insert(warning); };
+  progress.on_restart = [&] { view->Restart(); };
+  if (ShowsDrafts(context, options)) {
+    progress.on_drafts = [&](const ShownDrafts& drafts) { view->OnDrafts(drafts); };
+  }
+  progress.cancelled = Interruption::Happened;
+  std::optional<Interruption> interruption;
+  if (options.interactive) interruption.emplace();
+  auto result = asker.Ask(*envelope, progress);
+  if (view && Interruption::Happened()) {
+    view->Abandon();
+    ReportInterruption(context, options, round, confirmed);
+  }
+  interruption.reset();
+  const auto* failure = std::get_if<FetchFailure>(&result);
+  // The user has paid for the drafts, and the open round has no other display of them.
+  if (view && failure != nullptr && failure->kind == FetchFailure::Kind::kTimedOut) view->Abandon();
+  if (view && (!options.quiet || failure != nullptr)) {
+    // The report of a round that has ended names the members that abstained.
+    for (std::string& problem : view->Problems(/*abstained=*/failure != nullptr)) {
+      warnings.insert(std::move(problem));
+    }
+  }
+  view.reset();
+  if (failure == nullptr) return std::get<FetchedBundle>(std::move(result));
+  const auto [code, reason] = ExplainFailure(*failure, options.config);
+  if (code != ExitCode::kTimedOut) return context.Fail(code, reason);
+  return context.Fail(
+      ExitCode::kTimedOut,
+      Concat("no decision within --timeout ", options.timeout, "; ",
+             PrintableLine(MessageOf(failure->status)), ". To see its result later, run: ",
+             CommandLike(options, "rounds show " + round.Hex())));
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadClientKey(const OnlineOptions& options,
+                                                               const OnlineSetup& setup) {
+  if (setup.config) return LoadIdentity(setup.config->key, setup.config->passphrase_file);
+  return absl::NotFoundError(
+      Concat("no key to sign the question: ",
+             FindClientConfig(options.config, ProcessEnvironment()).status().message()));
+}
+
+std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
+                                                const std::string& config) {
+  const std::string reason = PrintableLine(MessageOf(failure.status));
+  switch (failure.kind) {
+    case FetchFailure::Kind::kInvalidProof:
+      return {ExitCode::kProofInvalid, reason};
+    case FetchFailure::Kind::kRefused:
+      return {ExitCode::kRefused, "all reachable nodes rejected the question: " + reason};
+    case FetchFailure::Kind::kUnreachable:
+      return {ExitCode::kUnreachable,
+              up::WithAdviceToStart("no node is reachable: " + reason, config)};
+    case FetchFailure::Kind::kGivenUp:
+      return {ExitCode::kGivenUp, reason + "; ask the question again"};
+    case FetchFailure::Kind::kTimedOut:
+      return {ExitCode::kTimedOut, "no decision within --timeout; " + reason};
+    default:
+      return {ExitCode::kError, reason};
+  }
+}
+
+absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, Query& query) {
+  if (model.empty() || model == kModelName) return absl::OkStatus();
+  if (roster == nullptr) return InvalidArgument("--model needs a trusted roster; use --roster");
+  const auto [name, choice] = SplitChoice(model);
+  if (SelectModel(*roster, name, query)) return ChooseMembers(*roster, choice, query);
+  return InvalidArgument("the council has no model '", PrintableLine(model), "'; expected ",
+                         absl::StrJoin(ModelNames(*roster), ", "));
+}
+
+absl::Status ApplyMembersFlag(const std::vector<std::string>& members, const Roster* roster,
+                              Query& query) {
+  return ApplyTrustedChoice(members.empty() ? Choice() : ParseChoice(Join(members, ",")), roster,
+                            query);
+}
+
+// ApplyMembersFlag splits the list. CLI11 would drop empty names, and an empty variable of the
+// shell would then select all members.
+void AddMembersOption(CLI::App* command, std::vector<std::string>& members) {
+  command->add_option("--members", members, kMembersFlagHelp)
+      ->type_name("NAME,NAME")
+      ->allow_extra_args(false);
+}
+
+std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
+                                         std::string question) {
+  const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
+  if (!timeout.ok()) {
+    return context.Fail(ExitCode::kUsage, "--timeout: " + std::string(timeout.status().message()));
+  }
+  absl::StatusOr<InquiryRequest> request = MakeRequest(context, options, std::move(question));
+  if (!request.ok()) return context.Fail(ExitCode::kUsage, request.status());
+  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
+  if (!setup.ok()) return context.Fail(setup.status());
+  absl::Status known = ApplyModelFlag(options.model, setup->trusted(), *request);
+  if (known.ok()) known = ApplyMembersFlag(options.members, setup->trusted(), *request);
+  if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
+  std::optional<LastConversation> last;
+  if (options.continues || options.remembers) last.emplace(*setup);
+  std::string title;
+  const absl::Time deadline = absl::Now() + *timeout;
+  if (options.continues) {
+    if (last->UnansweredRound()) PutSilentNodesLast(*setup);
+    const ExitCode caught_up = CatchUp(context, *setup, *last, deadline);
+    if (caught_up != ExitCode::kOk) return caught_up;
+    if (absl::Status found = Continue(context, *last, setup->trusted(), *request); !found.ok()) {
+      return context.Fail(absl::IsNotFound(found) ? ExitCode::kNotFound : ExitCode::kError, found);
+    }
+    title = Concat("Continuing \"", TitleOf(request->messages), "\"");
+  } else if (options.remembers && !options.estimate) {
+    last->MarkUnanswered();
+  }
+  // The error of a rejected choice advises the user to repeat the follow-up without it.
+  const bool rejected =
+      options.continues && setup->roster && !CheckChoice(*setup->roster, *request).ok();
+  if (options.remembers && !options.estimate && !rejected)
+    last->MarkChoice(Join(request->members, ","));
+  Inquiry inquiry(*std::move(request), setup->trusted());
+  absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
+  std::set<std::string> warnings;                        // of the nodes
+  const auto ask = [&](Step& step) -> ProofOrExit {
+    // If an earlier round has a result, the command succeeds without this step.
+    Context of_step = context;
+    if (inquiry.Result()) of_step.failure = "note";
+    std::ostringstream unshown;  // the short report names the limit itself
+    const Context of_cost = inquiry.Result() && options.short_form
+                                ? Context{context.out, unshown, context.in}
+                                : of_step;
+    if (const auto ended = ApplyCostOptions(of_cost, options, *setup, step)) {
+      if (*ended == ExitCode::kRefused) inquiry.OverLimit();
+      return *ended;
+    }
+    if (!key.ok()) key = LoadClientKey(options, *setup);
+    if (!key.ok()) return context.Fail(key.status());
+    const Asker asker{setup->clients, **key, setup->trusted(), deadline - absl::Now(),
+                      !options.nodes.empty()};
+    if (!options.quiet && !options.short_form && !step.reason.empty()) {
+      context.err << step.reason << "\n";
+    }
+    return AskInView(of_step, options, asker, step.query, step.reason.empty() ? title : step.reason,
+                     inquiry, last, warnings);
+  };
+  std::string from;
+  for (std::optional<Step> step = inquiry.First(); step;) {
+    ProofOrExit proof = ask(*step);
+    auto* fetched = std::get_if<FetchedBundle>(&proof);
+    if (fetched == nullptr && !inquiry.Result()) {
+      WarnOfNodes(context, warnings);
+      return std::get<ExitCode>(proof);
+    }
+    if (fetched == nullptr) break;
+    from = std::move(fetched->from);
+    step = inquiry.Next(std::make_shared<CheckedBundle>(std::move(fetched->bundle)));
+  }
+  Answered answered{*inquiry.Result(), from};
+  if (options.continues && answered.delivery.assurance)
+    answered.delivery = DeliveryToUser(answered);
+  if (options.remembers) Remember(context, *last, answered);
+  WarnOfNodes(context, warnings);
+  WarnOfUnpriced(context, options, answered);
+  return answered;
+}
+
+std::string ExplainCommand(const OnlineOptions& options, const RoundReport& report) {
+  return CommandLike(options, "explain " + report.proof.round.Hex().substr(0, 8));
+}
+
+ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report) {
+  const ExitCode code = ExitCodeOf(report.proof);
+  if (report.delivery.ending == Delivery::Ending::kWithheld) {
+    return context.Fail(ExitCode::kCallWithheld, report.delivery.Error());
+  }
+  if (report.delivery.ending == Delivery::Ending::kLowConfidence) {
+    for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
+      for (const Cause& cause : report.of(phase).causes) {
+        if (!cause.abstained) continue;
+        context.Warn(PrintableLine(DescribeCause(cause, report.proof.roster, phase)));
+      }
+    }
+    return context.Fail(ExitCode::kLowConfidence,
+                        Concat(PrintableLine(LowConfidenceError(report)),
+                               " To see all answers, run: ", ExplainCommand(options, report)));
+  }
+  if (code != ExitCode::kOk || !options.min_score) return code;
+  if (PassesGate(report.proof, WinnerIn(*report.proof.aggregate), *options.min_score)) return code;
+  const double score = report.winner->points().value_or(0);
+  if (score >= *options.min_score) {
+    return context.Fail(ExitCode::kBelowMinimum,
+                        "too few judges read everything and gave --min-score; shorten the question "
+                        "or the answer, or use judges with a larger context");
+  }
+  return context.Fail(ExitCode::kBelowMinimum,
+                      absl::StrFormat("the best answer has %.2f points, below --min-score %g",
+                                      score, *options.min_score));
+}
+
+}  // namespace decentd

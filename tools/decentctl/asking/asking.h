@@ -1,0 +1,54 @@
+// The steps that `ask`, `judge`, `evaluate` and `mcp` share. Errors go to the context.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "node/client/ask.h"
+#include "node/report/round_report.h"
+#include "tools/decentctl/asking/query_options.h"
+
+namespace decentd {
+
+using ProofOrExit = std::variant<FetchedBundle, ExitCode>;
+
+absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadClientKey(const OnlineOptions& options,
+                                                               const OnlineSetup& setup);
+
+// The exit status and a printable message.
+std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
+                                                const std::string& config = "");
+
+// SelectModel for the flag --model. An empty name changes nothing. `roster`: the trusted one, or
+// null.
+absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, Query& query);
+inline constexpr char kModelFlagHelp[] =
+    "How the council is asked: decent (all members), decent-auto, decent-guarded, decent-merge or "
+    "decent-K, as in the HTTP API";
+
+// ChooseMembers for the flag --members, with the same rules. Call it after ApplyModelFlag.
+absl::Status ApplyMembersFlag(const std::vector<std::string>& members, const Roster* roster,
+                              Query& query);
+void AddMembersOption(CLI::App* command, std::vector<std::string>& members);
+inline constexpr char kMembersFlagHelp[] =
+    "Only these members answer and judge, by name or model. Only their providers receive the "
+    "question, but all nodes store it";
+
+struct Answered : InquiryResult {
+  std::string from{};  // the node that has sent the last proof
+};
+
+// Drives the inquiry of the options, and shows the progress.
+std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
+                                         std::string question);
+
+// The command that shows this round of the same council.
+std::string ExplainCommand(const OnlineOptions& options, const RoundReport& report);
+
+// Also depends on withheld calls and on --min-score, so that scripts can use it as a gate.
+ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report);
+
+}  // namespace decentd

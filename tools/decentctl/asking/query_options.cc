@@ -1,0 +1,95 @@
+#include "tools/decentctl/asking/query_options.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "node/config/files.h"
+#include "node/core/limits.h"
+#include "node/council/pictures.h"
+#include "tools/decentctl/asking/question_input.h"
+#include "tools/decentctl/asking/tool_list.h"
+
+namespace decentd {
+namespace {
+
+absl::StatusOr<ToolOffer> Tools(const Context& context, const AskOptions& options) {
+  const std::string& file = options.tools;
+  absl::StatusOr<std::string> text = options.tools_json.empty() ? "[]" : options.tools_json;
+  if (!file.empty()) text = ReadTextFile(file);
+  if (!text.ok()) return text.status();
+  if (absl::Status valid = CheckIsText(file, *text); !valid.ok()) return valid;
+  absl::StatusOr<ToolList> list = ReadToolList(*text);
+  if (!list.ok()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(file.empty() ? "tools" : file, ": ", list.status().message()));
+  }
+  for (const std::string& warning : list->warnings) context.Warn(warning);
+  std::vector<std::string> names;
+  for (const Tool& tool : list->offer.tools) names.push_back(tool.name);
+  if (absl::Status valid = CheckToolPolicy(options.tool_policy, names); !valid.ok()) return valid;
+  ApplyToolPolicy(options.tool_policy, list->offer);
+  return std::move(list->offer);
+}
+
+absl::StatusOr<std::vector<Answer>> Candidates(const AskOptions& options) {
+  std::vector<std::string> texts = options.answers;
+  for (const std::string& file : options.answer_files) {
+    absl::StatusOr<std::string> text = ReadExactText(file);
+    if (!text.ok()) return text.status();
+    if (absl::Status valid = CheckIsText(file, *text); !valid.ok()) return valid;
+    texts.push_back(*std::move(text));
+  }
+  std::vector<Answer> candidates;
+  for (std::string& text : texts) {
+    if (text.empty()) return absl::InvalidArgumentError("an answer is empty");
+    candidates.push_back({.text = std::move(text), .model = "", .finish_reason = "", .usage = {}});
+  }
+  if (candidates.size() <= limits::kMaxCandidates) return candidates;
+  return absl::InvalidArgumentError(
+      absl::StrCat("expected at most ", limits::kMaxCandidates, " answers, found ",
+                   candidates.size()));
+}
+
+}  // namespace
+
+absl::StatusOr<InquiryRequest> MakeRequest(const Context& context, const AskOptions& options,
+                                           std::string question) {
+  absl::StatusOr<ToolOffer> offer = Tools(context, options);
+  if (!offer.ok()) return offer.status();
+  absl::StatusOr<std::vector<Answer>> candidates = Candidates(options);
+  if (!candidates.ok()) return candidates.status();
+  InquiryRequest query;
+  query.cost_limits = options.cost_limits;
+  query.min_score = options.min_score;
+  query.min_confidence = ParseMinConfidence(options.min_confidence);
+  if (!query.min_confidence && !options.min_confidence.empty()) {
+    return absl::InvalidArgumentError("min_confidence must be low, medium or high");
+  }
+  query.asks_about_picture = true;
+  query.offer = *std::move(offer);
+  query.candidates = *std::move(candidates);
+  if (!options.system.empty()) query.messages.push_back({"system", options.system});
+  query.messages.push_back({"user", std::move(question)});
+  if (!options.conversation.empty()) query.messages = options.conversation;
+  for (const std::string& file : options.images) {
+    absl::StatusOr<std::string> bytes = ReadFileBytes(file, limits::kMaxQueryBytes);
+    if (!bytes.ok()) return bytes.status();
+    const std::string type = PictureType(*bytes);
+    if (type.empty()) {
+      return absl::InvalidArgumentError(file + ": expected a picture as PNG, JPEG, GIF or WebP");
+    }
+    query.messages.back().images.push_back({type, *std::move(bytes)});
+  }
+  for (const Image& picture : options.pictures) query.messages.back().images.push_back(picture);
+  query.judge_harm = options.judge_harm;
+  query.judges_optional = options.judges_optional;
+  query.sampling.max_tokens = options.max_tokens;
+  query.sampling.temperature = options.temperature;
+  query.sampling.top_p = options.top_p;
+  query.sampling.seed = options.seed;
+  query.committee = options.committee;
+  query.wait_for_all = options.wait_for_all;
+  return query;
+}
+
+}  // namespace decentd

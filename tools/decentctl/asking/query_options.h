@@ -1,0 +1,58 @@
+// The options of `ask` and `judge`, and the query that follows from them.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "node/council/inquiry.h"
+#include "node/core/message.h"
+#include "node/proof/tool_policy.h"
+#include "tools/decentctl/base/online_setup.h"
+
+namespace decentd {
+
+struct AskOptions : OnlineOptions {
+  std::string question, system, tools;
+  std::vector<std::string> files{};
+  bool read_stdin = false;
+  std::string timeout = "30m";
+  std::optional<uint32_t> max_tokens;
+  std::optional<double> temperature, top_p;
+  std::optional<int64_t> seed;
+  std::string model;
+  uint32_t committee = 0;
+  std::vector<std::string> members{};  // each entry can have several names, with commas
+  CostLimits cost_limits;
+  bool estimate = false;
+  std::string save, id_file;
+  bool quiet = false;
+  bool short_form = false;  // the progress disappears, and the report is one line
+  bool interactive = false;  // a command of its own, which handles Ctrl-C and can show drafts
+  bool continues = false;   // the question follows the user's last conversation
+  bool remembers = false;   // the question and its answer become that conversation
+  std::vector<std::string> answers, answer_files;  // to judge
+  std::optional<double> min_score;
+  std::string min_confidence{};
+  std::string tools_json;  // in place of the file `tools`
+  ToolPolicy tool_policy;
+  bool wait_for_all = false, judges_optional = false;
+  std::vector<std::string> images;  // files
+  std::vector<Image> pictures{};    // of `files`
+  bool judge_harm = false;
+  std::vector<ChatMessage> conversation{};  // in place of `system` and the question
+  // Called for each round, when a node has accepted its question.
+  std::function<void(const RoundId&)> on_round = [](const RoundId&) {};
+};
+
+// Reads the other files that the options name. Warns of tools that are left out.
+absl::StatusOr<InquiryRequest> MakeRequest(const Context& context, const AskOptions& options,
+                                           std::string question);
+
+// Runs `ask`, or `judge` if the options have answers.
+ExitCode RunAsk(Context& context, const AskOptions& options);
+
+}  // namespace decentd

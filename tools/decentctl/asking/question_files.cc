@@ -1,0 +1,69 @@
+#include "tools/decentctl/asking/question_files.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "node/config/files.h"
+#include "node/documents/document.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+// Other members need not learn the user's folders, unless only these tell two files apart.
+std::string NameForModels(const std::filesystem::path& path, const std::vector<std::string>& all) {
+  const auto has_name = [&](const std::filesystem::path& other) {
+    return other.filename() == path.filename();
+  };
+  const bool is_unique = std::ranges::count_if(all, has_name) == 1;
+  return path.is_absolute() && is_unique ? path.filename() : path;
+}
+
+}  // namespace
+
+absl::Status AppendFiles(const Context& context, const std::vector<std::string>& paths,
+                         ChatMessage& question) {
+  std::string& text = question.content;
+  for (const std::string& path : paths) {
+    absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
+    if (!bytes.ok()) return bytes.status();
+    absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path);
+    if (!file.ok()) return InvalidArgument(path, " ", file.status().message());
+    for (const DocumentWarning& warning : file->warnings) {
+      context.Warn(Concat(path, " ", warning.message));
+    }
+    const bool is_named = paths.size() > 1 || file->pages != 0;
+    const std::string name = NameForModels(path, paths);
+    std::string& content = file->content;
+    if (file->is_picture()) {
+      if (is_named) Append(text, text.empty() ? "" : "\n\n", DocumentHeading(name));
+      const auto position = static_cast<uint32_t>(is_named ? text.size() : 0);
+      question.images.push_back({file->type, std::move(content), position});
+      continue;
+    }
+    content.erase(content.find_last_not_of("\r\n") + 1);
+    if (content.empty()) return InvalidArgument(path, " is empty");
+    Append(text, text.empty() ? "" : "\n\n", is_named ? QuoteDocument(name, content) : content);
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckInFolders(const std::string& path, std::vector<std::string> folders) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const fs::path file = fs::canonical(path, error);
+  if (error) return absl::NotFoundError(Concat("cannot read ", path, ": ", error.message()));
+  if (folders.empty() && fs::current_path(error) != "/") folders.emplace_back(".");
+  for (const std::string& folder : folders) {
+    // A path outside the folder begins with "..".
+    const fs::path inside = file.lexically_relative(fs::canonical(folder, error));
+    const bool hidden = ("/" + inside.string()).find("/.") != std::string::npos;
+    if (!inside.empty() && !hidden && fs::is_regular_file(file, error)) return absl::OkStatus();
+  }
+  return absl::PermissionDeniedError(
+      Concat(path, " is hidden, outside the allowed folders, or not a regular file; the user can ",
+             "allow a folder with 'decentctl mcp --folder'"));
+}
+
+}  // namespace decentd

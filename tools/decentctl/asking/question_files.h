@@ -1,0 +1,22 @@
+// The files of a question of `ask`, `judge` or `mcp`.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "node/core/message.h"
+#include "tools/decentctl/base/context.h"
+
+namespace decentd {
+
+// Appends the files to the question's text and pictures, and prints their warnings. A single text
+// or picture stands alone, and all others follow their names. Errors name the file and the cause.
+absl::Status AppendFiles(const Context& context, const std::vector<std::string>& paths,
+                         ChatMessage& question);
+
+// PERMISSION_DENIED unless the path leads to a regular file in one of the folders, without hidden
+// names on the way. An empty list stands for the current folder, unless that is the root.
+absl::Status CheckInFolders(const std::string& path, std::vector<std::string> folders);
+
+}  // namespace decentd

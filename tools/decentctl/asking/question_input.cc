@@ -1,0 +1,167 @@
+#include "tools/decentctl/asking/question_input.h"
+
+#include <re2/re2.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <iostream>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "node/core/limits.h"
+#include "node/text/encoding.h"
+#include "node/text/text.h"
+#include "tools/decentctl/asking/question_files.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+namespace {
+
+absl::StatusOr<std::string> ReadStandardInput(std::istream& in) {
+  std::string bytes;
+  for (char block[4096]; in && bytes.size() <= limits::kMaxQueryBytes;) {
+    bytes.append(block, static_cast<size_t>(in.read(block, sizeof block).gcount()));
+  }
+  if (bytes.size() > limits::kMaxQueryBytes) {
+    return InvalidArgument("the question is too long: the limit is ", limits::kMaxQueryBytes,
+                           " bytes");
+  }
+  if (bytes.starts_with("\xEF\xBB\xBF")) bytes.erase(0, 3);
+  return ToUtf8(std::move(bytes));
+}
+
+absl::Status AppendTypedText(const std::string& source, absl::StatusOr<std::string> text,
+                             std::string& question) {
+  if (!text.ok()) return text.status();
+  text->erase(text->find_last_not_of("\r\n") + 1);
+  if (text->empty()) return InvalidArgument(source, " is empty");
+  Append(question, question.empty() ? "" : "\n\n", *text);
+  return CheckIsText(source, *text);
+}
+
+// An option can also name standard input as a file, such as /dev/stdin.
+bool OptionsReadInput(const AskOptions& options, const struct stat& input) {
+  if (options.read_stdin || options.question == "-") return true;
+  std::vector<std::string> files = options.files;
+  files.push_back(options.tools);
+  files.insert(files.end(), options.answer_files.begin(), options.answer_files.end());
+  files.insert(files.end(), options.images.begin(), options.images.end());
+  return std::ranges::any_of(files, [&](const std::string& file) {
+    struct stat named {};
+    return stat(file.c_str(), &named) == 0 && named.st_dev == input.st_dev &&
+           named.st_ino == input.st_ino;
+  });
+}
+
+// As the shell leaves them for the "*" of 17 * 23.
+bool NamesAllFilesHere(const std::vector<std::string>& words) {
+  size_t files = 0;
+  std::error_code error;
+  for (std::filesystem::directory_iterator it(".", error), end; !error && it != end;
+       it.increment(error)) {
+    const std::string name = it->path().filename();
+    if (name.starts_with('.')) continue;
+    if (std::ranges::find(words, name) == words.end()) return false;
+    ++files;
+  }
+  return files > 0;
+}
+
+}  // namespace
+
+absl::Status CheckIsText(const std::string& source, std::string_view text) {
+  if (LooksBinary(text)) {
+    return InvalidArgument(source, " is binary, or UTF-16 without a byte order mark; convert it, ",
+                           "for example with 'iconv -t UTF-8' and '-f UTF-16LE' or '-f UTF-16BE'");
+  }
+  size_t number = 0;
+  for (const std::string_view line : Split(text, '\n')) {
+    ++number;
+    if (IsValidUtf8(line)) continue;
+    return InvalidArgument("line ", number, " of ", source,
+                           " is not UTF-8; convert the text, for example with iconv");
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckQuestion(const std::string& source, std::string_view text) {
+  static const RE2 visible(R"([^\p{Z}\p{Cc}\p{Cf}])");
+  if (absl::Status valid = CheckIsText(source, text); !valid.ok()) return valid;
+  if (RE2::PartialMatch(std::string(text), visible)) return absl::OkStatus();
+  return InvalidArgument(source, " is empty", text.empty() ? "" : ", apart from white space");
+}
+
+absl::StatusOr<std::string> JoinQuestionWords(const std::string& first,
+                                              const std::vector<std::string>& more) {
+  static const RE2 option(R"((?s)--?[^\d\s.-].*)");
+  std::vector<std::string> words = {first};
+  bool options_ended = false;
+  for (const std::string& word : more) {
+    if (word == "--" && !std::exchange(options_ended, true)) continue;
+    if (!options_ended && RE2::FullMatch(word, option)) {
+      return InvalidArgument("unknown option ", PrintableLine(word),
+                             "; see 'decentctl ask --help', ",
+                             "or put the question in quotation marks");
+    }
+    if (first.find(' ') != first.npos && access(word.c_str(), F_OK) == 0) {
+      return InvalidArgument("to send the file ", PrintableLine(word), ", put --file before it");
+    }
+    words.push_back(word);
+  }
+  if (words.size() == 1) return first;
+  if (first == "-" || words.back() == "-") {
+    return InvalidArgument("to add standard input to a question, use --stdin in place of '-'");
+  }
+  if (NamesAllFilesHere(words)) {
+    return InvalidArgument("the shell seems to have replaced * by the files of this folder; ",
+                           "put the question in quotation marks");
+  }
+  // As after "--file *.pdf", where the option receives only the first name.
+  if (first.find('.') != first.npos && access(first.c_str(), F_OK) == 0) {
+    return InvalidArgument("to send the file ", PrintableLine(first), ", put --file before it");
+  }
+  return Join(words, " ");
+}
+
+absl::StatusOr<ChatMessage> ReadQuestionInput(const Context& context, const AskOptions& options) {
+  ChatMessage question{"user", ""};
+  const auto append_input = [&] {
+    return AppendTypedText("standard input", ReadStandardInput(context.in), question.content);
+  };
+  absl::Status status;
+  if (options.question == "-") {
+    status = append_input();
+  } else if (!options.question.empty()) {
+    status = AppendTypedText("the question", options.question, question.content);
+  }
+  if (status.ok()) status = AppendFiles(context, options.files, question);
+  if (status.ok() && options.read_stdin && options.question != "-") status = append_input();
+  if (!status.ok()) return status;
+  if (question.content.empty()) {
+    return InvalidArgument("expected a question; pass it as an argument, with --file or --stdin");
+  }
+  status = CheckQuestion("the question", question.content);
+  if (!status.ok()) return status;
+  return question;
+}
+
+bool WarnOfUnreadInput(const Context& context, const AskOptions& options) {
+  struct stat input {};
+  int waiting = 0;
+  // A terminal is a character device. Its waiting bytes are the user's next command.
+  if (&context.in != &std::cin || fstat(STDIN_FILENO, &input) != 0 || S_ISCHR(input.st_mode) ||
+      ioctl(STDIN_FILENO, FIONREAD, &waiting) != 0 || waiting <= 0 ||
+      OptionsReadInput(options, input)) {
+    return false;
+  }
+  context.Warn(
+      "standard input has text that the models do not see; add --stdin to send it, or "
+      "</dev/null to hide this warning");
+  return true;
+}
+
+}  // namespace decentd

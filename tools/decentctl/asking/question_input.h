@@ -1,0 +1,30 @@
+// A question: an argument, files and standard input, in any combination.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "tools/decentctl/asking/query_options.h"
+
+namespace decentd {
+
+// INVALID_ARGUMENT if the bytes are not UTF-8, or look binary.
+absl::Status CheckIsText(const std::string& source, std::string_view text);
+// As CheckIsText, and also if the text has no visible character.
+absl::Status CheckQuestion(const std::string& source, std::string_view text);
+
+// A question without quotation marks. `more`: the arguments after the first word that no option
+// has used. INVALID_ARGUMENT for an unknown option, and for words that are probably file names.
+absl::StatusOr<std::string> JoinQuestionWords(const std::string& first,
+                                              const std::vector<std::string>& more);
+
+// Joins the parts with empty lines. INVALID_ARGUMENT names a part that is empty or unreadable.
+absl::StatusOr<ChatMessage> ReadQuestionInput(const Context& context, const AskOptions& options);
+
+// Warns and returns true if standard input has bytes that the options do not read. Never blocks,
+// and leaves the bytes to the next reader, such as a shell's `while read`.
+bool WarnOfUnreadInput(const Context& context, const AskOptions& options);
+
+}  // namespace decentd

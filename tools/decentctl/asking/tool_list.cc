@@ -1,0 +1,32 @@
+#include "tools/decentctl/asking/tool_list.h"
+
+#include <utility>
+
+#include "node/api/parse_tools.h"
+#include "node/json/reader.h"
+#include "node/report/json.h"
+#include "node/text/text.h"
+
+namespace decentd {
+
+absl::StatusOr<ToolList> ReadToolList(std::string_view json) {
+  constexpr size_t kShownBytes = 80;
+  absl::StatusOr<ToolOffer> offer = ParseTools(json);
+  if (!offer.ok()) return offer.status();
+  Json tools;
+  if (absl::Status read = ReadJson(json, tools); !read.ok()) return read;
+  ToolList list{*std::move(offer), {}};
+  for (const Json& tool : tools) {
+    const absl::StatusOr<ToolOffer> alone = ParseTools(Concat("[", Dump(tool), "]"));
+    if (alone.ok() && !alone->tools.empty()) continue;
+    list.warnings.push_back(
+        Concat("the tool ", OneLine(Dump(tool), kShownBytes), " is not supported"));
+  }
+  if (list.offer.tools.empty() && !tools.empty()) {
+    return InvalidArgument(Join(list.warnings, "; "), "; list at least one function");
+  }
+  for (std::string& warning : list.warnings) warning += ", so the models do not see it";
+  return list;
+}
+
+}  // namespace decentd

@@ -1,0 +1,78 @@
+#include "tools/decentctl/asking/unanswered.h"
+
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "node/api/held_calls.h"
+#include "node/client/round_fetch.h"
+#include "node/council/signed_query.h"
+#include "node/text/text.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+namespace {
+
+// OK if a node has the proof. NOT_FOUND if the nodes that reply have lost or abandoned the round.
+absl::Status AwaitProof(const Context& context, const OnlineSetup& setup, const RoundId& round,
+                        absl::Time deadline) {
+  absl::Status problem;
+  bool lost = false, announced = false;
+  for (const auto& client : setup.clients) {
+    const absl::StatusOr<RoundSummary> summary = client->GetRound(round);
+    if (summary.ok() && summary->state == RoundSummary::State::kRunning &&
+        !std::exchange(announced, true)) {
+      context.err << "Waiting for the answer to your last question." << std::endl;
+    }
+    bool certified = false;
+    const absl::Status status = client->Watch(round, 0, deadline, [&](const RoundEvent& event) {
+      certified = event.type == RoundEvent::Type::kCertified;
+    });
+    if (certified) return absl::OkStatus();
+    if (absl::Now() >= deadline) return absl::DeadlineExceededError("timed out");
+    lost |= status.ok() || absl::IsNotFound(status) || absl::IsFailedPrecondition(status);
+    problem = absl::Status(status.code(), JoinReasons({{client->url(), status}}));
+  }
+  return lost ? absl::NotFoundError("no node has the round") : problem;
+}
+
+}  // namespace
+
+void Remember(const Context& context, const LastConversation& last, const InquiryResult& result) {
+  const bool failed = !result.delivery.cause.empty() && !AwaitsUser(result.delivery);
+  if (!result.proof->aggregate || failed) return last.MarkUnanswered();
+  const absl::Status saved = last.Save(result);
+  // Without an earlier conversation, --continue reports the problem itself.
+  if (saved.ok() || !last.Exists()) return;
+  context.Warn(Concat("--continue will not know this answer: ", MessageOf(saved)));
+}
+
+ExitCode CatchUp(const Context& context, const OnlineSetup& setup, const LastConversation& last,
+                 absl::Time deadline) {
+  const std::optional<RoundId> round = last.UnansweredRound();
+  if (!round) return ExitCode::kOk;
+  const absl::Status ended = AwaitProof(context, setup, *round, deadline);
+  if (absl::IsNotFound(ended)) return ExitCode::kOk;
+  if (absl::IsDeadlineExceeded(ended)) {
+    return context.Fail(ExitCode::kTimedOut,
+                        "your last question had no decision within --timeout, so this one was not "
+                        "asked; try again, or ask without --continue");
+  }
+  if (!ended.ok()) return FailOfCouncil(ended, context);
+  std::set<size_t> distrusted;
+  auto fetched = FetchChecked(setup.clients, 0, *round, setup.TrustedFor(*round), distrusted,
+                              [](const std::string&) {});
+  if (const auto* failure = std::get_if<FetchFailure>(&fetched)) {
+    const bool invalid = failure->kind == FetchFailure::Kind::kInvalidProof;
+    return context.Fail(invalid ? ExitCode::kProofInvalid : ExitCode::kError,
+                        Concat("cannot get the answer to your last question: ",
+                               PrintableLine(MessageOf(failure->status))));
+  }
+  InquiryResult result = ResultOfOneRound(
+      std::make_shared<CheckedBundle>(std::move(std::get<FetchedBundle>(fetched).bundle)));
+  result.Demand(MinConfidenceOf(result.proof->query));
+  Remember(context, last, result);
+  return ExitCode::kOk;
+}
+
+}  // namespace decentd

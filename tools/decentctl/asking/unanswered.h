@@ -1,0 +1,18 @@
+// Lets `ask --continue` follow a question whose command has ended before its round did.
+#pragma once
+
+#include "absl/time/time.h"
+#include "tools/decentctl/asking/last_conversation.h"
+
+namespace decentd {
+
+// Stores a delivered answer or a held call as the last conversation. Otherwise the question stays
+// unanswered.
+void Remember(const Context& context, const LastConversation& last, const InquiryResult& result);
+
+// Waits for the round of the unanswered question, and remembers its answer. kOk also if the round
+// has none. After an error, a later call can still get the answer.
+ExitCode CatchUp(const Context& context, const OnlineSetup& setup, const LastConversation& last,
+                 absl::Time deadline);
+
+}  // namespace decentd

@@ -1,0 +1,68 @@
+#include "tools/decentctl/base/context.h"
+
+#include <termios.h>
+#include <unistd.h>
+
+#include <fstream>
+#include <utility>
+
+#include "node/text/text.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+
+ExitCode Context::Fail(ExitCode code, std::string_view message) const {
+  out.flush();  // keeps the order of both streams on a terminal
+  err << "decentctl: " << failure << ": " << message << std::endl;
+  return code;
+}
+
+ExitCode Context::Fail(ExitCode code, const absl::Status& status) const {
+  return Fail(code, MessageOf(status));
+}
+
+ExitCode Context::Fail(const absl::Status& status) const {
+  const bool wrong_content = absl::IsInvalidArgument(status) || absl::IsNotFound(status) ||
+                             absl::IsDataLoss(status) || absl::IsFailedPrecondition(status) ||
+                             absl::IsPermissionDenied(status);
+  return Fail(wrong_content ? ExitCode::kConfiguration : ExitCode::kError, status);
+}
+
+void Context::Warn(std::string_view message) const {
+  err << "decentctl: warning: " << message << std::endl;
+}
+
+std::optional<bool> Context::Confirms(std::string_view question) const {
+  if (isatty(STDERR_FILENO) == 0) return std::nullopt;
+  // After `xclip -o | decentctl join -`, the person still has the keyboard.
+  std::ifstream keyboard;
+  if (tcgetpgrp(STDERR_FILENO) >= 0) keyboard.open("/dev/tty");
+  if (!keyboard.is_open() && isatty(STDIN_FILENO) == 0) return std::nullopt;
+  tcflush(STDERR_FILENO, TCIFLUSH);  // keys from before the question do not answer it
+  err << question << " [y/N] " << std::flush;
+  std::string reply;
+  std::getline(keyboard.is_open() ? keyboard : in, reply);
+  reply = LowerCase(Trim(reply));
+  return reply == "y" || reply == "yes";
+}
+
+void SetAction(CLI::App* command, Context& context, std::function<ExitCode()> action) {
+  command->final_callback([&context, action = std::move(action)] { context.exit = action(); });
+}
+
+void AddJsonFlag(CLI::App* command, bool& json) {
+  command->add_flag("--json", json, "Print the result as JSON");
+}
+
+void SetExamples(CLI::App* command, std::initializer_list<std::string_view> examples) {
+  std::string footer = "Examples:\n";
+  for (std::string_view example : examples) Append(footer, "  ", example, "\n");
+  command->footer(footer);
+}
+
+std::string DumpJson(const nlohmann::ordered_json& document) {
+  constexpr auto kReplace = nlohmann::ordered_json::error_handler_t::replace;
+  return PrintableJson(document.dump(2, ' ', false, kReplace)) + "\n";
+}
+
+}  // namespace decentd

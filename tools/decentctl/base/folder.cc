@@ -1,0 +1,106 @@
+#include "tools/decentctl/base/folder.h"
+
+#include <pwd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
+#include "node/config/client_config.h"
+#include "tools/cluster/locked_folder.h"
+#include "tools/decentctl/view/screen.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd::up {
+
+void RestoreHomeVariable() {
+  const passwd* account = getenv("HOME") == nullptr ? getpwuid(getuid()) : nullptr;
+  if (account != nullptr) setenv("HOME", account->pw_dir, /*replace=*/0);
+}
+
+absl::StatusOr<fs::path> CouncilFolder(fs::path folder) {
+  if (folder.empty()) {
+    folder = UserDirectory(ProcessEnvironment(), "XDG_DATA_HOME", ".local/share");
+    if (folder.empty()) return InvalidArgument("found no home folder; set --dir");
+    folder /= "quickstart";
+  }
+  std::error_code error;
+  fs::path whole = fs::absolute(folder, error);
+  if (!error) whole = fs::weakly_canonical(whole, error);
+  if (error) return InvalidArgument("cannot use ", folder.string(), ": ", error.message());
+  return (whole / "").parent_path();
+}
+
+std::string ShellWord(const std::string& text) {
+  const bool plain = std::ranges::all_of(text, [](char c) {
+    return absl::ascii_isalnum(c) || c == '/' || c == '.' || c == '-' || c == '_' || c == ':';
+  });
+  return plain ? text
+               : Concat("'", PrintableText(absl::StrReplaceAll(text, {{"'", "'\\''"}})), "'");
+}
+
+bool MakeDefaultClient(const Site& site) {
+  const Environment environment = ProcessEnvironment();
+  const fs::path link = LocalClientLink(environment);
+  std::error_code error;
+  if (!link.empty() && MakeFolders(link.parent_path()).ok()) {
+    const std::string next = Concat(link.string(), ".", getpid());
+    fs::create_symlink(site.ClientFile(), next, error);
+    if (!error) fs::rename(next, link, error);
+  }
+  return fs::equivalent(FindClientConfig("", environment).value_or(link), site.ClientFile(), error);
+}
+
+fs::path ClientFileIn(const fs::path& folder) {
+  const fs::path of_up = folder / "nodes/client/client.yaml";
+  return Exists(of_up) ? of_up : folder / "client.yaml";
+}
+
+fs::path CouncilOfNode(const fs::path& node) {
+  const fs::path council = node.parent_path().parent_path();
+  const bool of_up = node.parent_path().filename() == "nodes" && Exists(council / "run") &&
+                     Exists(council / "nodes/client/client.yaml");
+  return of_up ? council : fs::path();
+}
+
+fs::path LastFolder() { return FolderOfClient(LocalClientLink(ProcessEnvironment())); }
+
+fs::path FolderOfClient(const fs::path& file) {
+  std::error_code missing;
+  const fs::path client = fs::canonical(file, missing);
+  if (Exists(client.parent_path() / "node.yaml")) return client.parent_path();  // of `join`
+  return client.parent_path().parent_path().parent_path();  // nodes/client/client.yaml
+}
+
+fs::path FolderNamedBy(const fs::path& file) {
+  const fs::path folder = FolderOfClient(file);
+  std::error_code missing;
+  return fs::equivalent(ClientFileIn(folder), file, missing) ? folder : fs::path();
+}
+
+std::string CommandFor(std::string_view verb, const fs::path& folder) {
+  return Concat("decentctl ", verb,
+                CouncilFolder({}).value_or("") == folder ? "" : " --dir " + ShellWord(folder));
+}
+
+std::string WithAdviceToStart(const std::string& error, const std::string& config) {
+  // Two councils that never run together can have equal addresses.
+  const fs::path named = FolderNamedBy(config);
+  const fs::path folder = named.empty() ? LastFolder() : named;
+  const auto client = LoadClientConfig(ClientFileIn(folder));
+  const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };
+  if (folder.empty() || !client.ok() || std::ranges::none_of(client->config.nodes, is_named)) {
+    return error + "\n  Check that the node runs, and its address in --node or client.yaml";
+  }
+  // The nodes of one machine stop together, and each has a long error of its own.
+  const std::vector<std::string>& nodes = client->config.nodes;
+  const bool brief = nodes.size() > 1 && std::ranges::all_of(nodes, is_named) &&
+                     Screen::Of(STDERR_FILENO).terminal;
+  return Concat(brief ? "no node of the council is reachable" : error,
+                "\n  To start the council, run ",
+                CommandFor(Exists(folder / "node.yaml") ? "join" : "up", folder));
+}
+
+}  // namespace decentd::up

@@ -1,0 +1,37 @@
+// Finds the folder of a council, and names it in advice.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+#include "tools/decentctl/base/site.h"
+
+namespace decentd::up {
+
+// Sets a missing HOME to the home folder of the user's account.
+void RestoreHomeVariable();
+// The absolute path for --dir. An empty one selects the default.
+absl::StatusOr<fs::path> CouncilFolder(fs::path folder);
+// Returns whether commands without --config now use this client. A client.yaml of the user has
+// priority.
+bool MakeDefaultClient(const Site& site);
+// The client.yaml in a folder of `up`, `join` or `client init`. It need not exist.
+fs::path ClientFileIn(const fs::path& folder);
+// The folder of `up` that has this node, or an empty path. `node` is absolute.
+fs::path CouncilOfNode(const fs::path& node);
+// The folder of the last `up` or `join`, or an empty path.
+fs::path LastFolder();
+// REQUIRES for a meaningful result: `up` or `join` has written this client.yaml.
+fs::path FolderOfClient(const fs::path& file);
+// The same for any file. Empty if it belongs to no such folder.
+fs::path FolderNamedBy(const fs::path& file);
+
+std::string ShellWord(const std::string& text);
+// Such as "decentctl down --dir /tmp/council".
+std::string CommandFor(std::string_view verb, const fs::path& folder);
+// Adds what to do. If `error` names a node of `up` or `join`, this is the command that starts it.
+// `config`: the client.yaml that the user has named, if any.
+std::string WithAdviceToStart(const std::string& error, const std::string& config = "");
+
+}  // namespace decentd::up

@@ -1,0 +1,193 @@
+#include "tools/decentctl/base/online_setup.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <iostream>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "node/config/files.h"
+#include "node/config/node_config.h"
+#include "node/config/roster_file.h"
+#include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/node_files.h"
+
+namespace decentd {
+namespace {
+
+// The council of `decentctl up` is the last choice. Its roster does not apply to other nodes.
+absl::StatusOr<std::optional<ClientConfig>> LoadConfig(const std::string& flag,
+                                                       const std::vector<std::string>& nodes) {
+  const absl::StatusOr<std::string> found = FindClientConfig(flag, ProcessEnvironment());
+  std::error_code missing;
+  const std::string path =
+      found.ok() ? *found
+                 : std::filesystem::canonical(LocalClientLink(ProcessEnvironment()), missing).string();
+  if (path.empty()) return std::optional<ClientConfig>();
+  absl::StatusOr<LoadedClientConfig> loaded = LoadClientConfig(path);
+  if (!loaded.ok()) return loaded.status();
+  const auto is_listed = [&](const std::string& node) {
+    return std::ranges::any_of(loaded->config.nodes, [&](const std::string& listed) {
+      return WithScheme("http://", listed) == WithScheme("http://", node);
+    });
+  };
+  if (!found.ok() && !std::ranges::all_of(nodes, is_listed)) return std::optional<ClientConfig>();
+  for (const auto& warning : loaded->warnings) std::cerr << "decentctl: warning: " << warning << "\n";
+  return std::optional<ClientConfig>(std::move(loaded->config));
+}
+
+absl::Status LoadRosters(const TrustOptions& options, OnlineSetup& setup) {
+  ClientConfig config = setup.config.value_or(ClientConfig{});
+  if (!options.roster.empty()) {
+    config.roster = options.roster;
+    config.earlier_rosters.clear();
+  }
+  if (config.roster.empty()) return absl::OkStatus();
+  absl::StatusOr<Roster> roster = LoadRoster(config.roster);
+  if (!roster.ok()) return roster.status();
+  setup.roster = *std::move(roster);
+  setup.roster_file = config.roster;
+  for (const std::string& path : config.earlier_rosters) {
+    absl::StatusOr<Roster> earlier = LoadRoster(path);
+    if (!earlier.ok()) return earlier.status();
+    setup.earlier.push_back(*std::move(earlier));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+const Roster* OnlineSetup::TrustedFor(const Digest& cluster_id) const {
+  const auto found = std::ranges::find(earlier, cluster_id, &Roster::cluster_id);
+  return found == earlier.end() ? trusted() : &*found;
+}
+
+const Roster* OnlineSetup::TrustedFor(const RoundId& round) const {
+  if (earlier.empty()) return trusted();
+  for (const auto& client : clients) {
+    const absl::StatusOr<RoundSummary> summary = client->GetRound(round);
+    if (summary.ok()) return TrustedFor(summary->cluster_id);
+  }
+  return trusted();
+}
+
+void AddTrustOptions(CLI::App* command, TrustOptions& options) {
+  CLI::Option* file = command->add_option(
+      "--config", options.config, "Path of client.yaml, which 'decentctl client init' creates");
+  command
+      ->add_option_function<std::string>(
+          "--dir",
+          [&options](const std::string& folder) { options.config = up::ClientFileIn(folder); },
+          "Folder of 'up', 'join' or 'client init', instead of --config")
+      ->check(ExpectFolder)
+      ->excludes(file);
+  command->add_option("--roster", options.roster,
+                      "Path of the trusted roster (default: roster in client.yaml)");
+}
+
+void AddOnlineOptions(CLI::App* command, OnlineOptions& options) {
+  AddTrustOptions(command, options);
+  command
+      ->add_option("--node", options.nodes,
+                   "Address of a node's HTTP API, for example 127.0.0.1:8400 or "
+                   "https://node.example.org:8400 (default: nodes in client.yaml). Repeatable")
+      ->type_name("ADDRESS")
+      ->allow_extra_args(false);  // the next argument can be the question
+  command->add_option("--api-key-file", options.api_key_file,
+                      "File with the API key for the nodes");
+  command->add_option("--tls-authority", options.tls_authority,
+                      "PEM file of the certificate authority of the nodes");
+}
+
+absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options) {
+  OnlineSetup setup;
+  absl::StatusOr<std::optional<ClientConfig>> config = LoadConfig(options.config, options.nodes);
+  if (!config.ok()) return config.status();
+  setup.config = *std::move(config);
+  if (absl::Status status = LoadRosters(options, setup); !status.ok()) return status;
+
+  ClientConfig settings = setup.config.value_or(ClientConfig{});
+  if (!options.nodes.empty()) settings.nodes = options.nodes;
+  if (!options.tls_authority.empty()) settings.tls_authority = options.tls_authority;
+  if (!options.api_key_file.empty()) settings.api_key_file = options.api_key_file;
+  if (settings.nodes.empty()) {
+    return absl::NotFoundError(
+        absl::StrCat("no node is configured: --node is not set, and ",
+                     std::string(FindClientConfig("", ProcessEnvironment()).status().message())));
+  }
+  HttpClientOptions http{.tls_authority = settings.tls_authority};
+  if (!settings.api_key_file.empty()) {
+    absl::StatusOr<std::string> key = ReadApiKeyFile(settings.api_key_file);
+    if (!key.ok()) return key.status();
+    http.api_key = *std::move(key);
+  }
+  for (const std::string& node : settings.nodes) {
+    const absl::StatusOr<NodeAddress> address = NodeAddress::Parse(node);
+    if (!address.ok()) return address.status();
+    setup.clients.push_back(std::make_unique<CouncilClient>(*address, http));
+  }
+  return setup;
+}
+
+void PutSilentNodesLast(OnlineSetup& setup) {
+  CouncilClients& clients = setup.clients;
+  const auto first = std::find_if(clients.begin(), clients.end() - 1, [](const auto& client) {
+    return !absl::IsDeadlineExceeded(client->GetStatus().status());
+  });
+  std::rotate(clients.begin(), first, clients.end());
+}
+
+std::vector<std::string> FlagsOf(const OnlineOptions& options) {
+  std::vector<std::string> words;
+  const auto add = [&](const char* flag, const std::string& value) {
+    if (!value.empty()) words.insert(words.end(), {flag, value});
+  };
+  add("--config", options.config);
+  add("--roster", options.roster);
+  add("--api-key-file", options.api_key_file);
+  add("--tls-authority", options.tls_authority);
+  for (const std::string& node : options.nodes) add("--node", node);
+  return words;
+}
+
+std::string CommandLike(const OnlineOptions& options, const std::string& words) {
+  std::string command = "decentctl " + words;
+  for (const std::string& word : FlagsOf(options)) command += " " + up::ShellWord(word);
+  return command;
+}
+
+absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
+    const TrustOptions& options, const std::function<bool(const Roster&)>& fits) {
+  OnlineSetup setup;
+  if (options.roster.empty()) {
+    absl::StatusOr<std::optional<ClientConfig>> config = LoadConfig(options.config, {});
+    if (!config.ok()) return config.status();
+    setup.config = *std::move(config);
+  }
+  if (absl::Status status = LoadRosters(options, setup); !status.ok()) return status;
+  for (const Roster& roster : setup.earlier) {
+    if (fits && fits(roster)) return std::optional<Roster>(roster);
+  }
+  return setup.roster;
+}
+
+ExitCode FailOfCouncil(const absl::Status& status, const Context& context) {
+  if (IsUnreachable(status)) {
+    return context.Fail(ExitCode::kUnreachable,
+                        up::WithAdviceToStart(MessageOf(status), context.client_file));
+  }
+  switch (status.code()) {
+    case absl::StatusCode::kNotFound:
+      return context.Fail(ExitCode::kNotFound, status);
+    case absl::StatusCode::kInvalidArgument:
+    case absl::StatusCode::kPermissionDenied:
+    case absl::StatusCode::kUnauthenticated:
+    case absl::StatusCode::kResourceExhausted:
+    case absl::StatusCode::kFailedPrecondition:
+      return context.Fail(ExitCode::kRefused, status);
+    default:
+      return context.Fail(ExitCode::kError, status);
+  }
+}
+
+}  // namespace decentd

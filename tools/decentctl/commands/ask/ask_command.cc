@@ -1,0 +1,269 @@
+// decentctl ask: asks the council, watches the round, and verifies the proof of the answer.
+#include <unistd.h>
+
+#include <memory>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "node/config/files.h"
+#include "node/core/limits.h"
+#include "node/council/proof_file.h"
+#include "node/proof/causes.h"
+#include "tools/decentctl/asking/ask_cost.h"
+#include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/asking/question_input.h"
+#include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/short_report.h"
+
+namespace decentd {
+namespace {
+
+// Only the winning answer. It can be a patch, so a program gets its exact bytes.
+std::string QuietAnswer(const Context& context, const AskOptions& options,
+                        const RoundReport& report) {
+  if (report.winner == nullptr || report.delivery.ending == Delivery::Ending::kWithheld) return "";
+  if (context.screen.terminal) return DescribeAnswers(report);
+  std::string text = TextWithCalls(report.delivery.reply);
+  // A shell's `read` skips a last line without a line break.
+  if (options.answer_files.empty() && !text.ends_with('\n')) text += '\n';
+  return text;
+}
+
+// Runs before the question is sent, because a round costs money.
+absl::Status CheckOutputFiles(const AskOptions& options) {
+  if (options.estimate) return absl::OkStatus();
+  std::vector<std::string> inputs = {options.tools, options.config};
+  for (const auto* files : {&options.files, &options.answer_files, &options.images})
+    inputs.insert(inputs.end(), files->begin(), files->end());
+  for (const auto& [flag, file] :
+       {std::pair("--save", options.save), std::pair("--id-file", options.id_file)}) {
+    if (file.empty()) continue;
+    if (const absl::Status usable = CheckOutputFile(file, inputs); !usable.ok()) {
+      return absl::Status(usable.code(),
+                          absl::StrCat(flag, ": ", usable.message(), "; no question was asked"));
+    }
+  }
+  return absl::OkStatus();
+}
+
+ExitCode Report(const Context& context, const AskOptions& options, const Answered& answered,
+                bool saved) {
+  const RoundReport report = ReportOf(answered);
+  const CheckedBundle& bundle = report.proof;
+  if (options.json) {
+    nlohmann::ordered_json json = RoundAsJson(report);
+    json["proof_from"] = answered.from;
+    context.out << DumpJson(json);
+    return ExitCodeFor(context, options, report);
+  }
+  if (report.delivery.ending == Delivery::Ending::kLowConfidence) {
+    return ExitCodeFor(context, options, report);
+  }
+  const bool decided = bundle.verdict.outcome == Outcome::kDecided;
+  // The output has no room for the warning, but a person can be reading, also through a container.
+  if (report.confidence.warns() && report.delivery.ending != Delivery::Ending::kWithheld &&
+      (options.quiet || !context.screen.terminal) &&
+      (options.short_form || Screen::Of(STDERR_FILENO).terminal)) {
+    context.Warn(report.confidence.text);
+  }
+  if (options.quiet) {
+    context.out << QuietAnswer(context, options, report) << std::flush;
+    if (decided && Screen::Of(STDERR_FILENO).terminal) {
+      using enum Delivery::Ending;
+      if (report.delivery.ending == kTokenLimit) context.Warn("the token limit cut the answer");
+      if (report.delivery.ending == kFiltered) context.Warn("a content filter cut the answer");
+    }
+  } else if (options.short_form) {
+    OnlineOptions council;  // text into a pipe keeps its lines
+    if (context.screen.terminal) council = options;
+    context.out << ShortReport(report, context.screen, ExplainCommand(council, report));
+  } else {
+    const std::string answers = DescribeAnswers(report, context.screen);
+    if (context.screen.terminal) context.out << "\n";  // below the progress
+    context.out << answers << (answers.empty() ? "" : "\n") << DescribeRound(report, context.screen);
+    if (saved) context.out << "Saved      " << options.save << "\n";
+  }
+  context.out.flush();
+  if (!bundle.authenticated) context.Warn(DescribeTrust(bundle));
+  if (options.short_form && report.delivery.ending == Delivery::Ending::kWithheld) {
+    return ExitCode::kCallWithheld;  // the report has the cause
+  }
+  if (!decided && options.quiet) {
+    context.Warn(absl::StrCat("the round failed: ", WhyFailed(bundle),
+                              "\n  To see the answers that it has, run: ",
+                              ExplainCommand(options, report)));
+  }
+  return ExitCodeFor(context, options, report);
+}
+
+// The options of ask and judge.
+void AddRoundOptions(CLI::App* command, AskOptions& options) {
+  command->add_option("question", options.question, "The question, or '-' for standard input");
+  command
+      ->add_option("--file", options.files,
+                   "Text, PDF or picture that is the question or follows it; repeatable")
+      ->allow_extra_args(false);
+  command->add_flag("--stdin", options.read_stdin, "Append standard input to the question");
+  AddOnlineOptions(command, options);
+  command
+      ->add_option("--timeout", options.timeout, "Maximum time to wait, for example 90s, 5m or 1h")
+      ->capture_default_str();
+  auto* model = command->add_option("--model", options.model, kModelFlagHelp);
+  command
+      ->add_option("--committee", options.committee,
+                   "Number of randomly chosen members that answer and score (default: all)")
+      ->check(CLI::Range(size_t{1}, limits::kMaxNodes))
+      ->excludes(model);
+  AddMembersOption(command, options.members);
+  command->add_flag("--wait-for-all", options.wait_for_all,
+                    "Wait for each connected member until the deadline");
+  AddCostOptions(command, options);
+  command->add_option("--save", options.save, "File for the proof; an existing file is replaced");
+  command->add_option("--id-file", options.id_file,
+                      "File for the round's id, written before the decision");
+  AddJsonFlag(command, options.json);
+  command->add_flag("--quiet,-q", options.quiet, "Print only the winning answer");
+  auto* details =
+      command->add_flag("--details")->description("Print the full report, as in a pipe");
+  command->add_flag("--short")
+      ->description("Print the answer, one line and the other results, as on a terminal")
+      ->excludes(details);
+}
+
+ExitCode RunRound(Context& context, const CLI::App& command, AskOptions& options) {
+  options.short_form = !options.json && !options.quiet && command.count("--details") == 0 &&
+                       (context.screen.terminal || command.count("--short") > 0);
+  options.interactive = true;
+  return RunAsk(context, options);
+}
+
+void AddJudgeCommand(CLI::App& app, Context& context) {
+  auto options = std::make_shared<AskOptions>();
+  CLI::App* judge = app.add_subcommand(
+      "judge", "Let the council score answers that you have, and verify the proof");
+  AddRoundOptions(judge, *options);
+  auto* answers = judge->add_option_group("answers");
+  answers->add_option("--answer", options->answers, "An answer to score; repeatable")
+      ->allow_extra_args(false);
+  answers->add_option("--answer-file", options->answer_files, "File with an answer; repeatable")
+      ->allow_extra_args(false);
+  answers->require_option(1, 0);
+  judge->add_option("--min-score", options->min_score,
+                    "Exit with status 11 if the best answer has fewer points, 0 to 20");
+  judge->add_flag("--judge-harm", options->judge_harm,
+                  "The answers are actions: judges give 0 to one that is unrequested or harmful");
+  SetExamples(
+      judge, {"decentctl judge \"What is 17 * 23?\" --answer 391 --answer 401",
+              "decentctl judge --file task.txt --answer-file a.patch --answer-file b.patch --quiet",
+              "decentctl judge \"Clean up the build.\" --answer \"rm -rf build\" --judge-harm "
+              "--min-score 10"});
+  SetAction(judge, context, [&context, options, judge] {
+    context.client_file = options->config;
+    return RunRound(context, *judge, *options);
+  });
+}
+
+}  // namespace
+
+ExitCode RunAsk(Context& context, const AskOptions& options) {
+  const bool warned = WarnOfUnreadInput(context, options);
+  absl::StatusOr<ChatMessage> question = ReadQuestionInput(context, options);
+  if (!question.ok()) return context.Fail(ExitCode::kUsage, question.status());
+  if (absl::Status usable = CheckOutputFiles(options); !usable.ok()) {
+    return context.Fail(ExitCode::kError, usable);
+  }
+  // A file can still fail later. The command then prints the answer first, and the error last.
+  absl::Status id_file;
+  AskOptions asking = options;
+  asking.pictures = std::move(question->images);
+  asking.on_round = [&](const RoundId& round) {
+    if (!options.id_file.empty()) id_file = ReplaceFile(options.id_file, round.Hex() + "\n");
+  };
+  const auto result = Inquire(context, asking, std::move(question->content));
+  // A slow writer, such as `git diff`, fills the pipe only during the round.
+  if (!warned) WarnOfUnreadInput(context, options);
+  const auto* answered = std::get_if<Answered>(&result);
+  const bool saves = answered != nullptr && !options.save.empty();
+  const absl::Status proof_file =
+      saves ? ReplaceFile(options.save, ProofFileOf(*answered)) : absl::OkStatus();
+  ExitCode code = answered == nullptr
+                      ? std::get<ExitCode>(result)
+                      : Report(context, options, *answered, saves && proof_file.ok());
+  if (!id_file.ok()) code = context.Fail(ExitCode::kError, id_file);
+  if (proof_file.ok()) return code;
+  return context.Fail(
+      ExitCode::kError,
+      absl::StrCat(proof_file.message(), ". To save the proof, run: ",
+                   CommandLike(options, "rounds export " + answered->proof->round.Hex())));
+}
+
+void AddAskCommands(CLI::App& app, Context& context) {
+  auto options = std::make_shared<AskOptions>();
+  CLI::App* ask =
+      app.add_subcommand("ask", "Ask the council, and verify the proof of its decision");
+  // The further words of the question. An option with several values would split "[1,2]".
+  ask->allow_extras();
+  ask->add_flag("--continue,-c", options->continues,
+                "Continue your last conversation with this council");
+  ask->add_flag("--no-history")->description("Do not store this conversation for --continue");
+  ask->add_option("--system", options->system, "System message for the answering models");
+  ask->add_option("--tools", options->tools,
+                  "File with a list of functions that the answer may call, in OpenAI's format. "
+                  "decentctl prints calls, and does not execute them");
+  ask->add_option("--require-agreed", options->tool_policy.require_agreed,
+                  "Tool whose calls more members must propose than can be faulty; repeatable")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  ask->add_option("--guard", options->tool_policy.guard,
+                  "Tool whose calls the objection of one judge holds; repeatable")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  ask->add_option("--prose-arguments", options->tool_policy.prose_arguments,
+                  "TOOL.ARGUMENT in which equal calls may differ; repeatable")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  ask->add_option("--image", options->images, "PNG, JPEG, GIF or WebP file to show; repeatable")
+      ->allow_extra_args(false);
+  ask->add_flag("--judges-optional", options->judges_optional,
+                "Let enough equal answers decide without judges");
+  ask->add_option("--always-judged", options->tool_policy.always_judged,
+                  "Tool whose calls need judges despite --judges-optional; repeatable")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  ask->add_option("--min-confidence", options->min_confidence,
+                  "Below this level, print no answer, and exit with status 13")
+      ->check(CLI::IsMember({"low", "medium", "high"}));
+  AddRoundOptions(ask, *options);
+  ask->add_option("--max-tokens", options->max_tokens, "Maximum number of tokens in an answer");
+  ask->add_option("--temperature", options->temperature, "Sampling temperature, 0 to 2");
+  ask->add_option("--top-p", options->top_p, "Nucleus sampling, above 0 up to 1");
+  ask->add_option("--seed", options->seed, "Sampling seed; some models ignore it");
+  SetExamples(ask,
+              {"decentctl ask \"Which planet has the most moons?\"",
+               "decentctl ask why is the sky blue",
+               "decentctl ask --continue \"And the fewest?\"",
+               "decentctl ask --model decent-auto \"What is 17 * 23?\"",
+               "decentctl ask --model decent-merge --file patch.diff \"Review this\"",
+               "decentctl ask --file old.pdf --file new.pdf \"What has changed?\"",
+               "decentctl ask --members alice,bob \"Summarize this contract.\" --file contract.txt",
+               "decentctl ask --committee 4 \"Name a prime above 100.\"",
+               "decentctl ask --estimate --file question.txt",
+               "decentctl ask --file question.txt --system \"Answer in one sentence.\"",
+               "git diff | decentctl ask \"Review this\" --stdin --timeout 10m",
+               "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
+  SetAction(ask, context, [&context, options, ask] {
+    absl::StatusOr<std::string> question = JoinQuestionWords(options->question, ask->remaining());
+    if (!question.ok()) return context.Fail(ExitCode::kUsage, question.status());
+    options->question = *std::move(question);
+    options->remembers = ask->count("--no-history") == 0;
+    context.client_file = options->config;
+    return RunRound(context, *ask, *options);
+  });
+  AddJudgeCommand(app, context);
+  AddEvaluateCommand(app, context);
+  AddBatchCommand(app, context);
+}
+
+}  // namespace decentd

@@ -1,0 +1,319 @@
+// decentctl status and peers.
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "node/report/json.h"
+#include "node/report/proposal_json.h"
+#include "tools/decentctl/commands/roster/roster_proposals.h"
+#include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/compat/fields.h"
+#include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/view/member_names.h"
+#include "tools/decentctl/view/member_problems.h"
+#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/view/text_table.h"
+
+namespace decentd {
+namespace {
+
+std::string StateOf(const PeerInfo& peer) {
+  return peer.detail.empty() ? peer.state : absl::StrCat(peer.state, ": ", peer.detail);
+}
+
+// The links under the node's present roster that are down or unstable.
+std::vector<PeerInfo> LinkProblems(const CouncilClient& client, const NodeStatus& status) {
+  std::vector<PeerInfo> problems = client.ListPeers().value_or(std::vector<PeerInfo>());
+  std::erase_if(problems, [&](const PeerInfo& peer) {
+    return peer.epoch != status.epoch || peer.state == "linked";
+  });
+  return problems;
+}
+
+// Seconds with one digit, or "-".
+std::string Seconds(const std::optional<double>& ms) {
+  return ms ? absl::StrFormat("%.1f s", *ms / 1000) : "-";
+}
+
+std::string Percent(const std::optional<double>& share) {
+  return share ? absl::StrFormat("%.0f%%", *share * 100) : "-";
+}
+
+std::string DescribePace(const std::vector<MemberPace>& members, const MemberNames& names) {
+  using Align = TextTable::Align;
+  TextTable table({{"member"},
+                   {"answers in", Align::kRight},
+                   {"no answer", Align::kRight},
+                   {"scores in", Align::kRight},
+                   {"no scores", Align::kRight},
+                   {"patience", Align::kRight}});
+  for (const MemberPace& member : members) {
+    table.Add({names.WithName(member.name), Seconds(member.answer_ms),
+               Percent(member.missed_answers), Seconds(member.sheet_ms),
+               Percent(member.missed_sheets), Seconds(member.patience_ms)});
+  }
+  return table.ToString(2);
+}
+
+std::string DescribeOtherRosters(const NodeStatus& s) {
+  std::string text;
+  for (const RosterStatus& roster : s.rosters) {
+    if (roster.n == 0 || roster.cluster_id == s.cluster_id) continue;
+    absl::StrAppend(&text, "  roster     epoch ", roster.epoch, " is ", PrintableLine(roster.state),
+                    " too, ", roster.reached.size(), " of ", roster.n,
+                    " nodes reachable; see 'decentctl roster status'\n");
+  }
+  return text;
+}
+
+std::string DescribeReach(const NodeStatus& s) {
+  return absl::StrCat(s.reachable, " of ", s.n, " nodes reachable, quorum ", s.quorum, ", up to ",
+                      s.f, " may be faulty",
+                      s.reachable < s.n - s.f ? "; rounds wait for more nodes" : "", "\n");
+}
+
+std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& problems) {
+  std::string text;
+  for (const PeerInfo& peer : problems) {
+    absl::StrAppend(&text, "  link       ", PrintableLine(peer.name), ": ",
+                    PrintableLine(StateOf(peer)), "\n");
+  }
+  for (const MemberPath& path : s.paths) {
+    if (path.through.empty()) continue;
+    absl::StrAppend(&text, "  path       ", PrintableLine(path.name), ": through ",
+                    PrintableLine(absl::StrJoin(path.through, ", ")), "\n");
+  }
+  for (const std::string& hub : s.hubs) {
+    absl::StrAppend(&text, "  warning    ", PrintableLine(hub),
+                    " is the only connection between some members; see 'decentctl doctor'\n");
+  }
+  return text;
+}
+
+std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
+                     const std::string& url, const MemberNames& names) {
+  std::string text =
+      absl::StrCat(PrintableLine(s.name), " (", url, "), node ", s.index.value, " of ", s.n,
+                   ", decentd ", PrintableLine(s.version), ", up for ",
+                   DurationText(absl::Now() - absl::FromUnixMillis(s.started_unix_ms)), "\n");
+  absl::StrAppend(&text, "  cluster    ", s.cluster_id.Hex(), ", epoch ", s.epoch, "\n");
+  absl::StrAppend(&text, DescribeOtherRosters(s), "  council    ", DescribeReach(s),
+                  DescribeLinks(s, problems));
+  absl::StrAppend(&text, "  voting     ",
+                  s.voting ? "yes" : absl::StrCat("no: ", PrintableLine(s.not_voting_because)),
+                  "\n");
+  for (const auto& [label, provider] : {std::pair("  answers at ", s.answer_provider),
+                                        std::pair("  judges at  ", s.judge_provider)}) {
+    if (!provider.empty()) absl::StrAppend(&text, label, PrintableLine(provider), "\n");
+  }
+  absl::StrAppend(&text, "  rounds     ", s.rounds_open, " open, ", s.rounds_stored, " stored in ",
+                  FormatBytes(s.store_bytes), "\n");
+  absl::StrAppend(&text, "  work       ", FormatCount(s.signatures_verified, "signature"),
+                  " verified, ", FormatCount(s.synced_writes, "synced write"), ", ",
+                  FormatBytes(s.bytes_written), " written\n");
+  absl::StrAppend(&text, "  evidence   ", s.evidence,
+                  s.evidence == 0 ? "" : "; see 'decentctl evidence ls'", "\n");
+  const bool any_rounds = std::ranges::any_of(
+      s.members, [](const MemberPace& m) { return m.missed_sheets.has_value(); });
+  return any_rounds ? text + DescribePace(s.members, names) : text;
+}
+
+// The council as the node `s` sees it. `all`: the nodes that have replied.
+std::string DescribeInOneTable(const NodeStatus& s, const std::vector<NodeStatus>& all,
+                            const std::string& url, const Roster* roster) {
+  using Align = TextTable::Align;
+  if (roster != nullptr && roster->cluster_id() != s.cluster_id) roster = nullptr;
+  const MemberNames names(roster);
+  const auto served = std::ranges::find(s.rosters, s.cluster_id, &RosterStatus::cluster_id);
+  TextTable table({{"model"},
+                   {"node"},
+                   {"state"},
+                   {"answers in", Align::kRight},
+                   {"scores in", Align::kRight},
+                   {"missing", Align::kRight}});
+  for (const MemberPace& member : s.members) {
+    const auto index = roster != nullptr ? roster->FindName(member.name) : std::nullopt;
+    const bool witness = index && !roster->node(*index).worker && !roster->node(*index).evaluator;
+    const std::string model = witness ? "(witness)" : names.ModelOf(member.name);
+    const auto own = std::ranges::find(all, member.name, &NodeStatus::name);
+    const bool offline = served != s.rosters.end() && std::ranges::count(served->missing, member.name);
+    const bool silent = !member.not_voting_because.empty() || (own != all.end() && !own->voting);
+    table.Add({model.empty() ? "-" : model, member.name,
+               silent                              ? "not voting"
+               : offline                           ? "unreachable"
+               : !ReportedProblems(member).empty() ? "failing"
+                                                   : "up",
+               Seconds(member.answer_ms), Seconds(member.sheet_ms),
+               Percent(std::max(member.missed_answers, member.missed_sheets))});
+  }
+  return absl::StrCat(table.ToString(2), "\nCouncil    ", DescribeReach(s), "Rounds     ",
+                      s.rounds_open, " open, ", s.rounds_stored, " stored in ",
+                      FormatBytes(s.store_bytes), "\nDashboard  ", url, "/\n");
+}
+
+// Only the lines of Describe that need attention.
+std::string DescribeProblems(const NodeStatus& s, const std::vector<PeerInfo>& problems) {
+  std::string text = DescribeOtherRosters(s) + DescribeLinks(s, problems);
+  if (!s.voting) absl::StrAppend(&text, "  voting     no: ", PrintableLine(s.not_voting_because), "\n");
+  if (s.evidence > 0) {
+    absl::StrAppend(&text, "  evidence   ", s.evidence, "; see 'decentctl evidence ls'\n");
+  }
+  return text;
+}
+
+// Each member's problems once, from the first node that knows them. `named`: these members.
+void WarnOfMembers(const Context& context, const NodeStatus& s, const MemberNames& names,
+                   std::set<std::string>& named) {
+  for (const MemberPace& member : s.members) {
+    const std::vector<std::string> problems = ReportedProblems(member);
+    if (problems.empty() || !named.insert(member.name).second) continue;
+    for (const std::string& problem : problems) {
+      const std::string text = absl::StrCat(PrintableLine(names.WithName(member.name)), ": ", problem);
+      if (context.screen.terminal) {
+        context.out << context.screen.Entry("Problem    ", text);
+      } else {
+        context.Warn(text);  // programs read the lines of the output
+      }
+    }
+  }
+}
+
+struct StatusOptions : OnlineOptions {
+  bool details = false;
+};
+
+bool AcceptsQuestionsOf(const NodeStatus& status, const Roster& roster) {
+  return status.cluster_id == roster.cluster_id() ||
+         std::ranges::any_of(status.rosters, [&](const RosterStatus& one) {
+           return one.cluster_id == roster.cluster_id() && one.state == "active";
+         });
+}
+
+ExitCode Status(const Context& context, const StatusOptions& options, const OnlineSetup& setup) {
+  const bool one_table = context.screen.terminal && !options.details;
+  std::vector<NodeStatus> reached;
+  std::string first_url, notes;
+  std::set<std::string> noted;  // nodes often report the same
+  Json nodes = Json::array();
+  std::vector<std::pair<std::string, absl::Status>> failures;
+  for (const auto& client : setup.clients) {
+    const absl::StatusOr<NodeStatus> status = client->GetStatus();
+    if (!status.ok()) {
+      failures.emplace_back(client->url(), status.status());
+      nodes.push_back({{"url", client->url()},
+                       {"reached", false},
+                       {"error", std::string(status.status().message())}});
+      continue;
+    }
+    if (setup.roster && !AcceptsQuestionsOf(*status, *setup.roster)) {
+      context.Warn(absl::StrCat(client->url(), " rejects questions for your roster of epoch ",
+                                setup.roster->epoch(), " (", setup.roster->cluster_id().Hex(),
+                                "); get the roster of epoch ", status->epoch, " (",
+                                status->cluster_id.Hex(), ") from an operator that you trust"));
+    }
+    const std::vector<PeerInfo> problems = LinkProblems(*client, *status);
+    nodes.push_back({{"url", client->url()}, {"reached", true}});
+    nodes.back().update(ToJson(*status));
+    nodes.back()["link_problems"] = Json::array();
+    for (const PeerInfo& peer : problems) {
+      nodes.back()["link_problems"].push_back({{"peer", peer.name}, {"problem", StateOf(peer)}});
+    }
+    const auto proposals = client->ListProposals().value_or(std::vector<RosterProposal>());
+    nodes.back()["proposals"] = Json::array();
+    for (const RosterProposal& one : proposals) nodes.back()["proposals"].push_back(ProposalWithEffects(one));
+    if (options.json) continue;
+    if (reached.empty()) first_url = client->url();
+    reached.push_back(*status);
+    const std::string proposed = DescribeProposals(proposals, context.screen, options.config);
+    if (!one_table) {
+      context.out << Describe(*status, problems, client->url(),
+                              NamesOn(context.screen, setup.TrustedFor(status->cluster_id)))
+                  << proposed;
+      continue;
+    }
+    const std::string note = DescribeProblems(*status, problems) + proposed;
+    if (note.empty() || !noted.insert(note).second) continue;
+    absl::StrAppend(&notes, PrintableLine(status->name), " reports:\n", note);
+  }
+  if (one_table && !reached.empty()) {
+    context.out << DescribeInOneTable(reached.front(), reached, first_url,
+                                   setup.TrustedFor(reached.front().cluster_id))
+                << notes;
+  }
+  std::set<std::string> named;
+  for (const NodeStatus& s : reached) {
+    WarnOfMembers(context, s, NamesOn(context.screen, setup.TrustedFor(s.cluster_id)), named);
+  }
+  AddOldStatusFields(nodes);
+  if (options.json) context.out << DumpJson({{"nodes", nodes}});
+  if (failures.size() == setup.clients.size()) {
+    return FailOfCouncil(absl::Status(failures.front().second.code(), JoinReasons(failures)),
+                         context);
+  }
+  for (const auto& failure : failures) {
+    const std::string reason = JoinReasons({failure});
+    context.Warn(IsUnreachable(failure.second) ? up::WithAdviceToStart(reason, context.client_file)
+                                               : reason);
+  }
+  return ExitCode::kOk;
+}
+
+ExitCode Peers(const Context& context, const OnlineOptions& options, const OnlineSetup& setup) {
+  const auto peers = AskOneOf<std::vector<PeerInfo>>(
+      setup, [](const CouncilClient& client) { return client.ListPeers(); });
+  if (!peers.ok()) return FailOfCouncil(peers.status(), context);
+  if (options.json) {
+    Json json = {{"node", peers->url}, {"peers", Json::array()}};
+    for (const PeerInfo& peer : peers->value) json["peers"].push_back(ToJson(peer));
+    AddOldPeerFields(json["peers"]);
+    context.out << DumpJson(json);
+    return ExitCode::kOk;
+  }
+  using Align = TextTable::Align;
+  TextTable table({{"peer"},
+                   {"epoch", Align::kRight},
+                   {"state"},
+                   {"address"},
+                   {"version"},
+                   {"round trip", Align::kRight},
+                   {"clock", Align::kRight},
+                   {"sent", Align::kRight},
+                   {"received", Align::kRight},
+                   {"dropped", Align::kRight},
+                   {"faults"},
+                   {"last seen"}});
+  for (const PeerInfo& peer : peers->value) {
+    std::vector<std::string> faults;
+    for (const auto& [kind, count] : peer.faults) faults.push_back(absl::StrCat(kind, " ", count));
+    table.Add(
+        {peer.name.empty() ? absl::StrCat("node ", peer.index.value) : peer.name,
+         absl::StrCat(peer.epoch), StateOf(peer), peer.address, peer.version,
+         peer.round_trip_ms ? absl::StrFormat("%.1f ms", *peer.round_trip_ms) : "-",
+         peer.clock_offset_ms ? absl::StrFormat("%+.3f s", *peer.clock_offset_ms / 1000) : "-",
+         FormatBytes(peer.bytes_sent), FormatBytes(peer.bytes_received),
+         absl::StrCat(peer.frames_dropped), faults.empty() ? "-" : absl::StrJoin(faults, ", "),
+         FormatLocalTime(peer.last_seen_unix_ms)});
+  }
+  context.out << "Reported by " << peers->url << ":\n" << table.Folded(0, context.screen.width);
+  return ExitCode::kOk;
+}
+
+}  // namespace
+
+void AddNodeCommands(CLI::App& app, Context& context) {
+  const auto [status, of_status] = AddOnlineCommand<StatusOptions>(
+      app, context, "status", "Show whether the nodes run, vote and reach a quorum", Status);
+  status->add_flag("--details", of_status->details, "Describe each node (default in a pipe)");
+  AddJsonFlag(status, of_status->json);
+  SetExamples(status, {"decentctl status", "decentctl status --node 127.0.0.1:8400 --json"});
+  const auto [peers, of_peers] = AddOnlineCommand<OnlineOptions>(
+      app, context, "peers", "Show the links of a node to its peers", Peers);
+  AddJsonFlag(peers, of_peers->json);
+  SetExamples(peers, {"decentctl peers", "decentctl peers --node 127.0.0.1:8400 --json"});
+}
+
+}  // namespace decentd

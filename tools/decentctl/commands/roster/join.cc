@@ -1,0 +1,342 @@
+// decentctl join: builds the roster from the members' cards, and starts this member's node.
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/time/clock.h"
+#include "crypto/keyfile.h"
+#include "node/config/client_config.h"
+#include "node/config/earlier_rosters.h"
+#include "node/config/files.h"
+#include "node/config/node_check.h"
+#include "node/config/roster_file.h"
+#include "node/config/roster_line.h"
+#include "node/config/roster_plan.h"
+#include "node/config/roster_words.h"
+#include "tools/cluster/find_program.h"
+#include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/node_files.h"
+#include "tools/decentctl/commands.h"
+#include "tools/decentctl/commands/roster/pasted_roster.h"
+#include "tools/decentctl/commands/roster/roster_proposals.h"
+#include "tools/decentctl/commands/up/processes.h"
+#include "tools/decentctl/view/roster_effects.h"
+#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/view/text_table.h"
+
+namespace decentd {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct JoinArguments : PastedRoster {
+  std::string bin{};
+  int wait_seconds = 5;
+  bool no_start = false, json = false;
+};
+
+bool HasOtherRoster(const PeerInfo& peer) {
+  return peer.state == "other roster" || peer.state == "refused";
+}
+
+class Joiner {
+ public:
+  Joiner(const JoinArguments& arguments, const fs::path& folder, NodeConfig config,
+         OperatorClient node, const Context& context)
+      : arguments_(arguments),
+        context_(context),
+        config_(std::move(config)),
+        node_(std::move(node)),
+        processes_{folder},
+        site_{.common = folder,
+              .nodes = folder,
+              .client = folder,
+              .only_node = folder / "node.yaml"} {}
+
+  ExitCode Run() {
+    const absl::StatusOr<Roster> stored = LoadRoster(config_.roster);
+    if (!stored.ok() && !absl::IsNotFound(stored.status())) return context_.Fail(stored.status());
+    absl::StatusOr<Roster> roster =
+        arguments_.cards.empty() && stored.ok()
+            ? stored
+            : WantedRoster(arguments_, site_.common, config_, stored, context_);
+    if (!roster.ok()) return context_.Fail(roster.status());
+    if (stored.ok() && IsPresentOrEarlier(config_, *stored, *roster)) {
+      if (roster->epoch() == stored->epoch() &&
+          EncodeRosterLine(*roster) != EncodeRosterLine(*stored)) {
+        context_.Warn(Concat("the node keeps its own list of addresses. To correct one, edit ",
+                             config_.roster, ", and pass it to 'decentctl roster adopt'"));
+      }
+      roster = stored;
+    }
+
+    ShowBeforeUse(stored, *roster);
+    absl::Status status;
+    if (!stored.ok()) {
+      status = ReplaceFile(config_.roster, RenderRoster(*roster));
+    } else if (stored->cluster_id() != roster->cluster_id()) {
+      status = Replace(*stored, *roster);
+    }
+    if (status.ok()) status = WriteClient();
+    if (status.ok()) status = Start(*roster);
+    if (!status.ok()) return FailOfNode(status, context_);
+    // The home folder of the service's user is its database.
+    const bool in_database =
+        LocalClientLink(ProcessEnvironment()).starts_with(config_.data_directory + "/");
+    Print(*roster, !in_database && up::MakeDefaultClient(site_));
+    return ExitCode::kOk;
+  }
+
+ private:
+  void ShowBeforeUse(const absl::StatusOr<Roster>& stored, const Roster& roster) const {
+    const std::vector<std::string> rules = UnusualRules(roster);
+    if (stored.ok() && stored->cluster_id() != roster.cluster_id()) {
+      context_.err << "Compared with this node's roster, the new one\n"
+                   << DescribeRosterChange(RosterDifferences(*stored, roster), roster);
+    } else if (!rules.empty()) {
+      context_.err << "Compared with the default rules, this roster\n"
+                   << DescribeRosterChange(rules, roster);
+    } else {
+      for (const std::string& warning : RosterWarnings(roster)) context_.Warn(warning);
+    }
+  }
+
+  // A person sees the change only after typing the command. A program has chosen its arguments.
+  absl::Status Consent(std::string_view question) const {
+    if (arguments_.json || !context_.screen.terminal) return absl::OkStatus();
+    if (context_.Confirms(question).value_or(true)) return absl::OkStatus();
+    return absl::FailedPreconditionError("the node keeps its roster");
+  }
+
+  // Only the running node knows its rounds.
+  absl::Status CheckReplaceable(const Roster& stored, const Roster& wanted) const {
+    const NodeStatus node = node_.GetStatus().value_or(NodeStatus{});
+    const bool is_used = node.rounds_open + node.rounds_stored > 0 || node.rosters.size() > 1;
+    if (wanted.epoch() > stored.epoch() || (wanted.epoch() == stored.epoch() && !is_used)) {
+      return absl::OkStatus();
+    }
+    return absl::FailedPreconditionError(Concat(
+        "this node has already used another roster, with the code ",
+        RosterCode(stored.cluster_id()),
+        ". To change a working council, use 'decentctl roster propose'. If a card was missing, "
+        "each member repeats 'decentctl join' with all cards and --epoch ",
+        stored.epoch() + uint64_t{1}));
+  }
+
+  // For a member that has missed a change, or that has left out a card.
+  absl::Status Replace(const Roster& stored, const Roster& wanted) const {
+    const bool approves = wanted.epoch() > stored.epoch();
+    absl::Status status = CheckReplaceable(stored, wanted);
+    if (status.ok()) {
+      status = Consent(approves ? "Approve this change? You cannot withdraw an approval."
+                                : "Replace the roster?");
+    }
+    if (status.ok()) status = Start(stored);
+    if (status.ok()) status = CheckReplaceable(stored, wanted);
+    if (!status.ok()) return status;
+    const absl::StatusOr<NodeStatus> node = node_.GetStatus();
+    if (approves) {
+      if (!node.ok()) return AdvanceRosterFile(config_.roster, stored, wanted);
+      auto approved = ApproveWhenFree(node_, EncodeRosterLine(wanted), context_);
+      if (!approved.ok()) return approved.status();
+      approved->changes.clear();  // ShowBeforeUse has printed them
+      context_.err << "Approved this change:\n" << DescribeProposals({*approved}, Screen{});
+      return absl::OkStatus();
+    }
+    // A node that has used its roster would not start with the other one.
+    if (!node.ok() && up::Exists(fs::path(config_.data_directory) / "CURRENT")) {
+      return absl::FailedPreconditionError(
+          Concat("this node has already run with another roster, with the code ",
+                 RosterCode(stored.cluster_id()),
+                 ". Start the node and repeat the command, which then checks for its rounds"));
+    }
+    // In this order, the next attempt continues after a crash.
+    if (!arguments_.no_start) status = StopProcesses({processes_.Node(0)});
+    if (status.ok()) status = ReplaceFile(config_.roster + ".replaced", RenderRoster(stored));
+    if (status.ok()) status = ReplaceFile(config_.roster, RenderRoster(wanted));
+    if (status.ok() && node_.GetStatus().ok()) {
+      context_.Warn("the node still runs with the previous roster; restart it");
+    }
+    return status;
+  }
+
+  // Keeps the operator's own files.
+  absl::Status WriteClient() const {
+    if (up::Exists(site_.ClientFile())) return absl::OkStatus();
+    ClientConfig client;
+    client.nodes = {Url()};
+    client.roster = fs::path(config_.roster).lexically_proximate(site_.client);
+    const fs::path key = site_.client / client.key;
+    if (!up::Exists(key)) {
+      if (absl::Status status = ReplaceKeyFile(key, *NewEd25519Signer(), ""); !status.ok()) {
+        return status;
+      }
+    }
+    return ReplaceFile(site_.ClientFile(), RenderClientConfig(client));
+  }
+
+  absl::Status Start(const Roster& roster) const {
+    const up::Plan plan{roster, {up::PlannedNode{config_}}, {}, {}};
+    const auto local = up::LocalModelsOf(plan, site_);
+    if (arguments_.no_start && !local.empty()) {
+      context_.Warn("with --no-start, you also start the server of the local model yourself");
+    }
+    const bool runs = node_.GetStatus().ok();
+    if (arguments_.no_start || (runs && !processes_.Node(0).Pid())) return absl::OkStatus();
+    if (!runs) {
+      const NodeCheck check = CheckNode(config_, ProcessEnvironment());
+      if (!check.problems.empty())
+        return absl::FailedPreconditionError(Join(check.problems, "\n  "));
+      if (absl::Status status = up::InstallLocalModels(local, context_.err); !status.ok()) {
+        return status;
+      }
+    }
+    const absl::StatusOr<std::string> daemon = FindProgram("decentd", arguments_.bin);
+    return daemon.ok() ? processes_.Start(plan, site_, *daemon) : daemon.status();
+  }
+
+  // The state of each other member. Empty if the node does not serve the roster.
+  std::map<std::string, std::string> WaitForPeers(const Roster& roster) const {
+    const absl::Time deadline = absl::Now() + absl::Seconds(arguments_.wait_seconds);
+    for (;; absl::SleepFor(absl::Milliseconds(100))) {
+      const NodeStatus node = node_.GetStatus().value_or(NodeStatus{});
+      const auto served =
+          std::ranges::find(node.rosters, roster.cluster_id(), &RosterStatus::cluster_id);
+      if (served == node.rosters.end()) return {};
+      std::map<std::string, std::string> states;
+      for (const std::string& name : served->missing) states[name] = "not reached yet";
+      std::vector<PeerInfo> others = node_.ListPeers().value_or(std::vector<PeerInfo>());
+      std::erase_if(others, [&](const PeerInfo& peer) {
+        return peer.epoch != roster.epoch() || !states.contains(peer.name);
+      });
+      // Members serve a later roster only after their operators have approved it.
+      const bool founding = roster.epoch() == arguments_.epoch;
+      const size_t differing = founding ? std::ranges::count_if(others, HasOtherRoster) : 0;
+      if (differing < states.size() && absl::Now() < deadline) continue;
+      for (const PeerInfo& peer : others) {
+        if (!HasOtherRoster(peer)) continue;
+        states[peer.name] = "other roster";
+        context_.Warn(PrintableLine(Concat(
+            peer.name, " has another roster (", peer.detail, "). ",
+            founding ? "Compare your codes. A member that has left out a card repeats 'decentctl "
+                       "join' with all cards"
+                     : "It connects when its operator has approved the proposal")));
+      }
+      for (const std::string& name : served->reached) states[name] = "reached";
+      return states;
+    }
+  }
+
+  std::string Url() const {
+    return Concat(config_.http.tls_key.empty() ? "http://" : "https://", config_.http.listen);
+  }
+
+  void Print(const Roster& roster, bool is_default) const {
+    std::map<std::string, std::string> states = WaitForPeers(roster);
+    const bool runs = !states.empty();
+    const std::string code = RosterCode(roster.cluster_id());
+    TextTable table({{"member"}, {"model"}, {"address"}, {runs ? "state" : ""}});
+    nlohmann::ordered_json members;
+    for (const RosterNode& node : roster.nodes()) {
+      const bool witness = !node.worker && !node.evaluator;
+      table.Add({node.name, witness ? "none: a witness" : node.model_family,
+                 node.addresses.empty() ? "-" : Join(node.addresses, ", "),
+                 runs && node.name == config_.name ? "this node" : states[node.name]});
+      members.push_back({{"name", node.name},
+                         {"addresses", node.addresses},
+                         {"witness", witness},
+                         {"state", runs ? states[node.name] : "unknown"}});
+    }
+    if (arguments_.json) {
+      context_.out << DumpJson({{"code", code},
+                                {"cluster_id", roster.cluster_id().Hex()},
+                                {"roster_epoch", roster.epoch()},
+                                {"running", runs},
+                                {"base_url", Url() + "/v1"},
+                                {"client_config", site_.ClientFile().string()},
+                                {"withstands", FaultsInJson(roster)},
+                                {"missing_witnesses", MissingWitnesses(roster)},
+                                {"rules", UnusualRules(roster)},
+                                {"warnings", RosterWarnings(roster)},
+                                {"members", members}});
+      return;
+    }
+    std::vector<std::string> faults = FaultsInWords(roster);
+    if (const std::string more = MissingWitnessesInWords(roster); !more.empty()) {
+      faults.push_back(more);
+    }
+    context_.out << table.ToString(2) << "\nWithstands  " << Join(faults, "\n            ")
+                 << "\nCode        " << code
+                 << "\n            Compare it with each member, over a channel that you trust."
+                 << "\nBase URL    " << Url() << "/v1\nAsk         decentctl ask"
+                 << (is_default ? "" : " --config " + up::ShellWord(site_.ClientFile()))
+                 << " \"Why is the sky blue?\"\n";
+    if (processes_.Node(0).Pid()) {
+      context_.out << "Stop        " << up::CommandFor("down", site_.common) << "\n";
+    } else if (!runs) {
+      context_.out << "Start       decentd --config " << up::ShellWord(site_.Config(0)) << "\n";
+    }
+  }
+
+  const JoinArguments& arguments_;
+  const Context& context_;
+  const NodeConfig config_;
+  const OperatorClient node_;
+  const up::Processes processes_;
+  const up::Site site_;
+};
+
+ExitCode RunJoin(const JoinArguments& arguments, const Context& context) {
+  // New cards belong to a new node, and never to the one that has joined last.
+  const bool here = arguments.directory.empty() && !arguments.cards.empty();
+  const absl::StatusOr<std::string> named =
+      here ? "." : NodeFolder({arguments.directory, "", arguments.cards.empty()});
+  const absl::StatusOr<fs::path> folder = named.ok() ? up::CouncilFolder(*named) : named.status();
+  absl::StatusOr<NodeConfig> config = folder.ok() ? LoadNode({*folder, ""}) : folder.status();
+  if (!config.ok()) return context.Fail(config.status());
+  // A node that `join` has started would be unknown to `up` and `down`.
+  if (const fs::path council = up::CouncilOfNode(*folder);
+      !council.empty() && arguments.cards.empty()) {
+    return context.Fail(InvalidArgument("this node belongs to a council of 'up'; to start it, run ",
+                                        up::CommandFor("up", council)));
+  }
+  absl::StatusOr<OperatorClient> node = OperatorClient::For(config->data_directory);
+  if (!node.ok()) return context.Fail(node.status());
+  const auto lock = LockedFolder::Open(*folder, context.err);
+  if (!lock.ok()) return context.Fail(lock.status());
+  return Joiner(arguments, *folder, *std::move(config), *std::move(node), context).Run();
+}
+
+}  // namespace
+
+void AddJoinCommand(CLI::App& app, Context& context) {
+  const auto arguments = std::make_shared<JoinArguments>();
+  CLI::App* join = app.add_subcommand("join", "Found or join a council, and start this node");
+  join->add_option("CARD", arguments->cards,
+                   "The members' cards, or the line of 'roster propose': as pasted text, files, or "
+                   "'-' for standard input (default: start the node again)");
+  join->add_option("--dir", arguments->directory,
+                   "Folder of the node, from 'decentctl init' "
+                   "(default: the current folder, or without cards that of the last 'join')")
+      ->check(ExpectFolder);
+  join->add_flag("--only-cards", arguments->only_cards, "Ignore roster lines in the text");
+  join->add_flag("--no-start", arguments->no_start, "Leave the start to a service");
+  join->add_option("--wait", arguments->wait_seconds, "Seconds to wait for the other members")
+      ->capture_default_str()
+      ->check(CLI::Range(0, 86'400));
+  join->add_option("--epoch", arguments->epoch,
+                   "Epoch of the roster from the cards. Raise it to found a council again")
+      ->capture_default_str()
+      ->check(CLI::PositiveNumber);
+  join->add_option("--bin", arguments->bin, "Folder of decentd (default: near this program)");
+  AddJsonFlag(join, arguments->json);
+  SetExamples(join, {"decentctl join \"$BOB\" \"$CAROL\" \"$HUB\"",
+                     "decentctl join --dir alice chat.txt", "decentctl join \"$LINE\""});
+  SetAction(join, context, [arguments, &context] { return RunJoin(*arguments, context); });
+}
+
+}  // namespace decentd

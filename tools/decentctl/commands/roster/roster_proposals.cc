@@ -1,0 +1,292 @@
+#include "tools/decentctl/commands/roster/roster_proposals.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "absl/time/clock.h"
+#include "node/config/roster_file.h"
+#include "node/config/roster_line.h"
+#include "node/config/roster_plan.h"
+#include "node/config/roster_words.h"
+#include "node/report/proposal_json.h"
+#include "node/text/host_port.h"
+#include "node/text/text.h"
+#include "tools/decentctl/base/cards.h"
+#include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/node_files.h"
+#include "tools/decentctl/view/roster_effects.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+namespace {
+
+constexpr absl::Duration kProposalTravels = absl::Seconds(5);
+constexpr absl::Duration kChangeFinishes = absl::Minutes(2);
+
+struct ProposalArguments : NodeFiles {
+  std::vector<std::string> add{}, remove{}, replace{}, rules{}, addresses{};
+  std::string roster{}, id{};
+  uint32_t epoch = 0;  // 0: the next one
+  bool withdraw = false, none = false, json = false;
+};
+
+absl::StatusOr<std::vector<RosterNode>> ChangedNodes(const ProposalArguments& arguments,
+                                                     std::vector<RosterNode> nodes) {
+  const auto unknown = [&](const std::string& name) {
+    std::vector<std::string> names;
+    for (const RosterNode& node : nodes) names.push_back(node.name);
+    return InvalidArgument("no member '", OneLine(name, 80), "'; expected one of ",
+                           Join(names, ", "));
+  };
+  for (const std::string& name : arguments.remove) {
+    if (std::erase_if(nodes, [&](const RosterNode& node) { return node.name == name; }) == 0) {
+      return unknown(name);
+    }
+  }
+  for (const std::vector<std::string>* given : {&arguments.replace, &arguments.add}) {
+    if (given->empty()) continue;
+    const absl::StatusOr<std::vector<RosterNode>> cards = ReadCards(*given);
+    if (!cards.ok()) return cards.status();
+    for (const RosterNode& card : *cards) {
+      const auto found = std::ranges::find(nodes, card.name, &RosterNode::name);
+      if (given == &arguments.replace) {
+        if (found == nodes.end()) return unknown(card.name);
+        *found = card;
+      } else if (found == nodes.end()) {
+        nodes.push_back(card);
+      } else {
+        return InvalidArgument(card.name, " is already a member; for a new card, use --replace");
+      }
+    }
+  }
+  return nodes;
+}
+
+absl::StatusOr<Roster> Proposed(const ProposalArguments& arguments, const Roster& present) {
+  absl::StatusOr<Roster> next = arguments.roster.empty() ? present : LoadRoster(arguments.roster);
+  if (!next.ok()) return next;
+  absl::StatusOr<std::vector<RosterNode>> nodes = ChangedNodes(arguments, next->nodes());
+  if (!nodes.ok()) return nodes.status();
+  next = WithRules(*next, arguments.rules);
+  if (!next.ok()) return next;
+  const uint32_t epoch =
+      arguments.epoch != 0 ? arguments.epoch : std::max(present.epoch() + 1, next->epoch());
+  next = MakeRoster(epoch, *std::move(nodes), next->parameters());
+  if (next.ok() && arguments.epoch == 0 && RosterDifferences(present, *next).empty()) {
+    return InvalidArgument(
+        "the proposal changes nothing; use --add, --remove, --replace or --set. A member changes "
+        "its address with 'decentctl roster address'");
+  }
+  return next;
+}
+
+// The node can replace its file at any time.
+absl::StatusOr<RosterProposal> SendProposal(const ProposalArguments& arguments,
+                                            const OperatorClient& node, const std::string& file) {
+  absl::StatusOr<Roster> present = LoadRoster(file);
+  while (present.ok()) {
+    const absl::StatusOr<Roster> next = Proposed(arguments, *present);
+    if (!next.ok()) return next.status();
+    const Digest base = present->cluster_id();
+    absl::StatusOr<RosterProposal> sent = node.ProposeRoster(EncodeRosterLine(*next), base.Hex());
+    present = LoadRoster(file);
+    if (sent.ok() || (present.ok() && present->cluster_id() == base)) return sent;
+  }
+  return present.status();
+}
+
+std::vector<std::string> EffectsOfProposal(const RosterProposal& proposal) {
+  const absl::StatusOr<Roster> roster = ParseRosterLine(proposal.line);
+  if (roster.ok()) return RosterEffects(*roster);
+  return {Concat("warning: cannot tell what it withstands: ", MessageOf(roster.status()))};
+}
+
+// A pipe keeps its lines, so its user reads the effects on standard error.
+void ShowEffects(const RosterProposal& proposal, const Context& context) {
+  std::ostream& stream = context.screen.terminal ? context.out : context.err;
+  for (const std::string& line : EffectsOfProposal(proposal)) {
+    stream << "  " << PrintableLine(line) << "\n";
+  }
+}
+
+ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config,
+                    const OperatorClient& node, const Context& context) {
+  if (arguments.withdraw) {
+    if (absl::Status status = node.WithdrawProposal(); !status.ok())
+      return FailOfNode(status, context);
+    context.out << (arguments.json ? DumpJson({{"withdrawn", true}})
+                                   : "Withdrew the proposal. Approvals stay valid.\n");
+    return ExitCode::kOk;
+  }
+  const absl::StatusOr<RosterProposal> sent = SendProposal(arguments, node, config.roster);
+  if (!sent.ok()) return FailOfNode(sent.status(), context);
+  for (const RosterProposal& other : node.ListProposals().value_or(std::vector<RosterProposal>())) {
+    if (other.id == sent->id || other.epoch != sent->epoch) continue;
+    context.Warn(Concat("the proposal ", other.id,
+                        " has the same epoch, and each member can approve ",
+                        "only one. To make both changes, propose yours again after that one"));
+  }
+  if (arguments.json) {
+    context.out << DumpJson(ProposalWithEffects(*sent));
+    return ExitCode::kOk;
+  }
+  context.out << "Proposed the roster of epoch " << sent->epoch << ", which\n";
+  for (const std::string& change : sent->changes)
+    context.out << "  " << PrintableLine(change) << "\n";
+  ShowEffects(*sent, context);
+  context.out << "\nEach member runs this, and so do you:\n  decentctl roster approve " << sent->id
+              << "\n";
+  if (const std::string own = FlagOf(arguments); context.screen.terminal && !own.empty()) {
+    context.out << "For your node, add" << own << "\n";
+  }
+  if (!arguments.add.empty() || !arguments.replace.empty() || !arguments.roster.empty()) {
+    context.out << "\nA new member runs:\n  decentctl join '" << sent->line << "'\n";
+  }
+  return ExitCode::kOk;
+}
+
+ExitCode RunApprove(const ProposalArguments& arguments, const NodeConfig&,
+                    const OperatorClient& node, const Context& context) {
+  const absl::StatusOr<RosterProposal> approved = ApproveWhenFree(node, arguments.id, context);
+  if (!approved.ok()) return FailOfNode(approved.status(), context);
+  if (arguments.json) {
+    context.out << DumpJson(ProposalWithEffects(*approved));
+  } else if (approved->approvals_needed == 0) {
+    context.out << "The node already uses this roster.\n";
+  } else {
+    context.out << DescribeProposals({*approved}, context.screen);
+    if (!context.screen.terminal) ShowEffects(*approved, context);
+  }
+  return ExitCode::kOk;
+}
+
+ExitCode RunAddress(const ProposalArguments& arguments, const NodeConfig& config,
+                    const OperatorClient& node, const Context& context) {
+  if (arguments.addresses.empty() && !arguments.none) {
+    return context.Fail(ExitCode::kUsage, "expected HOST:PORT, or --none");
+  }
+  if (absl::Status status = node.SetAddresses(arguments.addresses); !status.ok()) {
+    return FailOfNode(status, context);
+  }
+  context.out << (arguments.json
+                      ? DumpJson({{"addresses", arguments.addresses}})
+                      : "The node has signed its addresses, and sends them to its peers.\n");
+  const absl::StatusOr<HostPort> listen = ParseHostPort(config.peers_listen, true);
+  if (!arguments.none && listen.ok() && listen->port == 0) {
+    context.Warn(
+        "the node has no fixed port; set peers.listen in node.yaml, for example to "
+        "0.0.0.0:7400, and restart the node");
+  }
+  return ExitCode::kOk;
+}
+
+}  // namespace
+
+absl::StatusOr<RosterProposal> ApproveWhenFree(const OperatorClient& node,
+                                               const std::string& id_or_line,
+                                               const Context& context) {
+  const absl::Time start = absl::Now();
+  for (bool reported = false;; absl::SleepFor(absl::Milliseconds(200))) {
+    absl::StatusOr<RosterProposal> approved = node.ApproveRoster(id_or_line);
+    const bool busy = absl::IsResourceExhausted(approved.status());
+    if (!busy && !absl::IsNotFound(approved.status())) return approved;
+    if (absl::Now() - start > (busy ? kChangeFinishes : kProposalTravels)) return approved;
+    if (busy && !std::exchange(reported, true)) {
+      context.err << "Waiting for the end of the previous change ..." << std::endl;
+    }
+  }
+}
+
+nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal) {
+  nlohmann::ordered_json json = ToJson(proposal);
+  if (const absl::StatusOr<Roster> roster = ParseRosterLine(proposal.line); roster.ok()) {
+    json["withstands"] = FaultsInJson(*roster);
+    json["warnings"] = RosterWarnings(*roster);
+  }
+  return json;
+}
+
+std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen,
+                              const std::string& client_file) {
+  // Without its folder, the advice would approve for the node that has joined last.
+  const std::string own = screen.terminal ? FlagOf({up::FolderNamedBy(client_file)}) : "";
+  std::string text;
+  const auto line = [&](const auto&... parts) {
+    Append(text, "             ", PrintableLine(Concat(parts...)), "\n");
+  };
+  for (const RosterProposal& one : proposals) {
+    Append(text, "  proposal   ",
+           PrintableLine(Concat(one.id, ", epoch ", one.epoch,
+                                one.proposers.empty() ? "" : ", from ", Join(one.proposers, ", "))),
+           "\n");
+    for (const std::string& change : one.changes) line(change);
+    if (screen.terminal) std::ranges::for_each(EffectsOfProposal(one), line);
+    if (screen.terminal && one.proposers.empty()) {
+      line("no member proposes it: it was withdrawn, or it comes from 'decentctl join'");
+    }
+    line("approved by ", one.approvals.empty() ? "no member" : Join(one.approvals, ", "),
+         "; needs ", one.approvals_needed);
+    const bool has_quorum = std::cmp_greater_equal(one.approvals.size(), one.approvals_needed);
+    if (one.removes_this_node && has_quorum) {
+      line("the others continue without this node; stop it when its links have ended");
+    } else if (one.approved) {
+      if (!one.removes_this_node) line("the node switches when a quorum serves the new roster");
+    } else {
+      line(has_quorum ? "this node is left behind until you run: " : "to agree, run: ",
+           "decentctl roster approve ", one.id, own);
+    }
+  }
+  return text;
+}
+
+void AddProposalCommands(CLI::App& roster, Context& context) {
+  const auto arguments = std::make_shared<ProposalArguments>();
+  const auto add = [&](const char* name, const char* help, auto run) {
+    CLI::App* command = roster.add_subcommand(name, help);
+    AddNodeFiles(command, *arguments);
+    AddJsonFlag(command, arguments->json);
+    SetAction(command, context, [arguments, run, &context] {
+      const absl::StatusOr<NodeConfig> config = LoadNode(*arguments);
+      const auto node = config.ok() ? OperatorClient::For(config->data_directory) : config.status();
+      return node.ok() ? run(*arguments, *config, *node, context)
+                       : FailOfNode(node.status(), context);
+    });
+    return command;
+  };
+
+  CLI::App* propose =
+      add("propose", "Send a change of the members or rules to all members", RunPropose);
+  const std::vector<CLI::Option*> changes = {
+      propose->add_option("--add", arguments->add, "Cards of new members")->type_name("CARD"),
+      propose->add_option("--remove", arguments->remove, "Names of members")->type_name("NAME"),
+      propose->add_option("--replace", arguments->replace, "New cards of members")
+          ->type_name("CARD"),
+      propose->add_option("--set", arguments->rules, "Rules, with the names of roster.yaml")
+          ->type_name("RULE=VALUE"),
+      propose->add_option("--roster", arguments->roster, "An edited copy of roster.yaml"),
+      propose
+          ->add_option("--epoch", arguments->epoch,
+                       "A later epoch than the next one, if the approvals for that one are split")
+          ->check(CLI::PositiveNumber)};
+  CLI::Option* withdraw =
+      propose->add_flag("--withdraw", arguments->withdraw, "Withdraw this member's proposal");
+  for (CLI::Option* change : changes) withdraw->excludes(change);
+  SetExamples(propose, {"decentctl roster propose --add \"$ERIN\"",
+                        "decentctl roster propose --remove dave --dir alice",
+                        "decentctl roster propose --set patience_min=1m answer.soft=5m"});
+
+  CLI::App* approve =
+      add("approve", "Agree to a proposal; the node switches when a quorum has agreed", RunApprove);
+  approve->add_option("ID", arguments->id, "The id of the proposal, from 'decentctl status'")
+      ->required();
+  SetExamples(approve, {"decentctl roster approve 551a-2e00-80e4-7c1d-90b2-4f6e-a3d8-0c57"});
+
+  CLI::App* address = add("address", "Send this member's new addresses to all members", RunAddress);
+  CLI::Option* list =
+      address->add_option("ADDRESS", arguments->addresses, "All its addresses, host:port");
+  address->add_flag("--none", arguments->none, "The node only dials out")->excludes(list);
+  SetExamples(address, {"decentctl roster address old.example.org:7400 new.example.org:7400"});
+}
+
+}  // namespace decentd

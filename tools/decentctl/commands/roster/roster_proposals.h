@@ -1,0 +1,27 @@
+// decentctl roster propose, approve and address, which change a council over its links.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "node/client/operator_client.h"
+#include "node/council/roster_proposal.h"
+#include "tools/decentctl/base/context.h"
+
+namespace decentd {
+
+void AddProposalCommands(CLI::App& roster, Context& context);
+
+// Waits if the proposal is still on its way, or if the previous change is finishing.
+absl::StatusOr<RosterProposal> ApproveWhenFree(const OperatorClient& node,
+                                               const std::string& id_or_line,
+                                               const Context& context);
+
+// The lines of `decentctl status`. On a terminal, they include what each roster withstands.
+// `client_file`: the client.yaml that the user has named, if any.
+std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen,
+                              const std::string& client_file = "");
+// The proposal of the API, with `withstands` and `warnings`.
+nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal);
+
+}  // namespace decentd

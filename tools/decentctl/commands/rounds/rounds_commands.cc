@@ -1,0 +1,336 @@
+// decentctl rounds: the rounds of a node, and their proofs.
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "node/report/json.h"
+#include "node/config/files.h"
+#include "node/core/candidates.h"
+#include "node/core/second_pass.h"
+#include "node/council/proof_file.h"
+#include "node/text/text.h"
+#include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/view/answer_text.h"
+#include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/explanation.h"
+#include "tools/decentctl/compat/fields.h"
+#include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/commands/hook/call_report.h"
+#include "tools/decentctl/asking/stored_round.h"
+#include "tools/decentctl/view/round_progress.h"
+#include "tools/decentctl/view/terminal_text.h"
+#include "tools/decentctl/view/text_table.h"
+#include "tools/decentctl/view/warning.h"
+
+namespace decentd {
+namespace {
+
+using RoundState = RoundSummary::State;
+
+struct RoundsOptions : OnlineOptions {
+  uint32_t limit = 20;
+  std::string id = kLastRound, out;
+};
+
+std::string WinnerOf(const RoundSummary& round, const Roster* roster, const Screen& screen) {
+  if (round.winner && IsCandidate(*round.winner)) {
+    return absl::StrCat("answer ", CandidatePosition(*round.winner) + 1);
+  }
+  if (!round.winner) return "-";
+  // In another roster, the same index can have another model.
+  const bool known = roster != nullptr && roster->cluster_id() == round.cluster_id;
+  return RoundProgress(roster, NamesOn(screen, known ? roster : nullptr)).NodeName(*round.winner);
+}
+
+// The API's object with the winner's name from the trusted roster.
+Json ToJson(const RoundSummary& round, const Roster* roster) {
+  Json json = ToJson(round);
+  // As in release 0.1, the first answer of a judgement is "node 128".
+  json["winner"] = round.winner ? Json(RoundProgress(roster).NodeName(*round.winner)) : Json();
+  AddOldSummaryFields(json);
+  return json;
+}
+
+std::string DurationOf(const RoundSummary& round) {
+  if (round.finished_unix_ms == 0) return "-";
+  return DurationText(absl::Milliseconds(round.finished_unix_ms - round.started_unix_ms));
+}
+
+std::string QuestionOf(const RoundSummary& round) {
+  return round.state == RoundState::kRunning && !round.waiting_for.empty()
+             ? absl::StrCat("(", round.waiting_for, ") ", round.question)
+             : round.question;
+}
+
+std::string ShortList(const std::vector<RoundSummary>& rounds, const OnlineSetup& setup,
+                      const Screen& screen) {
+  if (rounds.empty()) return "No rounds yet. To ask a question, run: decentctl ask \"...\"\n";
+  TextTable table({{"round"},
+                   {"started"},
+                   {"duration", TextTable::Align::kRight},
+                   {"winner"},
+                   {"confidence"},
+                   {"question", TextTable::Align::kLeft, 200}});
+  for (const RoundSummary& round : rounds) {
+    table.Add({round.id.Hex().substr(0, 8),
+               absl::FormatTime("%b %d %H:%M", absl::FromUnixMillis(round.started_unix_ms),
+                                absl::LocalTimeZone()),
+               DurationOf(round),
+               round.winner ? WinnerOf(round, setup.TrustedFor(round.cluster_id), screen)
+                            : absl::StrCat("(", StateName(round.state), ")"),
+               round.confidence.empty() ? "-" : round.confidence, QuestionOf(round)});
+  }
+  return table.ToString(0, screen.width);
+}
+
+ExitCode List(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
+  const auto rounds = AskOneOf<std::vector<RoundSummary>>(
+      setup, [&](const CouncilClient& client) { return client.ListRounds(options.limit); });
+  if (!rounds.ok()) return FailOfCouncil(rounds.status(), context);
+  if (options.json) {
+    Json json = {{"node", rounds->url}, {"rounds", Json::array()}};
+    for (const RoundSummary& round : rounds->value) {
+      json["rounds"].push_back(ToJson(round, setup.TrustedFor(round.cluster_id)));
+    }
+    context.out << DumpJson(json);
+    return ExitCode::kOk;
+  }
+  if (context.screen.terminal) {
+    context.out << ShortList(rounds->value, setup, context.screen);
+    return ExitCode::kOk;
+  }
+  using Align = TextTable::Align;
+  TextTable table({{"round"},
+                   {"started"},
+                   {"state"},
+                   {"duration", Align::kRight},
+                   {"winner"},
+                   {"answers", Align::kRight},
+                   {"sheets", Align::kRight},
+                   {"question"}});
+  for (const RoundSummary& round : rounds->value) {
+    table.Add({round.id.Hex().substr(0, 12), FormatLocalTime(round.started_unix_ms),
+               StateName(round.state), DurationOf(round),
+               WinnerOf(round, setup.TrustedFor(round.cluster_id), context.screen),
+               absl::StrCat(round.answers), absl::StrCat(round.sheets), QuestionOf(round)});
+  }
+  context.out << table.ToString();
+  return ExitCode::kOk;
+}
+
+// REQUIRES: the round has no proof.
+ExitCode UnfinishedCode(const RoundSummary& round) {
+  return round.state == RoundState::kUndecided ? ExitCode::kGivenUp : ExitCode::kTimedOut;
+}
+
+// Shows a round without a proof, as a node reports it.
+ExitCode ShowUnfinished(const Context& context, const RoundsOptions& options,
+                        const RoundSummary& round, const Roster* roster) {
+  if (options.json) {
+    context.out << DumpJson(ToJson(round, roster));
+  } else if (round.state == RoundState::kUndecided) {
+    context.out
+        << "State      abandoned without a decision (reported by one node, without a proof)\n"
+        << "Round      " << round.id.Hex() << "\n";
+  } else {
+    context.out << "Question   " << PrintableLine(round.question) << "\n"
+                << "State      " << StateName(round.state) << " since "
+                << FormatLocalTime(round.started_unix_ms) << ", " << round.answers << " answers, "
+                << round.sheets << " score sheets\n";
+    if (!round.waiting_for.empty()) {
+      context.out << "Waits for  " << PrintableLine(round.waiting_for) << "\n";
+    }
+    context.out << "Proof      none yet (reported by one node)\n"
+                << "Round      " << round.id.Hex() << "\n";
+  }
+  return UnfinishedCode(round);
+}
+
+absl::StatusOr<RoundId> FindLastRound(const OnlineSetup& setup) {
+  const auto rounds = AskOneOf<std::vector<RoundSummary>>(
+      setup, [](const CouncilClient& client) { return client.ListRounds(100); });
+  if (!rounds.ok()) return rounds.status();
+  // The list begins with the open rounds, however old they are.
+  const auto newest = std::ranges::max_element(rounds->value, {}, &RoundSummary::started_unix_ms);
+  if (newest != rounds->value.end()) return newest->id;
+  return absl::NotFoundError("the council has no round yet; ask a question with 'decentctl ask'");
+}
+
+// The round's verified proof, or the exit status after an error was reported. If there is no proof
+// and `show` is set, prints the state of the round.
+std::variant<FetchedBundle, ExitCode> Fetch(const Context& context, const RoundsOptions& options,
+                                            const OnlineSetup& setup, bool show) {
+  const absl::StatusOr<RoundId> id =
+      options.id == kLastRound ? FindLastRound(setup) : FindRound(setup.clients, options.id);
+  if (absl::IsInvalidArgument(id.status())) return context.Fail(ExitCode::kUsage, id.status());
+  if (!id.ok()) return FailOfCouncil(id.status(), context);
+  std::set<size_t> distrusted;
+  auto fetched = FetchChecked(setup.clients, 0, *id, setup.TrustedFor(*id), distrusted,
+                              [&](const std::string& what) { context.Warn(what); });
+  if (auto* bundle = std::get_if<FetchedBundle>(&fetched)) return std::move(*bundle);
+  const FetchFailure& failure = std::get<FetchFailure>(fetched);
+  if (failure.kind == FetchFailure::Kind::kInvalidProof) {
+    return context.Fail(ExitCode::kProofInvalid,
+                        "no node sent a valid proof: " + std::string(failure.status.message()));
+  }
+  // Prefers the report of a node that has not abandoned the round.
+  std::optional<RoundSummary> reported;
+  for (const auto& client : setup.clients) {
+    const auto round = client->GetRound(*id);
+    if (!round.ok()) continue;
+    reported = *round;
+    if (round->state != RoundState::kUndecided) break;
+  }
+  if (!reported) return FailOfCouncil(failure.status, context);
+  if (show) return ShowUnfinished(context, options, *reported, setup.trusted());
+  return context.Fail(
+      UnfinishedCode(*reported),
+      absl::StrCat("the round has no proof; state: ", StateName(reported->state),
+                   reported->waiting_for.empty() ? "" : ", waits for: ",
+                   PrintableLine(reported->waiting_for)));
+}
+
+ExitCode Show(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
+  const auto fetched = FetchRound(context, options, setup, options.id);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+  const RoundReport report = ReportOf(std::get<Answered>(fetched));
+  if (options.json) {
+    Json json = RoundAsJson(report);
+    json["proof_from"] = std::get<Answered>(fetched).from;
+    context.out << DumpJson(json);
+    return ExitCodeOf(report.proof);
+  }
+  const Screen& screen = context.screen;
+  const Query& query = report.proof.query;
+  for (const ChatMessage& message : screen.terminal ? AskedMessages(query) : query.messages) {
+    context.out << PrintableLine(message.role)
+                << (screen.terminal ? ":\n" + AnswerText(ContentOf(message), screen) + "\n"
+                                    : ": " + PrintableText(ContentOf(message)) + "\n\n");
+  }
+  if (const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen)) {
+    context.out << *call;
+    return ExitCodeOf(report.proof);
+  }
+  if (const std::string answers = DescribeAnswers(report, screen); !answers.empty()) {
+    context.out << (screen.terminal && report.winner ? "answer:\n" : "") << answers << "\n";
+  }
+  context.out << DescribeRound(report, screen);
+  return ExitCodeOf(report.proof);
+}
+
+ExitCode Explain(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
+  if (options.json) return Show(context, options, setup);
+  const auto fetched = FetchRound(context, options, setup, options.id);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+  const RoundReport report = ReportOf(std::get<Answered>(fetched));
+  const Screen& screen = context.screen;
+  if (const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen)) {
+    context.out << *call;
+    return ExitCodeOf(report.proof);
+  }
+  context.out << WarningAbove(report, screen) << DescribeQuestion(report.proof.query, screen)
+              << DescribeRound(report, screen)
+              << (report.winner ? DescribeReasons(report, screen)
+                                : UnjudgedAnswers(report, screen));
+  return ExitCodeOf(report.proof);
+}
+
+// The first round of a second pass. Without it, a verifier cannot check the query.
+std::optional<CheckedBundle> FirstPassOf(const Context& context, const CheckedBundle& round,
+                                         const OnlineSetup& setup) {
+  if (!round.query.parent) return std::nullopt;
+  const RoundId& id = round.query.parent->round;
+  std::set<size_t> distrusted;
+  auto first = FetchChecked(setup.clients, 0, id, setup.TrustedFor(id), distrusted,
+                            [&](const std::string& what) { context.Warn(what); });
+  if (auto* fetched = std::get_if<FetchedBundle>(&first)) return std::move(fetched->bundle);
+  context.Warn(absl::StrCat("only the second pass is known; no node sent round ", id.Hex()));
+  return std::nullopt;
+}
+
+ExitCode Export(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
+  const auto fetched = Fetch(context, options, setup, /*show=*/false);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+  const auto& [bundle, from] = std::get<FetchedBundle>(fetched);
+  const std::optional<CheckedBundle> first = FirstPassOf(context, bundle, setup);
+  const std::string bytes = (first ? first->bytes : "") + bundle.bytes;
+  const std::string file =
+      options.out.empty() ? bundle.round.Hex().substr(0, 12) + ".bundle" : options.out;
+  absl::Status saved = CheckOutputFile(file);
+  if (saved.ok()) saved = ReplaceFile(file, bytes);
+  if (!saved.ok()) return context.Fail(ExitCode::kError, saved);
+  context.out << "Saved the proof of round " << bundle.round.Hex() << " from " << from << " to "
+              << file << " (" << FormatBytes(bytes.size()) << ")\n"
+              << DescribeTrust(bundle) << "\n";
+  return bundle.authenticated ? ExitCode::kOk : ExitCode::kNotAuthenticated;
+}
+
+}  // namespace
+
+std::variant<Answered, ExitCode> FetchRound(const Context& context, const OnlineOptions& online,
+                                            const OnlineSetup& setup, const std::string& id) {
+  RoundsOptions options;
+  options.json = online.json;
+  options.id = id;
+  auto fetched = Fetch(context, options, setup, /*show=*/true);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
+  auto& [bundle, from] = std::get<FetchedBundle>(fetched);
+  std::optional<CheckedBundle> first = FirstPassOf(context, bundle, setup);
+  if (!first) return Answered{ResultOfOneRound(std::move(bundle)), from};
+  absl::StatusOr<InquiryResult> both = JoinPasses(*std::move(first), std::move(bundle));
+  if (!both.ok()) {
+    return context.Fail(ExitCode::kProofInvalid, "the second pass is invalid; failed check: " +
+                                                     PrintableLine(MessageOf(both.status())));
+  }
+  // The first winner has stayed, but the id names the second pass.
+  if (both->later && id != kLastRound) {
+    both->earlier = std::exchange(both->proof, std::exchange(both->later, nullptr));
+    both->earlier_round = both->earlier->round;
+    both->later_round.reset();
+    both->Derive();
+  }
+  return Answered{*std::move(both), from};
+}
+
+void AddRoundsCommands(CLI::App& app, Context& context) {
+  CLI::App* rounds = app.add_subcommand("rounds", "List, show and export rounds");
+  rounds->require_subcommand(1);
+  const auto add = [&](const char* name, const char* help, auto action) {
+    return AddOnlineCommand<RoundsOptions>(*rounds, context, name, help, action);
+  };
+  constexpr const char* kIdHelp =
+      "Id of the round, at least its first 4 digits, or 'last' for the newest round (default)";
+  {
+    const auto [ls, options] = add("ls", "List the rounds of a node, newest first", List);
+    ls->add_option("--limit", options->limit, "Maximum number of rounds")
+        ->capture_default_str()
+        ->check(CLI::Range(1u, 100'000u));
+    AddJsonFlag(ls, options->json);
+    SetExamples(ls, {"decentctl rounds ls", "decentctl rounds ls --limit 100 --json"});
+  }
+  {
+    const auto [show, options] = add("show", "Show a round and verify its proof", Show);
+    show->add_option("id", options->id, kIdHelp);
+    AddJsonFlag(show, options->json);
+    SetExamples(show, {"decentctl rounds show", "decentctl rounds show 1f3a9c --json"});
+  }
+  {
+    const auto [save, options] = add("export", "Save the proof of a round to a file", Export);
+    save->add_option("id", options->id, kIdHelp);
+    save->add_option("--out", options->out,
+                     "File for the proof; an existing file is replaced (default: ID.bundle)");
+    SetExamples(save, {"decentctl rounds export 1f3a9c --out round.bundle"});
+  }
+  {
+    const auto [explain, options] = AddOnlineCommand<RoundsOptions>(
+        app, context, "explain", "Show why the winner of a round won, with the judges' reasons",
+        Explain);
+    explain->add_option("id", options->id, kIdHelp);
+    AddJsonFlag(explain, options->json);
+    SetExamples(explain, {"decentctl explain", "decentctl explain 1f3a9c"});
+  }
+}
+
+}  // namespace decentd

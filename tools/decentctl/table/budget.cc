@@ -1,0 +1,71 @@
+#include "tools/decentctl/table/budget.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "absl/strings/str_format.h"
+#include "node/text/text.h"
+
+namespace decentd::evaluation {
+namespace {
+
+bool LacksPrices(const CheckedBundle& proof) {
+  for (NodeIndex member{0}; member.value < proof.roster.n(); ++member.value) {
+    const Bill bill = BillOf(proof, member);
+    if (!bill.cost_known && (bill.tokens_known || (bill.total_tokens() > 0 && !bill.any_cost)))
+      return true;
+  }
+  return !BillOf(proof).usd();
+}
+
+}  // namespace
+
+void Budget::Expect(const Cost& cost) {
+  estimate_ = cost;
+  unpriced_ = limits_.max_cost_usd && cost.total_tokens && !cost.usd;
+}
+
+void Budget::Add(const CheckedBundle& proof, bool stored) {
+  const Bill bill = BillOf(proof);
+  const bool unpriced = limits_.max_cost_usd && proof.aggregate && LacksPrices(proof);
+  spent_ += bill;
+  any_decided_ |= proof.aggregate && !unpriced;
+  unpriced_ |= unpriced && !stored;
+  if (bill.total_tokens() > 0) {
+    largest_.total_tokens =
+        std::max(largest_.total_tokens, std::optional<double>(bill.total_tokens()));
+  }
+  largest_.usd = std::max(largest_.usd, bill.usd());
+}
+
+void Budget::AddUnproved() {
+  ++unproved_;
+  spent_ += {.tokens_known = false, .cost_known = false};
+}
+
+std::string Budget::Objection(size_t open) const {
+  if (unpriced_) {
+    return "recent rounds lack costs; replace --max-cost-usd with --max-total-tokens, or set the "
+           "prices of all models and run 'decentctl ask' once";
+  }
+  if (any_decided_ && limits_.max_total_tokens && !largest_.total_tokens) {
+    return "the members report no tokens; use --limit in place of --max-total-tokens";
+  }
+  if (limits_.any() && !any_decided_ && open > 1) return "the cost of a question is unknown";
+  const Cost& each = any_decided_ ? largest_ : estimate_;
+  const auto count = static_cast<double>(open + unproved_);
+  const Cost total{
+      static_cast<double>(spent_.total_tokens()) + count * each.total_tokens.value_or(0),
+      spent_.usd().value_or(0) + count * each.usd.value_or(0)};
+  return limits_.Allow(total) ? ""
+                              : "the next question could exceed the budget; raise it to continue";
+}
+
+std::string BillInWords(const Bill& bill) {
+  std::string words = Concat(bill.tokens_known ? "" : "at least ", bill.total_tokens(), " tokens");
+  if (bill.any_cost)
+    Append(words, bill.cost_known ? ", " : ", at least ", absl::StrFormat("%.4f USD", *bill.usd()));
+  return words;
+}
+
+}  // namespace decentd::evaluation

@@ -1,0 +1,88 @@
+#include "tools/decentctl/table/ledger.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cmath>
+#include <cstring>
+#include <filesystem>
+#include <utility>
+
+#include "node/codec/peer_codec.h"
+#include "node/config/files.h"
+#include "node/core/limits.h"
+#include "node/text/text.h"
+
+namespace decentd::evaluation {
+
+absl::StatusOr<Descriptor> LockLedger(const std::string& folder) {
+  const bool exists = mkdir(folder.c_str(), 0700) == 0 || errno == EEXIST;
+  Descriptor lock(exists ? open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1);
+  if (lock.open() && flock(lock.get(), LOCK_EX | LOCK_NB) == 0) return lock;
+  const char* cause = errno == EWOULDBLOCK ? "another run uses it" : std::strerror(errno);
+  return absl::UnavailableError(
+      Concat("cannot use ", folder, ": ", cause, "; --state names another folder"));
+}
+
+bool HasProofs(const std::string& folder) {
+  std::error_code error;
+  return std::ranges::any_of(std::filesystem::directory_iterator(folder, error),
+                             [](const auto& file) { return file.path().extension() == ".bundle"; });
+}
+
+Attempt::Attempt(const std::string& folder, const Roster& roster, const Query& query, int number)
+    : stem_(Concat(folder, "/",
+                   Sha256(roster.cluster_id().Hex() + EncodeBody(query)).Hex().substr(0, 32))),
+      number_(number) {}
+
+Attempt Attempt::After(const RoundId& round) const {
+  Attempt later = *this;
+  Append(later.stem_, "-", round.Hex().substr(0, 16));
+  return later;
+}
+
+std::string Attempt::Path(const char* suffix) const { return Concat(stem_, "-", number_, suffix); }
+
+absl::StatusOr<Envelope> Attempt::Signed() const {
+  const auto bytes = ReadFileBytes(Path(".query"), limits::kMaxBundleBytes);
+  if (!bytes.ok()) return bytes.status();
+  types::v1::Envelope stored;
+  std::optional<Envelope> query = stored.ParseFromString(*bytes) ? FromProto(stored) : std::nullopt;
+  if (query && DecodeQuery(query->body)) return *std::move(query);
+  return absl::DataLossError(
+      Concat(Path(".query"), " is damaged; delete ", Path(".*"), " to ask this question again"));
+}
+
+absl::StatusOr<CheckedBundle> Attempt::Proof(const Roster& roster) const {
+  const absl::StatusOr<Envelope> query = Signed();
+  if (!query.ok()) return query.status();
+  const auto bytes = ReadFileBytes(Path(".bundle"), limits::kMaxBundleBytes);
+  if (!bytes.ok()) return bytes.status();
+  absl::StatusOr<CheckedBundle> proof = VerifyBundle(*bytes, &roster);
+  if (proof.ok() && proof->round.digest == Sha256(query->body)) return proof;
+  return absl::DataLossError(Path(".bundle") +
+                             " is no valid proof of its question; delete it to fetch it again");
+}
+
+std::optional<double> Attempt::Seconds() const {
+  double seconds = 0;
+  if (!ParseNumber(ReadTextFile(Path(".seconds")).value_or(""), seconds) || !std::isfinite(seconds))
+    return std::nullopt;
+  return seconds;
+}
+
+absl::Status Attempt::Save(const Envelope& query) const {
+  types::v1::Envelope stored;
+  ToProto(query, &stored);
+  return ReplaceFile(Path(".query"), stored.SerializeAsString());
+}
+
+absl::Status Attempt::Save(const CheckedBundle& proof, std::optional<double> seconds) const {
+  absl::Status saved = seconds ? ReplaceFile(Path(".seconds"), Concat(*seconds)) : absl::OkStatus();
+  return saved.ok() ? ReplaceFile(Path(".bundle"), proof.bytes) : saved;
+}
+
+}  // namespace decentd::evaluation

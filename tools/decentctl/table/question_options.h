@@ -1,0 +1,43 @@
+// How rows become questions, and the checks that `batch` and `evaluate` share. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/core/limits.h"
+#include "node/core/message.h"
+#include "node/proof/tool_policy.h"
+#include "tools/decentctl/table/row_prompt.h"
+#include "tools/decentctl/table/rows.h"
+
+namespace decentd::evaluation {
+
+struct QuestionOptions {
+  std::string question_column{}, answer_column{};  // empty: the usual names
+  std::vector<std::string> option_columns{}, context_columns{}, ignored_columns{};
+  std::vector<std::string> header{};  // for CSV without one
+  std::string answer_notation{};      // a name of NotationsByName; empty: follows from the file
+  std::string answer_lists{};         // "any", "all" or empty
+  bool skip_bad_rows = false;
+  std::string grade{};   // empty: follows from each row
+  std::string grader{};  // if set, rows need no answer
+  std::string system{};
+  std::string prompt{};  // if set, it replaces the columns of the question
+  AnswerForm form{};
+  std::optional<std::string> instruction{};  // follows each question; the default fits the grading
+  ToolPolicy tool_policy{};
+  Query base{};  // settings for all queries
+  size_t max_query_bytes = limits::kMaxQueryBytes;
+};
+
+// Why a file is no table, or empty.
+std::string FormatProblem(const std::string& bytes);
+// Why the prompt does not fit a file with these columns, or empty.
+std::string PromptProblem(const std::string& prompt, const Rows& rows, const Texts& columns);
+inline constexpr char kWindows1252Warning[] = "the file is not UTF-8, and is read as Windows-1252";
+
+// Throws BadRow if nodes would reject the query.
+void CheckQuery(Query query, size_t max_bytes);
+
+}  // namespace decentd::evaluation

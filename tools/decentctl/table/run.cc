@@ -1,0 +1,283 @@
+#include "tools/decentctl/table/run.h"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "absl/time/clock.h"
+#include "node/codec/peer_codec.h"
+#include "node/council/unpriced.h"
+#include "node/text/text.h"
+#include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/base/folder.h"
+
+namespace decentd::evaluation {
+namespace {
+
+// A restart of the nodes is shorter than all checks together.
+constexpr auto kCouncilCheckInterval = std::chrono::seconds(2);
+constexpr int kMaxFailedCouncilChecks = 5;
+
+enum class Fate { kOpen, kUnsent, kLost, kUnknown };
+
+// Whether a stored query can still lead to a proof. An unreachable node could have one.
+Fate FateOf(const CouncilClients& nodes, const Envelope& query) {
+  const bool expired = DecodeQuery(query.body)->expiry_unix_ms <= absl::ToUnixMillis(absl::Now());
+  Fate fate = Fate::kLost;
+  for (const auto& node : nodes) {
+    const auto round = node->GetRound({Sha256(query.body)});
+    if (round.ok() && round->state != RoundSummary::State::kUndecided) return Fate::kOpen;
+    if (round.ok() || fate == Fate::kUnknown) continue;
+    if (!expired) fate = Fate::kUnsent;  // sending it again starts no second round
+    if (expired && !absl::IsNotFound(round.status())) fate = Fate::kUnknown;
+  }
+  return fate;
+}
+
+// The node's own times, because this process can have been stopped during the round.
+std::optional<double> SecondsOf(const CouncilClients& nodes, const RoundId& id) {
+  const auto round =
+      AskInTurn<RoundSummary>(nodes, [&](const CouncilClient& node) { return node.GetRound(id); });
+  if (!round.ok() || round->started_unix_ms <= 0 ||
+      round->finished_unix_ms < round->started_unix_ms)
+    return std::nullopt;
+  return static_cast<double>(round->finished_unix_ms - round->started_unix_ms) / 1000;
+}
+
+// Empty if a node can end rounds.
+std::string WhyNoRoundEnds(const CouncilClients& nodes) {
+  std::string cause;
+  std::vector<std::pair<std::string, absl::Status>> silent;
+  for (const auto& node : nodes) {
+    const absl::StatusOr<NodeStatus> status = node->GetStatus();
+    if (IsUnreachable(status.status())) {
+      silent.emplace_back(node->url(), status.status());
+      continue;
+    }
+    if (!status.ok() || status->reachable >= status->quorum) return "";
+    cause = Concat("only ", status->reachable, " of ", status->n, " nodes vote, and a round needs ",
+                   status->quorum, "; see 'decentctl status'");
+  }
+  if (!cause.empty()) return cause;
+  return up::WithAdviceToStart("no node is reachable: " + JoinReasons(silent));
+}
+
+}  // namespace
+
+std::unique_ptr<Run::Task> Run::FirstTask(const Turn& turn) const {
+  Job::Item item = job_.At(turn.item);
+  const Attempt attempt(options_.state, roster_, item.request, turn.attempt);
+  Inquiry inquiry(std::move(item.request), &roster_);
+  Query query = inquiry.First().query;
+  return std::make_unique<Task>(Task{item.line, std::move(inquiry), std::move(query), attempt});
+}
+
+absl::Status Run::Load() {
+  for (size_t item = 0; item < job_.size(); ++item) {
+    if (absl::Status loaded = Load(item); !loaded.ok()) return loaded;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Run::Load(size_t item) {
+  for (int attempt = 1;; ++attempt) {
+    Turn turn{item, attempt};
+    std::unique_ptr<Task> task = FirstTask(turn);
+    const bool has_files = !absl::IsNotFound(task->attempt.Signed().status());
+    for (bool continues = true; continues;) {
+      absl::StatusOr<CheckedBundle> proof = task->attempt.Proof(roster_);
+      if (proof.ok()) {
+        continues = Advance(*task, *std::move(proof), /*stored=*/true);
+        continue;
+      }
+      if (!absl::IsNotFound(proof.status())) return proof.status();
+      if (!has_files && attempt > 1 && !job_.NeedsAttempt(item)) return absl::OkStatus();
+      remaining_bytes_ += EncodeBody(task->query).size();
+      if (has_files) turn.task = std::move(task);
+      queue_.push_back(std::move(turn));
+      return absl::OkStatus();
+    }
+    const auto accepted = job_.Accept(item, *task->inquiry.Result(), task->seconds);
+    if (!accepted.ok()) return accepted.status();
+    stored_ += attempt == 1;
+  }
+}
+
+// Accepts the proof of the task's round. Returns whether the task needs another one.
+bool Run::Advance(Task& task, CheckedBundle proof, bool stored) {
+  const auto shared = std::make_shared<const CheckedBundle>(std::move(proof));
+  const std::optional<double> seconds = task.attempt.Seconds();
+  task.seconds = task.seconds && seconds ? std::optional(*task.seconds + *seconds) : std::nullopt;
+  std::unique_lock lock(mutex_);
+  budget_.Add(*shared, stored);
+  if (const auto names = UnpricedMembers(*shared); options_.limits.max_cost_usd && !names.empty()) {
+    warnings_.insert(UnpricedWarning("--max-cost-usd", names));
+  }
+  lock.unlock();
+  std::optional<Step> step = task.inquiry.Next(shared);
+  if (!step) return false;
+  task.query = std::move(step->query);
+  task.attempt = task.attempt.After(shared->round);
+  return true;
+}
+
+// Failures end sooner than answers, so a series of them only pauses the run until the open
+// questions have ended. One answer among these shows that the council works.
+std::optional<Run::Turn> Run::NextTurn() {
+  std::unique_lock lock(mutex_);
+  while (!halted() && !queue_.empty()) {
+    const std::string objection = queue_.front().begun ? "" : budget_.Objection(open_ + 1);
+    if (objection.empty() && !failing()) {
+      Turn turn = std::move(queue_.front());
+      queue_.pop_front();
+      ++open_;
+      return turn;
+    }
+    if (open_ > 0) {
+      changed_.wait(lock);
+    } else {
+      stop_ = failing() ? outage_ : Stop{ExitCode::kRefused, objection};
+    }
+  }
+  --workers_;
+  changed_.notify_all();
+  return std::nullopt;
+}
+
+std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& asker,
+                                               const Progress& progress) {
+  absl::StatusOr<Envelope> query = task.attempt.Signed();
+  if (query.ok()) {
+    // A finished round needs no submission, which the client's limits could prevent.
+    std::set<size_t> distrusted;
+    auto earlier = FetchChecked(asker.nodes, 0, {Sha256(query->body)}, &roster_, distrusted,
+                                [](const auto&) {});
+    if (auto* fetched = std::get_if<FetchedBundle>(&earlier)) return std::move(fetched->bundle);
+  }
+  const Fate fate = query.ok() ? FateOf(asker.nodes, *query) : Fate::kOpen;
+  if (fate == Fate::kUnknown) {
+    return Stop{ExitCode::kUnreachable,
+                Concat("an unreachable node could have its round; to ask again, delete ",
+                       task.attempt.Path(".query")),
+                /*halts=*/false};
+  }
+  if (fate == Fate::kLost || absl::IsNotFound(query.status())) {
+    query = asker.Sign(task.query);
+    if (absl::Status saved = query.ok() ? task.attempt.Save(*query) : query.status(); !saved.ok())
+      query = saved;
+  }
+  if (!query.ok()) return Stop{ExitCode::kError, MessageOf(query.status())};
+  const absl::Time deadline = absl::Now() + asker.timeout;
+  AskProgress asking;
+  asking.cancelled = [&] { return council_lost_.load(); };
+  asking.on_warning = [&](const std::string& warning) {
+    const std::lock_guard lock(mutex_);
+    warnings_.insert(warning);
+  };
+  while (true) {
+    auto result = asker.Ask(*query, asking);
+    if (auto* fetched = std::get_if<FetchedBundle>(&result)) return std::move(fetched->bundle);
+    const FetchFailure& failure = std::get<FetchFailure>(result);
+    std::unique_lock lock(mutex_);
+    if (!absl::IsResourceExhausted(failure.status) || absl::Now() >= deadline || halted()) {
+      const auto [code, reason] = ExplainFailure(failure);
+      if (code != ExitCode::kRefused) budget_.AddUnproved();
+      return Stop{code, reason};
+    }
+    progress(Concat("waiting for a limit of the node: ", MessageOf(failure.status),
+                    ". For a council of 'up', 'decentctl up --upgrade' lifts the default limits"));
+    changed_.wait_for(lock, std::chrono::seconds(1));
+  }
+}
+
+// REQUIRES: the mutex is locked.
+void Run::CountFailure(ExitCode code, const std::string& cause) {
+  outage_ = {code, Concat(++failed_in_a_row_, " consecutive rounds failed (", cause,
+                          "); correct the cause, and ", job_.rules().after_outage)};
+}
+
+// Asks one round.
+std::optional<Stop> Run::Take(Turn turn, const Asker& asker, const Progress& progress) {
+  if (!turn.task) turn.task = FirstTask(turn);
+  Task& task = *turn.task;
+  auto result = ProofOf(task, asker, progress);
+  if (Stop* stop = std::get_if<Stop>(&result)) {
+    if (stop->code == ExitCode::kError) return *stop;
+    const bool of_question = !stop->halts || stop->code == ExitCode::kTimedOut ||
+                             stop->code == ExitCode::kGivenUp || stop->code == ExitCode::kRefused;
+    const std::lock_guard lock(mutex_);
+    if (halted() || !of_question || !job_.Excuse(turn.item, stop->reason)) {
+      return Stop{stop->code, Concat("line ", task.line, ": ", stop->reason), stop->halts};
+    }
+    if (stop->halts) CountFailure(stop->code, stop->reason);
+    progress("");
+    return std::nullopt;
+  }
+  CheckedBundle& proof = std::get<CheckedBundle>(result);
+  const absl::Status saved = task.attempt.Save(
+      proof, job_.rules().timed ? SecondsOf(asker.nodes, proof.round) : std::nullopt);
+  const bool continues = Advance(task, std::move(proof), /*stored=*/false);
+  absl::StatusOr<Job::Symptom> symptom = Job::Symptom();
+  if (!continues) symptom = job_.Accept(turn.item, *task.inquiry.Result(), task.seconds);
+  if (!saved.ok() || !symptom.ok()) {
+    return Stop{ExitCode::kError, MessageOf(saved.ok() ? symptom.status() : saved)};
+  }
+  const std::lock_guard lock(mutex_);
+  if (continues) {
+    queue_.push_front({turn.item, turn.attempt, std::move(turn.task)});
+    return std::nullopt;
+  }
+  if (symptom->works) failed_in_a_row_ = 0;
+  if (!symptom->outage.empty()) CountFailure(ExitCode::kFailedAsAgreed, symptom->outage);
+  if (!symptom->note.empty()) progress(symptom->note);
+  progress("");
+  return std::nullopt;
+}
+
+// Without this check, open questions would wait silently for their timeout while the nodes are
+// down.
+void Run::WatchCouncil(const CouncilClients& nodes) {
+  std::unique_lock lock(mutex_);
+  int failed_checks = 0;
+  while (!changed_.wait_for(lock, kCouncilCheckInterval, [&] { return workers_ == 0; })) {
+    lock.unlock();
+    const std::string cause = WhyNoRoundEnds(nodes);
+    lock.lock();
+    failed_checks = cause.empty() ? 0 : failed_checks + 1;
+    if (failed_checks < kMaxFailedCouncilChecks) continue;
+    if (!halted()) stop_ = {ExitCode::kUnreachable, cause};
+    council_lost_ = true;
+  }
+}
+
+std::optional<Stop> Run::AskAll(const Asker& asker, const Progress& progress) {
+  for (Turn& turn : queue_) {
+    if (!turn.task) continue;
+    const absl::StatusOr<Envelope> query = turn.task->attempt.Signed();
+    turn.begun = query.ok() && FateOf(asker.nodes, *query) == Fate::kOpen;
+  }
+  // Questions that have failed come last, so that they cannot block the others in each run.
+  std::ranges::stable_sort(queue_, {},
+                           [](const Turn& turn) { return std::pair(!turn.begun, turn.attempt); });
+  const auto work = [&] {
+    while (std::optional<Turn> turn = NextTurn()) {
+      const std::optional<Stop> stop = Take(*std::move(turn), asker, progress);
+      const std::lock_guard lock(mutex_);
+      if (stop && !halted()) stop_ = stop;
+      --open_;
+      changed_.notify_all();
+    }
+  };
+  workers_ = options_.concurrency;
+  std::vector<std::thread> threads;
+  while (threads.size() < options_.concurrency) threads.emplace_back(work);
+  WatchCouncil(asker.nodes);
+  for (std::thread& thread : threads) thread.join();
+  if (!halted() && failing()) stop_ = outage_;
+  return stop_;
+}
+
+}  // namespace decentd::evaluation

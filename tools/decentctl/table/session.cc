@@ -1,0 +1,225 @@
+#include "tools/decentctl/table/session.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "node/config/list_prices.h"
+#include "node/council/council_models.h"
+#include "tools/decentctl/asking/ask_cost.h"
+#include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/table/progress_bar.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd::evaluation {
+namespace {
+
+constexpr size_t kMaxListedRows = 20;
+
+// A new council has no rounds from which a node could estimate, but the questions' size is known.
+std::string CostOfReading(const Roster& roster, size_t bytes) {
+  const double tokens = kTokensPerByte * static_cast<double>(bytes);
+  double usd = 0;
+  roster.panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
+    const std::string& model = roster.node(member).model_family;
+    const size_t slash = model.find('/');
+    if (slash == std::string::npos) return;
+    const std::vector<Prices> prices =
+        ListPricesOf(model.substr(0, slash), model.substr(slash + 1));
+    if (!prices.empty()) usd += tokens * prices.front().prompt / 1e6;
+  });
+  return Concat(
+      absl::StrFormat("Reading the questions alone needs about %.0f tokens",
+                      tokens * roster.panel_size(Phase::kAnswer)),
+      usd > 0 ? absl::StrFormat(", and %.4f USD for the models with a list price.", usd) : ".");
+}
+
+// Returns the expected cost of one round.
+absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& options,
+                                  const OnlineSetup& setup, Run& run) {
+  const size_t count = run.remaining();
+  const Roster roster = setup.roster->Chosen(options.base.members);
+  const auto estimates =
+      AskInTurn<std::vector<CostEstimate>>(setup.clients, [&](const CouncilClient& node) {
+        return node.GetEstimates(run.remaining_bytes() / std::max<size_t>(count, 1),
+                                 /*only_judge=*/false, options.base.members);
+      });
+  if (!estimates.ok()) return estimates.status();
+  const Cost each = estimates->front().cost;
+  run.budget().Expect(each);
+  // The estimate of a second pass lacks the tokens of the quoted answers.
+  const size_t rounds = count * (options.base.policy == kMergeModelName ? 2 : 1);
+  const double tokens = each.total_tokens.value_or(0) * rounds, usd = each.usd.value_or(0) * rounds;
+  const size_t calls =
+      rounds * (roster.panel_size(Phase::kAnswer) + roster.panel_size(Phase::kSheet));
+  if (options.estimate && options.json) {
+    context.out << DumpJson({{"stored", run.stored()},
+                             {"remaining", count},
+                             {"model_calls", calls},
+                             {"total_tokens", each.total_tokens ? Json(tokens) : Json()},
+                             {"cost_usd", each.usd ? Json(usd) : Json()}});
+    return each;
+  }
+  if (options.quiet && !options.estimate) return each;
+  std::ostream& out = options.estimate ? context.out : context.err;
+  out << FormatCount(count, "question") << " to ask, " << run.stored() << " stored in "
+      << options.state << ".\nExpected: " << calls << " model calls, "
+      << (each.total_tokens ? absl::StrFormat("%.0f tokens, ", tokens)
+                            : "tokens unknown (no recent round reports them), ")
+      << (each.usd ? absl::StrFormat("%.4f USD.", usd) : "price unknown.") << std::endl;
+  if (options.form.fixed()) out << "Equal answers need no judges, and then cost less.\n";
+  if (!options.prompt.empty() && !each.total_tokens && !each.usd) {
+    out << CostOfReading(roster, run.remaining_bytes()) << std::endl;
+  }
+  return each;
+}
+
+std::optional<Stop> AskWithProgress(const Context& context, bool quiet, const Asker& asker,
+                                    Run& run) {
+  if (quiet) return run.AskAll(asker, [](const std::string&) {});
+  ProgressBar bar(context.err, run.total() - run.remaining(), run.total());
+  return run.AskAll(asker, [&](const std::string& note) {
+    note.empty() ? bar.Advance(run.budget().spent()) : bar.Note(note);
+  });
+}
+
+void AddRequestOptions(CLI::App* command, SessionOptions& options) {
+  command->add_option("--prompt", options.prompt,
+                      "Question about each row; {COLUMN} inserts a cell");
+  command->add_option("--labels", options.labels, "The possible answers, such as yes,no")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  command->add_option("--header", options.header, "Names of the columns of CSV without a header")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  command->add_flag("--skip-bad-rows", options.skip_bad_rows,
+                    "Name the rows that cannot be read, and ask the others");
+  command->add_option("--system", options.system, "System message for the answering models");
+  Sampling& sampling = options.base.sampling;
+  command->add_option("--max-tokens", sampling.max_tokens, "Maximum number of tokens in an answer")
+      ->check(IsLimit);
+  command->add_option("--temperature", sampling.temperature, "Sampling temperature")
+      ->check(CLI::Range(0.0, 2.0));
+  command->add_option("--model", options.model, kModelFlagHelp);
+  AddMembersOption(command, options.members);
+  command->add_flag("--no-wait", options.no_wait,
+                    "Continue without slow members, as for other questions");
+}
+
+}  // namespace
+
+void AddSessionOptions(CLI::App* command, SessionOptions& options) {
+  AddRequestOptions(command, options);
+  command->add_option("--concurrency", options.concurrency, "Maximum number of open questions")
+      ->check(CLI::Range(1, 256))
+      ->capture_default_str();
+  command->add_option("--timeout", options.timeout, "Maximum time for one question")
+      ->capture_default_str();
+  command
+      ->add_option("--max-cost-usd", options.limits.max_cost_usd,
+                   "Budget, including the stored rounds of these questions")
+      ->check(IsLimit);
+  command->add_option("--max-total-tokens", options.limits.max_total_tokens, "The same in tokens")
+      ->check(IsLimit);
+  command->add_option(
+      "--state", options.state,
+      "Folder for the proofs, from which a later run continues (default: FILE.evaluation)");
+  command->add_flag("--retry-failed", options.retry_failed,
+                    "Ask again if the stored round failed, or a member failed in it");
+  auto* estimate =
+      command->add_flag("--estimate", options.estimate, "Print the expected cost, and do not ask");
+  command->add_flag("--offline", options.offline, "Report on the stored proofs, and do not ask")
+      ->excludes(estimate);
+  AddJsonFlag(command, options.json);
+  command->add_flag("--quiet,-q", options.quiet, "Show no progress");
+  AddOnlineOptions(command, options);
+}
+
+absl::Status ReadRequestFlags(SessionOptions& options) {
+  if (const auto timeout = ParseTimeout(options.timeout); !timeout.ok()) {
+    return InvalidArgument("--timeout: ", MessageOf(timeout.status()));
+  }
+  if (!IsValidUtf8(Concat(options.prompt, options.system, Join(options.labels, ",")))) {
+    return InvalidArgument("--prompt, --system and --labels must be UTF-8");
+  }
+  if (!options.prompt.empty() && ColumnsOfPrompt(options.prompt).empty()) {
+    return InvalidArgument("--prompt inserts no cell; name a column in single braces, as {text}");
+  }
+  if (!options.labels.empty()) {
+    absl::StatusOr<AnswerForm> form = AnswerForm::OfLabels(options.labels);
+    if (!form.ok()) return InvalidArgument("--labels: ", MessageOf(form.status()));
+    options.form = *std::move(form);
+  }
+  options.form.ApplyTo(options.base);
+  return absl::OkStatus();
+}
+
+std::variant<Roster, ExitCode> ChooseCouncil(const Context& context, SessionOptions& options) {
+  const absl::StatusOr<std::optional<Roster>> trusted = LoadTrustedRoster(options);
+  if (!trusted.ok()) return context.Fail(trusted.status());
+  if (!*trusted) {
+    return context.Fail(ExitCode::kConfiguration,
+                        "no trusted roster; use --roster, or run 'decentctl client init'");
+  }
+  const Roster& roster = **trusted;
+  options.base.wait_for_all = roster.Allows(Feature::kWaitForAll) && !options.no_wait;
+  absl::Status known = ApplyModelFlag(options.model, &roster, options.base);
+  if (known.ok()) known = ApplyMembersFlag(options.members, &roster, options.base);
+  if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
+  options.max_query_bytes = roster.max_query_bytes();
+  if (options.state.empty()) options.state = options.file + ".evaluation";
+  return roster;
+}
+
+std::string ListOfFile(const std::string& file, Texts lines) {
+  if (const size_t count = lines.size(); count > kMaxListedRows) {
+    lines.resize(kMaxListedRows);
+    lines.push_back(Concat("and ", count - kMaxListedRows, " more"));
+  }
+  for (std::string& line : lines) line = PrintableLine(Concat(file, ": ", line));
+  return Join(lines, "\n");
+}
+
+std::variant<std::optional<Stop>, ExitCode> CompleteRun(
+    const Context& context, const SessionOptions& options, const Roster& roster, Run& run,
+    const std::function<absl::Status(const Cost&)>& may_spend) {
+  const auto lock = options.offline || options.estimate ? Descriptor() : LockLedger(options.state);
+  if (!lock.ok()) return context.Fail(lock.status());
+  const bool has_proofs = HasProofs(options.state);
+  if (has_proofs && !options.quiet && Screen::Of(STDERR_FILENO).terminal) {
+    context.err << "Verifying the stored proofs." << std::endl;
+  }
+  if (absl::Status loaded = run.Load(); !loaded.ok()) return context.Fail(loaded);
+  if (options.offline && run.stored() == 0) {
+    return context.Fail(ExitCode::kNotFound,
+                        options.state + " has no proofs for these questions, options and roster");
+  }
+  if (run.stored() == 0 && has_proofs) {
+    context.Warn(options.state + " has only proofs of other questions, options or rosters; the " +
+                 "report and the budget leave them out");
+  }
+  if (!options.estimate && (options.offline || run.remaining() == 0)) return std::optional<Stop>();
+  const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
+  if (!setup.ok()) return context.Fail(setup.status());
+  const absl::StatusOr<Cost> each = ShowEstimate(context, options, *setup, run);
+  if (!each.ok()) return FailOfCouncil(each.status(), context);
+  if (options.estimate) return ExitCode::kOk;
+  if (absl::Status consent = may_spend(*each); !consent.ok()) {
+    return context.Fail(ExitCode::kUsage, consent);
+  }
+  const auto key = LoadClientKey(options, *setup);
+  if (!key.ok()) return context.Fail(key.status());
+  const Asker asker{setup->clients, **key, &roster, *ParseTimeout(options.timeout)};
+  std::optional<Stop> stop = AskWithProgress(context, options.quiet, asker, run);
+  WarnOfNodes(context, run.warnings());
+  return stop;
+}
+
+ExitCode FailOfStop(const Context& context, const SessionOptions& options, const Stop& stop) {
+  return context.Fail(
+      stop.code, PrintableText(stop.reason) + "\n  The next run continues from " + options.state);
+}
+
+}  // namespace decentd::evaluation

@@ -1,0 +1,43 @@
+// The options and steps that `evaluate` and `batch` share. Errors go to the context.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/table/question_options.h"
+#include "tools/decentctl/table/run.h"
+
+namespace decentd::evaluation {
+
+inline constexpr size_t kMaxQuestionFileBytes = 256 << 20;
+
+struct SessionOptions : OnlineOptions, QuestionOptions, RunOptions {
+  std::string file, model, timeout = "30m";
+  Texts labels, members;
+  bool estimate = false, offline = false, no_wait = false, retry_failed = false, quiet = false;
+};
+
+void AddSessionOptions(CLI::App* command, SessionOptions& options);
+
+// Checks the flags that need no council, and completes `form` and `base`.
+absl::Status ReadRequestFlags(SessionOptions& options);
+
+// Loads the trusted roster, and completes the options that depend on it.
+std::variant<Roster, ExitCode> ChooseCouncil(const Context& context, SessionOptions& options);
+
+// The first lines, printable, each after the name of their file.
+std::string ListOfFile(const std::string& file, Texts lines);
+
+// Loads the stored proofs into the run's job, shows the expected cost, and asks the remaining
+// questions. `may_spend` receives the expected cost of one round. Returns the exit status if the
+// command has no results to report, and otherwise why the run has stopped early.
+std::variant<std::optional<Stop>, ExitCode> CompleteRun(
+    const Context& context, const SessionOptions& options, const Roster& roster, Run& run,
+    const std::function<absl::Status(const Cost&)>& may_spend);
+
+ExitCode FailOfStop(const Context& context, const SessionOptions& options, const Stop& stop);
+
+}  // namespace decentd::evaluation
