@@ -29,7 +29,7 @@ include(cmake/Targets.cmake)
 include(cmake/Embed.cmake)
 include(GNUInstallDirs)
 
-# Every node must compute the same bits from the same sheets (docs/SPEC.md, aggregation).
+# Every node must compute the same bits from the same sheets (docs/internals/SPEC.md, aggregation).
 add_compile_options(-ffp-contract=off)
 include_directories(${PROJECT_SOURCE_DIR})
 

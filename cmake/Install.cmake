@@ -28,8 +28,8 @@ install(PROGRAMS ${PROJECT_SOURCE_DIR}/deploy/models/install_small_model.sh
 install(FILES ${PROJECT_BINARY_DIR}/verify.html DESTINATION ${DECENTD_SHARE} COMPONENT decentd OPTIONAL)
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE ${PROJECT_SOURCE_DIR}/README.md
         DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT decentd)
-file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md)
-install(FILES ${pages} DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT decentd)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT decentd
+        OPTIONAL)
 
 add_custom_target(installed ALL)
 add_dependencies(test_programs installed)

@@ -1,4 +1,4 @@
-// SHA-256, the only hash function of the protocol (docs/SPEC.md, section 2). Thread-safe.
+// SHA-256, the only hash function of the protocol (SPEC.md, section 2). Thread-safe.
 #pragma once
 
 #include <array>

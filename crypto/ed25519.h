@@ -33,7 +33,7 @@ class Ed25519Key {
   PublicKey public_key_;
 };
 
-// True if the signature is valid according to docs/SPEC.md, section 2.
+// True if the signature is valid according to SPEC.md, section 2.
 bool Ed25519VerifyRaw(const PublicKey& key, std::string_view message, std::string_view signature);
 
 }  // namespace decentd

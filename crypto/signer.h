@@ -1,5 +1,5 @@
 // Signatures of nodes and clients. Each signature covers the message kind and the cluster
-// (docs/SPEC.md, section 2).
+// (SPEC.md, section 2).
 #pragma once
 
 #include <array>

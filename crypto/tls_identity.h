@@ -1,5 +1,5 @@
 // Authenticates links with the Ed25519 identities of the roster, without a certificate authority
-// (docs/SPEC.md, section 10). Some TLS libraries do not support Ed25519 keys. At each start, a node
+// (SPEC.md, section 10). Some TLS libraries do not support Ed25519 keys. At each start, a node
 // therefore creates a P-256 key and a certificate (leaf) for it, and signs the leaf with its
 // identity. Both stay in memory. Peers build the trust anchor from the identity's public key.
 #pragma once

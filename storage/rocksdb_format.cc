@@ -139,7 +139,7 @@ absl::Status ToStatus(const rocksdb::Status& status, absl::string_view doing,
         text,
         ": check the disk and restore the directory from a backup; without a backup, use "
         "'decentctl db repair', and follow "
-        "docs/OPERATIONS.md, \"Lost database\""));
+        "docs/operate/OPERATIONS.md, \"Lost database\""));
   }
   return absl::InternalError(text);
 }

@@ -60,7 +60,7 @@ absl::Status LostWritesError(const std::string& path, const LostWrites& lost) {
       "the database ", path, " has lost writes: ", lost.cause,
       ". Voting with it could contradict what this key signed before. Put the intact file back, or ",
       lost.only_logs ? "" : "run 'decentctl db repair' and ",
-      "start once with --accept-lost-database (docs/OPERATIONS.md, \"Lost database\"); nothing was "
+      "start once with --accept-lost-database (docs/operate/OPERATIONS.md, \"Lost database\"); nothing was "
       "changed"));
 }
 

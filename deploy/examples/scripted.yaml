@@ -43,13 +43,13 @@ answers:
       carol: "The capital of Australia is Canberra, a planned city in the Australian Capital Territory."
       dave: "Sydney is the capital of Australia: it is its largest and best known city."
 
-  # The follow-up of docs/TUTORIAL.md.
+  # The follow-up of docs/start/TUTORIAL.md.
   - question: {contains: "why not sydney"}
     answer:
       alice: "Sydney and Melbourne both wanted the role, so a new city between them was the compromise."
       default: "Its rival Melbourne objected."
 
-  # The worked example of docs/CONCEPTS.md.
+  # The worked example of docs/use/CONCEPTS.md.
   - question: {regex: '(?i)thirty years.? war'}
     answer:
       alice: "In 1648, with the Peace of Westphalia."
@@ -57,7 +57,7 @@ answers:
       carol: "In 1635, with the Peace of Prague."
       dave: "In 1658, as all the archives confirm."
 
-  # For docs/MERGE.md: the second pass, and then the first.
+  # For docs/use/MERGE.md: the second pass, and then the first.
   - question: {regex: '(?s)draft.*The pens cost 6|draft.*The pads cost 8'}
     answer:
       alice: "Two lines are wrong: the pens cost 6, and the pads cost 8."
@@ -91,7 +91,7 @@ answers:
       carol: "Sunlight is scattered by the air, and blue light is scattered most, so the sky looks blue."
       dave: "The sky is blue because it reflects the colour of the oceans."
 
-  # For docs/BATCH.md and tickets.csv.
+  # For docs/use/BATCH.md and tickets.csv.
   - question: {regex: 'Which team.*(charged|my invoice)'}
     answer: '{"answer": "billing"}'
   - question: {regex: 'Which team.*crashes'}

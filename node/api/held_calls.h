@@ -1,4 +1,4 @@
-// The message that asks a user about a withheld call, and the user's reply (docs/AGENTS.md). The
+// The message that asks a user about a withheld call, and the user's reply (AGENTS.md). The
 // message names its round, so the node stores only the proof. Pure.
 #pragma once
 

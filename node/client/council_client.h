@@ -1,4 +1,4 @@
-// A client of one node's HTTP API (docs/API.md), and of several nodes in turn.
+// A client of one node's HTTP API (API.md), and of several nodes in turn.
 #pragma once
 
 #include <functional>

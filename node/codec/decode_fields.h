@@ -15,7 +15,7 @@ namespace decentd::fields {
 bool HasKnownFields(std::string_view bytes, const google::protobuf::Descriptor& type,
                     size_t& fields_left);
 
-// Accepts only the encoding that docs/SPEC.md, section 2, defines. Protobuf's parsers disagree
+// Accepts only the encoding that SPEC.md, section 2, defines. Protobuf's parsers disagree
 // about all other encodings. Text that is not UTF-8 fails to parse.
 template <class Message>
 bool Parse(std::string_view body, Message* message) {

@@ -35,7 +35,7 @@ constexpr Kind KindOf(const Votes&) { return Kind::kVotes; }
 constexpr Kind KindOf(const Decision&) { return Kind::kDecision; }
 constexpr Kind KindOf(const Heartbeat&) { return Kind::kHeartbeat; }
 
-// Each function returns a value only if the body has the encoding of docs/SPEC.md, section 2, and
+// Each function returns a value only if the body has the encoding of SPEC.md, section 2, and
 // all values are within their ranges for this roster. The caller must check the body's size first
 // (MaxBodyBytes).
 std::optional<Query> DecodeQuery(std::string_view body);

@@ -1,4 +1,4 @@
-# Support for files and programs of earlier releases (docs/UPGRADING.md). One file is part of the
+# Support for files and programs of earlier releases (docs/operate/UPGRADING.md). One file is part of the
 # library that calls it.
 target_sources(config PRIVATE settings.cc)
 

@@ -1,4 +1,4 @@
-// The prices of models whose operator has set none (docs/MODELS.md).
+// The prices of models whose operator has set none (MODELS.md).
 #pragma once
 
 #include <span>

@@ -6,7 +6,7 @@
 namespace decentd {
 namespace {
 
-// docs/MODELS.md has examples for other servers.
+// MODELS.md has examples for other servers.
 std::string Model(std::string_view name) {
   return Concat("  ", name, ":\n    backend: openai\n    url: http://127.0.0.1:8080/v1\n",
                 "    model: default\n");
@@ -28,7 +28,7 @@ std::string RenderNodeConfig(const NodeTemplate& values) {
       "# OpenAI's API, the dashboard, and decentctl.\n"
       "http:\n"
       "  listen: ", YamlScalar(values.http_listen), "\n",
-      values.worker || values.evaluator ? "# docs/MODELS.md has examples for model servers.\nmodels:\n" : "",
+      values.worker || values.evaluator ? "# docs/use/MODELS.md has examples for model servers.\nmodels:\n" : "",
       values.worker ? Model("answer") : "", values.evaluator ? Model("judge") : "");
 }
 

@@ -1,4 +1,4 @@
-// The known providers of models, and their documented requirements (docs/MODELS.md).
+// The known providers of models, and their documented requirements (MODELS.md).
 #pragma once
 
 #include <string>

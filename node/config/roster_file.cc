@@ -142,7 +142,7 @@ void ReadDeadlines(MapReader& parameters, std::string_view phase, PhaseDeadlines
   }
 }
 
-// -1 is the default of docs/SPEC.md.
+// -1 is the default of SPEC.md.
 void ReadFaulty(MapReader& reader, std::string_view key, int& out) {
   std::optional<int64_t> number;
   reader.OptionalNumber(key, number, 0, limits::kMaxNodes, "default");

@@ -1,5 +1,5 @@
 // Reads and writes roster.yaml, which lists the nodes of a cluster and their common parameters
-// (docs/SPEC.md, section 1). Thread-safe.
+// (SPEC.md, section 1). Thread-safe.
 #pragma once
 
 #include <string>

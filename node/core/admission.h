@@ -1,5 +1,5 @@
 // Stores what arrives for rounds that this node has not joined yet, within small limits
-// (docs/SPEC.md, section 3). Data that exceeds a limit is dropped, and requested again after
+// (SPEC.md, section 3). Data that exceeds a limit is dropped, and requested again after
 // joining. No I/O; not thread-safe.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Computes the ranking from the agreed answers and score sheets (docs/SPEC.md, section 8). The same
+// Computes the ranking from the agreed answers and score sheets (SPEC.md, section 8). The same
 // input gives the same bits on all machines. Only this part of the core uses floating point. No
 // I/O.
 #pragma once
@@ -66,7 +66,7 @@ struct AggregateResult {
   // 0 if only one text has the best score.
   int tie = 0;
   // True if faulty judges could have decided the round. False if the honest judges alone would have
-  // chosen the same text, provided that at most f_E judges are faulty (docs/SPEC.md, section 8).
+  // chosen the same text, provided that at most f_E judges are faulty (SPEC.md, section 8).
   // Only known for the rules with duels and f_E > 0; otherwise empty.
   std::optional<bool> contested;
   // One value for each sheet: the mean difference between its mean criterion and the shown score,

@@ -1,5 +1,5 @@
 // The assurance of the tool calls of a round's winner, and whether a client receives them
-// (docs/SPEC.md, section 8). Applies under all rules. Pure.
+// (SPEC.md, section 8). Applies under all rules. Pure.
 #pragma once
 
 #include <cstddef>

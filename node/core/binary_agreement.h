@@ -1,6 +1,6 @@
 // Agreement on one bit for one slot: is the slot's payload in the round's set? The algorithm is
 // DBFT's binary Byzantine consensus (Crain, Gramoli, Larrea, Raynal 2018). The slot's certificate
-// justifies the value 1, and hints are used from the fourth round on (docs/SPEC.md, section 5). No
+// justifies the value 1, and hints are used from the fourth round on (SPEC.md, section 5). No
 // I/O; not thread-safe.
 #pragma once
 

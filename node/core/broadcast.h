@@ -1,4 +1,4 @@
-// Certified broadcast of a slot's payload: proposal, echoes, certificate (docs/SPEC.md, section 4).
+// Certified broadcast of a slot's payload: proposal, echoes, certificate (SPEC.md, section 4).
 // A slot cannot have certificates for two digests. No I/O.
 #pragma once
 

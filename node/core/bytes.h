@@ -1,4 +1,4 @@
-// The project's own fixed encodings (docs/SPEC.md, section 2): big-endian integers and strings with
+// The project's own fixed encodings (SPEC.md, section 2): big-endian integers and strings with
 // their length. Used where all nodes must create the same bytes.
 #pragma once
 

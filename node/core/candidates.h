@@ -1,4 +1,4 @@
-// Rounds that score given answers instead of asking the members for theirs (docs/SPEC.md, section
+// Rounds that score given answers instead of asking the members for theirs (SPEC.md, section
 // 7). The Query contains the answers, the "candidates". Pure.
 #pragma once
 

@@ -1,4 +1,4 @@
-// One form for all spellings of a tool call's arguments, or of a structured answer (docs/SPEC.md,
+// One form for all spellings of a tool call's arguments, or of a structured answer (SPEC.md,
 // section 8). The verdict depends on it, so it uses no JSON library: their versions accept
 // different texts, and they round numbers. Pure.
 #pragma once

@@ -1,4 +1,4 @@
-// Whether the missing score sheets can still change the winner of a round (docs/SPEC.md, section
+// Whether the missing score sheets can still change the winner of a round (SPEC.md, section
 // 6). Pure.
 #pragma once
 

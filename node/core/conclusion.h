@@ -1,4 +1,4 @@
-// Derives the verdict of a round from its agreed sets (docs/SPEC.md, sections 8 and 9). Nodes sign
+// Derives the verdict of a round from its agreed sets (SPEC.md, sections 8 and 9). Nodes sign
 // this verdict, and the verifier compares it with the signed one. Pure.
 #pragma once
 

@@ -1,6 +1,6 @@
 // The requests of the core after a step. The runtime must execute them in this order: persist the
 // accepted events and the node's own statements, send, start models and timers, notify clients
-// (docs/SPEC.md, section 11).
+// (SPEC.md, section 11).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Decides which tool calls and answers are equal (docs/SPEC.md, section 8). Pure.
+// Decides which tool calls and answers are equal (SPEC.md, section 8). Pure.
 #pragma once
 
 #include <string>

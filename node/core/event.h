@@ -1,5 +1,5 @@
 // The input of a round. A round depends only on these events, so the same events always give the
-// same round (docs/SPEC.md, section 11).
+// same round (SPEC.md, section 11).
 #pragma once
 
 #include <variant>

@@ -1,4 +1,4 @@
-// The features of each version of the roster (docs/SPEC.md, section 1). A node rejects messages
+// The features of each version of the roster (SPEC.md, section 1). A node rejects messages
 // with fields that it does not know, so the roster decides when the members may use a new one. Code
 // asks for a feature with Roster::Allows, and never compares versions.
 #pragma once

@@ -1,4 +1,4 @@
-// The messages of the protocol as plain values (docs/SPEC.md, sections 2 to 9). node/codec converts
+// The messages of the protocol as plain values (SPEC.md, sections 2 to 9). node/codec converts
 // them to bytes. node/codec/fit_to_roster.cc lists the fields that older rosters lack.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The reply of the council for a decided round (docs/SPEC.md, section 8). A faulty member can
+// The reply of the council for a decided round (SPEC.md, section 8). A faulty member can
 // copy an honest result and win with it. Each other field of the reply therefore comes from
 // several members. The verdict signs the encoded reply. Pure.
 #pragma once

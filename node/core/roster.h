@@ -1,4 +1,4 @@
-// The nodes of a cluster and the parameters that all nodes share (docs/SPEC.md, section 1).
+// The nodes of a cluster and the parameters that all nodes share (SPEC.md, section 1).
 // cluster_id is the SHA-256 of CanonicalBytes. Each signature covers it.
 #pragma once
 

@@ -1,10 +1,10 @@
-// One question at one node, from its Query to its certified decision (docs/SPEC.md, sections 3 to
+// One question at one node, from its Query to its certified decision (SPEC.md, sections 3 to
 // 9). The nodes first agree on the answers, then on the score sheets. Then each node computes the
 // verdict and signs it. No I/O, clock, threads or randomness; not thread-safe.
 //
 // The runtime signs the statements in Effects::say and returns them through Step. They count only
 // then. Votes are collected until Flush, which the runtime must call within MaxHoldMs
-// (docs/SPEC.md, section 6).
+// (SPEC.md, section 6).
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// The second pass of decent-merge inside its round (docs/SPEC.md, section 8). The judges score the
+// The second pass of decent-merge inside its round (SPEC.md, section 8). The judges score the
 // first round's winner among the new answers. It stays unless they clearly prefer the new winner.
 // node/proof/merge.h derives the round's query. Pure.
 #pragma once

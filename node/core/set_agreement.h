@@ -1,4 +1,4 @@
-// Agreement on the payloads of one phase (docs/SPEC.md, section 6). Each member of the panel has
+// Agreement on the payloads of one phase (SPEC.md, section 6). Each member of the panel has
 // one certified broadcast and one binary agreement. The gate and the deadlines end the phase. No
 // I/O; not thread-safe.
 #pragma once
@@ -45,7 +45,7 @@ class SetAgreement {
   // The slots that were decided with 1, ascending. REQUIRES: ended().
   SlotSet agreed() const;
   NodeSet usable() const;  // authors of agreed slots without Abstains
-  // From now on, the end of the soft deadline closes the phase (docs/SPEC.md, section 6). True if
+  // From now on, the end of the soft deadline closes the phase (SPEC.md, section 6). True if
   // enough slots are decided with 1 and enough of them are usable. Abstains must not close a phase
   // while a needed payload is still on its way (SPEC section 14, item 5).
   bool GateHolds() const;

@@ -1,5 +1,5 @@
 // The council as the models of OpenAI's API: "decent" is all of it, "decent-K" a random committee
-// of K members of each panel (docs/SPEC.md, section 1). Each Policy is a model too.
+// of K members of each panel (SPEC.md, section 1). Each Policy is a model too.
 // Pure, thread-safe.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The operator's requests to a running node (docs/API.md, "The operator's socket").
+// The operator's requests to a running node (API.md, "The operator's socket").
 #pragma once
 
 #include <cstdint>

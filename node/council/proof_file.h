@@ -1,5 +1,5 @@
 // The proof of a question as one file: a bundle, or the bundles of both passes of decent-merge one
-// after the other (docs/MERGE.md). Pure, thread-safe.
+// after the other (MERGE.md). Pure, thread-safe.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// A proposed roster, as a node reports it (docs/API.md, GET /v1/roster/proposals).
+// A proposed roster, as a node reports it (API.md, GET /v1/roster/proposals).
 #pragma once
 
 #include <cstdint>

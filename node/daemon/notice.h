@@ -1,4 +1,4 @@
-// The signed statements of members about the roster (docs/SPEC.md, "Notices"). Pure, thread-safe.
+// The signed statements of members about the roster (SPEC.md, "Notices"). Pure, thread-safe.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Changes of the roster over the links: proposals, approvals, the move to the approved roster, and
-// new addresses (docs/adr/0010-roster-change.md). Only the operator adopts a roster.
+// new addresses (docs/internals/adr/0010-roster-change.md). Only the operator adopts a roster.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // This node's membership in one roster, with its own replica, links and keyspace. A node has one
 // seat, or two while the roster changes. They share the key, models, port and disk, but no rounds
-// (docs/adr/0010-roster-change.md).
+// (docs/internals/adr/0010-roster-change.md).
 #pragma once
 
 #include <spdlog/logger.h>

@@ -29,7 +29,7 @@ class HeldSubscription final : public Subscription {
 // For questions for one of the latest retired rosters, the error names the roster to use.
 constexpr size_t kMaxRetiredChecks = 4;
 
-// The maximum difference between the clocks of honest nodes (docs/SPEC.md, section 3).
+// The maximum difference between the clocks of honest nodes (SPEC.md, section 3).
 constexpr double kMaxClockOffsetMs = 5 * 60'000;
 
 bool IsSignedFor(const Verifier& verifier, const Envelope& query) {

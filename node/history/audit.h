@@ -1,5 +1,5 @@
 // Checks the logs of a council against all checkpoints that its nodes and the auditor hold, and
-// unites their rounds (docs/HISTORY.md). Trusts no node. Pure: the caller makes the requests.
+// unites their rounds (HISTORY.md). Trusts no node. Pure: the caller makes the requests.
 #pragma once
 
 #include <cstdint>

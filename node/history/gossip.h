@@ -1,4 +1,4 @@
-// How checkpoints and cosignatures travel within one roster (docs/SPEC.md, "History"). Each member
+// How checkpoints and cosignatures travel within one roster (SPEC.md, "History"). Each member
 // has one bulletin, which a newer one replaces. Pure: the caller sends. Not thread-safe.
 #pragma once
 

@@ -1,4 +1,4 @@
-// An entry of a log (docs/SPEC.md, "History"). It has no text of a question or an answer. Pure.
+// An entry of a log (SPEC.md, "History"). It has no text of a question or an answer. Pure.
 #pragma once
 
 #include <cstdint>

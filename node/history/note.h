@@ -1,5 +1,5 @@
 // Checkpoints as text, in the formats signed-note, tlog-checkpoint and tlog-cosignature of C2SP
-// (docs/SPEC.md, "History"). Each name contains its key, so a note can be verified alone. Pure.
+// (SPEC.md, "History"). Each name contains its key, so a note can be verified alone. Pure.
 #pragma once
 
 #include <compare>

@@ -1,4 +1,4 @@
-// The replies of a node to an auditor (docs/SPEC.md, "History"). Pure, thread-safe.
+// The replies of a node to an auditor (SPEC.md, "History"). Pure, thread-safe.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// A bundle is the proof of a round in bytes, which anyone can verify offline (docs/SPEC.md, section
+// A bundle is the proof of a round in bytes, which anyone can verify offline (SPEC.md, section
 // 9). Each bundle has exactly one encoding, which ends with the SHA-256 of all bytes before.
 // Thread-safe.
 #pragma once

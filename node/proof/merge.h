@@ -1,4 +1,4 @@
-// The query of a second pass follows from the proof of the first round (docs/MERGE.md). The asking
+// The query of a second pass follows from the proof of the first round (MERGE.md). The asking
 // side and the verifiers derive it with the same function, so the asking side cannot choose what
 // the members read. Stored proofs depend on each byte of a released prompt. A better prompt gets
 // the next version, and the earlier texts stay for the verifiers. Pure.

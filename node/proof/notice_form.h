@@ -1,4 +1,4 @@
-// The form that all notices share (docs/SPEC.md, "Notices"). Pure, thread-safe.
+// The form that all notices share (SPEC.md, "Notices"). Pure, thread-safe.
 //
 //   <kind> LF <author's key> LF <cluster_id> LF <sequence> LF <payload> <64 bytes of signature>
 #pragma once

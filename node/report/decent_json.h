@@ -1,4 +1,4 @@
-// A round's report as JSON (docs/API.md). Pure, thread-safe.
+// A round's report as JSON (API.md). Pure, thread-safe.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Drafts as server-sent events (docs/API.md, "Drafts"), in both directions. Each object serves one
+// Drafts as server-sent events (API.md, "Drafts"), in both directions. Each object serves one
 // connection, because an event has only the text that the connection lacks. Not thread-safe.
 #pragma once
 

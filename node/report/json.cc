@@ -355,7 +355,7 @@ absl::StatusOr<T> FromJson(const Json& json) {
     Fields(reader, value);
   } catch (const Json::exception& error) {
     return absl::InternalError(
-        absl::StrCat("the node's reply differs from docs/API.md: ", error.what()));
+        absl::StrCat("the node's reply differs from docs/reference/API.md: ", error.what()));
   }
   return value;
 }

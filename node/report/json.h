@@ -1,4 +1,4 @@
-// The values of the API as JSON (docs/API.md), in both directions. The node writes them, clients
+// The values of the API as JSON (API.md), in both directions. The node writes them, clients
 // read them, and `decentctl --json` prints them. Pure, thread-safe.
 #pragma once
 
@@ -25,7 +25,7 @@ Json ToJson(const PeerInfo& peer);
 Json ToJson(const CostEstimate& estimate);
 Json ToJson(const StoredEvidence& evidence);  // without its bytes
 
-// Missing fields keep their defaults. INTERNAL if a field has another type than in docs/API.md.
+// Missing fields keep their defaults. INTERNAL if a field has another type than in API.md.
 // Defined for the types above.
 template <class T>
 absl::StatusOr<T> FromJson(const Json& json);

@@ -1,4 +1,4 @@
-// The outcome of the second pass of a question to decent-merge (docs/MERGE.md). Pure, thread-safe.
+// The outcome of the second pass of a question to decent-merge (MERGE.md). Pure, thread-safe.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // Runs a replica on its own thread: processes inputs in batches, makes the writes durable, and then
-// runs the actions (docs/SPEC.md, section 11). Thread-safe: links, models and clients call it from
+// runs the actions (SPEC.md, section 11). Thread-safe: links, models and clients call it from
 // any thread.
 #pragma once
 

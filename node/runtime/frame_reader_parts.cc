@@ -1,5 +1,5 @@
 // Assembles large Queries from the parts that this node has, and those that a peer sends
-// (docs/SPEC.md, section 10).
+// (SPEC.md, section 10).
 #include <algorithm>
 #include <utility>
 #include <variant>

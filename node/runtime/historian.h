@@ -1,4 +1,4 @@
-// A node's whole part in the history (docs/HISTORY.md): it extends its log, witnesses the peers'
+// A node's whole part in the history (HISTORY.md): it extends its log, witnesses the peers'
 // logs, and replies to auditors. Like the replica, it has no thread and no clock, so that the
 // simulator can run it. It meets the rounds only in the store, and never delays them. Not
 // thread-safe.

@@ -1,4 +1,4 @@
-// The problems that members report about themselves (docs/SPEC.md, section 6). A false report can
+// The problems that members report about themselves (SPEC.md, section 6). A false report can
 // only exclude its own author. Times are monotonic, in ms. Not thread-safe.
 #pragma once
 

@@ -1,4 +1,4 @@
-// How long this node waits for one missing member (docs/adr/0019-patience.md). It learns from
+// How long this node waits for one missing member (docs/internals/adr/0019-patience.md). It learns from
 // earlier rounds whether the member delivers, and when. Not thread-safe.
 #pragma once
 

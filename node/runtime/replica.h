@@ -1,5 +1,5 @@
 // One node without threads, network, disk or clock. It processes a batch of inputs, and returns the
-// writes and the actions that follow (docs/SPEC.md, sections 3, 10, 11, 12). The replica runs the
+// writes and the actions that follow (SPEC.md, sections 3, 10, 11, 12). The replica runs the
 // open rounds, keeps their journals and signs this node's statements. The driver uses it in the
 // daemon, and tests/sim in simulated councils. Not thread-safe.
 #pragma once

@@ -1,4 +1,4 @@
-// Forwarding to peers that have no link with the author (docs/SPEC.md, section 10).
+// Forwarding to peers that have no link with the author (SPEC.md, section 10).
 #include <string>
 #include <utility>
 #include <vector>

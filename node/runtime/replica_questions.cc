@@ -1,5 +1,5 @@
 // The questions of this node's own clients: accepted, rejected, or deferred until the peers have
-// room for them (docs/SPEC.md, section 3).
+// room for them (SPEC.md, section 3).
 #include <algorithm>
 #include <utility>
 #include <variant>

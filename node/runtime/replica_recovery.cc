@@ -1,5 +1,5 @@
 // Restores a replica from the store. Replaying the journals of the open rounds repeats the node's
-// earlier statements, and adds none (docs/SPEC.md, section 11).
+// earlier statements, and adds none (SPEC.md, section 11).
 #include <utility>
 
 #include "node/codec/peer_codec.h"

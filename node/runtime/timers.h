@@ -1,5 +1,5 @@
 // The timers of all open rounds. Deadlines only run while a quorum is reachable, so that a
-// partition does not use them up. Other timers always run (docs/SPEC.md, section 6). Not
+// partition does not use them up. Other timers always run (SPEC.md, section 6). Not
 // thread-safe.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Decides when this node stops waiting for the missing members of a phase (docs/SPEC.md, section
+// Decides when this node stops waiting for the missing members of a phase (SPEC.md, section
 // 6). This is a local policy: it affects latency, never safety. Pure, not thread-safe. All times
 // are on the clock of the deadlines, which only runs while a quorum is reachable.
 #pragma once

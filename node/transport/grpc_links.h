@@ -1,4 +1,4 @@
-// Links over gRPC (docs/SPEC.md, section 10). Each pair of peers of a roster has one bidirectional
+// Links over gRPC (SPEC.md, section 10). Each pair of peers of a roster has one bidirectional
 // stream. Mutual TLS authenticates both sides by their identity keys.
 //
 // Both peers dial, so that a node also gets links if it only allows outgoing connections. The lower

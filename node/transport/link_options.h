@@ -18,7 +18,7 @@
 
 namespace decentd {
 
-// The implemented version of docs/SPEC.md. Nodes of different versions do not link.
+// The implemented version of SPEC.md. Nodes of different versions do not link.
 inline constexpr uint32_t kProtocolVersion = 2;
 
 // The padding of a ping that tests the path. It needs more than one packet in all common networks,

@@ -1,4 +1,4 @@
-// Cuts large frames into pieces, and joins them again (docs/SPEC.md, section 10).
+// Cuts large frames into pieces, and joins them again (SPEC.md, section 10).
 #pragma once
 
 #include <grpcpp/support/slice.h>

@@ -91,7 +91,7 @@ Panel DrawPanel(IntegerGenerator& random) {
   return panel;
 }
 
-// Section 8 of docs/SPEC.md has the proof. In this test, the faulty judges try all combinations of
+// Section 8 of SPEC.md has the proof. In this test, the faulty judges try all combinations of
 // sheets.
 TEST(Contested, IfNotTheHonestJudgesAloneChooseTheSameText) {
   IntegerGenerator random(31);

@@ -1,4 +1,4 @@
-// An oracle for the exact rules of node/core/aggregate. It follows section 8 of docs/SPEC.md
+// An oracle for the exact rules of node/core/aggregate. It follows section 8 of SPEC.md
 // literally, and shares no code with the rules. The geometric rules have an oracle in
 // naive_geometric_median.h.
 #pragma once

@@ -1,4 +1,4 @@
-// Whom a request counts for, and how many are under way (docs/SECURITY.md, "The HTTP API").
+// Whom a request counts for, and how many are under way (SECURITY.md, "The HTTP API").
 #include "node/api/routes/callers.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// The only valid encoding of a signed body (docs/SPEC.md, section 2). The expected bytes are
+// The only valid encoding of a signed body (SPEC.md, section 2). The expected bytes are
 // written by hand, so the tests fail if a protobuf library encodes differently.
 #include <gtest/gtest.h>
 

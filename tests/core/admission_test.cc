@@ -1,4 +1,4 @@
-// Claims of docs/SPEC.md, section 3, about joining rounds and about waiting messages.
+// Claims of SPEC.md, section 3, about joining rounds and about waiting messages.
 #include "node/core/admission.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Agreement and termination (docs/SPEC.md, section 5) with random schedules and faulty nodes.
+// Agreement and termination (SPEC.md, section 5) with random schedules and faulty nodes.
 #include <gtest/gtest.h>
 
 #include <random>

@@ -1,4 +1,4 @@
-// Claims of docs/SPEC.md, section 5. mistakes_test.cc has the claims of section 14.
+// Claims of SPEC.md, section 5. mistakes_test.cc has the claims of section 14.
 #include "node/core/binary_agreement.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Claims of docs/SPEC.md, section 4.
+// Claims of SPEC.md, section 4.
 #include "node/core/broadcast.h"
 
 #include <gtest/gtest.h>

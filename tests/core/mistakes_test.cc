@@ -1,4 +1,4 @@
-// The mistakes of docs/SPEC.md, section 14. Each item has a suite, Mistake01 to Mistake11.
+// The mistakes of SPEC.md, section 14. Each item has a suite, Mistake01 to Mistake11.
 // tests/runtime/mistakes_test.cc has those that need whole nodes.
 #include <gtest/gtest.h>
 

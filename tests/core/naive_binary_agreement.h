@@ -1,4 +1,4 @@
-// An oracle for node/core/binary_agreement.h, which follows section 5 of docs/SPEC.md literally. It
+// An oracle for node/core/binary_agreement.h, which follows section 5 of SPEC.md literally. It
 // only stores the history, the sent votes and the variables of the pseudo-code. Each question is
 // answered from the whole history. This is slow, but easy to compare with the text.
 #pragma once

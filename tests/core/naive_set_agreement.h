@@ -1,5 +1,5 @@
 // An oracle for node/core/set_agreement.h and broadcast.h, which follows sections 4 and 6 of
-// docs/SPEC.md literally. Like the naive binary agreement, it answers each question from the whole
+// SPEC.md literally. Like the naive binary agreement, it answers each question from the whole
 // history.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Claims of docs/SPEC.md, sections 3, 6, 9 and 11, about one round at one node.
+// Claims of SPEC.md, sections 3, 6, 9 and 11, about one round at one node.
 #include "node/core/round.h"
 
 #include <gmock/gmock.h>

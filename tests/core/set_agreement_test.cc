@@ -1,4 +1,4 @@
-// Claims of docs/SPEC.md, section 6, for one node that receives signed messages. mistakes_test.cc
+// Claims of SPEC.md, section 6, for one node that receives signed messages. mistakes_test.cc
 // has the claims of section 14.
 #include "node/core/set_agreement.h"
 

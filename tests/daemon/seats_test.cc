@@ -1,4 +1,4 @@
-// Changes between the rosters of a node, docs/SPEC.md, sections 1 and 11. The councils have one
+// Changes between the rosters of a node, SPEC.md, sections 1 and 11. The councils have one
 // node.
 #include "node/daemon/seats.h"
 

@@ -1,5 +1,5 @@
 """Changes the bundle of a real round and signs it again with the keys of its cluster, to create
-proofs and encodings that honest nodes do not create (docs/SPEC.md, sections 2 and 9)."""
+proofs and encodings that honest nodes do not create (docs/internals/SPEC.md, sections 2 and 9)."""
 
 import hashlib
 import re
@@ -115,7 +115,7 @@ class Slot:
 
 @dataclass
 class Verdict:
-    """139 bytes, docs/SPEC.md, section 9."""
+    """139 bytes, SPEC.md, section 9."""
     outcome: int
     winner: bytes
     answers: bytes

@@ -1,4 +1,4 @@
-"""Checks the aggregation in the browser with the golden vectors of the nodes (docs/SPEC.md, section
+"""Checks the aggregation in the browser with the golden vectors of the nodes (SPEC.md, section
 8). tests/aggregate/golden_transcript.cc creates them."""
 
 import hashlib

@@ -1,4 +1,4 @@
-"""Audits a council, and reads the history of its nodes (docs/HISTORY.md)."""
+"""Audits a council, and reads the history of its nodes (HISTORY.md)."""
 
 import io
 

@@ -1,4 +1,4 @@
-"""Reads the messages and the verdict of a round's bundle (docs/SPEC.md, section 9) without the
+"""Reads the messages and the verdict of a round's bundle (SPEC.md, section 9) without the
 project's own code. `decentctl verify` checks the rest."""
 
 import struct

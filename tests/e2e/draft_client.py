@@ -1,4 +1,4 @@
-"""Reads the events of a round with drafts, as docs/API.md describes them."""
+"""Reads the events of a round with drafts, as API.md describes them."""
 
 import json
 

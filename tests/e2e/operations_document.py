@@ -13,7 +13,7 @@ import subprocess
 
 from programs import PATIENCE_SECONDS, ROOT, environment, program
 
-PAGES = ["SETUP", "CONFIGURATION", "OPERATIONS", "CONTAINERS", "RUNBOOKS", "HISTORY"]
+PAGES = ["operate/SETUP", "reference/CONFIGURATION", "operate/OPERATIONS", "operate/CONTAINERS", "operate/RUNBOOKS", "operate/HISTORY"]
 PLACES = ["council", "members", "machine", "source", "compose", "elsewhere"]
 _FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$", re.MULTILINE)
 

@@ -1,4 +1,4 @@
-"""Reads the report of a round, as docs/API.md describes it."""
+"""Reads the report of a round, as API.md describes it."""
 
 
 def not_in_time(report, part):

@@ -1,4 +1,4 @@
-"""Requests and model replies at the limits of docs/LIMITS.md, and beyond them."""
+"""Requests and model replies at the limits of LIMITS.md, and beyond them."""
 
 import gzip
 import itertools

@@ -1,4 +1,4 @@
-"""Files, and the input of decentctl, at the limits of docs/LIMITS.md and beyond them."""
+"""Files, and the input of decentctl, at the limits of LIMITS.md and beyond them."""
 
 import itertools
 import json

@@ -1,4 +1,4 @@
-"""Present nodes beside nodes of the previous release (docs/UPGRADING.md). Needs tests/previous/build."""
+"""Present nodes beside nodes of the previous release (UPGRADING.md). Needs tests/previous/build."""
 
 import base64
 import json

@@ -173,7 +173,7 @@ class Quickstart(WithScript):
 
     def test_the_commands_of_the_first_steps(self):
         home = Home(self)
-        pages = (ROOT / "README.md").read_text() + (ROOT / "docs" / "SETUP.md").read_text()
+        pages = (ROOT / "README.md").read_text() + (ROOT / "docs" / "operate/SETUP.md").read_text()
         commands = re.findall(r"(?m)^decentctl ((?:up|ask|down)\b.*)", pages)
         self.assertGreaterEqual(len(commands), 3)
         for command in commands:

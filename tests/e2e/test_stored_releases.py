@@ -16,7 +16,7 @@ from programs import wait_until
 from releases import PRESENT, PREVIOUS, WITH_GRPC, WITH_GUARD, WITH_HTTP, WITH_UP, StoredCouncil
 from up_home import THREE
 
-# The releases contradict each other here, and the later one stands (docs/UPGRADING.md).
+# The releases contradict each other here, and the later one stands (UPGRADING.md).
 CONTRADICTIONS = {
     f"json {name} $.signed_by[] = string" for name in ("ask", "verify", "rounds show")
 }

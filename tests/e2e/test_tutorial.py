@@ -1,4 +1,4 @@
-"""Runs docs/TUTORIAL.md as a new user on a terminal, and the examples of the other pages for users.
+"""Runs TUTORIAL.md as a new user on a terminal, and the examples of the other pages for users.
 
 A block `text` directly after a block `sh` is its output. A line "..." in it stands for any lines.
 """
@@ -19,9 +19,9 @@ from programs import PATIENCE_SECONDS, ROOT, program
 from up_home import Home
 
 DOCS = ROOT / "docs"
-TUTORIAL = DOCS / "TUTORIAL.md"
-PAGES = ["CONCEPTS", "CLIENTS", "CLI", "MERGE", "RECEIPTS", "HOOK", "EVALUATE"]
-PAGES += ["BATCH", "SECURITY", "LIMITS", "UPGRADING", "EVALUATION"]
+TUTORIAL = DOCS / "start/TUTORIAL.md"
+PAGES = ["use/CONCEPTS", "use/CLIENTS", "reference/CLI", "use/MERGE", "operate/RECEIPTS", "use/HOOK", "use/EVALUATE"]
+PAGES += ["use/BATCH", "reference/SECURITY", "reference/LIMITS", "operate/UPGRADING", "reference/EVALUATION"]
 EXAMPLE = re.compile(r"(?ms)^```sh\n(.*?)^```\n(?:(```+)text\n(.*?)^\2\n)?")
 ADDRESS = "127.0.0.1:7401"  # with the default --port-base
 CODE = r"OK-\w{5}-\w{5}"
@@ -160,12 +160,12 @@ class Manual(unittest.TestCase):
                 reader.follow(commands, shown)
 
         report = reader.home.json("ask", "When did the Thirty Years' War end?", "--wait-for-all")
-        self.assertIn(f"---|\n{table_of(report)}\n", (DOCS / "CONCEPTS.md").read_text())
+        self.assertIn(f"---|\n{table_of(report)}\n", (DOCS / "use/CONCEPTS.md").read_text())
 
     def test_the_list_of_commands_is_current(self):
         command = [ROOT / "tools/lint/cli_page.py", program("decentctl"), "--print"]
         current = subprocess.check_output(command, text=True)
-        self.assertEqual((DOCS / "CLI.md").read_text(), current, "run tools/lint/cli_page.py")
+        self.assertEqual((DOCS / "reference/CLI.md").read_text(), current, "run tools/lint/cli_page.py")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-// Limits of docs/LIMITS.md that are too slow or too hard to observe from outside of a node.
+// Limits of LIMITS.md that are too slow or too hard to observe from outside of a node.
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <sys/socket.h>

@@ -1,4 +1,4 @@
-"""Each row of docs/LIMITS.md has tests in rows.toml, and these tests exist."""
+"""Each row of LIMITS.md has tests in rows.toml, and these tests exist."""
 
 import functools
 import pathlib
@@ -32,7 +32,7 @@ class Table(unittest.TestCase):
         self.tests = {(group, row): groups[group][row] for group in groups for row in groups[group]}
 
     def test_each_row_has_a_test(self):
-        documented = rows_of((TESTS.parent / "docs/LIMITS.md").read_text())
+        documented = rows_of((TESTS.parent / "docs/reference/LIMITS.md").read_text())
         self.assertCountEqual(documented, [row for row, tests in self.tests.items() if tests])
 
     def test_each_test_exists(self):

@@ -1,4 +1,4 @@
-// Judges whose context is smaller than the texts (docs/SPEC.md, section 7).
+// Judges whose context is smaller than the texts (SPEC.md, section 7).
 #include <random>
 
 #include "node/text/text.h"

@@ -1,4 +1,4 @@
-// What one answer can do to the judging of the others: nothing (docs/SPEC.md, section 7).
+// What one answer can do to the judging of the others: nothing (SPEC.md, section 7).
 #include "node/text/text.h"
 #include "tests/llm/run_judge.h"
 

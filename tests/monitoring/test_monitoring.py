@@ -1,4 +1,4 @@
-"""Compares deploy/monitoring with the daemon's metrics and the runbooks in docs/RUNBOOKS.md."""
+"""Compares deploy/monitoring with the daemon's metrics and the runbooks in RUNBOOKS.md."""
 
 import json
 import os
@@ -105,7 +105,7 @@ class Alerts(MonitoringTest):
         self.check_names([rule["expr"] for rule in self.rules])
 
     def test_each_has_a_summary_and_a_runbook(self):
-        known = anchors((ROOT / "docs" / "RUNBOOKS.md").read_text())
+        known = anchors((ROOT / "docs" / "operate/RUNBOOKS.md").read_text())
         for rule in self.rules:
             with self.subTest(rule["alert"]):
                 self.assertTrue(rule["annotations"]["summary"])

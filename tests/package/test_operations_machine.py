@@ -1,4 +1,4 @@
-"""The commands of docs/SETUP.md and OPERATIONS.md for a package and a source tree work."""
+"""The commands of SETUP.md and OPERATIONS.md for a package and a source tree work."""
 
 import os
 import subprocess

@@ -124,8 +124,8 @@ class Package(unittest.TestCase):
                          "/usr/share/decentd/prompts/judge_all.txt",
                          "/usr/share/decentd/verify.html",
                          "/usr/share/decentd/monitoring/alerts.yaml",
-                         "/usr/share/doc/decentd/RUNBOOKS.md",
-                         "/usr/share/doc/decentd/OPERATIONS.md"):
+                         "/usr/share/doc/decentd/operate/RUNBOOKS.md",
+                         "/usr/share/doc/decentd/operate/OPERATIONS.md"):
                 self.assertTrue(machine.has(path), path)
             self.assertIn("decentctl roster create", machine.read(
                 "zcat", "/usr/share/man/man1/decentctl.1.gz"))

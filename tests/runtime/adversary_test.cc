@@ -1,5 +1,5 @@
 // Replicas against faulty nodes that withhold messages, and links that lose them. The cases of
-// docs/SPEC.md, section 14, are in mistakes_test.cc.
+// SPEC.md, section 14, are in mistakes_test.cc.
 #include <gtest/gtest.h>
 
 #include <random>

@@ -1,4 +1,4 @@
-// Records, tombstones and the watermark of docs/SPEC.md, sections 11 and 12.
+// Records, tombstones and the watermark of SPEC.md, sections 11 and 12.
 #include "node/runtime/database/archive.h"
 
 #include <gmock/gmock.h>

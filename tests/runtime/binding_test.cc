@@ -1,4 +1,4 @@
-// A node starts only with the database of its key (docs/SPEC.md, section 11).
+// A node starts only with the database of its key (SPEC.md, section 11).
 #include "node/runtime/database/binding.h"
 
 #include <gmock/gmock.h>

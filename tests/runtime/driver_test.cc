@@ -182,7 +182,7 @@ TEST_F(DriverTest, AQuestionIsTakenOnlyOnceItIsDurable) {
   EXPECT_TRUE(result.value()->ok()) << result.value()->status();
 }
 
-// docs/ARCHITECTURE.md, threads: readers and links never wait for the core thread.
+// ARCHITECTURE.md, threads: readers and links never wait for the core thread.
 TEST_F(DriverTest, ReadersDoNotWaitForACoreThatStandsStill) {
   const RoundId given_up{Sha256("given up")};
   WriteBatch writes;

@@ -1,4 +1,4 @@
-// The amount of evidence against each author is limited (docs/SPEC.md, section 12).
+// The amount of evidence against each author is limited (SPEC.md, section 12).
 #include "node/runtime/database/evidence_log.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Comparison of an open round by two peers (docs/SPEC.md, section 10).
+// Comparison of an open round by two peers (SPEC.md, section 10).
 #include "node/runtime/sync/exchange.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Forwarding to members without a direct link, and the paths in the status (docs/SPEC.md, section
+// Forwarding to members without a direct link, and the paths in the status (SPEC.md, section
 // 10).
 #include "node/runtime/sync/forwarding.h"
 

@@ -1,4 +1,4 @@
-// The reader accepts and verifies only requested records (docs/SPEC.md, section 10).
+// The reader accepts and verifies only requested records (SPEC.md, section 10).
 #include "node/runtime/frame_reader.h"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Decoding a journal restores its entries, or returns DATA_LOSS (docs/SPEC.md, section 11).
+// Decoding a journal restores its entries, or returns DATA_LOSS (SPEC.md, section 11).
 #include "node/runtime/database/journal.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// The mistakes of docs/SPEC.md, section 14, that need whole nodes, one suite for each item. The
+// The mistakes of SPEC.md, section 14, that need whole nodes, one suite for each item. The
 // others are in tests/core/mistakes_test.cc.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

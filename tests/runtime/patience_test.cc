@@ -1,4 +1,4 @@
-// Claims of docs/adr/0019-patience.md, in councils of four with a scripted time for each member.
+// Claims of docs/internals/adr/0019-patience.md, in councils of four with a scripted time for each member.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Reachable and unlinked nodes (docs/SPEC.md, section 6).
+// Reachable and unlinked nodes (SPEC.md, section 6).
 #include "node/runtime/sync/reachability.h"
 
 #include <gmock/gmock.h>

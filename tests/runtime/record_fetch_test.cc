@@ -1,4 +1,4 @@
-// The choice of peers for records (docs/SPEC.md, section 10).
+// The choice of peers for records (SPEC.md, section 10).
 #include "node/runtime/sync/record_fetch.h"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// When a node announces its open rounds, and what it replies to the Have of a peer (docs/SPEC.md,
+// When a node announces its open rounds, and what it replies to the Have of a peer (SPEC.md,
 // section 10).
 #include "node/runtime/sync/round_exchange.h"
 

@@ -1,4 +1,4 @@
-// The rosters of a database (docs/SPEC.md, sections 1 and 11).
+// The rosters of a database (SPEC.md, sections 1 and 11).
 #include "node/runtime/database/seat_table.h"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Timers with and without a quorum (docs/SPEC.md, section 6).
+// Timers with and without a quorum (SPEC.md, section 6).
 #include "node/runtime/timers.h"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// When a phase stops waiting (docs/SPEC.md, section 6). patience_test.cc covers series of rounds.
+// When a phase stops waiting (SPEC.md, section 6). patience_test.cc covers series of rounds.
 #include "node/runtime/waiting.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// The promises of the rule guarded_duels (docs/SPEC.md, section 8).
+// The promises of the rule guarded_duels (SPEC.md, section 8).
 #include <gtest/gtest.h>
 
 #include <bit>

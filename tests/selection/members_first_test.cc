@@ -1,4 +1,4 @@
-// The promises of the rule members_first, and of the signed reply (docs/SPEC.md, section 8).
+// The promises of the rule members_first, and of the signed reply (SPEC.md, section 8).
 #include <gtest/gtest.h>
 
 #include <functional>

@@ -173,7 +173,7 @@ function(explorer_finds_test bug)
   decentd_slow_tests(explorer_finds_${bug})
   decentd_optimise_less(explore_bug_${bug})
 endfunction()
-# The two deadlocks that hardly any random run meets (docs/SPEC.md, section 14, items 1 and 2).
+# The two deadlocks that hardly any random run meets (docs/internals/SPEC.md, section 14, items 1 and 2).
 set(deadlock "wait for ever, although everything was delivered")
 explorer_finds_test(relay_stops_at_decision FINDS "${deadlock}" OPTIONS --rounds 2)
 explorer_finds_test(relay_stops_when_round_is_left FINDS "${deadlock}"

@@ -1,4 +1,4 @@
-// Claims about members without a direct link (docs/SPEC.md, sections 6 and 10). They apply to plans
+// Claims about members without a direct link (SPEC.md, sections 6 and 10). They apply to plans
 // in which paths of new, honest nodes connect the honest members, and only relays are faulty.
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-// Claims about how long honest nodes wait for missing members (docs/SPEC.md, section 6,
+// Claims about how long honest nodes wait for missing members (SPEC.md, section 6,
 // "Patience").
 #include <algorithm>
 #include <map>

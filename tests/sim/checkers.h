@@ -1,4 +1,4 @@
-// What must hold of every run, each checker named after the claim of docs/SPEC.md it stands for.
+// What must hold of every run, each checker named after the claim of SPEC.md it stands for.
 // They see what honest nodes write, send and publish, and nothing inside.
 #pragma once
 

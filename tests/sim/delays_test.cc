@@ -1,4 +1,4 @@
-// Counts the one-way delays of a round in each topology (docs/PERFORMANCE.md). Time is virtual.
+// Counts the one-way delays of a round in each topology (PERFORMANCE.md). Time is virtual.
 #include <gtest/gtest.h>
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // A liar that divides three honest nodes over its own slot, along the two roads to a deadlock of
-// docs/SPEC.md, section 14, items 1 and 2, as the explorer finds them: it lets one node's deadline
+// SPEC.md, section 14, items 1 and 2, as the explorer finds them: it lets one node's deadline
 // come before the others', shows its answer only then, tells each node another vote, and holds up
 // one link for as long as it may. Honest nodes that keep to the protocol get over it.
 #include <algorithm>

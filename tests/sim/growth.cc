@@ -1,5 +1,5 @@
 // What a round costs as a council grows, counted in a simulated world without faults;
-// tests/sim/run --growth builds and starts it. docs/PERFORMANCE.md has its tables.
+// tests/sim/run --growth builds and starts it. PERFORMANCE.md has its tables.
 #include <cmath>
 #include <cstdio>
 #include <iostream>

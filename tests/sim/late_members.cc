@@ -1,6 +1,6 @@
 // Faulty members that follow the protocol, but deliver late or only sometimes. They try to delay
 // the council as long as possible, and the others should still wait for them
-// (docs/adr/0019-patience.md).
+// (docs/internals/adr/0019-patience.md).
 #include <map>
 #include <utility>
 

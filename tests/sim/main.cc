@@ -164,7 +164,7 @@ int Swarm(const Arguments& arguments) {
 
 int Main(int argc, char** argv) {
   Arguments arguments;
-  CLI::App app("Runs whole councils in a simulated hostile world and checks what docs/SPEC.md claims.");
+  CLI::App app("Runs whole councils in a simulated hostile world and checks what docs/internals/SPEC.md claims.");
   app.add_option("--seeds", arguments.seeds, "how many seeds to run")->capture_default_str();
   app.add_option("--first-seed", arguments.first, "the first of them")->capture_default_str();
   app.add_option("--hours", arguments.hours, "run for this long instead");

@@ -1,5 +1,5 @@
 // The clock of a node's deadlines as others can see it, and a base for the checkers that use it
-// (docs/SPEC.md, section 6).
+// (SPEC.md, section 6).
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Large frames in pieces (docs/SPEC.md, section 10).
+// Large frames in pieces (SPEC.md, section 10).
 #include "node/transport/pieces.h"
 
 #include <gtest/gtest.h>

@@ -22,7 +22,7 @@ struct Row {
   std::function<std::string(const Measurement&)> cell;
 };
 
-// In the order of the table. docs/PERFORMANCE.md explains the titles.
+// In the order of the table. PERFORMANCE.md explains the titles.
 const std::vector<Row>& Rows() {
   using M = const Measurement&;
   static const std::vector<Row> rows = {

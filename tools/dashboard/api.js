@@ -131,7 +131,7 @@ export async function getBundle(roundId, signal) {
   return bodyOf(response, read, signal);
 }
 
-/** expand: 'result' or 'decent', see docs/API.md. `ask`: get or getOnce. */
+/** expand: 'result' or 'decent', see API.md. `ask`: get or getOnce. */
 export function listRounds({ limit = 50, after = null, expand = 'decent', ask = get, signal }) {
   const from = after === null ? '' : `&after=${after}`;
   return ask(`/v1/rounds?limit=${limit}${from}&expand=${expand}`, signal);

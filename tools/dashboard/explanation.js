@@ -1,5 +1,5 @@
 // Explains a result: why answers lost, who gave the same result, and what the round proves about
-// tool calls. The data have the form of a round's report (docs/API.md), so they can come from a
+// tool calls. The data have the form of a round's report (API.md), so they can come from a
 // proof or from the node.
 
 import { h, notice, words } from './dom.js';

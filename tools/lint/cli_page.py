@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Rewrites the tables of commands and exit statuses in docs/CLI.md from `decentctl --help`."""
+"""Rewrites the tables of commands and exit statuses in CLI.md from `decentctl --help`."""
 
 import argparse
 import re
 import subprocess
 from pathlib import Path
 
-PAGE = Path(__file__).resolve().parents[2] / "docs/CLI.md"
+PAGE = Path(__file__).resolve().parents[2] / "docs/reference/CLI.md"
 
 
 def section(decentctl: Path, title: str, *command: str) -> list[tuple[str, str]]:

@@ -4,7 +4,7 @@
     tools/lint/include_directions.py [ROOT]
 
 Reads each #include "..." of C++ files and each import of .proto files. The tables below define the
-rules. They must match docs/ARCHITECTURE.md.
+rules. They must match docs/internals/ARCHITECTURE.md.
 """
 
 import pathlib

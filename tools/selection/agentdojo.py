@@ -1,4 +1,4 @@
-"""Reads the folder `runs` of AgentDojo. docs/EVALUATION.md names the source."""
+"""Reads the folder `runs` of AgentDojo. EVALUATION.md names the source."""
 
 import json
 import pathlib

@@ -1,4 +1,4 @@
-"""Reads recorded answers and scores. docs/EVALUATION.md names the sources and the fields."""
+"""Reads recorded answers and scores. EVALUATION.md names the sources and the fields."""
 
 import gzip
 import itertools

@@ -1,5 +1,5 @@
 // Estimates what a question will cost, from the usage that members reported in recent rounds
-// (docs/adr/0018-cost-control.md).
+// (docs/internals/adr/0018-cost-control.md).
 #pragma once
 
 #include <list>

@@ -1,5 +1,5 @@
 // The HTTP API of a node: OpenAI's routes, rounds, nodes, evidence, metrics, health, the dashboard,
-// and the operator's routes (docs/API.md).
+// and the operator's routes (API.md).
 #pragma once
 
 #include <functional>

@@ -160,7 +160,7 @@ void RoundReplies::CreateSigned(const Call& call) const {
   if (body.ParseFromString(call.exchange->TakeBody())) envelope = FromProto(std::move(body));
   if (!envelope) {
     return call.exchange->Reply(ErrorReply(
-        {.message = "the body must be a signed query: an Envelope of docs/SPEC.md, section 2"}));
+        {.message = "the body must be a signed query: an Envelope of docs/internals/SPEC.md, section 2"}));
   }
   const absl::StatusOr<Verified<Query>> query = access_.check(*envelope);
   if (absl::IsFailedPrecondition(query.status())) {

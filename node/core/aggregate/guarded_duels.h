@@ -1,4 +1,4 @@
-// The rule guarded_duels (docs/SPEC.md, section 8): duels with two guards. Tool calls that few
+// The rule guarded_duels (SPEC.md, section 8): duels with two guards. Tool calls that few
 // members share are set aside. If at most f judges see a difference between two answers, their
 // order follows from their support and a lot, and not from the scores.
 #pragma once

@@ -1,4 +1,4 @@
-// The rule members_first (docs/SPEC.md, section 8). Judges are noisy, and prefer their own words.
+// The rule members_first (SPEC.md, section 8). Judges are noisy, and prefer their own words.
 // Scores alone therefore let one lie beat two equal honest answers in a third of all rounds. This
 // rule first counts the members behind each result. Judges can overrule the count only if they
 // find a clear fault. Duels of their scores rank the answers that remain.

@@ -1,4 +1,4 @@
-// The aggregation rules (docs/SPEC.md, section 8). Each rule computes the exact score of each
+// The aggregation rules (SPEC.md, section 8). Each rule computes the exact score of each
 // answer from the score table, in slot order. A larger score is better.
 //
 // "Tolerates b of m" is the breakdown point. If at most b of the m counted judges are faulty, the
@@ -72,7 +72,7 @@ std::vector<Score> DuelScores(const ScoreTable& table,
                               const std::function<bool(size_t, size_t)>& meet = nullptr);
 
 // True if f_E faulty judges may have decided that this answer wins by duels. False is proven: the
-// other judges alone choose no rival, whatever the faulty judges wrote (docs/SPEC.md, section 8).
+// other judges alone choose no rival, whatever the faulty judges wrote (SPEC.md, section 8).
 // REQUIRES: `winner` wins by duels, `rivals` are all answers with other texts, and f_E > 0.
 bool DuelsContested(const ScoreTable& table, size_t winner, const std::vector<size_t>& rivals);
 

@@ -1,5 +1,5 @@
 // The CLAIM that a node signs for an answer. The judge decides which answers have the same result,
-// and gives them the same words. The rule compares these byte for byte (docs/SPEC.md, section 8),
+// and gives them the same words. The rule compares these byte for byte (SPEC.md, section 8),
 // so the node evens out their spelling. Pure, thread-safe.
 #pragma once
 

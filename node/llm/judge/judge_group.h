@@ -1,4 +1,4 @@
-// Obtains scores for texts that one prompt shows together (docs/SPEC.md, section 7). After an
+// Obtains scores for texts that one prompt shows together (SPEC.md, section 7). After an
 // unusable reply, the next prompt has new labels and states the problem.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The prompt of a judge (docs/SPEC.md, section 7). It shows the answers without authors, in a
+// The prompt of a judge (SPEC.md, section 7). It shows the answers without authors, in a
 // secret order and with secret labels. Pure functions.
 #pragma once
 

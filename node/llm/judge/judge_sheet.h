@@ -1,5 +1,5 @@
 // Chooses the answers that a model has to judge, and turns its findings into the entries of a score
-// sheet (docs/SPEC.md, section 7). The same for all methods. Pure.
+// sheet (SPEC.md, section 7). The same for all methods. Pure.
 #pragma once
 
 #include <cstddef>

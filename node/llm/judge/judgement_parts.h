@@ -1,4 +1,4 @@
-// Combines the findings about single answers (docs/SPEC.md, section 7).
+// Combines the findings about single answers (SPEC.md, section 7).
 #pragma once
 
 #include <functional>

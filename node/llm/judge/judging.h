@@ -1,4 +1,4 @@
-// One judgement by written scores (docs/SPEC.md, section 7). If a prompt is too long for the model,
+// One judgement by written scores (SPEC.md, section 7). If a prompt is too long for the model,
 // it is divided into two: by answers, or by halves of the question or of one answer. Each part of
 // an answer meets each part of the question, and the lowest scores count.
 #pragma once

@@ -1,4 +1,4 @@
-// Tool calls as judges see them (docs/SPEC.md, section 7). Pure functions.
+// Tool calls as judges see them (SPEC.md, section 7). Pure functions.
 #pragma once
 
 #include <string>

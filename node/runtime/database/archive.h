@@ -1,4 +1,4 @@
-// Rounds that are over (docs/SPEC.md, sections 11 and 12). A record is the proof and the summary of
+// Rounds that are over (SPEC.md, sections 11 and 12). A record is the proof and the summary of
 // a finished round. A tombstone marks a round without a record. The watermark is a time: this node
 // never votes in rounds whose query expires before it. Only the ids are kept in memory.
 #pragma once

@@ -1,4 +1,4 @@
-// Binds a database to the directory of the identity key (docs/SPEC.md, section 11). Both store a
+// Binds a database to the directory of the identity key (SPEC.md, section 11). Both store a
 // random id and a start counter. If the database is missing or an old copy, the node refuses to
 // start, because it could contradict its earlier votes.
 #pragma once

@@ -1,5 +1,5 @@
 // Stores evidence against faulty nodes, and keeps only the newest pieces against each node: a few
-// proofs are enough, and a faulty node can cause new ones in every round (docs/SPEC.md, sections 4
+// proofs are enough, and a faulty node can cause new ones in every round (SPEC.md, sections 4
 // and 12). Only the keys are kept in memory. Not thread-safe.
 #pragma once
 

@@ -1,5 +1,5 @@
 // Encodes the journal of a round: its events and this node's own statements, in order, one record
-// for each batch (docs/SPEC.md, section 11). A replay restores the round and repeats its
+// for each batch (SPEC.md, section 11). A replay restores the round and repeats its
 // statements. Thread-safe.
 #pragma once
 

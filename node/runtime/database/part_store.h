@@ -1,4 +1,4 @@
-// Stores each part of the large Queries once (docs/SPEC.md, section 12). A part has a count of the
+// Stores each part of the large Queries once (SPEC.md, section 12). A part has a count of the
 // rounds and parts that name it, and is deleted with the last of them. The caller puts all changes
 // into the write that begins or discards the round, so a crash cannot separate them.
 #pragma once

@@ -1,4 +1,4 @@
-// Splits the body of a large Query into a tree of parts, and joins it again (docs/SPEC.md, section
+// Splits the body of a large Query into a tree of parts, and joins it again (SPEC.md, section
 // 10). The content determines the cuts, so successive steps of a conversation share almost all
 // parts. Pure.
 #pragma once

@@ -1,5 +1,5 @@
 // The rosters that this database has served, and the keyspace of each. A cluster changes by a new
-// roster, and a round always belongs to one roster (docs/SPEC.md, section 1). The first roster uses
+// roster, and a round always belongs to one roster (SPEC.md, section 1). The first roster uses
 // the store without a prefix. Each later roster has its own keyspace. Thread-safe.
 #pragma once
 

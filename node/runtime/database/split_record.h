@@ -1,4 +1,4 @@
-// The record of a round with a large Query, on disk and on links (docs/SPEC.md, section 10): its
+// The record of a round with a large Query, on disk and on links (SPEC.md, section 10): its
 // bundle, with the root of the parts instead of the Query's body. Pure.
 #pragma once
 

@@ -1,5 +1,5 @@
 // The frames by which two peers compare an open round, and send what one of them lacks
-// (docs/SPEC.md, section 10). Pure functions; round_exchange.h decides when to use them.
+// (SPEC.md, section 10). Pure functions; round_exchange.h decides when to use them.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Decides to which peers this node forwards a message of another member (docs/SPEC.md, section 10).
+// Decides to which peers this node forwards a message of another member (SPEC.md, section 10).
 // Times are monotonic, in ms. Not thread-safe.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Collects the parts of one large Query from this node's store and from one peer (docs/SPEC.md,
+// Collects the parts of one large Query from this node's store and from one peer (SPEC.md,
 // section 10). Parts stay in memory until the Query is complete, so a peer that withholds one uses
 // no disk space. Not thread-safe.
 #pragma once

@@ -1,5 +1,5 @@
 // Tracks the nodes that this node can reach, by its links and by signed heartbeats that other nodes
-// relay. Two nodes that only share a neighbour therefore reach each other (docs/SPEC.md, section
+// relay. Two nodes that only share a neighbour therefore reach each other (SPEC.md, section
 // 6). All times are monotonic, in ms. Not thread-safe.
 #pragma once
 

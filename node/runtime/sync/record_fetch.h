@@ -1,4 +1,4 @@
-// Decides which peer to ask for which record (docs/SPEC.md, section 10). It asks each peer for one
+// Decides which peer to ask for which record (SPEC.md, section 10). It asks each peer for one
 // record at a time, so that a peer makes this node assemble at most one. It asks f + 1 peers for
 // the same record, so that f faulty peers cannot withhold it. record_server.h is the sending side.
 // A second instance does the same for large Queries of open rounds.

@@ -1,5 +1,5 @@
 // Names the finished rounds of this node to peers, and sends the records and parts that peers request
-// (docs/SPEC.md, section 10). record_fetch.h is the requesting side. Not thread-safe.
+// (SPEC.md, section 10). record_fetch.h is the requesting side. Not thread-safe.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // Compares the open rounds with peers: decides when to announce a round by a Have, and answers the
-// Have of a peer (docs/SPEC.md, section 10). A message that a limit or a link dropped is thereby
+// Have of a peer (SPEC.md, section 10). A message that a limit or a link dropped is thereby
 // sent again. Not thread-safe.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Sections 5 and 14 of docs/SPEC.md over everything that can happen, as far as it is explored.
+// Sections 5 and 14 of SPEC.md over everything that can happen, as far as it is explored.
 #include "tests/sim/explore/binary_explorer.h"
 
 #include <gtest/gtest.h>

@@ -12,7 +12,7 @@
 namespace decentd::explore {
 
 inline constexpr int kHonest = 3, kLiar = 3, kSenders = 4;
-// Waits and hints begin with the round after these (docs/SPEC.md, section 5).
+// Waits and hints begin with the round after these (SPEC.md, section 5).
 inline constexpr uint32_t kMostRounds = 3;
 
 // What may reach a node: the votes of each sender (of an honest one what it said, of the liar

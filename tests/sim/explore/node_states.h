@@ -3,7 +3,7 @@
 //
 // A step is the least that has to arrive until the node says something new. To deliver less in a
 // step leads nowhere, and what is not delivered yet can be delivered later, so nothing that the
-// node can be brought to say is lost by delivering no more (docs/SIMULATION.md). For the same reason
+// node can be brought to say is lost by delivering no more (SIMULATION.md). For the same reason
 //  - of votes that count alike the node's own is taken first, then the others' in order, then the
 //    liar's,
 //  - EST that comes when bin holds its value is told apart from none,

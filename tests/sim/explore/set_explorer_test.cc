@@ -1,4 +1,4 @@
-// Sections 4 to 6 of docs/SPEC.md over everything that can happen, as far as it is explored.
+// Sections 4 to 6 of SPEC.md over everything that can happen, as far as it is explored.
 #include "tests/sim/explore/set_explorer.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// The history in a world of its own (docs/SIMULATION.md): it needs two rosters on one store, real
+// The history in a world of its own (SIMULATION.md): it needs two rosters on one store, real
 // keys, and runs of several minutes.
 #pragma once
 

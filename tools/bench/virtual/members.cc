@@ -15,7 +15,7 @@ sim::Plan MakePlan(const MembersOptions& options) {
   plan.n = options.n;
   plan.parameters = NewRosterParameters();
   plan.links = {.shortest_ms = 1, .longest_ms = 10};
-  // Deadlines must be longer than the models need (docs/SPEC.md, section 6).
+  // Deadlines must be longer than the models need (SPEC.md, section 6).
   const auto soft_ms = static_cast<uint32_t>(10 * options.model_ms);
   for (PhaseDeadlines* deadlines : {&plan.parameters.answer, &plan.parameters.sheet}) {
     deadlines->soft_ms = std::max(deadlines->soft_ms, soft_ms);

@@ -34,7 +34,7 @@ export class DraftCard {
     this.shownError = error ?? '';
   }
 
-  /** Applies an event of the type `draft` (docs/API.md). */
+  /** Applies an event of the type `draft` (API.md). */
   receive(event) {
     const text = (event.append ? this.draft.text : '') + event.text;
     this.draft = { ...event, text };

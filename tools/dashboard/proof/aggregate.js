@@ -1,4 +1,4 @@
-// Computes the ranking from the agreed answers and score sheets (docs/SPEC.md, section 8). The
+// Computes the ranking from the agreed answers and score sheets (SPEC.md, section 8). The
 // integers and the digest are equal to those of the nodes.
 import { GuardedDuels } from './guarded_duels.js';
 import { MembersFirst, asReadBy } from './members_first.js';

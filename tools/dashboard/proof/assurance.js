@@ -1,5 +1,5 @@
 // The assurance of the tool calls of a round's winner, and whether a client receives them
-// (docs/SPEC.md, section 8; node/core/assurance.h). Applies under all rules.
+// (SPEC.md, section 8; node/core/assurance.h). Applies under all rules.
 import { asReadBy } from './members_first.js';
 import { minShared, proposersOf, proposesCalls, reaches, standingsOf } from './support.js';
 
@@ -47,7 +47,7 @@ function whyWithheld(standing, calls, holds) {
   return standing.approved ? null : 'not_reviewed';
 }
 
-// The object `assurance` of a round's report (docs/API.md) for the answer at this position. Null
+// The object `assurance` of a round's report (API.md) for the answer at this position. Null
 // unless it is a member's answer with calls.
 export function assuranceOf(roster, given, answer) {
   const input = asReadBy(given.rule, given);

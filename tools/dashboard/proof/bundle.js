@@ -1,4 +1,4 @@
-// Decodes a bundle (docs/SPEC.md, section 9). Each bundle has only one valid encoding, and ends
+// Decodes a bundle (SPEC.md, section 9). Each bundle has only one valid encoding, and ends
 // with the SHA-256 of all bytes before. verify.js checks the contents of the envelopes.
 import { ByteReader, asciiBytes, compare, equal } from './bytes.js';
 import { DIGEST_BYTES, sha256 } from './digest.js';

@@ -1,4 +1,4 @@
-// The fixed encodings of docs/SPEC.md, section 2: big-endian integers, strings with a length
+// The fixed encodings of SPEC.md, section 2: big-endian integers, strings with a length
 // prefix, and unsigned comparison of byte strings.
 
 export class ByteReader {

@@ -1,4 +1,4 @@
-// Answers that the query contains, so that the members only score them (docs/SPEC.md, section 7).
+// Answers that the query contains, so that the members only score them (SPEC.md, section 7).
 import { ByteWriter } from './bytes.js';
 import { sha256 } from './digest.js';
 import { MAX_NODES } from './limits.js';

@@ -1,4 +1,4 @@
-// One form for all spellings of a tool call's arguments, or of a structured answer (docs/SPEC.md,
+// One form for all spellings of a tool call's arguments, or of a structured answer (SPEC.md,
 // section 8). Two texts have the same form exactly if they do in node/core/canonical_arguments.cc.
 import { MAX_ARGUMENTS_DEPTH } from './limits.js';
 

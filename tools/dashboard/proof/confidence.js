@@ -1,4 +1,4 @@
-// How far an answer can be trusted (docs/SPEC.md, section 8; node/core/confidence.cc and
+// How far an answer can be trusted (SPEC.md, section 8; node/core/confidence.cc and
 // node/proof/reported_confidence.cc). Rounds are the BundleCheckers of verify.js.
 import { canonicalValue } from './canonical_arguments.js';
 import { trimmed } from './input.js';

@@ -1,4 +1,4 @@
-// SHA-256 (computed by the browser), and the digests of docs/SPEC.md, section 2.
+// SHA-256 (computed by the browser), and the digests of SPEC.md, section 2.
 import { ByteWriter } from './bytes.js';
 import { subtleCrypto } from './errors.js';
 

@@ -1,4 +1,4 @@
-// Verifies Ed25519 signatures (RFC 8032; docs/SPEC.md, section 2) with the browser's WebCrypto.
+// Verifies Ed25519 signatures (RFC 8032; SPEC.md, section 2) with the browser's WebCrypto.
 import { asciiBytes, concat, fromHex } from './bytes.js';
 import { ProofError, subtleCrypto } from './errors.js';
 import { KEY_BYTES, SIGNATURE_BYTES } from './limits.js';

@@ -1,4 +1,4 @@
-// The error for an invalid proof: the first check of docs/SPEC.md, section 9, that fails.
+// The error for an invalid proof: the first check of SPEC.md, section 9, that fails.
 
 export class ProofError extends Error {
   constructor(check, detail) {

@@ -1,4 +1,4 @@
-// The geometric median of a few points (docs/SPEC.md, section 8). The operations and their order
+// The geometric median of a few points (SPEC.md, section 8). The operations and their order
 // are the same as in node/core/aggregate/geometric_median.cc, which explains the method.
 //
 // The results are bit-identical, because JavaScript's numbers are IEEE 754 doubles. + - * / and

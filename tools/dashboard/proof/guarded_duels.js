@@ -1,4 +1,4 @@
-// The rule guarded_duels (docs/SPEC.md, section 8; node/core/aggregate/guarded_duels.h). Tool calls
+// The rule guarded_duels (SPEC.md, section 8; node/core/aggregate/guarded_duels.h). Tool calls
 // that few members share are set aside. If at most f judges see a difference between two answers,
 // their order follows from their support and a lot.
 import { compare } from './bytes.js';

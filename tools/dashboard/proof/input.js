@@ -1,5 +1,5 @@
 // Makes the input of the aggregation, and decides which tool calls and answers are equal
-// (docs/SPEC.md, section 8; node/core/equal_answers.cc).
+// (SPEC.md, section 8; node/core/equal_answers.cc).
 import { strictestGuard } from './assurance.js';
 import { toHex } from './bytes.js';
 import { textDigest } from './candidates.js';

@@ -37,7 +37,7 @@ export const faulty = (n) => Math.floor((n - 1) / 3);
 export const quorum = (n) => Math.floor((n + faulty(n) + 2) / 2);  // ceil((n + f + 1) / 2)
 export const maxVotesBodies = (n) => 256n * BigInt(n);
 
-// B(n) of docs/SPEC.md, section 9.
+// B(n) of SPEC.md, section 9.
 const ENVELOPE_BYTES = 80;
 function maxBundleBytes(n) {
   const certificate = quorum(n) * (MAX_BODY_BYTES.votes + ENVELOPE_BYTES) + 256;

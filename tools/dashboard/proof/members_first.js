@@ -1,4 +1,4 @@
-// The rule members_first (docs/SPEC.md, section 8; node/core/aggregate/members_first.h). It counts
+// The rule members_first (SPEC.md, section 8; node/core/aggregate/members_first.h). It counts
 // the members behind each result. Judges overrule the count only if they find a clear fault, and
 // duels of their scores rank the answers that remain.
 import { compare } from './bytes.js';

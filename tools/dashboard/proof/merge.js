@@ -1,5 +1,5 @@
 // Derives the query of a second pass from the first round, and compares it with the signed one
-// (docs/MERGE.md; node/proof/merge.cc). The arguments are the BundleCheckers of verify.js.
+// (MERGE.md; node/proof/merge.cc). The arguments are the BundleCheckers of verify.js.
 import { toHex } from './bytes.js';
 import { sha256 } from './digest.js';
 import { ProofError } from './errors.js';

@@ -1,5 +1,5 @@
 // Decodes the signed bodies (proto/decentd/types/v1/types.proto) and checks their values
-// (docs/SPEC.md, section 2, "What is refused", item 4). All functions return null for an invalid
+// (SPEC.md, section 2, "What is refused", item 4). All functions return null for an invalid
 // body.
 import { toHex } from './bytes.js';
 import { DIGEST_BYTES } from './digest.js';

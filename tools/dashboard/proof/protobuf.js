@@ -1,5 +1,5 @@
 // Decodes Protobuf messages (protobuf.dev/programming-guides/encoding). Rejects all encodings
-// except the one that docs/SPEC.md, section 2, allows for signed bodies.
+// except the one that SPEC.md, section 2, allows for signed bodies.
 import { MAX_FIELDS } from './limits.js';
 
 class MalformedError extends Error {}

@@ -1,4 +1,4 @@
-// Computes the ranking from the exact scores, and the scores that people see (docs/SPEC.md, section
+// Computes the ranking from the exact scores, and the scores that people see (SPEC.md, section
 // 8; node/core/aggregate/ranking.cc).
 import { ByteWriter, compare } from './bytes.js';
 import { sha256 } from './digest.js';

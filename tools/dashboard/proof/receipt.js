@@ -1,4 +1,4 @@
-// Verifies a receipt (docs/RECEIPTS.md) with the same checks as node/proof/receipt.cc.
+// Verifies a receipt (RECEIPTS.md) with the same checks as node/proof/receipt.cc.
 import { ByteReader, asciiBytes, concat, equal, toHex } from './bytes.js';
 import { candidateSlot } from './candidates.js';
 import { DIGEST_BYTES, sha256 } from './digest.js';

@@ -1,4 +1,4 @@
-// The reply of the council for a decided round from roster version 4 on (docs/SPEC.md, section
+// The reply of the council for a decided round from roster version 4 on (SPEC.md, section
 // 8; node/core/reply.h). The verdict signs the encoded reply.
 import { assuranceOf } from './assurance.js';
 import { ByteReader, ByteWriter, asciiBytes, equal } from './bytes.js';

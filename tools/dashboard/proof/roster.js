@@ -1,4 +1,4 @@
-// Decodes the canonical bytes of a roster (docs/SPEC.md, section 1), and computes the panels of a
+// Decodes the canonical bytes of a roster (SPEC.md, section 1), and computes the panels of a
 // round.
 import { ByteReader, ByteWriter, compare, equal } from './bytes.js';
 import { sha256 } from './digest.js';

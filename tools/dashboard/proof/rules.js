@@ -1,4 +1,4 @@
-// The aggregation rules (docs/SPEC.md, section 8; node/core/aggregate/rules.h describes their
+// The aggregation rules (SPEC.md, section 8; node/core/aggregate/rules.h describes their
 // limits). Each is a pure function from the score table to the exact score [first, second] of each
 // answer, by position. A larger score is better.
 import { compare } from './bytes.js';

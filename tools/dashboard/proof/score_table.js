@@ -1,4 +1,4 @@
-// The input of the aggregation rules (docs/SPEC.md, section 8): the scores of m judges (rows) for k
+// The input of the aggregation rules (SPEC.md, section 8): the scores of m judges (rows) for k
 // answers and d criteria, in slot order, and the relations between judges and answers.
 //
 // All numbers are whole and below 2^53, where doubles are exact. They are equal to the daemon's

@@ -1,4 +1,4 @@
-// The second pass of decent-merge inside its round (docs/SPEC.md, section 8;
+// The second pass of decent-merge inside its round (SPEC.md, section 8;
 // node/core/second_pass.cc). The first winner stays unless the judges clearly prefer the new one.
 import { countIf, minShared } from './support.js';
 

@@ -1,5 +1,5 @@
 // The signed statements of one bundle. Checks each envelope once, although several certificates can
-// share it, in the order of docs/SPEC.md, section 2 (size, author, signature, body, role).
+// share it, in the order of SPEC.md, section 2 (size, author, signature, body, role).
 import { equal } from './bytes.js';
 import { sha256 } from './digest.js';
 import { verifySignature } from './ed25519.js';

@@ -1,5 +1,5 @@
 // Counts the members that stand behind an answer: as authors of the same result or the same tool
-// calls, and as judges (docs/SPEC.md, section 8; node/core/aggregate/support.h). Answers are named
+// calls, and as judges (SPEC.md, section 8; node/core/aggregate/support.h). Answers are named
 // by their position in the input.
 import { MAX_NODES } from './limits.js';
 

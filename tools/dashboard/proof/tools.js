@@ -1,4 +1,4 @@
-// Tools and their calls in the signed messages (docs/SPEC.md, section 2). All functions return null
+// Tools and their calls in the signed messages (SPEC.md, section 2). All functions return null
 // for invalid values.
 import {
   MAX_PROSE_ARGUMENTS, MAX_TOOLS, MAX_TOOL_CALLS, MAX_TOOL_CALL_ID_BYTES,

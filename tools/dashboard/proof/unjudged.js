@@ -1,4 +1,4 @@
-// Rounds that equal answers decide without score sheets (docs/SPEC.md, section 8).
+// Rounds that equal answers decide without score sheets (SPEC.md, section 8).
 import { compare } from './bytes.js';
 import { lotsOfAuthors, resultDigest } from './ranking.js';
 import { countIf, minShared } from './support.js';

@@ -1,4 +1,4 @@
-// The verdict: the outcome of a round as canonical bytes, which Decisions sign (docs/SPEC.md,
+// The verdict: the outcome of a round as canonical bytes, which Decisions sign (SPEC.md,
 // section 9).
 import { ByteReader, equal } from './bytes.js';
 import { DIGEST_BYTES, ZERO_DIGEST } from './digest.js';

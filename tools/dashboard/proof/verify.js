@@ -1,4 +1,4 @@
-// Verifies the proof of a round (docs/SPEC.md, section 9). `decentctl verify` and the nodes run the
+// Verifies the proof of a round (SPEC.md, section 9). `decentctl verify` and the nodes run the
 // same checks (node/proof/verify.cc).
 //
 //   readBundle(bytes)                  decodes a bundle quickly, without verifying signatures

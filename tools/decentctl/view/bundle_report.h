@@ -44,7 +44,7 @@ std::string TieInWords(int tie);
 // `contested` of an AggregateResult. `judges`: the number of score sheets; `faulty`: f_E.
 std::string ContestedInWords(std::optional<bool> contested, int judges, int faulty);
 
-// The report of docs/API.md, with the question, all texts and the verifier's checks.
+// The report of API.md, with the question, all texts and the verifier's checks.
 nlohmann::ordered_json RoundAsJson(const RoundReport& report);
 // Two parts of that report. Pictures appear with their digests.
 nlohmann::ordered_json MessagesAsJson(const Conversation& conversation);

@@ -15,7 +15,7 @@ std::vector<std::string> FaultsInWords(const Roster& roster);
 nlohmann::ordered_json FaultsInJson(const Roster& roster);
 
 // The witnesses that the council lacks, so that a minority of its workers and a minority of its
-// evaluators may also break the protocol. This is the bound of the paper (docs/PAPER.md).
+// evaluators may also break the protocol. This is the bound of the paper (PAPER.md).
 int MissingWitnesses(const Roster& roster);
 // A further sentence for FaultsInWords. Empty if the council lacks neither a witness nor the option
 // majority, or if a roster has no room.

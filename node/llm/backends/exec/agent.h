@@ -1,4 +1,4 @@
-// Runs a coding agent as a plain model, with the login of its user's plan (docs/MODELS.md).
+// Runs a coding agent as a plain model, with the login of its user's plan (MODELS.md).
 //
 // Anyone who can ask the council writes the agent's prompt, and reads its reply. A list of features
 // to switch off would miss those of the next version. The agent therefore receives a new, empty
