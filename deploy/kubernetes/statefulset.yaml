@@ -45,7 +45,7 @@ spec:
         # the node's card at each. A node reads no secret that its group may read too, as secrets of
         # pods with an fsGroup are, hence the copies.
         - name: identity
-          image: decentd:0.4.0
+          image: decentd:0.5.0
           command:
             - /bin/sh
             - -euc
@@ -82,7 +82,7 @@ spec:
             limits: {memory: 512Mi}
       containers:
         - name: decentd
-          image: decentd:0.4.0
+          image: decentd:0.5.0
           ports:
             - {name: peers, containerPort: 7400}
             - {name: http, containerPort: 8400}

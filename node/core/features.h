@@ -11,7 +11,7 @@
 
 namespace decentd {
 
-inline constexpr int kNewestRosterVersion = 5;
+inline constexpr int kNewestRosterVersion = 6;
 
 enum class Feature : uint8_t {
   kGuardedDuels,
@@ -41,6 +41,8 @@ enum class Feature : uint8_t {
   kAuthorsFinishReason,
   kMergePromptVersion,
   kChosenMembers,
+  kReview,
+  kCancellation,
 };
 
 // The treatment of a question or a roster that uses a feature which its version lacks.
@@ -82,6 +84,8 @@ inline constexpr FeatureRow kFeatures[] = {
     {Feature::kAuthorsFinishReason, 5, IfMissing::kDrop, "the finish reason of a text's authors"},
     {Feature::kMergePromptVersion, 5, IfMissing::kDrop, "the version of the merge's prompt"},
     {Feature::kChosenMembers, 5, IfMissing::kReject, "a choice of members"},
+    {Feature::kReview, 6, IfMissing::kReject, "a review"},
+    {Feature::kCancellation, 6, IfMissing::kReject, "a cancellation"},
 };
 
 constexpr const FeatureRow& RowOf(Feature feature) {

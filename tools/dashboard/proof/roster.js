@@ -18,7 +18,7 @@ export const PHASE_SHEET = 1;
 const MAGIC = 'decentd/roster';
 const VERSION = 1;
 const VERSION_WITH_PATIENCE = 2;  // only if the values differ from the defaults
-const VERSION_3 = 3, VERSION_4 = 4, VERSION_5 = 5;
+const VERSION_3 = 3, VERSION_4 = 4, VERSION_5 = 5, VERSION_6 = 6;
 const DEFAULT_MIN_CALL_SCORE = 10;  // points
 const DEFAULT_PATIENCE = [30_000, 3];  // minimum in milliseconds, factor
 const DEFAULT_FAULTY = 0xFFFF;
@@ -77,7 +77,7 @@ export async function decodeRoster(bytes) {
   const in_ = new ByteReader(bytes, refuse);
   if (!equal(in_.raw(MAGIC.length), new ByteWriter().ascii(MAGIC).bytes())) refuse();
   const version = in_.u16();
-  if (version < VERSION || version > VERSION_5) refuse();
+  if (version < VERSION || version > VERSION_6) refuse();
   const version3 = version >= VERSION_3, version4 = version >= VERSION_4;  // or a later one
   const version5 = version >= VERSION_5;
   const epoch = in_.u32();

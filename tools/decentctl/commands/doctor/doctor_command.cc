@@ -139,7 +139,7 @@ Finding CheckRule(const Roster& roster) {
                          : "one member's answer can win against a result that the others share; "
                            "nodes withhold such a tool call";
   return {State::kWarning, "rule", absl::StrCat("with ", rule, ", ", risk),
-          "when all nodes run version 0.4, change to members_first: 'decentctl roster upgrade', or "
+          "when all nodes run version 0.5, change to members_first: 'decentctl roster upgrade', or "
           "'decentctl up --upgrade' for a council of 'up'"};
 }
 

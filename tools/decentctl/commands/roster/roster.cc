@@ -260,10 +260,10 @@ void AddRuleOptions(CLI::App* command, RosterArguments& arguments, const char* d
       ->check(CLI::IsMember(RuleNames()));
   command
       ->add_option("--roster-version", arguments.version,
-                   Concat("5 needs decentd 0.4 on all members, 4 needs 0.3, and 3 needs 0.2 "
-                          "(default: ",
+                   Concat("6 needs decentd 0.5 on all members, 5 needs 0.4, 4 needs 0.3, "
+                          "and 3 needs 0.2 (default: ",
                           default_version, ")"))
-      ->check(CLI::IsMember({1, 3, 4, kNewestRosterVersion}));
+      ->check(CLI::IsMember({1, 3, 4, 5, kNewestRosterVersion}));
   command->add_flag("--majority", arguments.majority, kMajorityHelp);
 }
 
@@ -321,7 +321,7 @@ void AddRosterCommands(CLI::App& app, Context& context) {
   SetAction(remove, context, [arguments, &context] { return RunRemove(*arguments, context); });
 
   CLI::App* upgrade = roster->add_subcommand(
-      "upgrade", "Change a roster to version 5 and increment its epoch; all nodes need decentd 0.4");
+      "upgrade", "Change a roster to version 6 and increment its epoch; all nodes need decentd 0.5");
   AddChangeOptions(upgrade, *arguments);
   AddRuleOptions(upgrade, *arguments, "5");
   SetExamples(upgrade, {"decentctl roster upgrade --roster roster.yaml --out next.yaml"});

@@ -301,7 +301,7 @@ void AddUpCommands(CLI::App& app, Context& context) {
                   "Send DECENTD_API_KEY or DECENTD_API_KEY_N to another server than before");
   start->add_flag(
       "--upgrade", arguments->upgrade,
-      "Move the council to roster version 5, the rule members_first and the limits for 'batch'");
+      "Move the council to roster version 6, the rule members_first and the limits for 'batch'");
   start->add_option("--bin", arguments->bin, "Folder of decentd (default: near this program)");
   AddJsonFlag(start, arguments->json);
   SetExamples(start, {"decentctl up openai/gpt-6-luna anthropic/claude-sonnet-5-5 ollama/llama3.2",
