@@ -64,6 +64,12 @@ std::optional<SheetEntry> ReadEntry(const Roster& roster, const types::v1::Sheet
   entry.partial = e.partial();
   entry.same_result = e.same_result();
   entry.scores.assign(e.scores().begin(), e.scores().end());
+  if (static_cast<size_t>(e.findings_size()) > limits::kMaxFindings) return std::nullopt;
+  for (const types::v1::FindingScore& score : e.findings()) {
+    if (score.points() > limits::kMaxScore / 1000) return std::nullopt;
+    if (score.reason().size() > limits::kMaxReasonBytes) return std::nullopt;
+    entry.findings.push_back({score.points(), score.claim(), score.reason(), score.misplaced()});
+  }
   return entry;
 }
 
@@ -81,6 +87,7 @@ std::optional<Sheet> ReadSheet(const Roster& roster, const types::v1::Sheet& pro
   if (proto.has_parent_winner()) {
     sheet.parent_winner = ReadEntry(roster, proto.parent_winner());
     if (!sheet.parent_winner || proto.parent_winner().author() != 0) return std::nullopt;
+    if (!sheet.parent_winner->findings.empty()) return std::nullopt;
   }
   return sheet;
 }

@@ -7,6 +7,22 @@
 #include <utility>
 
 namespace decentd::fields {
+namespace {
+
+bool IsLineWithin(const std::string& text, size_t max_bytes) {
+  return text.size() <= max_bytes &&
+         std::ranges::none_of(text, [](unsigned char c) { return c < ' '; });
+}
+
+bool IsFinding(const types::v1::Finding& one) {
+  return one.severity() <= static_cast<uint32_t>(Severity::kCritical) && !one.text().empty() &&
+         IsLineWithin(one.text(), limits::kMaxFindingBytes) &&
+         IsLineWithin(one.file(), limits::kMaxFindingFileBytes) &&
+         IsLineWithin(one.quote(), limits::kMaxFindingQuoteBytes) &&
+         (one.line() > 0 || (one.file().empty() && one.quote().empty()));
+}
+
+}  // namespace
 
 bool HasKnownFields(std::string_view bytes, const google::protobuf::Descriptor& type,
                     size_t& fields_left) {
@@ -74,9 +90,16 @@ std::optional<Answer> ReadAnswer(types::v1::Answer* proto) {
   if (proto->text().empty() && calls->empty()) return std::nullopt;
   if (proto->model().size() > limits::kMaxModelNameBytes) return std::nullopt;
   if (proto->finish_reason().size() > limits::kMaxModelNameBytes) return std::nullopt;
+  if (static_cast<size_t>(proto->findings_size()) > limits::kMaxFindings) return std::nullopt;
+  std::vector<MemberFinding> findings;
+  for (const types::v1::Finding& one : proto->findings()) {
+    if (!IsFinding(one)) return std::nullopt;
+    findings.push_back(
+        {static_cast<Severity>(one.severity()), one.text(), {one.file(), one.line(), one.quote()}});
+  }
   return Answer{std::move(*proto->mutable_text()), std::move(*proto->mutable_model()),
                 std::move(*proto->mutable_finish_reason()), ReadUsage(proto->usage()),
-                *std::move(calls)};
+                *std::move(calls), std::move(findings), proto->cut_findings()};
 }
 
 }  // namespace decentd::fields

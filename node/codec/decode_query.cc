@@ -5,6 +5,7 @@
 
 #include "node/codec/decode_fields.h"
 #include "node/codec/peer_codec.h"
+#include "node/core/review.h"
 
 namespace decentd {
 namespace {
@@ -165,6 +166,7 @@ std::optional<Query> DecodeQuery(std::string_view body) {
     if (!read || !read->model.empty() || !read->finish_reason.empty() || candidate.has_usage()) {
       return std::nullopt;
     }
+    if (!read->findings.empty() || read->cut_findings > 0) return std::nullopt;
     query.candidates.push_back(*std::move(read));
   }
   std::optional<Sampling> sampling = ReadSampling(proto.mutable_sampling());
@@ -202,6 +204,8 @@ std::optional<Query> DecodeQuery(std::string_view body) {
                           proto.parent().prompt_version()};
     if (!IsSecondPass(query)) return std::nullopt;
   }
+  query.review = proto.review();
+  if (query.review && !CanBeReview(query)) return std::nullopt;
   return query;
 }
 

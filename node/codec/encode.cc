@@ -46,6 +46,13 @@ void SetEntry(const SheetEntry& entry, types::v1::SheetEntry* out) {
   out->set_same_result(entry.same_result);
   out->set_claim(entry.claim);
   if (entry.overall) out->set_overall(*entry.overall);
+  for (const FindingScore& score : entry.findings) {
+    types::v1::FindingScore* proto = out->add_findings();
+    proto->set_points(score.points);
+    proto->set_claim(score.claim);
+    proto->set_reason(score.reason);
+    proto->set_misplaced(score.misplaced);
+  }
 }
 
 types::v1::Phase ToProto(Phase phase) { return static_cast<types::v1::Phase>(phase); }
@@ -69,6 +76,15 @@ struct PayloadWriter {
     proto->set_finish_reason(answer.finish_reason);
     SetUsage(answer.usage, proto);
     SetToolCalls(answer.tool_calls, proto);
+    for (const MemberFinding& finding : answer.findings) {
+      types::v1::Finding* one = proto->add_findings();
+      one->set_severity(static_cast<uint32_t>(finding.severity));
+      one->set_text(finding.text);
+      one->set_file(finding.place.file);
+      one->set_line(finding.place.line);
+      one->set_quote(finding.place.quote);
+    }
+    proto->set_cut_findings(answer.cut_findings);
   }
   void operator()(const Sheet& sheet) const {
     types::v1::Sheet* proto = out->mutable_sheet();
@@ -201,6 +217,7 @@ std::string EncodeBody(const Query& value) {
     c->set_text(candidate.text);
     SetToolCalls(candidate.tool_calls, c);
   }
+  proto.set_review(value.review);
   proto.set_wait_for_all(value.wait_for_all);
   proto.set_judges_optional(value.judges_optional);
   proto.set_policy(value.policy);

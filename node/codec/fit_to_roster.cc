@@ -34,6 +34,7 @@ void VisitQuery(AnyQuery& query, Visit& visit) {
     visit(Feature::kPictures, message.images);
     visit(Feature::kMessagePhases, message.phase);
   }
+  visit(Feature::kReview, query.review);
 }
 
 template <class AnyPayload, class Visit>
@@ -46,11 +47,15 @@ void VisitPayload(AnyPayload& payload, Visit& visit) {
           usage.cost_micro_usd, usage.elapsed_ms);
     visit(Feature::kAbstainCause, abstain->cause);
   }
+  if (auto* answer = std::get_if<Answer>(&payload)) {
+    visit(Feature::kReview, answer->findings, answer->cut_findings);
+  }
   if (auto* sheet = std::get_if<Sheet>(&payload)) {
     visit(Feature::kSecondPass, sheet->parent_winner);
     for (auto& entry : sheet->entries) {
       visit(Feature::kSheetNotes, entry.reason, entry.partial, entry.same_result);
       visit(Feature::kClaims, entry.claim, entry.overall);
+      visit(Feature::kReview, entry.findings);
     }
   }
 }
@@ -89,13 +94,18 @@ bool HasValidMembers(const Query& query, const Roster& roster) {
   return query.members.empty() || !EmptyPanelOf(roster, query);
 }
 
+bool HasFewReviewers(const Query& query, const Roster& roster) {
+  return !query.review || RosterOf(roster, {}, query).panel_size(Phase::kAnswer) <=
+                              static_cast<int>(limits::kMaxReviewers);
+}
+
 }  // namespace
 
 bool FitsRoster(const Query& query, const Roster& roster) {
   Fitter fitter{roster};
   VisitQuery(query, fitter);
   return fitter.fits && query.messages.size() <= roster.max_query_messages() &&
-         HasValidMembers(query, roster);
+         HasValidMembers(query, roster) && HasFewReviewers(query, roster);
 }
 
 bool FitsRoster(const Payload& payload, const Roster& roster) {

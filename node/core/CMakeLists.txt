@@ -28,6 +28,8 @@ decentd_library(core
     equal_answers.cc
     fault.cc
     reply.cc
+    review.cc
+    review_markdown.cc
     roster.cc
     roster_encoding.cc
     round.cc

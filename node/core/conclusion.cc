@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/core/equal_answers.h"
+#include "node/core/review.h"
 #include "node/core/second_pass.h"
 
 namespace decentd {
@@ -76,6 +77,10 @@ Conclusion Conclude(const Roster& roster, const Query& query, AgreedSets sets) {
     out.reply->answer.finish_reason = kFirstWinnerStays;
   } else {
     out.reply = ReplyOf(roster, query, UsablePayloads(sets.answers), input, result);
+  }
+  if (query.review) {
+    out.reply->answer.text = ReviewMarkdown(ListFindings(roster, sets));
+    out.reply->answer.finish_reason = "stop";
   }
   verdict.result = Sha256(out.reply->Encode());
   return out;

@@ -39,6 +39,7 @@ constexpr BasisRow kBases[] = {
     {"judgement", std::nullopt},
     {"no_answer", std::nullopt},
     {"first_round", std::nullopt},
+    {"review", std::nullopt},
 };
 
 int SheetsWithAtLeast(const Roster& roster, const AggregateInput& input, size_t position,
@@ -53,11 +54,9 @@ struct Approvals {
   Approvals(const Roster& roster, const AggregateInput& input, size_t position)
       : given(SheetsWithAtLeast(roster, input, position, roster.parameters().min_call_score)),
         refused(static_cast<int>(input.sheets.size()) - given),
-        decisive(std::min(static_cast<int>(aggregate::MinShared(roster)),
-                          roster.panel_size(Phase::kSheet))) {}
+        decisive(DecisiveJudges(roster)) {}
 
-  int given, refused;
-  int decisive;  // so many judges include an honest one, as far as the panel allows
+  int given, refused, decisive;
 };
 
 // Servers write one model as "org/Name", "name" and "name:latest".
@@ -69,14 +68,6 @@ std::string BareModelName(std::string_view model) {
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   }
   return name;
-}
-
-// Each scripted member has a script of its own.
-size_t DifferentModels(std::span<const Answer* const> answers, const std::vector<size_t>& among) {
-  std::multiset<std::string> names;
-  for (const size_t position : among) names.insert(BareModelName(answers[position]->model));
-  const size_t scripted = names.erase("scripted");
-  return scripted + std::set(names.begin(), names.end()).size();
 }
 
 // Whether the winner's result has at least two members, and more than any other result.
@@ -102,7 +93,7 @@ Basis BasisOf(const Roster& roster, std::span<const Answer* const> answers,
   // Of three or four members, these are all. A faulty one cannot replace an honest one.
   if (4 * support.size() > 3 * asked) {
     const bool independent = support.size() >= aggregate::MinShared(roster) &&
-                             DifferentModels(answers, support) >= kMinDifferentModels;
+                             HasDifferentModels(answers, support);
     return independent ? Basis::kAgreement : Basis::kFewModels;
   }
   if (LeadsOtherResults(result)) return Basis::kPlurality;
@@ -138,6 +129,18 @@ Confidence ConfidenceOf(const Roster& roster, std::span<const Answer* const> ans
       .agreeing = static_cast<int>(result.support[result.ranking.front()].size()),
       .asked = roster.panel_size(Phase::kAnswer)};
   return counts.On(BasisOf(roster, answers, input, result));
+}
+
+// Each scripted member has a script of its own.
+bool HasDifferentModels(std::span<const Answer* const> answers, std::span<const size_t> among) {
+  std::multiset<std::string> names;
+  for (const size_t position : among) names.insert(BareModelName(answers[position]->model));
+  const size_t scripted = names.erase("scripted");
+  return scripted + std::set(names.begin(), names.end()).size() >= kMinDifferentModels;
+}
+
+int DecisiveJudges(const Roster& roster) {
+  return std::min(static_cast<int>(aggregate::MinShared(roster)), roster.panel_size(Phase::kSheet));
 }
 
 bool StatesResult(const Roster& roster, const AggregateInput& input, size_t position,

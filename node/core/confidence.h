@@ -38,6 +38,7 @@ enum class Basis : uint8_t {
   kJudgement,
   kNoAnswer,
   kFirstRound,  // a second pass keeps the first winner, whose proof is missing
+  kReview,      // each finding has a level of its own
 };
 std::string_view BasisName(Basis basis);
 
@@ -54,6 +55,12 @@ struct Confidence {
 // Of the winner of one round. `roster` has the round's panels. `answers` are those of `input`.
 Confidence ConfidenceOf(const Roster& roster, std::span<const Answer* const> answers,
                         const AggregateInput& input, const AggregateResult& result);
+
+// Whether these answers come from enough different models for the level `high`.
+bool HasDifferentModels(std::span<const Answer* const> answers, std::span<const size_t> among);
+
+// So many judges include an honest one, as far as the panel allows: t of SPEC.md.
+int DecisiveJudges(const Roster& roster);
 
 // Whether the answer states a result that others could contradict, unlike an essay or a greeting.
 bool StatesResult(const Roster& roster, const AggregateInput& input, size_t position,

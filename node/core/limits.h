@@ -46,6 +46,14 @@ inline constexpr size_t kMaxCandidates = 32;        // answers in one query, to 
 inline constexpr size_t kNonceBytes = 16;          // distinguishes equal questions of one client
 inline constexpr uint32_t kMaxDeadlineMs = 24 * 60 * 60 * 1000;  // one day
 
+// A review. Each member has its own share, so a flood displaces no finding of another member.
+inline constexpr size_t kMaxFindings = 20;
+inline constexpr size_t kMaxFindingBytes = 1'200;
+inline constexpr size_t kMaxFindingFileBytes = 1'024;
+inline constexpr size_t kMaxFindingQuoteBytes = 300;
+inline constexpr uint32_t kMaxReviewers = 24;  // a reason for each finding fits into one sheet
+static_assert(kMaxReviewers * kMaxFindings * (kMaxReasonBytes + 64) < kMaxPayloadBytes);
+
 // The names fit into one line of a status page.
 inline constexpr size_t kMaxNodeNameBytes = 64;
 inline constexpr size_t kMaxLabelBytes = 128;  // an owner, a model family, a criterion

@@ -107,6 +107,7 @@ struct Conversation {
   std::vector<ChatMessage> messages{};
   Sampling sampling{};
   ToolOffer offer{};
+  bool review = false;  // the reply lists the faults of the last message (node/core/review.h)
 };
 
 struct Usage {  // empty: unknown
@@ -117,12 +118,36 @@ struct Usage {  // empty: unknown
   uint64_t discarded_completion_tokens = 0;  // of the same attempts
 };
 
+enum class Severity : uint8_t { kMinor, kMajor, kCritical };
+
+struct FindingPlace {
+  std::string file{};   // empty in a text without files
+  uint32_t line = 0;    // from 1; 0: no place
+  std::string quote{};  // the material's text there
+};
+
+// A fault that a member reports in a review. Its texts have no control characters.
+struct MemberFinding {
+  Severity severity = Severity::kMinor;
+  std::string text{};  // the fault and its remedy
+  FindingPlace place{};
+};
+
+struct FindingScore {
+  uint32_t points = 0;  // 0 to 20, for "this is a real fault"
+  uint32_t claim = 0;   // equal within a sheet if one change settles both findings; 0 equals none
+  std::string reason{};
+  bool misplaced = false;  // the material lacks the finding's place
+};
+
 struct Answer {
   std::string text;
   std::string model;
   std::string finish_reason;
   Usage usage;
   std::vector<ToolCall> tool_calls{};
+  std::vector<MemberFinding> findings{};
+  uint32_t cut_findings = 0;  // those beyond limits::kMaxFindings
 };
 
 // The round that a second pass improves on.
@@ -200,6 +225,7 @@ struct SheetEntry {
   bool same_result = false;  // as the answer of the judge's own member, in other words
   std::string claim{};       // the answer's result in the judge's words; at most kMaxClaimBytes
   std::optional<uint32_t> overall{};  // milli-points; if absent, the mean of `scores`
+  std::vector<FindingScore> findings{};  // one for each finding of the answer
 };
 
 struct Sheet {

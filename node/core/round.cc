@@ -25,6 +25,12 @@ SetAgreement MakeSet(const Roster& roster, NodeIndex self, Phase phase, const Qu
   return SetAgreement(roster, self, phase, soft, std::max(hard, soft + 1));
 }
 
+// A review delivers no winner. A call that won would be withheld, and the findings with it.
+bool ValidAnswer(const Query& query, const Propose& propose) {
+  const Answer* answer = std::get_if<Answer>(&propose.payload);
+  return !query.review || answer == nullptr || answer->tool_calls.empty();
+}
+
 }  // namespace
 
 Round::Round(const Roster& roster, NodeIndex self, Verified<Query> query)
@@ -41,7 +47,7 @@ Effects Round::Start(bool sponsor) {
   out.notices.push_back({.type = Notice::Type::kAdmitted});
   sponsored_ = sponsor;
   if (sponsor) out.say.push_back(Sponsor{id_});
-  answers_.Enter([](const Propose&) { return true; }, out);
+  answers_.Enter([this](const Propose& propose) { return ValidAnswer(*query_, propose); }, out);
   out.start_answer = roster_.panel(Phase::kAnswer).Has(self_);
   Advance(out);
   Collect(out);
@@ -101,8 +107,9 @@ void Round::Collect(Effects& out) {
   std::erase_if(out.evidence, [this](const Evidence& evidence) {
     return ++evidence_[evidence.author] > limits::kMaxEvidencePerAuthor;
   });
-  // Scores in advance would be paid for even if the round needs no judges.
-  if (query_->judges_optional) out.prepare.clear();
+  // Scores in advance would be paid for even if the round needs no judges. The judge of a review
+  // must compare all answers.
+  if (query_->judges_optional || query_->review) out.prepare.clear();
   if (!silent_) return;
   out.say.clear();
   out.start_answer = out.start_sheet = false;

@@ -40,6 +40,7 @@ struct CandidateAnswer {
   Digest digest;     // of the slot
   std::string text;
   std::vector<ToolCall> tool_calls{};
+  std::vector<MemberFinding> findings{};
 };
 
 struct JudgeRequest {

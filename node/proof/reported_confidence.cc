@@ -50,6 +50,8 @@ std::string SentenceOf(const Confidence& confidence, size_t answers) {
       return "The council only scored the given answers.";
     case Basis::kFirstRound:
       return "The first round's answer stays, and its proof has the level.";
+    case Basis::kReview:
+      return "Each finding of a review has its own level.";
     case Basis::kNoAnswer:
       break;
   }
@@ -161,6 +163,7 @@ ReportedConfidence OfKeptWinner(ReportedConfidence first, const CheckedBundle& s
 ReportedConfidence ConfidenceOf(const CheckedBundle& proof, const CheckedBundle* earlier,
                                 const CheckedBundle* later) {
   if (!proof.aggregate) return WithoutWinner(proof, Basis::kNoAnswer);
+  if (proof.query.review) return WithoutWinner(proof, Basis::kReview);
   if (KeepsFirstWinner(proof.reply)) {
     return OfKeptWinner(
         earlier != nullptr ? ConfidenceOf(*earlier) : WithoutWinner(proof, Basis::kFirstRound),

@@ -175,7 +175,7 @@ JudgeRequest Replica::MakeJudgeRequest(const OpenRound& open,
         IsCandidate(author)
             ? TextDigest(answer)
             : round.set(Phase::kAnswer).broadcast(author)->payload()->body_digest();
-    request.answers.push_back({author, digest, answer.text, answer.tool_calls});
+    request.answers.push_back({author, digest, answer.text, answer.tool_calls, answer.findings});
     if (author == self_) request.own = request.answers.back();
   }
   if (round.query()->parent) {

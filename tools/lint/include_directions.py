@@ -13,7 +13,8 @@ import sys
 
 CORE_VALUES = tuple(f"node/core/{name}.h" for name in (
     "aggregate", "assurance", "bytes", "candidates", "check", "confidence", "equal_answers", "fault",
-    "features", "ids", "limits", "message", "points", "roster", "second_pass", "verdict", "verified"))
+    "features", "ids", "limits", "message", "points", "review", "roster", "second_pass", "verdict",
+    "verified"))
 
 ANYTHING = ("",)
 SHARED = ("crypto/", "node/text/", "node/json/", "node/codec/", "node/proof/", "decentd/", *CORE_VALUES)
@@ -67,7 +68,8 @@ MAY_INCLUDE = {
 # Inside these modules, a folder may include itself, the folders above it, and the listed folders with
 # their subfolders. Subfolders inherit the list. Formats therefore do not know each other.
 LAYERS = {
-    "node/llm/": {"judge/": ("output/",), "backends/": ("output/",), "compose/": ANYTHING},
+    "node/llm/": {"judge/": ("output/",), "review/": ("judge/",), "backends/": ("output/",),
+                  "compose/": ANYTHING},
     "node/api/": {"routes/": ANYTHING},
     "tools/decentctl/": {
         "command_line.cc": ANYTHING,
@@ -78,6 +80,7 @@ LAYERS = {
         "commands/evaluate/": ("table/",),
         "commands/hook/": ("commands/hook/",),
         # These commands report on another command's work, or continue it.
+        "commands/ask/": ("commands/review/review.h",),
         "commands/doctor/": ("commands/hook/",),
         "commands/rounds/": ("commands/hook/call_report.h",),
         "commands/node/": ("commands/roster/roster_proposals.h",),

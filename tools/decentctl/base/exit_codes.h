@@ -23,6 +23,8 @@ enum class ExitCode : int {
   kLowConfidence = 13,
   kRewritten = 14,
   kRowsFailed = 15,
+  kFindings = 16,
+  kReviewIncomplete = 17,
   kUsage = 64,
   kConfiguration = 78,
 };
@@ -33,7 +35,7 @@ struct ExitCodeMeaning {
 };
 
 // For `decentctl --help`.
-inline constexpr std::array<ExitCodeMeaning, 18> kExitCodeMeanings = {{
+inline constexpr std::array<ExitCodeMeaning, 20> kExitCodeMeanings = {{
     {ExitCode::kOk, "success; the round is decided, or the proof is valid"},
     {ExitCode::kError, "local error: a file, the disk, or a bug"},
     {ExitCode::kFailedAsAgreed,
@@ -52,6 +54,8 @@ inline constexpr std::array<ExitCodeMeaning, 18> kExitCodeMeanings = {{
     {ExitCode::kLowConfidence, "ask: the answer is below --min-confidence"},
     {ExitCode::kRewritten, "audit: a log was rewritten, or reset since the saved checkpoints"},
     {ExitCode::kRowsFailed, "batch: the output is written, but some rows have an error"},
+    {ExitCode::kFindings, "review: an unfolded finding has the severity of --fail-on, or more"},
+    {ExitCode::kReviewIncomplete, "review: with --fail-on, a member or a part is missing"},
     {ExitCode::kUsage, "invalid command line"},
     {ExitCode::kConfiguration, "invalid configuration file, roster, card or key"},
 }};
