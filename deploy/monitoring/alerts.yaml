@@ -1,5 +1,5 @@
 # Prometheus' alert rules for decentd. Each link leads to the paragraph that says what it means, how to
-# see more and what to do; replace its beginning where your copy of docs/operate/RUNBOOKS.md lies elsewhere.
+# see more and what to do; replace its beginning where your copy of docs/operate/OPERATIONS.md lies elsewhere.
 # "page" wants somebody now, "ticket" within days. The job's name in prometheus.yaml is decentd.
 groups:
   - name: decentd
@@ -10,7 +10,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} serves no metrics: decentd does not run, or is cut off"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentddown
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentddown
 
       - alert: DecentdNotResponding
         expr: decentd_responding == 0
@@ -18,7 +18,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} runs, but its core does not answer: a hanging disk, or too much work"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdnotresponding
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdnotresponding
 
       - alert: DecentdNotVoting
         expr: decentd_voting == 0
@@ -26,7 +26,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} does not vote: its disk is full or broken, or its database was lost"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdnotvoting
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdnotvoting
 
       - alert: DecentdQuorumLost
         expr: decentd_nodes_reachable < decentd_nodes_needed
@@ -34,7 +34,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} reaches {{ $value }} nodes, fewer than rounds need: all of them wait"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdquorumlost
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdquorumlost
 
       - alert: DecentdQuorumAtRisk
         expr: decentd_nodes_reachable == decentd_nodes_needed and decentd_nodes > decentd_nodes_needed
@@ -42,7 +42,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} reaches {{ $value }} nodes, no more than rounds need: one more that fails stops all"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdquorumatrisk
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdquorumatrisk
 
       - alert: DecentdPeerUnlinked
         expr: decentd_peer_linked == 0 unless decentd_peer_forwarded == 1
@@ -50,14 +50,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} has had no working path to {{ $labels.peer }} for 15 minutes"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdpeerunlinked
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdpeerunlinked
 
       - alert: DecentdPeerUnstable
         expr: increase(decentd_peer_losses_total[15m]) > 3
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} has lost the link with {{ $labels.peer }} {{ $value }} times in 15 minutes"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdpeerunstable
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdpeerunstable
 
       - alert: DecentdClockOff
         expr: abs(quantile by (instance, job) (0.5, decentd_peer_clock_offset_seconds)) > 10
@@ -65,14 +65,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }}: the peers' clocks differ from this one's by {{ $value }} s in the middle"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdclockoff
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdclockoff
 
       - alert: DecentdEvidence
         expr: delta(decentd_evidence[1h]) > 0
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} holds a new proof that a node signed contradictions"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdevidence
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdevidence
 
       - alert: DecentdPeerFaults
         # A kind of fault has no series before its first: that is no increase, but new.
@@ -82,14 +82,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.peer }} sent {{ $labels.instance }} what it should not have: {{ $labels.kind }}"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdpeerfaults
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdpeerfaults
 
       - alert: DecentdRoundsUndecided
         expr: increase(decentd_rounds_total{outcome="undecided"}[1h]) > 0
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} gave rounds up without a decision in the last hour"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdroundsundecided
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdroundsundecided
 
       - alert: DecentdRoundsFailing
         expr: >-
@@ -99,7 +99,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }}: more than a fifth of the rounds ended with too few answers or sheets"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdroundsfailing
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdroundsfailing
 
       - alert: DecentdModelFailing
         expr: >-
@@ -109,14 +109,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }}: more than a fifth of the {{ $labels.model }} model's calls ({{ $labels.backend }}) fail"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdmodelfailing
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdmodelfailing
 
       - alert: DecentdDiskRefuses
         expr: increase(decentd_store_failed_writes_total[5m]) > 0
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }}: the disk refuses writes; the node is silent until it takes them"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentddiskrefuses
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentddiskrefuses
 
       - alert: DecentdDiskSlow
         expr: >-
@@ -126,7 +126,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }}: one write in ten takes more than {{ $value }} s to be durable"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentddiskslow
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentddiskslow
 
       - alert: DecentdStoreGrows
         expr: predict_linear(decentd_store_bytes[6h], 7 * 86400) > 2 * decentd_store_bytes and decentd_store_bytes > 1e9
@@ -134,7 +134,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }}: at this pace the database has {{ $value | humanize1024 }}B in a week, twice what it has"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdstoregrows
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdstoregrows
 
       - alert: DecentdMailboxFills
         expr: decentd_mailbox_inputs > 10000
@@ -142,11 +142,11 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }}: {{ $value }} messages wait to be taken in; it cannot keep up"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdmailboxfills
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdmailboxfills
 
       - alert: DecentdRestarts
         expr: changes(decentd_start_time_seconds[1h]) > 2
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} was started {{ $value }} times in the last hour"
-          runbook_url: /usr/share/doc/decentd/operate/RUNBOOKS.md#decentdrestarts
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdrestarts

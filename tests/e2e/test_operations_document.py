@@ -16,8 +16,8 @@ from programs import decentctl, wait_until
 
 
 class Document(unittest.TestCase):
-    def test_each_block_has_a_mark(self):
-        allowed = ["text", "yaml", *(f"sh {place}" for place in PLACES)]
+    def test_each_mark_is_known(self):
+        allowed = ["text", "yaml", "sh", *(f"sh {place}" for place in PLACES)]
         for kind, text in fences():
             self.assertIn(kind, allowed, text)
 

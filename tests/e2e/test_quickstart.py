@@ -22,7 +22,7 @@ from up_home import PORTS, Home, extract_deploy
 
 HTTP_PORTS = (301, 302, 303, 304)  # differences from --port-base
 README_URL = "http://127.0.0.1:7401"  # with the default --port-base
-README_SECTION = re.compile(r"^## As OpenAI's API\n(.*?)^## ", re.MULTILINE | re.DOTALL)
+README_SECTION = re.compile(r"^## OpenAI\n(.*?)^## ", re.MULTILINE | re.DOTALL)
 FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$", re.MULTILINE)
 
 
@@ -119,7 +119,7 @@ class Quickstart(WithScript):
             check_dashboard(f"http://127.0.0.1:{self.base + offset}")
         pids = self.pids()
         self.assertEqual(set(pids), {"node1", "node2", "node3", "node4"})
-        with self.subTest("README.md"):
+        with self.subTest("CLIENTS.md"):
             self.check_readme()
 
         self.start("--no-question")
@@ -173,21 +173,22 @@ class Quickstart(WithScript):
 
     def test_the_commands_of_the_first_steps(self):
         home = Home(self)
-        pages = (ROOT / "README.md").read_text() + (ROOT / "docs" / "operate/SETUP.md").read_text()
-        commands = re.findall(r"(?m)^decentctl ((?:up|ask|down)\b.*)", pages)
+        pages = (ROOT / "README.md").read_text() + (ROOT / "docs/use/MODELS.md").read_text()
+        commands = re.findall(r"(?m)^decentctl ((?:up|ask|down)\b.*)",
+                              "".join(text for kind, text in FENCE.findall(pages) if kind == "sh"))
         self.assertGreaterEqual(len(commands), 3)
         for command in commands:
             words = shlex.split(command, comments=True)
             home.run(*words, *(["--port-base", home.base] if words[0] == "up" else []))
 
     def check_readme(self):
-        """Runs the blocks of the README's section about OpenAI's API. The first line of a Python
+        """Runs the blocks of CLIENTS.md's section about OpenAI's API. The first line of a Python
         block has the file's name. The commands run in one shell."""
         self.assertIn("Canberra", ask(self.url, "What is the capital of Australia?"))
         if why_not := python_packages.missing("openai"):
             self.skipTest(why_not)
         commands = []
-        section = README_SECTION.search((ROOT / "README.md").read_text()).group(1)
+        section = README_SECTION.search((ROOT / "docs/use/CLIENTS.md").read_text()).group(1)
         for language, text in FENCE.findall(section):
             text = text.replace(README_URL, self.url)
             if language == "python":

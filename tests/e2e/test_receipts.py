@@ -80,7 +80,7 @@ class Receipts(unittest.TestCase):
     def test_the_documented_commands_work_after_up(self):
         home = Home(self)
         url = home.up(THREE[0])["base_url"]
-        blocks = re.findall(r"(?s)```sh\n(.*?)```", (ROOT / "docs/operate/RECEIPTS.md").read_text())
+        blocks = re.findall(r"(?s)```sh\n(.*?)```", (ROOT / "docs/operate/PROOFS.md").read_text())
         script, count = re.subn("http://127.0.0.1:7401/v1", url, "".join(blocks))
         self.assertEqual(count, 1)
         (home.path / EXAMPLE.name).symlink_to(EXAMPLE)

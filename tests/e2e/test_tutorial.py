@@ -20,8 +20,9 @@ from up_home import Home
 
 DOCS = ROOT / "docs"
 TUTORIAL = DOCS / "start/TUTORIAL.md"
-PAGES = ["use/CONCEPTS", "use/CLIENTS", "reference/CLI", "use/MERGE", "operate/RECEIPTS", "use/HOOK", "use/EVALUATE"]
-PAGES += ["use/BATCH", "reference/SECURITY", "reference/LIMITS", "operate/UPGRADING", "reference/EVALUATION"]
+PAGES = ["use/ASKING", "use/CONCEPTS", "use/TABLES", "use/MODELS", "use/AGENTS"]
+PAGES += ["use/TROUBLESHOOTING", "operate/PROOFS", "operate/UPGRADING"]
+PAGES += ["reference/SECURITY", "reference/LIMITS", "internals/EVALUATION"]
 EXAMPLE = re.compile(r"(?ms)^```sh\n(.*?)^```\n(?:(```+)text\n(.*?)^\2\n)?")
 ADDRESS = "127.0.0.1:7401"  # with the default --port-base
 CODE = r"OK-\w{5}-\w{5}"
@@ -165,7 +166,8 @@ class Manual(unittest.TestCase):
     def test_the_list_of_commands_is_current(self):
         command = [ROOT / "tools/lint/cli_page.py", program("decentctl"), "--print"]
         current = subprocess.check_output(command, text=True)
-        self.assertEqual((DOCS / "reference/CLI.md").read_text(), current, "run tools/lint/cli_page.py")
+        page = DOCS / "reference/CLI.md"
+        self.assertEqual(page.read_text(), current, "run tools/lint/cli_page.py")
 
 
 if __name__ == "__main__":

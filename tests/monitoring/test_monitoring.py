@@ -1,4 +1,4 @@
-"""Compares deploy/monitoring with the daemon's metrics and the runbooks in RUNBOOKS.md."""
+"""Compares deploy/monitoring with the daemon's metrics and the runbooks in OPERATIONS.md."""
 
 import json
 import os
@@ -105,13 +105,13 @@ class Alerts(MonitoringTest):
         self.check_names([rule["expr"] for rule in self.rules])
 
     def test_each_has_a_summary_and_a_runbook(self):
-        known = anchors((ROOT / "docs" / "operate/RUNBOOKS.md").read_text())
+        known = anchors((ROOT / "docs" / "operate/OPERATIONS.md").read_text())
         for rule in self.rules:
             with self.subTest(rule["alert"]):
                 self.assertTrue(rule["annotations"]["summary"])
                 self.assertIn(rule["labels"]["severity"], ("page", "ticket"))
                 file, anchor = rule["annotations"]["runbook_url"].split("#")
-                self.assertEqual(pathlib.Path(file).name, "RUNBOOKS.md")
+                self.assertEqual(pathlib.Path(file).name, "OPERATIONS.md")
                 self.assertEqual(anchor, rule["alert"].lower())
                 self.assertIn(anchor, known)
 
