@@ -1,4 +1,4 @@
-# A council of up to four models. The machine needs only Docker (docs/operate/CONTAINERS.md):
+# A council of up to four models. The machine needs only Docker (docs/start/INSTALL.md):
 #
 #   cp .env.example .env      # and enter your models and keys
 #   docker compose up -d

@@ -42,6 +42,6 @@ fi
   echo '[SEE ALSO]'
   if [ "$name" = decentd ]; then echo '.BR decentctl (1)'; else echo '.BR decentd (1)'; fi
   echo '.PP'
-  echo 'A service for systemd, alert rules and more: /usr/share/doc/decentd/operate/SETUP.md'
+  echo 'A service for systemd, alert rules and more: /usr/share/doc/decentd/operate/SERVICE.md'
 } >>"$include"
 help2man --no-info --name="$description" --include="$include" "$program" | keep_lines

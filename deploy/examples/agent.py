@@ -1,4 +1,4 @@
-"""A tiny guarded agent: agent.py BASE_URL TASK. It only prints its commands (TUTORIAL.md)."""
+"""A tiny guarded agent: agent.py BASE_URL TASK. It only prints its commands (AGENTS.md)."""
 
 import json
 import sys

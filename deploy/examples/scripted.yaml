@@ -57,7 +57,7 @@ answers:
       carol: "In 1635, with the Peace of Prague."
       dave: "In 1658, as all the archives confirm."
 
-  # For docs/use/MERGE.md: the second pass, and then the first.
+  # For docs/use/ASKING.md: the second pass, and then the first.
   - question: {regex: '(?s)draft.*The pens cost 6|draft.*The pads cost 8'}
     answer:
       alice: "Two lines are wrong: the pens cost 6, and the pads cost 8."
@@ -91,7 +91,7 @@ answers:
       carol: "Sunlight is scattered by the air, and blue light is scattered most, so the sky looks blue."
       dave: "The sky is blue because it reflects the colour of the oceans."
 
-  # For docs/use/BATCH.md and tickets.csv.
+  # For docs/use/TABLES.md and tickets.csv.
   - question: {regex: 'Which team.*(charged|my invoice)'}
     answer: '{"answer": "billing"}'
   - question: {regex: 'Which team.*crashes'}

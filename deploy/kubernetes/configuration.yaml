@@ -1,7 +1,7 @@
 # Every node's node.yaml; the name is filled in at each start. Change the model here, then
 #   kubectl rollout restart statefulset decentd
 # The roster is a ConfigMap of its own, decentd-roster, made from the nodes' cards, as
-# docs/operate/CONTAINERS.md has it.
+# docs/operate/SERVICE.md has it.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,4 +1,4 @@
-# Only the form of it. Make it with values that are in no file (docs/operate/CONTAINERS.md); a pod is shown
+# Only the form of it. Make it with values that are in no file (docs/operate/SERVICE.md); a pod is shown
 # the passphrase of its own name and no other.
 apiVersion: v1
 kind: Secret

@@ -1,4 +1,4 @@
-// A client's choice of the members that answer and judge (CHOICE.md). Only the roster names
+// A client's choice of the members that answer and judge (ASKING.md). Only the roster names
 // members and their models, so a faulty member cannot attract questions with a false report.
 // Pure, thread-safe.
 #pragma once

@@ -1,4 +1,4 @@
-"""The commands of CONTAINERS.md for a council in containers work, in their order."""
+"""The commands of SERVICE.md for a council in containers work, in their order."""
 
 import os
 import pathlib

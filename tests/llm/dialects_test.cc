@@ -260,7 +260,7 @@ std::vector<std::string> Files() {
 }
 
 TEST(ModelsDocument, ListsEveryDialect) {
-  std::ifstream file(LLM_SOURCE_DIR "/docs/use/MODELS.md");
+  std::ifstream file(LLM_SOURCE_DIR "/docs/internals/PROVIDERS.md");
   const std::string text(std::istreambuf_iterator<char>(file), {});
   for (const std::string& path : Files()) {
     const std::string name = std::filesystem::path(path).filename();

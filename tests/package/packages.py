@@ -36,7 +36,7 @@ def _create(*options):
 @functools.cache
 def build(version=None):
     """Returns the file of a package. All tests of a process share it. Without `version`, the command
-    of docs/operate/SETUP.md creates it, and lintian must find no problem."""
+    of docs/start/INSTALL.md creates it, and lintian must find no problem."""
     if version:
         return _create("deploy/package", "--no-lint", "--version", version)
     return _create(*shlex.split(blocks("source")[0].splitlines()[0], comments=True))

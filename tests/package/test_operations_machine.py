@@ -1,4 +1,4 @@
-"""The commands of SETUP.md and OPERATIONS.md for a package and a source tree work."""
+"""The commands of INSTALL.md, SERVICE.md and OPERATIONS.md for a machine work."""
 
 import os
 import subprocess

@@ -15,7 +15,7 @@ export function selfSection(node) {
       h('p', {}, h('strong', {}, 'This node does not vote'),
         node.not_voting_because ? [': ', words(node.not_voting_because)] : null, '.'),
       h('p', {},
-        'Stored rounds remain available. docs/operate/RUNBOOKS.md describes how to solve this.')),
+        'Stored rounds remain available. docs/operate/OPERATIONS.md describes how to solve this.')),
     enough ? null : notice('warn', h('p', {}, h('strong', {}, 'Too few nodes. '),
       `${node.reachable} of ${node.n} are reachable, ${node.needed} are needed. `,
       'Rounds continue when more nodes are reachable.')),

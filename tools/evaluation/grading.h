@@ -1,4 +1,4 @@
-// Decides which answers to a question are right (EVALUATE.md). Pure, thread-safe.
+// Decides which answers to a question are right (CLI.md). Pure, thread-safe.
 #pragma once
 
 #include <map>

@@ -3,7 +3,7 @@
 
 The model scores recorded answers, recorded steps of agents, the commands of actions.txt, and the
 sets of groups.txt. It never sees their labels.
-docs/reference/EVALUATION.md describes the method.
+docs/internals/EVALUATION.md describes the method.
 """
 
 import argparse

@@ -12,7 +12,7 @@
 //
 // "sampling" can also have "reasoning_effort" and "prompt_cache_key", and "usage" "cached_tokens".
 // With the setting `images`, a message with pictures has a list of parts as in OpenAI's API.
-// With the setting `verbatim`, "text" and "finish_reason" count as they are (MODELS.md).
+// With the setting `verbatim`, "text" and "finish_reason" count as they are (PROVIDERS.md).
 //
 // If the client offers functions, the object also has "tools", "tool_choice" and
 // "parallel_tool_calls" as in OpenAI's API. The reply can then have

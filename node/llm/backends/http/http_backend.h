@@ -1,4 +1,4 @@
-// The backend for model servers of all formats (MODELS.md). One thread sends the requests of
+// The backend for model servers of all formats (PROVIDERS.md). One thread sends the requests of
 // all calls, follows redirects, and waits after temporary failures.
 #pragma once
 

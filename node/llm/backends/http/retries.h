@@ -1,4 +1,4 @@
-// Decides when a failed request is repeated, and when its call ends (MODELS.md, "Failures").
+// Decides when a failed request is repeated, and when its call ends (PROVIDERS.md, "Failures").
 // The bounds depend on statuses and named waits, and never on other words. Pure.
 #pragma once
 

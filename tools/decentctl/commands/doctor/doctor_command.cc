@@ -92,7 +92,7 @@ Finding CheckRunning(const absl::StatusOr<NodeStatus>& status, const std::string
   if (!status->voting) {
     return {State::kFailure, "node",
             absl::StrCat("runs, but does not vote: ", PrintableLine(status->not_voting_because)),
-            "see 'DecentdNotVoting' in docs/operate/RUNBOOKS.md"};
+            "see 'DecentdNotVoting' in docs/operate/OPERATIONS.md"};
   }
   if (status->reachable < needed) {
     return {State::kFailure, "node", absl::StrCat("votes; ", reach),
@@ -127,7 +127,7 @@ Findings CheckHistory(const absl::StatusOr<std::vector<std::string>>& rewritten)
   return {
       {State::kWarning, "history",
        rewritten.ok() ? "rewritten logs: " + Join(*rewritten, ", ") : MessageOf(rewritten.status()),
-       "run 'decentctl audit', and see 'Findings' in docs/operate/HISTORY.md"}};
+       "run 'decentctl audit', and see 'Findings' in docs/operate/PROOFS.md"}};
 }
 
 Finding CheckRule(const Roster& roster) {

@@ -44,7 +44,7 @@ Findings CheckLinks(const NodeStatus& status, const std::vector<PeerInfo>& peers
         {expected ? State::kOk : State::kWarning, absl::StrCat("link to ", PrintableLine(peer.name)),
          absl::StrCat(path, path.empty() ? "" : "; the direct link is ", peer.state,
                       peer.detail.empty() ? "" : ": ", peer.detail),
-         expected ? "" : "see 'DecentdPeerUnlinked' in docs/operate/RUNBOOKS.md"});
+         expected ? "" : "see 'DecentdPeerUnlinked' in docs/operate/OPERATIONS.md"});
   }
   for (const std::string& hub : status.hubs) {
     findings.push_back({State::kWarning, absl::StrCat("hub ", PrintableLine(hub)),
@@ -84,7 +84,7 @@ Findings CheckMembers(const NodeStatus& status, const MemberNames& names, const 
     };
     const std::vector<std::string> problems = ReportedProblems(member);
     for (const std::string& problem : problems) {
-      warn(problem, votes ? test : "see 'DecentdNotVoting' in docs/operate/RUNBOOKS.md");
+      warn(problem, votes ? test : "see 'DecentdNotVoting' in docs/operate/OPERATIONS.md");
     }
     if (!problems.empty()) continue;
     const double no_answer = member.missed_answers.value_or(0);

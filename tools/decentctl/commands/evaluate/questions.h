@@ -1,4 +1,4 @@
-// The questions of an evaluation, from the columns that EVALUATE.md lists. Pure.
+// The questions of an evaluation, from the columns that CLI.md lists. Pure.
 #pragma once
 
 #include <optional>

@@ -120,7 +120,7 @@ absl::Status SetUpContainers(const ContainerArguments& arguments, const Context&
                   .secrets = arguments.secrets ? "/council/secrets" : "",
                   .client_port = arguments.port};
   if (!Exists(site.common) || !Exists(site.Folder(0))) {
-    return InvalidArgument("found no volumes at /council and /nodes; see docs/operate/CONTAINERS.md");
+    return InvalidArgument("found no volumes at /council and /nodes; see docs/start/INSTALL.md");
   }
   const auto lock = LockedFolder::Open(site.common, context.err);
   absl::Status status = lock.ok() ? (*lock)->ApplyPending() : lock.status();
