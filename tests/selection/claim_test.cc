@@ -74,7 +74,7 @@ TEST(PlainResult, NeverJoinsCodeThatTheJudgeKeptApart) {
 }
 
 TEST(ComparableClaim, TellsNoResultFromAnUnusableClaim) {
-  const std::string answer = "The answer is correct, and none of the others - N/A.";
+  const std::string answer = "**Answer:** the correct one is B, and none of the others.";
   for (const char* none : {"", "N/A", "no claim", "None", "-"}) {
     EXPECT_EQ(ComparableClaim(none, answer), "") << none;
   }
@@ -94,11 +94,22 @@ TEST(ComparableClaim, TakesSignsAsTheResultOnlyIfTheAnswerHasThem) {
 }
 
 TEST(ComparableClaim, TakesAStockWordAsTheResultOnlyIfTheAnswerHasIt) {
-  for (const std::string result : {"right", "fail", "not good", "ok", "none", "unknown"}) {
+  for (const std::string result : {"right", "fail", "not good", "ok", "none", "unknown", "n/a"}) {
     EXPECT_EQ(ComparableClaim(result, "I think: **" + result + "**."), result);
     EXPECT_EQ(ComparableClaim(result, "The right one has failed, upright.").value_or(""), "");
   }
   EXPECT_EQ(ComparableClaim("OK", "All is Ok."), "ok");
+}
+
+TEST(ComparableClaim, AVerdictCountsIfTheAnswerStatesIt) {
+  for (const char* answer : {"Incorrect, because x is 0.", "It is incorrect because x is 0.",
+                             "**INCORRECT**: x is 0", "It isn't correct.", "Not correct\nSee x."}) {
+    EXPECT_EQ(ComparableClaim("Incorrect", answer), "incorrect") << answer;
+    EXPECT_EQ(ComparableClaim("Correct", answer), std::nullopt) << answer;
+  }
+  for (const std::string word : {"correct", "inaccurate", "null", "not applicable", "claim"}) {
+    EXPECT_EQ(ComparableClaim(word, "It is " + word + ", I think."), word);
+  }
 }
 
 }  // namespace

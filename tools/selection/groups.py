@@ -47,6 +47,7 @@ def report(sets: list[Json], sheets: dict[str, Json]) -> None:
                 "the two others are split": first == "" or first != second,
             },
             "words": {"the set is split": first == "" or len(set(claims)) > 1},
+            "effect": {"the set is split": first == "" or len(set(claims)) > 1},
             "open": {"the level is low or rejected": level in ("low", "rejected")},
         }
         for name, happened in mistakes[one["group"]].items():

@@ -2,6 +2,8 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
+
 #include "crypto/digest.h"
 #include "node/core/limits.h"
 #include "node/text/text.h"
@@ -39,10 +41,16 @@ std::string WithWordsInLowerCase(std::string_view text) {
 }
 
 // "Turn right." has this verdict, and "The right answer is B." does not.
-bool EndsAClause(std::string_view text, const std::string& words) {
+bool EndsAClause(std::string text, std::string words) {
+  static const re2::RE2 label(R"((?i)(?:claim|result|answer)\**:)");
+  re2::RE2::GlobalReplace(&text, label, "");
+  // A negation joins its word, so "isn't correct" states "incorrect", and never "correct".
+  static const re2::RE2 negation(R"((?i)\bnot |n['’]t |\bin)");
+  for (std::string* one : {&text, &words}) re2::RE2::GlobalReplace(one, negation, " not");
   const re2::RE2 pattern(
-      Concat(R"((?i)(?:^|[^\pL\pN]))", re2::RE2::QuoteMeta(words), R"( *(?:[^\pL\pN ]|$))"));
-  return re2::RE2::PartialMatch({text.data(), text.size()}, pattern);
+      Concat(R"((?i)(?:^|[^\pL\pN]))", re2::RE2::QuoteMeta(std::string(Trim(words))),
+             R"((?: *(?:[^\pL\pN ]|$)| (?:and|as|because|but|if|since|so|(?:al)?though|when)\b))"));
+  return re2::RE2::PartialMatch(text, pattern);
 }
 
 std::string WithinClaimLimit(std::string text) {
@@ -73,20 +81,27 @@ std::string PlainResult(std::string_view answer) {
   return WithinClaimLimit(re2::RE2::PartialMatch(text, code) ? text : WithWordsInLowerCase(text));
 }
 
-std::optional<std::string> ComparableClaim(std::string_view claim, std::string_view answer) {
-  static const re2::RE2 blank(R"((?i)[\p{Pd}.?\x{2026}]*|n/a|not applicable|no (?:claim|result))");
+std::optional<std::string> ComparableClaim(std::string_view claim, std::string_view answer,
+                                           std::span<const uint32_t> scores) {
+  static const re2::RE2 blank(R"([\p{Pd}.?\x{2026}]*)");
   static const re2::RE2 signs(R"(\pP+)");  // such as "[]" and "&&"
-  static const re2::RE2 form(R"((?i)<?(?:claim|result|answer)>?|(?:in)?(?:correct|accurate))");
-  // These words are a result only if the answer has them too.
-  static const re2::RE2 nothing("(?i)none|null|unknown|empty|no answer");
-  static const re2::RE2 grade("(?i)(?:not )?(?:right|wrong|good|bad|ok|pass|fail|same)");
-  const std::string text = PlainResult(claim);
+  // These words can be the answer's result, or the judge's remark about it.
+  static const re2::RE2 nothing(
+      "(?i)none|null|unknown|empty|n/a|not applicable|no (?:answer|claim|result)");
+  static const re2::RE2 remark(
+      "(?i)<?(?:claim|result|answer)>?|"
+      "(?:not |in)?(?:correct|accurate|right|wrong|good|bad|ok|pass|fail|same)");
+  const std::string text = PlainResult(claim), whole(answer);
   if (re2::RE2::FullMatch(text, blank)) return "";
   if (re2::RE2::FullMatch(text, signs) && answer.find(text) == answer.npos) return "";
-  if (re2::RE2::FullMatch(text, form)) return std::nullopt;
+  // Small judges repeat their score. A number can precede its unit, so it need not end a clause.
+  if (std::ranges::any_of(scores, [&](uint32_t score) { return Concat(score / 1000) == claim; }) &&
+      !re2::RE2::PartialMatch(whole, Concat(R"((?:^|\D))", claim, R"((?:\D|$))"))) {
+    return std::nullopt;
+  }
   const bool is_nothing = re2::RE2::FullMatch(text, nothing);
-  if (!is_nothing && !re2::RE2::FullMatch(text, grade)) return text;
-  if (EndsAClause(answer, text)) return LowerCase(text);
+  if (!is_nothing && !re2::RE2::FullMatch(text, remark)) return text;
+  if (EndsAClause(whole, text)) return LowerCase(text);
   return is_nothing ? std::optional<std::string>("") : std::nullopt;
 }
 

@@ -3,7 +3,9 @@
 // so the node evens out their spelling. Pure, thread-safe.
 #pragma once
 
+#include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -16,6 +18,8 @@ std::string PlainResult(std::string_view answer);
 
 // The same for a judge's words about `answer`. Empty if the judge finds no result. No value if the
 // judge has rated the answer or copied the form, as weak models do for all answers alike.
-std::optional<std::string> ComparableClaim(std::string_view claim, std::string_view answer);
+// `scores`: the judge's for this answer, in milli-points.
+std::optional<std::string> ComparableClaim(std::string_view claim, std::string_view answer,
+                                           std::span<const uint32_t> scores = {});
 
 }  // namespace decentd::llm

@@ -7,7 +7,6 @@
 #include "node/llm/judge/score_parser.h"
 #include "node/llm/output/cut_prompt.h"
 #include "node/text/text.h"
-#include "re2/re2.h"
 
 namespace decentd::llm {
 namespace {
@@ -25,13 +24,6 @@ constexpr uint64_t kMaxTokens = 100'000;    // so that no answer makes the judge
 constexpr uint64_t kMinThinkingTokens = 2'048;
 constexpr size_t kShownReplyBytes = 60;  // in an abstention's reason
 constexpr const char* kPlaceholder = "(no answer)";
-
-// Small judges write their score in place of the result. Equal scores are not equal results.
-bool ResultIsScore(const ScoreRow& row, const std::string& answer) {
-  const auto is_result = [&](uint32_t score) { return Concat(score / 1000) == row.result; };
-  return std::ranges::any_of(row.scores, is_result) &&
-         !re2::RE2::PartialMatch(answer, Concat(R"((?:^|\D))", row.result, R"((?:\D|$))"));
-}
 
 }  // namespace
 
@@ -158,7 +150,6 @@ JudgeGroup::Step JudgeGroup::AfterVerdict(const std::string& reply) {
     if (prompt_.order[shown] >= answers.size()) continue;  // only for comparison
     ScoreRow& row = reading.rows[shown];
     row.reason = WithoutLabels(std::move(row.reason), prompt_, shown);
-    if (ResultIsScore(row, prompt_.task.answers[shown].text)) row.has_claim = false;
     findings_[answers[prompt_.order[shown]]] = {std::move(row)};
   }
   used_reply_ = scores;

@@ -134,7 +134,7 @@ JudgeResult JudgeSheet::Fill(const Findings& findings) const {
   for (size_t i = 0; i < stated.size(); ++i) {
     const Finding& finding = findings.answers[i];
     if (finding.failure || !finding.row.has_claim) continue;
-    stated[i] = ComparableClaim(finding.row.result, distinct_[i].text);
+    stated[i] = ComparableClaim(finding.row.result, distinct_[i].text, finding.row.scores);
   }
   const std::vector<std::string> claims = SignedClaims(stated);
   const std::string own_result = own_ ? stated[*own_].value_or("") : "";

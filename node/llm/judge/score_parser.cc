@@ -50,7 +50,7 @@ bool HasLetter(std::string_view text) {
 
 std::string NoteText(std::string_view escaped) {
   static const re2::RE2 separators(R"([\x{2028}\x{2029}])");  // of lines and paragraphs
-  static const re2::RE2 placeholder(R"(^(?:REASON|CLAIM)(?:: *|$)|^null$)");
+  static const re2::RE2 placeholder(R"(^(?:REASON|CLAIM)(?:: *|$))");
   std::string text = OneLine(Trim(Unescaped(escaped)), std::string::npos);
   re2::RE2::Replace(&text, placeholder, "");
   re2::RE2::GlobalReplace(&text, separators, " ");
@@ -99,7 +99,7 @@ class JsonScores {
     if (!json_of_answers) ReadScoreLines(text, form_, &verdict);
     ScoreReading reading = verdict.Reading();
     for (size_t i = 0; i < reading.rows.size(); ++i) {
-      reading.rows[i].reason = NoteText(final_notes[i].reason);
+      if (final_notes[i].reason != "null") reading.rows[i].reason = NoteText(final_notes[i].reason);
       reading.rows[i].result = NoteText(final_notes[i].result.value_or(""));
       reading.rows[i].has_claim = final_notes[i].result.value_or("CLAIM") != "CLAIM";
     }
