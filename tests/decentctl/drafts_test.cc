@@ -102,13 +102,13 @@ TEST(Markdown, ShowsHeadingsListsAndEmphasis) {
       AnswerText("# Plan\n\n- **one** thing\n  * a *nested* one\n\n1. ***All*** of it.", kColoured),
       "  \x1b[1mPlan\x1b[0m\n\n"
       "  • \x1b[1mone\x1b[0m thing\n"
-      "    • a \x1b[3mnested\x1b[0m one\n\n"
+      "    • a *nested* one\n\n"
       "  1. \x1b[3m\x1b[0m\x1b[1m\x1b[3mAll\x1b[0m\x1b[3m\x1b[0m of it.\n");
   EXPECT_EQ(WithoutStyles(AnswerText("So **`a*b`** is **17*25 = 425**.", kColoured)),
             "  So `a*b` is 17*25 = 425.\n");
   EXPECT_EQ(
       WithoutStyles(AnswerText("So **-3**, **[Name]**, *(a note)* and 是**重要**的.", kColoured)),
-      "  So -3, [Name], (a note) and 是重要的.\n");
+      "  So -3, [Name], *(a note)* and 是重要的.\n");
 }
 
 TEST(Markdown, FormulasAndCodeKeepEachCharacter) {
@@ -139,6 +139,8 @@ TEST(Markdown, FormulasAndCodeKeepEachCharacter) {
                            "    # a\n    - *b* c",
                            "Use the pattern '*cache*' here.",
                            "Run find . -name *test* now.",
+                           "Run rm *backup* or grep _error_ now.",
+                           "# apt purge foo",
                            "- x + 3 = 5",
                            "- sin(x) + 1",
                            "- $5 for tax",

@@ -121,7 +121,7 @@ class Waiting(unittest.TestCase):
             self.assertEqual(shown.lines[1], "The answer of model 0")
             self.assertIn("• Call `f(*args, **kwargs)` in __init__ now.", shown.lines)
             self.assertIn("\n# **kept**\nprint(17*25)\n", shown.text)
-            self.assertIn("\x1b[1m425\x1b[0m, and \x1b[3mnot\x1b[0m", shown.raw)
+            self.assertIn("\x1b[1m425\x1b[0m, and *not*", shown.raw)
 
     def test_programs_and_a_minimum_get_no_drafts(self):
         self.carol.answer_with(2, "A loser.")

@@ -141,7 +141,10 @@ void AppendMarkdownRows(std::vector<std::string>& rows, MarkdownLine line, bool 
                         bool is_prose, size_t columns) {
   if (line.heading_marks > 0) {
     std::erase(line.text, kBoldCode);
-    line.text = kBoldCode + line.text.substr(keeps_marks ? 0 : line.heading_marks) + kBoldCode;
+    // One mark before a small letter can be the prompt of root, as in "# apt purge foo".
+    const bool keeps = keeps_marks || (line.text.starts_with("# ") &&
+                                       !absl::ascii_isupper(line.text[line.heading_marks]));
+    line.text = kBoldCode + line.text.substr(keeps ? 0 : line.heading_marks) + kBoldCode;
   }
   const size_t first = rows.size();
   is_prose ? AppendProseRows(rows, line.text, columns) : rows.push_back(line.text);

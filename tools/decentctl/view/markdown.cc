@@ -19,12 +19,10 @@ constexpr char kDroppedMark = '\x03';
 
 #ifdef MD_FLAG_NOHTML
 
-// Equal runs of marks stand on both sides, and a single mark encloses only words. Otherwise, they
-// belong to code such as COUNT(*), src/**/*.js, or *p and char*.
+// Equal runs of several marks stand on both sides. Other marks stay, because they can belong to
+// code such as src/**/*.js or rm *backup*.
 bool EnclosesText(std::string_view before, std::string_view mark, std::string_view inside,
                   std::string_view after) {
-  static const re2::RE2 words(
-      R"(["“(]?(?:\pL[\pL\pM]|[a\p{Lu}] \pL{2})[\pL\pM\pN .,:!?'’"“”()&—–-]*)");
   static const re2::RE2 text(R"([^\s/.,)](?:.*[^\s/\\])?)");
   const char sign = mark.front();
   const size_t start = inside.find_first_not_of(sign), end = inside.find_last_not_of(sign) + 1;
@@ -32,8 +30,8 @@ bool EnclosesText(std::string_view before, std::string_view mark, std::string_vi
   const size_t opening = before.size() - (before.find_last_not_of(sign) + 1) + mark.size() + start;
   const size_t closing =
       inside.size() - end + mark.size() + std::min(after.find_first_not_of(sign), after.size());
-  return opening == closing && (opening == mark.size() || opening == 3) &&
-         re2::RE2::FullMatch({inside.data() + start, end - start}, opening == 1 ? words : text);
+  return opening == closing && opening > 1 && (opening == mark.size() || opening == 3) &&
+         re2::RE2::FullMatch({inside.data() + start, end - start}, text);
 }
 
 // Whether the marks around `inside` stand apart as those of a phrase do. CommonMark also finds
@@ -50,11 +48,7 @@ bool IsPhrase(std::string_view before, std::string_view mark, std::string_view i
   const std::string_view words = before.substr(0, before.find_last_not_of(' ') + 1);
   const bool multiplies =
       !words.empty() && absl::ascii_isdigit(words.back()) && absl::ascii_isdigit(inside.front());
-  // In quotation marks or after an option, single marks belong to a pattern.
-  const std::string_view word = words.substr(words.find_last_of(" \n") + 1);
-  const bool is_option = word.size() > 1 && word.front() == '-' && absl::ascii_islower(word.back());
-  const bool is_pattern = mark.size() == 1 && (last == "\"" || last == "'" || is_option);
-  return mark != "__" && !multiplies && !is_pattern && inside.find('\n') == inside.npos &&
+  return mark != "__" && !multiplies && inside.find('\n') == inside.npos &&
          is_edge(last, " \n(\"'*_") && is_edge(after, " \n.,;:!?)\"'*_") &&
          EnclosesText(before, mark, inside, after);
 }
