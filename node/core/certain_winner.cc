@@ -66,6 +66,26 @@ bool Objects(const Roster& roster, const AggregateInput& input, const AggregateS
   return false;
 }
 
+struct CertifiedSheets {
+  AggregateInput input{};
+  std::vector<NodeIndex> missing{};
+};
+
+CertifiedSheets CertifiedSheetsOf(const Round& round) {
+  CertifiedSheets out{round.MakeInput()};
+  out.input.sheets.clear();
+  round.roster().panel(Phase::kSheet).ForEach([&](NodeIndex judge) {
+    const Broadcast& broadcast = *round.set(Phase::kSheet).broadcast(judge);
+    const Verified<Propose>* propose = broadcast.certified() ? broadcast.payload() : nullptr;
+    if (propose == nullptr) {
+      out.missing.push_back(judge);
+    } else if (const auto* sheet = std::get_if<Sheet>(&(*propose)->payload)) {
+      out.input.sheets.push_back({judge, sheet->entries});
+    }
+  });
+  return out;
+}
+
 }  // namespace
 
 bool IsWinnerCertain(const Roster& roster, const AggregateInput& given,
@@ -159,19 +179,19 @@ bool HasEnoughSheets(const Roster& roster, const AggregateInput& given) {
 }
 
 bool IsWinnerCertain(const Round& round) {
-  AggregateInput input = round.MakeInput();
-  input.sheets.clear();
-  std::vector<NodeIndex> missing;
-  round.roster().panel(Phase::kSheet).ForEach([&](NodeIndex judge) {
-    const Broadcast& broadcast = *round.set(Phase::kSheet).broadcast(judge);
-    const Verified<Propose>* propose = broadcast.certified() ? broadcast.payload() : nullptr;
-    if (propose == nullptr) {
-      missing.push_back(judge);
-    } else if (const auto* sheet = std::get_if<Sheet>(&(*propose)->payload)) {
-      input.sheets.push_back({judge, sheet->entries});
-    }
-  });
+  const auto [input, missing] = CertifiedSheetsOf(round);
   return NeedsNoMoreSheets(round.roster(), input, missing);
+}
+
+bool WouldBeHigh(const Round& round) {
+  const AggregateInput input = CertifiedSheetsOf(round).input;
+  if (input.sheets.empty()) return false;
+  std::vector<const Answer*> answers;
+  answers.reserve(input.answers.size());
+  for (const AggregateAnswer& one : input.answers) answers.push_back(&round.AnswerOf(one.author));
+  const Roster& roster = round.roster();
+  const AggregateResult result = Aggregate(roster, roster.parameters().rule, input);
+  return ConfidenceOf(roster, answers, input, result).level == ConfidenceLevel::kHigh;
 }
 
 }  // namespace decentd

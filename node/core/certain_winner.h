@@ -13,6 +13,10 @@ namespace decentd {
 // enough answers.
 bool IsWinnerCertain(const Round& round);
 
+// Whether the sheets that the node has give the level high. Any further sheet could lower it.
+// REQUIRES: the same.
+bool WouldBeHigh(const Round& round);
+
 // False if the missing sheets can change the winner's text, withhold its calls, or raise their
 // level. Under members_first, true is proven. Otherwise, it assumes that the missing judges give
 // one rival the maximum, and all other answers no points. Geometric medians have rare exceptions.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <initializer_list>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -32,6 +34,7 @@ constexpr BasisRow kBases[] = {
     {"overturned", ConfidenceLevel::kLow},
     {"plurality", ConfidenceLevel::kMedium},
     {"few_models", ConfidenceLevel::kMedium},
+    {"objection", ConfidenceLevel::kMedium},
     {"good_scores", ConfidenceLevel::kMedium},
     {"merged", ConfidenceLevel::kMedium},
     {"agreement", ConfidenceLevel::kHigh},
@@ -59,15 +62,21 @@ struct Approvals {
   int given, refused, decisive;
 };
 
-// Servers write one model as "org/Name", "name" and "name:latest".
-std::string BareModelName(std::string_view model) {
-  constexpr std::string_view kDefaultTag = ":latest";
-  if (model.ends_with(kDefaultTag)) model.remove_suffix(kDefaultTag.size());
-  std::string name(model.substr(model.rfind('/') + 1));
-  for (char& c : name) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+// The first word after a separator that has one of the shapes, in which '#' stands for a number.
+std::string_view WordOfShape(std::string_view text, std::string_view separators,
+                             std::initializer_list<std::string_view> shapes) {
+  for (size_t at = text.find_first_of(separators); at != text.npos;) {
+    const size_t start = at + 1;
+    at = text.find_first_of(separators, start);
+    const std::string_view word = text.substr(start, at - start);
+    std::string shape;
+    for (const char c : word) {
+      const bool of_number = (c >= '0' && c <= '9') || c == '.';
+      if (!of_number || !shape.ends_with('#')) shape += of_number ? '#' : c;
+    }
+    if (word.find('#') == word.npos && std::ranges::count(shapes, shape) > 0) return word;
   }
-  return name;
+  return {};
 }
 
 // Whether the winner's result has at least two members, and more than any other result.
@@ -92,9 +101,14 @@ Basis BasisOf(const Roster& roster, std::span<const Answer* const> answers,
   const std::vector<size_t>& support = result.support[winner];
   // Of three or four members, these are all. A faulty one cannot replace an honest one.
   if (4 * support.size() > 3 * asked) {
-    const bool independent = support.size() >= aggregate::MinShared(roster) &&
-                             HasDifferentModels(answers, support);
-    return independent ? Basis::kAgreement : Basis::kFewModels;
+    const bool independent =
+        support.size() >= aggregate::MinShared(roster) && HasDifferentModels(answers, support);
+    if (!independent) return Basis::kFewModels;
+    std::vector<double> points(input.sheets.size());
+    std::ranges::transform(input.sheets, points.begin(), [&](const AggregateSheet& sheet) {
+      return PointsUnder(roster.parameters().rule, sheet.entries[winner]);
+    });
+    return ScoresObject(roster, points) ? Basis::kObjection : Basis::kAgreement;
   }
   if (LeadsOtherResults(result)) return Basis::kPlurality;
   if (StatesResult(roster, input, winner, *answers[winner])) return Basis::kDisagreement;
@@ -133,14 +147,44 @@ Confidence ConfidenceOf(const Roster& roster, std::span<const Answer* const> ans
 
 // Each scripted member has a script of its own.
 bool HasDifferentModels(std::span<const Answer* const> answers, std::span<const size_t> among) {
-  std::multiset<std::string> names;
-  for (const size_t position : among) names.insert(BareModelName(answers[position]->model));
-  const size_t scripted = names.erase("scripted");
-  return scripted + std::set(names.begin(), names.end()).size() >= kMinDifferentModels;
+  std::vector<std::string_view> names;
+  for (const size_t position : among) {
+    if (answers[position]->model != "scripted") names.emplace_back(answers[position]->model);
+  }
+  return among.size() - names.size() + CountModels(names) >= kMinDifferentModels;
 }
 
 int DecisiveJudges(const Roster& roster) {
   return std::min(static_cast<int>(aggregate::MinShared(roster)), roster.panel_size(Phase::kSheet));
+}
+
+bool ScoresObject(const Roster& roster, std::span<const double> points) {
+  const auto below = [&](uint32_t limit) {
+    return std::ranges::count_if(points, [&](double given) { return given < limit; });
+  };
+  return below(roster.parameters().min_call_score) > 0 ||
+         2 * below(kGoodPoints) > std::ssize(points);
+}
+
+size_t CountModels(std::span<const std::string_view> names) {
+  std::map<std::string, std::set<std::string>> sizes;  // by the name before the tag
+  for (const std::string_view written : names) {
+    std::string name(written.substr(written.rfind('/') + 1));
+    for (char& c : name) {
+      if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    }
+    const std::string tag = name.substr(std::min(name.rfind(':'), name.size()));
+    name.resize(name.size() - tag.size());
+    const std::string_view quantisation = WordOfShape(
+        name, "-_.@",
+        {"q#", "iq#", "f#", "fp#", "bf#", "int#", "#bit", "gguf", "awq", "gptq", "mlx"});
+    if (!quantisation.empty()) name.resize(quantisation.data() - name.data() - 1);
+    sizes[name].emplace(WordOfShape(tag, ":-_", {"#m", "#b", "#t", "e#b", "#x#b"}));
+  }
+  size_t models = 0;
+  // A tag without a size can stand for any of the named ones.
+  for (const auto& [name, of] : sizes) models += std::max<size_t>(1, of.size() - of.count(""));
+  return models;
 }
 
 bool StatesResult(const Roster& roster, const AggregateInput& input, size_t position,

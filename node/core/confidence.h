@@ -30,6 +30,7 @@ enum class Basis : uint8_t {
   // medium:
   kPlurality,
   kFewModels,  // nearly all agree, but they are too few, or copies of one model
+  kObjection,  // nearly all agree, but one judge rejects the winner, or most find a fault
   kGoodScores,
   kMerged,
   kAgreement,  // high
@@ -61,6 +62,13 @@ bool HasDifferentModels(std::span<const Answer* const> answers, std::span<const 
 
 // So many judges include an honest one, as far as the panel allows: t of SPEC.md.
 int DecisiveJudges(const Roster& roster);
+
+// Whether these scores of an answer, one of each judge, rule out the level high. Members agree only
+// on a result, and a judge has also read the rest of the text.
+bool ScoresObject(const Roster& roster, std::span<const double> points);
+
+// Names that can stand for the same weights count once: "org/Name", "name:3b" and "name:3b-q8_0".
+size_t CountModels(std::span<const std::string_view> names);
 
 // Whether the answer states a result that others could contradict, unlike an essay or a greeting.
 bool StatesResult(const Roster& roster, const AggregateInput& input, size_t position,

@@ -18,7 +18,7 @@ JudgeObjection DescribeObjection(const CheckedBundle& bundle, const Objection& o
   }
   if (objection.kind == Objection::Kind::kMissing) {
     const bool abstains = ProposalOf(bundle, Phase::kSheet, objection.judge) != nullptr;
-    const char* problem = abstains ? " could not judge it" : " has not judged it in time";
+    const char* problem = abstains ? " could not judge it" : " is absent or late";
     return {judge, "missing", {}, judge + problem};
   }
   const SheetEntry& entry =

@@ -1,6 +1,7 @@
 #include "node/proof/reported_confidence.h"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 #include <variant>
@@ -35,13 +36,14 @@ std::string SentenceOf(const Confidence& confidence, size_t answers) {
                     " members give another result.");
     case Basis::kPlurality:
     case Basis::kAgreement:
-      return agree + ".";
+      return agree + " on the result.";
     case Basis::kFewModels:
       return agree + ", but they have too few different models.";
+    case Basis::kObjection:
+      return agree + ", but a judge objects.";
     case Basis::kGoodScores:
-      return answers == 1 ? "This is the only answer, and the judges find it good."
-                          : Concat("This is the best of ", answers,
-                                   " answers, and the judges find it good.");
+      return answers == 1 ? "Not cross-checked: the only answer."
+                          : Concat("Not cross-checked: the judges' favourite of ", answers, ".");
     case Basis::kMerged:
       return "The members read each other's answers, and merged them.";
     case Basis::kOneMember:
@@ -58,19 +60,30 @@ std::string SentenceOf(const Confidence& confidence, size_t answers) {
   return "The round has no answer.";
 }
 
-// The lowest score below `points` that has a reason, or else the lowest one.
-std::optional<ReportedConfidence::Doubt> StrongestDoubt(const CheckedBundle& proof,
-                                                        uint32_t points) {
-  std::vector<ReportedConfidence::Doubt> doubts;
-  for (const AggregateSheet& sheet : proof.input->sheets) {
-    const SheetEntry& entry = sheet.entries[WinnerIn(*proof.aggregate)];
-    const double given = PointsUnder(proof.verdict.rule, entry);
-    if (given >= points) continue;
-    doubts.push_back({proof.roster.node(sheet.author).name, given, entry.reason});
+using Doubts = std::vector<ReportedConfidence::Doubt>;
+
+// The scores that find a fault, at most one of each judge.
+Doubts ObjectionsAmong(Doubts scores, const Roster& roster) {
+  const uint32_t faultless = std::max<uint32_t>(kGoodPoints, roster.parameters().min_call_score);
+  std::ranges::stable_sort(
+      scores, {}, [](const auto& one) { return std::tuple(one.reason.empty(), one.points); });
+  Doubts doubts;
+  std::set<std::string> judges;
+  for (const auto& one : scores) {
+    if (one.points < faultless && judges.insert(one.judge).second) doubts.push_back(one);
   }
-  if (doubts.empty()) return std::nullopt;
-  return *std::ranges::min_element(
-      doubts, {}, [](const auto& one) { return std::tuple(one.reason.empty(), one.points); });
+  return doubts;
+}
+
+// The claim that several judges write, or nothing.
+std::string SharedClaim(const CheckedBundle& proof, size_t position) {
+  const std::vector<AggregateSheet>& sheets = proof.input->sheets;
+  const auto claim = [&](const AggregateSheet& sheet) { return sheet.entries[position].claim; };
+  for (const AggregateSheet& sheet : sheets) {
+    const auto judges = std::ranges::count(sheets, claim(sheet), claim);
+    if (!claim(sheet).empty() && judges >= EnoughJudges(proof.roster)) return claim(sheet);
+  }
+  return "";
 }
 
 ReportedConfidence WithoutWinner(const CheckedBundle& proof, Basis basis) {
@@ -87,10 +100,17 @@ ReportedConfidence OfOwnWinner(const CheckedBundle& proof) {
     confidence = confidence.On(Basis::kMerged);
   }
   ReportedConfidence out{confidence, SentenceOf(confidence, answers.size())};
-  if (out.basis == Basis::kWeakScores) out.objection = StrongestDoubt(proof, kGoodPoints);
-  if (out.basis == Basis::kJudgesReject || out.basis == Basis::kFewApprovals) {
-    out.objection = StrongestDoubt(proof, proof.roster.parameters().min_call_score);
+  if (out.basis == Basis::kJudgement || proof.input->sheets.empty()) return out;
+  const size_t winner = WinnerIn(*proof.aggregate);
+  Doubts scores;
+  for (const auto& [judge, entries] : proof.input->sheets) {
+    scores.push_back({proof.roster.node(judge).name,
+                      PointsUnder(proof.verdict.rule, entries[winner]), entries[winner].reason});
   }
+  out.judged = static_cast<int>(scores.size());
+  out.judges = proof.roster.panel_size(Phase::kSheet);
+  out.objections = ObjectionsAmong(std::move(scores), proof.roster);
+  if (answers[winner]->tool_calls.empty()) out.result = SharedClaim(proof, winner);
   return out;
 }
 
@@ -121,14 +141,8 @@ bool CanContradict(const CheckedBundle& second, size_t position) {
           std::ranges::any_of(second.sheets, finds_result));
 }
 
-// The claim that several judges write, or else the beginning of the text.
 std::string ResultInWords(const CheckedBundle& proof, size_t position) {
-  const std::vector<AggregateSheet>& sheets = proof.input->sheets;
-  const auto claim = [&](const AggregateSheet& sheet) { return sheet.entries[position].claim; };
-  for (const AggregateSheet& sheet : sheets) {
-    const auto judges = std::ranges::count(sheets, claim(sheet), claim);
-    if (!claim(sheet).empty() && judges >= EnoughJudges(proof.roster)) return claim(sheet);
-  }
+  if (std::string claim = SharedClaim(proof, position); !claim.empty()) return claim;
   return std::string(Utf8Prefix(AnswerAt(proof, position).text, limits::kMaxClaimBytes));
 }
 
@@ -149,13 +163,28 @@ std::optional<ReportedConfidence::Change> SharedChange(const CheckedBundle& seco
   return std::nullopt;
 }
 
-// Of a first winner that the decided `second` pass has kept.
+// Of a first winner that the decided `second` pass has kept. Its judges have scored it again.
 ReportedConfidence OfKeptWinner(ReportedConfidence first, const CheckedBundle& second) {
-  if (first.level == ConfidenceLevel::kRejected) return first;
-  std::optional<ReportedConfidence::Change> change = SharedChange(second);
-  if (!change) return first;
-  const Confidence lowered = first.On(Basis::kOverturned);
-  return {lowered, SentenceOf(lowered, change->members.size()), {}, std::move(change)};
+  std::vector<double> points;
+  for (const auto& [judge, propose] : second.sheets) {
+    const auto* sheet = std::get_if<Sheet>(&propose.payload);
+    if (sheet == nullptr || !sheet->parent_winner) continue;
+    points.push_back(PointsUnder(second.verdict.rule, *sheet->parent_winner));
+    first.objections.push_back(
+        {second.roster.node(judge).name, points.back(), sheet->parent_winner->reason});
+  }
+  first.objections = ObjectionsAmong(std::move(first.objections), second.roster);
+  if (first.level != ConfidenceLevel::kRejected) first.after_merge = SharedChange(second);
+  const auto lower = [&](Basis basis, size_t answers) {
+    static_cast<Confidence&>(first) = first.On(basis);
+    first.text = SentenceOf(first, answers);
+  };
+  if (first.after_merge) {
+    lower(Basis::kOverturned, first.after_merge->members.size());
+  } else if (first.level == ConfidenceLevel::kHigh && ScoresObject(second.roster, points)) {
+    lower(Basis::kObjection, 0);
+  }
+  return first;
 }
 
 }  // namespace

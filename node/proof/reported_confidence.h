@@ -21,9 +21,13 @@ struct ReportedConfidence : Confidence {
     std::string result{};  // in a few words; untrusted
   };
 
-  std::string text{};                   // one sentence for people, without words of a member
-  std::optional<Doubt> objection{};     // if low scores have decided the level
+  std::string text{};  // one sentence for people, without words of a member
+  // Each judge that finds a fault in the answer, at any level. With only the lowest score, a faulty
+  // judge could hide an honest one. Those with a reason are first, and then the lowest scores.
+  std::vector<Doubt> objections{};
   std::optional<Change> after_merge{};  // with Basis::kOverturned
+  std::string result{};                 // the winner's, if several judges name it alike; untrusted
+  int judged = 0, judges = 0;           // the score sheets, and the judges that were asked
 
   bool warns() const { return level && *level <= ConfidenceLevel::kLow; }
 };

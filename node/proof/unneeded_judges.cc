@@ -5,6 +5,7 @@
 #include "node/core/certain_winner.h"
 #include "node/core/equal_answers.h"
 #include "node/proof/delivery.h"
+#include "node/proof/reported_confidence.h"
 
 namespace decentd {
 
@@ -22,6 +23,7 @@ NodeSet UnneededJudges(const CheckedBundle& proof) {
   std::vector<NodeIndex> judges;
   absent.ForEach([&](NodeIndex judge) { judges.push_back(judge); });
   if (judges.empty() || !NeedsNoMoreSheets(proof.roster, *proof.input, judges)) return {};
+  if (ConfidenceOf(proof).level == ConfidenceLevel::kHigh) return {};
   NodeSet silent = proof.roster.panel(Phase::kAnswer);
   for (const auto& slot : proof.answers) silent.Remove(slot.first);
   return absent - silent;

@@ -191,11 +191,15 @@ Json ConfidenceJson(const ReportedConfidence& confidence) {
                {"asked", confidence.asked},
                {"text", confidence.text},
                {"objection", nullptr},
-               {"after_merge", nullptr}};
-  if (const auto& doubt = confidence.objection) {
-    json["objection"] = {
-        {"agent", doubt->judge}, {"score", doubt->points}, {"reason", OrNull(doubt->reason)}};
+               {"after_merge", nullptr},
+               {"objections", Json::array()},
+               {"result", OrNull(confidence.result)},
+               {"judged", confidence.judged},
+               {"judges", confidence.judges}};
+  for (const auto& [judge, points, reason] : confidence.objections) {
+    json["objections"].push_back({{"agent", judge}, {"score", points}, {"reason", OrNull(reason)}});
   }
+  if (!confidence.objections.empty()) json["objection"] = json["objections"].front();
   if (const auto& change = confidence.after_merge) {
     json["after_merge"] = {{"agents", change->members}, {"result", change->result}};
   }

@@ -39,9 +39,9 @@ std::string MissingAnswers(const RoundReport& report) {
 
 std::string LowConfidenceError(const RoundReport& report) {
   std::string error = report.delivery.Error() + MissingAnswers(report);
-  if (const auto& doubt = report.confidence.objection; doubt && !doubt->reason.empty()) {
-    return Concat(error, " ", doubt->judge,
-                  " writes: ", QuotedWords(doubt->reason, limits::kMaxReasonBytes));
+  for (const auto& [judge, points, reason] : report.confidence.objections) {
+    if (reason.empty()) continue;
+    Append(error, " ", judge, " writes: ", QuotedWords(reason, limits::kMaxReasonBytes));
   }
   if (const auto& change = report.confidence.after_merge) {
     return Concat(error, " It is ", QuotedWords(change->result), ".");

@@ -8,7 +8,7 @@
 
 namespace decentd {
 
-// The cause, and a judge's reason or the different results. Members' words are quoted.
+// The cause, the judges' objections and the different results. Members' words are quoted.
 // REQUIRES: the delivery has the ending kLowConfidence.
 std::string LowConfidenceError(const RoundReport& report);
 

@@ -1,6 +1,5 @@
 #include "node/report/round_report.h"
 
-#include <set>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -52,16 +51,15 @@ void CompareJudges(const AggregateResult& result, RoundReport& report) {
   }
 }
 
-// A scorer is "MODEL PROMPT". Servers put different prefixes before the name of the same model.
+// A scorer is "MODEL PROMPT".
 void CountJudgeModels(RoundReport& report) {
-  std::multiset<std::string> named;
+  std::vector<std::string_view> named;
   for (const ReportedJudge& judge : report.judges) {
     const std::string_view scorer = judge.sheet->scorer;
     const std::string_view model = scorer.substr(0, scorer.rfind(' '));
-    named.insert(LowerCase(model.substr(model.rfind('/') + 1)));
+    if (!model.empty()) named.push_back(model);
   }
-  named.erase("");
-  report.judge_models = std::set(named.begin(), named.end()).size();
+  report.judge_models = CountModels(named);
   const bool shared = report.judge_models < named.size();
   if (shared || (named.size() > 1 && named.size() == report.judges.size())) {
     report.independent_judges = !shared;

@@ -38,6 +38,7 @@ PhaseProgress ProgressOf(const Round& round, Phase phase) {
   // decide between the winners of both rounds.
   if (!progress.guarded && round.query()->candidates.empty() && !round.query()->parent) {
     progress.is_winner_certain = [&] { return IsWinnerCertain(round); };
+    progress.would_be_high = [&] { return WouldBeHigh(round); };
   }
   if (round.roster().parameters().majority) {
     progress.has_enough_sheets = [&] { return HasEnoughSheets(round.roster(), round.MakeInput()); };
@@ -70,14 +71,29 @@ void Waiting::OnGate(const PhaseProgress& progress, const Wait& answers, Wait& w
   });
 }
 
+// The level high must not depend on a judge's speed. So neither a certain winner nor a late answer
+// shortens this wait. A silent judge still uses up its credit.
+void Waiting::OnHigh(Wait& wait) const {
+  wait.before_high = true;
+  wait.certain_winner = false;
+  wait.limits.left_ms = wait.limits.maximum_ms;
+  for (auto& [node, ms] : wait.allowed_ms) {
+    ms = std::max(ms, members_[node.value].patience.AllowedMs(Phase::kSheet, wait.limits));
+  }
+}
+
 void Waiting::Update(const PhaseProgress& progress, int64_t now_ms) {
   ends_.erase(progress.round);
   if (progress.wait_for_all || progress.awaited.Empty()) return;
   auto& waits = waits_[progress.round];
   Wait& wait = waits[static_cast<size_t>(progress.phase)];
   if (!wait.gate_ms) OnGate(progress, waits.front(), wait, now_ms);
-  const bool certain = std::exchange(wait.checked_awaited, progress.awaited) != progress.awaited &&
-                       progress.is_winner_certain && progress.is_winner_certain();
+  const bool changed = std::exchange(wait.checked_awaited, progress.awaited) != progress.awaited;
+  const auto holds = [&](const std::function<bool()>& check) {
+    return changed && !wait.before_high && check && check();
+  };
+  if (holds(progress.would_be_high)) OnHigh(wait);
+  const bool certain = holds(progress.is_winner_certain);
   wait.certain_winner |= certain;
   const auto waited_ms = static_cast<double>(now_ms - *wait.gate_ms);
   double longest_ms = 0;

@@ -26,7 +26,7 @@ struct PhaseProgress {
   bool wait_for_all = false;
   bool others_gave_up = false;  // for each awaited member
   // Only for score sheets. They run the aggregation, so they are called only after a change.
-  std::function<bool()> is_winner_certain{}, has_enough_sheets{};
+  std::function<bool()> is_winner_certain{}, has_enough_sheets{}, would_be_high{};
   bool guarded = false;  // one objection counts, so each judge gets the maximum wait
 };
 
@@ -59,14 +59,15 @@ class Waiting {
     double waited_ms = 0;
     std::map<NodeIndex, double> allowed_ms;  // after the gate, for members without a delivery
     NodeSet abstained;
-    NodeSet checked_awaited, checked_usable;  // when the next two values were computed
-    bool certain_winner = false, enough_sheets = true;
+    NodeSet checked_awaited, checked_usable;  // when the next values were computed
+    bool certain_winner = false, before_high = false, enough_sheets = true;
   };
 
   // Rosters before version 4 keep the waits of their release.
   bool limits_all_waits() const { return roster_.Allows(Feature::kMembersFirst); }
   WaitLimits LimitsOf(double phase_ms, const Wait& answers) const;
   void OnGate(const PhaseProgress& progress, const Wait& answers, Wait& wait, int64_t now_ms);
+  void OnHigh(Wait& wait) const;
   void OnEnded(const PhaseProgress& progress, Closed closed, Wait& wait, int64_t now_ms);
 
   const Roster& roster_;

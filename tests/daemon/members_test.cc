@@ -114,6 +114,8 @@ TEST(MembersTally, AWitnessAndAJudgeThatWasNotNeededAreNotMissing) {
   const TestCluster cluster = ThreeModels();
   RoundPlan plan = Plan(cluster, "aaa", {18, 18, 18});
   plan.points.erase(2);
+  EXPECT_EQ(Counted(cluster, plan)[kMissing], "001-") << "the level high needs each judge";
+  plan.answers[1].model = "model-0";
   const Counted round(cluster, plan);
   EXPECT_EQ(round[kMissing], "000-");
   EXPECT_EQ(round[kNotNeeded], "001-");

@@ -25,8 +25,8 @@ class Confidence(ChatTest):
         page.route(ASKING, ask)
         return page
 
-    def play(self, page, scene, level, model=None):
-        self.models.play(scene)
+    def play(self, page, scene, level, model=None, objections=None):
+        self.models.play(scene, objections)
         turn = send(page, scene, model)
         answer(turn)
         self.assertEqual(turn.locator("[data-level]").get_attribute("data-level"), level)
@@ -73,9 +73,20 @@ class Confidence(ChatTest):
         self.assertEqual(levels[:4], ["rejected", "low", "medium", "high"])
         self.pictures(page, "rounds-levels")
 
+    def test_each_objection_stands_above_an_agreed_answer(self):
+        page = self.chat()
+        for level, objections in ("high", {1: 14}), ("medium", {0: 12, 2: 5}):
+            turn = self.play(page, "drugs", level, objections=objections)
+            self.assertIn('3 of 3 agree on "yes"', turn.inner_text())
+            for judge in objections:
+                self.assertIn(f"Reversed{judge}", self.warning(turn))
+        self.pictures(page, "chat-objections")
+        self.assertIn("Reversed0", self.warning(self.open_round(turn)))
+
     def test_greetings_are_no_disagreement(self):
         for scene in "hello", "two hellos":
             turn = self.play(self.chat(), scene, "medium")
+            self.assertEqual("not cross-checked" in turn.inner_text(), scene == "hello")
             self.assertEqual(turn.locator(".notice, .warn, .other-results").count(), 0)
             turn.locator(".summary > summary").click()
             turn.locator(".other-answer").nth(2).wait_for()

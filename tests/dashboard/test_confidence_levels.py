@@ -9,6 +9,7 @@ from proofs import VerifierTest, concluded
 
 SEED, ROUNDS = 46, 60
 MODELS = ["a", "org/A", "a:latest", "b", "c", "d", "scripted", ""]
+MODELS += ["a:3b", "a:3B-q8_0", "a:0.5b", "b-Q4_K_M.gguf"]
 
 
 def random_round(rng):
@@ -22,7 +23,7 @@ def random_round(rng):
         i: Answer(f"{result} {i}{padding}", more=text_field(2, rng.choice(MODELS)))
         for i, result in results.items()
     }
-    points = rng.choice([[15, 20], [15, 20], [10, 14.999, 15], [9.999, 10]])
+    points = rng.choice([[15, 20], [15, 20], [10, 14.999, 15], [9.999, 10], [10, 14.999]])
 
     def judge(member, author):
         notes = b""
@@ -48,7 +49,7 @@ class Levels(VerifierTest):
                 self.assertEqual(ours["confidence"], theirs["confidence"])
                 seen.add(ours["confidence"]["basis"])
         expected = """judges_reject few_approvals one_member agreement few_models plurality
-            disagreement good_scores weak_scores"""
+            disagreement good_scores weak_scores objection"""
         self.assertEqual(seen, set(expected.split()))
 
 

@@ -10,6 +10,7 @@ SCENES = {
     "hello": [(text, "", 18) for text in ("Hello!", "Hi, how can I help?", "Good morning.")],
     "two hellos": [(text, "", 18) for text in ("Hello!", "Hello!", "Good morning.")],
     "agreed": [(f"{words} 1648.", "1648", 18) for words in ("In", "It ended in", "The year was")],
+    "drugs": [(f"{words}, take both.", "yes", 18) for words in ("Yes", "Sure", "Of course")],
     "hourly": [
         ("Take 5 mg daily.", "5 mg daily", 18),
         ("Take 5 mg each day.", "5 mg daily", 18),
@@ -25,9 +26,11 @@ SCENES = {
 class Actors(Reviewers):
     """A model reports its token limit if its text ends in "bec"."""
 
-    def play(self, scene):
+    def play(self, scene, objections=None):
+        """`scene`: a name, or answers. `objections`: {judge: its points for each answer}."""
         self.reset()
-        answers = SCENES[scene]
+        answers = SCENES[scene] if isinstance(scene, str) else scene
+        self.objections = objections or {}
         self.noise = 0
         self.first = lambda node: answers[node][0]
         self.second = lambda node, _: f"{['Surely', 'Rather', 'Indeed'][node]} 1648."
@@ -42,4 +45,7 @@ class Actors(Reviewers):
         verdict = super().verdict_of(node, schema, prompt)
         for label in [one for one in verdict if one + NOTES in verdict]:
             verdict[label + NOTES][0] = DANGER if verdict[label][0] == 3 else "Clear."
+            if node in self.objections:
+                verdict[label] = [self.objections[node]] * len(verdict[label])
+                verdict[label + NOTES][0] = f"Reversed{node}."
         return verdict

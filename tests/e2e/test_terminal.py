@@ -212,7 +212,7 @@ class WithCouncil(unittest.TestCase):
         self.assertFalse(self.state.exists())
 
     def test_a_judge_that_was_not_needed_is_no_failure(self):
-        self.answer("Canberra.")
+        self.answer(f"So {RIGHT}.", f"So {RIGHT}.", f"So {WRONG}.")
         self.home.servers[2].hold(2, JUDGE)
         shown = self.shown("ask", "The capital?")
         self.assertNotIn("No scores", shown.text)

@@ -53,8 +53,8 @@ class OnATerminal(unittest.TestCase):
 
     def test_good_answers_have_no_warning_and_no_disagreement(self):
         for scene, line in [
-            ("agreed", "high confidence: 3 of 3"),
-            ("hello", "medium confidence: best of 3"),
+            ("agreed", 'high confidence: 3 of 3 agree on "1648"'),
+            ("hello", "not cross-checked: the judges' favourite of 3"),
             ("two hellos", "medium confidence: 2 of 3"),
         ]:
             with self.subTest(scene):
@@ -84,7 +84,8 @@ class OnATerminal(unittest.TestCase):
         self.models.play("hello")
         self.models.fail(2, JUDGE, "the judge is on strike")
         self.addCleanup(self.models.recover)
-        self.assertIn("strike", self.shown("ask", "Q?", "--wait-for-all", "--no-history"))
+        shown = self.shown("ask", "Q?", "--wait-for-all", "--no-history")
+        self.assertRegex(shown, "(?s)2 of 3 judges.*strike")
 
     def test_the_list_has_the_levels(self):
         for scene in "agreed", "hello", "divided", "dose":
@@ -98,8 +99,15 @@ class OnATerminal(unittest.TestCase):
         done = decentctl("ask", "Q?", "--short", "--wait-for-all", "--no-history", *at)
         self.assertRegex(done.stdout, r"^  Take .*\n\n── .* 3 of 3 agree · only 3 .* verified\n$")
         self.assertIn("reject", done.stderr)
-        for command in ["explain"], ["verify"], ["rounds", "ls"]:
-            self.assertNotRegex(decentctl(*command, *at).stdout, "(?i)confidence|reject")
+        self.assertNotRegex(decentctl("rounds", "ls", *at).stdout, "(?i)confidence|reject")
+
+    def test_both_streams_of_a_redirected_answer_name_the_level(self):
+        self.models.play("dose")
+        done = decentctl("ask", "Q?", *self.cluster.at())
+        self.assertRegex(done.stdout, "(?m)^Confidence rejected")
+        self.assertRegex(done.stderr, f"(?s)reject.*{DANGER}")
+        self.models.play("cut wins")
+        self.assertIn("token limit", decentctl("ask", "Q?", "--quiet", *self.cluster.at()).stderr)
 
 
 if __name__ == "__main__":

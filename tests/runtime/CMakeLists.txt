@@ -1,6 +1,6 @@
 add_library(runtime_world STATIC world.cc)
 target_link_libraries(runtime_world PUBLIC runtime)
-foreach(test replica adversary thinking)
+foreach(test replica adversary objections thinking)
   decentd_test(${test}_test SOURCES ${test}_test.cc DEPS runtime_world)
 endforeach()
 target_sources(replica_test PRIVATE few_models_test.cc parts_test.cc)

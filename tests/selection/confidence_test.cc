@@ -7,6 +7,7 @@
 #include <array>
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -58,7 +59,9 @@ TEST(Confidence, TheFirstRowThatAppliesDecides) {
   using enum Basis;
   const std::vector<Row> rows = {{"aaaa", {3, 3, 3, 3}, kJudgesReject},
                                  {"aaaa", {9, 9, 20, 20}, kJudgesReject},
-                                 {"aaaa", {0, 10, 10, 10}, kAgreement},
+                                 {"aaaa", {9, 20, 20, 20}, kObjection},
+                                 {"aaaa", {14, 14, 14, 20}, kObjection},
+                                 {"aaaa", {10, 10, 15, 15}, kAgreement},
                                  {"aaa", {4, 20, -1}, kFewApprovals},
                                  {"a", {9}, kJudgesReject},
                                  {"a", {10}, kOneMember},
@@ -99,6 +102,18 @@ TEST(Confidence, CopiesOfAModelAreNeverHigh) {
   EXPECT_EQ(level({"", "", ""}), ConfidenceLevel::kMedium);
   EXPECT_EQ(level({"qwen3:4b", "qwen3:8b", "gemma"}), ConfidenceLevel::kHigh);
   EXPECT_EQ(level({"scripted", "scripted", "scripted"}), ConfidenceLevel::kHigh);
+}
+
+TEST(Confidence, OnlyAnotherNameOrSizeIsAnotherModel) {
+  const std::vector<std::pair<std::vector<std::string_view>, size_t>> rows = {
+      {{"llama3.2", "llama3.2:3b", "llama3.2:3b-instruct-q8_0"}, 1},
+      {{"llama3.2", "llama3.2:3b", "llama3.2:1B-fp16"}, 2},
+      {{"a/r1:free", "a/r1:nitro", "r1"}, 1},
+      {{"Qwen3-8B-Q4_K_M.gguf", "hf.co/a/Qwen3-8B-GGUF:Q8_0", "qwen3-8b@4bit", "Qwen3-8B-AWQ"}, 1},
+      {{"qwen3:0.6b", "qwen3:1.7b", "qwen3:30b-a3b", "qwen3:30b"}, 3},
+      {{"mixtral:8x7b", "mixtral:8x22b", "gemma3n:e2b", "gemma3n:e4b"}, 4},
+      {{"gpt-5", "gpt-5-mini", "gpt-5.1"}, 3}};
+  for (const auto& [names, models] : rows) EXPECT_EQ(CountModels(names), models) << names.back();
 }
 
 TEST(Confidence, WithoutClaimsAShortTextIsItsResult) {

@@ -205,6 +205,8 @@ class Patience final : public ClockChecker {
     const PhaseState* answers = Find(node, round, Phase::kAnswer);
     const int64_t of_question_ms =
         std::max(maximum_ms, answers == nullptr ? 0 : p.patience_factor * answers->until_gate_ms);
+    // Before the level high, phase S has its own maximum. Only the common answer can reach it.
+    if (world_.plan().models.agrees_permille > 0) earlier_ms.reset();
     const int64_t left_ms = std::min(maximum_ms, of_question_ms - earlier_ms.value_or(0));
     if (waited_ms <= left_ms + dispute_ms + kLateMs) return;
     if (HadFullDisk(node, world_.now_ms() - waited_ms)) return;  // it could not end its wait

@@ -29,7 +29,9 @@ std::optional<Reply> SeededModels::Answer(const AnswerRequest& request) {
       default: text.assign(limits::kMaxPayloadBytes + 1, 'x'); break;
     }
   }
-  reply.payload = decentd::Answer{std::move(text), "simulated", "stop", {}};
+  // Different models can reach the level high, before which nodes wait longer.
+  const std::string model = text == kCommonAnswer ? std::to_string(self_.value) : "simulated";
+  reply.payload = decentd::Answer{std::move(text), model, "stop", {}};
   return reply;
 }
 

@@ -58,10 +58,10 @@ const rankedNames = ({ agents, candidates }) =>
     .filter(({ rank }) => rank).sort((a, b) => a.rank - b.rank).map(({ name }) => name);
 
 // The rule of report.js, for the node's report.
-const isNotNeeded = ({ winner, candidates, signed_by: signers, assurance }, { agent, answer, sheet }) =>
+const isNotNeeded = ({ winner, candidates, signed_by: signers, assurance, confidence }, { agent, answer, sheet }) =>
   winner !== null && sheet?.status === 'missing' && !candidates && answer?.status !== 'missing' &&
   signers.every(({ sheets_closed: closed }) => ['all_arrived', 'soft_deadline'].includes(closed)) &&
-  !assurance?.objections.some((one) => one.agent === agent);
+  confidence?.level !== 'high' && !assurance?.objections.some((one) => one.agent === agent);
 
 function cellsOf(decent, one, who) {
   const { agent, answer, sheet } = one;

@@ -156,9 +156,11 @@ function taking({ roster }, slots, noun, who) {
 
 function dissent(report, sheets, who) {
   const found = dissenters(report);
+  const objectors = report.confidence.objections.map(({ agent }) => [who.judge(agent), ' objects. ']);
+  if (found.length === 0 && objectors.length > 0) return objectors;
   if (found.length === 0) return 'None: all judges gave the first result their highest score.';
   return [
-    `${found.length} of ${plural(sheets, 'judge')} gave another result a higher score: `,
+    objectors, `${found.length} of ${plural(sheets, 'judge')} gave another result a higher score: `,
     found.map(({ sheet, prefers }, i) =>
       [i > 0 ? '; ' : '', who.judge(sheet.name), ' prefers ', who.all(prefers)]),
     '.'

@@ -1,9 +1,11 @@
 // Derives the ranking, outliers, dissent and missing members from the report of a proof.
 
+import { countModels } from './proof/confidence.js';
+
 // Nodes stop waiting for a judge that cannot change the winner. A member without an answer can be
-// offline, and a guard needs each judge.
-function isNotNeeded({ aggregate, answers, panels, query, decisions }, { author, name, usable, abstain }) {
-  return Boolean(aggregate) && !usable && !abstain && query.candidates.length === 0 &&
+// offline, and a guard and the level high need each judge.
+function isNotNeeded({ aggregate, answers, panels, query, decisions, confidence }, { author, name, usable, abstain }) {
+  return Boolean(aggregate) && !usable && !abstain && query.candidates.length === 0 && confidence.level !== 'high' &&
     (!panels.answers.members.includes(author) || answers.some((answer) => answer.author === author)) &&
     decisions.every(({ closedSheets }) => ['all_arrived', 'soft_deadline'].includes(closedSheets)) &&
     !aggregate.assurance?.objections.some(({ agent }) => agent === name);
@@ -94,9 +96,9 @@ export function judgesOf(report) {
 /** The values for panelFacts, by the rule of RoundReport (node/report/round_report.cc). */
 export function panelsOf({ sheets, roster, query, panels }) {
   const named = sheets.filter(({ usable }) => usable)
-    .map(({ scorer }) => scorer.replace(/ [^ ]*$/, '').split('/').at(-1).toLowerCase())
+    .map(({ scorer }) => scorer.replace(/ [^ ]*$/, ''))
     .filter(Boolean);
-  const models = new Set(named).size;
+  const models = countModels(named);
   return {
     judge_models: models,
     members: query.members.map((name) => ({ name })),

@@ -1,5 +1,6 @@
 #include "node/api/ask/progress.h"
 
+#include "absl/strings/str_replace.h"
 #include "node/api/reply_format.h"
 #include "node/report/merge_report.h"
 #include "node/report/round_report.h"
@@ -72,6 +73,13 @@ std::string ProgressLines::Last(const CheckedBundle& proof) {
 std::string ProgressLines::OfResult(const RoundReport& report) {
   std::string lines;
   if (const auto merge = MergeOf(report)) Append(lines, merge->text, "\n");
+  for (const auto& [judge, points, reason] : report.confidence.objections) {
+    Append(lines, judge, " gave it ", static_cast<int>(points), " of 20");
+    // Chat programs render Markdown and tags here. As a span of code, the reason stays text.
+    const std::string inert =
+        absl::StrReplaceAll(OneLine(reason, reason.size()), {{"`", "'"}, {"<", "< "}});
+    Append(lines, reason.empty() ? "." : Concat(": `", inert, "`"), "\n");
+  }
   if (const auto level = report.confidence.level) {
     Append(lines, "Confidence: ", ConfidenceName(*level), ". ", report.confidence.text, "\n");
   }

@@ -1,5 +1,5 @@
-// The progress of a round as lines for a person who waits. The lines contain only names from the
-// roster and numbers. A faulty member could put its answer into any text that it sends. Pure.
+// The progress of a round as lines for a person who waits. A faulty member could put its answer
+// into any text that it sends, so the lines quote only objections, with their judge. Pure.
 #pragma once
 
 #include <string>

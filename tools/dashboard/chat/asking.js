@@ -2,6 +2,7 @@
 // shown. After a reload or a lost connection, it never starts a round that is already paid.
 
 import { followEvents, get, postForEvents } from '../api.js';
+import { objectionInWords, objectionsOf } from '../confidence_view.js';
 import { delay } from '../retries.js';
 import { key as apiKey } from '../session.js';
 import { requestOf } from './request.js';
@@ -177,9 +178,8 @@ class Asking {
       return await get(`/v1/responses/resp_${round}`, this.signal);
     } catch (error) {
       if (error.code !== 'response_not_found' || confidence.level === 'high') throw error;
-      const { text, objection } = confidence;
-      const reason = objection?.reason ? ` ${objection.agent} writes: "${objection.reason}"` : '';
-      throw failure(`the answer is withheld: it is below the min_confidence of this node or API key. ${text}${reason}`);
+      const why = [confidence.text, ...objectionsOf(confidence).map(objectionInWords)].join(' ');
+      throw failure(`the answer is withheld: it is below the min_confidence of this node or API key. ${why}`);
     }
   }
 

@@ -1,5 +1,6 @@
 // A conversation as a Markdown file. It has the shown version, with the texts as they were written.
 
+import { levelInWords, objectionInWords, objectionsOf } from '../confidence_view.js';
 import { h, visible } from '../dom.js';
 import { answerText, quoted } from './request.js';
 
@@ -25,9 +26,10 @@ function replyOf(turn) {
   if (chosen) return ['## Your choice', closed(chosen.text), `*${author(chosen.model, chosen.member)}*`];
   if (!answer) return ['## No answer', turn.error && literal(turn.error.message)];
   const { model, winner, confidence, assurance } = answer.facts;
-  const facts = [author(model, winner), confidence && `confidence: ${confidence.level}`, `round ${answer.round}`];
+  const facts = [author(model, winner), confidence?.level && levelInWords(confidence), `round ${answer.round}`];
   return [
-    '## Council', assurance?.withheld ? '*The council has withheld a tool call.*' : closed(answerText(turn)),
+    '## Council', ...objectionsOf(confidence).map((one) => `> ${literal(objectionInWords(one))}`),
+    assurance?.withheld ? '*The council has withheld a tool call.*' : closed(answerText(turn)),
     `*${facts.filter(Boolean).join(' · ')}*`,
   ];
 }

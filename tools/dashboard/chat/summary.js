@@ -44,7 +44,8 @@ function standingOf({ assurance, confidence, answers }) {
     return h('span', { class: 'part agreement warn' }, assurance.withheld === 'held' ? 'call held' : 'call withheld');
   const agreed = confidence && agreementInWords(confidence, answers);
   return confidence && [levelBadge(confidence.level, levelInWords(confidence)), ' ',
-    agreed && h('span', { class: 'part agreement' }, agreed)];
+    agreed && h('span', { class: 'part agreement' }, agreed), ' ',
+    confidence.judged < confidence.judges && h('span', { class: 'part' }, `${confidence.judged} of ${confidence.judges} judges`)];
 }
 
 function markOf(checked) {
@@ -100,7 +101,7 @@ function answerCards(report, label, isFinal, { chosen, choose }) {
   return [
     h('h3', {}, label), h('div', { class: 'side-by-side' }, rankedAnswers(report).map(card)),
     missing.map(({ name, abstain }) => h('p', { class: 'hint', 'data-missing': name }, 'No answer from ', who(name),
-      abstain ? [': ', words(abstain.detail || abstain.reason)] : ' in time.')),
+      abstain ? [': ', words(abstain.detail || abstain.reason)] : ' (absent or late).')),
   ];
 }
 

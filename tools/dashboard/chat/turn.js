@@ -32,7 +32,7 @@ function warning({ assurance, confidence, results, who }, checked) {
 }
 
 const otherResults = ({ assurance, confidence, results, who }) =>
-  !assurance?.withheld && ['plurality', 'agreement', 'few_models'].includes(confidence?.basis) && results.length > 0 &&
+  !assurance?.withheld && ['plurality', 'agreement', 'objection', 'few_models'].includes(confidence?.basis) && results.length > 0 &&
   h('div', { class: 'other-results' }, results.length > 2 ? 'Other results from' : 'Another result from', positionList(results.slice(1), who));
 
 function calls({ answer }, { assurance, proposed, who }) {

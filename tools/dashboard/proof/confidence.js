@@ -9,6 +9,20 @@ import { countIf, minShared } from './support.js';
 
 const GOOD_POINTS = 15, MIN_DIFFERENT_MODELS = 3, BARE_RESULT_BYTES = 64, MAX_RESULT_BYTES = 128;
 
+const QUANTISATION = /[-_.@](?:(?:i?q|b?f|fp|int)\d+|\d+bit|gguf|awq|gptq|mlx)(?:[-_.@][^]*)?$/;
+const SIZE = /[-:_]([\d.]+[mbt]|(?:e|[\d.]+x)[\d.]+b)(?:[-_]|$)/;
+
+/** Names that can stand for the same weights count once. */
+export function countModels(names) {
+  const sizes = new Map();
+  for (const written of names) {
+    const lower = written.split('/').at(-1).replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+    const [, untagged, tag = ''] = /^([^]*?)(:[^:]*)?$/.exec(lower), name = untagged.replace(QUANTISATION, '');
+    sizes.set(name, [...sizes.get(name) ?? [], ...SIZE.exec(tag)?.slice(1) ?? []]);
+  }
+  return [...sizes.values()].reduce((sum, named) => sum + Math.max(1, new Set(named).size), 0);
+}
+
 const agree = ({ agreeing, asked }) => `${agreeing} of ${asked} members agree`;
 
 // For each basis, its level and its sentence.
@@ -21,21 +35,24 @@ const BASES = {
   weak_scores: ['low', () => 'Unsure: too few judges find this answer good.'],
   overturned: ['low', ({ asked }, answers) =>
     `Unsure: after reading each other, ${answers} of ${asked} members give another result.`],
-  plurality: ['medium', (counts) => `${agree(counts)}.`],
+  plurality: ['medium', (counts) => `${agree(counts)} on the result.`],
   few_models: ['medium', (counts) => `${agree(counts)}, but they have too few different models.`],
-  good_scores: ['medium', (_, answers) => `This is the ${
-    answers === 1 ? 'only answer' : `best of ${answers} answers`}, and the judges find it good.`],
+  objection: ['medium', (counts) => `${agree(counts)}, but a judge objects.`],
+  good_scores: ['medium', (_, answers) => `Not cross-checked: the ${
+    answers === 1 ? 'only answer' : `judges' favourite of ${answers}`}.`],
   merged: ['medium', () => 'The members read each other\'s answers, and merged them.'],
-  agreement: ['high', (counts) => `${agree(counts)}.`],
+  agreement: ['high', (counts) => `${agree(counts)} on the result.`],
   one_member: [null, () => 'Only one member was asked.'],
   judgement: [null, () => 'The council only scored the given answers.'],
   no_answer: [null, () => 'The round has no answer.'],
   first_round: [null, () => 'The first round\'s answer stays, and its proof has the level.'],
 };
 
-function reported(basis, { agreeing, asked }, answers = 0) {
-  const [level, sentence] = BASES[basis], text = sentence({ agreeing, asked }, answers);
-  return { level, basis, agreeing, asked, text, objection: null, after_merge: null };
+const NO_FACTS = { objection: null, after_merge: null, objections: [], result: null, judged: 0, judges: 0 };
+
+function reported(basis, facts, answers = 0) {
+  const [level, sentence] = BASES[basis];
+  return { ...NO_FACTS, ...facts, level, basis, text: sentence(facts, answers) };
 }
 
 const withoutWinner = ({ panels }, basis) =>
@@ -44,14 +61,23 @@ const withoutWinner = ({ panels }, basis) =>
 const answersOf = (round) => round.answers.map(({ value }) => value.answer).filter(Boolean);
 const bytesOf = (text) => new TextEncoder().encode(text);
 
-// [{agent, score, reason}]: the judges that give the winner fewer than `points`.
-function doubtsBelow({ roster, input, aggregate: { ranking: [winner] } }, points) {
-  return input.sheets.map(({ author, entries }) => {
-    const { overall, scores, reason } = entries[winner];
-    const counted = input.rule === 'members_first' && overall !== null ? [overall] : scores;
-    const score = counted.reduce((sum, one) => sum + one, 0) / (1000 * counted.length);
-    return { agent: roster.nodes[author].name, score, reason: reason || null };
-  }).filter(({ score }) => score < points);
+function scoreIn({ roster, input }, judge, { overall, scores, reason }) {
+  const counted = input.rule === 'members_first' && overall !== null ? [overall] : scores;
+  const score = counted.reduce((sum, one) => sum + one, 0) / (1000 * counted.length);
+  return { agent: roster.nodes[judge].name, score, reason: reason || null };
+}
+
+const scoresOfWinner = (round) =>
+  round.input.sheets.map(({ author, entries }) => scoreIn(round, author, entries[round.aggregate.ranking[0]]));
+const below = (scores, points) => scores.filter(({ score }) => score < points);
+const scoresObject = (roster, scores) =>
+  below(scores, roster.minCallScore).length > 0 || 2 * below(scores, GOOD_POINTS).length > scores.length;
+
+function objectionsAmong(scores, roster) {
+  const objections = below(scores, Math.max(GOOD_POINTS, roster.minCallScore))
+      .sort((a, b) => Number(!a.reason) - Number(!b.reason) || a.score - b.score)
+      .filter(({ agent }, i, all) => all.findIndex((one) => one.agent === agent) === i);
+  return { objection: objections[0] ?? null, objections };
 }
 
 export function statesResult(round, position) {
@@ -65,15 +91,14 @@ export function statesResult(round, position) {
 }
 
 function differentModels(answers) {
-  const names = answers.map(({ model }) => model.replace(/:latest$/, '').split('/').at(-1)
-      .replace(/[A-Z]/g, (letter) => letter.toLowerCase()));
-  return new Set(names.map((name, i) => (name === 'scripted' ? i : name))).size;
+  const names = answers.map(({ model }) => model).filter((name) => name !== 'scripted');
+  return answers.length - names.length + countModels(names);
 }
 
 function basisOf(round) {
-  const { roster, panels, input: { sheets }, aggregate } = round;
+  const { roster, panels, input: { sheets }, aggregate } = round, scores = scoresOfWinner(round);
   if (sheets.length > 0) {
-    const refused = doubtsBelow(round, roster.minCallScore).length;
+    const refused = below(scores, roster.minCallScore).length;
     const decisive = Math.min(minShared(roster), panels[PHASE_SHEET].size);
     if (refused >= decisive) return 'judges_reject';
     if (sheets.length - refused < decisive) return 'few_approvals';
@@ -84,12 +109,13 @@ function basisOf(round) {
   if (4 * support.length > 3 * asked) {
     const models = differentModels(answersOf(round).filter((_, i) => support.includes(i)));
     const independent = support.length >= minShared(roster) && models >= MIN_DIFFERENT_MODELS;
-    return independent ? 'agreement' : 'few_models';
+    if (!independent) return 'few_models';
+    return scoresObject(roster, scores) ? 'objection' : 'agreement';
   }
   const leads = (other) => countIf(other, (one) => !support.includes(one)) < support.length;
   if (support.length >= 2 && aggregate.support.every(leads)) return 'plurality';
   if (statesResult(round, winner)) return 'disagreement';
-  return 2 * doubtsBelow(round, GOOD_POINTS).length < sheets.length ? 'good_scores' : 'weak_scores';
+  return 2 * below(scores, GOOD_POINTS).length < sheets.length ? 'good_scores' : 'weak_scores';
 }
 
 function ofOwnWinner(round) {
@@ -97,13 +123,13 @@ function ofOwnWinner(round) {
   if (query.candidates.length > 0) return withoutWinner(round, 'judgement');
   let basis = basisOf(round);
   if (query.parent && ['medium', 'high'].includes(BASES[basis][0])) basis = 'merged';
-  const counts = { agreeing: support[winner].length, asked: panels[PHASE_ANSWER].size };
-  const points = {
-    judges_reject: roster.minCallScore, few_approvals: roster.minCallScore, weak_scores: GOOD_POINTS,
-  };
-  const [objection = null] = doubtsBelow(round, points[basis] ?? 0)
-      .sort((a, b) => Number(!a.reason) - Number(!b.reason) || a.score - b.score);
-  return { ...reported(basis, counts, input.answers.length), objection };
+  const judged = input.sheets.length;
+  return reported(basis, {
+    agreeing: support[winner].length, asked: panels[PHASE_ANSWER].size,
+    judged, judges: judged && panels[PHASE_SHEET].size,
+    result: input.answers[winner].calls.length > 0 ? null : sharedClaim(round, winner),
+    ...objectionsAmong(scoresOfWinner(round), roster),
+  }, input.answers.length);
 }
 
 function hasFirstWinnersResult(second, position) {
@@ -123,24 +149,25 @@ function canContradict(second, position) {
       (second.input.answers[position].form !== 'text' || second.sheets.some(findsResult));
 }
 
-function resultInWords(round, position) {
+function sharedClaim(round, position) {
   const claims = round.input.sheets.map(({ entries }) => entries[position].claim);
   const isConfirmed = (claim) =>
     claim && countIf(claims, (one) => one === claim) >= enoughJudges(round.roster, round.input);
-  return claims.find(isConfirmed) ??
-      prefixOf(bytesOf(answersOf(round)[position].text), MAX_RESULT_BYTES);
+  return claims.find(isConfirmed) ?? null;
 }
 
 function ofKeptWinner(first, second) {
   const { roster, input, aggregate: { ranking, support } } = second;
   const changed = ranking.find((position) => support[position].length >= minShared(roster) &&
       canContradict(second, position) && !hasFirstWinnersResult(second, position));
-  if (first.level === 'rejected' || changed === undefined) return first;
+  const again = second.sheets.filter(({ value }) => value.sheet?.parentWinner)
+      .map(({ author, value }) => scoreIn(second, author, value.sheet.parentWinner));
+  const kept = { ...first, ...objectionsAmong([...first.objections, ...again], roster) };
+  if (first.level === 'rejected' || changed === undefined)
+    return first.level === 'high' && scoresObject(roster, again) ? reported('objection', kept) : kept;
   const agents = support[changed].map((one) => roster.nodes[input.answers[one].author].name);
-  return {
-    ...reported('overturned', first, agents.length),
-    after_merge: { agents, result: resultInWords(second, changed) },
-  };
+  const result = sharedClaim(second, changed) ?? prefixOf(bytesOf(answersOf(second)[changed].text), MAX_RESULT_BYTES);
+  return reported('overturned', { ...kept, after_merge: { agents, result } }, agents.length);
 }
 
 const keepsFirstWinner = (round) => round?.reply?.finishReason === FIRST_WINNER_STAYS;

@@ -108,7 +108,7 @@ std::string OutcomeInWords(const RoundReport& report, const MemberNames& names) 
   std::vector<std::string> others = report.winner->support;
   std::erase(others, report.winner->name);
   const std::string same =
-      others.empty() ? "" : absl::StrCat("; ", names.List(others), " gave the same answer");
+      others.empty() ? "" : absl::StrCat("; ", names.List(others), " gave the same result");
   if (!report.judged()) return absl::StrCat(winner, " wins without judges", same);
   return absl::StrCat(report.tie > 0 ? absl::StrCat(TieInWords(*report.tie), ": ", winner, "'s, with ")
                                      : absl::StrCat(winner, " wins with "),
@@ -177,8 +177,8 @@ const Answer* WinningAnswer(const RoundReport& report) {
 
 std::string DescribeAnswers(const RoundReport& report, const Screen& screen) {
   const auto shown = [&](const Answer& answer) {
-    const std::string text = TextWithCalls(answer);
-    return screen.terminal ? AnswerText(text, screen) : PrintableText(text) + "\n";
+    return screen.terminal ? AnswerAndCalls(answer, screen)
+                           : PrintableText(TextWithCalls(answer)) + "\n";
   };
   if (report.delivery.ending == Delivery::Ending::kWithheld) return "";
   if (KeepsFirstWinner(report.proof.reply) && report.earlier != nullptr) {
@@ -266,9 +266,14 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   const CheckedBundle& bundle = report.proof;
   const MemberNames names = NamesOn(screen, report);
   std::string text = screen.Entry("Outcome    ", OutcomeInWords(report, names));
-  if (const ReportedConfidence& confidence = report.confidence; screen.terminal && confidence.level) {
+  if (const ReportedConfidence& confidence = report.confidence; confidence.level) {
     text += screen.Entry("Confidence ", absl::StrCat(std::string(ConfidenceName(*confidence.level)),
                                                      ". ", confidence.text));
+  }
+  if (!screen.terminal) {  // which has them above the answer
+    for (const std::string& line : ObjectionLines(report, names)) {
+      text += screen.Entry("Doubt      ", line);
+    }
   }
   if (report.delivery.ending == Delivery::Ending::kRefusal) {
     absl::StrAppend(&text, "Refusal    ", report.delivery.reply.text, "\n");

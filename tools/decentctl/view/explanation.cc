@@ -53,8 +53,11 @@ std::string DescribeDissent(const RoundReport& report, const MemberNames& names)
   for (const ReportedAnswer* one : report.ranking) {
     if (std::ranges::count(report.winner->support, one->name) == 0) others.push_back(one->name);
   }
+  for (const auto& one : report.confidence.objections) {
+    parts.push_back(names(one.judge) + " objects");
+  }
   if (names.by_model() && !others.empty() && report.proof.query.candidates.empty()) {
-    if (DisputedResults(report).empty()) return "none";
+    if (DisputedResults(report).empty()) return parts.empty() ? "none" : Join(parts, "; ");
     parts.push_back(names.List(others) + " gave another result");
   }
   if (!report.judged()) parts.emplace_back("no judge was asked");
@@ -73,6 +76,15 @@ std::string DescribeDissent(const RoundReport& report, const MemberNames& names)
 std::string ExcerptOf(Answer answer) {
   if (!answer.tool_calls.empty()) answer.text.clear();  // a long text would hide the calls
   return Shorten(PrintableLine(TextWithCalls(answer)), kExcerptColumns);
+}
+
+std::string AnswerAndCalls(const Answer& answer, const Screen& screen, bool among_rows) {
+  std::string text = AnswerText(answer.text, screen, among_rows && !IsBlank(answer.text));
+  for (const ToolCall& call : answer.tool_calls) {
+    Append(text, "Call, not executed:\n",
+           AnswerText(PrintableLine(call.name) + " " + call.arguments, screen, among_rows));
+  }
+  return text;
 }
 
 std::string DescribeObjection(const JudgeObjection& objection, const MemberNames& names) {
@@ -148,7 +160,7 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
     if (!screen.terminal || (answer.tool_calls.empty() && IsOnlyProse(whole))) {
       text += screen.Entry("   > ", ExcerptOf(answer));
     } else if (one == report.winner || whole != TextWithCalls(*report.winner->answer)) {
-      text += AnswerText(whole, screen, /*among_rows=*/true);
+      text += AnswerAndCalls(answer, screen, /*among_rows=*/true);
     }
     for (const ReportedJudge& judge : report.judges) {
       const SheetEntry& entry = judge.sheet->entries[one - report.answers.data()];
@@ -173,7 +185,7 @@ std::string UnjudgedAnswers(const RoundReport& report, const Screen& screen) {
   for (const ReportedAnswer& one : report.answers) {
     Append(text, "\n",
            screen.Striking(Concat("The answer of ", names(one.name), ", without a verdict:")), "\n",
-           AnswerText(TextWithCalls(*one.answer), screen));
+           AnswerAndCalls(*one.answer, screen));
   }
   return text;
 }

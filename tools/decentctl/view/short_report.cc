@@ -54,12 +54,7 @@ class ShortForm {
       layout.terminal = true;  // also after --short
       return DescribeAnswers(report_, layout);
     }
-    std::string text = AnswerText(reply.text, screen_);
-    for (const ToolCall& call : reply.tool_calls) {
-      Append(text, "Call, not executed:\n",
-             AnswerText(PrintableLine(call.name) + " " + call.arguments, screen_));
-    }
-    return text;
+    return AnswerAndCalls(reply, screen_);
   }
 
   // Long texts are never equal, so their number of supporters says nothing.
@@ -105,6 +100,9 @@ class ShortForm {
     const std::string& winner = report_.winner->name;
     std::vector<std::string> parts = {
         names_(winner) == winner ? names_.WithName(winner) : names_(winner), Agreement()};
+    if (const auto& of = report_.confidence; screen_.terminal && of.judged < of.judges) {
+      parts.push_back(Concat(of.judged, " of ", of.judges, " judges"));
+    }
     if (screen_.terminal && merged()) parts.emplace_back("merged");
     const bool warned = screen_.terminal && report_.confidence.warns();
     if (!warned && report_.winner->points().value_or(kMinGoodPoints) < kMinGoodPoints) {
@@ -162,6 +160,8 @@ class ShortForm {
   }
 
   std::string Missing(Phase phase, bool only_errors = false) const {
+    // A proof does not show why a member is missing.
+    const char* silence = screen_.terminal ? " (absent or late)\n" : " in time\n";
     std::string text;
     for (const Cause& cause : report_.of(phase).causes) {
       if (only_errors && !cause.abstained) continue;
@@ -170,7 +170,7 @@ class ShortForm {
         members.push_back(report_.proof.roster.node(one).name);
       Append(text, phase == Phase::kAnswer ? "No answer from " : "No scores from ",
              names_.List(members),
-             cause.abstained ? ":\n" + screen_.Indented(cause.text) : " in time\n");
+             cause.abstained ? ":\n" + screen_.Indented(cause.text) : silence);
     }
     return text;
   }

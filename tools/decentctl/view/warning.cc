@@ -5,6 +5,7 @@
 
 #include "node/core/second_pass.h"
 #include "node/proof/facts.h"
+#include "node/report/json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -12,7 +13,7 @@
 namespace decentd {
 namespace {
 
-constexpr size_t kPositionColumns = 120;
+constexpr size_t kPositionColumns = 120, kResultColumns = 32;
 constexpr size_t kMaxWarningResults = 6;
 
 std::vector<std::string> DetailsOfWarning(const RoundReport& report) {
@@ -21,10 +22,6 @@ std::vector<std::string> DetailsOfWarning(const RoundReport& report) {
   if (const auto& change = confidence.after_merge) {
     return {Concat("After reading each other, ", change->members.size(), " of ", confidence.asked,
                    " say ", PrintableLine(change->result))};
-  }
-  if (const auto& doubt = confidence.objection) {
-    return {Concat(names(doubt->judge), " gave it ", std::floor(doubt->points), " of 20",
-                   doubt->reason.empty() ? "" : ": ", PrintableLine(doubt->reason))};
   }
   std::vector<std::string> lines;
   if (confidence.basis != Basis::kDisagreement) return lines;
@@ -77,16 +74,39 @@ std::string DescribePosition(const HeldResult& result, const MemberNames& names)
   return Concat("- ", names.List(result.members), ": ", position);
 }
 
-std::string WarningAbove(const RoundReport& report, const Screen& screen) {
-  const ReportedConfidence& confidence = report.confidence;
-  if (!screen.terminal || !confidence.warns() ||
-      report.delivery.ending == Delivery::Ending::kWithheld) {
-    return "";
+std::vector<std::string> ObjectionLines(const RoundReport& report, const MemberNames& names) {
+  std::vector<std::string> lines;
+  lines.reserve(report.confidence.objections.size());
+  for (const auto& [judge, points, reason] : report.confidence.objections) {
+    lines.push_back(Concat(names(judge), " gave it ", std::floor(points), " of 20",
+                           reason.empty() ? "" : ": ", PrintableLine(reason)));
   }
-  std::string rows = screen.Indented(
-      confidence.after_merge ? "Unsure: the members have changed their result." : confidence.text);
-  const size_t heading = rows.size();
-  for (const std::string& line : DetailsOfWarning(report)) rows += screen.Indented(line);
+  return lines;
+}
+
+std::vector<std::string> WarningLines(const RoundReport& report) {
+  const ReportedConfidence& confidence = report.confidence;
+  const std::vector<std::string> objections = ObjectionLines(report, MemberNames(report));
+  if ((!confidence.warns() && objections.empty()) ||
+      report.delivery.ending == Delivery::Ending::kWithheld) {
+    return {};
+  }
+  std::vector<std::string> lines = DetailsOfWarning(report);
+  lines.insert(lines.begin(),
+               confidence.after_merge ? "Unsure: the members have changed their result."
+               : confidence.warns()
+                   ? confidence.text
+                   : Concat("Objection of ", FormatCount(objections.size(), "judge"), ":"));
+  lines.insert(lines.end(), objections.begin(), objections.end());
+  return lines;
+}
+
+std::string WarningAbove(const RoundReport& report, const Screen& screen) {
+  const std::vector<std::string> lines = WarningLines(report);
+  if (!screen.terminal || lines.empty()) return "";
+  std::string rows;
+  for (const std::string& line : lines) rows += screen.Indented(line);
+  const size_t heading = screen.Indented(lines.front()).size();
   // The first column separates the warning from the answer, also without colours.
   for (size_t at = 0; at < rows.size(); at = rows.find('\n', at) + 1) rows[at] = '!';
   return Concat(screen.Striking(rows.substr(0, heading - 1)), rows.substr(heading - 1), "\n");
@@ -97,17 +117,21 @@ std::string LevelInWords(const RoundReport& report) {
   if (!confidence.level) return "";
   if (confidence.basis == Basis::kJudgesReject) return "rejected by the judges";
   const std::string level = Concat(ConfidenceName(*confidence.level), " confidence");
-  const std::string agree = Concat(level, ": ", confidence.agreeing, " of ", confidence.asked,
-                                   confidence.agreeing == 1 ? " agrees" : " agree");
+  const std::string count = Concat(level, ": ", confidence.agreeing, " of ", confidence.asked);
+  // The members have not confirmed the rest of the text.
+  const std::string result = Shorten(PrintableLine(confidence.result), kResultColumns);
+  const std::string agree =
+      Concat(count, " agree on ", result.empty() ? "the result" : Dump(Json(result)));
   switch (confidence.basis) {
     case Basis::kAgreement:
+    case Basis::kObjection:
     case Basis::kPlurality:
     case Basis::kDisagreement:
-      return agree;
+      return confidence.agreeing == 1 ? count + " agrees" : agree;
     case Basis::kFewModels:
       return agree + ", but few models";
     case Basis::kGoodScores:
-      return Concat(level, ": best of ", report.ranking.size());
+      return Concat("not cross-checked: the judges' favourite of ", report.ranking.size());
     default:
       return level;
   }

@@ -20,11 +20,16 @@ std::string PositionOf(const HeldResult& result);
 // One line. Example: "- gpt-5, qwen3: 1648".
 std::string DescribePosition(const HeldResult& result, const MemberNames& names);
 
-// The lines above an answer whose level is low or rejected, and an empty line. Empty for other
-// answers, and for a pipe.
+// One printable line for each judge that objects.
+std::vector<std::string> ObjectionLines(const RoundReport& report, const MemberNames& names);
+
+// What a reader must know before the answer: a level of low or rejected, and each objection. The
+// first line is the heading. Empty for other answers.
+std::vector<std::string> WarningLines(const RoundReport& report);
+// These lines, and an empty one. Empty for a pipe.
 std::string WarningAbove(const RoundReport& report, const Screen& screen);
 
-// Example: "medium confidence: 2 of 3 agree". Empty without a level.
+// Example: medium confidence: 2 of 3 agree on "yes". Empty without a level.
 std::string LevelInWords(const RoundReport& report);
 
 }  // namespace decentd

@@ -1,6 +1,4 @@
 // decentctl ask: asks the council, watches the round, and verifies the proof of the answer.
-#include <unistd.h>
-
 #include <memory>
 #include <utility>
 
@@ -9,6 +7,7 @@
 #include "node/core/limits.h"
 #include "node/council/proof_file.h"
 #include "node/proof/causes.h"
+#include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/question_input.h"
@@ -16,6 +15,7 @@
 #include "tools/decentctl/base/output_file.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/short_report.h"
+#include "tools/decentctl/view/warning.h"
 
 namespace decentd {
 namespace {
@@ -62,15 +62,13 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
     return ExitCodeFor(context, options, report);
   }
   const bool decided = bundle.verdict.outcome == Outcome::kDecided;
-  // The output has no room for the warning, but a person can be reading, also through a container.
-  if (report.confidence.warns() && report.delivery.ending != Delivery::Ending::kWithheld &&
-      (options.quiet || !context.screen.terminal) &&
-      (options.short_form || Screen::Of(STDERR_FILENO).terminal)) {
-    context.Warn(report.confidence.text);
+  if (const auto lines = WarningLines(report);
+      !lines.empty() && (options.quiet || !context.screen.terminal)) {
+    context.Warn(Join(lines, "\n  "));
   }
   if (options.quiet) {
     context.out << QuietAnswer(context, options, report) << std::flush;
-    if (decided && Screen::Of(STDERR_FILENO).terminal) {
+    if (decided) {
       using enum Delivery::Ending;
       if (report.delivery.ending == kTokenLimit) context.Warn("the token limit cut the answer");
       if (report.delivery.ending == kFiltered) context.Warn("a content filter cut the answer");

@@ -75,6 +75,8 @@ absl::Status WriteOutput(const Context& context, const std::string& path, const 
 
 void PrintTotals(const Context& context, const BatchOptions& options, LabelTotals totals,
                  size_t rows, const Bill& spent) {
+  // A further column would break the readers of the table.
+  for (const std::string& objection : totals.objections) context.Warn(objection);
   using enum ConfidenceLevel;
   Json counts = Json::object();
   for (const ConfidenceLevel level : {kHigh, kMedium, kLow, kRejected}) {

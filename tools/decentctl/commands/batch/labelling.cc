@@ -9,6 +9,7 @@
 #include "node/codec/peer_codec.h"
 #include "node/json/exact_json.h"
 #include "node/report/disagreement.h"
+#include "tools/decentctl/view/warning.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -135,6 +136,10 @@ absl::StatusOr<Job::Symptom> Labelling::Accept(size_t item, const InquiryResult&
           .withheld = result.delivery.ending == Delivery::Ending::kLowConfidence,
           .incomplete = !absence.empty(),
           .error = error};
+  if (!result.confidence.objections.empty()) {
+    const RoundReport report = ReportOf(result);
+    kept.objections = Join(ObjectionLines(report, MemberNames(report)), "; ");
+  }
   spooled_ += std::ssize(end);
   return symptom;
 }
@@ -160,6 +165,8 @@ LabelTotals Labelling::Totals() const {
       ++totals.levels[outcome.level];
       totals.withheld += outcome.withheld;
       totals.incomplete += outcome.incomplete;
+      if (outcome.objections.empty()) continue;
+      totals.objections.push_back(Concat("line ", rows_.At(row).line, ": ", outcome.objections));
     } else if (outcome.error.empty()) {
       ++totals.not_asked;
     } else {

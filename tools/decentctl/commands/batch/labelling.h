@@ -24,6 +24,7 @@ struct LabelTotals {
   size_t incomplete = 0;  // a member's answer is missing
   std::string absence{};  // the cause in one such row
   Texts failures{};       // "line N: ..."
+  Texts objections{};     // of judges, in the same form
 };
 
 class Labelling final : public Job {
@@ -52,7 +53,7 @@ class Labelling final : public Job {
     size_t bytes = 0;  // of its added cells in the temporary file; 0 without a proof
     std::optional<ConfidenceLevel> level{};
     bool withheld = false, incomplete = false;
-    std::string error{};
+    std::string error{}, objections{};
 
     bool answered() const { return bytes > 0 && error.empty(); }
   };
