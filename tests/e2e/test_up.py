@@ -208,7 +208,7 @@ class Up(unittest.TestCase):
         self.assertEqual(home.servers[1].requests, [])
         edited = config.read_text()
         self.assertIn("max_tokens: 77", edited)
-        report = home.up(other, "ollama/Fake:latest", THREE[0], "--reuse-keys")
+        report = home.up(other, "ollama/Fake:3b-q8_0", THREE[0], "--reuse-keys")
         self.assertEqual((report["roster_epoch"], report["withstands"]["models"]), (2, 0))
         self.assertEqual(config.with_name("node.yaml.1").read_text(), edited)
 
