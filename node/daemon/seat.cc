@@ -3,8 +3,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/config/roster_file.h"
 #include "node/daemon/model_config.h"
 #include "node/log/log.h"
+#include "node/text/text.h"
 
 namespace decentd {
 namespace {
@@ -32,6 +34,26 @@ PeerInfo ToPeerInfo(const Roster& roster, PeerState state, const FaultCounts& fa
   info.last_seen_unix_ms = state.last_seen_unix_ms;
   if (auto it = faults.find(state.peer); it != faults.end()) info.faults = it->second;
   return info;
+}
+
+// A digest, because an address or a command can contain a secret.
+std::string MarkOfReceiver(const ModelBackend& model) {
+  std::string text;
+  if (const auto* server = std::get_if<OpenAiBackend>(&model)) {
+    text = Concat(server->model, "\n", server->url);
+  } else if (const auto* program = std::get_if<ExecBackend>(&model)) {
+    text = Concat(program->model, "\n", Join(program->command, "\n"));
+  }
+  return std::string(Sha256(text).View().substr(0, 16));
+}
+
+Receivers::Options ReceiversOf(const NodeConfig& config, const Roster& roster, NodeIndex self) {
+  const Roster newest = LoadRoster(config.roster).value_or(roster);
+  const std::optional<NodeIndex> now = newest.FindKey(roster.node(self).key);
+  return {{config.answer_model ? MarkOfReceiver(*config.answer_model) : "",
+           config.judge_model ? MarkOfReceiver(config.judge_model->backend) : ""},
+          newest.epoch() > roster.epoch() && now &&
+              newest.node(*now).model_family != roster.node(self).model_family};
 }
 
 }  // namespace
@@ -88,6 +110,7 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
   options.boot = environment.boot;
   options.max_own_rounds = config.limits.max_open_rounds;
   options.retention = RetentionOf(config);
+  options.receivers = ReceiversOf(config, roster, *self);
   Output first;
   absl::StatusOr<std::unique_ptr<Replica>> replica =
       Replica::Recover(roster, options, environment.identity, seat->verifier_, seat->store_,

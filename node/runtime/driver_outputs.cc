@@ -55,11 +55,14 @@ void Driver::ModelAnswers::Take(const RoundId& round, Phase phase, Payload paylo
 }
 
 void Driver::Call(ModelCall& call) {
+  static const Abstain kChanged{AbstainReason::kNotConfigured,
+                                "its model or server has changed since the round began"};
   std::visit(
       [this](auto& a) {
         using T = std::decay_t<decltype(a)>;
         if constexpr (std::is_same_v<T, action::StartAnswer>) {
           const RoundId round = a.request.round;
+          if (!a.allowed) return answers_->Take(round, Phase::kAnswer, kChanged);
           if (writing_observer_of_) a.request.on_text = writing_observer_of_(round);
           models_.Answer(std::move(a.request),
                          [answers = answers_, round](std::variant<Answer, Abstain> result) {
@@ -69,6 +72,7 @@ void Driver::Call(ModelCall& call) {
                          });
         } else if constexpr (std::is_same_v<T, action::StartJudge>) {
           const RoundId round = a.request.round;
+          if (!a.allowed) return answers_->Take(round, Phase::kSheet, kChanged);
           models_.Judge(std::move(a.request),
                         [answers = answers_, round](std::variant<Judgement, Abstain> result) {
                           Payload payload;

@@ -22,6 +22,7 @@
 #include "node/proof/bundle.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/evidence_log.h"
+#include "node/runtime/database/receivers.h"
 #include "node/runtime/now.h"
 #include "node/runtime/output_builder.h"
 #include "node/runtime/sync/forwarding.h"
@@ -46,6 +47,7 @@ class Replica {
     // False only in simulations of release 37bc397. Such a node forwards no message of a round, and
     // counts each member without a link as absent.
     bool gossips = true;
+    Receivers::Options receivers{};
   };
 
   // Restores the replica from the store, and replays the journals of the open rounds. The caller
@@ -86,6 +88,7 @@ class Replica {
     std::optional<NodeIndex> sponsor;  // the node whose budget the round uses
     std::optional<Digest> root;        // of the parts of a large Query
     int64_t started_unix_ms = 0;
+    Receivers::Allowed allowed;
     uint64_t next_record = 0;            // number in the journal
     store::v1::JournalRecord record;     // of the current batch
     std::vector<RoundEvent> events;      // seq = position + 1
@@ -203,6 +206,7 @@ class Replica {
 
   Archive archive_;
   EvidenceLog evidence_;
+  Receivers receivers_;
   Admission admission_;
   Timers timers_;
   Waiting waiting_;

@@ -78,6 +78,10 @@ void Replica::On(input::Have& in) {
   const bool decodes = exchange_.Answer(in.from, in.batch, now_.monotonic_ms, &replies);
   out_.Send(in.from, std::move(replies));
   if (!decodes) return CountFault(in.from, FaultKind::kUndecodable);
+  for (const auto& have : in.batch.open()) {
+    const std::optional<RoundId> id = exchange::ToRoundId(have.round_id());
+    if (id && !rounds_.contains(*id) && !archive_.IsOver(*id)) receivers_.OnMissed(*id);
+  }
   const int finished = std::min(in.batch.closed_size(), static_cast<int>(RecordServer::kMaxNamed));
   for (int i = 0; i < finished; ++i) {
     const std::optional<RoundId> id = exchange::ToRoundId(in.batch.closed(i));

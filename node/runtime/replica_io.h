@@ -122,9 +122,11 @@ struct DropRecord {
 };
 struct StartAnswer {
   AnswerRequest request;
+  bool allowed = true;  // false: the node abstains without a call (database/receivers.h)
 };
 struct StartJudge {
   JudgeRequest request;
+  bool allowed = true;
 };
 struct PrepareJudge {
   JudgeRequest request;

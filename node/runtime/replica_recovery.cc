@@ -62,6 +62,11 @@ absl::Status Replica::ReplayAll(const Store& store) {
   if (!status.ok()) return status;
   if (!damage.ok()) return damage;
 
+  const int64_t latest =
+      now_.unix_ms + static_cast<int64_t>(roster_.parameters().longest_lifetime_ms);
+  const absl::Status opened = receivers_.Open(store, options_.receivers, latest, out_.writes());
+  if (!opened.ok()) return opened;
+
   // Rounds of another roster: this node never votes in them again.
   const std::string cluster(roster_.cluster_id().View());
   const absl::StatusOr<std::string> previous = store.Get(keys::kCluster);
@@ -69,8 +74,6 @@ absl::Status Replica::ReplayAll(const Store& store) {
   if (!previous.ok() || other_roster) out_.writes().Put(std::string(keys::kCluster), cluster);
   for (auto& [id, records] : journals) {
     if (other_roster) {
-      const int64_t latest =
-          now_.unix_ms + static_cast<int64_t>(roster_.parameters().longest_lifetime_ms);
       archive_.AddTombstone(id, latest, &out_.writes());
       const std::string prefix = keys::OfRound(keys::kJournal, id);
       out_.writes().DeleteRange(prefix, PrefixEnd(prefix));
@@ -111,6 +114,7 @@ absl::Status Replica::ReplayRound(const Store& store, const RoundId& id,
         open = &rounds_.try_emplace(id, roster_, self_, *query).first->second;
         open->root = *root;
         open->started_unix_ms = record.unix_ms();
+        open->allowed = receivers_.AllowedBy(record);
         if (record.has_sponsor()) {
           open->sponsor = NodeIndex{static_cast<uint16_t>(record.sponsor())};
           admission_.BeginSponsored(*open->sponsor, QueryWeight(*query));

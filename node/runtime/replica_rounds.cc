@@ -41,6 +41,8 @@ void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeInd
   touched_.insert(id);
   open.sponsor = joined.sponsor;
   open.started_unix_ms = now_.unix_ms;
+  receivers_.Record(id, joined.query->expiry_unix_ms, open.record);
+  open.allowed = receivers_.AllowedBy(open.record);
   if (joined.sponsor) {
     admission_.BeginSponsored(*joined.sponsor, QueryWeight(joined.query));
     open.record.set_sponsor(joined.sponsor->value);
@@ -143,10 +145,11 @@ void Replica::StartModels(OpenRound& open, const Effects& effects) {
   const Round& round = open.round;
   if (effects.start_answer) {
     out_.Call(action::StartAnswer{
-        {round.id(), round.query().shared(), ScheduleOf(open, Phase::kAnswer)}});
+        {round.id(), round.query().shared(), ScheduleOf(open, Phase::kAnswer)},
+        open.allowed.answer});
   }
   for (NodeIndex author : effects.prepare) {
-    if (!round.roster().panel(Phase::kSheet).Has(self_)) break;
+    if (!round.roster().panel(Phase::kSheet).Has(self_) || !open.allowed.judge) break;
     out_.Call(action::PrepareJudge{MakeJudgeRequest(open, {author})});
   }
   if (effects.start_sheet) {
@@ -154,7 +157,7 @@ void Replica::StartModels(OpenRound& open, const Effects& effects) {
     if (const std::optional<Parent>& parent = round.query()->parent) {
       request.answers.push_back({kFirstWinner, Sha256(parent->winner), parent->winner});
     }
-    out_.Call(action::StartJudge{std::move(request)});
+    out_.Call(action::StartJudge{std::move(request), open.allowed.judge});
   }
 }
 
