@@ -38,10 +38,12 @@ absl::Status ErrorWithMembers(absl::StatusCode code, const std::string& problem,
 
 std::string QuotedName(std::string_view name) { return Concat("'", OneLine(name, 200), "'"); }
 
-// "openai/gpt-5" also has the name "gpt-5". `name` is in lower case.
+// "openai/gpt-5" also has the name "gpt-5", and so has "gpt-5@3f9a1c", which `up` writes for
+// another server. `name` is in lower case.
 bool HasModelNamed(const RosterNode& node, const std::string& name) {
   const std::string model = LowerCase(node.model_family);
-  return !name.empty() && (model == name || model.ends_with("/" + name));
+  const auto fits = [&](const std::string& one) { return ("/" + one).ends_with("/" + name); };
+  return !name.empty() && (fits(model) || fits(model.substr(0, model.rfind('@'))));
 }
 
 absl::StatusOr<NodeIndex> FindWantedMember(const Roster& roster, std::string_view wanted) {

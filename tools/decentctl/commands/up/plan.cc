@@ -73,6 +73,24 @@ std::string ModelAndPlace(const NodeConfig& config) {
                 agents.empty() ? "" : agents.front()->command.front());
 }
 
+// Conversations recognise a chosen member by the roster's model. If the node has had a model of
+// this name at another place, the name therefore gets a mark. `path`: the node.yaml before the
+// change.
+std::string FamilyOf(const NodeConfig& config, const std::string& path) {
+  const auto name_of = [](const NodeConfig& one) {
+    return IsLabel(ModelLabel(one)) ? ModelLabel(one) : "";
+  };
+  std::string name = name_of(config), file = path;
+  for (int copy = 1; Exists(file); file = Concat(path, ".", copy++)) {
+    const absl::StatusOr<LoadedNodeConfig> old = LoadNodeConfig(file);
+    if (!old.ok() || name_of(old->config) != name) continue;
+    if (ModelAndPlace(old->config) == ModelAndPlace(config)) continue;
+    const std::string mark = "@" + Sha256(ModelAndPlace(config)).Hex().substr(0, 6);
+    return IsLabel(name + mark) ? name + mark : mark;
+  }
+  return name;
+}
+
 // A key file of the operator has priority. The operator's own variable remains if there is no
 // other.
 bool NeedsOtherKey(const Member& member, const NodeConfig& config) {
@@ -205,8 +223,7 @@ class Planner {
       const absl::StatusOr<NodeConfig> wanted = ConfigWithOnly(*member, node);
       if (!wanted.ok()) return wanted.status();
       planned.new_model = ModelAndPlace(*wanted) != ModelAndPlace(planned.config);
-      planned.new_place =
-          planned.new_model && !is_new && ModelLabel(*wanted) == ModelLabel(planned.config);
+      planned.replaces = planned.new_model && !ModelLabel(planned.config).empty();
       planned.new_key = !planned.new_model && NeedsOtherKey(*member, planned.config);
       const std::string key_file = site_.containers ? site_.SecretInNode(kModelKeySecret) : "";
       if (planned.new_key) {
@@ -254,7 +271,7 @@ class Planner {
     entry.name = config.name;
     entry.key = key;
     entry.worker = entry.evaluator = member->kind != Member::Kind::kWitness;
-    entry.model_family = IsLabel(ModelLabel(config)) ? ModelLabel(config) : "";
+    entry.model_family = FamilyOf(config, site_.Config(node));
     return absl::OkStatus();
   }
 

@@ -20,7 +20,7 @@ struct PlannedNode {
   NodeConfig config{};     // after the changes
   bool new_model = false;  // it differs from the stored one
   bool new_key = false;    // the same model has its API key from another place
-  bool new_place = false;  // a new model with the stored name, so the roster hides the change
+  bool replaces = false;   // the new model follows another one
 };
 
 struct PlannedKey {

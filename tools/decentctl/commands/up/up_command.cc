@@ -73,6 +73,11 @@ class Starter {
                            Concat(MessageOf(status), "\n  To stop the other nodes, run ", Down()));
     }
     Print(*plan, is_default);
+    for (const PlannedNode& node : plan->nodes) {
+      if (!node.replaces) continue;
+      context_.err << node.config.name << " has another model or server. It abstains from open "
+                   << "rounds, and conversations that chose it must choose again.\n";
+    }
     for (const std::string& warning : RuleWarnings(plan->roster)) context_.Warn(warning);
     for (const std::string& warning : NodesWithoutVote(*plan)) context_.Warn(warning);
     return ExitCode::kOk;
@@ -127,11 +132,6 @@ class Starter {
       const PlannedNode& node = plan.nodes[i];
       for (const std::string& warning : PriceWarnings(node.config)) {
         context_.Warn(Concat(node.config.name, ": ", warning));
-      }
-      if (node.new_place) {
-        context_.Warn(Concat(node.config.name, "'s model keeps its name, but has another server. ",
-                             "Follow-ups of conversations that chose ", node.config.name,
-                             " send all their messages there"));
       }
       if (!NeedsStart(plan, i)) {
         WarnOfUnusedKey(i, node.config);
