@@ -236,7 +236,9 @@ absl::Status RunDaemon(const DaemonOptions& options) {
         LogAbstention(*logger, model, why);
       });
   NoticeBoard notices;
-  HistoryKeeper keeper(**store, **identity, config.retention.leaves, logger);
+  const RetentionConfig& kept = config.retention;
+  HistoryKeeper keeper(**store, **identity, {kept.rounds, kept.age_ms, kept.bytes, kept.leaves},
+                       logger);
   const SeatEnvironment environment{config,
                                     **identity,
                                     *tls,

@@ -40,7 +40,7 @@ void HistoryKeeper::OnLink(const Roster& roster, NodeIndex peer) {
 }
 
 absl::Status HistoryKeeper::OpenOnce() {
-  if (!historian_.ok()) historian_ = Historian::Open(store_, self_, max_leaves_, Driver::Clock());
+  if (!historian_.ok()) historian_ = Historian::Open(store_, self_, retention_, Driver::Clock());
   return historian_.status();
 }
 

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
+#include "node/history/stock.h"
 #include "node/runtime/historian.h"
 
 namespace decentd {
@@ -25,9 +26,9 @@ class HistoryKeeper {
  public:
   // The arguments outlive the keeper. If the log cannot be opened, the node runs without it, and
   // each step tries again.
-  HistoryKeeper(Store& store, const Ed25519Identity& self, uint64_t max_leaves,
+  HistoryKeeper(Store& store, const Ed25519Identity& self, history::StatedRetention retention,
                 std::shared_ptr<spdlog::logger> logger)
-      : store_(store), self_(self), max_leaves_(max_leaves), logger_(std::move(logger)) {}
+      : store_(store), self_(self), retention_(retention), logger_(std::move(logger)) {}
 
   // The thread must end before the seats.
   std::jthread Start(const Seats& seats);
@@ -53,7 +54,7 @@ class HistoryKeeper {
 
   Store& store_;
   const Ed25519Identity& self_;
-  const uint64_t max_leaves_;
+  const history::StatedRetention retention_;
   const std::shared_ptr<spdlog::logger> logger_;
 
   std::mutex mutex_;  // held during writes to the disk

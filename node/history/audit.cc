@@ -31,6 +31,9 @@ class Auditor {
       CollectNotes();
     } while (!AllWitnessed(at_start) && options_.wait());
     ReadHeads("checkpoint?nonce=");
+    for (const auto& [checkpoint, note] : options_.saved.notes()) {
+      if (!IsAcceptedReset(checkpoint.origin)) saved_.Add(note);
+    }
     Union rounds(options_);
     std::vector<Task> readers;
     for (NodeIndex member{0}; member.value < roster_.n(); ++member.value) {
@@ -46,8 +49,8 @@ class Auditor {
           witnessed != nullptr && log.witnessed_size >= at_start[member.value].head.size;
       NoteSaved(roster_.node(member).key, log, witnessed);
     }
-    for (const auto& [checkpoint, note] : options_.saved.notes()) {
-      if (options_.saved.Of(checkpoint.origin.owner).back() != &note) continue;
+    for (const auto& [checkpoint, note] : saved_.notes()) {
+      if (saved_.Of(checkpoint.origin.owner).back() != &note) continue;
       ++report_.saved_logs;
       report_.saved_of_former_members += roster_.FindKey(checkpoint.origin.owner) ? 0 : 1;
     }
@@ -57,7 +60,7 @@ class Auditor {
     }
     report_.lost_saved_members |=
         !AreEnough(report_.saved_logs - report_.saved_of_former_members, report_.saved_logs);
-    rounds.Conclude(report_);
+    rounds.Conclude(report_, [this](const AuditedLog& log) { return Growth(log); });
     return std::move(report_);
   }
 
@@ -106,6 +109,23 @@ class Auditor {
     }
   }
 
+  bool IsAcceptedReset(const Origin& saved) const {
+    const std::optional<NodeIndex> member = roster_.FindKey(saved.owner);
+    if (!member || !options_.accepted_resets.Has(*member)) return false;
+    const AuditedLog& log = report_.logs[member->value];
+    return log.source && log.head.origin != saved;
+  }
+
+  // These leaves are not read, so the node's word counts only up to minutes of full load.
+  uint64_t Growth(const AuditedLog& log) {
+    constexpr uint64_t kMaxGrowth = 30'000;
+    const absl::StatusOr<std::string> reply =
+        GetSigned(log.source.value_or(0), "checkpoint?fresh=true&nonce=", &log.head.origin);
+    const std::vector<Note> notes = ParseNotes(reply.value_or("")).value_or(std::vector<Note>{});
+    const uint64_t size = notes.empty() ? 0 : notes.front().checkpoint.size;
+    return std::min(size - std::min(size, log.head.size), kMaxGrowth);
+  }
+
   void CollectNotes() {
     for (size_t source = 0; source < options_.sources.size(); ++source) {
       if (!report_.errors[source].ok()) continue;
@@ -137,7 +157,7 @@ class Auditor {
       (next.origin < present ? log.rewritten_before : log.rewritten) |= next.Contradicts(one);
       log.reset |= next.origin != one.origin;
     }
-    for (const Note* saved : options_.saved.Of(owner)) {
+    for (const Note* saved : saved_.Of(owner)) {
       log.reset_since |= saved->checkpoint.origin != present;
     }
   }
@@ -154,7 +174,7 @@ class Auditor {
   void CompareWithSaved(const Roster& roster) {
     int saved = 0, present = 0, verified = 0;
     for (const RosterNode& node : roster.nodes()) {
-      if (options_.saved.Of(node.key).empty()) continue;
+      if (saved_.Of(node.key).empty()) continue;
       const std::optional<NodeIndex> member = roster_.FindKey(node.key);
       ++saved;
       present += member ? 1 : 0;
@@ -162,7 +182,7 @@ class Auditor {
     }
     report_.covers_saved_rosters &= AreEnough(verified, saved);
     report_.lost_saved_members |= !AreEnough(present, saved);
-    report_.saved_too_few |= report_.saved_logs > 0 && saved < roster.n() - roster.f();
+    report_.saved_too_few |= !options_.saved.notes().empty() && saved < roster.n() - roster.f();
   }
 
   // Runs concurrently for all members, which share only `rounds`.
@@ -176,6 +196,9 @@ class Auditor {
       if (status.ok() && !log.rewritten) status = ReadLeaves(member, log, rounds);
       report_.errors[source] = status;
       log.read = status.ok() && !log.rewritten;
+      if (!log.read) continue;
+      const auto stated = GetSigned(source, "retention?nonce=", &log.head.origin);
+      log.retention = StatedRetention::Decode(stated.value_or(""));
     }
   }
 
@@ -211,23 +234,26 @@ class Auditor {
       if (!page || log.rewritten) break;
       if (page->before.size > next) log.skipped = page->before.size;
       next = page->before.size + page->entries.size();
-      options_.run_alone([&] { rounds.Add(member, source, *page); });
+      options_.run_alone([&] { rounds.Add(member, source, head.origin, *page); });
     }
     return absl::OkStatus();
   }
 
   // A log that was not read keeps its saved checkpoints, for a later audit.
   void NoteSaved(const PublicKey& owner, const AuditedLog& log, const Note* witnessed) {
-    std::vector<const Note*> notes = options_.saved.Of(owner);
+    std::vector<const Note*> notes = saved_.Of(owner);
     if (log.read && !notes.empty() && !log.reset_since) ++report_.saved_logs_verified;
     if (log.read) notes = {&book_.notes().at(log.head)};
     if (witnessed != nullptr) notes.push_back(witnessed);
     for (const Note* note : notes) report_.to_save.Add(*note);
+    for (const Stock& stock : options_.stocks) {
+      if (!log.read && stock.origin.owner == owner) report_.stocks_to_save.push_back(stock);
+    }
   }
 
   const AuditOptions& options_;
   const Roster& roster_;
-  Book book_;
+  Book book_, saved_;
   AuditReport report_;
   std::vector<std::vector<size_t>> sources_of_;  // by member
   std::vector<uint64_t> requests_;               // by source

@@ -11,6 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/history/note.h"
+#include "node/history/stock.h"
 
 namespace decentd::history {
 
@@ -18,6 +19,11 @@ namespace decentd::history {
 using Source = std::function<absl::StatusOr<std::string>(const std::string& path)>;
 
 using Task = std::function<void()>;
+
+struct SoughtRound {
+  std::string id;                   // or its beginning, in lower case
+  std::optional<Digest> verdict{};  // its hash, if the auditor holds a proof
+};
 
 struct AuditOptions {
   std::vector<Source> sources;
@@ -32,7 +38,11 @@ struct AuditOptions {
     for (const Task& task : tasks) task();
   };
   std::function<void(const Task&)> run_alone = [](const Task& task) { task(); };
-  const SignatureScheme* scheme = &Ed25519Scheme();  // of the proofs
+  const SignatureScheme* scheme = &Ed25519Scheme();     // of the proofs
+  std::vector<Stock> stocks{};                          // saved with `saved`
+  std::function<int64_t()> unix_ms = [] { return 0; };  // the auditor's clock
+  NodeSet accepted_resets{};                            // their earlier logs count as not saved
+  std::vector<SoughtRound> sought{};
 };
 
 struct AuditedLog {
@@ -46,6 +56,8 @@ struct AuditedLog {
   bool reset = false;             // its owner has had another log
   bool reset_since = false;       // than the saved one
   bool rewritten_before = false;  // that earlier log was rewritten
+  std::optional<StatedRetention> retention{}, saved_retention{};  // unknown before release 0.5
+  uint64_t lost_leaves = 0;  // of `skipped`: the saved retention does not explain them
 };
 
 struct AuditedRound {
@@ -60,7 +72,7 @@ struct AuditReport {
   uint64_t discarded = 0;            // of these: without a proof, as retention can leave them
   uint64_t unfetched = 0;            // of these: the requests for their proofs have failed
   std::vector<AuditedRound>
-      missing;  // of these: with a wrong proof, or none although older ones remain
+      missing;  // of these: with a wrong proof, or none although retention keeps it
   std::vector<AuditedRound> uncertified;  // of these: decided, but still open or abandoned
   std::vector<AuditedRound> unconfirmed;  // other rounds
   std::vector<AuditedRound> disputed;     // one for each of the different verdicts of a round
@@ -73,6 +85,9 @@ struct AuditReport {
   bool lost_saved_members = false;   // too many have left for this, even if all logs are read
   bool saved_too_few = false;        // fewer than n - f logs of a trusted roster
   Book to_save;
+  std::vector<Stock> stocks_to_save;
+  bool lost_since_saved = false;      // leaves or proofs, whose loss only the saved stocks show
+  std::vector<std::string> unlogged;  // the sought ids that are not among `rounds`
 
   bool Tampered() const;
   // Whether the read logs contain each round of all rosters that the audit has met. One log can be

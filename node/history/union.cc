@@ -14,13 +14,17 @@ constexpr int kMaxUselessRequests = 64;
 
 }  // namespace
 
-void Union::Add(NodeIndex member, size_t source, const Page& page) {
+void Union::Add(NodeIndex member, size_t source, const Origin& origin, const Page& page) {
   sources_[member] = source;
-  for (const Page::Entry& entry : page.entries) {
+  Inventory& inventory =
+      inventories_.try_emplace(member, options_, origin, page.before.size > 0).first->second;
+  for (size_t i = 0; i < page.entries.size(); ++i) {
+    const Page::Entry& entry = page.entries[i];
     const std::optional<Leaf> leaf = Leaf::Decode(entry.leaf);
     if (!leaf || leaf->type != Leaf::Type::kRound) continue;
     Logged& logged = rounds_[{leaf->round, leaf->cluster_id, Sha256(leaf->verdict)}];
     if (!logged.logs.Add(member)) continue;
+    inventory.Add(page.before.size + i, *leaf, entry.finished_unix_ms, logged);
     logged.uncertified |= entry.finished_unix_ms == Page::kUncertified;
     if (entry.finished_unix_ms == Page::kUncertified) continue;
     const auto oldest = oldest_.find({member, leaf->cluster_id});
@@ -45,7 +49,7 @@ absl::StatusOr<std::string> Union::Fetch(NodeIndex member, const RoundId& round)
   return proof;
 }
 
-Union::Proof Union::FindProof(const Key& key, const Logged& logged, const Roster& roster) {
+Union::Proof Union::FindProof(const Key& key, Logged& logged, const Roster& roster) {
   Proof best = Proof::kNone;
   logged.holders.ForEach([&](NodeIndex member) {
     if (best == Proof::kValid) return;
@@ -56,6 +60,7 @@ Union::Proof Union::FindProof(const Key& key, const Logged& logged, const Roster
     if (!proof.ok() || proof->round != key.round || Sha256(proof->verdict.Encode()) != key.verdict)
       return;
     best = Proof::kValid;
+    logged.bytes = static_cast<uint32_t>(bytes->size());
     useless_[member] = 0;
   });
   return best;
@@ -72,7 +77,31 @@ bool Union::IsMissing(const RoundId& round, const Logged& logged) {
   });
 }
 
-void Union::Conclude(AuditReport& report) {
+void Union::Confirm(const Key& key, Logged& logged, AuditReport& report) {
+  logged.confirmed = logged.logs.Size() > options_.rosters.front().f();
+  logged.proof = logged.holders.Empty() ? Proof::kNone : Proof::kClaimed;
+  const auto roster = std::ranges::find(options_.rosters, key.cluster_id, &Roster::cluster_id);
+  if (roster == options_.rosters.end()) {
+    logged.logs.ForEach([&](NodeIndex member) { report.with_other_rosters.Add(member); });
+    report.of_other_rosters += logged.confirmed ? 1 : 0;
+  } else if (!logged.confirmed || options_.all_proofs) {
+    logged.proof = FindProof(key, logged, *roster);
+  }
+  logged.confirmed |= logged.proof == Proof::kValid;
+  logged.gone = logged.proof == Proof::kNone || logged.proof == Proof::kWrong;
+}
+
+void Union::Conclude(AuditReport& report,
+                     const std::function<uint64_t(const AuditedLog&)>& growth) {
+  for (auto& [key, logged] : rounds_) Confirm(key, logged, report);
+  for (auto& [member, inventory] : inventories_) {
+    AuditedLog& log = report.logs[member.value];
+    if (!log.read) continue;
+    std::ranges::move(inventory.Conclude(log, [&] { return growth(log); }),
+                      std::back_inserter(report.stocks_to_save));
+    report.lost_since_saved |= log.lost_leaves > 0;
+  }
+  std::vector<SoughtRound> sought = options_.sought;
   for (auto it = rounds_.begin(); it != rounds_.end(); ++it) {
     const Key& key = it->first;
     const Logged& logged = it->second;
@@ -84,30 +113,31 @@ void Union::Conclude(AuditReport& report) {
         (std::next(it) != rounds_.end() && same_round(std::next(it)))) {
       report.disputed.push_back(round);
     }
-    const bool by_leaves = logged.logs.Size() > options_.rosters.front().f();
-    Proof proof = logged.holders.Empty() ? Proof::kNone : Proof::kClaimed;
-    const auto roster = std::ranges::find(options_.rosters, key.cluster_id, &Roster::cluster_id);
-    if (roster == options_.rosters.end()) {
-      logged.logs.ForEach([&](NodeIndex member) { report.with_other_rosters.Add(member); });
-    } else if (!by_leaves || options_.all_proofs) {
-      proof = FindProof(key, logged, *roster);
-    }
-    if (!by_leaves && proof != Proof::kValid) {
+    if (!logged.confirmed && !logged.lost) {
       report.unconfirmed.push_back(round);
       continue;
     }
     ++report.rounds;
-    if (roster == options_.rosters.end()) ++report.of_other_rosters;
-    if (proof == Proof::kUnfetched) {
+    std::erase_if(sought, [&](const SoughtRound& one) {
+      return key.round.Hex().starts_with(one.id) &&
+             one.verdict.value_or(key.verdict) == key.verdict;
+    });
+    if (logged.proof == Proof::kUnfetched) {
       ++report.unfetched;
-    } else if (proof == Proof::kWrong || (proof == Proof::kNone && IsMissing(key.round, logged))) {
+    } else if (!logged.gone) {
+      continue;
+    } else if (logged.proof == Proof::kWrong || IsMissing(key.round, logged)) {
       report.missing.push_back(round);
-    } else if (proof == Proof::kNone && logged.uncertified) {
+    } else if (logged.lost) {
+      report.missing.push_back(round);
+      report.lost_since_saved = true;
+    } else if (logged.uncertified) {
       report.uncertified.push_back(round);
-    } else if (proof == Proof::kNone) {
+    } else {
       ++report.discarded;
     }
   }
+  for (const SoughtRound& one : sought) report.unlogged.push_back(one.id);
   for (const auto& [source, error] : errors_) report.errors[source].Update(error);
 }
 

@@ -4,11 +4,13 @@
 
 #include <compare>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <utility>
 #include <vector>
 
 #include "node/history/audit.h"
+#include "node/history/inventory.h"
 #include "node/history/page.h"
 
 namespace decentd::history {
@@ -18,9 +20,9 @@ class Union {
   explicit Union(const AuditOptions& options) : options_(options) {}
 
   // In the order of the member's log.
-  void Add(NodeIndex member, size_t source, const Page& page);
-  // Fetches the necessary proofs, and fills the report's rounds.
-  void Conclude(AuditReport& report);
+  void Add(NodeIndex member, size_t source, const Origin& origin, const Page& page);
+  // Fetches the necessary proofs, and fills the report's rounds. `growth`: as for Inventory.
+  void Conclude(AuditReport& report, const std::function<uint64_t(const AuditedLog&)>& growth);
 
  private:
   // A client can sign one query for two rosters. These are two rounds with one id.
@@ -36,21 +38,24 @@ class Union {
     RoundId round;
     int64_t finished_unix_ms = 0, expiry_unix_ms = 0;
   };
-  struct Logged {
+  // kUnfetched: a request has failed, so this node can still have the proof.
+  enum class Proof { kNone, kClaimed, kWrong, kUnfetched, kValid };
+  struct Logged : Trace {
+    Proof proof = Proof::kNone;
     NodeSet logs, holders;      // the holders claim to have the proof
     bool uncertified = false;   // in one of the logs
     std::vector<size_t> older;  // in olders_; at most one for each log
   };
-  // kUnfetched: a request has failed, so this node can still have the proof.
-  enum class Proof { kNone, kClaimed, kWrong, kUnfetched, kValid };
 
   absl::StatusOr<std::string> Fetch(NodeIndex member, const RoundId& round);
-  Proof FindProof(const Key& key, const Logged& logged, const Roster& roster);
+  Proof FindProof(const Key& key, Logged& logged, const Roster& roster);
+  void Confirm(const Key& key, Logged& logged, AuditReport& report);
   bool IsMissing(const RoundId& round, const Logged& logged);
 
   const AuditOptions& options_;
   std::map<NodeIndex, size_t> sources_;
   std::map<NodeIndex, int> useless_;
+  std::map<NodeIndex, Inventory> inventories_;
   std::map<size_t, absl::Status> errors_;  // by source, the first one
   std::map<Key, Logged> rounds_;
   std::vector<Older> olders_;

@@ -43,16 +43,17 @@ absl::StatusOr<HistoryQuery> ReadHistoryQuery(std::string_view text) {
 
 }  // namespace
 
-Historian::Historian(Store& store, const Ed25519Identity& self, uint64_t max_leaves,
-                     history::Log log, history::Witness witness)
+Historian::Historian(Store& store, const Ed25519Identity& self,
+                     const history::StatedRetention& retention, history::Log log,
+                     history::Witness witness)
     : store_(&store),
       self_(&self),
-      max_leaves_(max_leaves),
+      retention_(retention),
       log_(std::move(log)),
       witness_(std::move(witness)) {}
 
 absl::StatusOr<Historian> Historian::Open(Store& store, const Ed25519Identity& self,
-                                          uint64_t max_leaves, Now now) {
+                                          const history::StatedRetention& retention, Now now) {
   const absl::StatusOr<std::string> binding = store.Get(keys::kBinding);
   if (!binding.ok() && !absl::IsNotFound(binding.status())) return binding.status();
   const Digest database = Sha256(Split(binding.value_or(""), ' ').front());  // without the counter
@@ -63,7 +64,7 @@ absl::StatusOr<Historian> Historian::Open(Store& store, const Ed25519Identity& s
   if (!witness.ok()) return witness.status();
   const absl::StatusOr<std::string> reserved = store.Get(history::kSequenceKey);
   if (!reserved.ok() && !absl::IsNotFound(reserved.status())) return reserved.status();
-  Historian historian(store, self, max_leaves, *std::move(log), *std::move(witness));
+  Historian historian(store, self, retention, *std::move(log), *std::move(witness));
   historian.sequence_ = static_cast<int64_t>(keys::FromBigEndian(reserved.value_or("")));
   return historian;
 }
@@ -79,7 +80,7 @@ void Historian::OnLink(const Digest& cluster_id, NodeIndex peer) {
 absl::Status Historian::Extend(Now now) {
   const uint64_t size = log_.checkpoint().size;
   absl::StatusOr<bool> more = collector_.AppendSome(*store_, log_, now.unix_ms);
-  if (!more.value_or(true)) more = log_.Prune(max_leaves_);
+  if (!more.value_or(true)) more = log_.Prune(retention_.leaves);
   changed_ |= log_.checkpoint().size != size;
   busy_ = more.value_or(false);
   if (more.ok()) extended_minute_ = now.unix_ms / kExtendEveryMs;
@@ -196,6 +197,8 @@ absl::StatusOr<std::string> Historian::Serve(std::string_view what, std::string_
   if (what == "checkpoint" || what == "checkpoints") {
     body = what == "checkpoint" ? history::Note::Sign(head, *self_).Text() : KnownNotes().Text();
     body->pop_back();  // other programs reject an empty line after a note
+  } else if (what == "retention") {
+    body = retention_.Encode();
   } else {
     body = ServeRange(what, query->from.value_or(0), query->size.value_or(head.size));
   }

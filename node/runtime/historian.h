@@ -15,6 +15,7 @@
 #include "absl/status/statusor.h"
 #include "node/history/gossip.h"
 #include "node/history/log.h"
+#include "node/history/stock.h"
 #include "node/history/witness.h"
 #include "node/runtime/database/leaves.h"
 #include "node/runtime/now.h"
@@ -34,9 +35,9 @@ class Historian {
     std::set<PublicKey> rewritten{}, reset{};  // of the peers' logs
   };
 
-  // The store and the identity outlive the historian. `max_leaves`: 0 = no limit.
+  // The store and the identity outlive the historian.
   static absl::StatusOr<Historian> Open(Store& store, const Ed25519Identity& self,
-                                        uint64_t max_leaves, Now now);
+                                        const history::StatedRetention& retention, Now now);
 
   void OnBulletin(const Digest& cluster_id, history::Bulletin bulletin);
   void OnLink(const Digest& cluster_id, NodeIndex peer);
@@ -50,8 +51,8 @@ class Historian {
   Standing standing() const;
 
  private:
-  Historian(Store& store, const Ed25519Identity& self, uint64_t max_leaves, history::Log log,
-            history::Witness witness);
+  Historian(Store& store, const Ed25519Identity& self, const history::StatedRetention& retention,
+            history::Log log, history::Witness witness);
   absl::Status Extend(Now now);
   absl::Status Publish(const Served& served, history::Gossip& gossip, Now now);
   absl::Status AdvanceSequence(Now now);
@@ -60,7 +61,7 @@ class Historian {
 
   Store* store_;
   const Ed25519Identity* self_;
-  uint64_t max_leaves_;
+  history::StatedRetention retention_;
   history::Log log_;
   history::Witness witness_;
   LeafCollector collector_;

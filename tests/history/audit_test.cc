@@ -215,7 +215,7 @@ TEST(HistoryAudit, TrustsNoReply) {
        [](C& c) {
          c.Intercept(0, "checkpoint?", [](const std::string& path) {
            MemStore store;
-           return Historian::Open(store, IdentityOf(9), 0, {})
+           return Historian::Open(store, IdentityOf(9), {}, {})
                .value()
                .Serve("checkpoint", Split(path, '?').at(1), {});
          });

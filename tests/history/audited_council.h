@@ -39,6 +39,7 @@ class AuditedCouncil {
   // Rounds 1 to 3 are witnessed. The backups end with round 2.
   AuditedCouncil() {
     options.rosters = {present_.roster(), earlier_.roster()};
+    options.unix_ms = [this] { return now_.unix_ms; };
     options.wait = [this] { return Step(), ++waits_ < 5; };
     for (int node = 0; node < 4; ++node) {
       stores_[node] = std::make_unique<MemStore>();
@@ -102,13 +103,25 @@ class AuditedCouncil {
     });
   }
 
+  // With the stated retention.
+  void RetainAfter(int64_t ms, const std::vector<int>& nodes = {0, 1, 2, 3}) {
+    now_.unix_ms += ms;
+    const Retention retention{
+        .rounds = kept.rounds, .age_ms = static_cast<int64_t>(kept.age_ms), .bytes = kept.bytes};
+    Change([&](Archive& archive,
+               WriteBatch& writes) { archive.Retain(retention, now_.unix_ms, &writes); },
+           nodes);
+  }
+
   void Restart(int node, uint64_t max_leaves = 0) {
     now_.unix_ms += 100;
     for (auto& peer : historians_) {
       if (peer) peer->OnLink(present_.roster().cluster_id(), IndexOf(node));
     }
-    historians_[node].emplace(
-        Historian::Open(*stores_[node], IdentityOf(node), max_leaves, now_).value());
+    historians_[node].emplace(Historian::Open(*stores_[node], IdentityOf(node),
+                                              {kept.rounds, kept.age_ms, kept.bytes, max_leaves},
+                                              now_)
+                                  .value());
   }
   // The log keeps its origin, as if the operator had rebuilt it.
   void RestoreBackup(int node) {
@@ -162,7 +175,12 @@ class AuditedCouncil {
     options.nonce += "n";
     return Audit(options);
   }
-  void Save() { options.saved = RunAudit().to_save; }
+  void Save() { Save(RunAudit()); }
+  void Save(const AuditReport& report) {
+    options.saved = report.to_save;
+    options.stocks.clear();
+    EXPECT_TRUE(AppendStocks(SavedText(report.to_save, report.stocks_to_save), options.stocks));
+  }
 
   // All fields that are set. Logs appear as digits, and "4:01" is round 4 in the logs 0 and 1.
   std::string Describe(const AuditReport& report) const {
@@ -189,6 +207,7 @@ class AuditedCouncil {
     logs("unread", &AuditedLog::read, false);
     logs("unwitnessed", &AuditedLog::witnessed, false);
     logs("pruned", &AuditedLog::skipped, true);
+    logs("lost_leaves", &AuditedLog::lost_leaves, true);
     logs("rewritten", &AuditedLog::rewritten, true);
     logs("rewritten_before", &AuditedLog::rewritten_before, true);
     logs("reset", &AuditedLog::reset, true);
@@ -209,6 +228,7 @@ class AuditedCouncil {
   }
 
   AuditOptions options;
+  StatedRetention kept;  // from a node's next restart
   bool linked = true;
 
  private:

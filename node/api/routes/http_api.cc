@@ -189,8 +189,11 @@ struct HttpApi::Impl {
         HistoryRoute("consistency", "application/octet-stream"),
         HistoryRoute("inclusion", "application/octet-stream"),
         HistoryRoute("leaves", "application/octet-stream"),
-        {"GET", "/v1/nodes", kKey, kQuick, reply([this](const Call&) {
-           return NodesReply(node.council.Status(), node.peers(), node.roster());
+        HistoryRoute("retention", "application/octet-stream"),
+        {"GET", "/v1/nodes", kKey, kQuick, reply([this](const Call& call) {
+           ClientLimits limits = access.limits->LimitsOf(call.client);
+           for (const auto& tool : access.tool_policy.guard) limits.tool_policy.guard.push_back(tool);
+           return NodesReply(node.council.Status(), node.peers(), node.roster(), limits);
          })},
         {"GET", "/v1/peers", kKey, kQuick,
          reply([this](const Call&) { return PeersReply(node.peers()); })},

@@ -74,7 +74,7 @@ HttpReply ReadyReply(const NodeStatus& status, bool tell) {
 }
 
 HttpReply NodesReply(const NodeStatus& status, const std::vector<PeerInfo>& peers,
-                     const Roster& roster) {
+                     const Roster& roster, const ClientLimits& of_caller) {
   std::map<NodeIndex, const PeerInfo*> links;
   for (const PeerInfo& peer : peers) {
     if (peer.epoch == roster.epoch()) links[peer.index] = &peer;
@@ -88,6 +88,8 @@ HttpReply NodesReply(const NodeStatus& status, const std::vector<PeerInfo>& peer
   Json json = ListJson(std::move(data));
   json["node"] = ToJson(status);
   json["can_choose"] = roster.Allows(Feature::kChosenMembers);
+  json["guard"] = of_caller.tool_policy.guard;
+  json["guard_allows_missing_judges"] = of_caller.guard_allows_missing_judges;
   return ToReply(json);
 }
 

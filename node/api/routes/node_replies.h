@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "node/api/http_options.h"
 #include "node/council/council.h"
 #include "node/council/peer_info.h"
 #include "node/core/roster.h"
@@ -16,7 +17,7 @@ HttpReply ReadyReply(const NodeStatus& status, bool tell);
 
 // The nodes of `roster` and the links to them, and this node's status.
 HttpReply NodesReply(const NodeStatus& status, const std::vector<PeerInfo>& peers,
-                     const Roster& roster);
+                     const Roster& roster, const ClientLimits& of_caller = {});
 
 // The links to the nodes of all rosters that this node serves.
 HttpReply PeersReply(const std::vector<PeerInfo>& peers);

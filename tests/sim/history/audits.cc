@@ -57,6 +57,8 @@ void CheckAccusations(Site& site, size_t term, const AuditReport& report) {
   for (const AuditedRound& round : report.missing) {
     site.oracle.Fail(kAccused, "it misses the proof of round " + round.round.Hex());
   }
+  if (report.lost_since_saved)
+    site.oracle.Fail(kAccused, "the saved retention explains too little");
   std::map<RoundId, int> honest_verdicts;
   for (const AuditedRound& round : report.disputed) {
     site.oracle.Reach("an audit finds different verdicts");
@@ -124,6 +126,7 @@ void CheckSaved(Site& site, const history::Book& saved, const AuditReport& repor
 
 AuditReport CheckAudit(Site& site, const AuditPlan& plan) {
   history::AuditOptions options = OptionsOf(site, plan.term, plan.saved);
+  options.stocks = plan.stocks;
   options.all_proofs = site.random.Chance(200);
   for (NodeIndex i{0}; i.value < options.rosters[0].n(); ++i.value) {
     if (plan.left_out.Has(i)) continue;

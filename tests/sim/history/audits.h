@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <vector>
 
 #include "node/history/audit.h"
 #include "tests/sim/history/site.h"
@@ -14,6 +15,7 @@ struct AuditPlan {
   NodeSet left_out{};  // at most f members
   bool slow = false;   // the site keeps running between the requests
   history::Book saved{};
+  std::vector<history::Stock> stocks{};
 };
 
 history::AuditReport CheckAudit(Site& site, const AuditPlan& plan);

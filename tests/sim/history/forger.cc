@@ -20,7 +20,7 @@ FalseLog::FalseLog(const Ed25519Identity& self, const std::string& binding, int6
   WriteBatch writes;
   writes.Put(std::string(keys::kBinding), binding);
   absl::Status status = store_.WriteSynced(writes);
-  const auto open = [&] { return Historian::Open(store_, self, 0, {0, began_unix_ms}).value(); };
+  const auto open = [&] { return Historian::Open(store_, self, {}, {0, began_unix_ms}).value(); };
   const uint32_t database = open().standing().checkpoint.origin.database;
   history::Log log = history::Log::Open(store_, self.public_key(), database, 0).value();
   status.Update(log.Append(leaves, {}));

@@ -197,7 +197,9 @@ void Machine::Wake(int64_t in_ms) {
 
 void Machine::StepHistorian() {
   if (!historian_) {
-    auto opened = Historian::Open(*this, *identity_, site_.plan.max_leaves, Clock());
+    auto opened = Historian::Open(
+        *this, *identity_,
+        {.rounds = site_.plan.keep.retention.rounds, .leaves = site_.plan.max_leaves}, Clock());
     if (!opened.ok()) return;
     historian_.emplace(*std::move(opened));
   }

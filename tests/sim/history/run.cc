@@ -170,8 +170,16 @@ class HistoryRun {
       while (plan.left_out.Size() < roster.f()) plan.left_out.Add(Index(draw_.Index(roster.n())));
     }
     plan.saved = saved_[plan.term];
+    plan.stocks = stocks_[plan.term];
     const history::AuditReport report = CheckAudit(site_, plan);
-    if (!report.Tampered()) saved_[plan.term] = report.to_save;
+    if (report.Tampered()) return;
+    saved_[plan.term] = report.to_save;
+    stocks_[plan.term] = report.stocks_to_save;
+    // A forger's second log has no proofs, which the audit rightly reports.
+    std::erase_if(stocks_[plan.term], [&](const history::Stock& stock) {
+      return site_.member(plan.term, roster.FindKey(stock.origin.owner).value()).role() ==
+             Role::kForges;
+    });
   }
 
   // The hardest moment for an audit is the first proof of a round, without the node that has it.
@@ -254,6 +262,7 @@ class HistoryRun {
   Random draw_;
   std::optional<int> hub_;
   std::map<size_t, history::Book> saved_;  // by term
+  std::map<size_t, std::vector<history::Stock>> stocks_;
 };
 
 }  // namespace

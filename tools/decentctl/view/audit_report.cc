@@ -1,7 +1,10 @@
 #include "tools/decentctl/view/audit_report.h"
 
 #include <algorithm>
+#include <map>
+#include <optional>
 
+#include "node/config/units.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -29,6 +32,24 @@ std::vector<std::string> NamesOfLogs(const NodeSet& logs, const Roster& roster) 
 
 int CountLogs(const AuditReport& report, bool AuditedLog::*fact) {
   return static_cast<int>(std::ranges::count(report.logs, true, fact));
+}
+
+std::string RetentionInWords(const std::optional<history::StatedRetention>& kept) {
+  if (!kept) return "unknown, as for nodes before release 0.5";
+  std::vector<std::string> limits;
+  if (kept->rounds != 0) limits.push_back(CountWithCommas(kept->rounds, "round"));
+  if (kept->age_ms != 0) limits.push_back("age " + FormatDuration(kept->age_ms));
+  if (kept->bytes != 0) limits.push_back(FormatSize(kept->bytes));
+  if (kept->leaves != 0) limits.push_back(CountWithCommas(kept->leaves, "leaf", "leaves"));
+  return limits.empty() ? "no limit" : Join(limits, ", ");
+}
+
+nlohmann::ordered_json RetentionInJson(const std::optional<history::StatedRetention>& kept) {
+  if (!kept) return nullptr;
+  return {{"rounds", kept->rounds},
+          {"age_ms", kept->age_ms},
+          {"bytes", kept->bytes},
+          {"leaves", kept->leaves}};
 }
 
 // Names the rounds and logs that the audit could not check.
@@ -61,6 +82,9 @@ std::string AuditHeadline(const AuditReport& report) {
   const int witnessed = CountLogs(report, &AuditedLog::witnessed);
   const std::string rounds = CountWithCommas(report.rounds, "round") + ". ";
   if (report.Tampered()) return rounds + "The history was changed.";
+  if (report.lost_since_saved || !report.missing.empty() || !report.unlogged.empty()) {
+    return rounds + "The history is incomplete.";
+  }
   if (CountLogs(report, &AuditedLog::rewritten_before) > 0) {
     return Concat(rounds, "An earlier log was rewritten, but no present one",
                   read < all ? Concat(" among the ", read, " of ", all, " that were read.") : ".");
@@ -78,7 +102,10 @@ void AppendAuditedLog(std::string& text, const std::string& name, const AuditedL
   const auto line = [&](const auto&... parts) { Append(text, name, ": ", parts..., "\n"); };
   if (log.rewritten) line("REWRITTEN. The log contradicts a checkpoint that its owner has signed.");
   if (log.reset_since) {
-    line("RESET since the saved checkpoints. The saved log is gone.");
+    line(
+        "RESET since the saved checkpoints. The saved log is gone. If you accept its operator's "
+        "reason, add --accept-reset ",
+        name);
   } else if (log.reset) {
     line("reset. The node has begun a new log, as it does after a lost database.");
   }
@@ -88,7 +115,10 @@ void AppendAuditedLog(std::string& text, const std::string& name, const AuditedL
     line("a quorum has witnessed ", log.witnessed_size, " of ",
          CountWithCommas(log.head.size, "leaf", "leaves"), ". The others are not protected yet.");
   }
-  if (log.skipped > 0) {
+  if (log.lost_leaves > 0) {
+    line("DELETED ", CountWithCommas(log.lost_leaves, "leaf", "leaves"),
+         ", which the saved retention does not explain.");
+  } else if (log.skipped > 0) {
     line("without its oldest ", CountWithCommas(log.skipped, "leaf", "leaves"),
          " (retention.leaves).");
   }
@@ -107,6 +137,42 @@ void AppendAuditedRounds(std::string& text, std::string_view title,
 }
 
 }  // namespace
+
+std::string SavedRetentionText(const AuditReport& report, const Roster& roster) {
+  std::map<std::string, std::vector<std::string>> members;
+  for (size_t i = 0; i < report.logs.size(); ++i) {
+    const AuditedLog& log = report.logs[i];
+    if (!log.read) continue;
+    members[RetentionInWords(log.retention ? log.retention : log.saved_retention)].push_back(
+        roster.nodes()[i].name);
+  }
+  std::string text;
+  for (const auto& [words, names] : members)
+    Append(text, "Saved retention of ", Join(names, ", "), ": ", words, ".\n");
+  return text;
+}
+
+std::vector<std::string> RetentionWarnings(const AuditReport& report, const Roster& roster) {
+  std::vector<std::string> warnings, unsaved;
+  for (size_t i = 0; i < report.logs.size(); ++i) {
+    const AuditedLog& log = report.logs[i];
+    const std::string& name = roster.nodes()[i].name;
+    if (!log.read || report.saved_logs == 0) continue;
+    if (!log.saved_retention) {
+      if (report.discarded > 0 || log.skipped > 0) unsaved.push_back(name);
+    } else if (log.retention != log.saved_retention) {
+      warnings.push_back(Concat(name, " has changed its retention from (",
+                                RetentionInWords(log.saved_retention), ") to (",
+                                RetentionInWords(log.retention), ")"));
+    }
+  }
+  if (!unsaved.empty()) {
+    warnings.push_back(
+        Concat("proofs or leaves were deleted, and the saved file lacks the retention of ",
+               Join(unsaved, ", "), "; ask the operators, and record it with --save"));
+  }
+  return warnings;
+}
 
 std::string AuditText(const AuditReport& report, const Roster& roster,
                       const std::vector<std::string>& urls) {
@@ -127,6 +193,7 @@ std::string AuditText(const AuditReport& report, const Roster& roster,
       Append(text, urls[i], ": ", PrintableLine(MessageOf(report.errors[i])), "\n");
   }
   if (!report.Tampered()) AppendGapsOfAudit(text, report, roster);
+  for (const std::string& id : report.unlogged) Append(text, "NOT IN THE LOGS: round ", id, "\n");
   AppendAuditedRounds(text, "DIFFERENT VERDICTS for one round", report.disputed, roster);
   AppendAuditedRounds(text, "MISSING PROOFS, which retention does not explain", report.missing,
                       roster);
@@ -168,6 +235,9 @@ nlohmann::ordered_json AuditJson(const AuditReport& report, const Roster& roster
                     {"witnessed", log.witnessed},
                     {"witnessed_size", log.witnessed_size},
                     {"skipped", log.skipped},
+                    {"lost_leaves", log.lost_leaves},
+                    {"retention", RetentionInJson(log.retention)},
+                    {"saved_retention", RetentionInJson(log.saved_retention)},
                     {"rewritten", log.rewritten},
                     {"rewritten_before", log.rewritten_before},
                     {"reset", log.reset},
@@ -189,6 +259,7 @@ nlohmann::ordered_json AuditJson(const AuditReport& report, const Roster& roster
           {"enough_saved_logs", report.CoversSaved() && !report.saved_too_few},
           {"discarded_proofs", report.discarded},
           {"unfetched_proofs", report.unfetched},
+          {"unlogged_rounds", report.unlogged},
           {"missing_proofs", rounds(report.missing)},
           {"different_verdicts", rounds(report.disputed)},
           {"unconfirmed", rounds(report.unconfirmed)},

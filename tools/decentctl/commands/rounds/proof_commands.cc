@@ -11,6 +11,7 @@
 #include "node/report/merge_report.h"
 #include "node/report/receipt_json.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/rounds/proved_round.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/compat/fields.h"
@@ -264,6 +265,24 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
 }
 
 }  // namespace
+
+std::variant<history::SoughtRound, ExitCode> RoundNamedBy(const Context& context,
+                                                          const TrustOptions& trust,
+                                                          const std::string& word) {
+  if (!up::Exists(word)) {
+    const std::string id = LowerCase(word);
+    if (id != kLastRound && NamesRound(id)) return history::SoughtRound{id};
+    return context.Fail(ExitCode::kUsage, "expected the file of a proof, or at least 8 digits of a "
+                                          "round's id; found " + PrintableLine(word));
+  }
+  const auto of = [](const auto& proof) {
+    return history::SoughtRound{proof.round.Hex(), Sha256(proof.verdict.Encode())};
+  };
+  const LoadedProof loaded = Load(context, {trust, word, "", ""});
+  if (const auto* result = std::get_if<InquiryResult>(&loaded)) return of(*result->proof);
+  if (const auto* receipt = std::get_if<CheckedReceipt>(&loaded)) return of(*receipt);
+  return std::get<ExitCode>(loaded);
+}
 
 void AddProofCommands(CLI::App& app, Context& context) {
   const auto add = [&](const char* name, const char* help, auto action) {
