@@ -71,7 +71,7 @@ TEST_F(RosterCommandTest, ANewRosterUsesMembersFirstByDefault) {
   const std::string card = Card("alice");
   EXPECT_THAT(Create({card}).err, HasSubstr("0.4"));
   EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kMembersFirst);
-  EXPECT_EQ(LoadRoster(path_)->parameters().version, 5);
+  EXPECT_EQ(LoadRoster(path_)->parameters().version, 6);
   path_ = folder_ / "previous.yaml";
   EXPECT_THAT(Create({card, "--roster-version", "4"}).err, HasSubstr("0.2"));
   EXPECT_EQ(LoadRoster(path_)->parameters().version, 4);

@@ -55,14 +55,12 @@ Rule ChosenRule(const RosterArguments& arguments) {
 }
 
 std::string NeededRelease(const Roster& roster) {
-  if (roster.Allows(Feature::kAuthorsFinishReason)) {
-    return "\nVersion 5 needs decentd 0.4 on all members and clients. If some run 0.3, use "
-           "--roster-version 4.\n";
-  }
-  return roster.Allows(Feature::kMembersFirst)
-             ? "\nVersion 4 needs decentd 0.3 on all members and clients. If some run 0.2, use "
-               "--roster-version 3.\n"
-             : "";
+  if (!roster.Allows(Feature::kMembersFirst)) return "";
+  // Each release since 0.2 has added one version.
+  const int version = roster.parameters().version;
+  return Concat("\nVersion ", version, " needs decentd 0.", version - 1,
+                " on all members and clients. If some run 0.", version - 2,
+                ", use --roster-version ", version - 1, ".\n");
 }
 
 ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
