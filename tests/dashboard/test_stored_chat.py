@@ -1,4 +1,4 @@
-"""A conversation that the chat of release 4cf70f6 has stored in a browser."""
+"""A conversation that the chat of a release has stored in a browser."""
 
 import json
 import unittest
@@ -7,13 +7,19 @@ import stored_chat
 from browser import BrowserTest
 from chats import answer, send
 from fake_model import text_of
-from releases import WITH_GUARD
+from releases import WITH_GUARD, WITH_HISTORY
 from stored_home import restore
 
 
 class StoredChat(BrowserTest):
-    def test_it_opens_and_continues(self):
-        home = restore(self, WITH_GUARD)
+    def test_4cf70f6(self):
+        self.open_and_continue(WITH_GUARD)
+
+    def test_00e89cf9(self):
+        self.open_and_continue(WITH_HISTORY)
+
+    def open_and_continue(self, release):
+        home = restore(self, release)
         url = home.json("up")["nodes"][0]["url"]
         stored = json.loads((home.path / "work.json").read_text())["browser"]
         page = self.open(f"{url}/#/chat", origins=[url])

@@ -39,6 +39,7 @@ class FakeModel:
         self.requests = []        # (node, kind) of each request, in order
         self.streamed = []        # the node of each request that was served as a stream
         self._pauses = {}         # node: the number of words before its streams pause
+        self.last_headers = {}
         self.last_question = None  # the body of the last request for an answer
         self.last_bodies = {}     # by (node, kind)
         self.reset()
@@ -210,6 +211,7 @@ class FakeModel:
         with self._changed:
             self.requests.append(key)
             self.last_bodies[key] = request
+            self.last_headers = handler.headers
             if key[1] == ANSWER:
                 self.last_question = request
             self._waiting.append(key)

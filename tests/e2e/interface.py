@@ -6,6 +6,7 @@ import re
 import tempfile
 import unittest
 
+import stored_records
 import stored_work
 from fake_model import ANSWER
 from hook_events import event
@@ -14,7 +15,7 @@ from http_cluster import CHAT, HttpClient, question
 from node import NAMES
 from planted_members import write_questions
 from programs import wait_until
-from releases import BEFORE_GUARD, BEFORE_UP, WITH_GRPC
+from releases import BEFORE_GUARD, BEFORE_HISTORY, BEFORE_UP, WITH_GRPC
 from reviewers import Reviewers
 from up_home import THREE, Home
 
@@ -176,7 +177,18 @@ def outputs_since_up(release, council, models):
         cleanups.doCleanups()
 
 
-def outputs_since_guard(release):
+def outputs_since_history(home, node):
+    """The commands, routes and fields that 00e89cf9 added."""
+    yield from stored_records.leave(home).items()
+    yield "audit --since", home.json("audit", "--since", stored_records.AUDIT, "--proofs")
+    stored_records.write_rows(home.path / "rows.csv", range(2))
+    yield "batch --estimate", home.json(*stored_records.BATCH, "--estimate")
+    yield "batch", home.json(*stored_records.BATCH)
+    for path in "/v1/history", "/v1/members":
+        yield path, json.loads(get(node["url"] + path)[2])
+
+
+def outputs_since_guard(release, with_history):
     """The commands, routes and fields that 4cf70f6 added."""
     cleanups = unittest.TestCase()
     try:
@@ -198,6 +210,8 @@ def outputs_since_guard(release):
             lambda: (table := home.json("members"))["rounds"] and table, "a round is counted"
         )
         yield "/v1/roster/proposals", json.loads(get(node["url"] + "/v1/roster/proposals")[2])
+        if with_history:
+            yield from outputs_since_history(home, node)
     finally:
         cleanups.doCleanups()
 
@@ -211,7 +225,7 @@ def interface(release, council, models):
     if council.release not in BEFORE_UP:
         documents += outputs_since_up(release, council, models)
     if council.release not in BEFORE_GUARD:
-        documents += outputs_since_guard(release)
+        documents += outputs_since_guard(release, council.release not in BEFORE_HISTORY)
     for name, document in documents:
         lines.update(fields(f"json {name} $", document))
     return lines | metrics(council.nodes[0].metrics)

@@ -5,10 +5,11 @@ import unittest
 import test_old_clients
 import test_previous_version
 import test_quickstart
+from audits import audit, check_clean, logged_rounds
 from fake_model import ANSWER, FakeModel
 from http_cluster import HttpClient, question
 from programs import decentctl, wait_until
-from releases import OLDER, PRESENT, WITH_GRPC, WITH_HTTP, WITH_UP, OldCouncil
+from releases import OLDER, PRESENT, WITH_GRPC, WITH_GUARD, WITH_HTTP, WITH_UP, OldCouncil
 from reports import not_in_time
 from test_members import has_tally, record
 
@@ -92,6 +93,49 @@ class SameProtocol(test_previous_version.SameProtocol):
 
 class SameProtocolWithUp(test_previous_version.SameProtocol):
     release, roster_versions = WITH_UP, (1, 2, 3)
+
+
+class SameProtocolWithGuard(test_previous_version.SameProtocol):
+    release, roster_versions = WITH_GUARD, (1, 2, 3, 4)
+
+
+class WithoutHistory(unittest.TestCase):
+    def test_an_old_node_only_does_not_witness_and_logs_its_rounds_after_the_upgrade(self):
+        with FakeModel() as models, OldCouncil(WITH_GUARD, models) as cluster:
+            *new, dave = cluster.nodes
+            for node in cluster.nodes:
+                node.daemon = "decentd"
+            saved, rounds = cluster.directory / "audit.txt", []
+
+            def decide():
+                rounds.append(cluster.ask(f"Question {len(rounds)}?")["round_id"])
+                cluster.wait_decided(rounds[-1])
+
+            cluster.start()
+            decide()
+            audit(cluster, "--save", saved)
+            decide()  # its leaf waits for the next minute
+            self.assertEqual(dave.stop(), 0)
+            dave.daemon = WITH_GUARD.program("decentd")
+            cluster.start([dave])
+            decide()
+            report = audit(cluster, "--since", saved)
+            check_clean(report, 3, new)
+            self.assertEqual([one["node"] for one in report["errors"]], [f"http://{dave.http}"])
+            decide()
+            for node in cluster.nodes:
+                for link in cluster.peers(node).values():
+                    self.assertTrue(link["linked"] and not any(link["faults"].values()), link)
+            self.assertEqual(dave.stop(), 0)
+            self.assertTrue(WITH_GUARD.json("db", "check", "--dir", dave.directory)["sound"])
+
+            cluster.upgrade(dave)
+            cluster.wait_linked([dave])
+            self.assertEqual(logged_rounds(dave), rounds)
+            report = audit(cluster, "--since", saved, "--proofs")
+            check_clean(report, 4, cluster.nodes)
+            self.assertEqual(report["saved_logs_verified"], 4)
+            cluster.check_unharmed()
 
 
 class WithoutNoticesAndTallies(unittest.TestCase):

@@ -48,10 +48,10 @@ class Release:
 
 
 WITH_GRPC, WITH_HTTP, WITH_UP = Release("31b3fe3"), Release("b12bbe7"), Release("37bc397")
-WITH_GUARD = Release("4cf70f6")
+WITH_GUARD, WITH_HISTORY = Release("4cf70f6"), Release("00e89cf9")
 PRESENT = Release(None)
-RELEASES = (WITH_GRPC, WITH_HTTP, WITH_UP, WITH_GUARD)
-BEFORE_UP, BEFORE_GUARD = RELEASES[:2], RELEASES[:3]
+RELEASES = (WITH_GRPC, WITH_HTTP, WITH_UP, WITH_GUARD, WITH_HISTORY)
+BEFORE_UP, BEFORE_GUARD, BEFORE_HISTORY = RELEASES[:2], RELEASES[:3], RELEASES[:4]
 # tests/run --all builds only the programs of NEWEST. older_releases.py needs the others.
 *OLDER, NEWEST = RELEASES
 

@@ -6,20 +6,21 @@ import json
 import subprocess
 import tarfile
 
+import stored_records
 import stored_work
 from fake_model import ANSWER, FakeModel
 from http_client import get
 from http_cluster import CHAT, question
 from planted_members import write_questions
 from programs import wait_until
-from releases import BEFORE_GUARD, PREVIOUS, move_places
+from releases import BEFORE_GUARD, BEFORE_HISTORY, PREVIOUS, move_places
 from reviewers import Reviewers
 from up_home import PORTS, THREE, Home
 
 PICTURE = b"\x89PNG\r\n\x1a\n" + bytes(range(256))
 # Nodes store it in about ten parts.
 LARGE_QUESTION = "".join(f"Line {number} of a long report.\n" for number in range(1_200))
-QUESTIONS, ASKED = 5, 3  # of `evaluate`; it has no proof of the last asked question
+QUESTIONS, ASKED = 5, 3  # of `evaluate` and `batch`; they have no proof of the last asked question
 
 
 def archive_of(release):
@@ -39,19 +40,20 @@ def places(home):
 def proof_digests(home, node):
     """The SHA-256 of each proof of a node from `up --json`, by round."""
     digests, file = {}, home.path / "exported"
-    for one in home.json("rounds", "ls", "--node", node["url"])["rounds"]:
+    for one in home.json("rounds", "ls", "--limit", 99, "--node", node["url"])["rounds"]:
         home.run("rounds", "export", one["id"], "--node", node["url"], "--out", file)
         digests[one["id"]] = hashlib.sha256(file.read_bytes()).hexdigest()
         file.unlink()
     return digests
 
 
-def _interrupt_evaluation(home):
-    home.run("evaluate", write_questions(home.path / "questions.jsonl", range(ASKED - 1)).name)
-    file = write_questions(home.path / "questions.jsonl", range(QUESTIONS))
+def _interrupt(home, write, name, file, *options):
+    write(home.path / file, range(ASKED - 1))
+    home.run(name, file, *options)
+    write(home.path / file, range(QUESTIONS))
     for index, server in enumerate(home.servers):
         server.hold(index, ANSWER)
-    command = [home.decentctl, "evaluate", file.name, "--concurrency", "1", "--quiet"]
+    command = [home.decentctl, name, file, *options, "--concurrency", "1", "--quiet"]
     with subprocess.Popen(command, env=home.variables, cwd=home.path) as evaluation:
         try:
             home.servers[0].wait_for_held(0, ANSWER)
@@ -78,14 +80,20 @@ def use(home, release, use_chat):
         in_browser = use_chat(council["nodes"][0]["url"])
         work = stored_work.leave(home, council["nodes"][0]) | {"browser": in_browser}
         (home.path / "work.json").write_text(json.dumps(work))
-    count = len(home.json("rounds", "ls")["rounds"]) + ASKED
-    _interrupt_evaluation(home)
+    runs = [(write_questions, "evaluate", "questions.jsonl")]
+    if release not in BEFORE_HISTORY:
+        (home.path / "records.json").write_text(json.dumps(stored_records.leave(home)))
+        runs.append((stored_records.write_rows, *stored_records.BATCH))
+    count = len(home.json("rounds", "ls", "--limit", 99)["rounds"])
 
     def is_complete(node):
-        rounds = home.json("rounds", "ls", "--node", node["url"])["rounds"]
+        rounds = home.json("rounds", "ls", "--limit", 99, "--node", node["url"])["rounds"]
         return [one["status"] for one in rounds] == ["decided"] * count
 
-    wait_until(lambda: all(map(is_complete, council["nodes"])), "each node has each proof")
+    for run in runs:
+        _interrupt(home, *run)
+        count += ASKED
+        wait_until(lambda: all(map(is_complete, council["nodes"])), "each node has each proof")
     proofs = {node["name"]: proof_digests(home, node) for node in council["nodes"]}
     (home.path / "proofs.json").write_text(json.dumps(proofs))
     (home.path / "places.json").write_text(json.dumps(places(home)))

@@ -75,8 +75,8 @@ def leave(home, node):
 def move(home, stored_path):
     """Adapts the restored files to their new folder, and to the program under test."""
     file = conversation_file(home)
-    (stored,) = file.parent.iterdir()
-    stored.rename(file)
+    for stored in list(file.parent.iterdir()):
+        stored.rename(file.with_name(file.stem + "".join(stored.suffixes)))
     settings = home.path / HOOK_SETTINGS
     text = settings.read_text().replace(stored_path, str(home.path))
     settings.write_text(text.replace(INSTALLED, str(home.decentctl)))

@@ -7,7 +7,7 @@ import shutil
 import unittest
 
 import test_quickstart
-from audits import audit, check_clean, logged_rounds
+from audits import audit, check_clean
 from fake_model import FakeModel
 from http_cluster import HttpClient
 from load import Load
@@ -23,6 +23,8 @@ def set_version(cluster, version):
     """Changes the roster of the earlier release, before the start."""
     for roster in cluster.directory.rglob("roster.yaml"):
         text = roster.read_text()
+        if version < 5:
+            text = re.sub(r"(?m)^version: 5$", "version: 4", text)
         if version < 4:
             text = re.sub(r"(?m)^version: 4$", "version: 3", text)
             text = text.replace("rule: members_first", "rule: guarded_duels")
@@ -44,7 +46,7 @@ def serves_only(node, epoch):
 
 
 class SameProtocol(unittest.TestCase):
-    release, roster_versions = NEWEST, (1, 2, 3, 4)
+    release, roster_versions = NEWEST, (1, 2, 3, 4, 5)
 
     def test_old_and_new_nodes_decide_together(self):
         for version in self.roster_versions:
@@ -130,41 +132,17 @@ class Proposals(unittest.TestCase):
 
 
 class History(unittest.TestCase):
-    def test_an_old_node_only_does_not_witness_and_logs_its_rounds_after_the_upgrade(self):
+    def test_old_and_new_nodes_witness_each_other(self):
         with FakeModel() as models, OldCouncil(NEWEST, models) as cluster:
-            *new, dave = cluster.nodes
-            for node in cluster.nodes:
+            for node in cluster.nodes[:2]:
                 node.daemon = "decentd"
-            saved, rounds = cluster.directory / "audit.txt", []
-
-            def decide():
-                rounds.append(cluster.ask(f"Question {len(rounds)}?")["round_id"])
-                cluster.wait_decided(rounds[-1])
-
             cluster.start()
-            decide()
-            audit(cluster, "--save", saved)
-            decide()  # its leaf waits for the next minute
-            self.assertEqual(dave.stop(), 0)
-            dave.daemon = NEWEST.program("decentd")
-            cluster.start([dave])
-            decide()
-            report = audit(cluster, "--since", saved)
-            check_clean(report, 3, new)
-            self.assertEqual([one["node"] for one in report["errors"]], [f"http://{dave.http}"])
-            decide()
-            for node in cluster.nodes:
-                for link in cluster.peers(node).values():
-                    self.assertTrue(link["linked"] and not any(link["faults"].values()), link)
-            self.assertEqual(dave.stop(), 0)
-            self.assertTrue(NEWEST.json("db", "check", "--dir", dave.directory)["sound"])
-
-            cluster.upgrade(dave)
-            cluster.wait_linked([dave])
-            self.assertEqual(logged_rounds(dave), rounds)
-            report = audit(cluster, "--since", saved, "--proofs")
-            check_clean(report, 4, cluster.nodes)
-            self.assertEqual(report["saved_logs_verified"], 4)
+            saved = cluster.directory / "audit.txt"
+            cluster.wait_decided(cluster.ask("First?")["round_id"])
+            check_clean(audit(cluster, "--save", saved), 1, cluster.nodes)
+            cluster.wait_decided(cluster.ask("Second?")["round_id"])
+            check_clean(audit(cluster, "--since", saved, "--proofs"), 2, cluster.nodes)
+            self.assertEqual(NEWEST.json("audit", "--proofs", *cluster.at())["rounds"], 2)
             cluster.check_unharmed()
 
 

@@ -7,13 +7,23 @@ import tempfile
 import unittest
 
 import stored_home
+import stored_records
 import stored_work
 from audits import audit, check_clean, logged_rounds, logs_with
 from fake_model import ANSWER, JUDGE, FakeModel, text_of
-from hook_events import event
+from hook_events import decision_in, event
 from interface import interface
 from programs import wait_until
-from releases import PRESENT, PREVIOUS, WITH_GRPC, WITH_GUARD, WITH_HTTP, WITH_UP, StoredCouncil
+from releases import (
+    PRESENT,
+    PREVIOUS,
+    WITH_GRPC,
+    WITH_GUARD,
+    WITH_HISTORY,
+    WITH_HTTP,
+    WITH_UP,
+    StoredCouncil,
+)
 from up_home import THREE
 
 # The releases contradict each other here, and the later one stands (UPGRADING.md).
@@ -66,11 +76,40 @@ class StoredReleases(unittest.TestCase):
     def test_4cf70f6(self):
         self.check(WITH_GUARD)
 
+    def test_00e89cf9(self):
+        self.check(WITH_HISTORY)
+
     def test_the_home_folder_of_37bc397(self):
         self.check_home(WITH_UP)
 
     def test_the_home_folder_of_4cf70f6(self):
-        home, council = self.check_home(WITH_GUARD)
+        self.check_work(*self.check_home(WITH_GUARD))
+
+    def test_the_home_folder_of_00e89cf9(self):
+        home, council = self.check_home(WITH_HISTORY, OPENAI_API_KEY="")
+        self.assertIn(stored_records.KEY, home.servers[0].last_headers["Authorization"])
+        since = home.json("audit", "--since", stored_records.AUDIT, "--proofs")
+        self.assertEqual(since["saved_logs_verified"], 4)
+
+        home.servers[0].requests.clear()
+        home.run(*stored_records.BATCH)
+        self.assertEqual(
+            home.servers[0].requests.count((0, ANSWER)), stored_home.QUESTIONS - stored_home.ASKED
+        )
+        labelled = (home.path / "labelled.csv").read_text().splitlines()[1:]
+        self.assertEqual(["Review by" in row for row in labelled], [True] * stored_home.QUESTIONS)
+
+        logged = json.loads((home.path / "records.json").read_text())["hook log"]["calls"]
+        for old, new in zip(logged, home.json("hook", "log")["calls"], strict=True):
+            self.assertEqual(new | old, new)
+        home.run("hook", "allow", logged[-1]["id"])
+        repeated = home.run("hook", text=json.dumps(event(stored_records.STOPPED)))
+        self.assertIsNone(decision_in(repeated.stdout)[0])
+
+        self.check_work(home, council)
+        self.assertNotIn("And then?", json.dumps(home.servers[2].last_question), "it is not chosen")
+
+    def check_work(self, home, council):
         work = json.loads((home.path / "work.json").read_text())
         for file in ("merged.json", "merged.bundle"):
             self.assertIn("the file leaks", home.json("verify", file)["answer"])
@@ -112,10 +151,10 @@ class StoredReleases(unittest.TestCase):
         home.run("hook", "uninstall")
         self.assertNotIn("decentctl", settings.read_text())
 
-    def check_home(self, release):
+    def check_home(self, release, **variables):
         home = stored_home.restore(self, release)
         settings = home.settings()
-        council = home.json("up")
+        council = home.json("up", **variables)
         self.assertEqual(home.settings(), settings)
         self.assertEqual([node["model"] for node in council["nodes"]], [*THREE, None])
         stored = json.loads((home.path / "proofs.json").read_text())
