@@ -14,13 +14,18 @@ endfunction()
 add_custom_target(test_programs)
 add_custom_target(short_tests)
 
-# decentd_slow_tests(name ...): only tests/run --all runs these tests of the current folder.
+# decentd_slow_tests(name ...): only tests/run --all and --release run these tests of the current folder.
 function(decentd_slow_tests)
   set_property(TEST ${ARGN} APPEND PROPERTY LABELS slow)
 endfunction()
 
+# decentd_release_tests(name ...): only tests/run --release runs them, and builds their programs.
+function(decentd_release_tests)
+  set_property(TEST ${ARGN} APPEND PROPERTY LABELS slow release)
+endfunction()
+
 # decentd_test(name [SLOW] SOURCES ... DEPS ...): a GoogleTest binary run by ctest as one test, label
-# "unit". Only tests/run --all builds and runs a SLOW one.
+# "unit". Only tests/run --release builds and runs a SLOW one.
 function(decentd_test name)
   cmake_parse_arguments(ARG "SLOW" "" "SOURCES;DEPS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
@@ -42,7 +47,7 @@ function(decentd_test name)
   # First of all, for they are quick to say what is wrong.
   set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT 600 COST 1000)
   if(ARG_SLOW)
-    decentd_slow_tests(${name})
+    decentd_release_tests(${name})
   else()
     add_dependencies(short_tests ${name})
   endif()

@@ -104,6 +104,7 @@ group_test=(
   clang-format-16 clang-tidy-16 eslint  # tools/lint/run
   clang-16                   # the second compiler, which must compute the same scores
   libclang-rt-16-dev         # its sanitizers and libFuzzer
+  llvm-16                    # names the functions in their reports
   libsystemd-dev             # builds of earlier releases
   curl openssl               # the commands of the documentation
   golang-go golang-golang-x-mod-dev  # an independent verifier of the history

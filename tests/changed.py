@@ -15,7 +15,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 ALWAYS = {"include_directions", "json_readers", "links", "limits_table"}
 # They need downloads or further builds.
-LEFT_OUT = {"previous", "container", "package", "fuzz", "bench"}
+LEFT_OUT = {"previous", "container", "package", "fuzz", "bench", "sanitizer"}
 PRODUCT = ("crypto/", "storage/", "proto/", "node/", "tools/", "cmake/", "CMake")
 # The beginning of a path, and its tests as a regular expression for their names or their folder.
 # The first row applies. Other modules have their tests in a folder of the same name.

@@ -20,5 +20,5 @@ endforeach()
 # Large photos, or a council for each test.
 decentd_slow_tests(dashboard_chat_conversations dashboard_chat_members dashboard_chat_own_council)
 # Hundreds of rounds or damaged proofs each.
-decentd_slow_tests(dashboard_aggregate dashboard_encodings dashboard_pages_robust dashboard_proof
-                   dashboard_random_rounds)
+decentd_release_tests(dashboard_aggregate dashboard_encodings dashboard_pages_robust dashboard_proof
+                      dashboard_random_rounds)

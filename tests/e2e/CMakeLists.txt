@@ -49,12 +49,15 @@ if(TARGET decentd AND TARGET decentctl)
       decentd_e2e_test(${module} 20)
     endif()
   endforeach()
-  # The long scenes: they wait for minutes, flood a node, or run a real model.
-  set(slow busy_models drill failing_machine flood full_disk http_bounds http_description kill_loop
-           limits limits_old_listeners limits_programs lost_database members_first paper paths pause
-           real_servers small_model thinking two_organisations waiting)
+  set(slow failing_machine full_disk limits limits_old_listeners limits_programs lost_database
+           members_first paths pause waiting)
   list(TRANSFORM slow PREPEND e2e_)
   decentd_slow_tests(${slow})
+  # The longest scenes: they wait for minutes, flood a node, or run a real model.
+  set(longest busy_models drill flood http_bounds http_description kill_loop paper real_servers
+              small_model thinking two_organisations)
+  list(TRANSFORM longest PREPEND e2e_)
+  decentd_release_tests(${longest})
   # The pages show all score sheets, and a round waits only a second for one that it does not need.
   set_tests_properties(e2e_tutorial PROPERTIES RUN_SERIAL TRUE)
   add_library(faked_clock_futex MODULE faked_clock_futex.cc)

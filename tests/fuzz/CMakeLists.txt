@@ -3,11 +3,6 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc)
 add_executable(fuzz EXCLUDE_FROM_ALL ${sources})
 target_link_libraries(fuzz PRIVATE api config llm)
 target_link_options(fuzz PRIVATE -fsanitize=fuzzer)
-if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=fuzzer")
-  decentd_precompile(fuzz_headers)
-  decentd_use_precompiled(fuzz_headers fuzz aggregate api codec config core council crypto documents
-                          http json llm process proof report storage text)
-endif()
 
 add_test(NAME fuzz COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run)
 set_tests_properties(fuzz PROPERTIES LABELS fuzz TIMEOUT 2400 COST 900

@@ -118,8 +118,8 @@ add_test(NAME sim_bugs_apply_test
 set_tests_properties(sim_bugs_apply_test PROPERTIES LABELS "unit;sim")
 
 add_dependencies(short_tests simulate golden_runs)
-decentd_slow_tests(sim_swarm_test sim_large_test sim_largest_test sim_growth_test sim_soak_test
-                   sim_same_run_test sim_golden_unoptimised_test sim_history_crashes_test)
+decentd_release_tests(sim_swarm_test sim_large_test sim_largest_test sim_growth_test sim_soak_test
+                      sim_same_run_test sim_golden_unoptimised_test sim_history_crashes_test)
 
 add_subdirectory(explore)
 
@@ -170,7 +170,7 @@ function(explorer_finds_test bug)
   add_test(NAME explorer_finds_${bug} COMMAND explore_bug_${bug} ${ARG_OPTIONS})
   set_tests_properties(explorer_finds_${bug} PROPERTIES LABELS sim TIMEOUT 1200
                        PASS_REGULAR_EXPRESSION "FOUND: .*${ARG_FINDS}")
-  decentd_slow_tests(explorer_finds_${bug})
+  decentd_release_tests(explorer_finds_${bug})
   decentd_optimise_less(explore_bug_${bug})
 endfunction()
 # The two deadlocks that hardly any random run meets (docs/internals/SPEC.md, section 14, items 1 and 2).

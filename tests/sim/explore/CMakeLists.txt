@@ -4,7 +4,7 @@ decentd_library(sim_explore
                 DEPS codec core absl::flat_hash_map absl::flat_hash_set absl::node_hash_map)
 foreach(test binary_explorer set_explorer)
   decentd_test(${test}_test SLOW SOURCES ${test}_test.cc DEPS sim_explore)
-  set_tests_properties(${test}_test PROPERTIES LABELS "sim;slow" TIMEOUT 1200 COST 60)
+  set_tests_properties(${test}_test PROPERTIES LABELS "sim;slow;release" TIMEOUT 1200 COST 60)
 endforeach()
 
 add_library(explore_main OBJECT main.cc)
