@@ -67,6 +67,7 @@ enum class Quirk : uint8_t {
   kAdaptiveThinking,      // the model thinks only if the request enables it
   kDefaultTemperature,    // a low temperature harms the model, so judges set none
   kNoGreedyTopP,          // no top_p at temperature 0
+  kNoStop,                // only the node applies the stop sequences
   kNeedsTokenLimit,
   kSetsContext,  // each request states the context length
   // Caches and costs
@@ -112,6 +113,13 @@ struct Prices {
   friend bool operator==(const Prices&, const Prices&) = default;
 };
 
+// A further header of each request. The value of a `variable` can be a secret, so only the copy of
+// the options that a backend receives has it.
+struct ModelHeader {
+  std::string name, value{}, variable{};
+  friend bool operator==(const ModelHeader&, const ModelHeader&) = default;
+};
+
 // A model behind an HTTP server, in OpenAI's format or another one.
 struct OpenAiBackend {
   std::string url;    // without the format's route; a query is kept
@@ -138,6 +146,7 @@ struct OpenAiBackend {
   uint32_t max_context_tokens = 65'536;  // for formats that set the context length
   std::vector<Prices> list_prices{};     // of those that apply to a call, the last one counts
   uint32_t retry_time_ms = 60'000;       // how long a call continues after temporary failures
+  std::vector<ModelHeader> headers{};
 
   // No value if they are unknown.
   std::optional<Prices> PricesFor(uint64_t prompt_tokens,

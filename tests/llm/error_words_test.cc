@@ -4,6 +4,7 @@
 
 #include "node/llm/backends/exec/exec.h"
 #include "node/llm/backends/http/reply_body.h"
+#include "node/llm/backends/http/retry_delay.h"
 #include "node/llm/compose/formats.h"
 #include "node/llm/compose/make_models.h"
 #include "node/llm/output/without_keys.h"
@@ -94,6 +95,7 @@ TEST_F(OpenAiTest, AnErrorWithoutAWrapperEndsAStream) {
        {R"({"object":"error","message":"it died"})", R"({"code":500,"message":"it died"})",
         R"({"detail":"it died"})", R"({"type":"server_error","message":"it died"})",
         R"({"status":"error","message":"it died"})", R"({"detail":[{"msg":"it died"}]})",
+        R"({"message":"it died"})", R"({"error_msg":"it died"})", R"({"code":"it died"})",
         R"({"errors":[{"message":"it died"}]})"}) {
     EXPECT_THAT(AbstainOf(result_with(error)).detail, HasSubstr("it died")) << error;
   }
@@ -207,6 +209,36 @@ TEST_F(OpenAiTest, ARejectedKeyNamesItsVariableAndTheCause) {
   account_.api_key = Concat(kKey, "\r");
   EXPECT_THAT(MessageOf(MakeHttpBackend(options_, options_, account_, FindFormat).status()),
               HasSubstr("MY_KEY"));
+}
+
+TEST_F(OpenAiTest, ARejectedKeyCostsOneRequestAndNamesItsProvider) {
+  Serve([](const auto&, int) { return HttpServer::Response{401, "no", "", false}; });
+  options_.provider = "groq";
+  options_.api_key_env = "GROQ_API_KEY";
+  ModelCall call = CallFor("?");
+  call.on_text = [](const auto&) {};
+  EXPECT_THAT(AbstainOf(Complete(call)).detail, HasSubstr("keys set groq"));
+  EXPECT_EQ(server_->requests().size(), 1u);
+}
+
+TEST_F(OpenAiTest, AHeaderReplacesThatOfTheNodeAndItsSecretIsHidden) {
+  Serve([](const auto&, int) { return HttpServer::Response{401, "no hunter2", "", false}; });
+  options_.headers = {{"authorization", "Basic hunter2", "LOGIN"}};
+  EXPECT_THAT(AbstainOf(Complete()).detail, HasSubstr("no [secret]"));
+  EXPECT_THAT(server_->requests().at(0).head,
+              testing::AllOf(HasSubstr("authorization: Basic hunter2\r\n"), Not(HasSubstr(kKey))));
+}
+
+TEST(ErrorWords, ZeroNamesNoWait) {
+  HttpReply reply{429,
+                  {{"retry-after-ms", "0"},
+                   {"retry-after", "Wed, 21 Oct 2015 07:28:00 GMT"},
+                   {"x-ratelimit-remaining", "0"},
+                   {"x-ratelimit-reset", "0s"}},
+                  ""};
+  EXPECT_FALSE(RetryDelay(reply, {}, "retry after 0 seconds"));
+  reply.headers["retry-after"] = "3";
+  EXPECT_EQ(RetryDelay(reply, {}, ""), std::chrono::seconds(3));
 }
 
 TEST_F(OpenAiTest, AModelHasAnErrorFromItsFirstFailureToItsNextSuccess) {

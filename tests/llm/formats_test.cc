@@ -146,6 +146,11 @@ TEST_F(OpenAiTest, TheWholePromptSelectsThePrice) {
   EXPECT_EQ(cost(100, R"({"prompt_tokens_details":{"cached_tokens":500}})"), 1'050u);
   EXPECT_EQ(cost(100, R"({"prompt_tokens_details":{"cached_tokens":90,"cache_write_tokens":50}})"),
             1'227u);
+  // Tokens that are both read and written count once.
+  EXPECT_EQ(cost(100, R"({"cached_tokens":90,"cache_creation_input_tokens":90})"), 219u);
+  EXPECT_EQ(
+      cost(100, R"({"cached_tokens":90,"cache_creation_input_tokens":50,"total_tokens":120})"),
+      229u);
   EXPECT_EQ(cost(nullptr), std::nullopt);
   EXPECT_EQ(cost(100, R"({"cost":0.5})"), 300u);  // the unit of an unknown server's cost is unknown
 

@@ -13,6 +13,10 @@
 
 namespace decentd::llm {
 
+// Finish reasons for a stream that names none. It is broken off until both its usage and its last
+// event have arrived. The event alone proves little, because gateways also send it after a failure.
+inline constexpr char kOpenStream[] = "missing", kClosedStream[] = "done";
+
 struct WireRoute {
   std::string_view path{};
   bool at_root = false;  // the path replaces /v1 at the end of the configured address
@@ -51,6 +55,7 @@ struct WireFormat {
   // Without model and usage. No result if the body is no reply.
   std::optional<RawReply> (*read)(const nlohmann::json& whole);
   TokenCounts (*count)(const nlohmann::json& whole);
+  void (*on_done)(nlohmann::json& whole) = nullptr;  // optional: for a stream's line [DONE]
 
   // Optional: a route that receives {"model": NAME}, and describes the model's abilities.
   WireRoute abilities_route{};

@@ -174,10 +174,11 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
   Completion completion{std::move(spoken.text), reply.model, cut ? "length" : "stop", reply.usage};
   if (auto problem = CleanCalls(*call.conversation, reply, completion)) return *std::move(problem);
   if (IsBlank(completion.text) && completion.tool_calls.empty()) return EmptyReply(reply);
-  // Some servers ignore or reject `stop`.
+  // Some servers ignore or reject `stop`. Blank lines before the answer belong to the thoughts.
+  const size_t start = completion.text.find_first_not_of(" \t\r\n");
   size_t end = std::string::npos;
   for (const std::string& stop : sampling.stop) {
-    if (!stop.empty()) end = std::min(end, completion.text.find(stop));
+    if (!stop.empty()) end = std::min(end, completion.text.find(stop, start));
   }
   if (end != std::string::npos) completion.text.resize(end);
   // A client can continue an answer that was cut, so no list may follow its last word.

@@ -75,3 +75,11 @@ examples:
       - *missed
       - *missed
     result: {failure: no_reply}
+
+  - about: A gateway's stream has its usage and its last event, but no reason.
+    exchange:
+      - body: |
+          data: {"type":"message_start","message":{"content":[{"type":"text","text":"Canberra."}]}}
+          data: {"type":"message_delta","delta":{},"usage":{"output_tokens":4}}
+          data: {"type":"message_stop"}
+    result: {text: Canberra.}

@@ -342,3 +342,71 @@ examples:
       - &formless {request: {response_format: null}, answer: "{}"}
       - *formless
     result: {text: "{}"}
+
+  - about: The server stops within the thoughts. The node applies the sequence, also in later calls.
+    call: {stop: ["\n\n"]}
+    calls: 2
+    exchange:
+      - request: {stop: ["\n\n"]}
+        body: {choices: [{message: {content: null, reasoning_content: Well.}, finish_reason: stop}]}
+      - &unstopped {request: {stop: null}, answer: "<think>Well.\n\nYes.</think>\n\nCanberra.\n\nQ:"}
+      - *unstopped
+    result: {text: Canberra.}
+    learnt: ["stop: applied by the node"]
+
+  - about: After an empty reply, only this call omits its settings.
+    call: &settings {stop: [END], response_format: {type: json_object}}
+    calls: 2
+    exchange:
+      - answer: null
+      - &bare {request: {stop: null, response_format: null}, answer: "{}END{}"}
+      - {request: *settings, answer: "{}"}
+    result: {text: "{}"}
+
+  - about: The last attempt after failures of the server omits them too.
+    call: *settings
+    exchange:
+      - &failure {request: *settings, status: 500, body: crashed}
+      - *failure
+      - *bare
+    result: {text: "{}"}
+
+  - about: The server rejects a judge's schema without a reason.
+    call: {schema: {type: object}}
+    calls: 2
+    exchange:
+      - {request: {response_format: {type: json_schema}}, status: 400, body: Bad Request}
+      - *formless
+      - *formless
+    result: {text: "{}"}
+    learnt: ["response_format: omitted"]
+
+  - about: A stream without a finish reason needs both its usage and its last line.
+    exchange:
+      - body: |
+          data: {"choices":[{"delta":{"content":"Can"}}]}
+          data: [DONE]
+      - body: |
+          data: {"choices":[{"delta":{"content":"Can"}}],"usage":{"completion_tokens":1}}
+      - body: &reasonless |
+          data: {"choices":[{"delta":{"content":"Canberra."}}]}
+          data: {"choices":[],"usage":{"prompt_tokens":9,"completion_tokens":4}}
+          data: [DONE]
+    result: {text: Canberra.}
+
+  - about: The usage of such a stream shows that the token limit has cut it.
+    call: {max_tokens: 4}
+    exchange: [body: *reasonless]
+    result: {text: Canberra., finish_reason: length}
+
+  - about: Words between the chunks are no error if the answer continues, or has ended.
+    calls: 2
+    exchange:
+      - body: |
+          data: {"choices":[{"delta":{"content":"Can"}}]}
+          data: {"detail":"still here"}
+          data: {"choices":[{"delta":{"content":"berra."},"finish_reason":"stop"}]}
+      - body: |
+          data: {"choices":[{"delta":{"content":"Canberra."},"finish_reason":"stop"}]}
+          data: {"message":"goodbye"}
+    result: {text: Canberra.}

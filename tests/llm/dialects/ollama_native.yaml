@@ -15,3 +15,19 @@ examples:
       - &whole {request: {options: {num_ctx: 65536}}, body: {message: {content: Canberra.}, done: true}}
       - *whole
     result: {text: Canberra.}
+
+  - about: A proxy's message in a stream does not replace the answer.
+    exchange:
+      - body: |
+          {"message":{"content":"Can"}}
+          {"message":"waiting","done":false}
+          {"message":{"content":"berra."},"done":true}
+    result: {text: Canberra.}
+
+  - about: A stop sequence ends the thoughts.
+    call: {stop: [Q]}
+    exchange:
+      - body: {message: {thinking: Well.}, done: true}
+      - {request: {options: {stop: null}}, body: {message: {content: Canberra.Q}, done: true}}
+    result: {text: Canberra.}
+    learnt: ["stop: applied by the node"]

@@ -132,12 +132,17 @@ void JoinChunk(Json chunk, Json& whole) {
       citations.push_back(*citation);
     }
   } else if (type == "message_delta") {
-    for (const char* name : {"stop_reason", "stop_details"})
-      whole[name] = ValueAt(chunk, {"delta", name});
+    if (whole["stop_reason"].is_null() && CountAt(chunk, {"usage", "output_tokens"}) > 0u)
+      whole["stop_reason"] = kOpenStream;
+    for (const char* name : {"stop_reason", "stop_details"}) {
+      if (const Json* value = MemberAt(chunk, {"delta", name})) whole[name] = *value;
+    }
     if (!whole["usage"].is_object()) whole["usage"] = Json::object();
     for (const auto& count : ValueAt(chunk, {"usage"}).items()) {
       if (!count.value().is_null()) whole["usage"][count.key()] = count.value();
     }
+  } else if (type == "message_stop" && TextAt(whole, {"stop_reason"}) == kOpenStream) {
+    whole["stop_reason"] = kClosedStream;
   } else if (whole.empty()) {
     whole = std::move(chunk);
   }

@@ -29,6 +29,7 @@ constexpr std::pair<Quirk, const char*> kLearntQuirks[] = {
     {Quirk::kNoForm, "response_format: omitted"},
     {Quirk::kNoEffort, "reasoning_effort: omitted"},
     {Quirk::kNoThoughtsWithTools, "reasoning_effort: none beside tools"},
+    {Quirk::kNoStop, "stop: applied by the node"},
     {Quirk::kStream, "stream: on"},
     {Quirk::kOnlyResponses, "backend: responses"},
 };

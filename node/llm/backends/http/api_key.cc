@@ -48,6 +48,13 @@ void HideKey(const std::string& key, const WireFormat& format, HttpReply& reply)
   for (auto& [name, value] : reply.headers) re2::RE2::GlobalReplace(&value, pattern, "[secret]");
 }
 
+void HideHeaders(const std::vector<ModelHeader>& headers, const WireFormat& format,
+                 HttpReply& reply) {
+  for (const auto& [name, value, variable] : headers) {
+    if (!variable.empty()) HideKey(value.substr(value.find(' ') + 1), format, reply);
+  }
+}
+
 std::string KeySource(const OpenAiBackend& options) {
   return options.api_key_env.empty() ? "api_key_file" : options.api_key_env;
 }
@@ -61,7 +68,10 @@ std::string KeyAdvice(const OpenAiBackend& options, const std::string& key) {
     return advice + ": it contains quotation marks, so remove them";
   }
   if (options.api_key_env.empty()) return advice;
-  return advice + ", or if it is unset, replace the stored key with 'decentctl keys set PROVIDER'";
+  // Other keys are stored under the server's address, which peers must not read.
+  const bool of_provider = LowerCase(options.api_key_env) == options.provider + "_api_key";
+  return Concat(advice, ", or if it is unset, replace the stored key with 'decentctl keys set ",
+                of_provider ? options.provider : "URL", "'");
 }
 
 }  // namespace decentd::llm

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "node/llm/backends/http/http_reply.h"
 #include "node/llm/backends/wire_format.h"
@@ -14,6 +15,9 @@ std::string UniqueKey(const std::string& key);
 
 // Servers can repeat a wrong key in their errors, also as a part of a URL.
 void HideKey(const std::string& key, const WireFormat& format, HttpReply& reply);
+// The same for the values of variables, without a scheme such as "Bearer".
+void HideHeaders(const std::vector<ModelHeader>& headers, const WireFormat& format,
+                 HttpReply& reply);
 
 // Peers and clients read errors, so they do not get the path of a file.
 std::string KeySource(const OpenAiBackend& options);

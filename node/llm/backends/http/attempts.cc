@@ -11,6 +11,7 @@
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/output/cut_prompt.h"
 #include "node/llm/output/draft_text.h"
+#include "node/llm/output/thought_tags.h"
 #include "node/llm/usage.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
@@ -64,7 +65,7 @@ bool NeedsAbilities(const Conversation& conversation) {
 bool MayRejectStream(const ServerError& error) {
   static const re2::RE2 stream("(?i)\\bstream");
   const ProblemKind kind = error.problem.kind;
-  return kind == ProblemKind::kRefused || kind == ProblemKind::kPermanent ||
+  return kind == ProblemKind::kRefused || (kind == ProblemKind::kPermanent && !error.about_key) ||
          (!IsPassing(kind) && re2::RE2::PartialMatch(error.words, stream));
 }
 
@@ -163,6 +164,8 @@ Attempts::Outcome Attempts::Read(const HttpReply& reply) {
     raw->model = ReportedModel(options_, body);
     raw->usage = usage;
     raw->token_limit = sent_.token_limit;
+    const bool at_limit = sent_.token_limit > 0 && tokens.completion >= sent_.token_limit;
+    if (raw->reason == kClosedStream && at_limit) raw->ending = Ending::kCut;
     return Clean(*std::move(raw), tokens);
   }
   if (reply.status >= 300 && reply.status < 400) {
@@ -256,9 +259,15 @@ Attempts::Outcome Attempts::Clean(RawReply reply, const TokenCounts& tokens) {
   const bool context_is_full = read + tokens.completion.value_or(0) + 1 >= sent_.context_tokens;
   if (reply.ending == Ending::kCut && context_is_full && RaiseContext()) return Again{};
   if (!IsJudgement(call_)) memory_.begins_in_thought = BeginsInThought(reply.text);
+  const bool thinks = reply.has_thoughts || FindThoughtTag(reply.text, 0);
   auto cleaned = CleanReply(call_, std::move(reply));
-  if (auto* problem = std::get_if<ReplyProblem>(&cleaned))
+  if (auto* problem = std::get_if<ReplyProblem>(&cleaned)) {
+    // Otherwise, each later call would pay for this attempt too.
+    if (thinks && problem->kind == ProblemKind::kNoText &&
+        !call_.conversation->sampling.stop.empty())
+      trial_.Add({{Quirk::kNoStop}}, "the server stopped within the thoughts");
     return AfterProblem({std::move(*problem)});
+  }
   memory_.learnt.Merge(trial_);
   memory_.learnt.Add({.context_tokens = sent_.context_tokens}, "");
   if (stream_ == true) memory_.learnt.Add({{Quirk::kStream}}, "the server ended a silent request");
@@ -286,6 +295,8 @@ Attempts::Outcome Attempts::AfterProblem(ServerError error) {
     if (setback.temporary()) return setback;
     if (kind == ProblemKind::kLoading) setback.kind = Setback::Kind::kLoading;
     if (kind == ProblemKind::kRepeatable) GiveUpDrafts();
+    // One failure of a server is mostly an accident.
+    if (kind == ProblemKind::kRepeatable && errors_ > 0) OmitSettings(kind);
     if (++errors_ < kMaxEqualRequests) return setback;
     Append(setback.failure.abstain.detail, " (", errors_, " attempts)");
     if (call_.max_failures > 0) setback.failure.kind = FailureKind::kFailing;
@@ -301,13 +312,23 @@ Attempts::Outcome Attempts::AfterProblem(ServerError error) {
     return failure;
 
   GiveUpDrafts();
-  // Some servers ignore the tool choice or the form, and some models need them in the prompt.
-  if (kind == ProblemKind::kWrongJson) own_.Add({{Quirk::kNoSchema}}, "");
-  if (kind == ProblemKind::kWrongCall &&
-      (failed_replies_ > 1 || call_.conversation->offer.use != ToolUse::kAuto)) {
-    own_.Add({{Quirk::kNoTools}}, "");
-  }
+  OmitSettings(kind);
   return Again{};
+}
+
+// After an unusable reply, the server loses the settings that can have caused it. The prompt
+// describes them instead, and the node enforces them. A judge changes its requests itself.
+void Attempts::OmitSettings(ProblemKind kind) {
+  using enum Quirk;
+  if (IsJudgement(call_)) return;
+  own_.Add({{kNoStop}}, "");
+  if (kind == ProblemKind::kWrongJson) {
+    own_.Add({{kNoSchema}}, "");
+  } else if (kind != ProblemKind::kWrongCall) {
+    own_.Add({{kNoForm, kNoForcedCall}}, "");
+  } else if (failed_replies_ > 1 || call_.conversation->offer.use != ToolUse::kAuto) {
+    own_.Add({{kNoTools}}, "");
+  }
 }
 
 bool Attempts::Adapt(const Remedy& remedy, const std::string& words) {
@@ -336,16 +357,14 @@ bool Attempts::Adapt(const Remedy& remedy, const std::string& words) {
   return false;
 }
 
-// The last resort after a rejection, whatever its words are. The node enforces these settings of a
-// client itself, and a lower token limit keeps within the client's.
+// The last resort after a rejection, whatever its words are. The node enforces these settings
+// itself, and a lower token limit keeps within the client's.
 bool Attempts::HonourOtherwise(const std::string& words) {
   constexpr uint64_t kUsualTokenLimit = 4'096;
-  if (IsJudgement(call_)) return false;
-  Remedy remedy{{Requirements{.fields = {{"stop", ""}, {"stop_sequences", ""}}},
-                 Requirements{{Quirk::kNoForcedCall}}}};
-  const Sampling& sampling = call_.conversation->sampling;
-  if (!sampling.response_format.empty()) remedy.steps.push_back({{Quirk::kNoForm}});
-  if (sampling.max_tokens > kUsualTokenLimit)
+  Remedy remedy{{Requirements{{Quirk::kNoStop}}, Requirements{{Quirk::kNoForcedCall}},
+                 Requirements{{Quirk::kNoForm}}}};
+  // A judge's limit includes its thoughts.
+  if (!IsJudgement(call_) && call_.conversation->sampling.max_tokens > kUsualTokenLimit)
     remedy.steps.push_back({.max_tokens = kUsualTokenLimit});
   return Adapt(remedy, words);
 }

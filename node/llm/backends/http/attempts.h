@@ -66,6 +66,7 @@ class Attempts {
   Outcome ReadError(const HttpReply& reply, const nlohmann::json& body);
   Outcome Clean(RawReply reply, const TokenCounts& tokens);
   Outcome AfterProblem(ServerError error);
+  void OmitSettings(ProblemKind kind);
   void LearnAboutDrafts(const TokenCounts& tokens);
 
   // These functions return whether the next request differs from the last one.

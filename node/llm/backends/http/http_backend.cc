@@ -64,6 +64,8 @@ HttpPost::Options PostOptions(const OpenAiBackend& options, const WireFormat& fo
                                : Concat(options.api_key_header, ": ", api_key));
   }
   if (!format.other_header.empty()) post.headers.emplace_back(format.other_header);
+  for (const ModelHeader& header : options.headers)
+    post.headers.push_back(Concat(header.name, ": ", header.value));
   post.format = &format;
   post.ca_file = options.tls_authority;
   post.max_reply_bytes = kMaxModelReplyBytes;
@@ -267,6 +269,7 @@ class HttpBackend final : public Backend {
     if (code != CURLE_OK && !call.work.attempts->StatesError(reply))
       return EndBrokenTransfer(call, *post, reply, code);
     HideKey(account_.api_key, *call.work.format, reply);
+    HideHeaders(answers_.headers, *call.work.format, reply);
     const WireRoute route = call.work.route;
     if (!reply.redirect.empty() && IsSameApi(UrlOf(route), reply.redirect, route) &&
         ++call.work.redirects <= kMaxRedirects) {
@@ -368,7 +371,7 @@ class HttpBackend final : public Backend {
 
 bool ShareServer(const OpenAiBackend& a, const OpenAiBackend& b) {
   return a.url == b.url && a.format == b.format && a.api_key_header == b.api_key_header &&
-         a.tls_authority == b.tls_authority;
+         a.tls_authority == b.tls_authority && a.headers == b.headers;
 }
 
 absl::StatusOr<std::shared_ptr<Backend>> MakeHttpBackend(const OpenAiBackend& answers,

@@ -57,10 +57,15 @@ HttpPost::HttpPost(CURLM* multi, const Options& options, std::string body, void*
     headers_.release();
     headers_.reset(longer);
   };
-  header("Content-Type: application/json");
-  header("Accept: application/json");
-  header("Expect:");  // disables the wait for "100 Continue"
-  for (const std::string& line : options.headers) header(line);
+  // The empty Expect disables the wait for "100 Continue".
+  std::vector<std::string> lines = {"Content-Type: application/json", "Accept: application/json",
+                                    "Expect:"};
+  for (const std::string& line : options.headers) {  // replaces an earlier one of its name
+    const std::string name = LowerCase(line.substr(0, line.find(':') + 1));
+    std::erase_if(lines, [&](const std::string& old) { return LowerCase(old).starts_with(name); });
+    lines.push_back(line);
+  }
+  for (const std::string& line : lines) header(line);
 
   CURL* easy = easy_.get();
   curl_easy_setopt(easy, CURLOPT_URL, options.url.c_str());

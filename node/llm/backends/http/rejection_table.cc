@@ -148,6 +148,9 @@ std::vector<RejectionRow> MakeRejectionTable() {
     {.words = {"insufficient[ _](quota|balance|credits)|credit balance|any credits|overdue|"
                "spending limit|余额不足"},
      .kind = kPermanent, .advice = kAddCredit, .example = {400, "your credit balance is too low"}},
+    {.status = "40.", .words = {"anthropic-workspace-id"}, .kind = kPermanent,
+     .advice = "; set ANTHROPIC_WORKSPACE_ID or the model's headers to the id of a workspace",
+     .example = {400, "anthropic-workspace-id is required"}},
     {.words = {"invalid api key|api key not valid|not authenticated|no connected db"},
      .kind = kPermanent, .about_key = true, .example = {400, "api key not valid"}},
     {.status = "403", .kind = kRefused, .about_key = true, .example = {403}},

@@ -42,24 +42,59 @@ absl::Status ReadChunk(const WireFormat& format, std::string_view text, Json& ch
   return ReadJson(WithFiniteNumbers(WithArgumentsAsText(text, format.arguments_name)), chunk);
 }
 
-}  // namespace
+void AddDone(const WireFormat& format, Json& whole) {
+  if (format.on_done != nullptr) format.on_done(whole);
+}
+
+// An event of no format that has only words. It can be an error, or a sign of life.
+struct Remark {
+  Json event{};
+  std::string_view earlier_lines{};
+};
+
+bool IsRemark(const Json& chunk) {
+  for (const char* name : {"choices", "type", "done", "content", "output"}) {
+    if (chunk.contains(name)) return false;
+  }
+  bool has_words = false;
+  for (const char* name : {"message", "msg", "error_msg", "error_message", "code"}) {
+    has_words |= !TextAt(chunk, {name}).empty();
+  }
+  return (has_words || !ValueAt(chunk, {"detail"}).empty()) && !CountAt(chunk, {"code"}) &&
+         ReportedError(chunk) == nullptr;
+}
+
+// A remark is an error if the reply was unfinished, and the model wrote no more after it.
+bool EndsReply(const WireFormat& format, const Remark& remark, const Json& whole) {
+  Json earlier;
+  JoinLines(format, remark.earlier_lines, earlier).IgnoreError();
+  const RawReply none{.ending = Ending::kBroken};
+  const RawReply before = format.read(earlier).value_or(none);
+  const RawReply after = format.read(whole).value_or(none);
+  return before.ending == Ending::kBroken && before.text == after.text &&
+         std::ranges::equal(before.calls, after.calls, {}, &ToolCall::arguments,
+                            &ToolCall::arguments) &&
+         before.refusal == after.refusal &&
+         after.ending != Ending::kFiltered && after.ending != Ending::kCut;
+}
 
 // Each line has one chunk, except comments, other fields of server-sent events and [DONE].
-absl::Status JoinLines(const WireFormat& format, std::string_view lines, Json& whole) {
+absl::Status JoinEvents(const WireFormat& format, std::string_view lines, Json& whole, Remark& last) {
   std::string_view body = WithoutPrefix(lines, kByteOrderMark);
-  bool in_error = false;  // the event has this name
+  std::string_view event;  // its name
   while (!body.empty()) {
+    const std::string_view earlier = lines.substr(0, lines.size() - body.size());
     const size_t end = std::min(body.find('\n'), body.size());
     std::string_view line = Trim(body.substr(0, end));
     body.remove_prefix(std::min(end + 1, body.size()));
-    if (line.empty() || line.starts_with("event:"))
-      in_error = Trim(WithoutPrefix(line, "event:")) == "error";
+    if (line.empty() || line.starts_with("event:")) event = Trim(WithoutPrefix(line, "event:"));
     if (line.starts_with(':') || line.starts_with("event:") || line.starts_with("id:") ||
         line.starts_with("retry:")) {
       continue;
     }
-    const bool is_error = in_error || line.starts_with("error:");  // a field of llama.cpp
+    const bool is_error = event == "error" || line.starts_with("error:");  // a field of llama.cpp
     line = Trim(WithoutPrefix(WithoutPrefix(line, "data:"), "error:"));
+    if (line == "[DONE]") AddDone(format, whole);
     if (line.empty() || line == "[DONE]") continue;
     Json chunk;
     if (auto status = ReadChunk(format, line, chunk); !status.ok()) {
@@ -67,20 +102,25 @@ absl::Status JoinLines(const WireFormat& format, std::string_view lines, Json& w
       chunk = OneLine(line, line.size());
     }
     if (is_error && ReportedError(chunk) == nullptr) chunk = Json{{"error", std::move(chunk)}};
-    AddChunk(format, std::move(chunk), whole);
+    if (!IsRemark(chunk)) {
+      AddChunk(format, std::move(chunk), whole);
+    } else if (event != "ping") {
+      last = {std::move(chunk), earlier};
+    }
   }
   return absl::OkStatus();
 }
 
-absl::Status ReadReplyBody(const WireFormat& format, std::string_view body, Json& reply) {
+absl::Status JoinBody(const WireFormat& format, std::string_view body, Json& reply, Remark& last) {
   body = Trim(WithoutPrefix(body, kByteOrderMark));
+  const bool done = body.ends_with("[DONE]");
   for (const std::string_view end : {"[DONE]", "data:"}) {
     if (body.ends_with(end)) body = Trim(body.substr(0, body.size() - end.size()));
   }
   reply = nullptr;
   Json whole;
   if (absl::Status status = ReadChunk(format, body, whole); !status.ok()) {
-    const absl::Status of_lines = JoinLines(format, body, reply);
+    const absl::Status of_lines = JoinEvents(format, body, reply, last);
     const bool is_stream = !reply.is_null() || body.find_first_of("{[") != 0;
     if (!of_lines.ok()) return is_stream ? of_lines : status;
   } else if (whole.is_array()) {
@@ -88,6 +128,22 @@ absl::Status ReadReplyBody(const WireFormat& format, std::string_view body, Json
   } else {
     AddChunk(format, std::move(whole), reply);
   }
+  if (done) AddDone(format, reply);
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status JoinLines(const WireFormat& format, std::string_view lines, Json& whole) {
+  Remark undecided;
+  return JoinEvents(format, lines, whole, undecided);
+}
+
+absl::Status ReadReplyBody(const WireFormat& format, std::string_view body, Json& reply) {
+  Remark last;
+  if (absl::Status status = JoinBody(format, body, reply, last); !status.ok()) return status;
+  if (!last.event.is_null() && EndsReply(format, last, reply))
+    AddChunk(format, Json{{"error", std::move(last.event)}}, reply);
   return reply.is_null() ? absl::InvalidArgumentError("expected a JSON object") : absl::OkStatus();
 }
 
@@ -111,7 +167,8 @@ bool HasLastEvent(const WireFormat& format, std::string_view lines) {
       return true;
     }
   }
-  ReadReplyBody(format, lines, chunk).IgnoreError();
+  Remark undecided;
+  JoinBody(format, lines, chunk, undecided).IgnoreError();
   return ReportedError(chunk) != nullptr;
 }
 
@@ -122,11 +179,10 @@ const Json* ReportedError(const Json& body) {
   const Json& choices = ItemsAt(body, {"choices"});
   if (!choices.empty()) return Error(choices.front());
   if (body.contains("content") || body.contains("output") || body.contains("done")) return nullptr;
-  // Without an answer, the error can also lack a wrapper, as those of vLLM and FastAPI do.
+  // Without an answer, the error can also lack a wrapper, as those of vLLM do.
   const uint64_t code = CountAt(body, {"code"}).value_or(0);
   const Json& errors = ValueAt(body, {"errors"});
-  bool is_error = (code >= 400 && code < 600) || (errors.is_structured() && !errors.empty()) ||
-                  (body.size() == 1 && !ValueAt(body, {"detail"}).empty());
+  bool is_error = (code >= 400 && code < 600) || (errors.is_structured() && !errors.empty());
   for (const char* kind : {"object", "type", "status"}) {
     is_error |= TextAt(body, {kind}).ends_with("error");
   }

@@ -171,6 +171,7 @@ ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
   } else {
     sampling = AnswerSampling(options, call.conversation->sampling);
   }
+  if (needs.Has(Quirk::kNoStop)) sampling.stop.clear();
   if (!sampling.seed) sampling.seed = options.seed;
   Ordered extra =
       options.extra_body.empty() ? Ordered::object() : ParseJson<Ordered>(options.extra_body);

@@ -97,12 +97,12 @@ std::optional<milliseconds> ParseDelay(std::string_view text) {
 
 std::optional<milliseconds> RetryDelay(const HttpReply& reply, const nlohmann::json& error,
                                        std::string_view words) {
-  if (const std::string value = reply.Header("retry-after-ms"); !value.empty()) {
-    return ParseDelay(value + "ms");
+  // Zero names no wait. A named wait prolongs the retries, and replaces their growing delay.
+  for (const auto& delay : {ParseDelay(reply.Header("retry-after-ms") + "ms"),
+                           ReadDelay(reply, "retry-after"), DelayInDetails(error),
+                           DelayInWords(words)}) {
+    if (delay > milliseconds(0)) return delay;
   }
-  if (const auto delay = ReadDelay(reply, "retry-after")) return delay;
-  if (const auto delay = DelayInDetails(error)) return delay;
-  if (const auto delay = DelayInWords(words)) return delay;
   std::optional<milliseconds> longest;
   for (const auto& [remaining, reset] :
        {std::pair("x-ratelimit-remaining", "x-ratelimit-reset"),
@@ -112,7 +112,7 @@ std::optional<milliseconds> RetryDelay(const HttpReply& reply, const nlohmann::j
         std::pair("anthropic-ratelimit-tokens-remaining", "anthropic-ratelimit-tokens-reset")}) {
     if (reply.Header(remaining) != "0") continue;
     const auto delay = ReadDelay(reply, reset);
-    if (delay.has_value()) longest = std::max(longest.value_or(milliseconds(0)), *delay);
+    if (delay > longest.value_or(milliseconds(0))) longest = delay;
   }
   return longest;
 }

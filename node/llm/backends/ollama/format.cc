@@ -68,8 +68,8 @@ void JoinChunk(Json chunk, Json& whole) {
     for (const char* name : {"content", "thinking"})
       AppendToMember(message, name, TextAt(*more, {name}));
     for (const Json& call : ItemsAt(*more, {"tool_calls"})) message["tool_calls"].push_back(call);
-    chunk.erase("message");
   }
+  if (whole.contains("message")) chunk.erase("message");
   whole.update(chunk);
 }
 

@@ -72,11 +72,17 @@ void JoinChunk(Json chunk, Json& whole) {
   };
   if (!IsStreamed(FirstChoice(whole))) {
     const Json first = FirstChoice(whole);
-    // Until a chunk has a finish reason, the reply is broken off.
-    whole["choices"] = Json::array({{{"delta", nullptr}, {"finish_reason", "error"}}});
+    whole["choices"] = Json::array({{{"delta", nullptr}, {"finish_reason", kOpenStream}}});
     add(first);
   }
   add(choice);
+}
+
+void OnDone(Json& whole) {
+  if (TextAt(FirstChoice(whole), {"finish_reason"}) == kOpenStream &&
+      CountAt(whole, {"usage", "completion_tokens"}) > 0u) {
+    whole["choices"][0]["finish_reason"] = kClosedStream;
+  }
 }
 
 std::optional<RawReply> Read(const Json& body) {
@@ -108,12 +114,14 @@ TokenCounts CountTokens(const Json& body) {
                 count({"prompt_cache_hit_tokens"}), count({"cache_read_input_tokens"})});
   tokens.cache_written = std::max(count({"prompt_tokens_details", "cache_write_tokens"}),
                                   count({"cache_creation_input_tokens"}));
+  // A call can read the tokens that it has just written, so the two counts can overlap.
+  if (tokens.cache_written == tokens.cached) tokens.cache_written = 0;
   if (tokens.prompt) {
     // Some servers count the cache beside the prompt, and thoughts beside the completion.
     const uint64_t of_cache = tokens.cached + tokens.cache_written;
     const uint64_t written = tokens.completion.value_or(0), total = count({"total_tokens"});
     const uint64_t thoughts = count({"completion_tokens_details", "reasoning_tokens"});
-    if (of_cache > *tokens.prompt ||
+    if ((total == 0 ? of_cache : std::max(tokens.cached, tokens.cache_written)) > *tokens.prompt ||
         (total == *tokens.prompt + of_cache + written && thoughts != of_cache)) {
       *tokens.prompt += of_cache;
     }
@@ -146,6 +154,7 @@ const WireFormat& Format() {
       .join = JoinChunk,
       .read = Read,
       .count = CountTokens,
+      .on_done = OnDone,
   };
   return *format;
 }
