@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 #include <limits>
+#include <set>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -41,10 +42,16 @@ void RefuseKeyAsName(MapReader& reader, std::string_view setting, std::string_vi
   name.remove_prefix(name.rfind('/') + 1);
   const auto begins = [&](const char* start) { return name.starts_with(start); };
   const bool has_prefix = std::ranges::any_of(std::array{"sk-", "gsk_", "xai-", "AIza"}, begins);
-  const bool is_random = setting == "api_key_env" && name.find('_') == name.npos &&
+  const bool is_random = setting.ends_with("env") && name.find('_') == name.npos &&
                          std::ranges::count_if(name, absl::ascii_isdigit) > 2;
   if (name.size() < 32 || !(has_prefix || is_random)) return;
   reader.ProblemAt(setting, "this looks like the key itself; expected the name of its place");
+}
+
+bool IsNameWith(std::string_view name, std::string_view signs) {
+  return !name.empty() && std::ranges::all_of(name, [&](char c) {
+    return absl::ascii_isalnum(c) || signs.find(c) != signs.npos;
+  });
 }
 
 // Empty if the URL is valid.
@@ -121,6 +128,38 @@ void ReadExtraBody(MapReader& reader, std::string& out) {
     out = json.dump(-1, ' ', false, Json::error_handler_t::replace);
   }
   reader.report().Note(reader.PathOf(kKey), out.empty() ? "none" : out, reader.ValueOf(kKey));
+}
+
+void ReadHeaders(MapReader reader, OpenAiBackend& backend) {
+  std::set<std::string> names;
+  for (size_t i = 0; reader.value() != nullptr && i < reader.value()->keys.size(); ++i) {
+    const std::string& name = reader.value()->keys[i].text;
+    const std::string lower = LowerCase(name);
+    ModelHeader& header = backend.headers.emplace_back(ModelHeader{name});
+    if (!IsNameWith(name, "-_.") || !names.insert(lower).second || lower == "content-length") {
+      reader.ProblemAt(name, "expected a header's name, once, and not Content-Length");
+    } else if (reader.value()->items[i].type == YamlValue::Type::kMap) {
+      MapReader place = reader.Map(name, Need::kRequired);
+      place.String("env", header.variable, Need::kRequired);
+      RefuseKeyAsName(place, "env", header.variable);
+      if (place.Has("env") && !IsNameWith(header.variable, "_"))
+        place.ProblemAt("env", "expected the name of an environment variable");
+      place.Finish();
+    } else if (ContainsAny(lower, {"auth", "key", "token", "secret", "password", "cookie"})) {
+      reader.ProblemAt(name, "secrets are not allowed in this file; write {env: VARIABLE}");
+    } else {
+      reader.String(name, header.value, Need::kRequired);
+      if (header.value.starts_with('$') || !std::ranges::all_of(header.value, absl::ascii_isprint))
+        reader.ProblemAt(name, "expected one line of ASCII, or {env: VARIABLE}");
+    }
+  }
+  // A key for several workspaces needs this header, and an empty one is an error.
+  const ModelHeader workspace{"anthropic-workspace-id", "", "ANTHROPIC_WORKSPACE_ID"};
+  if (backend.provider == "anthropic" && !names.contains(workspace.name) &&
+      !IsBlank(ProcessEnvironment()(workspace.variable).value_or(""))) {
+    backend.headers.push_back(workspace);
+    reader.report().Note(reader.PathOf(workspace.name + ".env"), workspace.variable, nullptr);
+  }
 }
 
 // Reads `model`, `provider` and `url`. With both `backend` and `url`, a model such as openai/NAME
@@ -215,6 +254,7 @@ OpenAiBackend ReadOpenAi(MapReader& reader, std::string format) {
     reader.ProblemAt("api_key_file", "api_key_env is set too; remove one of them");
   }
   reader.String("api_key_header", backend.api_key_header, Need::kOptional);
+  ReadHeaders(reader.Map("headers", Need::kOptional), backend);
   RefuseInlineKey(reader);
   RefuseKeyAsName(reader, "api_key_env", backend.api_key_env);
   RefuseKeyAsName(reader, "api_key_file", backend.api_key_file);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -53,6 +54,17 @@ std::string ProviderUrl(const Provider& provider, const Environment& environment
     host.replace(0, name.size(), "127.0.0.1");
   }
   return Concat("http://", host, path);
+}
+
+absl::Status ResolveHeaders(std::vector<ModelHeader>& headers, const Environment& environment) {
+  for (auto& [name, value, variable] : headers) {
+    if (variable.empty()) continue;
+    value = Trim(environment(variable).value_or(""));
+    if (!value.empty() && std::ranges::all_of(value, absl::ascii_isprint)) continue;
+    return absl::FailedPreconditionError(Concat(
+        "the header ", name, " needs one line of ASCII in the environment variable ", variable));
+  }
+  return absl::OkStatus();
 }
 
 Requirements RequirementsOf(const Provider& provider, const std::string& model) {

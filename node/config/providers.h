@@ -38,6 +38,9 @@ const Provider* ProviderAt(std::string_view url);         // only hosted provide
 // contain HOST, HOST:PORT or :PORT.
 std::string ProviderUrl(const Provider& provider, const Environment& environment);
 
+// Sets the values of the headers that name a variable. Errors contain no value.
+absl::Status ResolveHeaders(std::vector<ModelHeader>& headers, const Environment& environment);
+
 // `model`: without the provider's name.
 Requirements RequirementsOf(const Provider& provider, const std::string& model);
 

@@ -7,6 +7,7 @@
 #include "crypto/secret_bytes.h"
 #include "node/config/files.h"
 #include "node/config/node_config.h"
+#include "node/config/providers.h"
 #include "node/config/stored_keys.h"
 #include "node/text/text.h"
 
@@ -42,6 +43,9 @@ Environment ProcessEnvironment() {
 
 absl::StatusOr<std::string> ResolveApiKey(const OpenAiBackend& backend,
                                           const Environment& environment) {
+  // The key is of no use without the headers, so each check of the key also checks them.
+  std::vector<ModelHeader> headers = backend.headers;
+  if (absl::Status status = ResolveHeaders(headers, environment); !status.ok()) return status;
   if (!backend.api_key_file.empty()) return ReadApiKeyFile(backend.api_key_file);
   if (backend.api_key_env.empty()) return "";
   // The value can be the key itself by mistake, so the error does not contain it.

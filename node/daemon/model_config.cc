@@ -8,9 +8,9 @@
 namespace decentd {
 namespace {
 
-absl::Status ReadKey(const ModelBackend& backend, const Environment& environment,
+absl::Status ReadKey(ModelBackend& backend, const Environment& environment,
                      std::string_view model, std::string& key) {
-  const auto* openai = std::get_if<OpenAiBackend>(&backend);
+  auto* openai = std::get_if<OpenAiBackend>(&backend);
   if (openai == nullptr) return absl::OkStatus();
   absl::StatusOr<std::string> read = ResolveApiKey(*openai, environment);
   if (!read.ok()) {
@@ -18,7 +18,7 @@ absl::Status ReadKey(const ModelBackend& backend, const Environment& environment
                         Concat("models.", model, ": ", read.status().message()));
   }
   key = *std::move(read);
-  return absl::OkStatus();
+  return ResolveHeaders(openai->headers, environment);
 }
 
 // The address decides, because a provider's model can be behind a gateway.

@@ -1,6 +1,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "gtest/gtest.h"
 #include "node/config/providers.h"
@@ -30,6 +31,25 @@ TEST(Providers, ANameIsACompleteConfiguration) {
   for (const char* wrong : {"model: x", "model: openai/", "model: other/x", "model: x, provider: y",
                             "model: x, backend: openai", "model: ollama/x, url: [1]"}) {
     EXPECT_TRUE(absl::IsInvalidArgument(ServerOf(wrong).status())) << wrong;
+  }
+}
+
+TEST(Providers, HeadersHaveValuesOrVariables) {
+  auto headers =
+      ServerOf("model: groq/x, headers: {X-Title: a b, X-Key: {env: K}}").value().headers;
+  const auto resolve = [&](const char* value) {
+    return ResolveHeaders(headers, [&](const std::string&) { return std::string(value); }).ok();
+  };
+  EXPECT_FALSE(resolve(" "));
+  EXPECT_FALSE(resolve("1\r\nHost: other"));
+  EXPECT_TRUE(resolve("1\r\n"));
+  EXPECT_EQ(headers, (std::vector<ModelHeader>{{"X-Title", "a b"}, {"X-Key", "1", "K"}}));
+  for (const char* wrong :
+       {"[a]", "{'a b': c}", "{a: 1, A: 2}", R"({a: "1\n2"})", "{a: ''}", "{a: $B}", "{a: {}}",
+        "{a: {env: $B}}", "{a: {env: B, c: d}}", "{Authorization: x}"}) {
+    EXPECT_TRUE(
+        absl::IsInvalidArgument(ServerOf(Concat("model: groq/x, headers: ", wrong)).status()))
+        << wrong;
   }
 }
 

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "node/config/providers.h"
 #include "node/daemon/model_config.h"
 #include "node/llm/backends/http/http_backend.h"
 #include "node/llm/compose/formats.h"
@@ -66,8 +67,10 @@ std::string OfferedModels(const ModelBackend& backend, const Abstain& abstain) {
   constexpr size_t kMaxBytes = 1'000;
   const auto* server = std::get_if<OpenAiBackend>(&backend);
   if (server == nullptr || !abstain.detail.starts_with("HTTP 40")) return "";
+  OpenAiBackend options = *server;
+  if (!ResolveHeaders(options.headers, ProcessEnvironment()).ok()) return "";
   std::vector<std::string> names =
-      llm::ListModels(*server, *llm::FindFormat(server->format),
+      llm::ListModels(options, *llm::FindFormat(server->format),
                       ResolveApiKey(*server, ProcessEnvironment()).value_or(""));
   if (names.empty() || std::ranges::count(names, server->model) > 0) return "";
   // Similar names come first.

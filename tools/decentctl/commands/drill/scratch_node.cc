@@ -55,6 +55,8 @@ Json ToJson(const OpenAiBackend& backend) {
   AddText(json, "api_key_env", backend.api_key_env);
   AddPath(json, "api_key_file", backend.api_key_file);
   AddText(json, "api_key_header", backend.api_key_header);
+  for (const auto& [name, value, variable] : backend.headers)
+    json["headers"][name] = variable.empty() ? Json(value) : Json{{"env", variable}};
   json["structured_output"] = Word(backend.structured_output);
   AddPath(json, "tls_authority", backend.tls_authority);
   Json prices = Json::object();

@@ -246,6 +246,10 @@ std::string ModelsSection(const Member& member, const std::string& key_file) {
     // Also for providers: users set OPENAI_BASE_URL to the council's address afterwards.
     set("url", member.url);
     both += KeyLine(member, key_file);
+    // A container receives no variables, and this value is no secret.
+    const std::string workspace(Trim(ProcessEnvironment()("ANTHROPIC_WORKSPACE_ID").value_or("")));
+    if (!key_file.empty() && !workspace.empty() && member.key_env == "ANTHROPIC_API_KEY")
+      Append(both, "    headers:\n      anthropic-workspace-id: ", YamlScalar(workspace), "\n");
     set("concurrency", member.url.starts_with("https://") ? "8" : "2");
     if (local) set("max_tokens", "160");
   }

@@ -57,6 +57,7 @@ std::set<std::string> VariablesOf(const NodeConfig& config) {
   std::set<std::string> names = {config.http.api_keys_env};
   for (const OpenAiBackend* server : ServersOf(config)) {
     names.insert(server->api_key_env);
+    for (const ModelHeader& header : server->headers) names.insert(header.variable);
     if (const Provider* provider = ProviderNamed(server->provider)) names.insert(provider->url_env);
   }
   for (const ExecBackend* agent : AgentsOf(config)) {
@@ -271,6 +272,10 @@ bool Processes::RunsThisVersion(size_t node) const { return Node(node).HasVariab
 
 bool Processes::HasOtherKeys(size_t node, const NodeConfig& config) const {
   return std::ranges::any_of(ServersOf(config), [&](const OpenAiBackend* server) {
+    for (const ModelHeader& header : server->headers) {
+      const auto value = ProcessEnvironment()(header.variable);
+      if (value && !Node(node).HasVariable(Concat(header.variable, "=", *value))) return true;
+    }
     const std::string key = KeyOfVariable(*server);
     // Nodes of earlier releases have no mark.
     return !key.empty() && !Node(node).HasVariable(MarkOfKey(key)) &&
