@@ -172,6 +172,10 @@ class Checker {
         WipeString(*key);
       }
     } else if (const auto* exec = std::get_if<ExecBackend>(&backend)) {
+      if (has_budget_ && !exec->agent.empty()) {
+        Warn("max_cost_usd_per_day does not count the calls of ", section,
+             ", which its plan can bill; use max_tokens_per_day");
+      }
       const std::string& program = exec->command.front();
       const bool is_path = program.find('/') != std::string::npos;  // else looked up in PATH
       // So is an agent that has moved.

@@ -10,6 +10,7 @@ namespace decentd {
 std::set<std::string> UnpricedMembers(const CheckedBundle& proof) {
   std::set<std::string> names;
   for (NodeIndex member{0}; member.value < proof.roster.n(); ++member.value) {
+    if (BillOf(proof, member).in_plan) names.insert(proof.roster.node(member).name);
     for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
       const Propose* propose = ProposalOf(proof, phase, member);
       if (propose == nullptr) continue;
@@ -36,7 +37,8 @@ std::string UnpricedWarning(std::string_view limit, const std::set<std::string>&
                   "show the members' prices");
   }
   return Concat(limit, " does not count the calls of ", Join(members, ", "),
-                ", whose cost is unknown; set prices in their node.yaml, or limit the tokens");
+                ", whose cost is unknown or in a plan, which can bill them; limit the tokens, ",
+                "or set a server's prices in its node.yaml");
 }
 
 }  // namespace decentd

@@ -26,6 +26,11 @@ Bill BillOfSlot(const Propose* propose) {
             .cost_known = usage.cost_micro_usd.has_value(),
             .any_cost = usage.cost_micro_usd.has_value()};
   const auto* abstain = std::get_if<Abstain>(&propose->payload);
+  const auto names_plan = [](const auto& payload) {
+    if constexpr (requires { payload.model; }) return IsPlanModel(payload.model);
+    return false;
+  };
+  bill.in_plan = usage.cost_micro_usd == 0u && std::visit(names_plan, propose->payload);
   if (abstain == nullptr) return bill;
   bill.discarded_tokens = bill.total_tokens();
   bill.any_cost = bill.cost_micro_usd > 0;  // a rejected request is free also without prices
@@ -64,17 +69,23 @@ Bill& Bill::operator+=(const Bill& other) {
   tokens_known = tokens_known && other.tokens_known;
   cost_known = cost_known && other.cost_known;
   any_cost = any_cost || other.any_cost;
+  in_plan = in_plan || other.in_plan;
   return *this;
 }
 
+bool IsPlanModel(std::string_view model) {
+  return model.starts_with("claude-code/") || model.starts_with("codex/");
+}
+
 std::string CostInWords(const Bill& bill) {
+  if (bill.cost_micro_usd == 0 && bill.cost_known && bill.in_plan) return "in your plan";
   if (bill.cost_micro_usd == 0) return bill.cost_known ? "$0" : "cost unknown";
   int decimals = 2;  // and more for two significant digits
   for (uint64_t unit = 100'000; bill.cost_micro_usd < unit && decimals < 6; unit /= 10) ++decimals;
   char words[64];
   std::snprintf(words, sizeof words, "%s $%.*f", bill.cost_known ? "about" : "at least", decimals,
                 static_cast<double>(bill.cost_micro_usd) / 1e6);
-  return words;
+  return std::string(words) + (bill.in_plan ? ", and calls in your plan" : "");
 }
 
 Bill BillOf(const CheckedBundle& bundle, NodeIndex member) {
@@ -82,6 +93,9 @@ Bill BillOf(const CheckedBundle& bundle, NodeIndex member) {
   for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
     if (WasAsked(bundle, phase, member)) bill += BillOfSlot(ProposalOf(bundle, phase, member));
   }
+  // Abstentions name no model.
+  bill.in_plan |= bill.total_tokens() > 0 && bill.cost_micro_usd == 0 &&
+                  IsPlanModel(bundle.roster.node(member).model_family);
   // In a council of local models, a judge that was not needed leaves only its tokens unknown.
   if (!bill.cost_known && bill.any_cost && WorksForFree(bundle, member)) bill.cost_known = true;
   return bill;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "node/proof/verify.h"
 
@@ -17,6 +18,7 @@ struct Bill {
   uint64_t cost_micro_usd = 0;
   bool tokens_known = true, cost_known = true;  // false: the sum lacks at least one call
   bool any_cost = false;                        // at least one call has a known cost
+  bool in_plan = false;  // at least one call counts as 0, although its plan can bill for it
 
   uint64_t total_tokens() const { return prompt_tokens + completion_tokens; }
   // No value if models were called, and all their costs are unknown.
@@ -25,8 +27,11 @@ struct Bill {
 };
 
 // "about $0.0042", "at least $0.0042", "$0" or "cost unknown". Each cost is an estimate, because
-// members compute it from tokens and prices.
+// members compute it from tokens and prices. Calls of plans are "in your plan".
 std::string CostInWords(const Bill& bill);
+
+// Whether an agent runs this model with its user's plan, as in "codex/NAME".
+bool IsPlanModel(std::string_view model);
 
 Bill BillOf(const CheckedBundle& bundle);
 Bill BillOf(const CheckedBundle& bundle, NodeIndex member);

@@ -33,12 +33,12 @@ export function otherAnswers(report) {
 const MAX_TOKENS = 1e9, MAX_MICRO_USD = 1e12, MAX_MS = 1e12;
 const upTo = (max, claim) => (claim === undefined || Number(claim) > max ? null : claim);
 
-function used({ promptTokens, completionTokens, costMicroUsd, elapsedMs }) {
+function used({ promptTokens, completionTokens, costMicroUsd, elapsedMs }, model) {
   const cost = upTo(MAX_MICRO_USD, costMicroUsd);
   const time = upTo(MAX_MS, elapsedMs);
   return [
     count(upTo(MAX_TOKENS, promptTokens)), ' + ', count(upTo(MAX_TOKENS, completionTokens)),
-    ' tokens · ', costInWords(cost === null ? null : cost / 1e6, true) ?? 'cost unknown', ' · ',
+    ' tokens · ', costInWords(cost === null ? null : cost / 1e6, true, [model]) ?? 'cost unknown', ' · ',
     time === null ? 'time unknown' : duration(time),
   ];
 }
@@ -73,7 +73,7 @@ function card(report, { answer, rank, score }, text) {
     wins && report.deliveredText !== answer.text && h('p', { class: 'loss', 'data-unread': true },
       'The text beside the calls is not delivered, because no judge has read it.'),
     rank === null ? null : standing(report, answer),
-    h('p', { class: 'hint' }, used(answer.usage ?? {}),
+    h('p', { class: 'hint' }, used(answer.usage ?? {}, answer.model),
       answer.finishReason && answer.finishReason !== 'stop'
         ? [' · ended with ', words(answer.finishReason)]
         : null));

@@ -16,11 +16,12 @@ export const microPoints = (micro, digits = 2) =>
   (known(micro) ? points(Number(micro) / 1e6, digits) : UNKNOWN);
 
 /** Every cost is an estimate. Null if it is unknown. decentctl uses the same words. */
-export function costInWords(usd, isComplete) {
+export function costInWords(usd, isComplete, models = []) {
   if (!known(usd) || (usd === 0 && !isComplete)) return null;
-  if (usd === 0) return '$0';
+  const inPlan = models.some((model) => /^(claude-code|codex)\//.test(model));
+  if (usd === 0) return inPlan ? 'in your plan' : '$0';
   const decimals = Math.min(Math.max(1 - Math.floor(Math.log10(usd)), 2), 6);
-  return `${isComplete ? 'about' : 'at least'} $${usd.toFixed(decimals)}`;
+  return `${isComplete ? 'about' : 'at least'} $${usd.toFixed(decimals)}${inPlan ? ', and calls in your plan' : ''}`;
 }
 
 export function duration(ms) {

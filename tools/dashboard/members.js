@@ -41,7 +41,7 @@ const ROUNDS = {
 const COST = {
   key: 'cost', label: 'Cost', numeric: true, value: (sum) => (hasCost(sum) ? sum.cost_usd : null),
   cell: (sum) => [
-    costInWords(sum.cost_usd, sum.unpriced_calls === 0) ?? h('span', { class: 'faint' }, UNKNOWN),
+    costInWords(sum.cost_usd, sum.unpriced_calls === 0, [sum.model]) ?? h('span', { class: 'faint' }, UNKNOWN),
     tokens(sum) === 0 ? null : hint(unbroken(`for ${short(tokens(sum))} tokens`)),
   ],
 };

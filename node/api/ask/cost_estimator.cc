@@ -122,7 +122,7 @@ std::optional<std::set<std::string>> CostEstimator::Unpriced(const Roster& roste
           recent_, [&](const Round& round) { return round.calls[phase].contains(node.name); });
       if (latest == recent_.end()) continue;
       if (!names) names.emplace();
-      if (!latest->calls[phase].at(node.name).usd) names->insert(node.name);
+      if (!latest->calls[phase].at(node.name).usd || IsPlanModel(node.model_family)) names->insert(node.name);
     }
   }
   return names;

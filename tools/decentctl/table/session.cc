@@ -69,6 +69,11 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
       << (each.total_tokens ? absl::StrFormat("%.0f tokens, ", tokens)
                             : "tokens unknown (no recent round reports them), ")
       << (each.usd ? absl::StrFormat("%.4f USD.", usd) : "price unknown.") << std::endl;
+  bool has_plan = false;
+  roster.panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
+    has_plan |= IsPlanModel(roster.node(member).model_family);
+  });
+  if (has_plan) out << "This omits the calls in your plan, which can bill usage credits.\n";
   if (options.form.fixed()) out << "Equal answers need no judges, and then cost less.\n";
   if (!options.prompt.empty() && !each.total_tokens && !each.usd) {
     out << CostOfReading(roster, run.remaining_bytes()) << std::endl;

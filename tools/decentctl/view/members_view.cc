@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "node/json/members.h"
+#include "node/proof/bill.h"
 #include "node/report/json.h"
 #include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -52,7 +53,7 @@ std::string Money(const Json& row) {
   const bool partial = Number(row, "unpriced_calls") > 0;
   const double value = usd.is_number() ? usd.get<double>() : -1;
   if (value < 0 || (partial && value == 0)) return "unknown";
-  if (value == 0) return "$0";
+  if (value == 0) return IsPlanModel(TextAt(row, {"model"})) ? "in your plan" : "$0";
   return absl::StrFormat("%s$%.*f", partial ? Symbol("≥", ">=") : "",
                          value < 1     ? 4
                          : value < 1e4 ? 2

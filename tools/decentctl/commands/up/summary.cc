@@ -57,7 +57,10 @@ std::string DescribeMembers(const Plan& plan) {
   }
   if (unknown)
     notes.emplace_back("Cost limits miss unknown prices. Set them in node.yaml: prices.");
-  if (has_plan) notes.emplace_back("A plan is for your own use. Check its terms.");
+  if (has_plan) {
+    notes.emplace_back("A plan is for your own use. Check its terms.");
+    notes.emplace_back("It can bill usage credits, which cost limits miss.");
+  }
   if (notes.empty()) return table.ToString(2);
   return Concat(table.ToString(2), "\nPrices      ", Join(notes, "\n            "));
 }
