@@ -7,13 +7,14 @@
 #include <utility>
 
 #include "node/text/text.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 
 ExitCode Context::Fail(ExitCode code, std::string_view message) const {
   out.flush();  // keeps the order of both streams on a terminal
-  err << "decentctl: " << failure << ": " << message << std::endl;
+  err << "decentctl: " << failure << ": " << WithFlagsInAdvice(message) << std::endl;
   return code;
 }
 
@@ -29,7 +30,7 @@ ExitCode Context::Fail(const absl::Status& status) const {
 }
 
 void Context::Warn(std::string_view message) const {
-  err << "decentctl: warning: " << message << std::endl;
+  err << "decentctl: warning: " << WithFlagsInAdvice(message) << std::endl;
 }
 
 std::optional<bool> Context::Confirms(std::string_view question) const {
@@ -47,7 +48,11 @@ std::optional<bool> Context::Confirms(std::string_view question) const {
 }
 
 void SetAction(CLI::App* command, Context& context, std::function<ExitCode()> action) {
-  command->final_callback([&context, action = std::move(action)] { context.exit = action(); });
+  command->final_callback([&context, command, action = std::move(action)] {
+    SetRunningCommand(command);
+    context.exit = action();
+    SetRunningCommand(nullptr);
+  });
 }
 
 void AddJsonFlag(CLI::App* command, bool& json) {

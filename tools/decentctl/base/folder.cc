@@ -10,6 +10,7 @@
 #include "absl/strings/str_replace.h"
 #include "node/config/client_config.h"
 #include "tools/cluster/locked_folder.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -87,7 +88,8 @@ std::string CommandFor(std::string_view verb, const fs::path& folder) {
 
 std::string WithAdviceToStart(const std::string& error, const std::string& config) {
   // Two councils that never run together can have equal addresses.
-  const fs::path named = FolderNamedBy(config);
+  const fs::path named =
+      FolderNamedBy(NamedFolder().empty() ? fs::path(config) : ClientFileIn(NamedFolder()));
   const fs::path folder = named.empty() ? LastFolder() : named;
   const auto client = LoadClientConfig(ClientFileIn(folder));
   const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };

@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "node/config/roster_file.h"
 #include "node/text/text.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/check_node_files.h"
 #include "tools/decentctl/commands/doctor/hooks.h"
 #include "tools/decentctl/commands/doctor/machine.h"
@@ -127,7 +128,7 @@ Findings CheckHistory(const absl::StatusOr<std::vector<std::string>>& rewritten)
   return {
       {State::kWarning, "history",
        rewritten.ok() ? "rewritten logs: " + Join(*rewritten, ", ") : MessageOf(rewritten.status()),
-       "run 'decentctl audit', and see 'Findings' in docs/operate/PROOFS.md"}};
+       "run '" + Advised("audit") + "', and see 'Findings' in docs/operate/PROOFS.md"}};
 }
 
 Finding CheckRule(const Roster& roster) {
@@ -139,8 +140,9 @@ Finding CheckRule(const Roster& roster) {
                          : "one member's answer can win against a result that the others share; "
                            "nodes withhold such a tool call";
   return {State::kWarning, "rule", absl::StrCat("with ", rule, ", ", risk),
-          "when all nodes run version 0.5, change to members_first: 'decentctl roster upgrade', or "
-          "'decentctl up --upgrade' for a council of 'up'"};
+          absl::StrCat("when all nodes run version 0.5, change to members_first: '",
+                       Advised("roster upgrade"), "', or '", Advised("up --upgrade"),
+                       "' for a council of 'up'")};
 }
 
 void Print(const Findings& findings, const Context& context) {
@@ -173,9 +175,9 @@ void RemoveRepeatedPorts(Findings& findings) {
   });
 }
 
-// `start`: the command that starts the node. `own`: selects it or its council in another `doctor`.
+// `start`: the command that starts the node.
 Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
-                 const MemberNames& names, const std::string& start, const std::string& own) {
+                 const MemberNames& names, const std::string& start) {
   Findings findings = CheckFiles(config);
   findings.push_back(doctor::CheckKey(config.identity_key));
   const auto node = OperatorClient::For(config.data_directory);
@@ -185,7 +187,7 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
     const auto peers = node->ListPeers().value_or(std::vector<PeerInfo>());
     AddFindings(doctor::CheckLinks(*status, peers), &findings);
     const bool of_up = start.starts_with("decentctl up");
-    AddFindings(doctor::CheckMembers(*status, names, own, of_up), &findings);
+    AddFindings(doctor::CheckMembers(*status, names, of_up), &findings);
     AddFindings(doctor::CheckOldestRound(*status, absl::Now()), &findings);
     AddFindings(CheckHistory(node->ListRewrittenLogs()), &findings);
   }
@@ -207,7 +209,6 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
 
 ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
   std::vector<NodeFiles> nodes = {arguments};
-  const std::string own = FlagOf(arguments);
   const std::vector<std::string> folders = NodeFolders(arguments.directory);
   if (arguments.file.empty() && folders.front() != "." && folders.front() != arguments.directory) {
     nodes.clear();
@@ -226,7 +227,7 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
     }
   };
   const Findings hooks = doctor::CheckHooks(arguments.deep);
-  const bool is_client = own.empty() && folders.front() == "." && !up::Exists("node.yaml");
+  const bool is_client = FlagOf(arguments).empty() && folders.front() == "." && !up::Exists("node.yaml");
   if (is_client && !hooks.empty()) nodes.clear();
   std::set<std::string> printed;
   for (const NodeFiles& files : nodes) {
@@ -250,7 +251,7 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
       }
       Print(findings, context);
     };
-    Findings findings = Examine(*config, roster, names, StartCommand(files), own);
+    Findings findings = Examine(*config, roster, names, StartCommand(files));
     if (!arguments.deep) findings.push_back({State::kSkipped, "models", "use --deep to test them", ""});
     report(std::move(findings), nodes.size() > 1);
     if (arguments.deep && roster.ok()) report(doctor::AskModels(*config, *roster, context.err), false);

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/member_problems.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -66,8 +67,7 @@ Findings CheckOldestRound(const NodeStatus& status, absl::Time now) {
            "ask the operators of the missing members to run 'decentctl doctor --deep'"}};
 }
 
-Findings CheckMembers(const NodeStatus& status, const MemberNames& names, const std::string& own,
-                      bool owns_all) {
+Findings CheckMembers(const NodeStatus& status, const MemberNames& names, bool owns_all) {
   constexpr double kOften = 0.2, kMuchSlower = 3, kNoticeableMs = 2'000;
   Findings findings;
   const double median = MedianPace(status.members);
@@ -76,8 +76,9 @@ Findings CheckMembers(const NodeStatus& status, const MemberNames& names, const 
     // The link, or this node itself, has a finding of its own.
     if (votes ? IsOffline(status, member.name) : member.name == status.name) continue;
     const std::string owner = member.name == status.name ? "" : "ask its operator to ";
-    const std::string test = absl::StrCat("test both models with 'decentctl doctor --deep",
-                                          owner.empty() || owns_all ? own : "", "'");
+    const std::string test = absl::StrCat(
+        "test both models with '",
+        owner.empty() || owns_all ? Advised("doctor --deep") : "decentctl doctor --deep", "'");
     const auto warn = [&](std::string problem, const std::string& advice) {
       findings.push_back({State::kWarning, absl::StrCat("member ", names.WithName(member.name)),
                           std::move(problem), absl::StrCat(owner, advice)});

@@ -13,9 +13,9 @@ namespace decentd::doctor {
 // Describes the missing links and the paths that replace them. Warns if one node connects others.
 Findings CheckLinks(const NodeStatus& status, const std::vector<PeerInfo>& peers);
 // Warns about members that often do not count, and about those for which all others wait.
-// `own`: the flags of this `doctor`. `owns_all`: they also select the other members.
+// `owns_all`: the user also operates the other members.
 Findings CheckMembers(const NodeStatus& status, const MemberNames& names = {},
-                      const std::string& own = "", bool owns_all = false);
+                      bool owns_all = false);
 // Whether a question has waited for members for a long time.
 Findings CheckOldestRound(const NodeStatus& status, absl::Time now);
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "node/report/json.h"
 #include "node/report/proposal_json.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/commands/roster/roster_proposals.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/compat/fields.h"
@@ -65,7 +66,7 @@ std::string DescribeOtherRosters(const NodeStatus& s) {
     if (roster.n == 0 || roster.cluster_id == s.cluster_id) continue;
     absl::StrAppend(&text, "  roster     epoch ", roster.epoch, " is ", PrintableLine(roster.state),
                     " too, ", roster.reached.size(), " of ", roster.n,
-                    " nodes reachable; see 'decentctl roster status'\n");
+                    " nodes reachable; see '", Advised("roster status"), "'\n");
   }
   return text;
 }
@@ -89,7 +90,7 @@ std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& prob
   }
   for (const std::string& hub : s.hubs) {
     absl::StrAppend(&text, "  warning    ", PrintableLine(hub),
-                    " is the only connection between some members; see 'decentctl doctor'\n");
+                    " is the only connection between some members; see '", Advised("doctor"), "'\n");
   }
   return text;
 }
@@ -116,7 +117,7 @@ std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
                   " verified, ", FormatCount(s.synced_writes, "synced write"), ", ",
                   FormatBytes(s.bytes_written), " written\n");
   absl::StrAppend(&text, "  evidence   ", s.evidence,
-                  s.evidence == 0 ? "" : "; see 'decentctl evidence ls'", "\n");
+                  s.evidence == 0 ? "" : "; see '" + Advised("evidence ls") + "'", "\n");
   const bool any_rounds = std::ranges::any_of(
       s.members, [](const MemberPace& m) { return m.missed_sheets.has_value(); });
   return any_rounds ? text + DescribePace(s.members, names) : text;
@@ -160,7 +161,7 @@ std::string DescribeProblems(const NodeStatus& s, const std::vector<PeerInfo>& p
   std::string text = DescribeOtherRosters(s) + DescribeLinks(s, problems);
   if (!s.voting) absl::StrAppend(&text, "  voting     no: ", PrintableLine(s.not_voting_because), "\n");
   if (s.evidence > 0) {
-    absl::StrAppend(&text, "  evidence   ", s.evidence, "; see 'decentctl evidence ls'\n");
+    absl::StrAppend(&text, "  evidence   ", s.evidence, "; see '", Advised("evidence ls"), "'\n");
   }
   return text;
 }
@@ -228,7 +229,7 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     if (options.json) continue;
     if (reached.empty()) first_url = client->url();
     reached.push_back(*status);
-    const std::string proposed = DescribeProposals(proposals, context.screen, options.config);
+    const std::string proposed = DescribeProposals(proposals, context.screen);
     if (!one_table) {
       context.out << Describe(*status, problems, client->url(),
                               NamesOn(context.screen, setup.TrustedFor(status->cluster_id)))

@@ -12,6 +12,7 @@
 #include "node/config/roster_file.h"
 #include "node/config/roster_plan.h"
 #include "node/core/limits.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/commands/roster/roster_proposals.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/online_commands.h"
@@ -69,8 +70,10 @@ ExitCode RunAdopt(const ChangeArguments& arguments, const Context& context) {
   const ExitCode shown = ShowRoster(adopted, arguments, context);
   if (shown == ExitCode::kOk) {
     context.err
-        << "Next: when 'decentctl roster status' shows enough nodes, give the new file to all "
-           "clients, and run 'decentctl roster retire'. Until then, the node accepts questions for "
+        << "Next: when '" << Advised("roster status")
+              << "' shows enough nodes, give the new file to all "
+           "clients, and run '" << Advised("roster retire")
+              << "'. Until then, the node accepts questions for "
            "both rosters.\n";
   }
   return shown;
@@ -128,7 +131,7 @@ ExitCode RunStatus(const Context& context, const OnlineOptions& options, const O
                served ? absl::StrCat(roster.rounds_open) : "-"});
   }
   context.out << "Reported by " << url << ":\n" << table.ToString()
-              << DescribeProposals(proposals, context.screen, options.config);
+              << DescribeProposals(proposals, context.screen);
   return ExitCode::kOk;
 }
 

@@ -12,6 +12,7 @@
 #include "node/report/proposal_json.h"
 #include "node/text/host_port.h"
 #include "node/text/text.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/cards.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
@@ -135,11 +136,13 @@ ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config
   for (const std::string& change : sent->changes)
     context.out << "  " << PrintableLine(change) << "\n";
   ShowEffects(*sent, context);
-  context.out << "\nEach member runs this, and so do you:\n  decentctl roster approve " << sent->id
-              << "\n";
-  if (const std::string own = FlagOf(arguments); context.screen.terminal && !own.empty()) {
-    context.out << "For your node, add" << own << "\n";
+  const std::string approve = "roster approve " + sent->id;
+  if (FlagOf(arguments).empty()) {
+    context.out << "\nEach member runs this, and so do you:\n";
+  } else {
+    context.out << "\nYou run:\n  " << Advised(approve) << "\nEach other member runs:\n";
   }
+  context.out << "  decentctl " << approve << "\n";
   if (!arguments.add.empty() || !arguments.replace.empty() || !arguments.roster.empty()) {
     context.out << "\nA new member runs:\n  decentctl join '" << sent->line << "'\n";
   }
@@ -207,10 +210,7 @@ nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal) {
   return json;
 }
 
-std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen,
-                              const std::string& client_file) {
-  // Without its folder, the advice would approve for the node that has joined last.
-  const std::string own = screen.terminal ? FlagOf({up::FolderNamedBy(client_file)}) : "";
+std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen) {
   std::string text;
   const auto line = [&](const auto&... parts) {
     Append(text, "             ", PrintableLine(Concat(parts...)), "\n");
@@ -234,7 +234,7 @@ std::string DescribeProposals(const std::vector<RosterProposal>& proposals, cons
       if (!one.removes_this_node) line("the node switches when a quorum serves the new roster");
     } else {
       line(has_quorum ? "this node is left behind until you run: " : "to agree, run: ",
-           "decentctl roster approve ", one.id, own);
+           Advised("roster approve " + one.id));
     }
   }
   return text;

@@ -18,9 +18,7 @@ absl::StatusOr<RosterProposal> ApproveWhenFree(const OperatorClient& node,
                                                const Context& context);
 
 // The lines of `decentctl status`. On a terminal, they include what each roster withstands.
-// `client_file`: the client.yaml that the user has named, if any.
-std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen,
-                              const std::string& client_file = "");
+std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen);
 // The proposal of the API, with `withstands` and `warnings`.
 nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal);
 

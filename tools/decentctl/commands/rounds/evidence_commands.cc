@@ -8,6 +8,7 @@
 #include "node/codec/record_codec.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/base/output_file.h"
@@ -82,7 +83,7 @@ ExitCode ExportEvidence(const Context& context, const EvidenceOptions& options,
   context.out << "Saved evidence against "
               << RoundProgress(setup.trusted()).NodeName(evidence->author) << " to " << options.file
               << " (" << FormatBytes(evidence->bytes.size())
-              << "). To verify it, run 'decentctl evidence verify'.\n";
+              << "). To verify it, run '" << Advised("evidence verify") << "'.\n";
   return ExitCode::kOk;
 }
 

@@ -10,6 +10,7 @@
 #include "node/core/second_pass.h"
 #include "node/council/proof_file.h"
 #include "node/text/text.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/output_file.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -66,7 +67,7 @@ std::string QuestionOf(const RoundSummary& round) {
 
 std::string ShortList(const std::vector<RoundSummary>& rounds, const OnlineSetup& setup,
                       const Screen& screen) {
-  if (rounds.empty()) return "No rounds yet. To ask a question, run: decentctl ask \"...\"\n";
+  if (rounds.empty()) return "No rounds yet. To ask a question, run: " + Advised("ask \"...\"") + "\n";
   TextTable table({{"round"},
                    {"started"},
                    {"duration", TextTable::Align::kRight},
