@@ -18,6 +18,7 @@
 #include "node/config/roster_plan.h"
 #include "node/config/roster_words.h"
 #include "tools/cluster/find_program.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/commands.h"
@@ -36,11 +37,17 @@ namespace fs = std::filesystem;
 struct JoinArguments : PastedRoster {
   std::string bin{};
   int wait_seconds = 5;
-  bool no_start = false, json = false;
+  bool no_start = false, yes = false, json = false;
 };
 
 bool HasOtherRoster(const PeerInfo& peer) {
   return peer.state == "other roster" || peer.state == "refused";
+}
+
+// Each council of fewer than four nodes has a warning about its size. That is ordinary, unless the
+// council was larger before.
+bool IsRisky(const Roster& before, const Roster& next) {
+  return !(before.f() == 0 && next.f() == 0 ? RuleWarnings(next) : RosterWarnings(next)).empty();
 }
 
 class Joiner {
@@ -77,7 +84,8 @@ class Joiner {
     ShowBeforeUse(stored, *roster);
     absl::Status status;
     if (!stored.ok()) {
-      status = ReplaceFile(config_.roster, RenderRoster(*roster));
+      if (IsRisky(*roster, *roster)) status = Consent("Join with this roster?", /*risky=*/true);
+      if (status.ok()) status = ReplaceFile(config_.roster, RenderRoster(*roster));
     } else if (stored->cluster_id() != roster->cluster_id()) {
       status = Replace(*stored, *roster);
     }
@@ -105,11 +113,16 @@ class Joiner {
     }
   }
 
-  // A person sees the change only after typing the command. A program has chosen its arguments.
-  absl::Status Consent(std::string_view question) const {
-    if (arguments_.json || !context_.screen.terminal) return absl::OkStatus();
-    if (context_.Confirms(question).value_or(true)) return absl::OkStatus();
-    return absl::FailedPreconditionError("the node keeps its roster");
+  // A person sees the roster only after typing the command. A script has chosen its arguments, but
+  // has read no warning.
+  absl::Status Consent(std::string_view question, bool risky) const {
+    const bool is_script = arguments_.json || !context_.screen.terminal;
+    if (arguments_.yes || (is_script && !risky)) return absl::OkStatus();
+    const std::optional<bool> answer = context_.Confirms(question);
+    if (answer.value_or(!risky)) return absl::OkStatus();
+    return absl::FailedPreconditionError(
+        Concat("the node has not adopted the roster",
+               answer ? "" : "; to accept its warnings, add --yes"));
   }
 
   // Only the running node knows its rounds.
@@ -133,7 +146,8 @@ class Joiner {
     absl::Status status = CheckReplaceable(stored, wanted);
     if (status.ok()) {
       status = Consent(approves ? "Approve this change? You cannot withdraw an approval."
-                                : "Replace the roster?");
+                                : "Replace the roster?",
+                       IsRisky(stored, wanted));
     }
     if (status.ok()) status = Start(stored);
     if (status.ok()) status = CheckReplaceable(stored, wanted);
@@ -267,7 +281,7 @@ class Joiner {
     }
     std::vector<std::string> faults = FaultsInWords(roster);
     if (const std::string more = MissingWitnessesInWords(roster); !more.empty()) {
-      faults.push_back(more);
+      faults.push_back(WithFlagsInAdvice(more));
     }
     context_.out << table.ToString(2) << "\nWithstands  " << Join(faults, "\n            ")
                  << "\nCode        " << code
@@ -324,6 +338,8 @@ void AddJoinCommand(CLI::App& app, Context& context) {
                    "(default: the current folder, or without cards that of the last 'join')")
       ->check(ExpectFolder);
   join->add_flag("--only-cards", arguments->only_cards, "Ignore roster lines in the text");
+  join->add_flag("--yes", arguments->yes,
+                 "Accept the roster without a question, also with warnings");
   join->add_flag("--no-start", arguments->no_start, "Leave the start to a service");
   join->add_option("--wait", arguments->wait_seconds, "Seconds to wait for the other members")
       ->capture_default_str()
