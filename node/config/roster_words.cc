@@ -30,7 +30,13 @@ std::string PhaseInWords(const Roster& roster, Phase phase, std::string_view mem
 }
 
 // The delay that a faulty member can cause, if the models of the others are fast.
-std::string PatienceInWords(const RosterParameters& p) {
+std::string PatienceInWords(const Roster& roster) {
+  for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
+    if (roster.gate(phase) < roster.panel_size(phase)) continue;
+    return Concat("a slow or silent ", phase == Phase::kAnswer ? "worker" : "evaluator",
+                  " can delay each question until its deadlines");
+  }
+  const RosterParameters& p = roster.parameters();
   const char* dispute = p.Allows(Feature::kMembersFirst) ? "as much again" : "the soft deadline";
   return Concat("a member that is slow on purpose can delay each question by ",
                 FormatDuration(p.patience_min_ms), ", a silent one by ",
@@ -101,7 +107,7 @@ std::string RosterInWords(const Roster& roster) {
       "; rounds need ", Count(roster.n() - roster.f(), "connected node"), "\n",
       PhaseInWords(roster, Phase::kAnswer, "worker", "answer"), "\n",
       PhaseInWords(roster, Phase::kSheet, "evaluator", "score sheet"), "\n",
-      PatienceInWords(roster.parameters()), "\n\n");
+      PatienceInWords(roster), "\n\n");
   for (int i = 0; i < roster.n(); ++i) {
     const RosterNode& node = roster.node(NodeIndex{static_cast<uint16_t>(i)});
     Append(text, i, "  ", node.name, "  ", Join(node.addresses, ", "), "  ", Roles(node));
