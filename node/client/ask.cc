@@ -41,7 +41,7 @@ Submission SubmitTo(const CouncilClients& clients, const Envelope& query, bool a
   } else {
     for (size_t i = 0; i < clients.size(); ++i) {
       submit(i, progress.cancelled);
-      if (results[i]->ok()) break;
+      if (results[i]->ok() || DemandsAssurance(*results[i])) break;
       if (!progress.cancelled()) continue;
       results[i] = absl::DeadlineExceededError("cancelled before the node's reply");
       break;
@@ -111,14 +111,17 @@ std::variant<FetchedBundle, FetchFailure> Asker::Ask(const Envelope& query,
                                                      const AskProgress& progress) const {
   const absl::Time deadline = absl::Now() + timeout;
   const Submission submitted = SubmitTo(nodes, query, submit_to_all, progress);
-  if (!submitted.taken && !submitted.may_be_taken) return Refusal(submitted);
+  // A call from a more lenient node would evade the operator's protection.
+  const bool unprotected = std::ranges::any_of(
+      submitted.refusals, [](const auto& one) { return DemandsAssurance(one.second); });
+  if (unprotected || (!submitted.taken && !submitted.may_be_taken)) return Refusal(submitted);
   for (const std::vector<std::string>& warnings : submitted.warnings) {
     for (const std::string& warning : warnings) progress.on_warning(warning);
   }
   progress.on_submitted(submitted.taken);
   for (const auto& refusal : submitted.refusals) {
     const std::string reason = JoinReasons({refusal});
-    // The other node can lack the limit or the guard that this one has.
+    // The other node can lack the limit that this one has.
     if (absl::IsResourceExhausted(refusal.second) || absl::IsInvalidArgument(refusal.second)) {
       progress.on_warning(reason + "; another node has accepted the question");
     } else {

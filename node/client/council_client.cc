@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
+#include "node/proof/tool_policy.h"
 #include "node/report/json.h"
 #include "node/report/proposal_json.h"
 #include "node/codec/peer_codec.h"
@@ -17,6 +18,7 @@ namespace {
 constexpr absl::Duration kBundleTimeout = absl::Seconds(60);
 constexpr size_t kPage = 100;
 constexpr size_t kMaxEventBytes = 1 << 20;
+constexpr char kAssuranceRequired[] = "assurance_required";
 constexpr char kWithDrafts[] = "?drafts=true";
 
 std::string PathOf(const RoundId& round, const char* rest = "") {
@@ -132,7 +134,13 @@ absl::Status ErrorOf(const HttpResponse& response) {
         return absl::StatusCode::kInternal;
     }
   };
-  return {code(), message};
+  absl::Status status(code(), message);
+  if (name == kAssuranceRequired) status.SetPayload(kAssuranceRequired, {});
+  return status;
+}
+
+bool DemandsAssurance(const absl::Status& status) {
+  return status.GetPayload(kAssuranceRequired).has_value();
 }
 
 absl::StatusOr<RoundId> CouncilClient::Submit(const Envelope& query,
@@ -216,6 +224,29 @@ absl::StatusOr<NodeStatus> CouncilClient::GetStatus() const {
   const absl::StatusOr<Json> json = JsonOf(Perform(address_, options_, {.path = "/v1/nodes"}));
   if (!json.ok()) return json.status();
   return FromJson<NodeStatus>(json->value("node", Json::object()));
+}
+
+absl::StatusOr<std::vector<PublicKey>> CouncilClient::ListKeys() const {
+  absl::StatusOr<Json> json = JsonOf(Perform(address_, options_, {.path = "/v1/roster"}));
+  if (!json.ok()) return json.status();
+  std::vector<PublicKey> keys;
+  for (Json& node : (*json)["nodes"]) {
+    if (!node.is_object() || !node["public_key"].is_string()) continue;
+    keys.push_back(PublicKey::FromHex(node["public_key"].get<std::string>()).value_or(PublicKey{}));
+  }
+  return keys;
+}
+
+absl::Status CouncilClient::AddGuard(ToolOffer& offer) const {
+  absl::StatusOr<Json> json = JsonOf(Perform(address_, options_, {.path = "/v1/nodes"}));
+  if (!json.ok()) return json.status();
+  ToolPolicy policy;
+  for (const Json& tool : (*json)["guard"]) {
+    if (tool.is_string()) policy.guard.push_back(tool.get<std::string>());
+  }
+  const bool lenient = (*json)["guard_allows_missing_judges"] == true;
+  ApplyToolPolicy(policy, offer, lenient ? Guard::kPresentJudges : Guard::kAllJudges);
+  return absl::OkStatus();
 }
 
 absl::StatusOr<std::vector<PeerInfo>> CouncilClient::ListPeers() const {

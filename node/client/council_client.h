@@ -52,6 +52,9 @@ class CouncilClient {
   // The body of any route, which can take as long and be as large as a bundle.
   absl::StatusOr<std::string> Get(const std::string& path) const;
   absl::StatusOr<NodeStatus> GetStatus() const;
+  absl::StatusOr<std::vector<PublicKey>> ListKeys() const;  // of the node's present roster
+  // Adds the guard that the node demands from this client. Nodes before 0.5 do not state it.
+  absl::Status AddGuard(ToolOffer& offer) const;
   absl::StatusOr<std::vector<PeerInfo>> ListPeers() const;
   absl::StatusOr<std::vector<RosterProposal>> ListProposals() const;  // NOT_FOUND before 0.3
   absl::StatusOr<std::vector<StoredEvidence>> ListEvidence() const;  // without their bytes
@@ -74,6 +77,9 @@ absl::Status ErrorOf(const HttpResponse& response);
 
 // Whether there was no connection or no reply in time, so that another node may succeed.
 bool IsUnreachable(const absl::Status& status);
+
+// Whether the node demands a protection of tool calls that the query lacks.
+bool DemandsAssurance(const absl::Status& status);
 
 using CouncilClients = std::vector<std::unique_ptr<CouncilClient>>;
 

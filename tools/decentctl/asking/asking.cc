@@ -79,6 +79,17 @@ absl::Status Continue(const Context& context, const LastConversation& last, cons
   return absl::OkStatus();
 }
 
+// If one node demands the guard, the question has it at all nodes.
+absl::Status AddGuardsOfNodes(const OnlineSetup& setup, Query& query) {
+  if (query.offer.tools.empty()) return absl::OkStatus();
+  const auto allows_choice = [&] {
+    return setup.roster ? CheckChoice(*setup.roster, query) : absl::OkStatus();
+  };
+  if (!allows_choice().ok()) return absl::OkStatus();  // the user's own mistake, which Sign reports
+  for (const auto& node : setup.clients) node->AddGuard(query.offer).IgnoreError();
+  return allows_choice();
+}
+
 // Only for a person. Drafts would also show an answer that --min-confidence withholds.
 bool ShowsDrafts(const Context& context, const AskOptions& options) {
   return options.interactive && context.screen.terminal && !options.quiet && !options.json &&
@@ -180,7 +191,7 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
     case FetchFailure::Kind::kInvalidProof:
       return {ExitCode::kProofInvalid, reason};
     case FetchFailure::Kind::kRefused:
-      return {ExitCode::kRefused, "all reachable nodes rejected the question: " + reason};
+      return {ExitCode::kRefused, "the nodes rejected the question: " + reason};
     case FetchFailure::Kind::kUnreachable:
       return {ExitCode::kUnreachable,
               up::WithAdviceToStart("no node is reachable: " + reason, config)};
@@ -249,6 +260,9 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
       options.continues && setup->roster && !CheckChoice(*setup->roster, *request).ok();
   if (options.remembers && !options.estimate && !rejected)
     last->MarkChoice(Join(request->members, ","));
+  if (absl::Status guarded = AddGuardsOfNodes(*setup, *request); !guarded.ok()) {
+    return context.Fail(ExitCode::kRefused, guarded);
+  }
   Inquiry inquiry(*std::move(request), setup->trusted());
   absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
   std::set<std::string> warnings;                        // of the nodes

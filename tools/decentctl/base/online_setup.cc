@@ -9,6 +9,7 @@
 #include "node/config/files.h"
 #include "node/config/node_config.h"
 #include "node/config/roster_file.h"
+#include "tools/cluster/background_process.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 
@@ -53,6 +54,25 @@ absl::Status LoadRosters(const TrustOptions& options, OnlineSetup& setup) {
     setup.earlier.push_back(*std::move(earlier));
   }
   return absl::OkStatus();
+}
+
+// Two councils that never run together can have equal ports.
+absl::Status CheckSameCouncil(const OnlineSetup& setup) {
+  const up::fs::path home = up::CouncilFolder(setup.roster_file).value_or("").parent_path();
+  const bool of_join = up::Exists(home / "node.yaml");
+  const up::fs::path folder = of_join ? home : home.parent_path();
+  // While the folder's own process runs, it holds the ports.
+  if (!up::Exists(folder / "run") || !up::Exists(up::ClientFileIn(folder)) ||
+      BackgroundProcess{folder / "run/node1.pid"}.Pid()) {
+    return absl::OkStatus();
+  }
+  const auto keys = AskOneOf<std::vector<PublicKey>>(setup, std::mem_fn(&CouncilClient::ListKeys));
+  const auto is_member = [&](const PublicKey& key) { return setup.roster->FindKey(key).has_value(); };
+  if (!keys.ok() || std::ranges::any_of(keys->value, is_member)) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      Concat("the council in ", up::ShellWord(folder), " is stopped, and another council uses ",
+             keys->url, "\n  Stop that one, and run ",
+             up::CommandFor(of_join ? "join" : "up", folder)));
 }
 
 }  // namespace
@@ -125,6 +145,9 @@ absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options) {
     const absl::StatusOr<NodeAddress> address = NodeAddress::Parse(node);
     if (!address.ok()) return address.status();
     setup.clients.push_back(std::make_unique<CouncilClient>(*address, http));
+  }
+  if (setup.roster && options.nodes.empty() && options.roster.empty()) {
+    if (absl::Status same = CheckSameCouncil(setup); !same.ok()) return same;
   }
   return setup;
 }
