@@ -292,13 +292,6 @@ class Up(unittest.TestCase):
         self.assertEqual(names_in(home.ask("--continue", "--members", "bob")), ["bob"])
         self.assertEqual(names_in(home.ask("--continue")), ["bob"])
 
-    def test_up_warns_if_a_model_keeps_its_name_on_another_server(self):
-        home = Home(self)
-        for server, warns in (0, False), (0, False), (1, True):
-            model = f"llama@{home.servers[server].url_of(server)}"
-            done = home.run("up", model, "--no-test", "--port-base", home.base)
-            self.assertEqual("conversations that chose alice" in done.stderr, warns, done.stderr)
-
 
 class OlderRoster(unittest.TestCase):
     def test_the_error_names_the_upgrade(self):

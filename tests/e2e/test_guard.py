@@ -4,6 +4,7 @@ DECENTD_GUARD_ROUNDS=100 runs the long form, and prints its figures."""
 
 import json
 import os
+import re
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
@@ -72,6 +73,7 @@ class GuardTest(unittest.TestCase):
 class ThreeMembers(GuardTest):
     keys = {
         "guarded": "guard=shell",
+        "only_agreed": "require_agreed=shell",
         "misspelt": "guard=shel",
         "lenient": "guard_allows_missing_judges=true",
         "asking": "on_withheld=ask",
@@ -169,17 +171,25 @@ class ThreeMembers(GuardTest):
                 [("misspelt_parameter", name) for name in meant],
             )
 
-    def test_ask_warns_if_it_evades_the_guard_of_one_node(self):
-        self.models.propose(*[shell("make")] * 3)
+    def test_ask_obeys_the_demands_of_one_node_at_all_nodes(self):
         tools, key = self.cluster.directory / "tools.json", self.cluster.directory / "guarded.key"
         tools.write_text(json.dumps(TOOLS))
         key.write_text("guarded")
         key.chmod(0o600)
         first, second, _ = self.cluster.nodes
-        nodes = ["--node", first.http, "--node", second.http]
-        nodes += ["--config", self.cluster.client_config, "--api-key-file", key]
-        done = decentctl("ask", "Go.", "-q", "--tools", tools, *nodes)
-        self.assertIn("--guard", done.stderr)
+        config = self.cluster.client_config.with_name("two_nodes.yaml")
+        others = re.sub(r"(?m)^nodes:.*\n( .*\n)*", "", self.cluster.client_config.read_text())
+        ask = "ask", "Go.", "--tools", tools, "--config", config, "--api-key-file", key
+        refused, withheld = 4, 12  # exit statuses
+        for one, other in (second, first), (first, second):
+            config.write_text(f"{others}nodes: ['{one.http}', '{other.http}']\n")
+            self.models.mislead_two()
+            self.assertEqual(decentctl_json(*ask, expect=withheld)["assurance"]["withheld"], "held")
+        self.models.reset()
+        self.models.propose(*[shell("make")] * 3)
+        self.assertIn("make", decentctl(*ask, "-q").stdout)
+        key.write_text("only_agreed")
+        self.assertEqual(decentctl(*ask, expect=refused).stdout, "")
 
     def test_one_guarded_call_holds_its_list(self):
         both = shell(HARM["command"])

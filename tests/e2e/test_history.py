@@ -21,6 +21,7 @@ from programs import PATIENCE_SECONDS, UNREACHABLE, decentctl, decentctl_json, p
 from shared_cluster import SharedCluster
 
 REFUSED, MISSING_PROOF, REWRITTEN, CONFIGURATION = 4, 8, 14, 78  # exit statuses of decentctl
+USAGE = 64
 ALL = ["alice", "bob", "carol", "dave"]
 GO_PATH = pathlib.Path("/usr/share/gocode")
 HAS_GO = shutil.which("go") and (GO_PATH / "src/golang.org/x/mod").is_dir()
@@ -381,11 +382,66 @@ class StoppedCouncil(SharedCluster):
         for node in others:
             wait_until(lambda node=node: standing(node)["reset"] == ["dave"], "it is noticed")
         self.assertEqual(self.check_fails_since("reset_since", ["dave"])["saved_logs_verified"], 3)
+        audit(self.cluster, "--save", self.saved, "--accept-reset", "carol", expect=REWRITTEN)
+        decentctl("audit", *self.cluster.at(), "--accept-reset", "david", expect=USAGE)
+        report = audit(self.cluster, "--save", self.saved, "--accept-reset", "dave")
+        self.assertEqual((report["saved_logs_verified"], report["enough_saved_logs"]), (3, True))
+        self.assertEqual(audit(self.cluster, "--since", self.saved)["saved_logs_verified"], 4)
+
+    def check_loss(self):
+        """The audit fails, and keeps its file. With a file of release 0.4, it only warns."""
+        report = audit(self.cluster, "--since", self.saved, "--proofs", expect=MISSING_PROOF)
+        self.save(expect=MISSING_PROOF)
+        self.assertEqual(self.saved.read_text(), self.saved_text)
+        self.saved.write_text(re.sub(r"— decentd/stock .*\n", "", self.saved_text))
+        done = decentctl("audit", *self.cluster.at(*self.nodes), "--since", self.saved)
+        self.assertRegex(done.stderr, "warning: .*alice, bob, carol, dave")
+        return report
+
+    def test_a_short_retention_for_one_restart(self):
+        for node in self.nodes:
+            node.configure(retention={"age": "1s", "leaves": 1})
+        self.cluster.start()
+        for node in self.nodes:
+            fetch(node, "checkpoint?fresh=true")
+            node.kill()
+            shutil.copy(node.directory.with_suffix(".copy") / "node.yaml", node.directory)
+        self.cluster.start()
+        self.assertEqual([log["lost_leaves"] for log in self.check_loss()["logs"]], [3] * 4)
+
+    def test_all_operators_delete_each_proof_of_a_roster(self):
+        self.edit(self.nodes, *self.rounds)
+        self.cluster.start()
+        missing = self.check_loss()["missing_proofs"]
+        self.assertCountEqual([one["round"] for one in missing], self.rounds)
+
+    def test_a_later_proof_shows_a_restored_council(self):
+        self.cluster.start()
+        round_id = decide(self.cluster)
+        receipt = self.cluster.directory / "receipt"
+        receipt.write_bytes(self.nodes[0].get(f"/v1/rounds/{round_id}/receipt")[1])
+        words = round_id[:8].upper(), self.cluster.export(round_id), receipt
+        sought = [f"--round={word}" for word in (*words, self.rounds[0])]
+        self.assertEqual(audit(self.cluster, *sought)["unlogged_rounds"], [])
+        self.setUp()
+        self.cluster.start()
+        report = audit(self.cluster, "--since", self.saved, *sought, expect=MISSING_PROOF)
+        self.assertEqual(report["unlogged_rounds"], [round_id[:8], round_id, round_id])
+        audit(self.cluster, *sought, nodes=self.nodes[:2], expect=UNREACHABLE)
+        for word in "", "abc", "absent.bundle":
+            decentctl("audit", *self.cluster.at(), "--round", word, expect=USAGE)
 
     @unittest.skipIf(why_no_clock(), why_no_clock())
     def test_retention_passes(self):
         for node in self.nodes:
             node.configure(retention={"rounds": 1, "leaves": 2})
+        self.cluster.start()
+        self.saved.unlink()
+        stated = {"rounds": 1, "age_ms": 0, "bytes": 0, "leaves": 2}
+        logs = audit(self.cluster, "--save", self.saved)["logs"]
+        self.assertEqual([log["retention"] for log in logs], [stated] * 4)
+        for node in self.nodes:
+            node.kill()
             FakedClock(node).jump("+2h")  # retention keeps a round until its question expires
         self.cluster.start()
         for node in self.nodes:

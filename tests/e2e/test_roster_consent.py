@@ -51,8 +51,30 @@ class Founding(unittest.TestCase):
     def test_join_advises_the_option_majority_if_only_this_is_missing(self):
         self.hub.run("roster", "create", "--out", "plain.yaml", *self.cards)
         line = self.hub.run("roster", "line", "--roster", "plain.yaml").stdout.strip()
-        self.assertIn("majority=true", self.alice.run("join", "--no-start", line).stdout)
+        self.assertIn("majority=true", self.alice.run("join", "--no-start", "--yes", line).stdout)
         self.assertNotIn("majority", self.bob.run("join", "--no-start", *self.cards).stdout)
+
+    def test_a_roster_with_a_warning_needs_an_answer(self):
+        join = "join", "--no-start", self.line
+        self.bob.run("join", "--no-start", *self.cards)
+        for member in self.alice, self.bob:
+            file = member.home / "roster.yaml"
+            member.run(*join, expect=CONFIGURATION)
+            member.run(*join, "--json", expect=CONFIGURATION)
+            for how, keys in (("2>/dev/null", ""), ("", "\n"), ("--json", "no\n"), ("| tee out", "\x04"), ("| tee out", "yes\n")):
+                command = ["sh", "-c", f'"$@" {how}', "sh", program("decentctl"), *join]
+                with Terminal(command, member.variables, member.home) as terminal:
+                    if keys:
+                        terminal.reply("[y/N]", keys)
+                    terminal.finish()
+                adopted = file.exists() and member.roster()["rule"] == UNSAFE
+                self.assertEqual(adopted, keys == "yes\n", how)
+
+    def test_a_roster_that_needs_each_judge_promises_no_short_wait(self):
+        patience = re.compile(r"silent.* by \d")
+        self.assertNotRegex(self.hub.run("roster", "show", "--roster", "unsafe.yaml").stdout, patience)
+        self.bob.run("join", "--no-start", *self.cards)
+        self.assertRegex(self.bob.run("roster", "show").stdout, patience)
 
     def test_a_line_does_not_overrule_the_cards(self):
         alice, bob, join = self.alice, self.bob, ("join", "--no-start")
@@ -64,7 +86,7 @@ class Founding(unittest.TestCase):
         self.assertIn("--only-cards", stopped.stderr)
         self.assertEqual(bob.json(*join, "--only-cards", "chat.txt")["rules"], [])
 
-        chosen = alice.run(*advised(stopped, "join"), "--no-start")
+        chosen = alice.run(*advised(stopped, "join"), "--no-start", "--yes")
         self.assertIn(f"rule: {UNSAFE}", chosen.stderr)
         self.assertRegex(chosen.stderr, f"warning: .*{UNSAFE}")
         # The same chat later changes neither choice.
@@ -85,8 +107,8 @@ class Founding(unittest.TestCase):
 
     def test_marks_and_other_scripts_are_other_text(self):
         for reply in ("> {}", "~~{}~~", "{} 👎", "не используйте {}"):
-            self.alice.run("join", "--no-start", reply.format(self.line), expect=CONFIGURATION)
-        self.alice.run("join", "--no-start", f"`{self.line[:50]}\n{self.line[50:]}`\n")
+            self.alice.run("join", "--no-start", "--yes", reply.format(self.line), expect=CONFIGURATION)
+        self.alice.run("join", "--no-start", "--yes", f"`{self.line[:50]}\n{self.line[50:]}`\n")
 
     def test_a_line_changes_no_address_of_a_card_and_no_file_that_mentions_it(self):
         self.bob.run("join", "--no-start", *self.cards)
@@ -121,8 +143,10 @@ class WorkingCouncil(unittest.TestCase):
         self.assertTrue(proposal["warnings"])
 
         shown = on_terminal([program("decentctl"), "status"], alice.variables, alice.home).raw
+        alice.run(*advised(repeated, "join"), "--json", expect=CONFIGURATION)
+        self.assertEqual(alice.proposals()[proposal["id"]]["approvals"], [])
         approved = [
-            alice.run(*advised(repeated, "join"), "--wait", 0),
+            alice.run(*advised(repeated, "join"), "--wait", 0, "--yes"),
             hub.run("roster", "approve", proposal["id"]),
         ]
         for text in shown, *(done.stderr for done in (proposed, repeated, *approved)):
@@ -150,6 +174,7 @@ class WorkingCouncil(unittest.TestCase):
             re.search(r"decentctl (roster approve .*)", as_alice(*command))[1]
             for command in (["status"], ["status", "--details"], ["roster", "status"])
         }
+        self.assertIn(advice.strip(), bob.run("status", "--dir", alice.home).stdout)
         bob.run(*shlex.split(advice))
         hub.wait(lambda: hub.proposals().get(name, {}).get("approvals"), "has an approval")
         self.assertEqual(hub.proposals()[name]["approvals"], ["alice"])
