@@ -10,6 +10,7 @@
 #include "node/config/node_config.h"
 #include "node/config/roster_file.h"
 #include "tools/cluster/background_process.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 
@@ -173,11 +174,7 @@ std::vector<std::string> FlagsOf(const OnlineOptions& options) {
   return words;
 }
 
-std::string CommandLike(const OnlineOptions& options, const std::string& words) {
-  std::string command = "decentctl " + words;
-  for (const std::string& word : FlagsOf(options)) command += " " + up::ShellWord(word);
-  return command;
-}
+std::string CommandLike(const OnlineOptions&, const std::string& words) { return Advised(words); }
 
 absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
     const TrustOptions& options, const std::function<bool(const Roster&)>& fits) {

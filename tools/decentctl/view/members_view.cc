@@ -6,6 +6,7 @@
 #include "node/json/members.h"
 #include "node/proof/bill.h"
 #include "node/report/json.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -103,7 +104,7 @@ std::string Omissions(const Json& reply) {
   }
   if (const uint64_t count = Number(reply, "unreadable"); count > 0) {
     text += Paragraph(Concat("Left out: ", FormatCount(count, "round"),
-                             " with a damaged proof. See 'decentctl db check'."));
+                             " with a damaged proof. See '", Advised("db check"), "'."));
   }
   return text;
 }
@@ -116,7 +117,7 @@ std::string MembersText(const nlohmann::ordered_json& reply) {
   const Json& rows = ItemsAt(reply, {"data"});
   if (rows.empty()) {
     const std::string omissions = Omissions(reply);
-    return omissions.empty() ? "No stored rounds yet. Ask a question with 'decentctl ask'.\n"
+    return omissions.empty() ? "No stored rounds yet. Ask a question with '" + Advised("ask") + "'.\n"
                              : omissions;
   }
   const uint64_t failed = Number(reply, "failed");

@@ -23,6 +23,7 @@ ExitCode RunShow(const KeyArguments& arguments, const Context& context) {
   std::string file = arguments.file;
   if (file.empty()) {
     const absl::StatusOr<OnlineSetup> setup = SetUpOnline({});
+    if (absl::IsFailedPrecondition(setup.status())) return context.Fail(setup.status());
     if (!setup.ok()) return context.Fail(ExitCode::kUsage, "no key; add the path of a key file");
     file = setup->config->key;
     context.err << "decentctl: using " << file << "\n";
