@@ -1,0 +1,57 @@
+# The manual as a site. CONTRIBUTING.md has the commands.
+site_name: decentd
+site_dir: build/site
+strict: true
+hooks: [tools/site/pages.py]
+validation: {omitted_files: warn, absolute_links: warn, unrecognized_links: warn, anchors: warn}
+
+theme:
+  name: readthedocs
+  custom_dir: tools/site/theme
+  highlightjs: false  # the theme would load it from another server
+extra_css: [manual.css]
+
+markdown_extensions:
+  - toc: {permalink: true}
+
+nav:
+  - Overview: index.md
+  - Start: [start/INSTALL.md, start/TUTORIAL.md]
+  - Use:
+      - use/ASKING.md
+      - use/CONCEPTS.md
+      - use/TABLES.md
+      - use/MODELS.md
+      - use/CLIENTS.md
+      - use/AGENTS.md
+      - use/TROUBLESHOOTING.md
+  - Operate:
+      - operate/SETUP.md
+      - operate/SERVICE.md
+      - operate/OPERATIONS.md
+      - operate/PROOFS.md
+      - operate/UPGRADING.md
+  - Reference:
+      - reference/CLI.md
+      - reference/API.md
+      - reference/CONFIGURATION.md
+      - reference/LIMITS.md
+      - reference/SECURITY.md
+      - reference/MEASUREMENTS.md
+      - reference/PAPER.md
+      - CHANGELOG.md
+  - Internals:
+      - CONTRIBUTING.md
+      - internals/ARCHITECTURE.md
+      - internals/SPEC.md
+      - internals/JUDGING.md
+      - internals/MERGE.md
+      - internals/RECEIPTS.md
+      - internals/HISTORY.md
+      - internals/HOOK.md
+      - internals/PROVIDERS.md
+      - internals/TESTING.md
+      - internals/SIMULATION.md
+      - internals/EVALUATION.md
+      - internals/PERFORMANCE.md
+      - internals/RELEASES.md
