@@ -39,6 +39,7 @@ struct ClientLimits {
   OnWithheld on_withheld = OnWithheld::kDefault;
   bool guard_allows_missing_judges = false;
   std::optional<ConfidenceLevel> min_confidence{};
+  bool cancel_on_disconnect = false;
 };
 
 // By their names in requests, in lines of API keys and in node.yaml.

@@ -95,13 +95,17 @@ std::optional<Sheet> ReadSheet(const Roster& roster, const types::v1::Sheet& pro
 std::optional<Abstain> ReadAbstain(const types::v1::Abstain& proto) {
   const int reason = proto.reason();
   if (reason < types::v1::ABSTAIN_REASON_MODEL_FAILED ||
-      reason > types::v1::ABSTAIN_REASON_DECLINED) {
+      reason > types::v1::ABSTAIN_REASON_CANCELLED) {
+    return std::nullopt;
+  }
+  const std::optional<Cancellation> cancellation = FromProto(proto.cancellation());
+  if (reason == types::v1::ABSTAIN_REASON_CANCELLED ? !cancellation : proto.has_cancellation()) {
     return std::nullopt;
   }
   if (proto.detail().size() > limits::kMaxAbstainDetailBytes) return std::nullopt;
   if (!types::v1::AbstainCause_IsValid(proto.cause())) return std::nullopt;
   return Abstain{static_cast<AbstainReason>(reason), proto.detail(), ReadUsage(proto.usage()),
-                 static_cast<AbstainCause>(proto.cause())};
+                 static_cast<AbstainCause>(proto.cause()), cancellation};
 }
 
 bool IsBit(uint32_t value) { return value <= 1; }

@@ -99,6 +99,8 @@ struct PayloadWriter {
     out->mutable_abstain()->set_detail(abstain.detail);
     out->mutable_abstain()->set_cause(static_cast<types::v1::AbstainCause>(abstain.cause));
     SetUsage(abstain.usage, out->mutable_abstain());
+    if (!abstain.cancellation) return;
+    decentd::ToProto(*abstain.cancellation, out->mutable_abstain()->mutable_cancellation());
   }
 };
 
@@ -288,6 +290,21 @@ std::optional<Envelope> FromProto(types::v1::Envelope&& envelope) {
   if (kind < types::v1::KIND_QUERY || kind > types::v1::KIND_HEARTBEAT) return std::nullopt;
   return Envelope{static_cast<Kind>(kind), envelope.author(), std::move(*envelope.mutable_body()),
                   std::move(*envelope.mutable_signature())};
+}
+
+Cancellation SignCancellation(const Signer& client, const Digest& cluster_id, const RoundId& round) {
+  return {client.public_key(), client.Sign(kCancelKind, cluster_id, round.digest.View())};
+}
+
+void ToProto(const Cancellation& cancellation, types::v1::Cancellation* out) {
+  out->mutable_client_key()->assign(cancellation.client_key.View());
+  out->set_signature(cancellation.signature);
+}
+
+std::optional<Cancellation> FromProto(const types::v1::Cancellation& cancellation) {
+  const std::optional<PublicKey> key = PublicKey::FromBytes(cancellation.client_key());
+  if (!key) return std::nullopt;
+  return Cancellation{*key, cancellation.signature()};
 }
 
 Envelope SignQuery(const Signer& client, const Digest& cluster_id, const Query& query) {

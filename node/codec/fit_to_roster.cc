@@ -46,6 +46,7 @@ void VisitPayload(AnyPayload& payload, Visit& visit) {
     visit(Feature::kUsageDetails, usage.prompt_tokens, usage.completion_tokens,
           usage.cost_micro_usd, usage.elapsed_ms);
     visit(Feature::kAbstainCause, abstain->cause);
+    visit(Feature::kCancellation, abstain->cancellation);
   }
   if (auto* answer = std::get_if<Answer>(&payload)) {
     visit(Feature::kReview, answer->findings, answer->cut_findings);

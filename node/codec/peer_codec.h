@@ -57,4 +57,8 @@ Envelope SignStatement(const Signer& signer, const Roster& roster, NodeIndex sel
 }
 Envelope SignQuery(const Signer& client, const Digest& cluster_id, const Query& query);
 
+Cancellation SignCancellation(const Signer& client, const Digest& cluster_id, const RoundId& round);
+void ToProto(const Cancellation& cancellation, types::v1::Cancellation* out);
+std::optional<Cancellation> FromProto(const types::v1::Cancellation& cancellation);
+
 }  // namespace decentd

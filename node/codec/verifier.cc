@@ -156,10 +156,23 @@ std::variant<AnyVerified, FaultKind> Verifier::Decode(std::shared_ptr<const Enve
       std::optional<Propose> propose = DecodePropose(roster_, body);
       const NodeIndex author{static_cast<uint16_t>(envelope->author)};
       if (propose && !roster_.panel(propose->phase).Has(author)) return FaultKind::kWrongRole;
+      if (const Cancellation* cancellation = propose ? propose->cancellation() : nullptr) {
+        if (!VerifyCancellation(propose->round, *cancellation)) return FaultKind::kBadSignature;
+      }
       return made(std::move(propose));
     }
   }
   return FaultKind::kUndecodable;
+}
+
+std::optional<VerifiedCancellation> Verifier::VerifyCancellation(
+    const RoundId& round, const Cancellation& cancellation) const {
+  const auto& [key, signature] = cancellation;
+  if (!roster_.Allows(Feature::kCancellation) || signature.size() != kSignatureBytes ||
+      !scheme_.Verify(key, kCancelKind, roster_.cluster_id(), round.digest.View(), signature)) {
+    return std::nullopt;
+  }
+  return VerifiedCancellation(round, cancellation);
 }
 
 bool Verifier::IsSigned(const PublicKey& key, const Envelope& envelope) const {

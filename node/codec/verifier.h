@@ -47,6 +47,10 @@ class Verifier {
                                                          const Digest& digest,
                                                          std::vector<Verified<Votes>> votes) const;
 
+  // No value for a wrong signature, and under a roster without cancellations.
+  std::optional<VerifiedCancellation> VerifyCancellation(const RoundId& round,
+                                                         const Cancellation& cancellation) const;
+
   uint64_t signatures_verified() const { return signatures_verified_.load(); }
   const Roster& roster() const { return roster_; }
   const SignatureScheme& scheme() const { return scheme_; }

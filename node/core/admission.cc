@@ -102,7 +102,8 @@ void Admission::MakeRoomForQuery(NodeIndex opener, const RoundId& keep, size_t b
 void Admission::HoldEvent(NodeIndex from, const RoundId& round, NodeIndex author, Event event,
                           size_t bytes) {
   Entry& entry = Open(from, round);
-  entry.authors.Add(author);
+  // No node has signed a cancellation, so it is no reason to join.
+  if (!std::holds_alternative<event::CancellationReceived>(event)) entry.authors.Add(author);
   if (std::holds_alternative<event::SponsorReceived>(event)) {
     if (std::ranges::find(entry.sponsors, author) != entry.sponsors.end()) return;
     entry.sponsors.push_back(author);

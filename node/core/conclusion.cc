@@ -54,11 +54,17 @@ Conclusion Conclude(const Roster& roster, const Query& query, AgreedSets sets) {
   verdict.workers = static_cast<uint16_t>(roster.panel_size(Phase::kAnswer));
   verdict.evaluators = static_cast<uint16_t>(roster.panel_size(Phase::kSheet));
   verdict.rule = roster.parameters().rule;
-  if (verdict.answer_count < roster.minimum(Phase::kAnswer)) {
+  // One cancelled slot fails the round. Otherwise, the asker could remove a member from the result.
+  if (sets.has_cancelled_answer) {
+    verdict.outcome = Outcome::kCancelled;
+    sets.sheets.clear();
+  } else if (verdict.answer_count < roster.minimum(Phase::kAnswer)) {
     verdict.outcome = Outcome::kTooFewAnswers;
     sets.sheets.clear();
   } else if (query.judges_optional && NeedsNoJudges(roster, query, InputOf(roster, query, sets))) {
     sets.sheets.clear();
+  } else if (sets.has_cancelled_sheet) {
+    verdict.outcome = Outcome::kCancelled;
   } else if (CountUsable(sets.sheets) < roster.minimum(Phase::kSheet)) {
     verdict.outcome = Outcome::kTooFewSheets;
   }

@@ -23,6 +23,7 @@ struct AgreedSets {
   RoundId round{};
   std::vector<AgreedSlot<Answer>> answers{};
   std::vector<AgreedSlot<Sheet>> sheets{};
+  bool has_cancelled_answer = false, has_cancelled_sheet = false;
 };
 
 struct Conclusion {

@@ -70,6 +70,7 @@ struct Effects {
   bool start_sheet = false;          // call the judging model for the agreed answers
   std::vector<NodeIndex> prepare;    // certified answers that a judge can score in advance
   bool stop_models = false;          // cancel the model calls; their results are not needed
+  bool cancelled = false;            // forward the round's new cancellation
   bool finished = false;             // q equal Decisions and the whole bundle are available
   std::string halt;                  // the reason to stop voting, or empty
 };

@@ -24,6 +24,9 @@ struct DecisionReceived {
 struct CertificateReceived {
   VerifiedCertificate certificate;
 };
+struct CancellationReceived {
+  VerifiedCancellation cancellation;
+};
 // The end of a call to this node's answering or judging model.
 struct ModelFinished {
   Phase phase;
@@ -42,5 +45,6 @@ struct UnlinkedChanged {
 namespace decentd {
 using Event = std::variant<event::SponsorReceived, event::ProposeReceived, event::VotesReceived,
                            event::DecisionReceived, event::CertificateReceived,
-                           event::ModelFinished, event::TimerFired, event::UnlinkedChanged>;
+                           event::ModelFinished, event::TimerFired, event::UnlinkedChanged,
+                           event::CancellationReceived>;
 }  // namespace decentd

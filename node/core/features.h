@@ -43,6 +43,7 @@ enum class Feature : uint8_t {
   kChosenMembers,
   kReview,
   kCancellation,
+  kLoneMember,
 };
 
 // The treatment of a question or a roster that uses a feature which its version lacks.
@@ -86,6 +87,7 @@ inline constexpr FeatureRow kFeatures[] = {
     {Feature::kChosenMembers, 5, IfMissing::kReject, "a choice of members"},
     {Feature::kReview, 6, IfMissing::kReject, "a review"},
     {Feature::kCancellation, 6, IfMissing::kReject, "a cancellation"},
+    {Feature::kLoneMember, 6, IfMissing::kDrop, "one chosen member without its judge"},
 };
 
 constexpr const FeatureRow& RowOf(Feature feature) {

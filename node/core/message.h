@@ -188,7 +188,7 @@ enum class AbstainReason : uint8_t {
   kShuttingDown = 6,
   kQueueTimedOut = 7,  // no time was left after waiting in the node's queue
   kDeclined = 8,       // the model's server rejects the content
-  kCancelled = 9       // never sent: the round no longer needs the reply
+  kCancelled = 9       // the round no longer needs the reply; sent only with a Cancellation
 };
 
 // For metrics and programs, for example "timed_out".
@@ -239,11 +239,19 @@ struct Sheet {
 // Causes to which clients react.
 enum class AbstainCause : uint8_t { kOther = 0, kUnseenPicture, kTokenLimit, kContextLength };
 
+// A client's signature of a round's id. It counts only if the key is that of the round's Query.
+struct Cancellation {
+  PublicKey client_key{};
+  std::string signature{};
+};
+inline constexpr std::string_view kCancelKind = "cancel";  // in the signed bytes
+
 struct Abstain {
   AbstainReason reason = AbstainReason::kModelFailed;
   std::string detail;
   Usage usage{};  // of the attempts that failed
   AbstainCause cause = AbstainCause::kOther;  // read it with CauseOf
+  std::optional<Cancellation> cancellation{};
 };
 
 // Under rosters without Feature::kAbstainCause, these beginnings of `detail` name the cause.
@@ -277,6 +285,10 @@ struct Propose {
   Phase phase = Phase::kAnswer;
   Payload payload;
   bool usable() const { return !std::holds_alternative<Abstain>(payload); }
+  const Cancellation* cancellation() const {  // null unless the slot is cancelled
+    const auto* abstain = std::get_if<Abstain>(&payload);
+    return abstain != nullptr && abstain->cancellation ? &*abstain->cancellation : nullptr;
+  }
 };
 
 // A set of binary values as a mask: 1 = {0}, 2 = {1}, 3 = {0, 1}.

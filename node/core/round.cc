@@ -47,7 +47,9 @@ Effects Round::Start(bool sponsor) {
   out.notices.push_back({.type = Notice::Type::kAdmitted});
   sponsored_ = sponsor;
   if (sponsor) out.say.push_back(Sponsor{id_});
-  answers_.Enter([this](const Propose& propose) { return ValidAnswer(*query_, propose); }, out);
+  answers_.Enter(
+      [this](const Propose& one) { return ValidAnswer(*query_, one) && ValidCancellation(one); },
+      out);
   out.start_answer = roster_.panel(Phase::kAnswer).Has(self_);
   Advance(out);
   Collect(out);
@@ -141,7 +143,32 @@ void Round::On(const event::ProposeReceived& e, Effects& out) {
   }
   set(phase).OnPropose(e.propose, out);
   // Only events in the journal may change the round, so repeated messages do not count as news.
-  if (out.accepted) Heard(author, out);
+  if (!out.accepted) return;
+  Heard(author, out);
+  if (const Cancellation* cancellation = e.propose->cancellation()) Cancel(*cancellation, out);
+}
+
+void Round::Cancel(const Cancellation& cancellation, Effects& out) {
+  if (cancellation_ || !IsOfAsker(cancellation)) return;
+  cancellation_ = cancellation;
+  out.accepted = out.cancelled = out.stop_models = true;
+}
+
+// The cancelled slot leaves no later than the model's reply would have. If this reply would have
+// counted, the slot therefore counts, and fails the round. A node that only stopped its model would
+// let the others decide without it.
+void Round::CancelOwnSlot(Effects& out) {
+  out.start_answer = out.start_sheet = false;
+  out.prepare.clear();
+  if (!NeedsAnswer() && !NeedsSheet()) return;
+  Abstain abstain{AbstainReason::kCancelled, "cancelled by the asker"};
+  abstain.cancellation = cancellation_;
+  On(event::ModelFinished{NeedsAnswer() ? Phase::kAnswer : Phase::kSheet, abstain}, out);
+}
+
+// Anyone can sign a round's id with a key of their own.
+bool Round::ValidCancellation(const Propose& propose) const {
+  return propose.cancellation() == nullptr || IsOfAsker(*propose.cancellation());
 }
 
 void Round::On(const event::VotesReceived& e, Effects& out) {
@@ -232,6 +259,7 @@ void Round::Heard(NodeIndex author, Effects& out) {
 void Round::Advance(Effects& out) {
   if (answers_.ended() && !answers_done_) EndAnswers(out);
   if (sheets_.ended() && !verdict_) SayDecision(Conclude(roster_, *query_, Sets()).verdict, out);
+  if (cancellation_) CancelOwnSlot(out);
   CountDecisions(out);
 }
 
@@ -252,7 +280,7 @@ void Round::EndAnswers(Effects& out) {
 
 bool Round::ValidSheet(const Propose& propose) const {
   const Sheet* sheet = std::get_if<Sheet>(&propose.payload);
-  if (sheet == nullptr) return true;  // an Abstain
+  if (sheet == nullptr) return ValidCancellation(propose);  // an Abstain
   if (sheet->answers != answers_digest_) return false;
   return std::equal(sheet->entries.begin(), sheet->entries.end(), usable_answers_.begin(),
                     usable_answers_.end(),
@@ -266,6 +294,8 @@ const Answer& Round::AnswerOf(NodeIndex author) const {
 
 AgreedSets Round::Sets() const {
   AgreedSets sets{id_};
+  sets.has_cancelled_answer = answers_.cancelled();
+  sets.has_cancelled_sheet = sheets_.ended() && sheets_.cancelled();
   for (const auto& [author, digest] : agreed_answers_) {
     const bool usable = std::ranges::binary_search(usable_answers_, author);
     sets.answers.push_back({author, digest, usable ? &AnswerOf(author) : nullptr});

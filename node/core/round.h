@@ -53,6 +53,9 @@ class Round {
   const Verified<Query>& query() const { return query_; }
   bool finished() const { return finished_; }
   bool silent() const { return silent_; }
+  // The asker's, if this node knows it. The round is still decided if no cancelled slot is agreed.
+  const std::optional<Cancellation>& cancellation() const { return cancellation_; }
+  bool IsOfAsker(const Cancellation& one) const { return one.client_key == query_->client_key; }
 
   // The messages that this node has, for other nodes and for the bundle.
   const std::map<NodeIndex, Verified<Sponsor>>& sponsors() const { return sponsors_; }
@@ -93,6 +96,11 @@ class Round {
   void On(const event::ModelFinished& e, Effects& out);
   void On(const event::TimerFired& e, Effects& out);
   void On(const event::UnlinkedChanged& e, Effects& out);
+  void On(const event::CancellationReceived& e, Effects& out) { Cancel(*e.cancellation, out); }
+
+  void Cancel(const Cancellation& cancellation, Effects& out);
+  void CancelOwnSlot(Effects& out);
+  bool ValidCancellation(const Propose& propose) const;  // also true without one
 
   SetAgreement& set(Phase phase) { return phase == Phase::kAnswer ? answers_ : sheets_; }
   void Heard(NodeIndex author, Effects& out);
@@ -112,6 +120,7 @@ class Round {
   const NodeIndex self_;
   SetAgreement answers_, sheets_;
   bool silent_ = false;
+  std::optional<Cancellation> cancellation_;
 
   std::map<NodeIndex, Verified<Sponsor>> sponsors_;
   std::map<NodeIndex, VotesBySeq> votes_;

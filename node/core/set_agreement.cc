@@ -174,6 +174,8 @@ void SetAgreement::AdvanceMember(NodeIndex author, Member& member, Effects& out)
   }
   if (entered_) member.agreement.Propose(true, out);
   const Verified<Propose>* payload = member.broadcast.payload();
+  cancelled_ |= payload != nullptr && (*payload)->cancellation() != nullptr &&
+                member.agreement.decided() == true;
   if (payload != nullptr && !member.prepared) {
     member.prepared = true;
     if (phase_ == Phase::kAnswer && (*payload)->usable()) out.prepare.push_back(author);
@@ -214,7 +216,8 @@ NodeSet SetAgreement::Missing() const {
 void SetAgreement::MaybeClose(Effects& out) {
   const NodeSet missing = Missing();
   if (!entered_ || missing.Empty()) return;
-  Closed why = Closed::kNone;
+  // After a cancelled slot, the other slots cannot change the outcome.
+  Closed why = cancelled_ ? Closed::kSoft : Closed::kNone;
   if (hard_passed_) {
     why = Closed::kHard;
   } else if (GateHolds()) {

@@ -40,6 +40,7 @@ class SetAgreement {
   // True if all slots are decided, and the payload and certificate of each slot with 1 are
   // available.
   bool ended() const { return ended_; }
+  bool cancelled() const { return cancelled_; }  // a cancelled slot is in the set
   // Why this node gave input 0, or kNone.
   Closed closed() const { return closed_; }
   // The slots that were decided with 1, ascending. REQUIRES: ended().
@@ -96,6 +97,7 @@ class SetAgreement {
   bool absence_passed_ = false;  // its timer has fired, and no missing author was heard since
   Closed closed_ = Closed::kNone;
   bool ended_ = false;
+  bool cancelled_ = false;
 };
 
 }  // namespace decentd

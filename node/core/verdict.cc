@@ -7,7 +7,7 @@ namespace {
 
 constexpr uint8_t kVerdictVersion = 1;
 
-bool IsOutcome(uint8_t v) { return v >= 1 && v <= static_cast<uint8_t>(Outcome::kTooFewSheets); }
+bool IsOutcome(uint8_t v) { return v >= 1 && v <= static_cast<uint8_t>(Outcome::kCancelled); }
 bool IsRule(uint8_t v) { return !RuleName(static_cast<Rule>(v)).empty(); }
 
 }  // namespace
@@ -20,6 +20,8 @@ std::string_view OutcomeName(Outcome outcome) {
       return "too_few_answers";
     case Outcome::kTooFewSheets:
       return "too_few_sheets";
+    case Outcome::kCancelled:
+      return "cancelled";
   }
   return "unknown";
 }

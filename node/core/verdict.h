@@ -13,8 +13,8 @@
 
 namespace decentd {
 
-enum class Outcome : uint8_t { kDecided = 1, kTooFewAnswers = 2, kTooFewSheets = 3 };
-std::string_view OutcomeName(Outcome outcome);  // "decided", "too_few_answers", "too_few_sheets"
+enum class Outcome : uint8_t { kDecided = 1, kTooFewAnswers = 2, kTooFewSheets = 3, kCancelled = 4 };
+std::string_view OutcomeName(Outcome outcome);  // "decided", "too_few_answers", ...
 
 // The slots of a phase that were decided with 1, ascending by author, and the digests of their
 // payloads.

@@ -32,6 +32,20 @@ class Verified {
   Digest body_digest_;
 };
 
+// The key has signed it for this round. The round checks whether this key has asked.
+class VerifiedCancellation {
+ public:
+  const RoundId& round() const { return round_; }
+  const Cancellation& operator*() const { return value_; }
+
+ private:
+  friend class Verifier;
+  VerifiedCancellation(RoundId round, Cancellation value)
+      : round_(round), value_(std::move(value)) {}
+  RoundId round_;
+  Cancellation value_;
+};
+
 // q Votes by distinct authors. Each contains an Echo of `digest` for `slot`.
 class VerifiedCertificate {
  public:

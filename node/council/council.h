@@ -44,6 +44,13 @@ struct RoundEvent {
   bool last() const { return type == Type::kCertified || type == Type::kGivenUp; }
 };
 
+// Why a round cannot be decided unless something changes. One node's view, without a proof.
+struct Obstacle {
+  std::string code{};  // of the API's error; empty: there is none
+  std::string message{};
+};
+inline constexpr char kNoQuorum[] = "no_quorum";
+
 struct RoundSummary {
   enum class State : uint8_t { kRunning = 1, kDecided = 2, kFailed = 3, kUndecided = 4 };
   RoundId id;
@@ -60,6 +67,12 @@ struct RoundSummary {
   uint64_t bundle_bytes = 0;
   NodeSet workers, evaluators;  // of a running round: who takes part
   std::string confidence{};     // name of the level, or empty; the API adds it from the proof
+  // Of a running round:
+  PublicKey asker{};       // has signed the query
+  bool cancelled = false;  // this node holds the asker's cancellation
+  bool stranded = false;   // expired before enough nodes joined, so it uses no client's limit
+  bool queued = false;     // this node's call for an answer has not begun; only from GetRound
+  Obstacle obstacle{};
 };
 
 // One roster that a node has adopted, as it sees it.
@@ -120,6 +133,8 @@ struct NodeStatus {
   // Each of these members is the only connection between some other reachable members.
   std::vector<std::string> hubs{};
   std::string answer_provider{}, judge_provider{};  // of this node; empty without the model
+  // Why no new round could end. Empty with a quorum, and while the node's links are coming up.
+  std::string no_quorum{};
 };
 
 struct StoredEvidence {
@@ -147,6 +162,14 @@ class Council {
   // known is OK; RESOURCE_EXHAUSTED (budget), DEADLINE_EXCEEDED (expired), FAILED_PRECONDITION
   // (this node does not vote now), INVALID_ARGUMENT.
   virtual void Submit(Verified<Query> query, std::function<void(absl::StatusOr<RoundId>)> done) = 0;
+
+  // `done` once the cancellation is durable here, or if the round has ended. NOT_FOUND,
+  // PERMISSION_DENIED (not the asker's signature), UNIMPLEMENTED (the roster is too old).
+  virtual void Cancel(const Digest& /*cluster_id*/, const RoundId& /*round*/,
+                      const std::string& /*signature*/,
+                      const std::function<void(absl::StatusOr<RoundId>)>& done) {
+    done(absl::UnimplementedError("this council cannot cancel rounds"));
+  }
 
   // Calls on_event for every event with seq > after_seq, past and future, in order, on any thread.
   // NOT_FOUND for a round this node has not heard of, FAILED_PRECONDITION for one that it gave up:

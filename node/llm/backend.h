@@ -67,6 +67,7 @@ struct ModelCall {
   // Receives each failure after which the call continues, on the backend's thread. Can be empty.
   std::function<void(const Abstain&)> on_retry{};
   TextSoFar on_text{};
+  bool background = false;  // as in CallSchedule
 };
 
 // Whether the call belongs to the judging of answers.
@@ -119,6 +120,9 @@ class Backend {
   virtual void Complete(CallId id, ModelCall call, CallDone done) = 0;
   // Ends the call asynchronously with kModelFailed. Ignores unknown ids.
   virtual void Cancel(CallId id) = 0;
+  // As in Models. Both ignore unknown ids.
+  virtual void LimitRetries(CallId /*id*/) {}
+  virtual bool IsQueued(CallId /*id*/) { return false; }
   // The changes to requests that the model's server has rejected. One line for each change, such as
   // `gpt-5: temperature: omitted ("Unsupported value")`.
   virtual std::vector<std::string> adaptations() const { return {}; }

@@ -22,6 +22,7 @@ struct CallSchedule {
   int64_t round_started_unix_ms = 0;
   // From the request on. Soon afterwards, the phase ends without this node.
   std::chrono::milliseconds time_limit{120'000};
+  bool background = false;  // a row of a table, for which no person waits
 };
 
 // Receives the whole answer so far, without thoughts, on the backend's thread. A later text can
@@ -94,6 +95,10 @@ class Models {
   virtual void PrepareJudge(JudgeRequest one_answer) = 0;
   // Cancels the calls of a round and deletes its prepared judgements.
   virtual void Cancel(const RoundId& round) = 0;
+  // The other members suffice for this phase, so a call ends if its provider has failed twice.
+  virtual void LimitRetries(const RoundId& /*round*/, Phase /*phase*/) {}
+  // Whether the round's call for an answer waits for its first turn.
+  virtual bool IsQueued(const RoundId& /*round*/) { return false; }
   // The changes to requests that the models' servers have rejected. One line for each, for people.
   virtual std::vector<std::string> adaptations() const { return {}; }
   virtual ModelErrors errors() const { return {}; }

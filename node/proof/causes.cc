@@ -91,6 +91,7 @@ std::vector<Cause> CausesOf(const Roster& roster, Phase phase,
 }
 
 std::vector<Cause> CausesOf(const CheckedBundle& bundle, Phase phase) {
+  if (bundle.verdict.outcome == Outcome::kCancelled) return {};  // no member is to blame
   if (phase == Phase::kAnswer && !bundle.query.candidates.empty()) return {};
   if (phase == Phase::kAnswer) return CausesOf(bundle.roster, phase, bundle.answers);
   if (!PhaseRan(bundle.verdict, phase)) return {};
@@ -119,6 +120,7 @@ std::string DescribeCauses(const std::vector<Cause>& causes, const Roster& roste
 
 std::string DescribeShortfall(const CheckedBundle& bundle) {
   const Verdict& verdict = bundle.verdict;
+  if (verdict.outcome == Outcome::kCancelled) return "cancelled by the asker";
   const Phase phase = FailedPhase(verdict.outcome);
   const bool answers = phase == Phase::kAnswer;
   return absl::StrCat("too few ", answers ? "answers: " : "score sheets: ",
@@ -128,6 +130,7 @@ std::string DescribeShortfall(const CheckedBundle& bundle) {
 }
 
 std::string WhyFailed(const CheckedBundle& bundle) {
+  if (bundle.verdict.outcome == Outcome::kCancelled) return DescribeShortfall(bundle);
   const Phase phase = FailedPhase(bundle.verdict.outcome);
   return absl::StrCat(DescribeShortfall(bundle), "; ",
                       DescribeCauses(CausesOf(bundle, phase), bundle.roster, phase));

@@ -81,6 +81,7 @@ Delivery DeliveryOfFailure(const CheckedBundle& bundle) {
       return {kTokenLimit};
   }
   Delivery delivery{.ending = kFailed, .cause = WhyFailed(bundle)};
+  if (bundle.verdict.outcome == Outcome::kCancelled) return delivery;
   if (FailedWithoutSight(bundle)) delivery.ending = kPictureUnseen;
   if (MembersAgree(bundle, WithCause(AbstainCause::kContextLength))) delivery.ending = kTooLong;
   return delivery;

@@ -14,6 +14,9 @@ inline size_t WinnerIn(const AggregateResult& result) { return result.ranking.fr
 
 // The judges are not asked if answers are missing, or if equal answers have decided the round.
 inline bool PhaseRan(const Verdict& verdict, Phase phase) {
+  if (verdict.outcome == Outcome::kCancelled && phase == Phase::kSheet) {
+    return verdict.sheets != DigestOfSet({});
+  }
   return phase == Phase::kAnswer ||
          (verdict.outcome != Outcome::kTooFewAnswers && !verdict.unjudged());
 }

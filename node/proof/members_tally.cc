@@ -49,7 +49,8 @@ Part PartOfMember(const CheckedBundle& proof, Phase phase, NodeIndex member, boo
   part.counts[kRounds] = 1;
   part.counts[kDecided] = proof.aggregate.has_value();
   part.counts[kNotNeeded] = !needed;
-  part.counts[kMissing] = needed && (propose == nullptr || !propose->usable());
+  part.counts[kMissing] = needed && proof.verdict.outcome != Outcome::kCancelled &&
+                          (propose == nullptr || !propose->usable());
   if (propose == nullptr) return part;
   part.model = ModelNamedIn(*propose);
   CountUsage(*propose, part.counts);

@@ -122,6 +122,10 @@ class BundleChecker {
       if (!out_.roster.panel(s.slot.phase).Has(s.slot.author)) {
         return Failed(kCheck, absl::StrCat(what, " is of no member of this round's committee"));
       }
+      if (const Cancellation* cancellation = (*propose)->cancellation();
+          cancellation != nullptr && cancellation->client_key != out_.query.client_key) {
+        return Failed(kCheck, absl::StrCat(what, " is cancelled by another key than the query's"));
+      }
       const bool is_answer = s.slot.phase == Phase::kAnswer;
       (is_answer ? out_.answers : out_.sheets).emplace_back(s.slot.author, **propose);
       (is_answer ? answer_set_ : sheet_set_).emplace_back(s.slot.author, propose->body_digest());
@@ -207,11 +211,13 @@ class BundleChecker {
       sets_.answers.push_back({author, answer_set_[sets_.answers.size()].second,
                                std::get_if<Answer>(&propose.payload)});
       if (propose.usable()) authors.push_back(author);
+      sets_.has_cancelled_answer |= propose.cancellation() != nullptr;
     }
     size_t scored = 0;
     for (const auto& [author, propose] : out_.sheets) {
       const auto* sheet = std::get_if<Sheet>(&propose.payload);
       sets_.sheets.push_back({author, sheet_set_[sets_.sheets.size()].second, sheet});
+      sets_.has_cancelled_sheet |= propose.cancellation() != nullptr;
       if (sheet == nullptr) continue;
       const std::string what = SlotName(out_.roster, {Phase::kSheet, author});
       if (sheet->answers != out_.verdict.answers) {

@@ -71,6 +71,8 @@ void Append(const Event& event, store::v1::JournalRecord* record) {
           for (const auto& votes : e.certificate.votes()) {
             decentd::ToProto(*votes.envelope(), c->add_votes());
           }
+        } else if constexpr (std::is_same_v<T, event::CancellationReceived>) {
+          decentd::ToProto(*e.cancellation, out->mutable_cancellation());
         } else if constexpr (std::is_same_v<T, event::ModelFinished>) {
           out->mutable_model_result()->set_phase(ToProto(e.phase));
           out->mutable_model_result()->set_payload(EncodeBody(Propose{{}, e.phase, e.payload}));
@@ -151,6 +153,13 @@ absl::StatusOr<std::vector<Entry>> Decode(const store::v1::JournalRecord& record
             {static_cast<TimerType>(t.type()),
              {FromProto(t.phase()), NodeIndex{static_cast<uint16_t>(t.slot())}},
              t.number()}});
+        break;
+      }
+      case Proto::kCancellation: {
+        const auto verified = verifier.VerifyCancellation(
+            round, decentd::FromProto(proto.cancellation()).value_or(Cancellation{}));
+        if (!verified) return Damaged("a cancellation that does not verify");
+        entry = Event(event::CancellationReceived{*verified});
         break;
       }
       case Proto::kUnlinked:
