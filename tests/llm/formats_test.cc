@@ -128,6 +128,11 @@ TEST_F(OpenAiTest, TheCostFollowsEachWayOfCounting) {
   }
 }
 
+TEST_F(OpenAiTest, ARequestAsksForOneAnswer) {
+  options_.extra_body = R"({"n":2})";
+  EXPECT_FALSE(BodyOf(CallFor("?")).contains("n"));
+}
+
 TEST_F(OpenAiTest, TheWholePromptSelectsThePrice) {
   const auto cost = [&](json prompt, const char* more = "{}") {
     json body = json::parse(ReplyBody("x"));

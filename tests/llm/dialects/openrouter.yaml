@@ -79,3 +79,12 @@ examples:
         body: {error: {code: 429, message: "Rate limit exceeded: free-models-per-day. Add 10 credits to
                        unlock 1000 free model requests per day"}}
     result: {failure: other}
+
+  - about: Only the provider's own reason shows that the token limit has cut a call.
+    call: {tools: [run], max_tokens: 16}
+    calls: 2
+    exchange:
+      - body: {choices: [{message: &cut_call {tool_calls: [{function: {name: run, arguments: '{"a'}}]},
+                          finish_reason: tool_calls, native_finish_reason: length}]}
+      - body: {choices: [{delta: *cut_call, finish_reason: tool_calls, native_finish_reason: max_output_tokens}]}
+    result: {failure: token_limit}

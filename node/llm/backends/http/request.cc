@@ -175,6 +175,7 @@ ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
   if (!sampling.seed) sampling.seed = options.seed;
   Ordered extra =
       options.extra_body.empty() ? Ordered::object() : ParseJson<Ordered>(options.extra_body);
+  extra.erase("n");  // further answers would be paid, and mixed into the stream of the first
   if (format.name != "openai") TakeChatFields(extra, sampling);
   const bool sends_tools = !call.conversation->offer.tools.empty() && !needs.Has(Quirk::kNoTools);
   const std::string extra_effort = FitExtraEffort(learnt, sends_tools, extra);

@@ -59,7 +59,9 @@ void JoinChunk(Json chunk, Json& whole) {
   if (!choice.is_object()) return;
   const auto add = [&](const Json& part) {
     Json& joined = whole["choices"][0];
-    if (!TextAt(part, {"finish_reason"}).empty()) joined["finish_reason"] = part["finish_reason"];
+    for (const char* name : {"finish_reason", "native_finish_reason"}) {
+      if (!TextAt(part, {name}).empty()) joined[name] = part[name];
+    }
     for (const char* name : {"content", "reasoning_content", "reasoning", "thinking", "refusal"}) {
       if (const Json* more = MemberAt(part, {"delta", name})) {
         AppendToMember(joined["delta"], name, ContentText(*more));
@@ -92,6 +94,9 @@ std::optional<RawReply> Read(const Json& body) {
   RawReply reply{ContentText(ValueAt(message, {"content"})), ReadChatCalls(message)};
   reply.reason = TextAt(choice, {"finish_reason"}) + TextAt(choice, {"finish_reason", "type"});
   reply.ending = ReadEnding(reply.reason);
+  // OpenRouter also reports "tool_calls" for a call that the token limit has cut.
+  if (ReadEnding(TextAt(choice, {"native_finish_reason"})) == Ending::kCut)
+    reply.ending = Ending::kCut;
   reply.refusal = TextAt(message, {"refusal"});
   reply.has_thoughts = !ItemsAt(message, {"content"}).empty();
   for (const char* name : {"reasoning_content", "reasoning", "thinking"}) {
