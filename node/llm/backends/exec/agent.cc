@@ -9,8 +9,10 @@
 #include <utility>
 
 #include "crypto/digest.h"
+#include "node/llm/backends/http/rejections.h"
 #include "node/llm/backends/prompt.h"
 #include "node/text/text.h"
+#include "re2/re2.h"
 
 namespace decentd::llm {
 namespace {
@@ -18,6 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr size_t kMaxAgentErrorBytes = 250;
+constexpr size_t kMaxCatalogBytes = 16u << 20;
 // The variables that an agent receives from the node, in upper or lower case.
 constexpr const char* kAgentVariables[] = {"TZ",          "LANG",       "LC_*",
                                            "HTTPS_PROXY", "HTTP_PROXY", "ALL_PROXY",
@@ -100,17 +103,32 @@ std::string NoLoginError(const PlanAgent& agent, std::string_view words) {
   return Concat(agent.name, " is not logged in to a plan; run '", agent.login, "' (", words, ")");
 }
 
-std::string AgentError(const PlanAgent& agent, const std::string& error) {
-  const std::string words = OneLine(error, kMaxAgentErrorBytes), lower = LowerCase(error);
-  if (ContainsAny(lower, {"hit your", "usage limit", "limit reached", "out of extra usage",
-                          "out of usage", "out of credits", "quota exceeded"})) {
-    return Concat("the plan of ", agent.name, " is used up: ", words);
+// Agents quote their service, so the table for servers applies. Only the words about a plan and a
+// login are their own.
+ReplyProblem AgentProblem(const PlanAgent& agent, const AgentOutcome& outcome) {
+  using enum ProblemKind;
+  static const re2::RE2 quoted_status(R"((?:error|status):? ([45]\d\d)\b)");
+  const std::string words = OneLine(outcome.error, kMaxAgentErrorBytes);
+  ErrorFacts facts{outcome.status >= 400 ? outcome.status : 400, LowerCase(outcome.error)};
+  re2::RE2::PartialMatch(facts.words, quoted_status, &facts.status);
+  const bool refuses = ReadEnding(outcome.reply.reason) == Ending::kFiltered;
+  const ProblemKind kind = refuses ? kContentFilter : Diagnose(facts, {}).kind;
+  const std::string report = Concat(agent.name, " reports: ", words);
+  if (kind == kContentFilter || kind == kPromptTooLong) return {kind, report};
+  if (ContainsAny(facts.words, {"temporar", "not your usage", "rate limit reached", "overloaded",
+                                "high demand", "at capacity", "stream disconnected"})) {
+    return {kRepeatable, report};
   }
-  if (ContainsAny(lower, {"/login", "not logged in", "sign in again", "log in again",
-                          "failed to authenticate", "401 unauthorized", "unauthorized (401)"})) {
-    return NoLoginError(agent, words);
+  if (ContainsAny(facts.words, {"hit your", "usage limit", "limit reached", "out of extra usage",
+                                "out of usage", "out of credits", "quota exceeded"})) {
+    return {kPermanent, Concat("the plan of ", agent.name, " is used up: ", words)};
   }
-  return Concat(agent.name, " reports: ", words);
+  if (facts.status == 401 || ContainsAny(facts.words, {"/login", "not logged in", "sign in again",
+                                                       "log in again", "failed to authenticate",
+                                                       "401 unauthorized", "unauthorized (401)"})) {
+    return {kPermanent, NoLoginError(agent, words)};
+  }
+  return {IsPassing(kind) ? kRepeatable : kPermanent, report};
 }
 
 }  // namespace
@@ -129,11 +147,12 @@ fs::path LoginFolder(const char* variable, const char* below_home) {
 
 absl::StatusOr<std::unique_ptr<ChildProcess>> StartAgent(const ExecBackend& options,
                                                          const ModelCall& call,
+                                                         const std::optional<std::string>& catalog,
                                                          std::unique_ptr<ScratchDirectory>& home) {
   const PlanAgent& agent = *PlanAgentNamed(options.agent);
-  AgentPrompt prompt = AgentPromptOf(call);
+  AgentPrompt prompt = catalog ? AgentPromptOf(call) : AgentPrompt{};
   const absl::StatusOr<AgentSetup> setup =
-      DialectOf(agent).set_up(options.model, prompt.instructions);
+      DialectOf(agent).set_up(options.model, prompt.instructions, catalog.value_or(""));
   if (!setup.ok()) {
     return absl::UnauthenticatedError(NoLoginError(agent, MessageOf(setup.status())));
   }
@@ -146,12 +165,13 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> StartAgent(const ExecBackend& opti
 
   std::vector<std::string> command = options.command;
   command[0] = AgentProgramAt(command[0]);
-  command.insert(command.end(), setup->arguments.begin(), setup->arguments.end());
+  const auto& arguments = catalog ? setup->arguments : DialectOf(agent).catalog_arguments;
+  command.insert(command.end(), arguments.begin(), arguments.end());
   Surroundings surroundings{folder / "work", AgentVariables(command[0], folder)};
   surroundings.variables.insert(surroundings.variables.end(), setup->variables.begin(),
                                 setup->variables.end());
-  return ChildProcess::Start(command, std::move(prompt.conversation), options.output_limit,
-                             &surroundings);
+  return ChildProcess::Start(command, std::move(prompt.conversation),
+                             catalog ? options.output_limit : kMaxCatalogBytes, &surroundings);
 }
 
 std::optional<CallResult> ReadAgentReply(const ExecBackend& options, const ModelCall& call,
@@ -159,11 +179,17 @@ std::optional<CallResult> ReadAgentReply(const ExecBackend& options, const Model
   const PlanAgent& agent = *PlanAgentNamed(options.agent);
   std::optional<AgentOutcome> outcome = DialectOf(agent).read(output);
   if (!outcome) return std::nullopt;
-  if (!outcome->error.empty()) {
-    return Failure(AbstainReason::kModelFailed, AgentError(agent, outcome->error));
-  }
+  // An agent's own figure is a list price, whether or not the plan bills the call. Bills recognise
+  // a plan by the model's name.
+  outcome->reply.usage.cost_micro_usd = 0;
   outcome->reply.model = Concat(agent.name, "/", options.model);
-  outcome->reply.usage.cost_micro_usd = 0;  // the plan has a fixed price
+  if (!outcome->error.empty()) {
+    const ReplyProblem problem = AgentProblem(agent, *outcome);
+    CallFailure failure = FailureOf(problem);
+    if (IsPassing(problem.kind)) failure.kind = FailureKind::kFailing;
+    if (outcome->reply.usage.prompt_tokens > 0u) failure.usage = outcome->reply.usage;
+    return failure;
+  }
   return CleanOnlyReply(call, std::move(outcome->reply));
 }
 

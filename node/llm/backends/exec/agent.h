@@ -33,6 +33,7 @@ struct AgentSetup {
 struct AgentOutcome {
   RawReply reply{};
   std::string error{};  // in the agent's words; empty after a success
+  long status = 0;      // of its service, if the agent reports it
 };
 
 // The differences between the agents.
@@ -41,9 +42,12 @@ struct AgentDialect {
   // Whether the user has a stored login of a plan. Only the agent can find out if it is valid.
   bool (*has_login)();
   // UNAUTHENTICATED if the agent must not start with the stored login.
-  absl::StatusOr<AgentSetup> (*set_up)(const std::string& model, const std::string& instructions);
+  absl::StatusOr<AgentSetup> (*set_up)(const std::string& model, const std::string& instructions,
+                                       std::string_view catalog);
   // No value if the output has no result.
   std::optional<AgentOutcome> (*read)(std::string_view output);
+  // Optional: with these arguments, the agent prints the `catalog` of its models.
+  std::vector<std::string> catalog_arguments{};
 };
 
 const AgentDialect& ClaudeCodeDialect();
@@ -53,11 +57,13 @@ const AgentDialect& DialectOf(const PlanAgent& agent);
 // The absolute path in the variable, or else this folder in the user's home folder.
 std::filesystem::path LoginFolder(const char* variable, const char* below_home);
 
-// The two functions below require options.agent. `home` must outlive the process.
+// The two functions below require options.agent. `home` must outlive the process. Without a
+// `catalog`, the process only prints it.
 absl::StatusOr<std::unique_ptr<ChildProcess>> StartAgent(const ExecBackend& options,
                                                          const ModelCall& call,
+                                                         const std::optional<std::string>& catalog,
                                                          std::unique_ptr<ScratchDirectory>& home);
-// No value if the agent has reported no result.
+// No value if the agent has reported no result. A temporary failure has the kind kFailing.
 std::optional<CallResult> ReadAgentReply(const ExecBackend& options, const ModelCall& call,
                                          std::string_view output);
 

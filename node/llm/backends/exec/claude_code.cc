@@ -25,7 +25,8 @@ bool HasClaudeLogin() {
   return !ClaudeToken().empty() || exists(ClaudeFolder() / ".credentials.json", ignored);
 }
 
-absl::StatusOr<AgentSetup> SetUpClaude(const std::string& model, const std::string& instructions) {
+absl::StatusOr<AgentSetup> SetUpClaude(const std::string& model, const std::string& instructions,
+                                       std::string_view /*catalog*/) {
   AgentSetup setup;
   setup.arguments = {"--print",
                      "--output-format=json",
@@ -61,7 +62,7 @@ std::optional<AgentOutcome> ReadClaude(std::string_view output) {
   const std::string text = TextAt(result, {"result"});
   if (ValueAt(result, {"is_error"}) == true) {
     outcome.error = text.empty() ? "no reply: " + TextAt(result, {"subtype"}) : text;
-    return outcome;
+    outcome.status = static_cast<long>(CountAt(result, {"api_error_status"}).value_or(0));
   }
   outcome.reply.text = text;
   outcome.reply.reason = TextAt(result, {"stop_reason"});

@@ -46,48 +46,75 @@ unbounded_connection_retries = false
 view_image = false
 )";
 
-std::filesystem::path CodexLoginFile() {
-  return LoginFolder(kCodexFolderVariable, ".codex") / "auth.json";
+std::filesystem::path CodexFile(const char* name) {
+  return LoginFolder(kCodexFolderVariable, ".codex") / name;
+}
+
+nlohmann::json ReadCodexFile(const char* name) {
+  std::ostringstream text;
+  text << std::ifstream(CodexFile(name)).rdbuf();
+  return ParseJson<nlohmann::json>(text.str());
 }
 
 // The same file can contain an API key, which Codex would use and bill.
 bool HasCodexLogin() {
-  std::ostringstream text;
-  text << std::ifstream(CodexLoginFile()).rdbuf();
-  const auto login = ParseJson<nlohmann::json>(text.str());
+  const auto login = ReadCodexFile("auth.json");
   const std::string mode = TextAt(login, {"auth_mode"});
   return MemberAt(login, {"tokens"}) != nullptr &&
          (mode.empty() ? MemberAt(login, {"OPENAI_API_KEY"}) == nullptr : mode == "chatgpt");
 }
 
-// Codex's own description of a model adds tools that no setting removes, such as apply_patch.
-std::string CodexCatalog(const std::string& model, const std::string& instructions) {
+// The entry with the longest name that begins the model's. Codex's cache has the models that are
+// newer than its program.
+nlohmann::json OwnCodexEntry(const std::string& model, std::string_view catalog) {
+  auto best = nlohmann::json::object();
+  for (const auto& list :
+       {ParseJson<nlohmann::json>(catalog), ReadCodexFile("models_cache.json")}) {
+    for (const auto& entry : ItemsAt(list, {"models"})) {
+      const std::string name = TextAt(entry, {"slug"});
+      if (model.starts_with(name) && name.size() > TextAt(best, {"slug"}).size()) best = entry;
+    }
+  }
+  return best;
+}
+
+// Codex's own entry selects the protocol that its service expects for the model. It also adds
+// instructions, a tier that uses more of the plan, and tools that no setting removes.
+std::string CodexCatalog(const std::string& model, const std::string& instructions,
+                         std::string_view catalog) {
   using Json = nlohmann::json;
-  const Json entry = {{"slug", model},
-                      {"display_name", model},
-                      {"base_instructions", instructions},
-                      {"shell_type", "disabled"},
-                      {"experimental_supported_tools", Json::array()},
-                      {"supported_reasoning_levels", Json::array()},
-                      {"supports_parallel_tool_calls", false},
-                      {"support_verbosity", false},
-                      {"supported_in_api", true},
-                      {"visibility", "list"},
-                      {"priority", 0},
-                      {"truncation_policy", {{"mode", "tokens"}, {"limit", 10'000}}}};
+  // The required members, for a model without an entry.
+  Json entry = {{"display_name", model},
+                {"supported_reasoning_levels", Json::array()},
+                {"supports_parallel_tool_calls", false},
+                {"support_verbosity", false},
+                {"supported_in_api", true},
+                {"visibility", "list"},
+                {"priority", 0},
+                {"truncation_policy", {{"mode", "tokens"}, {"limit", 10'000}}}};
+  const Json own = OwnCodexEntry(model, catalog);
+  for (const auto& member : own.items()) {
+    if (!ContainsAny(member.key(), {"tool", "agent", "instructions", "messages", "tier"}))
+      entry[member.key()] = member.value();
+  }
+  entry.update({{"slug", model},
+                {"base_instructions", instructions},
+                {"shell_type", "disabled"},
+                {"experimental_supported_tools", Json::array()}});
   return Json{{"models", Json::array({entry})}}.dump(-1, ' ', false,
                                                      Json::error_handler_t::replace);
 }
 
-absl::StatusOr<AgentSetup> SetUpCodex(const std::string& model, const std::string& instructions) {
+absl::StatusOr<AgentSetup> SetUpCodex(const std::string& model, const std::string& instructions,
+                                      std::string_view catalog) {
   if (!HasCodexLogin()) return absl::UnauthenticatedError("auth.json has no login with ChatGPT");
   AgentSetup setup;
   setup.arguments = {"exec", "--json", "--ephemeral", "--skip-git-repo-check", "--model=" + model,
                      "-"};
   setup.files[".codex/config.toml"] = kCodexSettings;
-  setup.files[".codex/models.json"] = CodexCatalog(model, instructions);
+  setup.files[".codex/models.json"] = CodexCatalog(model, instructions, catalog);
   // Codex renews the login through the link. With a copy, the user's own login would expire.
-  setup.links[".codex/auth.json"] = CodexLoginFile();
+  setup.links[".codex/auth.json"] = CodexFile("auth.json");
   return setup;
 }
 
@@ -121,8 +148,11 @@ std::optional<AgentOutcome> ReadCodex(std::string_view output) {
 }  // namespace
 
 const AgentDialect& CodexDialect() {
-  static const auto* const dialect =
-      new AgentDialect{{kCodexFolderVariable}, HasCodexLogin, SetUpCodex, ReadCodex};
+  static const auto* const dialect = new AgentDialect{{kCodexFolderVariable},
+                                                      HasCodexLogin,
+                                                      SetUpCodex,
+                                                      ReadCodex,
+                                                      {"debug", "models", "--bundled"}};
   return *dialect;
 }
 

@@ -5,7 +5,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <iterator>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <utility>
@@ -23,6 +25,8 @@ namespace decentd::llm {
 namespace {
 
 constexpr size_t kMaxShownErrorBytes = 300;
+// After temporary failures. An agent has already repeated its request for some seconds.
+constexpr std::chrono::seconds kAgentPauses[] = {std::chrono::seconds(2), std::chrono::seconds(10)};
 // The interval of checks whether a process has ended, on kernels without pidfd_open.
 constexpr std::chrono::milliseconds kEndPoll{20};
 constexpr std::chrono::milliseconds kIdleWait{60'000};  // the maximum; events end the wait earlier
@@ -63,6 +67,8 @@ class ProgramRunner final : public Backend {
     std::unique_ptr<ScratchDirectory> home;  // of an agent; removed after the program has ended
     std::unique_ptr<ChildProcess> program;
     Clock::time_point ends_by;
+    bool reads_catalog = false;
+    size_t pauses = 0;
   };
   using Queue = CallQueue<Run>;
 
@@ -94,12 +100,15 @@ class ProgramRunner final : public Backend {
         calls_.End(*call, *std::move(unseen));
         continue;
       }
+      const PlanAgent* agent = PlanAgentNamed(options_.agent);
+      if (agent == nullptr || DialectOf(*agent).catalog_arguments.empty()) catalog_ = "";
+      call->work.reads_catalog = !catalog_;
       auto child =
           options_.agent.empty()
               ? ChildProcess::Start(options_.command,
                                     ExecRequest(call->call, options_.images, options_.verbatim),
                                     options_.output_limit)
-              : StartAgent(options_, call->call, call->work.home);
+              : StartAgent(options_, call->call, catalog_, call->work.home);
       if (child.ok()) {
         call->work.program = *std::move(child);
         call->work.ends_by = Clock::now() + std::chrono::milliseconds(options_.timeout_ms);
@@ -114,17 +123,39 @@ class ProgramRunner final : public Backend {
   bool AdvanceCalls() {
     bool any = false;
     for (auto next = calls_.running().begin(); next != calls_.running().end();) {
-      const Queue::Call& call = *next++;
+      Queue::Call& call = *next++;
       ChildProcess& program = *call.work.program;
       program.Advance();
       if (!program.ended() && !program.too_long() && Clock::now() < call.work.ends_by) continue;
       any = true;
-      CallResult result = Result(call);
-      if (auto* failure = std::get_if<CallFailure>(&result))
-        failure->abstain.detail = WithoutInheritedKeys(std::move(failure->abstain.detail));
-      calls_.End(call, std::move(result));
+      if (call.work.reads_catalog && program.ended()) {
+        catalog_ = program.output();
+        StartAgain(call, Clock::now());
+      } else {
+        EndRun(call, Result(call));
+      }
     }
     return any;
+  }
+
+  void StartAgain(Queue::Call& call, Clock::time_point when) {
+    call.work.program.reset();
+    calls_.PutBack(call, when);
+  }
+
+  void EndRun(Queue::Call& call, CallResult result) {
+    auto* failure = std::get_if<CallFailure>(&result);
+    if (failure == nullptr) return calls_.End(call, std::move(result));
+    failure->abstain.detail = WithoutInheritedKeys(std::move(failure->abstain.detail));
+    catalog_.reset();  // it can be incomplete, or older than the agent
+    const bool temporary = failure->kind == FailureKind::kFailing;
+    if (temporary) failure->kind = FailureKind::kOther;
+    // The next attempt would pay for the same tokens again.
+    if (!temporary || failure->usage.prompt_tokens || call.work.pauses == std::size(kAgentPauses))
+      return calls_.End(call, std::move(result));
+    if (call.call.on_retry) call.call.on_retry(failure->abstain);
+    call.at_deadline = *failure;
+    StartAgain(call, Clock::now() + kAgentPauses[call.work.pauses++]);
   }
 
   CallResult Result(const Queue::Call& call) const {
@@ -172,6 +203,7 @@ class ProgramRunner final : public Backend {
   const ExecBackend options_;
   const std::string model_;
   const std::pair<Descriptor, Descriptor> wake_;
+  std::optional<std::string> catalog_;  // of an agent's models
   Queue calls_;
   std::thread thread_;
 };
