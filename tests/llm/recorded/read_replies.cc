@@ -1,0 +1,53 @@
+// For `replay`. Reads one recorded response a line, and prints how a node's call understands it.
+#include <iostream>
+#include <memory>
+#include <string>
+#include <variant>
+
+#include "node/json/reader.h"
+#include "node/llm/backends/http/attempts.h"
+#include "node/llm/compose/formats.h"
+
+namespace decentd::llm {
+namespace {
+
+nlohmann::json ReadRecorded(const nlohmann::json& recorded) {
+  const auto conversation = std::make_shared<Conversation>();
+  conversation->messages.push_back({"user", "?"});
+  for (const auto& name : recorded["tools"])
+    conversation->offer.tools.push_back({name.get<std::string>(), "", ""});
+  ModelCall call;
+  call.asked = call.conversation = conversation;
+  call.max_replies = 1;
+  OpenAiBackend options;
+  options.format = recorded["format"];
+  ModelMemory memory;
+  Attempts attempts(call, options, FindFormat, memory);
+  attempts.Next();
+  const auto outcome =
+      attempts.Read({recorded["status"].get<long>(), {}, recorded["body"].get<std::string>()});
+  if (const auto* setback = std::get_if<Setback>(&outcome))
+    return {{"error", setback->failure.abstain.detail}, {"repeats", true}};
+  const auto* result = std::get_if<CallResult>(&outcome);
+  if (result == nullptr) return {{"error", "the node changes its request"}, {"repeats", true}};
+  if (const auto* failure = std::get_if<CallFailure>(result))
+    return {{"error", failure->abstain.detail}, {"repeats", false}};
+  const auto& completion = std::get<Completion>(*result);
+  const Usage& usage = completion.usage;
+  auto calls = nlohmann::json::array();
+  for (const ToolCall& one : completion.tool_calls) calls.push_back(one.name);
+  return {{"text", completion.text},
+          {"calls", calls},
+          {"tokens", usage.prompt_tokens.value_or(0) + usage.completion_tokens.value_or(0)}};
+}
+
+}  // namespace
+}  // namespace decentd::llm
+
+int main() {
+  using Json = nlohmann::json;
+  for (std::string line; std::getline(std::cin, line);) {
+    const Json read = decentd::llm::ReadRecorded(decentd::ParseJson<Json>(line));
+    std::cout << read.dump(-1, ' ', false, Json::error_handler_t::replace) << std::endl;
+  }
+}
