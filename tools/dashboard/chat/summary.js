@@ -67,7 +67,8 @@ function line({ answer, members, chosen }, checked) {
     h('span', { class: 'part' }, member(oneWord(facts.model), facts.winner)), ' ',
     members && h('span', { class: 'part members' }, plural(members.length, 'chosen member')), ' ',
     h('span', { class: 'part cost', title: tokensInWords(bill) },
-      costInWords(bill.usd, bill.usdKnown) ?? tokensInWords(bill)), ' ',
+      costInWords(bill.usd, bill.usdKnown, answer.facts?.agents?.map((one) => one.answer?.model)) ??
+        tokensInWords(bill)), ' ',
     h('span', { class: 'part seal', 'data-mark': kind }, sign && icon(sign), label),
   ];
 }
