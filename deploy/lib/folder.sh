@@ -26,6 +26,6 @@ need_no_other_settings() {
 remove_leftovers() {
   ! has_own_settings || rm "$dir/settings"
   rm -f "$dir"/logs/{build,base,image,setup,compose,verify,alice,bob,carol,dave}.log \
-    "$dir"/logs/{node[0-9]*,model,model-*}.log{,.1} "$dir"/run/round "$dir"/{lock,decentd.pending{,.next}}
+    "$dir"/logs/{node[0-9]*,model,model-*}.log{,.1} "$dir"/run/round "$dir"/{lock,decentd.pending,{,.}decentd.pending.next}
   rmdir "$dir"/{logs,run,rounds,nodes,secrets} "$dir" 2>/dev/null || true
 }

@@ -3,6 +3,8 @@
 #include <sys/stat.h>
 
 #include <filesystem>
+#include <thread>
+#include <vector>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -39,6 +41,42 @@ TEST(Files, ReplaceFileKeepsTheModeAndRemovesTemporaryFiles) {
   EXPECT_EQ(status.st_mode & 0777, 0640u);
   EXPECT_EQ(FilesIn(folder), 1u);
   EXPECT_FALSE(ReplaceFile(folder / "absent/a", "x").ok());
+}
+
+TEST(Files, OnlyASecretReplacesALink) {
+  TemporaryFolder folder;
+  std::filesystem::create_symlink("target", folder / "link");
+  ASSERT_TRUE(ReplaceFile(folder / "link", "public").ok());
+  ASSERT_TRUE(ReplaceFile(folder / "link", "secret", 0400).ok());
+  EXPECT_EQ(*ReadTextFile(folder / "target"), "public");
+  EXPECT_EQ(ReadSecretFile(folder / "link").value_or(""), "secret");
+}
+
+TEST(Files, AFailedWriteAndACrashLeaveTheOldContentAndNoDraft) {
+  TemporaryFolder folder;
+  ASSERT_TRUE(CreateFile(folder / "a", "old").ok());
+  ASSERT_TRUE(CreateFile(folder / ".a.next", "of a crash", 0400).ok());
+  const auto fail = [](std::ostream& out) {
+    out << "half";
+    return absl::DataLossError("");
+  };
+  EXPECT_TRUE(absl::IsDataLoss(ReplaceFile(folder / "a", fail)));
+  EXPECT_EQ(*ReadTextFile(folder / "a"), "old");
+  EXPECT_EQ(FilesIn(folder), 1u);
+}
+
+TEST(Files, ConcurrentWritersLeaveOneWholeContent) {
+  TemporaryFolder folder;
+  std::vector<std::jthread> writers;
+  for (const char letter : {'a', 'b', 'c', 'd'}) {
+    writers.emplace_back([&folder, letter] {
+      for (int i = 0; i < 25; ++i) {
+        EXPECT_EQ(ReplaceFile(folder / "a", std::string(9000, letter)), absl::OkStatus());
+        const std::string text = ReadTextFile(folder / "a").value_or("");
+        EXPECT_TRUE(text == std::string(9000, text[0]));
+      }
+    });
+  }
 }
 
 TEST(Files, ReadTextFileChecksTheSizeAndNamesThePath) {

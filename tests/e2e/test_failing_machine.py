@@ -35,7 +35,7 @@ FILES = [
     ("roster.yaml", {}, ""),
     ("identity.key", {}, ""),
     ("identity.binding", {}, ""),
-    ("identity.binding.next", {}, "missing empty directory fifo full"),
+    (".identity.binding.next", {}, "missing empty directory fifo full"),
     ("passphrase", {"passphrase_file": "passphrase"}, ""),
     ("api.keys", {"http": {"api_keys": "api.keys"}}, ""),
     ("tls.crt", TLS, ""),

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdio>
 #include <string_view>
 
 #include "node/config/files.h"
@@ -19,24 +18,10 @@ namespace {
 constexpr size_t kJournalFields = 3;
 constexpr size_t kMaxJournalBytes = 64 << 20;
 
-absl::Status SyncParentOf(const std::filesystem::path& path) {
-  const int folder = open(path.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const int error = folder >= 0 && fsync(folder) == 0 ? 0 : errno;
-  close(folder);
-  return absl::ErrnoToStatus(error, "cannot write " + path.string());
-}
-
-// The temporary name is fixed, so that the next attempt removes a copy of a secret.
 absl::Status WriteWhole(const FileChange& change) {
-  const std::string next = change.path.string() + ".next";
-  unlink(next.c_str());
-  absl::Status status = MakeFolders(change.path.parent_path());
-  if (status.ok()) status = CreateFile(next, change.content, change.secret ? 0400 : 0644);
-  if (!status.ok()) return status;
-  if (rename(next.c_str(), change.path.c_str()) != 0) {
-    return absl::ErrnoToStatus(errno, "cannot replace " + change.path.string());
-  }
-  return SyncParentOf(change.path);
+  if (absl::Status status = MakeFolders(change.path.parent_path()); !status.ok()) return status;
+  return change.secret ? ReplaceFile(change.path, change.content, 0400)
+                       : ReplaceFile(change.path, change.content);
 }
 
 }  // namespace
@@ -47,7 +32,7 @@ absl::Status MakeFolders(const std::filesystem::path& path) {
   if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) {
     return absl::ErrnoToStatus(errno, "cannot create " + path.string());
   }
-  return SyncParentOf(path);
+  return SyncFolderOf(path);
 }
 
 absl::StatusOr<std::unique_ptr<LockedFolder>> LockedFolder::Open(const std::filesystem::path& path,
@@ -104,7 +89,7 @@ absl::Status LockedFolder::ApplyPending() const {
   if (unlink(JournalPath().c_str()) != 0) {
     return absl::ErrnoToStatus(errno, "cannot remove " + JournalPath());
   }
-  return SyncParentOf(JournalPath());
+  return SyncFolderOf(JournalPath());
 }
 
 }  // namespace decentd

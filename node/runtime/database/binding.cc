@@ -1,6 +1,5 @@
 #include "node/runtime/database/binding.h"
 
-#include <fcntl.h>
 #include <sodium.h>
 #include <unistd.h>
 
@@ -12,6 +11,7 @@
 #include <optional>
 #include <sstream>
 
+#include "node/process/write_file.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"
@@ -51,28 +51,10 @@ absl::Status FileError(const std::string& what, const std::string& file) {
   return absl::UnavailableError("cannot " + what + " " + file + ": " + std::strerror(errno));
 }
 
-absl::Status SyncPath(const std::string& path, int flags) {
-  const int fd = open(path.c_str(), flags | O_CLOEXEC);
-  if (fd < 0) return FileError("open", path);
-  const int failed = fsync(fd);
-  close(fd);
-  return failed != 0 ? FileError("sync", path) : absl::OkStatus();
-}
-
-// Writes a new file and renames it, so that a crash leaves the old or the new content.
+// Each error is one of the machine, and not of the configuration.
 absl::Status WriteFile(const std::string& file, const Tie& tie) {
-  const std::string next = file + ".next";
-  std::remove(next.c_str());
-  {
-    std::ofstream out(next, std::ios::trunc);
-    out << tie.Text();
-    out.flush();
-    if (!out) return FileError("write", next);
-  }
-  if (absl::Status status = SyncPath(next, O_RDONLY); !status.ok()) return status;
-  if (std::rename(next.c_str(), file.c_str()) != 0) return FileError("rename", next);
-  const std::string folder = std::filesystem::path(file).parent_path().string();
-  return SyncPath(folder.empty() ? "." : folder, O_RDONLY | O_DIRECTORY);
+  const absl::Status status = ReplaceFile(file, tie.Text());
+  return status.ok() ? status : absl::UnavailableError(status.message());
 }
 
 absl::Status WriteStore(Store& store, const Tie& tie, WriteBatch writes) {

@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include <chrono>
 #include <memory>
 
 #include "crypto/keyfile.h"
@@ -21,19 +20,6 @@ namespace {
 
 constexpr char kUnansweredEnding[] = ".unanswered";
 constexpr char kChoiceEnding[] = ".choice";
-constexpr char kDraftEnding[] = ".draft";
-
-// A process that was killed while it wrote has left such a file.
-void RemoveOldDrafts(const std::filesystem::path& folder) {
-  namespace fs = std::filesystem;
-  const auto limit = fs::file_time_type::clock::now() - std::chrono::hours(1);
-  std::error_code error, ignored;
-  for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error)) {
-    if (it->path().extension() == kDraftEnding && it->last_write_time(ignored) < limit) {
-      fs::remove(it->path(), ignored);
-    }
-  }
-}
 
 }  // namespace
 
@@ -88,16 +74,10 @@ absl::StatusOr<std::vector<ChatMessage>> LastConversation::Load(Choice& kept) co
 absl::Status LastConversation::Save(const InquiryResult& result) const {
   if (path_.empty()) return absl::NotFoundError("found no home folder");
   if (absl::Status made = MakeFolders(path_.parent_path()); !made.ok()) return made;
-  RemoveOldDrafts(path_.parent_path());
-  const std::string draft = PathWith(Concat(".", result.proof->round.Hex(), kDraftEnding));
-  if (absl::Status made = CreateFile(draft, result.proof->bytes, 0600); !made.ok()) return made;
-  std::error_code error;
-  std::filesystem::rename(draft, path_, error);
-  unlink((error ? draft : PathWith(kUnansweredEnding)).c_str());
-  if (!error) MarkChoice("");
-  return error
-             ? absl::InternalError(Concat("cannot replace ", path_.string(), ": ", error.message()))
-             : absl::OkStatus();
+  if (absl::Status saved = ReplaceFile(path_, result.proof->bytes, 0600); !saved.ok()) return saved;
+  unlink(PathWith(kUnansweredEnding).c_str());
+  MarkChoice("");
+  return absl::OkStatus();
 }
 
 // A crash can leave a missing or empty mark, so that --continue follows the answer before it.

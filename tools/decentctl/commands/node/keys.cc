@@ -119,17 +119,9 @@ std::string ProblemOfKey(std::string_view entered, const std::string& owner) {
                 ", or for the URL of your gateway");
 }
 
-// The file has its mode from the start, and an interruption leaves the previous key.
 absl::Status WriteKeyFile(const std::filesystem::path& file, std::string_view key) {
-  const std::string next = file.parent_path() / Concat(".next.", getpid());
-  absl::Status status = MakeFolders(file.parent_path());
-  unlink(next.c_str());
-  if (status.ok()) status = CreateFile(next, key, 0600);
-  if (!status.ok()) return status;
-  if (rename(next.c_str(), file.c_str()) == 0) return SyncFolderOf(file);
-  status = absl::ErrnoToStatus(errno, "cannot replace " + file.string());
-  unlink(next.c_str());
-  return status;
+  const absl::Status made = MakeFolders(file.parent_path());
+  return made.ok() ? ReplaceFile(file, key, 0600) : made;
 }
 
 ExitCode RunSetKey(const KeysArguments& arguments, const Context& context) {
