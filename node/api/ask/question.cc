@@ -16,6 +16,7 @@
 #include "node/council/signed_query.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
+#include "node/http/query.h"
 #include "node/report/decent_json.h"
 #include "node/text/text.h"
 
@@ -226,7 +227,7 @@ std::optional<StoredResult> FindResult(const ApiAccess& access, const PublicKey&
 }  // namespace
 
 bool WantsDrafts(const HttpRequest& request) {
-  return std::ranges::count(Split(request.query, '&'), std::string_view("drafts=true")) > 0;
+  return std::ranges::count(QueryParameters(request.query), QueryParameter{"drafts", "true"}) > 0;
 }
 
 ToolOffer WithPolicies(const ApiAccess& access, const PublicKey& client, ToolOffer offer) {

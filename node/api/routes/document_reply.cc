@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/api/json_request.h"
+#include "node/http/query.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -29,9 +30,9 @@ HttpReply DocumentReply(const absl::StatusOr<Document>& document) {
 
 void ReplyWithDocument(const ApiAccess& access, const Call& call) {
   access.pdfs->Run(call.exchange, [exchange = call.exchange](const PdfReader& read_pdf) {
-    std::string_view name;  // only its ending counts, so it can stay encoded
-    for (const std::string_view parameter : Split(exchange->request().query, '&')) {
-      if (parameter.starts_with("name=")) name = parameter;
+    std::string name;
+    for (const QueryParameter& parameter : QueryParameters(exchange->request().query)) {
+      if (parameter.name == "name") name = parameter.value;
     }
     try {
       exchange->Reply(DocumentReply(ReadDocument(exchange->request().body, name, read_pdf)));

@@ -11,11 +11,10 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_replace.h"
-#include "absl/strings/str_split.h"
 #include "node/api/members_param.h"
 #include "node/api/routes/own_requests.h"
 #include "node/api/error_reply.h"
+#include "node/http/query.h"
 #include "node/report/draft_events.h"
 #include "node/report/json.h"
 #include "node/api/ask/cost_warnings.h"
@@ -40,32 +39,29 @@ struct Page {
 
 std::variant<Page, ApiError> ReadPage(const std::string& query) {
   Page page;
-  std::vector<std::string> pairs;
-  if (!query.empty()) pairs = absl::StrSplit(query, '&');
-  for (const std::string& pair : pairs) {
-    const std::pair<std::string, std::string> one = absl::StrSplit(pair, absl::MaxSplits('=', 1));
-    ApiError error{.param = one.first, .code = "invalid_value"};
-    if (one.first == "limit") {
-      if (absl::SimpleAtoi(one.second, &page.limit) && page.limit >= 1 &&
+  for (const auto& [name, value] : QueryParameters(query)) {
+    ApiError error{.param = name, .code = "invalid_value"};
+    if (name == "limit") {
+      if (absl::SimpleAtoi(value, &page.limit) && page.limit >= 1 &&
           page.limit <= kLargestPage) {
         continue;
       }
       error.message = absl::StrCat("'limit' must be an integer from 1 to ", kLargestPage);
-    } else if (one.first == "after") {
-      const std::optional<Digest> digest = Digest::FromHex(one.second);
+    } else if (name == "after") {
+      const std::optional<Digest> digest = Digest::FromHex(value);
       if (digest) {
         page.after = RoundId{*digest};
         continue;
       }
       error.message = "'after' must be a round's id: 64 hexadecimal digits";
-    } else if (one.first == "expand") {
-      page.expand = one.second == "decent"   ? Expand::kDecent
-                    : one.second == "result" ? Expand::kResult
+    } else if (name == "expand") {
+      page.expand = value == "decent"   ? Expand::kDecent
+                    : value == "result" ? Expand::kResult
                                              : Expand::kNothing;
       if (page.expand != Expand::kNothing) continue;
       error.message = "'expand' can be 'result' or 'decent'";
     } else {
-      error.message = absl::StrCat("unknown parameter: '", one.first, "'");
+      error.message = absl::StrCat("unknown parameter: '", name, "'");
       error.code = "unknown_parameter";
     }
     return error;
@@ -250,15 +246,13 @@ void RoundReplies::Estimates(const Call& call) const {
   std::optional<uint32_t> bytes;
   bool only_judge = false, valid = true;
   Choice choice;
-  for (const auto& parameter : absl::StrSplit(call.exchange->request().query, '&')) {
-    const std::pair<std::string, std::string> one =
-        absl::StrSplit(parameter, absl::MaxSplits('=', 1));
-    if (one.first == "question_bytes") {
-      valid = valid && absl::SimpleAtoi(one.second, &bytes.emplace());
-    } else if (one.first == "members") {
-      choice = ParseChoice(absl::StrReplaceAll(one.second, {{"%2C", ","}}));
+  for (const auto& [name, value] : QueryParameters(call.exchange->request().query)) {
+    if (name == "question_bytes") {
+      valid = valid && absl::SimpleAtoi(value, &bytes.emplace());
+    } else if (name == "members") {
+      choice = ParseChoice(value);
     } else {
-      valid = valid && one.first == "only_judge" && one.second == "true";
+      valid = valid && name == "only_judge" && value == "true";
       only_judge = true;
     }
   }
