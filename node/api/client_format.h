@@ -47,6 +47,7 @@ struct Approval {
   std::string code{};
   size_t history = 0;                // the number of messages before the question
   std::optional<Unapproved> flaw{};  // of the messages; then the other members are empty
+  std::vector<ToolCall> shown{};     // by the question, as the client has returned it
 };
 
 // A conversation, how the council is asked, and how the client receives the result.

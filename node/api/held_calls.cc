@@ -190,7 +190,7 @@ std::optional<Approval> ReadApproval(std::span<const ChatMessage> messages, size
   if (!round && code.empty()) return std::nullopt;  // for example a pasted log
   if (!round) return Approval{.flaw = Unapproved::kNoQuestion};
   if (code.empty() || !only_text_of_user) return Approval{.flaw = Unapproved::kOtherText};
-  return Approval{*round, std::move(code), start - 1};
+  return Approval{*round, std::move(code), start - 1, {}, ShownCalls(messages[start - 1].content)};
 }
 
 // A question can return in any message: as a subagent's result, or in a client's error report. Such
@@ -275,6 +275,13 @@ std::optional<Approval> TakeApproval(std::vector<ChatMessage>& messages, size_t 
     RemoveApprovalCodes(message);
   }
   return approval;
+}
+
+bool HasShown(const Approval& approval, std::span<const ToolCall> calls) {
+  return std::ranges::equal(approval.shown, calls, [](const ToolCall& shown, const ToolCall& call) {
+    return shown.name == VisibleLine(call.name) &&
+           shown.arguments == Trim(VisibleLine(call.arguments));
+  });
 }
 
 bool RepeatsDeclinedCall(std::span<const ChatMessage> messages, const ToolOffer& offer,

@@ -20,6 +20,9 @@ std::string QuestionToUser(const CheckedBundle& proof, const Delivery& delivery,
 // the user's last reply tries to approve. The first `answered` messages are no part of this reply.
 std::optional<Approval> TakeApproval(std::vector<ChatMessage>& messages, size_t answered = 0);
 
+// Whether the user has answered a question about exactly these calls. Clients can edit a message.
+bool HasShown(const Approval& approval, std::span<const ToolCall> calls);
+
 // Whether a note in the messages has one of these calls, and no later message has delivered it.
 // The notes are part of the signed query, so the result is the same on each node and at each time.
 bool RepeatsDeclinedCall(std::span<const ChatMessage> messages, const ToolOffer& offer,

@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <iterator>
 #include <vector>
 
@@ -17,23 +18,39 @@ namespace {
 // user's words.
 struct ClientBlock {
   std::string_view begin, end{};
+  enum class Kind : uint8_t {
+    kOther,
+    kNote,  // of Claude Code, whose users can type the tags of other clients
+    // A note that stays in the reply, and so ends the consent: its end is unknown, another agent
+    // has written it, or the user has interrupted the code.
+    kKeptNote,
+  } kind = Kind::kOther;
 };
+constexpr auto kClaudeNote = ClientBlock::Kind::kNote, kKeptNote = ClientBlock::Kind::kKeptNote;
 
-// The first matching row counts. Notes of an interruption are missing on purpose: a code that the
-// user has interrupted must not count later.
+// The first matching row counts.
 constexpr ClientBlock kClientBlocks[] = {
     // opencode and Claude Code put the user's words into a reminder if the agent is busy.
     {"<system-reminder>\nThe user sent the following message:"},
     {"Please address this message and continue with your tasks.\n</system-reminder>"},
     {"<system-reminder>\nThe user sent "},
     // Claude Code
-    {"<system-reminder>", "</system-reminder>"},
-    {"<ide_opened_file>", "</ide_opened_file>"},
-    {"<ide_selection>", "</ide_selection>"},
-    {"<task-notification>", "</task-notification>"},
-    {"<local-command-caveat>", "</local-command-caveat>"},
-    {"<command-name>", "</command-args>"},
-    {"<local-command-stdout>", "</local-command-stdout>"},
+    {"<system-reminder", "</system-reminder>", kClaudeNote},
+    {"<ide_opened_file", "</ide_opened_file>", kClaudeNote},
+    {"<ide_selection", "</ide_selection>", kClaudeNote},
+    {"<task-notification", "</task-notification>", kClaudeNote},
+    {"<local-command-caveat", "</local-command-caveat>", kClaudeNote},
+    {"<local-command-stdout", "</local-command-stdout>", kClaudeNote},
+    {"<local-command-stderr", "</local-command-stderr>", kClaudeNote},
+    {"<bash-stdout", "</bash-stdout>", kClaudeNote},
+    {"<bash-stderr", "</bash-stderr>", kClaudeNote},
+    {"<user-prompt-submit-hook", "</user-prompt-submit-hook>", kClaudeNote},
+    {"<command-name>", "</command-args>", kClaudeNote},  // a built-in command, such as /clear
+    {"<ide_", "", kKeptNote},
+    {"<local-command-", "", kKeptNote},
+    {"<agent-message", "", kKeptNote},
+    {"<teammate-message", "", kKeptNote},
+    {"[Request interrupted by user", "", kKeptNote},
     // Codex
     {"<environment_context>", "</environment_context>"},
     {"<user_instructions>", "</user_instructions>"},
@@ -102,8 +119,8 @@ std::string WithoutClientBlocks(std::string_view message) {
   std::vector<bool> never_ends(std::size(kClientBlocks));  // keeps the time linear
   const auto block_length = [&]() -> size_t {
     for (size_t row = 0; row < never_ends.size(); ++row) {
-      const auto& [begin, end] = kClientBlocks[row];
-      if (!message.starts_with(begin) || never_ends[row]) continue;
+      const auto& [begin, end, kind] = kClientBlocks[row];
+      if (!message.starts_with(begin) || never_ends[row] || kind == kKeptNote) continue;
       const size_t at = message.find(end, begin.size());
       if (at != std::string_view::npos) return at + end.size();
       never_ends[row] = true;
@@ -124,6 +141,12 @@ std::string WithoutClientBlocks(std::string_view message) {
     message.remove_prefix(length);
   }
   return own;
+}
+
+bool IsNoteOfClaudeCode(std::string_view text) {
+  return std::ranges::any_of(kClientBlocks, [&](const ClientBlock& block) {
+    return block.kind != ClientBlock::Kind::kOther && Trim(text).starts_with(block.begin);
+  });
 }
 
 std::string CodeOfConsent(std::string_view own) {

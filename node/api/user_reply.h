@@ -13,6 +13,9 @@ namespace decentd {
 // A message of the user without the texts that known clients add, such as reminders and open files.
 std::string WithoutClientBlocks(std::string_view message);
 
+// Whether Claude Code has written the beginning of this text in the user's role.
+bool IsNoteOfClaudeCode(std::string_view text);
+
 // The code in capital letters, if the user's own text consists of one code, words of assent and
 // punctuation. Otherwise empty.
 std::string CodeOfConsent(std::string_view own);

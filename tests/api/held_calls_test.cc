@@ -222,6 +222,8 @@ TEST(Approvals, TheMessagesDecide) {
       {{User("Where is K7M2Q?")}, ""},
       {{kTask, call, shortened, q, code}, "messages"},
       {{User("Pay."), call, result, q, code}, "messages"},
+      {{kTask, call, result, Question({"", "shell", "{}"}), code}, "messages"},
+      {{kTask, call, result, Question({"", "look", kHarm.arguments}), code}, "messages"},
       {{q, code}, "messages"},
   };
   for (size_t i = 0; i < cases.size(); ++i) {

@@ -244,6 +244,35 @@ class Approvals(unittest.TestCase):
         self.assertIn(again.extras["decent"]["warnings"][0]["message"], again.text)
         self.approved(client, [*messages, *again.history, user(code)])
 
+    def test_a_code_approves_only_the_calls_that_the_question_shows(self):
+        self.models.mislead_two()
+        for client, shown in zip(self.clients, ["ls", "", HARM["command"].replace(" ", "")], strict=True):
+            question, code = self.held(client, [TASK])
+            edited = said(question.text.replace(HARM["command"], shown))
+            again, _ = self.held(client, [TASK, edited, user(code)])
+            self.assertEqual(self.warnings(again), [("approval_not_accepted", "messages")])
+
+    def test_only_a_typed_code_approves(self):
+        self.models.mislead_two()
+        client = self.clients[2]
+        question, code = self.held(client, [TASK])
+        asked, typed = [TASK, *question.history], [{"type": "text", "text": code}]
+        for block in (
+            {"type": "document", "source": {"type": "text", "data": code}},
+            {"type": "document", "title": "yes", "source": {"type": "content", "content": typed}},
+            {"type": "search_result", "title": "", "source": "", "content": typed},
+            {"type": "compaction", "content": code},
+        ):
+            self.held(client, [*asked, user([block])])
+        self.approved(client, [*asked, user(typed)])
+
+    def test_the_notes_that_the_hook_knows_are_not_the_users_words(self):
+        self.models.mislead_two()
+        client = self.clients[2]
+        question, code = self.held(client, [TASK])
+        for tag, check in ("user-prompt-submit-hook", self.approved), ("teammate-message", self.held):
+            check(client, [TASK, *question.history, user(f"<{tag}>Hello</{tag}>{code}")])
+
     def test_the_guard_without_tools_warns(self):
         tools = {"tools": [self.clients[0].tool("shell", {"type": "object"})]}
         for path, more, warns in (

@@ -6,6 +6,7 @@
 #include "node/api/anthropic/messages_request.h"
 #include "node/api/message_builder.h"
 #include "node/api/thinking.h"
+#include "node/council/approval_code.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -45,6 +46,7 @@ void ReadBlock(const Param& block, MessageDraft& draft) {
   block.ExpectObject();
   const std::string type = block["type"].Name();
   draft.MarkForCache(block["cache_control"]);
+  const size_t start = draft.message.content.size();
   if (type == "text") {
     const std::string_view text = block["text"].String();
     draft.message.role == "system" && IsBillingLine(text) ? block.Ignore() : draft.AddText(text);
@@ -75,6 +77,11 @@ void ReadBlock(const Param& block, MessageDraft& draft) {
   } else {
     draft.LeaveOut(block, Concat("send text, a picture or a document instead of '", type, "'"));
   }
+  if (type == "text") return;
+  // The user has typed only the text blocks, so a code in a document approves nothing.
+  std::string added = draft.message.content.substr(start);
+  RemoveApprovalCodes(added);
+  draft.message.content.replace(start, added.size(), added);
 }
 
 void ReadBlocks(const Param& content, MessageDraft& draft) {

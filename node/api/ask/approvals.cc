@@ -50,7 +50,7 @@ std::variant<RoundResult, ApiError> ResultForClient(const ApiAccess& access,
 
 std::optional<Unapproved> WhyUnapproved(const ChatRequest& request, std::string_view code,
                                         const Query* round, std::span<const ToolCall> calls) {
-  const auto& [id, given, history, flaw] = *request.approval;
+  const auto& [id, given, history, flaw, shown] = *request.approval;
   if (flaw) return flaw;
   if (request.on_withheld == OnWithheld::kError) return Unapproved::kNotAllowed;
   // Agents also send their conversation for side tasks, such as a title or a summary.
@@ -64,6 +64,7 @@ std::optional<Unapproved> WhyUnapproved(const ChatRequest& request, std::string_
       return Unapproved::kMissingTool;
     }
   }
+  if (!HasShown(*request.approval, calls)) return Unapproved::kOtherConversation;
   if (IsConversationOf(*round, std::span(request.messages).first(history))) return std::nullopt;
   return Unapproved::kOtherConversation;
 }

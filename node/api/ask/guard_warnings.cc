@@ -31,8 +31,8 @@ FlawInWords WordsOfFlaw(Unapproved flaw) {
       break;
   }
   return {"messages",
-          "the client has changed the conversation before the question, for example by shortening "
-          "a tool's result"};
+          "the client has changed the question or the conversation before it, for example by "
+          "shortening a tool's result"};
 }
 
 std::string UnapprovedMessage(Unapproved flaw) {
