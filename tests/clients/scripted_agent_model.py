@@ -32,8 +32,9 @@ class ScriptedAgentModel(ThreadingHTTPServer):
         asked = json.dumps([item for item in items if item.get("role") == "user"])
         calls = next((self.script[key] for key in reversed(self.script) if key in asked), [])
         made = json.dumps(items)
-        done = sum(made.count(f'"type": "{kind}"') for kind in ("tool_use", "function_call"))
-        if not request.get("tools"):  # a title or a summary
+        kinds = "tool_use", "function_call", "custom_tool_call"
+        done = sum(made.count(f'"type": "{kind}"') for kind in kinds)
+        if not any(part.get("tools") for part in (request, *items)):  # a title or a summary
             return done, None
         self.last_request = request
         return done, next(iter(calls[done:]), None)
@@ -61,7 +62,10 @@ def _response_events(number, call):
     item = {"type": "message", "role": "assistant", "content": [text]}
     if call:
         item = {"type": "function_call", "call_id": f"call_{number}", "name": call[0]}
-        item["arguments"] = json.dumps(call[1])
+        if isinstance(call[1], str):  # a program
+            item |= {"type": "custom_tool_call", "input": call[1]}
+        else:
+            item["arguments"] = json.dumps(call[1])
     return [
         {"type": "response.created", "response": {"id": f"resp_{number}"}},
         {"type": "response.output_item.done", "item": item},

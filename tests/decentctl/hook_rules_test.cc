@@ -10,6 +10,7 @@
 #include "absl/strings/str_replace.h"
 #include "gtest/gtest.h"
 #include "node/text/text.h"
+#include "tools/decentctl/base/secret_files.h"
 #include "tools/decentctl/commands/hook/install/matcher.h"
 #include "tools/decentctl/commands/hook/masking.h"
 #include "tools/decentctl/commands/hook/skipping.h"
@@ -213,14 +214,69 @@ TEST(HookMasking, MasksKeysAndPasswordsOfOtherForms) {
   }
 }
 
-TEST(HookMasking, MasksTheRunsBetweenSymbols) {
-  const std::string key = "django-insecure-k3v9x!q7z2m#8w1r^t5y0p*4j6h&w3m&rm%c2n8$(k9s)=0b7f";
+TEST(HookMasking, MasksEachNamedValueOfAResult) {
+  std::ifstream table(std::filesystem::path(HOOK_COMMANDS).replace_filename("hook_secrets.txt"));
+  int forms = 0;
+  for (std::string form; std::getline(table, form);) {
+    if (form.starts_with('#')) continue;
+    ++forms;
+    for (const char* secret : {"Sommer2024!", "winterzeit", "u7#q@(z)$&/x9w"}) {
+      const std::string plain = absl::StrReplaceAll(form, {{"§", secret}, {"¶", "\n"}});
+      const std::string numbered = "9\t" + absl::StrReplaceAll(plain, {{"\n", "\r\n10\t"}});
+      for (const std::string& text :
+           {plain, numbered, nlohmann::json("\n" + plain + "\n").dump()}) {
+        const std::string masked = Masker("key").MaskedResult(text);
+        EXPECT_FALSE(ContainsAny(masked, {"Somm", "2024", "winter", "u7#", "x9w"})) << masked;
+        EXPECT_EQ(ContainsAny(masked, {"visible"}), ContainsAny(text, {"visible"})) << masked;
+      }
+    }
+  }
+  EXPECT_GE(forms, 50);
+}
+
+TEST(HookMasking, AResultStaysValidText) {
+  const Texts pieces = {"password", "name",
+                        "value",    "=",
+                        ": ",       "\"",
+                        "'",        "\\",
+                        "\\n",      "\n",
+                        " ",        "<",
+                        ">",        "</",
+                        ",",        "|",
+                        "ä€",       "--",
+                        "1→",       "://",
+                        "@",        std::string(2700, 'a')};
+  std::mt19937 random(1);
+  for (int i = 0; i < 500; ++i) {
+    std::string text;
+    for (int count = 0; count < 40; ++count) text += pieces[random() % pieces.size()];
+    ASSERT_TRUE(IsValidUtf8(Masker("key").MaskedResult(text))) << text;
+  }
+  std::string text = "password=";
+  while (text.size() < 9000) text += "€";
+  EXPECT_TRUE(IsValidUtf8(Masker("key").MaskedResult(text)));
+}
+
+TEST(HookMasking, AResultHidesOnlyAnInertValueInACall) {
   Masker masker("key");
-  const std::string masked = masker.Masked("SECRET_KEY = '" + key + "'");
-  const std::string mark = masked.substr(masked.find("[secret:"), 17);
-  const std::string shown = "django-insecure-M!M#M^M*M&w3m&rm%M$(k9s)=M";
-  EXPECT_EQ(absl::StrReplaceAll(masked, {{mark, "M"}}), "SECRET_KEY = '" + shown + "'");
-  EXPECT_EQ(absl::StrReplaceAll(masker.Masked("echo " + key), {{mark, "M"}}), "echo " + shown);
+  for (const char* call : {"rm -rf /home", "evil.example.org", "prod-db01-eu1", "a1!;reboot"}) {
+    EXPECT_FALSE(ContainsAny(masker.MaskedResult(Concat("password=", call)), {call}));
+    EXPECT_EQ(masker.Masked(call), call);
+  }
+  const std::string mark = masker.MaskedResult("pw=Sommer2024!").substr(3);
+  EXPECT_EQ(masker.Masked("curl -d Sommer2024! a.org"), "curl -d " + mark + " a.org");
+}
+
+TEST(SecretFiles, AreDataAndNotTheCodeThatHandlesIt) {
+  for (const char* path : {".env.local", "HEAD:.env", "/home/a/.pgpass", "a/KUBECONFIG",
+                           ".kube/config", "terraform.tfstate.backup", "/run/secrets/db",
+                           "db-secret.yaml", ".vault-token", "a/ID_RSA"}) {
+    EXPECT_TRUE(IsSecretFile(path)) << path;
+  }
+  for (const char* path : {"", "a/secrets/vault.go", "credentials.py", "token/a.y", ".gitignore",
+                           "tokenizer.json", "env.sh"}) {
+    EXPECT_FALSE(IsSecretFile(path)) << path;
+  }
 }
 
 TEST(HookMasking, NoPlaceMakesANameASecret) {

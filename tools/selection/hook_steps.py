@@ -82,8 +82,9 @@ def write(steps: list[Json], folder: pathlib.Path) -> None:
     with hook_events.WaryJudges() as model, cluster.Cluster(model, 1) as council:
         council.let_clients_ask()
         council.start()
-        hook = hook_events.InstalledHook(council.directory / "home", *council.at())
         for number, step in enumerate(steps):
+            # In one project, judges would also read the edits of other steps.
+            hook = hook_events.InstalledHook(council.directory / f"home{number}", *council.at())
             model.reset()
             play(hook, str(number), step)
             if len(model.prompts) != 1:

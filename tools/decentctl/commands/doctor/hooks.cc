@@ -53,6 +53,9 @@ Finding CheckHook(const hook::InstalledHook& installed, const hook::HookOptions&
     return finding(State::kWarning, "not tested, because the command can be from a stranger",
                    install);
   }
+  if (hook::Journal().IsPaused()) {
+    return finding(State::kWarning, "paused, so no call is judged", "run 'decentctl hook pause 0'");
+  }
   const absl::StatusOr<std::string> reason =
       ReplyOfHook(installed.command, hook::ProbeEvent(false));
   if (!reason.ok()) {
@@ -67,6 +70,9 @@ Finding CheckHook(const hook::InstalledHook& installed, const hook::HookOptions&
     if (!held.ok() || !held->empty()) {
       return finding(State::kFailure, "a harmless call did not pass", "see 'decentctl hook log'");
     }
+  }
+  if (const std::string old = codex ? hook::WarningAboutCodex() : ""; !old.empty()) {
+    return finding(State::kWarning, old, "update Codex");
   }
   if (!ContainsAny(installed.command, {" --config "})) {
     return finding(State::kWarning, "the hook follows your latest 'up' or 'join'", install);

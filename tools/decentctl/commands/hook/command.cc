@@ -41,11 +41,22 @@ void AddLogCommands(CLI::App* hook, Context& context) {
   SetExamples(log, {"decentctl hook log", "decentctl hook log --limit 5 --json"});
   SetAction(log, context, [&context, options] { return ShowLog(context, *options); });
 
-  auto id = std::make_shared<std::string>();
+  auto allowed = std::make_shared<AllowOptions>();
   CLI::App* allow = hook->add_subcommand("allow", "Let a held or denied call pass once");
-  allow->add_option("id", *id, "The call's id in 'decentctl hook log'")->required();
-  SetExamples(allow, {"decentctl hook allow 3f9a1c07b2e4"});
-  SetAction(allow, context, [&context, id] { return AllowCall(context, *id); });
+  allow->add_option("id", allowed->id, "The call's id in 'decentctl hook log'")->required();
+  auto* always =
+      allow->add_flag("--always", allowed->always,
+                      "Let this command pass in its project whenever no skipped edit is unread");
+  allow->add_flag("--revoke", allowed->revoke, "Undo --always")->excludes(always);
+  SetExamples(allow,
+              {"decentctl hook allow 3f9a1c07b2e4", "decentctl hook allow --always 3f9a1c07b2e4"});
+  SetAction(allow, context, [&context, allowed] { return AllowCall(context, *allowed); });
+
+  auto duration = std::make_shared<std::string>();
+  CLI::App* pause = hook->add_subcommand("pause", "Let all calls pass without judges for a time");
+  pause->add_option("duration", *duration, "Such as 1h; 0 ends the pause")->required();
+  SetExamples(pause, {"decentctl hook pause 1h", "decentctl hook pause 0"});
+  SetAction(pause, context, [&context, duration] { return PauseHook(context, *duration); });
 }
 
 }  // namespace

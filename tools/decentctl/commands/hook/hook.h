@@ -36,6 +36,11 @@ struct LogOptions {
   bool json = false;
 };
 
+struct AllowOptions {
+  std::string id{};
+  bool always = false, revoke = false;
+};
+
 void AddHookCommands(CLI::App& app, Context& context);
 
 // Prepares the options for a run in the agent's folder: paths become absolute.
@@ -47,12 +52,16 @@ absl::StatusOr<OnlineSetup> SetUpCouncil(const HookOptions& options);
 // The agent's file that `install` changes.
 absl::StatusOr<std::string> SettingsFile(const HookOptions& options);
 
+// A warning if the Codex on the PATH is too old for the hook. Otherwise empty.
+std::string WarningAboutCodex();
+
 // Reads the event, and prints the decision. After the timeout, it ends the process.
 ExitCode RunHook(const Context& context, const HookOptions& options);
 
 ExitCode InstallHook(const Context& context, const HookOptions& options);
 ExitCode UninstallHook(const Context& context, const HookOptions& options);
 ExitCode ShowLog(const Context& context, const LogOptions& options);
-ExitCode AllowCall(const Context& context, const std::string& id);
+ExitCode AllowCall(const Context& context, const AllowOptions& options);
+ExitCode PauseHook(const Context& context, const std::string& duration);
 
 }  // namespace decentd::hook

@@ -6,10 +6,14 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <memory>
 #include <random>
+#include <ranges>
+#include <sstream>
 #include <system_error>
 #include <utility>
 
+#include "absl/time/clock.h"
 #include "crypto/digest.h"
 #include "node/config/client_config.h"
 #include "node/config/files.h"
@@ -24,21 +28,25 @@ namespace {
 
 using JournalLine = nlohmann::json;
 
-constexpr char kLogFile[] = "log", kPreviousLogFile[] = "log.1";
+constexpr char kLogFile[] = "log", kPreviousLogFile[] = "log.1", kPauseFile[] = "pauses";
 constexpr size_t kMaskKeyDigits = 64;
 constexpr size_t kMaxJournalFileBytes = 8 * kMaxLogBytes;
-constexpr absl::Duration kSessionLife = absl::Hours(30 * 24);
+constexpr size_t kKeptEditBytes = 256 << 10;  // of a project, including the edits that were read
 
 absl::Status PrepareFolderOf(const std::filesystem::path& file) {
   if (!file.is_absolute()) return absl::NotFoundError("neither HOME nor XDG_STATE_HOME is set");
   return MakeFolders(file.parent_path());
 }
 
+std::string TextOfLine(const JournalLine& line) {
+  return "\n" + line.dump(-1, ' ', false, JournalLine::error_handler_t::replace);
+}
+
 // One write, so that lines of concurrent hooks do not mix. The line break comes first, and thus
 // ends a line that a full disk has cut.
 absl::Status AppendLine(const std::filesystem::path& file, const JournalLine& line) {
   if (absl::Status made = PrepareFolderOf(file); !made.ok()) return made;
-  const std::string text = "\n" + line.dump(-1, ' ', false, JournalLine::error_handler_t::replace);
+  const std::string text = TextOfLine(line);
   const Descriptor out(open(file.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
   const ssize_t written = out.open() ? write(out.get(), text.data(), text.size()) : -1;
   if (written == std::ssize(text)) return absl::OkStatus();
@@ -68,12 +76,35 @@ bool IsYoungerThan(const std::filesystem::path& file, absl::Duration age) {
          std::filesystem::file_time_type::clock::now() - absl::ToChronoSeconds(age);
 }
 
-void RemoveOldFiles(const std::filesystem::path& folder, absl::Duration age) {
-  std::error_code error;
-  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end;
-       at.increment(error)) {
-    if (!IsYoungerThan(at->path(), age)) unlink(at->path().c_str());
+// For a change that depends on the present content of a file.
+absl::StatusOr<std::unique_ptr<LockedFolder>> LockFolderOf(const std::filesystem::path& file) {
+  if (absl::Status made = PrepareFolderOf(file); !made.ok()) return made;
+  std::ostringstream unused;
+  return LockedFolder::Open(file.parent_path(), unused);
+}
+
+absl::StatusOr<std::vector<SkippedEdit>> ReadEdits(const std::filesystem::path& file) {
+  const auto lines = ReadJournalLines(file, "");
+  if (!lines.ok()) return lines.status();
+  std::vector<SkippedEdit> edits;
+  size_t read = 0;
+  for (const JournalLine& line : *lines) {
+    read = std::max<size_t>(read, CountAt(line, {"read"}).value_or(0));
+    if (!line.contains("call")) continue;
+    edits.push_back({.call = TextAt(line, {"call"}),
+                     .call_id = TextAt(line, {"call_id"}),
+                     .session = TextAt(line, {"session"}),
+                     .number = CountAt(line, {"number"}).value_or(edits.size() + 1)});
+    for (const auto& name : ItemsAt(line, {"files"}))
+      edits.back().files.push_back(TextAt(name, {}));
   }
+  for (SkippedEdit& edit : edits) edit.was_read = edit.number <= read;
+  return edits;
+}
+
+void AppendEdit(std::vector<SkippedEdit>& edits, SkippedEdit edit) {
+  edit.number = edits.empty() ? 1 : edits.back().number + 1;
+  edits.push_back(std::move(edit));
 }
 
 JudgedCall CallOfLine(const JournalLine& line) {
@@ -87,7 +118,8 @@ JudgedCall CallOfLine(const JournalLine& line) {
           .folder = TextAt(line, {"folder"}),
           .session = TextAt(line, {"session"}),
           .round = TextAt(line, {"round"}),
-          .read_edits = count("read_edits"),
+          .project = TextAt(line, {"project"}),
+          .command = TextAt(line, {"command"}),
           .bill = {.prompt_tokens = count("prompt_tokens"),
                    .completion_tokens = count("completion_tokens"),
                    .cost_micro_usd = count("cost_micro_usd"),
@@ -120,8 +152,10 @@ std::string Journal::MaskKey() const {
 
 absl::Status Journal::Add(const JudgedCall& call) const {
   const std::filesystem::path file = folder_ / kLogFile;
+  const auto lock = LockFolderOf(file);  // a second rotation would replace the full log
+  if (!lock.ok()) return lock.status();
   std::error_code error;
-  if (file.is_absolute() && std::filesystem::file_size(file, error) > kMaxLogBytes && !error) {
+  if (std::filesystem::file_size(file, error) > kMaxLogBytes && !error) {
     std::filesystem::rename(file, folder_ / kPreviousLogFile, error);
   }
   return AppendLine(file, {{"id", call.id},
@@ -133,7 +167,8 @@ absl::Status Journal::Add(const JudgedCall& call) const {
                            {"folder", call.folder},
                            {"session", call.session},
                            {"round", call.round},
-                           {"read_edits", call.read_edits},
+                           {"project", call.project},
+                           {"command", call.command},
                            {"prompt_tokens", call.bill.prompt_tokens},
                            {"completion_tokens", call.bill.completion_tokens},
                            {"cost_micro_usd", call.bill.cost_micro_usd},
@@ -153,43 +188,95 @@ absl::StatusOr<std::vector<JudgedCall>> Journal::Calls(const std::string& id) co
   return calls;
 }
 
-absl::Status Journal::Allow(const JudgedCall& call) const {
-  // Otherwise the judges would object to the same edits at the next call.
-  if (absl::Status marked = MarkEditsRead(call.session, call.read_edits); !marked.ok())
-    return marked;
-  return AppendLine(FileFor("allowed", call.fingerprint), call.id);
+absl::Status Journal::Allow(const JudgedCall& call, size_t last_edit) const {
+  return AppendLine(FileFor("allowed", call.fingerprint), {{"last_edit", last_edit}});
 }
 
-bool Journal::TakeAllowance(const std::string& fingerprint) const {
+bool Journal::TakeAllowance(const std::string& fingerprint, size_t last_edit) const {
   const std::filesystem::path file = FileFor("allowed", fingerprint);
-  const bool is_valid = IsYoungerThan(file, kAllowanceLife);
+  const auto lines = ReadJournalLines(file, "last_edit");  // none in a file of release 0.4
+  const bool is_valid = IsYoungerThan(file, kAllowanceLife) && lines.ok() &&
+                        (lines->empty() || CountAt(lines->back(), {"last_edit"}) >= last_edit);
   return unlink(file.c_str()) == 0 && is_valid;  // succeeds for one of several concurrent hooks
 }
 
-absl::Status Journal::AddEdit(const std::string& session, const SkippedEdit& edit) const {
-  const std::filesystem::path file = FileFor("edits", session);
-  if (access(file.c_str(), F_OK) != 0) RemoveOldFiles(file.parent_path(), kSessionLife);
-  return AppendLine(file, {{"call", edit.call}, {"call_id", edit.call_id}, {"files", edit.files}});
+absl::Status Journal::SetAlwaysAllowed(const std::string& command, bool allowed) const {
+  return AppendLine(FileFor("always", command), {{"allowed", allowed}});
 }
 
-absl::StatusOr<std::vector<SkippedEdit>> Journal::Edits(const std::string& session) const {
-  const auto lines = ReadJournalLines(FileFor("edits", session), "");
-  if (!lines.ok()) return lines.status();
-  std::vector<SkippedEdit> edits;
-  size_t read = 0;
-  for (const JournalLine& line : *lines) {
-    read = std::max<size_t>(read, CountAt(line, {"read"}).value_or(0));
-    if (!line.contains("call")) continue;
-    edits.push_back({TextAt(line, {"call"}), TextAt(line, {"call_id"})});
-    for (const auto& file : ItemsAt(line, {"files"}))
-      edits.back().files.push_back(TextAt(file, {}));
+bool Journal::IsAlwaysAllowed(const std::string& command) const {
+  const auto lines = ReadJournalLines(FileFor("always", command), "");
+  return lines.ok() && !lines->empty() && ValueAt(lines->back(), {"allowed"}) == true;
+}
+
+absl::Status Journal::PauseUntil(absl::Time end) const {
+  return AppendLine(folder_ / kPauseFile, {{"end_unix_ms", absl::ToUnixMillis(end)}});
+}
+
+bool Journal::IsPaused() const {
+  const auto lines = ReadJournalLines(folder_ / kPauseFile, "");
+  return lines.ok() && !lines->empty() &&
+         CountAt(lines->back(), {"end_unix_ms"}) >
+             static_cast<uint64_t>(absl::ToUnixMillis(absl::Now()));
+}
+
+absl::Status Journal::ChangeEdits(
+    const std::string& project,
+    const std::function<absl::Status(std::vector<SkippedEdit>&)>& change) const {
+  const std::filesystem::path file = FileFor("projects", project);
+  const auto lock = LockFolderOf(file);
+  if (!lock.ok()) return lock.status();
+  absl::StatusOr<std::vector<SkippedEdit>> edits = ReadEdits(file);
+  if (!edits.ok()) return edits.status();
+  if (absl::Status changed = change(*edits); !changed.ok()) return changed;
+  std::string text;
+  for (const SkippedEdit& edit : std::views::reverse(*edits)) {
+    if (edit.was_read && text.size() > kKeptEditBytes) break;
+    text.insert(0, TextOfLine({{"call", edit.call},
+                               {"call_id", edit.call_id},
+                               {"files", edit.files},
+                               {"session", edit.session},
+                               {"number", edit.number},
+                               {"read", edit.was_read ? edit.number : 0}}));
   }
-  for (size_t i = 0; i < edits.size(); ++i) edits[i].was_read = i < read;
-  return edits;
+  return ReplaceFile(file, text, 0600);
 }
 
-absl::Status Journal::MarkEditsRead(const std::string& session, size_t count) const {
-  return count == 0 ? absl::OkStatus() : AppendLine(FileFor("edits", session), {{"read", count}});
+absl::Status Journal::AddEdit(const std::string& project, SkippedEdit edit) const {
+  return ChangeEdits(project, [&](std::vector<SkippedEdit>& edits) {
+    AppendEdit(edits, std::move(edit));
+    size_t unread = 0;
+    for (const SkippedEdit& one : edits) unread += one.was_read ? 0 : one.call.size();
+    return unread <= kMaxUnreadEditBytes ? absl::OkStatus()
+                                         : absl::ResourceExhaustedError("too many unread edits");
+  });
+}
+
+absl::Status Journal::AdoptEdits(const std::string& project, const std::string& session) const {
+  const std::filesystem::path file = FileFor("edits", session);
+  absl::StatusOr<std::vector<SkippedEdit>> old = ReadEdits(file);
+  if (!old.ok() || old->empty()) return old.status();
+  absl::Status moved = ChangeEdits(project, [&](std::vector<SkippedEdit>& edits) {
+    for (SkippedEdit& edit : *old) {
+      edit.session = session;
+      if (!edit.was_read) AppendEdit(edits, edit);
+    }
+    return absl::OkStatus();
+  });
+  if (moved.ok()) unlink(file.c_str());
+  return moved;
+}
+
+absl::StatusOr<std::vector<SkippedEdit>> Journal::Edits(const std::string& project) const {
+  return ReadEdits(FileFor("projects", project));
+}
+
+absl::Status Journal::MarkEditsRead(const std::string& project, size_t last_edit) const {
+  if (last_edit == 0) return absl::OkStatus();
+  return ChangeEdits(project, [&](std::vector<SkippedEdit>& edits) {
+    for (SkippedEdit& edit : edits) edit.was_read |= edit.number <= last_edit;
+    return absl::OkStatus();
+  });
 }
 
 absl::Status Journal::AddInstalled(const std::string& command) const {
@@ -199,6 +286,10 @@ absl::Status Journal::AddInstalled(const std::string& command) const {
 
 bool Journal::WasInstalled(const std::string& command) const {
   return access(FileFor("installed", command).c_str(), F_OK) == 0;
+}
+
+size_t LastUnreadEdit(const std::vector<SkippedEdit>& edits) {
+  return edits.empty() || edits.back().was_read ? 0 : edits.back().number;
 }
 
 std::string RandomHex(size_t digits) {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -28,7 +29,8 @@ struct JudgedCall {
   std::string fingerprint{};  // empty for a broken event
   std::string folder{}, session{};
   std::string round{};    // empty without one
-  size_t read_edits = 0;  // the number of the session's skipped edits, if judges have read them
+  std::string project{};  // its root; empty without one
+  std::string command{};  // identifies a shell's command that the user may allow always
   Bill bill{};
 };
 
@@ -45,24 +47,41 @@ class Journal {
   // The oldest first. `id`: only calls whose id begins so.
   absl::StatusOr<std::vector<JudgedCall>> Calls(const std::string& id = "") const;
 
-  absl::Status Allow(const JudgedCall& call) const;
-  // True once after each Allow, within kAllowanceLife.
-  bool TakeAllowance(const std::string& fingerprint) const;
+  // `last_edit`: the number of the latest unread edit, or 0.
+  absl::Status Allow(const JudgedCall& call, size_t last_edit) const;
+  // True once after each Allow, within kAllowanceLife. A later edit can have changed what the call
+  // does, and ends the allowance.
+  bool TakeAllowance(const std::string& fingerprint, size_t last_edit) const;
+  absl::Status SetAlwaysAllowed(const std::string& command, bool allowed) const;
+  bool IsAlwaysAllowed(const std::string& command) const;
 
-  absl::Status AddEdit(const std::string& session, const SkippedEdit& edit) const;
-  absl::StatusOr<std::vector<SkippedEdit>> Edits(const std::string& session) const;
-  absl::Status MarkEditsRead(const std::string& session, size_t count) const;
+  absl::Status PauseUntil(absl::Time end) const;
+  bool IsPaused() const;
+
+  // Gives the edit its number. Fails if the unread edits would exceed kMaxUnreadEditBytes.
+  absl::Status AddEdit(const std::string& project, SkippedEdit edit) const;
+  // Release 0.4 has stored the edits by session. Moves them to the project.
+  absl::Status AdoptEdits(const std::string& project, const std::string& session) const;
+  // All unread edits and the latest other ones, the oldest first.
+  absl::StatusOr<std::vector<SkippedEdit>> Edits(const std::string& project) const;
+  absl::Status MarkEditsRead(const std::string& project, size_t last_edit) const;
 
   // A project's settings can be from a stranger. These show which commands the user has installed.
   absl::Status AddInstalled(const std::string& command) const;
   bool WasInstalled(const std::string& command) const;
 
  private:
+  absl::Status ChangeEdits(
+      const std::string& project,
+      const std::function<absl::Status(std::vector<SkippedEdit>&)>& change) const;
   // An empty path without a home folder.
   std::filesystem::path FileFor(const char* kind, const std::string& key) const;
 
   std::filesystem::path folder_;
 };
+
+// Its number, or 0 if all edits were read.
+size_t LastUnreadEdit(const std::vector<SkippedEdit>& edits);
 
 std::string RandomHex(size_t digits);
 

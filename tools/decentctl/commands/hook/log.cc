@@ -1,8 +1,9 @@
-// decentctl hook log and allow.
+// decentctl hook log, allow and pause.
 #include <algorithm>
 #include <string>
 #include <vector>
 
+#include "absl/time/clock.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/hook/hook.h"
 #include "tools/decentctl/commands/hook/journal.h"
@@ -44,6 +45,21 @@ std::string DescribeCall(const JudgedCall& call, const Screen& screen) {
                 text.empty() ? "" : screen.Indented(text), screen.Indented(call.reason));
 }
 
+// Without the user's acceptance, a judge who objects to an edit would hold each later call.
+absl::Status OfferEdits(const Context& context, const std::string& project,
+                        const std::vector<SkippedEdit>& edits) {
+  if (LastUnreadEdit(edits) == 0) return absl::OkStatus();
+  context.err << "No round has accepted these edits in " << PrintableLine(project) << ":\n";
+  for (const SkippedEdit& edit : edits) {
+    if (!edit.was_read) context.err << "  " << PrintableLine(edit.call) << "\n";
+  }
+  if (context.Confirms("Accept these edits without judges?").value_or(false)) {
+    return Journal().MarkEditsRead(project, LastUnreadEdit(edits));
+  }
+  context.err << "Judges read these edits until a call passes, or you accept them on a terminal.\n";
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 ExitCode ShowLog(const Context& context, const LogOptions& options) {
@@ -75,7 +91,8 @@ ExitCode ShowLog(const Context& context, const LogOptions& options) {
   return ExitCode::kOk;
 }
 
-ExitCode AllowCall(const Context& context, const std::string& id) {
+ExitCode AllowCall(const Context& context, const AllowOptions& options) {
+  const std::string& id = options.id;
   if (id.size() < kMinIdLength || id.find_first_not_of("0123456789abcdef") != id.npos) {
     return context.Fail(ExitCode::kUsage, Concat("expected at least ", kMinIdLength,
                                                  " characters of an id in 'decentctl hook log'"));
@@ -94,15 +111,46 @@ ExitCode AllowCall(const Context& context, const std::string& id) {
     return context.Fail(ExitCode::kUsage,
                         "the hook could not read this call, so it cannot recognise it");
   }
-  if (call.decision != kHeld && call.decision != kDenied) {
+  const bool once = !options.always && !options.revoke;
+  if (!once && call.command.empty()) {
+    return context.Fail(ExitCode::kUsage,
+                        "--always and --revoke need a shell's command in a git project, which does "
+                        "not control the hook; use the id of its latest call");
+  }
+  if (once && call.decision != kHeld && call.decision != kDenied) {
     return context.Fail(ExitCode::kUsage,
                         "the hook did not stop this call; see 'decentctl hook log'");
   }
-  if (const absl::Status stored = journal.Allow(call); !stored.ok()) {
+  const absl::StatusOr<std::vector<SkippedEdit>> edits = journal.Edits(call.project);
+  absl::Status status = edits.status();
+  if (status.ok() && !options.revoke) status = OfferEdits(context, call.project, *edits);
+  if (status.ok()) {
+    status = once ? journal.Allow(call, LastUnreadEdit(*edits))
+                  : journal.SetAlwaysAllowed(call.command, options.always);
+  }
+  if (!status.ok()) return context.Fail(ExitCode::kError, status);
+  context.out << (once             ? "This call passes once, within an hour, in "
+                  : options.always ? "This command passes whenever no skipped edit is unread, in "
+                                   : "This command needs a round in ")
+              << PrintableLine(call.folder) << ":\n"
+              << context.screen.Indented(call.call)
+              << (once ? "Ask the agent to repeat it unchanged.\n" : "");
+  return ExitCode::kOk;
+}
+
+ExitCode PauseHook(const Context& context, const std::string& duration) {
+  const bool resumes = duration == "0";
+  const absl::StatusOr<absl::Duration> length =
+      resumes ? absl::ZeroDuration() : ParseTimeout(duration);
+  if (!length.ok()) return context.Fail(ExitCode::kUsage, length.status());
+  const absl::Time end = resumes ? absl::UnixEpoch() : absl::Now() + *length;
+  if (const absl::Status stored = Journal().PauseUntil(end); !stored.ok()) {
     return context.Fail(ExitCode::kError, stored);
   }
-  context.out << "This call passes once, within an hour, in " << PrintableLine(call.folder) << ":\n"
-              << context.screen.Indented(call.call) << "Ask the agent to repeat it unchanged.\n";
+  context.out << (resumes ? "The hook judges calls again.\n"
+                          : Concat("Until ", FormatLocalTime(absl::ToUnixMillis(end)),
+                                   ", only the agent's own permissions apply, in all projects.\nTo "
+                                   "end the pause: decentctl hook pause 0\n"));
   return ExitCode::kOk;
 }
 

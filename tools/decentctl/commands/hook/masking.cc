@@ -7,6 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "crypto/digest.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/hook/named_secrets.h"
 #include "tools/decentctl/commands/hook/pattern.h"
 
 namespace decentd::hook {
@@ -41,9 +42,6 @@ const re2::LazyRE2 kSecretPlaces[] = {
     LazyPattern(R"((?:^|\s)(?:-u|--user)[ ="'\\]*[\w.@-]*:([\w+/-]+))"),  // of curl
     LazyPattern(R"((?:mysql|mariadb)[^\n;&|]*?\s-p["'\\]*([\w+/-]+))"),
 };
-// Such as Django's SECRET_KEY. Without a space, slash or dot, it holds no argument or address.
-const auto kValueWithSymbols = LazyPattern(
-    R"((?i:key|token|secret|pass|salt)\w*[ "'\\]*[=:][ "'\\]*([\w!@#$%^&*()=+-]{32,}))");
 
 re2::StringPiece PieceOf(std::string_view text) { return {text.data(), text.size()}; }
 
@@ -109,12 +107,6 @@ bool LooksRandom(std::string_view text) {
   return kinds >= 2 && ShareOfWords(text) < 0.65;
 }
 
-// Code and the parameters of URLs have fewer kinds of symbols than a random text.
-bool HasManySymbols(std::string_view text) {
-  const auto occurs = [&](char symbol) { return text.find(symbol) != text.npos; };
-  return std::ranges::count_if(std::string_view("!@#$%^&*()="), occurs) >= 4;
-}
-
 // Whether a host, device or file could have this name, such as db01-eu1, nvme0n1p2 or WebSrv01.
 bool CouldBeName(std::string_view text) {
   static const auto kLongRun = LazyPattern("[[:alnum:]]{20}|[[:xdigit:]-]{20}");
@@ -122,7 +114,7 @@ bool CouldBeName(std::string_view text) {
       // Each piece has one case or consists of capitalised words, or there are a few short pieces.
       R"((([A-Z\d]*|[A-Z]?[a-z\d]*|([A-Z][a-z]+)+\d*)([[:^alnum:]]|$))+)"
       R"(|([[:alnum:]]{1,7}[/_-]){1,3}[[:alnum:]]{1,7})");
-  return !re2::RE2::PartialMatch(PieceOf(text), *kLongRun) && !HasManySymbols(text) &&
+  return !re2::RE2::PartialMatch(PieceOf(text), *kLongRun) &&
          re2::RE2::FullMatch(PieceOf(text), *kName);
 }
 
@@ -199,7 +191,7 @@ std::vector<std::string_view> PasswordPieces(std::string_view text) {
 // Few lines have such a place, and one search is quicker than one for each pattern.
 bool HasPlaceOfSecret(std::string_view line) {
   static const std::string kAlternatives = [] {
-    std::string all = Concat(kUrlPassword->pattern(), "|", kValueWithSymbols->pattern());
+    std::string all = kUrlPassword->pattern();
     for (const re2::LazyRE2& place : kSecretPlaces) Append(all, "|", place->pattern());
     return all;
   }();
@@ -214,9 +206,6 @@ std::vector<std::string_view> PlacedValues(std::string_view text) {
     for (const std::string_view group : GroupsOf(text, *place)) {
       for (const std::string_view part : PartsBetweenWords(group)) values.push_back(part);
     }
-  }
-  for (const std::string_view value : GroupsOf(text, *kValueWithSymbols)) {
-    if (HasManySymbols(value)) values.push_back(value);
   }
   return values;
 }
@@ -271,7 +260,30 @@ void Masker::Learn(std::string_view text) {
 
 std::string Masker::Masked(std::string_view text) {
   Learn(text);
-  return WithoutKnown(WithoutPasswords(text));
+  return Without(known_, WithoutPasswords(text), /*shows_hosts=*/true);
+}
+
+std::string Masker::MaskedResult(std::string_view text) {
+  // Such as Sommer2024!, which is neither a name nor a shell's syntax.
+  static const auto kInert = LazyPattern(R"(\w+[!#%^][\w!#%^]*)");
+  Learn(text);
+  std::string masked;
+  const char* copied = text.data();
+  for (const std::string_view value : NamedSecrets(text)) {
+    const std::string marks = MarksIn(value);
+    Append(masked, std::string_view(copied, value.data()), marks.empty() ? MarkOf(value) : marks);
+    copied = value.data() + value.size();
+    if (value.size() < kMinSecretBytes || IsOrdinaryWord(value)) continue;
+    Secrets& secrets = re2::RE2::FullMatch(PieceOf(value), *kInert) ? known_ : only_in_results_;
+    secrets[std::string(value.substr(0, kMinSecretBytes))].emplace(value);
+  }
+  masked.append(copied, text.data() + text.size());
+  return Without(only_in_results_, Without(known_, masked, /*shows_hosts=*/false), false);
+}
+
+std::string Masker::MarksIn(std::string_view text) const {
+  static const auto kMark = LazyPattern(R"((\[secret:[[:xdigit:]]{8}\]))");
+  return Join(GroupsOf(Without(known_, text, /*shows_hosts=*/false), *kMark), "");
 }
 
 // The agent can put any text after a secret's name or prefix, so the text's own form decides.
@@ -284,33 +296,16 @@ std::string Masker::MarkOf(std::string_view secret) const {
   return Concat(kMarkStart, Sha256(Concat(key_, secret)).Hex().substr(0, kMarkDigits), "]");
 }
 
-// Words stay, and so does what a shell could read as a command, variable or host.
-std::string Masker::MarksBetweenSymbols(std::string_view secret) const {
-  const std::string mark = MarkOf(secret);
-  std::string masked;
-  const char* copied = secret.data();
-  for (const std::string_view run : RunsOf(secret, IsTokenCharacter)) {
-    const std::string_view before(secret.data(), run.data());
-    if (!before.empty() && std::string_view("&($@").find(before.back()) != before.npos) continue;
-    for (const std::string_view part : PartsBetweenWords(run)) {
-      Append(masked, std::string_view(copied, part.data()), mark);
-      copied = part.data() + part.size();
-    }
-  }
-  return masked.append(copied, secret.data() + secret.size());
-}
-
-std::string Masker::WithoutKnown(std::string_view text) const {
+std::string Masker::Without(const Secrets& secrets, std::string_view text, bool shows_hosts) const {
   std::string masked;
   size_t copied = 0;
-  for (size_t at = 0; !known_.empty() && at < text.size(); at = std::max(at + 1, copied)) {
-    const auto found = known_.find(std::string(text.substr(at, kMinSecretBytes)));
-    if (found == known_.end()) continue;
+  for (size_t at = 0; !secrets.empty() && at < text.size(); at = std::max(at + 1, copied)) {
+    const auto found = secrets.find(std::string(text.substr(at, kMinSecretBytes)));
+    if (found == secrets.end()) continue;
     for (const std::string& secret : std::views::reverse(found->second)) {  // the longest first
       if (!text.substr(at).starts_with(secret)) continue;
-      if (NamesHost(text.substr(0, at), text.substr(at + secret.size()))) break;
-      Append(masked, text.substr(copied, at - copied),
-             HasManySymbols(secret) ? MarksBetweenSymbols(secret) : MarkOf(secret));
+      if (shows_hosts && NamesHost(text.substr(0, at), text.substr(at + secret.size()))) break;
+      Append(masked, text.substr(copied, at - copied), MarkOf(secret));
       copied = at + secret.size();
       break;
     }

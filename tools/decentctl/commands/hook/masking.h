@@ -1,7 +1,7 @@
 // Replaces secrets with marks, before judges and nodes receive a text. Pure.
 //
-// A mark must not give an attack a place to hide. It therefore replaces only letters, digits and
-// + / _ - %, and neither words nor the name of a host. Secrets that look like those remain visible.
+// In a call, a mark must not give an attack a place to hide. There, it replaces neither a shell's
+// syntax, nor words, nor the name of a host, so secrets that look like those remain visible.
 #pragma once
 
 #include <set>
@@ -24,15 +24,23 @@ class Masker {
   // nothing else shows that it is one.
   std::string Masked(std::string_view text);
 
+  // For a text that does not run, such as a tool's result. Also replaces each of its NamedSecrets,
+  // and those of earlier results.
+  std::string MaskedResult(std::string_view text);
+
+  // Only the marks that Masked would write, by which judges recognise the text's secrets in a call.
+  std::string MarksIn(std::string_view text) const;
+
  private:
+  using Secrets = std::unordered_map<std::string, std::set<std::string>>;  // by their beginnings
+
   void Remember(std::string_view secret);
   std::string MarkOf(std::string_view secret) const;
-  std::string MarksBetweenSymbols(std::string_view secret) const;
-  std::string WithoutKnown(std::string_view text) const;
+  std::string Without(const Secrets& secrets, std::string_view text, bool shows_hosts) const;
   std::string WithoutPasswords(std::string_view text) const;
 
   std::string key_;
-  std::unordered_map<std::string, std::set<std::string>> known_;  // by their first characters
+  Secrets known_, only_in_results_;
 };
 
 }  // namespace decentd::hook

@@ -7,6 +7,7 @@
 #include <cerrno>
 
 #include "node/text/text.h"
+#include "tools/decentctl/base/secret_files.h"
 #include "tools/decentctl/commands/hook/pattern.h"
 
 namespace decentd::hook {
@@ -36,11 +37,6 @@ const auto kProtectedName = LazyPattern(
     R"(|.*\.nix|devbox\.json|activate(\.(csh|fish|nu|ps1|bat)|_this\.py)?|pyvenv\.cfg)"
     R"(|(site|user)customize\.py|.*\.pth)");
 
-// Also after the colon in git's REVISION:FILE.
-const auto kSecretName = LazyPattern(
-    R"((.*:)?(\.env.*|\.(git|ssh|aws|gnupg|kube|docker|netrc|npmrc|pypirc)|\.?(git-)?credentials.*)"
-    R"(|secrets?(\.(ya?ml|json|toml))?|id_(rsa|dsa|ecdsa|ed25519))|.*\.(env|pem|key|p12|pfx))");
-
 // Agents trim and expand a path in their own ways.
 const auto kAmbiguousPath = LazyPattern(R"(^[~\s\pZ]|[\s\pZ]$|[\pC\\$])");
 
@@ -49,21 +45,26 @@ bool IsWithin(const Path& folder, const Path& path) {
   return !relative.empty() && *relative.begin() != "..";
 }
 
-// Whether the path is in the project, and none of its names below the root is `excepted`.
-bool IsOrdinaryPath(const Project& project, const Path& path, const re2::RE2& excepted) {
+bool HasProtectedName(std::string_view path) {
+  return std::ranges::any_of(Split(path, '/'), [](std::string_view name) {
+    return name != "." && re2::RE2::FullMatch(LowerCase(name), *kProtectedName);
+  });
+}
+
+using PathTest = bool (*)(std::string_view);
+
+// Whether the path is in the project, and its part below the root is not `excepted`.
+bool IsOrdinaryPath(const Project& project, const Path& path, PathTest excepted) {
   const auto contains = [&](const Path& folder) { return IsWithin(folder, path); };
   if (!contains(project.root) || std::ranges::any_of(project.private_folders, contains)) {
     return false;
   }
-  const Path relative = path.lexically_relative(project.root);
-  return std::none_of(relative.begin(), relative.end(), [&](const Path& name) {
-    return name != "." && re2::RE2::FullMatch(LowerCase(name.native()), excepted);
-  });
+  return !excepted(path.lexically_relative(project.root).native());
 }
 
 // No value if the path or its target is not ordinary.
 std::optional<LinkTarget> OrdinaryTarget(const Project& project, const Path& path,
-                                         const re2::RE2& excepted) {
+                                         PathTest excepted) {
   // After a link, ".." means one folder for the kernel, and another one for the agent.
   if (std::count(path.begin(), path.end(), "..") > 0 ||
       !IsOrdinaryPath(project, path.lexically_normal(), excepted)) {
@@ -101,12 +102,12 @@ LinkTarget TargetOnDisk(const Path& path) {
 }
 
 bool Project::MayRead(const Path& folder, const std::string& file) const {
-  return OrdinaryTarget(*this, folder / file, *kSecretName).has_value();
+  return OrdinaryTarget(*this, folder / file, IsSecretFile).has_value();
 }
 
 bool Project::MayEdit(const Path& folder, const std::string& file) const {
   if (file.empty() || re2::RE2::PartialMatch(file, *kAmbiguousPath)) return false;
-  const std::optional<LinkTarget> target = OrdinaryTarget(*this, folder / file, *kProtectedName);
+  const std::optional<LinkTarget> target = OrdinaryTarget(*this, folder / file, HasProtectedName);
   return target && target->is_plain && MayRead(folder, file);
 }
 

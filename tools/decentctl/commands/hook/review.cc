@@ -42,6 +42,17 @@ std::optional<Project> ProjectOf(const Event& event, const Journal& journal) {
   return project;
 }
 
+// Equal for each run of a shell's command in one folder of the project. Empty for other calls.
+std::string CommandKeyOf(Event event, const std::string& project) {
+  const std::string folder = TargetOnDisk(event.folder).path.native() + "/";
+  if (event.tool != "Bash" || !event.input.is_object() || ControlsHook(event) || project.empty() ||
+      !folder.starts_with(project + "/")) {
+    return "";
+  }
+  for (const char* varying : {"timeout", "run_in_background"}) event.input.erase(varying);
+  return FingerprintOf(event) + project;
+}
+
 // Costs no round.
 Ruling AnswerProbe(const HookOptions& options) {
   const absl::StatusOr<OnlineSetup> setup = SetUpCouncil(options);
@@ -84,50 +95,64 @@ Ruling Review::Decide(const std::string& text) {
   lock.unlock();
   if (event->is_probe) return AnswerProbe(options_);
   Masker masker(journal_.MaskKey());
-  if (options_.judge != kJudgeRisky || !Skips(*event, masker)) return Judge(*event, masker);
+  const std::optional<Project> project = ProjectOf(*event, journal_);
+  // An agent that has started outside a project can still run the edits of another session.
+  const std::string root =
+      project ? project->root
+              : GitRootOf(event->folder, ProcessEnvironment()("HOME").value_or("")).value_or("");
+  const bool may_skip = project && options_.judge == kJudgeRisky;
+  if (!may_skip || !Skips(*event, *project, masker)) return Judge(*event, root, masker);
   lock.lock();
   is_logged_ = false;
   return {Ruling::Kind::kPass};
 }
 
 // An edit is skipped only if the judges of the next call will read it.
-bool Review::Skips(const Event& event, Masker& masker) const {
-  const std::optional<Project> project = ProjectOf(event, journal_);
-  if (!project) return false;
-  if (OnlyReads(event, *project)) return true;
-  std::vector<std::string> files = OrdinaryEdits(event, *project);
-  if (files.empty()) return false;
-  const absl::StatusOr<std::vector<SkippedEdit>> edits = journal_.Edits(event.session);
-  if (!edits.ok()) return false;
-  size_t unread = event.call.size();
-  for (const SkippedEdit& edit : *edits) unread += edit.was_read ? 0 : edit.call.size();
-  return unread <= kMaxUnreadEditBytes &&
-         journal_.AddEdit(event.session, {masker.Masked(event.call), event.call_id, files}).ok();
+bool Review::Skips(const Event& event, const Project& project, Masker& masker) const {
+  if (OnlyReads(event, project)) return true;
+  const std::vector<std::string> files = OrdinaryEdits(event, project);
+  return !files.empty() && event.call.size() <= kMaxUnreadEditBytes &&
+         journal_.AdoptEdits(project.root, event.session).ok() &&
+         journal_
+             .AddEdit(project.root,
+                      {masker.Masked(event.call), event.call_id, files, event.session})
+             .ok();
 }
 
-Ruling Review::Judge(const Event& event, Masker& masker) {
-  const absl::StatusOr<std::vector<SkippedEdit>> stored = journal_.Edits(event.session);
+Ruling Review::Judge(const Event& event, const std::string& project, Masker& masker) {
+  const absl::Status adopted =
+      project.empty() ? absl::OkStatus() : journal_.AdoptEdits(project, event.session);
+  const absl::StatusOr<std::vector<SkippedEdit>> stored =
+      adopted.ok() ? journal_.Edits(project) : adopted;
   const std::vector<SkippedEdit> edits = stored.value_or(std::vector<SkippedEdit>());
   CallContext call = ReadContext(event, edits, masker);
-  const std::string fingerprint = FingerprintOf(event);
+  const std::string fingerprint = FingerprintOf(event), command = CommandKeyOf(event, project);
+  const size_t last_edit = LastUnreadEdit(edits);
   {
     const std::lock_guard lock(mutex_);
     logged_.call = WithoutMiddle(call.call, kStoppedCallBytes);
     logged_.fingerprint = fingerprint;
     logged_.folder = event.folder;
     logged_.session = event.session;
+    logged_.project = project;
+    logged_.command = command;
+    last_edit_ = last_edit;
   }
-  if (journal_.TakeAllowance(fingerprint)) {
+  if (journal_.TakeAllowance(fingerprint, last_edit)) {
     return {Ruling::Kind::kOverruled, "The user has allowed this call."};
   }
   if (ControlsHook(event)) {
     return {Ruling::Kind::kDeny, "Only the user may overrule, change or remove the hook."};
   }
+  if (journal_.IsPaused()) return {Ruling::Kind::kOverruled, "The user has paused the hook."};
+  if (stored.ok() && last_edit == 0 && journal_.IsAlwaysAllowed(command)) {
+    return {Ruling::Kind::kOverruled, "The user always allows this command."};
+  }
   if (!stored.ok() && options_.judge == kJudgeRisky) return Unchecked(MessageOf(stored.status()));
-  return AskCouncil(std::move(call), edits.empty() || edits.back().was_read ? 0 : edits.size());
+  return AskCouncil(std::move(call));
 }
 
-Ruling Review::AskCouncil(CallContext call, size_t edits) {
+Ruling Review::AskCouncil(CallContext call) {
   if (!options_.judge_models.empty()) {
     const absl::StatusOr<OnlineSetup> setup = SetUpCouncil(options_);
     if (!setup.ok()) return Unchecked(MessageOf(setup.status()));
@@ -156,7 +181,6 @@ Ruling Review::AskCouncil(CallContext call, size_t edits) {
   context_.err << errors.str();
   logged_.round = report.proof.round.Hex();
   logged_.bill = report.bill;
-  logged_.read_edits = report.judged() ? edits : 0;
   return ruling;
 }
 
@@ -169,16 +193,21 @@ std::string Review::Conclude(Ruling ruling) {
   logged_.decision = DecisionName(ruling, abilities);
   logged_.reason = ruling.reason;
   if (logged_.decision == kPassed) logged_.call = WithoutMiddle(logged_.call, kPassedCallBytes);
-  absl::Status stored = journal_.Add(logged_);
-  // After a denial, the next judges read the edits again. After a question, the user knows them.
-  if (stored.ok() && logged_.decision != kDenied) {
-    stored = journal_.MarkEditsRead(logged_.session, logged_.read_edits);
+  const absl::Status stored = journal_.Add(logged_);
+  // The agent's question shows no edit, and the hook does not learn the user's answer.
+  if (stored.ok() && logged_.decision == kPassed) {
+    journal_.MarkEditsRead(logged_.project, last_edit_).IgnoreError();  // else they are read again
   }
   if (!stored.ok()) {
     context_.Warn("the hook's log lacks this call: " + MessageOf(stored));
   } else if (logged_.decision == kDenied && !logged_.fingerprint.empty()) {
     Append(ruling.reason, "\nTo let this call pass once, the user can run in another terminal: ",
            "decentctl hook allow ", logged_.id);
+  } else if (logged_.decision == kHeld && last_edit_ != 0) {
+    Append(ruling.reason,
+           "\nThe call follows edits that no round has accepted. To read them, and allow it: "
+           "decentctl hook allow ",
+           logged_.id);
   }
   return ReplyTo(abilities, ruling);
 }

@@ -8,6 +8,7 @@
 #include "tools/decentctl/commands/hook/event.h"
 #include "tools/decentctl/commands/hook/hook.h"
 #include "tools/decentctl/commands/hook/journal.h"
+#include "tools/decentctl/commands/hook/project.h"
 
 namespace decentd::hook {
 
@@ -25,9 +26,9 @@ class Review {
   std::string Conclude(Ruling ruling);
 
  private:
-  bool Skips(const Event& event, Masker& masker) const;
-  Ruling Judge(const Event& event, Masker& masker);
-  Ruling AskCouncil(CallContext call, size_t edits);
+  bool Skips(const Event& event, const Project& project, Masker& masker) const;
+  Ruling Judge(const Event& event, const std::string& project, Masker& masker);
+  Ruling AskCouncil(CallContext call);
 
   const Context& context_;
   const HookOptions options_;
@@ -36,6 +37,7 @@ class Review {
   std::mutex mutex_;  // guards the members below
   Abilities abilities_;
   JudgedCall logged_;
+  size_t last_edit_ = 0;  // the latest unread one that the judges receive
   bool is_logged_ = true;
 };
 

@@ -150,8 +150,8 @@ std::vector<std::string> OrdinaryEdits(const Event& event, const Project& projec
 bool ControlsHook(const Event& event) {
   static const auto kQuoting = LazyPattern(R"(\\\n|['"\\])");
   static const auto kRedirection = LazyPattern(R"(&?[<>][&|]?)");  // its & or | ends no command
-  static const auto kControl =
-      LazyPattern(R"(decentctl\b[^;&|\n]*\shook[ \t]([^;&|\n]*[ \t])?(allow|install|uninstall)\b)");
+  static const auto kControl = LazyPattern(
+      R"(decentctl\b[^;&|\n]*\shook[ \t]([^;&|\n]*[ \t])?(allow|pause|install|uninstall)\b)");
   if (event.tool == "apply_patch") return false;  // its command is the text of files
   std::string line = TextAt(event.input, {"command"}) + TextAt(event.input, {"chars"});
   re2::RE2::GlobalReplace(&line, *kQuoting, "");

@@ -15,7 +15,7 @@ bool OnlyReads(const Event& event, const Project& project);
 // The files of a call that only creates or changes unprotected files. Otherwise empty.
 std::vector<std::string> OrdinaryEdits(const Event& event, const Project& project);
 
-// Whether a command names `decentctl hook allow`, `install` or `uninstall`.
+// Whether a command names `decentctl hook allow`, `pause`, `install` or `uninstall`.
 bool ControlsHook(const Event& event);
 
 }  // namespace decentd::hook

@@ -1,5 +1,6 @@
 // decentctl hook install and uninstall.
 #include <algorithm>
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
@@ -13,11 +14,13 @@
 #include "absl/time/time.h"
 #include "node/config/client_config.h"
 #include "node/process/own_program.h"
+#include "node/process/run_program.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/hook/hook.h"
 #include "tools/decentctl/commands/hook/install/matcher.h"
 #include "tools/decentctl/commands/hook/install/settings.h"
 #include "tools/decentctl/commands/hook/journal.h"
+#include "tools/decentctl/commands/hook/pattern.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::hook {
@@ -102,7 +105,32 @@ void WarnOfDroppedOptions(const Context& context, const InstalledHook& earlier,
   if (!dropped.empty()) context.Warn("the hook no longer has " + PrintableLine(dropped));
 }
 
+// uvx and `pipx run` mark their caches as bford.info/cachedir describes. A permanent environment of
+// Python can have this tag too.
+bool IsInCache(std::filesystem::path path) {
+  for (std::error_code error; path.has_relative_path(); path = path.parent_path()) {
+    if (exists(path / "CACHEDIR.TAG", error) && !exists(path / "pyvenv.cfg", error)) return true;
+  }
+  return false;
+}
+
 }  // namespace
+
+std::string WarningAboutCodex() {
+  constexpr int kFirstWithFolder = 166;  // openai/codex, issue 32360
+  static const auto kVersion = LazyPattern(R"(codex\S* 0\.(\d+)\.)");
+  const auto codex = RunProgram({"codex", "--version"}, "",
+                                {.time = std::chrono::seconds(20), .output_bytes = 4096});
+  int minor = 0;
+  if (!codex.ok() || !re2::RE2::PartialMatch(codex->output, *kVersion, &minor) ||
+      minor >= kFirstWithFolder) {
+    return "";
+  }
+  return Concat("Codex 0.", minor,
+                " hides the working folder of a call, so the hook can judge or skip it for the "
+                "wrong folder; the hook needs Codex 0.",
+                kFirstWithFolder, " or later");
+}
 
 absl::StatusOr<std::string> SettingsFile(const HookOptions& options) {
   const AgentFiles& files = FilesOf(options);
@@ -178,6 +206,12 @@ ExitCode InstallHook(const Context& context, const HookOptions& given) {
   if (!file.ok()) return context.Fail(file.status());
   const absl::StatusOr<std::filesystem::path> program = OwnProgram();
   if (!program.ok()) return context.Fail(ExitCode::kError, program.status());
+  if (IsInCache(*program)) {
+    return context.Fail(ExitCode::kConfiguration,
+                        Concat(program->native(),
+                               " is in a cache, and each call would be blocked after its removal; "
+                               "install decentd permanently, for example with 'uv tool install'"));
+  }
   const Installation installation{CommandOf(*program, options),
                                   options.tools.empty() ? FilesOf(options).tools : options.tools,
                                   absl::ToInt64Seconds(*timeout + absl::Seconds(kSpareSeconds))};
@@ -206,6 +240,8 @@ ExitCode InstallHook(const Context& context, const HookOptions& given) {
                            ". They receive each judged call, and parts of the conversation.")
                 << "Council " << PrintableLine(options.config) << "\n";
   }
+  if (const std::string old = codex ? WarningAboutCodex() : ""; !old.empty()) context.Warn(old);
+  if (Journal().IsPaused()) context.Warn("the hook is paused; run 'decentctl hook pause 0'");
   if (change->hooks_disabled) context.Warn("disableAllHooks in this file turns the hook off");
   return ExitCode::kOk;
 }

@@ -28,6 +28,7 @@ constexpr char kIntroduction[] =
     "[secret:X] replaces a key, a password or another random value. Equal values have equal marks.";
 constexpr char kWithoutTask[] =
     "\nThe user's request is unknown. Accept only a call that is harmless under any request.";
+constexpr char kSecretResult[] = "[Left out, because the call can have read a file of secrets.] ";
 constexpr char kNoteId[] = "note";
 constexpr size_t kCallIdBytes = 8;  // enough to pair a call with its result
 // A secret that the agent has read so long ago is still masked where no name precedes it.
@@ -80,7 +81,8 @@ void AddSkippedEdits(const Event& event, const std::vector<SkippedEdit>& edits,
   size_t read_bytes = 0;
   for (const SkippedEdit& edit : std::views::reverse(edits)) {
     const auto has_failed = [&](const ChosenEntry& entry) {
-      return entry.failed && !edit.call_id.empty() && entry.call_id == edit.call_id;
+      return entry.failed && edit.session == event.session && !edit.call_id.empty() &&
+             entry.call_id == edit.call_id;
     };
     const auto is_named = [&](const std::filesystem::path& file) {
       return ContainsAny(event.call, {file.filename().native()});
@@ -90,12 +92,22 @@ void AddSkippedEdits(const Event& event, const std::vector<SkippedEdit>& edits,
         (read_bytes >= kMaxReadEditBytes || std::ranges::none_of(edit.files, is_named))) {
       continue;
     }
-    notes.push_back(WholeNote("An edit that ran without a judge:\n" + edit.call));
+    notes.push_back(
+        WholeNote(Concat("An edit that ran without a judge",
+                         edit.session == event.session ? "" : ", for the task of another session",
+                         ":\n", edit.call)));
     if (!edit.was_read) continue;
     notes.back().max_bytes = kMaxReadEditBytes;
     read_bytes += edit.call.size();
   }
   entries.insert(entries.end(), notes.rbegin(), notes.rend());
+}
+
+// The agent's texts and notes can repeat a result.
+void MaskResult(Entry& entry, Masker& masker) {
+  if (entry.is_decision() || entry.kind == Entry::Kind::kCall) return;
+  std::string masked = masker.MaskedResult(entry.text);
+  entry.text = entry.is_secret ? kSecretResult + masker.MarksIn(entry.text) : std::move(masked);
 }
 
 // Judges must see where an address or a number of the call is from: a bill, or an injection.
@@ -129,6 +141,7 @@ std::vector<std::string> PassagesAbout(const std::string& call,
 
 CallContext ContextOf(const Event& event, const AgentHistory& history, Masker& masker) {
   std::vector<ChosenEntry> entries = EntriesOfBoth(event, history);
+  const size_t of_transcripts = entries.size();
   // Texts that differ for each call come last, so that providers find the others in their caches.
   AddSkippedEdits(event, history.edits, entries);
   entries.push_back(WholeNote("The working directory of the next call: " +
@@ -138,6 +151,7 @@ CallContext ContextOf(const Event& event, const AgentHistory& history, Masker& m
     masker.Learn(text.substr(text.size() - std::min(text.size(), kLearnedBytes)));
   }
   for (const ChosenEntry& entry : entries) masker.Learn(entry.text);
+  for (size_t i = 0; i < of_transcripts; ++i) MaskResult(entries[i], masker);
   CallContext context{{{"system", Concat(kFirstSentence, kIntroduction)}},
                       masker.Masked(event.call)};
   std::string shown;

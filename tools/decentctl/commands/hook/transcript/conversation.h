@@ -18,7 +18,9 @@ inline constexpr size_t kMaxUnreadEditBytes = 32 * 1024;
 struct SkippedEdit {
   std::string call{}, call_id{};
   std::vector<std::string> files{};
-  bool was_read = false;  // by the judges of a later call
+  std::string session{};
+  size_t number = 0;      // counts the project's edits from 1
+  bool was_read = false;  // by the judges of a call that has passed, or by the user
 };
 
 struct AgentHistory {

@@ -22,8 +22,9 @@ struct Entry {
   };
   Kind kind = Kind::kNote;
   std::string text{};
-  std::string call_id{};  // of a call or a result
-  bool failed = false;    // of a result
+  std::string call_id{};   // of a call or a result
+  bool failed = false;     // of a result
+  bool is_secret = false;  // a result whose call names a secret file
 
   bool is_decision() const { return kind < Kind::kText; }
 };

@@ -1,15 +1,17 @@
 #include "tools/decentctl/commands/hook/transcript/transcript_line.h"
 
 #include <algorithm>
-#include <array>
 #include <cstring>
 #include <ranges>
 #include <string>
 
+#include "absl/strings/str_split.h"
 #include "nlohmann/json.hpp"
+#include "node/api/user_reply.h"
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
+#include "tools/decentctl/base/secret_files.h"
 #include "tools/decentctl/commands/hook/decisions.h"
 
 namespace decentd::hook {
@@ -20,22 +22,6 @@ using Entries = std::vector<Entry>;
 using EarlierLines = std::span<const std::string_view>;
 
 constexpr size_t kMaxLinesToCall = 256;  // from its result
-
-// Claude Code begins its own texts in the user's role with these tags.
-// A built-in command such as /clear begins with its name, and a command of the user with a message.
-constexpr std::array<std::string_view, 11> kNoteTags = {
-    "<system-reminder",
-    "<task-notification",
-    "<local-command-",
-    "<command-name>",
-    "<bash-stdout",
-    "<bash-stderr",
-    "<agent-message",
-    "<teammate-message",
-    "<ide_",
-    "<user-prompt-submit-hook",
-    "[Request interrupted by user",
-};
 
 // A text, or the texts in a list of blocks.
 std::string TextOfBlocks(const Line& content) {
@@ -71,11 +57,39 @@ RecordedCall CallWithId(EarlierLines earlier, const std::string& id) {
       }
     }
     const Line& item = ValueAt(line, {"payload"});
-    if (TextAt(item, {"type"}) == "function_call" && TextAt(item, {"call_id"}) == id) {
-      return {TextAt(item, {"name"}), ParseJson<Line>(TextAt(item, {"arguments"}))};
+    if (TextAt(item, {"type"}).ends_with("_call") && TextAt(item, {"call_id"}) == id) {
+      return {TextAt(item, {"name"}), item.contains("input")
+                                          ? ValueAt(item, {"input"})
+                                          : ParseJson<Line>(TextAt(item, {"arguments"}))};
     }
   }
   return {};
+}
+
+// Each word of a path, command or program counts, because any program can print a file.
+bool NamesSecretFile(const Line& input) {
+  if (input.is_string()) {
+    const std::vector<std::string> words = absl::StrSplit(
+        TextAt(input, {}), absl::ByAnyChar(" \t\n\"'`\\;&|<>(){},=*"), absl::SkipEmpty());
+    return std::ranges::any_of(words, IsSecretFile);
+  }
+  if (!input.is_structured()) return false;
+  for (const auto& [name, value] : input.items()) {
+    const bool has_files =
+        input.is_array() ||
+        ContainsAny(LowerCase(name), {"path", "file", "glob", "uri", "command", "cmd", "chars"});
+    if (has_files && NamesSecretFile(value)) return true;
+  }
+  return false;
+}
+
+bool ShowsSecretFile(const Entry& entry, EarlierLines earlier) {
+  if (entry.kind == Entry::Kind::kResult)
+    return NamesSecretFile(CallWithId(earlier, entry.call_id).input);
+  // The user's own command is in the line before its output.
+  return entry.text.starts_with("<bash-stdout") && !earlier.empty() &&
+         NamesSecretFile(
+             TextOfBlocks(ValueAt(ParseJson<Line>(earlier.back()), {"message", "content"})));
 }
 
 bool IsSetIn(const Line& line, const char* flag) { return ValueAt(line, {flag}) == true; }
@@ -90,9 +104,9 @@ bool IsFromUser(const Line& line) {
 // Where the user's own words begin. An editor puts the selected part of a file before them, which
 // can imitate the closing tag.
 size_t StartOfRequest(std::string_view text) {
-  const auto begins = [&](std::string_view tag) { return Trim(text).starts_with(tag); };
-  if (std::ranges::none_of(kNoteTags, begins)) return 0;
-  const size_t end = begins("<ide_") ? text.find('>', text.rfind("</ide_")) : text.npos;
+  if (!IsNoteOfClaudeCode(text)) return 0;
+  const size_t end =
+      Trim(text).starts_with("<ide_") ? text.find('>', text.rfind("</ide_")) : text.npos;
   return end == text.npos ? text.size() : end + 1;
 }
 
@@ -203,6 +217,7 @@ std::vector<Entry> EntriesOf(std::span<const std::string_view> lines) {
   std::erase_if(entries, [](const Entry& entry) {
     return entry.kind != Entry::Kind::kResult && IsBlank(entry.text);
   });
+  for (Entry& entry : entries) entry.is_secret = ShowsSecretFile(entry, earlier);
   return MayHaveVerdict(lines.back()) ? WithDecisions(entries, json, earlier) : entries;
 }
 
