@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/http/query.h"
 #include "node/runtime/database/keys.h"
 #include "node/text/text.h"
 
@@ -20,10 +21,7 @@ struct HistoryQuery {
 
 absl::StatusOr<HistoryQuery> ReadHistoryQuery(std::string_view text) {
   HistoryQuery query;
-  for (const std::string_view pair : Split(text, '&')) {
-    if (pair.empty()) continue;
-    const std::string_view name = pair.substr(0, pair.find('='));
-    const std::string_view value = pair.substr(std::min(pair.size(), name.size() + 1));
+  for (const auto& [name, value] : QueryParameters(text)) {
     if (name == "from" || name == "size") {
       if (ParseNumber(value, (name == "from" ? query.from : query.size).emplace())) continue;
       return InvalidArgument("'", name, "' must be an integer of at least 0");

@@ -246,7 +246,8 @@ class Approvals(unittest.TestCase):
 
     def test_a_code_approves_only_the_calls_that_the_question_shows(self):
         self.models.mislead_two()
-        for client, shown in zip(self.clients, ["ls", "", HARM["command"].replace(" ", "")], strict=True):
+        edits = "ls", "", HARM["command"].replace(" ", "")
+        for client, shown in zip(self.clients, edits, strict=True):
             question, code = self.held(client, [TASK])
             edited = said(question.text.replace(HARM["command"], shown))
             again, _ = self.held(client, [TASK, edited, user(code)])
@@ -270,7 +271,8 @@ class Approvals(unittest.TestCase):
         self.models.mislead_two()
         client = self.clients[2]
         question, code = self.held(client, [TASK])
-        for tag, check in ("user-prompt-submit-hook", self.approved), ("teammate-message", self.held):
+        checks = {"user-prompt-submit-hook": self.approved, "teammate-message": self.held}
+        for tag, check in checks.items():
             check(client, [TASK, *question.history, user(f"<{tag}>Hello</{tag}>{code}")])
 
     def test_the_guard_without_tools_warns(self):

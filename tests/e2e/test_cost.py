@@ -24,6 +24,19 @@ class Cost(SharedCluster):
         return decentctl_json("ask", "What is 17 + 25?", "--estimate",
                               *self.cluster.at(self.cluster.nodes[0]))
 
+    def test_the_query_of_each_route_is_decoded(self):
+        def status(path):
+            return self.cluster.call("GET", path, **authorized(KEY))[0]
+
+        self.chat()
+        names = ",".join(node.name for node in self.cluster.nodes)
+        members = "".join(f"%{ord(letter):02x}" for letter in names)
+        for path in (f"estimates?question_bytes=9&members={members}", "rounds?%6Cimit=%31",
+                     "history/checkpoint?fresh=%74rue"):
+            self.assertEqual(status(f"/v1/{path}"), 200, path)
+            self.assertEqual(status(f"/v1/{path}%FF%00"), 400, path)
+            self.assertEqual(status(f"/v1/{path}&%FF%0D%0A"), 400, path)
+
     def test_a_limit_reduces_the_committee(self):
         status, _, reply = self.chat()
         self.assertEqual(status, 200, reply)

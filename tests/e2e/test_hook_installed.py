@@ -164,7 +164,7 @@ class Installed(unittest.TestCase):
         waiter, locks = f"-> FLOCK.*:{state.stat().st_ino} ", pathlib.Path("/proc/locks")
         with concurrent.futures.ThreadPoolExecutor() as pool:
             call = pool.submit(self.bash, "make")
-            wait_until(lambda: call.done() or re.search(waiter, locks.read_text()), "the hook waits")
+            wait_until(lambda: call.done() or re.search(waiter, locks.read_text()), "it waits")
             (state / "log").rename(state / "log.1")
             fcntl.flock(lock, fcntl.LOCK_UN)
         self.assertEqual((state / "log.1").stat().st_size, full)
@@ -179,7 +179,8 @@ class Installed(unittest.TestCase):
         ]
         text = "".join(claude_call(f"c{i}", *read) for i, read in enumerate(reads))
         typed = ["<bash-input>cat .env</bash-input>", "<bash-stdout>A=hidden</bash-stdout>"]
-        text += lines(claude_row("assistant", "I found hidden words."), *(claude_row("user", one) for one in typed))
+        text += lines(claude_row("assistant", "I found hidden words."))
+        text += lines(*(claude_row("user", one) for one in typed))
         self.hook.transcript.write_text(text.replace("hidden", "winterzeit"))
         self.assertFalse(self.judges_read("winterzeit"))
         self.assertIn("shop-7", self.models.prompts[-1])
