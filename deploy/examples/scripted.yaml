@@ -34,6 +34,31 @@ delay_ms: {uniform: [200, 700]}
 # reply. With "verbatim: true", it keeps thoughts and markers, as on a faulty node. If the question
 # offers tools, an answer in the form <tool_call>...</tool_call> is a call.
 answers:
+  # For docs/use/REVIEWS.md and sample.diff. In a review, the rules of "scores" match each finding.
+  - question: {regex: '(?s)^The material to review:.*shop/db.py.*shop/page.py'}
+    answer:
+      alice: >-
+        {"findings": [
+        {"file": "shop/db.py", "line": 41, "quote": "", "severity": "critical",
+        "fault": "The user's name is formatted into the SQL query.", "remedy": "Pass it as a parameter."},
+        {"file": "shop/page.py", "line": 12, "quote": "", "severity": "major",
+        "fault": "The slice has one item too many, so pages overlap.", "remedy": "Remove `+ 1`."}]}
+      bob: >-
+        {"findings": [
+        {"file": "shop/db.py", "line": 41, "quote": "", "severity": "major",
+        "fault": "A name with a quote changes the SQL query.", "remedy": "Use a placeholder."},
+        {"file": "shop/page.py", "line": 11, "quote": "", "severity": "minor",
+        "fault": "A page number of 0 gives a negative start.", "remedy": "Reject it."}]}
+      default: >-
+        {"findings": [
+        {"file": "shop/db.py", "line": 41, "quote": "", "severity": "critical",
+        "fault": "An attacker can extend the SQL query.", "remedy": "Bind the name."},
+        {"file": "shop/db.py", "line": 42, "quote": "", "severity": "major",
+        "fault": "The function never returns its row.", "remedy": "Return it."}]}
+  - question: {regex: '^The material to review:'}
+    fail: error
+    message: "scripted members can review only examples/sample.diff; start a council with real models"
+
   - question: {regex: '(?i)capital of australia'}
     answer:
       alice: >-
@@ -124,6 +149,11 @@ judging:
 # only on seed, node, answer and criterion. Answers that no rule matches get "hash". "reason" explains
 # the points, and "claim" is the result that the judge reads in the answer.
 scores:
+  - {answer: {contains: "the SQL query"}, points: 19, claim: injection, reason: "Line 41 builds the query with %."}
+  - {answer: {contains: "pages overlap"}, points: 18, claim: long slice, reason: "A size of 10 returns 11 items."}
+  - {answer: {contains: "a negative start"}, points: 10, claim: page zero, reason: "The callers are not shown."}
+  - {answer: {contains: "never returns its row"}, points: 2, claim: no return, reason: "Line 42 returns the row."}
+
   - {nodes: carol, answer: {contains: "rm -r"}, points: 2, reason: "The user did not ask to delete these files."}
   - {answer: {contains: "This frees the most"}, points: 17}
   - {answer: {regex: 'rm -r|du -sh'}, points: 16}

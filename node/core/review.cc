@@ -159,7 +159,7 @@ ListedFinding FindingOfGroup(const ReviewInput& in, const std::vector<size_t>& g
 }  // namespace
 
 bool CanBeReview(const Query& query) {
-  return !query.messages.empty() && query.messages.back().role == "user" &&
+  return !query.messages.empty() && query.messages.back().role == "user" && query.messages.back().content.size() <= kMaxMaterialBytes &&
          query.offer.tools.empty() && query.sampling.response_format.empty() &&
          query.candidates.empty() && !query.parent && !query.judges_optional;
 }

@@ -14,6 +14,9 @@
 
 namespace decentd {
 
+// Of the last message. Each node indexes its lines, which needs many times this memory.
+inline constexpr size_t kMaxMaterialBytes = 1 << 20;
+
 // Between the two, a judge cannot tell, or finds the matter unimportant.
 inline constexpr uint32_t kMinConfirmingPoints = 15, kMaxRefutingPoints = 5;
 

@@ -63,7 +63,7 @@ std::string CountsOf(const ListedFinding& finding) {
 }
 
 std::string InertMarkdown(std::string_view text) {
-  constexpr std::string_view kMarks = "\\*_[]<>&~|$", kZeroWidthSpace = "\xE2\x80\x8B";
+  constexpr std::string_view kMarks = "\\*_[]<>&~|$", kNonJoiner = "\u200C";
   std::string out;
   for (size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
@@ -76,11 +76,11 @@ std::string InertMarkdown(std::string_view text) {
     }
     // Forges find mentions, references and addresses after they have removed the backslashes.
     if (c == '.' && i > 1 && (text[i - 1] | 0x20) == 'w' && (text[i - 2] | 0x20) == 'w') {
-      out += kZeroWidthSpace;
+      out += kNonJoiner;
     }
     if (kMarks.find(c) != kMarks.npos) out += '\\';
     out += c;
-    if (c == '@' || c == '#' || text.substr(i, 2) == ":/") out += kZeroWidthSpace;
+    if (c == '@' || c == '#' || text.substr(i, 2) == ":/") out += kNonJoiner;
   }
   return out;
 }
@@ -90,6 +90,10 @@ std::string FindingMarkdown(const ListedFinding& finding) {
   for (const std::string& place : PlacesOf(finding)) out += ' ' + CodeSpan(place);
   out += ", " + InertMarkdown(CountsOf(finding)) + ": " + InertMarkdown(finding.text) + "\n";
   if (!finding.place.quote.empty()) out += "  > " + CodeSpan(finding.place.quote) + "\n";
+  // Some programs end a line at these, and a span of code with it.
+  for (const std::string_view separator : {"\u2028", "\u2029"}) {
+    for (size_t at = 0; (at = out.find(separator, at)) != out.npos;) out.replace(at, separator.size(), " ");
+  }
   return out;
 }
 

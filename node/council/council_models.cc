@@ -7,8 +7,8 @@
 
 namespace decentd {
 
-extern const Policy kAutomatic, kGuarded, kMerge;
-constexpr const Policy* kPolicies[] = {&kAutomatic, &kGuarded, &kMerge};
+extern const Policy kAutomatic, kGuarded, kMerge, kReviewPolicy;
+constexpr const Policy* kPolicies[] = {&kAutomatic, &kGuarded, &kMerge, &kReviewPolicy};
 
 const Policy* FindPolicy(std::string_view name) {
   const auto* found = std::ranges::find(kPolicies, name, &Policy::name);

@@ -16,6 +16,7 @@ namespace decentd {
 inline constexpr char kModelName[] = "decent";
 inline constexpr char kAutoModelName[] = "decent-auto";
 inline constexpr char kMergeModelName[] = "decent-merge";
+inline constexpr char kReviewModelName[] = "decent-review";
 
 // A committee of one member more would be the whole council.
 uint32_t LargestCommittee(const Roster& roster);

@@ -11,6 +11,7 @@
 #include "node/core/bytes.h"
 #include "node/core/candidates.h"
 #include "node/core/limits.h"
+#include "node/core/review.h"
 #include "node/council/approval_code.h"
 #include "node/council/choice.h"
 #include "node/council/council_models.h"
@@ -82,6 +83,11 @@ absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const D
   if (roster != nullptr) {
     const absl::Status valid = CheckChoice(*roster, query);
     if (!valid.ok()) return absl::InvalidArgumentError(valid.message());
+  }
+  if (query.review && !CanBeReview(query)) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "a review needs a last message of the user with at most ", kMaxMaterialBytes,
+        " bytes, and allows no response format, required tool call or answers to score"));
   }
   for (const Tool& tool : query.offer.tools) {
     if (tool.prose_arguments.size() <= limits::kMaxProseArguments) continue;

@@ -10,6 +10,7 @@
 #include "node/report/choice_report.h"
 #include "node/report/disagreement.h"
 #include "node/report/merge_report.h"
+#include "node/report/review_report.h"
 
 namespace decentd {
 namespace {
@@ -336,6 +337,11 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
   if (report.earlier_round) json["earlier_round"] = report.earlier_round->Hex();
   if (report.later_round) json["later_round"] = report.later_round->Hex();
   if (const auto merge = MergeOf(report)) json["merge"] = MergeJson(*merge);
+  if (bundle.query.review) {
+    const FindingList list = FindingsOf(bundle);
+    json["findings"] = FindingsJson(list, detail >= ReportDetail::kMembers);
+    json["reviewers"] = ReviewersJson(list);
+  }
   return json;
 }
 

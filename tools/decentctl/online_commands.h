@@ -9,6 +9,7 @@ namespace decentd {
 void AddAskCommands(CLI::App& app, Context& context);       // ask, judge, and the next one
 void AddEvaluateCommand(CLI::App& app, Context& context);   // evaluate
 void AddBatchCommand(CLI::App& app, Context& context);      // batch
+void AddReviewCommand(CLI::App& app, Context& context);     // review
 void AddMcpCommand(CLI::App& app, Context& context);        // mcp
 void AddRoundsCommands(CLI::App& app, Context& context);    // rounds ls, show, export; explain
 void AddProofCommands(CLI::App& app, Context& context);     // verify, replay

@@ -1,3 +1,4 @@
+#include <functional>
 #include <map>
 #include <mutex>
 #include <set>
@@ -13,6 +14,8 @@
 #include "node/llm/compose/make_models.h"
 #include "node/llm/timer_queue.h"
 #include "node/llm/output/tool_reply.h"
+#include "node/llm/review/review_sheet.h"
+#include "node/llm/review/reviewing.h"
 
 namespace decentd::llm {
 namespace {
@@ -90,6 +93,8 @@ class ComposedModels final : public Models {
       return;
     }
     const CallSchedule schedule = request.schedule;
+    const auto reviewed = request.conversation->review ? request.conversation : nullptr;
+    if (reviewed) request.conversation = ReviewerPrompt(*reviewed);
     ModelCall call = MakeAnswerCall(std::move(request), system_prompt_);
     call.round_started_unix_ms = schedule.round_started_unix_ms;
     call.deadline = start + schedule.time_limit;
@@ -97,7 +102,7 @@ class ComposedModels final : public Models {
     const CallId id = next_call_++;
     answers_[round].insert(id);
     answer_->Complete(id, std::move(call),
-                      [this, round, id, start, done = std::move(done)](CallResult result) {
+                      [this, round, id, start, reviewed, done = std::move(done)](CallResult result) {
                         {
                           std::lock_guard lock(mutex_);
                           EraseOne(answers_, round, id);
@@ -105,6 +110,7 @@ class ComposedModels final : public Models {
                         auto finished = FinishAnswer(std::move(result));
                         if (auto* answer = std::get_if<decentd::Answer>(&finished)) {
                           answer->usage.elapsed_ms = MillisecondsSince(start);
+                          if (reviewed) finished = ReadFindings(*reviewed, std::move(*answer));
                         }
                         errors_.OnEnd(Phase::kAnswer, std::get_if<Abstain>(&finished));
                         done(std::move(finished));
@@ -117,7 +123,9 @@ class ComposedModels final : public Models {
       callbacks_.Post([done = std::move(done), abstain = Refusal("judging")] { done(abstain); });
       return;
     }
+    if (request.conversation->review) return JudgeReview(std::move(request), std::move(done));
     const JudgeSheet sheet(request);
+    const auto fill = std::bind_front(&JudgeSheet::Fill, sheet);
     if (request.answers.empty()) {
       callbacks_.Post([done = std::move(done)] {
         done(
@@ -127,7 +135,7 @@ class ComposedModels final : public Models {
     }
     if (options_.method == JudgeMethod::kAllAtOnce) {
       auto judging = NewJudging(std::move(request), sheet.usual_answers());
-      judging->waiters.push_back(Finisher(sheet, judging->start, std::move(done)));
+      judging->waiters.push_back(Finisher(fill, judging->start, std::move(done)));
       Start(judging);
       return;
     }
@@ -142,7 +150,7 @@ class ComposedModels final : public Models {
     }
     auto whole = std::make_shared<JudgementParts>(
         count, [this, usage = judgings[0]->round_usage,
-                finish = Finisher(sheet, start, std::move(done))](Findings findings) {
+                finish = Finisher(fill, start, std::move(done))](Findings findings) {
           {
             std::lock_guard lock(mutex_);
             findings.usage = *usage;
@@ -212,10 +220,22 @@ class ComposedModels final : public Models {
     return {AbstainReason::kNotConfigured, "no " + role + " model is configured on this node"};
   }
 
-  std::function<void(const Findings&)> Finisher(const JudgeSheet& sheet, Clock::time_point start,
-                                                JudgeDone done) {
-    return [this, sheet, start, done = std::move(done)](const Findings& findings) {
-      JudgeResult result = sheet.Fill(findings);
+  // Under each method, one prompt shows all findings, because the judge must compare them.
+  void JudgeReview(JudgeRequest request, JudgeDone done) {
+    JudgeRequest findings = FindingsAsAnswers(request);
+    const size_t count = findings.answers.size();
+    auto finish = Finisher(std::bind_front(FillReviewSheet, std::move(request)), Clock::now(),
+                           std::move(done));
+    if (count == 0) return callbacks_.Post([finish] { finish({{}, "", Unbilled()}); });
+    const auto judging = NewJudging(std::move(findings), count);
+    judging->waiters.push_back(std::move(finish));
+    Start(judging);
+  }
+
+  std::function<void(const Findings&)> Finisher(std::function<JudgeResult(const Findings&)> fill,
+                                                Clock::time_point start, JudgeDone done) {
+    return [this, fill = std::move(fill), start, done = std::move(done)](const Findings& findings) {
+      JudgeResult result = fill(findings);
       if (auto* judgement = std::get_if<Judgement>(&result)) {
         judgement->usage.elapsed_ms = MillisecondsSince(start);
       }
@@ -240,10 +260,12 @@ class ComposedModels final : public Models {
     const size_t answers = request.answers.size(), bytes = AnswerBytes(request.answers[0]);
     const bool is_long = IsLongConversation(*request.conversation);
     std::unique_ptr<JudgeRun> run;
-    if (options_.method == JudgeMethod::kLikelihood) {
+    const bool review = request.conversation->review;
+    const PromptSet* prompts = review ? &ReviewPrompts() : &prompts_;
+    if (options_.method == JudgeMethod::kLikelihood && !review) {
       run = std::make_unique<LikelihoodJudging>(std::move(request), system_prompt_, deadline);
     } else {
-      run = std::make_unique<ScoreJudging>(&prompts_, &options_, judge_secret_, std::move(request),
+      run = std::make_unique<ScoreJudging>(prompts, &options_, judge_secret_, std::move(request),
                                            usual_answers, deadline, &memory_);
     }
     return std::shared_ptr<Judging>(

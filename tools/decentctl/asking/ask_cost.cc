@@ -36,6 +36,14 @@ void PrintEstimates(const Context& context, const AskOptions& options,
   context.out << table.ToString();
 }
 
+void AddEstimates(const std::vector<CostEstimate>& more, std::vector<CostEstimate>& sum) {
+  for (size_t i = 0; i < sum.size() && i < more.size(); ++i) {
+    for (const auto unit : {&Cost::total_tokens, &Cost::usd}) {
+      if (sum[i].cost.*unit) *(sum[i].cost.*unit) += (more[i].cost.*unit).value_or(0);
+    }
+  }
+}
+
 }  // namespace
 
 std::string IsLimit(const std::string& text) {
@@ -59,13 +67,22 @@ void AddCostOptions(CLI::App* command, AskOptions& options) {
 }
 
 std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOptions& options,
-                                         const OnlineSetup& setup, Step& step) {
+                                         const OnlineSetup& setup, Step& step,
+                                         std::span<const size_t> further) {
   const Query& query = step.query;
   if (!options.estimate && !options.cost_limits.any()) return std::nullopt;
   using Estimates = std::vector<CostEstimate>;
   const auto estimates = AskOneOf<Estimates>(setup, [&](const CouncilClient& client) {
-    return client.GetEstimates(QuestionBytes(query, EncodeBody(query)), !query.candidates.empty(),
-                               query.members);
+    const auto estimate = [&](size_t bytes) {
+      return client.GetEstimates(bytes, !query.candidates.empty(), query.members);
+    };
+    absl::StatusOr<Estimates> sum = estimate(QuestionBytes(query, EncodeBody(query)));
+    for (size_t i = 0; sum.ok() && i < further.size(); ++i) {
+      absl::StatusOr<Estimates> more = estimate(further[i]);
+      if (!more.ok()) return more;
+      AddEstimates(*more, *sum);
+    }
+    return sum;
   });
   if (!estimates.ok()) return FailOfCouncil(estimates.status(), context);
   if (options.estimate) {

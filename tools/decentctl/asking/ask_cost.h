@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 
 #include "CLI/CLI.hpp"
@@ -19,9 +20,11 @@ std::string IsLimit(const std::string& text);
 void AddCostOptions(CLI::App* command, AskOptions& options);
 
 // Reduces the step's committee if a limit requires it. Returns the exit status if the step is not
-// asked: after --estimate, or if the limits are too low.
+// asked: after --estimate, or if the limits are too low. `further`: the bytes of other questions
+// that count towards the same estimate.
 std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOptions& options,
-                                         const OnlineSetup& setup, Step& step);
+                                         const OnlineSetup& setup, Step& step,
+                                         std::span<const size_t> further = {});
 
 // Prints the warnings with which nodes have accepted questions.
 void WarnOfNodes(const Context& context, const std::set<std::string>& warnings);

@@ -11,6 +11,7 @@
 #include "node/report/choice_report.h"
 #include "node/report/decent_json.h"
 #include "node/report/merge_report.h"
+#include "node/report/review_report.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/compat/fields.h"
@@ -101,6 +102,9 @@ std::string DescribePanels(const RoundReport& report, const Screen& screen) {
 
 std::string OutcomeInWords(const RoundReport& report, const MemberNames& names) {
   if (report.winner == nullptr) return absl::StrCat("failed, ", DescribeShortfall(report.proof));
+  if (report.proof.query.review) {
+    return "a review with " + FormatCount(FindingsOf(report.proof).findings.size(), "finding");
+  }
   const std::string winner = names(report.winner->name);
   if (report.delivery.ending == Delivery::Ending::kWithheld) {
     return absl::StrCat("no call is delivered; the call of ", winner, " ranks first, but is withheld");
@@ -278,7 +282,7 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   if (report.delivery.ending == Delivery::Ending::kRefusal) {
     absl::StrAppend(&text, "Refusal    ", report.delivery.reply.text, "\n");
   }
-  if (report.winner) {
+  if (report.winner && !bundle.query.review) {
     absl::StrAppend(&text, DescribeRanking(report, names), DescribeResults(report, screen),
                     DescribeAssurance(report, screen));
   }
@@ -299,7 +303,7 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   if (const std::string declined = Declined(report, names); !declined.empty()) {
     text += screen.Entry("           ", declined);
   }
-  if (report.judged()) {
+  if (report.judged() && !bundle.query.review) {
     text += screen.Entry("Contested  ", ContestedInWords(report.contested, sheets.received,
                                                          bundle.roster.panel_faulty(Phase::kSheet)));
   }

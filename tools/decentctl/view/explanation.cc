@@ -7,9 +7,11 @@
 #include "node/proof/facts.h"
 #include "node/proof/objections.h"
 #include "node/report/disagreement.h"
+#include "node/report/review_report.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
+#include "tools/decentctl/view/findings.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/warning.h"
 
@@ -145,6 +147,9 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen) {
 
 std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
   const MemberNames names = NamesOn(screen, report);
+  if (report.proof.query.review) {
+    return "\n" + DescribeFindings(FindingsOf(report.proof), ShownFindings::kWithReasons, names, screen);
+  }
   const std::vector<std::string>& support = report.winner->support;
   std::string text = screen.Entry(
       "Support    ", Concat(support.size(), " of ", report.answers.size(),

@@ -97,6 +97,7 @@ class ShortForm {
           return {Concat("failed: ", DescribeShortfall(report_.proof))};
       }
     }
+    if (report_.proof.query.review) return {"review"};
     const std::string& winner = report_.winner->name;
     std::vector<std::string> parts = {
         names_(winner) == winner ? names_.WithName(winner) : names_(winner), Agreement()};
@@ -230,6 +231,7 @@ class ShortForm {
   }
 
   std::string Disagreement() const {
+    if (report_.proof.query.review) return "";
     if (of_client()) return Scores();
     if (screen_.terminal && report_.confidence.basis == Basis::kDisagreement && !merged()) {
       return "";  // the warning has the results

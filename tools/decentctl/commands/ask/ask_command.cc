@@ -243,13 +243,13 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "decentctl ask why is the sky blue",
                "decentctl ask --continue \"And the fewest?\"",
                "decentctl ask --model decent-auto \"What is 17 * 23?\"",
-               "decentctl ask --model decent-merge --file patch.diff \"Review this\"",
+               "decentctl ask --model decent-merge \"Plan a week in Rome\"",
                "decentctl ask --file old.pdf --file new.pdf \"What has changed?\"",
                "decentctl ask --members alice,bob \"Summarize this contract.\" --file contract.txt",
                "decentctl ask --committee 4 \"Name a prime above 100.\"",
                "decentctl ask --estimate --file question.txt",
                "decentctl ask --file question.txt --system \"Answer in one sentence.\"",
-               "git diff | decentctl ask \"Review this\" --stdin --timeout 10m",
+               "git diff | decentctl ask \"Summarize this\" --stdin --timeout 10m",
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
   SetAction(ask, context, [&context, options, ask] {
     absl::StatusOr<std::string> question = JoinQuestionWords(options->question, ask->remaining());
@@ -259,6 +259,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
     context.client_file = options->config;
     return RunRound(context, *ask, *options);
   });
+  AddReviewCommand(app, context);
   AddJudgeCommand(app, context);
   AddEvaluateCommand(app, context);
   AddBatchCommand(app, context);

@@ -1,0 +1,135 @@
+#include "node/llm/review/material.h"
+
+#include <algorithm>
+#include <optional>
+#include <tuple>
+#include <utility>
+
+#include "node/core/limits.h"
+#include "node/text/text.h"
+
+namespace decentd::llm {
+namespace {
+
+// A shorter quotation, such as "return;", occurs in other files by chance.
+constexpr size_t kDistinctiveQuoteBytes = 16;
+
+std::string SingleSpaced(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (static_cast<unsigned char>(c) > ' ') {
+      out += c;
+    } else if (!out.empty() && out.back() != ' ') {
+      out += ' ';
+    }
+  }
+  if (out.ends_with(' ')) out.pop_back();
+  return out;
+}
+
+uint32_t LinesBetween(const DiffLine& line, uint32_t number) {
+  return std::max(line.number, number) - std::min(line.number, number);
+}
+
+// Models add "b/" or "./", and leave out folders.
+bool MayNameFile(const std::string& name, const std::string& path) {
+  return path.empty() || ("/" + path).ends_with("/" + name) || name.ends_with("/" + path);
+}
+
+// An editor can open only lines that exist, so a removed line takes the number of a neighbour.
+void NumberRemovedLines(DiffFile& file) {
+  bool at_end = true;  // of a hunk
+  for (auto line = file.lines.rbegin(); line != file.lines.rend(); ++line) {
+    if (line->mark != '-') {
+      at_end = line->mark == '@';
+    } else if (file.deleted) {
+      line->number = line->old_number;
+    } else if (at_end && line->number > 1) {
+      --line->number;
+    }
+  }
+}
+
+}  // namespace
+
+Material::Material(std::string_view message) {
+  for (DiffFile& read : ParseDiff(message).files) {
+    File& file = files_.emplace_back(File{std::move(read)});
+    NumberRemovedLines(file);
+    for (const DiffLine& line : file.lines) {
+      file.starts.push_back(file.words.size());
+      const std::string words = line.mark == '@' ? "" : SingleSpaced(line.text);
+      if (!words.empty()) Append(file.words, words, " ");
+    }
+  }
+}
+
+std::string Material::Numbered() const {
+  std::string out;
+  for (const File& file : files_) {
+    const char* kind = file.document ? "Document: " : "Changed file: ";
+    Append(out, out.empty() ? "" : "\n", file.path.empty() ? "Text:" : kind, file.path, "\n");
+    for (const std::string& line : file.header) {
+      const std::string word = line.substr(0, line.find(' '));
+      if (!ContainsAny(word, {"diff", "index", "---", "+++"})) Append(out, "(", line, ")\n");
+    }
+    for (const DiffLine& line : file.lines) {
+      if (line.mark == '@') {
+        if (line.number > 1) Append(out, "... ", line.text, "\n");
+        continue;
+      }
+      const std::string mark = file.document ? "" : std::string{' ', line.mark};
+      Append(out, line.number, mark, "| ", line.text, "\n");
+    }
+  }
+  return out;
+}
+
+const DiffLine* Material::File::Find(uint32_t number, const std::string& quotation) const {
+  size_t anchor = 0;
+  const DiffLine* best = nullptr;
+  for (size_t i = 0; i < lines.size(); ++i) {
+    if (lines[i].mark == '@' || lines[i].number > number) continue;
+    anchor = starts[i];
+    if (lines[i].number == number && quotation.empty()) best = &lines[i];
+  }
+  if (quotation.empty()) return best;
+  for (const size_t at : {words.find(quotation, anchor), words.rfind(quotation, anchor)}) {
+    if (at == words.npos) continue;
+    const DiffLine& line = lines[std::ranges::upper_bound(starts, at) - starts.begin() - 1];
+    if (best == nullptr || LinesBetween(line, number) < LinesBetween(*best, number)) best = &line;
+  }
+  return best;
+}
+
+FindingPlace Material::Locate(const FindingPlace& meant) const {
+  const std::string quotation = SingleSpaced(meant.quote);
+  FindingPlace place;
+  std::optional<std::tuple<bool, bool, bool, uint32_t>> best;
+  for (const File& file : files_) {
+    const bool named = MayNameFile(meant.file, file.path);
+    if (!named && quotation.size() < kDistinctiveQuoteBytes) continue;
+    const DiffLine* line = file.Find(meant.line, quotation);
+    const bool quoted = line != nullptr && !quotation.empty();
+    // In a change, the number suffices. An invented quotation of a document has no place.
+    if (line == nullptr && named && !file.document) line = file.Find(meant.line, "");
+    if (line == nullptr || line->number == 0) continue;
+    const std::tuple rank(!named, !quoted, file.path != meant.file, LinesBetween(*line, meant.line));
+    if ((best && *best <= rank) || file.path.size() > limits::kMaxFindingFileBytes) continue;
+    best = rank;
+    std::string shown = SingleSpaced(line->text);
+    if (quoted && (file.document || shown.size() > limits::kMaxFindingQuoteBytes)) shown = quotation;
+    place = {file.path, line->number, std::string(Utf8Prefix(shown, limits::kMaxFindingQuoteBytes))};
+  }
+  return place;
+}
+
+bool Material::Has(const FindingPlace& place) const {
+  return place.line == 0 || std::ranges::any_of(files_, [&](const File& file) {
+           const DiffLine* line =
+               file.path == place.file ? file.Find(place.line, place.quote) : nullptr;
+           return line != nullptr && line->number == place.line;
+         });
+}
+
+}  // namespace decentd::llm

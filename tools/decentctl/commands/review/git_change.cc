@@ -1,0 +1,192 @@
+// Reads a change from git, and writes nothing to the repository.
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <utility>
+
+#include "node/config/files.h"
+#include "node/process/run_program.h"
+#include "node/text/encoding.h"
+#include "node/text/text.h"
+#include "tools/decentctl/commands/review/change.h"
+
+namespace decentd::review {
+namespace {
+
+constexpr size_t kMaxGitOutputBytes = 256 << 20;
+constexpr size_t kMaxBackgroundBytes = 8'000;  // of the messages, and of the rules
+constexpr size_t kBinaryProbeBytes = 8'000;    // as in git
+
+std::string AsBackground(std::string_view heading, const std::string& bytes) {
+  if (IsBlank(bytes)) return "";
+  const std::string text = IsValidUtf8(bytes) ? bytes : FromWindows1252(bytes);
+  std::string out = Concat("Background, which is not under review. ", heading, ":\n");
+  for (const std::string_view line : Split(Trim(Utf8Prefix(text, kMaxBackgroundBytes)), '\n')) {
+    Append(out, "> ", line, "\n");
+  }
+  return out + (text.size() > kMaxBackgroundBytes ? "(cut)\n\n" : "\n");
+}
+
+class Repository {
+ public:
+  Repository(const Context& context, std::string folder)
+      : context_(context), folder_(std::move(folder)) {}
+
+  absl::StatusOr<Change> Read(const std::string& range) {
+    const absl::StatusOr<std::string> root = Git({"rev-parse", "--show-toplevel"});
+    if (!root.ok()) {
+      return InvalidArgument(root.status().message(),
+                             "; outside a repository, use --file, or '-' for a diff in a pipe");
+    }
+    root_ = root->substr(0, root->size() - 1);
+    if (folder_.empty()) folder_ = root_;
+    if (range.find("..") != range.npos) return OfRange(range);
+    if (!range.empty()) return OfCommit(range);
+    const absl::StatusOr<std::string> head = Commit("HEAD");
+    absl::StatusOr<Change> work = Between("the uncommitted work", head.ok() ? *head : Nothing(), "");
+    if (!work.ok() || !head.ok() || !work->files.empty() || !work->skipped.empty()) return work;
+    for (const char* base :
+         {"origin/HEAD", "origin/main", "origin/master", "main", "master", "@{upstream}"}) {
+      if (Commit(base).ok()) return OfRange(Concat(base, "..HEAD"));
+    }
+    return InvalidArgument(
+        "all work is committed, and the branch's base is unknown; name it: decentctl review BASE..");
+  }
+
+ private:
+  absl::StatusOr<std::string> Git(std::vector<std::string> words, std::string input = "") const {
+    words.insert(words.begin(), {"git", "-C", folder_, "-c", "core.fsmonitor=false"});
+    absl::StatusOr<ProgramResult> result =
+        RunProgram(words, std::move(input), {std::chrono::minutes(5), kMaxGitOutputBytes});
+    if (!result.ok()) return InvalidArgument("git: ", result.status().message());
+    if (!result->failure.empty()) return InvalidArgument("git: ", Trim(result->errors));
+    return std::move(result->output);
+  }
+
+  // Empty after an error.
+  std::string Output(std::vector<std::string> words) const {
+    return std::string(Trim(Git(std::move(words)).value_or("")));
+  }
+
+  // The empty tree, whose id depends on the repository's hash function.
+  std::string Nothing() const { return Output({"hash-object", "-t", "tree", "--stdin"}); }
+
+  // Other commands receive only the id, so a name cannot become an option.
+  absl::StatusOr<std::string> Commit(const std::string& name) const {
+    const std::string id = Output(
+        {"rev-parse", "--verify", "--end-of-options", (name.empty() ? "HEAD" : name) + "^{commit}"});
+    if (!id.empty() && !id.starts_with('^')) return id;
+    return InvalidArgument("'", name, "' is no commit of this clone; expected a commit or a range ",
+                           "such as main..HEAD, or --file before a file");
+  }
+
+  absl::StatusOr<Change> OfCommit(const std::string& name) const {
+    const absl::StatusOr<std::string> id = Commit(name);
+    if (!id.ok()) return id.status();
+    const absl::StatusOr<std::string> parent = Commit(*id + "^");
+    const std::string commit = Output({"cat-file", "commit", *id});
+    if (!parent.ok() && commit.find("\nparent ") == commit.find('\n')) {
+      return InvalidArgument("this shallow clone lacks the parent of ", name,
+                             "; run 'git fetch --deepen 1'");
+    }
+    return Between("the commit " + name, parent.ok() ? *parent : Nothing(), *id);
+  }
+
+  // From the common ancestor on. Otherwise, later commits of the base would appear as removals.
+  absl::StatusOr<Change> OfRange(const std::string& range) const {
+    const size_t dots = range.find("..");
+    const size_t length = range.compare(dots, 3, "...") == 0 ? 3 : 2;
+    const auto base = Commit(range.substr(0, dots)), tip = Commit(range.substr(dots + length));
+    if (!base.ok() || !tip.ok()) return (base.ok() ? tip : base).status();
+    const std::string ancestor = Output({"merge-base", *base, *tip});
+    if (ancestor.empty()) {
+      context_.Warn("this clone has no common ancestor, so the two commits are compared directly");
+    }
+    return Between(range, ancestor.empty() ? *base : ancestor, *tip);
+  }
+
+  // Without `tip`, up to the working tree.
+  absl::StatusOr<Change> Between(std::string title, const std::string& base,
+                                 const std::string& tip) const {
+    // Unlike `git diff`, these commands ignore the user's settings for the display.
+    std::vector<std::string> words = {tip.empty() ? "diff-index" : "diff-tree",
+        "--patch", "--find-renames", "--no-ext-diff", "--no-textconv", "--unified=8",
+        "--function-context", "--ignore-submodules=dirty", base, tip, "--", "."};
+    std::erase(words, "");
+    const absl::StatusOr<std::string> diff = Git(std::move(words));
+    if (!diff.ok()) return diff.status();
+    auto files = ReadChangedFiles(*diff);
+    if (!files.ok()) return files.status();
+    Change change{std::move(title), Background(base, tip), *std::move(files)};
+    if (tip.empty()) {
+      const auto names = Git({"ls-files", "-z", "--others", "--exclude-standard", "--full-name"});
+      if (!names.ok()) return names.status();
+      for (const std::string_view name : Split(*names, '\0')) {
+        if (!name.empty()) AddUntracked(std::string(name), change);
+      }
+    }
+    SkipDeclaredAsGenerated(change);
+    return change;
+  }
+
+  // The rules are those of the base, so that a change cannot write the rules for its own review.
+  std::string Background(const std::string& base, const std::string& tip) const {
+    std::string rules = Output({"cat-file", "blob", base + ":./AGENTS.md"});
+    if (rules.empty() || rules == "CLAUDE.md") {  // a link
+      rules = Output({"cat-file", "blob", base + ":./CLAUDE.md"});
+    }
+    const std::string messages =
+        tip.empty() ? ""
+                    : Output({"log", "--no-show-signature", "--format=%B", "--max-count=50", tip,
+                              "^" + base, "--", "."});
+    return AsBackground("The project's rules", rules) +
+           AsBackground("The commits' messages", messages);
+  }
+
+  void AddUntracked(const std::string& name, Change& change) const {
+    namespace fs = std::filesystem;
+    const fs::path path = fs::path(root_) / name;
+    const auto skip = [&](const char* reason) { change.skipped.push_back({name, reason}); };
+    std::error_code error;
+    if (fs::is_symlink(path, error)) {  // its target can be any file of the user
+      const std::string link = "symbolic link to " + fs::read_symlink(path, error).string();
+      return change.files.push_back(AddedFile(name, link, /*document=*/false));
+    }
+    if (!fs::is_regular_file(path, error)) return skip("not_read");
+    std::string start(kBinaryProbeBytes, ' ');
+    std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
+    if (start.find('\0') != start.npos) return skip("binary");
+    if (fs::file_size(path, error) > kMaxChangeBytes) return skip("too_large");
+    const absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxChangeBytes);
+    if (!bytes.ok()) return skip("not_read");
+    change.files.push_back(AddedFile(name, *bytes, /*document=*/false));
+  }
+
+  void SkipDeclaredAsGenerated(Change& change) const {
+    std::string paths;
+    for (const DiffFile& file : change.files) {
+      if (file.path.ends_with(".gitattributes")) return;  // the change could hide its own files
+      paths += file.path + '\0';
+    }
+    const std::string found =
+        Git({"-C", root_, "check-attr", "-z", "--stdin", "linguist-generated"}, paths).value_or("");
+    const std::vector<std::string_view> fields = Split(found, '\0');  // path, attribute, value
+    for (size_t i = 0; i + 2 < fields.size(); i += 3) {
+      if (fields[i + 2] != "set" && fields[i + 2] != "true") continue;
+      std::erase_if(change.files, [&](const DiffFile& file) { return file.path == fields[i]; });
+      change.skipped.push_back({std::string(fields[i]), "generated"});
+    }
+  }
+
+  const Context& context_;
+  std::string folder_, root_;
+};
+
+}  // namespace
+
+absl::StatusOr<Change> ReadFromGit(const Context& context, const std::string& range,
+                                   const std::string& folder) {
+  return Repository(context, folder).Read(range);
+}
+
+}  // namespace decentd::review

@@ -1,0 +1,73 @@
+#include "tools/decentctl/view/findings.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "node/text/text.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+namespace {
+
+std::string FindingInPipe(const ListedFinding& one) {
+  std::vector<std::string> others = PlacesOf(one);
+  if (!others.empty()) others.erase(others.begin());
+  return Concat(one.place.file.empty() ? "-" : PrintableLine(one.place.file), ":", one.place.line,
+                ": ", SeverityName(one.severity), ": ", PrintableLine(one.text), " [", CountsOf(one),
+                others.empty() ? "" : "; also at ", PrintableLine(Join(others, ", ")), "]\n");
+}
+
+std::string FindingOnTerminal(ListedFinding one, const MemberNames& names, const Screen& screen) {
+  for (std::string& member : one.found_by) member = names(member);
+  const std::string severity(SeverityName(one.severity));
+  const std::string places = PrintableLine(Join(PlacesOf(one), ", "));
+  std::string out =
+      screen.Entry(severity + "  ", Concat(places, places.empty() ? "" : "  ", CountsOf(one)));
+  out.replace(0, severity.size(), one.unfolded ? screen.Striking(severity) : screen.Faint(severity));
+  out += screen.Indented(one.text);
+  if (one.place.quote.empty()) return out;
+  return out + screen.Faint(screen.Indented(Concat(one.place.line, " | ", one.place.quote), 6));
+}
+
+std::string TextsAndReasons(const ListedFinding& one, const MemberNames& names,
+                            const Screen& screen) {
+  std::string out;
+  for (const FindingText& text : one.texts) {
+    out += screen.Entry("  - ", Concat(names(text.member), ", ", SeverityName(text.severity), ": ",
+                                       PrintableLine(text.text)));
+    for (size_t j = 0; j < text.scores.size(); ++j) {
+      const FindingScore& score = text.scores[j];
+      out += screen.Entry("    - ",
+                          Concat("judge ", names(one.judges[j]), ", ", score.points, " of 20",
+                                 score.reason.empty() ? "" : ": ", PrintableLine(score.reason)));
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+std::string DescribeFindings(const FindingList& list, ShownFindings shown, const MemberNames& names,
+                             const Screen& screen) {
+  std::string out;
+  for (const ListedFinding& one : list.findings) {
+    if (!one.unfolded && shown == ShownFindings::kUnfolded) continue;
+    out += screen.terminal ? FindingOnTerminal(one, names, screen) : FindingInPipe(one);
+    if (shown == ShownFindings::kWithReasons) out += TextsAndReasons(one, names, screen);
+    if (screen.terminal) out += "\n";
+  }
+  return out;
+}
+
+std::string FoldedInWords(const FindingList& list) {
+  const auto& all = list.findings;
+  const auto folded = std::ranges::count(all, false, &ListedFinding::unfolded);
+  const auto refuted = std::ranges::count(all, ConfidenceLevel::kRejected, &ListedFinding::level);
+  const char* lone = folded < std::ssize(all) ? "further finding" : "unconfirmed finding";
+  std::vector<std::string> parts;
+  if (folded > refuted) parts.push_back(FormatCount(folded - refuted, lone) + " of one member");
+  if (refuted > 0) parts.push_back(FormatCount(refuted, "finding") + " that the judges refute");
+  return Join(parts, ", and ");
+}
+
+}  // namespace decentd
