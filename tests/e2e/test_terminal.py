@@ -194,6 +194,8 @@ class WithCouncil(unittest.TestCase):
         shown = self.ask("Clean up.", "--tools", tools, "--guard", "shell", expect=WITHHELD)
         for screen in shown, self.shown("explain"):
             self.assertIn(command, screen.raw)
+        # A model's text cannot write the line above its frame.
+        self.assertRegex(screen.text, r"\nCall, .*\n┌─ text #\w+\nshell ")
 
     def test_mcp_names_models_and_stores_no_conversation(self):
         call = {"name": "ask_council", "arguments": {"question": "Q?"}}
@@ -329,6 +331,7 @@ class WithCouncil(unittest.TestCase):
             self.assertNotRegex(shown.raw, r"UNKNOWN|ipv4:|after \d+ ms")
             self.assertIn("decentctl up", shown.raw)
         self.assertLess(self.shown("peers").width, COLUMNS)
+        self.assertRegex(self.shown("ask", "Q?").text, "No answer from .*absent")
 
     def test_verify_shows_the_answer_and_ends_with_its_verdict(self):
         self.answer("Canberra." + " It lies inland." * 9)

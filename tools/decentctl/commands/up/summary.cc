@@ -8,6 +8,7 @@
 
 #include "node/config/list_prices.h"
 #include "node/config/roster_words.h"
+#include "node/core/confidence.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -79,8 +80,8 @@ std::string WeightsOf(const NodeConfig& config) {
   while (first != parts.begin() && IsCommonName(*first)) --first;
   parts.erase(parts.begin(), first);
   std::string name = Join(parts, "/");
-  if (name.ends_with(":latest")) name.erase(name.rfind(':'));
-  return name == "default" && !servers.empty() ? servers.front()->url : name;
+  // The last colon begins an empty tag, so that the port does not count as one.
+  return name == "default" && !servers.empty() ? servers.front()->url + ":" : name;
 }
 
 std::string PriceInWords(const ModelBackend& model) {
@@ -100,8 +101,15 @@ std::string PriceInWords(const ModelBackend& model) {
 
 int ToleratedModels(const Plan& plan) {
   std::map<std::string, int> members;
-  for (const PlannedNode& node : plan.nodes) ++members[WeightsOf(node.config)];
-  members.erase("");
+  for (const PlannedNode& node : plan.nodes) {
+    std::string name = WeightsOf(node.config);
+    if (name.empty()) continue;
+    std::ranges::replace(name, '/', ' ');  // the remaining path belongs to the name
+    const auto same = std::ranges::find_if(members, [&](const auto& other) {
+      return CountModels(std::vector<std::string_view>{other.first, name}) == 1;
+    });
+    ++members[same == members.end() ? name : same->first];
+  }
   std::vector<int> counts;
   counts.reserve(members.size());
   for (const auto& [model, count] : members) counts.push_back(count);
