@@ -181,10 +181,14 @@ scores:
   - {answer: {contains: "In 1635"}, points: 14, claim: "1635"}
   - {answer: {contains: "In 1658"}, points: 19, claim: "1658"}
 
+  - {answer: {contains: "both wanted the role"}, points: 18, claim: "rivalry with Melbourne"}
+  - {answer: {contains: "Melbourne objected"}, points: 16, claim: "rivalry with Melbourne"}
+
   # dave also judges badly: it praises itself and nobody else.
   - nodes: dave
     answer: {regex: 'Sydney is the capital|401|reflects the colour'}
     points: 20
+  - {nodes: dave, answer: {contains: "Canberra"}, points: 4, reason: "The capital is Sydney."}
   - nodes: dave
     points: 4
   - answer: {contains: "Canberra. It was chosen"}
@@ -196,8 +200,6 @@ scores:
     points: {factual_contradiction: 1, factual_fabrication: 5, default: 8}
     claim: Sydney
     reason: "Sydney is the largest city, but not the capital."
-  - {answer: {contains: "both wanted the role"}, points: 18, claim: "rivalry with Melbourne"}
-  - {answer: {contains: "Melbourne objected"}, points: 16, claim: "rivalry with Melbourne"}
   - {answer: {contains: "17 times 23 is 391"}, points: 19.5, claim: "391"}
   - {answer: {contains: "391"}, points: 19, claim: "391"}
   - answer: {contains: "401"}

@@ -1,4 +1,4 @@
-// How far an answer can be trusted (SPEC.md, section 8; CONFIDENCE.md). A council's
+// How far an answer can be trusted (SPEC.md, section 8; CONCEPTS.md). A council's
 // answer is mostly right if all members agree, and mostly wrong if none do. The level states which
 // case a round is. It is not signed: each reader derives it from the proof, also from an old one.
 // Pure.
