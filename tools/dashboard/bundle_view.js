@@ -11,6 +11,7 @@ import { bytes as size, contestedInWords, plural, tieInWords } from './format.js
 import { certificate } from './certificate.js';
 import { confidenceWarning, levelBadge } from './confidence_view.js';
 import { disagreementList, disputedResults } from './disagreement.js';
+import { findingsView } from './findings.js';
 import { heatMap } from './heat_map.js';
 import { mergeNotice } from './merge_notice.js';
 import { namesInProof } from './names.js';
@@ -26,10 +27,12 @@ export function bundleView(bytes, read, { after = [], markdown = null } = {}) {
   const state = h('div', {});
   unverified(state);
   const judges = judgesOf(report);
-  const scored = report.aggregate && report.judged;
-  const results = disagreementList(report);
-  const others = otherAnswers(report);
-  const first = report.aggregate && section('Answer', mergeNotice(report.merge),
+  const scored = report.aggregate && report.judged && !report.review;
+  const results = !report.review && disagreementList(report);
+  const others = !report.review && otherAnswers(report);
+  const findings = report.review && report.verdict.answerCount > 0 &&
+    section('Findings', findingsView(report.review, namesInProof(report)));
+  const first = findings || report.aggregate && section('Answer', mergeNotice(report.merge),
     withheldNotice(report.aggregate.assurance) ??
       confidenceWarning(report.confidence, disputedResults(report), namesInProof(report)),
     firstAnswer(report, markdown));
@@ -109,7 +112,9 @@ function summary(report, judges) {
   const who = namesInProof(report);
   const sheetCount = sheets.length - missing(sheets).length;
   const parts = [];
-  if (report.aggregate) {
+  if (report.aggregate && report.review) {
+    parts.push(['Outcome', `A review with ${plural(report.review.findings.length, 'finding')}`]);
+  } else if (report.aggregate) {
     const best = rankedAnswers(report)[0];
     const { assurance, support } = report.aggregate;
     const { level, text } = report.confidence;

@@ -73,7 +73,7 @@ function took(round) {
 const dash = (why) => [h('span', { 'aria-hidden': 'true', class: 'faint' }, '–'),
   h('span', { class: 'visually-hidden' }, why)];
 
-const certified = (round, text) => (round.result?.winner ? text : dash('none'));
+const certified = (round, text) => (round.result?.winner && !round.result.findings ? text : dash('none'));
 
 function questionCell(round) {
   return [
@@ -86,6 +86,7 @@ function questionCell(round) {
 }
 
 function winnerCell(round) {
+  if (round.result?.findings) return 'review';
   return certified(round, [member(round.result?.winner_model, round.result?.winner), withheldBadge(round.result?.assurance)]);
 }
 

@@ -11,7 +11,7 @@ import { change, onChange, read } from './store.js';
 // The node recognises a repeated request for 30 minutes.
 const MAX_REPEAT_MS = 25 * 60_000;
 const PAUSES_MS = [500, 2000, 5000];
-const ONE_ROUND = /^decent(-\d+|-guarded)?$/;
+const ONE_ROUND = /^decent(-\d+|-guarded|-review)?$/;
 
 const active = new Set();
 

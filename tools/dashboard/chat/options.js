@@ -7,6 +7,7 @@ const MODELS = new Map([
   ['decent', 'the best answer'],
   ['decent-auto', 'more members only if needed'],
   ['decent-merge', 'combine the answers'],
+  ['decent-review', 'list the faults of a text or diff'],
   ['decent-guarded', 'one objection holds a tool call'],
 ]);
 

@@ -125,10 +125,11 @@ export function hasMembersOf({ members }, { query: { members: signed = [] }, ros
 }
 
 /** Whether `query` has the conversation, the options and the guard of the last turn, and nothing else. */
-export function isQueryOf(turns, { messages, sampling, offer, candidates }) {
+export function isQueryOf(turns, { messages, sampling, offer, candidates, review = false }) {
   const { model, options: { temperature, max_tokens: maxTokens, seed, tools = [] } } = turns.at(-1);
   return sameLists(messagesOf(turns), messages, sameMessage) && candidates.length === 0 &&
-    sameLists(tools, offer.tools, sameTool) && !offer.otherTools && offer.toolUse === 0 &&
+    review === (model === 'decent-review') &&
+    sameLists(review ? [] : tools, offer.tools, sameTool) && !offer.otherTools && offer.toolUse === 0 &&
     (model !== 'decent-guarded' || offer.tools.every(({ guard }) => guard)) &&
     sampling.temperature === temperature && sampling.maxTokens === maxTokens &&
     sampling.seed === seed && sampling.topP === undefined && sampling.stop.length === 0 &&

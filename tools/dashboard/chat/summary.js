@@ -64,7 +64,7 @@ function line({ answer, members, chosen }, checked) {
   return [
     chosen && h('span', { class: 'part' }, 'The council\'s answer:'), ' ',
     standingOf(facts), ' ',
-    h('span', { class: 'part' }, member(oneWord(facts.model), facts.winner)), ' ',
+    h('span', { class: 'part' }, facts.confidence?.basis === 'review' ? 'review' : member(oneWord(facts.model), facts.winner)), ' ',
     members && h('span', { class: 'part members' }, plural(members.length, 'chosen member')), ' ',
     h('span', { class: 'part cost', title: tokensInWords(bill) },
       costInWords(bill.usd, bill.usdKnown, answer.facts?.agents?.map((one) => one.answer?.model)) ??
@@ -72,6 +72,10 @@ function line({ answer, members, chosen }, checked) {
     h('span', { class: 'part seal', 'data-mark': kind }, sign && icon(sign), label),
   ];
 }
+
+const missingAnswers = (report) => withMissing(report).answers.filter(({ usable }) => !usable)
+  .map(({ name, abstain }) => h('p', { class: 'hint', 'data-missing': name }, 'No answer from ', namesInProof(report)(name),
+    abstain ? [': ', words(abstain.detail || abstain.reason)] : ' (absent or late).'));
 
 // `isFinal`: the winner of this report is the council's answer. `choice`: {chosen, choose}.
 function answerCards(report, label, isFinal, { chosen, choose }) {
@@ -98,15 +102,14 @@ function answerCards(report, label, isFinal, { chosen, choose }) {
       answer.toolCalls.length > 0 ? h('div', { class: 'markdown raw' }, words(withCalls(answer.text, answer.toolCalls)))
         : markdown(answer.text)),
     h('footer', {}, footer(answer)));
-  const missing = withMissing(report).answers.filter(({ usable }) => !usable);
   return [
     h('h3', {}, label), h('div', { class: 'side-by-side' }, rankedAnswers(report).map(card)),
-    missing.map(({ name, abstain }) => h('p', { class: 'hint', 'data-missing': name }, 'No answer from ', who(name),
-      abstain ? [': ', words(abstain.detail || abstain.reason)] : ' (absent or late).')),
+    missingAnswers(report),
   ];
 }
 
 function comparison({ report, first }, choice) {
+  if (report.review) return missingAnswers(report);
   const merged = first !== report;
   const results = disagreementList(first);
   return [

@@ -4,6 +4,7 @@ import { confidenceWarning, positionList } from '../confidence_view.js';
 import { errorNotice, fill, h, longText, notice, words } from '../dom.js';
 import { copyButton, iconButton } from '../icons.js';
 import { objectionsInWords, withheldNotice } from '../explanation.js';
+import { findingsView } from '../findings.js';
 import { plural } from '../format.js';
 import { markdown } from '../markdown/view.js';
 import { member } from '../names.js';
@@ -130,7 +131,7 @@ export class TurnView {
 
   answer(turns, signal) {
     const turn = turns.at(-1), { text, incomplete, interrupted, facts, warnings = [] } = turn.answer;
-    const above = h('div', {}), below = h('div', {});
+    const above = h('div', {}), below = h('div', {}), said = h('div', { class: 'said' });
     const choice = turn.chosen && this.choice(turn);
     const show = (checked) => {
       const known = factsOf(turn.answer, checked);
@@ -139,6 +140,7 @@ export class TurnView {
       // The confidence and the other results describe the council's answer.
       fill(above, (!choice || checked?.state === 'invalid') && warning(known, checked));
       fill(below, !choice && [calls(turn, known), otherResults(known)]);
+      if (checked?.report?.review) fill(said, findingsView(checked.report.review, known.who));
     };
     const verify = async () => {
       line.show(null);
@@ -157,7 +159,7 @@ export class TurnView {
     observer.observe(this.element);
     signal.addEventListener('abort', () => observer.disconnect());
     return [
-      above, choice?.element, content && h('div', { class: 'said' }, content), below,
+      above, choice?.element, content && fill(said, content), below,
       answerText(turn) === '' && !facts.assurance && h('p', { class: 'hint' }, 'The answer is empty.'),
       !choice && INCOMPLETE.has(incomplete) && h('p', { class: 'hint' }, INCOMPLETE.get(incomplete)),
       interrupted && h('p', { class: 'hint' }, 'The request was interrupted, so this is the answer of its first round.'),

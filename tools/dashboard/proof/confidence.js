@@ -44,6 +44,7 @@ const BASES = {
   agreement: ['high', (counts) => `${agree(counts)} on the result.`],
   one_member: [null, () => 'Only one member was asked.'],
   judgement: [null, () => 'The council only scored the given answers.'],
+  review: [null, () => 'Each finding of a review has its own level.'],
   no_answer: [null, () => 'The round has no answer.'],
   first_round: [null, () => 'The first round\'s answer stays, and its proof has the level.'],
 };
@@ -90,9 +91,9 @@ export function statesResult(round, position) {
   return 2 * countIf(sheets, findsResult) >= sheets.length;
 }
 
-function differentModels(answers) {
+export function hasDifferentModels(answers) {
   const names = answers.map(({ model }) => model).filter((name) => name !== 'scripted');
-  return answers.length - names.length + countModels(names);
+  return answers.length - names.length + countModels(names) >= MIN_DIFFERENT_MODELS;
 }
 
 function basisOf(round) {
@@ -107,8 +108,8 @@ function basisOf(round) {
   if (asked === 1) return 'one_member';
   const [winner] = aggregate.ranking, support = aggregate.support[winner];
   if (4 * support.length > 3 * asked) {
-    const models = differentModels(answersOf(round).filter((_, i) => support.includes(i)));
-    const independent = support.length >= minShared(roster) && models >= MIN_DIFFERENT_MODELS;
+    const different = hasDifferentModels(answersOf(round).filter((_, i) => support.includes(i)));
+    const independent = support.length >= minShared(roster) && different;
     if (!independent) return 'few_models';
     return scoresObject(roster, scores) ? 'objection' : 'agreement';
   }
@@ -175,6 +176,7 @@ const keepsFirstWinner = (round) => round?.reply?.finishReason === FIRST_WINNER_
 // The object `confidence` of a node's report. `second`: the second pass after the round, or null.
 export function confidenceOf(round, second = null) {
   if (!round.aggregate) return withoutWinner(round, 'no_answer');
+  if (round.query.review) return withoutWinner(round, 'review');
   if (keepsFirstWinner(round)) return ofKeptWinner(withoutWinner(round, 'first_round'), round);
   return keepsFirstWinner(second) ? ofKeptWinner(ofOwnWinner(round), second) : ofOwnWinner(round);
 }

@@ -9,6 +9,7 @@ import {
   MAX_STOP_STRINGS, NONCE_BYTES, maxQueryMessages, maxVotesBodies,
 } from './limits.js';
 import * as pb from './protobuf.js';
+import { FINDINGS, FINDING_SCORES, canBeReview, readFindingScores, readFindings } from './review_fields.js';
 import { PHASE_ANSWER, PHASE_SHEET, hasRole } from './roster.js';
 import {
   IMAGES, TOOLS, TOOL_CALLS, hasPolicy, readMessage, readOffer, readToolCalls,
@@ -25,7 +26,7 @@ const REASONING_EFFORTS = ['none', 'minimal', 'low', 'medium', 'high', 'xhigh', 
 export const TOOL_USE_NONE = 1;
 const ANSWER = pb.message(pb.schema({
   text: [1, pb.string], model: [2, pb.string], finishReason: [3, pb.string],
-  usage: [4, pb.message(USAGE)], toolCalls: [5, TOOL_CALLS],
+  usage: [4, pb.message(USAGE)], toolCalls: [5, TOOL_CALLS], findings: [6, FINDINGS], cutFindings: [7, pb.uint32],
 }));
 const QUERY = pb.schema({
   clientKey: [1, pb.bytes],
@@ -50,12 +51,12 @@ const QUERY = pb.schema({
   parent: [21, pb.message(pb.schema({
     roundId: [1, pb.bytes], winner: [2, pb.string], shared: [3, pb.bool], promptVersion: [4, pb.uint32],
   }))],
-  members: [22, pb.repeated(pb.string)],
+  members: [22, pb.repeated(pb.string)], review: [23, pb.bool],
 });
 const ENTRY = pb.message(pb.schema({
   author: [1, pb.uint32], scores: [2, pb.packed(pb.uint32)], declined: [3, pb.bool],
   reason: [4, pb.string], partial: [5, pb.bool], sameResult: [6, pb.bool],
-  claim: [7, pb.string], overall: [8, pb.optional(pb.uint32)],
+  claim: [7, pb.string], overall: [8, pb.optional(pb.uint32)], findings: [9, FINDING_SCORES],
 }));
 const PROPOSE = pb.schema({
   roundId: [1, pb.bytes], phase: [2, pb.enumeration],
@@ -129,8 +130,8 @@ function areDeadlines(soft, hard) {
 
 // The answers that the members only score. They have no fields besides text and calls.
 function readCandidates(candidates = []) {
-  const isValid = ({ model, finishReason, usage, ...answer }) =>
-    readAnswer(answer) !== null && [model, finishReason, usage].every((field) => !field);
+  const isValid = ({ model, finishReason, usage, findings, cutFindings, ...answer }) =>
+    readAnswer(answer) !== null && [model, finishReason, usage, findings, cutFindings].every((field) => !field);
   if (candidates.length > MAX_CANDIDATES || !candidates.every(isValid)) return null;
   return candidates.map(readAnswer);
 }
@@ -181,6 +182,7 @@ export function decodeQuery(roster, body) {
   if ((needsVersion4 && !roster.version4) || !isName(policy)) return null;
   if (parent?.promptVersion && !roster.version5) return null;
   if (query.members && !isChoice(roster, query)) return null;
+  if (query.review && !canBeReview(roster, query)) return null;
   const { answerSoftMs = 0, answerHardMs = 0, sheetSoftMs = 0, sheetHardMs = 0 } = query;
   if (!areDeadlines(answerSoftMs, answerHardMs) || !areDeadlines(sheetSoftMs, sheetHardMs)) {
     return null;
@@ -193,7 +195,7 @@ export function decodeQuery(roster, body) {
     sheetHardMs, nonce: query.nonce, expiryUnixMs: plain(expiryUnixMs), committee,
     offer, candidates, waitForAll, judgesOptional, members: query.members ?? [],
     ...(policy && { policy }), ...(instructionBytes && { instructionBytes }),
-    ...(judgeHarm && { judgeHarm }),
+    ...(judgeHarm && { judgeHarm }), ...(query.review && { review: true }),
     ...(parent && {
       parent: {
         round: toHex(parent.roundId), winner: parent.winner, shared: Boolean(parent.shared),
@@ -205,11 +207,13 @@ export function decodeQuery(roster, body) {
 
 // --- Propose ---
 
-function readAnswer({ text = '', model = '', finishReason = '', usage, toolCalls }) {
-  const calls = readToolCalls(toolCalls, false);
+function readAnswer({ text = '', model = '', finishReason = '', usage, toolCalls, findings, cutFindings }) {
+  const calls = readToolCalls(toolCalls, false), found = readFindings(findings);
   if (calls === null || (text === '' && calls.length === 0)) return null;
-  if (!isName(model) || !isName(finishReason)) return null;
-  return { text, model, finishReason, usage: readUsage(usage), toolCalls: calls };
+  if (!isName(model) || !isName(finishReason) || found === null) return null;
+  return {
+    text, model, finishReason, usage: readUsage(usage), toolCalls: calls, ...found, ...(cutFindings && { cutFindings }),
+  };
 }
 
 function isAuthor(roster, phase, node) {
@@ -223,7 +227,9 @@ function readEntry(roster, { author = 0, scores = [], declined = false, ...notes
   if (utf8Bytes(reason) > MAX_REASON_BYTES || utf8Bytes(claim) > MAX_CLAIM_BYTES) return null;
   if (!roster.version3 && (reason !== '' || partial || sameResult)) return null;
   if (!roster.version4 && (claim !== '' || overall !== null)) return null;
-  return { author, scores, declined, reason, partial, sameResult, claim, overall };
+  const scored = readFindingScores(notes.findings);
+  if (scored === null || (scored.findings && !roster.version6)) return null;
+  return { author, scores, declined, reason, partial, sameResult, claim, overall, ...scored };
 }
 
 function readSheet(roster, { answers, entries = [], scorer = '', usage, parentWinner }) {
@@ -237,7 +243,7 @@ function readSheet(roster, { answers, entries = [], scorer = '', usage, parentWi
   const sheet = { answers, entries: read, scorer, usage: readUsage(usage) };
   if (!parentWinner) return sheet;
   const entry = readEntry(roster, parentWinner);
-  return roster.version4 && entry?.author === 0 ? { ...sheet, parentWinner: entry } : null;
+  return roster.version4 && entry?.author === 0 && !entry.findings ? { ...sheet, parentWinner: entry } : null;
 }
 
 function readAbstain({ reason = 0, detail = '', usage, cause = 0 }) {
@@ -259,6 +265,7 @@ export function decodePropose(roster, body) {
   const needsVersion3 = abstain?.usage || usage.cachedTokens || usage.discardedPromptTokens ||
       usage.discardedCompletionTokens;
   if ((needsVersion3 && !roster.version3) || (abstain?.cause && !roster.version4)) return null;
+  if ((answer?.findings || answer?.cutFindings) && !roster.version6) return null;
   const made = (name, payload) => payload && { roundId, phase, [name]: payload };
   if (answer) return phase === PHASE_ANSWER ? made('answer', readAnswer(answer)) : null;
   if (sheet) return phase === PHASE_SHEET ? made('sheet', readSheet(roster, sheet)) : null;

@@ -12,6 +12,7 @@ import { aggregate } from './aggregate.js';
 import { assuranceOf } from './assurance.js';
 import { fromHex, toHex } from './bytes.js';
 import { confidenceOf, statesResult } from './confidence.js';
+import { reviewOf } from './review.js';
 import { PHASE_ANSWER, PHASE_SHEET, RULES, authorName } from './roster.js';
 import { DECIDED, OUTCOMES, isZero } from './verdict.js';
 
@@ -127,6 +128,7 @@ export function makeReport(checked, second = null) {
     confidence: confidenceOf(checked, second),
     // The authors whose answers state a result, unlike essays and greetings.
     withResult: isDecided ? input.answers.filter((_, i) => statesResult(checked, i)).map(({ author }) => author) : [],
+    ...(checked.query.review && { review: reviewOf(checked) }),
     criteria: roster.criteria,
     aggregate: isDecided ? aggregateOf(roster, verdict.rule, input, checked.aggregate) : null,
     input: isDecided ? {

@@ -79,7 +79,7 @@ export async function decodeRoster(bytes) {
   const version = in_.u16();
   if (version < VERSION || version > VERSION_6) refuse();
   const version3 = version >= VERSION_3, version4 = version >= VERSION_4;  // or a later one
-  const version5 = version >= VERSION_5;
+  const version5 = version >= VERSION_5, version6 = version >= VERSION_6;
   const epoch = in_.u32();
   const rule = in_.u8();
   const criteria = [];
@@ -119,7 +119,7 @@ export async function decodeRoster(bytes) {
       isFaulty(faultyEvaluators, n, evaluators, majority);
   if (!isValid) refuse();
   const roster = {
-    epoch, rule, criteria, deadlines, absentAfterMs, hintBaseMs, version3, version4, version5,
+    epoch, rule, criteria, deadlines, absentAfterMs, hintBaseMs, version3, version4, version5, version6,
     minCallScore, majority,
     longestLifetimeMs: Number(longestLifetimeMs),  // exact, because it is at most a year
     roundsPerSponsor, faultyWorkers, faultyEvaluators,

@@ -23,6 +23,8 @@ import { MAX_NODES } from './limits.js';
 import { checkSecondPass, mergeOf } from './merge.js';
 import { makeReport } from './report.js';
 import { encodeReply, replyOf } from './reply.js';
+import { reviewOf } from './review.js';
+import { reviewMarkdown } from './review_markdown.js';
 import { PHASE_ANSWER, PHASE_SHEET, authorName, decodeRoster, panelsOf } from './roster.js';
 import { replyOfSecondPass } from './second_pass.js';
 import { Statements, areEchoes } from './statements.js';
@@ -283,6 +285,7 @@ class BundleChecker {
     }
     this.reply = this.roster.version4 ? replyOf(this, result) : null;
     if (this.query.parent) this.reply = replyOfSecondPass(this, result, this.reply);
+    if (this.query.review) Object.assign(this.reply, { text: reviewMarkdown(reviewOf(this)), finishReason: 'stop' });
     const signed = this.reply ? await sha256(encodeReply(this.reply)) : result.digest;
     if (!equal(signed, this.verdict.result)) {
       throw new ProofError('aggregate',
