@@ -20,6 +20,7 @@ nav:
   - Use:
       - use/ASKING.md
       - use/CONCEPTS.md
+      - use/REVIEWS.md
       - use/TABLES.md
       - use/MODELS.md
       - use/CLIENTS.md
