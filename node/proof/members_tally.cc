@@ -141,8 +141,9 @@ Tally TallyOf(const CheckedBundle& proof) {
                     PartOfMember(proof, Phase::kAnswer, member, true),
                     PartOfMember(proof, Phase::kSheet, member, !unneeded.Has(member))};
     if (one.answer.counts[kRounds] + one.sheet.counts[kRounds] == 0) continue;
-    if (proof.aggregate && !proof.query.parent) CountOpinions(proof, delivered, member, one);
-    if (proof.aggregate && ChangesWithout(proof, member)) {
+    const bool has_winner = proof.aggregate && !proof.query.review;
+    if (has_winner && !proof.query.parent) CountOpinions(proof, delivered, member, one);
+    if (has_winner && ChangesWithout(proof, member)) {
       for (Part* part : {&one.answer, &one.sheet}) part->counts[kChanged] = part->counts[kRounds];
     }
     tally.members.push_back(one);

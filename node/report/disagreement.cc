@@ -49,6 +49,7 @@ void AddRemarks(const RoundReport& report, size_t answer, HeldResult& result) {
 }  // namespace
 
 std::vector<HeldResult> ResultsOf(const RoundReport& report) {
+  if (report.proof.query.review) return {};
   if (report.proof.query.parent && report.earlier != nullptr) return ResultsOf(*report.earlier);
   std::vector<HeldResult> results;
   std::set<std::string> listed;

@@ -77,7 +77,7 @@ class Judge(SharedCluster):
             capture_output=True, text=True, timeout=120, check=False, env=environment())
         self.assertEqual(reply.returncode, 0, reply.stderr)
         said = json.loads(reply.stdout)
-        self.assertEqual(said["tools"], ["ask_council", "judge", "verify_round"])
+        self.assertEqual(said["tools"], ["ask_council", "judge", "verify_round", "review"])
         self.assertEqual(said["ask_council"]["answer"], self.models.answer_of(0))
         self.assertEqual(said["judge"]["answer"], ANSWERS[1])
         self.assertEqual(said["verify_round"]["answer"], self.models.answer_of(0))

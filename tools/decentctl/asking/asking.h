@@ -26,8 +26,8 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
 // null.
 absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, Query& query);
 inline constexpr char kModelFlagHelp[] =
-    "How the council is asked: decent (all members), decent-auto, decent-guarded, decent-merge or "
-    "decent-K, as in the HTTP API";
+    "How the council is asked: decent (all members), decent-auto, decent-guarded, decent-merge, "
+    "decent-review or decent-K, as in the HTTP API";
 
 // ChooseMembers for the flag --members, with the same rules. Call it after ApplyModelFlag.
 absl::Status ApplyMembersFlag(const std::vector<std::string>& members, const Roster* roster,

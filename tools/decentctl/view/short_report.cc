@@ -231,7 +231,6 @@ class ShortForm {
   }
 
   std::string Disagreement() const {
-    if (report_.proof.query.review) return "";
     if (of_client()) return Scores();
     if (screen_.terminal && report_.confidence.basis == Basis::kDisagreement && !merged()) {
       return "";  // the warning has the results
