@@ -71,6 +71,7 @@ MAY_INCLUDE = {
 # their subfolders. Subfolders inherit the list. Formats therefore do not know each other.
 LAYERS = {
     "node/llm/": {"judge/": ("output/",), "review/": ("judge/",), "backends/": ("output/",),
+                  "backends/exec/": ("backends/http/rejections.h",),  # agents quote their servers
                   "compose/": ANYTHING},
     "node/api/": {"routes/": ANYTHING},
     "tools/decentctl/": {
