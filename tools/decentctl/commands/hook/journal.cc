@@ -125,7 +125,8 @@ JudgedCall CallOfLine(const JournalLine& line) {
                    .cost_micro_usd = count("cost_micro_usd"),
                    .tokens_known = ValueAt(line, {"tokens_known"}) == true,
                    .cost_known = ValueAt(line, {"cost_known"}) == true,
-                   .any_cost = ValueAt(line, {"any_cost"}) == true}};
+                   .any_cost = ValueAt(line, {"any_cost"}) == true,
+                   .in_plan = ValueAt(line, {"in_plan"}) == true}};
 }
 
 }  // namespace
@@ -174,7 +175,8 @@ absl::Status Journal::Add(const JudgedCall& call) const {
                            {"cost_micro_usd", call.bill.cost_micro_usd},
                            {"tokens_known", call.bill.tokens_known},
                            {"cost_known", call.bill.cost_known},
-                           {"any_cost", call.bill.any_cost}});
+                           {"any_cost", call.bill.any_cost},
+                           {"in_plan", call.bill.in_plan}});
 }
 
 absl::StatusOr<std::vector<JudgedCall>> Journal::Calls(const std::string& id) const {
