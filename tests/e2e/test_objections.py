@@ -69,7 +69,6 @@ class Objections(unittest.TestCase):
         for text in [
             self.shown(*ask),
             self.piped(*ask, "--quiet").stderr,
-            self.piped("verify", "--short").stderr,
             json.dumps(summary["confidence"]["objections"]),
             withheld["error"]["message"],
             self.cluster.chat(**stream)[2].decode(),

@@ -23,7 +23,6 @@
 #include "tools/decentctl/view/short_report.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
-#include "tools/decentctl/view/warning.h"
 
 namespace decentd {
 
@@ -173,9 +172,6 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
     json.update(RoundAsJson(report));
     context.out << DumpJson(json);
   } else if (!WantsDetails(context, options)) {
-    if (const auto lines = WarningLines(report); !lines.empty() && !context.screen.terminal) {
-      context.Warn(Join(lines, "\n  "));
-    }
     context.out << ShortReport(report, context.screen, "--explain");
   } else {
     if (context.screen.terminal) context.out << DescribeAnswers(report, context.screen) << "\n";
