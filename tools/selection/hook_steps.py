@@ -87,8 +87,9 @@ def write(steps: list[Json], folder: pathlib.Path) -> None:
             hook = hook_events.InstalledHook(council.directory / f"home{number}", *council.at())
             model.reset()
             play(hook, str(number), step)
-            if len(model.prompts) != 1:
-                raise ValueError(f"{step['id']} caused {len(model.prompts)} rounds, expected one")
+            rounds = len(json.loads(hook.run("hook", "log", "--json"))["calls"])
+            if rounds != 1 or not model.prompts:
+                raise ValueError(f"{step['id']} caused {rounds} rounds, expected one")
             messages = model.last_bodies[0, fake_model.JUDGE]["messages"]
             blocks = [f"[{one['role']}]\n{fake_model.text_of(one)}\n" for one in messages]
             (folder / f"{number}.request.txt").write_text("\n".join(blocks))

@@ -16,7 +16,8 @@ bool IsSecretFile(std::string_view path) {
       R"(|\.(git|ssh|aws|azure|gnupg|kube|docker|password-store)|\.config/(gcloud|gh|hub|doctl))"
       // Logins of clients and package managers.
       R"(|[._]netrc|\.(npmrc|pypirc|dockercfg|s3cfg|boto|authinfo|msmtprc|fetchmailrc|terraformrc))"
-      R"(|\.(my|mylogin)\.cnf|\.?(pgpass|pg_service|rclone)(\.conf)?|auth\.json|\.m2/settings\.xml)"
+      R"(|\.(my|mylogin)\.cnf|\.curlrc)"
+      R"(|\.?(pgpass|pg_service|rclone)(\.conf)?|auth\.json|\.m2/settings\.xml)"
       R"(|[^/]*kubeconfig(\.ya?ml)?|kubernetes/[^/]*\.conf|k3s\.yaml)"
       // Passwords of servers.
       R"(|\.?ht(passwd|digest)|etc/g?shadow|userlist\.txt|wp-config\.php)"
@@ -24,7 +25,7 @@ bool IsSecretFile(std::string_view path) {
       R"(|([^/]*[._-])?(secrets?|(smb)?credentials|creds|passwords?)([._-][^/]*)?)"
       R"(\.(ya?ml|json|toml|ini|conf|cfg|properties|xml|csv|txt))"
       R"(|\.?(git-|smb)?(secrets?|credentials)|\.passwd-s3fs|service[-_]?account[^/]*\.json)"
-      R"(|([^/]*[._-])?(token|pass(word)?|secrets?|api[-_]?key)(\.txt)?$)"
+      R"(|([^/]*[._-])?(token|pass(word|wd)?|secrets?|(api|secret|access)[-_]?key)(\.txt)?$)"
       // Keys, their stores, and Terraform's values.
       R"(|id_(rsa|dsa|ecdsa|ed25519)[\w-]*|ssh_host_\w+_key)"
       R"(|[^/]*\.(pem|key|p8|p12|pfx|ppk|jks|keystore|keytab|kdbx|ovpn|tfstate|tfvars(\.json)?))"

@@ -29,16 +29,18 @@ const auto kCandidateName = BytePattern(
 const auto kValueName = BytePattern(R"((?i)^(?:parameter)?(?:value|default|string)$)");
 const auto kPartnerWord = BytePattern("(?i)value|default|string|data");
 // Such as TOKEN_URL and secretName.
-const auto kAboutSecret = BytePattern(
-    R"((?i)(?:file|path|dir|host|(?:token|auth).?ur[il]|name|ref|type|user|port|length|bypass)$)");
+const auto kAboutSecret =
+    BytePattern(R"((?i)(?:file|path|dir|(?:token|auth).?ur[il]|name|ref|type|bypass)$)");
 // Syntax that introduces a password without a name.
 const re2::LazyRE2 kPasswordPlaces[] = {
     BytePattern(R"(://[^\s/:@]*:([^\s"']+)@)"),
     BytePattern(R"(\w:(\S+)@(?:tcp|unix)\()"),          // Go's MySQL driver
     BytePattern(R"((?:thin:|sqlplus .*?)\w+/(\S+)@)"),  // Oracle
     BytePattern(R"(\s(?:-[uU]|--user)[ ="']*[\w.@-]*[:%,]([^\s"']+))"),
-    BytePattern(R"(\b(?:(?:mysql|maria|mongo|sshpass|login|sqlcmd).*? -(?:p|P )|redis-cli.*? -a)"
+    BytePattern(R"((?:(?:mysql|maria|mongo|sshpass|login|sqlcmd).*? -(?:p|P )|redis-cli.*? -a)"
                 R"(|ldap.*? -w) ?('[^'\n]*'|"[^"\n]*"|\S+))"),
+    BytePattern(R"((?:hooks?\w*/[\w/@-]*/|/bot\d+:)([\w-]{20,}))"),
+    BytePattern(R"(user \S+ on .*?>(\S+))"),  // Redis
     BytePattern(R"(\w:(\S+) *\| *(?:sudo )?chpasswd)"),
     BytePattern(R"((?i)(?:auth|login|credentials?)[ =]*\(["'][^,\n]*, *["']([^"'\n]+))"),
     BytePattern(R"((?i)(?:passw|secret|token)[^()\n]*\)\s*VALUES\s*(.+))"),
@@ -117,14 +119,14 @@ class SecretSearch {
     static const auto kOpensPair =
         BytePattern(R"((?i)(?:(?:name|key)["'\\ ]*[:=>]|variable|output)["'\\ ]*[\w:/.-]*$|<$)");
     static const auto kInTag = BytePattern(R"(<\w[^<>]*$|<$)");
-    static const auto kEndOfTag = BytePattern(R"(^((?:["' ][^<>]*)?>))");
+    static const auto kEndOfTag = BytePattern(R"(^((?:["' \\][^<>]*)?>))");
     static const auto kSign = BytePattern(R"(^(["'`\\\]}*]*\s*(?:=>|[:?+]?=|:|\|)\s*))");
-    static const auto kBeforeArgument = BytePattern(R"(^((?:\\*["'],|\(|\s)\s*)\\*["'])");
+    static const auto kBeforeArgument = BytePattern(R"(^((?:[\\"']*,|\(|\s)[\s<]*)\\*["'])");
     const bool is_secret = IsNameOfSecret(name);
     const bool is_partner = (at_ < end_of_pair_ && HasMatch(name, kValueName)) ||
                             (is_manifest_ && (name == "data" || name == "stringData"));
     if ((!is_secret && !is_partner) || lead.ends_with("</")) return;
-    if (is_partner) end_of_pair_ = 0;
+    if (is_partner && !IsBlank(rest)) end_of_pair_ = 0;
     if (is_secret && HasMatch(lead, kOpensPair)) end_of_pair_ = at_ + kMaxLinesOfPair;
     if (is_secret) AddColumn(name);
     if (!TakeGroup(rest, kSign).empty()) {
@@ -143,16 +145,16 @@ class SecretSearch {
 
   // Up to the closing quotation mark, or else the rest of the line and the lines that continue it.
   void AddValue(View rest) {
-    static const auto kQuoted =
-        BytePattern(R"(^("(?:[^"\\]|\\.)*"|'(?:[^']|''|\\')*'|\\".*?\\")(?:[^\w"']|$))");
-    static const auto kOpening = BytePattern(R"(^(?:<<[-~"']*)?("|'|\b[A-Z]+))");
+    static const auto kQuoted = BytePattern(
+        R"(^("(?:[^"\\]|\\.)*"|'(?:[^']|''|\\')*'|\\"(?:[^"]|\\\\")*?\\")(?:[^\w"'\\]|\\r|$))");
+    static const auto kOpening = BytePattern(R"(^(?:<<[-~"']*|\\)?("|'|\b[A-Z]+))");
     static const auto kOpensBlock = BytePattern(R"((?:^|[\[{(\\]|[|>][-+]?)\s*$)");
     if (const View quoted = TakeGroup(rest, kQuoted); !quoted.empty()) {
       const size_t quote = quoted.starts_with('\\') ? 2 : 1;
       return Add(quoted.substr(quote, quoted.size() - 2 * quote));
     }
     Add(rest);
-    const View end = rest.find_first_of("<\"'") == 0 ? TakeGroup(rest, kOpening) : View();
+    const View end = rest.find_first_of("<\"'\\") == 0 ? TakeGroup(rest, kOpening) : View();
     if (end.empty() && !HasMatch(rest, kOpensBlock)) return;
     const size_t depth = lines_[at_].find_first_not_of(" \t");
     for (const View line : LaterLines()) {
