@@ -26,7 +26,7 @@ from releases import (
 )
 from up_home import THREE
 
-# The releases contradict each other here, and the later one stands (UPGRADING.md).
+# The releases contradict each other here, and the later one stands (RELEASES.md).
 CONTRADICTIONS = {
     f"json {name} $.signed_by[] = string" for name in ("ask", "verify", "rounds show")
 }
