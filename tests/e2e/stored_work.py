@@ -37,6 +37,11 @@ def conversation_file(home):
     return home.path / f".local/state/decentd/conversations/{name.hexdigest()[:32]}.bundle"
 
 
+def replace_in_hook(home, old, new):
+    for file in home.path / HOOK_SETTINGS, *home.path.glob(".local/state/decentd/hook/installed/*"):
+        file.write_text(file.read_text().replace(str(old), str(new)))
+
+
 def hold_call(home, node):
     for server in home.servers:
         server.first = lambda _: tool_call("shell", json.dumps(COMMAND))
@@ -63,8 +68,7 @@ def leave(home, node):
     home.run("ask", QUESTIONS[1], "--continue")
     assert conversation_file(home).exists()
     home.run("hook", "install")
-    settings = home.path / HOOK_SETTINGS
-    settings.write_text(settings.read_text().replace(str(home.decentctl), INSTALLED))
+    replace_in_hook(home, home.decentctl, INSTALLED)
     proposer = home.council / "nodes/node1"
     return {
         "held": hold_call(home, node),
@@ -77,6 +81,5 @@ def move(home, stored_path):
     file = conversation_file(home)
     for stored in list(file.parent.iterdir()):
         stored.rename(file.with_name(file.stem + "".join(stored.suffixes)))
-    settings = home.path / HOOK_SETTINGS
-    text = settings.read_text().replace(stored_path, str(home.path))
-    settings.write_text(text.replace(INSTALLED, str(home.decentctl)))
+    replace_in_hook(home, stored_path, home.path)
+    replace_in_hook(home, INSTALLED, home.decentctl)
