@@ -9,6 +9,7 @@
 #include "node/report/disagreement.h"
 #include "node/report/review_report.h"
 #include "node/text/text.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/findings.h"
@@ -148,7 +149,8 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen) {
 std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
   const MemberNames names = NamesOn(screen, report);
   if (report.proof.query.review) {
-    return "\n" + DescribeFindings(FindingsOf(report.proof), ShownFindings::kWithReasons, names, screen);
+    return "\n" +
+           DescribeFindings(FindingsOf(report.proof), ShownFindings::kWithReasons, names, screen);
   }
   const std::vector<std::string>& support = report.winner->support;
   std::string text = screen.Entry(
@@ -178,7 +180,8 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
     }
   }
   if (!report.proof.roster.Allows(Feature::kSheetNotes)) {
-    text += "\nThe judges' reasons need a roster of version 3; see 'decentctl roster upgrade'.\n";
+    text += "\nThe judges' reasons need a roster of version 3; see '" + Advised("roster upgrade") +
+            "'.\n";
   }
   return text;
 }
