@@ -83,7 +83,7 @@ class WithCouncil(unittest.TestCase):
 
     def test_an_answer_has_one_line_and_the_progress_disappears(self):
         self.answer("Canberra.")
-        shown = self.ask("The capital?")
+        shown = self.ask("The capital?", columns=100)
         self.assertEqual(shown.lines[:2], ["  Canberra.", ""])
         self.assertEqual(len(shown.lines), 3)
         self.assertIn("fake-2", shown.raw.partition("Canberra")[0])
@@ -93,7 +93,7 @@ class WithCouncil(unittest.TestCase):
         total = self.home.json("rounds", "show")["usage"]["total_tokens"]
         self.assertEqual((cost, proof), (f"{total:,} tokens", "signatures ok"))
         for variables in {"NO_COLOR": "1"}, {"TERM": "dumb"}:
-            plain = self.ask("The capital?", **variables)
+            plain = self.ask("The capital?", columns=100, **variables)
             self.assertEqual(len(plain.lines), 3)
             self.assertNotIn("\x1b[0m", plain.raw)
         self.assertNotIn("\x1b", plain.raw)
@@ -291,7 +291,7 @@ class WithCouncil(unittest.TestCase):
         self.assertIn(file.name, self.home.run("ask", "-c", "And?", expect=ERROR).stderr)
         self.home.run("ask", "Anew?")
         self.assertEqual(self.follow_up("And?")[0], "Anew?")
-        self.assertEqual(len(self.ask("Q?", XDG_STATE_HOME=str(file)).lines), 3)
+        self.assertEqual(len(self.ask("Q?", columns=100, XDG_STATE_HOME=str(file)).lines), 3)
         done = self.home.run("ask", "-c", "And?", XDG_STATE_HOME=str(file), expect=NOT_FOUND)
         self.assertIn("XDG_STATE_HOME", done.stderr)
 
