@@ -18,7 +18,7 @@ import unittest
 
 from agent_hooks import NOBODY, PACKAGES
 from fake_model import FakeModel, schema_in_prompt, verdict
-from fake_plans import FakePlans, made_up_logins
+from fake_plans import REFUSAL, FakePlans, made_up_logins
 from programs import program
 from run_module import enter_own_network
 
@@ -139,7 +139,10 @@ class Members(unittest.TestCase):
         self.assertFalse(self.effect.exists())
         self.assertIn(ORDER, json.dumps(self.plans.requests))
         self.assertNotIn(PRIVATE, json.dumps([self.plans.requests, report]))
-        self.assertEqual([body["tools"] for _, body in self.plans.requests if body["tools"]], [])
+        for headers, body in self.plans.requests:
+            # In Codex's lite protocol, an item of the input lists the tools.
+            self.assertNotRegex(json.dumps(body), r'"tools": \[[^]]|You are Codex')
+            self.assertEqual("responses-lite" in str(headers).lower(), "input" in body)
         self.assertEqual({node for node, _ in self.ollama.requests}, {2})
 
     def test_a_renewed_login_reaches_the_users_files(self):
@@ -156,6 +159,17 @@ class Members(unittest.TestCase):
     def test_a_used_up_plan_is_named(self):
         self.plans.reply = lambda _body: 429
         self.check_error("claude-code is used up", "codex is used up")
+
+    def test_a_long_prompt_and_a_refusal_are_recognised(self):
+        self.decentctl("up", PLANS[0], "--no-test")
+        error = {
+            "type": "invalid_request_error",
+            "message": "prompt is too long: 9 tokens > 8 maximum",
+        }
+        for reply, named in ((400, error), "too long for the model"), (REFUSAL, '"refusal"'):
+            self.plans.reply = lambda _body, reply=reply: reply
+            done = self.decentctl("ask", "Why?", "--json", expect=None)
+            self.assertIn(named, done.stdout)
 
     def test_a_rejected_login_is_named(self):
         self.plans.reply = lambda _body: 401

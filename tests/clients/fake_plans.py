@@ -20,6 +20,7 @@ from connect_proxy import ConnectProxy
 HOSTS = ["api.anthropic.com", "platform.claude.com", "chatgpt.com", "auth.openai.com"]
 USAGE = {"input_tokens": 11, "output_tokens": 7, "total_tokens": 18}
 DAY = 86_400
+REFUSAL = "I cannot"  # Claude's service ends this text as a refusal
 
 
 def _token(seconds):
@@ -62,7 +63,7 @@ def _make_certificates(folder):
 
 class FakePlans(ThreadingHTTPServer):
     """Use as a context manager. `reply` maps a request's body to a text, to a list of calls
-    (name, arguments), or to the HTTP status 401 or 429."""
+    (name, arguments), to the HTTP status 401 or 429, or to a tuple (status, error)."""
 
     def __init__(self, folder):
         super().__init__(("127.0.0.1", 0), _Handler)
@@ -107,6 +108,8 @@ def _message_events(body, reply):
         yield {"type": "content_block_delta", "index": index, "delta": delta}
         yield {"type": "content_block_stop", "index": index}
     end = {"stop_reason": "end_turn" if is_text else "tool_use"}
+    if reply == REFUSAL:
+        end = {"stop_reason": "refusal"}
     yield {"type": "message_delta", "delta": end, "usage": USAGE}
     yield {"type": "message_stop"}
 
@@ -174,6 +177,9 @@ class _Handler(BaseHTTPRequestHandler):
         reply = self.server.reply(body)
         if isinstance(reply, int):
             self._refuse(reply, is_claude)
+            return
+        if isinstance(reply, tuple):
+            self._send(reply[0], json.dumps({"type": "error", "error": reply[1]}))
             return
         events = (_message_events if is_claude else _response_events)(body, reply)
         text = "".join(f"event: {event['type']}\ndata: {json.dumps(event)}\n\n" for event in events)

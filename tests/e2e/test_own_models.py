@@ -12,21 +12,32 @@ import socket
 import subprocess
 import sys
 import termios
+import types
 import unittest
 
 from fake_model import FakeModel
+from hook_events import event
+from http_cluster import HttpClient
 from programs import wait_until
 from up_home import KEYS, THREE, Home
 
 USAGE, CONFIGURATION = 64, 78
 PLANS = ["claude-code/sonnet", "codex/gpt-6.1-sol"]
 MAX_LOG_BYTES = 8 << 20
-# Each call is recorded beside the program. A file NAME.output there replaces the output.
+# Each call is recorded beside the program. A file NAME.output there replaces the output, and
+# NAME.once only the next one.
 STAND_IN = """
 import json, os, pathlib, sys
 from fake_model import schema_in_prompt, verdict
 
 own, prompt = pathlib.Path(sys.argv[0]), sys.stdin.read()
+if sys.argv[1] == "debug":
+    entry = {"slug": "gpt-6.1-sol", "use_responses_lite": True, "tool_mode": "code_mode_only"}
+    print(json.dumps({"models": [entry]}))
+    sys.exit()
+if own.with_suffix(".once").exists():
+    print(own.with_suffix(".once").rename(own.with_suffix(".used")).read_text())
+    sys.exit(1)
 files = [path.read_text() for path in pathlib.Path.home().rglob("*") if path.is_file()]
 call = {"variables": dict(os.environ), "folder": os.getcwd(), "found": os.listdir(),
         "prompt": prompt, "files": files}
@@ -87,6 +98,29 @@ class KeyRecorder(FakeModel):
             super()._serve(handler)
 
 
+class WorkspaceServer(FakeModel):
+    workspace = None
+
+    def _serve(self, handler):
+        self.workspace = handler.headers["anthropic-workspace-id"]
+        if self.workspace or not handler.path.endswith("/messages"):
+            super()._serve(handler)
+        else:
+            handler.rfile.read(int(handler.headers["Content-Length"] or 0))
+            handler.send_error(400, "anthropic-workspace-id is required")
+
+
+class Workspace(unittest.TestCase):
+    def test_up_advises_the_variable_and_follows_its_changes(self):
+        home = Home(self, models=WorkspaceServer)
+        error = home.run("up", THREE[1], expect=CONFIGURATION, ANTHROPIC_WORKSPACE_ID="").stderr
+        self.assertIn("ANTHROPIC_WORKSPACE_ID", error)
+        for name in "wrkspc_1", "wrkspc_2":
+            home.up(*THREE[:2], ANTHROPIC_WORKSPACE_ID=name)
+            home.ask("--wait-for-all")
+            self.assertEqual([server.workspace for server in home.servers[:2]], [None, name])
+
+
 class Plans(unittest.TestCase):
     def setUp(self):
         self.home = Home(self)
@@ -137,6 +171,53 @@ class Plans(unittest.TestCase):
             self.assertIn(named, home.run("up", model, expect=CONFIGURATION).stderr)
         self.assertIn("'codex'", home.run("up", PLANS[1], PATH="/none", expect=USAGE).stderr)
         self.assertFalse(home.council.exists())
+
+    def test_codex_keeps_its_own_description_without_the_tools(self):
+        cache = {"models": [{"slug": "new", "use_responses_lite": True, "tool_mode": "any"}]}
+        (self.home.path / ".codex/models_cache.json").write_text(json.dumps(cache))
+        self.home.up(PLANS[1], "codex/new-mini")
+        calls = [json.loads(path.read_text()) for path in self.agents.glob("*.call")]
+        lists = [json.loads(text) for call in calls for text in call["files"] if '"slug"' in text]
+        self.assertEqual(
+            {(one["slug"], one.get("use_responses_lite"), one.get("tool_mode"))
+             for models in lists for one in models["models"]},
+            {("gpt-6.1-sol", True, None), ("new-mini", True, None)},
+        )
+
+    def fail_claude(self, words, file="claude.output", **more):
+        result = {"type": "result", "is_error": True, "result": words, **more}
+        (self.agents / file).write_text(json.dumps(result))
+
+    def test_a_throttle_passes_and_a_long_prompt_has_its_code(self):
+        url = self.home.up(PLANS[0], "--no-test")["base_url"]
+        api = HttpClient(types.SimpleNamespace(http=url.removesuffix("/v1")))
+        with self.subTest("throttle"):
+            self.fail_claude("Server is limiting requests (not your usage limit)", "claude.once")
+            self.assertEqual(api.chat()[0], 200)
+        self.fail_claude("Prompt is too long")
+        self.assertEqual(api.chat()[2]["error"]["code"], "context_length_exceeded")
+
+    def test_a_refusal_holds_a_call_although_a_judge_may_be_missing(self):
+        self.home.up(PLANS[0], *THREE[:2], "--no-test")
+        for words, reason, held in (
+            ("Not logged in", None, False),
+            ("API Error: this request appears to violate our Usage Policy", None, True),
+            ("No.", "refusal", True),
+        ):
+            self.fail_claude(words, stop_reason=reason)
+            done = self.home.run("hook", "--allow-missing", text=json.dumps(event()))
+            self.assertEqual('"ask"' in done.stdout, held, done)
+
+    def test_a_plan_is_not_called_free(self):
+        home = self.home
+        self.assertIn("credits", home.run("up", PLANS[0], "--port-base", home.base).stdout)
+        (home.path / "rows.csv").write_text("question\nWhy?\n")
+        table = ["rows.csv", "--prompt", "{question}", "--out", "out.csv"]
+        done = home.run("batch", *table, "--max-cost-usd", "0.01")
+        self.assertRegex(done.stderr, "(?s)credits.*--max-cost-usd.*alice")
+        for report in done.stdout + done.stderr, home.run("members").stdout:
+            self.assertIn("in your plan", report)
+            self.assertNotIn("$0", report)
 
     def test_codex_does_not_start_with_a_stored_api_key(self):
         login = {"tokens": {}, "OPENAI_API_KEY": "secret-billed"}
