@@ -159,9 +159,10 @@ ListedFinding FindingOfGroup(const ReviewInput& in, const std::vector<size_t>& g
 }  // namespace
 
 bool CanBeReview(const Query& query) {
-  return !query.messages.empty() && query.messages.back().role == "user" && query.messages.back().content.size() <= kMaxMaterialBytes &&
-         query.offer.tools.empty() && query.sampling.response_format.empty() &&
-         query.candidates.empty() && !query.parent && !query.judges_optional;
+  return !query.messages.empty() && query.messages.back().role == "user" &&
+         query.messages.back().content.size() <= kMaxMaterialBytes && query.offer.tools.empty() &&
+         query.sampling.response_format.empty() && query.candidates.empty() && !query.parent &&
+         !query.judges_optional;
 }
 
 FindingList ListFindings(const Roster& roster, const AgreedSets& sets) {

@@ -92,7 +92,8 @@ std::string FindingMarkdown(const ListedFinding& finding) {
   if (!finding.place.quote.empty()) out += "  > " + CodeSpan(finding.place.quote) + "\n";
   // Some programs end a line at these, and a span of code with it.
   for (const std::string_view separator : {"\u2028", "\u2029"}) {
-    for (size_t at = 0; (at = out.find(separator, at)) != out.npos;) out.replace(at, separator.size(), " ");
+    for (size_t at = 0; (at = out.find(separator, at)) != out.npos;)
+      out.replace(at, separator.size(), " ");
   }
   return out;
 }

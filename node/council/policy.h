@@ -21,4 +21,8 @@ struct Policy {
   std::optional<Feature> needs{};  // older rosters do not list the policy
 };
 
+inline bool AskOnlyOnce(std::span<const SharedProof>, const InquiryRequest&, Step&) {
+  return false;
+}
+
 }  // namespace decentd

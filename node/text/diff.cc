@@ -13,9 +13,9 @@ namespace {
 constexpr std::string_view kNoFile = "/dev/null", kDocumentHeader = "whole document";
 // git-diff(1), "Generating patch text with -p"
 constexpr std::string_view kExtendedHeaders[] = {
-    "old mode ", "new mode ", "deleted file mode ", "new file mode ", "copy from ", "copy to ",
-    "rename from ", "rename to ", "similarity index ", "dissimilarity index ", "index ",
-    "Binary files ", "GIT binary patch", kDocumentHeader};
+    "old mode ", "new mode ",     "deleted file mode ", "new file mode ",    "copy from ",
+    "copy to ",  "rename from ",  "rename to ",         "similarity index ", "dissimilarity index ",
+    "index ",    "Binary files ", "GIT binary patch",   kDocumentHeader};
 
 bool TakePrefix(std::string_view& text, std::string_view prefix) {
   if (!text.starts_with(prefix)) return false;

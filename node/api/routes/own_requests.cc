@@ -9,7 +9,6 @@
 #include "node/api/routes/judgement_reply.h"
 #include "node/core/limits.h"
 #include "node/council/council_models.h"
-#include "node/council/policies/guarded.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -68,7 +67,8 @@ ChatRequest ReadRoundRequest(const Param& body, const RequestContext& context) {
   if (request.min_confidence) {
     body["min_confidence"].Unsupported("read confidence.level of the finished round instead");
   }
-  if (request.policy.empty() || request.policy == kGuardedModelName) return request;
+  const Policy* policy = FindPolicy(request.policy);
+  if (policy == nullptr || policy->next == AskOnlyOnce) return request;
   body["model"].Refuse(Concat("is '", request.policy, "', which can ask twice and needs a route ",
                               "that waits for the decision; use '", kModelName, "'"));
 }

@@ -12,8 +12,6 @@ void GuardAllTools(const Roster&, InquiryRequest& request) {
   }
 }
 
-bool AskOnlyOnce(std::span<const SharedProof>, const InquiryRequest&, Step&) { return false; }
-
 }  // namespace
 
 extern const Policy kGuarded{kGuardedModelName, GuardAllTools, AskOnlyOnce, Feature::kGuard};

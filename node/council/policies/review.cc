@@ -22,11 +22,8 @@ void AskForFindings(const Roster& roster, InquiryRequest& request) {
   if (request.committee == 0 && LargestCommittee(roster) >= size) request.committee = size;
 }
 
-bool EndAfterReview(std::span<const SharedProof>, const InquiryRequest&, Step&) { return false; }
-
 }  // namespace
 
-extern const Policy kReviewPolicy{kReviewModelName, AskForFindings, EndAfterReview,
-                                  Feature::kReview};
+extern const Policy kReviewPolicy{kReviewModelName, AskForFindings, AskOnlyOnce, Feature::kReview};
 
 }  // namespace decentd

@@ -114,12 +114,15 @@ FindingPlace Material::Locate(const FindingPlace& meant) const {
     // In a change, the number suffices. An invented quotation of a document has no place.
     if (line == nullptr && named && !file.document) line = file.Find(meant.line, "");
     if (line == nullptr || line->number == 0) continue;
-    const std::tuple rank(!named, !quoted, file.path != meant.file, LinesBetween(*line, meant.line));
+    const std::tuple rank(!named, !quoted, file.path != meant.file,
+                          LinesBetween(*line, meant.line));
     if ((best && *best <= rank) || file.path.size() > limits::kMaxFindingFileBytes) continue;
     best = rank;
     std::string shown = SingleSpaced(line->text);
-    if (quoted && (file.document || shown.size() > limits::kMaxFindingQuoteBytes)) shown = quotation;
-    place = {file.path, line->number, std::string(Utf8Prefix(shown, limits::kMaxFindingQuoteBytes))};
+    if (quoted && (file.document || shown.size() > limits::kMaxFindingQuoteBytes))
+      shown = quotation;
+    place = {file.path, line->number,
+             std::string(Utf8Prefix(shown, limits::kMaxFindingQuoteBytes))};
   }
   return place;
 }

@@ -62,7 +62,10 @@ const PromptSet& ReviewPrompts() {
 }
 
 JudgeRequest FindingsAsAnswers(const JudgeRequest& request) {
-  JudgeRequest out{request.round, WithNumberedMaterial(*request.conversation), {}, {"real_fault"},
+  JudgeRequest out{request.round,
+                   WithNumberedMaterial(*request.conversation),
+                   {},
+                   {"real_fault"},
                    request.schedule};
   for (const CandidateAnswer& answer : request.answers) {
     for (const auto& [severity, text, at] : answer.findings) {

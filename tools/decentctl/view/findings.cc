@@ -13,8 +13,9 @@ std::string FindingInPipe(const ListedFinding& one) {
   std::vector<std::string> others = PlacesOf(one);
   if (!others.empty()) others.erase(others.begin());
   return Concat(one.place.file.empty() ? "-" : PrintableLine(one.place.file), ":", one.place.line,
-                ": ", SeverityName(one.severity), ": ", PrintableLine(one.text), " [", CountsOf(one),
-                others.empty() ? "" : "; also at ", PrintableLine(Join(others, ", ")), "]\n");
+                ": ", SeverityName(one.severity), ": ", PrintableLine(one.text), " [",
+                CountsOf(one), others.empty() ? "" : "; also at ",
+                PrintableLine(Join(others, ", ")), "]\n");
 }
 
 std::string FindingOnTerminal(ListedFinding one, const MemberNames& names, const Screen& screen) {
@@ -23,19 +24,21 @@ std::string FindingOnTerminal(ListedFinding one, const MemberNames& names, const
   const std::string places = PrintableLine(Join(PlacesOf(one), ", "));
   std::string out =
       screen.Entry(severity + "  ", Concat(places, places.empty() ? "" : "  ", CountsOf(one)));
-  out.replace(0, severity.size(), one.unfolded ? screen.Striking(severity) : screen.Faint(severity));
+  out.replace(0, severity.size(),
+              one.unfolded ? screen.Striking(severity) : screen.Faint(severity));
   out += screen.Indented(one.text);
   if (one.place.quote.empty()) return out;
   return out + screen.Faint(screen.Indented(Concat(one.place.line, " | ", one.place.quote), 6));
 }
 
-std::string TextsAndReasons(const ListedFinding& one, const MemberNames& names,
-                            const Screen& screen) {
+std::string TextsOfFinders(const ListedFinding& one, bool with_reasons, const MemberNames& names,
+                           const Screen& screen) {
   std::string out;
   for (const FindingText& text : one.texts) {
+    if (!with_reasons && text.text == one.text) continue;
     out += screen.Entry("  - ", Concat(names(text.member), ", ", SeverityName(text.severity), ": ",
                                        PrintableLine(text.text)));
-    for (size_t j = 0; j < text.scores.size(); ++j) {
+    for (size_t j = 0; with_reasons && j < text.scores.size(); ++j) {
       const FindingScore& score = text.scores[j];
       out += screen.Entry("    - ",
                           Concat("judge ", names(one.judges[j]), ", ", score.points, " of 20",
@@ -53,7 +56,9 @@ std::string DescribeFindings(const FindingList& list, ShownFindings shown, const
   for (const ListedFinding& one : list.findings) {
     if (!one.unfolded && shown == ShownFindings::kUnfolded) continue;
     out += screen.terminal ? FindingOnTerminal(one, names, screen) : FindingInPipe(one);
-    if (shown == ShownFindings::kWithReasons) out += TextsAndReasons(one, names, screen);
+    if (shown != ShownFindings::kUnfolded) {
+      out += TextsOfFinders(one, shown == ShownFindings::kWithReasons, names, screen);
+    }
     if (screen.terminal) out += "\n";
   }
   return out;

@@ -100,11 +100,13 @@ absl::StatusOr<std::vector<DiffFile>> ReadChangedFiles(std::string_view diff) {
       "the input is no unified diff; use 'git diff --no-color', or --file for a document");
 }
 
-absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<std::string>& paths) {
+absl::StatusOr<Change> ReadDocuments(const Context& context,
+                                     const std::vector<std::string>& paths) {
   Change change{Join(paths, ", ")};
   std::set<std::string> names;
   for (const std::string& path : paths) {
-    const std::string name = names.insert(NameOfDocument(path)).second ? NameOfDocument(path) : path;
+    const std::string name =
+        names.insert(NameOfDocument(path)).second ? NameOfDocument(path) : path;
     if (IsSecretFile(name)) return InvalidArgument(path, " has the name of a file with secrets");
     absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
     if (!bytes.ok()) return bytes.status();

@@ -38,7 +38,8 @@ std::string WhoReadWhat(const Result& result) {
 std::string CommandsForFolded(const Result& result, const Options& options) {
   std::vector<std::string> commands;
   for (const SharedProof& proof : result.rounds) {
-    if (!FoldedInWords(FindingsOf(*proof)).empty()) commands.push_back(ExplainCommand(options, *proof));
+    if (!FoldedInWords(FindingsOf(*proof)).empty())
+      commands.push_back(ExplainCommand(options, *proof));
   }
   return Join(commands, "; ");
 }

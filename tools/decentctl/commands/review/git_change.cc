@@ -43,14 +43,16 @@ class Repository {
     if (range.find("..") != range.npos) return OfRange(range);
     if (!range.empty()) return OfCommit(range);
     const absl::StatusOr<std::string> head = Commit("HEAD");
-    absl::StatusOr<Change> work = Between("the uncommitted work", head.ok() ? *head : Nothing(), "");
+    absl::StatusOr<Change> work =
+        Between("the uncommitted work", head.ok() ? *head : Nothing(), "");
     if (!work.ok() || !head.ok() || !work->files.empty() || !work->skipped.empty()) return work;
     for (const char* base :
          {"origin/HEAD", "origin/main", "origin/master", "main", "master", "@{upstream}"}) {
       if (Commit(base).ok()) return OfRange(Concat(base, "..HEAD"));
     }
     return InvalidArgument(
-        "all work is committed, and the branch's base is unknown; name it: decentctl review BASE..");
+        "all work is committed, and the branch's base is unknown; name it: decentctl review "
+        "BASE..");
   }
 
  private:
@@ -73,8 +75,8 @@ class Repository {
 
   // Other commands receive only the id, so a name cannot become an option.
   absl::StatusOr<std::string> Commit(const std::string& name) const {
-    const std::string id = Output(
-        {"rev-parse", "--verify", "--end-of-options", (name.empty() ? "HEAD" : name) + "^{commit}"});
+    const std::string id = Output({"rev-parse", "--verify", "--end-of-options",
+                                   (name.empty() ? "HEAD" : name) + "^{commit}"});
     if (!id.empty() && !id.starts_with('^')) return id;
     return InvalidArgument("'", name, "' is no commit of this clone; expected a commit or a range ",
                            "such as main..HEAD, or --file before a file");
@@ -110,8 +112,17 @@ class Repository {
                                  const std::string& tip) const {
     // Unlike `git diff`, these commands ignore the user's settings for the display.
     std::vector<std::string> words = {tip.empty() ? "diff-index" : "diff-tree",
-        "--patch", "--find-renames", "--no-ext-diff", "--no-textconv", "--unified=8",
-        "--function-context", "--ignore-submodules=dirty", base, tip, "--", "."};
+                                      "--patch",
+                                      "--find-renames",
+                                      "--no-ext-diff",
+                                      "--no-textconv",
+                                      "--unified=8",
+                                      "--function-context",
+                                      "--ignore-submodules=dirty",
+                                      base,
+                                      tip,
+                                      "--",
+                                      "."};
     std::erase(words, "");
     const absl::StatusOr<std::string> diff = Git(std::move(words));
     if (!diff.ok()) return diff.status();
@@ -135,10 +146,10 @@ class Repository {
     if (rules.empty() || rules == "CLAUDE.md") {  // a link
       rules = Output({"cat-file", "blob", base + ":./CLAUDE.md"});
     }
-    const std::string messages =
-        tip.empty() ? ""
-                    : Output({"log", "--no-show-signature", "--format=%B", "--max-count=50", tip,
-                              "^" + base, "--", "."});
+    const std::string messages = tip.empty()
+                                     ? ""
+                                     : Output({"log", "--no-show-signature", "--format=%B",
+                                               "--max-count=50", tip, "^" + base, "--", "."});
     return AsBackground("The project's rules", rules) +
            AsBackground("The commits' messages", messages);
   }

@@ -23,12 +23,14 @@ absl::StatusOr<Change> ReadChange(const Context& context, const Options& options
   if (!text.ok()) return text.status();
   // The command before the pipe may have failed, so this must not pass a gate.
   if (IsBlank(*text)) return InvalidArgument("the diff is empty, so there is nothing to review");
-  auto files = ReadChangedFiles(std::string_view(*text).substr(text->starts_with("\uFEFF") ? 3 : 0));
+  auto files =
+      ReadChangedFiles(std::string_view(*text).substr(text->starts_with("\uFEFF") ? 3 : 0));
   if (!files.ok()) return files.status();
   return Change{"the diff", "", *std::move(files)};
 }
 
-std::vector<ChatMessage> MessagesOf(const Options& options, const Change& change, const Part& part) {
+std::vector<ChatMessage> MessagesOf(const Options& options, const Change& change,
+                                    const Part& part) {
   std::vector<ChatMessage> messages = {
       {"system", options.system}, {"user", change.background}, {"user", part.diff}};
   std::erase_if(messages, [](const ChatMessage& one) { return one.content.empty(); });
@@ -91,7 +93,8 @@ void AddRound(const Answered& answered, Result& result) {
     if (std::ranges::count(result.causes, cause) == 0) result.causes.push_back(cause);
   };
   for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
-    for (const Cause& cause : CausesOf(proof, phase)) note(DescribeCause(cause, proof.roster, phase));
+    for (const Cause& cause : CausesOf(proof, phase))
+      note(DescribeCause(cause, proof.roster, phase));
   }
   const bool too_long = std::ranges::any_of(proof.answers, [](const auto& slot) {
     const auto* abstain = std::get_if<Abstain>(&slot.second.payload);
@@ -111,7 +114,8 @@ bool Result::complete() const {
 
 std::variant<Result, ExitCode> Run(const Context& context, const Options& options) {
   absl::StatusOr<Change> change = ReadChange(context, options);
-  if (!change.ok()) return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(change.status())));
+  if (!change.ok())
+    return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(change.status())));
   Result result{*std::move(change)};
   const std::vector<Part> parts = Divide(result.change, options.part_bytes);
   if (parts.empty()) return result;

@@ -12,7 +12,8 @@ namespace decentd {
 namespace review {
 namespace {
 
-// Each unfolded finding counts, so more members never weaken the gate. --all changes only the display.
+// Each unfolded finding counts, so more members never weaken the gate. --all changes only the
+// display.
 ExitCode Gate(const Context& context, const Options& options, const Result& result) {
   if (options.fail_on.empty()) return result.failure;
   const auto minimum = static_cast<Severity>(std::ranges::find(kSeverityNames, options.fail_on) -
@@ -54,7 +55,8 @@ void AddReviewCommand(CLI::App& app, Context& context) {
   CLI::App* command = app.add_subcommand(
       "review", "List the faults of a change or document, and how many members found each");
   auto* range = command->add_option("range", options->range,
-      "BASE..TIP, one commit, or '-' for a diff on standard input (default: the uncommitted work, or else the branch)");
+                                    "BASE..TIP, one commit, or '-' for a diff on standard input "
+                                    "(default: the uncommitted work, or else the branch)");
   command->add_option("--file", options->files, "Text or PDF to review whole; repeatable")
       ->allow_extra_args(false)
       ->excludes(range);
@@ -65,22 +67,27 @@ void AddReviewCommand(CLI::App& app, Context& context) {
       ->check(CLI::IsMember({"text", "markdown", "sarif", "json"}))
       ->capture_default_str()
       ->excludes("--json");
-  command->add_option("--fail-on", options->fail_on,
-                   "Exit with status 16 for an unfolded finding of at least this severity, or else with 17 if the review is incomplete")
+  command
+      ->add_option("--fail-on", options->fail_on,
+                   "Exit with status 16 for an unfolded finding of at least this severity, or else "
+                   "with 17 if the review is incomplete")
       ->check(CLI::IsMember({"minor", "major", "critical"}));
   AddMembersOption(command, options->members);
   AddCostOptions(command, *options);
-  command->add_option("--part-bytes", options->part_bytes,
-                   "Size of the part that one round reads; lower it for models with a small context")
+  command
+      ->add_option(
+          "--part-bytes", options->part_bytes,
+          "Size of the part that one round reads; lower it for models with a small context")
       ->check(CLI::Range(2'000, 500'000))
       ->capture_default_str();
   command->add_option("--timeout", options->timeout, "Maximum time to wait for each part")
       ->capture_default_str();
   command->add_flag("--quiet,-q", options->quiet, "Show no progress");
   AddOnlineOptions(command, *options);
-  SetExamples(command, {"decentctl review", "decentctl review main..HEAD --fail-on major --format sarif",
-                        "git diff --staged | decentctl review -",
-                        "decentctl review --file lease.pdf --prompt \"Risks for the tenant\""});
+  SetExamples(command,
+              {"decentctl review", "decentctl review main..HEAD --fail-on major --format sarif",
+               "git diff --staged | decentctl review -",
+               "decentctl review --file lease.pdf --prompt \"Risks for the tenant\""});
   SetAction(command, context, [&context, options] {
     context.client_file = options->config;
     return review::RunCommand(context, *options);

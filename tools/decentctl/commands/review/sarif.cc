@@ -16,7 +16,8 @@ constexpr char kSarifRule[] = "finding";
 Json SarifLocation(const std::string& path, uint32_t line) {
   std::string uri;
   for (const unsigned char c : path) {
-    const bool plain = (c < 0x80 && std::isalnum(c) != 0) || c == '/' || c == '.' || c == '-' || c == '_';
+    const bool plain =
+        (c < 0x80 && std::isalnum(c) != 0) || c == '/' || c == '.' || c == '-' || c == '_';
     uri += plain ? std::string(1, static_cast<char>(c)) : absl::StrFormat("%%%02X", c);
   }
   Json location;
@@ -71,8 +72,9 @@ Json SarifResults(const Result& result, const Options& options) {
 }  // namespace
 
 Json AsSarif(const Result& result, const Options& options) {
-  const Json rule = {{"id", kSarifRule},
-                     {"shortDescription", SarifMessage("A finding of a council of language models")}};
+  const Json rule = {
+      {"id", kSarifRule},
+      {"shortDescription", SarifMessage("A finding of a council of language models")}};
   Json invocation = {{"executionSuccessful", result.complete()}};
   for (const std::string& note : NotesOf(result)) {
     invocation["toolExecutionNotifications"].push_back(
