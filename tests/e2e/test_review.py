@@ -1,0 +1,266 @@
+"""`decentctl review`, the model decent-review and MCP's tool, on three real daemons."""
+
+import json
+import os
+import re
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from cluster import Cluster
+from fake_model import ANSWER, JUDGE
+from finders import DIFF, HOSTILE, Finders, finding, noisy_opinion, usual_findings
+from http_cluster import CHAT, HttpCluster, question
+from programs import capped, decentctl, decentctl_json, environment
+from terminal import on_terminal
+
+FAILED, REFUSED, FINDINGS, INCOMPLETE, USAGE = 2, 4, 16, 17, 64
+ALL = ["alice", "bob", "carol"]
+
+
+def claims(findings):
+    return [one["text"].split(":")[0] for one in findings]
+
+
+class Review(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.models = cls.enterClassContext(Finders())
+        cls.cluster = cls.enterClassContext(HttpCluster(cls.models, n=3, majority=True))
+        cls.cluster.let_clients_ask()
+        cls.cluster.start()
+
+    def setUp(self):
+        self.models.reset()
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def ctl(self, *words, cwd=".", input=DIFF, **how):
+        at = self.cluster.at(self.cluster.nodes[0])
+        return decentctl(*words, *at, cwd=self.folder / cwd, input=input, **how).stdout
+
+    def review(self, *words, **how):
+        self.models.prompts.clear()
+        return json.loads(self.ctl("review", *words, "--json", **how))
+
+    def git(self, *words):
+        identity = ["-c", "user.name=Test", "-c", "user.email=test@example.com"]
+        subprocess.run(["git", *identity, *words], cwd=self.folder, check=True, capture_output=True)
+
+    def write(self, files, commit=None):
+        self.git("init", "-b", "main")
+        for name, content in files.items():
+            (self.folder / name).parent.mkdir(exist_ok=True)
+            (self.folder / name).write_bytes(content.encode(errors="surrogateescape"))
+        if commit:
+            self.git("add", "-A")
+            self.git("commit", "-m", commit)
+
+    def test_the_list_has_each_finding_with_its_counts_and_comes_from_the_proof(self):
+        result = self.review("-")
+        found = result["findings"]
+        self.assertEqual(claims(found), ["injection", "index", "doubtful", "false"])
+        fields = "level", "severity", "unfolded", "found_by", "confirmed_by", "refuted_by"
+        self.assertEqual(
+            [[one[field] for field in fields] for one in found],
+            [
+                ["high", "critical", True, ALL, [], []],
+                ["medium", "major", True, ["alice"], ["bob", "carol"], []],
+                ["low", "major", False, ["bob"], [], []],
+                ["rejected", "critical", False, ["carol"], [], ALL],
+            ],
+        )
+        self.assertCountEqual(
+            self.models.requests, [(n, k) for n in range(3) for k in (ANSWER, JUDGE)]
+        )
+        [round_id] = result["rounds"]
+        for proof in self.cluster.proofs(round_id):
+            self.assertEqual(proof["findings"], found)
+        self.assertEqual(self.ctl("explain", round_id).count("Judge 2 has checked it."), 6)
+
+    def test_a_gate_counts_unfolded_findings(self):
+        shown = self.ctl("review", "-", "--fail-on", "major", expect=FINDINGS)
+        self.assertEqual(re.findall(r"(?m)^db.py:(\d+): ", shown), ["41", "42"])
+        self.assertEqual(self.ctl("review", "-", "--all").count("in the words of"), 3)
+        self.models.findings = lambda *asked: usual_findings(*asked)[1:]
+        shown = self.ctl("review", "-", "--fail-on", "critical", "--all")
+        self.assertEqual(re.findall(r"(?m)^db.py:(\d+): ", shown), ["42", "40", "42"])
+
+    def test_clean_work_passes_without_judges(self):
+        self.models.findings = lambda *_: []
+        self.assertIn(", ".join(ALL), self.ctl("review", "-", "--fail-on", "minor"))
+        self.assertEqual([kind for _, kind in self.models.requests], [ANSWER] * 3)
+
+    def test_an_unusable_list_costs_only_its_own_findings(self):
+        self.models.findings = lambda node, _: usual_findings(node, _) if node else "Looks good!"
+        result = self.review("-", "--fail-on", "critical", expect=INCOMPLETE)
+        self.assertEqual([one["missing"] for one in result["members"]], [True, False, False])
+        unfolded = [one for one in result["findings"] if one["unfolded"]]
+        self.assertEqual(claims(unfolded), ["injection", "doubtful"])
+
+    def test_a_failed_round_keeps_its_findings(self):
+        for node in range(3):
+            self.models.fail(node, JUDGE, status=404)
+        result = self.review("-", expect=FAILED)
+        self.assertFalse(result["complete"])
+        self.assertEqual([one["unfolded"] for one in result["findings"]], [True] * 6)
+
+    def test_a_flood_is_cut_and_a_hostile_judge_hides_nothing(self):
+        flood = [finding(f"doubtful: {i}", "minor") for i in range(50)] + [finding("last: bad")]
+        self.models.findings = lambda node, _: flood if node == 2 else usual_findings(node, _)
+        self.models.opinion = lambda node, text: (
+            ("same", 2) if node == 2 else noisy_opinion(node, text)
+        )
+        result = self.review("-")
+        self.assertEqual([one["cut_findings"] for one in result["members"]], [0, 0, 31])
+        self.assertCountEqual(
+            claims(result["findings"]), ["injection", "index", "doubtful", "last"]
+        )
+
+    def test_hostile_text_stays_text(self):
+        self.models.findings = lambda *_: [finding(HOSTILE)]
+        markdown = self.ctl("review", "-", "--format", "markdown")
+        self.assertNotRegex(
+            re.sub("`.+?`|<U.202E>", "", markdown), r"@\w|#\d|://|www\.|(?<!\\)[<\[]"
+        )
+        self.assertEqual(len(self.ctl("review", "-").splitlines()), 2)
+        self.write({"db.py": "pass\n" * 50})
+        at = map(str, self.cluster.at(self.cluster.nodes[0]))
+        shown = on_terminal([*capped("decentctl"), "review", *at], environment(), self.folder)
+        self.assertIn("[2J", shown.text)
+        self.assertEqual(sum(line.startswith("--") for line in shown.lines), 1)
+
+    def test_a_fingerprint_follows_the_code(self):
+        prints = []
+        for line in (41, 71):
+            self.models.findings = lambda *_, at=line: [
+                finding(f"bug: {at}", file="ü b.py", line=at)
+            ]
+            diff = DIFF.replace("40,", f"{line - 1},").replace("db.py", "ü b.py")
+            [run] = json.loads(self.ctl("review", "-", "--format", "sarif", input=diff))["runs"]
+            [result] = run["results"]
+            self.assertEqual(
+                result["locations"][0]["physicalLocation"],
+                {"artifactLocation": {"uri": "%C3%BC%20b.py"}, "region": {"startLine": line}},
+            )
+            prints.append(result["partialFingerprints"])
+        self.assertEqual(*prints)
+
+    def test_the_uncommitted_work_has_new_files_and_no_secrets(self):
+        old = {"old name.py": "kept\n" * 9, "gone.py": "gone\n", "src/доступ 1.py": "a\r\nb\r\n"}
+        old |= {".gitignore": "*.log\n", "AGENTS.md": "Use cents.\n", "id_rsa": "PRIVATE\n" * 9}
+        self.write(old | {".gitattributes": "api.js linguist-generated\n", "a.png": "\0"}, "first")
+        self.git("mv", "old name.py", "new näme.py")
+        self.git("mv", "id_rsa", "moved")
+        self.git("rm", "gone.py")
+        for setting in ("diff.external=false", "color.ui=always", "diff.noprefix=true"):
+            self.git("config", *setting.split("="))
+        new = {"src/доступ 1.py": "a\r\nc\udce9\r\n", 'n"ew.py': "# @generated\n", "a.png": "\0\0"}
+        private = dict.fromkeys([".env", "x.log", "package-lock.json", "api.js"], "PRIVATE")
+        self.write(new | private | {"moved": "PRIVATE\n" * 10, "AGENTS.md": old["AGENTS.md"]})
+        os.symlink(".env", self.folder / "link")
+        self.models.findings = lambda *_: [finding("bug: a", file="доступ 1.py", line=2)]
+        result = self.review(cwd="src")
+        self.assertCountEqual(
+            result["files"], ["new näme.py", "gone.py", "src/доступ 1.py", 'n"ew.py', "link"]
+        )
+        self.assertEqual(
+            {one["file"]: one["reason"] for one in result["skipped_files"]},
+            {".env": "secret", "moved": "secret", "a.png": "binary"}
+            | {"package-lock.json": "generated", "api.js": "generated"},
+        )
+        [one] = result["findings"]
+        self.assertEqual((one["file"], one["line"], one["quote"]), ("src/доступ 1.py", 2, "cé"))
+        self.assertIn("Use cents.", self.models.prompts[0])
+        self.assertNotIn("PRIVATE", self.models.prompts[0])
+
+    def test_commits_branches_worktrees_and_shallow_clones(self):
+        self.models.findings = lambda *_: []
+        self.write({"first.py": "1\n"})
+        self.assertEqual(self.review()["files"], ["first.py"])
+        self.write({}, "begin")
+        self.assertEqual(self.review("HEAD")["files"], ["first.py"])
+        self.git("checkout", "-b", "topic")
+        self.write({"topic.py": "2\n"}, "The purpose of the topic")
+        self.git("checkout", "main")
+        self.write({"later.py": "3\n"}, "later")
+        self.git("worktree", "add", "tree", "topic")
+        self.assertEqual(self.review(cwd="tree")["files"], ["topic.py"])
+        self.assertIn("The purpose of the topic", self.models.prompts[0])
+        self.git("clone", "--depth=1", "--no-single-branch", f"file://{self.folder}", "shallow")
+        self.ctl("review", "HEAD", cwd="shallow", expect=USAGE)
+        self.assertIn("topic.py", self.review("main..origin/topic", cwd="shallow")["files"])
+
+    def test_bad_or_empty_input_costs_nothing(self):
+        self.ctl("review", expect=USAGE)
+        for diff in ("", "some text", DIFF[:-22], DIFF + "+more\n"):
+            self.ctl("review", "-", input=diff, expect=USAGE)
+        self.write({"a.py": "1\n", ".env": "A=1"}, "first")
+        for words in (["nowhere..HEAD"], ["HEAD..--output=x"], ["--file", "b"], ["--file", ".env"]):
+            self.ctl("review", *words, expect=USAGE)
+        self.assertEqual(self.review("--fail-on", "minor")["rounds"], [])
+        self.assertEqual(self.models.requests, [])
+
+    def test_a_large_change_is_read_whole_or_named(self):
+        self.models.findings = lambda *_: []
+        huge = "--- a\n+++ a\n@@ -0,0 +1,100 @@\n" + f"+{'x' * 50_000}\n" * 100
+        self.write({"big.py": "".join(f"v{i}\n" for i in range(1, 20_001)), "wide": "x" * 200_000})
+        self.assertEqual(self.review("-", input=huge)["skipped_files"][0]["reason"], "too_large")
+        tokens = self.review("--estimate")[0]["total_tokens"]
+        self.assertGreater(tokens, 3 * 0.3 * 140_000)
+        self.ctl("review", "--max-total-tokens", int(tokens * 0.9), expect=REFUSED)
+        self.assertEqual(self.models.requests, [])
+        result = self.review("--fail-on", "minor", expect=INCOMPLETE)
+        self.assertEqual(result["skipped_files"], [{"file": "wide", "reason": "too_large"}])
+        self.assertGreater(len(result["rounds"]), 1)
+        lines = re.findall(r"(?m)^(\d+) \+\| v\1$", "".join(self.models.prompts))
+        self.assertEqual(sorted(map(int, lines)), sorted([*range(1, 20_001)] * 3))
+
+    def test_a_document_with_a_focus_and_chosen_members(self):
+        (self.folder / "lease.txt").write_text("Lease\nThe tenant pays\nall repairs.\n")
+        self.models.findings = lambda node, _: [
+            finding(
+                f"risk{node}: a", file="lease.txt", line=1, quote=["pays all", "invented"][node]
+            )
+        ]
+        result = self.review("--file", "lease.txt", "--prompt", "Risks!", "--members", "alice,bob")
+        self.assertEqual([one["line"] for one in result["findings"]], [2, None])
+        self.assertEqual(["Risks!" in one for one in self.models.prompts], [True, True])
+
+    def test_the_model_replies_with_signed_markdown(self):
+        tools = [{"type": "function", "function": {"name": "search"}}]
+        body = question(f"Check this:\n{DIFF}", model="decent-review", receipt=True, tools=tools)
+        status, _, reply = self.cluster.call("POST", CHAT, body)
+        self.assertEqual(status, 200, reply)
+        found = reply["decent"]["findings"]
+        self.assertEqual([one["line"] for one in found], [41, 42, 40, 42])
+        for one in found:
+            self.assertIn(one["text"], reply["choices"][0]["message"]["content"])
+        saved = self.folder / "reply.json"
+        saved.write_text(json.dumps(reply))
+        self.assertTrue(decentctl_json("verify", saved, "--roster", self.cluster.roster)["valid"])
+        started = self.cluster.call("POST", "/v1/rounds", question(DIFF, model="decent-review"))[2]
+        self.assertEqual(len(self.cluster.proofs(started["id"])[0]["findings"]), 4)
+        for wrong in (
+            {"response_format": {"type": "json_object"}},
+            question("x" * 2**20 + "x", model="decent-review"),
+        ):
+            self.assertEqual(self.cluster.call("POST", CHAT, body | wrong)[0], 400)
+
+    def test_an_agent_gets_a_review_of_its_folder(self):
+        self.write({"project/db.py": "pass\n" * 50, "outside.py": "1\n"})
+
+        def call(**arguments):
+            params = {"name": "review", "arguments": arguments}
+            line = json.dumps({"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": params})
+            return json.loads(self.ctl("mcp", cwd="project", input=line + "\n"))["result"]
+
+        result = call()["structuredContent"]
+        self.assertEqual((result["files"], len(result["findings"])), (["project/db.py"], 4))
+        self.assertEqual(call(diff=DIFF)["structuredContent"]["files"], ["db.py"])
+        self.assertTrue(call(files=["../outside.py"])["isError"])
+
+    def test_an_older_roster_names_the_upgrade(self):
+        with Cluster(self.models, n=1, version=5) as old:
+            done = decentctl("review", "-", *old.at(), input=DIFF, expect=USAGE)
+        self.assertIn("decentctl roster upgrade", done.stderr)
