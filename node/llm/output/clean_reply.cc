@@ -185,7 +185,7 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
   if (!call.judge && !wants_json && !cut) AppendCitations(reply.citations, completion.text);
   if (!completion.tool_calls.empty()) return completion;
   if (end != std::string::npos) completion.finish_reason = "stop";
-  const std::string wrong = wants_json ? TakeRequestedJson(sampling, completion.text) : "";
+  const std::string wrong = wants_json ? TakeRequestedJson(sampling, completion.text, cut) : "";
   if (wrong.empty()) return completion;
   return cut ? CutReply(sampling, reply, wrong) : ReplyProblem{ProblemKind::kWrongJson, wrong};
 }

@@ -7,6 +7,7 @@
 #include "node/json/bounded_json.h"
 #include "node/json/json_schema.h"
 #include "node/json/json_text.h"
+#include "node/json/labels.h"
 #include "node/json/members.h"
 #include "node/text/text.h"
 
@@ -14,6 +15,8 @@ namespace decentd::llm {
 namespace {
 
 using Json = nlohmann::json;
+
+constexpr int kMaxRespellings = 16;  // each reads all labels
 
 // Whether only the ends of lines are around this part of the text.
 bool HasOwnLines(std::string_view text, std::string_view part) {
@@ -31,26 +34,36 @@ bool RequestsJson(const Sampling& sampling) {
   return type == "json_object" || type == "json_schema";
 }
 
-std::string TakeRequestedJson(const Sampling& sampling, std::string& answer) {
+std::string TakeRequestedJson(const Sampling& sampling, std::string& answer, bool cut) {
   const Json format = BoundedObject(sampling.response_format);
   const Json* schema = MemberAt(format, {"json_schema", "schema"});
-  std::string_view found;
-  std::string violation;
+  const bool sets = TextAt(format, {"json_schema", "name"}) == kLabelSetFormat;
+  std::string found, violation;
+  int respellings = 0;
   bool has_own_lines = false;
   for (const std::string_view text : JsonValuesIn(answer)) {
     const Json value = ParseJson<Json>(text);
     std::string problem = schema != nullptr       ? SchemaViolation(*schema, value)
                           : value.is_structured() ? ""
                                                   : "the value is no object";
+    std::string exact(text);
+    if (schema != nullptr && (sets || !problem.empty()) && ++respellings <= kMaxRespellings) {
+      exact = WithExactLabels(*schema, text, sets);
+      if (exact != text) problem = SchemaViolation(*schema, ParseJson<Json>(exact));
+    }
     if (!problem.empty()) {
       violation = std::move(problem);
     } else if (const bool own = HasOwnLines(answer, text); own || !has_own_lines) {
-      found = text;
+      found = std::move(exact);
       has_own_lines = own;
     }
   }
+  if (found.empty() && schema != nullptr && !cut) {
+    found = LabelsAsJson(*schema, answer, sets);
+    if (!found.empty() && !SchemaViolation(*schema, ParseJson<Json>(found)).empty()) found.clear();
+  }
   if (!found.empty()) {
-    answer = std::string(found);
+    answer = std::move(found);
     return "";
   }
   return violation.empty()

@@ -12,7 +12,8 @@ bool RequestsJson(const Sampling& sampling);
 // Removes the words around the requested JSON from the model's answer. Models write drafts,
 // examples and quotations beside it, so the last value that matches the schema counts. A value on
 // lines of its own comes before one in a sentence. Returns the problem if there is no such value.
+// Labels get the schema's spelling. Unless the answer is `cut`, a label alone counts too.
 // REQUIRES: RequestsJson(sampling).
-std::string TakeRequestedJson(const Sampling& sampling, std::string& answer);
+std::string TakeRequestedJson(const Sampling& sampling, std::string& answer, bool cut = false);
 
 }  // namespace decentd::llm
