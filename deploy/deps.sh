@@ -35,6 +35,8 @@ linked=(
   libspdlog-dev                                 # logs
   prometheus-cpp-dev                            # metrics
   libutf8proc-dev                               # widths and classes of characters on a terminal
+  libuchardet-dev                               # encodings of text files
+  libzip-dev libexpat1-dev                      # Office files
   libmd4c-dev                                   # Markdown on a terminal
 )
 # shellcheck disable=SC2034
@@ -48,7 +50,7 @@ group_arm64=("${group_tools[@]}" "${linked[@]/%/:arm64}" crossbuild-essential-ar
 group_conda=(
   cxx-compiler binutils cmake ninja pkg-config nlohmann_json cli11 libboost-headers
   libgrpc libsodium openssl rocksdb libcurl yaml-cpp spdlog prometheus-cpp libutf8proc zlib
-  python libgomp
+  uchardet libiconv libzip expat python libgomp
 )
 group_pdf=(
   poppler-utils poppler-data  # pdftotext, and its tables for Asian fonts
@@ -74,6 +76,8 @@ group_library=(
   libspdlog1.10 libfmt9          # logs
   libprometheus-cpp-core1.0      # metrics
   libutf8proc2                   # characters on a terminal
+  libuchardet0                   # encodings of text files
+  libzip4 libexpat1              # Office files
   libmd4c0                       # Markdown on a terminal
   libstdc++6 libgcc-s1 libc6
 )
@@ -134,6 +138,7 @@ declare -A kind=(
   [librocksdb7.8]='librocksdb[0-9.]+' [libcurl4]='libcurl4' [libyaml-cpp0.7]='libyaml-cpp[0-9.]+'
   [libspdlog1.10]='libspdlog[0-9.]+' [libfmt9]='libfmt[0-9]+' [libutf8proc2]='libutf8proc[0-9]+'
   [libprometheus-cpp-core1.0]='libprometheus-cpp-core[0-9.]+' [libsodium23]='libsodium[0-9]+'
+  [libzip4]='libzip[0-9]+'
   [clang-16]=clang [clang-format-16]=clang-format [clang-tidy-16]=clang-tidy
   [libclang-rt-16-dev]=libclang-rt-dev [pkg-config]=pkgconf
 )

@@ -24,6 +24,8 @@ make_relocatable() {
   mapfile -t libraries < <(awk '$2 == "=>" { print $3 }' <<<"$loaded" | sort -u)
   cp -L -t "$lib" "${libraries[@]}"
   cp -L "$loader" "$lib/ld.so"
+  # iconv loads its tables at run time. Those of the system can be missing, or need another C library.
+  cp -rL "$(dirname "$(realpath "$loader")")/gconv" "$lib"
   # Not the file of this machine, which can contain private authorities.
   awk 1 /usr/share/ca-certificates/mozilla/*.crt >"$lib/ca-certificates.crt"
   add_licences "$prefix/share/doc/decentd/third-party" "${libraries[@]}"

@@ -7,19 +7,14 @@
 
 #include "absl/strings/str_replace.h"
 #include "node/council/pictures.h"
+#include "node/documents/decoder.h"
+#include "node/documents/office/office.h"
 #include "node/documents/picture_damage.h"
 #include "node/text/encoding.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
-
-constexpr std::string_view kUtf8Mark = "\xEF\xBB\xBF";
-
-absl::Status UnsupportedFormat(std::string_view format) {
-  return InvalidArgument("has an unsupported format (", format,
-                         "); save it as PDF, text in UTF-8, PNG or JPEG");
-}
 
 // Almost any bytes are valid in Windows-1252, but text has only a few kinds of control characters.
 bool HasControlBytes(std::string_view bytes) {
@@ -28,41 +23,30 @@ bool HasControlBytes(std::string_view bytes) {
   });
 }
 
-// Western languages have single bytes above 127. In Cyrillic, Greek or Asian encodings, whole words
-// consist of them.
-bool HasWordsOfHighBytes(std::string_view bytes) {
-  size_t high = 0, in_words = 0, run = 0;
-  for (const unsigned char byte : bytes) {
-    const bool is_letter = byte > 127 && byte != 0xA0;  // no-break spaces can indent a line
-    run = is_letter ? run + 1 : 0;
-    high += is_letter ? 1 : 0;
-    in_words += run > 2 ? 1 : 0;
-  }
-  return 4 * in_words > high;
-}
-
-// Lines in UTF-8 stay unchanged, because a log can have lines of several programs.
-absl::StatusOr<Document> ReadLegacyText(std::string_view bytes) {
-  std::string text, guessed;
-  for (const std::string_view line : Split(bytes, '\n')) {
-    const bool is_utf8 = IsValidUtf8(line);
-    Append(text, is_utf8 ? std::string(line) : FromWindows1252(line), "\n");
-    if (!is_utf8) Append(guessed, line, "\n");
-  }
-  text.pop_back();
-  if (HasWordsOfHighBytes(guessed)) {
-    return InvalidArgument("is not in UTF-8, UTF-16 or Windows-1252; save it as UTF-8");
-  }
-  return Document{"text/plain",
-                  std::move(text),
-                  0,
-                  {{"guessed_encoding", "is not UTF-8, and is read as Windows-1252"}}};
-}
-
 }  // namespace
 
+absl::Status UnsupportedFormat(std::string_view format) {
+  return InvalidArgument("has an unsupported format (", format,
+                         "); save it as PDF, DOCX, XLSX, PPTX, text in UTF-8, PNG or JPEG");
+}
+
+absl::StatusOr<Document> ConvertDocument(std::string bytes, std::function<bool()> cancelled) {
+  if (MayBeOffice(bytes)) return ReadOffice(bytes, std::move(cancelled));
+  return ReadPdf(std::move(bytes), std::move(cancelled));
+}
+
+bool DependsOnlyOnFile(const absl::StatusOr<Document>& result) {
+  const absl::Status& status = result.status();
+  if (!result.ok()) {
+    return !absl::IsUnavailable(status) && !absl::IsAborted(status) &&
+           !absl::IsDeadlineExceeded(status);
+  }
+  return std::ranges::count(result->warnings, std::string_view("unchecked_pages"),
+                            &DocumentWarning::code) == 0;
+}
+
 absl::StatusOr<Document> ReadDocument(std::string bytes, std::string_view name,
-                                      const PdfReader& read_pdf) {
+                                      const PdfReader& read_pdf, const std::string& encoding) {
   constexpr size_t kMaxBytesBeforePdf = 1024;  // viewers accept them, so some servers add them
   if (bytes.size() > kMaxDocumentBytes) {
     return absl::ResourceExhaustedError(Concat("has more than ", kMaxDocumentBytes, " bytes"));
@@ -73,23 +57,22 @@ absl::StatusOr<Document> ReadDocument(std::string bytes, std::string_view name,
     }
     return Document{std::move(type), std::move(bytes)};
   }
-  if (bytes.starts_with(kUtf8Mark)) bytes.erase(0, kUtf8Mark.size());
-  absl::StatusOr<std::string> converted = ToUtf8(std::move(bytes));
-  if (!converted.ok()) return absl::DataLossError(Concat("has ", converted.status().message()));
-  std::string& text = *converted;
-  if (text.empty()) return absl::NotFoundError("is empty");
-
-  const bool is_utf8 = IsValidUtf8(text);
-  const bool is_binary = LooksBinary(text) || (!is_utf8 && HasControlBytes(text));
-  const std::string_view head = std::string_view(text).substr(0, kMaxBytesBeforePdf);
-  const std::string format = BinaryFormat(text);
+  const std::string format = BinaryFormat(bytes);
   const bool is_known = !format.empty() && format != kUnknownBinary;
+  const bool is_binary = !HasWideMark(bytes) &&
+                         (LooksBinary(bytes) || (!IsValidUtf8(bytes) && HasControlBytes(bytes)));
+  const std::string head = bytes.substr(bytes.starts_with("\uFEFF") ? 3 : 0, kMaxBytesBeforePdf);
   // A text can mention the signature, and an archive can begin with a PDF.
-  if (Trim(head).starts_with("%PDF-") ||
+  if (MayBeOffice(bytes) || Trim(head).starts_with("%PDF-") ||
       (is_binary && !is_known && head.find("%PDF-") != head.npos)) {
-    return read_pdf ? read_pdf(std::move(text)) : ReadPdf(std::move(text));
+    return read_pdf ? read_pdf(std::move(bytes)) : ConvertDocument(std::move(bytes));
   }
-  if (is_binary) return UnsupportedFormat(is_known ? format : kUnknownBinary);
+  if (is_binary && (is_known || encoding.empty()))
+    return UnsupportedFormat(is_known ? format : kUnknownBinary);
+  absl::StatusOr<Document> text = DecodeText(std::move(bytes), encoding);
+  if (!text.ok()) return text;
+  if (text->content.empty()) return absl::NotFoundError("is empty");
+  if (LooksBinary(text->content)) return UnsupportedFormat(kUnknownBinary);
   static const re2::RE2 binary_name(R"((?i)\.(pdf|png|jpe?g|gif|webp|docx|xlsx|pptx)$)");
   if (std::string ending; re2::RE2::PartialMatch(std::string(name), binary_name, &ending)) {
     const bool is_page = ContainsAny(LowerCase(head), {"<html", "<!doctype html"});
@@ -97,8 +80,7 @@ absl::StatusOr<Document> ReadDocument(std::string bytes, std::string_view name,
                                       " instead of .", ending,
                                       " data; download the file again, or correct its name"));
   }
-  if (!is_utf8) return ReadLegacyText(text);
-  return Document{"text/plain", std::move(text)};
+  return text;
 }
 
 const char* DocumentErrorCode(const absl::Status& status) {
@@ -106,8 +88,10 @@ const char* DocumentErrorCode(const absl::Status& status) {
   if (absl::IsFailedPrecondition(status)) return "file_without_text";
   if (absl::IsPermissionDenied(status)) return "file_encrypted";
   if (absl::IsDataLoss(status)) return "file_damaged";
-  if (absl::IsResourceExhausted(status)) return "file_too_large";
+  if (absl::IsResourceExhausted(status) || absl::IsDeadlineExceeded(status))
+    return "file_too_large";
   if (absl::IsUnavailable(status)) return "file_reader_missing";
+  if (absl::IsAborted(status)) return "file_reader_stopped";
   return "file_unsupported";
 }
 

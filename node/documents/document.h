@@ -21,7 +21,7 @@ struct DocumentWarning {
 };
 
 struct Document {
-  std::string type;     // "text/plain", "application/pdf", or that of a picture
+  std::string type;     // "text/plain", or that of a PDF, an Office file or a picture
   std::string content;  // UTF-8, or the bytes of a picture
   size_t pages = 0;     // of a PDF
   std::vector<DocumentWarning> warnings{};
@@ -35,11 +35,20 @@ using PdfReader = std::function<absl::StatusOr<Document>(std::string bytes)>;
 // equal text. CANCELLED as soon as `cancelled` returns true.
 absl::StatusOr<Document> ReadPdf(std::string bytes, std::function<bool()> cancelled = {});
 
+// The slow part of ReadDocument, for a PDF or an Office file.
+absl::StatusOr<Document> ConvertDocument(std::string bytes, std::function<bool()> cancelled = {});
+// False if a program was missing, killed or too slow, so that a second attempt can succeed.
+bool DependsOnlyOnFile(const absl::StatusOr<Document>& result);
+
 // Only the bytes decide the type, because names and declared types are often wrong. But a text with
 // a name such as "a.pdf" is an error: servers return such texts after a failed download. `read_pdf`
-// replaces ReadPdf.
+// replaces ConvertDocument. `encoding`: as for DecodeText.
 absl::StatusOr<Document> ReadDocument(std::string bytes, std::string_view name = "",
-                                      const PdfReader& read_pdf = {});
+                                      const PdfReader& read_pdf = {},
+                                      const std::string& encoding = "");
+
+inline constexpr char kHasPassword[] = "is protected by a password; save a copy without one";
+absl::Status UnsupportedFormat(std::string_view format);
 
 // The cause of an error of these functions, for programs: "file_encrypted".
 const char* DocumentErrorCode(const absl::Status& status);

@@ -4,17 +4,19 @@
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
 #include <utility>
 
 #include "node/core/limits.h"
 #include "node/documents/document.h"
+#include "node/documents/pdf_losses.h"
 #include "node/process/run_program.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
 
-constexpr std::chrono::seconds kMaxPdfTime{60};
+constexpr std::chrono::seconds kMaxPdfTime{60}, kMaxPdfCheckTime{20};
 constexpr size_t kMaxPdfMemoryMiB = 512;
 constexpr char kAdviseOcr[] = "recognise its text with an OCR program, or send pages as pictures";
 
@@ -68,25 +70,34 @@ std::string PageRanges(const std::vector<size_t>& numbers) {
   return Concat(numbers.size() == 1 ? "page " : "pages ", Join(ranges, ", "));
 }
 
-absl::Status PdfTooLarge(std::string_view cause) {
-  return absl::ResourceExhaustedError(Concat("is too large (", cause, "); send fewer pages"));
+absl::Status PdfTooLarge(std::string_view cause,
+                         absl::StatusCode code = absl::StatusCode::kResourceExhausted) {
+  return absl::Status(code, Concat("is too large (", cause, "); send fewer pages"));
 }
 
-absl::StatusOr<ProgramResult> RunPdftotext(std::string bytes, std::function<bool()> cancelled) {
+absl::StatusOr<ProgramResult> RunPdftotext(const std::string& bytes, const ProgramLimits& limits) {
   // Without -layout, the cells of a table lose their rows, and the fields of a form their labels.
-  absl::StatusOr<ProgramResult> result = RunProgram(
-      {"pdftotext", "-layout", "-enc", "UTF-8", "-", "-"}, std::move(bytes),
-      {kMaxPdfTime, limits::kMaxQueryBytes, kMaxPdfMemoryMiB << 20, std::move(cancelled)});
+  absl::StatusOr<ProgramResult> result =
+      RunProgram({"pdftotext", "-layout", "-enc", "UTF-8", "-", "-"}, bytes, limits);
   if (absl::IsCancelled(result.status())) return result;
   if (absl::IsUnavailable(result.status())) {
     return absl::UnavailableError(Concat("is a PDF, which needs pdftotext of the package ",
                                          "poppler-utils (", result.status().message(), ")"));
   }
-  if (!result.ok()) return PdfTooLarge(Concat("pdftotext gives ", result.status().message()));
+  if (!result.ok())
+    return PdfTooLarge(Concat("pdftotext gives ", result.status().message()),
+                       result.status().code());
   if (result->failure.empty()) return result;
+  // Only these signals come from the program itself.
+  const auto ended_by = [&](int signal) { return result->failure == Concat("signal ", signal); };
+  const auto crashes = {SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGTRAP};
+  if (result->failure.starts_with("signal") && std::ranges::none_of(crashes, ended_by)) {
+    return absl::AbortedError(
+        Concat("was not read, because ", result->failure, " has stopped pdftotext; send it again"));
+  }
   const std::string& errors = result->errors;
   if (ContainsAny(errors, {"Incorrect password", "security handler", "Permission Error"})) {
-    return absl::PermissionDeniedError("is protected by a password; save a copy without one");
+    return absl::PermissionDeniedError(kHasPassword);
   }
   if (ContainsAny(errors, {"Out of memory", "bad_alloc"})) {
     return PdfTooLarge(Concat("pdftotext needs more than ", kMaxPdfMemoryMiB, " MiB of memory"));
@@ -120,11 +131,39 @@ bool HasReversedWords(const std::string& text) {
   return count(R"([^\pL\pM])", R"(\pL\pL)") > count(R"(\pL\pL)", R"(\PL)");
 }
 
+// Scanners add a stamp or a page number as text, so each large picture can be a scan.
+void WarnOfLosses(const std::string& bytes, const ProgramLimits& limits,
+                  const std::vector<size_t>& empty_pages, Document& pdf) {
+  PdfLosses losses = FindPdfLosses(bytes, limits);
+  std::erase_if(losses.pictures,
+                [&](size_t page) { return std::ranges::binary_search(empty_pages, page); });
+  if (!losses.pictures.empty()) {
+    pdf.warnings.push_back(
+        {"unread_content", Concat("has scans or pictures on ", PageRanges(losses.pictures),
+                                  ", which the models do not see")});
+  }
+  if (!losses.marks.empty()) {
+    pdf.warnings.push_back(
+        {"unread_content",
+         Concat("has form fields or annotations on ", PageRanges(losses.marks),
+                "; ticks and notes can be missing, so also send these pages as pictures")});
+  }
+  if (ContainsAny(bytes, {"/EmbeddedFile"})) {
+    pdf.warnings.push_back({"unread_content", "has attached files; send them separately"});
+  }
+  if (!losses.failure.empty()) {
+    pdf.warnings.push_back(
+        {"unchecked_pages",
+         Concat("can have scans or ticks that the models do not see (", losses.failure, ")")});
+  }
+}
+
 }  // namespace
 
 absl::StatusOr<Document> ReadPdf(std::string bytes, std::function<bool()> cancelled) {
-  const size_t file_bytes = bytes.size();
-  const absl::StatusOr<ProgramResult> run = RunPdftotext(std::move(bytes), std::move(cancelled));
+  ProgramLimits bounds{kMaxPdfTime, limits::kMaxQueryBytes, kMaxPdfMemoryMiB << 20,
+                       std::move(cancelled)};
+  const absl::StatusOr<ProgramResult> run = RunPdftotext(bytes, bounds);
   if (!run.ok()) return run.status();
   if (ContainsAny(run->errors, {"Missing language pack"})) {
     return absl::UnavailableError("has fonts for which pdftotext needs the package poppler-data");
@@ -154,8 +193,8 @@ absl::StatusOr<Document> ReadPdf(std::string bytes, std::function<bool()> cancel
   if (IsPlaceholder(pdf)) {
     return InvalidArgument("is an XFA form or a portfolio; print it to a plain PDF");
   }
-  // Scanners add a stamp or a page number as text.
-  const bool only_stamps = characters < 50 * pdf.pages && file_bytes > 2000 * characters;
+  // Letters can also be drawn as curves.
+  const bool only_stamps = characters < 50 * pdf.pages && bytes.size() > 2000 * characters;
   if (!empty.empty() || only_stamps) {
     const std::string where = only_stamps ? "almost no text" : "no text on " + PageRanges(empty);
     pdf.warnings.push_back({"pages_without_text",
@@ -170,6 +209,9 @@ absl::StatusOr<Document> ReadPdf(std::string bytes, std::function<bool()> cancel
         {"reversed_text", Concat("has Hebrew or Arabic in reversed order; ", kAdviseOcr)});
   }
   if (damaged) pdf.warnings.push_back({"damaged_parts", "has errors, so text can be missing"});
+  bounds.time = kMaxPdfCheckTime;
+  WarnOfLosses(bytes, bounds, empty, pdf);
+  if (bounds.cancelled && bounds.cancelled()) return absl::CancelledError("cancelled");
   return pdf;
 }
 

@@ -1,1 +1,1 @@
-decentd_test(documents_test SOURCES document_test.cc DEPS documents)
+decentd_test(documents_test SOURCES document_test.cc tables_test.cc DEPS documents json)

@@ -16,7 +16,7 @@ def lines_of(text):
     )
 
 
-def pdf(pages, font=HELVETICA, trailer=b""):
+def pdf(pages, font=HELVETICA, trailer=b"", last_page=b""):
     """A page is a text, or the bytes of its drawing commands."""
     kids = b" ".join(b"%d 0 R" % (4 + 2 * number) for number in range(len(pages)))
     objects = [
@@ -24,11 +24,11 @@ def pdf(pages, font=HELVETICA, trailer=b""):
         b"<</Type/Pages/Kids[%s]/Count %d>>" % (kids, len(pages)),
         font,
     ]
-    for page in pages:
+    for number, page in enumerate(pages, 1):
         stream = zlib.compress(page if isinstance(page, bytes) else lines_of(page))
         objects += [
             b"<</Type/Page/Parent 2 0 R/MediaBox[0 0 612 792]/Resources<</Font<</F 3 0 R>>>>"
-            b"/Contents %d 0 R>>" % (len(objects) + 2),
+            b"/Contents %d 0 R%s>>" % (len(objects) + 2, last_page * (number == len(pages))),
             b"<</Filter/FlateDecode/Length %d>>stream\n%s\nendstream" % (len(stream), stream),
         ]
     body, table = b"%PDF-1.4\n", b"xref\n0 %d\n0000000000 65535 f \n" % (len(objects) + 1)

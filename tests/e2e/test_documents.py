@@ -10,7 +10,7 @@ import zipfile
 
 from fake_model import JUDGE, text_of
 from http_cluster import CHAT, HttpCluster, error_code, question
-from pdf_files import HELVETICA, PICTURE, encrypted, pdf, scan
+from pdf_files import HELVETICA, PICTURE, encrypted, lines_of, pdf, scan
 from programs import decentctl, wait_until
 from sdk_clients import MISSING, Chat, Messages, Responses, data_url, user
 from shared_cluster import SharedCluster
@@ -33,6 +33,7 @@ case $(tail -n 1 $$.pdf) in
   %flood) exec yes;;
   %memory) echo "Out of memory" >&2; test "$(ulimit -v)" = 524288 && kill -ABRT $$;;
   %crash) kill -SEGV $$;;
+  %killed) mkdir killed && kill -KILL $$; exec REAL "$@" <$$.pdf;;
   *) exec REAL "$@" <$$.pdf;;
 esac
 """
@@ -259,6 +260,19 @@ class Documents(SharedCluster):
             self.assertEqual(error_code(self.read(CONTRACT + kind)), "file_too_large")
         self.assertEqual(error_code(self.read(CONTRACT + b"%crash")), "file_damaged")
         self.ask("--file", "/dev/zero", expect=USAGE)
+
+    def test_a_killed_conversion_is_repeated(self):
+        self.assertEqual(error_code(self.read(CONTRACT + b"%killed")), "file_reader_stopped")
+        self.assertEqual(self.read(CONTRACT + b"%killed")["pages"], 3)
+
+    def test_the_page_of_a_stamped_scan_or_of_a_tick_is_named(self):
+        text = "This page has enough text to count as a page of an ordinary document."
+        tick = b"/Annots[<</Subtype/Ink/Rect[0 0 99 99]/C[0]/InkList[[50 55 55 50 60 62]]>>]"
+        logo = PICTURE.replace(b"500 0 0 700", b"90 0 0 40") + b"\n" + lines_of(text)
+        for content in pdf([logo, lines_of(text) + PICTURE]), pdf([logo, text], last_page=tick):
+            (warning,) = self.read(content)["warnings"]
+            self.assertEqual(warning["code"], "unread_content")
+            self.assertIn("page 2", warning["message"])
 
     def test_slow_conversions_delay_no_other_request_and_end_with_their_clients(self):
         self.read(CONTRACT)

@@ -52,7 +52,7 @@ void PdfConversions::Attempt(const std::shared_ptr<Job>& job, bool may_convert) 
     // Small files can expand to much text.
     text_bytes += pdf->ok() ? (*pdf)->content.size() : 0;
     if (text_bytes > limits::kMaxQueryBytes) {
-      throw Refused{{.message = Concat(kPromptTooLong, "the PDF files have more than ",
+      throw Refused{{.message = Concat(kPromptTooLong, "the files have more than ",
                                        limits::kMaxQueryBytes, " bytes of text"),
                      .code = "context_length_exceeded"}};
     }
@@ -73,12 +73,11 @@ std::shared_ptr<const absl::StatusOr<Document>> PdfConversions::Convert(const Jo
                                                                         const RoundId& key,
                                                                         std::string bytes) {
   absl::StatusOr<Document> pdf =
-      ReadPdf(std::move(bytes), [&] { return stops_ || job.exchange->gone(); });
+      ConvertDocument(std::move(bytes), [&] { return stops_ || job.exchange->gone(); });
   if (absl::IsCancelled(pdf.status())) {
     throw Refused{ServerError(503, "node_stopping", "this node stops; no question was asked")};
   }
-  // The operator can install the missing package while the node runs.
-  if (absl::IsUnavailable(pdf.status())) {
+  if (!DependsOnlyOnFile(pdf)) {
     return std::make_shared<const absl::StatusOr<Document>>(std::move(pdf));
   }
   const size_t size = pdf.ok() ? pdf->content.size() : 0;

@@ -33,7 +33,7 @@ absl::Status AppendFiles(const Context& context, const std::vector<std::string>&
     for (const DocumentWarning& warning : file->warnings) {
       context.Warn(Concat(path, " ", warning.message));
     }
-    const bool is_named = paths.size() > 1 || file->pages != 0;
+    const bool is_named = paths.size() > 1 || file->type.starts_with("application/");
     const std::string name = NameForModels(path, paths);
     std::string& content = file->content;
     if (file->is_picture()) {

@@ -1,0 +1,278 @@
+#include "node/documents/decoder.h"
+
+#include <dlfcn.h>
+#include <iconv.h>
+#include <re2/re2.h>
+#include <sys/auxv.h>
+#include <uchardet.h>
+
+#include <algorithm>
+#include <bitset>
+#include <cerrno>
+#include <cstdint>
+#include <cstdlib>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "node/text/encoding.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+constexpr char kWestern[] = "windows-1252";
+constexpr size_t kMaxSampleBytes = 64 << 10;
+
+struct Converted {
+  std::string text{};
+  size_t replaced = 0;  // bytes that have become U+FFFD
+};
+
+// No value if iconv lacks the encoding.
+std::optional<Converted> Iconv(std::string_view bytes, const std::string& encoding) {
+  if (encoding == kWestern) return Converted{FromWindows1252(bytes)};
+  const iconv_t converter = iconv_open("UTF-8", encoding.c_str());
+  if (reinterpret_cast<intptr_t>(converter) == -1) return std::nullopt;
+  Converted out;
+  char* in = const_cast<char*>(bytes.data());
+  size_t left = bytes.size();
+  // The last call has no input. It releases a letter that waits for its accent.
+  for (bool last = false; !last;) {
+    last = left == 0;
+    char block[1 << 15], *end = block;
+    size_t room = sizeof block;
+    const bool invalid =
+        iconv(converter, last ? nullptr : &in, &left, &end, &room) == SIZE_MAX && errno != E2BIG;
+    out.text.append(block, end);
+    if (!invalid || left == 0) continue;
+    out.text += "\uFFFD";
+    ++out.replaced, ++in, --left;
+  }
+  iconv_close(converter);
+  return out;
+}
+
+// The archive has its own C library, with the tables of iconv beside it. The library reads the
+// variable once. Child processes use the system's library, so they must not inherit the variable.
+[[gnu::constructor]] void UseTablesOfArchive() {
+  Dl_info library{};
+  if (getauxval(AT_BASE) != 0 || std::getenv("GCONV_PATH") != nullptr) return;
+  if (dladdr(dlsym(RTLD_DEFAULT, "iconv_open"), &library) == 0) return;
+  const std::string path = library.dli_fname;
+  setenv("GCONV_PATH", Concat(path.substr(0, path.rfind('/')), "/gconv").c_str(), 1);
+  Iconv("", "ASCII");
+  unsetenv("GCONV_PATH");
+}
+
+size_t BytesFrom(unsigned char minimum, std::string_view bytes) {
+  return static_cast<size_t>(
+      std::ranges::count_if(bytes, [&](unsigned char byte) { return byte >= minimum; }));
+}
+size_t HighBytes(std::string_view bytes) { return BytesFrom(0x80, bytes); }
+
+// Latin alphabets have single bytes above 127. In Cyrillic, Greek or Asian encodings, whole words
+// consist of them.
+bool HasWordsOfHighBytes(std::string_view bytes) {
+  size_t in_words = 0, run = 0;
+  for (const unsigned char byte : bytes) {
+    run = byte > 127 && byte != 0xA0 ? run + 1 : 0;  // no-break spaces can indent a line
+    in_words += run > 2 ? 1 : 0;
+  }
+  return 4 * in_words > HighBytes(bytes);
+}
+
+// uchardet confuses relatives that differ in a few characters. Spreadsheets write that of Windows.
+// Empty for an encoding that is more often a mistake than right.
+std::string DetectedEncoding(std::string_view bytes) {
+  static const std::map<std::string, const char*> kRelatives = {{"iso-8859-1", kWestern},
+                                                                {"iso-8859-15", kWestern},
+                                                                {"iso-8859-2", "windows-1250"},
+                                                                {"mac-cyrillic", "windows-1251"},
+                                                                {"iso-8859-7", "windows-1253"},
+                                                                {"iso-8859-9", "windows-1254"},
+                                                                {"iso-8859-3", "windows-1254"},
+                                                                {"iso-8859-8", "windows-1255"},
+                                                                {"iso-8859-13", "windows-1257"},
+                                                                {"tis-620", "cp874"},
+                                                                {"shift_jis", "cp932"},
+                                                                {"uhc", "cp949"},
+                                                                {"euc-kr", "cp949"},
+                                                                {"big5", "cp950"}};
+  const uchardet_t detector = uchardet_new();
+  uchardet_handle_data(detector, bytes.data(), bytes.size());
+  uchardet_data_end(detector);
+  const std::string name = LowerCase(uchardet_get_charset(detector));
+  uchardet_delete(detector);
+  if (kRelatives.contains(name)) return kRelatives.at(name);
+  return ContainsAny(name, {"windows", "gb18030", "euc-jp", "koi8", "ibm866"}) ? name : "";
+}
+
+// A wrong encoding puts symbols and capitals into words. Those of Central Europe and Turkey also
+// give letters in places where Western languages rarely have them.
+bool LooksGarbled(std::string_view bytes, const std::string& encoding) {
+  static const re2::RE2 odd(
+      R"(\p{Ll}[^\P{Lu}A-Z]|[¢-©«¬®¯±³¶¸¹¼-¾÷†‡ˆ‰˜]\p{Ll}|\p{Ll}[¹¿¡‚„]\pL|[\x{FFFD}\p{Co}])"
+      R"(|[þð]|[ìùº]\p{Ll})");
+  const std::optional<Converted> read = Iconv(bytes, encoding);
+  if (!read) return true;
+  size_t found = 0;
+  for (re2::StringPiece rest(read->text); re2::RE2::FindAndConsume(&rest, odd);) ++found;
+  return 20 * found > HighBytes(bytes);
+}
+
+// uchardet needs sentences. A few names or prices are Western if one language has all letters.
+bool FitsWesternLanguage(std::string_view bytes) {
+  static const re2::RE2 alphabets(
+      R"((?i)[\PLa-zµàâæçéèêëîïôœùûü]*|[\PLa-zµäöüßé]*|[\PLa-zµáéíóúñüªº]*|[\PLa-zµàèéìòù]*)"
+      R"(|[\PLa-zµáàâãçéêíóôõúªº]*|[\PLa-zµåäæöøé]*)");
+  return re2::RE2::FullMatch(FromWindows1252(bytes), alphabets);
+}
+
+// Empty if the sample leaves a doubt. uchardet reports no confidence.
+std::string CertainEncoding(std::string_view sample) {
+  constexpr size_t kMinEvidence = 16, kAmpleEvidence = 400;
+  const size_t evidence = HighBytes(sample);
+  const bool latin = !HasWordsOfHighBytes(sample);
+  const bool can_be_western = latin && !LooksGarbled(sample, kWestern);
+  if (can_be_western && FitsWesternLanguage(sample)) return kWestern;
+  const std::string name = DetectedEncoding(sample);
+  const bool names_latin = ContainsAny(name, {"1250", "1252", "1254", "1257", "1258"});
+  // The encodings of DOS and of the Macintosh have their letters below 0xC0.
+  if (names_latin && (!latin || (!can_be_western && 4 * BytesFrom(0xC0, sample) < evidence))) {
+    return "";
+  }
+  if (name.empty() || name == kWestern) return name;
+  if (can_be_western && names_latin) return "";
+  if (evidence < kMinEvidence || LooksGarbled(sample, name)) return "";
+  const size_t middle = sample.find_last_of("\n ,;\t", sample.size() / 2) + 1;
+  const auto agrees = [&](std::string_view half) {
+    return HighBytes(half) == 0 || DetectedEncoding(half) == name;
+  };
+  const bool confirmed = agrees(sample.substr(0, middle)) && agrees(sample.substr(middle));
+  return confirmed || evidence >= kAmpleEvidence ? name : "";
+}
+
+// The encoding with the first words that depend on it.
+std::string Reading(std::string_view sample, const std::string& encoding) {
+  const auto first = static_cast<size_t>(
+      std::ranges::find_if(sample, [](unsigned char byte) { return byte > 127; }) - sample.begin());
+  const size_t start = first - std::min<size_t>(first, 12);
+  const std::string text = Iconv(sample.substr(start, 200), encoding).value_or(Converted()).text;
+  return Concat(encoding, " (\"", Trim(OneLine(Utf8Prefix(text, 48), 48)), "\")");
+}
+
+absl::Status UncertainEncoding(std::string_view sample) {
+  using Names = std::vector<std::string>;
+  Names names = HasWordsOfHighBytes(sample) ? Names{"windows-1251", "gb18030", "cp932"}
+                                            : Names{kWestern, "windows-1250", "macintosh", "cp850"};
+  const std::string detected = DetectedEncoding(sample);
+  if (!detected.empty() && std::ranges::count(names, detected) == 0) names.push_back(detected);
+  for (std::string& name : names) name = Reading(sample, name);
+  return absl::OutOfRangeError(
+      Concat("has an uncertain encoding, perhaps ", Join(names, " or "), "; save it as UTF-8"));
+}
+
+struct Utf8Census {
+  size_t valid = 0, invalid = 0;        // bytes above 127
+  std::bitset<256> starts{}, strays{};  // the first bytes of characters, and the invalid bytes
+  std::string repaired{};
+
+  explicit Utf8Census(std::string_view rest) {
+    while (!rest.empty()) {
+      const size_t length = Utf8CharacterLength(rest);
+      (length == 0 ? strays : starts).set(static_cast<unsigned char>(rest[0]));
+      valid += length > 1 ? length : 0;
+      invalid += length == 0 ? 1 : 0;
+      if (length == 0 && !repaired.ends_with("\uFFFD")) repaired += "\uFFFD";
+      repaired += rest.substr(0, length);
+      rest.remove_prefix(std::max<size_t>(length, 1));
+    }
+  }
+};
+
+Document WithReplacements(std::string text, size_t replaced) {
+  Document out{"text/plain", std::move(text)};
+  if (replaced == 0) return out;
+  const auto before = std::string_view(out.content).substr(0, out.content.find("\uFFFD"));
+  out.warnings.push_back({"unreadable_characters",
+                          Concat("has damaged characters, first in line ",
+                                 std::ranges::count(before, '\n') + 1, "; they become \uFFFD")});
+  return out;
+}
+
+absl::StatusOr<Document> DecodeAs(std::string_view bytes, const std::string& encoding) {
+  // Python's names work too. The Shift JIS of iconv lacks the backslash and the signs of Windows.
+  static const std::map<std::string, const char*> kAliases = {
+      {"shiftjis", "cp932"},     {"sjis", "cp932"},    {"gb2312", "gbk"},   {"euckr", "cp949"},
+      {"macroman", "macintosh"}, {"utf8sig", "utf-8"}, {"cp1252", kWestern}};
+  std::string name = LowerCase(encoding);
+  std::erase_if(name, [](char c) { return c == '-' || c == '_'; });
+  auto read = Iconv(bytes, kAliases.contains(name) ? kAliases.at(name) : LowerCase(encoding));
+  if (!read) read = Iconv(bytes, name);
+  if (!read) {
+    return InvalidArgument("cannot be read as '", encoding, "'; 'iconv -l' lists the encodings");
+  }
+  if (read->replaced > 3 + HighBytes(bytes) / 20 || !IsValidUtf8(read->text)) {
+    return absl::OutOfRangeError(
+        Concat("is not in ", Reading(bytes, encoding), "; save it as UTF-8"));
+  }
+  return WithReplacements(std::move(read->text), read->replaced);
+}
+
+// Each line is UTF-8, UTF-8 with a cut character, or foreign. A log can have all three kinds.
+absl::StatusOr<Document> DecodeByGuess(std::string_view bytes) {
+  constexpr size_t kMaxCutBytes = 3, kMaxBytesByChance = 30;
+  const Utf8Census whole(bytes);
+  std::string western, sample;
+  size_t replaced = 0, in_utf8 = 0, longest_utf8 = 0;
+  for (std::string_view rest = bytes; !rest.empty();) {
+    const std::string_view line = rest.substr(0, std::min(rest.find('\n'), rest.size()) + 1);
+    rest.remove_prefix(line.size());
+    const Utf8Census own(line);
+    const bool resembles_utf8 = own.valid > 0 || (own.strays & whole.starts).any();
+    const bool is_cut = whole.valid >= 2 * whole.invalid && resembles_utf8 &&
+                        own.invalid <= kMaxCutBytes + own.valid / 4;
+    if (own.invalid == 0 || is_cut) {
+      western += own.repaired;
+      replaced += own.invalid;
+      in_utf8 += own.valid;
+      longest_utf8 = std::max(longest_utf8, own.valid);
+    } else {
+      western += FromWindows1252(line);
+      if (sample.size() < kMaxSampleBytes) sample += line.substr(0, 16 * kMaxSampleBytes);
+    }
+  }
+  if (sample.empty()) return WithReplacements(std::move(western), replaced);
+  const std::string name = CertainEncoding(sample);
+  // In other encodings, short lines are valid UTF-8 by chance, so a mixture cannot be separated.
+  const bool is_mixed = 10 * in_utf8 > HighBytes(bytes) || longest_utf8 > kMaxBytesByChance;
+  if (name.empty() || (name != kWestern && is_mixed)) return UncertainEncoding(sample);
+  absl::StatusOr<Document> text =
+      name == kWestern ? WithReplacements(std::move(western), replaced) : DecodeAs(bytes, name);
+  if (!text.ok()) return text;
+  text->warnings.push_back(
+      {"guessed_encoding", "is not UTF-8, and is read as " + Reading(sample, name)});
+  return text;
+}
+
+}  // namespace
+
+bool HasWideMark(std::string_view bytes) {
+  return bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF") ||
+         bytes.starts_with(std::string_view("\0\0\xFE\xFF", 4));
+}
+
+absl::StatusOr<Document> DecodeText(std::string bytes, const std::string& encoding) {
+  constexpr std::string_view kMark = "\uFEFF";
+  const bool had_mark = bytes.starts_with(kMark) || HasWideMark(bytes);
+  if (bytes.starts_with(kMark)) bytes.erase(0, kMark.size());
+  absl::StatusOr<std::string> text = ToUtf8(std::move(bytes));
+  if (!text.ok()) return absl::DataLossError(Concat("has ", text.status().message()));
+  const bool is_utf8 = IsValidUtf8(*text);
+  if (!encoding.empty() && !(had_mark && is_utf8)) return DecodeAs(*text, encoding);
+  return is_utf8 ? Document{"text/plain", *std::move(text)} : DecodeByGuess(*text);
+}
+
+}  // namespace decentd

@@ -1,0 +1,250 @@
+#include "node/documents/office/prose.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_replace.h"
+#include "node/core/limits.h"
+#include "node/documents/office/list_numbers.h"
+#include "node/text/text.h"
+
+namespace decentd::office {
+namespace {
+
+constexpr size_t kMaxSpan = 64;
+
+std::string Marked(std::string_view mark, std::string_view text) {
+  if (IsBlank(text)) return std::string(text);
+  const bool is_block = text.ends_with('\n');
+  return Concat("[", mark, ": ", is_block ? Trim(text) : text, is_block ? "]\n" : "]");
+}
+
+bool IsOn(const Element& property) { return property && property.Flag(":val", true); }
+
+// Boxes and ticks are the characters of Wingdings that change a form's meaning.
+std::string SymbolText(const Element& symbol) {
+  static const std::map<std::string, const char*> kTicks = {
+      {"wingdings f0fe", "☑"}, {"wingdings f0fd", "☒"}, {"wingdings f078", "☒"},
+      {"wingdings f0fc", "✓"}, {"wingdings f0fb", "✗"}, {"wingdings f0a8", "☐"},
+      {"wingdings f06f", "☐"}};
+  const std::string name = Concat(symbol.Get(":font"), " ", symbol.Get(":char"));
+  const auto tick = kTicks.find(LowerCase(name));
+  return tick == kTicks.end() ? Marked("symbol", name) : tick->second;
+}
+
+std::string FormField(const Element& field) {
+  if (const Element& box = field["checkBox"]) {
+    return IsOn(box["checked"] ? box["checked"] : box["default"]) ? "☒" : "☐";
+  }
+  size_t chosen = field["ddList"]["result"].Number(":val");
+  for (const Element& entry : field["ddList"].children) {
+    if (entry.name == "listEntry" && chosen-- == 0) return entry.Get(":val");
+  }
+  return "";
+}
+
+class Prose {
+ public:
+  explicit Prose(Package& package, ListNumbers numbers = {})
+      : package_(package), numbers_(std::move(numbers)) {}
+
+  std::string OfPart(const std::string& part) {
+    std::string text;
+    const auto add = [&](const Element& element) { AddText(text, Of(element)); };
+    root = package_.Read(part,
+                         {"p", "tbl", "altChunk", "AlternateContent", "footnote", "endnote",
+                          "comment", "cm", "sp", "pic", "graphicFrame"},
+                         add);
+    return text;
+  }
+
+  // The parts of one kind. Sections often repeat a header.
+  std::string OfLinks(const Links& links, std::string_view kind, std::string_view mark = "") {
+    std::set<std::string> seen;
+    std::string all;
+    for (const auto& [id, link] : links) {
+      if (link.kind != kind) continue;
+      const auto [text, is_new] = seen.insert(OfPart(link.part));
+      if (is_new) AddText(all, mark.empty() ? *text : Marked(mark, *text));
+    }
+    return all;
+  }
+
+  std::string place;  // for warnings
+  Element root;       // of the last part
+  bool has_text = false;
+
+ private:
+  std::string Inside(const Element& parent) {
+    std::string text;
+    for (const Element& child : parent.children) AddText(text, Of(child));
+    return text;
+  }
+
+  // The sender can be unaware of such text.
+  std::string Hidden(const char* warning, std::string_view mark, const std::string& text) {
+    if (!IsBlank(text)) package_.Warn("hidden_content", warning, place);
+    return Marked(mark, text);
+  }
+
+  std::string Changed(bool inserted, const std::string& text) {
+    return Hidden("has tracked changes, which the models read with marks",
+                  inserted ? "inserted" : "deleted", text);
+  }
+
+  std::string Run(const Element& run) {
+    const Element& style = run["rPr"];
+    const std::string text = Inside(run);
+    if (IsOn(style["vanish"])) return Hidden("has hidden text, which is read too", "hidden", text);
+    const bool struck = IsOn(style["strike"]) || IsOn(style["dstrike"]) ||
+                        ContainsAny(style.Get("strike"), {"sng", "dbl"});
+    if (struck) return Marked("struck out", text);
+    // Otherwise 10 to the power of 3 would become 103.
+    const bool raised =
+        style["vertAlign"].Get(":val") == "superscript" || style.Number("baseline") > 0;
+    return Concat(raised && text.find_first_of("-0123456789") == 0 ? "^" : "", text);
+  }
+
+  std::string TableRow(const Element& row) {
+    std::vector<std::string> cells(std::min(row["trPr"]["gridBefore"].Number(":val"), kMaxSpan));
+    for (const Element& cell : row.children) {
+      if (cell.name != "tc" && cell.name != "sdt" && cell.name != "customXml") continue;
+      cells.push_back(Inside(cell));
+      const size_t span = std::clamp<size_t>(cell["tcPr"]["gridSpan"].Number(":val"), 1, kMaxSpan);
+      cells.resize(cells.size() + span - 1);
+      CheckLimit(cells.size(), kMaxSpan * kMaxSpan, "cells in a row");
+    }
+    return row["trPr"]["del"] ? Changed(false, TableLine(cells)) : TableLine(cells);
+  }
+
+  // Notes count in the order of their references, whatever their ids are.
+  std::string NoteName(const std::string& kind, const Element& note) {
+    auto& numbers = notes_[kind];
+    return Concat(kind, " ", numbers.emplace(note.Number(":id"), numbers.size() + 1).first->second);
+  }
+
+  // The signs of an equation follow from its structure.
+  std::string Equation(const Element& e) {
+    const auto sign = [&](const char* name, const char* usual) {
+      const Element& given = e[e.name + "Pr"][name];
+      return given ? given.Get(":val") : usual;
+    };
+    const std::string text = Inside(e);
+    if (text.empty()) return text;
+    if (e.name == "d") return Concat(sign("begChr", "("), text, sign("endChr", ")"));
+    if (e.name == "nary") return sign("chr", "∫") + text;
+    static const std::map<std::string, const char*> kSigns = {
+        {"num", ""}, {"den", "/"}, {"sup", "^"}, {"sub", "_"}, {"rad", "√"}, {"deg", "degree"}};
+    return kSigns.contains(e.name) ? Concat(kSigns.at(e.name), "(", text, ")") : text;
+  }
+
+  std::string Of(const Element& e) {
+    const auto is = [&](auto... names) { return ((e.name == names) || ...); };
+    if (is("t", "delText", "text")) {
+      has_text |= !IsBlank(e.text);
+      return e.text;
+    }
+    // Properties, phonetic guides, and the fields for a slide's number.
+    if (e.name.ends_with("Pr") || is("rt", "lstStyle") || e.Get("type") == "slidenum") return "";
+    if (is("r")) return Run(e);
+    if (is("p")) {
+      const std::string number = e["pPr"]["rPr"]["del"] ? "" : numbers_.Next(e["pPr"]);
+      const std::string text = Inside(e);
+      return IsBlank(text) ? "" : Concat(number, text, "\n");
+    }
+    if (is("tab", "ptab")) return "\t";
+    if (is("br", "cr")) return "\n";
+    if (is("noBreakHyphen")) return "-";
+    if (is("sym")) return SymbolText(e);
+    if (is("ffData")) return FormField(e);
+    if (is("tr")) return TableRow(e);
+    if (is("tbl")) return Inside(e) + "\n";
+    if (is("txbxContent")) return Marked("text box", Inside(e));
+    if (is("ins", "moveTo", "del", "moveFrom")) return Changed(is("ins", "moveTo"), Inside(e));
+    if (is("footnoteReference", "endnoteReference", "commentReference")) {
+      return Concat("[", NoteName(e.name.substr(0, e.name.find('R')), e), "]");
+    }
+    if (is("footnote", "endnote")) {
+      const std::string text = Inside(e);
+      return text.empty() ? text : Marked(NoteName(e.name, e), text);
+    }
+    if (is("comment")) {
+      return Hidden(kHasComments, Concat(NoteName(e.name, e), " by ", e.Get(":author")), Inside(e));
+    }
+    if (is("cm")) return Hidden(kHasComments, "comment", Inside(e) + "\n");
+    if (is("pic", "imagedata", "chart", "oleObj", "altChunk", "contentPart", "subDoc")) {
+      package_.Warn("unread_content", kHasObjects, place);
+      return is("pic", "imagedata") ? "[picture]\n" : is("chart") ? "[chart]\n" : "[object]\n";
+    }
+    if (is("AlternateContent")) {  // the same content for new and for old programs
+      const std::string text = Inside(e["Choice"]);
+      return text.empty() ? Inside(e["Fallback"]) : text;
+    }
+    return Equation(e);
+  }
+
+  Package& package_;
+  ListNumbers numbers_;
+  std::map<std::string, std::map<size_t, size_t>> notes_;
+};
+
+}  // namespace
+
+std::string WordText(Package& package, const std::string& part) {
+  const Links links = package.LinksOf(part);
+  Prose prose(package, ListNumbers(package, links));
+  std::string text = prose.OfPart(part);
+  AddText(text, prose.OfLinks(links, "diagramData", "diagram"));
+  for (const char* kind : {"footnotes", "endnotes", "comments"}) {
+    AddText(text, prose.OfLinks(links, kind));
+  }
+  for (const char* kind : {"header", "footer"}) AddText(text, prose.OfLinks(links, kind, kind));
+  return prose.has_text ? text : "";
+}
+
+std::string SlidesText(Package& package, const std::string& part) {
+  Links slides = package.LinksOf(part);
+  Prose prose(package);
+  std::string text;
+  size_t number = 0;
+  package.Read(part, {"sldId"}, [&](const Element& entry) {
+    if (entry.Get(":id").empty()) return;  // sections list the slides again
+    const std::string slide = slides[entry.Get(":id")].part;
+    prose.place = Concat("slide ", ++number);
+    if (slide.empty()) ThrowDamaged(prose.place + " is missing");
+    const std::string content = prose.OfPart(slide);
+    const bool shown = prose.root.Flag("show", true);
+    if (!shown)
+      package.Warn("hidden_content", "has hidden slides, which are read too", prose.place);
+    AddText(text, Concat(number > 1 ? "\n" : "", "[Slide ", number, shown ? "" : ", hidden", "]\n",
+                         content));
+    const Links links = package.LinksOf(slide);
+    AddText(text, prose.OfLinks(links, "diagramData", "diagram"));
+    AddText(text, prose.OfLinks(links, "notesSlide", "speaker's notes"));
+    AddText(text, prose.OfLinks(links, "comments"));
+  });
+  return prose.has_text ? text : "";
+}
+
+std::string DrawingText(Package& package, const std::string& part, const std::string& place) {
+  Prose prose(package);
+  prose.place = place;
+  return prose.OfPart(part);
+}
+
+std::string TableLine(const std::vector<std::string>& cells) {
+  std::string line = "|";
+  for (const std::string& cell : cells) {
+    const std::string text(Trim(cell));
+    Append(line, " ", absl::StrReplaceAll(text, {{"|", "\\|"}, {"\r", ""}, {"\n", "<br>"}}), " |");
+  }
+  return line + "\n";
+}
+
+void CheckText(size_t bytes) { CheckLimit(bytes, limits::kMaxQueryBytes, "bytes of text"); }
+
+void AddText(std::string& text, std::string_view more) { CheckText(text.append(more).size()); }
+
+}  // namespace decentd::office

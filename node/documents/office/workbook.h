@@ -1,0 +1,49 @@
+// The cells of XLSX as a person sees them. Formulas give their stored results.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "node/documents/office/number_format.h"
+#include "node/documents/office/package.h"
+
+namespace decentd::office {
+
+class Workbook {
+ public:
+  struct Sheet {
+    std::string name, part;
+    bool hidden;
+  };
+  struct Row {
+    size_t number = 0;  // from 1
+    bool hidden = false;
+    std::vector<std::string> cells{};  // the last one is not empty
+  };
+
+  Workbook(Package& package, const std::string& part);
+
+  const std::vector<Sheet>& sheets() const { return sheets_; }
+  // Leaves out empty rows.
+  void ReadRows(const Sheet& sheet, const std::function<void(const Row&)>& visit);
+  // All sheets with their comments, for a question.
+  std::string Text();
+
+ private:
+  void ReadFormats(const std::string& part);
+  std::string Shown(const Element& cell) const;
+  void FillRow(const Sheet& sheet, const Element& stored, Row& row);
+
+  Package& package_;
+  std::vector<Sheet> sheets_;
+  bool from_1904_ = false;
+  std::string strings_;                   // the shared strings, without separators
+  std::vector<size_t> string_starts_{0};  // and the end of the last one
+  std::map<size_t, NumberFormat> formats_;
+  std::vector<const NumberFormat*> styles_;
+};
+
+}  // namespace decentd::office

@@ -1,0 +1,136 @@
+#include <gtest/gtest.h>
+
+#include <cmath>
+#include <random>
+
+#include "node/documents/csv.h"
+#include "node/documents/decoder.h"
+#include "node/documents/office/number_format.h"
+#include "node/documents/office/office.h"
+#include "node/json/labels.h"
+#include "node/json/reader.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+using Texts = std::vector<std::string>;
+
+std::string Mixture(std::mt19937& random, const Texts& pieces, size_t max_count) {
+  std::string text;
+  for (size_t left = 1 + random() % max_count; left > 0; --left)
+    text += pieces[random() % pieces.size()];
+  return text;
+}
+
+TEST(NumberFormat, ShowsWhatAPersonSees) {
+  const char* cases[][3] = {{"", "0.30000000000000004", "0.3"},
+                            {"", "4.006381333931E+12", "4006381333931"},
+                            {"@", "12345678901234567890", "12345678901234567890"},
+                            {"00000", "1067", "01067"},
+                            {"0.00", "1.005", "1.01"},
+                            {"0.00", "-0.001", "0.00"},
+                            {"0.0%", "0.256", "25.6%"},
+                            {"#,##0.00\\ [$€-407]", "-1234.5", "-1,234.50 €"},
+                            {"#,##0_);[Red](#,##0)", "-1234", "(1,234)"},
+                            {"0;-0;\"none\";@", "0", "none"},
+                            {"0.0,,\" M\"", "2500000", "2.5 M"},
+                            {"[<=9999999]###-####;(###) ###-####", "2025550123", "(202) 555-0123"},
+                            {"0.00E+00", "99999", "1.00E+05"},
+                            {"# ?/?", "1.75", "1 3/4"},
+                            {"yyyy-mm-dd", "59", "1900-02-28"},
+                            {"yyyy\"年\"m\"月\"d\"日\";@", "45000", "2023年3月15日"},
+                            {"h:mm AM/PM", "0.54166666666", "1:00 PM"},
+                            {"[h]:mm", "1.5", "36:00"},
+                            {"mm:ss.0", "0.001", "01:26.4"}};
+  for (const auto& [code, stored, shown] : cases)
+    EXPECT_EQ(office::NumberFormat(code).Show(stored), shown) << code;
+}
+
+TEST(NumberFormat, KeepsTheValueAndSurvivesAnyCode) {
+  std::mt19937 random(1);
+  const Texts pieces = {"0", "#", "?",   ".",    ",", ";", "/", "%",  "E+", "\"", "\\",
+                        "[", "]", "[h]", "[<1]", "m", "s", "y", "年", "@",  "9"};
+  for (int i = 0; i < 3000; ++i) {
+    const double value = std::ldexp(static_cast<int>(random()), -static_cast<int>(random() % 50));
+    std::string shown = office::NumberFormat("#,##0.000").Show(Concat(value));
+    std::erase(shown, ',');
+    EXPECT_NEAR(std::stod(shown), value, 0.00051);
+    const std::string code = Mixture(random, pieces, 8);
+    EXPECT_TRUE(IsValidUtf8(office::NumberFormat(code).Show(Concat(value)))) << code;
+  }
+}
+
+TEST(Workbook, RandomCellsReturnUnchanged) {
+  std::mt19937 random(2);
+  const Texts pieces = {"0", "12", ".",   "-",    "=",      " ", "\n",   "\r", "\"",
+                        ",", "&",  "<r>", "</r>", "_x0041", "_", "\x01", "é",  "😀"};
+  std::vector<Texts> rows(1500);
+  for (Texts& row : rows) row = {Mixture(random, pieces, 3), "", Mixture(random, pieces, 8)};
+  const auto file =
+      WriteWorkbook({rows[0], rows.size() - 1, [&](size_t row) { return rows[row + 1]; }});
+  const auto read = ReadSheet(file.value().content, "");
+  ASSERT_TRUE(read.ok()) << read.status();
+  TextCursor in{read->content};
+  for (const Texts& row : rows) ASSERT_EQ(CsvRecord(in, {.trim = false}), row);
+}
+
+TEST(Workbook, ALongCellIsCutWithAWarning) {
+  const auto file = WriteWorkbook({.header = {std::string(32'766, 'a') + "😀"}});
+  EXPECT_EQ(file.value().warnings.size(), 1u);
+  EXPECT_EQ(ReadSheet(file->content, "")->content, QuotedCsvCell(std::string(32'766, 'a')) + "\n");
+}
+
+TEST(Decoder, ALostByteLeavesTheOtherLinesUnchanged) {
+  std::mt19937 random(3);
+  const std::string others = "\nGrüße, 日本語, да 😀\n";
+  for (int i = 0; i < 500; ++i) {
+    std::string line = Mixture(random, {"a", " ", "ü", "日", "д", "😀"}, 6);
+    line.erase(random() % line.size(), 1);
+    const auto text = DecodeText(line + others);
+    ASSERT_TRUE(text.ok()) << text.status();
+    EXPECT_TRUE(text->content.ends_with(others));
+    EXPECT_EQ(text->warnings.empty(), IsValidUtf8(line));
+  }
+}
+
+nlohmann::json SchemaOf(const std::string& answer) {
+  return ParseJson<nlohmann::json>(Concat(
+      R"({"properties": {"answer": )", answer,
+      R"(}, "$defs": {"l": {"enum": ["bug", "no bug", "Ärger", "1", "-1", "C", "C++", "us", "US"]}}})"));
+}
+
+TEST(Labels, AReplyMustNameExactlyOne) {
+  const nlohmann::json schema = SchemaOf(R"({"$ref": "#/$defs/l"})");
+  const std::map<std::string, Texts> replies = {
+      {"bug",
+       {"Bug.", "“BUG”", "```\nbug\n```", "The answer is bug.", "<answer>bug</answer>",
+        "bug\n\nIt crashes.", "**Label:** bug (a crash)", "{label: 'Bug'}", R"(["bug"])",
+        R"({"Answer": "bug", "why": "no bug"})"}},
+      {"no bug", {"No_Bug", "Answer: no bug"}},
+      {"Ärger", {"ÄRGER!", "a\u0308rger"}},
+      {"-1", {"-1", R"({"answer": -1})"}},
+      {"C++", {"c++"}},
+      {"US", {"US"}},
+      {"",
+       {"not bug", "Not: bug", "bug?", "bugs", "bug or Ärger", "bug, Ärger",
+        "bug\nNo, rather Ärger", "Us", "1.5", "C#", "I cannot tell if it is bug", "{}", "[]",
+        R"(It says {"x": "bug"}, but)"}}};
+  for (const auto& [label, texts] : replies) {
+    for (const std::string& text : texts) {
+      EXPECT_EQ(llm::LabelsAsJson(schema, text, false),
+                label.empty() ? "" : Concat(R"({"answer":")", label, "\"}"))
+          << text;
+    }
+  }
+}
+
+TEST(Labels, OnlyASetLosesItsOrder) {
+  const nlohmann::json schema = SchemaOf(R"({"items": {"$ref": "#/$defs/l"}})");
+  const char* reply = R"({"n": 1.10, "answer": [1, "Bug", "1"]})";
+  EXPECT_EQ(llm::WithExactLabels(schema, reply, false), R"({"n":1.10,"answer":["1","bug","1"]})");
+  EXPECT_EQ(llm::WithExactLabels(schema, reply, true), R"({"n":1.10,"answer":["bug","1"]})");
+}
+
+}  // namespace
+}  // namespace decentd
