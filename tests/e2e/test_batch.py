@@ -284,7 +284,7 @@ class Batch(unittest.TestCase):
             [*PROMPT, "--labels", "one two"],
             [*PROMPT, "--schema", self.file],
             [*PROMPT, "--model", "other"],
-            *([*PROMPT, "--out", out] for out in (self.file, "no/x.csv", "x.xlsx")),
+            *([*PROMPT, "--out", out] for out in (self.file, "no/x.csv", "x.xls")),
         ):
             self.home.run("batch", self.file, *options, expect=USAGE)
         self.assertIn("id, text", self.batch("--prompt", "{txet}", expect=BAD_FILE).stderr)

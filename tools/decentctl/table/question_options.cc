@@ -1,8 +1,11 @@
 #include "tools/decentctl/table/question_options.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "node/codec/peer_codec.h"
+#include "node/documents/decoder.h"
+#include "node/documents/office/office.h"
 #include "node/text/encoding.h"
 #include "tools/decentctl/table/cells.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -34,10 +37,33 @@ void CheckQuery(Query query, size_t max_bytes) {
     throw BadRow("nodes would reject this question; check its roles and its tools");
 }
 
-std::string FormatProblem(const std::string& bytes) {
-  const std::string format = BinaryFormat(bytes);
-  if (format.empty()) return "";
-  return Concat("the format is ", format, "; unpack or save it as CSV or JSON Lines");
+absl::StatusOr<Rows> ReadTable(std::string bytes, const QuestionOptions& options,
+                               const Rows::HeaderTest& is_header) {
+  const bool of_sheet = MayBeOffice(bytes);
+  const std::string format = of_sheet || HasWideMark(bytes) ? "" : BinaryFormat(bytes);
+  const bool is_unknown = format == kUnknownBinary;
+  if (is_unknown ? options.encoding.empty() : !format.empty()) {
+    return InvalidArgument("the format is ", format,
+                           "; unpack or save it as XLSX, CSV or JSON Lines",
+                           is_unknown ? ", or use --encoding utf-16le or utf-16be" : "");
+  }
+  if (!of_sheet && !options.sheet.empty()) return InvalidArgument("--sheet needs an XLSX file");
+  const bool of_spreadsheet =
+      bytes.starts_with("\uFEFF") || bytes.ends_with("\r\n") || !IsValidUtf8(bytes);
+  absl::StatusOr<Document> file =
+      of_sheet ? ReadSheet(bytes, options.sheet) : DecodeText(std::move(bytes), options.encoding);
+  if (!file.ok()) {
+    return InvalidArgument("the file ", file.status().message(),
+                           absl::IsOutOfRange(file.status()) ? kAdviseEncoding : "");
+  }
+  TableText table{std::move(file->content), of_sheet || !options.no_quotes, of_sheet,
+                  of_spreadsheet};
+  for (const auto& [code, message] : file->warnings) {
+    const bool guessed = std::string_view(code) == "guessed_encoding";
+    table.warnings.push_back(
+        Concat("the file ", message, guessed ? "; --encoding names another one" : ""));
+  }
+  return Rows(std::move(table), options.header, is_header);
 }
 
 std::string PromptProblem(const std::string& prompt, const Rows& rows, const Texts& columns) {

@@ -19,7 +19,8 @@ struct QuestionOptions {
   std::vector<std::string> header{};  // for CSV without one
   std::string answer_notation{};      // a name of NotationsByName; empty: follows from the file
   std::string answer_lists{};         // "any", "all" or empty
-  bool skip_bad_rows = false;
+  std::string encoding{}, sheet{};    // empty: follow from the file
+  bool skip_bad_rows = false, no_quotes = false;
   std::string grade{};   // empty: follows from each row
   std::string grader{};  // if set, rows need no answer
   std::string system{};
@@ -31,11 +32,11 @@ struct QuestionOptions {
   size_t max_query_bytes = limits::kMaxQueryBytes;
 };
 
-// Why a file is no table, or empty.
-std::string FormatProblem(const std::string& bytes);
+// The rows of a text file or a workbook.
+absl::StatusOr<Rows> ReadTable(std::string bytes, const QuestionOptions& options,
+                               const Rows::HeaderTest& is_header);
 // Why the prompt does not fit a file with these columns, or empty.
 std::string PromptProblem(const std::string& prompt, const Rows& rows, const Texts& columns);
-inline constexpr char kWindows1252Warning[] = "the file is not UTF-8, and is read as Windows-1252";
 
 // Throws BadRow if nodes would reject the query.
 void CheckQuery(Query query, size_t max_bytes);

@@ -9,6 +9,7 @@
 #include "node/core/limits.h"
 #include "node/json/exact_json.h"
 #include "node/json/json_schema.h"
+#include "node/json/labels.h"
 #include "tools/decentctl/table/rows.h"
 
 namespace decentd::evaluation {
@@ -87,7 +88,7 @@ std::string FillPrompt(const std::string& prompt, const Json& row) {
   return std::string(Trim(text));
 }
 
-absl::StatusOr<AnswerForm> AnswerForm::OfLabels(const Texts& labels) {
+absl::StatusOr<AnswerForm> AnswerForm::OfLabels(const Texts& labels, bool multiple) {
   AnswerForm form;
   Texts quoted;
   for (const std::string& given : labels) {
@@ -97,10 +98,14 @@ absl::StatusOr<AnswerForm> AnswerForm::OfLabels(const Texts& labels) {
     quoted.push_back(Dump(Json(label)));
   }
   if (quoted.size() < 2) return InvalidArgument("expected at least two labels, such as yes,no");
-  form.schema_ = InObject({{"type", "string"}, {"enum", form.labels_}});
+  const Json one = {{"type", "string"}, {"enum", form.labels_}};
+  form.schema_ = InObject(multiple ? Json{{"type", "array"}, {"items", one}} : one);
   form.wrapped_ = true;
+  form.multiple_ = multiple;
   form.instruction_ =
-      R"(Reply with JSON of the form {"answer": LABEL}. LABEL is one of: )" + Join(quoted, ", ");
+      Concat(R"(Reply with JSON of the form {"answer": )",
+             multiple ? "[LABEL, ...]}. List each label that applies, or none" : "LABEL}",
+             ". LABEL is one of: ", Join(quoted, ", "));
   return form;
 }
 
@@ -130,7 +135,7 @@ absl::StatusOr<AnswerForm> AnswerForm::OfSchema(std::string text) {
 
 void AnswerForm::ApplyTo(Query& query) const {
   if (!fixed()) return;
-  Json format = {{"name", "answer"}, {"schema", schema_}};
+  Json format = {{"name", multiple_ ? llm::kLabelSetFormat : "answer"}, {"schema", schema_}};
   // OpenAI's strict mode rejects many valid schemas.
   if (!labels_.empty()) format["strict"] = true;
   query.sampling.response_format = Dump({{"type", "json_schema"}, {"json_schema", format}});
@@ -144,8 +149,20 @@ absl::StatusOr<Json> AnswerForm::ValueOf(const std::string& answer) const {
       value.is_object() ? llm::SchemaViolation(nlohmann::json(schema_), nlohmann::json(value))
                         : "it is no JSON object";
   if (!violation.empty()) return InvalidArgument("the answer has another form: ", violation);
+  // Nodes of earlier releases keep their model's order.
+  if (multiple_)
+    return ParseJson<Json>(llm::WithExactLabels(nlohmann::json(schema_), answer, true))
+        .at("answer");
   const Json exact = ParseExactJson<Json>(answer);
   return wrapped_ ? exact.value("answer", Json()) : exact;
+}
+
+std::string AnswerForm::RightAnswer(const std::string& cell) const {
+  if (cell.empty()) throw BadRow("the answer is missing; write [] for a row without labels");
+  if (!multiple_ && std::ranges::count(labels_, cell) > 0) return cell;
+  const auto value = ValueOf(llm::LabelsAsJson(nlohmann::json(schema_), cell, multiple_));
+  if (!value.ok()) throw BadRow("the answer '", cell, "' is not among --labels");
+  return PlainValue(*value);
 }
 
 std::string PlainValue(const Json& value) {

@@ -21,11 +21,13 @@ std::string FillPrompt(const std::string& prompt, const Json& row);
 // By default, an answer is free text.
 class AnswerForm {
  public:
-  static absl::StatusOr<AnswerForm> OfLabels(const Texts& labels);
+  // `multiple`: an answer is a set of labels.
+  static absl::StatusOr<AnswerForm> OfLabels(const Texts& labels, bool multiple);
   // `text`: a JSON schema, alone or inside OpenAI's response_format.
   static absl::StatusOr<AnswerForm> OfSchema(std::string text);
 
   bool fixed() const { return !instruction_.empty(); }
+  bool multiple() const { return multiple_; }
   const Texts& labels() const { return labels_; }
   // Follows the question, because many servers enforce a schema without showing it to the model.
   const std::string& instruction() const { return instruction_; }
@@ -34,10 +36,13 @@ class AnswerForm {
   // The text, the label or the schema's value in an answer. A faulty member can violate the form.
   // Its numbers are those of ParseExactJson.
   absl::StatusOr<Json> ValueOf(const std::string& answer) const;
+  // The PlainValue of the labels that a person has typed. Throws BadRow for other texts.
+  std::string RightAnswer(const std::string& cell) const;
 
  private:
   Json schema_;
   bool wrapped_ = false;  // providers accept only objects, so other values are the member "answer"
+  bool multiple_ = false;
   Texts labels_;
   std::string instruction_;
 };

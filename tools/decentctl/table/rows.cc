@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -10,7 +11,6 @@
 
 #include "absl/strings/str_replace.h"
 #include "node/json/exact_json.h"
-#include "node/text/encoding.h"
 #include "node/text/text.h"
 
 namespace decentd::evaluation {
@@ -20,20 +20,6 @@ using HeaderTest = Rows::HeaderTest;
 
 constexpr size_t kMaxTitleLines = 50;
 constexpr char kSeparators[] = {',', ';', '\t', '|'};
-
-struct Cursor {
-  std::string_view rest;
-  size_t line = 1;
-
-  std::string_view Take(size_t bytes) {
-    const std::string_view taken = rest.substr(0, bytes);
-    rest.remove_prefix(taken.size());
-    line += static_cast<size_t>(std::ranges::count(taken, '\n'));
-    return taken;
-  }
-  void Skip(std::string_view any_of) { Take(rest.find_first_not_of(any_of)); }
-  bool Consume(char c) { return rest.starts_with(c) && !Take(1).empty(); }
-};
 
 // The length of the first object. A broken one ends before the next line that begins an object.
 size_t ObjectLength(std::string_view text) {
@@ -89,37 +75,13 @@ std::map<size_t, nlohmann::json> InnerRows(nlohmann::json object, const HeaderTe
   return rows;
 }
 
-// No value if a quotation mark is not closed at the end of its cell.
-std::optional<std::vector<std::string>> CsvRecord(Cursor& in, char separator, bool trim = true) {
-  std::vector<std::string> cells;
-  bool valid = true;
-  do {
-    const std::string_view spaces = in.Take(in.rest.find_first_not_of(' '));
-    std::string cell;
-    const bool quoted = in.Consume('"');
-    while (quoted) {
-      cell += in.Take(in.rest.find('"'));
-      valid &= in.Consume('"');
-      if (!in.Consume('"')) break;
-      cell += '"';
-    }
-    const std::string_view plain = in.Take(in.rest.find_first_of(std::string{separator, '\n'}));
-    valid &= !quoted || IsBlank(plain);
-    if (!quoted) Append(cell, spaces, plain);
-    cells.emplace_back(trim ? Trim(cell) : std::string_view(cell));
-  } while (in.Consume(separator));
-  in.Consume('\n');
-  while (!cells.empty() && cells.back().empty()) cells.pop_back();
-  return valid ? std::optional(cells) : std::nullopt;
-}
-
 // For a file without a header: the separator that gives most of the first rows `width` cells.
 // 0: as many as the first row has.
 char SeparatorOf(std::string_view text, size_t width) {
   const auto fitting_rows = [&](char separator) {
     size_t rows = 0, wanted = width;
-    for (Cursor in{text}; !in.rest.empty() && in.line <= kMaxTitleLines;) {
-      const size_t cells = CsvRecord(in, separator).value_or(std::vector<std::string>()).size();
+    for (TextCursor in{text}; !in.rest.empty() && in.line <= kMaxTitleLines;) {
+      const size_t cells = CsvRecord(in, {separator}).value_or(std::vector<std::string>()).size();
       if (wanted == 0) wanted = cells;
       rows += cells > 1 && cells == wanted;
     }
@@ -130,14 +92,14 @@ char SeparatorOf(std::string_view text, size_t width) {
 
 // The first row of a table that `line` can continue, or empty. A title is narrower than its table.
 // `width`: the number of cells in `line` as a header.
-std::string TableAbove(std::string_view text, const Cursor& line, size_t width) {
+std::string TableAbove(std::string_view text, const TextCursor& line, size_t width) {
   for (const char separator : kSeparators) {
-    Cursor own = line;
-    const size_t cells = CsvRecord(own, separator).value_or(std::vector<std::string>()).size();
+    TextCursor own = line;
+    const size_t cells = CsvRecord(own, {separator}).value_or(std::vector<std::string>()).size();
     std::string first;
-    for (Cursor in{text}; in.line < line.line;) {
+    for (TextCursor in{text}; in.line < line.line;) {
       const bool is_comment = in.rest.starts_with('#');
-      const auto above = CsvRecord(in, separator);
+      const auto above = CsvRecord(in, {separator});
       if (!above || above->empty() || is_comment) continue;
       if (first.empty()) first = Join(*above, ", ");
       if (in.line > line.line) return first;  // `line` is inside a cell
@@ -147,15 +109,50 @@ std::string TableAbove(std::string_view text, const Cursor& line, size_t width) 
   return "";
 }
 
+std::vector<std::string> DistinctNames(std::vector<std::string> names) {
+  std::map<std::string, size_t> total, seen;
+  for (const std::string& name : names) total[ColumnKey(name)] += !name.empty();
+  for (std::string& name : names) {
+    const std::string key = ColumnKey(name);
+    if (!name.empty() && total[key] > 1) Append(name, "#", ++seen[key]);
+  }
+  return names;
+}
+
+// A header with one name shows no separator, and a spreadsheet quotes only its own one.
+char SeparatorOfOneColumn(std::string_view text, bool quotes) {
+  for (const char separator : kSeparators) {
+    bool fits = true;
+    for (TextCursor in{text}; fits && !in.rest.empty();) {
+      const auto cells = CsvRecord(in, {separator, quotes});
+      fits = !cells || cells->size() <= 1;
+    }
+    if (fits) return separator;
+  }
+  return ',';
+}
+
+// Two stray quotation marks make one cell of all rows between them.
+bool MayJoinRows(std::string_view record, char separator, size_t columns) {
+  if (columns < 2 || Trim(record).find('\n') == record.npos) return false;
+  return std::ranges::all_of(Split(record, '\n'), [&](std::string_view line) {
+    return line.empty() || Split(line, separator).size() >= columns;
+  });
+}
+
 }  // namespace
 
 nlohmann::ordered_json Row::Exact() const {
   return json.empty() ? cells : ParseExactJson<nlohmann::ordered_json>(json);
 }
 
-Rows::Rows(std::string text, const std::vector<std::string>& header, const HeaderTest& is_header)
-    : text_(std::move(text)), header_(header), windows_1252_(!IsValidUtf8(text_)) {
-  if (windows_1252_) text_ = FromWindows1252(text_);
+Rows::Rows(TableText table, const std::vector<std::string>& header, const HeaderTest& is_header)
+    : text_(std::move(table.text)),
+      header_(header),
+      warnings_(std::move(table.warnings)),
+      quotes_(table.quotes),
+      of_sheet_(table.of_sheet),
+      of_spreadsheet_(table.of_spreadsheet) {
   text_ = absl::StrReplaceAll(text_, {{"\r\n", "\n"}, {"\r", "\n"}, {"\uFEFF", ""}, {"\x1A", ""}});
   RemoveMarkdownFence(text_);
   if (re2::RE2::PartialMatch(text_, R"(^([\s\[]|(#|//).*\n)*\{)")) {
@@ -166,33 +163,29 @@ Rows::Rows(std::string text, const std::vector<std::string>& header, const Heade
   }
   if (!header.empty()) {
     separator_ = SeparatorOf(text_, header.size());
-    FindCsvRows(0, 1);
+    FindCsvRows({text_}, header.size());
     return;
   }
-  for (Cursor start{text_}; !start.rest.empty() && start.line <= kMaxTitleLines;
+  for (TextCursor start{text_}; !start.rest.empty() && start.line <= kMaxTitleLines;
        start.Consume('\n')) {
     for (const char separator : kSeparators) {
-      Cursor in = start, again = start;
-      const auto names = CsvRecord(in, separator);
-      if (!names || !is_header(*names)) continue;
+      TextCursor in = start;
+      const auto names = CsvRecord(in, {separator, quotes_});
+      if (!names || !(is_header(*names) || is_header(DistinctNames(*names)))) continue;
       header_ = *names;
       separator_ = separator;
-      const std::string_view above(text_.data(), text_.size() - start.rest.size());
-      if (!IsBlank(above)) late_header_line_ = start.line;
-      rival_header_ = TableAbove(text_, start, names->size());
-      padded_ = CsvRecord(again, separator, /*trim=*/false) != names;
-      FindCsvRows(text_.size() - in.rest.size(), in.line);
+      UseHeader(start, is_header);
       return;
     }
     start.Take(start.rest.find('\n'));
   }
-  Cursor in{text_};
+  TextCursor in{text_};
   in.Skip(" \n");
-  header_ = CsvRecord(in, SeparatorOf(text_, 0)).value_or(std::vector<std::string>());
+  header_ = CsvRecord(in, {SeparatorOf(text_, 0)}).value_or(std::vector<std::string>());
 }
 
 void Rows::FindJsonRows() {
-  Cursor in{text_};
+  TextCursor in{text_};
   while (in.Skip(" \t\n[],"), !in.rest.empty()) {
     if (in.rest.starts_with('#') || in.rest.starts_with("//")) {
       in.Take(in.rest.find('\n'));
@@ -219,20 +212,66 @@ void Rows::FindInnerRows(const HeaderTest& is_header) {
   }
 }
 
-void Rows::FindCsvRows(size_t offset, size_t line) {
-  std::set<std::string> names;
-  for (const std::string& name : header_) {
-    if (name.empty() || names.insert(ColumnKey(name)).second) continue;
-    header_problem_ = Concat("two columns have the name '", name, "'");
-    places_.push_back({line - 1, 0, 0});
+size_t Rows::LineOf(const TextCursor& place) const {
+  if (!of_sheet_) return place.line;
+  size_t row = 1;
+  for (TextCursor in{text_}; in.rest.size() > place.rest.size(); ++row) CsvRecord(in, {});
+  return row;
+}
+
+void Rows::UseHeader(TextCursor start, const HeaderTest& is_header) {
+  if (!IsBlank({text_.data(), start.rest.data()})) {
+    late_header_line_ = LineOf(start);
+    warnings_.push_back(
+        Concat("line ", late_header_line_, " is the header, so the lines above it are left out"));
+  }
+  rival_header_ = TableAbove(text_, start, header_.size());
+  if (const auto names = DistinctNames(header_); !is_header(names)) {
+    std::vector<std::string> choices;
+    for (size_t i = 0; i < names.size(); ++i) {
+      if (names[i] != header_[i]) choices.push_back(names[i]);
+    }
+    header_problem_ = "columns have equal names; in --prompt and other options, choose among " +
+                      Join(choices, ", ");
+    places_.push_back({LineOf(start), 0, 0});
     return;
   }
-  for (Cursor in{std::string_view(text_).substr(offset), line}; !in.rest.empty();) {
-    const Cursor start = in;
-    const auto cells = CsvRecord(in, separator_);
-    if (cells && (cells->empty() || *cells == header_)) continue;
-    places_.push_back(
-        {start.line, text_.size() - start.rest.size(), start.rest.size() - in.rest.size()});
+  TextCursor in = start, again = start;
+  padded_ = !of_sheet_ && CsvRecord(again, {separator_, quotes_, /*trim=*/false}) != header_;
+  const size_t columns =
+      CsvRecord(in, {.separator = separator_, .quotes = quotes_, .empty_end = true})->size();
+  if (columns == 1 && !of_sheet_) separator_ = SeparatorOfOneColumn(start.rest, quotes_);
+  FindCsvRows(in, of_sheet_ ? SIZE_MAX : columns);
+}
+
+// Columns without a name at the end of the header count only if a row has text in them.
+void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
+  std::map<std::string, std::vector<size_t>> lines;  // by warning
+  size_t columns = header_.size();
+  for (size_t line = LineOf(in); !in.rest.empty(); line = of_sheet_ ? line + 1 : in.line) {
+    const char* start = in.rest.data();
+    const auto cells = CsvRecord(in, {separator_, quotes_});
+    const std::string_view record(start, in.rest.data());
+    if (cells && cells->empty()) continue;
+    if (cells == header_) {
+      lines["repeats the header, and is left out"].push_back(line);
+      continue;
+    }
+    if (cells && cells->size() > header_.size() && cells->size() <= max_columns) {
+      lines["has text in a column without a name, which the models do not read"].push_back(line);
+      columns = std::max(columns, cells->size());
+    }
+    if (cells && !of_sheet_ && MayJoinRows(record, separator_, header_.size())) {
+      lines["begins a cell whose lines look like rows; --no-quotes reads them as rows"].push_back(
+          line);
+    }
+    places_.push_back({line, static_cast<size_t>(start - text_.data()), record.size()});
+  }
+  header_.resize(columns);
+  names_ = DistinctNames(header_);
+  for (const auto& [text, found] : lines) {
+    const std::string more = found.size() > 1 ? Concat("(and ", found.size() - 1, " more) ") : "";
+    warnings_.push_back(Concat("line ", found[0], " ", more, text));
   }
 }
 
@@ -244,26 +283,30 @@ Row Rows::At(size_t index) const {
   const std::string source = Source(index);
   if (separator_ == 0) return JsonRow(places_[index].line, source);
   Row row{places_[index].line, nlohmann::ordered_json::object(), header_problem_};
-  Cursor in{source};
-  const auto cells = CsvRecord(in, separator_);
+  TextCursor in{source};
+  const auto cells = CsvRecord(in, {separator_, quotes_});
   if (!cells) {
-    row.problem = "a quotation mark is not closed; write \"\" for one inside a quoted cell";
+    row.problem =
+        "a quotation mark is not closed; write \"\" for one inside a quoted cell, or use "
+        "--no-quotes";
     if (const auto more = static_cast<size_t>(std::ranges::count(Trim(source), '\n')); more > 0) {
       Append(row.problem, ". Lines ", row.line, " to ", row.line + more, " count as one row");
     }
   } else if (cells->size() > header_.size()) {
     row.problem = Concat(cells->size(), " cells, but ", header_.size(),
-                         " columns; put cells that contain the separator into quotation marks");
+                         " columns; put cells that contain the separator into quotation marks, or "
+                         "name more columns");
   }
   for (size_t i = 0; row.problem.empty() && i < cells->size(); ++i)
-    row.cells[header_[i]] = (*cells)[i];
+    row.cells[names_[i]] = (*cells)[i];
   return row;
 }
 
 std::vector<std::string> Rows::ExactCells(size_t row) const {
   const std::string source = Source(row);
-  Cursor in{source};
-  return CsvRecord(in, separator_, /*trim=*/padded_).value_or(std::vector<std::string>());
+  TextCursor in{source};
+  return CsvRecord(in, {separator_, quotes_, /*trim=*/padded_})
+      .value_or(std::vector<std::string>());
 }
 
 std::vector<std::string> Rows::RescuedCells(size_t row, size_t columns) const {
@@ -280,7 +323,7 @@ std::vector<std::string> Rows::RescuedCells(size_t row, size_t columns) const {
 }
 
 std::vector<std::string> Rows::ColumnNames() const {
-  std::vector<std::string> names = header_;
+  std::vector<std::string> names = names_.empty() ? header_ : names_;
   std::set<std::string> known;
   for (size_t i = 0; separator_ == 0 && i < size(); ++i) {
     const Row row = At(i);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "nlohmann/json.hpp"
+#include "node/documents/csv.h"
 
 namespace decentd::evaluation {
 
@@ -20,6 +21,14 @@ struct Row {
   nlohmann::ordered_json Exact() const;
 };
 
+struct TableText {
+  std::string text{};           // UTF-8
+  bool quotes = true;           // as in CsvStyle
+  bool of_sheet = false;        // of ReadSheet, so a row's line is its number in the sheet
+  bool of_spreadsheet = false;  // the encoding or the ends of lines are those of Excel
+  std::vector<std::string> warnings{};
+};
+
 // Keeps only the text and each row's place in it, because parsed rows need many times their size.
 // Thread-safe.
 class Rows {
@@ -27,7 +36,7 @@ class Rows {
   // The header of CSV is `header`, or else the first row that `is_header` accepts. Without one,
   // there are no rows.
   using HeaderTest = std::function<bool(const std::vector<std::string>&)>;
-  Rows(std::string text, const std::vector<std::string>& header, const HeaderTest& is_header);
+  Rows(TableText table, const std::vector<std::string>& header, const HeaderTest& is_header);
 
   size_t size() const { return places_.size(); }
   Row At(size_t row) const;
@@ -36,15 +45,19 @@ class Rows {
   std::vector<std::string> ExactCells(size_t row) const;
   // Of a row with a problem: one text for each column. The last one has all that is left.
   std::vector<std::string> RescuedCells(size_t row, size_t columns) const;
-  std::vector<std::string> ColumnNames() const;  // in the file's order
+  // In the file's order. Columns with equal names become NAME#1 and NAME#2.
+  std::vector<std::string> ColumnNames() const;
 
-  char separator() const { return separator_; }        // 0 for JSON
-  bool windows_1252() const { return windows_1252_; }  // the text was not UTF-8
+  char separator() const { return separator_; }  // 0 for JSON
+  bool of_sheet() const { return of_sheet_; }
+  bool of_spreadsheet() const { return of_spreadsheet_ || separator_ == ';'; }
+  // About guesses, and about lines that are no rows of their own.
+  const std::vector<std::string>& warnings() const { return warnings_; }
   // The line of the header if the file has text above it, and otherwise 0.
   size_t late_header_line() const { return late_header_line_; }
   // If that header can also be a row of a table that begins above it: the table's first row.
   const std::string& rival_header() const { return rival_header_; }
-  // Of CSV. Without one, the cells of the first row.
+  // Of CSV, as the file spells it. Without one, the cells of the first row.
   const std::vector<std::string>& header() const { return header_; }
 
  private:
@@ -53,15 +66,17 @@ class Rows {
   };
   void FindJsonRows();
   void FindInnerRows(const HeaderTest& is_header);
-  void FindCsvRows(size_t offset, size_t line);
+  void UseHeader(TextCursor start, const HeaderTest& is_header);
+  void FindCsvRows(TextCursor in, size_t max_columns);
+  size_t LineOf(const TextCursor& place) const;
 
   std::string text_;
   std::vector<Place> places_;
-  std::vector<std::string> header_;
+  std::vector<std::string> header_, names_, warnings_;
   std::string header_problem_, rival_header_;
   size_t late_header_line_ = 0;
   char separator_ = 0;
-  bool windows_1252_, padded_ = false;
+  bool quotes_, of_sheet_, of_spreadsheet_, padded_ = false;
 };
 
 // Chat programs put such a fence around a file. All lines keep their numbers.

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -10,6 +11,7 @@
 #include "node/council/council_models.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/table/estimate.h"
 #include "tools/decentctl/table/progress_bar.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -18,66 +20,85 @@ namespace {
 
 constexpr size_t kMaxListedRows = 20;
 
-// A new council has no rounds from which a node could estimate, but the questions' size is known.
-std::string CostOfReading(const Roster& roster, size_t bytes) {
-  const double tokens = kTokensPerByte * static_cast<double>(bytes);
-  double usd = 0;
-  roster.panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
-    const std::string& model = roster.node(member).model_family;
-    const size_t slash = model.find('/');
-    if (slash == std::string::npos) return;
-    const std::vector<Prices> prices =
-        ListPricesOf(model.substr(0, slash), model.substr(slash + 1));
-    if (!prices.empty()) usd += tokens * prices.front().prompt / 1e6;
-  });
-  return Concat(
-      absl::StrFormat("Reading the questions alone needs about %.0f tokens",
-                      tokens * roster.panel_size(Phase::kAnswer)),
-      usd > 0 ? absl::StrFormat(", and %.4f USD for the models with a list price.", usd) : ".");
+// An estimate needs none of them, so errors only shorten the list.
+std::vector<CheckedBundle> RecentProofs(const OnlineSetup& setup) {
+  constexpr size_t kListed = 50, kWanted = 5;
+  using Proofs = std::vector<CheckedBundle>;
+  return AskInTurn<Proofs>(
+             setup.clients,
+             [&](const CouncilClient& node) -> absl::StatusOr<Proofs> {
+               const auto rounds = node.ListRounds(kListed);
+               if (!rounds.ok()) return rounds.status();
+               Proofs proofs;
+               size_t tried = 0;
+               for (const RoundSummary& round : *rounds) {
+                 if (round.state == RoundSummary::State::kRunning || ++tried > kWanted) continue;
+                 auto proof = VerifyBundle(node.GetBundle(round.id).value_or(""), &*setup.roster);
+                 if (proof.ok()) proofs.push_back(*std::move(proof));
+               }
+               return proofs;
+             })
+      .value_or(Proofs());
+}
+
+Json TotalAsJson(const Cost& each, size_t questions) {
+  const auto count = static_cast<double>(questions);
+  return {{"total_tokens", std::round(count * *each.total_tokens)},
+          {"cost_usd", each.usd ? Json(count * *each.usd) : Json()}};
+}
+
+std::string TotalInWords(const Cost& each, size_t questions) {
+  const auto count = static_cast<double>(questions);
+  return absl::StrFormat(
+      "%.0f tokens, %s", count * *each.total_tokens,
+      each.usd ? absl::StrFormat("%.4f USD", count * *each.usd) : "price unknown");
 }
 
 // Returns the expected cost of one round.
 absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& options,
                                   const OnlineSetup& setup, Run& run) {
-  const size_t count = run.remaining();
+  const size_t count = run.remaining(), bytes = run.remaining_bytes() / std::max<size_t>(count, 1);
   const Roster roster = setup.roster->Chosen(options.base.members);
   const auto estimates =
       AskInTurn<std::vector<CostEstimate>>(setup.clients, [&](const CouncilClient& node) {
-        return node.GetEstimates(run.remaining_bytes() / std::max<size_t>(count, 1),
+        return node.GetEstimates(bytes,
                                  /*only_judge=*/false, options.base.members);
       });
   if (!estimates.ok()) return estimates.status();
-  const Cost each = estimates->front().cost;
+  // The node reads more rounds, also those of other clients. It knows whether members report costs.
+  Cost each = estimates->front().cost;
+  CostRange range = EstimateQuestion(roster, options, bytes, RecentProofs(setup));
+  for (Cost* cost : {&range.low, &range.usual, &range.high}) {
+    if (cost->usd || !each.usd) continue;
+    cost->usd = *each.usd * (each.total_tokens > 0 ? *cost->total_tokens / *each.total_tokens : 1);
+  }
+  each = {std::min(each.total_tokens, range.high.total_tokens), std::min(each.usd, range.high.usd)};
   run.budget().Expect(each);
-  // The estimate of a second pass lacks the tokens of the quoted answers.
   const size_t rounds = count * (options.base.policy == kMergeModelName ? 2 : 1);
-  const double tokens = each.total_tokens.value_or(0) * rounds, usd = each.usd.value_or(0) * rounds;
   const size_t calls =
       rounds * (roster.panel_size(Phase::kAnswer) + roster.panel_size(Phase::kSheet));
   if (options.estimate && options.json) {
-    context.out << DumpJson({{"stored", run.stored()},
-                             {"remaining", count},
-                             {"model_calls", calls},
-                             {"total_tokens", each.total_tokens ? Json(tokens) : Json()},
-                             {"cost_usd", each.usd ? Json(usd) : Json()}});
+    Json json = {{"stored", run.stored()}, {"remaining", count}, {"model_calls", calls}};
+    json.update(TotalAsJson(range.usual, count));
+    json["low"] = TotalAsJson(range.low, count);
+    json["high"] = TotalAsJson(range.high, count);
+    context.out << DumpJson(json);
     return each;
   }
   if (options.quiet && !options.estimate) return each;
   std::ostream& out = options.estimate ? context.out : context.err;
   out << FormatCount(count, "question") << " to ask, " << run.stored() << " stored in "
       << options.state << ".\nExpected: " << calls << " model calls, "
-      << (each.total_tokens ? absl::StrFormat("%.0f tokens, ", tokens)
-                            : "tokens unknown (no recent round reports them), ")
-      << (each.usd ? absl::StrFormat("%.4f USD.", usd) : "price unknown.") << std::endl;
+      << TotalInWords(range.usual, count) << ".\n  "
+      << (options.base.judges_optional ? "If all agree:      " : "With short answers: ")
+      << TotalInWords(range.low, count) << ".\n  "
+      << (options.base.judges_optional ? "If all are judged: " : "With long answers:  ")
+      << TotalInWords(range.high, count) << "." << std::endl;
   bool has_plan = false;
   roster.panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
     has_plan |= IsPlanModel(roster.node(member).model_family);
   });
   if (has_plan) out << "This omits the calls in your plan, which can bill usage credits.\n";
-  if (options.form.fixed()) out << "Equal answers need no judges, and then cost less.\n";
-  if (!options.prompt.empty() && !each.total_tokens && !each.usd) {
-    out << CostOfReading(roster, run.remaining_bytes()) << std::endl;
-  }
   return each;
 }
 
@@ -96,6 +117,14 @@ void AddRequestOptions(CLI::App* command, SessionOptions& options) {
   command->add_option("--labels", options.labels, "The possible answers, such as yes,no")
       ->delimiter(',')
       ->allow_extra_args(false);
+  command->add_flag("--multiple", options.multiple, "Allow any number of labels in a row")
+      ->needs("--labels");
+  command->add_option("--sheet", options.sheet,
+                      "Name or number of the sheet of XLSX (default: the first visible one)");
+  command->add_option("--encoding", options.encoding,
+                      "Encoding of the file, such as windows-1251 (default: detected)");
+  command->add_flag("--no-quotes", options.no_quotes,
+                    "Read quotation marks in CSV as text, and each line as one row");
   command->add_option("--header", options.header, "Names of the columns of CSV without a header")
       ->delimiter(',')
       ->allow_extra_args(false);
@@ -153,7 +182,7 @@ absl::Status ReadRequestFlags(SessionOptions& options) {
     return InvalidArgument("--prompt inserts no cell; name a column in single braces, as {text}");
   }
   if (!options.labels.empty()) {
-    absl::StatusOr<AnswerForm> form = AnswerForm::OfLabels(options.labels);
+    absl::StatusOr<AnswerForm> form = AnswerForm::OfLabels(options.labels, options.multiple);
     if (!form.ok()) return InvalidArgument("--labels: ", MessageOf(form.status()));
     options.form = *std::move(form);
   }

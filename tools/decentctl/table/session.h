@@ -12,11 +12,10 @@
 
 namespace decentd::evaluation {
 
-inline constexpr size_t kMaxQuestionFileBytes = 256 << 20;
-
 struct SessionOptions : OnlineOptions, QuestionOptions, RunOptions {
   std::string file, model, timeout = "30m";
   Texts labels, members;
+  bool multiple = false;
   bool estimate = false, offline = false, no_wait = false, retry_failed = false, quiet = false;
 };
 

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "node/config/files.h"
 #include "node/core/candidates.h"
+#include "node/documents/office/office.h"
 #include "tools/decentctl/base/output_file.h"
 #include "tools/decentctl/commands/batch/labelling.h"
 #include "tools/decentctl/online_commands.h"
@@ -25,6 +26,7 @@ constexpr int kMembersForHigh = 3;
 
 struct BatchOptions : SessionOptions {
   std::string out, schema, min_confidence;
+  bool excel = false, details = false;
 };
 
 absl::Status ReadBatchFlags(BatchOptions& options) {
@@ -49,13 +51,13 @@ absl::Status ReadBatchFlags(BatchOptions& options) {
 }
 
 // Like ReplaceFile, without holding the content in memory. The next run repeats a lost write.
-absl::Status ReplaceOutput(const std::string& path, const Labelling& job) {
+absl::Status ReplaceOutput(const Context& context, const std::string& path, const Labelling& job) {
   const std::string partial = path + ".partial";
   std::ofstream file(partial, std::ios::binary);
   std::error_code error;
   const std::filesystem::file_status old = std::filesystem::status(path, error);
   if (!error) std::filesystem::permissions(partial, old.permissions(), error);
-  absl::Status written = job.WriteTo(file);
+  absl::Status written = job.WriteTo(context, file);
   if (written.ok() && std::rename(partial.c_str(), path.c_str()) != 0) {
     written = absl::ErrnoToStatus(errno, "cannot replace " + path);
   }
@@ -66,11 +68,12 @@ absl::Status ReplaceOutput(const std::string& path, const Labelling& job) {
 absl::Status WriteOutput(const Context& context, const std::string& path, const Labelling& job) {
   if (path.empty() && context.screen.terminal) {
     std::ostringstream text;
-    const absl::Status written = job.WriteTo(text);
+    const absl::Status written = job.WriteTo(context, text);
     context.out << PrintableText(text.str());
     return written;
   }
-  return path.empty() ? job.WriteTo(context.out) : ReplaceOutput(TargetOf(path), job);
+  return path.empty() ? job.WriteTo(context, context.out)
+                      : ReplaceOutput(context, TargetOf(path), job);
 }
 
 void PrintTotals(const Context& context, const BatchOptions& options, LabelTotals totals,
@@ -139,6 +142,7 @@ ExitCode FailOfInput(const Context& context, const BatchOptions& options, Texts 
 
 ExitCode LabelRows(const Context& context, const BatchOptions& options, const Roster& roster,
                    const Rows& rows) {
+  if (!rows.warnings().empty()) context.Warn(ListOfFile(options.file, rows.warnings()));
   const Texts columns = rows.ColumnNames();
   if (std::string problem = PromptProblem(options.prompt, rows, columns); !problem.empty()) {
     return FailOfInput(context, options, {problem});
@@ -151,11 +155,11 @@ ExitCode LabelRows(const Context& context, const BatchOptions& options, const Ro
                 ". Correct --prompt, or delete the lines above the header")});
   }
   if (rows.size() == 0) return FailOfInput(context, options, {"the file has no rows"});
-  const absl::StatusOr<char> separator = SeparatorFor(options.out, rows);
-  if (!separator.ok()) {
-    return context.Fail(ExitCode::kUsage, "--out: " + MessageOf(separator.status()));
-  }
-  const TableWriter writer(rows, columns, *separator);
+  absl::StatusOr<TableFormat> format = FormatFor(options.out, rows, options.excel);
+  if (!format.ok()) return context.Fail(ExitCode::kUsage, "--out: " + MessageOf(format.status()));
+  format->details |= options.details;
+  format->label_lists = options.multiple;
+  const TableWriter writer(rows, columns, *format);
   Labelling job(rows, writer, options, ParseMinConfidence(options.min_confidence));
   if (Texts bad = job.unreadable(); bad.size() == rows.size()) {
     return FailOfInput(context, options, std::move(bad));
@@ -165,10 +169,10 @@ ExitCode LabelRows(const Context& context, const BatchOptions& options, const Ro
     return FailOfInput(context, options, std::move(bad));
   }
   Texts warnings = writer.warnings();
-  if (const size_t line = rows.late_header_line(); line > 0) {
-    warnings.push_back(Concat("line ", line, " is the header, so the lines above it are left out"));
+  if (context.screen.terminal && rows.of_spreadsheet() && format->separator != 0 &&
+      !options.excel) {
+    warnings.emplace_back("to open the result in Excel, add --excel, or use --out FILE.xlsx");
   }
-  if (rows.windows_1252()) warnings.emplace_back(kWindows1252Warning);
   if (!warnings.empty()) context.Warn(ListOfFile(options.file, warnings));
   Run run(roster, options, job);
   const auto ended =
@@ -190,15 +194,13 @@ ExitCode RunBatch(const Context& context, BatchOptions options) {
                         Concat("--min-confidence high needs ", kMembersForHigh,
                                " members, so all answers would be empty; ask more, or use medium"));
   }
-  absl::StatusOr<std::string> text = ReadTextFile(options.file, kMaxQuestionFileBytes);
-  if (!text.ok()) return context.Fail(text.status());
-  if (const std::string problem = FormatProblem(*text); !problem.empty()) {
-    return FailOfInput(context, options, {problem});
-  }
-  const Rows rows(*std::move(text), options.header, [&](const Texts& names) {
+  absl::StatusOr<std::string> bytes = ReadFileBytes(options.file, kMaxTableBytes);
+  if (!bytes.ok()) return context.Fail(bytes.status());
+  const absl::StatusOr<Rows> rows = ReadTable(*std::move(bytes), options, [&](const Texts& names) {
     return MissingColumns(options.prompt, names).empty();
   });
-  return LabelRows(context, options, std::get<Roster>(roster), rows);
+  if (!rows.ok()) return FailOfInput(context, options, {MessageOf(rows.status())});
+  return LabelRows(context, options, std::get<Roster>(roster), *rows);
 }
 
 }  // namespace
@@ -209,10 +211,15 @@ void decentd::AddBatchCommand(CLI::App& app, Context& context) {
   options->concurrency = evaluation::kBatchConcurrency;
   CLI::App* command = app.add_subcommand(
       "batch", "Ask one question about each row of a table, and add the answers with their levels");
-  command->add_option("file", options->file, "The table, as CSV or JSON Lines")->required();
-  command->add_option("--out", options->out,
-                      "File for the result, as .csv, .tsv or .jsonl; an existing file is replaced "
-                      "(default: standard output)");
+  command->add_option("file", options->file, "The table, as XLSX, CSV or JSON Lines")->required();
+  command->add_option(
+      "--out", options->out,
+      "File for the result, as .xlsx, .csv, .tsv or .jsonl; an existing file is replaced "
+      "(default: standard output)");
+  command->add_flag("--excel", options->excel,
+                    "Write CSV with a byte order mark and the input's separator");
+  command->add_flag("--details", options->details,
+                    "Add each member's vote and a judge's reason, as in .xlsx");
   auto* schema = command->add_option(
       "--schema", options->schema, "File with a JSON schema for the answers, in place of --labels");
   command

@@ -9,6 +9,7 @@
 #include "node/codec/peer_codec.h"
 #include "node/json/exact_json.h"
 #include "node/report/disagreement.h"
+#include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/warning.h"
 
 namespace decentd::evaluation {
@@ -22,7 +23,8 @@ Json TypedLabel(const AnswerForm& form, const Json& value) {
     const Json number = ParseJson<Json>(label);
     return number.is_number() && Dump(number) == label;
   };
-  if (form.labels().empty() || !std::ranges::all_of(form.labels(), is_number)) return value;
+  if (form.multiple() || form.labels().empty() || !std::ranges::all_of(form.labels(), is_number))
+    return value;
   return ParseJson<Json>(PlainValue(value));
 }
 
@@ -49,6 +51,31 @@ Json OtherResults(const AnswerForm& form, const RoundReport& report, const Json*
   Json list = Json::array();
   for (auto& [text, result] : others) list.push_back(std::move(result));
   return list;
+}
+
+// Free text is represented by its result, or by its beginning.
+Json VotesOf(const AnswerForm& form, const std::vector<HeldResult>& results) {
+  constexpr size_t kMaxVoteColumns = 120;
+  std::map<std::string, Json> votes;
+  for (const HeldResult& held : results) {
+    const absl::StatusOr<Json> value = form.ValueOf(held.answer->text);
+    const std::string text = PrintableLine(held.claim.empty() ? held.answer->text : held.claim);
+    for (const std::string& member : held.members) {
+      votes[member] = form.fixed() && value.ok() ? TypedLabel(form, *value)
+                                                 : Json(Shorten(text, kMaxVoteColumns));
+    }
+  }
+  return votes;
+}
+
+// A person checks the best answer, so its most critical judge helps most.
+Json ReasonOf(const std::vector<HeldResult>& results) {
+  for (const HeldResult& held : results) {
+    if (held.remarks.empty()) continue;
+    return Concat(held.remarks[0].judge, " on ", held.members[0],
+                  "'s answer: ", held.remarks[0].reason);
+  }
+  return nullptr;
 }
 
 }  // namespace
@@ -92,6 +119,10 @@ Job::Item Labelling::At(size_t item) const {
 
 AddedCells Labelling::CellsOf(const InquiryResult& result) const {
   AddedCells cells{.round = result.proof->round.Hex()};
+  const RoundReport report = ReportOf(result);
+  const std::vector<HeldResult> results = ResultsOf(report);
+  cells.votes = VotesOf(options_.form, results);
+  cells.reason = ReasonOf(results);
   const Json* shown = nullptr;
   const absl::StatusOr<Json> value = DeliveredValue(options_.form, result.delivery);
   if (value.ok()) {
@@ -102,7 +133,7 @@ AddedCells Labelling::CellsOf(const InquiryResult& result) const {
     return cells;
   }
   if (const auto level = result.confidence.level) cells.confidence = Concat(ConfidenceName(*level));
-  cells.other_results = OtherResults(options_.form, ReportOf(result), shown);
+  cells.other_results = OtherResults(options_.form, report, shown);
   return cells;
 }
 
@@ -176,9 +207,8 @@ LabelTotals Labelling::Totals() const {
   return totals;
 }
 
-absl::Status Labelling::WriteTo(std::ostream& out) const {
-  out << writer_.Header();
-  for (size_t row = 0; row < rows_.size(); ++row) {
+absl::Status Labelling::WriteTo(const Context& context, std::ostream& out) const {
+  const auto warnings = writer_.Write(out, [&](size_t row) -> absl::StatusOr<std::string> {
     const Outcome& outcome = outcomes_[first_equal_[row]];
     std::string end(outcome.bytes, '\0');
     if (end.empty()) {
@@ -187,8 +217,10 @@ absl::Status Labelling::WriteTo(std::ostream& out) const {
                std::ssize(end)) {
       return absl::ErrnoToStatus(errno, "cannot read a temporary file");
     }
-    out << writer_.Start(row) << end;
-  }
+    return end;
+  });
+  if (!warnings.ok()) return warnings.status();
+  for (const std::string& warning : *warnings) context.Warn(warning);
   return out.flush() ? absl::OkStatus() : absl::ErrnoToStatus(errno, "cannot write the output");
 }
 

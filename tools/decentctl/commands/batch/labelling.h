@@ -45,7 +45,7 @@ class Labelling final : public Job {
 
   // Both REQUIRE: no run is asking.
   LabelTotals Totals() const;
-  absl::Status WriteTo(std::ostream& out) const;
+  absl::Status WriteTo(const Context& context, std::ostream& out) const;
 
  private:
   struct Outcome {

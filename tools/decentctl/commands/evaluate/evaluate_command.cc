@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/config/files.h"
+#include "node/documents/office/office.h"
 #include "node/report/json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/base/output_file.h"
@@ -34,7 +35,7 @@ absl::StatusOr<std::vector<Question>> LoadQuestions(const Context& context,
                                                     const StoredTest& is_stored) {
   absl::StatusOr<std::string> text = options.file.empty()
                                          ? std::string(BuiltInQuestions())
-                                         : ReadTextFile(options.file, kMaxQuestionFileBytes);
+                                         : ReadFileBytes(options.file, kMaxTableBytes);
   if (!text.ok()) return text.status();
   Questions read = ReadQuestions(*std::move(text), options);
   if (!read.warnings.empty()) context.Warn(ListOfFile(options.source(), read.warnings));
@@ -146,7 +147,7 @@ void AddQuestionOptions(CLI::App* command, EvaluateOptions& options) {
       command
           ->add_option(
               "file", options.file,
-              "Questions and right answers, as JSON Lines or CSV (default: a small sample)")
+              "Questions and right answers, as XLSX, CSV or JSON Lines (default: a small sample)")
           ->check([](const std::string& path) { return path.empty() ? "expected a path" : ""; });
   command->add_flag("--sample", options.sample, "Ask the built-in questions without confirmation")
       ->excludes(file);

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "node/codec/peer_codec.h"
-#include "node/text/encoding.h"
 #include "tools/decentctl/commands/evaluate/columns.h"
 #include "tools/decentctl/commands/evaluate/row_reader.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -61,19 +60,7 @@ Texts AddQuestions(const Rows& rows, RowReader& reader, size_t max_bytes, Questi
   return problems;
 }
 
-}  // namespace
-
-Query Question::WithInstruction(const std::string& instruction) const {
-  Query out = query;
-  out.messages.back().content =
-      Concat(reference.question, instruction.empty() ? "" : "\n\n", instruction);
-  return out;
-}
-
-Questions ReadQuestions(std::string text, const QuestionOptions& options) {
-  if (std::string problem = FormatProblem(text); !problem.empty()) return {.problems = {problem}};
-  const Rows rows(std::move(text), options.header,
-                  [&](const Texts& names) { return Columns(names, options).sufficient(); });
+Questions QuestionsOf(const Rows& rows, const QuestionOptions& options) {
   const Texts names = rows.ColumnNames();
   if (std::string problem = PromptProblem(options.prompt, rows, names); !problem.empty()) {
     return {.problems = {problem}};
@@ -89,7 +76,6 @@ Questions ReadQuestions(std::string text, const QuestionOptions& options) {
   const Texts bad = AddQuestions(rows, reader, options.max_query_bytes, out);
   if (!reader.problem().empty()) return {.problems = {reader.problem()}};
   Texts first = columns.Warnings();
-  if (rows.windows_1252()) first.emplace_back(kWindows1252Warning);
   first.insert(first.end(), reader.warnings().begin(), reader.warnings().end());
   const std::string count = Concat(bad.size(), " of ", FormatCount(rows.size(), "row"));
   if (!options.skip_bad_rows || out.list.empty()) {
@@ -103,6 +89,25 @@ Questions ReadQuestions(std::string text, const QuestionOptions& options) {
     first.insert(first.end(), bad.begin(), bad.end());
   }
   out.warnings.insert(out.warnings.begin(), first.begin(), first.end());
+  return out;
+}
+
+}  // namespace
+
+Query Question::WithInstruction(const std::string& instruction) const {
+  Query out = query;
+  out.messages.back().content =
+      Concat(reference.question, instruction.empty() ? "" : "\n\n", instruction);
+  return out;
+}
+
+Questions ReadQuestions(std::string text, const QuestionOptions& options) {
+  const absl::StatusOr<Rows> rows = ReadTable(std::move(text), options, [&](const Texts& names) {
+    return Columns(names, options).sufficient();
+  });
+  if (!rows.ok()) return {.problems = {MessageOf(rows.status())}};
+  Questions out = QuestionsOf(*rows, options);
+  out.warnings.insert(out.warnings.begin(), rows->warnings().begin(), rows->warnings().end());
   return out;
 }
 

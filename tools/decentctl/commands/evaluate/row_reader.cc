@@ -43,14 +43,6 @@ std::string ContextText(const Cell& cell) {
                ".MEMBER, or --ignore-columns ", cell.name);
 }
 
-// People type labels in any case.
-std::string LabelOf(const std::string& answer, const Texts& labels) {
-  if (std::ranges::count(labels, answer) > 0) return answer;
-  const auto label = std::ranges::find(labels, LowerCase(answer), LowerCase);
-  if (label == labels.end()) throw BadRow("the answer '", answer, "' is not among --labels");
-  return *label;
-}
-
 }  // namespace
 
 RowReader::RowReader(const Rows& rows, Columns& columns, const QuestionOptions& options)
@@ -150,11 +142,14 @@ Question RowReader::Read(const Row& row) {
   const Cell &answer = parts.answer.answer, &index = parts.answer.index;
   if (choices.empty() && index.key != answer.key) unused.push_back(index);
   columns_.NoteUnused(unused);
-  if (!has_grader) {
+  if (!has_grader && options_.form.multiple()) {
+    out.reference.grading = Grading::kExact;
+    out.reference.accepted = {options_.form.RightAnswer(PlainValue(answer.value))};
+  } else if (!has_grader) {
     warnings_.insert(answers_.Read(parts.answer, out.query.offer, out.reference));
     warnings_.erase("");
     for (std::string& accepted : out.reference.accepted) {
-      if (options_.form.fixed()) accepted = LabelOf(accepted, options_.form.labels());
+      if (options_.form.fixed()) accepted = options_.form.RightAnswer(accepted);
     }
   } else if (!answer.value.is_null()) {
     out.reference.accepted = {answer.value.is_string() ? CellText(answer.value)

@@ -1,0 +1,27 @@
+// The expected cost of a table, from the size of its questions, the form of the answers and the
+// members' prices. Recent rounds can be essays, so they only supply what belongs to a model: its
+// prices, its own system prompt, and the length of its thoughts. Pure.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "node/council/cost.h"
+#include "node/proof/verify.h"
+#include "tools/decentctl/table/question_options.h"
+
+namespace decentd::evaluation {
+
+// Of one question. The costs in USD are unknown if all members lack prices, or only free ones have
+// them.
+struct CostRange {
+  Cost low{};  // short answers that agree
+  Cost usual{};
+  Cost high{};  // long answers that all need judges
+};
+
+// `question_bytes`: the mean size of the encoded queries.
+CostRange EstimateQuestion(const Roster& roster, const QuestionOptions& options,
+                           size_t question_bytes, const std::vector<CheckedBundle>& recent);
+
+}  // namespace decentd::evaluation
