@@ -40,7 +40,9 @@ class OfficeFiles(SharedCluster):
         decentctl("ask", "--file", file, *self.cluster.at())
         asked = text_of(self.models.last_question["messages"][-1])
         self.assertEqual(asked, 'File "a.docx":\n```\nKöln & Bonn\n```')
-        self.assertEqual(self.cluster.chat(user([part_for(Chat, file.read_bytes(), "a.docx")]))[0], 200)
+        self.assertEqual(
+            self.cluster.chat(user([part_for(Chat, file.read_bytes(), "a.docx")]))[0], 200
+        )
         self.assertEqual(text_of(self.models.last_question["messages"][-1]), asked)
 
     def test_word_keeps_changes_notes_ticks_and_tables(self):
@@ -57,8 +59,15 @@ class OfficeFiles(SharedCluster):
             comments=f'<n><w:comment w:id="0" w:author="Legal">{paragraph("No")}</w:comment></n>',
             header1=f"<w:hdr>{paragraph('Draft')}</w:hdr>",
         )
-        lines = ["[deleted: 3][inserted: 6][footnote 1][comment 1]", "☒☐[hidden: x][picture]", "once",
-            "| a\\|b |  | c<br>c |", "[footnote 1: months]", "[comment 1 by Legal: No]", "[header: Draft]"]
+        lines = [
+            "[deleted: 3][inserted: 6][footnote 1][comment 1]",
+            "☒☐[hidden: x][picture]",
+            "once",
+            "| a\\|b |  | c<br>c |",
+            "[footnote 1: months]",
+            "[comment 1 by Legal: No]",
+            "[header: Draft]",
+        ]
         self.check(content, lines, ["hidden_content", "unread_content"])
 
     def test_clauses_keep_their_numbers(self):

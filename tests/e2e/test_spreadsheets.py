@@ -55,7 +55,9 @@ class Spreadsheets(unittest.TestCase):
 
     def batch(self, *options, ending=".jsonl", expect=0):
         self.out = self.file.with_suffix(ending)
-        return decentctl("batch", self.file, "--out", self.out, *options, *self.cluster.at(), expect=expect)
+        return decentctl(
+            "batch", self.file, "--out", self.out, *options, *self.cluster.at(), expect=expect
+        )
 
     def rows(self):
         return [json.loads(line) for line in self.out.read_text().splitlines()]
@@ -70,7 +72,9 @@ class Spreadsheets(unittest.TestCase):
         for encoding, texts in TICKETS.items():
             for count in 1, 30:
                 with self.subTest(encoding=encoding, count=count):
-                    cells = [f"{i} {text}" for i, text in enumerate((texts.split("|") * 30)[:count])]
+                    cells = [
+                        f"{i} {text}" for i, text in enumerate((texts.split("|") * 30)[:count])
+                    ]
                     content = "\r\n".join(["text", *cells]).encode(encoding)
                     prompts = self.check(content, expect=None)
                     if self.done.returncode != 0:
@@ -113,7 +117,9 @@ class Spreadsheets(unittest.TestCase):
     def test_a_workbook_has_the_same_cells_and_no_formula(self):
         answers = ["=1+1", "<r></r></is><f>1+1</f><is><r></r>", "007", "a\x01_x0041_"]
         self.models.reply = lambda node, row: answers[row]
-        self.file.write_bytes(xlsx({"A": [["text", "b"], *([f"Row {i}", "=A1"] for i in range(4))]}))
+        self.file.write_bytes(
+            xlsx({"A": [["text", "b"], *([f"Row {i}", "=A1"] for i in range(4))]})
+        )
         self.batch(*PROMPT, ending=".csv")
         self.assertIn("Row 0,'=A1,'=1+1", self.out.read_text())
         self.batch(*PROMPT, ending=".xlsx")
@@ -138,13 +144,28 @@ class Spreadsheets(unittest.TestCase):
     def test_members_who_mean_the_same_agree_at_the_first_request(self):
         self.file.write_text('text,right\nRow 1,"Bug; billing"\n')
         for options, replies, answer in (
-            ([], ["billing", "Billing.", '{"answer": "Billing"}', "Answer: **billing**"], "billing"),
-            (["--multiple"], ['{"answer": ["bug", "billing", "bug"]}', "Bug and billing.", "- billing\n- bug", "['bug', 'billing']"], ["billing", "bug"]),
+            (
+                [],
+                ["billing", "Billing.", '{"answer": "Billing"}', "Answer: **billing**"],
+                "billing",
+            ),
+            (
+                ["--multiple"],
+                [
+                    '{"answer": ["bug", "billing", "bug"]}',
+                    "Bug and billing.",
+                    "- billing\n- bug",
+                    "['bug', 'billing']",
+                ],
+                ["billing", "bug"],
+            ),
         ):
             self.models.requests.clear()
             self.models.reply = lambda node, row, replies=replies: replies[node]
             self.batch(*LABELS, *options)
-            self.assertEqual([(r["answer"], r["other_results"]) for r in self.rows()], [(answer, [])])
+            self.assertEqual(
+                [(r["answer"], r["other_results"]) for r in self.rows()], [(answer, [])]
+            )
             self.assertEqual(sorted(self.models.requests), [(node, ANSWER) for node in range(4)])
         options = *LABELS, "--multiple", "--answer-column", "right", "--offline", "--json"
         report = json.loads(decentctl("evaluate", self.file, *options, *self.cluster.at()).stdout)

@@ -16,13 +16,11 @@ void (*run_target)(std::string_view) = nullptr;
 
 extern "C" int LLVMFuzzerInitialize(int*, char***) {
   using namespace decentd::fuzz;
-  const std::map<std::string, Target (*)()> targets = {{"codec", Codec},
-                                                       {"bundle", Bundles},
-                                                       {"requests", Requests},
-                                                       {"output", ModelOutput},
-                                                       {"scores", Scores},
-                                                       {"schema", Schemas},
-                                                       {"configuration", Configuration}};
+  const std::map<std::string, Target (*)()> targets = {
+      {"codec", Codec},         {"bundle", Bundles},
+      {"requests", Requests},   {"output", ModelOutput},
+      {"scores", Scores},       {"schema", Schemas},
+      {"documents", Documents}, {"configuration", Configuration}};
   const char* name = std::getenv("DECENTD_FUZZ");
   if (name == nullptr || !targets.contains(name)) {
     std::cerr << "DECENTD_FUZZ names no target; see tests/fuzz/run --help\n";

@@ -20,6 +20,7 @@ Target ModelOutput();
 Target Scores();
 Target Schemas();
 Target Configuration();
+Target Documents();
 
 // libFuzzer prints the caller, and keeps the input.
 inline void Require(bool property) {

@@ -43,7 +43,11 @@ def measure(council: Any, count: int) -> tuple[float, float, float]:
         usage = os.wait4(process.pid, 0)[2]
         if json.loads(process.communicate()[0])["remaining"] != count:
             raise ValueError("rows are missing")
-    return time.perf_counter() - start, usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024 / 1e6
+    return (
+        time.perf_counter() - start,
+        usage.ru_utime + usage.ru_stime,
+        usage.ru_maxrss * 1024 / 1e6,
+    )
 
 
 def main() -> int:
@@ -59,7 +63,9 @@ def main() -> int:
     longest, _, peak = runs[arguments.rows]
     print("| rows | s | processor, s | MB | share of the time |\n|---|---|---|---|---|")
     for rows, (seconds, processor, memory) in runs.items():
-        print(f"| {rows} | {seconds:.2f} | {processor:.2f} | {memory:.0f} | {seconds / longest:.2f} |")
+        print(
+            f"| {rows} | {seconds:.2f} | {processor:.2f} | {memory:.0f} | {seconds / longest:.2f} |"
+        )
     return int(longest > arguments.max_seconds or peak > arguments.max_mb)
 
 

@@ -1,0 +1,44 @@
+// A user's file. Random changes break the checksums of an archive, so the input also serves as each
+// part of an intact one.
+#include "node/documents/office/office.h"
+#include "node/documents/office/package.h"
+#include "node/text/text.h"
+#include "tests/fuzz/target.h"
+
+namespace decentd::fuzz {
+namespace {
+
+std::string ArchiveOf(std::string_view part) {
+  std::string links = "<l>";
+  for (const char* kind : {"officeDocument", "sharedStrings", "styles", "numbering", "comments"}) {
+    Append(links, "<Relationship Target='a' Id='", kind, "' Type='", kind, "'/>");
+  }
+  links += "</l>";
+  return office::Packed({{"a", part}, {"_rels/.rels", links}, {"_rels/a.rels", links}});
+}
+
+void ReadUsersFile(std::string_view input) {
+  const std::string archive = ArchiveOf(input);
+  const auto without_poppler = [](const std::string& bytes) { return ReadOffice(bytes); };
+  for (const auto& file : {ReadDocument(std::string(input), "", without_poppler),
+                           ReadOffice(archive), ReadSheet(archive, "")}) {
+    Require(!file.ok() || file->is_picture() || IsValidUtf8(file->content));
+  }
+}
+
+}  // namespace
+
+Target Documents() {
+  Target target{ReadUsersFile, {"a;K\xF6ln\nGrüße\xC3\n", "\xCF\xF0\xE8\xE2\xE5\xF2 \xEC\xE8\xF0"}};
+  for (
+      const char* part :
+      {R"(<workbook><sheet name="a" r:id="styles"/><si><t>a_x000D_</t></si><numFmts><f numFmtId="1" formatCode="[>5]#,##0.0E+0;# ?/?;d [h]:mm:ss.0"/></numFmts><cellXfs><xf numFmtId="1"/></cellXfs><row r="2"><c r="B2" t="s"><v>0</v></c><c><v>7e3</v></c><c><v>-1.5</v></c><c><v>2.5</v></c></row></workbook>)",
+       R"(<document><num w:numId="1"><lvl w:ilvl="0"><start w:val="4"/><numFmt w:val="upperRoman"/><lvlText w:val="%1."/></lvl></num><tbl><tr><tc><tcPr><gridSpan w:val="2"/></tcPr><p><pPr><numPr><numId w:val="1"/></numPr></pPr><ins><r><t>a</t><footnoteReference w:id="1"/></r></ins></p></tc></tr></tbl></document>)",
+       R"(<presentation show="0"><sldId r:id="styles"/><sp><p><r><t>a</t></r></p></sp><pic/></presentation>)"}) {
+    Require(ReadOffice(ArchiveOf(part)).ok());
+    target.seeds.insert(target.seeds.end(), {part, ArchiveOf(part)});
+  }
+  return target;
+}
+
+}  // namespace decentd::fuzz
