@@ -68,7 +68,7 @@ export class Composer {
       oninput: () => this.changed(),
       onsubmit: (event) => event.preventDefault(),
     }, this.problem, h('div', { class: 'box' }, this.attached.element, this.question,
-      h('div', { class: 'tools' }, iconButton('attach', 'Attach pictures, PDFs or text files', () => chooser.click()),
+      h('div', { class: 'tools' }, iconButton('attach', 'Attach pictures or documents', () => chooser.click()),
         chooser, this.toggle, modelChooser(draft.model ?? 'decent', signal), this.picker.button, this.button),
       this.picker.panel, this.options));
     this.acceptDrops(signal);
