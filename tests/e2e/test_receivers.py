@@ -1,6 +1,5 @@
 """A text reaches only the model and server that a member had when its round began."""
 
-import json
 import re
 import shlex
 import signal
@@ -31,7 +30,8 @@ class CouncilOfUp(unittest.TestCase):
         home, before = self.home, self.local.requests.count((1, ANSWER))
         self.local.hold(1, ANSWER)
         quiet = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
-        with subprocess.Popen([home.decentctl, *command], env=home.variables, cwd=home.path, **quiet) as asking:
+        command = [home.decentctl, *command]
+        with subprocess.Popen(command, env=home.variables, cwd=home.path, **quiet) as asking:
             try:
                 wait_until(lambda: self.local.requests.count((1, ANSWER)) > before, "bob is asked")
             finally:
@@ -105,7 +105,7 @@ class CouncilOfUp(unittest.TestCase):
             # The error comes from a library, which knows no flags.
             error = home.run("explain", "0123abcd", *flags, expect=None, **elsewhere).stderr
             advice = shlex.split(re.search(r"'decentctl (.*)'", error)[1])
-            self.assertEqual(json.loads(home.run(*advice, "--json", **elsewhere).stdout)["rounds"], [])
+            self.assertEqual(home.json(*advice, **elsewhere)["rounds"], [])
         node = "--dir", home.council / "nodes/node2"
         error = home.run("roster", "approve", "0123", *node, expect=None, **elsewhere).stderr
         self.assertIn(f"decentctl status --dir {shlex.quote(str(home.council))}", error)

@@ -61,7 +61,8 @@ class Founding(unittest.TestCase):
             file = member.home / "roster.yaml"
             member.run(*join, expect=CONFIGURATION)
             member.run(*join, "--json", expect=CONFIGURATION)
-            for how, keys in (("2>/dev/null", ""), ("", "\n"), ("--json", "no\n"), ("| tee out", "\x04"), ("| tee out", "yes\n")):
+            refusals = ("2>/dev/null", ""), ("", "\n"), ("--json", "no\n"), ("| tee out", "\x04")
+            for how, keys in *refusals, ("| tee out", "yes\n"):
                 command = ["sh", "-c", f'"$@" {how}', "sh", program("decentctl"), *join]
                 with Terminal(command, member.variables, member.home) as terminal:
                     if keys:
@@ -72,7 +73,8 @@ class Founding(unittest.TestCase):
 
     def test_a_roster_that_needs_each_judge_promises_no_short_wait(self):
         patience = re.compile(r"silent.* by \d")
-        self.assertNotRegex(self.hub.run("roster", "show", "--roster", "unsafe.yaml").stdout, patience)
+        shown = self.hub.run("roster", "show", "--roster", "unsafe.yaml").stdout
+        self.assertNotRegex(shown, patience)
         self.bob.run("join", "--no-start", *self.cards)
         self.assertRegex(self.bob.run("roster", "show").stdout, patience)
 
@@ -107,7 +109,8 @@ class Founding(unittest.TestCase):
 
     def test_marks_and_other_scripts_are_other_text(self):
         for reply in ("> {}", "~~{}~~", "{} 👎", "не используйте {}"):
-            self.alice.run("join", "--no-start", "--yes", reply.format(self.line), expect=CONFIGURATION)
+            text = reply.format(self.line)
+            self.alice.run("join", "--no-start", "--yes", text, expect=CONFIGURATION)
         self.alice.run("join", "--no-start", "--yes", f"`{self.line[:50]}\n{self.line[50:]}`\n")
 
     def test_a_line_changes_no_address_of_a_card_and_no_file_that_mentions_it(self):

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "nlohmann/json.hpp"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -101,8 +102,8 @@ std::string Conclusion(const Report& report) {
                    fallen == std::vector<std::string>{"1"} ? " faulty node" : " faulty nodes",
                    ", although the roster tolerates this number.\n");
   if (!Stood(report.counts.front())) {
-    return text + "Rounds without faulty nodes failed too. Test the models first: decentctl doctor "
-                  "--deep\n";
+    return text + "Rounds without faulty nodes failed too. Test the models first: " +
+           Advised("doctor --deep") + "\n";
   }
   if (EndedWithinLimit(report, RoundEnd::kSplit)) {
     return text +
