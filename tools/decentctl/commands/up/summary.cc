@@ -80,6 +80,7 @@ std::string WeightsOf(const NodeConfig& config) {
   while (first != parts.begin() && IsCommonName(*first)) --first;
   parts.erase(parts.begin(), first);
   std::string name = Join(parts, "/");
+  if (name.ends_with(":latest")) name.erase(name.rfind(':'));
   // The last colon begins an empty tag, so that the port does not count as one.
   return name == "default" && !servers.empty() ? servers.front()->url + ":" : name;
 }
