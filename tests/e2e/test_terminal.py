@@ -76,6 +76,10 @@ class WithCouncil(unittest.TestCase):
         line = line.replace("\n   ", " · ")
         return re.sub(rf"^{LINE}(#\w+ · )?", "", line).split(" · ")
 
+    def count_lines(self, shown):
+        """The line below the answer can continue in an indented row."""
+        return sum(not line.startswith("   ") for line in shown.lines)
+
     def follow_up(self, question, *options):
         """The contents of the conversation that the council signs."""
         report = self.home.json("ask", "-c", question, *options)
@@ -83,9 +87,9 @@ class WithCouncil(unittest.TestCase):
 
     def test_an_answer_has_one_line_and_the_progress_disappears(self):
         self.answer("Canberra.")
-        shown = self.ask("The capital?", columns=100)
+        shown = self.ask("The capital?")
         self.assertEqual(shown.lines[:2], ["  Canberra.", ""])
-        self.assertEqual(len(shown.lines), 3)
+        self.assertEqual(self.count_lines(shown), 3)
         self.assertIn("fake-2", shown.raw.partition("Canberra")[0])
         model, agreement, cost, proof = self.parts(shown)
         self.assertRegex(model, r"^fake-\d$")
@@ -93,8 +97,8 @@ class WithCouncil(unittest.TestCase):
         total = self.home.json("rounds", "show")["usage"]["total_tokens"]
         self.assertEqual((cost, proof), (f"{total:,} tokens", "signatures ok"))
         for variables in {"NO_COLOR": "1"}, {"TERM": "dumb"}:
-            plain = self.ask("The capital?", columns=100, **variables)
-            self.assertEqual(len(plain.lines), 3)
+            plain = self.ask("The capital?", **variables)
+            self.assertEqual(self.count_lines(plain), 3)
             self.assertNotIn("\x1b[0m", plain.raw)
         self.assertNotIn("\x1b", plain.raw)
 
@@ -291,7 +295,7 @@ class WithCouncil(unittest.TestCase):
         self.assertIn(file.name, self.home.run("ask", "-c", "And?", expect=ERROR).stderr)
         self.home.run("ask", "Anew?")
         self.assertEqual(self.follow_up("And?")[0], "Anew?")
-        self.assertEqual(len(self.ask("Q?", columns=100, XDG_STATE_HOME=str(file)).lines), 3)
+        self.assertEqual(self.count_lines(self.ask("Q?", XDG_STATE_HOME=str(file))), 3)
         done = self.home.run("ask", "-c", "And?", XDG_STATE_HOME=str(file), expect=NOT_FOUND)
         self.assertIn("XDG_STATE_HOME", done.stderr)
 
