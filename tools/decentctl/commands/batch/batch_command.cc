@@ -1,8 +1,4 @@
 // decentctl batch: asks one question about each row of a table, and writes the table with answers.
-#include <cerrno>
-#include <cstdio>
-#include <filesystem>
-#include <fstream>
 #include <memory>
 #include <sstream>
 #include <utility>
@@ -50,21 +46,6 @@ absl::Status ReadBatchFlags(BatchOptions& options) {
   return ReadRequestFlags(options);
 }
 
-// Like ReplaceFile, without holding the content in memory. The next run repeats a lost write.
-absl::Status ReplaceOutput(const Context& context, const std::string& path, const Labelling& job) {
-  const std::string partial = path + ".partial";
-  std::ofstream file(partial, std::ios::binary);
-  std::error_code error;
-  const std::filesystem::file_status old = std::filesystem::status(path, error);
-  if (!error) std::filesystem::permissions(partial, old.permissions(), error);
-  absl::Status written = job.WriteTo(context, file);
-  if (written.ok() && std::rename(partial.c_str(), path.c_str()) != 0) {
-    written = absl::ErrnoToStatus(errno, "cannot replace " + path);
-  }
-  if (!written.ok()) std::filesystem::remove(partial, error);
-  return written;
-}
-
 absl::Status WriteOutput(const Context& context, const std::string& path, const Labelling& job) {
   if (path.empty() && context.screen.terminal) {
     std::ostringstream text;
@@ -72,8 +53,8 @@ absl::Status WriteOutput(const Context& context, const std::string& path, const 
     context.out << PrintableText(text.str());
     return written;
   }
-  return path.empty() ? job.WriteTo(context, context.out)
-                      : ReplaceOutput(context, TargetOf(path), job);
+  const auto write = [&](std::ostream& out) { return job.WriteTo(context, out); };
+  return path.empty() ? write(context.out) : ReplaceFile(path, write);
 }
 
 void PrintTotals(const Context& context, const BatchOptions& options, LabelTotals totals,
