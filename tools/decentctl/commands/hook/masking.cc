@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::string_view kMarkStart = "[secret:";
 constexpr size_t kMarkDigits = 8;
+constexpr size_t kMinCodeBytes = 6;       // such as a one-time password
 constexpr size_t kMinSecretBytes = 8;     // a shorter one would also occur by chance
 constexpr size_t kMinRandomBytes = 20;    // of a value whose name does not suggest a secret
 constexpr size_t kMaxSecretBytes = 8192;  // longer values are pictures and archives
@@ -273,12 +274,21 @@ std::string Masker::MaskedResult(std::string_view text) {
     const std::string marks = MarksIn(value);
     Append(masked, std::string_view(copied, value.data()), marks.empty() ? MarkOf(value) : marks);
     copied = value.data() + value.size();
-    if (value.size() < kMinSecretBytes || IsOrdinaryWord(value)) continue;
+    const std::string_view bare = value.substr(0, value.find_last_not_of(".,;") + 1);
+    if (bare.size() < kMinCodeBytes || IsOrdinaryWord(bare)) continue;
+    if (marks.empty()) named_.emplace(MarkOf(value), bare);
+    if (value.size() < kMinSecretBytes) continue;
     Secrets& secrets = re2::RE2::FullMatch(PieceOf(value), *kInert) ? known_ : only_in_results_;
     secrets[std::string(value.substr(0, kMinSecretBytes))].emplace(value);
   }
   masked.append(copied, text.data() + text.size());
   return Without(only_in_results_, Without(known_, masked, /*shows_hosts=*/false), false);
+}
+
+std::string Masker::MarksShownBy(std::string_view call) const {
+  std::string marks;
+  for (const auto& [mark, value] : named_) marks += ContainsAny(call, {value}) ? mark : "";
+  return marks;
 }
 
 std::string Masker::MarksIn(std::string_view text) const {

@@ -4,6 +4,7 @@
 // syntax, nor words, nor the name of a host, so secrets that look like those remain visible.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -31,6 +32,10 @@ class Masker {
   // Only the marks that Masked would write, by which judges recognise the text's secrets in a call.
   std::string MarksIn(std::string_view text) const;
 
+  // The marks of the values in results that a masked call still shows, because they look like
+  // names.
+  std::string MarksShownBy(std::string_view call) const;
+
  private:
   using Secrets = std::unordered_map<std::string, std::set<std::string>>;  // by their beginnings
 
@@ -41,6 +46,7 @@ class Masker {
 
   std::string key_;
   Secrets known_, only_in_results_;
+  std::map<std::string, std::string> named_;  // the values in results, by their marks
 };
 
 }  // namespace decentd::hook

@@ -41,8 +41,10 @@ const re2::LazyRE2 kPasswordPlaces[] = {
                 R"(|ldap.*? -w) ?('[^'\n]*'|"[^"\n]*"|\S+))"),
     BytePattern(R"((?:hooks?\w*/[\w/@-]*/|/bot\d+:)([\w-]{20,}))"),
     BytePattern(R"(user \S+ on .*?>(\S+))"),  // Redis
+    BytePattern(R"((?i:connect(?:ion)?|pdo|mysqli)\((?:[^,\n]*,){2}[ \\]*["']([^"'\n]+))"),
+    BytePattern(R"((?:ConvertTo-SecureString|createUser \S+) (.+))"),  // PowerShell, SNMP
     BytePattern(R"(\w:(\S+) *\| *(?:sudo )?chpasswd)"),
-    BytePattern(R"((?i)(?:auth|login|credentials?)[ =]*\(["'][^,\n]*, *["']([^"'\n]+))"),
+    BytePattern(R"((?i)(?:auth|login|credentials?)[ =]*\([\\"'][^,\n]*,[ \\]*["']([^"'\n]+))"),
     BytePattern(R"((?i)(?:passw|secret|token)[^()\n]*\)\s*VALUES\s*(.+))"),
     BytePattern(R"((\$\w{1,8}\$[\w$./+=,]{20,}))"),  // a hash of crypt(3)
 };

@@ -164,6 +164,12 @@ CallContext ContextOf(const Event& event, const AgentHistory& history, Masker& m
   for (std::string& passage : PassagesAbout(context.call, entries, std::move(shown))) {
     context.messages.push_back(MessageOfEntry(WholeNote(std::move(passage))));
   }
+  std::string calls = context.call;
+  for (size_t i = of_transcripts; i + 1 < entries.size(); ++i) calls += entries[i].text;
+  if (const std::string marks = masker.MarksShownBy(calls); !marks.empty()) {
+    context.messages.push_back(MessageOfEntry(
+        WholeNote("The next call or a listed edit contains the text behind " + marks)));
+  }
   if (!context.has_task) context.messages.front().content += kWithoutTask;
   return context;
 }
