@@ -109,6 +109,25 @@ TEST_F(LoneReplica, ARoundThatIsGivenUpUndecidedEndsForThoseWhoWatchIt) {
   EXPECT_EQ(*archive::ReadTombstone(store_, id_), Tombstone::kGivenUp);
 }
 
+TEST_F(LoneReplica, NoEventFollowsTheLastOne) {
+  Join();
+  std::vector<Vote> none;
+  for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
+    for (int author = 0; author < 4; ++author) none.push_back(vote::Decided{{phase, At(author)}, false});
+  }
+  Step({Votes1(1, 1, none), Votes1(2, 1, none), Votes1(3, 1, none)});
+  std::vector<Input> batch;
+  for (const Statement& statement : said_) {
+    const auto* decision = std::get_if<Decision>(&statement);
+    if (decision == nullptr) continue;
+    for (const int peer : {1, 2}) batch.push_back(From(peer, signed_.Say(peer, *decision)));
+  }
+  ASSERT_EQ(batch.size(), 2u);
+  batch.push_back(From(3, signed_.Answered(3, id_)));
+  Step(std::move(batch));
+  EXPECT_EQ(events_.back().type, RoundEvent::Type::kCertified);
+}
+
 // One frame for all rounds could exceed the maximum size of a frame.
 TEST(LoneReplicaOfMany, OpenRoundsAreAnnouncedInFramesOfAboutAMegabyte) {
   constexpr int kNodes = 40, kRounds = 800;
