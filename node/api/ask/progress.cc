@@ -74,6 +74,8 @@ std::string ProgressLines::OfResult(const RoundReport& report) {
   std::string lines;
   if (const auto merge = MergeOf(report)) Append(lines, merge->text, "\n");
   for (const auto& [judge, points, reason] : report.confidence.objections) {
+    // The question about a held call has these reasons, without any code of approval.
+    if (report.delivery.ending == Delivery::Ending::kWithheld) break;
     Append(lines, judge, " gave it ", static_cast<int>(points), " of 20");
     // Chat programs render Markdown and tags here. As a span of code, the reason stays text.
     const std::string inert =
