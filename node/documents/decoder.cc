@@ -105,6 +105,8 @@ std::string DetectedEncoding(std::string_view bytes) {
   uchardet_data_end(detector);
   const std::string name = LowerCase(uchardet_get_charset(detector));
   uchardet_delete(detector);
+  // This one has common letters in other places, and no characters from 0x80 to 0x9F.
+  if (name == "iso-8859-2" && BytesFrom(0xA0, bytes) == HighBytes(bytes)) return name;
   if (kRelatives.contains(name)) return kRelatives.at(name);
   return ContainsAny(name, {"windows", "gb18030", "euc-jp", "koi8", "ibm866"}) ? name : "";
 }
@@ -113,11 +115,13 @@ std::string DetectedEncoding(std::string_view bytes) {
 // give letters in places where Western languages rarely have them.
 bool LooksGarbled(std::string_view bytes, const std::string& encoding) {
   static const re2::RE2 odd(
-      R"(\p{Ll}[^\P{Lu}A-Z]|[¢-©«¬®¯±³¶¸¹¼-¾÷†‡ˆ‰˜]\p{Ll}|\p{Ll}[¹¿¡‚„]\pL|[\x{FFFD}\p{Co}])"
+      R"(\p{Ll}[^\P{Lu}A-Z]|[¢-©¬®¯±³¶¸¹¼-¾÷†‡ˆ‰˜]\p{Ll}|\pL[¹¿¡”]\p{Ll}|\pL[‚„]|[\x{FFFD}\p{Co}])"
       R"(|[þð]|[ìùº]\p{Ll})");
   const std::optional<Converted> read = Iconv(bytes, encoding);
   if (!read) return true;
-  size_t found = 0;
+  // FromWindows1252 turns each byte without a character into a question mark.
+  auto found =
+      static_cast<size_t>(std::ranges::count(read->text, '?') - std::ranges::count(bytes, '?'));
   for (re2::StringPiece rest(read->text); re2::RE2::FindAndConsume(&rest, odd);) ++found;
   return 20 * found > HighBytes(bytes);
 }
@@ -138,7 +142,7 @@ std::string CertainEncoding(std::string_view sample) {
   const bool can_be_western = latin && !LooksGarbled(sample, kWestern);
   if (can_be_western && FitsWesternLanguage(sample)) return kWestern;
   const std::string name = DetectedEncoding(sample);
-  const bool names_latin = ContainsAny(name, {"1250", "1252", "1254", "1257", "1258"});
+  const bool names_latin = ContainsAny(name, {"8859", "1250", "1252", "1254", "1257", "1258"});
   // The encodings of DOS and of the Macintosh have their letters below 0xC0.
   if (names_latin && (!latin || (!can_be_western && 4 * BytesFrom(0xC0, sample) < evidence))) {
     return "";
@@ -225,6 +229,7 @@ absl::StatusOr<Document> DecodeAs(std::string_view bytes, const std::string& enc
 absl::StatusOr<Document> DecodeByGuess(std::string_view bytes) {
   constexpr size_t kMaxCutBytes = 3, kMaxBytesByChance = 30;
   const Utf8Census whole(bytes);
+  const bool mostly_utf8 = whole.valid >= 2 * whole.invalid;
   std::string western, sample;
   size_t replaced = 0, in_utf8 = 0, longest_utf8 = 0;
   for (std::string_view rest = bytes; !rest.empty();) {
@@ -232,9 +237,11 @@ absl::StatusOr<Document> DecodeByGuess(std::string_view bytes) {
     rest.remove_prefix(line.size());
     const Utf8Census own(line);
     const bool resembles_utf8 = own.valid > 0 || (own.strays & whole.starts).any();
-    const bool is_cut = whole.valid >= 2 * whole.invalid && resembles_utf8 &&
-                        own.invalid <= kMaxCutBytes + own.valid / 4;
-    if (own.invalid == 0 || is_cut) {
+    // In Windows-1252, a pair such as "ß“" is also one rare character of UTF-8.
+    const bool by_chance = !mostly_utf8 && own.valid == 2 && BytesFrom(0xC6, line) > 0;
+    const bool is_cut =
+        mostly_utf8 && resembles_utf8 && own.invalid <= kMaxCutBytes + own.valid / 4;
+    if ((own.invalid == 0 && !by_chance) || is_cut) {
       western += own.repaired;
       replaced += own.invalid;
       in_utf8 += own.valid;
@@ -246,6 +253,9 @@ absl::StatusOr<Document> DecodeByGuess(std::string_view bytes) {
   }
   if (sample.empty()) return WithReplacements(std::move(western), replaced);
   const std::string name = CertainEncoding(sample);
+  if (name.empty() && mostly_utf8 && whole.invalid <= kMaxCutBytes) {
+    return WithReplacements(whole.repaired, whole.invalid);
+  }
   // In other encodings, short lines are valid UTF-8 by chance, so a mixture cannot be separated.
   const bool is_mixed = 10 * in_utf8 > HighBytes(bytes) || longest_utf8 > kMaxBytesByChance;
   if (name.empty() || (name != kWestern && is_mixed)) return UncertainEncoding(sample);

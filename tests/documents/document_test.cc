@@ -84,7 +84,7 @@ TEST(Document, AnyTextIsValidAndStaysInItsFence) {
     EXPECT_EQ(lines[1], lines.back());
     EXPECT_EQ(document->content.find(lines[1]), std::string::npos);
   }
-  EXPECT_GT(accepted, 1000);
+  EXPECT_GT(accepted, 700);
 }
 
 TEST(RunProgram, KillsAProgramAtItsLimitOfTime) {

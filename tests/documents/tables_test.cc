@@ -94,6 +94,13 @@ TEST(Decoder, ALostByteLeavesTheOtherLinesUnchanged) {
   }
 }
 
+TEST(Decoder, WindowsDiffersFromDosAndFromChanceUtf8) {
+  for (const char* dos : {"H\x84rte", "gr\x81n", "K\x94ln", "caf\x82"}) {
+    EXPECT_TRUE(absl::IsOutOfRange(DecodeText(dos).status())) << dos;
+  }
+  EXPECT_EQ(DecodeText("\x84K\xF6ln\nist gro\xDF\x93").value().content, "„Köln\nist groß“");
+}
+
 nlohmann::json SchemaOf(const std::string& answer) {
   return ParseJson<nlohmann::json>(Concat(
       R"({"properties": {"answer": )", answer,

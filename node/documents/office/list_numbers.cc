@@ -47,11 +47,15 @@ ListNumbers::ListNumbers(Package& package, const Links& links) {
 }
 
 void ListNumbers::AddList(const Element& stored) {
-  const size_t id = stored.Number(":abstractNumId", stored["abstractNumId"].Number(":val"));
+  size_t id = stored.Number(":abstractNumId", stored["abstractNumId"].Number(":val"));
+  if (const Element& style = stored["styleLink"]) lenders_[style.Get(":val")] = id;
+  if (const Element& style = stored["numStyleLink"])
+    borrowers_[id] = OneLine(style.Get(":val"), 255);
+  if (stored.name == "num" && lenders_.contains(borrowers_[id])) id = lenders_[borrowers_[id]];
   List* list = &definitions_[id];
   list->definition = id;
   if (stored.name == "num") list = &(lists_[stored.Number(":numId")] = *list);
-  CheckLimit(definitions_.size() + lists_.size(), kMaxLists, "lists");
+  CheckLimit(definitions_.size() + lists_.size() + lenders_.size(), kMaxLists, "lists");
   for (const Element& child : stored.children) {
     const size_t depth = child.Number(":ilvl", kLevels);
     if (depth >= kLevels) continue;

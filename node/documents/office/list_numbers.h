@@ -41,6 +41,9 @@ class ListNumbers {
   std::map<size_t, List> definitions_, lists_;
   std::map<size_t, Counts> counts_;  // by definition
   std::map<std::string, Style> styles_;
+  // A definition can consist of the name of a style, whose levels are in another definition.
+  std::map<size_t, std::string> borrowers_;
+  std::map<std::string, size_t> lenders_;
 };
 
 }  // namespace decentd::office

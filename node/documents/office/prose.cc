@@ -158,7 +158,10 @@ class Prose {
     if (is("br", "cr")) return "\n";
     if (is("noBreakHyphen")) return "-";
     if (is("sym")) return SymbolText(e);
-    if (is("ffData")) return FormField(e);
+    if (is("ffData")) {
+      has_text = true;
+      return FormField(e);
+    }
     if (is("tr")) return TableRow(e);
     if (is("tbl")) return Inside(e) + "\n";
     if (is("txbxContent")) return Marked("text box", Inside(e));

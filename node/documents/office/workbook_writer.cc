@@ -14,7 +14,7 @@ namespace {
 constexpr char kSchemas[] = "http://schemas.openxmlformats.org/";
 constexpr char kSheetSchema[] = "spreadsheetml/2006/main";
 // The positions in StylesXml.
-constexpr size_t kBodyStyle = 1, kHeaderStyle = 2, kFirstColourStyle = 3;
+constexpr size_t kIdStyle = 0, kBodyStyle = 1, kHeaderStyle = 2, kFirstColourStyle = 3;
 constexpr size_t kMaxCellUnits = 32'767, kMaxColumnWidth = 60;
 
 // Excel counts code units of UTF-16. Returns whether the text was too long.
@@ -81,8 +81,11 @@ absl::StatusOr<std::string> SheetXml(const NewSheet& table,
         warnings.push_back({"cut_cells", Concat("has cells that are cut to ", kMaxCellUnits,
                                                 " characters, first in row ", row)});
       }
-      widths[column] = std::max(widths[column], std::min(text.size(), kMaxColumnWidth));
-      size_t style = row == 1 ? kHeaderStyle : kBodyStyle;
+      // A long id would push the columns behind it off the screen.
+      const bool is_id =
+          text.size() > kMaxColumnWidth && text.find_first_not_of("0123456789abcdef") == text.npos;
+      if (!is_id) widths[column] = std::max(widths[column], std::min(text.size(), kMaxColumnWidth));
+      size_t style = row == 1 ? kHeaderStyle : is_id ? kIdStyle : kBodyStyle;
       if (column == table.coloured_column && table.colours.contains(text)) {
         style = kFirstColourStyle + std::distance(table.colours.begin(), table.colours.find(text));
       }
