@@ -127,19 +127,23 @@ class Up(unittest.TestCase):
         home, server = self.home, self.home.servers[0]
 
         def use(node):
-            return home.up(f"fake@{server.url_of(node)}", "--no-test")["roster_epoch"]
+            """Alice keeps her model."""
+            models = f"fake@{server.url_of(0)}", f"other-{node}@{server.url_of(1)}"
+            return home.up(*models, "--no-test")["roster_epoch"]
 
-        for node in (0, 2, 3):
-            server.hold(node, ANSWER)
+        ask = "ask", "Open?", "--members", "alice", "--timeout", "1s"
+        server.hold(0, ANSWER)
         use(0)
-        home.run("ask", "Open?", "--timeout", "1s", "--id-file", "id", expect=3)
+        home.run(*ask, "--id-file", "id", expect=3)
         server.wait_for_held(0, ANSWER)
         use(1)
+        server.release()
         show = ("rounds", "show", (home.path / "id").read_text().strip())
         wait_until(lambda: home.run(*show, expect=None).returncode == 0, "the round is decided")
         use(2)
-        home.run("ask", "Still open?", "--timeout", "1s", expect=3)
-        server.wait_for_held(2, ANSWER)
+        server.hold(0, ANSWER)
+        home.run(*ask, expect=3)
+        server.wait_for_held(0, ANSWER)
         self.assertEqual([use(3), use(4)], [4, 5])
         home.run(*show)
 
