@@ -2,7 +2,6 @@
 
 import re
 import shlex
-import signal
 import subprocess
 import unittest
 
@@ -26,7 +25,7 @@ class CouncilOfUp(unittest.TestCase):
         return self.home.run("up", *models, "--no-test", "--port-base", self.home.base, *options)
 
     def interrupt(self, *command):
-        """Presses Ctrl-C while the local model has the text."""
+        """Kills the client while the local model has the text, so that the round stays open."""
         home, before = self.home, self.local.requests.count((1, ANSWER))
         self.local.hold(1, ANSWER)
         quiet = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
@@ -35,7 +34,7 @@ class CouncilOfUp(unittest.TestCase):
             try:
                 wait_until(lambda: self.local.requests.count((1, ANSWER)) > before, "bob is asked")
             finally:
-                asking.send_signal(signal.SIGINT)
+                asking.kill()
             asking.wait(PATIENCE_SECONDS)
 
     def wait_for_all_rounds(self):
