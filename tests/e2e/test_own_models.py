@@ -215,6 +215,7 @@ class Plans(unittest.TestCase):
         table = ["rows.csv", "--prompt", "{question}", "--out", "out.csv"]
         done = home.run("batch", *table, "--max-cost-usd", "0.01")
         self.assertRegex(done.stderr, "(?s)credits.*--max-cost-usd.*alice")
+        self.assertIn("in your plan", home.run("ask", "Why?", "--estimate").stderr)
         for report in done.stdout + done.stderr, home.run("members").stdout:
             self.assertIn("in your plan", report)
             self.assertNotIn("$0", report)

@@ -175,10 +175,10 @@ class Spreadsheets(unittest.TestCase):
         lot = random.Random(1)
         self.models.reply = lambda node, row: "A long essay. " * 200
         decentctl("ask", "Row 0", "--wait-for-all", *self.cluster.at())
-        for words, options, reply in (
-            (10, LABELS, lambda node, row: "bug"),
-            (2000, LABELS, lambda node, row: ["bug", "other"][node % 2]),
-            (100, PROMPT, lambda node, row: f"Summary {node}. " * 20),
+        for near, words, options, reply in (
+            ("low", 10, LABELS, lambda node, row: "bug"),
+            ("high", 2000, LABELS, lambda node, row: ["bug", "other"][node % 2]),
+            ("usual", 100, PROMPT, lambda node, row: f"Summary {node}. " * 20),
         ):
             rows = (f"Row {i}" + " word" * lot.randint(1, words) for i in range(3))
             self.file.write_text("\n".join(["text", *rows]))
@@ -188,7 +188,7 @@ class Spreadsheets(unittest.TestCase):
             for unit, value in spent.items():
                 low, high = estimate["low"][unit], estimate["high"][unit]
                 self.assertTrue(low <= value <= high, (spent, estimate))
-                self.assertLess(min(value / low, high / value), 3, (spent, estimate))
+                self.assertTrue(1 / 3 < estimate.get(near, estimate)[unit] / value < 3, spent)
 
 
 if __name__ == "__main__":

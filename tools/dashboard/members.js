@@ -41,7 +41,8 @@ const ROUNDS = {
 const COST = {
   key: 'cost', label: 'Cost', numeric: true, value: (sum) => (hasCost(sum) ? sum.cost_usd : null),
   cell: (sum) => [
-    costInWords(sum.cost_usd, sum.unpriced_calls === 0, [sum.model]) ?? h('span', { class: 'faint' }, UNKNOWN),
+    costInWords(sum.cost_usd, sum.unpriced_calls === 0, sum.models ?? [sum.model]) ??
+      h('span', { class: 'faint' }, UNKNOWN),
     tokens(sum) === 0 ? null : hint(unbroken(`for ${short(tokens(sum))} tokens`)),
   ],
 };
@@ -88,7 +89,7 @@ function saveCsv(days) {
   setTimeout(() => URL.revokeObjectURL(url), 60_000);
 }
 
-function daysSection(days) {
+function daysSection({ days, data }) {
   if (days.length === 0) return null;
   const table = new Table({
     caption: 'Tokens and cost by day', hideCaption: true, rowKey: (sum) => sum.day,
@@ -98,7 +99,7 @@ function daysSection(days) {
     ],
     sort: { key: 'day', descending: true },
   });
-  table.update(byDay(days));
+  table.update(byDay(days, data));
   return section('Cost by day', h('p', { class: 'hint' }, 'All members, for the last 30 days in UTC.'),
     table.element,
     h('button', { type: 'button', onclick: () => saveCsv(days) }, 'Download as CSV'));
@@ -136,7 +137,7 @@ export async function render(main, { signal }) {
     table.element.hidden = empty;
     fill(details, empty ? null
       : [section('The columns', definitions(reply.definitions), h('p', { class: 'hint' }, HOW_TO_READ)),
-        daysSection(reply.days)]);
+        daysSection(reply)]);
     return !reply.complete;
   }, PAUSE_MS, signal);
 }

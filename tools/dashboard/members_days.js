@@ -6,16 +6,18 @@ export const utcDay = (unixMs) => new Date(unixMs).toISOString().slice(0, 10);
 export const hasCost = (sum) =>
   sum.cost_usd !== null && (sum.cost_usd > 0 || sum.unpriced_calls === 0);
 
-/** The sum of all members for each day. */
-export function byDay(days) {
+/** The sum of all members for each day. `rows` name the models that can have contributed. */
+export function byDay(days, rows = []) {
   const sums = new Map();
   for (const one of days) {
     const day = utcDay(one.day_unix_ms);
     const sum = sums.get(day) ??
-      { day, prompt_tokens: 0, completion_tokens: 0, unpriced_calls: 0, cost_usd: null };
+      { day, prompt_tokens: 0, completion_tokens: 0, unpriced_calls: 0, cost_usd: null, models: [] };
     for (const key of ['prompt_tokens', 'completion_tokens', 'unpriced_calls', 'cost_usd']) {
       if (one[key] !== null) sum[key] = (sum[key] ?? 0) + one[key];
     }
+    const used = rows.filter((row) => row.member === one.member && row.last_round_unix_ms >= one.day_unix_ms);
+    sum.models.push(...used.map((row) => row.model));
     sums.set(day, sum);
   }
   return [...sums.values()];

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "node/council/cost.h"
 #include "node/council/unpriced.h"
+#include "node/proof/bill.h"
 #include "node/report/json.h"
 #include "node/codec/peer_codec.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -19,7 +20,7 @@ namespace decentd {
 namespace {
 
 void PrintEstimates(const Context& context, const AskOptions& options,
-                    const std::vector<CostEstimate>& estimates) {
+                    const std::vector<CostEstimate>& estimates, bool has_plan) {
   if (options.json) {
     Json list = Json::array();
     for (const CostEstimate& estimate : estimates) list.push_back(ToJson(estimate));
@@ -29,11 +30,15 @@ void PrintEstimates(const Context& context, const AskOptions& options,
   using Align = TextTable::Align;
   TextTable table({{"MEMBERS"}, {"TOKENS", Align::kRight}, {"USD", Align::kRight}});
   for (const auto& [committee, cost] : estimates) {
+    const bool only_plan = has_plan && cost.usd == 0 && context.screen.terminal;
     table.Add({committee == 0 ? "all" : absl::StrCat(committee),
                cost.total_tokens ? absl::StrFormat("%.0f", *cost.total_tokens) : "unknown",
-               cost.usd ? absl::StrFormat("%.6f", *cost.usd) : "unknown"});
+               only_plan  ? "in your plan"
+               : cost.usd ? absl::StrFormat("%.6f", *cost.usd)
+                          : "unknown"});
   }
   context.out << table.ToString();
+  if (has_plan) context.err << kOmitsPlan;
 }
 
 void AddEstimates(const std::vector<CostEstimate>& more, std::vector<CostEstimate>& sum) {
@@ -45,6 +50,14 @@ void AddEstimates(const std::vector<CostEstimate>& more, std::vector<CostEstimat
 }
 
 }  // namespace
+
+bool HasPlan(const Roster& roster) {
+  bool found = false;
+  roster.panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
+    found |= IsPlanModel(roster.node(member).model_family);
+  });
+  return found;
+}
 
 std::string IsLimit(const std::string& text) {
   double value = 0;
@@ -86,7 +99,8 @@ std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOption
   });
   if (!estimates.ok()) return FailOfCouncil(estimates.status(), context);
   if (options.estimate) {
-    PrintEstimates(context, options, estimates->value);
+    PrintEstimates(context, options, estimates->value,
+                   setup.roster && HasPlan(setup.roster->Chosen(query.members)));
     return ExitCode::kOk;
   }
   const uint32_t wanted = query.committee;

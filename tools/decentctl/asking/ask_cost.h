@@ -32,4 +32,9 @@ void WarnOfNodes(const Context& context, const std::set<std::string>& warnings);
 // Warns if --max-cost-usd has missed a part of the result's cost.
 void WarnOfUnpriced(const Context& context, const AskOptions& options, const InquiryResult& result);
 
+// Whether a member answers with the plan of an agent. Estimates count its calls as 0.
+bool HasPlan(const Roster& roster);
+inline constexpr char kOmitsPlan[] =
+    "This omits the calls in your plan, which can bill usage credits.\n";
+
 }  // namespace decentd

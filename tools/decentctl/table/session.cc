@@ -47,11 +47,11 @@ Json TotalAsJson(const Cost& each, size_t questions) {
           {"cost_usd", each.usd ? Json(count * *each.usd) : Json()}};
 }
 
-std::string TotalInWords(const Cost& each, size_t questions) {
+std::string TotalInWords(const Cost& each, size_t questions, bool has_plan) {
   const auto count = static_cast<double>(questions);
-  return absl::StrFormat(
-      "%.0f tokens, %s", count * *each.total_tokens,
-      each.usd ? absl::StrFormat("%.4f USD", count * *each.usd) : "price unknown");
+  const std::string tokens = absl::StrFormat("%.0f tokens, ", count * *each.total_tokens);
+  if (has_plan && each.usd == 0) return tokens + "in your plan";
+  return tokens + (each.usd ? absl::StrFormat("%.4f USD", count * *each.usd) : "price unknown");
 }
 
 // Returns the expected cost of one round.
@@ -86,19 +86,16 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
     return each;
   }
   if (options.quiet && !options.estimate) return each;
+  const bool has_plan = HasPlan(roster);
   std::ostream& out = options.estimate ? context.out : context.err;
   out << FormatCount(count, "question") << " to ask, " << run.stored() << " stored in "
       << options.state << ".\nExpected: " << calls << " model calls, "
-      << TotalInWords(range.usual, count) << ".\n  "
+      << TotalInWords(range.usual, count, has_plan) << ".\n  "
       << (options.base.judges_optional ? "If all agree:      " : "With short answers: ")
-      << TotalInWords(range.low, count) << ".\n  "
+      << TotalInWords(range.low, count, has_plan) << ".\n  "
       << (options.base.judges_optional ? "If all are judged: " : "With long answers:  ")
-      << TotalInWords(range.high, count) << "." << std::endl;
-  bool has_plan = false;
-  roster.panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
-    has_plan |= IsPlanModel(roster.node(member).model_family);
-  });
-  if (has_plan) out << "This omits the calls in your plan, which can bill usage credits.\n";
+      << TotalInWords(range.high, count, has_plan) << "." << std::endl;
+  if (has_plan) out << kOmitsPlan;
   return each;
 }
 
