@@ -48,7 +48,7 @@ def score(points=0, claim=0, reason="", misplaced=False):
 def random_review(rng):
     """Honest judges err in a tenth of the findings. Member 0 floods, and judges at will."""
     council = Council(rng.choice([1, 3, 3, 4, 4, 7]), MEMBERS_FIRST, 6, other_tools=REVIEW)
-    faults = [rng.choices(range(5), k=rng.choice([0, 3, 5 if i else 20])) for i in range(council.n)]
+    faults = [rng.choices(range(5), k=rng.choice([0, 3, 6, 8 if i else 20])) for i in range(council.n)]
 
     def words():
         return "".join(rng.choices(PIECES, k=rng.randint(1, 12)))
@@ -65,7 +65,7 @@ def random_review(rng):
             score(rng.randrange(21), rng.randrange(4), words(), rng.random() < 0.7)
             if member == 0 or rng.random() < 0.1
             else score([14, 5, 6, 15, 20][fault], fault)
-            for fault in faults[author] + [0] * (rng.random() < 0.02)
+            for fault in faults[author][rng.random() < 0.02 :]
         ]
         return entry(20, partial=rng.random() < 0.02, more=b"".join(scores))
 
@@ -117,6 +117,8 @@ class Verifiers(VerifierTest):
 
 
 class Chat(ChatTest):
+    version = None
+
     @classmethod
     def make_models(cls):
         return Finders()
