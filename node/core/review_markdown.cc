@@ -93,7 +93,7 @@ std::string FindingMarkdown(const ListedFinding& finding) {
   // Some programs end a line at these, and a span of code with it.
   for (const std::string_view separator : {"\u2028", "\u2029"}) {
     for (size_t at = 0; (at = out.find(separator, at)) != out.npos;)
-      out.replace(at, separator.size(), " ");
+      out.replace(at, separator.size(), 1, ' ');
   }
   return out;
 }
