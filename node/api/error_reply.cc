@@ -58,6 +58,11 @@ ApiError TransportError(int status, std::string message) {
   return error;
 }
 
+// After 409 or a status from 500, clients would send the regretted question again.
+ApiError CancelledError() {
+  return {.status = 422, .message = "the question was cancelled", .code = "cancelled"};
+}
+
 ApiError TooManyWait() {
   return FromStatus(absl::UnavailableError("the node is overloaded; retry later"));
 }

@@ -38,6 +38,7 @@ ApiError ServerError(int status, std::string code, std::string message);
 ApiError TransportError(int status, std::string message);
 // Too many requests wait for a worker.
 ApiError TooManyWait();
+ApiError CancelledError();  // for the request that waits for a cancelled question
 // Why the node did not take a query, or does not know what it is asked for.
 ApiError FromStatus(const absl::Status& status);
 

@@ -13,6 +13,7 @@ namespace decentd {
 namespace {
 
 ApiError ErrorOfDelivery(const Delivery& delivery, Outcome outcome) {
+  if (outcome == Outcome::kCancelled) return CancelledError();
   switch (delivery.ending) {
     case Delivery::Ending::kTooLong:  // agents then shorten the conversation
       return {.message = delivery.Error(), .code = "context_length_exceeded"};

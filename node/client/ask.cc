@@ -32,7 +32,9 @@ Submission SubmitTo(const CouncilClients& clients, const Envelope& query, bool a
   out.warnings.resize(clients.size());
   const auto submit = [&](size_t i, const std::function<bool()>& cancelled) {
     const bool watched = progress.on_drafts != nullptr && (i == 0 || !all);
-    results[i] = clients[i]->Submit(query, &out.warnings[i], watched, cancelled).status();
+    results[i] = clients[i]
+                     ->Submit(query, &out.warnings[i], watched, cancelled, progress.needs_quorum)
+                     .status();
   };
   if (all && clients.size() > 1) {
     std::vector<std::thread> threads;
@@ -67,6 +69,19 @@ Submission SubmitTo(const CouncilClients& clients, const Envelope& query, bool a
   std::ranges::move(may_have_it, std::back_inserter(out.clients));
   std::ranges::move(others, std::back_inserter(out.clients));
   return out;
+}
+
+// The client waits instead of the nodes, so that one node without a quorum causes no delay.
+Submission SubmitWithQuorum(const Asker& asker, const Envelope& query,
+                            const AskProgress& progress) {
+  const absl::Time latest = absl::Now() + std::min(asker.timeout / 2, absl::Seconds(6));
+  const auto lacks_quorum = [](const auto& refusal) { return absl::IsAborted(refusal.second); };
+  while (true) {
+    Submission submitted = SubmitTo(asker.nodes, query, asker.submit_to_all, progress);
+    if (submitted.taken || std::ranges::none_of(submitted.refusals, lacks_quorum)) return submitted;
+    absl::SleepFor(absl::Milliseconds(500));
+    if (absl::Now() >= latest || progress.cancelled()) return submitted;
+  }
 }
 
 FetchFailure Refusal(const Submission& submitted) {
@@ -110,7 +125,7 @@ absl::StatusOr<Envelope> Asker::Sign(const Query& query) const {
 std::variant<FetchedBundle, FetchFailure> Asker::Ask(const Envelope& query,
                                                      const AskProgress& progress) const {
   const absl::Time deadline = absl::Now() + timeout;
-  const Submission submitted = SubmitTo(nodes, query, submit_to_all, progress);
+  const Submission submitted = SubmitWithQuorum(*this, query, progress);
   // A call from a more lenient node would evade the operator's protection.
   const bool unprotected = std::ranges::any_of(
       submitted.refusals, [](const auto& one) { return DemandsAssurance(one.second); });

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "node/proof/tool_policy.h"
@@ -124,6 +125,7 @@ absl::Status ErrorOf(const HttpResponse& response) {
         if (name == "node_not_voting" || name == "member_unavailable") {
           return absl::StatusCode::kFailedPrecondition;
         }
+        if (name == kNoQuorum) return absl::StatusCode::kAborted;
         if (name == "node_unavailable") return absl::StatusCode::kResourceExhausted;
         return absl::StatusCode::kUnavailable;
       case 408:
@@ -146,8 +148,9 @@ bool DemandsAssurance(const absl::Status& status) {
 absl::StatusOr<RoundId> CouncilClient::Submit(const Envelope& query,
                                               std::vector<std::string>* warnings,
                                               bool for_drafts,
-                                              std::function<bool()> cancelled) const {
-  const std::string path = absl::StrCat("/v1/queries", for_drafts ? kWithDrafts : "");
+                                              std::function<bool()> cancelled, bool waits) const {
+  std::string path = absl::StrCat("/v1/queries", for_drafts ? kWithDrafts : "");
+  if (waits) absl::StrAppend(&path, for_drafts ? "&" : "?", "waits=true");
   types::v1::Envelope body;
   ToProto(query, &body);
   const absl::StatusOr<Json> json = JsonOf(Perform(address_, options_,
@@ -166,6 +169,15 @@ absl::StatusOr<RoundId> CouncilClient::Submit(const Envelope& query,
   const RoundId expected{Sha256(query.body)};
   if (json->value("id", "") == expected.Hex()) return expected;
   return absl::InternalError("the node returned another round than the query's");
+}
+
+absl::StatusOr<RoundSummary> CouncilClient::Cancel(const RoundId& round,
+                                                   const std::string& signature) const {
+  const Json body = {{"signature", OrNull(absl::BytesToHexString(signature))}};
+  const absl::StatusOr<Json> json = JsonOf(Perform(
+      address_, options_, {.method = "POST", .path = PathOf(round, "/cancel"), .body = Dump(body)}));
+  if (!json.ok()) return json.status();
+  return FromJson<RoundSummary>(*json);
 }
 
 absl::StatusOr<RoundSummary> CouncilClient::GetRound(const RoundId& round) const {

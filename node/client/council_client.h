@@ -35,11 +35,15 @@ class CouncilClient {
 
   // Returns when the node has stored the query. Appends the messages of the node's warnings.
   // `for_drafts`: the caller will watch them, so the node streams from its model. `cancelled`: as in
-  // HttpCall.
+  // HttpCall. `waits`: a node without a quorum rejects the query with ABORTED.
   absl::StatusOr<RoundId> Submit(const Envelope& query,
                                  std::vector<std::string>* warnings = nullptr,
                                  bool for_drafts = false,
-                                 std::function<bool()> cancelled = nullptr) const;
+                                 std::function<bool()> cancelled = nullptr,
+                                 bool waits = false) const;
+  // Returns the round when the node has stored the cancellation. `signature` can be empty if the
+  // node has signed the query.
+  absl::StatusOr<RoundSummary> Cancel(const RoundId& round, const std::string& signature) const;
   absl::StatusOr<RoundSummary> GetRound(const RoundId& round) const;
   absl::StatusOr<std::vector<RoundSummary>> ListRounds(size_t limit) const;  // newest first
   absl::StatusOr<std::string> GetBundle(const RoundId& round) const;

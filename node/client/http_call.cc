@@ -41,11 +41,23 @@ struct Receiver {
     response.body.append(data, bytes);
     return bytes;
   }
-
-  static int Poll(void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-    return static_cast<Receiver*>(self)->call.cancelled();
-  }
 };
+
+// curl_easy_perform would notice a cancellation only once in a second.
+CURLcode PerformUnless(CURL* easy, const std::function<bool()>& cancelled) {
+  constexpr int kPollMs = 100;
+  const std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi(curl_multi_init(),
+                                                                    curl_multi_cleanup);
+  curl_multi_add_handle(multi.get(), easy);
+  int count = 0;
+  while (curl_multi_perform(multi.get(), &count) == CURLM_OK && count > 0 && !cancelled()) {
+    curl_multi_poll(multi.get(), nullptr, 0, kPollMs, nullptr);
+  }
+  const CURLMsg* ended = curl_multi_info_read(multi.get(), &count);
+  const CURLcode code = ended != nullptr ? ended->data.result : CURLE_ABORTED_BY_CALLBACK;
+  curl_multi_remove_handle(multi.get(), easy);
+  return code;
+}
 
 void Add(Headers& headers, const std::string& line) {
   curl_slist* longer = curl_slist_append(headers.get(), line.c_str());
@@ -125,15 +137,10 @@ absl::StatusOr<HttpResponse> Perform(const NodeAddress& node, const HttpClientOp
   } else if (const char* file = std::getenv("SSL_CERT_FILE"); file != nullptr && *file != '\0') {
     curl_easy_setopt(easy, CURLOPT_CAINFO, file);
   }
-  if (call.cancelled != nullptr) {
-    curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
-    curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, &Receiver::Poll);
-    curl_easy_setopt(easy, CURLOPT_XFERINFODATA, &receiver);
-  }
   curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error);
   curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, &Receiver::Receive);
   curl_easy_setopt(easy, CURLOPT_WRITEDATA, &receiver);
-  const CURLcode code = curl_easy_perform(easy);
+  const CURLcode code = call.cancelled ? PerformUnless(easy, call.cancelled) : curl_easy_perform(easy);
   if (receiver.too_long) {
     return absl::ResourceExhaustedError(
         absl::StrCat("the node's reply is longer than ", call.max_reply_bytes, " bytes"));

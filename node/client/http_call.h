@@ -12,17 +12,19 @@
 
 namespace decentd {
 
+inline constexpr absl::Duration kCallTimeout = absl::Seconds(5);
+
 struct HttpCall {
   std::string method = "GET";
   std::string path;                       // "/v1/rounds?limit=20"
   std::string body = {};                  // empty = none
   std::string content_type = "application/json";
   std::vector<std::string> headers = {};  // "Name: value"
-  absl::Duration timeout = absl::Seconds(5);
+  absl::Duration timeout = kCallTimeout;
   size_t max_reply_bytes = 64 << 20;
   // If set, receives the body of a successful reply in pieces instead of HttpResponse.
   std::function<void(std::string_view)> on_data = nullptr;
-  // If set, it is called at least once a second, and ends the call by returning true.
+  // If set, it is called about ten times a second, and ends the call by returning true.
   std::function<bool()> cancelled = nullptr;
 };
 

@@ -17,6 +17,18 @@ using Reasons = std::vector<std::pair<std::string, absl::Status>>;
 constexpr absl::Duration kPause = absl::Milliseconds(500);  // after each node has failed once
 constexpr size_t kMaxSearchedRounds = 20'000;
 
+// An obstacle has no proof, so it counts only if each node that knows the round reports one.
+std::optional<FetchFailure> CommonObstacle(const CouncilClients& clients, size_t first,
+                                           const RoundId& round) {
+  const Obstacle obstacle = clients[first]->GetRound(round).value_or(RoundSummary{}).obstacle;
+  if (obstacle.code.empty()) return std::nullopt;
+  for (const auto& client : clients) {
+    const absl::StatusOr<RoundSummary> summary = client->GetRound(round);
+    if (summary.ok() && summary->obstacle.code.empty()) return std::nullopt;
+  }
+  return FetchFailure{FetchFailure::Kind::kObstacle, absl::AbortedError(obstacle.message)};
+}
+
 }  // namespace
 
 std::variant<FetchedBundle, FetchFailure> FetchChecked(
@@ -94,9 +106,17 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
       if (node.ok()) progress.on_status(*node);
       status_due = node.ok() ? absl::Now() + kStatusInterval : absl::InfiniteFuture();
     };
+    absl::Time obstacle_due = status_due;
+    std::optional<FetchFailure> obstacle;
     const auto poll = [&] {
+      if (obstacle || progress.cancelled()) return true;
       if (absl::Now() >= status_due) report_status();
-      return progress.cancelled();
+      // A frozen node must not delay the end of the wait.
+      if (const absl::Time now = absl::Now(); now >= obstacle_due && now + kCallTimeout < deadline) {
+        obstacle = CommonObstacle(clients, current, round);
+        obstacle_due = absl::Now() + kStatusInterval + 10 * (absl::Now() - now);
+      }
+      return obstacle.has_value();
     };
     bool lacks_members = false;
     const auto on_event = [&](const RoundEvent& event) {
@@ -109,6 +129,7 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
         skipped ? absl::UnavailableError("skipped")
                 : client.Watch(round, 0, deadline, on_event, poll, progress.on_drafts);
     if (!status.ok() && progress.cancelled()) continue;
+    if (!status.ok() && obstacle) return *obstacle;
     if (last) failures = 0;
     if (status.ok() && last == RoundEvent::Type::kCertified) {
       if (lacks_members) report_status();

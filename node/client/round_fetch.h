@@ -22,7 +22,7 @@ struct FetchedBundle {
 
 struct FetchFailure {
   enum class Kind {
-    kInvalidProof, kNotThere, kGivenUp, kRefused, kTimedOut, kUnreachable, kCancelled
+    kInvalidProof, kNotThere, kGivenUp, kRefused, kTimedOut, kUnreachable, kCancelled, kObstacle
   };
   Kind kind = Kind::kNotThere;
   absl::Status status;  // lists each node and its problem
@@ -47,8 +47,9 @@ struct AskProgress {
   std::function<void(const NodeStatus&)> on_status{};
   // If set, it receives all drafts of the watched node after each change.
   std::function<void(const ShownDrafts&)> on_drafts{};
-  // Polled about once a second. No further node then gets the question, but its round continues.
+  // Polled as in HttpCall. No further node then gets the question, but its round continues.
   std::function<bool()> cancelled = [] { return false; };
+  bool needs_quorum = false;  // without one, the nodes reject the question
 };
 
 struct AskedWith {

@@ -90,9 +90,10 @@ class ApiKeyReader {
       on_this_line_->min_confidence = std::max(minimum, limits_.min_confidence);
       return minimum ? "" : Concat(name, " must be low, medium or high");
     }
-    if (name == "guard_allows_missing_judges") {
+    if (name == "guard_allows_missing_judges" || name == "cancel_on_disconnect") {
       if (std::string problem = Give(name); !problem.empty()) return problem;
-      on_this_line_->guard_allows_missing_judges = text == "true";
+      (name == "cancel_on_disconnect" ? on_this_line_->cancel_on_disconnect
+                                      : on_this_line_->guard_allows_missing_judges) = text == "true";
       return text == "true" || text == "false" ? "" : Concat(name, " must be true or false");
     }
     for (const NamedLimit& limit : kClientLimits) {

@@ -38,6 +38,7 @@ void ReadApiKeySettings(MapReader& reader, HttpOptions& http) {
 
 void ReadWithholding(MapReader& reader, ClientLimits& limits) {
   reader.Bool("guard_allows_missing_judges", limits.guard_allows_missing_judges, Need::kOptional);
+  reader.Bool("cancel_on_disconnect", limits.cancel_on_disconnect, Need::kOptional);
   std::string choice;
   reader.String("on_withheld", choice, Need::kOptional);
   const std::optional<OnWithheld> parsed = ParseOnWithheld(choice);

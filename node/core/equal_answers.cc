@@ -62,6 +62,10 @@ bool CallsGuardedTool(const ToolOffer& offer, const Answer& answer) {
 bool NeedsNoJudges(const Roster& roster, const Query& query, const AggregateInput& input) {
   if (!query.judges_optional || !query.candidates.empty()) return false;
   if (query.judge_harm || query.parent) return false;
+  // Its own judge would have no other answer to prefer.
+  if (roster.Allows(Feature::kLoneMember) && query.members.size() == 1) {
+    return input.answers.size() == 1 && input.answers.front().calls.empty();
+  }
   if (OffersGuardedTool(query.offer) &&
       std::ranges::any_of(input.answers, &AggregateAnswer::always_judged)) {
     return false;

@@ -146,6 +146,8 @@ std::optional<Step> Inquiry::Next(SharedProof proof) {
   const CheckedBundle& last = *proofs_.emplace_back(std::move(proof));
   open_.reset();
   bill_ += BillOf(last);
+  ended_ = last.verdict.outcome == Outcome::kCancelled;
+  if (ended_) return std::nullopt;
   const Policy* policy = FindPolicy(first_.policy);
   const bool repeats = MayRepeatCall(last);
   if (repeats) rejected_ = proofs_.back();
@@ -181,6 +183,8 @@ bool Inquiry::MayRepeatCall(const CheckedBundle& last) const {
 // If the last step has no answer, an earlier one is better than none. A call needs the agreement
 // for which the council was asked again. A rejection explains more than a failed repetition.
 SharedProof Inquiry::Fallback() const {
+  // Otherwise, cancelling a later round would choose the winner of an earlier one.
+  if (ended_ && proofs_.back()->verdict.outcome == Outcome::kCancelled) return nullptr;
   const auto found = std::find_if(proofs_.rbegin(), proofs_.rend(), [&](const SharedProof& proof) {
     return proof == rejected_ || (HasReply(*proof) && DeliveredAnswer(*proof).tool_calls.empty());
   });

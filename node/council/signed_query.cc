@@ -20,7 +20,6 @@ namespace decentd {
 namespace {
 
 constexpr std::string_view kInstructionsTag = "inst";  // four bytes in big-endian order follow
-constexpr std::string_view kMinimumTag = "minconf";    // one byte with the level follows
 constexpr size_t kMinDraws = 20, kMaxDraws = 1'000, kMaxDrawnBytes = 16u << 20;
 
 // Changes the end of the nonce until the committee has only reachable members.
@@ -54,18 +53,6 @@ uint32_t InstructionBytes(const Query& query) {
   ByteReader nonce(query.nonce);
   if (query.instruction_bytes != 0) return query.instruction_bytes;
   return nonce.Raw(kInstructionsTag.size()) == kInstructionsTag ? nonce.U32() : 0;
-}
-
-std::string NonceWithMinimum(ConfidenceLevel minimum) {
-  return std::string(kMinimumTag) + static_cast<char>(minimum);
-}
-
-std::optional<ConfidenceLevel> MinConfidenceOf(const Query& query) {
-  using enum ConfidenceLevel;
-  for (const ConfidenceLevel level : {kLow, kMedium, kHigh}) {
-    if (query.nonce.starts_with(NonceWithMinimum(level))) return level;
-  }
-  return std::nullopt;
 }
 
 absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const Digest& cluster_id,
@@ -102,6 +89,8 @@ absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const D
     start.U32(instruction_bytes);
   } else if (const auto minimum = MinConfidenceOf(query)) {
     start.Raw(NonceWithMinimum(*minimum));
+  } else if (IsTableRow(query)) {
+    start.Raw(kTableRowMark);
   }
   query.nonce = start.bytes();
   const size_t kept = query.nonce.size();

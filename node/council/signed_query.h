@@ -7,8 +7,8 @@
 
 #include "absl/status/statusor.h"
 #include "crypto/signer.h"
-#include "node/core/confidence.h"
 #include "node/core/message.h"
+#include "node/core/nonce_marks.h"
 #include "node/core/roster.h"
 #include "node/council/council.h"
 
@@ -29,10 +29,5 @@ NodeSet UnreachableIn(const NodeStatus& status, const Roster& roster);
 
 // Query::instruction_bytes. Under older rosters, the nonce carries this number.
 uint32_t InstructionBytes(const Query& query);
-
-// A proof is also a stored response, so it must show that its client had a minimum. The nonce
-// begins with it, which needs no feature of the roster. SignNewQuery keeps this beginning.
-std::string NonceWithMinimum(ConfidenceLevel minimum);
-std::optional<ConfidenceLevel> MinConfidenceOf(const Query& query);
 
 }  // namespace decentd

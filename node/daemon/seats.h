@@ -71,6 +71,8 @@ class Seats final : public Council {
 
   // Council
   void Submit(Verified<Query> query, std::function<void(absl::StatusOr<RoundId>)> done) override;
+  void Cancel(const Digest& cluster_id, const RoundId& round, const std::string& signature,
+              const std::function<void(absl::StatusOr<RoundId>)>& done) override;
   absl::StatusOr<std::unique_ptr<Subscription>> Watch(
       const RoundId& round, uint64_t after_seq,
       std::function<void(const RoundEvent&)> on_event) override;

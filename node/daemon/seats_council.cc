@@ -120,6 +120,15 @@ void Seats::Submit(Verified<Query> query, std::function<void(absl::StatusOr<Roun
       "the question is signed for a roster that accepts no more questions on this node"));
 }
 
+void Seats::Cancel(const Digest& cluster_id, const RoundId& round, const std::string& signature,
+                   const std::function<void(absl::StatusOr<RoundId>)>& done) {
+  for (const AdoptedPtr& one : served()) {
+    if (one->record.roster.cluster_id() != cluster_id) continue;
+    return one->seat->council().Cancel(cluster_id, round, signature, done);
+  }
+  done(round);  // a retired roster has no open round
+}
+
 absl::StatusOr<std::unique_ptr<Subscription>> Seats::Watch(
     const RoundId& round, uint64_t after_seq, std::function<void(const RoundEvent&)> on_event) {
   FirstFound<std::unique_ptr<Subscription>> found;
@@ -211,6 +220,8 @@ NodeStatus Seats::Status() {
   whole.clock_offset_ms = ClockOffsetMs();
   whole.answer_provider = ProviderOfPhase(environment_.config, Phase::kAnswer);
   whole.judge_provider = ProviderOfPhase(environment_.config, Phase::kSheet);
+  const std::lock_guard lock(mutex_);
+  if (!rejection_.ok() || !whole.voting) whole.no_quorum.clear();  // Submit names the deeper cause
   return whole;
 }
 

@@ -90,7 +90,8 @@ struct Metrics::Impl {
 
   Impl() {
     // Prometheus computes rates correctly only if a counter exists before its first increment.
-    for (const char* outcome : {"decided", "too_few_answers", "too_few_sheets", "undecided"}) {
+    for (const char* outcome :
+         {"decided", "too_few_answers", "too_few_sheets", "cancelled", "undecided"}) {
       rounds.Add({{"outcome", outcome}});
     }
     failed_writes.Add({});

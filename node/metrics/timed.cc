@@ -27,6 +27,10 @@ class TimedModels final : public Models {
     inner_.PrepareJudge(std::move(one_answer));
   }
   void Cancel(const RoundId& round) override { inner_.Cancel(round); }
+  void LimitRetries(const RoundId& round, Phase phase) override {
+    inner_.LimitRetries(round, phase);
+  }
+  bool IsQueued(const RoundId& round) override { return inner_.IsQueued(round); }
   ModelErrors errors() const override { return inner_.errors(); }
 
  private:

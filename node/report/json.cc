@@ -189,6 +189,10 @@ void Fields(Io& io, RoundSummary& round) {
   io("workers", round.workers);
   io("evaluators", round.evaluators);
   io("waiting_for", round.waiting_for);
+  io("cancelled", round.cancelled);
+  io("queued", round.queued);
+  io.Nested("obstacle", "code", round.obstacle.code);
+  io.Nested("obstacle", "message", round.obstacle.message);
   io("bundle_bytes", round.bundle_bytes);
   io("cluster_id", round.cluster_id);
   io("roster_epoch", round.epoch);

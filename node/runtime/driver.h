@@ -73,6 +73,8 @@ class Driver final : public LinkReceiver, public Council {
 
   // Council
   void Submit(Verified<Query> query, std::function<void(absl::StatusOr<RoundId>)> done) override;
+  void Cancel(const Digest& cluster_id, const RoundId& round, const std::string& signature,
+              const std::function<void(absl::StatusOr<RoundId>)>& done) override;
   absl::StatusOr<std::unique_ptr<Subscription>> Watch(
       const RoundId& round, uint64_t after_seq,
       std::function<void(const RoundEvent&)> on_event) override;
@@ -107,6 +109,9 @@ class Driver final : public LinkReceiver, public Council {
   bool WriteUntilDurable(const WriteBatch& writes);
   bool WaitForDisk(bool may_recover);
   void SetDiskProblem(std::string problem);  // empty: none
+
+  // driver_council.cc. Returns 0 if the node accepts no request, after calling `done`.
+  uint64_t TicketFor(std::function<void(absl::StatusOr<RoundId>)> done);
 
   // driver_inputs.cc
   void Push(std::optional<NodeIndex> from, std::vector<Input> inputs, size_t bytes);

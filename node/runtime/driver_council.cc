@@ -13,7 +13,7 @@ constexpr std::chrono::seconds kMaxTurn{5};
 
 }  // namespace
 
-void Driver::Submit(Verified<Query> query, std::function<void(absl::StatusOr<RoundId>)> done) {
+uint64_t Driver::TicketFor(std::function<void(absl::StatusOr<RoundId>)> done) {
   uint64_t ticket = 0;
   std::string problem;
   {
@@ -24,8 +24,19 @@ void Driver::Submit(Verified<Query> query, std::function<void(absl::StatusOr<Rou
       submissions_.emplace(ticket, std::move(done));
     }
   }
-  if (!problem.empty()) return done(absl::UnavailableError(problem));
-  Push(std::nullopt, {input::Submit{std::move(query), ticket}}, 0);
+  if (!problem.empty()) done(absl::UnavailableError(problem));
+  return ticket;
+}
+
+void Driver::Submit(Verified<Query> query, std::function<void(absl::StatusOr<RoundId>)> done) {
+  const uint64_t ticket = TicketFor(std::move(done));
+  if (ticket != 0) Push(std::nullopt, {input::Submit{std::move(query), ticket}}, 0);
+}
+
+void Driver::Cancel(const Digest& /*cluster_id*/, const RoundId& round, const std::string& signature,
+                    const std::function<void(absl::StatusOr<RoundId>)>& done) {
+  const uint64_t ticket = TicketFor(done);
+  if (ticket != 0) Push(std::nullopt, {input::Cancel{round, signature, ticket}}, 0);
 }
 
 absl::StatusOr<std::unique_ptr<Subscription>> Driver::Watch(
@@ -44,7 +55,11 @@ absl::StatusOr<RoundSummary> Driver::GetRound(const RoundId& round) {
   if (!absl::IsNotFound(over.status())) return over;
   const auto now = snapshot();
   const auto open = std::ranges::find(now->open, round, &RoundSummary::id);
-  if (open != now->open.end()) return *open;
+  if (open != now->open.end()) {
+    RoundSummary summary = *open;
+    summary.queued = models_.IsQueued(round);
+    return summary;
+  }
   return records::Get(source, round);  // the round may have ended between the two reads
 }
 

@@ -86,6 +86,8 @@ void Driver::Call(ModelCall& call) {
                         });
         } else if constexpr (std::is_same_v<T, action::PrepareJudge>) {
           models_.PrepareJudge(std::move(a.request));
+        } else if constexpr (std::is_same_v<T, action::LimitRetries>) {
+          models_.LimitRetries(a.round, a.phase);
         } else {
           static_assert(std::is_same_v<T, action::CancelModels>);
           models_.Cancel(a.round);

@@ -84,6 +84,13 @@ void FrameReader::ReadEnvelopes(NodeIndex peer, const peer::v1::Envelopes& envel
     out.bytes += envelopes.health().ByteSizeLong();
     out.inputs.push_back(input::PeerHealth{peer, ReadHealth(envelopes.health())});
   }
+  if (envelopes.has_cancellation()) {
+    const std::optional<Digest> round = Digest::FromBytes(envelopes.cancelled_round());
+    const std::optional<Cancellation> plain = FromProto(envelopes.cancellation());
+    const auto valid = round && plain ? verifier_.VerifyCancellation({*round}, *plain) : std::nullopt;
+    out.inputs.push_back(valid ? Input(input::PeerCancellation{peer, *valid})
+                               : input::Fault{peer, FaultKind::kBadSignature});
+  }
   size_t faults = 0;
   for (const types::v1::Envelope& proto : envelopes.envelopes()) {
     if (faults == kMaxFaultsInFrame) return;

@@ -10,6 +10,7 @@
 #include "node/runtime/database/journal.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/texts.h"
+#include "node/runtime/prospects.h"
 
 namespace decentd {
 namespace {
@@ -39,6 +40,7 @@ Replica::Replica(const Roster& roster, const Options& options, const Signer& sig
       now_(now) {
   // The timers that the replay sets run from now on.
   timers_.Advance(now.monotonic_ms, false);
+  linking_until_ms_ = now.monotonic_ms + kLinkingAfterStartMs;
 }
 
 Output Replica::Process(std::vector<Input> inputs, Now now) {
@@ -54,6 +56,7 @@ Output Replica::Process(std::vector<Input> inputs, Now now) {
   }
   UpdateUnlinked();
   FireTimers();
+  if (now.monotonic_ms >= reachability_.next_tick_ms()) InspectRounds();
   SendHeartbeat();
   for (const auto& [id, open] : rounds_) {
     if (open.flush_by_ms && *open.flush_by_ms <= now.monotonic_ms) touched_.insert(id);
@@ -71,6 +74,9 @@ Output Replica::Process(std::vector<Input> inputs, Now now) {
     out_.Then(action::AskRecord{ask.peer, ask.round, /*only_query=*/true});
   }
   had_quorum_ = reachability_.HasQuorum(now.monotonic_ms);
+  if (reachability_.Connected(now.monotonic_ms).Size() >= roster_.n() - roster_.f()) {
+    linking_until_ms_ = 0;
+  }
   return Finish();
 }
 
@@ -99,6 +105,10 @@ void Replica::EndWaits() {
     const Round& round = it->second.round;
     const Phase phase = round.set(Phase::kAnswer).ended() ? Phase::kSheet : Phase::kAnswer;
     waiting_.Update(ProgressOf(round, phase), timers_.quorum_ms());
+    if (it->second.limited != phase && OthersSuffice(round)) {
+      it->second.limited = phase;
+      out_.Call(action::LimitRetries{id, phase});
+    }
   }
   for (const auto& [id, phase] : waiting_.TakeEnded(timers_.quorum_ms())) {
     const TimerKey soft{TimerType::kSoftDeadline, {phase, NodeIndex{0}}, 0};
@@ -144,8 +154,9 @@ void Replica::Maintain() {
 Output Replica::Finish() {
   for (const RoundId& id : touched_) {
     auto it = rounds_.find(id);
-    if (it == rounds_.end() || it->second.record.events().empty()) continue;
+    if (it == rounds_.end()) continue;
     OpenRound& open = it->second;
+    if (open.record.events().empty() && !open.record.has_unsent()) continue;
     open.record.set_unix_ms(now_.unix_ms);
     out_.writes().Put(keys::OfRecord(id, open.next_record++), open.record.SerializeAsString());
     open.record.Clear();

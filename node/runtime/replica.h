@@ -93,6 +93,11 @@ class Replica {
     store::v1::JournalRecord record;     // of the current batch
     std::vector<RoundEvent> events;      // seq = position + 1
     std::optional<int64_t> flush_by_ms;  // for the collected votes
+    bool unsent = false;                 // this node has had no link since it sponsored the round
+    bool stranded = false;               // as in RoundSummary
+    std::optional<int64_t> blocked_since_ms;
+    Obstacle obstacle;                   // after it has lasted
+    std::optional<Phase> limited;        // the last phase with action::LimitRetries
   };
   using OpenRounds = std::map<RoundId, OpenRound>;
   // A client's question that waits. It is not decoded meanwhile, which halves its memory.
@@ -123,6 +128,7 @@ class Replica {
   // replica_inputs.cc: handlers for inputs
   void On(input::Message& in);
   void On(input::Certificate& in);
+  void On(input::PeerCancellation& in);
   void On(input::Have& in);
   void On(input::Want& in);
   void On(input::PeerLinks& in) { reachability_.OnReport(in.from, {in.linked, in.forwards}); }
@@ -144,9 +150,17 @@ class Replica {
 
   // replica_questions.cc: the questions of this node's clients
   void On(input::Submit& in);
+  void On(input::Cancel& in);
   bool MustDefer(size_t weight, bool first) const;  // `first`: no earlier question waits
   void StartDeferred();
   void Reject(const Deferred& question, const absl::Status& why);
+
+  // replica_stalled.cc: rounds that cannot end
+  void InspectRounds();  // about once in a second
+  void AbandonUnsent();
+  void MarkAllSent();
+  uint32_t OwnRounds() const;  // those that count against this node's limits
+  std::string WhyNoQuorum(Now now) const;
 
   // replica_rounds.cc: open rounds, from joining to signing
   // `from`: the peer whose message allows the join. `sponsor`: submitted here.
@@ -227,6 +241,9 @@ class Replica {
   int64_t next_maintenance_ms_ = 0;
   bool had_quorum_ = false;  // at the end of the previous batch
   bool replaying_ = false;
+  // Until then, a missing quorum is no surprise, because links are still coming up.
+  static constexpr int64_t kLinkingAfterStartMs = 15'000, kLinkingAfterLinkMs = 3'000;
+  int64_t linking_until_ms_ = 0;
 
   // The current batch.
   Now now_;

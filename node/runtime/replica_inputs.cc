@@ -57,6 +57,16 @@ void Replica::OnRoundMessage(NodeIndex from, const RoundId& id, NodeIndex author
   }
 }
 
+void Replica::On(input::PeerCancellation& in) {
+  const RoundId& id = in.cancellation.round();
+  const event::CancellationReceived event{in.cancellation};
+  if (const auto it = rounds_.find(id); it != rounds_.end()) {
+    Deliver(it->second, event);
+  } else if (!archive_.IsOver(id)) {
+    admission_.HoldEvent(in.from, id, in.from, event, limits::kMaxSmallBodyBytes);
+  }
+}
+
 void Replica::On(input::PeerHealth& in) {
   health_.OnReport(in.from, std::move(in.health), now_.monotonic_ms);
 }
@@ -126,6 +136,9 @@ void Replica::On(input::QueryOffered& in) {
 void Replica::On(input::LinkUp& in) {
   reachability_.OnLinkUp(in.peer, now_.monotonic_ms);
   health_.OnLinkUp(in.peer);
+  linking_until_ms_ = std::max(linking_until_ms_, now_.monotonic_ms + kLinkingAfterLinkMs);
+  AbandonUnsent();
+  MarkAllSent();
   out_.Send(in.peer, exchange_.HaveAll());
   out_.Send(in.peer, record_server_.NameNewest());
 }
@@ -190,10 +203,10 @@ absl::Status Replica::MaySubmit(const Verified<Query>& query) const {
         "this node lost its memory and rejects questions that expire before ",
         TimeText(archive_.watermark()), "; ask another node"));
   }
-  if (!admission_.HasBudget(self_)) {
+  if (OwnRounds() >= roster_.parameters().rounds_per_sponsor) {
     return budget("sponsored by", roster_.parameters().rounds_per_sponsor, "the roster");
   }
-  if (admission_.Sponsored(self_) >= options_.max_own_rounds) {
+  if (OwnRounds() >= options_.max_own_rounds) {
     return budget("from clients of", options_.max_own_rounds, "node.yaml");
   }
   return absl::OkStatus();

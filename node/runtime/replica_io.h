@@ -89,6 +89,16 @@ struct Submit {
   Verified<Query> query;
   uint64_t ticket;  // returned in action::Submitted
 };
+// A client's request. The replica checks the signature, because it knows the round's asker.
+struct Cancel {
+  RoundId round;
+  std::string signature;
+  uint64_t ticket;  // returned in action::Submitted
+};
+struct PeerCancellation {
+  NodeIndex from;
+  VerifiedCancellation cancellation;
+};
 // The node must stop voting, for a reason found outside of this replica.
 struct Halt {
   std::string reason;
@@ -101,7 +111,8 @@ struct GiveUp {
 using Input = std::variant<input::Message, input::Certificate, input::Have, input::Want,
                            input::PeerLinks, input::Record, input::RecordPart, input::LinkUp,
                            input::LinkDown, input::Fault, input::ModelFinished, input::Submit, input::Halt,
-                           input::GiveUp, input::QueryOffered, input::Receiving, input::PeerHealth>;
+                           input::GiveUp, input::QueryOffered, input::Receiving, input::PeerHealth,
+                           input::Cancel, input::PeerCancellation>;
 
 namespace action {
 using FramePtr = std::shared_ptr<const peer::v1::Frame>;
@@ -134,6 +145,10 @@ struct PrepareJudge {
 struct CancelModels {
   RoundId round;
 };
+struct LimitRetries {
+  RoundId round;
+  Phase phase;
+};
 struct Publish {
   RoundId round;
   RoundEvent event;
@@ -161,7 +176,7 @@ struct Report {
 };
 }  // namespace action
 using ModelCall = std::variant<action::StartAnswer, action::StartJudge, action::PrepareJudge,
-                               action::CancelModels>;
+                               action::CancelModels, action::LimitRetries>;
 using Action = std::variant<action::Send, action::AskRecord, action::DropRecord, action::Publish,
                             action::Submitted, action::CountFault, action::Halted, action::Report>;
 

@@ -67,6 +67,35 @@ void Replica::On(input::Submit& in) {
   out_.Then(action::Submitted{in.ticket, std::move(result)});
 }
 
+void Replica::On(input::Cancel& in) {
+  const auto reply = [&](absl::StatusOr<RoundId> result) {
+    out_.Then(action::Submitted{in.ticket, std::move(result)});
+  };
+  if (archive_.IsOver(in.round)) return reply(in.round);
+  const auto open = rounds_.find(in.round);
+  const auto deferred = std::ranges::find(deferred_, in.round, &Deferred::id);
+  if (open == rounds_.end() && deferred == deferred_.end()) {
+    return reply(absl::NotFoundError("this node does not know the round"));
+  }
+  if (!roster_.Allows(Feature::kCancellation)) {
+    return reply(absl::UnimplementedError(NeedsNewerRoster(Feature::kCancellation)));
+  }
+  const Verified<Query> query =
+      open != rounds_.end() ? open->second.round.query()
+                            : std::get<Verified<Query>>(verifier_.TrustOwn(*deferred->query));
+  const auto verified = verifier_.VerifyCancellation(in.round, {query->client_key, in.signature});
+  if (!verified) {
+    return reply(absl::PermissionDeniedError("only the key that has asked can cancel a round"));
+  }
+  if (open != rounds_.end()) {
+    Deliver(open->second, event::CancellationReceived{*verified});
+  } else {
+    Reject(*deferred, absl::InvalidArgumentError("the question was cancelled before its round"));
+    deferred_.erase(deferred);
+  }
+  reply(in.round);
+}
+
 bool Replica::MustDefer(size_t weight, bool first) const {
   if (!first && weight > kMaxOvertakingBytes) return true;
   if (!admission_.MayStore(self_, weight, /*own=*/true)) return true;

@@ -131,6 +131,7 @@ absl::Status Replica::ReplayRound(const Store& store, const RoundId& id,
       }
       expect_requested();
     }
+    if (open != nullptr && record.has_unsent()) open->unsent = record.unsent();
   }
   if (open == nullptr) return damaged("it is empty");
   // A journal ends with a batch, and at the end of a batch no vote is due. If something is left,

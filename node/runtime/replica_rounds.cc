@@ -4,6 +4,7 @@
 
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
+#include "node/core/nonce_marks.h"
 #include "node/core/query_weight.h"
 #include "node/core/second_pass.h"
 #include "node/runtime/database/journal.h"
@@ -47,6 +48,12 @@ void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeInd
     admission_.BeginSponsored(*joined.sponsor, QueryWeight(joined.query));
     open.record.set_sponsor(joined.sponsor->value);
   }
+  open.unsent = sponsor && roster_.n() > 1 && reachability_.linked().Empty() && joined.events.empty();
+  if (open.unsent) open.record.set_unsent(true);
+  const bool cancelled = std::ranges::any_of(joined.events, [&](const Event& event) {
+    const auto* held = std::get_if<event::CancellationReceived>(&event);
+    return held != nullptr && open.round.IsOfAsker(*held->cancellation);
+  });
   EndQueryFetch(id);
   std::vector<std::string> fresh = StoreParts(open);
   size_t new_bytes = open.root ? 0 : joined.query.envelope()->body.size();
@@ -61,10 +68,13 @@ void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeInd
     }
   } else {
     journal::AppendQuery(joined.query, &open.record);
-    out_.Relay(*joined.query.envelope());
+    // Otherwise, the Query would overtake its cancellation. A request for it returns both.
+    if (!cancelled) out_.Relay(*joined.query.envelope());
   }
   if (!halted_.empty()) open.round.Silence();
-  Apply(open, open.round.Start(sponsor));
+  Effects started = open.round.Start(sponsor);
+  if (cancelled) started.start_answer = started.start_sheet = false;
+  Apply(open, std::move(started));
   const NodeSet absent = unlinked_.value_or(NodeSet()) | health_.SilentIn(*joined.query);
   if (!absent.Empty()) Deliver(open, event::UnlinkedChanged{absent});
   for (const Event& event : joined.events) {
@@ -119,7 +129,10 @@ void Replica::Apply(OpenRound& open, Effects effects) {
   }
   const int64_t now_ms = timers_.quorum_ms();
   for (Notice& notice : effects.notices) {
-    if (!replaying_) waiting_.OnNotice(ProgressOf(open.round, notice.phase), notice, now_ms);
+    // A cancelled round must not cost a member its patience in later rounds.
+    if (!replaying_ && (!open.round.cancellation() || notice.type == Notice::Type::kPhaseStarted)) {
+      waiting_.OnNotice(ProgressOf(open.round, notice.phase), notice, now_ms);
+    }
     if (notice.type == Notice::Type::kCertified) notice.detail = CausesOfFailure(open.round);
     AddEvent(open, notice);
     if (!replaying_) health_.OnNotice(open.round, notice);
@@ -127,6 +140,7 @@ void Replica::Apply(OpenRound& open, Effects effects) {
   if (!replaying_) {
     StartModels(open, effects);
     if (effects.stop_models) out_.Call(action::CancelModels{id});
+    if (effects.cancelled) out_.Send(std::nullopt, exchange::CancellationOf(open.round));
   }
   if (effects.finished) finished_.insert(id);
   if (!effects.halt.empty()) {
@@ -136,6 +150,8 @@ void Replica::Apply(OpenRound& open, Effects effects) {
 }
 
 void Replica::AddEvent(OpenRound& open, const Notice& notice) {
+  // Observers forget a round at its last event, but its batch can still have a late answer.
+  if (!open.events.empty() && open.events.back().last()) return;
   open.events.push_back(ToRoundEvent(notice, open.events.size() + 1, now_.unix_ms));
   const std::shared_ptr<const Answer> answer = ReceivedAnswer(open.round, notice);
   if (!replaying_) out_.Then(action::Publish{open.round.id(), open.events.back(), answer});
@@ -164,7 +180,8 @@ void Replica::StartModels(OpenRound& open, const Effects& effects) {
 // An abstention must reach the other nodes before the hard deadline, or its reason is lost.
 CallSchedule Replica::ScheduleOf(const OpenRound& open, Phase phase) const {
   return {open.started_unix_ms,
-          std::chrono::milliseconds(uint64_t{open.round.set(phase).hard_ms()} * 9 / 10)};
+          std::chrono::milliseconds(uint64_t{open.round.set(phase).hard_ms()} * 9 / 10),
+          IsTableRow(*open.round.query())};
 }
 
 JudgeRequest Replica::MakeJudgeRequest(const OpenRound& open,

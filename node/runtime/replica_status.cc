@@ -44,6 +44,7 @@ void Replica::FillStatus(Now now, NodeStatus* status) const {
   status->reachable = reachable.Size();
   status->not_voting_because = NotVotingBecause(now);
   status->voting = status->not_voting_because.empty();
+  status->no_quorum = WhyNoQuorum(now);
   status->rounds_open = rounds_.size();
   status->rounds_stored = archive_.size();
   status->signatures_verified = verifier_.signatures_verified();
@@ -92,6 +93,10 @@ std::optional<RoundSummary> Replica::OpenSummary(const RoundId& id, Now now) con
   summary.state = RoundSummary::State::kRunning;
   summary.started_unix_ms = it->second.started_unix_ms;
   summary.question = QuestionForLists(*round.query());
+  summary.asker = round.query()->client_key;
+  summary.cancelled = round.cancellation().has_value();
+  summary.stranded = it->second.stranded;
+  summary.obstacle = it->second.obstacle;
   const auto usable = [&](Phase phase) {
     int count = 0;
     round.set(phase).panel().ForEach([&](NodeIndex author) {

@@ -77,7 +77,7 @@ class Recovery(ChatTest):
         answer(send(page, "Review this."))
         self.assertEqual((len(bodies), self.new_rounds()), (2, 1))
 
-    def test_stop_and_keep_waiting(self):
+    def test_keep_waiting_if_the_roster_cannot_cancel(self):
         page, turn = self.running()
         page.get_by_role("button", name="Stop").click()
         turn.get_by_role("button", name="Keep waiting").wait_for()
@@ -174,6 +174,25 @@ class Recovery(ChatTest):
             self.assertEqual(len(self.models.heard()), 3)
             self.assertEqual(page.locator(".thread .notice.warn").count(), 1)
             self.assertEqual(page.locator(".stored li").all_inner_texts(), ["One"])
+
+
+class Cancelling(ChatTest):
+    version = None
+    running = Recovery.running
+
+    def test_stop_cancels_the_round(self):
+        page, turn = self.running("decent-merge")
+        (round_id,) = self.round_ids() - self.known
+        self.models.requests.clear()
+        with page.expect_response("**/cancel") as cancelling:
+            page.get_by_role("button", name="Stop").click()
+        self.assertEqual(cancelling.value.status, 202)
+        self.cluster.wait_decided(round_id)
+        self.assertTrue(self.cluster.round(round_id, self.cluster.nodes[0])["cancelled"])
+        self.assertLessEqual({kind for _, kind in self.models.requests}, {ANSWER})
+        self.assertEqual(turn.get_by_role("button", name="Keep waiting").count(), 0)
+        turn.get_by_role("link").click()
+        page.get_by_text("The asker has cancelled the round").wait_for()
 
 
 if __name__ == "__main__":

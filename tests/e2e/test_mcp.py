@@ -23,8 +23,8 @@ def ask(number):
     return {"id": number, "method": "tools/call", "params": params}
 
 
-def cancel(number):
-    return {"method": "notifications/cancelled", "params": {"requestId": number}}
+def cancel(number, **reason):
+    return {"method": "notifications/cancelled", "params": {"requestId": number, **reason}}
 
 
 def lines(messages):
@@ -93,7 +93,7 @@ class Protocol(SharedCluster):
         first, second = (json.loads(server.stdout.readline())["params"] for _ in range(2))
         self.assertLess(first["progress"], second["progress"])
         (round_id,) = re.findall("[0-9a-f]{64}", second.get("message", ""))
-        server.communicate(lines([cancel(1)]), timeout=PATIENCE_SECONDS)
+        server.communicate(lines([cancel(1, reason="timed out")]), timeout=PATIENCE_SECONDS)
         self.models.release()
         self.cluster.wait_decided(round_id)
         params = {"name": "verify_round", "arguments": {"round_id": round_id}}

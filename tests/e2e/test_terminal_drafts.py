@@ -76,6 +76,12 @@ class Waiting(unittest.TestCase):
         self.assertEqual(shown.status, -signal.SIGINT)
         return shown
 
+    def leave(self, *arguments):
+        """Returns the id of a round that continues without its asker."""
+        self.hold(JUDGE)
+        left = self.home.run("ask", "--wait-for-all", "--timeout=3s", *arguments, expect=TIMED_OUT)
+        return re.search(r"rounds show (\w+)", left.stderr)[1]
+
     def round_ids(self):
         return {one["round_id"] for one in self.home.json("rounds", "ls")["rounds"]}
 
@@ -138,10 +144,8 @@ class Waiting(unittest.TestCase):
                 self.assertNotIn("not yet judged", shown.raw)
                 self.assertEqual(self.alice.streamed, [])
 
-    def test_a_follow_up_continues_the_interrupted_round(self):
-        shown = self.interrupt("First?")
-        self.assertIn("│ The answer of model 1.", shown.lines)
-        (command,) = re.findall(r"decentctl (rounds show \w+)", shown.text)
+    def test_a_follow_up_continues_the_round_that_was_left(self):
+        round_id = self.leave("First?")
         asked = len(self.alice.requests)
         self.home.run("ask", "-c", "Too early?", "--timeout", "300ms", expect=TIMED_OUT)
         self.assertNotIn((0, ANSWER), self.alice.requests[asked:])
@@ -150,10 +154,10 @@ class Waiting(unittest.TestCase):
         waiting.until(lambda shown: shown.text)
         self.release()
         self.assertEqual(waiting.finish().status, 0)
-        answer = self.home.json(*command.split())["answer"]
+        answer = self.home.json("rounds", "show", round_id)["answer"]
         self.assertEqual(self.conversation("-c", "Third?")[:3], ["First?", answer, "Second?"])
 
-        self.interrupt("-c", "Fourth?")
+        self.leave("-c", "Fourth?")
         self.release()
         self.assertEqual(self.conversation("-c", "Fifth?")[-3::2], ["Fourth?", "Fifth?"])
 
@@ -166,8 +170,8 @@ class Waiting(unittest.TestCase):
 
     def test_an_interrupted_question_goes_to_no_further_node(self):
         confirmed = self.interrupt("First?")
+        self.assertIn("│ The answer of model 1.", confirmed.lines)
         self.release()
-        self.home.run("ask", "-c", "Second?")
         silent, config = self.config_with_silent_node()
         rounds = self.round_ids()
         terminal = self.start("Third?", "--config", config)
@@ -176,13 +180,13 @@ class Waiting(unittest.TestCase):
             shown = terminal.finish()
         self.assertEqual(shown.status, -signal.SIGINT)
         self.assertEqual(self.round_ids(), rounds)
-        (said,) = re.findall("Interrupted.*", confirmed.text)
+        (said,) = re.findall("Cancelled", confirmed.text)
         self.assertEqual(shown.raw.count(config.name), 2)  # in each advised command
         self.assertNotIn(said, shown.text)
 
     def test_a_silent_node_gets_only_one_request(self):
         done = self.home.ask()["round_id"]
-        self.interrupt("First?")
+        self.leave("First?")
         self.release()
         silent, config = self.config_with_silent_node()
         commands = ["ask", "-c", "Second?"], ["rounds", "show", done], ["verify", done], ["members"]
@@ -193,7 +197,7 @@ class Waiting(unittest.TestCase):
         self.assertEqual(select.select([silent], [], [], 0)[0], [])
 
     def test_a_silent_node_is_not_asked_for_the_proof_of_a_running_round(self):
-        (round_id,) = re.findall(r"rounds show (\w+)", self.interrupt("First?").text)
+        round_id = self.leave("First?")[:12]
         self.addCleanup(self.release)
         silent, config = self.config_with_silent_node()
         self.home.run("rounds", "show", round_id, "--config", config, expect=TIMED_OUT)
@@ -203,7 +207,7 @@ class Waiting(unittest.TestCase):
 
     def test_a_follow_up_skips_private_and_withheld_answers(self):
         for options in ["--no-history"], ["--min-confidence", "high"]:
-            self.interrupt("First?", *options)
+            self.leave("First?", *options)
             self.release()
             self.home.run("ask", "-c", "Second?", expect=NOT_FOUND)
 
@@ -236,7 +240,7 @@ class Waiting(unittest.TestCase):
         self.assertNotIn((0, ANSWER), self.alice.requests[asked:])
 
     def test_the_names_and_the_conversation_follow_another_list_of_models(self):
-        self.interrupt("First?")
+        self.leave("First?")
         self.release()
         first = self.home.json("ask", "-c", "Second?")["round_id"]
         self.home.up("openai/fake-3", *THREE[1:])

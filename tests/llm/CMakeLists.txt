@@ -36,7 +36,7 @@ decentd_test(llm_test
   DEPS llm core ${DECENTD_YAML})
 target_compile_definitions(llm_test PRIVATE LLM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
-decentd_test(llm_drafts_test SOURCES draft_text_test.cc DEPS llm)
+decentd_test(llm_drafts_test SOURCES draft_text_test.cc overtaking_test.cc DEPS llm)
 
 add_executable(read_replies EXCLUDE_FROM_ALL recorded/read_replies.cc)
 target_link_libraries(read_replies PRIVATE llm core)

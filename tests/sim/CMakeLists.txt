@@ -5,6 +5,7 @@ endif()
 set(sim_sources
   adversaries.cc
   bad_relays.cc
+  cancellations.cc
   check_agreement.cc
   check_clocks.cc
   check_parts.cc
@@ -62,7 +63,8 @@ add_test(NAME sim_swarm_test COMMAND simulate --first-seed 201 --seeds 1800)
 set_tests_properties(sim_short_swarm_test sim_swarm_test PROPERTIES LABELS sim TIMEOUT 1800 COST 100)
 
 add_test(NAME sim_choice_test COMMAND simulate --focus choice --seeds 100)
-set_tests_properties(sim_choice_test PROPERTIES LABELS sim TIMEOUT 600)
+add_test(NAME sim_cancel_test COMMAND simulate --focus cancel --seeds 100)
+set_tests_properties(sim_choice_test sim_cancel_test PROPERTIES LABELS sim TIMEOUT 600)
 
 add_test(NAME sim_history_test COMMAND simulate --focus history --seeds 40)
 add_test(NAME sim_history_crashes_test COMMAND simulate --focus history --each-write --seed 1)

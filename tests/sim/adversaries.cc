@@ -4,6 +4,7 @@
 #include <map>
 
 #include "node/core/limits.h"
+#include "tests/sim/cancellations.h"
 #include "tests/sim/puppets.h"
 
 namespace decentd::sim {
@@ -215,6 +216,7 @@ const std::map<std::string, Make>& Makers() {
       {"forges certificates", MakeCertificateForger},
       {kPartsStrategy, MakePartSpoiler},
       {kRelayStrategy, MakeBadRelays},
+      {kCancelStrategy, MakeCancellationForger},
       {"divides", MakeDivider},
       {"delivers sometimes", MakeSometimes},
       {"late", MakeLate},

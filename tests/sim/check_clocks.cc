@@ -36,6 +36,7 @@ class Deadlines final : public ClockChecker {
   using Key = std::tuple<NodeIndex, RoundId, Phase>;
 
   void Look(const Node& node, const RoundId& round, const Slot& slot) {
+    if (world_.IsCancelled(round)) return;  // a cancelled slot replaces the gate
     const Key key(node.self(), round, slot.phase);
     const auto began = began_.find(key);
     const Roster roster = world_.RosterOf(round);

@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "node/codec/peer_codec.h"
+#include "node/proof/facts.h"
 #include "node/runtime/database/archive.h"
 #include "tests/sim/checkers.h"
 
@@ -118,11 +119,9 @@ class Sets final : public Checker {
       usable[Phase::kSheet] += propose.usable();
     }
     for (Phase phase : {Phase::kAnswer, Phase::kSheet}) {
-      const bool ran = phase == Phase::kAnswer || (!record.verdict.unjudged() &&
-                       record.verdict.outcome != Outcome::kTooFewAnswers);
-      if (!ran) continue;
+      if (!PhaseRan(record.verdict, phase)) continue;
       const Roster& roster = record.roster;
-      if (by_gate_.contains({round, phase}) &&
+      if (by_gate_.contains({round, phase}) && record.verdict.outcome != Outcome::kCancelled &&
           (static_cast<int>(sets[phase].size()) < roster.gate(phase) ||
            usable[phase] < roster.minimum(phase))) {
         gate_.text = "round " + Short(round) + ", phase " +

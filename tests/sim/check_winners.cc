@@ -70,6 +70,13 @@ class WithoutJudges final : public RecordChecker {
 
  private:
   void Judge(const CheckedBundle& record, int64_t) override {
+    if (record.verdict.outcome == Outcome::kCancelled) return;
+    if (record.query.members.size() == 1 && record.query.candidates.empty()) {
+      const bool lone = record.query.judges_optional && record.verdict.answer_count == 1;
+      if (record.verdict.unjudged() != lone)
+        Fail("round " + Short(record.round) + " of one member");
+      return;
+    }
     const Roster& all = world_.roster();
     const int faulty =
         std::max({all.f(), all.panel_faulty(Phase::kAnswer), all.panel_faulty(Phase::kSheet)});

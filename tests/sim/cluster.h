@@ -24,6 +24,7 @@ class Cluster {
   const Roster& roster() const { return *roster_; }
   const SignatureScheme& scheme() const { return *scheme_; }
   const Signer& signer(NodeIndex node) const { return *signers_[node.value]; }
+  const Signer& client() const { return *client_; }
   int n() const { return roster_->n(); }
 
   std::vector<std::string> NamesOf(const std::vector<int>& nodes) const;  // as in Query::members

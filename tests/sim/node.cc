@@ -232,6 +232,7 @@ void Node::Call(const ModelCall& call) {
 }
 
 void Node::Expect(const RoundId& round, Phase phase, std::optional<Reply> reply) {
+  outside_.OnCalled(*this, round);
   if (!reply) return;
   scheduler_.In(reply->after_ms,
                 [this, boot = boot_, round, phase, payload = std::move(reply->payload)] {

@@ -35,6 +35,7 @@ class Node {
     virtual void OnReport(Node&, const action::Report&) {}
     virtual void OnWritten(Node&, const WriteBatch&) {}
     virtual void OnStepped(Node&) {}
+    virtual void OnCalled(Node&, const RoundId&) {}
   };
   struct Options {
     NodeIndex self;

@@ -21,6 +21,7 @@ class Observer {
   virtual void OnLink(const Node&, NodeIndex /*peer*/, bool /*up*/) {}
   virtual void OnDelivered(const Node&, NodeIndex /*from*/, const peer::v1::Frame&) {}
   virtual void OnStepped(const Node&) {}
+  virtual void OnCalled(const Node&, const RoundId&) {}  // a model
   virtual void OnWritten(const Node&, const WriteBatch&) {}
   // A frame leaves; a statement of its own in it comes before, whenever it is sent.
   virtual void OnSent(const Node&, std::optional<NodeIndex> /*to*/, const peer::v1::Frame&) {}

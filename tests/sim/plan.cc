@@ -105,6 +105,10 @@ std::string Plan::Describe() const {
   for (size_t i = 0; i < questions.size(); ++i) {
     out << "  q" << i << ": at " << questions[i].at_ms << " ms to node " << questions[i].node;
     for (const int member : questions[i].members) out << ", chooses " << member;
+    if (!questions[i].cancel_at.empty()) {
+      out << ", cancels at " << List(questions[i].cancel_at) << " after "
+          << questions[i].cancel_after_ms << " ms";
+    }
     if (questions[i].committee != 0) out << ", a committee of " << questions[i].committee;
     if (questions[i].candidates != 0) out << ", " << questions[i].candidates << " answers to score";
     if (questions[i].wait_for_all) out << ", waits for all";

@@ -25,6 +25,8 @@ struct Question {
   bool judges_optional = false;
   int earlier_steps = 0;  // of one long conversation, about 2 KB each
   std::vector<int> members{};  // the client's choice, ascending; empty: all
+  std::vector<int> cancel_at{};  // the nodes that receive the client's cancellation
+  int64_t cancel_after_ms = 0;
 };
 
 struct Fault {

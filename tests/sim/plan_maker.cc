@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "tests/sim/adversaries.h"
+#include "tests/sim/cancellations.h"
 #include "tests/sim/plan.h"
 #include "tests/sim/plan_paths.h"
 #include "tests/sim/random.h"
@@ -145,6 +146,7 @@ void DrawLiars(Random random, const std::vector<int>& nodes, Plan* plan) {
   std::ranges::set_difference(Strategies(), LateStrategies(), std::back_inserter(strategies));
   std::erase(strategies, kPartsStrategy);
   std::erase(strategies, kRelayStrategy);
+  std::erase(strategies, kCancelStrategy);
   const auto draw = [&] { return strategies[random.Below(strategies.size())]; };
   if (random.Chance(500)) {
     plan->liars.push_back({draw(), nodes});  // a coalition
@@ -387,6 +389,7 @@ Plan MakePlan(uint64_t seed, const Changes& changes) {
   }
 
   if (changes.focus == "choice") DrawChoices(base.Fork(41), all, &plan);
+  if (changes.focus == "cancel") DrawCancellations(base.Fork(65), &plan);
 
   const auto left_out = [&](char part, size_t i) {
     return changes.without.contains(part + std::to_string(i));

@@ -6,12 +6,14 @@
 #include "node/codec/peer_codec.h"
 #include "node/core/check.h"
 #include "node/runtime/database/keys.h"
+#include "tests/sim/cancellations.h"
 
 namespace decentd::sim {
 namespace {
 
 // After the last record: late repetitions, and what a liar still has to say.
 constexpr int64_t kLingerMs = 1'000;
+constexpr uint64_t kCancelTicket = UINT64_MAX;  // questions have their numbers as tickets
 
 }  // namespace
 
@@ -185,7 +187,11 @@ void World::Ask(const Question& question, uint64_t number) {
     const Envelope query = cluster_.SignQuery(
         "question " + std::to_string(number), number,
         kEpochMs + scheduler_.now_ms() + plan_.keep.lifetime_ms, question);
-    questions_[RoundId{Sha256(query.body)}] = question;
+    const RoundId round{Sha256(query.body)};
+    questions_[round] = question;
+    for (const int to : question.cancel_at) {
+      scheduler_.In(question.cancel_after_ms, [this, round, to] { Cancel(round, to); });
+    }
     auto verified = node.verifier().Verify(query);
     ++asked_;
     unanswered_[number] = at;
@@ -193,6 +199,18 @@ void World::Ask(const Question& question, uint64_t number) {
     return;
   }
   scheduler_.In(500, [this, question, number] { Ask(question, number); });
+}
+
+void World::Cancel(const RoundId& round, int at) {
+  cancelled_.insert(round);
+  const Cancellation valid = SignCancellation(cluster_.client(), roster().cluster_id(), round);
+  if (!honest(at)) return OnFrame(at, (at + 1) % plan_.n, CancellationFrame(round, valid));
+  Node& node = *nodes_[static_cast<size_t>(at)];
+  if (node.up()) node.Push({input::Cancel{round, valid.signature, kCancelTicket}});
+}
+
+void World::OnCalled(Node& node, const RoundId& round) {
+  Tell([&](Observer& o) { o.OnCalled(node, round); });
 }
 
 void World::Block(const Fault& fault, bool blocked) {
@@ -320,6 +338,7 @@ void World::OnPublish(Node& node, const action::Publish& publish) {
 }
 
 void World::OnSubmitted(Node& node, const action::Submitted& submitted) {
+  if (submitted.ticket == kCancelTicket) return;
   unanswered_.erase(submitted.ticket);
   Tell([&](Observer& o) { o.OnSubmitted(node, submitted.result); });
 }

@@ -46,6 +46,7 @@ class World final : private Node::Outside, private Network::Receiver {
   // Whether the client chose members, and not this one.
   bool LeavesOut(const RoundId& round, NodeIndex node) const;
   bool WaitsForAll(const RoundId& round) const;
+  bool IsCancelled(const RoundId& round) const { return cancelled_.contains(round); }  // by its asker
   // Honest nodes that lack the record of the round, and did not have it before its time was over.
   std::vector<int> Lacking(const RoundId& round) const;
   bool timed_out() const { return timed_out_; }
@@ -58,6 +59,7 @@ class World final : private Node::Outside, private Network::Receiver {
   void OnReport(Node& node, const action::Report& report) override;
   void OnWritten(Node& node, const WriteBatch& batch) override;
   void OnStepped(Node& node) override;
+  void OnCalled(Node& node, const RoundId& round) override;
   void OnFrame(int to, int from, const action::FramePtr& frame) override;
   void OnLink(int node, int peer, bool up) override;
 
@@ -72,6 +74,7 @@ class World final : private Node::Outside, private Network::Receiver {
   void Start(int node);
   void Stop(int node);
   void Ask(const Question& question, uint64_t number);
+  void Cancel(const RoundId& round, int at);
   void Begin(const Fault& fault);
   void End(const Fault& fault);
   void Block(const Fault& fault, bool blocked);
@@ -91,7 +94,7 @@ class World final : private Node::Outside, private Network::Receiver {
   std::vector<int> stopped_;              // by node: faults that keep it down
   std::map<int, std::unique_ptr<MemStore>> copies_;
   std::vector<Observer*> observers_;
-  std::set<RoundId> rounds_;
+  std::set<RoundId> rounds_, cancelled_;
   std::set<std::pair<RoundId, int>> known_;     // rounds that a node published, on this disk
   std::map<RoundId, Question> questions_;
   std::set<std::pair<int, RoundId>> recorded_;  // held by that node at some time, on this disk

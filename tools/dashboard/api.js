@@ -123,6 +123,8 @@ export async function* postForEvents(path, body, key, signal) {
   }
 }
 
+export const cancelRound = (id) => postBytes(`/v1/rounds/${id}/cancel`, undefined, AbortSignal.timeout(5000));
+
 export async function getBundle(roundId, signal) {
   const path = `/v1/rounds/${roundId}/bundle`;
   const response = await withRetries(() => send(path, { signal }), isTemporary, signal);

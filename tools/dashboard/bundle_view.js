@@ -96,6 +96,7 @@ function notVerified(state) {
 const OUTCOME = {
   too_few_answers: 'The council agreed that the round failed: too few answers.',
   too_few_sheets: 'The council agreed that the round failed: too few score sheets.',
+  cancelled: 'The asker has cancelled the round.',
 };
 
 const missing = (slots) => slots.filter(({ usable }) => !usable);

@@ -17,6 +17,7 @@ export function withMissing(report) {
       ? []
       : panel.members.map((author) => slots.find((slot) => slot.author === author) ??
             { author, name: report.roster.nodes[author].name, usable: false, abstain: null }));
+  if (report.verdict.outcome === 'cancelled') return report;
   const { answers, sheets } = report.panels;
   return {
     ...report,

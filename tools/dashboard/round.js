@@ -173,6 +173,7 @@ const FAILED = {
 };
 
 function failure(round) {
+  if (round.outcome === 'cancelled') return h('p', {}, h('strong', {}, 'The asker has cancelled this round.'));
   const [what, kind] = FAILED[round.outcome] ?? [String(round.outcome ?? 'a failure'), 'answers'];
   const got = round.decent?.[kind];
   return notice('error',

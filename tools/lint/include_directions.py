@@ -13,7 +13,8 @@ import sys
 
 CORE_VALUES = tuple(f"node/core/{name}.h" for name in (
     "aggregate", "assurance", "bytes", "candidates", "check", "confidence", "equal_answers", "fault",
-    "features", "ids", "limits", "message", "points", "review", "roster", "second_pass", "verdict",
+    "features", "ids", "limits", "message", "nonce_marks", "points",
+    "review", "roster", "second_pass", "verdict",
     "verified"))
 
 ANYTHING = ("",)

@@ -31,6 +31,17 @@ RunningCheck StillRunning(Council& council) {
   };
 }
 
+RunningCheck StillPromising(Council& council) {
+  return [&council](const RoundId& round) {
+    const absl::StatusOr<RoundSummary> summary = council.GetRound(round);
+    if (!summary.ok()) return !absl::IsNotFound(summary.status());
+    const std::string& obstacle = summary->obstacle.code;
+    // Without a quorum, each further round would cost its calls when the links return.
+    return summary->state == RoundSummary::State::kRunning && !summary->stranded &&
+           (obstacle.empty() || obstacle == kNoQuorum);
+  };
+}
+
 AdmissionControl::AdmissionControl(std::map<PublicKey, ClientLimits> clients, ClientLimits others,
                                    RunningCheck still_running,
                                    std::function<Clock::time_point()> now)

@@ -22,6 +22,8 @@ std::optional<int64_t> RetryAfterSeconds(const absl::Status& status);
 // Whether an admitted round is still open.
 using RunningCheck = std::function<bool(const RoundId&)>;
 RunningCheck StillRunning(Council& council);
+// The same without the rounds that may never end, which would block their client.
+RunningCheck StillPromising(Council& council);
 
 // Thread-safe.
 class AdmissionControl {

@@ -21,6 +21,12 @@
 
 namespace decentd {
 
+// The origin of a round whose query this node has signed.
+struct RoundOrigin {
+  PublicKey client;
+  std::shared_ptr<SharedRounds> inquiry;
+};
+
 // All members are thread-safe and outlive the API.
 struct ApiAccess {
   Council& council;
@@ -42,6 +48,7 @@ struct ApiAccess {
   // The delivered round, by the id of a stream that began before this round was known.
   std::shared_ptr<RoundCache<RoundId>> aliases = std::make_shared<RoundCache<RoundId>>();
   std::shared_ptr<PdfConversions> pdfs = std::make_shared<PdfConversions>();
+  std::shared_ptr<RoundCache<RoundOrigin>> origins = std::make_shared<RoundCache<RoundOrigin>>();
 };
 
 }  // namespace decentd

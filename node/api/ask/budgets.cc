@@ -107,7 +107,10 @@ Budgets::Spent Budgets::Total(Account& account) {
       // Without a proof, the estimate remains.
       if (const absl::StatusOr<Proofs::Bundle> proof = proofs_.Read(at->first); proof.ok()) {
         const Bill bill = BillOf(**proof);
-        cost = {static_cast<double>(bill.total_tokens()), bill.usd().value_or(0)};
+        // Providers bill interrupted calls without a report, so cancelling must not be free.
+        if ((*proof)->verdict.outcome != Outcome::kCancelled) cost = {};
+        cost = {std::max(cost.tokens, static_cast<double>(bill.total_tokens())),
+                std::max(cost.usd, bill.usd().value_or(0))};
       }
       account.ended.tokens += cost.tokens;
       account.ended.usd += cost.usd;

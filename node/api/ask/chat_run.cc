@@ -1,5 +1,7 @@
 #include "node/api/ask/chat_run.h"
 
+#include <algorithm>
+#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
@@ -8,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/api/ask/approvals.h"
+#include "node/api/ask/cancelling.h"
 #include "node/api/ask/cost_warnings.h"
 #include "node/api/ask/guard_warnings.h"
 #include "node/api/ask/member_warnings.h"
@@ -23,6 +26,10 @@ namespace decentd {
 namespace {
 
 using End = RepeatedRequests::End;
+using ChatClock = std::chrono::steady_clock;
+
+constexpr std::chrono::milliseconds kChatTick{250};
+constexpr std::chrono::seconds kMaxWaitForQuorum{6};  // a returning link needs up to 3 s
 
 // Read and Take run on a worker, and all other methods on the exchange's thread. The exchange
 // keeps this object alive.
@@ -33,11 +40,14 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
       : access_(access), client_(client), exchange_(std::move(exchange)), vendor_(vendor) {}
 
   void Start(RequestReader reader) {
-    exchange_->OnEnd([self = shared_from_this()] { self->subscription_.reset(); });
+    exchange_->OnEnd([self = shared_from_this()] {
+      self->subscription_.reset();
+      self->CancelIfLeft();
+    });
     exchange_->OnStop([self = shared_from_this()] {
       self->Fail(ServerError(503, "node_stopping", "this node stops; the round goes on at the others"));
     });
-    exchange_->After(access_.request_timeout, [self = shared_from_this()] { self->TimedOut(); });
+    ScheduleTick();
     OnWorker([this, reader] {
       access_.pdfs->Run(exchange_, std::bind_front(&ChatRun::Read, shared_from_this(), reader));
     });
@@ -53,6 +63,31 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
 
   void OnExchange(std::function<void()> task) {
     exchange_->Post([self = shared_from_this(), task = std::move(task)] { task(); });
+  }
+
+  void ScheduleTick() {
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - ChatClock::now());
+    exchange_->After(std::min(left, kChatTick), [self = shared_from_this()] { self->Tick(); });
+  }
+
+  // Checks for the changes that have no event.
+  void Tick() {
+    if (finished_) return;
+    if (ChatClock::now() >= deadline_) return TimedOut();
+    ScheduleTick();
+    CancelIfLeft();
+    if (held_step_) return OnWorker(std::exchange(held_step_, nullptr));
+    if (!round_) return;
+    const RoundSummary round = access_.council.GetRound(*round_).value_or(RoundSummary{});
+    if (round.obstacle.code.empty()) return;
+    // With a quorum, the paid round continues. After another obstacle, only a new round can help.
+    Fail(round.cancelled ? CancelledError() : ErrorOfObstacle(round.obstacle),
+         round.obstacle.code == kNoQuorum ? End::kLost : End::kFailed);
+  }
+
+  void CancelIfLeft() {
+    if (finished_ || !rounds_ || !access_.limits->LimitsOf(client_).cancel_on_disconnect) return;
+    if (exchange_->hung_up() && !rounds_->cancelled()) CancelOwnRound(access_, rounds_->Cancel());
   }
 
   void Read(RequestReader reader, const PdfReader& read_pdf) {
@@ -94,7 +129,14 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
 
   // Follows the round of the step. Another request may have started it.
   void Take(const Roster& roster, Step step, size_t number,
-            const std::shared_ptr<SharedRounds>& rounds) {
+            const std::shared_ptr<SharedRounds>& rounds,
+            ChatClock::time_point latest = ChatClock::now() + kMaxWaitForQuorum) {
+    if (ChatClock::now() < latest && !access_.council.Status().no_quorum.empty()) {
+      const auto again = [=, this, held = std::make_shared<Step>(std::move(step))] {
+        Take(roster, std::move(*held), number, rounds, latest);
+      };
+      return OnExchange([this, again] { held_step_ = again; });
+    }
     const auto follow = [self = shared_from_this()](const RoundId& round,
                                                     const std::optional<ApiError>& error) {
       self->OnExchange([self, round, error] {
@@ -192,6 +234,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     if (!proof.ok()) return FailToRead(proof.status());
     if (progress_) ShowProgress(ProgressLines::Last(**proof));
     std::optional<Step> step = inquiry_->Next(*proof);
+    complete_ = !step;
     if (!step) return Deliver(*inquiry_->Result());
     ShowProgress(step->reason + "\n");
     OnWorker([this, step = std::make_shared<Step>(*std::move(step)), number = settled_] {
@@ -200,6 +243,12 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   }
 
   void Deliver(const InquiryResult& result) {
+    // The cancellation came too late for one round, but it must not select this round's answer.
+    if (rounds_->cancelled() && (!complete_ || result.later_round)) {
+      ApiError error = CancelledError();
+      error.round = round_;
+      return Finish(error, End::kFailed);
+    }
     if (progress_) ShowProgress(ProgressLines::OfResult(ReportOf(result)));
     level_ = result.confidence.level;
     const SharedProof& proof = result.proof;
@@ -321,6 +370,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   std::string notice_;  // precedes the answer
   bool only_reads_ = false;  // some clients close their half of the connection after the request
   bool streaming_ = false, finished_ = false;
+  bool complete_ = false;  // the inquiry has taken all its steps
+  const ChatClock::time_point deadline_ = ChatClock::now() + access_.request_timeout;
+  std::function<void()> held_step_;  // waits for a quorum
   std::unique_ptr<Subscription> subscription_;
 };
 

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "node/api/ask/approvals.h"
+#include "node/api/ask/cancelling.h"
 #include "node/api/members_param.h"
 #include "node/core/second_pass.h"
 #include "node/api/ask/guard_warnings.h"
@@ -133,10 +134,15 @@ absl::Status CheckPresence(const ApiAccess& access, const Query& query, const Ro
 }
 
 std::optional<RoundId> Accept(const ApiAccess& access, const PublicKey& client,
-                              const Verified<Query>& query, const Submitted& done, bool watched) {
+                              const Verified<Query>& query, const Submitted& done, bool watched,
+                              bool waits) {
   const RoundId round{query.body_digest()};
   if (absl::Status status = CheckPresence(access, *query, round); !status.ok()) {
     return Reject(done, ChoiceError(status));
+  }
+  if (const std::string cause = waits ? access.council.Status().no_quorum : "";
+      !cause.empty() && !access.council.GetRound(round).ok()) {
+    return Reject(done, ErrorOfObstacle({kNoQuorum, cause + "; no model was asked"}));
   }
   if (absl::Status status = access.limits->Admit(client, round); !status.ok()) {
     return Reject(done, LimitError(status));
@@ -230,6 +236,18 @@ bool WantsDrafts(const HttpRequest& request) {
   return std::ranges::count(QueryParameters(request.query), QueryParameter{"drafts", "true"}) > 0;
 }
 
+bool WillWait(const HttpRequest& request) {
+  return std::ranges::count(Split(request.query, '&'), std::string_view("waits=true")) > 0;
+}
+
+// The statuses are those of a round that has failed for the same cause.
+ApiError ErrorOfObstacle(const Obstacle& obstacle) {
+  if (obstacle.code == "context_length_exceeded") {
+    return {.message = obstacle.message, .code = obstacle.code};
+  }
+  return ServerError(obstacle.code == kNoQuorum ? 503 : 502, obstacle.code, obstacle.message);
+}
+
 ToolOffer WithPolicies(const ApiAccess& access, const PublicKey& client, ToolOffer offer) {
   const ClientLimits& limits = access.limits->LimitsOf(client);
   for (const ToolPolicy* policy : {&access.tool_policy, &limits.tool_policy}) {
@@ -264,18 +282,19 @@ RequestContext ContextFor(const ApiAccess& access, const Roster& roster, const P
 }
 
 void Submit(const ApiAccess& access, const PublicKey& client, const Verified<Query>& query,
-            const Submitted& done, bool watched) {
+            const Submitted& done, bool watched, bool waits) {
   const absl::Status allowed = AllowChoice(access, access.roster(), client, *query);
   const auto error = allowed.ok()
                          ? MissingRequirement(*query, WithPolicies(access, client, query->offer))
                          : ChoiceError(allowed);
-  error ? Reject(done, *error) : Accept(access, client, query, done, watched);
+  error ? Reject(done, *error) : Accept(access, client, query, done, watched, waits);
 }
 
 std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const PublicKey& client,
                            Step step, bool one_round, const std::shared_ptr<SharedRounds>& rounds,
                            bool watched) {
   const Submitted done = std::bind_front(&SharedRounds::Settle, rounds);
+  if (rounds->cancelled()) return Reject(done, CancelledError());
   Query& query = step.query;
   absl::Status allowed = ChooseMembers(roster, step.kept, query);
   if (allowed.ok()) allowed = AllowChoice(access, roster, client, query);
@@ -301,7 +320,12 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
   const absl::StatusOr<Verified<Query>> checked = access.check(*envelope);
   if (!checked.ok()) return Reject(done, QueryError(checked.status()));
   if (const auto error = MissingRequirement(**checked, required)) return Reject(done, *error);
-  return Accept(access, client, *checked, done, watched);
+  const SharedRounds::Sent sent{roster.cluster_id(), {checked->body_digest()}};
+  constexpr size_t kOriginBytes = 1'600;  // so that the cache holds about 8,000
+  access.origins->Add(sent.round, {client, rounds}, kOriginBytes);
+  if (!Accept(access, client, *checked, done, watched, /*waits=*/!one_round)) return std::nullopt;
+  CancelOwnRound(access, rounds->OnSent(sent));
+  return sent.round;
 }
 
 }  // namespace decentd

@@ -17,16 +17,20 @@ namespace decentd {
 
 // Whether the request's address has `drafts=true`.
 bool WantsDrafts(const HttpRequest& request);
+bool WillWait(const HttpRequest& request);  // the same for `waits=true`
+
+ApiError ErrorOfObstacle(const Obstacle& obstacle);
 
 // The following functions read the store and handle whole conversations, so they are for workers.
-// `client`: whose limits apply. `watched`: the client wants drafts.
+// `client`: whose limits apply. `watched`: the client wants drafts. `waits`: it waits for the
+// decision, so a node without a quorum rejects the question.
 
 // The arguments outlive the result.
 RequestContext ContextFor(const ApiAccess& access, const Roster& roster, const PublicKey& client,
                           const PdfReader& read_pdf);
 
 void Submit(const ApiAccess& access, const PublicKey& client, const Verified<Query>& query,
-            const Submitted& done, bool watched);
+            const Submitted& done, bool watched, bool waits);
 
 // Adds the requirements of the node and of the client's API key.
 ToolOffer WithPolicies(const ApiAccess& access, const PublicKey& client, ToolOffer offer);

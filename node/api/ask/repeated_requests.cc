@@ -45,6 +45,23 @@ void SharedRounds::Settle(const RoundId& round, const std::optional<ApiError>& e
   for (const Submitted& done : waiting) done(round, error);
 }
 
+std::optional<SharedRounds::Sent> SharedRounds::OnSent(const Sent& sent) {
+  const std::lock_guard lock(mutex_);
+  last_ = sent;
+  return cancelled_ ? last_ : std::nullopt;
+}
+
+std::optional<SharedRounds::Sent> SharedRounds::Cancel() {
+  const std::lock_guard lock(mutex_);
+  cancelled_ = true;
+  return last_;
+}
+
+bool SharedRounds::cancelled() {
+  const std::lock_guard lock(mutex_);
+  return cancelled_;
+}
+
 std::shared_ptr<SharedRounds> RepeatedRequests::Join(const RequestKey& key,
                                                      const std::shared_ptr<HttpExchange>& waiting) {
   const std::lock_guard lock(mutex_);
@@ -56,6 +73,9 @@ std::shared_ptr<SharedRounds> RepeatedRequests::Join(const RequestKey& key,
     const std::shared_ptr<HttpExchange> other = entry.second.waiting.lock();
     return !entry.second.replied && (!other || other->hung_up());
   };
+  for (auto [one, end] = entries_.equal_range(key.digest); one != end;) {
+    one = one->second.rounds->cancelled() ? entries_.erase(one) : std::next(one);
+  }
   auto [first, last] = entries_.equal_range(key.digest);
   while (first != last && is_old(*first)) first = entries_.erase(first);
   auto joined = std::find_if(first, last, is_lost);

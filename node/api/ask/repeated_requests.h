@@ -38,9 +38,21 @@ class SharedRounds {
   // After an error, the step can be claimed again.
   void Settle(const RoundId& round, const std::optional<ApiError>& error);
 
+  // After Cancel, the inquiry takes no further step. Both functions return the round that the
+  // caller must then cancel, so a step that is sent at the same moment cannot escape.
+  struct Sent {
+    Digest cluster_id;
+    RoundId round;
+  };
+  std::optional<Sent> OnSent(const Sent& sent);
+  std::optional<Sent> Cancel();
+  bool cancelled();
+
  private:
   std::mutex mutex_;
   std::vector<RoundId> accepted_;
+  std::optional<Sent> last_;
+  bool cancelled_ = false;
   std::vector<Submitted> waiting_;  // for the next step
 };
 

@@ -31,6 +31,8 @@ namespace {
 
 // A web page can send other types to this machine without asking the browser's user first.
 constexpr std::string_view kBodyTypes[] = {"application/json", "application/octet-stream"};
+// It needs no body, and such a page cannot know a round's id.
+constexpr char kCancelRoute[] = "/v1/rounds/{id}/cancel";
 
 absl::Status CheckExposure(const HttpOptions& options, bool has_keys, const HostPort& address) {
   if (IsLoopback(address.host)) return absl::OkStatus();
@@ -100,7 +102,7 @@ struct HttpApi::Impl {
                node.roster,
                node.key,
                std::make_shared<AdmissionControl>(callers.LimitsByCaller(), options.limits,
-                                                  StillRunning(node.council)),
+                                                  StillPromising(node.council)),
                std::make_shared<Proofs>(node.council, workers),
                std::make_shared<CostEstimator>(node.council, *access.proofs),
                std::make_shared<Budgets>(node.budgets, *access.proofs, StillRunning(node.council)),
@@ -177,6 +179,7 @@ struct HttpApi::Impl {
         {"POST", "/v1/rounds", kKey, kSlow, of_rounds(&RoundReplies::Create)},
         {"GET", "/v1/rounds", kKey, kSlow, of_rounds(&RoundReplies::List)},
         {"GET", "/v1/rounds/{id}", kKey, kSlow, of_rounds(&RoundReplies::One)},
+        {"POST", kCancelRoute, kKey, kSlow, of_rounds(&RoundReplies::Cancel)},
         {"GET", "/v1/rounds/{id}/events", kKey, kQuick, of_rounds(&RoundReplies::Events)},
         {"GET", "/v1/rounds/{id}/bundle", kKey, kSlow, of_rounds(&RoundReplies::Bundle)},
         {"GET", "/v1/rounds/{id}/receipt", kKey, kSlow, of_rounds(&RoundReplies::ReceiptOfRound)},
@@ -225,7 +228,8 @@ struct HttpApi::Impl {
       const std::string allowed = router.Allowed(request.path, request.from_operator);
       return allowed.empty() ? NoSuchUrl(router, request) : WrongMethod(request, allowed);
     }
-    if (route->method != "GET" && !request.from_operator && !HasKnownType(request.content_type)) {
+    if (route->method != "GET" && route->pattern != kCancelRoute && !request.from_operator &&
+        !HasKnownType(request.content_type)) {
       return ErrorFor(request,
                       {.status = 415,
                        .message = "expected Content-Type: application/json",

@@ -17,6 +17,7 @@
 #include "node/http/query.h"
 #include "node/report/draft_events.h"
 #include "node/report/json.h"
+#include "node/api/ask/cancelling.h"
 #include "node/api/ask/cost_warnings.h"
 #include "node/api/ask/guard_warnings.h"
 #include "node/api/ask/question.h"
@@ -168,7 +169,14 @@ void RoundReplies::CreateSigned(const Call& call) const {
   Json warnings = ExpectedCostWarnings(access_, call.client, {});
   for (const Json& warning : GuardWarnings(**query)) warnings.push_back(warning);
   Submit(access_, call.client, *query, ReplyWithRound(access_, call.exchange, warnings),
-         WantsDrafts(call.exchange->request()));
+         WantsDrafts(call.exchange->request()), WillWait(call.exchange->request()));
+}
+
+void RoundReplies::Cancel(const Call& call) const {
+  const std::optional<RoundId> round = RoundOf(call);
+  if (!round) return;
+  CancelForClient(access_, call.client, *round, call.exchange->request().body,
+                  ReplyWithRound(access_, call.exchange, Json::array()));
 }
 
 void RoundReplies::List(const Call& call) const {

@@ -18,6 +18,7 @@ class RoundReplies {
   void Create(const Call& call) const;
   // A query that the client has signed with its own key.
   void CreateSigned(const Call& call) const;
+  void Cancel(const Call& call) const;
   void List(const Call& call) const;
   void One(const Call& call) const;
   void Events(const Call& call) const;

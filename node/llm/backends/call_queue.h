@@ -4,6 +4,8 @@
 // Judgements go before answers, because they finish rounds. Calls of older rounds go before those
 // of younger ones. All nodes then work on the same rounds at the same time, so that rounds finish
 // one after another instead of each getting only a part of its answers.
+//
+// Other calls overtake the rows of tables, because a person can be waiting for them.
 #pragma once
 
 #include <algorithm>
@@ -12,6 +14,7 @@
 #include <list>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -47,6 +50,7 @@ class CallQueue {
     std::optional<CallFailure> at_deadline{};
     bool started = false;
     std::optional<Usage> spent{};  // if set, the usage of the result, however the call ends
+    bool limits_retries = false;   // see Backend::LimitRetries
   };
   using Calls = std::list<Call>;  // a call stays at its address until it ends
 
@@ -60,6 +64,7 @@ class CallQueue {
     {
       std::lock_guard lock(mutex_);
       submitted_.push_back({id, std::move(call), std::move(done)});
+      unstarted_.insert(id);
     }
     wake_();
   }
@@ -69,6 +74,17 @@ class CallQueue {
       cancelled_.push_back(id);
     }
     wake_();
+  }
+  void LimitRetries(CallId id) {
+    {
+      std::lock_guard lock(mutex_);
+      limited_.insert(id);
+    }
+    wake_();
+  }
+  bool IsQueued(CallId id) {
+    std::lock_guard lock(mutex_);
+    return unstarted_.contains(id);
   }
   void Stop() {
     {
@@ -85,11 +101,13 @@ class CallQueue {
   bool Turn() {
     Calls submitted;
     std::vector<CallId> cancelled;
+    std::set<CallId> limited;
     bool stopping;
     {
       std::lock_guard lock(mutex_);
       submitted.swap(submitted_);
       cancelled.swap(cancelled_);
+      limited.swap(limited_);
       stopping = stopping_;
     }
     while (!submitted.empty()) {
@@ -98,10 +116,14 @@ class CallQueue {
         continue;
       }
       const CallDone done = std::move(submitted.front().done);
+      Dequeue(submitted.front());
       submitted.pop_front();
       done(Failure(AbstainReason::kOverBudget,
                    Concat("the queue of this node's model is full (limit ", limits_.waiting,
                           ", limits.max_waiting_model_calls)")));
+    }
+    for (Calls* calls : {&waiting_, &running_}) {
+      for (Call& call : *calls) call.limits_retries |= limited.contains(call.id);
     }
     for (const CallId id : cancelled) {
       // A failure of the server is news for the operator.
@@ -121,9 +143,21 @@ class CallQueue {
   Call* StartNext() {
     if (running_.size() >= limits_.running) return nullptr;
     const auto now = Clock::now();
-    const auto next = std::find_if(waiting_.begin(), waiting_.end(),
-                                   [&](const Call& call) { return call.not_before <= now; });
+    const auto first = [&](bool background) {
+      return std::ranges::find_if(waiting_, [&](const Call& call) {
+        return call.not_before <= now && call.call.background == background;
+      });
+    };
+    const auto row = first(true);
+    auto next = first(false);
+    if (row == waiting_.end()) {
+      overtakes_ = 0;
+    } else if (next == waiting_.end() || ++overtakes_ > kMaxOvertakes) {
+      next = row;
+      overtakes_ = 0;
+    }
     if (next == waiting_.end()) return nullptr;
+    Dequeue(*next);
     next->started = true;
     running_.splice(running_.end(), waiting_, next);
     return &running_.back();
@@ -133,6 +167,18 @@ class CallQueue {
   void PutBack(Call& call, Clock::time_point not_before) {
     call.not_before = not_before;
     Queue(running_, Position(call));
+  }
+  // Whether another round's call, which is no row of a table, waits for its first turn.
+  bool Blocks(const Call& call) const {
+    return running_.size() >= limits_.running && std::ranges::any_of(waiting_, [&](const Call& one) {
+             return !one.started && !one.call.background && one.call.round != call.call.round;
+           });
+  }
+  // Moves a call behind those that it blocks. REQUIRES: one of running().
+  void GiveWay(Call& call) {
+    call.call.background = true;
+    overtakes_ = 0;
+    PutBack(call, Clock::time_point::min());
   }
   Calls& running() { return running_; }
   const Calls& running() const { return running_; }
@@ -161,6 +207,7 @@ class CallQueue {
       CallFailure failure = make_failure(ended.front());
       failure.usage = ended.front().spent.value_or(Usage{});
       const CallDone done = std::move(ended.front().done);
+      Dequeue(ended.front());
       ended.pop_front();  // stops its work before the callback
       done(failure);
     }
@@ -182,6 +229,13 @@ class CallQueue {
   }
 
  private:
+  static constexpr int kMaxOvertakes = 4;  // then one row goes, so that a table cannot starve
+
+  void Dequeue(const Call& call) {
+    std::lock_guard lock(mutex_);
+    unstarted_.erase(call.id);
+  }
+
   typename Calls::iterator Position(const Call& call) {
     return std::find_if(running_.begin(), running_.end(),
                         [&](const Call& other) { return &other == &call; });
@@ -211,10 +265,12 @@ class CallQueue {
   std::mutex mutex_;
   Calls submitted_;
   std::vector<CallId> cancelled_;
+  std::set<CallId> limited_, unstarted_;
   bool stopping_ = false;
 
   // Only for the backend's thread.
   Calls waiting_, running_;
+  int overtakes_ = 0;  // of the first waiting row
 };
 
 }  // namespace decentd::llm

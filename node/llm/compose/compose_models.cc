@@ -52,7 +52,7 @@ struct Judging {
   const Clock::time_point start;
   RoundUsage round_usage{};  // of prepared judgements
   CallId call = 0;
-  bool cancelled = false;
+  bool cancelled = false, limits_retries = false, background = false;
   std::optional<Findings> result{};
   std::vector<std::function<void(const Findings&)>> waiters{};
 };
@@ -98,6 +98,7 @@ class ComposedModels final : public Models {
     ModelCall call = MakeAnswerCall(std::move(request), system_prompt_);
     call.round_started_unix_ms = schedule.round_started_unix_ms;
     call.deadline = start + schedule.time_limit;
+    call.background = schedule.background;
     call.on_retry = [this](const Abstain& why) { errors_.OnRetry(Phase::kAnswer, why); };
     const CallId id = next_call_++;
     answers_[round].insert(id);
@@ -198,6 +199,25 @@ class ComposedModels final : public Models {
     }
   }
 
+  void LimitRetries(const RoundId& round, Phase phase) override {
+    std::lock_guard lock(mutex_);
+    if (stopping_) return;
+    if (phase == Phase::kAnswer && answers_.contains(round)) {
+      for (CallId id : answers_[round]) answer_->LimitRetries(id);
+    }
+    if (phase == Phase::kSheet && judgings_.contains(round)) {
+      for (const auto& judging : judgings_[round]) {
+        judging->limits_retries = true;
+        judge_->LimitRetries(judging->call);
+      }
+    }
+  }
+
+  bool IsQueued(const RoundId& round) override {
+    std::lock_guard lock(mutex_);
+    return !stopping_ && answers_.contains(round) && answer_->IsQueued(*answers_[round].begin());
+  }
+
   std::vector<std::string> adaptations() const override {
     std::vector<std::string> lines;
     if (answer_ != nullptr) lines = answer_->adaptations();
@@ -259,6 +279,7 @@ class ComposedModels final : public Models {
     const RoundId round = request.round;
     const size_t answers = request.answers.size(), bytes = AnswerBytes(request.answers[0]);
     const bool is_long = IsLongConversation(*request.conversation);
+    const bool background = request.schedule.background;
     std::unique_ptr<JudgeRun> run;
     const bool review = request.conversation->review;
     const PromptSet* prompts = review ? &ReviewPrompts() : &prompts_;
@@ -268,8 +289,10 @@ class ComposedModels final : public Models {
       run = std::make_unique<ScoreJudging>(prompts, &options_, judge_secret_, std::move(request),
                                            usual_answers, deadline, &memory_);
     }
-    return std::shared_ptr<Judging>(
+    std::shared_ptr<Judging> judging(
         new Judging{round, std::move(run), answers, bytes, is_long, start});
+    judging->background = background;
+    return judging;
   }
 
   void Start(const std::shared_ptr<Judging>& judging) {
@@ -280,11 +303,13 @@ class ComposedModels final : public Models {
 
   void Call(const std::shared_ptr<Judging>& judging, ModelCall call) {
     judging->call = next_call_++;
+    call.background = judging->background;
     call.on_retry = [this](const Abstain& why) { errors_.OnRetry(Phase::kSheet, why); };
     judge_->Complete(judging->call, std::move(call), [this, judging](CallResult result) {
       if (std::holds_alternative<Completion>(result)) errors_.OnEnd(Phase::kSheet, nullptr);
       Continue(judging, judging->run->Next(std::move(result)));
     });
+    if (judging->limits_retries) judge_->LimitRetries(judging->call);
   }
 
   // The running, finished or new judgement of one answer. Starts again after a temporary failure,

@@ -26,6 +26,7 @@ RoundSummary FromStored(const store::v1::RoundSummary& stored, const Roster& ros
   summary.finished_unix_ms = stored.finished_unix_ms();
   summary.question = stored.question();
   summary.outcome = std::string(OutcomeName(outcome));
+  summary.cancelled = outcome == Outcome::kCancelled;
   if (stored.has_winner()) summary.winner = NodeIndex{static_cast<uint16_t>(stored.winner())};
   summary.answers = static_cast<int>(stored.answers());
   summary.sheets = static_cast<int>(stored.sheets());

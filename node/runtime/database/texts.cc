@@ -47,6 +47,7 @@ std::string QuestionForLists(const Query& query) {
 
 std::string CausesOfFailure(const Round& round) {
   if (!round.outcome() || round.outcome()->outcome == Outcome::kDecided) return "";
+  if (round.outcome()->outcome == Outcome::kCancelled) return "";
   const Phase phase = FailedPhase(round.outcome()->outcome);
   return DescribeCauses(KnownCauses(round, phase), round.roster(), phase);
 }

@@ -243,6 +243,13 @@ FramePtr WantParts(const RoundId& round, bool record, const std::vector<Digest>&
   return frame;
 }
 
+FramePtr CancellationOf(const Round& round) {
+  auto frame = std::make_shared<peer::v1::Frame>();
+  frame->mutable_envelopes()->set_cancelled_round(Raw(round.id().digest));
+  ToProto(*round.cancellation(), frame->mutable_envelopes()->mutable_cancellation());
+  return frame;
+}
+
 FramePtr WantQuery(const RoundId& round) {
   auto frame = std::make_shared<peer::v1::Frame>();
   frame->mutable_want()->set_round_id(Raw(round.digest));

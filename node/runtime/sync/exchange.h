@@ -44,6 +44,9 @@ FramePtr OfferQuery(const Round& round, const Digest& root, std::vector<std::str
 // Requests parts of a large Query, for an open round or for a record.
 FramePtr WantParts(const RoundId& round, bool record, const std::vector<Digest>& digests);
 
+// REQUIRES: the round has a cancellation.
+FramePtr CancellationOf(const Round& round);
+
 // Requests the query of a round.
 FramePtr WantQuery(const RoundId& round);
 

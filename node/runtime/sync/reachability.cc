@@ -56,6 +56,14 @@ NodeSet Reachability::Reachable(int64_t now_ms) const {
   return nodes;
 }
 
+NodeSet Reachability::Connected(int64_t now_ms) const {
+  NodeSet nodes = Reachable(now_ms);
+  for (NodeIndex node{0}; node.value < roster_.n(); ++node.value) {
+    if (node != self_ && !linked_.Has(node) && !relays_.contains(node)) nodes.Remove(node);
+  }
+  return nodes;
+}
+
 bool Reachability::HasQuorum(int64_t now_ms) const {
   return Reachable(now_ms).Size() >= roster_.n() - roster_.f();
 }

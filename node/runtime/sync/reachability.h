@@ -39,6 +39,8 @@ class Reachability {
 
   // This node, and all nodes with a link or a new heartbeat within the window.
   NodeSet Reachable(int64_t now_ms) const;
+  // The reachable nodes, without those whose link has just ended.
+  NodeSet Connected(int64_t now_ms) const;
   // True if n - f nodes are reachable, including this node.
   bool HasQuorum(int64_t now_ms) const;
   // The peer that has relayed the latest heartbeat of the node, if this happened within the window

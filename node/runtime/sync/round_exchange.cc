@@ -80,6 +80,10 @@ bool RoundExchange::Answer(NodeIndex peer, const peer::v1::HaveBatch& theirs, in
     if (!allowance.HasAny(now_ms)) break;
     if (const auto it = rounds_.find(*id); it != rounds_.end()) {
       Entry& entry = it->second;
+      if (entry.round->cancellation()) {  // the peer can have missed it
+        allowance.Use(kReplyOverhead, now_ms);
+        replies->push_back(exchange::CancellationOf(*entry.round));
+      }
       if (auto lacks = exchange::Compare(roster_, *entry.round, have)) want(*std::move(lacks));
       const auto answered = entry.answered_ms.find(peer);
       const bool again =
@@ -105,6 +109,10 @@ RoundExchange::Frames RoundExchange::Serve(NodeIndex peer, const Round& round,
   exchange::ReplyAllowance& allowance = replies_[peer];
   if (!allowance.HasAny(now_ms)) return {};
   Frames frames = exchange::Serve(round, want, root);
+  // It precedes the Query, so that the peer joins without a call to its model.
+  if (want.query() && round.cancellation()) {
+    frames.insert(frames.begin(), exchange::CancellationOf(round));
+  }
   for (const auto& frame : frames) allowance.Use(frame->ByteSizeLong() + kReplyOverhead, now_ms);
   return frames;
 }

@@ -1,7 +1,7 @@
 // Asks the council for a running turn, and stores the result. It continues while other pages are
 // shown. After a reload or a lost connection, it never starts a round that is already paid.
 
-import { followEvents, get, postForEvents } from '../api.js';
+import { cancelRound, followEvents, get, postForEvents } from '../api.js';
 import { objectionInWords, objectionsOf } from '../confidence_view.js';
 import { delay } from '../retries.js';
 import { key as apiKey } from '../session.js';
@@ -12,6 +12,8 @@ import { change, onChange, read } from './store.js';
 const MAX_REPEAT_MS = 25 * 60_000;
 const PAUSES_MS = [500, 2000, 5000];
 const ONE_ROUND = /^decent(-\d+|-guarded|-review)?$/;
+// These errors end the wait, although their round can stay open.
+const IS_FINAL = /^(cancelled|no_quorum|too_few_answers|too_few_sheets|context_length_exceeded)$/;
 
 const active = new Set();
 
@@ -50,6 +52,22 @@ export async function ask(id, key) {
   stop.abort();
   active.delete(key);
   if (wasStopped && await runningTurns(id, key)) ask(id, key);
+}
+
+/** Stops a running turn, and cancels its question. If that fails, the user can still keep waiting. */
+export async function cancel(id, key) {
+  const latest = async () => (await runningTurns(id, key))?.at(-1);
+  // The request that is on its way returns the round's id.
+  for (let i = 0; i < 20 && (await latest())?.rounds.length === 0; ++i) {
+    await delay(100);
+  }
+  const turn = await latest(), round = turn?.rounds.at(-1);
+  await changeTurn(id, key, 'running', () => ({ state: 'stopped', cancelled: Boolean(round) }));
+  if (!round) return;
+  const result = await cancelRound(round).then(
+    ({ cancelled }) => ({ cancelled: cancelled || !ONE_ROUND.test(turn.model) }),
+    ({ message }) => ({ cancelled: false, error: { message, advice: null } }));
+  await changeTurn(id, key, 'stopped', () => result);
 }
 
 // A proxy's error leaves open whether the node has the question.
@@ -104,6 +122,10 @@ class Asking {
         return await this.send();
       } catch (error) {
         if (error.roundId) await this.note(error.roundId);
+        if (IS_FINAL.test(error.code)) {
+          this.accepted = false;
+          throw error;
+        }
         if (error.decent?.assurance?.withheld) return error.decent;
         if (error.roundId && !error.decent) break;  // the round can continue without the request
         this.accepted = false;
@@ -154,6 +176,7 @@ class Asking {
       if (![404, 410].includes(error.status)) throw error;
     });
     const all = await Promise.all(rounds.map((id) => this.round(id)));
+    if (all.at(-1).cancelled) throw failure('the question was cancelled');
     const reports = all.map(({ decent }) => decent).filter(Boolean);
     if (reports.length === 0) {
       throw failure('the round has ended without a decision', 'The page “Nodes” shows which nodes are offline.');

@@ -1,7 +1,7 @@
 // The chat. It shows the stored conversation, and draws again after each change in any tab.
 
 import { announce, fill, h, notice, visible } from '../dom.js';
-import { ask, changeTurn } from './asking.js';
+import { ask, cancel, changeTurn } from './asking.js';
 import { Composer, hasKeyboard, keepDraft } from './composer.js';
 import { ConversationList } from './list.js';
 import { continued, hasReply, isAwaited, omittedAfter } from './request.js';
@@ -42,7 +42,7 @@ class Chat {
     if (signal.aborted) return;
     this.composer = new Composer(this.id, last, {
       send: (input) => this.send(input),
-      stop: () => changeTurn(this.id, this.last.key, 'running', () => ({ state: 'stopped' })),
+      stop: () => cancel(this.id, this.last.key),
     }, signal);
     this.thread.append(this.composer.element);
     onChange((id) => id === this.id && this.redraw(), signal);

@@ -4,6 +4,7 @@
 //   text, files, model, options    the user's input; a file is {name, text} or {name, type, data}
 //   members   the choice of picker.js; null or missing for the whole council
 //   state     running, stopped, failed or answered
+//   cancelled whether a stopped turn's round was cancelled
 //   asked     the time of the question
 //   sender    the process of the node and the API key that have received the request
 //   rounds    the ids of the rounds that the request has started
@@ -97,6 +98,7 @@ export async function requestOf(turns) {
   return {
     model, messages, temperature, max_tokens: maxTokens, seed, stream: true, progress: false,
     ...(members && { members }),
+    ...(members?.length === 1 && { judge_lone_member: false }),
     ...(tools && { tools, on_withheld: 'error' }),
   };
 }

@@ -72,7 +72,7 @@ export class TurnView {
   update(turns, isLast) {
     const turn = turns.at(-1);
     this.asked.update(turn);
-    const state = `${turn.state} ${turn.rounds.length} ${turn.chosen?.member} ${turn.chosen?.text}`;
+    const state = `${turn.state} ${turn.cancelled} ${turn.rounds.length} ${turn.chosen?.member} ${turn.chosen?.text}`;
     if (state !== this.shown) {
       this.shown = state;
       this.close();
@@ -92,11 +92,11 @@ export class TurnView {
 
   close() { this.closing?.abort(); }
 
-  buttons({ state, rounds }) {
+  buttons({ state, rounds, cancelled }) {
     if (state === 'running') return button('Show all drafts', () => this.on.choose(null));
     if (state === 'answered') return iconButton('again', 'Ask again', this.on.retry);
     return [
-      state === 'stopped' && button('Keep waiting', this.on.resume),
+      state === 'stopped' && !cancelled && button('Keep waiting', this.on.resume),
       button(state === 'stopped' ? 'Ask again' : 'Try again', this.on.retry),
       button('Edit', () => this.asked.openEditor()),
       state === 'stopped' && rounds.length > 0 && roundLink(rounds),
@@ -113,7 +113,8 @@ export class TurnView {
       turn.state !== 'stopped' && turn.rounds.length > 0 && h('p', { class: 'hint', 'data-hint': 'drafts' },
         roundLink(turn.rounds), ' to see the answers that have arrived, if any.'),
       turn.state === 'stopped' && h('p', { class: 'hint' }, turn.error ? '' : 'Stopped. ',
-        'A round that has started continues on the nodes. “Keep waiting” gets its answer without a new question.'),
+        turn.cancelled ? 'The members no longer work on this question.'
+          : 'A round that has started continues on the nodes. “Keep waiting” gets its answer without a new question.'),
       this.actions,
     ];
   }

@@ -68,6 +68,7 @@ const PROPOSE = pb.schema({
   abstain: [5, pb.message(pb.schema({
     reason: [1, pb.enumeration], detail: [2, pb.string], usage: [3, pb.message(USAGE)],
     cause: [4, pb.enumeration],
+    cancellation: [5, pb.message(pb.schema({ clientKey: [1, pb.bytes], signature: [2, pb.bytes] }))],
   }))],
 });
 const VOTES = pb.schema({
@@ -84,7 +85,7 @@ const DECISION = pb.schema({
 
 export const ABSTAIN_REASONS = [
   '', 'model failed', 'model timed out', 'reply unusable', 'over its budget',
-  'no model configured', 'shutting down', 'queue timed out', 'content declined',
+  'no model configured', 'shutting down', 'queue timed out', 'content declined', 'cancelled',
 ];
 const ABSTAIN_CAUSES = ['', 'unseen_picture', 'token_limit', 'context_length'];
 export const CLOSED = ['all_arrived', 'soft_deadline', 'absence', 'hard_deadline'];
@@ -269,7 +270,11 @@ export function decodePropose(roster, body) {
   const made = (name, payload) => payload && { roundId, phase, [name]: payload };
   if (answer) return phase === PHASE_ANSWER ? made('answer', readAnswer(answer)) : null;
   if (sheet) return phase === PHASE_SHEET ? made('sheet', readSheet(roster, sheet)) : null;
-  return made('abstain', readAbstain(abstain));
+  const { reason, cancellation } = abstain;
+  if ((ABSTAIN_REASONS[reason] === 'cancelled') !== Boolean(cancellation)) return null;
+  if (cancellation && (!roster.version6 || cancellation.clientKey?.length !== KEY_BYTES)) return null;
+  const value = made('abstain', readAbstain(abstain));
+  return value && cancellation ? { ...value, cancellation } : value;
 }
 
 // --- Votes ---

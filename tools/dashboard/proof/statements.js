@@ -72,6 +72,13 @@ export class Statements {
       return { fault: 'bad_signature' };
     }
     if (name === 'propose' && !hasRole(roster, value.phase, author)) return { fault: 'wrong_role' };
+    if (value.cancellation) {
+      const { clientKey, signature = [] } = value.cancellation;
+      const cancel = { name: 'cancel', body: value.roundId, signature };
+      if (signature.length !== envelope.signature.length || !await this.#isSigned(clientKey, cancel)) {
+        return { fault: 'bad_signature' };
+      }
+    }
     return { author, value, digest: await sha256(body) };
   }
 

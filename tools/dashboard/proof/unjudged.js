@@ -8,6 +8,9 @@ const equalTo = (answer, answers) => answers.filter(({ result }) => result === a
 export function needsNoJudges(roster, query, { answers }) {
   if (!query.judgesOptional || query.candidates.length > 0) return false;
   if (query.judgeHarm || query.parent) return false;
+  if (roster.version6 && query.members?.length === 1) {
+    return answers.length === 1 && answers[0].calls.length === 0;
+  }
   const guarded = query.offer.tools.filter(({ guard }) => guard).map(({ name }) => name);
   const needsJudges = ({ alwaysJudged, calls }) =>
     alwaysJudged || calls.some(({ name }) => guarded.includes(name));

@@ -6,10 +6,11 @@ import { RULES } from './roster.js';
 
 const VERSION = 1;
 const VERDICT_BYTES = 139;
-export const OUTCOMES = ['', 'decided', 'too_few_answers', 'too_few_sheets'];
+export const OUTCOMES = ['', 'decided', 'too_few_answers', 'too_few_sheets', 'cancelled'];
 export const DECIDED = 1;
 export const TOO_FEW_ANSWERS = 2;
 export const TOO_FEW_SHEETS = 3;
+export const CANCELLED = 4;
 
 export const isZero = (digest) => equal(digest, ZERO_DIGEST);
 
@@ -23,7 +24,7 @@ export function decodeVerdict(bytes) {
   const [answerCount, sheetCount, workers, evaluators] = [0, 1, 2, 3].map(() => in_.u16());
   const rule = in_.u8();
   const result = in_.raw(DIGEST_BYTES);
-  if (version !== VERSION || outcome < DECIDED || outcome > TOO_FEW_SHEETS) return null;
+  if (version !== VERSION || outcome < DECIDED || outcome > CANCELLED) return null;
   if (rule < 1 || rule >= RULES.length) return null;
   // A failed round has neither winner nor result, so that each outcome has only one encoding.
   if (outcome !== DECIDED && !(isZero(winner) && isZero(result))) return null;

@@ -30,7 +30,7 @@ import { replyOfSecondPass } from './second_pass.js';
 import { Statements, areEchoes } from './statements.js';
 import { needsNoJudges } from './unjudged.js';
 import {
-  DECIDED, TOO_FEW_ANSWERS, decodeVerdict, describeVerdict, expectedOutcome,
+  CANCELLED, DECIDED, TOO_FEW_ANSWERS, decodeVerdict, describeVerdict, expectedOutcome,
 } from './verdict.js';
 
 export { ProofError } from './errors.js';
@@ -160,6 +160,10 @@ class BundleChecker {
       if (!this.panels[slot.phase].members.includes(slot.author)) {
         refuse(`${what} is of no member of this round's committee`);
       }
+      const { cancellation } = propose.value;
+      if (cancellation && !equal(cancellation.clientKey, this.query.clientKey)) {
+        refuse(`${what} is cancelled by another key than the query's`);
+      }
       (slot.phase === PHASE_ANSWER ? this.answers : this.sheets).push(propose);
       slot.digest = propose.digest;
     }
@@ -247,7 +251,9 @@ class BundleChecker {
   checkVerdict() {
     const answerCount = this.input.answers.length, sheetCount = this.input.sheets.length;
     const unjudged = needsNoJudges(this.roster, this.query, this.input);
-    const outcome = unjudged ? DECIDED : expectedOutcome(this.panels, answerCount, sheetCount);
+    const uncancelled = unjudged ? DECIDED : expectedOutcome(this.panels, answerCount, sheetCount);
+    const isCancelled = (slots) => slots.some(({ value }) => value.cancellation);
+    const outcome = isCancelled([...this.answers, ...this.sheets]) ? CANCELLED : uncancelled;
     const expected = {
       ...this.verdict, outcome, answerCount, sheetCount, rule: this.roster.rule,
       workers: this.panels[PHASE_ANSWER].size, evaluators: this.panels[PHASE_SHEET].size,
@@ -260,7 +266,7 @@ class BundleChecker {
       throw new ProofError('verdict', `it says "${describeVerdict(this.verdict)}", the bundle ` +
           `holds "${describeVerdict(expected)}"`);
     }
-    if (outcome === TOO_FEW_ANSWERS && this.sheets.length > 0) {
+    if ((uncancelled === TOO_FEW_ANSWERS || isCancelled(this.answers)) && this.sheets.length > 0) {
       throw new ProofError('verdict',
           'phase S does not run with too few answers, but there are sheets');
     }

@@ -12,8 +12,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/clock.h"
 #include "node/api/held_calls.h"
+#include "node/client/cancel.h"
 #include "node/core/candidates.h"
 #include "node/council/council_models.h"
+#include "node/council/policies/guarded.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
 #include "node/report/low_confidence.h"
@@ -22,6 +24,7 @@
 #include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/asking/last_conversation.h"
 #include "tools/decentctl/asking/unanswered.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/passphrase.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -33,7 +36,7 @@ namespace {
 
 LiveView::Mode ProgressMode(const Context& context, const AskOptions& options) {
   using Mode = LiveView::Mode;
-  if (options.quiet) return Mode::kQuiet;
+  if (options.quiet || options.detach) return Mode::kQuiet;
   const Mode mode = LiveView::ModeFor(context.err);
   if (!options.short_form) return mode;
   return mode == Mode::kPicture ? Mode::kPassing : Mode::kQuiet;
@@ -97,17 +100,29 @@ bool ShowsDrafts(const Context& context, const AskOptions& options) {
          LiveView::ModeFor(context.err) == LiveView::Mode::kPicture;
 }
 
-void ReportInterruption(const Context& context, const AskOptions& options, const RoundId& round,
-                        bool confirmed) {
-  const bool after_echo = Screen::Of(STDERR_FILENO).terminal;  // of "^C"
-  context.err << (after_echo ? "\r" : "") << "Interrupted. "
+// Returns whether the round is cancelled. A program that sends a signal can return for the answer.
+bool Interrupt(const Context& context, const AskOptions& options, const Asker& asker,
+               const RoundId& round, bool confirmed) {
+  if (Screen::Of(STDERR_FILENO).terminal) context.err << "\r";  // over the echo "^C"
+  if (Interruption::ByPerson() || options.cancels()) {
+    const auto cancelled = CancelRound(asker.nodes, &asker.key, asker.trusted, round);
+    if (cancelled.ok()) {
+      context.err << (cancelled->cancelled ? "Cancelled. For its cost, run: "
+                                           : "The round had just ended. To see it, run: ")
+                  << Advised("rounds show " + round.Hex().substr(0, 12)) << "\n";
+      return true;
+    }
+    context.Warn("cannot cancel the round: " + PrintableLine(MessageOf(cancelled.status())));
+  }
+  context.err << "Interrupted. "
               << (confirmed
                       ? "The round continues on the nodes.\n"
                       : "No node has confirmed the question, but its round can still start.\n")
               << "  its answer:   "
               << CommandLike(options, "rounds show " + round.Hex().substr(0, 12)) << "\n";
-  if (!options.remembers) return;
+  if (!options.remembers) return false;
   context.err << "  a follow-up:  " << CommandLike(options, "ask --continue QUESTION") << "\n";
+  return false;
 }
 
 ProofOrExit AskInView(const Context& context, const AskOptions& options, const Asker& asker,
@@ -145,15 +160,23 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   if (ShowsDrafts(context, options)) {
     progress.on_drafts = [&](const ShownDrafts& drafts) { view->OnDrafts(drafts); };
   }
-  progress.cancelled = Interruption::Happened;
+  const auto interrupted = [&] { return Interruption::Count() > 0 || options.cancels(); };
+  if (interrupted()) return ExitCode::kFailedAsAgreed;
+  progress.cancelled = [&] { return interrupted() || (options.detach && confirmed); };
+  progress.needs_quorum = !options.detach;
   std::optional<Interruption> interruption;
   if (options.interactive) interruption.emplace();
   auto result = asker.Ask(*envelope, progress);
-  if (view && Interruption::Happened()) {
+  if (view && interrupted()) {
     view->Abandon();
-    ReportInterruption(context, options, round, confirmed);
+    const bool cancelled = Interrupt(context, options, asker, round, confirmed);
+    if (cancelled && options.remembers) last->MarkUnanswered();
   }
   interruption.reset();
+  if (options.detach && confirmed) {
+    context.out << (options.json ? DumpJson({{"round_id", round.Hex()}}) : round.Hex() + "\n");
+    return ExitCode::kOk;
+  }
   const auto* failure = std::get_if<FetchFailure>(&result);
   // The user has paid for the drafts, and the open round has no other display of them.
   if (view && failure != nullptr && failure->kind == FetchFailure::Kind::kTimedOut) view->Abandon();
@@ -195,6 +218,8 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
     case FetchFailure::Kind::kUnreachable:
       return {ExitCode::kUnreachable,
               up::WithAdviceToStart("no node is reachable: " + reason, config)};
+    case FetchFailure::Kind::kObstacle:
+      return {ExitCode::kFailedAsAgreed, reason};
     case FetchFailure::Kind::kGivenUp:
       return {ExitCode::kGivenUp, reason + "; ask the question again"};
     case FetchFailure::Kind::kTimedOut:
@@ -240,6 +265,10 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   absl::Status known = ApplyModelFlag(options.model, setup->trusted(), *request);
   if (known.ok()) known = ApplyMembersFlag(options.members, setup->trusted(), *request);
   if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
+  if (options.detach && !request->policy.empty() && request->policy != kGuardedModelName) {
+    return context.Fail(ExitCode::kUsage, Concat("--detach: ", request->policy,
+                                                 " needs a command that waits for the decision"));
+  }
   std::optional<LastConversation> last;
   if (options.continues || options.remembers) last.emplace(*setup);
   std::string title;
@@ -263,6 +292,9 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   if (absl::Status guarded = AddGuardsOfNodes(*setup, *request); !guarded.ok()) {
     return context.Fail(ExitCode::kRefused, guarded);
   }
+  // A person gains nothing from a member that judges itself. Programs keep their scores.
+  request->judges_optional |= options.short_form && context.screen.terminal &&
+                              request->members.size() == 1 && !request->min_confidence;
   Inquiry inquiry(*std::move(request), setup->trusted());
   absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
   std::set<std::string> warnings;                        // of the nodes

@@ -1,28 +1,43 @@
 #include "tools/decentctl/asking/interruption.h"
 
+#include <unistd.h>
+
 #include <atomic>
 
 namespace decentd {
 namespace {
 
-std::atomic<bool> ctrl_c_pressed = false;
+std::atomic<int> ctrl_c_count = 0;
+std::atomic<bool> ctrl_c_by_person = false;
+std::atomic<Interruption::Delays> ctrl_c_delays = Interruption::Delays::kOne;
+
+void OnCtrlC(int /*signal*/, siginfo_t* info, void* /*context*/) {
+  if (info->si_code == SI_KERNEL) ctrl_c_by_person = true;
+  const int of_table = ctrl_c_by_person ? 2 : 0;
+  if (++ctrl_c_count <= (ctrl_c_delays == Interruption::Delays::kOne ? 1 : of_table)) return;
+  signal(SIGINT, SIG_DFL);
+  raise(SIGINT);
+}
 
 }  // namespace
 
-Interruption::Interruption() {
+Interruption::Interruption(Delays delays) {
   sigaction(SIGINT, nullptr, &before_);
   if (before_.sa_handler == SIG_IGN) return;  // as in a background job of a script
+  ctrl_c_delays = delays;
+  ctrl_c_by_person = isatty(STDERR_FILENO) == 1;
   struct sigaction action {};
-  action.sa_handler = [](int) { ctrl_c_pressed = true; };
-  action.sa_flags = static_cast<int>(SA_RESETHAND | SA_RESTART);
+  action.sa_sigaction = OnCtrlC;
+  action.sa_flags = SA_SIGINFO | SA_RESTART;
   sigaction(SIGINT, &action, nullptr);
 }
 
 Interruption::~Interruption() {
   sigaction(SIGINT, &before_, nullptr);
-  if (ctrl_c_pressed.exchange(false)) raise(SIGINT);
+  if (ctrl_c_count.exchange(0) > 0) raise(SIGINT);
 }
 
-bool Interruption::Happened() { return ctrl_c_pressed; }
+int Interruption::Count() { return ctrl_c_count; }
+bool Interruption::ByPerson() { return ctrl_c_by_person; }
 
 }  // namespace decentd

@@ -1,20 +1,26 @@
-// Delays the effect of Ctrl-C, so that a command can say what remains. A second Ctrl-C ends the
-// program immediately. At most one object exists at a time.
+// Delays the effect of Ctrl-C, so that a command can cancel its rounds and say what remains. A
+// further Ctrl-C ends the program immediately. At most one object exists at a time.
 #pragma once
 
 #include <signal.h>
+
+#include <cstdint>
 
 namespace decentd {
 
 class Interruption {
  public:
-  Interruption();
+  enum class Delays : uint8_t { kOne, kTwoOfPerson };  // signals
+
+  explicit Interruption(Delays delays = Delays::kOne);
   // After Ctrl-C, ends the program by that signal, so that a shell also stops its loop.
   ~Interruption();
   Interruption(const Interruption&) = delete;
   Interruption& operator=(const Interruption&) = delete;
 
-  static bool Happened();
+  static int Count();
+  // Whether a signal came from the keyboard, or the program runs on a terminal.
+  static bool ByPerson();
 
  private:
   struct sigaction before_ {};

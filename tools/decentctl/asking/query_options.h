@@ -32,6 +32,7 @@ struct AskOptions : OnlineOptions {
   bool quiet = false;
   bool short_form = false;  // the progress disappears, and the report is one line
   bool interactive = false;  // a command of its own, which handles Ctrl-C and can show drafts
+  bool detach = false;      // the command prints the round's id, and does not wait
   bool continues = false;   // the question follows the user's last conversation
   bool remembers = false;   // the question and its answer become that conversation
   std::vector<std::string> answers, answer_files;  // to judge

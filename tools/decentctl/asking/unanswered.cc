@@ -20,6 +20,9 @@ absl::Status AwaitProof(const Context& context, const OnlineSetup& setup, const 
   bool lost = false, announced = false;
   for (const auto& client : setup.clients) {
     const absl::StatusOr<RoundSummary> summary = client->GetRound(round);
+    if (summary.ok() && (summary->cancelled || !summary->obstacle.code.empty())) {
+      return absl::NotFoundError("the round will have no answer");
+    }
     if (summary.ok() && summary->state == RoundSummary::State::kRunning &&
         !std::exchange(announced, true)) {
       context.err << "Waiting for the answer to your last question." << std::endl;

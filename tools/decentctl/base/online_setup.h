@@ -29,6 +29,8 @@ struct OnlineOptions : TrustOptions {
   std::string tls_authority;
   std::string api_key_file;
   bool json = false;
+  // Polled while a question waits. If it returns true, the question's round is cancelled.
+  std::function<bool()> cancels = [] { return false; };
 };
 
 void AddTrustOptions(CLI::App* command, TrustOptions& options);

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "node/text/text.h"
+#include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/table/budget.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/live_view.h"
@@ -38,7 +39,7 @@ void ProgressBar::Advance(const Bill& spent) {
 }
 
 void ProgressBar::Note(const std::string& text) {
-  if (absl::Now() < noted_ + absl::Minutes(1)) return;
+  if (absl::Now() < noted_ + absl::Minutes(1) && Interruption::Count() == 0) return;
   noted_ = absl::Now();
   err_ << (terminal_ ? kEraseLine : "") << PrintableLine(text) << std::endl;
   if (terminal_) Draw();

@@ -9,10 +9,13 @@
 
 #include "absl/time/clock.h"
 #include "node/codec/peer_codec.h"
+#include "node/core/nonce_marks.h"
 #include "node/council/unpriced.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/table/row_interruption.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -29,6 +32,7 @@ Fate FateOf(const CouncilClients& nodes, const Envelope& query) {
   Fate fate = Fate::kLost;
   for (const auto& node : nodes) {
     const auto round = node->GetRound({Sha256(query.body)});
+    if (round.ok() && round->cancelled) return Fate::kLost;
     if (round.ok() && round->state != RoundSummary::State::kUndecided) return Fate::kOpen;
     if (round.ok() || fate == Fate::kUnknown) continue;
     if (!expired) fate = Fate::kUnsent;  // sending it again starts no second round
@@ -128,7 +132,7 @@ bool Run::Advance(Task& task, CheckedBundle proof, bool stored) {
 // questions have ended. One answer among these shows that the council works.
 std::optional<Run::Turn> Run::NextTurn() {
   std::unique_lock lock(mutex_);
-  while (!halted() && !queue_.empty()) {
+  while (!halted() && !queue_.empty() && Interruption::Count() == 0) {
     const std::string objection = queue_.front().begun ? "" : budget_.Objection(open_ + 1);
     if (objection.empty() && !failing()) {
       Turn turn = std::move(queue_.front());
@@ -155,7 +159,9 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
     std::set<size_t> distrusted;
     auto earlier = FetchChecked(asker.nodes, 0, {Sha256(query->body)}, &roster_, distrusted,
                                 [](const auto&) {});
-    if (auto* fetched = std::get_if<FetchedBundle>(&earlier)) return std::move(fetched->bundle);
+    if (auto* fetched = std::get_if<FetchedBundle>(&earlier)) {
+      if (fetched->bundle.verdict.outcome != Outcome::kCancelled) return std::move(fetched->bundle);
+    }
   }
   const Fate fate = query.ok() ? FateOf(asker.nodes, *query) : Fate::kOpen;
   if (fate == Fate::kUnknown) {
@@ -165,21 +171,33 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
                 /*halts=*/false};
   }
   if (fate == Fate::kLost || absl::IsNotFound(query.status())) {
-    query = asker.Sign(task.query);
+    Query row = task.query;
+    row.nonce += kTableRowMark;
+    query = asker.Sign(row);
     if (absl::Status saved = query.ok() ? task.attempt.Save(*query) : query.status(); !saved.ok())
       query = saved;
   }
   if (!query.ok()) return Stop{ExitCode::kError, MessageOf(query.status())};
   const absl::Time deadline = absl::Now() + asker.timeout;
   AskProgress asking;
-  asking.cancelled = [&] { return council_lost_.load(); };
+  RowInterruption interruption(asker, {Sha256(query->body)}, [&](const std::string& note) {
+    const std::lock_guard lock(mutex_);
+    if (interruption_notes_.insert(note).second) progress(note);
+  });
+  bool submitted = false;
+  asking.on_submitted = [&](bool) { submitted = true; };
+  asking.cancelled = [&] { return council_lost_ || (submitted && interruption.Leaves()); };
   asking.on_warning = [&](const std::string& warning) {
     const std::lock_guard lock(mutex_);
     warnings_.insert(warning);
   };
   while (true) {
+    if (Interruption::Count() > 0) return Stop{ExitCode::kError, "interrupted"};
     auto result = asker.Ask(*query, asking);
-    if (auto* fetched = std::get_if<FetchedBundle>(&result)) return std::move(fetched->bundle);
+    if (auto* fetched = std::get_if<FetchedBundle>(&result)) {
+      if (fetched->bundle.verdict.outcome != Outcome::kCancelled) return std::move(fetched->bundle);
+      return Stop{ExitCode::kFailedAsAgreed, "its round was cancelled", /*halts=*/false};
+    }
     const FetchFailure& failure = std::get<FetchFailure>(result);
     std::unique_lock lock(mutex_);
     if (!absl::IsResourceExhausted(failure.status) || absl::Now() >= deadline || halted()) {
@@ -207,6 +225,7 @@ std::optional<Stop> Run::Take(Turn turn, const Asker& asker, const Progress& pro
   if (Stop* stop = std::get_if<Stop>(&result)) {
     if (stop->code == ExitCode::kError) return *stop;
     const bool of_question = !stop->halts || stop->code == ExitCode::kTimedOut ||
+                             stop->code == ExitCode::kFailedAsAgreed ||
                              stop->code == ExitCode::kGivenUp || stop->code == ExitCode::kRefused;
     const std::lock_guard lock(mutex_);
     if (halted() || !of_question || !job_.Excuse(turn.item, stop->reason)) {
@@ -271,11 +290,13 @@ std::optional<Stop> Run::AskAll(const Asker& asker, const Progress& progress) {
       changed_.notify_all();
     }
   };
+  const Interruption interruption(Interruption::Delays::kTwoOfPerson);
   workers_ = options_.concurrency;
   std::vector<std::thread> threads;
   while (threads.size() < options_.concurrency) threads.emplace_back(work);
   WatchCouncil(asker.nodes);
   for (std::thread& thread : threads) thread.join();
+  if (Interruption::Count() > 0) progress("Stopped. The next run continues from " + options_.state);
   if (!halted() && failing()) stop_ = outage_;
   return stop_;
 }

@@ -97,7 +97,7 @@ class Run {
   size_t open_ = 0, workers_ = 0, failed_in_a_row_ = 0;
   Stop outage_;  // if the failures continue
   std::optional<Stop> stop_;
-  std::set<std::string> warnings_;
+  std::set<std::string> warnings_, interruption_notes_;
 };
 
 }  // namespace decentd::evaluation

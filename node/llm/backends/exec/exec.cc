@@ -61,6 +61,7 @@ class ProgramRunner final : public Backend {
     calls_.Submit(id, std::move(call), std::move(done));
   }
   void Cancel(CallId id) override { calls_.Cancel(id); }
+  bool IsQueued(CallId id) override { return calls_.IsQueued(id); }
 
  private:
   struct Run {

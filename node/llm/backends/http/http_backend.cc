@@ -19,6 +19,7 @@
 #include "node/llm/backends/http/api_key.h"
 #include "node/llm/backends/http/attempts.h"
 #include "node/llm/backends/http/http_post.h"
+#include "node/llm/backends/http/silence.h"
 #include "node/llm/backends/http/streamed_draft.h"
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/output/without_keys.h"
@@ -113,6 +114,8 @@ class HttpBackend final : public Backend {
     });
   }
   void Cancel(CallId id) override { calls_.Cancel(id); }
+  void LimitRetries(CallId id) override { calls_.LimitRetries(id); }
+  bool IsQueued(CallId id) override { return calls_.IsQueued(id); }
 
   std::vector<std::string> adaptations() const override {
     const std::lock_guard lock(mutex_);
@@ -127,6 +130,7 @@ class HttpBackend final : public Backend {
     WireRoute route;                       // of the last request
     const WireFormat* format = nullptr;    // of the last request
     Retries::Call retries;
+    Silence::Call silence;
     int redirects = 0;
     bool decompress = true;
   };
@@ -149,6 +153,8 @@ class HttpBackend final : public Backend {
 
   void Run() {
     while (calls_.Turn()) {
+      EndUnneededRetries();
+      InterruptSilentCall();
       StartRequests();
       int running = 0;
       curl_multi_perform(multi_.get(), &running);
@@ -170,6 +176,27 @@ class HttpBackend final : public Backend {
       }
     }
     return wait;
+  }
+
+  // A request that is under way can still succeed, so calls end only between two requests.
+  void EndUnneededRetries() {
+    const bool long_pause = paused_until_ > Clock::now() + kMinShownWait;
+    calls_.EndIf(
+        [&](const Queue::Call& call) {
+          return call.limits_retries && call.work.post == nullptr &&
+                 (call.work.retries.setbacks > 1 || long_pause);
+        },
+        [&](const Queue::Call& call) { return call.at_deadline.value_or(pause_reason_); });
+  }
+
+  void InterruptSilentCall() {
+    for (Queue::Call& call : calls_.running()) {
+      Work& work = call.work;
+      if (!work.post || Clock::now() < silence_.End(work.silence) || !calls_.Blocks(call)) continue;
+      work.attempts->ReadBroken(std::exchange(work.post, nullptr)->TakeReply(), false);
+      silence_.OnInterruption(work.silence);
+      return calls_.GiveWay(call);
+    }
   }
 
   void StartRequests() {
@@ -215,8 +242,12 @@ class HttpBackend final : public Backend {
       work.draft = std::make_unique<StreamedDraft>(*work.format, call.call.on_text,
                                                    UniqueKey(account_.api_key),
                                                    models_[options.model].begins_in_thought);
-      post.on_data = std::bind_front(&StreamedDraft::Add, work.draft.get());
     }
+    work.silence.sent = work.silence.heard = Clock::now();
+    post.on_data = [&work](std::string_view data) {
+      work.silence.heard = Clock::now();
+      if (work.draft != nullptr) work.draft->Add(data);
+    };
     work.post = std::make_unique<HttpPost>(multi_.get(), post, std::move(request.body), &call);
   }
 
@@ -251,7 +282,9 @@ class HttpBackend final : public Backend {
     auto no_later =
         now < paused_until_ ? std::min(paused_until_, now + kIdlePoll) : now + kIdlePoll;
     for (const Queue::Call& call : calls_.running()) {
-      if (call.work.post != nullptr) no_later = std::min(no_later, call.work.post->next_check());
+      if (call.work.post == nullptr) continue;
+      no_later = std::min(no_later, call.work.post->next_check());
+      if (calls_.Blocks(call)) no_later = std::min(no_later, silence_.End(call.work.silence));
     }
     const auto next = calls_.NextTurn(no_later, paused_until_);
     return std::max(std::chrono::ceil<milliseconds>(next - now), milliseconds(0));
@@ -282,7 +315,10 @@ class HttpBackend final : public Backend {
     if (auto* setback = std::get_if<Setback>(&outcome)) return Repeat(call, std::move(*setback));
     auto* result = std::get_if<CallResult>(&outcome);
     if (result == nullptr) return;
-    if (std::holds_alternative<Completion>(*result)) RetriesOf(call).OnSuccess();
+    if (std::holds_alternative<Completion>(*result)) {
+      RetriesOf(call).OnSuccess();
+      silence_.OnReply(call.work.silence);
+    }
     calls_.End(call, std::move(*result));
   }
 
@@ -361,6 +397,7 @@ class HttpBackend final : public Backend {
   Clock::time_point named_until_ = Clock::time_point::min();  // without kMaxPause
   CallFailure pause_reason_;
   Retries answer_retries_, judge_retries_;
+  Silence silence_;
   std::mt19937_64 random_{std::random_device{}()};
   const CurlMulti multi_;
   Queue calls_;

@@ -234,6 +234,8 @@ void AddAskCommands(CLI::App& app, Context& context) {
                   "Below this level, print no answer, and exit with status 13")
       ->check(CLI::IsMember({"low", "medium", "high"}));
   AddRoundOptions(ask, *options);
+  ask->add_flag("--detach", options->detach, "Print the round's id, and do not wait for the answer")
+      ->excludes("--save", "--min-confidence", "--estimate");
   ask->add_option("--max-tokens", options->max_tokens, "Maximum number of tokens in an answer");
   ask->add_option("--temperature", options->temperature, "Sampling temperature, 0 to 2");
   ask->add_option("--top-p", options->top_p, "Nucleus sampling, above 0 up to 1");

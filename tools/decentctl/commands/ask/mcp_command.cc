@@ -16,9 +16,12 @@
 #include <memory>
 #include <mutex>
 #include <ostream>
+#include <set>
 #include <string>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "node/report/json.h"
 #include "node/json/reader.h"
@@ -39,6 +42,7 @@ constexpr size_t kMaxMcpLineBytes = 4 << 20;
 constexpr size_t kMaxMcpCalls = 256;  // concurrent, and messages of one batch
 constexpr int kPipedWithinMs = 200;
 constexpr std::chrono::seconds kProgressEvery{5};
+constexpr std::chrono::seconds kMaxExitDelay{2};  // for cancellations that are on their way
 
 // Null if `object` has no such member, or is no object.
 Json FieldOf(const Json& object, const char* name) {
@@ -73,6 +77,14 @@ bool InputIsPiped() {
   if (fstat(STDIN_FILENO, &file) == 0 && S_ISREG(file.st_mode)) return true;
   pollfd input{STDIN_FILENO, POLLRDHUP, 0};
   return poll(&input, 1, kPipedWithinMs) > 0;
+}
+
+// The protocol also uses its cancellation for a client's timeout, and only the reason differs. Such
+// a client can return for the paid result.
+bool NamesTimeout(const Json& params) {
+  const std::string reason = absl::AsciiStrToLower(Dump(FieldOf(params, "reason")));
+  return absl::StrContains(reason, "timeout") || absl::StrContains(reason, "timed out") ||
+         absl::StrContains(reason, "deadline");
 }
 
 class McpServer {
@@ -135,7 +147,9 @@ class McpServer {
     const Json id = FieldOf(message, "id"), method = FieldOf(message, "method");
     const Json params = FieldOf(message, "params");
     if (method == "notifications/cancelled") {
-      return EndCall(Dump(FieldOf(params, "requestId")), nullptr);  // the round itself continues
+      const std::string key = Dump(FieldOf(params, "requestId"));
+      if (awaited_.contains(key) && !NamesTimeout(params)) cancelling_.insert(key);
+      return EndCall(key, nullptr);
     }
     if (message.contains("result") || message.contains("error")) return;  // a reply
     if (!method.is_null() && !message.contains("id")) return;             // a notification
@@ -195,7 +209,8 @@ class McpServer {
       return ErrorMessage(id, kInternalError,
                           absl::StrCat("more than ", kMaxMcpCalls, " concurrent calls"));
     }
-    if (!awaited_.emplace(Dump(id), AwaitedCall{id, replies}).second) {
+    if (cancelling_.contains(Dump(id)) ||
+        !awaited_.emplace(Dump(id), AwaitedCall{id, replies}).second) {
       return ErrorMessage(id, kInvalidRequest, "this id is in use");
     }
     ++replies->missing;
@@ -226,7 +241,12 @@ class McpServer {
                                          "early, verify_round returns its result.");
       report();
     };
-    std::future<Json> result = std::async(std::launch::async, CallMcpTool, online_, tool,
+    McpOptions options = online_;
+    options.cancels = [&] {
+      const std::lock_guard held(mutex_);
+      return cancelling_.contains(Dump(id));
+    };
+    std::future<Json> result = std::async(std::launch::async, CallMcpTool, options, tool,
                                           FieldOf(params, "arguments"), on_round);
     for (bool ready = false; !ready;) {
       report();
@@ -235,6 +255,8 @@ class McpServer {
       lock.lock();
     }
     --running_;
+    cancelling_.erase(Dump(id));
+    changed_.notify_all();
     try {
       EndCall(Dump(id), ResultMessage(id, params, result.get()));
     } catch (const std::exception& error) {  // a bug
@@ -261,6 +283,7 @@ class McpServer {
   void ShutDown() {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [&] { return starting_ == 0 && (!piped_ || awaited_.empty()); });
+    changed_.wait_for(lock, kMaxExitDelay, [&] { return cancelling_.empty(); });
     while (!awaited_.empty()) {
       const Json id = awaited_.begin()->second.id;
       EndCall(Dump(id), ErrorMessage(id, kInternalError,
@@ -279,6 +302,7 @@ class McpServer {
   std::mutex mutex_;  // guards context_.out and the members below
   std::condition_variable changed_;
   std::map<std::string, AwaitedCall> awaited_;  // neither answered nor cancelled, by their ids
+  std::set<std::string> cancelling_;            // until their threads have cancelled their rounds
   size_t running_ = 0, starting_ = 0;           // calls; the latter still test the input
   bool has_batches_ = false, piped_ = false;
   std::list<std::future<void>> calls_;  // the last member: its destructor waits for the threads

@@ -20,6 +20,7 @@
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/commands/hook/call_report.h"
 #include "tools/decentctl/asking/stored_round.h"
+#include "tools/decentctl/commands/rounds/cancel_command.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -296,7 +297,7 @@ std::variant<Answered, ExitCode> FetchRound(const Context& context, const Online
 }
 
 void AddRoundsCommands(CLI::App& app, Context& context) {
-  CLI::App* rounds = app.add_subcommand("rounds", "List, show and export rounds");
+  CLI::App* rounds = app.add_subcommand("rounds", "List, show, export and cancel rounds");
   rounds->require_subcommand(1);
   const auto add = [&](const char* name, const char* help, auto action) {
     return AddOnlineCommand<RoundsOptions>(*rounds, context, name, help, action);
@@ -324,6 +325,7 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
                      "File for the proof; an existing file is replaced (default: ID.bundle)");
     SetExamples(save, {"decentctl rounds export 1f3a9c --out round.bundle"});
   }
+  AddCancelCommand(*rounds, context);
   {
     const auto [explain, options] = AddOnlineCommand<RoundsOptions>(
         app, context, "explain", "Show why the winner of a round won, with the judges' reasons",

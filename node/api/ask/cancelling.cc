@@ -1,0 +1,66 @@
+#include "node/api/ask/cancelling.h"
+
+#include <array>
+#include <cstdint>
+
+#include "crypto/hex.h"
+#include "node/codec/peer_codec.h"
+#include "node/json/reader.h"
+
+namespace decentd {
+namespace {
+
+// Empty without a signature, and no value for a malformed body.
+std::optional<std::string> SignatureInBody(const std::string& body) {
+  const Json json = body.empty() ? Json::object() : ParseJson<Json>(body);
+  if (!json.is_object()) return std::nullopt;
+  const Json hex = json.value("signature", Json());
+  if (hex.is_null()) return "";
+  std::array<uint8_t, 64> bytes{};
+  if (!hex.is_string() || !DecodeHex(hex.get<std::string>(), bytes)) return std::nullopt;
+  return std::string(bytes.begin(), bytes.end());
+}
+
+std::optional<ApiError> WhyNotCancelled(const absl::Status& status) {
+  if (status.ok()) return std::nullopt;
+  if (!absl::IsUnimplemented(status)) return FromStatus(status);
+  return ApiError{
+      .status = 409, .message = std::string(status.message()), .code = "roster_too_old"};
+}
+
+}  // namespace
+
+void CancelOwnRound(const ApiAccess& access, const std::optional<SharedRounds::Sent>& sent) {
+  if (!sent) return;
+  const Cancellation own = SignCancellation(*access.key, sent->cluster_id, sent->round);
+  access.council.Cancel(sent->cluster_id, sent->round, own.signature, [](const auto&) {});
+}
+
+void CancelForClient(const ApiAccess& access, const PublicKey& client, const RoundId& round,
+                     const std::string& body, const Submitted& done) {
+  std::optional<std::string> signature = SignatureInBody(body);
+  if (!signature) {
+    return done(round, ApiError{.message = "expected no body, or an object whose 'signature' has "
+                                           "128 hexadecimal digits",
+                                .param = "signature",
+                                .code = "invalid_value"});
+  }
+  const absl::StatusOr<RoundSummary> summary = access.council.GetRound(round);
+  if (!summary.ok()) return done(round, FromStatus(summary.status()));
+  const std::shared_ptr<const RoundOrigin> origin = access.origins->Find(round);
+  // Without a key, the client is the only one, or the operator. It needs no origin, which a restart
+  // deletes.
+  if (client == PublicKey{} || (origin && origin->client == client)) {
+    if (summary->asker == access.key->public_key()) {
+      signature = SignCancellation(*access.key, summary->cluster_id, round).signature;
+    }
+    if (origin && access.roster().Allows(Feature::kCancellation)) {
+      CancelOwnRound(access, origin->inquiry->Cancel());
+    }
+  }
+  access.council.Cancel(summary->cluster_id, round, *signature, [round, done](const auto& result) {
+    done(round, WhyNotCancelled(result.status()));
+  });
+}
+
+}  // namespace decentd

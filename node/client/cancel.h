@@ -1,0 +1,19 @@
+// Cancels a round that the client has asked for. Thread-safe.
+#pragma once
+
+#include "absl/status/statusor.h"
+#include "crypto/signer.h"
+#include "node/client/council_client.h"
+#include "node/core/roster.h"
+
+namespace decentd {
+
+// Returns the round as one node sees it afterwards. Without `cancelled`, it had already ended.
+// `key`: null if a node has signed the query. `trusted` can be null too.
+absl::StatusOr<RoundSummary> CancelRound(const CouncilClients& nodes, const Signer* key,
+                                         const Roster* trusted, const RoundId& round);
+
+// Whether the round has cost nothing so far, as far as these nodes know.
+bool HasNoCall(const CouncilClients& nodes, const RoundId& round);
+
+}  // namespace decentd

@@ -1,0 +1,98 @@
+"""No client waits for a result that cannot come, or behind work that matters less."""
+
+import time
+import unittest
+
+import test_cancel
+from fake_model import ANSWER, JUDGE
+from http_cluster import CHAT, error_code, question
+from programs import concurrently, decentctl, wait_until
+
+
+class MissingNodes(test_cancel.Council):
+    how = (("n", 4),)
+
+    def test_no_quorum_costs_nothing_unless_the_client_does_not_wait(self):
+        for node in self.cluster.nodes[2:]:
+            node.kill()
+        self.cluster.wait_reachable(2, self.cluster.nodes[:1])
+        (status, _, reply), _ = concurrently(
+            self.cluster.chat,
+            lambda: decentctl("ask", "Why?", *self.cluster.at(), expect=test_cancel.REFUSED),
+        )
+        self.assertEqual((status, error_code(reply), self.models.calls), (503, "no_quorum", []))
+        self.assertIn("carol, dave", reply["error"]["message"])
+        detached = self.cluster.begin()["id"]
+        waiting = self.cluster.open_unread("POST", CHAT, question())
+        self.cluster.start(self.cluster.nodes[2:])
+        with waiting.getresponse() as returned:
+            self.assertEqual(returned.status, 200)
+        self.assertEqual(self.outcome(detached), "decided")
+
+    def test_a_stopped_node_and_a_wrong_key_are_reported(self):
+        self.cluster.nodes[3].kill()
+        for kind in ANSWER, JUDGE:
+            self.models.fail(2, kind, "wrong key", status=401)
+        (status, _, reply), asked = concurrently(
+            self.cluster.chat,
+            lambda: decentctl("ask", "Why?", *self.cluster.at(), expect=test_cancel.FAILED),
+        )
+        self.assertEqual((status, error_code(reply)), (502, "too_few_sheets"))
+        for message in reply["error"]["message"], asked.stderr:
+            self.assertRegex(message, "carol.*wrong key.*dave")
+        self.cluster.start(self.cluster.nodes[3:])
+        self.assertEqual(self.outcome(reply["error"]["round_id"]), "decided")
+        self.wait_running(0)
+
+
+class BusyModels(test_cancel.Council):
+    def test_a_failing_provider_is_left_out_unless_each_member_counts(self):
+        self.models.fail(2, ANSWER, "overloaded", status=503)
+        reply = self.cluster.chat()[2]
+        self.assertIn("overloaded", reply["decent"]["causes"][0]["text"])
+        self.assertIn(len(self.models.asked("17", node=2)), (2, 3))  # 3: the others were slower
+        for option in ["--wait-for-all"], ["--min-confidence", "high"]:
+            self.models.reset()
+            for node in range(3):
+                self.models.answer_with(node, "The answer of model 0.")
+            self.models.fail(2, ANSWER, "overloaded", status=503)
+            self.cluster.nodes[2].kill()  # forgets the provider's failures
+            self.cluster.start(self.cluster.nodes[2:])
+            asking = self.cluster.ask_in_background("Why?", options=option)
+            wait_until(lambda: len(self.models.asked("Why", node=2)) >= 3, "a third attempt")
+            self.models.recover()
+            asking.result()
+
+    def test_a_question_overtakes_the_rows_of_a_table(self):
+        self.stall(ANSWER)
+        batch = self.piped(*self.batch(4))
+        self.wait_running(4)
+        time.sleep(2)  # otherwise, all rounds count as equally old
+        self.cluster.begin("Urgent?")
+        self.wait_running(5)
+        self.models.stall_if(lambda call: False)
+        self.assertEqual(batch.wait(), 0)
+        for node in range(3):
+            self.assertEqual(self.models.asked("Row|Urgent", node)[:2], ["Row", "Urgent"])
+        self.wait_running(0)
+
+    def test_a_silent_call_gives_way_and_is_repeated(self):
+        self.cluster.chat()  # the usual time
+        self.stall(ANSWER)
+        abandoned = self.cluster.begin("Abandoned?")["id"]
+        self.models.wait_open(3)
+        lost = list(self.models.open)
+        self.models.stall_if(lambda call: call in lost)
+        self.assertEqual(self.cluster.chat("Next?")[0], 200)
+        self.assertEqual(self.outcome(abandoned), "decided")
+        self.assertEqual(self.models.asked(r"\w+\?"), ["Abandoned?", "Next?", "Abandoned?"])
+
+    def test_one_member_judges_itself_only_for_programs(self):
+        self.assertEqual(self.terminal("ask", "--members", "bob", "Why?").finish().status, 0)
+        self.assertEqual(self.cluster.chat(members=["bob"], judge_lone_member=False)[0], 200)
+        self.cluster.ask("Why?", options=["--members", "bob"])
+        self.assertEqual([call.kind for call in self.models.calls], [ANSWER] * 3 + [JUDGE])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,65 @@
+// Own rounds that no peer has joined (SPEC.md, sections 3 and 12).
+#include "tests/runtime/lone_replica.h"
+
+namespace decentd::testing {
+namespace {
+
+class StalledRounds : public LoneReplica {
+ protected:
+  int FillBudget() {
+    int accepted = 0;
+    while (Submit(++number_).ok()) ++accepted;
+    return accepted;
+  }
+  void Pass(int64_t ms) {
+    now_ms_ += ms;
+    Step({});
+  }
+  bool LacksQuorum() const {
+    NodeStatus status;
+    replica_->FillStatus(Time(), &status);
+    return !status.no_quorum.empty();
+  }
+
+  static constexpr int64_t kLifetimeMs = 600'000;
+  int number_ = 0;
+};
+
+TEST_F(StalledRounds, UnsentOnesAreAbandonedAtTheirExpiryAlsoAfterARestart) {
+  ASSERT_EQ(FillBudget(), 64);
+  Pass(kLifetimeMs - 1);
+  EXPECT_EQ(replica_->open_rounds(), 64u);
+  ++now_ms_;
+  Start();
+  Step({input::LinkUp{At(1)}});
+  EXPECT_EQ(replica_->open_rounds(), 0u);
+}
+
+TEST_F(StalledRounds, SentOnesStayOpenWithinAnAllowanceOfTheirOwn) {
+  for (int times = 0; times < 3; ++times) {
+    EXPECT_EQ(FillBudget(), 64);
+    Step({input::LinkUp{At(1)}});
+    Start();
+    Pass(kLifetimeMs);
+  }
+  EXPECT_EQ(replica_->open_rounds(), 128u + 64);
+  EXPECT_EQ(FillBudget(), 0);
+}
+
+TEST_F(StalledRounds, AQuorumIsMissedOnlyAfterTheLinksHadTheirTime) {
+  ASSERT_TRUE(Submit(0).ok());
+  EXPECT_FALSE(LacksQuorum());
+  Pass(15'000);
+  EXPECT_TRUE(LacksQuorum());
+  EXPECT_EQ(replica_->OpenSummary(id_, Time())->obstacle.code, "");
+  Pass(3'000);
+  EXPECT_EQ(replica_->OpenSummary(id_, Time())->obstacle.code, kNoQuorum);
+  Step({input::LinkUp{At(1)}});
+  EXPECT_FALSE(LacksQuorum());
+  Step({input::LinkUp{At(2)}});
+  Step({input::LinkDown{At(2)}});
+  EXPECT_TRUE(LacksQuorum());
+}
+
+}  // namespace
+}  // namespace decentd::testing

@@ -1,0 +1,50 @@
+#include "tools/decentctl/commands/rounds/cancel_command.h"
+
+#include <string>
+
+#include "node/client/cancel.h"
+#include "node/report/json.h"
+#include "node/text/text.h"
+#include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+namespace {
+
+struct CancelOptions : OnlineOptions {
+  std::string id;
+};
+
+ExitCode RunCancel(const Context& context, const CancelOptions& options, const OnlineSetup& setup) {
+  const absl::StatusOr<RoundId> id = FindRound(setup.clients, options.id);
+  if (absl::IsInvalidArgument(id.status())) return context.Fail(ExitCode::kUsage, id.status());
+  if (!id.ok()) return FailOfCouncil(id.status(), context);
+  // Without client.yaml, the API key can still cancel the rounds that a node has signed for it.
+  const auto key = LoadClientKey(options, setup);
+  if (!key.ok() && setup.config) return context.Fail(key.status());
+  const absl::StatusOr<RoundSummary> round =
+      CancelRound(setup.clients, key.ok() ? key->get() : nullptr, setup.TrustedFor(*id), *id);
+  if (!round.ok()) {
+    return FailOfCouncil({round.status().code(), PrintableLine(MessageOf(round.status()))},
+                         context);
+  }
+  if (options.json) {
+    context.out << DumpJson(ToJson(*round));
+  } else {
+    context.out << "Round " << id->Hex().substr(0, 12)
+                << (round->cancelled ? " is cancelled.\n" : " has already ended.\n");
+  }
+  return ExitCode::kOk;
+}
+
+}  // namespace
+
+void AddCancelCommand(CLI::App& rounds, Context& context) {
+  const auto [cancel, options] = AddOnlineCommand<CancelOptions>(
+      rounds, context, "cancel", "Stop the model calls of your own round", RunCancel);
+  cancel->add_option("id", options->id, "Id of the round, at least its first 4 digits")->required();
+  AddJsonFlag(cancel, options->json);
+  SetExamples(cancel, {"decentctl rounds cancel 1f3a9c"});
+}
+
+}  // namespace decentd
