@@ -150,6 +150,12 @@ class Documents(SharedCluster):
                 self.assertEqual((status, error_code(reply)), (400, code))
         self.assertEqual(self.models.requests, [])
 
+    def test_an_uncertain_encoding_can_be_named(self):
+        file = self.file("a.txt", "Счёт".encode("cp1251"))
+        self.assertRegex(self.ask("--file", file, expect=USAGE).stderr, "Счёт.*--encoding")
+        self.ask("--file", file, "--encoding", "cp1251")
+        self.assertEqual(self.models.last_question["messages"][-1], user("Счёт"))
+
     def test_a_failed_download_is_an_error(self):
         for name, content in ("a.pdf", b"<!DOCTYPE html><p>Log in"), ("a.gif", GIF[:-4]):
             self.assertIn(name, self.ask("--file", self.file(name, content), expect=USAGE).stderr)

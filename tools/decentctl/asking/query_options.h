@@ -18,6 +18,7 @@ namespace decentd {
 struct AskOptions : OnlineOptions {
   std::string question, system, tools;
   std::vector<std::string> files{};
+  std::string encoding{};  // of `files`
   bool read_stdin = false;
   std::string timeout = "30m";
   std::optional<uint32_t> max_tokens;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/config/files.h"
+#include "node/documents/decoder.h"
 #include "node/documents/document.h"
 #include "node/text/text.h"
 
@@ -23,13 +24,16 @@ std::string NameForModels(const std::filesystem::path& path, const std::vector<s
 }  // namespace
 
 absl::Status AppendFiles(const Context& context, const std::vector<std::string>& paths,
-                         ChatMessage& question) {
+                         ChatMessage& question, const std::string& encoding) {
   std::string& text = question.content;
   for (const std::string& path : paths) {
     absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
     if (!bytes.ok()) return bytes.status();
-    absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path);
-    if (!file.ok()) return InvalidArgument(path, " ", file.status().message());
+    absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path, {}, encoding);
+    if (!file.ok()) {
+      return InvalidArgument(path, " ", file.status().message(),
+                             absl::IsOutOfRange(file.status()) ? kAdviseEncoding : "");
+    }
     for (const DocumentWarning& warning : file->warnings) {
       context.Warn(Concat(path, " ", warning.message));
     }

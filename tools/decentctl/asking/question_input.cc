@@ -138,7 +138,7 @@ absl::StatusOr<ChatMessage> ReadQuestionInput(const Context& context, const AskO
   } else if (!options.question.empty()) {
     status = AppendTypedText("the question", options.question, question.content);
   }
-  if (status.ok()) status = AppendFiles(context, options.files, question);
+  if (status.ok()) status = AppendFiles(context, options.files, question, options.encoding);
   if (status.ok() && options.read_stdin && options.question != "-") status = append_input();
   if (!status.ok()) return status;
   if (question.content.empty()) {

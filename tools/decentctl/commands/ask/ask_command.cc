@@ -101,8 +101,9 @@ void AddRoundOptions(CLI::App* command, AskOptions& options) {
   command->add_option("question", options.question, "The question, or '-' for standard input");
   command
       ->add_option("--file", options.files,
-                   "Text, PDF or picture that is the question or follows it; repeatable")
+                   "Text, PDF, Office file or picture that is or follows the question; repeatable")
       ->allow_extra_args(false);
+  command->add_option("--encoding", options.encoding, "Encoding of text files (default: detected)");
   command->add_flag("--stdin", options.read_stdin, "Append standard input to the question");
   AddOnlineOptions(command, options);
   command

@@ -121,9 +121,9 @@ Json CallReview(const AskOptions& asking, const McpOptions& online, const Json& 
 }  // namespace
 
 Json McpTools() {
-  const Json files = ListSchema(
-      "string",
-      "Paths of text files, PDFs or pictures that follow the question. All members read them");
+  const Json files = ListSchema("string",
+                                "Paths of texts, PDFs, Office files or pictures that follow the "
+                                "question. All members read them");
   return Json::array(
       {ToolJson(
            "ask_council",
