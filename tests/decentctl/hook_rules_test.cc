@@ -234,6 +234,19 @@ TEST(HookMasking, MasksEachNamedValueOfAResult) {
   EXPECT_GE(forms, 50);
 }
 
+TEST(HookMasking, MasksTokensOfUnknownIssuersUnderAnyName) {
+  const std::string token = "5be1c09d73f2a8846d0b17e9c3a45f60d28e7b91";
+  for (const char* lead : {"mvn -Dsonar.login=sqp_", "mvn -Dsonar.login=", "gradle -Plicence=",
+                           "scan --login squ_", "agent -t bkua_", "{\"grafana\": \"glsa_"}) {
+    const std::string masked = Masker("key").MaskedResult(lead + token);
+    EXPECT_FALSE(ContainsAny(masked, {token.substr(8, 12)})) << masked;
+  }
+  for (const std::string& text : Texts{"commit " + token, "git log --since=" + token,
+                                       "test_returnsNothingWhenTheFolderIsMissing failed"}) {
+    EXPECT_EQ(Masker("key").MaskedResult(text), text);
+  }
+}
+
 TEST(HookMasking, AResultStaysValidText) {
   const Texts pieces = {"password", "name",
                         "value",    "=",

@@ -145,7 +145,10 @@ size_t MinBytesOfValue(std::string_view name, std::string_view gap, bool in_url)
     return sign.empty() ? kMinRandomBytes : kMinSecretBytes;
   }
   // Options, parameters of URLs and members of JSON have many harmless ids.
-  const bool is_variable = assigns ? !in_url && !name.starts_with('-')
+  // But -Dname and -Pname define variables of Java, CMake and Gradle.
+  const bool is_option =
+      name.starts_with('-') && !name.starts_with("-D") && !name.starts_with("-P");
+  const bool is_variable = assigns ? !in_url && !is_option
                                    : sign == ":" && std::ranges::none_of(name, absl::ascii_islower);
   return is_variable ? kMinRandomBytes : sign.npos;
 }
@@ -267,7 +270,14 @@ std::string Masker::Masked(std::string_view text) {
 std::string Masker::MaskedResult(std::string_view text) {
   // Such as Sommer2024!, which is neither a name nor a shell's syntax.
   static const auto kInert = LazyPattern(R"(\w+[!#%^][\w!#%^]*)");
+  // No list has all issuers, but their tokens share this form. An id of this form only gets a mark.
+  static const auto kAfterPrefix = LazyPattern(R"([A-Za-z]\w_([[:alnum:]]{32}[\w-]*))");
   Learn(text);
+  for (const std::string_view token : GroupsOf(text, *kAfterPrefix)) {
+    for (const std::string_view part : PartsBetweenWords(token)) {
+      if (part.size() <= kMaxSecretBytes && LooksRandom(part)) Remember(part);
+    }
+  }
   std::string masked;
   const char* copied = text.data();
   for (const std::string_view value : NamedSecrets(text)) {
