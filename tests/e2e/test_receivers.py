@@ -86,6 +86,21 @@ class CouncilOfUp(unittest.TestCase):
         self.home.run("ask", "-c", "And then?")
         self.assertEqual(self.hosted.requests.count((1, ANSWER)), 2)
 
+    def test_a_repeated_batch_keeps_the_chosen_model(self):
+        (self.home.path / "rows.csv").write_text("text\nprivate\n")
+        batch = "batch", "rows.csv", "--prompt", "Is {text} urgent?", "--members", "bob"
+        self.interrupt(*batch)
+        self.up("gpt", self.hosted)
+        self.home.run(*batch, expect=ERROR)
+        self.local.release()
+        self.up("llama", self.local)
+        self.home.run(*batch)
+        self.up("llama", self.hosted)
+        self.home.run(*batch, expect=ERROR)
+        self.assertEqual(self.hosted.requests, [])
+        self.home.run(*batch, "--state", "new")
+        self.assertIn((1, ANSWER), self.hosted.requests)
+
     def test_the_folder_of_a_stopped_council_shows_no_other_council(self):
         home = self.home
         home.run("down")

@@ -14,6 +14,7 @@
 #include "node/codec/peer_codec.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
+#include "node/council/choice.h"
 #include "node/text/text.h"
 
 namespace decentd::evaluation {
@@ -31,6 +32,21 @@ bool HasProofs(const std::string& folder) {
   std::error_code error;
   return std::ranges::any_of(std::filesystem::directory_iterator(folder, error),
                              [](const auto& file) { return file.path().extension() == ".bundle"; });
+}
+
+absl::Status KeepChosenModels(const std::string& folder, const Roster& roster, const Query& query) {
+  for (const auto& [name, model] : KeptChoice(roster, query)) {
+    const std::string path = Concat(folder, "/", name, ".model"), present = model.value_or("");
+    const absl::StatusOr<std::string> kept = ReadTextFile(path);
+    absl::Status stored =
+        absl::IsNotFound(kept.status()) ? ReplaceFile(path, present) : kept.status();
+    if (!stored.ok()) return stored;
+    if (!kept.ok() || *kept == present) continue;
+    return absl::FailedPreconditionError(
+        Concat("the run in ", folder, " chose ", name, " with the model '", OneLine(*kept, 200),
+               "', so no row is sent to '", present, "'; to ask this model, name a new --state"));
+  }
+  return absl::OkStatus();
 }
 
 Attempt::Attempt(const std::string& folder, const Roster& roster, const Query& query, int number)

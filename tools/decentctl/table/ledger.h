@@ -24,6 +24,10 @@ absl::StatusOr<Descriptor> LockLedger(const std::string& folder);
 
 bool HasProofs(const std::string& folder);
 
+// A repeated command continues its run, so it keeps its choice as a conversation does. Stores each
+// chosen member's model in NAME.model, and fails if this file has another one.
+absl::Status KeepChosenModels(const std::string& folder, const Roster& roster, const Query& query);
+
 class Attempt {
  public:
   Attempt(const std::string& folder, const Roster& roster, const Query& query, int number = 1);

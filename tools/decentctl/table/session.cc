@@ -237,6 +237,9 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
   const absl::StatusOr<Cost> each = ShowEstimate(context, options, *setup, run);
   if (!each.ok()) return FailOfCouncil(each.status(), context);
   if (options.estimate) return ExitCode::kOk;
+  if (absl::Status same = KeepChosenModels(options.state, roster, options.base); !same.ok()) {
+    return context.Fail(ExitCode::kError, same);
+  }
   if (absl::Status consent = may_spend(*each); !consent.ok()) {
     return context.Fail(ExitCode::kUsage, consent);
   }
