@@ -191,9 +191,49 @@ class Review(unittest.TestCase):
         self.ctl("review", "HEAD", cwd="shallow", expect=USAGE)
         self.assertIn("topic.py", self.review("main..origin/topic", cwd="shallow")["files"])
 
+    def test_a_stray_file_an_attribute_or_a_mention_hides_no_code(self):
+        self.write({"a.py": "1\n", "c.py": 'mark = "@generated"\n'}, "first")
+        self.git("checkout", "-b", "topic")
+        new = {"a.py": "2\n", "b.js": "run() // \0\n", "c.py": 'mark = "@generated"\nrun()\n'}
+        new[".gitattributes"] = "a.py -diff\n"
+        self.write(new, "second")
+        self.write({".env": "A=1", ".DS_Store": "\0"})
+        result = self.review()
+        self.assertCountEqual(result["files"], new)
+        self.assertEqual(len(result["skipped_files"]), 2)
+
+    def test_an_edited_submodule_fails_a_gate(self):
+        self.write({"a.py": "1\n"}, "first")
+        self.git("clone", ".", "inner")
+        self.write({}, "second")
+        self.write({"inner/a.py": "2\n"})
+        self.review("--fail-on", "minor", expect=INCOMPLETE)
+
+    def test_ignored_encrypted_and_linked_secrets_stay_here(self):
+        old = {"a.local": "", "b.local": "PRIVATE", ".gitattributes": "*.yml filter=git-crypt\n"}
+        self.write(old, "first")
+        self.git("rm", "--cached", "b.local")
+        private = dict.fromkeys(["a.local", "live.yml", ".kube/config"], "PRIVATE")
+        self.write(private | {".gitignore": "*.local\n"})
+        self.assertEqual(self.review()["files"], [".gitignore"])
+        os.symlink(".kube/config", self.folder / "notes.txt")
+        self.ctl("review", "--file", "notes.txt", expect=USAGE)
+        self.ctl("review", "--file", "config", cwd=".kube", expect=USAGE)
+
+    def test_a_sloppy_list_counts_and_a_broken_one_is_no_empty_one(self):
+        sloppy = json.dumps([finding("bug: a", "High", line="41-42", quote=None) | {"id": 1}])
+        full, empty = f'{{"findings": {sloppy}}}', '{"findings": []}'
+        replies = [sloppy, f"{full}\n{empty}", f"Form: {empty}\n{full}"]
+        self.models.findings = lambda node, _: replies[node]
+        [one] = self.review("-")["findings"]
+        self.assertEqual((one["found_by"], one["line"], one["severity"]), (ALL, 41, "major"))
+        replies = [f"{empty}\n{full[:-9]}", f"{full[:-1]},{empty[1:]}", '{"error":1,' + empty[1:]]
+        result = self.review("-", "--fail-on", "minor", expect=INCOMPLETE)
+        self.assertEqual([one["answered"] for one in result["members"]], [False] * 3)
+
     def test_bad_or_empty_input_costs_nothing(self):
         self.ctl("review", expect=USAGE)
-        for diff in ("", "some text", DIFF[:-22], DIFF + "+more\n"):
+        for diff in ("", "some text", DIFF[:-22], DIFF + "+more\n", DIFF + "Only in b: new.py\n"):
             self.ctl("review", "-", input=diff, expect=USAGE)
         self.write({"a.py": "1\n", ".env": "A=1"}, "first")
         for words in (["nowhere..HEAD"], ["HEAD..--output=x"], ["--file", "b"], ["--file", ".env"]):

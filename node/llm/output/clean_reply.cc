@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/json/reader.h"
+#include "node/llm/output/finding_lists.h"
 #include "node/llm/output/requested_json.h"
 #include "node/llm/output/thought_tags.h"
 #include "node/llm/output/thoughts.h"
@@ -185,7 +186,12 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
   if (!call.judge && !wants_json && !cut) AppendCitations(reply.citations, completion.text);
   if (!completion.tool_calls.empty()) return completion;
   if (end != std::string::npos) completion.finish_reason = "stop";
-  const std::string wrong = wants_json ? TakeRequestedJson(sampling, completion.text, cut) : "";
+  if (!wants_json) return completion;
+  std::string wrong;
+  if (call.conversation->review && !call.judge) {
+    wrong = cut ? "further findings may be missing" : JoinFindingLists(completion.text);
+  }
+  if (wrong.empty()) wrong = TakeRequestedJson(sampling, completion.text, cut);
   if (wrong.empty()) return completion;
   return cut ? CutReply(sampling, reply, wrong) : ReplyProblem{ProblemKind::kWrongJson, wrong};
 }

@@ -23,18 +23,13 @@ bool IsGenerated(const DiffFile& file) {
   static const RE2 name(
       R"((\.lock|\.lockfile|[-.]lock\.(json|ya?ml|hcl)|shrinkwrap\.json|\bgo(\.work)?\.sum|)"
       R"(\.resolved|\.min\.(js|css)|\.(js|css)\.map|\.pb\.(go|cc|h)|_pb2(_grpc)?\.pyi?)$)");
-  static const RE2 mark(R"(@generated\b|(?i:generated).*DO NOT EDIT)");
+  static const RE2 mark(
+      R"(^\s*([^\w\s].*)?(@generated\b|(?i:generated).*DO NOT EDIT))");  // a comment
   // A mark that the change adds does not count, or a comment could hide any file from the review.
   return RE2::PartialMatch(file.path, name) ||
          std::ranges::any_of(file.lines, [](const DiffLine& line) {
            return line.mark == ' ' && line.old_number <= 5 && RE2::PartialMatch(line.text, mark);
          });
-}
-
-std::string WhyLeftOut(const DiffFile& file) {
-  if (IsSecretFile(file.path) || IsSecretFile(file.old_path)) return "secret";
-  if (file.binary) return "binary";
-  return !file.document && IsGenerated(file) ? "generated" : "";
 }
 
 // Replaces distant context with a heading: its last line that begins a definition.
@@ -88,11 +83,29 @@ std::string NameOfDocument(const std::string& path) {
 
 }  // namespace
 
+std::string WhyLeftOut(const DiffFile& file) {
+  if (IsSecretFile(file.path) || IsSecretFile(file.old_path)) return "secret";
+  if (file.binary) return "binary";
+  static const RE2 edited_submodule("Subproject commit [0-9a-f]+-dirty");
+  if (!file.lines.empty() && RE2::FullMatch(file.lines.back().text, edited_submodule)) {
+    return "not_read";
+  }
+  return !file.document && IsGenerated(file) ? "generated" : "";
+}
+
 absl::StatusOr<std::vector<DiffFile>> ReadChangedFiles(std::string_view diff) {
   Diff read = ParseDiff(diff);
   if (read.damaged_line > 0) {
     return InvalidArgument("cannot read the diff at its line ", read.damaged_line,
                            ": it is cut, edited, or the combined diff of a merge");
+  }
+  static const RE2 omitted(R"(Only in .+: .+|\* Unmerged path .+|File .+ while file .+)");
+  for (const DiffFile& file : read.files) {
+    for (const DiffLine& line : file.lines) {
+      if (!file.header.empty() || !RE2::FullMatch(line.text, omitted)) continue;
+      return InvalidArgument("the diff lacks the text of a file (", line.text,
+                             "); use 'diff -ruN', or resolve the conflict");
+    }
   }
   std::erase_if(read.files, [](const DiffFile& file) { return file.header.empty(); });
   if (!read.files.empty() || diff.empty()) return std::move(read.files);
@@ -107,7 +120,10 @@ absl::StatusOr<Change> ReadDocuments(const Context& context,
   for (const std::string& path : paths) {
     const std::string name =
         names.insert(NameOfDocument(path)).second ? NameOfDocument(path) : path;
-    if (IsSecretFile(name)) return InvalidArgument(path, " has the name of a file with secrets");
+    std::error_code error;
+    for (const std::string& one : {path, std::filesystem::canonical(path, error).string()}) {
+      if (IsSecretFile(one)) return InvalidArgument(one, " has the name of a file with secrets");
+    }
     absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
     if (!bytes.ok()) return bytes.status();
     const absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path);

@@ -18,7 +18,7 @@ inline constexpr size_t kMaxChangeBytes = 4 << 20;
 
 struct SkippedFile {
   std::string path{};
-  std::string reason{};  // secret, binary, generated, too_large or not_read
+  std::string reason{};  // secret, ignored, binary, generated, too_large or not_read
 
   // The other files are left out on purpose.
   bool is_gap() const { return reason == "too_large" || reason == "not_read"; }
@@ -30,6 +30,9 @@ struct Change {
   std::vector<DiffFile> files{};
   std::vector<SkippedFile> skipped{};
 };
+
+// The reason for which no member receives the file, or empty.
+std::string WhyLeftOut(const DiffFile& file);
 
 // INVALID_ARGUMENT if the text is damaged, or is no diff.
 absl::StatusOr<std::vector<DiffFile>> ReadChangedFiles(std::string_view diff);

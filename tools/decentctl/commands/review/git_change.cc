@@ -2,12 +2,14 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <utility>
 
 #include "node/config/files.h"
 #include "node/process/run_program.h"
 #include "node/text/encoding.h"
 #include "node/text/text.h"
+#include "re2/re2.h"
 #include "tools/decentctl/commands/review/change.h"
 
 namespace decentd::review {
@@ -45,13 +47,20 @@ class Repository {
     const absl::StatusOr<std::string> head = Commit("HEAD");
     absl::StatusOr<Change> work =
         Between("the uncommitted work", head.ok() ? *head : Nothing(), "");
-    if (!work.ok() || !head.ok() || !work->files.empty() || !work->skipped.empty()) return work;
+    // A stray .env or .DS_Store must not take the place of the branch.
+    const auto is_read = [](const DiffFile& file) { return WhyLeftOut(file).empty(); };
+    if (!work.ok() || !head.ok() || std::ranges::any_of(work->files, is_read)) return work;
+    for (const DiffFile& file : work->files) work->skipped.push_back({file.path, WhyLeftOut(file)});
     for (const char* base :
          {"origin/HEAD", "origin/main", "origin/master", "main", "master", "@{upstream}"}) {
-      if (Commit(base).ok()) return OfRange(Concat(base, "..HEAD"));
+      if (!Commit(base).ok()) continue;
+      absl::StatusOr<Change> branch = OfRange(Concat(base, "..HEAD"));
+      if (branch.ok()) std::ranges::copy(work->skipped, std::back_inserter(branch->skipped));
+      return branch;
     }
     return InvalidArgument(
-        "all work is committed, and the branch's base is unknown; name it: decentctl review "
+        "no uncommitted work can be reviewed, and the branch's base is unknown; name it: decentctl "
+        "review "
         "BASE..");
   }
 
@@ -108,8 +117,8 @@ class Repository {
   }
 
   // Without `tip`, up to the working tree.
-  absl::StatusOr<Change> Between(std::string title, const std::string& base,
-                                 const std::string& tip) const {
+  absl::StatusOr<std::string> Patch(const std::string& base, const std::string& tip,
+                                    const std::vector<std::string>& selection) const {
     // Unlike `git diff`, these commands ignore the user's settings for the display.
     std::vector<std::string> words = {tip.empty() ? "diff-index" : "diff-tree",
                                       "--patch",
@@ -118,13 +127,28 @@ class Repository {
                                       "--no-textconv",
                                       "--unified=8",
                                       "--function-context",
-                                      "--ignore-submodules=dirty",
-                                      base,
-                                      tip,
-                                      "--",
-                                      "."};
-    std::erase(words, "");
-    const absl::StatusOr<std::string> diff = Git(std::move(words));
+                                      "--ignore-submodules=untracked",
+                                      base};
+    if (!tip.empty()) words.push_back(tip);
+    words.insert(words.end(), selection.begin(), selection.end());
+    return Git(std::move(words));
+  }
+
+  // For git, one NUL in a comment or a new attribute makes a program binary.
+  void ReadIfText(const std::string& base, const std::string& tip, DiffFile& file) const {
+    const std::string exact = ":(top,literal)";
+    const auto patch = Patch(base, tip, {"--text", "--", exact + file.old_path, exact + file.path});
+    if (!patch.ok() || !IsValidUtf8(*patch)) return;
+    Diff diff = ParseDiff(*patch);
+    if (diff.files.size() != 1) return;
+    std::string text;
+    for (const DiffLine& line : diff.files.front().lines) text += line.text;
+    if (!LooksBinary(text)) file = std::move(diff.files.front());
+  }
+
+  absl::StatusOr<Change> Between(std::string title, const std::string& base,
+                                 const std::string& tip) const {
+    const absl::StatusOr<std::string> diff = Patch(base, tip, {"--", "."});
     if (!diff.ok()) return diff.status();
     auto files = ReadChangedFiles(*diff);
     if (!files.ok()) return files.status();
@@ -135,8 +159,22 @@ class Repository {
       for (const std::string_view name : Split(*names, '\0')) {
         if (!name.empty()) AddUntracked(std::string(name), change);
       }
+      // Local settings are often tracked and ignored. Commits are read whole, or they could hide
+      // files.
+      const auto ignored = Git({"ls-files", "-z", "--cached", "--ignored", "--exclude-standard",
+                                "--full-name", "--with-tree=" + base});
+      if (!ignored.ok()) return ignored.status();
+      for (const std::string_view name : Split(*ignored, '\0')) Skip(name, "ignored", change);
+      SkipDeclared("filter", ".*crypt.*", "secret", change);  // git-crypt and transcrypt
     }
-    SkipDeclaredAsGenerated(change);
+    const auto declares = [](const DiffFile& one) { return one.path.ends_with(".gitattributes"); };
+    if (std::ranges::none_of(change.files, declares)) {  // or the change could hide its own files
+      SkipDeclared("linguist-generated", "set|true", "generated", change);
+      SkipDeclared("diff", "unset", "binary", change);
+    }
+    for (DiffFile& file : change.files) {
+      if (file.binary) ReadIfText(base, tip, file);
+    }
     return change;
   }
 
@@ -173,19 +211,22 @@ class Repository {
     change.files.push_back(AddedFile(name, *bytes, /*document=*/false));
   }
 
-  void SkipDeclaredAsGenerated(Change& change) const {
-    std::string paths;
-    for (const DiffFile& file : change.files) {
-      if (file.path.ends_with(".gitattributes")) return;  // the change could hide its own files
-      paths += file.path + '\0';
+  static void Skip(std::string_view path, const char* reason, Change& change) {
+    const std::string name = OneLine(path, path.size());
+    if (std::erase_if(change.files, [&](const DiffFile& file) { return file.path == name; }) > 0) {
+      change.skipped.push_back({name, reason});
     }
+  }
+
+  void SkipDeclared(const char* attribute, const RE2& value, const char* reason,
+                    Change& change) const {
+    std::string paths;
+    for (const DiffFile& file : change.files) paths += file.path + '\0';
     const std::string found =
-        Git({"-C", root_, "check-attr", "-z", "--stdin", "linguist-generated"}, paths).value_or("");
+        Git({"-C", root_, "check-attr", "-z", "--stdin", attribute}, paths).value_or("");
     const std::vector<std::string_view> fields = Split(found, '\0');  // path, attribute, value
     for (size_t i = 0; i + 2 < fields.size(); i += 3) {
-      if (fields[i + 2] != "set" && fields[i + 2] != "true") continue;
-      std::erase_if(change.files, [&](const DiffFile& file) { return file.path == fields[i]; });
-      change.skipped.push_back({std::string(fields[i]), "generated"});
+      if (RE2::FullMatch(std::string(fields[i + 2]), value)) Skip(fields[i], reason, change);
     }
   }
 
