@@ -76,8 +76,10 @@ size_t HighBytes(std::string_view bytes) { return BytesFrom(0x80, bytes); }
 // consist of them.
 bool HasWordsOfHighBytes(std::string_view bytes) {
   size_t in_words = 0, run = 0;
+  unsigned char last = 0;
   for (const unsigned char byte : bytes) {
-    run = byte > 127 && byte != 0xA0 ? run + 1 : 0;  // no-break spaces can indent a line
+    if (std::exchange(last, byte) == byte && byte < 0xC0) continue;  // signs, as in "£££"
+    run = byte > 127 && byte != 0xA0 ? run + 1 : 0;
     in_words += run > 2 ? 1 : 0;
   }
   return 4 * in_words > HighBytes(bytes);
@@ -115,8 +117,8 @@ std::string DetectedEncoding(std::string_view bytes) {
 // give letters in places where Western languages rarely have them.
 bool LooksGarbled(std::string_view bytes, const std::string& encoding) {
   static const re2::RE2 odd(
-      R"(\p{Ll}[^\P{Lu}A-Z]|[¢-©¬®¯±³¶¸¹¼-¾÷†‡ˆ‰˜]\p{Ll}|\pL[¹¿¡”]\p{Ll}|\pL[‚„]|[\x{FFFD}\p{Co}])"
-      R"(|[þð]|[ìùº]\p{Ll})");
+      R"(\p{Ll}[^\P{Lu}A-Z]|[¢¤-©¬®¯±³¶¸¹¼-¾÷†‡ˆ‰˜]\p{Ll}|\pL[¹¿¡”]\p{Ll}|\pL[‚„]|[\x{FFFD}\p{Co}])"
+      R"(|[þð]|[ìùº]\p{Ll}|\pL£\p{Ll}|£\p{Ll}{3}|£[^\P{Ll}a-z])");
   const std::optional<Converted> read = Iconv(bytes, encoding);
   if (!read) return true;
   // FromWindows1252 turns each byte without a character into a question mark.
@@ -134,13 +136,23 @@ bool FitsWesternLanguage(std::string_view bytes) {
   return re2::RE2::FullMatch(FromWindows1252(bytes), alphabets);
 }
 
+// Many letters have the same byte in the Latin encodings of Windows, so the language is irrelevant.
+bool SameInLatinEncodings(std::string_view bytes) {
+  const auto is_same = [&](const char* other) {
+    return Iconv(bytes, other).value_or(Converted()).text == FromWindows1252(bytes);
+  };
+  return 2 * BytesFrom(0xE0, bytes) >= HighBytes(bytes) && is_same("cp1250") && is_same("cp1254");
+}
+
 // Empty if the sample leaves a doubt. uchardet reports no confidence.
 std::string CertainEncoding(std::string_view sample) {
   constexpr size_t kMinEvidence = 16, kAmpleEvidence = 400;
   const size_t evidence = HighBytes(sample);
   const bool latin = !HasWordsOfHighBytes(sample);
   const bool can_be_western = latin && !LooksGarbled(sample, kWestern);
-  if (can_be_western && FitsWesternLanguage(sample)) return kWestern;
+  if (can_be_western && (FitsWesternLanguage(sample) || SameInLatinEncodings(sample))) {
+    return kWestern;
+  }
   const std::string name = DetectedEncoding(sample);
   const bool names_latin = ContainsAny(name, {"8859", "1250", "1252", "1254", "1257", "1258"});
   // The encodings of DOS and of the Macintosh have their letters below 0xC0.
@@ -169,7 +181,7 @@ std::string Reading(std::string_view sample, const std::string& encoding) {
 
 absl::Status UncertainEncoding(std::string_view sample) {
   using Names = std::vector<std::string>;
-  Names names = HasWordsOfHighBytes(sample) ? Names{"windows-1251", "gb18030", "cp932"}
+  Names names = HasWordsOfHighBytes(sample) ? Names{"windows-1251", "gb18030", "cp932", kWestern}
                                             : Names{kWestern, "windows-1250", "macintosh", "cp850"};
   const std::string detected = DetectedEncoding(sample);
   if (!detected.empty() && std::ranges::count(names, detected) == 0) names.push_back(detected);
@@ -195,6 +207,17 @@ struct Utf8Census {
     }
   }
 };
+
+// In Windows-1252, the end of a word such as "CAFÉ”" or "café…”" is also a character of UTF-8.
+size_t BytesOfWordEnds(std::string_view bytes) {
+  constexpr char kSign[] = R"([\x85\x91-\x94\x96\x97\x99\xA0\xAB\xAE\xBB])";
+  static const re2::RE2 word_end(
+      Concat(R"([A-Za-z]((?:[\xC9-\xDF]|[\xE7-\xEA])", kSign, ")", kSign, ")"), re2::RE2::Latin1);
+  size_t count = 0;
+  re2::StringPiece rest(bytes.data(), bytes.size()), found;
+  while (re2::RE2::FindAndConsume(&rest, word_end, &found)) count += found.size();
+  return count;
+}
 
 Document WithReplacements(std::string text, size_t replaced) {
   Document out{"text/plain", std::move(text)};
@@ -229,7 +252,7 @@ absl::StatusOr<Document> DecodeAs(std::string_view bytes, const std::string& enc
 absl::StatusOr<Document> DecodeByGuess(std::string_view bytes) {
   constexpr size_t kMaxCutBytes = 3, kMaxBytesByChance = 30;
   const Utf8Census whole(bytes);
-  const bool mostly_utf8 = whole.valid >= 2 * whole.invalid;
+  const bool mostly_utf8 = whole.valid >= 2 * whole.invalid && whole.valid > BytesOfWordEnds(bytes);
   std::string western, sample;
   size_t replaced = 0, in_utf8 = 0, longest_utf8 = 0;
   for (std::string_view rest = bytes; !rest.empty();) {
@@ -237,8 +260,9 @@ absl::StatusOr<Document> DecodeByGuess(std::string_view bytes) {
     rest.remove_prefix(line.size());
     const Utf8Census own(line);
     const bool resembles_utf8 = own.valid > 0 || (own.strays & whole.starts).any();
-    // In Windows-1252, a pair such as "ß“" is also one rare character of UTF-8.
-    const bool by_chance = !mostly_utf8 && own.valid == 2 && BytesFrom(0xC6, line) > 0;
+    const bool is_one_rare = own.valid == 2 && BytesFrom(0xC6, line) > 0;
+    const bool by_chance =
+        !mostly_utf8 && own.valid > 0 && (is_one_rare || own.valid == BytesOfWordEnds(line));
     const bool is_cut =
         mostly_utf8 && resembles_utf8 && own.invalid <= kMaxCutBytes + own.valid / 4;
     if ((own.invalid == 0 && !by_chance) || is_cut) {

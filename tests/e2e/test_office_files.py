@@ -101,6 +101,30 @@ class OfficeFiles(SharedCluster):
         lines = ['[Sheet "A"]', "2 | 1.1.1904 |  |  | 2 |", '[Sheet "B", hidden]', "1 | x |"]
         self.check(content, lines, ["hidden_content", "unread_content"])
 
+    def test_a_number_keeps_its_meaning_in_word(self):
+        up, down = (f'<w:vertAlign w:val="{name}script"/>' for name in ("super", "sub"))
+        ends = run("−3", up), run("n", up), run("th", up), run("2", down), "<w:control/>"
+        row = f"<m:mr><m:e>{run('1')}</m:e><m:e>{run('2')}</m:e></m:mr>"
+        body = "".join(f"<w:p>{run('10')}{end}</w:p>" for end in ends)
+        lines = ["10^−3", "10^n", "10th", "10_2", "10[object]", "1, 2; 1, 2"]
+        self.check(docx(f"{body}<w:p><m:m>{row * 2}</m:m></w:p>"), lines, ["unread_content"])
+
+    def test_a_number_keeps_its_meaning_in_a_sheet(self):
+        rich = "<c><is><r><t>{}</t></r><r><rPr><{}/></rPr><t>3</t></r></is></c>".format
+        up = 'vertAlign val="superscript"'
+        cells = rich(10, up), rich("m", up), rich(4, "strike"), rich(4, 'strike val="0"')
+        numbers = [(-5, "0.0_);[Red]0.0"), (-5, "[Red][<0]0;0"), (-5, "0;[Red](0)"), (7, ";;;")]
+        content = xlsx({"A": [map(str.encode, cells), numbers]})
+        lines = ['[Sheet "A"]', "1 | 10^3 | m3 | 4[struck out: 3] | 43 |", "2 | -5.0 | -5 | (5) |"]
+        self.check(content, lines, ["unread_content"])
+
+    def test_signs_and_names_of_western_windows_need_no_option(self):
+        signs = "£££", "•••• 1234", "in £m", "Škoda\nCitroën", "ideeën, één, vóór, België"
+        like_utf8 = "“CAFÉ”", "NESTLÉ®\nit’s", "“Un thé\nou un café…”"
+        for text in signs + like_utf8:
+            with self.subTest(text):
+                self.check(text.encode("cp1252"), text.split("\n"), ["guessed_encoding"])
+
     def test_an_office_file_has_limits(self):
         plain = docx(paragraph("text"))
         (other := self.cluster.directory / "other").write_text("outside")

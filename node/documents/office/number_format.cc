@@ -187,6 +187,12 @@ std::string DateAndTime(Tokens tokens, double days, bool from_1904) {
   return out;
 }
 
+std::string WithoutSpaces(Tokens tokens) {
+  std::string code;
+  for (const Token& token : tokens) code += Trim(token.text);
+  return code;
+}
+
 // "m" means minutes after hours and before seconds, and otherwise the month.
 void MarkMinutes(std::vector<Token>& tokens) {
   Token* last = nullptr;
@@ -298,7 +304,10 @@ std::string NumberFormat::Show(const std::string& stored, bool from_1904) const 
     text = slash != none ? Fraction(tokens, slash, size) : Decimal(tokens, size);
   }
   const bool is_zero = text.find_first_of("123456789") == text.npos;
-  return Concat(only_negative || is_zero ? "" : minus, Trim(text));
+  // In "0;[Red]0", only the colour shows the sign.
+  const Section& positive = chosen == 0 ? sections_.back() : sections_[0];
+  const bool shows_sign = only_negative && WithoutSpaces(tokens) != WithoutSpaces(positive.tokens);
+  return Concat(shows_sign || is_zero ? "" : minus, Trim(text));
 }
 
 }  // namespace decentd::office

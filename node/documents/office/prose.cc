@@ -1,5 +1,7 @@
 #include "node/documents/office/prose.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <map>
 #include <set>
@@ -21,7 +23,9 @@ std::string Marked(std::string_view mark, std::string_view text) {
   return Concat("[", mark, ": ", is_block ? Trim(text) : text, is_block ? "]\n" : "]");
 }
 
-bool IsOn(const Element& property) { return property && property.Flag(":val", true); }
+bool IsOn(const Element& property) {
+  return property && property.Flag(":val", property.Flag("val", true));
+}
 
 // Boxes and ticks are the characters of Wingdings that change a form's meaning.
 std::string SymbolText(const Element& symbol) {
@@ -79,7 +83,13 @@ class Prose {
  private:
   std::string Inside(const Element& parent) {
     std::string text;
-    for (const Element& child : parent.children) AddText(text, Of(child));
+    std::string_view last;
+    for (const Element& child : parent.children) {
+      // The entries and rows of a matrix, or of a list in an equation.
+      if (child.name == last) text += last == "e" ? ", " : last == "mr" ? "; " : "";
+      last = child.name;
+      AddText(text, Of(child));
+    }
     return text;
   }
 
@@ -98,13 +108,7 @@ class Prose {
     const Element& style = run["rPr"];
     const std::string text = Inside(run);
     if (IsOn(style["vanish"])) return Hidden("has hidden text, which is read too", "hidden", text);
-    const bool struck = IsOn(style["strike"]) || IsOn(style["dstrike"]) ||
-                        ContainsAny(style.Get("strike"), {"sng", "dbl"});
-    if (struck) return Marked("struck out", text);
-    // Otherwise 10 to the power of 3 would become 103.
-    const bool raised =
-        style["vertAlign"].Get(":val") == "superscript" || style.Number("baseline") > 0;
-    return Concat(raised && text.find_first_of("-0123456789") == 0 ? "^" : "", text);
+    return StyledText(style, text);
   }
 
   std::string TableRow(const Element& row) {
@@ -177,7 +181,7 @@ class Prose {
       return Hidden(kHasComments, Concat(NoteName(e.name, e), " by ", e.Get(":author")), Inside(e));
     }
     if (is("cm")) return Hidden(kHasComments, "comment", Inside(e) + "\n");
-    if (is("pic", "imagedata", "chart", "oleObj", "altChunk", "contentPart", "subDoc")) {
+    if (is("pic", "imagedata", "chart", "oleObj", "altChunk", "contentPart", "subDoc", "control")) {
       package_.Warn("unread_content", kHasObjects, place);
       return is("pic", "imagedata") ? "[picture]\n" : is("chart") ? "[chart]\n" : "[object]\n";
     }
@@ -235,6 +239,19 @@ std::string DrawingText(Package& package, const std::string& part, const std::st
   Prose prose(package);
   prose.place = place;
   return prose.OfPart(part);
+}
+
+std::string StyledText(const Element& style, const std::string& text) {
+  const bool struck = IsOn(style["strike"]) || IsOn(style["dstrike"]) ||
+                      ContainsAny(style.Get("strike"), {"sng", "dbl"});
+  if (struck) return Marked("struck out", text);
+  // Otherwise 10 to the power of 3 would become 103. The end of "1st" needs no mark.
+  static const re2::RE2 index(R"(^(?:[-−–+(\d]|\pL(?:\PL|$)))");
+  const std::string place = style["vertAlign"].Get(":val") + style["vertAlign"].Get("val");
+  const bool raised = place == "superscript" || style.Number("baseline") > 0;
+  const bool lowered = place == "subscript" || style.Get("baseline").starts_with('-');
+  if (!(raised || lowered) || !re2::RE2::PartialMatch(text, index)) return text;
+  return Concat(raised ? "^" : "_", text);
 }
 
 std::string TableLine(const std::vector<std::string>& cells) {

@@ -26,4 +26,7 @@ std::string TableLine(const std::vector<std::string>& cells);  // "| a | b |\n"
 void CheckText(size_t bytes);
 void AddText(std::string& text, std::string_view more);
 
+// Marks a run that is struck out, raised or lowered. `style`: its properties, in any format.
+std::string StyledText(const Element& style, const std::string& text);
+
 }  // namespace decentd::office

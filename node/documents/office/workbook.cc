@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
 #include "node/documents/office/office.h"
@@ -21,7 +22,10 @@ std::string StringOf(const Element& item) {
   static const re2::RE2 escapes("(?s)(.*?)((?:_x[[:xdigit:]]{4}_)+)");
   std::string text = item.children.empty() ? item.text : item["t"].text;
   for (const Element& run : item.children) {
-    if (run.name == "r") text += run["t"].text;
+    if (run.name != "r") continue;
+    // "CO2" and "m2" are clear without a mark, and can be names of columns.
+    const bool in_word = !run["rPr"]["strike"] && !text.empty() && absl::ascii_isalpha(text.back());
+    text += in_word ? run["t"].text : StyledText(run["rPr"], run["t"].text);
   }
   if (text.find("_x") == text.npos) return text;
   re2::StringPiece rest(text);
@@ -109,6 +113,10 @@ void Workbook::FillRow(const Sheet& sheet, const Element& stored, Row& row) {
       package_.Warn("unread_content",
                     "has formulas without stored results; save it with a spreadsheet",
                     PlaceIn(sheet, cell.Get("r")));
+    }
+    if (text.empty() && cell.Get("t") != "s" && !IsBlank(cell["v"].text) && cell["v"].text != "0") {
+      package_.Warn("unread_content", "has numbers that their format hides, which are left out",
+                    PlaceIn(sheet, Concat("row ", row.number)));
     }
     if (text.empty()) continue;
     CheckLimit(column, kMaxSheetColumns, "columns");
