@@ -21,6 +21,8 @@ def write_rows(path, numbers):
 
 def leave(home):
     """Returns the outputs of the commands. REQUIRES: the models are Reviewers."""
+    for server in home.servers:
+        server.noise = 0  # each judge then prefers its own answer, so one always dissents
     home.run("keys", "set", "openai", text=KEY)
     home.run("ask", stored_work.QUESTIONS[0], "--members", CHOSEN)
     chosen = home.json("ask", stored_work.QUESTIONS[1], "--continue")
