@@ -113,6 +113,8 @@ class Cancelling(Council):
         report = self.round(round_id)["decent"]
         self.assertEqual((report["status"], report["winner"]), ("cancelled", None))
         self.assertGreater(report["usage"]["total_tokens"], 0)
+        members = self.cluster.call("GET", "/v1/members")[2]["data"]
+        self.assertEqual({member["missing"] for member in members}, {0})
         decentctl("ask", "--detach", "--model=decent-merge", "?", *self.cluster.at(), expect=USAGE)
 
     def test_only_the_key_that_asked_cancels_and_no_sheet_is_dropped(self):
