@@ -8,8 +8,6 @@ from programs import wait_until
 from reports import closed
 from shared_cluster import SharedCluster
 
-TIMED_OUT = 3  # exit status of decentctl
-
 
 class Crash(SharedCluster):
     def check_one_winner(self, round_id):
@@ -84,13 +82,11 @@ class Crash(SharedCluster):
         missed, = self.cluster.proofs(asked["round_id"], [bob])
         self.assertEqual(missed["winner"], asked["winner"])
 
-    def test_without_a_quorum_the_client_times_out_and_the_round_ends_when_a_node_returns(self):
+    def test_without_a_quorum_a_detached_round_ends_when_a_node_returns(self):
         alice, bob, carol, dave = self.cluster.nodes
         carol.stop()
         dave.stop()
-        asking = self.cluster.ask_in_background("What is 17 + 25?", options=["--timeout", "3s"])
-        round_id = asking.round_id()
-        asking.result(expect=TIMED_OUT)
+        round_id = self.cluster.ask("What is 17 + 25?", options=["--detach"])["round_id"]
         waiting = wait_until(lambda: self.cluster.round(round_id, alice), "alice shows the round")
         self.assertEqual(waiting["status"], "running")
         self.cluster.start([carol])
