@@ -52,7 +52,7 @@ void Replica::InspectRounds() {
 void Replica::AbandonUnsent() {
   for (auto it = rounds_.begin(); it != rounds_.end();) {
     const Round& round = it->second.round;
-    const bool lost = it->second.unsent && round.votes().size() <= 1 &&
+    const bool lost = it->second.unsent && round.votes().size() == round.votes().count(self_) &&
                       round.query()->expiry_unix_ms <= now_.unix_ms;
     it = lost ? GiveUp(it, "the question expired while this node had no link") : std::next(it);
   }
