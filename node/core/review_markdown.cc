@@ -104,7 +104,8 @@ std::string ReviewMarkdown(const FindingList& list) {
     std::string& folded = one.level == ConfidenceLevel::kRejected ? refuted : lone;
     (one.unfolded ? unfolded : folded) += FindingMarkdown(one);
   }
-  std::string out = list.findings.empty() ? "No findings.\n\n" : "";
+  const bool complete = std::ranges::none_of(list.members, &Reviewer::missing);
+  std::string out = list.findings.empty() && complete ? "No findings.\n\n" : "";
   if (!unfolded.empty()) out += "### Findings\n\n" + unfolded + "\n";
   if (!lone.empty()) out += "### Unconfirmed findings of one member\n\n" + lone + "\n";
   if (!refuted.empty()) out += "### Refuted by the judges\n\n" + refuted + "\n";

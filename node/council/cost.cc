@@ -9,6 +9,8 @@ namespace {
 constexpr uint32_t kMinCommittee = 3;
 // As bytes of text. Providers scale pictures down, so their files' sizes say little about tokens.
 constexpr size_t kPictureAsText = 5'000, kFrameAsText = 16;
+// What a node adds to each call of a review: its instructions, and a number before each line.
+constexpr size_t kReviewAsText = 1'000, kLineNumberAsText = 6;
 
 bool Exceeds(const std::optional<double>& value, const std::optional<double>& limit) {
   return limit && value && *value > *limit;
@@ -35,7 +37,9 @@ size_t QuestionBytes(const Query& query, std::string_view body) {
   for (const ChatMessage& message : query.messages) {
     for (const Image& image : message.images) bytes = bytes - image.bytes.size() + kPictureAsText;
   }
-  return bytes;
+  if (!query.review || query.messages.empty()) return bytes;
+  const auto lines = static_cast<size_t>(std::ranges::count(query.messages.back().content, '\n'));
+  return bytes + kReviewAsText + kLineNumberAsText * lines;
 }
 
 bool CostLimits::Allow(const Cost& cost) const {

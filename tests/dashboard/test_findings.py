@@ -88,6 +88,14 @@ class Verifiers(VerifierTest):
                 levels.update(one["level"] for one in theirs["findings"])
         self.assertEqual(set(levels), {"high", "medium", "low", "rejected"})
 
+    def test_an_incomplete_empty_review_is_no_all_clear(self):
+        council = Council(4, MEMBERS_FIRST, 6, other_tools=REVIEW)
+        forged = council.round({i: Answer("list") for i in range(3)}, lambda *_: entry(20))
+        digests = self.page.evaluate(_CONCLUDE, base64.b64encode(forged.encode()).decode())
+        forged.verdict.result, forged.verdict.winner = map(bytes.fromhex, digests)
+        answer = self.decentctl(forged.encode(), roster=False)["answer"]
+        self.assertRegex(answer, "^Reviewed by .* Incomplete")
+
     def test_both_reject_what_exceeds_the_limits(self):
         def check(fails, found=b"", scores=b"", n=1, version=6, other_tools=REVIEW, **more):
             council = Council(n, MEMBERS_FIRST, version, other_tools=other_tools, **more)

@@ -45,12 +45,19 @@ def noisy_opinion(node, text):
 
 class Finders(FakeModel):
     """A test can replace `findings(node, prompt)`, which returns a list or a raw reply, and
-    `opinion(node, text)`, which returns a claim and points."""
+    `opinion(node, text)`, which returns a claim and points. `spell(text)` rewrites each verdict."""
 
     def reset(self):
         super().reset()
         self.findings, self.opinion, self.prompts = usual_findings, noisy_opinion, []
+        self.spell = lambda text: text
         self.requests.clear()
+
+    def _reply(self, handler, status, body):
+        for message in (choice["message"] for choice in body.get("choices", [])):
+            if NOTES in message["content"]:
+                message["content"] = self.spell(message["content"])
+        super()._reply(handler, status, body)
 
     def answer_to(self, node, request):
         prompt = "\n\n".join(map(text_of, request["messages"]))
@@ -64,5 +71,6 @@ class Finders(FakeModel):
         for label, text in shown_answers(prompt).items():
             if label in schema["properties"]:
                 claim, points = self.opinion(node, text)
-                reply |= {label + NOTES: [f"Judge {node} has checked it.", claim], label: [points]}
+                reply[label + NOTES] = [f"Judge {node} has checked it.", claim]
+                reply[label] = [points] * schema["properties"][label]["minItems"]
         return reply

@@ -1,18 +1,22 @@
 """`decentctl review`, the model decent-review and MCP's tool, on three real daemons."""
 
+import functools
 import json
 import os
 import re
+import signal
 import subprocess
 import tempfile
+import threading
 import unittest
 from pathlib import Path
 
 from cluster import Cluster
 from fake_model import ANSWER, JUDGE
 from finders import DIFF, HOSTILE, Finders, finding, noisy_opinion, usual_findings
-from http_cluster import CHAT, HttpCluster, question
-from programs import capped, decentctl, decentctl_json, environment
+from http_cluster import CHAT, HttpCluster, events, question
+from pdf_files import pdf
+from programs import PATIENCE_SECONDS, capped, decentctl, decentctl_json, environment
 from terminal import on_terminal
 
 FAILED, REFUSED, FINDINGS, INCOMPLETE, USAGE = 2, 4, 16, 17, 64
@@ -105,6 +109,94 @@ class Review(unittest.TestCase):
         self.assertFalse(result["complete"])
         self.assertEqual([one["unfolded"] for one in result["findings"]], [True] * 6)
 
+    def test_ctrl_c_a_timeout_or_a_failure_keeps_the_finished_parts(self):
+        self.write({"db.py": "first = 1\n" * 110, "later.py": "later = 2\n" * 110})
+        at = map(str, self.cluster.at(self.cluster.nodes[0]))
+        words = [*capped("decentctl"), "review", *at, "--json", "--part-bytes=2000"]
+
+        def findings(_node, prompt):
+            if "later.py" not in prompt:
+                return [finding("bug: a")]
+            if end == "failure":
+                return "Sorry."
+            later.set()
+            ended.wait(PATIENCE_SECONDS)
+            return []
+
+        self.models.findings = findings
+        how = dict(cwd=self.folder, env=environment())
+        how |= dict(stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        for end in ("failure", "timeout", "ctrl-c"):
+            later, ended = threading.Event(), threading.Event()
+            more = ["--fail-on=critical"] + ["--timeout=10s"] * (end == "timeout")
+            with self.subTest(end), subprocess.Popen(words + more, **how) as process:
+                if end == "ctrl-c":
+                    self.assertTrue(later.wait(PATIENCE_SECONDS))
+                    process.send_signal(signal.SIGINT)
+                result = json.loads(process.communicate()[0])
+                self.assertEqual(process.wait(), -signal.SIGINT if end == "ctrl-c" else INCOMPLETE)
+                self.assertEqual((claims(result["findings"]), result["complete"]), (["bug"], False))
+            ended.set()
+            last = self.cluster.call("GET", "/v1/rounds")[2]["data"][0]
+            self.cluster.proofs(last["id"])
+
+    def test_an_estimate_from_ordinary_rounds_fits_a_review(self):
+        with HttpCluster(self.models, n=3, majority=True) as self.cluster:
+            self.cluster.let_clients_ask()
+            self.cluster.start()
+            self.models.findings, self.models.opinion = lambda *_: "Yes.", lambda *_: ("yes", 15)
+            self.ctl("ask", "Is it so?", input="")
+            self.models.reset()
+            for _ in range(2):
+                expected = self.review("-", "--estimate")[0]["total_tokens"]
+                used = self.review("-")["total_tokens"]
+                self.assertAlmostEqual(expected / used, 1, delta=0.3)
+
+    def test_sloppy_judges_give_the_same_list(self):
+        for pattern, sloppy in [
+            (r"(.+)", r"I checked `rows[1]`.\n```json\n\1\n```\nAnything else?"),
+            (r"(.+)", r'<think>{"a": 1}</think>{"findings": \1}'),
+            (r"\[(\d+)\]", r"\1.0"),
+            (r"\[(\d+)\]", r'["\1/20"]'),
+            (r"(\d\]),?", r"\1, // sure\n"),
+            (r'\[("Judge.*?"), (".*?")\]', r'{"reason": \1, "claim": \2}'),
+            (r'"([A-Z]{4})', r'"Finding \1'),
+            ("checked it", r'checked "name"\nin it'),
+            ('"', "'"),
+        ]:
+            with self.subTest(sloppy):
+                self.models.spell = functools.partial(re.sub, pattern, sloppy)
+                levels = [one["level"] for one in self.review("-")["findings"]]
+                self.assertEqual(levels, ["high", "medium", "low", "rejected"])
+
+    def test_a_refusal_beside_an_empty_list_is_no_all_clear_in_a_stream(self):
+        empty = '{"findings": []}'
+        replies = [f"I cannot review this.\n{empty}", f"```json\n{empty}\n```", empty]
+        self.models.findings = lambda node, _: replies[node]
+        body = question(DIFF, model="decent-review", stream=True)
+        stream = events(self.cluster.call("POST", CHAT, body)[2].decode())
+        chunks = [json.loads(one["data"]) for one in stream[:-1] if "data" in one]
+        text = "".join(one["choices"][0]["delta"].get("content") or "" for one in chunks)
+        self.assertRegex(text, "^Reviewed by bob, carol. Incomplete")
+        self.assertEqual(chunks[-1]["decent"]["findings"], [])
+
+    def test_no_encoding_folder_index_or_reversed_range_hides_code(self):
+        self.models.findings = lambda *_: []
+        self.write({"a.py": "1\n"}, "first")
+        for code in ("created()", "edited()"):
+            (self.folder / "b.ps1").write_text("#\n" * 30 + code, encoding="utf-16")
+            self.assertEqual(self.review()["files"], ["b.ps1"])
+            self.write({}, "next")
+            self.review("HEAD")
+            self.assertIn(f"31 +| {code}", self.models.prompts[0])
+        self.ctl("review", "HEAD..HEAD~1", expect=USAGE)
+        self.write({"a.py": "staged()\n"})
+        self.git("add", "a.py")
+        self.write({"a.py": "1\n", "secrets/x.php": "PRIVATE", ".docker/Dockerfile": "PRIVATE"})
+        result = self.review("--fail-on", "minor", expect=INCOMPLETE)
+        self.assertEqual([one["reason"] for one in result["skipped_files"]], ["maybe_secret"] * 2)
+        self.assertIn("staged()", self.models.prompts[0])
+
     def test_a_flood_is_cut_and_a_hostile_judge_hides_nothing(self):
         flood = [finding(f"doubtful: {i}", "minor") for i in range(50)] + [finding("last: bad")]
         self.models.findings = lambda node, _: flood if node == 2 else usual_findings(node, _)
@@ -166,7 +258,7 @@ class Review(unittest.TestCase):
         )
         self.assertEqual(
             {one["file"]: one["reason"] for one in result["skipped_files"]},
-            {".env": "secret", "moved": "secret", "a.png": "binary"}
+            {".env": "secret", "moved": "maybe_secret", "a.png": "binary"}
             | {"package-lock.json": "generated", "api.js": "generated"},
         )
         [one] = result["findings"]
@@ -257,14 +349,14 @@ class Review(unittest.TestCase):
         self.assertEqual(sorted(map(int, lines)), sorted([*range(1, 20_001)] * 3))
 
     def test_a_document_with_a_focus_and_chosen_members(self):
-        (self.folder / "lease.txt").write_text("Lease\nThe tenant pays\nall repairs.\n")
+        (self.folder / "lease.pdf").write_bytes(pdf(["Lease\nThe tenant pays\nall repairs."]))
         self.models.findings = lambda node, _: [
             finding(
-                f"risk{node}: a", file="lease.txt", line=1, quote=["pays all", "invented"][node]
+                f"risk{node}: a", file="lease.pdf", line=1, quote=["pays all", "invented"][node]
             )
         ]
-        result = self.review("--file", "lease.txt", "--prompt", "Risks!", "--members", "alice,bob")
-        self.assertEqual([one["line"] for one in result["findings"]], [2, None])
+        result = self.review("--file", "lease.pdf", "--prompt", "Risks!", "--members", "alice,bob")
+        self.assertEqual([one["line"] for one in result["findings"]], [3, None])
         self.assertEqual(["Risks!" in one for one in self.models.prompts], [True, True])
 
     def test_the_model_replies_with_signed_markdown(self):

@@ -26,5 +26,5 @@ export function findingsView({ findings, reviewers }, who) {
   });
   const complete = !reviewers.some(({ missing }) => missing), readers = whoReviewed(reviewers);
   return h('div', { class: 'findings' }, !complete && notice('warn', h('p', {}, readers)),
-    parts.length > 0 ? parts : h('p', {}, 'No findings.'), complete && h('p', { class: 'hint' }, readers));
+    parts.length > 0 ? parts : complete && h('p', {}, 'No findings.'), complete && h('p', { class: 'hint' }, readers));
 }

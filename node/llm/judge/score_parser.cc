@@ -23,17 +23,19 @@ namespace {
 constexpr size_t kMaxVerdictBytes = 64 * 1024;  // limits the time for parsing
 constexpr size_t kMaxNotesBytes = 2 * 1024;     // in addition, for each answer
 
-// Names that models give to the parts of a reply, as FoldedName writes them.
-constexpr std::array<std::string_view, 5> kIdNames = {"id", "label", "answer", "answerid", "name"};
+// Names that models give to the parts of a reply, as FoldedName writes them. The prompt of a review
+// calls its answers findings.
+constexpr std::array<std::string_view, 7> kIdNames = {"id",   "label",   "answer",   "answerid",
+                                                      "name", "finding", "findingid"};
 constexpr std::array<std::string_view, 2> kCriterionNames = {"criterion", "name"};
 constexpr std::array<std::string_view, 12> kScoreNames = {"score", "scores", "rating", "ratings",
                                                           "value", "values", "point",  "points",
                                                           "mark",  "marks",  "grade",  "grades"};
 // Around the rows of all answers or criteria. Other names may belong to what an answer demands.
-constexpr std::array<std::string_view, 16> kWrapperNames = {
+constexpr std::array<std::string_view, 17> kWrapperNames = {
     "answers",    "evaluation", "evaluations", "judgement", "judgements", "judgment",
     "judgments",  "verdict",    "verdicts",    "result",    "results",    "criteria",
-    "assessment", "response",   "output",      "final"};
+    "assessment", "response",   "output",      "final",     "findings"};
 
 template <class Names>
 std::optional<size_t> IndexOf(const Names& names, std::string_view name) {
@@ -141,8 +143,9 @@ class JsonScores {
   std::optional<size_t> AnswerNamed(std::string_view name) const {
     std::string label = LowerCase(name);
     std::erase_if(label, [](char c) { return !absl::ascii_isalnum(c); });
-    constexpr std::string_view kAnswer = "answer";
-    if (label.starts_with(kAnswer)) label.erase(0, kAnswer.size());
+    for (const std::string_view noun : {"answer", "finding"}) {
+      if (label.starts_with(noun)) label.erase(0, noun.size());
+    }
     return IndexOf(labels_, label);
   }
 

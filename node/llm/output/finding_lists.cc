@@ -46,6 +46,11 @@ std::string JoinFindingLists(std::string& answer) {
     rest.replace(text.data() - answer.data(), text.size(), text.size(), ' ');
   }
   if (RE2::PartialMatch(rest, fault)) return "the model wrote findings outside a valid JSON list";
+  // No rule can tell praise from "I cannot review this", so only a fence may surround an all-clear.
+  static const RE2 fence(R"((?i)(\s|[`~]+(json)?|</?\w+>)*)");
+  if (findings.empty() && !RE2::FullMatch(rest, fence)) {
+    return "the model wrote text, but no finding; a clean review is {\"findings\": []} alone";
+  }
   if (has_list) answer = nlohmann::json{{"findings", findings}}.dump();
   return "";
 }

@@ -41,5 +41,6 @@ export function whoReviewed(reviewers) {
 
 export function reviewMarkdown({ findings, reviewers }) {
   const parts = partsOf(findings).map(([title, part]) => `### ${title}\n\n${part.map(item).join('')}\n`);
-  return (parts.join('') || 'No findings.\n\n') + inert(whoReviewed(reviewers));
+  const clean = findings.length === 0 && !reviewers.some(({ missing }) => missing);
+  return (clean ? 'No findings.\n\n' : parts.join('')) + inert(whoReviewed(reviewers));
 }

@@ -84,7 +84,11 @@ std::string NameOfDocument(const std::string& path) {
 }  // namespace
 
 std::string WhyLeftOut(const DiffFile& file) {
-  if (IsSecretFile(file.path) || IsSecretFile(file.old_path)) return "secret";
+  if (IsSecretFile(file.path) || IsSecretFile(file.old_path)) {
+    // Its folder or former name cannot tell a key from code: secrets/x.php can be either.
+    const bool by_name = IsSecretFile(file.path.substr(file.path.rfind('/') + 1));
+    return by_name || file.deleted ? "secret" : "maybe_secret";
+  }
   if (file.binary) return "binary";
   static const RE2 edited_submodule("Subproject commit [0-9a-f]+-dirty");
   if (!file.lines.empty() && RE2::FullMatch(file.lines.back().text, edited_submodule)) {

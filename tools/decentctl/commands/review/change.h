@@ -18,10 +18,12 @@ inline constexpr size_t kMaxChangeBytes = 4 << 20;
 
 struct SkippedFile {
   std::string path{};
-  std::string reason{};  // secret, ignored, binary, generated, too_large or not_read
+  std::string reason{};  // secret, ignored, binary, generated, or that of a gap
 
   // The other files are left out on purpose.
-  bool is_gap() const { return reason == "too_large" || reason == "not_read"; }
+  bool is_gap() const {
+    return reason == "too_large" || reason == "not_read" || reason == "maybe_secret";
+  }
 };
 
 struct Change {

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <optional>
 #include <utility>
 
 #include "node/config/files.h"
@@ -29,6 +30,13 @@ std::string AsBackground(std::string_view heading, const std::string& bytes) {
   return out + (text.size() > kMaxBackgroundBytes ? "(cut)\n\n" : "\n");
 }
 
+// For git, UTF-16, one NUL in a comment or a new attribute makes a program binary.
+std::optional<std::string> TextInBinary(const absl::StatusOr<std::string>& bytes) {
+  const absl::StatusOr<std::string> text = bytes.ok() ? ToUtf8(*bytes) : bytes;
+  if (!text.ok() || !IsValidUtf8(*text) || LooksBinary(*text)) return std::nullopt;
+  return *text;
+}
+
 class Repository {
  public:
   Repository(const Context& context, std::string folder)
@@ -42,7 +50,7 @@ class Repository {
     }
     root_ = root->substr(0, root->size() - 1);
     if (folder_.empty()) folder_ = root_;
-    if (range.find("..") != range.npos) return OfRange(range);
+    if (range.find("..") != range.npos) return OfRange(range, /*typed=*/true);
     if (!range.empty()) return OfCommit(range);
     const absl::StatusOr<std::string> head = Commit("HEAD");
     absl::StatusOr<Change> work =
@@ -54,7 +62,7 @@ class Repository {
     for (const char* base :
          {"origin/HEAD", "origin/main", "origin/master", "main", "master", "@{upstream}"}) {
       if (!Commit(base).ok()) continue;
-      absl::StatusOr<Change> branch = OfRange(Concat(base, "..HEAD"));
+      absl::StatusOr<Change> branch = OfRange(Concat(base, "..HEAD"), /*typed=*/false);
       if (branch.ok()) std::ranges::copy(work->skipped, std::back_inserter(branch->skipped));
       return branch;
     }
@@ -104,12 +112,15 @@ class Repository {
   }
 
   // From the common ancestor on. Otherwise, later commits of the base would appear as removals.
-  absl::StatusOr<Change> OfRange(const std::string& range) const {
+  absl::StatusOr<Change> OfRange(const std::string& range, bool typed) const {
     const size_t dots = range.find("..");
     const size_t length = range.compare(dots, 3, "...") == 0 ? 3 : 2;
     const auto base = Commit(range.substr(0, dots)), tip = Commit(range.substr(dots + length));
     if (!base.ok() || !tip.ok()) return (base.ok() ? tip : base).status();
     const std::string ancestor = Output({"merge-base", *base, *tip});
+    if (typed && ancestor == *tip && *base != *tip) {
+      return InvalidArgument(range, " is reversed or already merged; name the older commit first");
+    }
     if (ancestor.empty()) {
       context_.Warn("this clone has no common ancestor, so the two commits are compared directly");
     }
@@ -134,16 +145,35 @@ class Repository {
     return Git(std::move(words));
   }
 
-  // For git, one NUL in a comment or a new attribute makes a program binary.
   void ReadIfText(const std::string& base, const std::string& tip, DiffFile& file) const {
+    if (file.deleted) return;
+    const auto text =
+        TextInBinary(tip.empty() ? ReadFileBytes(Concat(root_, "/", file.path), kMaxGitOutputBytes)
+                                 : Git({"cat-file", "blob", Concat(tip, ":", file.path)}));
+    if (!text) return;
     const std::string exact = ":(top,literal)";
     const auto patch = Patch(base, tip, {"--text", "--", exact + file.old_path, exact + file.path});
-    if (!patch.ok() || !IsValidUtf8(*patch)) return;
-    Diff diff = ParseDiff(*patch);
-    if (diff.files.size() != 1) return;
-    std::string text;
-    for (const DiffLine& line : diff.files.front().lines) text += line.text;
-    if (!LooksBinary(text)) file = std::move(diff.files.front());
+    // git cannot compare the lines of UTF-16, so such a file is read whole.
+    const bool compared = patch.ok() && IsValidUtf8(*patch) &&
+                          (patch->find('\0') == patch->npos || text->find('\0') != text->npos);
+    Diff diff = compared ? ParseDiff(*patch) : Diff();
+    file = diff.files.size() == 1 ? std::move(diff.files.front())
+                                  : AddedFile(file.path, *text, /*document=*/false);
+  }
+
+  // The next commit has a staged change, even if the working tree reverts it.
+  absl::Status AddStaged(const std::string& base, Change& change) const {
+    const auto diff = Patch(base, "", {"--cached", "--diff-filter=u", "--", "."});
+    if (!diff.ok()) return diff.status();
+    for (DiffFile& file : ParseDiff(*diff).files) {
+      if (std::ranges::count(change.files, file.path, &DiffFile::path) > 0) continue;
+      if (file.binary) {
+        change.skipped.push_back({file.path, "not_read"});
+      } else {
+        change.files.push_back(std::move(file));
+      }
+    }
+    return absl::OkStatus();
   }
 
   absl::StatusOr<Change> Between(std::string title, const std::string& base,
@@ -154,6 +184,7 @@ class Repository {
     if (!files.ok()) return files.status();
     Change change{std::move(title), Background(base, tip), *std::move(files)};
     if (tip.empty()) {
+      if (absl::Status added = AddStaged(base, change); !added.ok()) return added;
       const auto names = Git({"ls-files", "-z", "--others", "--exclude-standard", "--full-name"});
       if (!names.ok()) return names.status();
       for (const std::string_view name : Split(*names, '\0')) {
@@ -173,7 +204,7 @@ class Repository {
       SkipDeclared("diff", "unset", "binary", change);
     }
     for (DiffFile& file : change.files) {
-      if (file.binary) ReadIfText(base, tip, file);
+      if (WhyLeftOut(file) == "binary") ReadIfText(base, tip, file);
     }
     return change;
   }
@@ -204,7 +235,11 @@ class Repository {
     if (!fs::is_regular_file(path, error)) return skip("not_read");
     std::string start(kBinaryProbeBytes, ' ');
     std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
-    if (start.find('\0') != start.npos) return skip("binary");
+    if (start.find('\0') != start.npos) {
+      const auto text = TextInBinary(ReadFileBytes(path, kMaxGitOutputBytes));
+      if (!text) return skip("binary");
+      return change.files.push_back(AddedFile(name, *text, /*document=*/false));
+    }
     if (fs::file_size(path, error) > kMaxChangeBytes) return skip("too_large");
     const absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxChangeBytes);
     if (!bytes.ok()) return skip("not_read");

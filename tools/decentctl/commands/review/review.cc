@@ -5,6 +5,8 @@
 #include <sstream>
 #include <utility>
 
+#include "node/codec/peer_codec.h"
+#include "node/council/cost.h"
 #include "node/council/council_models.h"
 #include "node/text/encoding.h"
 #include "node/text/text.h"
@@ -60,7 +62,12 @@ std::variant<AskOptions, ExitCode> Plan(const Context& context, const Options& o
   step.acted_on = !options.fail_on.empty();
   std::vector<size_t> further;
   for (size_t i = 1; i < parts.size(); ++i) {
-    further.push_back(options.system.size() + change.background.size() + parts[i].diff.size());
+    Query query = step.query;
+    query.messages = MessagesOf(options, change, parts[i]);
+    further.push_back(QuestionBytes(query, EncodeBody(query)));
+  }
+  if (options.estimate) {
+    context.err << "This assumes replies as long as in recent rounds. Many findings cost more.\n";
   }
   if (const auto ended = ApplyCostOptions(context, options, *setup, step, further)) return *ended;
   AskOptions each = options;
@@ -138,6 +145,9 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
     each.conversation = MessagesOf(options, result.change, parts[done]);
     const auto asked = Inquire(context, each, "");
     if (const auto* answered = std::get_if<Answered>(&asked)) {
+      if (options.interactive && !result.interruption) {
+        result.interruption = std::make_shared<Interruption>();
+      }
       if (done == 0) WarnOfUnpriced(context, options, *answered);
       AddRound(*answered, result);
       done += answered->proof->verdict.answer_count > 0;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <set>
 #include <string>
 #include <variant>
@@ -10,6 +11,7 @@
 
 #include "node/report/review_report.h"
 #include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/commands/review/change.h"
 
 namespace decentd::review {
@@ -31,6 +33,8 @@ struct Result {
   std::vector<std::string> causes{};  // of missing lists and sheets
   Bill bill{};
   ExitCode failure = ExitCode::kOk;  // of the last part that has failed
+  // The findings are paid for, so Ctrl-C ends the program only after the caller has used them.
+  std::shared_ptr<Interruption> interruption{};
 
   bool complete() const;
 };
