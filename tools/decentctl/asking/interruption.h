@@ -1,5 +1,5 @@
 // Delays the effect of Ctrl-C, so that a command can cancel its rounds and say what remains. A
-// further Ctrl-C ends the program immediately. At most one object exists at a time.
+// further Ctrl-C ends the program immediately. An inner object passes it to the outer one.
 #pragma once
 
 #include <signal.h>
