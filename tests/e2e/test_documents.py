@@ -155,6 +155,8 @@ class Documents(SharedCluster):
         self.assertRegex(self.ask("--file", file, expect=USAGE).stderr, "Счёт.*--encoding")
         self.ask("--file", file, "--encoding", "cp1251")
         self.assertEqual(self.models.last_question["messages"][-1], user("Счёт"))
+        file = self.file("b.txt", "Köln".encode("cp1252"))
+        self.assertRegex(self.ask("--file", file).stderr, "Köln.*--encoding")
 
     def test_a_failed_download_is_an_error(self):
         for name, content in ("a.pdf", b"<!DOCTYPE html><p>Log in"), ("a.gif", GIF[:-4]):

@@ -35,7 +35,9 @@ absl::Status AppendFiles(const Context& context, const std::vector<std::string>&
                              absl::IsOutOfRange(file.status()) ? kAdviseEncoding : "");
     }
     for (const DocumentWarning& warning : file->warnings) {
-      context.Warn(Concat(path, " ", warning.message));
+      const bool guessed = std::string_view(warning.code) == "guessed_encoding";
+      context.Warn(
+          Concat(path, " ", warning.message, guessed ? "; --encoding names another one" : ""));
     }
     const bool is_named = paths.size() > 1 || file->type.starts_with("application/");
     const std::string name = NameForModels(path, paths);

@@ -47,11 +47,29 @@ Json TotalAsJson(const Cost& each, size_t questions) {
           {"cost_usd", each.usd ? Json(count * *each.usd) : Json()}};
 }
 
-std::string TotalInWords(const Cost& each, size_t questions, bool has_plan) {
+std::string TotalInWords(const Cost& each, size_t questions, bool names_plan) {
   const auto count = static_cast<double>(questions);
   const std::string tokens = absl::StrFormat("%.0f tokens, ", count * *each.total_tokens);
-  if (has_plan && each.usd == 0) return tokens + "in your plan";
+  if (names_plan && each.usd == 0) return tokens + "in your plan";
   return tokens + (each.usd ? absl::StrFormat("%.4f USD", count * *each.usd) : "price unknown");
+}
+
+// A new council has no rounds from which a node could estimate, but the questions' size is known.
+std::string CostOfReading(const Roster& roster, size_t bytes) {
+  const double tokens = kTokensPerByte * static_cast<double>(bytes);
+  double usd = 0;
+  roster.panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
+    const std::string& model = roster.node(member).model_family;
+    const size_t slash = model.find('/');
+    if (slash == std::string::npos) return;
+    const std::vector<Prices> prices =
+        ListPricesOf(model.substr(0, slash), model.substr(slash + 1));
+    if (!prices.empty()) usd += tokens * prices.front().prompt / 1e6;
+  });
+  return Concat(
+      absl::StrFormat("Reading the questions alone needs about %.0f tokens",
+                      tokens * roster.panel_size(Phase::kAnswer)),
+      usd > 0 ? absl::StrFormat(", and %.4f USD for the models with a list price.", usd) : ".");
 }
 
 // Returns the expected cost of one round.
@@ -87,14 +105,19 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
   }
   if (options.quiet && !options.estimate) return each;
   const bool has_plan = HasPlan(roster);
+  const bool names_plan = has_plan && context.screen.terminal;  // scripts read the figure
   std::ostream& out = options.estimate ? context.out : context.err;
   out << FormatCount(count, "question") << " to ask, " << run.stored() << " stored in "
       << options.state << ".\nExpected: " << calls << " model calls, "
-      << TotalInWords(range.usual, count, has_plan) << ".\n  "
-      << (options.base.judges_optional ? "If all agree:      " : "With short answers: ")
-      << TotalInWords(range.low, count, has_plan) << ".\n  "
+      << TotalInWords(range.usual, count, names_plan) << ".\n";
+  if (options.form.fixed()) out << "Equal answers need no judges, and then cost less.\n";
+  if (!options.prompt.empty() && !each.total_tokens && !each.usd) {
+    out << CostOfReading(roster, run.remaining_bytes()) << "\n";
+  }
+  out << "  " << (options.base.judges_optional ? "If all agree:      " : "With short answers: ")
+      << TotalInWords(range.low, count, names_plan) << ".\n  "
       << (options.base.judges_optional ? "If all are judged: " : "With long answers:  ")
-      << TotalInWords(range.high, count, has_plan) << "." << std::endl;
+      << TotalInWords(range.high, count, names_plan) << "." << std::endl;
   if (has_plan) out << kOmitsPlan;
   return each;
 }
