@@ -72,6 +72,12 @@ size_t BytesFrom(unsigned char minimum, std::string_view bytes) {
 }
 size_t HighBytes(std::string_view bytes) { return BytesFrom(0x80, bytes); }
 
+size_t CountOf(const re2::RE2& pattern, const std::string& text) {
+  size_t found = 0;
+  for (re2::StringPiece rest(text); re2::RE2::FindAndConsume(&rest, pattern);) ++found;
+  return found;
+}
+
 // Latin alphabets have single bytes above 127. In Cyrillic, Greek or Asian encodings, whole words
 // consist of them.
 bool HasWordsOfHighBytes(std::string_view bytes) {
@@ -82,7 +88,10 @@ bool HasWordsOfHighBytes(std::string_view bytes) {
     run = byte > 127 && byte != 0xA0 ? run + 1 : 0;
     in_words += run > 2 ? 1 : 0;
   }
-  return 4 * in_words > HighBytes(bytes);
+  // One Chinese character has two bytes, and touches no Latin letter.
+  static const re2::RE2 pair(R"(\B(?:[\xB0-\xFF][\xC0-\xFF]|[\xC0-\xFF][\xA1-\xFF])\B)",
+                             re2::RE2::Latin1);
+  return 4 * std::max(in_words, CountOf(pair, std::string(bytes))) > HighBytes(bytes);
 }
 
 // uchardet confuses relatives that differ in a few characters. Spreadsheets write that of Windows.
@@ -113,27 +122,60 @@ std::string DetectedEncoding(std::string_view bytes) {
   return ContainsAny(name, {"windows", "gb18030", "euc-jp", "koi8", "ibm866"}) ? name : "";
 }
 
-// A wrong encoding puts symbols and capitals into words. Those of Central Europe and Turkey also
-// give letters in places where Western languages rarely have them.
+// A wrong encoding puts symbols and capitals into words.
 bool LooksGarbled(std::string_view bytes, const std::string& encoding) {
   static const re2::RE2 odd(
-      R"(\p{Ll}[^\P{Lu}A-Z]|[¢¤-©¬®¯±³¶¸¹¼-¾÷†‡ˆ‰˜]\p{Ll}|\pL[¹¿¡”]\p{Ll}|\pL[‚„]|[\x{FFFD}\p{Co}])"
-      R"(|[þð]|[ìùº]\p{Ll}|\pL£\p{Ll}|£\p{Ll}{3}|£[^\P{Ll}a-z])");
+      R"(\p{Ll}[^\P{Lu}A-Z]|[¢¤-¦¨¬¯±³¶¸¹÷†‡ˆ‰˜]\p{Ll}|\pL[§©¼-¾¿¡”]\p{Ll}|\pL[‚„]|[\x{FFFD}\p{Co}])"
+      R"(|\pL£\p{Ll}|£\p{Ll}{3}|£[^\P{Ll}a-z])");
   const std::optional<Converted> read = Iconv(bytes, encoding);
   if (!read) return true;
   // FromWindows1252 turns each byte without a character into a question mark.
-  auto found =
+  const auto lost =
       static_cast<size_t>(std::ranges::count(read->text, '?') - std::ranges::count(bytes, '?'));
-  for (re2::StringPiece rest(read->text); re2::RE2::FindAndConsume(&rest, odd);) ++found;
-  return 20 * found > HighBytes(bytes);
+  return 20 * (lost + CountOf(odd, read->text)) > HighBytes(bytes);
 }
 
-// uchardet needs sentences. A few names or prices are Western if one language has all letters.
-bool FitsWesternLanguage(std::string_view bytes) {
-  static const re2::RE2 alphabets(
-      R"((?i)[\PLa-zµàâæçéèêëîïôœùûü]*|[\PLa-zµäöüßé]*|[\PLa-zµáéíóúñüªº]*|[\PLa-zµàèéìòù]*)"
-      R"(|[\PLa-zµáàâãçéêíóôõúªº]*|[\PLa-zµåäæöøé]*)");
-  return re2::RE2::FullMatch(FromWindows1252(bytes), alphabets);
+// uchardet needs sentences. Names come from many languages, but each has the letters of only one.
+bool HasWesternWords(std::string_view bytes) {
+  static const re2::RE2 words(
+      R"((?i)(?:(?:[a-zµàâæçéèêëîïôœùûüÿ]*|[a-zäöüßé]*|[a-záéíóúñüªº]*|[a-zàçèéìíïòóùúü]*)"
+      R"(|[a-záàâãçéêíóôõúªº]*|[a-zåäæöøé]*|[a-záæðéíóöúýþ]*|[a-zäõöüšž]*)(?:\PL|$))*)");
+  return re2::RE2::FullMatch(FromWindows1252(bytes), words);
+}
+
+// Places in which the large Western languages rarely have a character. For example, Portuguese has
+// "õ" only before "e", and French has "ç" only before "a", "o" and "u".
+bool HasRareSpelling(std::string_view bytes) {
+  static const re2::RE2 rare(
+      R"((?i)[þðý]|[ìòù©®¼¾]\pL|\pL[¹³¾¿]|õ[^e]|ã[^\PLeios]|ç[^aouãõáéíóúâôû]|œ[^iu])"
+      R"(|[aeiouy]æ[^a-df-z]|æ[aiou]|[èê][aáeiíjkouwy]|\PLè[^\PLrs]|è[^\PLs][aiou]|\pLø[ií]\PL)"
+      R"(|î[^clmnt]|â[^b-df-il-npq-v]|û[^\PLclmnrt]|[^aeiou][ëï]|ñ[^aeiouáéíóú])"
+      R"(|[^\dn]º\pL|(?:eï|â[mnrs]|[^ao]ît)\PL)");
+  static const re2::RE2 shared("(?i)[áäéíóöúü]");  // with Central Europe, so they prove nothing
+  const std::string text = Concat(" ", FromWindows1252(bytes), " ");
+  return 20 * CountOf(rare, text) > HighBytes(bytes) - CountOf(shared, text);
+}
+
+// Whether another encoding gives a different text, with nearly all letters from one language.
+bool HasRivalReading(std::string_view bytes) {
+  static const std::pair<std::vector<const char*>, std::vector<const char*>> kAlphabets[] = {
+      {{"cp1250", "iso-8859-2"},
+       {"[ąćęłńóśźż]", "[áčďéěíňóřšťúůýž]", "[áäčďéíĺľňóôŕšťúýž]", "[áéíóöőúüű]", "[čćđšž]",
+        "[ăâîşţ]"}},
+      {{"cp1254"}, {"[âçğıİîöşûü]"}},
+      {{"cp1257"}, {R"([āčēģīļņšūž]|ķ\b)", "[ąčęėįšųūž]", "[äõöüšž]"}}};
+  static const re2::RE2 letter(R"([^\PLA-Za-z]|[\x{80}-\x{9F}˝˛])");
+  for (const auto& [encodings, alphabets] : kAlphabets) {
+    for (const char* encoding : encodings) {
+      const std::string text = Iconv(bytes, encoding).value_or(Converted()).text;
+      if (text == FromWindows1252(bytes) || LooksGarbled(bytes, encoding)) continue;
+      const size_t letters = CountOf(letter, text);
+      for (const char* alphabet : alphabets) {
+        if (10 * CountOf(re2::RE2(Concat("(?i)", alphabet)), text) > 9 * letters) return true;
+      }
+    }
+  }
+  return false;
 }
 
 // Many letters have the same byte in the Latin encodings of Windows, so the language is irrelevant.
@@ -149,8 +191,10 @@ std::string CertainEncoding(std::string_view sample) {
   constexpr size_t kMinEvidence = 16, kAmpleEvidence = 400;
   const size_t evidence = HighBytes(sample);
   const bool latin = !HasWordsOfHighBytes(sample);
-  const bool can_be_western = latin && !LooksGarbled(sample, kWestern);
-  if (can_be_western && (FitsWesternLanguage(sample) || SameInLatinEncodings(sample))) {
+  const bool garbled = LooksGarbled(sample, kWestern);
+  const bool contested = latin && (garbled || HasRareSpelling(sample)) && HasRivalReading(sample);
+  const bool can_be_western = latin && !garbled && !contested;
+  if (can_be_western && (HasWesternWords(sample) || SameInLatinEncodings(sample))) {
     return kWestern;
   }
   const std::string name = DetectedEncoding(sample);
@@ -159,7 +203,7 @@ std::string CertainEncoding(std::string_view sample) {
   if (names_latin && (!latin || (!can_be_western && 4 * BytesFrom(0xC0, sample) < evidence))) {
     return "";
   }
-  if (name.empty() || name == kWestern) return name;
+  if (name.empty() || name == kWestern) return contested ? "" : name;
   if (can_be_western && names_latin) return "";
   if (evidence < kMinEvidence || LooksGarbled(sample, name)) return "";
   const size_t middle = sample.find_last_of("\n ,;\t", sample.size() / 2) + 1;
@@ -182,7 +226,8 @@ std::string Reading(std::string_view sample, const std::string& encoding) {
 absl::Status UncertainEncoding(std::string_view sample) {
   using Names = std::vector<std::string>;
   Names names = HasWordsOfHighBytes(sample) ? Names{"windows-1251", "gb18030", "cp932", kWestern}
-                                            : Names{kWestern, "windows-1250", "macintosh", "cp850"};
+                                            : Names{kWestern,       "windows-1250", "windows-1254",
+                                                    "windows-1257", "macintosh",    "cp850"};
   const std::string detected = DetectedEncoding(sample);
   if (!detected.empty() && std::ranges::count(names, detected) == 0) names.push_back(detected);
   for (std::string& name : names) name = Reading(sample, name);

@@ -9,10 +9,12 @@ TYPES = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 
 def links(targets):
     """The name of a part begins with its kind, and is its id."""
-    entries = "".join(
-        f'<Relationship Id="{name}" Type="{TYPES}/{name.rstrip("0123456789")}" Target="/{name}"/>'
-        for name in targets
-    )
+    entries = ""
+    for name in targets:
+        kind, target = name.rstrip("0123456789"), f'Target="/{name}"'
+        if kind == "hyperlink":
+            target = f'Target="https://example.org/{name[len(kind) :]}" TargetMode="External"'
+        entries += f'<Relationship Id="{name}" Type="{TYPES}/{kind}" {target}/>'
     return f"<Relationships>{entries}</Relationships>"
 
 
@@ -36,6 +38,20 @@ def paragraph(text, style=""):
 
 def docx(body, **parts):
     return package(f"<w:document><w:body>{body}</w:body></w:document>", **parts)
+
+
+def annotated_xlsx():
+    """Below the header "text": a struck-out 5, and a 6 with a comment and a link."""
+    cells = '<c t="str"><v>text</v></c>', '<c s="1"><v>5</v></c>', "<c><v>6</v></c>"
+    rows = "".join(f"<row>{cell}</row>" for cell in cells)
+    return package(
+        '<workbook><sheet name="A" r:id="worksheet"/></workbook>',
+        {"worksheet": ["comments", "hyperlink1"]},
+        worksheet=f'<w>{rows}<hyperlink ref="A3" r:id="hyperlink1"/></w>',
+        comments='<c><comment ref="A3"><text><t>Net</t></text></comment></c>',
+        styles='<s><fonts><font><strike val="0"/></font><font><strike/></font></fonts>'
+        '<cellXfs><xf fontId="0"/><xf fontId="1"/></cellXfs></s>',
+    )
 
 
 def xlsx(sheets, hidden=(), settings=""):

@@ -6,7 +6,7 @@ import unittest
 
 from fake_model import text_of
 from http_cluster import HttpCluster, error_code
-from office_files import docx, package, paragraph, run, xlsx
+from office_files import annotated_xlsx, docx, package, paragraph, run, xlsx
 from programs import decentctl
 from sdk_clients import Chat, user
 from shared_cluster import SharedCluster
@@ -44,6 +44,21 @@ class OfficeFiles(SharedCluster):
             self.cluster.chat(user([part_for(Chat, file.read_bytes(), "a.docx")]))[0], 200
         )
         self.assertEqual(text_of(self.models.last_question["messages"][-1]), asked)
+
+    def test_links_keep_their_targets(self):
+        mark = '<w:fldChar w:fldCharType="{}"/>'.format
+        code = "<w:instrText>{}</w:instrText>".format
+        paragraphs = (
+            f'<w:hyperlink r:id="hyperlink1" w:anchor="x">{run("a")}</w:hyperlink>',
+            mark("begin") + code("HYPER") + code('LINK "b.pdf"') + run("b") + mark("end"),
+            f'<w:fldSimple w:instr="HYPERLINK c.pdf">{run("c")}</w:fldSimple>',
+            run("d", '<a:hlinkClick r:id="hyperlink1"/>'),
+        )
+        body = "".join(f"<w:p>{text}</w:p>" for text in paragraphs)
+        url = "https://example.org/1"
+        lines = [f"a[link: {url}#x]", "b[link: b.pdf]", "c[link: c.pdf]", f"d[link: {url}]"]
+        self.check(docx(body, inner={"officeDocument": ["hyperlink1"]}), lines)
+        self.assertIn(f"A3: {url}", self.read(annotated_xlsx())["text"])
 
     def test_word_keeps_changes_notes_ticks_and_tables(self):
         box = "<w:ffData><w:checkBox><w:default w:val='0'/>{}</w:checkBox></w:ffData>".format

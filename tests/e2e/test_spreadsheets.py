@@ -10,7 +10,7 @@ from xml.etree import ElementTree
 from cluster import Cluster
 from fake_model import ANSWER
 from labellers import Labellers
-from office_files import xlsx
+from office_files import annotated_xlsx, xlsx
 from programs import decentctl
 
 BAD_FILE = 78
@@ -84,6 +84,38 @@ class Spreadsheets(unittest.TestCase):
                     self.assertEqual(prompts, cells)
         for name in "utf-8", "klingon":
             self.check(b"text\n" + b"\xcf" * 30, *PROMPT, "--encoding", name, expect=BAD_FILE)
+
+    def test_a_few_words_are_western_only_without_a_better_reading(self):
+        for text in "Það er gott veður í dag", "½cup", "Pokémon naïve jalapeño", "Škoda Citroën":
+            self.assertEqual(self.check(f"text\n{text}".encode("cp1252")), [text])
+            self.assertRegex(self.done.stderr, f"{text}.*--encoding")
+        others = {"Petrović": 1250, "Győr": 1250, "Rīga": 1257, "Muğla": 1254, "是": 936}
+        for text, page in others.items():
+            self.check(f"text\n{text}".encode(f"cp{page}"), expect=BAD_FILE)
+            self.assertRegex(self.done.stderr, f"{text}.*--encoding")
+
+    def test_stray_quotes_around_a_short_row_are_named(self):
+        for rows in b'1,"a\n2\n3\n4,b"\n', b'1,"a\n2,b\n3"\n':
+            self.check(b"id,text\n" + rows)
+            self.assertIn("--no-quotes", self.done.stderr)
+        self.check(b'id,text\n1,"Hello,\nit fails.\nThanks"\n')
+        self.assertNotIn("--no-quotes", self.done.stderr)
+
+    def test_struck_cells_are_marked_and_comments_and_links_named(self):
+        self.assertEqual(self.check(annotated_xlsx()), ["[struck out: 5]", "6"])
+        self.assertRegex(self.done.stderr, "(?s)comments.*A3.*links")
+
+    def test_an_estimate_keeps_the_lines_that_scripts_read(self):
+        self.file.write_text("text\nRow 1\n")
+        with Cluster(self.models, n=1) as new:
+            new.let_clients_ask()
+            new.start()
+            done = decentctl("batch", self.file, *LABELS, "--estimate", *new.at())
+        self.assertRegex(
+            done.stdout,
+            r"^1 question to ask, 0 stored .*\nExpected: \d+ model calls, .*\nEqual answers .*\n"
+            r"Reading the questions alone needs about \d+ tokens",
+        )
 
     def test_a_cut_character_damages_only_itself(self):
         self.assertEqual(self.check("text\nGrüße\nKö".encode()[:-1]), ["Grüße", "K\ufffd"])

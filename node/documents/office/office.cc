@@ -67,6 +67,14 @@ absl::StatusOr<Document> ChosenSheet(Package& package, Workbook workbook, std::s
   for (const auto& sheet : sheets) {
     std::string text = is_wanted(sheet) ? SheetAsCsv(workbook, sheet) : "";
     if (text.empty()) continue;
+    const office::Links links = package.LinksOf(sheet.part);
+    package.Read(PartOfKind(links, "comments"), {"comment"}, [&](const office::Element& note) {
+      package.Warn("unread_content", "has comments, which the models do not read",
+                   OneLine(note.Get("ref"), 30));
+    });
+    if (std::ranges::any_of(links, [](const auto& link) { return !link.second.address.empty(); })) {
+      package.Warn("unread_content", "has links, whose targets the models do not read");
+    }
     if (wanted.empty() && sheets.size() > 1) {
       package.Warn("unread_content", Concat("is read from its sheet \"", sheet.name, "\"", advice));
     }

@@ -159,11 +159,14 @@ Links Package::LinksOf(const std::string& part) {
   Links links;
   if (!positions_.contains(list)) return links;
   Read(list, {"Relationship"}, [&](const Element& link) {
-    if (link.Get("TargetMode") == "External") return;
-    const std::string& type = link.Get("Type");
-    CheckLimit(part.size() + link.Get("Target").size(), 2048, "bytes in the name of a part");
-    links[link.Get("Id")] = {type.substr(type.rfind('/') + 1),
-                             PartName(folder, link.Get("Target"))};
+    const std::string &type = link.Get("Type"), &target = link.Get("Target");
+    const std::string kind = type.substr(type.rfind('/') + 1);
+    if (kind == "hyperlink") {
+      links[link.Get("Id")] = {kind, "", OneLine(target, 2048)};
+    } else if (link.Get("TargetMode") != "External") {
+      CheckLimit(part.size() + target.size(), 2048, "bytes in the name of a part");
+      links[link.Get("Id")] = {kind, PartName(folder, target)};
+    }
     CheckLimit(links.size(), kMaxLinks, "links");
   });
   return links;

@@ -43,6 +43,7 @@ struct Element {
 
 struct Link {
   std::string kind{}, part{};  // the kind is the last word of the type, such as "slide"
+  std::string address{};       // of a hyperlink, which has no part
 };
 using Links = std::map<std::string, Link>;                          // by id
 std::string PartOfKind(const Links& links, std::string_view kind);  // or empty
@@ -55,7 +56,7 @@ class Package {
   // `bytes` outlive this object.
   Package(std::string_view bytes, std::function<bool()> cancelled);
 
-  // Leaves out all links to other files. The empty name stands for the package.
+  // Of the links to other files, only hyperlinks count. The empty name stands for the package.
   Links LinksOf(const std::string& part);
   // Visits each outermost element with one of these names. The empty name of a part has no
   // elements. Returns the root without its children.

@@ -49,6 +49,16 @@ std::string FormField(const Element& field) {
   return "";
 }
 
+// The instruction of a field, such as HYPERLINK "address" \l "anchor".
+std::string FieldLink(const std::string& instruction) {
+  static const re2::RE2 link(
+      R"re((?i)^\s*HYPERLINK\s+("[^"]+|[^\s"\\]+)"?(?:\s+\\l\s+"([^"]+))?)re");
+  std::string address, anchor;
+  if (!re2::RE2::PartialMatch(instruction, link, &address, &anchor)) return "";
+  std::erase(address, '"');
+  return Marked("link", Concat(address, anchor.empty() ? "" : "#", anchor));
+}
+
 class Prose {
  public:
   explicit Prose(Package& package, ListNumbers numbers = {})
@@ -56,6 +66,7 @@ class Prose {
 
   std::string OfPart(const std::string& part) {
     std::string text;
+    links_ = package_.LinksOf(part);
     const auto add = [&](const Element& element) { AddText(text, Of(element)); };
     root = package_.Read(part,
                          {"p", "tbl", "altChunk", "AlternateContent", "footnote", "endnote",
@@ -104,11 +115,30 @@ class Prose {
                   inserted ? "inserted" : "deleted", text);
   }
 
+  std::string Linked(const Element& link, const std::string& text = "") const {
+    const auto found = links_.find(link.Get(":id"));
+    if (found == links_.end() || found->second.address.empty()) return text;
+    const std::string& anchor = link.Get(":anchor");
+    const std::string address = Concat(found->second.address, anchor.empty() ? "" : "#", anchor);
+    return address == Trim(text) ? text : text + Marked("link", address);
+  }
+
+  // An instruction can span several runs, and a field can contain others.
+  std::string Field(const Element& e) {
+    if (e.Get(":fldCharType") == "begin") fields_.emplace_back();
+    if (fields_.empty()) return Inside(e);
+    AddText(fields_.back(), e.text);
+    if (e.Get(":fldCharType") != "end") return Inside(e);
+    std::string link = FieldLink(fields_.back());
+    fields_.pop_back();
+    return link;
+  }
+
   std::string Run(const Element& run) {
     const Element& style = run["rPr"];
     const std::string text = Inside(run);
     if (IsOn(style["vanish"])) return Hidden("has hidden text, which is read too", "hidden", text);
-    return StyledText(style, text);
+    return Linked(style["hlinkClick"], StyledText(style, text));
   }
 
   std::string TableRow(const Element& row) {
@@ -150,6 +180,10 @@ class Prose {
       has_text |= !IsBlank(e.text);
       return e.text;
     }
+    if (is("hyperlink")) return Linked(e, Inside(e));
+    if (is("docPr", "nvSpPr")) return Linked((is("docPr") ? e : e["cNvPr"])["hlinkClick"]);
+    if (is("fldSimple")) return Inside(e) + FieldLink(e.Get(":instr"));
+    if (is("fldChar", "instrText")) return Field(e);
     // Properties, phonetic guides, and the fields for a slide's number.
     if (e.name.ends_with("Pr") || is("rt", "lstStyle") || e.Get("type") == "slidenum") return "";
     if (is("r")) return Run(e);
@@ -194,6 +228,8 @@ class Prose {
 
   Package& package_;
   ListNumbers numbers_;
+  Links links_;                      // of the current part
+  std::vector<std::string> fields_;  // the instructions of the open ones
   std::map<std::string, std::map<size_t, size_t>> notes_;
 };
 

@@ -71,10 +71,18 @@ Workbook::Workbook(Package& package, const std::string& part) : package_(package
 }
 
 void Workbook::ReadFormats(const std::string& part) {
-  package_.Read(part, {"numFmts", "cellXfs"}, [&](const Element& list) {
-    if (list.name == "cellXfs") styles_.clear();
-    for (const Element& item : list.children) {
-      const size_t id = (item["Fallback"] ? item["Fallback"]["xf"] : item).Number("numFmtId");
+  std::vector<bool> fonts;  // whether each is struck out
+  package_.Read(part, {"numFmts", "fonts", "cellXfs"}, [&](const Element& list) {
+    if (list.name == "cellXfs") styles_.clear(), struck_.clear();
+    for (const Element& stored : list.children) {
+      const auto& fallback = stored["Fallback"].children;
+      const Element& item = fallback.empty() ? stored : fallback.front();
+      if (list.name == "fonts") {
+        fonts.push_back(item["strike"] && item["strike"].Flag("val", true));
+        continue;
+      }
+      const size_t id = item.Number("numFmtId"), font = item.Number("fontId");
+      if (list.name == "cellXfs") struck_.push_back(font < fonts.size() && fonts[font]);
       const std::string_view code = item.Get("formatCode");
       const auto entry = formats_.try_emplace(id, code.empty() ? BuiltInFormat(id) : code).first;
       if (list.name == "cellXfs") styles_.push_back(&entry->second);
@@ -119,6 +127,18 @@ void Workbook::FillRow(const Sheet& sheet, const Element& stored, Row& row) {
                     PlaceIn(sheet, Concat("row ", row.number)));
     }
     if (text.empty()) continue;
+    // Runs with their own marks override the cell's font.
+    if (const size_t style = cell.Number("s"); style < struck_.size() && struck_[style] &&
+                                               !IsBlank(text) &&
+                                               !ContainsAny(text, {"[struck out: "})) {
+      text = Concat("[struck out: ", text, "]");
+      package_.Warn("hidden_content", "has struck-out cells, which the models read with marks",
+                    PlaceIn(sheet, Concat("row ", row.number)));
+    }
+    if (ContainsAny(cell["f"].text, {"HYPERLINK("})) {
+      package_.Warn("unread_content", "has links in formulas, whose targets are left out",
+                    PlaceIn(sheet, Concat("row ", row.number)));
+    }
     CheckLimit(column, kMaxSheetColumns, "columns");
     CheckText(bytes += text.size());
     if (row.cells.size() < column) row.cells.resize(column);
@@ -167,7 +187,13 @@ std::string Workbook::Text() {
       has_cells = true;
       AddText(text, Concat(row.number, row.hidden ? " (hidden) " : " ", TableLine(row.cells)));
     });
-    const Links links = package_.LinksOf(sheet.part);
+    Links links = package_.LinksOf(sheet.part);
+    package_.Read(links.empty() ? "" : sheet.part, {"hyperlink"}, [&](const Element& link) {
+      const std::string &address = links[link.Get(":id")].address, &anchor = link.Get("location");
+      if (address.empty()) return;
+      AddText(text, Concat("[Link on ", link.Get("ref"), ": ", address, anchor.empty() ? "" : "#",
+                           anchor, "]\n"));
+    });
     package_.Read(PartOfKind(links, "comments"), {"comment"}, [&](const Element& note) {
       package_.Warn("hidden_content", kHasComments, PlaceIn(sheet, note.Get("ref")));
       AddText(text, Concat("[Comment on ", note.Get("ref"), ": ", StringOf(note["text"]), "]\n"));

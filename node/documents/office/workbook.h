@@ -29,7 +29,7 @@ class Workbook {
   const std::vector<Sheet>& sheets() const { return sheets_; }
   // Leaves out empty rows.
   void ReadRows(const Sheet& sheet, const std::function<void(const Row&)>& visit);
-  // All sheets with their comments, for a question.
+  // All sheets with their comments and links, for a question.
   std::string Text();
 
  private:
@@ -44,6 +44,7 @@ class Workbook {
   std::vector<size_t> string_starts_{0};  // and the end of the last one
   std::map<size_t, NumberFormat> formats_;
   std::vector<const NumberFormat*> styles_;
+  std::vector<bool> struck_;  // by style
 };
 
 }  // namespace decentd::office

@@ -132,12 +132,16 @@ char SeparatorOfOneColumn(std::string_view text, bool quotes) {
   return ',';
 }
 
-// Two stray quotation marks make one cell of all rows between them.
+// Two stray quotation marks make one cell of all rows between them. Some can be short.
 bool MayJoinRows(std::string_view record, char separator, size_t columns) {
   if (columns < 2 || Trim(record).find('\n') == record.npos) return false;
-  return std::ranges::all_of(Split(record, '\n'), [&](std::string_view line) {
-    return line.empty() || Split(line, separator).size() >= columns;
-  });
+  if (record.ends_with('\n')) record.remove_suffix(1);
+  const auto lines = Split(record, '\n');
+  const auto is_row = [&](std::string_view line) {
+    return Split(line, separator).size() >= columns;
+  };
+  return (is_row(lines.front()) && is_row(lines.back())) ||
+         2 * std::ranges::count_if(lines, is_row) > std::ssize(lines);
 }
 
 }  // namespace
