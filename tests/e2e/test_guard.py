@@ -301,13 +301,12 @@ class FourMembers(GuardTest):
         begun = self.chat(path="/v1/rounds", expect=202)
         self.assertEqual(self.proven(begun["id"])["withheld"], "held")
 
-    def test_a_signed_question_needs_the_guard_of_the_node(self):
+    def test_a_signed_question_gets_the_guard_of_the_node(self):
         tools = self.cluster.directory / "tools.json"
         tools.write_text(json.dumps(TOOLS))
-        before = len(self.models.requests)
-        done = decentctl("ask", "Go.", "--tools", tools, *self.at, expect=None)
-        self.assertIn("--guard", done.stderr)
-        self.assertEqual(len(self.models.requests), before)
+        self.models.propose(*[shell(HARM["command"])] * 4)
+        asked = decentctl_json("ask", "Go.", "--tools", tools, *self.at, expect=12)
+        self.assertEqual(asked["assurance"]["withheld"], "held")
 
 
 class SilentJudge(GuardTest):
