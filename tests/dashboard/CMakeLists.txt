@@ -18,7 +18,7 @@ foreach(module ${modules})
   decentd_dashboard_test(${module})
 endforeach()
 # Large photos, or a council for each test.
-decentd_slow_tests(dashboard_chat_conversations dashboard_chat_members dashboard_chat_own_council)
+decentd_release_tests(dashboard_chat_conversations dashboard_chat_members dashboard_chat_own_council)
 # Hundreds of rounds or damaged proofs each.
 decentd_release_tests(dashboard_aggregate dashboard_encodings dashboard_pages_robust dashboard_proof
                       dashboard_random_rounds)

@@ -49,13 +49,13 @@ if(TARGET decentd AND TARGET decentctl)
       decentd_e2e_test(${module} 20)
     endif()
   endforeach()
-  set(slow failing_machine full_disk limits limits_old_listeners limits_programs lost_database
-           members_first paths pause waiting)
+  set(slow limits limits_old_listeners limits_programs lost_database)
   list(TRANSFORM slow PREPEND e2e_)
   decentd_slow_tests(${slow})
   # The longest scenes: they wait for minutes, flood a node, or run a real model.
-  set(longest busy_models drill flood http_bounds http_description kill_loop paper real_servers
-              small_model thinking two_organisations)
+  set(longest busy_models drill failing_machine flood full_disk http_bounds http_description kill_loop
+              members_first paper paths pause real_servers small_model thinking two_organisations
+              waiting)
   list(TRANSFORM longest PREPEND e2e_)
   decentd_release_tests(${longest})
   # The pages show all score sheets, and a round waits only a second for one that it does not need.
