@@ -13,7 +13,7 @@ EncodedFrame EncodeFrame(const peer::v1::Frame& frame) {
   return {grpc::Slice(
               bytes->data(), bytes->size(),
               [](void* owner) { delete static_cast<std::string*>(owner); }, bytes),
-          frame.has_envelopes()};
+          frame.has_envelopes(), frame.envelopes().has_cancellation()};
 }
 
 EncodedFrame FrameEncoder::Encode(const FramePtr& frame) {
@@ -63,7 +63,7 @@ grpc::ByteBuffer Outbox::PopMerged(std::deque<EncodedFrame>& queue, size_t& fram
   size_t merged = 0;
   do {
     EncodedFrame& front = queue.front();
-    const bool mergeable = front.envelopes;
+    const bool mergeable = front.envelopes && !front.ends_merge;
     merged += front.bytes.size();
     bytes_ -= front.bytes.size();
     slices.push_back(std::move(front.bytes));

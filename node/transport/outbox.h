@@ -19,6 +19,7 @@ namespace decentd {
 struct EncodedFrame {
   grpc::Slice bytes;
   bool envelopes = false;  // can be merged with adjacent frames
+  bool ends_merge = false;  // a later frame would overwrite its cancellation
 };
 
 EncodedFrame EncodeFrame(const peer::v1::Frame& frame);

@@ -42,6 +42,21 @@ TEST(Outbox, NeighbouringEnvelopesLeaveAsOneFrameInOrder) {
   EXPECT_EQ(outbox.bytes(), 0u);
 }
 
+TEST(Outbox, MergingLosesNoCancellation) {
+  Outbox outbox(1 << 20);
+  for (const char* round : {"a", "b", "c"}) {
+    peer::v1::Frame frame;
+    frame.mutable_envelopes()->set_cancelled_round(round);
+    frame.mutable_envelopes()->mutable_cancellation()->set_signature(round);
+    outbox.Push(EncodeFrame(frame));
+    outbox.Push(EncodeFrame(EnvelopesFrame("query")));
+  }
+  std::string rounds;
+  size_t frames = 0;
+  while (!outbox.empty()) rounds += Parsed(outbox.Pop(frames)).envelopes().cancelled_round();
+  EXPECT_EQ(rounds, "abc");
+}
+
 TEST(Outbox, OtherKindsAreNotMergedAndKeepTheirPlace) {
   Outbox outbox(1 << 20);
   outbox.Push(EncodeFrame(EnvelopesFrame("a")));
