@@ -35,9 +35,9 @@ TEST(Overtaking, ASlowModelAndAnInterruptedCallGetMoreTime) {
   const auto limit = [&] { return silence.End(call) - call.heard; };
   EXPECT_EQ(limit(), seconds(60));
   silence.OnReply({.heard = Clock::time_point(seconds(1))});
-  EXPECT_EQ(limit(), seconds(10));
+  EXPECT_EQ(limit(), seconds(30));
   silence.OnInterruption(call);
-  EXPECT_EQ(limit(), seconds(40));
+  EXPECT_EQ(limit(), seconds(120));
   call = {};
   silence.OnReply({.heard = Clock::time_point(seconds(100))});
   EXPECT_EQ(limit(), seconds(500));

@@ -37,7 +37,8 @@ class Silence {
   }
 
  private:
-  static constexpr Clock::duration kMinimum = std::chrono::seconds(10);
+  // A healthy model is silent while it thinks, however fast its earlier replies were.
+  static constexpr Clock::duration kMinimum = std::chrono::seconds(30);
   static constexpr Clock::duration kAtFirst = std::chrono::seconds(60);  // the model may be loading
   static constexpr int kTimesUsual = 5;
 
