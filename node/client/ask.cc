@@ -74,7 +74,7 @@ Submission SubmitTo(const CouncilClients& clients, const Envelope& query, bool a
 // The client waits instead of the nodes, so that one node without a quorum causes no delay.
 Submission SubmitWithQuorum(const Asker& asker, const Envelope& query,
                             const AskProgress& progress) {
-  const absl::Time latest = absl::Now() + std::min(asker.timeout / 2, absl::Seconds(6));
+  const absl::Time latest = absl::Now() + std::min(asker.timeout / 2, progress.wait_for_quorum);
   const auto lacks_quorum = [](const auto& refusal) { return absl::IsAborted(refusal.second); };
   while (true) {
     Submission submitted = SubmitTo(asker.nodes, query, asker.submit_to_all, progress);
@@ -85,13 +85,15 @@ Submission SubmitWithQuorum(const Asker& asker, const Envelope& query,
 }
 
 FetchFailure Refusal(const Submission& submitted) {
-  bool reached = false, limited = false;
+  bool reached = false, limited = false, no_quorum = false;
   for (const auto& [address, status] : submitted.refusals) {
     reached |= !IsUnreachable(status);
     limited |= absl::IsResourceExhausted(status);
+    no_quorum |= absl::IsAborted(status);
   }
   const std::string reasons = JoinReasons(submitted.refusals);
   if (!reached) return {FetchFailure::Kind::kUnreachable, absl::UnavailableError(reasons)};
+  if (no_quorum && !limited) return {FetchFailure::Kind::kRefused, absl::AbortedError(reasons)};
   return {FetchFailure::Kind::kRefused,
           limited ? absl::ResourceExhaustedError(reasons) : absl::FailedPreconditionError(reasons)};
 }

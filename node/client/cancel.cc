@@ -1,6 +1,9 @@
 #include "node/client/cancel.h"
 
 #include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <functional>
 #include <future>
 #include <string>
 #include <vector>
@@ -8,12 +11,38 @@
 #include "node/codec/peer_codec.h"
 
 namespace decentd {
+namespace {
+
+// Asks all nodes concurrently. After the first success, the others have little time, because a
+// frozen node must not delay a cancellation.
+template <class T>
+std::vector<absl::StatusOr<T>> AskResponsive(
+    const CouncilClients& nodes,
+    const std::function<absl::StatusOr<T>(const CouncilClient&)>& ask) {
+  using Steady = std::chrono::steady_clock;
+  constexpr std::chrono::milliseconds kGrace{500};
+  const Steady::time_point start = Steady::now();
+  std::atomic<Steady::time_point> latest = Steady::time_point::max();
+  const auto ask_one = [&](const CouncilClient* node) {
+    absl::StatusOr<T> reply = ask(node->Until([&] { return Steady::now() > latest.load(); }));
+    if (reply.ok()) latest = std::min(latest.load(), start + 3 * (Steady::now() - start) + kGrace);
+    return reply;
+  };
+  std::vector<std::future<absl::StatusOr<T>>> requests;
+  for (const auto& node : nodes)
+    requests.push_back(std::async(std::launch::async, ask_one, &*node));
+  std::vector<absl::StatusOr<T>> replies(requests.size());
+  std::ranges::transform(requests, replies.begin(), [](auto& request) { return request.get(); });
+  return replies;
+}
+
+}  // namespace
 
 absl::StatusOr<RoundSummary> CancelRound(const CouncilClients& nodes, const Signer* key,
                                          const Roster* trusted, const RoundId& round) {
   using Reply = absl::StatusOr<RoundSummary>;
-  const auto cancel = [&](const CouncilClient* node) -> Reply {
-    Reply known = node->GetRound(round);
+  const auto cancel = [&](const CouncilClient& node) -> Reply {
+    Reply known = node.GetRound(round);
     if (!known.ok()) return known;
     // The nodes of such a roster can lack the route.
     if (trusted != nullptr && trusted->cluster_id() == known->cluster_id &&
@@ -21,15 +50,11 @@ absl::StatusOr<RoundSummary> CancelRound(const CouncilClients& nodes, const Sign
       if (known->state != RoundSummary::State::kRunning) return known;
       return absl::FailedPreconditionError(NeedsNewerRoster(Feature::kCancellation));
     }
-    return node->Cancel(
+    return node.Cancel(
         round, key != nullptr ? SignCancellation(*key, known->cluster_id, round).signature : "");
   };
-  // One honest node suffices. All are asked concurrently, because the first can be frozen or
-  // faulty.
-  std::vector<std::future<Reply>> requests;
-  for (const auto& node : nodes) requests.push_back(std::async(std::launch::async, cancel, &*node));
-  std::vector<Reply> replies(requests.size());
-  std::ranges::transform(requests, replies.begin(), [](auto& request) { return request.get(); });
+  // One honest node suffices, but the first can be faulty.
+  const std::vector<Reply> replies = AskResponsive<RoundSummary>(nodes, cancel);
   return std::ranges::min(replies, {}, [](const Reply& reply) {
     if (reply.ok()) return reply->cancelled ? 0 : 1;
     if (IsUnreachable(reply.status())) return 4;
@@ -37,19 +62,31 @@ absl::StatusOr<RoundSummary> CancelRound(const CouncilClients& nodes, const Sign
   });
 }
 
+bool IsRoundCancelled(const CouncilClients& nodes, const RoundId& round) {
+  const auto get = [&](const CouncilClient& node) { return node.GetRound(round); };
+  return std::ranges::any_of(AskResponsive<RoundSummary>(nodes, get),
+                             [](const auto& one) { return one.ok() && one->cancelled; });
+}
+
+bool AnyHasQuorum(const CouncilClients& nodes) {
+  return std::ranges::any_of(
+      AskResponsive<NodeStatus>(nodes, &CouncilClient::GetStatus),
+      [](const auto& one) { return one.ok() && one->reachable >= one->quorum; });
+}
+
 bool HasNoCall(const CouncilClients& nodes, const RoundId& round) {
-  bool queued = false;
-  for (const auto& node : nodes) {
-    const absl::StatusOr<RoundSummary> summary = node->GetRound(round);
-    if (!summary.ok()) continue;
-    if (summary->answers > 0) return false;
-    queued |= summary->queued;
-    if (summary->queued) continue;
-    const absl::StatusOr<NodeStatus> status = node->GetStatus();
-    if (!status.ok() || status->index.value >= limits::kMaxNodes) continue;
-    if (summary->workers.Has(status->index)) return false;
-  }
-  return queued;
+  std::atomic<bool> queued = false;
+  const auto has_call = [&](const CouncilClient& node) -> absl::StatusOr<bool> {
+    const absl::StatusOr<RoundSummary> summary = node.GetRound(round);
+    if (!summary.ok()) return summary.status();
+    if (summary->queued) queued = true;
+    if (summary->queued || summary->answers > 0) return summary->answers > 0;
+    const absl::StatusOr<NodeStatus> status = node.GetStatus();
+    if (!status.ok()) return status.status();
+    return status->index.value < limits::kMaxNodes && summary->workers.Has(status->index);
+  };
+  const auto calls = AskResponsive<bool>(nodes, has_call);
+  return queued && std::ranges::none_of(calls, [](const auto& one) { return one.value_or(false); });
 }
 
 }  // namespace decentd

@@ -32,6 +32,12 @@ class CouncilClient {
       : address_(std::move(address)), options_(std::move(options)) {}
 
   const std::string& url() const { return address_.url; }
+  // A copy whose calls end when `cancelled` returns true.
+  CouncilClient Until(std::function<bool()> cancelled) const {
+    HttpClientOptions options = options_;
+    options.cancelled = std::move(cancelled);
+    return {address_, std::move(options)};
+  }
 
   // Returns when the node has stored the query. Appends the messages of the node's warnings.
   // `for_drafts`: the caller will watch them, so the node streams from its model. `cancelled`: as in

@@ -140,7 +140,8 @@ absl::StatusOr<HttpResponse> Perform(const NodeAddress& node, const HttpClientOp
   curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error);
   curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, &Receiver::Receive);
   curl_easy_setopt(easy, CURLOPT_WRITEDATA, &receiver);
-  const CURLcode code = call.cancelled ? PerformUnless(easy, call.cancelled) : curl_easy_perform(easy);
+  const auto& cancelled = call.cancelled ? call.cancelled : options.cancelled;
+  const CURLcode code = cancelled ? PerformUnless(easy, cancelled) : curl_easy_perform(easy);
   if (receiver.too_long) {
     return absl::ResourceExhaustedError(
         absl::StrCat("the node's reply is longer than ", call.max_reply_bytes, " bytes"));

@@ -36,6 +36,7 @@ struct HttpResponse {
 struct HttpClientOptions {
   std::string tls_authority = {};  // PEM file of the certificate's authority; empty = the system's
   std::string api_key = {};        // empty = none
+  std::function<bool()> cancelled = nullptr;  // for calls without their own
 };
 
 // Thread-safe. Loopback addresses never use a proxy; others use the proxy of the environment.

@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "node/council/signed_query.h"
 
 namespace decentd {
 namespace {
@@ -16,6 +17,18 @@ using Reasons = std::vector<std::pair<std::string, absl::Status>>;
 
 constexpr absl::Duration kPause = absl::Milliseconds(500);  // after each node has failed once
 constexpr size_t kMaxSearchedRounds = 20'000;
+
+// Whether a round with an obstacle only waits for members that are at work.
+bool ProofFollows(const CouncilClient& client, const RoundId& round, const Roster* trusted) {
+  const absl::StatusOr<RoundSummary> summary = client.GetRound(round);
+  const absl::StatusOr<NodeStatus> status = client.GetStatus();
+  if (!summary.ok() || !status.ok() || summary->obstacle.code == kNoQuorum) return false;
+  if (trusted == nullptr) return status->reachable == status->n;
+  const NodeSet members = summary->workers | summary->evaluators;
+  bool present = true;
+  UnreachableIn(*status, *trusted).ForEach([&](NodeIndex node) { present &= !members.Has(node); });
+  return present;
+}
 
 // An obstacle has no proof, so it counts only if each node that knows the round reports one.
 std::optional<FetchFailure> CommonObstacle(const CouncilClients& clients, size_t first,
@@ -114,6 +127,7 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
       // A frozen node must not delay the end of the wait.
       if (const absl::Time now = absl::Now(); now >= obstacle_due && now + kCallTimeout < deadline) {
         obstacle = CommonObstacle(clients, current, round);
+        if (obstacle && progress.needs_proof && ProofFollows(client, round, trusted)) obstacle.reset();
         obstacle_due = absl::Now() + kStatusInterval + 10 * (absl::Now() - now);
       }
       return obstacle.has_value();

@@ -50,6 +50,8 @@ struct AskProgress {
   // Polled as in HttpCall. No further node then gets the question, but its round continues.
   std::function<bool()> cancelled = [] { return false; };
   bool needs_quorum = false;  // without one, the nodes reject the question
+  absl::Duration wait_for_quorum = absl::Seconds(6);  // then kRefused, with the status ABORTED
+  bool needs_proof = false;  // of a failure too, so the client waits for slow members
 };
 
 struct AskedWith {

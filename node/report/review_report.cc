@@ -40,7 +40,10 @@ FindingList FindingsOf(const CheckedBundle& proof) {
   for (const auto& [author, propose] : proof.sheets) {
     sets.sheets.push_back({author, {}, std::get_if<Sheet>(&propose.payload)});
   }
-  return ListFindings(proof.roster, sets);
+  FindingList list = ListFindings(proof.roster, sets);
+  // Otherwise, the moment of a cancellation would choose the findings and their judges.
+  if (proof.verdict.outcome == Outcome::kCancelled) list.findings.clear();
+  return list;
 }
 
 Json FindingsJson(const FindingList& list, bool with_texts) {

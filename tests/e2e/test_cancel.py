@@ -154,6 +154,8 @@ class Cancelling(Council):
         terminal.type(CTRL_C)
         self.assertEqual(terminal.finish().status, -signal.SIGINT)
         self.check_cancelled(round_id)
+        shown = decentctl("rounds", "show", round_id, *self.cluster.at(), expect=FAILED)
+        self.assertRegex(shown.stdout, r"(?m)^Cost ")
         self.models.reset()
         self.assertEqual(self.terminal("ask", "-c", "Third?").finish().status, 0)
         self.assertEqual(self.models.asked(r"\w+\?"), ["First?", "Third?"])
@@ -204,6 +206,52 @@ class Cancelling(Council):
         asking.send_signal(signal.SIGINT)
         self.assertEqual(asking.wait(), -signal.SIGINT)
         self.check_continues(round_id)
+
+    def test_a_signal_of_a_program_on_a_terminal_does_not_cancel(self):
+        self.stall(ANSWER)
+        terminal = self.terminal("ask", "Why?")
+        round_id = self.running()
+        terminal._process.send_signal(signal.SIGINT)
+        self.assertEqual(terminal.finish().status, -signal.SIGINT)
+        self.check_continues(round_id)
+
+    def test_a_cancelled_second_round_without_a_proof_delivers_no_first_answer(self):
+        self.models.stall_if(lambda call: call.kind == ANSWER and "of model" in call.prompt)
+        asking = self.piped("ask", "Why?", "--model=decent-merge", "--timeout=12s")
+        round_id = self.running()
+        for node in self.cluster.nodes[1:]:
+            node.kill()
+        reply = decentctl("rounds", "cancel", round_id, *self.cluster.at())
+        self.assertIn("still open", reply.stdout)
+        self.assertEqual((asking.stdout.read(), asking.wait()), ("", FAILED))
+        self.cluster.start(self.cluster.nodes[1:])
+        self.assertEqual(self.outcome(round_id), "cancelled")
+
+    def test_a_restarted_node_says_why_the_key_cannot_cancel(self):
+        self.stall(ANSWER)
+        round_id = self.bob.call("POST", "/v1/rounds", question(), **authorized(KEY))[2]["id"]
+        self.cluster.nodes[1].kill()
+        self.cluster.start(self.cluster.nodes[1:2])
+        status, _, reply = self.bob.call("POST", f"/v1/rounds/{round_id}/cancel", **authorized(KEY))
+        self.assertEqual(status, 403)
+        self.assertIn("restart", reply["error"]["message"])
+        self.check_continues(round_id)
+
+    def test_a_cancelled_row_counts_once_in_each_later_run(self):
+        self.stall(JUDGE)
+        words = *self.batch(1), "--json"
+        batch = self.piped(*words)
+        round_id = self.running()
+        batch.kill()
+        decentctl("rounds", "cancel", round_id, *self.cluster.at())
+        self.assertEqual(self.outcome(round_id), "cancelled")
+        self.models.reset()
+        reports = [self.piped(*words).communicate()[0] for _ in range(2)]
+        rounds = self.cluster.rounds(self.cluster.nodes[0])[:2]
+        tokens = [self.round(one["id"])["decent"]["usage"]["total_tokens"] for one in rounds]
+        self.assertGreater(min(tokens), 0)
+        for report in reports:
+            self.assertRegex(report, rf'tokens": {sum(tokens)}\b')
 
     def test_the_hook_holds_a_cancelled_call(self):
         self.models.stall_if(lambda call: call.node == 2)

@@ -1,5 +1,6 @@
 """No client waits for a result that cannot come, or behind work that matters less."""
 
+import json
 import time
 import unittest
 
@@ -7,6 +8,9 @@ import test_cancel
 from fake_model import ANSWER, JUDGE
 from http_cluster import CHAT, error_code, question
 from programs import concurrently, decentctl, wait_until
+
+UNREACHABLE = 5
+CLIENT_TIMEOUT_SECONDS = 5
 
 
 class MissingNodes(test_cancel.Council):
@@ -16,10 +20,12 @@ class MissingNodes(test_cancel.Council):
         for node in self.cluster.nodes[2:]:
             node.kill()
         self.cluster.wait_reachable(2, self.cluster.nodes[:1])
+        batch = self.piped(*self.batch(4))
         (status, _, reply), _ = concurrently(
             self.cluster.chat,
             lambda: decentctl("ask", "Why?", *self.cluster.at(), expect=test_cancel.REFUSED),
         )
+        self.assertEqual(batch.wait(), UNREACHABLE)
         self.assertEqual((status, error_code(reply), self.models.calls), (503, "no_quorum", []))
         self.assertIn("carol, dave", reply["error"]["message"])
         detached = self.cluster.begin()["id"]
@@ -28,6 +34,24 @@ class MissingNodes(test_cancel.Council):
         with waiting.getresponse() as returned:
             self.assertEqual(returned.status, 200)
         self.assertEqual(self.outcome(detached), "decided")
+
+    def test_ctrl_c_does_not_wait_for_a_frozen_node(self):
+        self.stall(ANSWER)
+        alice, *_, dave = self.cluster.nodes
+        nodes = "--node", alice.http, "--node", dave.http
+        terminal = self.terminal(*self.batch(4), "--members", "alice", *nodes)
+        self.wait_running(4)
+        dave.pause()
+        self.addCleanup(dave.resume)
+        terminal.type(test_cancel.CTRL_C)
+        wait_until(
+            lambda: sum(one["cancelled"] for one in self.cluster.rounds(alice)[:4]) == 3,
+            "the rows without a call are cancelled",
+            CLIENT_TIMEOUT_SECONDS - 1,
+        )
+        dave.resume()
+        terminal.type(test_cancel.CTRL_C)
+        self.wait_running(0)
 
     def test_a_stopped_node_and_a_wrong_key_are_reported(self):
         self.cluster.nodes[3].kill()
@@ -63,6 +87,15 @@ class BusyModels(test_cancel.Council):
             self.models.recover()
             asking.result()
 
+    def test_a_script_gets_the_proof_of_a_known_failure(self):
+        self.models.seconds = lambda call: 8 * (call.node == 2)  # beyond the report of an obstacle
+        for node in 0, 1:
+            self.models.fail(node, ANSWER, "wrong key", status=401)
+        asking = self.piped("ask", "--json", "--save", "proof", "Why?")
+        self.assertIsNone(json.load(asking.stdout)["answer"])
+        self.assertEqual(asking.wait(), test_cancel.FAILED)
+        self.assertTrue((self.folder / "proof").exists())
+
     def test_a_question_overtakes_the_rows_of_a_table(self):
         self.stall(ANSWER)
         batch = self.piped(*self.batch(4))
@@ -92,6 +125,15 @@ class BusyModels(test_cancel.Council):
         self.assertEqual(self.cluster.chat(members=["bob"], judge_lone_member=False)[0], 200)
         self.cluster.ask("Why?", options=["--members", "bob"])
         self.assertEqual([call.kind for call in self.models.calls], [ANSWER] * 3 + [JUDGE])
+        for words in (
+            ("ask", "Why?", "--model=decent-auto"),
+            ("ask", "Why?", "--judges-optional"),
+            (*self.batch(1), "--labels=yes,no"),
+        ):
+            self.models.reset()
+            self.models.answer_with(1, "yes")
+            self.piped(*words, "--members=bob").communicate()
+            self.assertEqual([call.kind for call in self.models.calls], [ANSWER, JUDGE], words)
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ from fake_model import ANSWER, JUDGE
 from finders import DIFF, HOSTILE, Finders, finding, noisy_opinion, usual_findings
 from http_cluster import CHAT, HttpCluster, events, question
 from pdf_files import pdf
-from programs import PATIENCE_SECONDS, capped, decentctl, decentctl_json, environment
+from programs import PATIENCE_SECONDS, capped, decentctl, decentctl_json, environment, wait_until
 from terminal import on_terminal
 
 FAILED, REFUSED, FINDINGS, INCOMPLETE, USAGE = 2, 4, 16, 17, 64
@@ -133,12 +133,27 @@ class Review(unittest.TestCase):
                 if end == "ctrl-c":
                     self.assertTrue(later.wait(PATIENCE_SECONDS))
                     process.send_signal(signal.SIGINT)
-                result = json.loads(process.communicate()[0])
+                output, errors = process.communicate()
+                self.assertNotIn(b"error: cancelled", errors)
+                result = json.loads(output)
                 self.assertEqual(process.wait(), -signal.SIGINT if end == "ctrl-c" else INCOMPLETE)
                 self.assertEqual((claims(result["findings"]), result["complete"]), (["bug"], False))
             ended.set()
             last = self.cluster.call("GET", "/v1/rounds")[2]["data"][0]
             self.cluster.proofs(last["id"])
+
+    def test_a_cancelled_round_lists_no_findings(self):
+        alice = self.cluster.nodes[0]
+
+        def findings(node, _prompt):
+            if node == 2:
+                wait_until(lambda: self.cluster.rounds(alice)[0]["answers"] == 2, "two answers")
+                self.ctl("rounds", "cancel", self.cluster.rounds(alice)[0]["id"])
+            return [finding("bug: a")]
+
+        self.models.findings = findings
+        result = self.review("-", "--fail-on=minor", expect=INCOMPLETE)
+        self.assertEqual((result["findings"], result["complete"]), ([], False))
 
     def test_an_estimate_from_ordinary_rounds_fits_a_review(self):
         with HttpCluster(self.models, n=3, majority=True) as self.cluster:

@@ -58,8 +58,15 @@ void CancelForClient(const ApiAccess& access, const PublicKey& client, const Rou
       CancelOwnRound(access, origin->inquiry->Cancel());
     }
   }
-  access.council.Cancel(summary->cluster_id, round, *signature, [round, done](const auto& result) {
-    done(round, WhyNotCancelled(result.status()));
+  const bool forgotten = !origin && summary->asker == access.key->public_key();
+  access.council.Cancel(summary->cluster_id, round, *signature, [=](const auto& result) {
+    std::optional<ApiError> error = WhyNotCancelled(result.status());
+    if (error && forgotten && absl::IsPermissionDenied(result.status())) {
+      error->message =
+          "this node no longer knows which API key has asked, for example after a restart; "
+          "the round continues";
+    }
+    done(round, error);
   });
 }
 

@@ -107,7 +107,7 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
   if (Interruption::ByPerson() || options.cancels()) {
     const auto cancelled = CancelRound(asker.nodes, &asker.key, asker.trusted, round);
     if (cancelled.ok()) {
-      context.err << (cancelled->cancelled ? "Cancelled. For its cost, run: "
+      context.err << (cancelled->cancelled ? "Cancelled. For details, run: "
                                            : "The round had just ended. To see it, run: ")
                   << Advised("rounds show " + round.Hex().substr(0, 12)) << "\n";
       return true;
@@ -127,8 +127,8 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
 
 ProofOrExit AskInView(const Context& context, const AskOptions& options, const Asker& asker,
                       const Query& query, const std::string& title, Inquiry& inquiry,
-                      const std::optional<LastConversation>& last,
-                      std::set<std::string>& warnings) {
+                      const std::optional<LastConversation>& last, std::set<std::string>& warnings,
+                      std::optional<RoundId>& sent) {
   const absl::StatusOr<Envelope> envelope = asker.Sign(query);
   if (absl::IsInvalidArgument(envelope.status()) || absl::IsOutOfRange(envelope.status())) {
     return context.Fail(ExitCode::kUsage, envelope.status());
@@ -143,6 +143,7 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   progress.on_submitted = [&](bool taken) {
     confirmed = taken;
     inquiry.Sent(round);
+    sent = round;
     if (options.remembers) last->MarkUnanswered(round);
     options.on_round(round);
     view.emplace(context.err, ProgressMode(context, options), panels ? &*panels : nullptr,
@@ -164,6 +165,7 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   if (interrupted()) return ExitCode::kFailedAsAgreed;
   progress.cancelled = [&] { return interrupted() || (options.detach && confirmed); };
   progress.needs_quorum = !options.detach;
+  progress.needs_proof = options.interactive && (options.json || !options.save.empty());
   std::optional<Interruption> interruption;
   if (options.interactive) interruption.emplace();
   auto result = asker.Ask(*envelope, progress);
@@ -189,6 +191,7 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   view.reset();
   if (failure == nullptr) return std::get<FetchedBundle>(std::move(result));
   const auto [code, reason] = ExplainFailure(*failure, options.config);
+  if (failure->kind == FetchFailure::Kind::kCancelled) return code;  // Interrupt has reported it
   if (code != ExitCode::kTimedOut) return context.Fail(code, reason);
   return context.Fail(
       ExitCode::kTimedOut,
@@ -293,11 +296,14 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     return context.Fail(ExitCode::kRefused, guarded);
   }
   // A person gains nothing from a member that judges itself. Programs keep their scores.
-  request->judges_optional |= options.short_form && context.screen.terminal &&
-                              request->members.size() == 1 && !request->min_confidence;
+  if (request->members.size() == 1) {
+    request->judges_optional =
+        options.short_form && context.screen.terminal && !request->min_confidence;
+  }
   Inquiry inquiry(*std::move(request), setup->trusted());
   absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
   std::set<std::string> warnings;                        // of the nodes
+  std::optional<RoundId> sent;                           // the latest round
   const auto ask = [&](Step& step) -> ProofOrExit {
     // If an earlier round has a result, the command succeeds without this step.
     Context of_step = context;
@@ -318,7 +324,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
       context.err << step.reason << "\n";
     }
     return AskInView(of_step, options, asker, step.query, step.reason.empty() ? title : step.reason,
-                     inquiry, last, warnings);
+                     inquiry, last, warnings, sent);
   };
   std::string from;
   for (std::optional<Step> step = inquiry.First(); step;) {
@@ -327,6 +333,10 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     if (fetched == nullptr && !inquiry.Result()) {
       WarnOfNodes(context, warnings);
       return std::get<ExitCode>(proof);
+    }
+    // Otherwise, cancelling a later round would choose the winner of an earlier one.
+    if (fetched == nullptr && sent && IsRoundCancelled(setup->clients, *sent)) {
+      return context.Fail(ExitCode::kFailedAsAgreed, "the question was cancelled");
     }
     if (fetched == nullptr) break;
     from = std::move(fetched->from);

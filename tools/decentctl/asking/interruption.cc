@@ -1,7 +1,5 @@
 #include "tools/decentctl/asking/interruption.h"
 
-#include <unistd.h>
-
 #include <atomic>
 
 namespace decentd {
@@ -25,7 +23,6 @@ Interruption::Interruption(Delays delays) {
   sigaction(SIGINT, nullptr, &before_);
   if (before_.sa_handler == SIG_IGN) return;  // as in a background job of a script
   ctrl_c_delays = delays;
-  ctrl_c_by_person = isatty(STDERR_FILENO) == 1;
   struct sigaction action {};
   action.sa_sigaction = OnCtrlC;
   action.sa_flags = SA_SIGINFO | SA_RESTART;

@@ -19,7 +19,7 @@ class Interruption {
   Interruption& operator=(const Interruption&) = delete;
 
   static int Count();
-  // Whether a signal came from the keyboard, or the program runs on a terminal.
+  // Whether a signal came from the keyboard.
   static bool ByPerson();
 
  private:

@@ -83,6 +83,20 @@ absl::StatusOr<CheckedBundle> Attempt::Proof(const Roster& roster) const {
                              " is no valid proof of its question; delete it to fetch it again");
 }
 
+std::vector<CheckedBundle> Attempt::Cancelled(const Roster& roster) const {
+  for (std::vector<CheckedBundle> proofs;;) {
+    const auto bytes =
+        ReadFileBytes(Concat(Path(".cancelled"), proofs.size()), limits::kMaxBundleBytes);
+    auto proof = bytes.ok() ? VerifyBundle(*bytes, &roster) : bytes.status();
+    if (!proof.ok()) return proofs;
+    proofs.push_back(*std::move(proof));
+  }
+}
+
+absl::Status Attempt::SaveCancelled(const CheckedBundle& proof, size_t index) const {
+  return ReplaceFile(Concat(Path(".cancelled"), index), proof.bytes);
+}
+
 std::optional<double> Attempt::Seconds() const {
   double seconds = 0;
   if (!ParseNumber(ReadTextFile(Path(".seconds")).value_or(""), seconds) || !std::isfinite(seconds))

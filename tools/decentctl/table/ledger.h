@@ -12,6 +12,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "node/process/child_process.h"
@@ -41,6 +42,10 @@ class Attempt {
 
   absl::Status Save(const Envelope& query) const;
   absl::Status Save(const CheckedBundle& proof, std::optional<double> seconds) const;
+
+  // A cancelled round is asked again under the same name, but its cost remains.
+  std::vector<CheckedBundle> Cancelled(const Roster& roster) const;
+  absl::Status SaveCancelled(const CheckedBundle& proof, size_t index) const;
 
   std::string Path(const char* suffix) const;
 

@@ -41,6 +41,15 @@ Fate FateOf(const CouncilClients& nodes, const Envelope& query) {
   return fate;
 }
 
+std::optional<CheckedBundle> EarlierProof(const CouncilClients& nodes, const Envelope& query,
+                                          const Roster& roster) {
+  std::set<size_t> distrusted;
+  auto earlier =
+      FetchChecked(nodes, 0, {Sha256(query.body)}, &roster, distrusted, [](const auto&) {});
+  if (auto* fetched = std::get_if<FetchedBundle>(&earlier)) return std::move(fetched->bundle);
+  return std::nullopt;
+}
+
 // The node's own times, because this process can have been stopped during the round.
 std::optional<double> SecondsOf(const CouncilClients& nodes, const RoundId& id) {
   const auto round =
@@ -74,6 +83,7 @@ std::string WhyNoRoundEnds(const CouncilClients& nodes) {
 std::unique_ptr<Run::Task> Run::FirstTask(const Turn& turn) const {
   Job::Item item = job_.At(turn.item);
   const Attempt attempt(options_.state, roster_, item.request, turn.attempt);
+  if (item.request.members.size() == 1) item.request.judges_optional = false;  // keeps its scores
   Inquiry inquiry(std::move(item.request), &roster_);
   Query query = inquiry.First().query;
   return std::make_unique<Task>(Task{item.line, std::move(inquiry), std::move(query), attempt});
@@ -92,6 +102,7 @@ absl::Status Run::Load(size_t item) {
     std::unique_ptr<Task> task = FirstTask(turn);
     const bool has_files = !absl::IsNotFound(task->attempt.Signed().status());
     for (bool continues = true; continues;) {
+      for (const auto& paid : task->attempt.Cancelled(roster_)) budget_.Add(paid, /*stored=*/true);
       absl::StatusOr<CheckedBundle> proof = task->attempt.Proof(roster_);
       if (proof.ok()) {
         continues = Advance(*task, *std::move(proof), /*stored=*/true);
@@ -151,16 +162,23 @@ std::optional<Run::Turn> Run::NextTurn() {
   return std::nullopt;
 }
 
+void Run::CountCancelled(const Attempt& attempt, const CheckedBundle& proof) {
+  const std::vector<CheckedBundle> counted = attempt.Cancelled(roster_);
+  if (!counted.empty() && counted.back().round == proof.round) return;
+  const absl::Status saved = attempt.SaveCancelled(proof, counted.size());
+  const std::lock_guard lock(mutex_);
+  if (!saved.ok()) stop_ = Stop{ExitCode::kError, MessageOf(saved)};
+  budget_.Add(proof, /*stored=*/false);
+}
+
 std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& asker,
                                                const Progress& progress) {
   absl::StatusOr<Envelope> query = task.attempt.Signed();
   if (query.ok()) {
     // A finished round needs no submission, which the client's limits could prevent.
-    std::set<size_t> distrusted;
-    auto earlier = FetchChecked(asker.nodes, 0, {Sha256(query->body)}, &roster_, distrusted,
-                                [](const auto&) {});
-    if (auto* fetched = std::get_if<FetchedBundle>(&earlier)) {
-      if (fetched->bundle.verdict.outcome != Outcome::kCancelled) return std::move(fetched->bundle);
+    if (auto proof = EarlierProof(asker.nodes, *query, roster_)) {
+      if (proof->verdict.outcome != Outcome::kCancelled) return *std::move(proof);
+      CountCancelled(task.attempt, *proof);
     }
   }
   const Fate fate = query.ok() ? FateOf(asker.nodes, *query) : Fate::kOpen;
@@ -180,6 +198,9 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   if (!query.ok()) return Stop{ExitCode::kError, MessageOf(query.status())};
   const absl::Time deadline = absl::Now() + asker.timeout;
   AskProgress asking;
+  asking.needs_quorum = true;
+  asking.wait_for_quorum =
+      absl::ZeroDuration();  // the loop below waits, until WatchCouncil ends it
   RowInterruption interruption(asker, {Sha256(query->body)}, [&](const std::string& note) {
     const std::lock_guard lock(mutex_);
     if (interruption_notes_.insert(note).second) progress(note);
@@ -196,10 +217,15 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
     auto result = asker.Ask(*query, asking);
     if (auto* fetched = std::get_if<FetchedBundle>(&result)) {
       if (fetched->bundle.verdict.outcome != Outcome::kCancelled) return std::move(fetched->bundle);
+      CountCancelled(task.attempt, fetched->bundle);
       return Stop{ExitCode::kFailedAsAgreed, "its round was cancelled", /*halts=*/false};
     }
     const FetchFailure& failure = std::get<FetchFailure>(result);
     std::unique_lock lock(mutex_);
+    if (failure.kind == FetchFailure::Kind::kRefused && absl::IsAborted(failure.status)) {
+      if (!halted() && absl::Now() < deadline) continue;
+      return Stop{ExitCode::kUnreachable, ExplainFailure(failure).second};
+    }
     if (!absl::IsResourceExhausted(failure.status) || absl::Now() >= deadline || halted()) {
       const auto [code, reason] = ExplainFailure(failure);
       if (code != ExitCode::kRefused) budget_.AddUnproved();
@@ -276,7 +302,14 @@ std::optional<Stop> Run::AskAll(const Asker& asker, const Progress& progress) {
   for (Turn& turn : queue_) {
     if (!turn.task) continue;
     const absl::StatusOr<Envelope> query = turn.task->attempt.Signed();
-    turn.begun = query.ok() && FateOf(asker.nodes, *query) == Fate::kOpen;
+    const Fate fate = query.ok() ? FateOf(asker.nodes, *query) : Fate::kUnsent;
+    turn.begun = fate == Fate::kOpen;
+    // The budget needs these costs before it admits the first row.
+    const auto proof =
+        fate == Fate::kLost ? EarlierProof(asker.nodes, *query, roster_) : std::nullopt;
+    if (proof && proof->verdict.outcome == Outcome::kCancelled) {
+      CountCancelled(turn.task->attempt, *proof);
+    }
   }
   // Questions that have failed come last, so that they cannot block the others in each run.
   std::ranges::stable_sort(queue_, {},

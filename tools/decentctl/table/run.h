@@ -82,6 +82,7 @@ class Run {
   std::variant<CheckedBundle, Stop> ProofOf(const Task& task, const Asker& asker,
                                             const Progress& progress);
   std::optional<Stop> Take(Turn turn, const Asker& asker, const Progress& progress);
+  void CountCancelled(const Attempt& attempt, const CheckedBundle& proof);
   void CountFailure(ExitCode code, const std::string& cause);
   void WatchCouncil(const CouncilClients& nodes);
 

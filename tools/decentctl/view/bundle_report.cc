@@ -308,8 +308,11 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
                                                          bundle.roster.panel_faulty(Phase::kSheet)));
   }
   if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
-  if (const std::string cost = DescribeBill(report.bill); screen.terminal && cost != kUnknownCost) {
-    text += screen.Entry("Cost       ", cost);
+  const std::string cost = DescribeBill(report.bill);
+  if (bundle.verdict.outcome == Outcome::kCancelled || (screen.terminal && cost != kUnknownCost)) {
+    text += screen.Entry("Cost       ", cost == kUnknownCost
+                                            ? "unknown; providers can charge for interrupted calls"
+                                            : cost);
   }
   absl::StrAppend(&text, DescribePanels(report, screen), DescribePictures(bundle.query));
   absl::StrAppend(&text, "Signed     ", SignedBy(bundle), "\n");

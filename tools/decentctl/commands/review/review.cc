@@ -150,7 +150,8 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
       }
       if (done == 0) WarnOfUnpriced(context, options, *answered);
       AddRound(*answered, result);
-      done += answered->proof->verdict.answer_count > 0;
+      const auto& verdict = answered->proof->verdict;
+      done += verdict.answer_count > 0 && verdict.outcome != Outcome::kCancelled;
     } else {
       result.failure = std::get<ExitCode>(asked);
     }

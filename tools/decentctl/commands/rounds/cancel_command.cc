@@ -2,10 +2,12 @@
 
 #include <string>
 
+#include "absl/time/clock.h"
 #include "node/client/cancel.h"
 #include "node/report/json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
@@ -15,6 +17,25 @@ struct CancelOptions : OnlineOptions {
   std::string id;
 };
 
+// A round that is nearly decided accepts the cancellation, and still ends with its answer.
+void AwaitEnd(const CouncilClients& nodes, RoundSummary& round) {
+  const absl::Time latest = absl::Now() + absl::Seconds(2);
+  const auto get = [&](const CouncilClient& node) { return node.GetRound(round.id); };
+  while (round.state == RoundSummary::State::kRunning && absl::Now() < latest) {
+    absl::SleepFor(absl::Milliseconds(50));
+    const auto seen = AskInTurn<RoundSummary>(nodes, get);
+    if (seen.ok() && seen->state != RoundSummary::State::kRunning) round = *seen;
+  }
+}
+
+std::string EffectInWords(const RoundSummary& round) {
+  if (round.state == RoundSummary::State::kRunning) {
+    return "is still open. It will end as cancelled, unless it was nearly decided.";
+  }
+  if (round.cancelled) return "is cancelled.";
+  return "has already ended. To find a later round of its question, run: " + Advised("rounds ls");
+}
+
 ExitCode RunCancel(const Context& context, const CancelOptions& options, const OnlineSetup& setup) {
   const absl::StatusOr<RoundId> id = FindRound(setup.clients, options.id);
   if (absl::IsInvalidArgument(id.status())) return context.Fail(ExitCode::kUsage, id.status());
@@ -22,17 +43,17 @@ ExitCode RunCancel(const Context& context, const CancelOptions& options, const O
   // Without client.yaml, the API key can still cancel the rounds that a node has signed for it.
   const auto key = LoadClientKey(options, setup);
   if (!key.ok() && setup.config) return context.Fail(key.status());
-  const absl::StatusOr<RoundSummary> round =
+  absl::StatusOr<RoundSummary> round =
       CancelRound(setup.clients, key.ok() ? key->get() : nullptr, setup.TrustedFor(*id), *id);
   if (!round.ok()) {
     return FailOfCouncil({round.status().code(), PrintableLine(MessageOf(round.status()))},
                          context);
   }
+  AwaitEnd(setup.clients, *round);
   if (options.json) {
     context.out << DumpJson(ToJson(*round));
   } else {
-    context.out << "Round " << id->Hex().substr(0, 12)
-                << (round->cancelled ? " is cancelled.\n" : " has already ended.\n");
+    context.out << "Round " << id->Hex().substr(0, 12) << " " << EffectInWords(*round) << "\n";
   }
   return ExitCode::kOk;
 }
