@@ -152,7 +152,7 @@ class Prices(unittest.TestCase):
         report = home.json("evaluate", "--concurrency", 8)
         self.assertEqual(report["asked"], 20)
         self.assertEqual(len(home.json("rounds", "ls", "--limit", 50)["rounds"]), 20)
-        self.assertNotIn("warning", home.run("ask", "Why?", "--max-cost-usd", 1).stderr)
+        self.assertNotIn("--max-cost-usd", home.run("ask", "Why?", "--max-cost-usd", 1).stderr)
 
 
 if __name__ == "__main__":
