@@ -118,10 +118,9 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
               << (confirmed
                       ? "The round continues on the nodes.\n"
                       : "No node has confirmed the question, but its round can still start.\n")
-              << "  its answer:   "
-              << CommandLike(options, "rounds show " + round.Hex().substr(0, 12)) << "\n";
+              << "  its answer:   " << Advised("rounds show " + round.Hex().substr(0, 12)) << "\n";
   if (!options.remembers) return false;
-  context.err << "  a follow-up:  " << CommandLike(options, "ask --continue QUESTION") << "\n";
+  context.err << "  a follow-up:  " << Advised("ask --continue QUESTION") << "\n";
   return false;
 }
 
@@ -190,14 +189,13 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   }
   view.reset();
   if (failure == nullptr) return std::get<FetchedBundle>(std::move(result));
-  const auto [code, reason] = ExplainFailure(*failure, options.config);
+  const auto [code, reason] = ExplainFailure(*failure);
   if (failure->kind == FetchFailure::Kind::kCancelled) return code;  // Interrupt has reported it
   if (code != ExitCode::kTimedOut) return context.Fail(code, reason);
-  return context.Fail(
-      ExitCode::kTimedOut,
-      Concat("no decision within --timeout ", options.timeout, "; ",
-             PrintableLine(MessageOf(failure->status)), ". To see its result later, run: ",
-             CommandLike(options, "rounds show " + round.Hex())));
+  return context.Fail(ExitCode::kTimedOut, Concat("no decision within --timeout ", options.timeout,
+                                                  "; ", PrintableLine(MessageOf(failure->status)),
+                                                  ". To see its result later, run: ",
+                                                  Advised("rounds show " + round.Hex())));
 }
 
 }  // namespace
@@ -210,8 +208,7 @@ absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadClientKey(const OnlineOptio
              FindClientConfig(options.config, ProcessEnvironment()).status().message()));
 }
 
-std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
-                                                const std::string& config) {
+std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure) {
   const std::string reason = PrintableLine(MessageOf(failure.status));
   switch (failure.kind) {
     case FetchFailure::Kind::kInvalidProof:
@@ -219,8 +216,7 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
     case FetchFailure::Kind::kRefused:
       return {ExitCode::kRefused, "the nodes rejected the question: " + reason};
     case FetchFailure::Kind::kUnreachable:
-      return {ExitCode::kUnreachable,
-              up::WithAdviceToStart("no node is reachable: " + reason, config)};
+      return {ExitCode::kUnreachable, up::WithAdviceToStart("no node is reachable: " + reason)};
     case FetchFailure::Kind::kObstacle:
       return {ExitCode::kFailedAsAgreed, reason};
     case FetchFailure::Kind::kGivenUp:
@@ -351,8 +347,8 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   return answered;
 }
 
-std::string ExplainCommand(const OnlineOptions& options, const RoundReport& report) {
-  return CommandLike(options, "explain " + report.proof.round.Hex().substr(0, 8));
+std::string ExplainCommand(const RoundReport& report) {
+  return Advised("explain " + report.proof.round.Hex().substr(0, 8));
 }
 
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report) {
@@ -369,7 +365,7 @@ ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const Ro
     }
     return context.Fail(ExitCode::kLowConfidence,
                         Concat(PrintableLine(LowConfidenceError(report)),
-                               " To see all answers, run: ", ExplainCommand(options, report)));
+                               " To see all answers, run: ", ExplainCommand(report)));
   }
   if (code != ExitCode::kOk || !options.min_score) return code;
   if (PassesGate(report.proof, WinnerIn(*report.proof.aggregate), *options.min_score)) return code;

@@ -19,8 +19,7 @@ absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadClientKey(const OnlineOptio
                                                                const OnlineSetup& setup);
 
 // The exit status and a printable message.
-std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
-                                                const std::string& config = "");
+std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure);
 
 // SelectModel for the flag --model. An empty name changes nothing. `roster`: the trusted one, or
 // null.
@@ -46,7 +45,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
                                          std::string question);
 
 // The command that shows this round of the same council.
-std::string ExplainCommand(const OnlineOptions& options, const RoundReport& report);
+std::string ExplainCommand(const RoundReport& report);
 
 // Also depends on withheld calls and on --min-score, so that scripts can use it as a gate.
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report);

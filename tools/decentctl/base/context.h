@@ -25,7 +25,6 @@ struct Context {
   ExitCode exit = ExitCode::kOk;  // of the command that ran
   Screen screen{};                // of `out`
   const char* failure = "error";  // the word of Fail; "note" if the command still succeeds
-  std::string client_file{};      // of --config or --dir, for a command that uses nodes
 
   // Writes "decentctl: error: <message>" to `err` and returns `code`. The message states what
   // failed, and what to do.

@@ -86,10 +86,10 @@ std::string CommandFor(std::string_view verb, const fs::path& folder) {
                 CouncilFolder({}).value_or("") == folder ? "" : " --dir " + ShellWord(folder));
 }
 
-std::string WithAdviceToStart(const std::string& error, const std::string& config) {
+std::string WithAdviceToStart(const std::string& error) {
   // Two councils that never run together can have equal addresses.
   const fs::path named =
-      FolderNamedBy(NamedFolder().empty() ? fs::path(config) : ClientFileIn(NamedFolder()));
+      FolderNamedBy(NamedFolder().empty() ? fs::path() : ClientFileIn(NamedFolder()));
   const fs::path folder = named.empty() ? LastFolder() : named;
   const auto client = LoadClientConfig(ClientFileIn(folder));
   const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };

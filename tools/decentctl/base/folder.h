@@ -31,7 +31,6 @@ std::string ShellWord(const std::string& text);
 // Such as "decentctl down --dir /tmp/council".
 std::string CommandFor(std::string_view verb, const fs::path& folder);
 // Adds what to do. If `error` names a node of `up` or `join`, this is the command that starts it.
-// `config`: the client.yaml that the user has named, if any.
-std::string WithAdviceToStart(const std::string& error, const std::string& config = "");
+std::string WithAdviceToStart(const std::string& error);
 
 }  // namespace decentd::up

@@ -10,7 +10,6 @@
 #include "node/config/node_config.h"
 #include "node/config/roster_file.h"
 #include "tools/cluster/background_process.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 
@@ -174,8 +173,6 @@ std::vector<std::string> FlagsOf(const OnlineOptions& options) {
   return words;
 }
 
-std::string CommandLike(const OnlineOptions&, const std::string& words) { return Advised(words); }
-
 absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
     const TrustOptions& options, const std::function<bool(const Roster&)>& fits) {
   OnlineSetup setup;
@@ -194,7 +191,7 @@ absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
 ExitCode FailOfCouncil(const absl::Status& status, const Context& context) {
   if (IsUnreachable(status)) {
     return context.Fail(ExitCode::kUnreachable,
-                        up::WithAdviceToStart(MessageOf(status), context.client_file));
+                        up::WithAdviceToStart(MessageOf(status)));
   }
   switch (status.code()) {
     case absl::StatusCode::kNotFound:

@@ -60,8 +60,6 @@ void PutSilentNodesLast(OnlineSetup& setup);
 
 // The flags that select the same council in another command.
 std::vector<std::string> FlagsOf(const OnlineOptions& options);
-// For advice: "decentctl", the words and these flags, as a shell reads them.
-std::string CommandLike(const OnlineOptions& options, const std::string& words);
 
 // The roster for checking proofs: --roster, else client.yaml's. Absent if neither is given.
 // If the proof `fits` one of client.yaml's earlier rosters, the result is that roster.
@@ -81,7 +79,6 @@ std::pair<CLI::App*, std::shared_ptr<Options>> AddOnlineCommand(CLI::App& parent
   CLI::App* command = parent.add_subcommand(name, help);
   AddOnlineOptions(command, *options);
   SetAction(command, context, [&context, options, action] {
-    context.client_file = options->config;
     absl::StatusOr<OnlineSetup> setup = SetUpOnline(*options);
     if (!setup.ok()) return context.Fail(setup.status());
     PutSilentNodesLast(*setup);

@@ -117,8 +117,9 @@ std::string MembersText(const nlohmann::ordered_json& reply) {
   const Json& rows = ItemsAt(reply, {"data"});
   if (rows.empty()) {
     const std::string omissions = Omissions(reply);
-    return omissions.empty() ? "No stored rounds yet. Ask a question with '" + Advised("ask") + "'.\n"
-                             : omissions;
+    return omissions.empty()
+               ? "No stored rounds yet. Ask a question with '" + Advised("ask") + "'.\n"
+               : omissions;
   }
   const uint64_t failed = Number(reply, "failed");
   std::string text = Concat(FormatCount(Number(reply, "rounds"), "stored round"),

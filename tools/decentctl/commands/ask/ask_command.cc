@@ -11,6 +11,7 @@
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/question_input.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/base/output_file.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -74,9 +75,7 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
       if (report.delivery.ending == kFiltered) context.Warn("a content filter cut the answer");
     }
   } else if (options.short_form) {
-    OnlineOptions council;  // text into a pipe keeps its lines
-    if (context.screen.terminal) council = options;
-    context.out << ShortReport(report, context.screen, ExplainCommand(council, report));
+    context.out << ShortReport(report, context.screen, ExplainCommand(report));
   } else {
     const std::string answers = DescribeAnswers(report, context.screen);
     if (context.screen.terminal) context.out << "\n";  // below the progress
@@ -91,7 +90,7 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
   if (!decided && options.quiet) {
     context.Warn(absl::StrCat("the round failed: ", WhyFailed(bundle),
                               "\n  To see the answers that it has, run: ",
-                              ExplainCommand(options, report)));
+                              ExplainCommand(report)));
   }
   return ExitCodeFor(context, options, report);
 }
@@ -159,7 +158,6 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
               "decentctl judge \"Clean up the build.\" --answer \"rm -rf build\" --judge-harm "
               "--min-score 10"});
   SetAction(judge, context, [&context, options, judge] {
-    context.client_file = options->config;
     return RunRound(context, *judge, *options);
   });
 }
@@ -195,7 +193,7 @@ ExitCode RunAsk(Context& context, const AskOptions& options) {
   return context.Fail(
       ExitCode::kError,
       absl::StrCat(proof_file.message(), ". To save the proof, run: ",
-                   CommandLike(options, "rounds export " + answered->proof->round.Hex())));
+                   Advised("rounds export " + answered->proof->round.Hex())));
 }
 
 void AddAskCommands(CLI::App& app, Context& context) {
@@ -259,7 +257,6 @@ void AddAskCommands(CLI::App& app, Context& context) {
     if (!question.ok()) return context.Fail(ExitCode::kUsage, question.status());
     options->question = *std::move(question);
     options->remembers = ask->count("--no-history") == 0;
-    context.client_file = options->config;
     return RunRound(context, *ask, *options);
   });
   AddReviewCommand(app, context);

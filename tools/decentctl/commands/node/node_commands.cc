@@ -257,7 +257,7 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
   }
   for (const auto& failure : failures) {
     const std::string reason = JoinReasons({failure});
-    context.Warn(IsUnreachable(failure.second) ? up::WithAdviceToStart(reason, context.client_file)
+    context.Warn(IsUnreachable(failure.second) ? up::WithAdviceToStart(reason)
                                                : reason);
   }
   return ExitCode::kOk;

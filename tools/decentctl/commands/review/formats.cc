@@ -35,11 +35,10 @@ std::string WhoReadWhat(const Result& result) {
 }
 
 // Another review would cost money, so the commands show the stored rounds.
-std::string CommandsForFolded(const Result& result, const Options& options) {
+std::string CommandsForFolded(const Result& result) {
   std::vector<std::string> commands;
   for (const SharedProof& proof : result.rounds) {
-    if (!FoldedInWords(FindingsOf(*proof)).empty())
-      commands.push_back(ExplainCommand(options, *proof));
+    if (!FoldedInWords(FindingsOf(*proof)).empty()) commands.push_back(ExplainCommand(*proof));
   }
   return Join(commands, "; ");
 }
@@ -83,7 +82,7 @@ std::string AsText(const Result& result, const Options& options, const Screen& s
   std::string out = DescribeFindings(
       result.list, options.all ? ShownFindings::kAll : ShownFindings::kUnfolded, names, screen);
   if (const std::string folded = FoldedInWords(result.list); !folded.empty() && !options.all) {
-    notes.insert(notes.begin(), Concat(folded, ": ", CommandsForFolded(result, options)));
+    notes.insert(notes.begin(), Concat(folded, ": ", CommandsForFolded(result)));
   }
   for (const std::string& note : notes) out += screen.Entry("-- ", PrintableLine(note));
   return out;

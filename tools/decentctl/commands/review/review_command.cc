@@ -88,10 +88,8 @@ void AddReviewCommand(CLI::App& app, Context& context) {
               {"decentctl review", "decentctl review main..HEAD --fail-on major --format sarif",
                "git diff --staged | decentctl review -",
                "decentctl review --file lease.pdf --prompt \"Risks for the tenant\""});
-  SetAction(command, context, [&context, options] {
-    context.client_file = options->config;
-    return review::RunCommand(context, *options);
-  });
+  SetAction(command, context,
+            [&context, options] { return review::RunCommand(context, *options); });
 }
 
 }  // namespace decentd

@@ -294,7 +294,6 @@ void AddProofCommands(CLI::App& app, Context& context) {
     AddTrustOptions(command, *options);
     AddJsonFlag(command, options->json);
     SetAction(command, context, [&context, options, action] {
-      context.client_file = options->config;
       return action(context, *options);
     });
     return std::pair(command, options);
