@@ -97,9 +97,13 @@ std::optional<Answer> ReadAnswer(types::v1::Answer* proto) {
     findings.push_back(
         {static_cast<Severity>(one.severity()), one.text(), {one.file(), one.line(), one.quote()}});
   }
-  return Answer{std::move(*proto->mutable_text()), std::move(*proto->mutable_model()),
-                std::move(*proto->mutable_finish_reason()), ReadUsage(proto->usage()),
-                *std::move(calls), std::move(findings), proto->cut_findings()};
+  return Answer{std::move(*proto->mutable_text()),
+                std::move(*proto->mutable_model()),
+                std::move(*proto->mutable_finish_reason()),
+                ReadUsage(proto->usage()),
+                *std::move(calls),
+                std::move(findings),
+                proto->cut_findings()};
 }
 
 }  // namespace decentd::fields

@@ -48,7 +48,8 @@ def score(points=0, claim=0, reason="", misplaced=False):
 def random_review(rng):
     """Honest judges err in a tenth of the findings. Member 0 floods, and judges at will."""
     council = Council(rng.choice([1, 3, 3, 4, 4, 7]), MEMBERS_FIRST, 6, other_tools=REVIEW)
-    faults = [rng.choices(range(5), k=rng.choice([0, 3, 6, 8 if i else 20])) for i in range(council.n)]
+    faults = [rng.choices(range(5), k=rng.choice([0, 3, 6, 8 if i else 20]))
+              for i in range(council.n)]
 
     def words():
         return "".join(rng.choices(PIECES, k=rng.randint(1, 12)))

@@ -36,7 +36,8 @@ class Selection(unittest.TestCase):
 
     def test_a_page_selects_the_tests_that_run_it(self):
         self.assertIn("e2e_tutorial", selected("docs/start/TUTORIAL.md")[1])
-        self.assertEqual(selected("docs/internals/adr/0001-no-leader.md"), (set(), {"changed_test"}))
+        self.assertEqual(selected("docs/internals/adr/0001-no-leader.md"),
+                         (set(), {"changed_test"}))
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures how often a real model, as a judge, prefers a right recorded answer to a wrong one.
 
-The prompt and its schema come from a real daemon. docs/internals/EVALUATION.md describes the method.
+The prompt and its schema come from a real daemon. EVALUATION.md describes the method.
 """
 
 import argparse

@@ -2,7 +2,7 @@
 """Measures decent-merge on three real daemons, of which two have a large model and one is faulty.
 
 The large model writes the second answers and the scores of both honest members. Their first answers
-are weak, except that the model writes one of them for every second task. docs/internals/EVALUATION.md
+are weak, except that the model writes one of them for every second task. EVALUATION.md
 describes the method.
 """
 

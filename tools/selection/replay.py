@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Replays recorded answers and scores through the daemon's aggregation, and prints percentages.
 
-docs/internals/EVALUATION.md describes the sources and the method. DECENTD_BIN names the build directory.
+EVALUATION.md describes the sources and the method. DECENTD_BIN names the build directory.
 """
 
 import argparse
