@@ -16,16 +16,23 @@ inline std::string NonceWithMinimum(ConfidenceLevel minimum) {
   return std::string("minconf") + static_cast<char>(minimum);
 }
 
+// Other questions overtake the rows of `batch` and `evaluate` in a model's queue. The mark also has
+// the minimum, because the other half of the nonce must stay random.
+inline constexpr std::string_view kTableRowMark = "tabular";
+inline bool IsTableRow(const Query& query) { return query.nonce.starts_with(kTableRowMark); }
+
+inline std::string NonceOfTableRow(std::optional<ConfidenceLevel> minimum) {
+  return std::string(kTableRowMark) + (minimum ? static_cast<char>(*minimum) : '\0');
+}
+
 inline std::optional<ConfidenceLevel> MinConfidenceOf(const Query& query) {
   using enum ConfidenceLevel;
   for (const ConfidenceLevel level : {kLow, kMedium, kHigh}) {
-    if (query.nonce.starts_with(NonceWithMinimum(level))) return level;
+    if (query.nonce.starts_with(IsTableRow(query) ? NonceOfTableRow(level)
+                                                  : NonceWithMinimum(level)))
+      return level;
   }
   return std::nullopt;
 }
-
-// Other questions overtake the rows of `batch` and `evaluate` in a model's queue.
-inline constexpr std::string_view kTableRowMark = "tablerow";
-inline bool IsTableRow(const Query& query) { return query.nonce.starts_with(kTableRowMark); }
 
 }  // namespace decentd

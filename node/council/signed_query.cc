@@ -87,10 +87,10 @@ absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const D
   if (query.instruction_bytes != instruction_bytes) {
     start.Raw(kInstructionsTag);
     start.U32(instruction_bytes);
+  } else if (IsTableRow(query)) {
+    start.Raw(NonceOfTableRow(MinConfidenceOf(query)));
   } else if (const auto minimum = MinConfidenceOf(query)) {
     start.Raw(NonceWithMinimum(*minimum));
-  } else if (IsTableRow(query)) {
-    start.Raw(kTableRowMark);
   }
   query.nonce = start.bytes();
   const size_t kept = query.nonce.size();

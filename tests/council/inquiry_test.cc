@@ -11,6 +11,7 @@
 
 #include "node/core/candidates.h"
 #include "node/core/conclusion.h"
+#include "node/core/nonce_marks.h"
 #include "node/council/council_models.h"
 #include "node/council/signed_query.h"
 #include "tests/proof/bundle_maker.h"
@@ -78,6 +79,16 @@ struct Row {
   uint64_t calls;
   std::function<void(InquiryRequest&)> change = [](InquiryRequest&) {};
 };
+
+TEST_F(InquiryTest, ARowOfATableKeepsItsMarkAndItsMinimum) {
+  for (const auto minimum : {std::optional<ConfidenceLevel>(), {ConfidenceLevel::kHigh}}) {
+    Query row = RequestFor("decent");
+    row.nonce = NonceOfTableRow(minimum);
+    const Query sent = DecodeQuery(Signed(row).body).value();
+    EXPECT_TRUE(IsTableRow(sent));
+    EXPECT_EQ(MinConfidenceOf(sent), minimum);
+  }
+}
 
 TEST_F(InquiryTest, StepsResultAndBillFollowFromTheProofs) {
   const std::vector<Row> rows = {

@@ -190,7 +190,7 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   }
   if (fate == Fate::kLost || absl::IsNotFound(query.status())) {
     Query row = task.query;
-    row.nonce += kTableRowMark;
+    row.nonce = NonceOfTableRow(MinConfidenceOf(row));
     query = asker.Sign(row);
     if (absl::Status saved = query.ok() ? task.attempt.Save(*query) : query.status(); !saved.ok())
       query = saved;
