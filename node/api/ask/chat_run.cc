@@ -87,7 +87,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
 
   void CancelIfLeft() {
     if (finished_ || !rounds_ || !access_.limits->LimitsOf(client_).cancel_on_disconnect) return;
-    if (exchange_->hung_up() && !rounds_->cancelled()) CancelOwnRound(access_, rounds_->Cancel());
+    if (!exchange_->hung_up() || rounds_->cancelled()) return;
+    // Under an older roster, the round continues, so a repeated request must still share it.
+    if (access_.roster().Allows(Feature::kCancellation)) CancelOwnRound(access_, rounds_->Cancel());
   }
 
   void Read(RequestReader reader, const PdfReader& read_pdf) {

@@ -105,7 +105,9 @@ class Asking {
       await this.update(() => ({ state: 'answered', answer }));
     } catch (error) {
       if (this.signal.aborted) return;
-      const canResume = this.turn.sender && (isLost(error) || (this.accepted && error.status >= 429));
+      const staysOpen = error.code === 'no_quorum' && this.turn.rounds.length > 0;
+      const canResume = this.turn.sender &&
+          (staysOpen || isLost(error) || (this.accepted && error.status >= 429));
       await this.update(() => ({
         state: canResume ? 'stopped' : 'failed',
         error: { message: error.message, advice: canResume ? null : ADVICE.get(error.code) ?? error.advice },

@@ -110,7 +110,7 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
       context.err << (cancelled->cancelled ? "Cancelled. For details, run: "
                                            : "The round had just ended. To see it, run: ")
                   << Advised("rounds show " + round.Hex().substr(0, 12)) << "\n";
-      return true;
+      return cancelled->cancelled;
     }
     context.Warn("cannot cancel the round: " + PrintableLine(MessageOf(cancelled.status())));
   }
