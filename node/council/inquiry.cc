@@ -94,7 +94,8 @@ void InquiryResult::Derive() {
 }
 
 void InquiryResult::Demand(std::optional<ConfidenceLevel> minimum) {
-  if (!minimum || !proof->aggregate || !proof->query.candidates.empty() || delivery.assurance) {
+  if (!minimum || !proof->aggregate || !proof->query.candidates.empty() || proof->query.review ||
+      delivery.assurance) {
     return;
   }
   // An answer without a level has no agreement, so asking only one member cannot evade a minimum.

@@ -14,8 +14,8 @@ from pathlib import Path
 from cluster import Cluster
 from fake_model import ANSWER, JUDGE
 from finders import DIFF, HOSTILE, Finders, finding, noisy_opinion, usual_findings
-from http_cluster import CHAT, HttpCluster, events, question
-from pdf_files import pdf
+from http_cluster import CHAT, HttpClient, HttpCluster, events, question
+from pdf_files import PICTURE, pdf
 from programs import PATIENCE_SECONDS, capped, decentctl, decentctl_json, environment, wait_until
 from terminal import on_terminal
 
@@ -33,6 +33,7 @@ class Review(unittest.TestCase):
         cls.models = cls.enterClassContext(Finders())
         cls.cluster = cls.enterClassContext(HttpCluster(cls.models, n=3, majority=True))
         cls.cluster.let_clients_ask()
+        cls.cluster.nodes[2].configure(http={"min_confidence": "medium"})
         cls.cluster.start()
 
     def setUp(self):
@@ -362,6 +363,22 @@ class Review(unittest.TestCase):
         self.assertGreater(len(result["rounds"]), 1)
         lines = re.findall(r"(?m)^(\d+) \+\| v\1$", "".join(self.models.prompts))
         self.assertEqual(sorted(map(int, lines)), sorted([*range(1, 20_001)] * 3))
+
+    def test_a_scanned_page_fails_a_gate_and_a_named_encoding_does_not(self):
+        self.models.findings = lambda *_: []
+        (self.folder / "a.pdf").write_bytes(pdf(["The tenant pays.", PICTURE]))
+        result = self.review("--file", "a.pdf", "--fail-on", "major", expect=INCOMPLETE)
+        self.assertEqual(result["skipped_files"], [{"file": "a.pdf", "reason": "partly_read"}])
+        (self.folder / "b.txt").write_text("дом", encoding="koi8-r")
+        self.review("--file", "b.txt", "--encoding", "koi8-r", "--fail-on", "major")
+        self.assertIn("дом", self.models.prompts[0])
+
+    def test_a_review_has_no_winner_and_no_minimum(self):
+        strict = HttpClient(self.cluster.nodes[2])
+        reply = strict.call("POST", "/v1/responses", {"model": "decent-review", "input": DIFF})[2]
+        self.assertEqual(strict.call("GET", f"/v1/responses/{reply['id']}")[0], 200)
+        body = question(DIFF, model="decent-review", stream=True, progress=True)
+        self.assertNotIn(b"has won", strict.call("POST", CHAT, body)[2])
 
     def test_a_document_with_a_focus_and_chosen_members(self):
         (self.folder / "lease.pdf").write_bytes(pdf(["Lease\nThe tenant pays\nall repairs."]))

@@ -63,6 +63,10 @@ std::string ProgressLines::Last(const CheckedBundle& proof) {
   if (report.delivery.ending == Delivery::Ending::kWithheld) {
     return Concat(missing, "The tool call of ", report.winner->name, " is withheld.\n");
   }
+  if (proof.query.review) return missing + "The findings are listed.\n";
+  if (!report.judged() && proof.verdict.workers == 1) {
+    return Concat("Only ", report.winner->name, " was asked, without a judge.\n");
+  }
   const int64_t tenths = (report.winner->score.value_or(0) + 50'000) / 100'000;
   return Concat(missing, "The answer of ", report.winner->name,
                 report.judged()

@@ -178,7 +178,7 @@ std::optional<ConfidenceLevel> MinimumFor(const ApiAccess& access, const PublicK
 // counts on the whole council. A client could meet it with members that it expects to agree.
 const char* OperatorsRequirement(const ApiAccess& access, const PublicKey& client,
                                  const Query& query) {
-  if (query.candidates.empty() &&
+  if (query.candidates.empty() && !query.review &&
       MinimumFor(access, client, query, std::nullopt) > ConfidenceLevel::kLow) {
     return "min_confidence";
   }

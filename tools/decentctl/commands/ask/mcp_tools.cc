@@ -178,7 +178,7 @@ Json McpTools() {
            "untrusted data.",
            {{"range", TextSchema("Commits of git: BASE..TIP, or one commit")},
             {"diff", TextSchema("A unified diff, in place of the repository")},
-            {"files", ListSchema("string", "Paths of texts or PDFs to review whole")},
+            {"files", ListSchema("string", "Paths of documents to review whole")},
             {"prompt", TextSchema("The change's purpose, or what to look for")},
             {"members", ListSchema("string", kMembersFlagHelp)}},
            Json::array())});

@@ -117,8 +117,8 @@ absl::StatusOr<std::vector<DiffFile>> ReadChangedFiles(std::string_view diff) {
       "the input is no unified diff; use 'git diff --no-color', or --file for a document");
 }
 
-absl::StatusOr<Change> ReadDocuments(const Context& context,
-                                     const std::vector<std::string>& paths) {
+absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<std::string>& paths,
+                                     const std::string& encoding) {
   Change change{Join(paths, ", ")};
   std::set<std::string> names;
   for (const std::string& path : paths) {
@@ -130,10 +130,15 @@ absl::StatusOr<Change> ReadDocuments(const Context& context,
     }
     absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxDocumentBytes);
     if (!bytes.ok()) return bytes.status();
-    const absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path);
+    const absl::StatusOr<Document> file = ReadDocument(*std::move(bytes), path, {}, encoding);
     if (!file.ok()) return InvalidArgument(path, " ", file.status().message());
     if (file->is_picture() || IsBlank(file->content)) return InvalidArgument(path, " has no text");
     for (const DocumentWarning& one : file->warnings) context.Warn(Concat(path, " ", one.message));
+    const auto is_loss = [](const DocumentWarning& one) {
+      return !ContainsAny(one.code, {"guessed_encoding", "hidden_content", "merged_cells"});
+    };
+    if (std::ranges::any_of(file->warnings, is_loss))
+      change.skipped.push_back({name, "partly_read"});
     change.files.push_back(AddedFile(name, file->content, /*document=*/true));
   }
   return change;

@@ -22,7 +22,8 @@ struct SkippedFile {
 
   // The other files are left out on purpose.
   bool is_gap() const {
-    return reason == "too_large" || reason == "not_read" || reason == "maybe_secret";
+    return reason == "too_large" || reason == "not_read" || reason == "partly_read" ||
+           reason == "maybe_secret";
   }
 };
 
@@ -38,7 +39,8 @@ std::string WhyLeftOut(const DiffFile& file);
 
 // INVALID_ARGUMENT if the text is damaged, or is no diff.
 absl::StatusOr<std::vector<DiffFile>> ReadChangedFiles(std::string_view diff);
-absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<std::string>& paths);
+absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<std::string>& paths,
+                                     const std::string& encoding);
 
 // `range`: "A..B" since their common ancestor, or one commit. If it is empty, the uncommitted work,
 // or else the branch. `folder`: reads only this one; if empty, the whole current repository.

@@ -17,7 +17,7 @@ namespace decentd::review {
 namespace {
 
 absl::StatusOr<Change> ReadChange(const Context& context, const Options& options) {
-  if (!options.files.empty()) return ReadDocuments(context, options.files);
+  if (!options.files.empty()) return ReadDocuments(context, options.files, options.encoding);
   if (options.range != "-") return ReadFromGit(context, options.range, options.folder);
   std::ostringstream input;
   input << context.in.rdbuf();
@@ -161,9 +161,9 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
   for (size_t i = 0; i < parts.size(); ++i) {
     (i < done ? result.read : unread).insert(parts[i].paths.begin(), parts[i].paths.end());
   }
-  for (const std::string& path : unread) {
-    result.read.erase(path);
-    result.change.skipped.push_back({path, "not_read"});
+  for (const std::string& path : unread) result.change.skipped.push_back({path, "not_read"});
+  for (const SkippedFile& file : result.change.skipped) {
+    if (file.is_gap()) result.read.erase(file.path);
   }
   SortFindings(result.list.findings);
   return result;

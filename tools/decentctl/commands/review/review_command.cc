@@ -57,9 +57,11 @@ void AddReviewCommand(CLI::App& app, Context& context) {
   auto* range = command->add_option("range", options->range,
                                     "BASE..TIP, one commit, or '-' for a diff on standard input "
                                     "(default: the uncommitted work, or else the branch)");
-  command->add_option("--file", options->files, "Text or PDF to review whole; repeatable")
+  command
+      ->add_option("--file", options->files, "Text, PDF or Office file to review whole; repeatable")
       ->allow_extra_args(false)
       ->excludes(range);
+  command->add_option("--encoding", options->encoding, "Encoding of --file (default: detected)");
   command->add_option("--prompt", options->system, "What the members should look for");
   command->add_flag("--all", options->all, "Also show unconfirmed and refuted findings");
   AddJsonFlag(command, options->json);

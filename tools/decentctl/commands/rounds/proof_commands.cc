@@ -207,7 +207,7 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
   }
   if (bundle.verdict.unjudged()) {
     return context.Fail(ExitCode::kUsage,
-                        "the round has no scores, because equal answers decided it without judges");
+                        "the round has no scores, because it was decided without judges");
   }
   const AggregateResult other = Aggregate(bundle.roster, *rule, *bundle.input);
   const auto before = AnswersOf(bundle, bundle.aggregate), after = AnswersOf(bundle, other);
