@@ -87,7 +87,9 @@ class FakeExchange : public HttpExchange {
   const std::string& filler() const { return filler_; }
 
   void SilencePasses() { on_silence_(); }
-  void TimeIsUp() { later_(); }
+  void TimeIsUp() {
+    while (later_) std::exchange(later_, nullptr)();
+  }
   void ServerStops() { on_stop_(); }
   void End() {
     HangUp();

@@ -66,14 +66,15 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   }
 
   void ScheduleTick() {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - ChatClock::now());
-    exchange_->After(std::min(left, kChatTick), [self = shared_from_this()] { self->Tick(); });
+    const std::chrono::milliseconds tick = std::min(time_left_, kChatTick);
+    time_left_ -= tick;
+    exchange_->After(tick, [self = shared_from_this()] { self->Tick(); });
   }
 
   // Checks for the changes that have no event.
   void Tick() {
     if (finished_) return;
-    if (ChatClock::now() >= deadline_) return TimedOut();
+    if (time_left_.count() == 0) return TimedOut();
     ScheduleTick();
     CancelIfLeft();
     if (held_step_) return OnWorker(std::exchange(held_step_, nullptr));
@@ -373,7 +374,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   bool only_reads_ = false;  // some clients close their half of the connection after the request
   bool streaming_ = false, finished_ = false;
   bool complete_ = false;  // the inquiry has taken all its steps
-  const ChatClock::time_point deadline_ = ChatClock::now() + access_.request_timeout;
+  std::chrono::milliseconds time_left_ = access_.request_timeout;  // after the next tick
   std::function<void()> held_step_;  // waits for a quorum
   std::unique_ptr<Subscription> subscription_;
 };
