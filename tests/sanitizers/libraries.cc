@@ -6,8 +6,13 @@
 
 extern "C" {
 
-// c-ares resolves host names for gRPC. It never frees ten bytes.
-const char* __lsan_default_suppressions() { return "leak:libcares"; }
+const char* __lsan_default_suppressions() {
+  // c-ares resolves host names for gRPC. It never frees ten bytes.
+  return "leak:libcares\n"
+         // If peers stop together, gRPC can keep a connection at the exit. These libraries allocate
+         // its parts, and lack the frame pointers that would show gRPC as their caller.
+         "leak:libgrpc.so\nleak:libgpr.so\nleak:libssl.so\nleak:libcrypto.so\nleak:libabsl_\n";
+}
 
 // gRPC, Abseil and RocksDB order their own accesses with atomics, which are invisible.
 const char* __tsan_default_options() { return "ignore_noninstrumented_modules=1"; }
