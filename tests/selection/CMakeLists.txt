@@ -25,7 +25,7 @@ function(decentd_agreed_bug name source right wrong)
   target_link_libraries(agreed_bug_${name} PRIVATE agreed_property -Wl,--allow-multiple-definition)
   add_test(NAME agreed_bug_${name} COMMAND agreed_bug_${name})
   set_tests_properties(agreed_bug_${name} PROPERTIES
-    LABELS "unit;slow" PASS_REGULAR_EXPRESSION "no honest member proposed")
+    LABELS "unit;slow;release" PASS_REGULAR_EXPRESSION "no honest member proposed")
 endfunction()
 
 decentd_agreed_bug(f_members assurance.cc "MinShared(roster)" "MinShared(roster) - 1")
