@@ -14,17 +14,16 @@
 #include "tools/decentctl/base/output_file.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
-#include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/commands/hook/call_report.h"
 #include "tools/decentctl/asking/stored_round.h"
 #include "tools/decentctl/commands/rounds/cancel_command.h"
+#include "tools/decentctl/commands/rounds/explain_command.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
-#include "tools/decentctl/view/warning.h"
 
 namespace decentd {
 namespace {
@@ -222,23 +221,6 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
   return ExitCodeOf(report.proof);
 }
 
-ExitCode Explain(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
-  if (options.json) return Show(context, options, setup);
-  const auto fetched = FetchRound(context, options, setup, options.id);
-  if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
-  const RoundReport report = ReportOf(std::get<Answered>(fetched));
-  const Screen& screen = context.screen;
-  if (const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen)) {
-    context.out << *call;
-    return ExitCodeOf(report.proof);
-  }
-  context.out << WarningAbove(report, screen) << DescribeQuestion(report.proof.query, screen)
-              << DescribeRound(report, screen)
-              << (report.winner ? DescribeReasons(report, screen)
-                                : UnjudgedAnswers(report, screen));
-  return ExitCodeOf(report.proof);
-}
-
 // The first round of a second pass. Without it, a verifier cannot check the query.
 std::optional<CheckedBundle> FirstPassOf(const Context& context, const CheckedBundle& round,
                                          const OnlineSetup& setup) {
@@ -326,14 +308,7 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
     SetExamples(save, {"decentctl rounds export 1f3a9c --out round.bundle"});
   }
   AddCancelCommand(*rounds, context);
-  {
-    const auto [explain, options] = AddOnlineCommand<RoundsOptions>(
-        app, context, "explain", "Show why the winner of a round won, with the judges' reasons",
-        Explain);
-    explain->add_option("id", options->id, kIdHelp);
-    AddJsonFlag(explain, options->json);
-    SetExamples(explain, {"decentctl explain", "decentctl explain 1f3a9c"});
-  }
+  AddExplainCommand(app, context);
 }
 
 }  // namespace decentd
