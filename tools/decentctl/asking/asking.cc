@@ -23,6 +23,7 @@
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/asking/last_conversation.h"
+#include "tools/decentctl/asking/stored_round.h"
 #include "tools/decentctl/asking/unanswered.h"
 #include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/folder.h"
@@ -54,31 +55,52 @@ absl::Status ApplyTrustedChoice(const Choice& choice, const Roster* roster, Quer
   return InvalidArgument("a choice of members needs a trusted roster; use --roster");
 }
 
-// Puts the last conversation before the request's messages. A new system message replaces the old,
-// and so does a new choice of members.
+// Puts the conversation before the request's messages. A new system message replaces the old, and
+// so does a new choice of members.
+absl::Status Follow(const EarlierConversation& earlier, const Roster* roster, Query& query) {
+  const bool replaces = query.messages.size() > 1 && earlier.messages.front().role == "system";
+  query.messages.insert(query.messages.end() - 1, earlier.messages.begin() + (replaces ? 1 : 0),
+                        earlier.messages.end());
+  return query.members.empty() ? ApplyTrustedChoice(earlier.kept, roster, query) : absl::OkStatus();
+}
+
+ExitCode FollowRound(const Context& context, const OnlineSetup& setup, const std::string& id,
+                     Query& query) {
+  // The state of a round without a proof is no result of this command.
+  const auto fetched = FetchRound({context.err, context.err, context.in}, {}, setup, id);
+  if (const auto* code = std::get_if<ExitCode>(&fetched)) {
+    if (*code != ExitCode::kTimedOut && *code != ExitCode::kGivenUp) return *code;
+    return context.Fail(*code, "--continue-from needs a round with a proof; no question was asked");
+  }
+  const EarlierConversation earlier = ConversationOf(std::get<Answered>(fetched).proof);
+  if (absl::Status same = Follow(earlier, setup.trusted(), query); !same.ok()) {
+    return context.Fail(ExitCode::kError, same);
+  }
+  if (earlier.messages.back().role != "assistant") {
+    context.Warn("that round has no answer, so this question follows its question");
+  }
+  return ExitCode::kOk;
+}
+
 absl::Status Continue(const Context& context, const LastConversation& last, const Roster* roster,
                       Query& query) {
-  Choice kept;
-  absl::StatusOr<std::vector<ChatMessage>> earlier = last.Load(kept);
+  const absl::StatusOr<EarlierConversation> earlier = last.Load();
   if (!earlier.ok()) return earlier.status();
-  if (query.members.empty()) {
-    if (absl::Status same = ApplyTrustedChoice(kept, roster, query); !same.ok()) return same;
+  const std::string title = TitleOf(earlier->messages);
+  const bool keeps_choice = query.members.empty();
+  if (absl::Status same = Follow(*earlier, roster, query); !same.ok()) return same;
+  if (keeps_choice) {
     // The follow-up can be as private as the question that has no answer.
     const std::string chosen = last.UnansweredChoice();
     if (!chosen.empty() && chosen != Join(query.members, ",")) {
-      return absl::FailedPreconditionError(Concat(
-          "your last question, for only ", PrintableLine(chosen),
-          ", has no answer; ask it again, or add --members to follow \"", TitleOf(*earlier), "\""));
+      return absl::FailedPreconditionError(
+          Concat("your last question, for only ", PrintableLine(chosen),
+                 ", has no answer; ask it again, or add --members to follow \"", title, "\""));
     }
   }
   if (last.HasUnanswered()) {
-    context.Warn(Concat("your last question has no answer, so this one follows \"",
-                        TitleOf(*earlier), "\""));
+    context.Warn(Concat("your last question has no answer, so this one follows \"", title, "\""));
   }
-  if (query.messages.size() > 1 && earlier->front().role == "system") {
-    earlier->erase(earlier->begin());
-  }
-  query.messages.insert(query.messages.end() - 1, earlier->begin(), earlier->end());
   return absl::OkStatus();
 }
 
@@ -270,8 +292,12 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   }
   std::optional<LastConversation> last;
   if (options.continues || options.remembers) last.emplace(*setup);
-  std::string title;
   const absl::Time deadline = absl::Now() + *timeout;
+  if (options.continue_from) {
+    PutSilentNodesLast(*setup);
+    const ExitCode found = FollowRound(context, *setup, *options.continue_from, *request);
+    if (found != ExitCode::kOk) return found;
+  }
   if (options.continues) {
     if (last->UnansweredRound()) PutSilentNodesLast(*setup);
     const ExitCode caught_up = CatchUp(context, *setup, *last, deadline);
@@ -279,10 +305,12 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     if (absl::Status found = Continue(context, *last, setup->trusted(), *request); !found.ok()) {
       return context.Fail(absl::IsNotFound(found) ? ExitCode::kNotFound : ExitCode::kError, found);
     }
-    title = Concat("Continuing \"", TitleOf(request->messages), "\"");
   } else if (options.remembers && !options.estimate) {
     last->MarkUnanswered();
   }
+  const bool follows = options.continues || options.continue_from;
+  const std::string title =
+      follows ? Concat("Continuing \"", TitleOf(request->messages), "\"") : "";
   // The error of a rejected choice advises the user to repeat the follow-up without it.
   const bool rejected =
       options.continues && setup->roster && !CheckChoice(*setup->roster, *request).ok();
@@ -339,8 +367,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     step = inquiry.Next(std::make_shared<CheckedBundle>(std::move(fetched->bundle)));
   }
   Answered answered{*inquiry.Result(), from};
-  if (options.continues && answered.delivery.assurance)
-    answered.delivery = DeliveryToUser(answered);
+  if (follows && answered.delivery.assurance) answered.delivery = DeliveryToUser(answered);
   if (options.remembers) Remember(context, *last, answered);
   WarnOfNodes(context, warnings);
   WarnOfUnpriced(context, options, answered);

@@ -21,7 +21,27 @@ namespace {
 constexpr char kUnansweredEnding[] = ".unanswered";
 constexpr char kChoiceEnding[] = ".choice";
 
+// Providers reject a call that no result follows, so calls continue as text.
+std::string ReplyAsText(const InquiryResult& result) {
+  const CheckedBundle& proof = *result.proof;
+  if (proof.query.parent && (!proof.aggregate || KeepsFirstWinner(proof.reply))) {
+    return proof.query.parent->winner;
+  }
+  const Delivery delivery = DeliveryToUser(result);
+  if (AwaitsUser(delivery)) return NoteForModels(DeliveredAnswer(proof).tool_calls);
+  return delivery.cause.empty() ? TextWithCalls(delivery.reply) : "";
+}
+
 }  // namespace
+
+EarlierConversation ConversationOf(const SharedProof& proof) {
+  const auto asked = AskedMessages(proof->query);
+  EarlierConversation earlier{{asked.begin(), asked.end()},
+                              KeptChoice(proof->roster, proof->query)};
+  const std::string reply = ReplyAsText(ResultOfOneRound(proof));
+  if (!IsBlank(reply)) earlier.messages.push_back({"assistant", reply});
+  return earlier;
+}
 
 LastConversation::LastConversation(const OnlineSetup& setup) {
   const std::string folder = UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
@@ -39,7 +59,7 @@ LastConversation::LastConversation(const OnlineSetup& setup) {
 
 bool LastConversation::Exists() const { return up::Exists(path_); }
 
-absl::StatusOr<std::vector<ChatMessage>> LastConversation::Load(Choice& kept) const {
+absl::StatusOr<EarlierConversation> LastConversation::Load() const {
   if (path_.empty()) {
     return absl::NotFoundError("conversations need a client.yaml, and HOME or XDG_STATE_HOME");
   }
@@ -58,17 +78,7 @@ absl::StatusOr<std::vector<ChatMessage>> LastConversation::Load(Choice& kept) co
     return absl::DataLossError(Concat("the last conversation in ", path_.string(),
                                       " is damaged; ask without --continue to begin a new one"));
   }
-  kept = KeptChoice(proof->roster, proof->query);
-  const auto asked = AskedMessages(proof->query);
-  std::vector<ChatMessage> messages(asked.begin(), asked.end());
-  // Providers reject a call that no result follows, so calls continue as text.
-  const Answer winner = DeliveredAnswer(*proof);
-  const Delivery delivery =
-      DeliveryToUser(ResultOfOneRound(std::make_shared<CheckedBundle>(*proof)));
-  const std::string answer =
-      AwaitsUser(delivery) ? NoteForModels(winner.tool_calls) : TextWithCalls(winner);
-  if (!IsBlank(answer)) messages.push_back({"assistant", answer});
-  return messages;
+  return ConversationOf(std::make_shared<CheckedBundle>(*proof));
 }
 
 absl::Status LastConversation::Save(const InquiryResult& result) const {

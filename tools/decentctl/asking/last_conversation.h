@@ -13,15 +13,22 @@
 
 namespace decentd {
 
+// The start of a follow-up.
+struct EarlierConversation {
+  // Ends with the delivered answer or the note of held calls, if the round has one of them.
+  std::vector<ChatMessage> messages;
+  Choice kept;
+};
+EarlierConversation ConversationOf(const SharedProof& proof);
+
 // Several processes can use the same conversation. The last answer replaces the others.
 class LastConversation {
  public:
   // The client's key and the roster's path identify a council, because they outlive its upgrades.
   explicit LastConversation(const OnlineSetup& setup);
 
-  // Ends with the delivered answer, or with the note of held calls. NOT_FOUND or DATA_LOSS, with
-  // advice. `kept` receives the conversation's choice of members.
-  absl::StatusOr<std::vector<ChatMessage>> Load(Choice& kept) const;
+  // NOT_FOUND or DATA_LOSS, with advice.
+  absl::StatusOr<EarlierConversation> Load() const;
   // Atomic. Only the user can read the file. REQUIRES: the round is decided.
   absl::Status Save(const InquiryResult& result) const;
   bool Exists() const;

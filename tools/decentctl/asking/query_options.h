@@ -36,6 +36,7 @@ struct AskOptions : OnlineOptions {
   bool detach = false;      // the command prints the round's id, and does not wait
   bool continues = false;   // the question follows the user's last conversation
   bool remembers = false;   // the question and its answer become that conversation
+  std::optional<std::string> continue_from{};  // the question follows this stored round instead
   std::vector<std::string> answers, answer_files;  // to judge
   std::optional<double> min_score;
   std::string min_confidence{};

@@ -204,6 +204,12 @@ void AddAskCommands(CLI::App& app, Context& context) {
   ask->allow_extras();
   ask->add_flag("--continue,-c", options->continues,
                 "Continue your last conversation with this council");
+  // CLI11 would read an empty variable of the shell as a missing option.
+  ask->add_option_function<std::string>(
+         "--continue-from", [options](const std::string& id) { options->continue_from = id; },
+         "Continue the conversation of this round, with its choice of members")
+      ->type_name("ID")
+      ->excludes("--continue");
   ask->add_flag("--no-history")->description("Do not store this conversation for --continue");
   ask->add_option("--system", options->system, "System message for the answering models");
   ask->add_option("--tools", options->tools,
@@ -243,6 +249,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
               {"decentctl ask \"Which planet has the most moons?\"",
                "decentctl ask why is the sky blue",
                "decentctl ask --continue \"And the fewest?\"",
+               "decentctl ask --continue-from 3f9a1c07 \"And in winter?\"",
                "decentctl ask --model decent-auto \"What is 17 * 23?\"",
                "decentctl ask --model decent-merge \"Plan a week in Rome\"",
                "decentctl ask --file old.pdf --file new.pdf \"What has changed?\"",
