@@ -1,5 +1,6 @@
 #include "tools/decentctl/view/members_view.h"
 
+#include <algorithm>
 #include <cstdint>
 
 #include "absl/strings/str_format.h"
@@ -19,8 +20,8 @@ constexpr size_t kWidth = 80;
 
 uint64_t Number(const Json& json, const char* name) { return CountAt(json, {name}).value_or(0); }
 
-std::string Paragraph(const std::string& text, const std::string& label = "") {
-  return Screen{.terminal = true, .width = kWidth}.Entry(label, PrintableLine(text));
+std::string Paragraph(size_t width, const std::string& text, const std::string& label = "") {
+  return Screen{.terminal = true, .width = width}.Entry(label, PrintableLine(text));
 }
 
 // A rare event must not look like none, and a rare exception not like all.
@@ -68,7 +69,7 @@ std::string Tokens(const Json& row) {
   return tokens < 10'000'000 ? Concat(tokens) : Concat(tokens / 1'000'000, "M");
 }
 
-std::string Tables(const Json& rows) {
+std::string Tables(const Json& rows, size_t width) {
   constexpr auto kRight = TextTable::Align::kRight;
   TextTable results({{"member, model"},
                      {"won", kRight},
@@ -92,19 +93,41 @@ std::string Tables(const Json& rows) {
     costs.Add({Label(row, 34), Concat(Number(row, "rounds")), Time(row, "mean_answer_ms"),
                Tokens(row), Money(row)});
   }
-  return Concat(results.ToString(), "\n", costs.ToString(),
+  return Concat(results.Folded(0, width), "\n", costs.Folded(0, width),
                 former ? "* an earlier model or member\n" : "");
 }
 
-std::string Omissions(const Json& reply) {
+// Names each kind of cost that the sum lacks. Nodes before 0.5 send no total.
+std::string Total(const Json& reply, size_t width) {
+  const Json& total = ValueAt(reply, {"total"});
+  if (!total.is_object()) return "";
+  std::string text = Concat("Total cost: ", Money(total), ". Tokens: ", Tokens(total), ".");
+  if (const uint64_t count = Number(total, "unpriced_calls"); count > 0) {
+    Append(text, " The price of ", FormatCount(count, "call"), " is unknown.");
+  }
+  bool late = false, plan = false;
+  for (const Json& row : ItemsAt(reply, {"data"})) {
+    late |= Number(row, "missing") + Number(row, "not_needed") > 0;
+    plan |= IsPlanModel(TextAt(row, {"model"}));
+  }
+  if (late) text += " Calls that a round did not wait for are not included.";
+  if (plan) text += " The fee of your plan is not included.";
+  if (ValueAt(reply, {"rounds_deleted"}) == true) {
+    text += " The real cost can be higher, because the node has deleted rounds (retention).";
+  }
+  return "\n" + Paragraph(width, text);
+}
+
+std::string Omissions(const Json& reply, size_t width) {
   std::string text;
   if (const uint64_t count = Number(reply, "uncounted"); count > 0) {
-    text += Paragraph(Concat("Incomplete: the node is still counting ", FormatCount(count, "round"),
+    text += Paragraph(width,
+                      Concat("Incomplete: the node is still counting ", FormatCount(count, "round"),
                              ". Run this command again in a minute."));
   }
   if (const uint64_t count = Number(reply, "unreadable"); count > 0) {
-    text += Paragraph(Concat("Left out: ", FormatCount(count, "round"),
-                             " with a damaged proof. See '", Advised("db check"), "'."));
+    text += Paragraph(width, Concat("Left out: ", FormatCount(count, "round"),
+                                    " with a damaged proof. See '", Advised("db check"), "'."));
   }
   return text;
 }
@@ -112,24 +135,32 @@ std::string Omissions(const Json& reply) {
 }  // namespace
 }  // namespace members_view
 
-std::string MembersText(const nlohmann::ordered_json& reply) {
+std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen) {
   using members_view::Number, members_view::Omissions, members_view::Paragraph;
   const Json& rows = ItemsAt(reply, {"data"});
-  if (rows.empty()) {
-    const std::string omissions = Omissions(reply);
+  const size_t width = std::min(screen.MaxLineWidth() + 1, members_view::kWidth);
+  const auto since = static_cast<int64_t>(Number(reply, "since_unix_ms"));
+  if (rows.empty() && since == 0) {
+    const std::string omissions = Omissions(reply, width);
     return omissions.empty()
                ? "No stored rounds yet. Ask a question with '" + Advised("ask") + "'.\n"
                : omissions;
   }
   const uint64_t failed = Number(reply, "failed");
   std::string text = Concat(FormatCount(Number(reply, "rounds"), "stored round"),
+                            since > 0 ? " since " + FormatLocalTime(since) : "",
                             failed > 0 ? Concat(", of which ", failed, " failed") : "", "\n",
-                            Omissions(reply), "\n", members_view::Tables(rows), "\n");
+                            Omissions(reply, width));
+  // The total comes last, where a terminal still shows it.
+  const std::string total = screen.terminal || since > 0 ? members_view::Total(reply, width) : "";
+  if (rows.empty()) return text + total;
+  Append(text, "\n", members_view::Tables(rows, screen.width), "\n");
   for (const char* column :
        {"won", "alone", "overruled", "objected", "missing", "changed", "rounds", "time", "cost"}) {
-    text += Paragraph(TextAt(reply, {"definitions", column}), absl::StrFormat("%-11s", column));
+    text +=
+        Paragraph(width, TextAt(reply, {"definitions", column}), absl::StrFormat("%-11s", column));
   }
-  return Concat(text, "\n", Paragraph(TextAt(reply, {"caution"})));
+  return Concat(text, "\n", Paragraph(width, TextAt(reply, {"caution"})), total);
 }
 
 }  // namespace decentd

@@ -1,12 +1,14 @@
-// The members' record for a terminal of 80 columns.
+// The members' record, in at most 80 columns.
 #pragma once
 
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "tools/decentctl/view/screen.h"
+
 namespace decentd {
 
 // `reply`: of GET /v1/members, untrusted.
-std::string MembersText(const nlohmann::ordered_json& reply);
+std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen);
 
 }  // namespace decentd

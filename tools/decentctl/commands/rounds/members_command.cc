@@ -15,7 +15,8 @@ ExitCode ShowMembersRecord(const Context& context, const OnlineOptions& options,
       AskOneOf<Document>(setup, [](const CouncilClient& client) { return client.GetMembers(); });
   if (!reply.ok()) return FailOfCouncil(reply.status(), context);
   reply->value["node"] = reply->url;
-  context.out << (options.json ? DumpJson(reply->value) : MembersText(reply->value));
+  context.out << (options.json ? DumpJson(reply->value)
+                               : MembersText(reply->value, context.screen));
   return ExitCode::kOk;
 }
 
