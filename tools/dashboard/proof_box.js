@@ -19,7 +19,8 @@ export async function loadProof(box, id, round, signal) {
     const bytes = await withFirstPass(own, alone, signal);
     const report = bytes === own ? alone : await readBundle(bytes);
     fill(box, report.roundId === id
-      ? bundleView(bytes, report, { after: ['Timeline'], markdown }) : ofAnotherRound(report.roundId));
+      ? bundleView(bytes, report, { after: ['Timeline'], markdown }).toSpliced(1, 0, continueButton(report, signal))
+      : ofAnotherRound(report.roundId));
   } catch (error) {
     if (signal.aborted) throw error;
     if (error.check === 'browser' && round.decent) {
@@ -30,6 +31,21 @@ export async function loadProof(box, id, round, signal) {
     const again = error.again ?? (() => loadProof(box, id, round, signal));
     fill(box, errorNotice(withAdvice(error), again));
   }
+}
+
+function continueButton(report, signal) {
+  const problem = h('div', {});
+  const onclick = async ({ currentTarget: button }) => {
+    button.disabled = true;
+    try {
+      const { copyToChat } = await loadParts(() => import('./chat/from_round.js'), signal);
+      location.hash = `#/chat/${await copyToChat(report)}`;
+    } catch (error) {
+      button.disabled = false;
+      fill(problem, errorNotice(error, error.again ?? null));
+    }
+  };
+  return [h('p', {}, h('button', { type: 'button', onclick }, 'Continue in the chat')), problem];
 }
 
 // If the node has deleted the first round, the page warns that the quotation is not checked.

@@ -24,6 +24,7 @@ const author = (model, name) => literal(model ? `${model} (${name})` : name);
 function replyOf(turn) {
   const { answer, chosen } = turn;
   if (chosen) return ['## Your choice', closed(chosen.text), `*${author(chosen.model, chosen.member)}*`];
+  if (turn.copied) return ['## Earlier answer', closed(turn.copied), `*copied from round ${turn.rounds[0]}*`];
   if (!answer) return ['## No answer', turn.error && literal(turn.error.message)];
   const { model, winner, confidence, assurance } = answer.facts;
   const facts = [author(model, winner), confidence?.level && levelInWords(confidence), `round ${answer.round}`];

@@ -5,15 +5,11 @@ import { ask, cancel, changeTurn } from './asking.js';
 import { Composer, hasKeyboard, keepDraft } from './composer.js';
 import { ConversationList } from './list.js';
 import { continued, hasReply, isAwaited, omittedAfter } from './request.js';
-import { MAX_TITLE_LENGTH, change, isUnsaved, newId, onChange, read, requestPersistence } from './store.js';
+import { change, isUnsaved, newId, onChange, read, requestPersistence, titleOf } from './store.js';
 import { TurnView } from './turn.js';
 import { switched, withVersion } from './versions.js';
 
 const MAX_ANNOUNCED_LENGTH = 300;
-
-const titleOf = ({ text, files }) =>
-  [...(text.trim() || files[0].name).slice(0, 2 * MAX_TITLE_LENGTH).replaceAll(/\s+/g, ' ')]
-    .slice(0, MAX_TITLE_LENGTH).join('');
 
 const newTurn = ({ text, files, model, members, options }) =>
   ({ key: newId(), text, files, model, members, options, state: 'running', asked: Date.now(), rounds: [] });

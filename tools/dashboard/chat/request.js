@@ -3,7 +3,8 @@
 //   key       identifies the request, so that the node recognises a repetition
 //   text, files, model, options    the user's input; a file is {name, text} or {name, type, data}
 //   members   the choice of picker.js; null or missing for the whole council
-//   state     running, stopped, failed or answered
+//   state     running, stopped, failed, answered or copied
+//   copied    the reply of a turn that from_round.js has copied
 //   cancelled whether a stopped turn's round was cancelled
 //   asked     the time of the question
 //   sender    the process of the node and the API key that have received the request
@@ -48,9 +49,10 @@ function questionOf(turn, omitted = 0) {
   };
 }
 
-export const answerText = ({ answer, chosen }) => chosen?.text ?? (answer ? withCalls(answer.text, answer.calls) : '');
+export const answerText = ({ answer, chosen, copied }) =>
+  chosen?.text ?? copied ?? (answer ? withCalls(answer.text, answer.calls) : '');
 
-export const hasReply = ({ answer, chosen }) => Boolean(answer ?? chosen);
+export const hasReply = ({ answer, chosen, copied }) => Boolean(answer ?? chosen ?? copied);
 
 /** Whether the next question must wait for this turn. `turn` can be undefined. */
 export const isAwaited = (turn) => turn?.state === 'running' && !turn.chosen;

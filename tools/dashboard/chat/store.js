@@ -5,6 +5,10 @@
 
 export const MAX_TITLE_LENGTH = 80;
 
+export const titleOf = ({ text, files }) =>
+  [...(text.trim() || files[0].name).slice(0, 2 * MAX_TITLE_LENGTH).replaceAll(/\s+/g, ' ')]
+    .slice(0, MAX_TITLE_LENGTH).join('');
+
 const NAME = 'decentd.chat';
 const STORES = ['conversations', 'titles'];  // the list needs no pictures
 

@@ -94,7 +94,7 @@ export class TurnView {
 
   buttons({ state, rounds, cancelled }) {
     if (state === 'running') return button('Show all drafts', () => this.on.choose(null));
-    if (state === 'answered') return iconButton('again', 'Ask again', this.on.retry);
+    if (state === 'answered' || state === 'copied') return iconButton('again', 'Ask again', this.on.retry);
     return [
       state === 'stopped' && !cancelled && button('Keep waiting', this.on.resume),
       button(state === 'stopped' ? 'Ask again' : 'Try again', this.on.retry),
@@ -107,6 +107,12 @@ export class TurnView {
     const turn = turns.at(-1);
     if (isAwaited(turn)) return progress(turn, this.on.choose, signal);
     if (turn.state === 'answered') return this.answer(turns, signal);
+    if (turn.state === 'copied') {
+      const content = markdown(turn.copied);
+      this.ready = content.ready;
+      return [h('div', { class: 'said' }, content), h('div', { class: 'under' },
+        h('p', { class: 'hint' }, 'A copy, without its confidence and proof. ', roundLink(turn.rounds)), this.actions)];
+    }
     return [
       turn.chosen && this.choice(turn).element,
       turn.error && errorNotice(turn.error, null),

@@ -1,0 +1,50 @@
+// Copies the conversation of a round's proof into this browser's chat, with its choice of members.
+
+import { withCalls } from '../format.js';
+import { answerBy } from '../report.js';
+import { change, newId, titleOf } from './store.js';
+
+function replyOf(report) {
+  const { query, aggregate, deliveredText } = report;
+  // A second pass delivers a text only if it replaces the first winner.
+  if (query.parent) return deliveredText || query.parent.winner;
+  if (!aggregate) return '';
+  return aggregate.assurance?.withheld ? '[The council has withheld a tool call. It has not run.]'
+    : withCalls(deliveredText, answerBy(report, aggregate.ranking[0])?.toolCalls);
+}
+
+const joined = (...texts) => texts.filter(Boolean).join('\n\n');
+
+function turnsOf(report) {
+  const { query: { messages, parent, members: names = [] }, roster, roundId } = report;
+  const members = names.length === 0 ? null : roster.nodes.filter(({ name }) => names.includes(name))
+    .map(({ name, modelFamily }) => ({ name, model: modelFamily || null }));
+  const turns = [], options = {};
+  // The last message of a second pass quotes the first answers.
+  const all = [...parent ? messages.slice(0, -1) : messages, { role: 'assistant', content: replyOf(report) }];
+  for (const { role, content, toolCalls, images = [] } of all) {
+    if (role === 'system') {
+      options.system = joined(options.system, content);
+      continue;
+    }
+    if (turns.length === 0 || (role !== 'assistant' && turns.at(-1).copied))
+      turns.push({ key: newId(), text: '', files: [], model: 'decent', members, options, state: 'copied', rounds: [roundId] });
+    const turn = turns.at(-1);
+    if (role === 'assistant') turn.copied = joined(turn.copied, withCalls(content, toolCalls));
+    else if (role === 'tool') turn.files.push({ name: 'Result of the tool', text: content });  // not the user's words
+    else turn.text = joined(turn.text, content);
+    // A view would store the whole proof.
+    turn.files.push(...images.map(({ mediaType, data }) => ({ name: 'Picture', type: mediaType, data: data.slice() })));
+  }
+  // A turn needs both parts to reach the models again.
+  return turns.map((turn) => ({
+    ...turn, text: turn.text.trim() || turn.files.length > 0 ? turn.text : '[No question.]', copied: turn.copied || '[No answer.]',
+  }));
+}
+
+/** Resolves to the id of the new conversation. */
+export async function copyToChat(report) {
+  const id = newId(), turns = turnsOf(report);
+  await change(id, () => ({ id, title: titleOf(turns[0]), updated: Date.now(), turns }));
+  return id;
+}
