@@ -248,8 +248,12 @@ class Up(unittest.TestCase):
         home.run("down")
         home.servers[0].hold(0, ANSWER)
         began = time.monotonic()
-        self.assertIn(f"warning: {THREE[0]}", home.run("up").stderr)
+        self.assertNotIn("warning", home.run("up").stderr)
         self.assertLess(time.monotonic() - began, 50)  # a new model has 60 s
+        home.run("down")
+        home.servers[0].release()
+        home.servers[0].fail(0, ANSWER, status=404)
+        self.assertIn(f"warning: {THREE[0]}", home.run("up").stderr)
 
     def test_an_edited_roster_applies_and_earlier_proofs_verify(self):
         home = self.home

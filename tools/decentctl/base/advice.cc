@@ -53,6 +53,7 @@ std::string FolderFor(const CLI::App& command) {
 }  // namespace
 
 void SetRunningCommand(const CLI::App* command) { running_command = command; }
+const CLI::App* RunningCommand() { return running_command; }
 
 std::string NamedFolder() {
   if (const auto folder = TypedValues("--dir"); !folder.empty()) return folder.back();

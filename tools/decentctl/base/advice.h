@@ -13,6 +13,7 @@ namespace decentd {
 
 // The command whose flags the advice repeats, or null. Set it before any thread starts.
 void SetRunningCommand(const CLI::App* command);
+const CLI::App* RunningCommand();
 
 // The folder that --dir or --config selects, or an empty text.
 std::string NamedFolder();

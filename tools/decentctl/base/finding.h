@@ -13,6 +13,7 @@ struct Finding {
   std::string subject;  // "disk", "link to bob", ...
   std::string detail;
   std::string advice;   // the next step; can be empty
+  bool timed_out = false;  // a model has neither replied nor failed within the test's limit
 };
 using Findings = std::vector<Finding>;
 

@@ -46,7 +46,7 @@ bool MakeDefaultClient(const Site& site) {
   const Environment environment = ProcessEnvironment();
   const fs::path link = LocalClientLink(environment);
   std::error_code error;
-  if (!link.empty() && MakeFolders(link.parent_path()).ok()) {
+  if (!link.empty() && !environment(kKeepDefaultVariable) && MakeFolders(link.parent_path()).ok()) {
     const std::string next = Concat(link.string(), ".", getpid());
     fs::create_symlink(site.ClientFile(), next, error);
     if (!error) fs::rename(next, link, error);

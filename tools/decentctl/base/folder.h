@@ -13,6 +13,8 @@ namespace decentd::up {
 void RestoreHomeVariable();
 // The absolute path for --dir. An empty one selects the default.
 absl::StatusOr<fs::path> CouncilFolder(fs::path folder);
+// Set for a start that the user has not typed. Later questions must not go to another council.
+inline constexpr const char* kKeepDefaultVariable = "DECENTD_KEEP_DEFAULT_COUNCIL";
 // Returns whether commands without --config now use this client. A client.yaml of the user has
 // priority.
 bool MakeDefaultClient(const Site& site);

@@ -135,7 +135,8 @@ class Examination {
     findings_.push_back({State::kFailure, subject,
                          PrintableLine(abstain.detail) + OfferedModels(backend, abstain),
                          absl::StrCat("check ", setting, " in node.yaml and the model's server; ",
-                                      "docs/use/MODELS.md describes the settings")});
+                                      "docs/use/MODELS.md describes the settings"),
+                         abstain.reason == AbstainReason::kModelTimedOut});
     return false;
   }
 

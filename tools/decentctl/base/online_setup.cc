@@ -12,6 +12,7 @@
 #include "tools/cluster/background_process.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
+#include "tools/decentctl/base/start_offer.h"
 
 namespace decentd {
 namespace {
@@ -56,8 +57,8 @@ absl::Status LoadRosters(const TrustOptions& options, OnlineSetup& setup) {
   return absl::OkStatus();
 }
 
-// Two councils that never run together can have equal ports.
-absl::Status CheckSameCouncil(const OnlineSetup& setup) {
+// The council of `up` or `join` can be stopped, and another one can have its ports.
+absl::Status CheckOwnCouncil(const OnlineSetup& setup) {
   const up::fs::path home = up::CouncilFolder(setup.roster_file).value_or("").parent_path();
   const bool of_join = up::Exists(home / "node.yaml");
   const up::fs::path folder = of_join ? home : home.parent_path();
@@ -67,6 +68,12 @@ absl::Status CheckSameCouncil(const OnlineSetup& setup) {
     return absl::OkStatus();
   }
   const auto keys = AskOneOf<std::vector<PublicKey>>(setup, std::mem_fn(&CouncilClient::ListKeys));
+  if (IsUnreachable(keys.status()) && up::OfferToStart(of_join ? "join" : "up", folder) &&
+      LoadRoster(setup.roster_file).value_or(*setup.roster).cluster_id() !=
+          setup.roster->cluster_id()) {
+    return absl::FailedPreconditionError(
+        "the council has started, and your edits have changed its roster; repeat the command");
+  }
   const auto is_member = [&](const PublicKey& key) { return setup.roster->FindKey(key).has_value(); };
   if (!keys.ok() || std::ranges::any_of(keys->value, is_member)) return absl::OkStatus();
   return absl::FailedPreconditionError(
@@ -147,7 +154,7 @@ absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options) {
     setup.clients.push_back(std::make_unique<CouncilClient>(*address, http));
   }
   if (setup.roster && options.nodes.empty() && options.roster.empty()) {
-    if (absl::Status same = CheckSameCouncil(setup); !same.ok()) return same;
+    if (absl::Status same = CheckOwnCouncil(setup); !same.ok()) return same;
   }
   return setup;
 }

@@ -57,15 +57,14 @@ absl::Status TestModels(const std::vector<NodeConfig>& nodes, const Roster& rost
                         const Context& context, ModelTest test) {
   const bool restart = test == ModelTest::kRestart;
   std::vector<std::string> labels;
-  std::vector<std::chrono::seconds> restart_limits;
   std::vector<std::future<doctor::Findings>> tests;
   for (auto node = nodes.begin(); node != nodes.end(); ++node) {
     const auto is_equal = [&](const NodeConfig& other) { return HaveEqualModels(*node, other); };
     const bool has_agent = !AgentsOf(*node).empty();
     if (ServersOf(*node).empty() && !has_agent) continue;
     if (std::any_of(nodes.begin(), node, is_equal)) continue;
-    restart_limits.push_back(has_agent ? kAgentReplyAtRestart : kReplyAtRestart);
-    const std::chrono::milliseconds limit = restart ? restart_limits.back() : doctor::kFirstReply;
+    const auto at_restart = has_agent ? kAgentReplyAtRestart : kReplyAtRestart;
+    const std::chrono::milliseconds limit = restart ? at_restart : doctor::kFirstReply;
     labels.push_back(PrintableLine(ModelLabel(*node)));
     tests.push_back(std::async(std::launch::async, [node, &roster, limit] {
       return doctor::TryModels(*node, roster, limit);
@@ -86,9 +85,8 @@ absl::Status TestModels(const std::vector<NodeConfig>& nodes, const Roster& rost
         problems.insert(text);
       } else if (IsRejectedKey(finding)) {
         problems.insert(text + ". To start anyway, add --no-test");
-      } else {
-        context.Warn(Concat(text, ". This test waits only ", restart_limits[i].count(),
-                            " s, and the node starts anyway"));
+      } else if (!finding.timed_out) {  // healthy models think or load for longer than this test
+        context.Warn(text + ". The node starts anyway");
       }
       break;
     }

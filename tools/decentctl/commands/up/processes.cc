@@ -53,20 +53,6 @@ fs::path ModelFolder() {
   return fs::absolute(cache / "small-model");
 }
 
-std::set<std::string> VariablesOf(const NodeConfig& config) {
-  std::set<std::string> names = {config.http.api_keys_env};
-  for (const OpenAiBackend* server : ServersOf(config)) {
-    names.insert(server->api_key_env);
-    for (const ModelHeader& header : server->headers) names.insert(header.variable);
-    if (const Provider* provider = ProviderNamed(server->provider)) names.insert(provider->url_env);
-  }
-  for (const ExecBackend* agent : AgentsOf(config)) {
-    const auto& login = llm::DialectOf(*PlanAgentNamed(agent->agent)).login_variables;
-    names.insert(login.begin(), login.end());
-  }
-  return names;
-}
-
 // Empty if the server has no key, or the operator has named a file.
 std::string KeyOfVariable(const OpenAiBackend& server) {
   if (server.api_key_env.empty()) return "";
@@ -208,6 +194,20 @@ BackgroundProcess ProcessNamed(const fs::path& folder, const std::string& name) 
 }
 
 }  // namespace
+
+std::set<std::string> VariablesOf(const NodeConfig& config) {
+  std::set<std::string> names = {config.http.api_keys_env};
+  for (const OpenAiBackend* server : ServersOf(config)) {
+    names.insert(server->api_key_env);
+    for (const ModelHeader& header : server->headers) names.insert(header.variable);
+    if (const Provider* provider = ProviderNamed(server->provider)) names.insert(provider->url_env);
+  }
+  for (const ExecBackend* agent : AgentsOf(config)) {
+    const auto& login = llm::DialectOf(*PlanAgentNamed(agent->agent)).login_variables;
+    names.insert(login.begin(), login.end());
+  }
+  return names;
+}
 
 std::set<size_t> LocalModelsOf(const Plan& plan, const Site& site) {
   std::set<size_t> models;

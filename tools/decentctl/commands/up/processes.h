@@ -13,6 +13,8 @@
 
 namespace decentd::up {
 
+// The names of the variables with the node's keys, logins and addresses.
+std::set<std::string> VariablesOf(const NodeConfig& config);
 // The positions in kLocalModels that the nodes use.
 std::set<size_t> LocalModelsOf(const Plan& plan, const Site& site);
 // The list of models if the user gives none.

@@ -14,6 +14,7 @@
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/commands/up/autostart.h"
 #include "tools/decentctl/commands/up/key_servers.h"
 #include "tools/decentctl/commands/up/model_check.h"
 #include "tools/decentctl/commands/up/processes.h"
@@ -27,7 +28,7 @@ struct UpArguments {
   std::vector<std::string> models;
   std::string directory, bin;
   int port_base = 0;  // 0: the stored one
-  bool no_test = false, reuse_keys = false, upgrade = false, json = false;
+  bool no_test = false, reuse_keys = false, upgrade = false, autostart = false, json = false;
 };
 
 class Starter {
@@ -36,6 +37,7 @@ class Starter {
       : arguments_(arguments),
         context_(context),
         processes_{folder},
+        autostart_(folder),
         site_{folder / "nodes", folder / "nodes", folder / "nodes/client"} {
     site_.offers_plans = true;
   }
@@ -80,6 +82,10 @@ class Starter {
     }
     for (const std::string& warning : RuleWarnings(plan->roster)) context_.Warn(warning);
     for (const std::string& warning : NodesWithoutVote(*plan)) context_.Warn(warning);
+    if (!arguments_.autostart) return ExitCode::kOk;
+    status = autostart_.Install(*plan, arguments_.bin);
+    if (!status.ok()) return context_.Fail(ExitCode::kError, status);
+    context_.err << "\n" << autostart_.Describe();
     return ExitCode::kOk;
   }
 
@@ -124,6 +130,18 @@ class Starter {
                          Down()));
   }
 
+  absl::Status CheckAutostart(const Plan& plan) const {
+    if (arguments_.autostart) {
+      const absl::Status manager = Autostart::CheckManager();
+      return manager.ok() ? Autostart::CheckVariables(plan, context_) : manager;
+    }
+    if (autostart_.installed() && !plan.files.empty()) {
+      const absl::Status keys = Autostart::CheckVariables(plan, context_);
+      if (!keys.ok()) context_.Warn(MessageOf(keys));
+    }
+    return absl::OkStatus();
+  }
+
   // Does not change the council. The checks that cost no money come first.
   absl::Status Check(const Plan& plan) const {
     absl::Status status = CheckReceivers(plan);
@@ -143,6 +161,7 @@ class Starter {
       (node.new_model || node.new_key || other_keys ? changed : unchanged).push_back(node.config);
     }
     if (status.ok()) status = CheckModelKeys(starting);
+    if (status.ok()) status = CheckAutostart(plan);
     if (status.ok()) status = processes_.CheckPorts(plan, site_);
     if (status.ok()) status = TestModels(changed, plan.roster, context_);
     if (status.ok()) status = TestModels(unchanged, plan.roster, context_, ModelTest::kRestart);
@@ -197,6 +216,7 @@ class Starter {
   const UpArguments& arguments_;
   const Context& context_;
   const Processes processes_;
+  const Autostart autostart_;
   Site site_;
   std::unique_ptr<LockedFolder> lock_;
 };
@@ -248,6 +268,7 @@ ExitCode RunDown(const UpArguments& arguments, const Context& context) {
   }
   context.out << (ran ? "Stopped the council" : "No node was running") << ". All files remain in "
               << ShellWord(*folder) << ".\n";
+  if (const Autostart service(*folder); service.installed()) context.err << service.Describe();
   return ExitCode::kOk;
 }
 
@@ -296,6 +317,8 @@ void AddUpCommands(CLI::App& app, Context& context) {
                    "from N+301 (default: the previous value, or 7100)")
       ->type_name("N")
       ->check(CLI::Range(1024, 65000));
+  start->add_flag("--autostart", arguments->autostart,
+                  "Also start the council after a reboot, as your user's service of systemd");
   start->add_flag("--no-test", arguments->no_test, "Do not send test requests to the models");
   start->add_flag("--reuse-keys", arguments->reuse_keys,
                   "Send DECENTD_API_KEY or DECENTD_API_KEY_N to another server than before");

@@ -1,0 +1,49 @@
+#include "tools/decentctl/base/start_offer.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <iostream>
+#include <utility>
+
+#include "node/process/own_program.h"
+#include "tools/cluster/background_process.h"
+#include "tools/decentctl/base/advice.h"
+#include "tools/decentctl/base/context.h"
+#include "tools/decentctl/base/folder.h"
+
+namespace decentd::up {
+namespace {
+
+// Agents start `hook` and `mcp` on their own terminal, and `key` needs no node.
+bool PersonAwaitsNodes() {
+  for (const CLI::App* one = RunningCommand(); one != nullptr; one = one->get_parent()) {
+    const std::string& name = one->get_name();
+    const CLI::Option* json = one->get_option_no_throw("--json");
+    if (name == "hook" || name == "mcp" || name == "key" || (json != nullptr && json->count() > 0))
+      return false;
+  }
+  // False for a pipe or a file, and for a background job, which the question would suspend.
+  return tcgetpgrp(STDOUT_FILENO) == getpgrp();
+}
+
+}  // namespace
+
+bool OfferToStart(const char* verb, const fs::path& folder) {
+  static bool offered = false;
+  struct stat owner {};
+  const absl::StatusOr<fs::path> program = OwnProgram();
+  // Under sudo, the nodes would leave files that their user cannot open.
+  if (!PersonAwaitsNodes() || !program.ok() || stat(folder.c_str(), &owner) != 0 ||
+      owner.st_uid != geteuid() || std::exchange(offered, true)) {
+    return false;
+  }
+  const Context context{std::cout, std::cerr, std::cin};
+  const std::string question = Concat("Your ", std::string_view(verb) == "up" ? "council" : "node",
+                                      " is stopped. Run ", CommandFor(verb, folder), "?");
+  if (!context.Confirms(question).value_or(false)) return false;
+  setenv(kKeepDefaultVariable, "1", /*replace=*/1);
+  return RunToEnd({*program, verb, "--dir", folder}).ok();
+}
+
+}  // namespace decentd::up
