@@ -62,6 +62,8 @@ class Retrying(FailingMembers):
         self.assertNotIn(KEY, drawn + piped.stderr + alice.log_text() + carol.log_text())
 
         self.models.recover()
+        # If carol's retry comes first, dave abstains. Only a later success clears his error.
+        self.cluster.ask("And now?", options=["--wait-for-all"])
         wait_until(lambda: self.member(dave.index)["answer_error"] is None, "dave has recovered")
 
     def test_an_unknown_error_gets_three_requests(self):

@@ -57,6 +57,8 @@ class Pause(unittest.TestCase):
                 models.hold(node.index, ANSWER)
             asking = cluster.ask_in_background("What is 17 + 25?", node=alice)
             round_id = asking.round_id()
+            # Only a round in which a quorum has voted keeps its client during an outage.
+            wait_until(lambda: (cluster.round(round_id, alice) or {}).get("answers"), "an answer")
             for node in (carol, dave):
                 models.wait_for_held(node.index, ANSWER)
                 node.pause()
