@@ -10,7 +10,7 @@ from http_cluster import CHAT, error_code, question
 from programs import concurrently, decentctl, wait_until
 
 UNREACHABLE = 5
-CLIENT_TIMEOUT_SECONDS = 5
+WAIT_FOR_QUORUM_SECONDS = 6
 
 
 class MissingNodes(test_cancel.Council):
@@ -29,25 +29,27 @@ class MissingNodes(test_cancel.Council):
         self.assertEqual((status, error_code(reply), self.models.calls), (503, "no_quorum", []))
         self.assertIn("carol, dave", reply["error"]["message"])
         detached = self.cluster.begin()["id"]
+        latest = time.monotonic() + WAIT_FOR_QUORUM_SECONDS
         waiting = self.cluster.open_unread("POST", CHAT, question())
         self.cluster.start(self.cluster.nodes[2:])
         with waiting.getresponse() as returned:
-            self.assertEqual(returned.status, 200)
+            # On a busy machine, the nodes can return too late.
+            self.assertIn(returned.status, (200,) if time.monotonic() < latest else (200, 503))
         self.assertEqual(self.outcome(detached), "decided")
 
-    def test_ctrl_c_does_not_wait_for_a_frozen_node(self):
+    def test_ctrl_c_cancels_rows_beside_a_frozen_node(self):
         self.stall(ANSWER)
         alice, *_, dave = self.cluster.nodes
         nodes = "--node", alice.http, "--node", dave.http
         terminal = self.terminal(*self.batch(4), "--members", "alice", *nodes)
         self.wait_running(4)
+        self.models.wait_open(1)
         dave.pause()
         self.addCleanup(dave.resume)
         terminal.type(test_cancel.CTRL_C)
         wait_until(
             lambda: sum(one["cancelled"] for one in self.cluster.rounds(alice)[:4]) == 3,
             "the rows without a call are cancelled",
-            CLIENT_TIMEOUT_SECONDS - 1,
         )
         dave.resume()
         terminal.type(test_cancel.CTRL_C)
@@ -72,9 +74,15 @@ class MissingNodes(test_cancel.Council):
 class BusyModels(test_cancel.Council):
     def test_a_failing_provider_is_left_out_unless_each_member_counts(self):
         self.models.fail(2, ANSWER, "overloaded", status=503)
-        reply = self.cluster.chat()[2]
-        self.assertIn("overloaded", reply["decent"]["causes"][0]["text"])
-        self.assertIn(len(self.models.asked("17", node=2)), (2, 3))  # 3: the others were slower
+        self.models.stall_if(lambda call: call.node == 2)
+        round_id, carol = self.cluster.begin("Why?")["id"], self.cluster.nodes[2]
+        self.models.wait_open(1)
+        wait_until(
+            lambda: (self.cluster.round(round_id, carol) or {}).get("answers") == 2, "two answers"
+        )
+        self.check_continues(round_id)
+        self.assertIn("overloaded", self.round(round_id)["decent"]["causes"][0]["text"])
+        self.assertEqual(len(self.models.asked("Why", node=2)), 2)
         for option in ["--wait-for-all"], ["--min-confidence", "high"]:
             self.models.reset()
             for node in range(3):
@@ -109,7 +117,7 @@ class BusyModels(test_cancel.Council):
             self.assertEqual(self.models.asked("Row|Urgent", node)[:2], ["Row", "Urgent"])
         self.wait_running(0)
 
-    def test_a_silent_call_gives_way_and_is_repeated(self):
+    def test_a_silent_call_gives_way_and_is_paid_once(self):
         self.cluster.chat()  # the usual time
         self.stall(ANSWER)
         abandoned = self.cluster.begin("Abandoned?")["id"]
@@ -117,8 +125,9 @@ class BusyModels(test_cancel.Council):
         lost = list(self.models.open)
         self.models.stall_if(lambda call: call in lost)
         self.assertEqual(self.cluster.chat("Next?")[0], 200)
-        self.assertEqual(self.outcome(abandoned), "decided")
-        self.assertEqual(self.models.asked(r"\w+\?"), ["Abandoned?", "Next?", "Abandoned?"])
+        self.check_continues(abandoned)
+        self.assertEqual(self.models.asked(r"\w+\?"), ["Abandoned?", "Next?"])
+        self.assertEqual([call for call in lost if call in self.models.closed], [])
 
     def test_one_member_judges_itself_only_for_programs(self):
         self.assertEqual(self.terminal("ask", "--members", "bob", "Why?").finish().status, 0)

@@ -4,7 +4,6 @@
 #include <string>
 
 #include "node/llm/backends/call_queue.h"
-#include "node/llm/backends/http/silence.h"
 
 namespace decentd::llm {
 namespace {
@@ -28,19 +27,49 @@ TEST(Overtaking, QuestionsGoBeforeOlderRowsAndStarveNone) {
   EXPECT_EQ(order, "QQQQrQQQQrQr");
 }
 
-TEST(Overtaking, ASlowModelAndAnInterruptedCallGetMoreTime) {
-  using std::chrono::seconds;
-  Silence silence;
-  Silence::Call call;
-  const auto limit = [&] { return silence.End(call) - call.heard; };
-  EXPECT_EQ(limit(), seconds(60));
-  silence.OnReply({.heard = Clock::time_point(seconds(1))});
-  EXPECT_EQ(limit(), seconds(30));
-  silence.OnInterruption(call);
-  EXPECT_EQ(limit(), seconds(120));
-  call = {};
-  silence.OnReply({.heard = Clock::time_point(seconds(100))});
-  EXPECT_EQ(limit(), seconds(500));
+class SilentCalls : public testing::Test {
+ protected:
+  using Call = CallQueue<int>::Call;
+
+  // Returns the call that starts, or null.
+  Call* Ask(bool background = false) {
+    ModelCall call;
+    call.round = {Sha256(std::to_string(++last_))};
+    call.deadline = Clock::time_point::max();
+    call.background = background;
+    queue_.Submit(last_, call, [](const CallResult&) {});
+    queue_.Turn();
+    return queue_.StartNext();
+  }
+  static Call& Silent(Call* call, int seconds) {
+    call->heard = call->sent = Clock::now() - std::chrono::seconds(seconds);
+    return *call;
+  }
+  Clock::time_point NextTurn() const { return queue_.NextTurn(Clock::time_point::max()); }
+
+  CallQueue<int> queue_{{.running = 1, .waiting = 20}, [] {}};
+  CallId last_ = 0;
+};
+
+TEST_F(SilentCalls, GiveWayOnlyToAQuestionAndKeepRunning) {
+  Silent(Ask(), 61);
+  EXPECT_EQ(Ask(/*background=*/true), nullptr);
+  Call* second = Ask();
+  ASSERT_NE(second, nullptr);
+  EXPECT_FALSE(second->call.background);
+  EXPECT_EQ(queue_.running().size(), 2u);
+  EXPECT_EQ(Ask(), nullptr);
+  EXPECT_EQ(NextTurn(), Clock::time_point::max());
+  Silent(second, 0);
+  EXPECT_EQ(NextTurn(), second->sent + std::chrono::seconds(120));
+}
+
+TEST_F(SilentCalls, OfASlowModelKeepTheirPlaceForLonger) {
+  queue_.End(Silent(Ask(), 100), Completion());
+  const Call& call = Silent(Ask(), 0);
+  EXPECT_EQ(Ask(), nullptr);
+  EXPECT_GE(NextTurn(), call.sent + std::chrono::seconds(500));
+  EXPECT_LT(NextTurn(), Clock::time_point::max());
 }
 
 }  // namespace

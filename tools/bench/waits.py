@@ -59,10 +59,10 @@ class Scene(contextlib.ExitStack):
         status = self.on_terminal(*words).finish().status
         return time.monotonic() - start if status == expect else math.inf
 
-    def batch(self) -> Any:
+    def batch(self, *options: str) -> Any:
         (self.cluster.directory / "in.csv").write_text("a\n" + "\n".join(map(str, range(20))))
         words = "batch", "in.csv", "--out", "out.csv", "--prompt", "Row{a}?", "--concurrency", "6"
-        running = self.on_terminal(*words)
+        running = self.on_terminal(*words, *options)
         self.models.wait_open(self.size)
         time.sleep(CALL / 2)
         return running
@@ -94,6 +94,22 @@ def ctrl_c_in_batch(scene: Scene) -> float:
     begun = rows()
     time.sleep(MAX_WAIT)
     return len(rows() - begun)
+
+
+def frozen_node(scene: Scene) -> float:
+    """Ctrl-C in batch beside a frozen node: seconds until a row is cancelled"""
+    first, *_, last = scene.cluster.nodes
+    scene.models.stall_if(lambda _: True)
+    running = scene.batch("--node", first.http, "--node", last.http)
+    last.pause()
+    scene.callback(last.resume)
+    start = time.monotonic()
+    running.type("\x03")
+    while (waited := time.monotonic() - start) < MAX_WAIT:
+        if any(one.get("cancelled") for one in scene.cluster.rounds(first)):
+            return waited
+        time.sleep(0.1)
+    return math.inf
 
 
 def offline(scene: Scene) -> float:
@@ -163,6 +179,7 @@ Case = Callable[[Scene], float]
 CASES: list[tuple[Case, int, float]] = [  # with the number of nodes, and the aim
     (ctrl_c, 3, 1),
     (ctrl_c_in_batch, 3, 0),
+    (frozen_node, 4, 4),
     (offline, 4, 3 * CALL),
     (no_quorum, 4, 10),
     (wrong_key, 4, 10),

@@ -6,9 +6,14 @@
 // one after another instead of each getting only a part of its answers.
 //
 // Other calls overtake the rows of tables, because a person can be waiting for them.
+//
+// A server that has recovered often never replies to its earlier requests, so a silent call gives
+// its place to a waiting question. The call keeps running: a model that thinks is silent too, and a
+// repeated request would be paid twice.
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <list>
@@ -51,6 +56,10 @@ class CallQueue {
     bool started = false;
     std::optional<Usage> spent{};  // if set, the usage of the result, however the call ends
     bool limits_retries = false;   // see Backend::LimitRetries
+    // The backend sets both while a request is open. Without `heard`, a call keeps its place.
+    Clock::time_point sent{};
+    std::optional<Clock::time_point> heard{};
+    bool gave_way = false;
   };
   using Calls = std::list<Call>;  // a call stays at its address until it ends
 
@@ -141,8 +150,9 @@ class CallQueue {
 
   // Moves the next call to running(). Returns null if no call can start.
   Call* StartNext() {
-    if (running_.size() >= limits_.running) return nullptr;
     const auto now = Clock::now();
+    for (Call& call : running_) call.gave_way |= GivesWayAt(call) <= now;
+    if (IsFull()) return nullptr;
     const auto first = [&](bool background) {
       return std::ranges::find_if(waiting_, [&](const Call& call) {
         return call.not_before <= now && call.call.background == background;
@@ -166,19 +176,8 @@ class CallQueue {
   // Moves a call back to the queue until `not_before`. REQUIRES: one of running().
   void PutBack(Call& call, Clock::time_point not_before) {
     call.not_before = not_before;
+    call.gave_way = false;
     Queue(running_, Position(call));
-  }
-  // Whether another round's call, which is no row of a table, waits for its first turn.
-  bool Blocks(const Call& call) const {
-    return running_.size() >= limits_.running && std::ranges::any_of(waiting_, [&](const Call& one) {
-             return !one.started && !one.call.background && one.call.round != call.call.round;
-           });
-  }
-  // Moves a call behind those that it blocks. REQUIRES: one of running().
-  void GiveWay(Call& call) {
-    call.call.background = true;
-    overtakes_ = 0;
-    PutBack(call, Clock::time_point::min());
   }
   Calls& running() { return running_; }
   const Calls& running() const { return running_; }
@@ -188,6 +187,10 @@ class CallQueue {
     const auto found = Position(call);
     const CallDone done = std::move(found->done);
     if (call.spent) std::visit([&](auto& ended) { ended.usage = *call.spent; }, result);
+    // The usual time follows a slow reply immediately, and fast ones gradually.
+    if (call.heard && std::holds_alternative<Completion>(result)) {
+      usual_ = std::max(Clock::now() - call.sent, usual_.value_or(Clock::duration()) * 9 / 10);
+    }
     running_.erase(found);
     done(std::move(result));
   }
@@ -220,7 +223,10 @@ class CallQueue {
     for (const Calls* calls : {&waiting_, &running_}) {
       for (const Call& call : *calls) no_later = std::min(no_later, call.call.deadline);
     }
-    if (running_.size() < limits_.running) {
+    for (const Call& call : running_) {
+      no_later = std::min(no_later, std::max(GivesWayAt(call), first_start));
+    }
+    if (!IsFull()) {
       for (const Call& call : waiting_) {
         no_later = std::min(no_later, std::max(call.not_before, first_start));
       }
@@ -230,6 +236,27 @@ class CallQueue {
 
  private:
   static constexpr int kMaxOvertakes = 4;  // then one row goes, so that a table cannot starve
+  static constexpr Clock::duration kMinSilence = std::chrono::seconds(30);
+  static constexpr Clock::duration kFirstSilence = std::chrono::seconds(60);  // the model loads
+  static constexpr int kTimesUsual = 5;
+
+  bool IsFull() const {
+    return std::cmp_greater_equal(std::ranges::count(running_, false, &Call::gave_way),
+                                  limits_.running);
+  }
+
+  Clock::time_point GivesWayAt(const Call& call) const {
+    const auto is_question = [&](const Call& one) {
+      return !one.started && !one.call.background && one.call.round != call.call.round;
+    };
+    if (!call.heard || call.gave_way || std::ranges::none_of(waiting_, is_question) || !IsFull()) {
+      return Clock::time_point::max();
+    }
+    // The limit grows with the open requests, because the server can be silent from overload.
+    const auto load = static_cast<int>(running_.size() / limits_.running);
+    return *call.heard +
+           load * (usual_ ? std::max(kMinSilence, kTimesUsual * *usual_) : kFirstSilence);
+  }
 
   void Dequeue(const Call& call) {
     std::lock_guard lock(mutex_);
@@ -271,6 +298,7 @@ class CallQueue {
   // Only for the backend's thread.
   Calls waiting_, running_;
   int overtakes_ = 0;  // of the first waiting row
+  std::optional<Clock::duration> usual_;
 };
 
 }  // namespace decentd::llm

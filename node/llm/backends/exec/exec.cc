@@ -61,6 +61,7 @@ class ProgramRunner final : public Backend {
     calls_.Submit(id, std::move(call), std::move(done));
   }
   void Cancel(CallId id) override { calls_.Cancel(id); }
+  void LimitRetries(CallId id) override { calls_.LimitRetries(id); }
   bool IsQueued(CallId id) override { return calls_.IsQueued(id); }
 
  private:
@@ -87,6 +88,11 @@ class ProgramRunner final : public Backend {
     sigaddset(&pipe_signal, SIGPIPE);
     pthread_sigmask(SIG_BLOCK, &pipe_signal, nullptr);  // writes return EPIPE instead
     while (calls_.Turn()) {
+      calls_.EndIf(
+          [](const Queue::Call& call) {
+            return call.limits_retries && call.work.program == nullptr && call.work.pauses > 1;
+          },
+          [](const Queue::Call& call) { return *call.at_deadline; });
       StartCalls();
       if (!AdvanceCalls()) Wait();
     }
@@ -113,6 +119,8 @@ class ProgramRunner final : public Backend {
       if (child.ok()) {
         call->work.program = *std::move(child);
         call->work.ends_by = Clock::now() + std::chrono::milliseconds(options_.timeout_ms);
+        // A second copy of another program could exhaust this machine's memory.
+        if (agent != nullptr) call->heard = call->sent = Clock::now();
       } else {
         calls_.End(*call,
                    Failure(AbstainReason::kModelFailed, std::string(child.status().message())));

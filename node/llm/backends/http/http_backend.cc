@@ -19,7 +19,6 @@
 #include "node/llm/backends/http/api_key.h"
 #include "node/llm/backends/http/attempts.h"
 #include "node/llm/backends/http/http_post.h"
-#include "node/llm/backends/http/silence.h"
 #include "node/llm/backends/http/streamed_draft.h"
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/output/without_keys.h"
@@ -130,7 +129,6 @@ class HttpBackend final : public Backend {
     WireRoute route;                       // of the last request
     const WireFormat* format = nullptr;    // of the last request
     Retries::Call retries;
-    Silence::Call silence;
     int redirects = 0;
     bool decompress = true;
   };
@@ -154,7 +152,6 @@ class HttpBackend final : public Backend {
   void Run() {
     while (calls_.Turn()) {
       EndUnneededRetries();
-      InterruptSilentCall();
       StartRequests();
       int running = 0;
       curl_multi_perform(multi_.get(), &running);
@@ -187,16 +184,6 @@ class HttpBackend final : public Backend {
                  (call.work.retries.setbacks > 1 || long_pause);
         },
         [&](const Queue::Call& call) { return call.at_deadline.value_or(pause_reason_); });
-  }
-
-  void InterruptSilentCall() {
-    for (Queue::Call& call : calls_.running()) {
-      Work& work = call.work;
-      if (!work.post || Clock::now() < silence_.End(work.silence) || !calls_.Blocks(call)) continue;
-      work.attempts->ReadBroken(std::exchange(work.post, nullptr)->TakeReply(), false);
-      silence_.OnInterruption(work.silence);
-      return calls_.GiveWay(call);
-    }
   }
 
   void StartRequests() {
@@ -243,9 +230,9 @@ class HttpBackend final : public Backend {
                                                    UniqueKey(account_.api_key),
                                                    models_[options.model].begins_in_thought);
     }
-    work.silence.sent = work.silence.heard = Clock::now();
-    post.on_data = [&work](std::string_view data) {
-      work.silence.heard = Clock::now();
+    call.heard = call.sent = Clock::now();
+    post.on_data = [&call, &work](std::string_view data) {
+      call.heard = Clock::now();
       if (work.draft != nullptr) work.draft->Add(data);
     };
     work.post = std::make_unique<HttpPost>(multi_.get(), post, std::move(request.body), &call);
@@ -284,7 +271,6 @@ class HttpBackend final : public Backend {
     for (const Queue::Call& call : calls_.running()) {
       if (call.work.post == nullptr) continue;
       no_later = std::min(no_later, call.work.post->next_check());
-      if (calls_.Blocks(call)) no_later = std::min(no_later, silence_.End(call.work.silence));
     }
     const auto next = calls_.NextTurn(no_later, paused_until_);
     return std::max(std::chrono::ceil<milliseconds>(next - now), milliseconds(0));
@@ -315,10 +301,7 @@ class HttpBackend final : public Backend {
     if (auto* setback = std::get_if<Setback>(&outcome)) return Repeat(call, std::move(*setback));
     auto* result = std::get_if<CallResult>(&outcome);
     if (result == nullptr) return;
-    if (std::holds_alternative<Completion>(*result)) {
-      RetriesOf(call).OnSuccess();
-      silence_.OnReply(call.work.silence);
-    }
+    if (std::holds_alternative<Completion>(*result)) RetriesOf(call).OnSuccess();
     calls_.End(call, std::move(*result));
   }
 
@@ -356,6 +339,7 @@ class HttpBackend final : public Backend {
   }
 
   void Repeat(Queue::Call& call, Setback setback) {
+    call.heard.reset();
     if (call.work.draft != nullptr) call.work.draft->Withdraw();
     const auto now = Clock::now();
     const auto next = RetriesOf(call).After(setback, call.call, call.work.retries, now, random_());
@@ -397,7 +381,6 @@ class HttpBackend final : public Backend {
   Clock::time_point named_until_ = Clock::time_point::min();  // without kMaxPause
   CallFailure pause_reason_;
   Retries answer_retries_, judge_retries_;
-  Silence silence_;
   std::mt19937_64 random_{std::random_device{}()};
   const CurlMulti multi_;
   Queue calls_;
