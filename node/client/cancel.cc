@@ -68,12 +68,6 @@ bool IsRoundCancelled(const CouncilClients& nodes, const RoundId& round) {
                              [](const auto& one) { return one.ok() && one->cancelled; });
 }
 
-bool AnyHasQuorum(const CouncilClients& nodes) {
-  return std::ranges::any_of(
-      AskResponsive<NodeStatus>(nodes, &CouncilClient::GetStatus),
-      [](const auto& one) { return one.ok() && one->reachable >= one->quorum; });
-}
-
 bool HasNoCall(const CouncilClients& nodes, const RoundId& round) {
   std::atomic<bool> queued = false;
   const auto has_call = [&](const CouncilClient& node) -> absl::StatusOr<bool> {

@@ -16,9 +16,6 @@ absl::StatusOr<RoundSummary> CancelRound(const CouncilClients& nodes, const Sign
 // Whether a node reports the round's cancellation. This needs no proof.
 bool IsRoundCancelled(const CouncilClients& nodes, const RoundId& round);
 
-// Whether a node reports a quorum, without which no round ends.
-bool AnyHasQuorum(const CouncilClients& nodes);
-
 // Whether the round has cost nothing so far, as far as these nodes know.
 bool HasNoCall(const CouncilClients& nodes, const RoundId& round);
 

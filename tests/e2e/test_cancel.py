@@ -86,9 +86,10 @@ class Council(unittest.TestCase):
         self.models.stall_if(lambda call: False)
         self.assertEqual(self.outcome(round_id), "decided")
 
-    def batch(self, rows):
-        (self.folder / "in.csv").write_text("text\n" + "".join(f"Row{i}\n" for i in range(rows)))
-        return "batch", "in.csv", "--out", "out.csv", "--prompt", "{text}?", "--concurrency", "4"
+    def batch(self, rows, command=("batch", "--out=out.csv")):
+        lines = "".join(f"Row{i},{i}\n" for i in range(rows))
+        (self.folder / "in.csv").write_text("text,right\n" + lines)
+        return *command, "in.csv", "--prompt", "{text}?", "--concurrency", "4"
 
     def wait_running(self, count):
         def running(node):
@@ -227,15 +228,51 @@ class Cancelling(Council):
         self.cluster.start(self.cluster.nodes[1:])
         self.assertEqual(self.outcome(round_id), "cancelled")
 
-    def test_a_restarted_node_says_why_the_key_cannot_cancel(self):
+    def test_only_the_key_that_asked_cancels_after_a_restart(self):
         self.stall(ANSWER)
         round_id = self.bob.call("POST", "/v1/rounds", question(), **authorized(KEY))[2]["id"]
         self.cluster.nodes[1].kill()
         self.cluster.start(self.cluster.nodes[1:2])
-        status, _, reply = self.bob.call("POST", f"/v1/rounds/{round_id}/cancel", **authorized(KEY))
-        self.assertEqual(status, 403)
-        self.assertIn("restart", reply["error"]["message"])
+        for key, status in ("chat", 403), (KEY, 202):
+            reply = self.bob.call("POST", f"/v1/rounds/{round_id}/cancel", **authorized(key))
+            self.assertEqual(reply[0], status)
+        self.assertEqual(self.outcome(round_id), "cancelled")
+
+    def decide_unseen(self, process):
+        """Freezes the client, and lets its round end."""
+        round_id = self.running()
+        process.send_signal(signal.SIGSTOP)
         self.check_continues(round_id)
+        return round_id
+
+    def test_a_decided_first_round_still_stops_its_question(self):
+        for second_runs in False, True:
+            self.stall(ANSWER)
+            asking = self.piped("ask", "Why?", "--model=decent-merge")
+            first = self.decide_unseen(asking)
+            self.stall(ANSWER)
+            if second_runs:
+                asking.send_signal(signal.SIGCONT)
+                second = self.running()
+            self.assertEqual(self.piped("rounds", "cancel", first).wait(), 0)
+            asking.send_signal(signal.SIGCONT)
+            self.assertEqual((asking.wait(PATIENCE_SECONDS), asking.stdout.read()), (FAILED, ""))
+            self.assertEqual(len(self.models.calls), 3 * second_runs)
+        self.check_cancelled(second)
+
+    def test_a_late_ctrl_c_keeps_the_decided_answer(self):
+        self.stall(ANSWER)
+        terminal = self.terminal("ask", "First?")
+        terminal.until(lambda shown: "answer" in shown.text)
+        self.decide_unseen(terminal._process)
+        terminal.type(CTRL_C)
+        status = pathlib.Path(f"/proc/{terminal._process.pid}/status")
+        wait_until(lambda: f"ShdPnd:\t{2:016}" in status.read_text(), "SIGINT is pending")
+        terminal._process.send_signal(signal.SIGCONT)
+        self.assertEqual(terminal.finish().status, -signal.SIGINT)
+        self.models.reset()
+        self.assertEqual(self.terminal("ask", "-c", "Second?").finish().status, 0)
+        self.assertEqual(self.models.asked(r"\w+\?"), ["First?", "Second?"])
 
     def test_a_cancelled_row_counts_once_in_each_later_run(self):
         self.stall(JUDGE)
@@ -266,10 +303,10 @@ class Cancelling(Council):
         decision = json.load(hook.stdout)["hookSpecificOutput"]["permissionDecision"]
         self.assertIn(decision, ("ask", "deny"))
 
-    def interrupted_batch(self):
+    def interrupted_batch(self, **how):
         """Returns the terminal and its command. One of four open rows has a call."""
         self.stall(ANSWER)
-        words = *self.batch(6), "--members", "alice"
+        words = *self.batch(6, **how), "--members", "alice"
         terminal = self.terminal(*words)
         self.wait_running(4)
         self.models.wait_open(1)
@@ -278,7 +315,24 @@ class Cancelling(Council):
         return terminal, words
 
     def test_the_first_ctrl_c_lets_only_paid_rows_finish(self):
-        terminal, words = self.interrupted_batch()
+        self.check_paid_row_finishes(*self.interrupted_batch())
+
+    def test_ctrl_c_in_evaluate(self):
+        command = "evaluate", "--answer-column=right"
+        self.check_paid_row_finishes(*self.interrupted_batch(command=command))
+
+    def test_an_interrupted_batch_names_a_lost_quorum(self):
+        terminal, _ = self.interrupted_batch()
+        round_id = self.running(calls=1)
+        for node in self.cluster.nodes[1:]:
+            node.kill()
+        shown = terminal.finish()
+        self.cluster.start(self.cluster.nodes[1:])
+        self.check_continues(round_id)
+        self.assertEqual(shown.status, -signal.SIGINT)
+        self.assertRegex(shown.raw, r"\d of \d nodes")
+
+    def check_paid_row_finishes(self, terminal, words):
         self.models.stall_if(lambda call: False)
         self.assertEqual(terminal.finish().status, -signal.SIGINT)
         self.assertEqual([call.kind for call in self.models.calls], [ANSWER, JUDGE])
@@ -310,6 +364,16 @@ class AgentsAsMembers(unittest.TestCase):
         wait_until(lambda: home.json("rounds", "ls")["rounds"][0]["outcome"], "the round ends")
         wait_until(lambda: children() == [False, False], "both agents end, and no judge starts")
 
+    def test_a_failing_agent_retries_once_if_the_others_suffice(self):
+        home = Home(self)
+        agents = install_agents(home)
+        home.up(PLANS[0], *THREE[:2], "--no-test")
+        error = json.dumps({"type": "result", "is_error": True, "result": "Overloaded"})
+        count_answers = f"/bin/grep -q overall || echo >>'{agents}/calls'"
+        (agents / "claude").write_text(f"#!/bin/sh\n{count_answers}\necho '{error}'\n")
+        self.assertIn("Overloaded", home.ask()["causes"][0]["text"])
+        self.assertEqual(len((agents / "calls").read_text()), 2)
+
 
 class OlderRoster(Council):
     how = (*Council.how, ("version", 5))
@@ -326,6 +390,18 @@ class OlderRoster(Council):
         terminal.type(CTRL_C)
         self.assertIn("continues", terminal.finish().raw)
         self.check_continues(round_id)
+
+    def test_a_repeated_request_shares_the_round_of_a_closed_connection(self):
+        self.stall(ANSWER)
+        connection = self.bob.open_unread("POST", CHAT, question(stream=True), **authorized("chat"))
+        round_id = self.running()
+        connection.close()
+        self.check_continues(round_id)
+        marked = {**authorized("chat"), "X-Stainless-Retry-Count": "1"}
+        repeated = self.bob.open_unread("POST", CHAT, question(stream=True), **marked)
+        with repeated.getresponse() as reply:
+            self.assertIn(round_id, reply.read().decode())
+        self.assertEqual(len(self.models.asked("17")), 1)
 
 
 if __name__ == "__main__":

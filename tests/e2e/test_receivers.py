@@ -163,6 +163,15 @@ class EditedNode(SharedCluster):
         wait_until(lambda: (3, ANSWER) in self.models.requests, "dave asks its model again")
         self.check_only_new_rounds_arrive(asking, [JUDGE])
 
+    def test_a_new_large_question_reaches_the_changed_models(self):
+        self.dave.kill()
+        self.move(2)
+        self.models.release()
+        text = self.cluster.directory / "large.txt"
+        text.write_text(" ".join(map(str, range(60_000))))
+        self.cluster.ask("Why?", self.cluster.nodes[0], options=["--wait-for-all", "--file", text])
+        self.assertIn((3, ANSWER), self.hosted.requests)
+
     def test_a_round_begins_while_the_node_is_stopped(self):
         self.dave.kill()
         asking = self.ask()

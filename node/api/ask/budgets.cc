@@ -22,6 +22,10 @@ std::optional<double> Rest(double limit, double spent) {
 
 }  // namespace
 
+bool HasBudget(const ClientLimits& limits) {
+  return limits.max_tokens_per_day != 0 || limits.max_cost_usd_per_day != 0;
+}
+
 Budgets::Budgets(Store& store, Proofs& proofs, RunningCheck still_running,
                  std::function<absl::Time()> now)
     : store_(store),
@@ -31,17 +35,17 @@ Budgets::Budgets(Store& store, Proofs& proofs, RunningCheck still_running,
 
 CostLimits Budgets::Left(const PublicKey& client, const ClientLimits& limits) {
   const std::lock_guard lock(mutex_);
-  const Spent spent = Total(Read(client));
+  const Spent spent = Total(Read(client), limits);
   return {Rest(limits.max_tokens_per_day, spent.tokens),
           Rest(limits.max_cost_usd_per_day, spent.usd)};
 }
 
 absl::Status Budgets::Add(const PublicKey& client, const ClientLimits& limits, const RoundId& round,
-                          const Cost& estimate) {
+                          const Cost& estimate, bool asked) {
   const std::lock_guard lock(mutex_);
   Account& account = Read(client);
   if (account.open.contains(round)) return absl::OkStatus();
-  const Spent spent = Total(account);
+  const Spent spent = Total(account, limits);
   if (limits.max_tokens_per_day != 0 && spent.tokens >= limits.max_tokens_per_day) {
     return absl::ResourceExhaustedError(absl::StrCat(
         "the API key has used its tokens for today (limit ", limits.max_tokens_per_day,
@@ -53,7 +57,14 @@ absl::Status Budgets::Add(const PublicKey& client, const ClientLimits& limits, c
         " USD, max_cost_usd_per_day); ask again after midnight UTC"));
   }
   account.open[round] = {{estimate.total_tokens.value_or(0), estimate.usd.value_or(0)}};
+  account.open[round].asked = asked;
   return Write(client, account);
+}
+
+bool Budgets::HasAsked(const PublicKey& client, const RoundId& round) {
+  const std::lock_guard lock(mutex_);
+  const std::map<RoundId, Open>& open = Read(client).open;
+  return open.contains(round) && open.at(round).asked;
 }
 
 void Budgets::Settle(const PublicKey& client, const RoundId& round, bool accepted) {
@@ -93,19 +104,22 @@ Budgets::Account& Budgets::Read(const PublicKey& client) {
   account.ended = {json.value("tokens", 0.0), json.value("usd", 0.0)};
   for (const Json& open : json.value("open", Json::array())) {
     const auto round = Digest::FromHex(open.value("round", ""));
-    if (round) account.open[{*round}] = {{open.value("tokens", 0.0), open.value("usd", 0.0)}, true};
+    const Spent estimate{open.value("tokens", 0.0), open.value("usd", 0.0)};
+    if (round) account.open[{*round}] = {estimate, true, open.value("asked", false)};
   }
   return account;
 }
 
-Budgets::Spent Budgets::Total(Account& account) {
+Budgets::Spent Budgets::Total(Account& account, const ClientLimits& limits) {
   Spent total;
   for (auto next = account.open.begin(); next != account.open.end();) {
     const auto at = next++;
     Spent cost = at->second.estimate;
     if (at->second.accepted && !still_running_(at->first)) {
       // Without a proof, the estimate remains.
-      if (const absl::StatusOr<Proofs::Bundle> proof = proofs_.Read(at->first); proof.ok()) {
+      absl::StatusOr<Proofs::Bundle> proof;
+      if (HasBudget(limits)) proof = proofs_.Read(at->first);
+      if (proof.ok()) {
         const Bill bill = BillOf(**proof);
         // Providers bill interrupted calls without a report, so cancelling must not be free.
         if ((*proof)->verdict.outcome != Outcome::kCancelled) cost = {};
@@ -133,6 +147,7 @@ absl::Status Budgets::Write(const PublicKey& client, const Account& account) {
   Json open = Json::array();
   for (const auto& [round, one] : account.open) {
     open.push_back({{"round", round.Hex()},
+                    {"asked", one.asked},
                     {"tokens", one.estimate.tokens},
                     {"usd", one.estimate.usd}});
   }

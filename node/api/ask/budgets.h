@@ -1,5 +1,5 @@
 // Counts what each client has spent today, for the limits max_tokens_per_day and
-// max_cost_usd_per_day.
+// max_cost_usd_per_day. Its stored open rounds also show who may cancel after a restart.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +19,8 @@
 
 namespace decentd {
 
+bool HasBudget(const ClientLimits& limits);
+
 // Thread-safe. Days are in UTC. Settle never waits. The other methods read the store, so only
 // workers may call them.
 class Budgets {
@@ -32,9 +34,10 @@ class Budgets {
 
   // Counts a round before the council is asked. RESOURCE_EXHAUSTED if the client has spent its
   // budget. The last question can exceed it: otherwise, a wrong estimate could exclude a client.
-  // Other errors are those of the store.
+  // Other errors are those of the store. `asked`: the node has signed the query for this client.
   absl::Status Add(const PublicKey& client, const ClientLimits& limits, const RoundId& round,
-                   const Cost& estimate);
+                   const Cost& estimate, bool asked = false);
+  bool HasAsked(const PublicKey& client, const RoundId& round);
   // After the council's decision about the question. Rejected ones are not counted.
   void Settle(const PublicKey& client, const RoundId& round, bool accepted);
 
@@ -45,6 +48,7 @@ class Budgets {
   struct Open {
     Spent estimate;
     bool accepted = false;  // before, the council does not know the round
+    bool asked = false;
   };
   struct Account {
     int64_t day = 0;  // since 1970
@@ -54,7 +58,7 @@ class Budgets {
 
   Account& Read(const PublicKey& client);
   void ApplySettled();
-  Spent Total(Account& account);
+  Spent Total(Account& account, const ClientLimits& limits);
   absl::Status Write(const PublicKey& client, const Account& account);
 
   Store& store_;

@@ -48,9 +48,9 @@ void CancelForClient(const ApiAccess& access, const PublicKey& client, const Rou
   const absl::StatusOr<RoundSummary> summary = access.council.GetRound(round);
   if (!summary.ok()) return done(round, FromStatus(summary.status()));
   const std::shared_ptr<const RoundOrigin> origin = access.origins->Find(round);
-  // Without a key, the client is the only one, or the operator. It needs no origin, which a restart
-  // deletes.
-  if (client == PublicKey{} || (origin && origin->client == client)) {
+  // Without a key, the client is the only one, or the operator. A restart deletes the origin.
+  if (client == PublicKey{} ||
+      (origin ? origin->client == client : access.budgets->HasAsked(client, round))) {
     if (summary->asker == access.key->public_key()) {
       signature = SignCancellation(*access.key, summary->cluster_id, round).signature;
     }
@@ -58,16 +58,8 @@ void CancelForClient(const ApiAccess& access, const PublicKey& client, const Rou
       CancelOwnRound(access, origin->inquiry->Cancel());
     }
   }
-  const bool forgotten = !origin && summary->asker == access.key->public_key();
-  access.council.Cancel(summary->cluster_id, round, *signature, [=](const auto& result) {
-    std::optional<ApiError> error = WhyNotCancelled(result.status());
-    if (error && forgotten && absl::IsPermissionDenied(result.status())) {
-      error->message =
-          "this node no longer knows which API key has asked, for example after a restart; "
-          "the round continues";
-    }
-    done(round, error);
-  });
+  access.council.Cancel(summary->cluster_id, round, *signature,
+                        [=](const auto& result) { done(round, WhyNotCancelled(result.status())); });
 }
 
 }  // namespace decentd

@@ -70,21 +70,21 @@ ApiError SubmitError(const absl::Status& status, const RoundId& round) {
   }
 }
 
-bool HasBudget(const ClientLimits& limits) {
-  return limits.max_tokens_per_day != 0 || limits.max_cost_usd_per_day != 0;
-}
-
 // Reserves the expected cost of a question in the client's budget.
 absl::Status Reserve(const ApiAccess& access, const PublicKey& client, const Verified<Query>& query,
-                     const RoundId& round) {
+                     const RoundId& round, bool asked) {
   const ClientLimits& limits = access.limits->LimitsOf(client);
-  if (!HasBudget(limits)) return absl::OkStatus();
+  if (!HasBudget(limits)) {
+    // The council reports a failing disk itself.
+    if (asked) access.budgets->Add(client, limits, round, {}, asked).IgnoreError();
+    return absl::OkStatus();
+  }
   const std::vector<CostEstimate> estimates =
       access.costs->Estimate(access.roster().Chosen(query->members),
                              QuestionBytes(*query, query.envelope()->body),
                              !query->candidates.empty());
   return access.budgets->Add(client, limits, round,
-                             LargestWithin(estimates, query->committee, {}).cost);
+                             LargestWithin(estimates, query->committee, {}).cost, asked);
 }
 
 Guard GuardFor(const ClientLimits& limits) {
@@ -147,11 +147,14 @@ std::optional<RoundId> Accept(const ApiAccess& access, const PublicKey& client,
   if (absl::Status status = access.limits->Admit(client, round); !status.ok()) {
     return Reject(done, LimitError(status));
   }
-  if (absl::Status status = Reserve(access, client, query, round); !status.ok()) {
+  const std::shared_ptr<const RoundOrigin> origin = access.origins->Find(round);
+  const bool asked = client != PublicKey{} && origin && origin->client == client;
+  if (absl::Status status = Reserve(access, client, query, round, asked); !status.ok()) {
     access.limits->Settle(client, round, false);
     return Reject(done, BudgetError(status));
   }
-  const auto budgets = HasBudget(access.limits->LimitsOf(client)) ? access.budgets : nullptr;
+  const auto budgets =
+      asked || HasBudget(access.limits->LimitsOf(client)) ? access.budgets : nullptr;
   if (watched) access.drafts->Expect(round);
   // The council may reply after the exchange or the server has ended.
   access.council.Submit(query, [client, round, done, limits = access.limits,

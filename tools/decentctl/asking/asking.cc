@@ -21,6 +21,7 @@
 #include "node/report/low_confidence.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
+#include "tools/decentctl/asking/cancel_mark.h"
 #include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/asking/last_conversation.h"
 #include "tools/decentctl/asking/stored_round.h"
@@ -328,6 +329,11 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
   std::set<std::string> warnings;                        // of the nodes
   std::optional<RoundId> sent;                           // the latest round
+  std::vector<CancelMark> decided;
+  AskOptions watching = options;
+  watching.cancels = [&] {
+    return options.cancels() || std::ranges::any_of(decided, &CancelMark::IsSet);
+  };
   const auto ask = [&](Step& step) -> ProofOrExit {
     // If an earlier round has a result, the command succeeds without this step.
     Context of_step = context;
@@ -347,8 +353,8 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     if (!options.quiet && !options.short_form && !step.reason.empty()) {
       context.err << step.reason << "\n";
     }
-    return AskInView(of_step, options, asker, step.query, step.reason.empty() ? title : step.reason,
-                     inquiry, last, warnings, sent);
+    return AskInView(of_step, watching, asker, step.query,
+                     step.reason.empty() ? title : step.reason, inquiry, last, warnings, sent);
   };
   std::string from;
   for (std::optional<Step> step = inquiry.First(); step;) {
@@ -359,11 +365,14 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
       return std::get<ExitCode>(proof);
     }
     // Otherwise, cancelling a later round would choose the winner of an earlier one.
-    if (fetched == nullptr && sent && IsRoundCancelled(setup->clients, *sent)) {
+    if (fetched == nullptr &&
+        (watching.cancels() || (sent && IsRoundCancelled(setup->clients, *sent)))) {
+      if (options.remembers) last->MarkUnanswered();
       return context.Fail(ExitCode::kFailedAsAgreed, "the question was cancelled");
     }
     if (fetched == nullptr) break;
     from = std::move(fetched->from);
+    decided.emplace_back(fetched->bundle.round);
     step = inquiry.Next(std::make_shared<CheckedBundle>(std::move(fetched->bundle)));
   }
   Answered answered{*inquiry.Result(), from};

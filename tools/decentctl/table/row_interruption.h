@@ -28,8 +28,7 @@ class RowInterruption {
       if (!round.ok()) note_("Open rounds continue: " + MessageOf(round.status()));
       left_ = round.ok() || count > 1;
     }
-    left_ = left_ || !AnyHasQuorum(asker_.nodes);  // the next run collects the paid row
-    if (!left_) note_("Finishing the rows that have begun. Ctrl-C again stops them too.");
+    if (!left_) note_("Waiting for the rows that have begun. Ctrl-C again stops them too.");
     return left_;
   }
 

@@ -207,7 +207,7 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   });
   bool submitted = false;
   asking.on_submitted = [&](bool) { submitted = true; };
-  asking.cancelled = [&] { return council_lost_ || (submitted && interruption.Leaves()); };
+  asking.cancelled = [&] { return (submitted && interruption.Leaves()) || council_lost_; };
   asking.on_warning = [&](const std::string& warning) {
     const std::lock_guard lock(mutex_);
     warnings_.insert(warning);
@@ -292,8 +292,10 @@ void Run::WatchCouncil(const CouncilClients& nodes) {
     const std::string cause = WhyNoRoundEnds(nodes);
     lock.lock();
     failed_checks = cause.empty() ? 0 : failed_checks + 1;
-    if (failed_checks < kMaxFailedCouncilChecks) continue;
-    if (!halted()) stop_ = {ExitCode::kUnreachable, cause};
+    // After Ctrl-C, the user does not wait for a restart. The next run collects the paid rows.
+    const bool interrupted = Interruption::Count() > 0;
+    if (failed_checks < (interrupted ? 1 : kMaxFailedCouncilChecks)) continue;
+    if (!halted() || interrupted) stop_ = {ExitCode::kUnreachable, cause};
     council_lost_ = true;
   }
 }
@@ -329,7 +331,10 @@ std::optional<Stop> Run::AskAll(const Asker& asker, const Progress& progress) {
   while (threads.size() < options_.concurrency) threads.emplace_back(work);
   WatchCouncil(asker.nodes);
   for (std::thread& thread : threads) thread.join();
-  if (Interruption::Count() > 0) progress("Stopped. The next run continues from " + options_.state);
+  if (Interruption::Count() > 0) {
+    if (council_lost_ && stop_) progress("The open rows cannot finish: " + stop_->reason);
+    progress("Stopped. The next run continues from " + options_.state);
+  }
   if (!halted() && failing()) stop_ = outage_;
   return stop_;
 }

@@ -7,6 +7,7 @@
 #include "node/report/json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/asking/cancel_mark.h"
 #include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -33,7 +34,7 @@ std::string EffectInWords(const RoundSummary& round) {
     return "is still open. It will end as cancelled, unless it was nearly decided.";
   }
   if (round.cancelled) return "is cancelled.";
-  return "has already ended. To find a later round of its question, run: " + Advised("rounds ls");
+  return "has already ended. To check for a later round, run: " + Advised("rounds ls");
 }
 
 ExitCode RunCancel(const Context& context, const CancelOptions& options, const OnlineSetup& setup) {
@@ -49,7 +50,10 @@ ExitCode RunCancel(const Context& context, const CancelOptions& options, const O
     return FailOfCouncil({round.status().code(), PrintableLine(MessageOf(round.status()))},
                          context);
   }
+  const CancelMark mark(*id);
+  mark.Set();
   AwaitEnd(setup.clients, *round);
+  if (round->cancelled && round->state != RoundSummary::State::kRunning) mark.Clear();
   if (options.json) {
     context.out << DumpJson(ToJson(*round));
   } else {
