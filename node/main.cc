@@ -7,6 +7,7 @@
 #include <csignal>
 #include <iostream>
 
+#include "node/api/routes/node_replies.h"
 #include "node/client/operator_client.h"
 #include "node/config/node_check.h"
 #include "node/config/node_config.h"
@@ -43,7 +44,7 @@ bool IsComplete(const decentd::NodeConfig& config) {
   return check.problems.empty();
 }
 
-int Health(const decentd::NodeConfig& config) {
+int Health(const decentd::NodeConfig& config, bool needs_quorum) {
   const auto node = decentd::OperatorClient::For(config.data_directory);
   const auto status = node.ok() ? node->GetStatus() : node.status();
   if (!status.ok()) {
@@ -53,7 +54,8 @@ int Health(const decentd::NodeConfig& config) {
   std::cout << status->name << (status->voting ? " votes" : " does not vote: ")
             << status->not_voting_because << "; " << status->reachable << " of " << status->n
             << " nodes reachable, " << status->n - status->f << " needed\n";
-  return status->voting ? 0 : kExitFailed;
+  const bool good = needs_quorum ? decentd::ReadyReply(*status, false).status == 200 : status->voting;
+  return good ? 0 : kExitFailed;
 }
 
 }  // namespace
@@ -65,7 +67,7 @@ int main(int argc, char** argv) {
   app.get_formatter()->enable_footer_formatting(false);  // keeps the lines of examples and tables
 #endif
   std::string path = "node.yaml";
-  bool check = false, health = false;
+  bool check = false, health = false, ready = false;
   decentd::DaemonOptions options;
   options.version = DECENTD_VERSION;
   app.add_option("--config", path, "Path of node.yaml")->capture_default_str();
@@ -73,6 +75,8 @@ int main(int argc, char** argv) {
   app.add_flag("--health", health,
                "Report whether the running node of this configuration votes, and exit")
       ->excludes("--check-config");
+  app.add_flag("--ready", ready, "As --health, but the node must also reach a quorum")
+      ->excludes("--check-config", "--health");
   app.add_flag(
       "--accept-lost-database", options.accept_lost_database,
       "Start with a new or restored database. The node does not vote until all rounds that were "
@@ -86,8 +90,8 @@ int main(int argc, char** argv) {
       "  decentd --config alice/node.yaml\n"
       "  decentd --config alice/node.yaml --health\n\n"
       "Exit status:\n"
-      "   0  stopped by a signal; with --health: the node votes\n"
-      "   1  error; with --health: the node does not run or vote\n"
+      "   0  stopped by a signal; with --health or --ready: the check passed\n"
+      "   1  error; with --health or --ready: the check failed\n"
       "  64  invalid command line\n"
       "  78  invalid configuration file, roster or key\n");
   try {
@@ -104,7 +108,7 @@ int main(int argc, char** argv) {
     std::cerr << "decentd: error: " << loaded.status().message() << "\n";
     return kExitConfiguration;
   }
-  if (health) return Health(loaded->config);
+  if (health || ready) return Health(loaded->config, ready);
   // Also before each start, because systemd does not restart a service that ends with 78.
   if (!IsComplete(loaded->config)) return kExitConfiguration;
   if (check) {

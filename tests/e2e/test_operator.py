@@ -20,9 +20,9 @@ def decentd(*arguments):
                           check=False)
 
 
-def health(node):
+def health(node, flag="--health"):
     """The exit status of the daemon's health check."""
-    return decentd("--config", node.directory / "node.yaml", "--health").returncode
+    return decentd("--config", node.directory / "node.yaml", flag).returncode
 
 
 class Configuration(unittest.TestCase):
@@ -61,6 +61,15 @@ class Operator(SharedCluster):
         self.assertEqual(health(dave), 0)
         dave.kill()
         self.assertEqual(health(dave), 1)
+
+    def test_ready_also_requires_a_quorum(self):
+        alice, _, carol, dave = self.cluster.nodes
+        dave.kill()
+        self.assertEqual(health(dave, "--ready"), 1)
+        wait_until(lambda: health(alice, "--ready") == 0, "three nodes are ready")
+        carol.kill()
+        wait_until(lambda: health(alice, "--ready") == 1, "two nodes are not ready")
+        self.assertEqual(health(alice), 0)
 
     def test_the_log_level_changes_while_the_node_runs(self):
         alice = self.cluster.nodes[0]
