@@ -1,6 +1,6 @@
 // decentctl setup-containers: creates or changes the files of a council that Compose starts. It
 // runs as root in a container, with the nodes' volumes at /nodes/nodeN and the common files at
-// /council.
+// /council. For Kubernetes, see pods.h.
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -15,6 +15,7 @@
 #include "node/config/files.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/up/model_check.h"
+#include "tools/decentctl/commands/up/pods.h"
 #include "tools/decentctl/commands/up/processes.h"
 #include "tools/decentctl/commands/up/summary.h"
 
@@ -29,6 +30,7 @@ struct ContainerArguments {
   std::vector<std::string> models;
   bool secrets = false, no_test = false;
   int port = 8400;
+  std::string pods{};
 };
 
 // Adds the API keys of the models to the plan. Returns the members with a new model or key. Their
@@ -113,6 +115,9 @@ absl::Status CheckServices(const Site& site, const std::vector<Member>& members)
 }
 
 absl::Status SetUpContainers(const ContainerArguments& arguments, const Context& context) {
+  if (!arguments.pods.empty()) {
+    return SetUpPods(arguments.pods, arguments.models, !arguments.no_test, context);
+  }
   const Site site{.common = "/council",
                   .nodes = "/nodes",
                   .client = arguments.secrets ? "/council/client" : "/nodes/node2",
@@ -175,6 +180,8 @@ void AddContainersCommand(CLI::App& app, Context& context) {
                     "Keep the secrets and the client in /council instead of the nodes' volumes");
   command->add_option("--port", arguments->port, "Port at which the client reaches a node")
       ->check(CLI::Range(1, 65535));
+  command->add_option("--pods", arguments->pods, "Fill this folder of deploy/kubernetes/up instead")
+      ->excludes("--secrets", "--port");
   command->add_flag("--no-test", arguments->no_test, "Do not send test requests to the models");
   SetExamples(command, {"decentctl setup-containers openai/MODEL anthropic/MODEL ollama/MODEL"});
   SetAction(command, context, [arguments, &context] {

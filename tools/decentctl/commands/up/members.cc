@@ -259,9 +259,13 @@ std::string ModelsSection(const Member& member, const std::string& key_file) {
 }
 
 absl::StatusOr<NodeConfig> ConfigWithOnly(const Member& member, size_t node) {
+  return ConfigWithOnly(ModelsSection(member), node);
+}
+
+absl::StatusOr<NodeConfig> ConfigWithOnly(const std::string& section, size_t node) {
   absl::StatusOr<LoadedNodeConfig> loaded = ParseNodeConfig(
       Concat("name: ", NameOfNode(node), "\nidentity_key: x\ndata_directory: x\nroster: x\n",
-             "peers: {listen: '127.0.0.1:0'}\n", ModelsSection(member)),
+             "peers: {listen: '127.0.0.1:0'}\n", section),
       "");
   if (loaded.ok()) return std::move(loaded->config);
   // The position refers to no file, and the judge repeats the problem.

@@ -51,6 +51,7 @@ absl::StatusOr<std::vector<Member>> ParseMembers(const std::vector<std::string>&
 // The section `models` of node.yaml. Without `key_file`, it names the variable of the key.
 std::string ModelsSection(const Member& member, const std::string& key_file = "");
 // The configuration of a node with only this section.
+absl::StatusOr<NodeConfig> ConfigWithOnly(const std::string& section, size_t node);
 absl::StatusOr<NodeConfig> ConfigWithOnly(const Member& member, size_t node);
 
 // The node's answering and judging models, if they are behind HTTP.

@@ -65,30 +65,14 @@ absl::StatusOr<std::string> WithPortsOf(const Site& site, const std::string& tex
   return WithValues(text, site.Config(node), moves);
 }
 
-// A server's URL, or an agent's program, distinguishes models with the same name.
-std::string ModelAndPlace(const NodeConfig& config) {
-  const auto servers = ServersOf(config);
-  const auto agents = AgentsOf(config);
-  return Concat(ModelLabel(config), "@", servers.empty() ? "" : servers.front()->url,
-                agents.empty() ? "" : agents.front()->command.front());
-}
-
-// Conversations recognise a chosen member by the roster's model. If the node has had a model of
-// this name at another place, the name therefore gets a mark. `path`: the node.yaml before the
-// change.
+// `path`: the node.yaml before the change.
 std::string FamilyOf(const NodeConfig& config, const std::string& path) {
-  const auto name_of = [](const NodeConfig& one) {
-    return IsLabel(ModelLabel(one)) ? ModelLabel(one) : "";
-  };
-  std::string name = name_of(config), file = path;
+  std::vector<NodeConfig> earlier;
+  std::string file = path;
   for (int copy = 1; Exists(file); file = Concat(path, ".", copy++)) {
-    const absl::StatusOr<LoadedNodeConfig> old = LoadNodeConfig(file);
-    if (!old.ok() || name_of(old->config) != name) continue;
-    if (ModelAndPlace(old->config) == ModelAndPlace(config)) continue;
-    const std::string mark = "@" + Sha256(ModelAndPlace(config)).Hex().substr(0, 6);
-    return IsLabel(name + mark) ? name + mark : mark;
+    if (const auto old = LoadNodeConfig(file); old.ok()) earlier.push_back(old->config);
   }
-  return name;
+  return FamilyAfter(config, earlier);
 }
 
 // A key file of the operator has priority. The operator's own variable remains if there is no
@@ -118,19 +102,6 @@ absl::StatusOr<std::string> WithKeyOf(const Member& member, const std::string& k
     set("api_key_file", member.key_env.empty() ? "" : key_file);
   }
   return text;
-}
-
-// The operator's deadlines and criteria remain.
-RosterParameters NextParameters(const std::optional<Roster>& stored,
-                                const std::vector<RosterNode>& nodes) {
-  RosterParameters parameters = stored ? stored->parameters() : NewRosterParameters();
-  if (!parameters.Allows(Feature::kGuardedDuels) && parameters.rule == RosterParameters().rule) {
-    parameters.rule = Rule::kGuardedDuels;
-  }
-  parameters.version = std::max(parameters.version, RowOf(Feature::kMajority).since);
-  parameters.majority = std::ranges::count(nodes, true, &RosterNode::worker) >= 3;
-  parameters.faulty_workers = parameters.faulty_evaluators = -1;
-  return parameters;
 }
 
 class Planner {
@@ -346,6 +317,38 @@ absl::StatusOr<std::string> PassphraseIn(const fs::path& file, const LockedFolde
 }
 
 }  // namespace
+
+std::string ModelAndPlace(const NodeConfig& config) {
+  const auto servers = ServersOf(config);
+  const auto agents = AgentsOf(config);
+  return Concat(ModelLabel(config), "@", servers.empty() ? "" : servers.front()->url,
+                agents.empty() ? "" : agents.front()->command.front());
+}
+
+std::string FamilyAfter(const NodeConfig& config, const std::vector<NodeConfig>& earlier) {
+  const auto name_of = [](const NodeConfig& one) {
+    return IsLabel(ModelLabel(one)) ? ModelLabel(one) : "";
+  };
+  std::string name = name_of(config);
+  for (const NodeConfig& old : earlier) {
+    if (name_of(old) != name || ModelAndPlace(old) == ModelAndPlace(config)) continue;
+    const std::string mark = "@" + Sha256(ModelAndPlace(config)).Hex().substr(0, 6);
+    return IsLabel(name + mark) ? name + mark : mark;
+  }
+  return name;
+}
+
+RosterParameters NextParameters(const std::optional<Roster>& stored,
+                                const std::vector<RosterNode>& nodes) {
+  RosterParameters parameters = stored ? stored->parameters() : NewRosterParameters();
+  if (!parameters.Allows(Feature::kGuardedDuels) && parameters.rule == RosterParameters().rule) {
+    parameters.rule = Rule::kGuardedDuels;
+  }
+  parameters.version = std::max(parameters.version, RowOf(Feature::kMajority).since);
+  parameters.majority = std::ranges::count(nodes, true, &RosterNode::worker) >= 3;
+  parameters.faulty_workers = parameters.faulty_evaluators = -1;
+  return parameters;
+}
 
 int StoredPortBase(const Site& site) {
   const absl::StatusOr<LoadedNodeConfig> first = LoadNodeConfig(site.Config(0));

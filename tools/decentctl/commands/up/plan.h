@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,17 @@ struct Plan {
   std::vector<PlannedKey> keys;  // the missing ones
   std::vector<FileChange> files;
 };
+
+// A server's URL, or an agent's program, distinguishes models with the same name.
+std::string ModelAndPlace(const NodeConfig& config);
+
+// Conversations recognise a chosen member by the roster's model. If the node has had a model of
+// this name at another place, the name therefore gets a mark.
+std::string FamilyAfter(const NodeConfig& config, const std::vector<NodeConfig>& earlier);
+
+// The rules for these members. The operator's deadlines and criteria remain.
+RosterParameters NextParameters(const std::optional<Roster>& stored,
+                                const std::vector<RosterNode>& nodes);
 
 // The base of the stored council, or the default.
 int StoredPortBase(const Site& site);
