@@ -10,6 +10,7 @@
 #include "node/report/proposal_json.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/limits.h"
+#include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
 
@@ -20,6 +21,8 @@ constexpr absl::Duration kBundleTimeout = absl::Seconds(60);
 constexpr size_t kPage = 100;
 constexpr size_t kMaxEventBytes = 1 << 20;
 constexpr char kAssuranceRequired[] = "assurance_required";
+constexpr char kNoFilters[] =
+    "the node's release cannot search or filter its rounds; upgrade the node, or ask another one";
 constexpr char kWithDrafts[] = "?drafts=true";
 
 std::string PathOf(const RoundId& round, const char* rest = "") {
@@ -51,6 +54,17 @@ absl::StatusOr<std::vector<T>> ListOf(const absl::StatusOr<Json>& json,
     list.push_back(*std::move(value));
   }
   return list;
+}
+
+std::string ParametersOf(const RoundFilter& filter) {
+  std::string query = filter.fold ? "&fold=true" : "";
+  if (filter.since_unix_ms != 0) Append(query, "&since_unix_ms=", filter.since_unix_ms);
+  for (const auto& [name, text] : {std::pair{"&search=", filter.search}, {"&run=", filter.run},
+                                   {"&id_prefix=", filter.id_prefix}}) {
+    if (!text.empty()) query += name;
+    for (const char byte : text) Append(query, "%", absl::BytesToHexString({&byte, 1}));
+  }
+  return query;
 }
 
 // Splits a stream of server-sent events into their data.
@@ -188,18 +202,33 @@ absl::StatusOr<RoundSummary> CouncilClient::GetRound(const RoundId& round) const
 }
 
 absl::StatusOr<std::vector<RoundSummary>> CouncilClient::ListRounds(size_t limit) const {
-  std::vector<RoundSummary> rounds;
-  while (rounds.size() < limit) {
-    std::string path =
-        absl::StrCat("/v1/rounds?limit=", std::min(limit - rounds.size(), kPage));
-    if (!rounds.empty()) absl::StrAppend(&path, "&after=", rounds.back().id.Hex());
-    const absl::StatusOr<Json> json = JsonOf(Perform(address_, options_, {.path = path}));
-    auto page = ListOf<RoundSummary>(json);
-    if (!page.ok()) return page.status();
-    std::ranges::move(*page, std::back_inserter(rounds));
-    if (page->empty() || !json->value("has_more", false)) break;
+  absl::StatusOr<FoundRounds> found = FindRounds({.limit = limit});
+  if (!found.ok()) return found.status();
+  return std::move(found->rounds);
+}
+
+absl::StatusOr<FoundRounds> CouncilClient::FindRounds(const RoundFilter& filter) const {
+  FoundRounds found;
+  for (auto after = filter.after; found.rounds.size() < filter.limit; after = found.rounds.back().id) {
+    HttpCall call{.path = Concat("/v1/rounds?limit=", std::min(filter.limit - found.rounds.size(), kPage),
+                                 after ? "&after=" + after->Hex() : "", ParametersOf(filter))};
+    if (!filter.search.empty()) call.timeout = kBundleTimeout;
+    const absl::StatusOr<Json> json = JsonOf(Perform(address_, options_, call));
+    if (MessageOf(json.status()).starts_with("unknown parameter")) return InvalidArgument(kNoFilters);
+    if (!json.ok()) return json.status();
+    const Json& page = ItemsAt(*json, {"data"});
+    for (const Json& one : page) {
+      const absl::StatusOr<RoundSummary> round = FromJson<RoundSummary>(one);
+      if (!round.ok()) return round.status();
+      found.rounds.push_back(*round);
+      if (const auto count = CountAt(one, {"run", "rounds"})) {
+        found.runs[round->id] = {TextAt(one, {"run", "id"}), TextAt(one, {"run", "kind"}), *count};
+      }
+    }
+    found.complete &= ValueAt(*json, {"complete"}) != false;
+    if (page.empty() || ValueAt(*json, {"has_more"}) != true) break;
   }
-  return rounds;
+  return found;
 }
 
 absl::StatusOr<std::string> CouncilClient::Get(const std::string& path) const {
@@ -224,9 +253,14 @@ absl::StatusOr<std::vector<CostEstimate>> CouncilClient::GetEstimates(
   return estimates;
 }
 
-absl::StatusOr<Json> CouncilClient::GetMembers() const {
+absl::StatusOr<Json> CouncilClient::GetMembers(int64_t since_unix_ms) const {
+  const std::string path = Concat("/v1/members?since_unix_ms=", since_unix_ms);
   absl::StatusOr<Json> json =
-      JsonOf(Perform(address_, options_, {.path = "/v1/members", .timeout = kBundleTimeout}));
+      JsonOf(Perform(address_, options_, {.path = path, .timeout = kBundleTimeout}));
+  // Earlier releases ignore the parameter.
+  if (json.ok() && since_unix_ms != 0 && !json->contains("since_unix_ms")) {
+    return InvalidArgument(kNoFilters);
+  }
   if (!absl::IsNotFound(json.status())) return json;
   return absl::NotFoundError(
       "the node's release has no record of the members; upgrade the node, or ask another one");

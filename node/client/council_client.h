@@ -19,6 +19,7 @@
 #include "node/core/ids.h"
 #include "node/core/message.h"
 #include "node/report/draft_events.h"
+#include "node/report/round_filter.h"
 
 namespace decentd {
 
@@ -52,13 +53,15 @@ class CouncilClient {
   absl::StatusOr<RoundSummary> Cancel(const RoundId& round, const std::string& signature) const;
   absl::StatusOr<RoundSummary> GetRound(const RoundId& round) const;
   absl::StatusOr<std::vector<RoundSummary>> ListRounds(size_t limit) const;  // newest first
+  // Reads all pages up to the limit. Nodes before 0.5 reject each filter with INVALID_ARGUMENT.
+  absl::StatusOr<FoundRounds> FindRounds(const RoundFilter& filter) const;
   absl::StatusOr<std::string> GetBundle(const RoundId& round) const;
   // For the whole council and each committee. `only_judge`: the question has candidates.
   // `members`: as in Query.
   absl::StatusOr<std::vector<CostEstimate>> GetEstimates(
       size_t question_bytes, bool only_judge, const std::vector<std::string>& members = {}) const;
   // The reply of GET /v1/members, an object. NOT_FOUND if the node's release lacks the route.
-  absl::StatusOr<nlohmann::ordered_json> GetMembers() const;
+  absl::StatusOr<nlohmann::ordered_json> GetMembers(int64_t since_unix_ms = 0) const;
   // The body of any route, which can take as long and be as large as a bundle.
   absl::StatusOr<std::string> Get(const std::string& path) const;
   absl::StatusOr<NodeStatus> GetStatus() const;

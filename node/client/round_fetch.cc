@@ -206,13 +206,16 @@ absl::StatusOr<RoundId> FindRound(const CouncilClients& clients, const std::stri
   Reasons reasons;
   bool any = false;
   for (const auto& client : clients) {
-    const auto rounds = client->ListRounds(kMaxSearchedRounds);
+    auto rounds = client->FindRounds({.id_prefix = prefix});
+    if (absl::IsInvalidArgument(rounds.status())) {  // a node before 0.5
+      rounds = client->FindRounds({.limit = kMaxSearchedRounds});
+    }
     if (!rounds.ok()) {
       reasons.emplace_back(client->url(), rounds.status());
       continue;
     }
     any = true;
-    for (const RoundSummary& round : *rounds) {
+    for (const RoundSummary& round : rounds->rounds) {
       if (round.id.Hex().starts_with(prefix)) found.insert(round.id);
     }
     if (!found.empty()) break;

@@ -17,9 +17,14 @@ inline std::string NonceWithMinimum(ConfidenceLevel minimum) {
 }
 
 // Other questions overtake the rows of `batch` and `evaluate` in a model's queue. The mark also has
-// the minimum, because the other half of the nonce must stay random.
-inline constexpr std::string_view kTableRowMark = "tabular";
+// the minimum and three bytes that name the run, because the other half of the nonce must stay
+// random.
+inline constexpr std::string_view kTableRowMark = "rows";
 inline bool IsTableRow(const Query& query) { return query.nonce.starts_with(kTableRowMark); }
+
+inline std::string RunOfTableRow(const Query& query) {
+  return query.nonce.substr(kTableRowMark.size() + 1, 3);
+}
 
 inline std::string NonceOfTableRow(std::optional<ConfidenceLevel> minimum) {
   return std::string(kTableRowMark) + (minimum ? static_cast<char>(*minimum) : '\0');

@@ -98,6 +98,10 @@ absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const D
   if (getentropy(query.nonce.data() + kept, query.nonce.size() - kept) != 0) {
     return absl::InternalError("the system provides no random numbers");
   }
+  if (IsTableRow(query)) {
+    static const std::string run = RunOfTableRow(query);  // a process works on one table
+    query.nonce.replace(kept, run.size(), run);
+  }
   absl::Duration lifetime = absl::FromChrono(timeout);
   if (roster != nullptr) {
     // A tenth is left for clocks that differ.

@@ -15,9 +15,13 @@ decentd_library(daemon
     notice_exchange.cc
     operator_actions.cc
     roster_changes.cc
+    round_cache.cc
+    round_search.cc
+    search_words.cc
     seat.cc
     seats.cc
     seats_council.cc
     seats_upkeep.cc
     service_manager.cc
   DEPS api compat config daemon_models llm log metrics runtime storage transport absl::synchronization absl::time spdlog::spdlog nlohmann_json::nlohmann_json)
+target_link_libraries(daemon PRIVATE PkgConfig::utf8proc)

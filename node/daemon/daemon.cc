@@ -22,6 +22,7 @@
 #include "node/daemon/logging.h"
 #include "node/daemon/members_record.h"
 #include "node/daemon/model_config.h"
+#include "node/daemon/round_search.h"
 #include "node/daemon/seats.h"
 #include "node/daemon/service_manager.h"
 #include "node/llm/compose/make_models.h"
@@ -140,7 +141,13 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
                     logger->debug("http: {} {} {}", method, route.empty() ? "(none)" : route, status);
                   },
               .warn = [logger](const std::string& text) { logger->warn("http: {}", text); },
-              .members_table = [&record] { return record.Read(); },
+              .members_table = [&record](int64_t since_unix_ms) { return record.Read(since_unix_ms); },
+              .find_rounds =
+                  [&seats, &store, &record](const RoundFilter& filter) {
+                    auto found = SearchRounds(seats, store, filter);
+                    if (found.ok() && !found->complete) record.CatchUp();
+                    return found;
+                  },
               .history =
                   [&keeper, &seats](const std::string& what, const std::string& query) {
                     return what.empty() ? keeper.Standing(seats.present()) : keeper.Serve(what, query);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/time/clock.h"
+#include "node/daemon/round_cache.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/database/seat_table.h"
@@ -16,118 +17,65 @@ namespace {
 
 using TallyClock = std::chrono::steady_clock;
 
-constexpr size_t kRoundsPerPage = 1024;  // limits the memory, and the work that a crash loses
+constexpr size_t kBytesPerWrite = 256 << 10;  // the votes of open rounds wait behind a write
 constexpr std::chrono::milliseconds kReaderPatience{200};
 constexpr std::chrono::seconds kStoreNewEvery{5};
 // Finds the tallies of discarded rounds, and rounds that ended while the clock was set back.
 constexpr std::chrono::hours kCheckAllEvery{1};
 
-// The node verified each record before it stored it, and the store has checksums.
-class CheckedBeforeStoring final : public SignatureScheme {
- public:
-  bool Verify(const PublicKey&, std::string_view, const Digest&, std::string_view,
-              std::string_view) const override {
-    return true;
-  }
-};
-
-// A position is a key of keys::kByTime or keys::kTally without its prefix.
-struct TallyPage {
-  struct Entry {
-    std::string position;
-    std::string tally{};  // empty if the store has none
+// A deleted round leaves only the expiry of its query, which follows the round's start.
+absl::Status NoteDeleted(const Store& store, Table& table) {
+  const auto note = [&](std::string_view key, std::string_view expiry) {
+    if (round_cache::TimeAt(expiry) < table.since_unix_ms()) return true;
+    const std::optional<RoundId> round = keys::RoundOf(key);
+    if (round &&
+        archive::ReadTombstone(store, *round).value_or(Tombstone::kNone) == Tombstone::kGivenUp)
+      return true;
+    table.NoteDeleted();
+    return false;
   };
-  std::vector<Entry> rounds;
-  std::vector<std::string> orphans;  // the positions of tallies without a round
-  std::string next;                  // the first position after this page
-  bool last = true;
-};
-
-absl::StatusOr<TallyPage> ReadTallyPage(const Store& store, const std::string& from) {
-  TallyPage page;
-  absl::Status status =
-      store.Scan(Concat(keys::kByTime, from), PrefixEnd(keys::kByTime), false,
-                 [&](std::string_view key, std::string_view) {
-                   page.rounds.push_back({std::string(key.substr(keys::kByTime.size()))});
-                   return page.rounds.size() < kRoundsPerPage;
-                 });
-  if (!status.ok()) return status;
-  page.last = page.rounds.size() < kRoundsPerPage;
-  page.next = page.rounds.empty() ? from : page.rounds.back().position + '\0';
-  auto round = page.rounds.begin();
-  status = store.Scan(Concat(keys::kTally, from),
-                      page.last ? PrefixEnd(keys::kTally) : Concat(keys::kTally, page.next), false,
-                      [&](std::string_view key, std::string_view value) {
-                        key.remove_prefix(keys::kTally.size());
-                        while (round != page.rounds.end() && round->position < key) ++round;
-                        if (round != page.rounds.end() && round->position == key) {
-                          round->tally = value;
-                        } else {
-                          page.orphans.emplace_back(key);
-                        }
-                        return true;
-                      });
-  if (!status.ok()) return status;
-  return page;
-}
-
-constexpr size_t kTimeBytes = 8;
-
-// The encoded tally. A damaged proof has one too, so that it is read only once. No value if the
-// round was discarded meanwhile.
-absl::StatusOr<std::optional<std::string>> DeriveTally(const Store& store,
-                                                       const std::string& position) {
-  const std::optional<Digest> round =
-      Digest::FromBytes(std::string_view(position).substr(std::min(position.size(), kTimeBytes)));
-  if (!round) return EncodeTally({});
-  const absl::StatusOr<std::string> bundle = archive::ReadBundle(store, RoundId{*round});
-  if (!bundle.ok()) {
-    if (absl::IsNotFound(store.Get(Concat(keys::kByTime, position)).status())) return std::nullopt;
-    const bool damaged = absl::IsNotFound(bundle.status()) || absl::IsDataLoss(bundle.status()) ||
-                         absl::IsInvalidArgument(bundle.status());
-    if (!damaged) return bundle.status();
-    return EncodeTally({});
-  }
-  const auto proof = VerifyBundle(*bundle, nullptr, 0, CheckedBeforeStoring());
-  return EncodeTally(proof.ok() ? TallyOf(*proof) : Tally{});
+  if (const auto mark = store.Get(keys::kWatermark); mark.ok()) note(keys::kWatermark, *mark);
+  return store.Scan(keys::kTombstone, PrefixEnd(keys::kTombstone), false, note);
 }
 
 absl::Status AddTallies(const Store& store, Table& table, TallyClock::duration& patience) {
-  for (std::string from;;) {
-    absl::StatusOr<TallyPage> page = ReadTallyPage(store, from);
+  for (std::string from = keys::BigEndian(static_cast<uint64_t>(table.since_unix_ms()));;) {
+    auto page = round_cache::ReadPage(store, from);
     if (!page.ok()) return page.status();
-    for (auto& [position, bytes] : page->rounds) {
-      std::optional<Tally> tally = DecodeTally(bytes);
+    for (round_cache::Entry& entry : page->rounds) {
+      std::optional<Tally> tally = DecodeTally(entry.tally);
       if (!tally && patience.count() > 0) {
-        const auto start = TallyClock::now();
-        auto derived = DeriveTally(store, position);
-        patience -= TallyClock::now() - start;
-        if (!derived.ok()) return derived.status();
-        if (!*derived) continue;
-        bytes = **std::move(derived);
-        tally = DecodeTally(bytes);
+        const absl::StatusOr<bool> exists = round_cache::Derive(store, entry, &patience);
+        if (!exists.ok()) return exists.status();
+        if (!*exists) continue;
+        tally = DecodeTally(entry.tally);
       }
-      const uint64_t finished =
-          keys::FromBigEndian(std::string_view(position).substr(0, kTimeBytes));
-      tally ? table.AddRound(static_cast<int64_t>(finished), *tally) : table.AddUncounted();
+      tally ? table.AddRound(round_cache::TimeAt(entry.position), *tally) : table.AddUncounted();
     }
-    if (page->last) return absl::OkStatus();
+    if (page->last) return NoteDeleted(store, table);
     from = page->next;
   }
 }
 
 absl::Status StoreTalliesOfRoster(Store& store, std::string& cursor, const std::stop_token& stop) {
   while (!stop.stop_requested()) {
-    const absl::StatusOr<TallyPage> page = ReadTallyPage(store, cursor);
+    auto page = round_cache::ReadPage(store, cursor);
     if (!page.ok()) return page.status();
     WriteBatch writes;
-    for (const std::string& position : page->orphans) writes.Delete(Concat(keys::kTally, position));
-    for (const auto& [position, bytes] : page->rounds) {
+    for (const std::string& position : page->orphans) {
+      for (const std::string_view cache : keys::kCaches) writes.Delete(Concat(cache, position));
+    }
+    for (round_cache::Entry& entry : page->rounds) {
       if (stop.stop_requested()) return absl::OkStatus();
-      if (DecodeTally(bytes)) continue;
-      auto derived = DeriveTally(store, position);
-      if (!derived.ok()) return derived.status();
-      if (*derived) writes.Put(Concat(keys::kTally, position), **std::move(derived));
+      if (entry.indexed() && DecodeTally(entry.tally)) continue;
+      const absl::StatusOr<bool> exists = round_cache::Derive(store, entry);
+      if (!exists.ok()) return exists.status();
+      if (!*exists) continue;
+      writes.Put(Concat(keys::kTally, entry.position), entry.tally);
+      writes.Put(Concat(keys::kOrigin, entry.position), entry.origin);
+      writes.Put(Concat(keys::kWords, entry.position), std::move(entry.words));
+      if (writes.bytes() < kBytesPerWrite) continue;
+      if (auto status = store.WriteSynced(std::exchange(writes, {})); !status.ok()) return status;
     }
     if (!writes.empty()) {
       if (absl::Status status = store.WriteSynced(writes); !status.ok()) return status;
@@ -141,10 +89,10 @@ absl::Status StoreTalliesOfRoster(Store& store, std::string& cursor, const std::
 }  // namespace
 
 absl::StatusOr<Table> ReadTable(Store& store, int64_t now_unix_ms,
-                                std::chrono::milliseconds patience) {
+                                std::chrono::milliseconds patience, int64_t since_unix_ms) {
   const auto keyspaces = seat_table::Keyspaces(store);
   if (!keyspaces.ok()) return keyspaces.status();
-  Table table(now_unix_ms);
+  Table table(now_unix_ms, since_unix_ms);
   TallyClock::duration left = patience;
   for (const std::string& prefix : *keyspaces) {
     const absl::Status status = AddTallies(Keyspace(store, prefix), table, left);
@@ -169,14 +117,16 @@ Record::Record(Store& store, std::function<void(const std::string&)> warn)
       warn_(std::move(warn)),
       thread_([this](const std::stop_token& stop) { Run(stop); }) {}
 
-absl::StatusOr<Table> Record::Read() {
-  absl::StatusOr<Table> table = ReadTable(store_, absl::ToUnixMillis(absl::Now()), kReaderPatience);
-  if (table.ok() && table->uncounted() > 0) {
-    const std::lock_guard lock(mutex_);
-    behind_ = true;
-    changed_.notify_one();
-  }
+absl::StatusOr<Table> Record::Read(int64_t since_unix_ms) {
+  auto table = ReadTable(store_, absl::ToUnixMillis(absl::Now()), kReaderPatience, since_unix_ms);
+  if (table.ok() && table->uncounted() > 0) CatchUp();
   return table;
+}
+
+void Record::CatchUp() {
+  const std::lock_guard lock(mutex_);
+  behind_ = true;
+  changed_.notify_one();
 }
 
 void Record::Run(const std::stop_token& stop) {

@@ -22,13 +22,13 @@ namespace decentd::members {
 // Adds up the stored tallies of all rosters. Derives missing ones for at most `patience` and one
 // more round, and reports the rest as uncounted. Writes nothing. Thread-safe.
 absl::StatusOr<Table> ReadTable(Store& store, int64_t now_unix_ms,
-                                std::chrono::milliseconds patience);
+                                std::chrono::milliseconds patience, int64_t since_unix_ms = 0);
 
 // By keyspace: where the next call of StoreTallies continues.
 using Cursors = std::map<std::string, std::string>;
 
-// Stores the missing tallies after the cursors, and deletes those of discarded rounds. REQUIRES: no
-// concurrent call for this store.
+// Stores the missing entries of round_cache after the cursors, and deletes those of discarded
+// rounds. REQUIRES: no concurrent call for this store.
 absl::Status StoreTallies(Store& store, Cursors& cursors, const std::stop_token& stop = {});
 
 // Calls StoreTallies on its own thread, so that neither the start nor a round waits for it.
@@ -38,7 +38,9 @@ class Record {
   // The store outlives the record.
   Record(Store& store, std::function<void(const std::string&)> warn);
 
-  absl::StatusOr<Table> Read();
+  absl::StatusOr<Table> Read(int64_t since_unix_ms);
+  // For a reader that found many rounds without an entry.
+  void CatchUp();
 
  private:
   void Run(const std::stop_token& stop);
@@ -46,7 +48,7 @@ class Record {
   Store& store_;
   const std::function<void(const std::string&)> warn_;
   std::mutex mutex_;
-  bool behind_ = false;  // a reader found many rounds without a tally; guarded by mutex_
+  bool behind_ = false;  // guarded by mutex_
   std::condition_variable_any changed_;
   std::jthread thread_;  // the last member, so that it ends first
 };

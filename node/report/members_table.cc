@@ -96,6 +96,7 @@ void Table::AddRound(int64_t finished_unix_ms, const Tally& tally) {
     Member& member = found->second;
     member.NoteModels(one);
     const Counts both = Together(one.answer.counts, one.sheet.counts);
+    Add(total_, both);
     if (member.answer_model == member.sheet_model) {
       member.AddTo(member.answer_model, both, finished_unix_ms);
     } else {
@@ -154,6 +155,10 @@ Json Table::ToJson(const Roster& present) const {
   json["complete"] = uncounted_ == 0;
   json["uncounted"] = uncounted_;
   json["unreadable"] = unreadable_;
+  json["since_unix_ms"] = since_unix_ms_;
+  json["rounds_deleted"] = deleted_;
+  PutUsage(total_, json["total"]);
+  if (total_[kPricedCalls] + total_[kUnpricedCalls] == 0) json["total"]["cost_usd"] = 0.0;
   json["data"] = RowsJson(present);
   json["days"] = DaysJson();
   for (const auto& [column, sentence] : kDefinitions) json["definitions"][column] = sentence;

@@ -23,7 +23,9 @@ inline constexpr int64_t kDays = 30;
 
 class Table {
  public:
-  explicit Table(int64_t now_unix_ms) : now_unix_ms_(now_unix_ms) {}
+  explicit Table(int64_t now_unix_ms, int64_t since_unix_ms = 0)
+      : now_unix_ms_(now_unix_ms), since_unix_ms_(since_unix_ms) {}
+  int64_t since_unix_ms() const { return since_unix_ms_; }
 
   // Call it for the oldest round first: a missing answer names no model, so it belongs to the model
   // that the member named last.
@@ -31,6 +33,8 @@ class Table {
   // For a stored round that has no tally yet.
   void AddUncounted() { ++uncounted_; }
   uint64_t uncounted() const { return uncounted_; }
+  // The node may have had more rounds in the period.
+  void NoteDeleted() { deleted_ = true; }
 
   // `present`: the roster for new questions.
   Json ToJson(const Roster& present) const;
@@ -54,7 +58,9 @@ class Table {
   Json RowsJson(const Roster& present) const;
   Json DaysJson() const;
 
-  int64_t now_unix_ms_;
+  int64_t now_unix_ms_, since_unix_ms_;
+  Counts total_{};
+  bool deleted_ = false;
   std::map<std::string, Member, std::less<>> members_;
   uint64_t decided_ = 0, failed_ = 0, unreadable_ = 0, uncounted_ = 0;
 };

@@ -28,11 +28,16 @@ std::string RoundJson(const RoundSummary& round, const std::string& account,
   return absl::StrCat(Dump(json), "\n");
 }
 
-std::string RoundsJson(const std::vector<RoundSummary>& rounds, Expand expand,
+std::string RoundsJson(const FoundRounds& found, Expand expand,
                        const std::vector<std::string>& accounts, bool has_more) {
+  const std::vector<RoundSummary>& rounds = found.rounds;
   Json data = Json::array();
   for (size_t i = 0; i < rounds.size(); ++i) {
     Json json = ToJson(rounds[i]);
+    if (const auto folded = found.runs.find(rounds[i].id); folded != found.runs.end()) {
+      const FoldedRun& run = folded->second;
+      json["run"] = {{"id", run.id}, {"kind", run.kind}, {"rounds", run.rounds}};
+    }
     if (expand != Expand::kNothing) {
       json[expand == Expand::kDecent ? "decent" : "result"] = Account(accounts[i]);
     }
@@ -42,6 +47,7 @@ std::string RoundsJson(const std::vector<RoundSummary>& rounds, Expand expand,
   json["first_id"] = rounds.empty() ? Json() : Json(rounds.front().id.Hex());
   json["last_id"] = rounds.empty() ? Json() : Json(rounds.back().id.Hex());
   json["has_more"] = has_more;
+  json["complete"] = found.complete;
   return absl::StrCat(Dump(json), "\n");
 }
 

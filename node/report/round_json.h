@@ -8,6 +8,7 @@
 #include "node/council/council.h"
 #include "node/core/roster.h"
 #include "node/report/json.h"
+#include "node/report/round_filter.h"
 
 namespace decentd {
 
@@ -23,7 +24,7 @@ enum class Expand : uint8_t {
 
 // The page in the shape of OpenAI's lists. `accounts`: one for each round, unless nothing is
 // expanded.
-std::string RoundsJson(const std::vector<RoundSummary>& rounds, Expand expand,
+std::string RoundsJson(const FoundRounds& found, Expand expand,
                        const std::vector<std::string>& accounts, bool has_more);
 
 // As a server-sent event, its seq as its id.

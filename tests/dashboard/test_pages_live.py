@@ -12,18 +12,18 @@ class ManyRounds(PagesTest):
 
     @classmethod
     def ask_all(cls):
-        for i in range(53):
+        cls.ask("oldest", "The oldest number?")
+        for i in range(52):
             cls.cluster.events_of(cls.cluster.begin(f"Question number {i}?")["id"])
 
     def test_older_rounds_are_loaded_and_the_list_stays_live(self):
         page = self.visit()
         self.wait_text(page, "The latest 50 rounds.")
-        page.get_by_label("Search").fill("number 1?")
-        self.wait_text(page, "0 of the latest 50 rounds found.")
-        page.get_by_role("button", name="Load older rounds").click()
-        self.wait_text(page, "1 of all 53 rounds found.")
-        page.get_by_role("link", name="Question number 1?").wait_for()
+        page.get_by_label("Search").fill("NUMBER oldest")
+        self.wait_text(page, "1 matching round.")
+        page.get_by_role("link", name="The oldest number?").wait_for()
         page.get_by_label("Search").fill("")
+        page.get_by_role("button", name="Load older rounds").click()
         self.wait_text(page, "All 53 rounds.")
         self.assertTrue(page.get_by_role("button", name="Load older rounds").is_hidden())
         held = page.get_by_role("link", name="Question number 30?")

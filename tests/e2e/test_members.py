@@ -2,6 +2,8 @@
 
 import re
 import unittest
+from functools import partial
+from urllib.parse import quote
 
 import members_planted as planted
 import stored_home
@@ -49,6 +51,7 @@ class Members(unittest.TestCase):
         cluster.start()
         self.assertEqual(decentctl_json("members", *cluster.at())["data"], [])
         self.assertEqual(HttpClient(bob).call("GET", "/v1/members")[0], 401)
+        self.assertEqual(HttpClient(bob).call("GET", "/v1/rounds?search=first")[0], 401)
         self.assertEqual(HttpClient(bob).call("GET", "/v1/members", **authorized(KEY))[0], 200)
 
         planted.ask(cluster, "First?")
@@ -91,7 +94,7 @@ class Members(unittest.TestCase):
         self.assertEqual(record(erin)["rounds"], 4)
         self.assertEqual(table(record(erin)), table(record(alice)))
 
-    def test_the_rounds_of_earlier_releases_count(self):
+    def test_the_rounds_of_earlier_releases_count_and_are_found(self):
         for release in RELEASES:
             with (
                 self.subTest(release.name),
@@ -114,6 +117,9 @@ class Members(unittest.TestCase):
                     ),
                 )
                 self.assertGreater(sum(row["won"] for row in reply["data"]), 0)
+                words = quote(rounds[-1]["question"][:40].upper())
+                found = counted(partial(node.read, f"/v1/rounds?limit=100&search={words}"))
+                self.assertIn(rounds[-1]["id"], [one["id"] for one in found["data"]])
 
     def test_it_needs_no_arguments_after_up_and_spans_a_change_of_the_roster(self):
         home = stored_home.restore(self, WITH_UP)

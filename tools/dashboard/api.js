@@ -133,10 +133,10 @@ export async function getBundle(roundId, signal) {
   return bodyOf(response, read, signal);
 }
 
-/** expand: 'result' or 'decent', see API.md. `ask`: get or getOnce. */
-export function listRounds({ limit = 50, after = null, expand = 'decent', ask = get, signal }) {
-  const from = after === null ? '' : `&after=${after}`;
-  return ask(`/v1/rounds?limit=${limit}${from}&expand=${expand}`, signal);
+/** `expand` and `filter`: see API.md. `ask`: get or getOnce. */
+export function listRounds({ limit = 50, after = null, expand = 'decent', ask = get, signal, ...filter }) {
+  const given = Object.entries({ limit, after, expand, ...filter }).filter(([, value]) => value);
+  return ask(`/v1/rounds?${new URLSearchParams(given)}`, signal);
 }
 
 const LAST = new Set(['round.certified', 'round.given_up']);

@@ -3,6 +3,9 @@
 
 const isOver = (round) => round.status !== 'running';
 
+/** A folded run stays one row, although its newest round changes. */
+export const rowKey = (round) => round.run?.id ?? round.id;
+
 export class RoundList {
   constructor(pageSize) {
     this.pageSize = pageSize;
@@ -10,6 +13,7 @@ export class RoundList {
     this.rounds = [];
     this.hasMore = false;
     this.loaded = false;
+    this.complete = true;  // false while the node is indexing
   }
 
   get last() { return this.rounds.at(-1)?.id; }
@@ -20,7 +24,8 @@ export class RoundList {
     const fresh = page.data.filter(({ id }) => !before.has(id)).length;
     const changed = page.data.filter(({ id, status }) => (before.get(id)?.status ?? status) !==
       status);
-    const old = this.hasGap(page, before) ? null : this.stillThere(page);
+    const old = !this.complete || this.hasGap(page, before) ? null : this.stillThere(page);
+    this.complete = page.complete !== false;
     if (old === null || !this.loaded) {
       this.pages = 1;
       this.hasMore = page.has_more;
@@ -45,9 +50,10 @@ export class RoundList {
   // The older rounds that are not on `page`. Abandoned rounds leave the list: they were running,
   // and a page with an ended round contains all running ones.
   stillThere(page) {
-    const now = new Set(page.data.map(({ id }) => id));
-    const hasAllOpen = !page.has_more || page.data.some(isOver);
-    return this.rounds.filter((round) => !now.has(round.id) && (isOver(round) || !hasAllOpen));
+    const now = new Set(page.data.map(rowKey));
+    const hasAllOpen = page.data.some(isOver);
+    if (!page.has_more) return null;
+    return this.rounds.filter((round) => !now.has(rowKey(round)) && (isOver(round) || !hasAllOpen));
   }
 
   /** Adds the page that load(id of the last round) returns, and returns its length. */
@@ -57,8 +63,8 @@ export class RoundList {
     try {
       const page = await load(last);
       if (this.last !== last) return 0;  // merge() has replaced the list
-      const known = new Set(this.rounds.map(({ id }) => id));
-      this.rounds.push(...page.data.filter(({ id }) => !known.has(id)));
+      const known = new Set(this.rounds.map(rowKey));
+      this.rounds.push(...page.data.filter((round) => !known.has(rowKey(round))));
       this.hasMore = page.has_more;
       return page.data.length;
     } catch (error) {

@@ -1,4 +1,4 @@
-// The list of rounds, with a search and a filter for the loaded ones.
+// The list of rounds, which the node searches and folds.
 
 import { getOnce, listRounds, poll } from './api.js';
 import { levelBadge } from './confidence_view.js';
@@ -10,10 +10,11 @@ import {
   code, duration, moment, plural, points, statusBadge, tieInWords, yesOrNo,
 } from './format.js';
 import { member } from './names.js';
-import { RoundList } from './round_list.js';
+import { RoundList, rowKey } from './round_list.js';
 import { Table } from './table.js';
 
-const PAGE = 50, PAUSE_MS = 2000;
+const PAGE = 50, PAUSE_MS = 2000, TYPING_MS = 250, DAY_MS = 86_400_000;
+const PERIODS = [['', 'any time'], ['1', 'last 24 hours'], ['7', 'last 7 days'], ['30', 'last 30 days']];
 const STATUSES = [
   ['', 'all'], ['running', 'running'], ['decided', 'decided'], ['failed', 'failed'],
   ['undecided', 'undecided']
@@ -22,7 +23,7 @@ const STATUSES = [
 const LEVELS = ['rejected', 'low', 'medium', 'high'];
 
 // Keeps the search while other pages are open.
-const typed = { search: '', status: '' };
+const typed = { search: '', status: '', days: '', run: '' };
 
 const COLUMNS = [
   { key: 'question', label: 'Question', rowHeader: true, cell: questionCell },
@@ -95,29 +96,43 @@ function contestedCell({ result }) {
   return yesOrNo(result.contested) + (result.tie > 0 ? `: ${tieInWords(result.tie)}` : '');
 }
 
+const sizeOf = (round) => round.run?.rounds ?? 1;
+const total = (rounds) => rounds.reduce((sum, round) => sum + sizeOf(round), 0);
+
+// The result of a run's newest round does not describe the run.
+function withFolds(column, unfold) {
+  const folded = ({ run, question }) => column.rowHeader && [
+    h('button', { type: 'button', onclick: () => unfold(run.id) },
+      `${plural(run.rounds, 'round')} of ${run.kind === 'hook' ? 'the hook' : 'a table'}`),
+    h('p', { class: 'hint', dir: 'auto' }, visible(question.replace(/^(.{80}).+/su, '$1…')))];
+  return column.key === 'started' ? column
+    : { ...column, cell: (r) => (sizeOf(r) > 1 ? folded(r) || dash('several') : column.cell(r)) };
+}
+
 export async function render(main, { signal }) {
-  const list = new RoundList(PAGE);
+  let list, filter, typing, failed = false;
   const table = new Table({
     caption: 'Rounds',
     hideCaption: true,
-    columns: COLUMNS,
-    rowKey: (round) => round.id,
+    columns: COLUMNS.map((column) => withFolds(column, unfold)),
+    rowKey,
     sort: { key: 'started', descending: true },
   });
   const search = h('input', {
     type: 'search',
     value: typed.search,
-    placeholder: 'question, winner or id',
+    placeholder: 'question, answer or id',
     autocomplete: 'off'
   });
   search.addEventListener('input', () => {
     typed.search = search.value;
-    draw();
+    clearTimeout(typing);
+    typing = setTimeout(change, TYPING_MS);
   });
-  const status = select(STATUSES, typed.status, (value) => {
-    typed.status = value;
-    draw();
-  });
+  const period = select(PERIODS, typed.days, (days) => change({ days }));
+  const back = h('button', { type: 'button', hidden: true, onclick: () => unfold('') },
+    'Back to all rounds');
+  const status = select(STATUSES, typed.status, (value) => change({ status: value }));
   const covered = h('p', { class: 'hint', role: 'status' }, 'Loading the rounds…');
   const problem = h('div', {});
   const older = h(
@@ -128,34 +143,54 @@ export async function render(main, { signal }) {
     h('div', { class: 'title-row' }, h('h1', {}, 'Rounds'),
       h('a', { class: 'button primary', href: '#/chat' }, 'Ask a question')),
     h('form', { class: 'filters', role: 'search', onsubmit: (event) => event.preventDefault() },
-      field('Search', search), field('State', status),
+      field('Search', search), field('Period', period), field('State', status), back,
       h('p', { class: 'hint shortcut' }, 'Press ', h('kbd', {}, '/'), ' to search')),
     problem, covered, table.element, empty, older,
     h('p', { class: 'hint' },
       'This list comes from the node. The page of a round can verify its proof.'));
 
-  function matches(round) {
-    if (typed.status && round.status !== typed.status) return false;
-    const wanted = typed.search.trim().toLowerCase();
-    return wanted === '' || [round.question, round.result?.winner ?? '',
-      round.result?.winner_model ?? '', round.id].some((text) => text.toLowerCase().includes(wanted));
+  function reset() {
+    list = new RoundList(PAGE);
+    filter = {
+      limit: PAGE, expand: 'result', signal, search: typed.search.trim(), run: typed.run,
+      fold: !typed.run && !typed.status, since_unix_ms: typed.days && Date.now() - typed.days * DAY_MS,
+    };
   }
 
+  function change(values) {
+    clearTimeout(typing);
+    Object.assign(typed, values);
+    reset();
+    draw();
+    refresh();
+  }
+
+  function unfold(run) {
+    change({ run });
+    (run ? back : search).focus();
+  }
+
+  const isFiltered = () => filter.search || filter.run || filter.since_unix_ms;
+
   function draw() {
-    const found = list.rounds.filter(matches);
+    const found = list.rounds.filter((round) => !typed.status || round.status === typed.status);
+    const loaded = plural(total(list.rounds), isFiltered() ? 'matching round' : 'round');
+    back.hidden = !typed.run;
     table.update(found);
     table.element.hidden = found.length === 0;
     older.hidden = !list.hasMore;
     const reach = list.hasMore ? 'the latest ' : 'all ';
     covered.textContent = !list.loaded ? 'Loading the rounds…'
+      : isFiltered() && !list.hasMore && !typed.status ? `${loaded}.`
       : found.length === list.rounds.length
-      ? `${reach === 'all ' ? 'All' : 'The latest'} ${plural(list.rounds.length, 'round')}.`
-      : `${found.length} of ${reach}${plural(list.rounds.length, 'round')} found.`;
+      ? `${reach === 'all ' ? 'All' : 'The latest'} ${loaded}.`
+      : `${found.length} of ${reach}${loaded} found.`;
+    if (!list.complete) covered.append(' The node is still indexing, so rounds can be missing.');
     drawEmpty(found.length);
   }
 
   function drawEmpty(found) {
-    const kind = !list.loaded || found > 0 ? '' : list.rounds.length > 0 ? 'no match' : 'none';
+    const kind = !list.loaded || found > 0 ? '' : list.rounds.length > 0 || isFiltered() ? 'no match' : 'none';
     if (empty.dataset.kind === kind) return;
     empty.dataset.kind = kind;
     empty.hidden = kind === '';
@@ -173,8 +208,7 @@ export async function render(main, { signal }) {
     older.disabled = true;
     older.textContent = 'Loading…';
     try {
-      const count = await list.addOlder(
-        (after) => listRounds({ limit: PAGE, after, expand: 'result', signal }));
+      const count = await list.addOlder((after) => listRounds({ ...filter, after }));
       announce(`${plural(count, 'older round')} loaded.`);
       fill(problem);
     } catch (error) {
@@ -185,20 +219,28 @@ export async function render(main, { signal }) {
     draw();
   }
 
-  let failed = false;
-  await poll(async () => {
+  async function refresh() {
+    const asked = list;
     try {
-      merge(await listRounds({ limit: PAGE, expand: 'result', ask: getOnce, signal }));
+      const page = await listRounds({ ...filter, ask: getOnce });
+      if (asked !== list) return;  // the filter has changed meanwhile
+      merge(page);
       if (failed) fill(problem);
       failed = false;
     } catch (error) {
-      if (signal.aborted) throw error;
+      if (signal.aborted || asked !== list) return;
       // Screen readers would read a repeated alert every two seconds.
       if (!failed) fill(problem, errorNotice(error, null));
       failed = true;
     }
     draw();
-  }, PAUSE_MS, signal);
+  }
+
+  // A search can read all stored rounds, so the page repeats it only while its result is unfinished.
+  const isFinal = () => (filter.search || filter.run) && list.loaded && list.complete &&
+    list.rounds.every((round) => round.status !== 'running');
+  reset();
+  await poll(() => isFinal() || refresh(), PAUSE_MS, signal);
 }
 
 function nothingYet() {
@@ -209,6 +251,5 @@ function nothingYet() {
 }
 
 function noMatch() {
-  return notice('', h('p', {}, 'No loaded round matches. Change the search or the state, or load ',
-    'older rounds.'));
+  return notice('', h('p', {}, 'No round matches. Change the search, the period or the state.'));
 }

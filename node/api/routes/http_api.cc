@@ -22,6 +22,7 @@
 #include "node/api/routes/static_files.h"
 #include "node/api/workers.h"
 #include "node/http/http_server.h"
+#include "node/http/query.h"
 #include "node/http/server_tls.h"
 #include "node/text/host_port.h"
 #include "node/text/text.h"
@@ -143,8 +144,14 @@ struct HttpApi::Impl {
         [this, what](const HttpRequest& request) { return node.history(what, request.query); });
   }
 
-  absl::StatusOr<std::string> MembersJson() const {
-    const absl::StatusOr<members::Table> table = node.members_table();
+  absl::StatusOr<std::string> MembersJson(const HttpRequest& request) const {
+    int64_t since = 0;
+    for (const auto& [name, value] : QueryParameters(request.query)) {
+      if (name == "since_unix_ms" && (!ParseNumber(value, since) || since < 0)) {
+        return InvalidArgument("'since_unix_ms' must be an integer of at least 0");
+      }
+    }
+    const absl::StatusOr<members::Table> table = node.members_table(since);
     if (!table.ok()) return table.status();
     return Dump(table->ToJson(node.roster())) + "\n";
   }
@@ -185,7 +192,7 @@ struct HttpApi::Impl {
         {"GET", "/v1/rounds/{id}/receipt", kKey, kSlow, of_rounds(&RoundReplies::ReceiptOfRound)},
         {"GET", "/v1/estimates", kKey, kSlow, of_rounds(&RoundReplies::Estimates)},
         LongRead("/v1/members", "application/json",
-                 [this](const HttpRequest&) { return MembersJson(); }),
+                 [this](const HttpRequest& request) { return MembersJson(request); }),
         HistoryRoute("", "application/json"),
         HistoryRoute("checkpoint", "text/plain; charset=utf-8"),
         HistoryRoute("checkpoints", "text/plain; charset=utf-8"),
@@ -310,9 +317,9 @@ struct HttpApi::Impl {
   const ApiNode node;
   Workers workers;
   Workers operator_worker{1};  // a backup must not delay other requests
-  Workers long_reads{1};       // nor must a sum over all rounds, or an audit
+  Workers long_reads{1};       // nor must a sum over all rounds, a search, or an audit
   const ApiAccess access;
-  RoundReplies rounds{access};
+  RoundReplies rounds{access, node.find_rounds, long_reads};
   const Router router{MakeRoutes()};
   std::unique_ptr<HttpServer> server;
   bool has_tls = false;

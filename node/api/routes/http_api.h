@@ -18,6 +18,7 @@
 #include "node/core/roster.h"
 #include "node/http/http.h"
 #include "node/report/members_table.h"
+#include "node/report/round_filter.h"
 #include "storage/store.h"
 
 namespace decentd {
@@ -36,7 +37,10 @@ struct ApiNode {
   std::function<void(const std::string& method, const std::string& route, int status)> answered;
   std::function<void(const std::string&)> warn;  // for the operator
   // The members' record over the stored rounds. It can need a large part of a second.
-  std::function<absl::StatusOr<members::Table>()> members_table = [] { return members::Table(0); };
+  std::function<absl::StatusOr<members::Table>(int64_t since_unix_ms)> members_table =
+      [](int64_t) { return members::Table(0); };
+  // For filters that are not plain. It can need as long.
+  RoundFinder find_rounds = [](const RoundFilter&) { return absl::InvalidArgumentError("no index"); };
   // The body of GET /v1/history/WHAT?QUERY. `what` is empty for /v1/history itself.
   std::function<absl::StatusOr<std::string>(const std::string& what, const std::string& query)>
       history = [](const std::string&, const std::string&) { return absl::UnavailableError("no history"); };

@@ -28,17 +28,16 @@
 namespace decentd {
 namespace {
 
-constexpr uint32_t kDefaultPage = 20, kLargestPage = 100;
+constexpr uint32_t kLargestPage = 100, kMaxSearchBytes = 1000;
 constexpr int kBundles = 8;        // at once
 constexpr size_t kSeqDigits = 15;  // what every reader of JSON holds exactly
 
-struct Page {
-  uint32_t limit = kDefaultPage;
-  std::optional<RoundId> after;
+struct Page : RoundFilter {
   Expand expand = Expand::kNothing;
 };
 
-std::variant<Page, ApiError> ReadPage(const std::string& query) {
+std::variant<Page, ApiError> ReadPage(std::string query) {
+  std::ranges::replace(query, '+', ' ');  // as most libraries encode the words of a search
   Page page;
   for (const auto& [name, value] : QueryParameters(query)) {
     ApiError error{.param = name, .code = "invalid_value"};
@@ -61,6 +60,20 @@ std::variant<Page, ApiError> ReadPage(const std::string& query) {
                                              : Expand::kNothing;
       if (page.expand != Expand::kNothing) continue;
       error.message = "'expand' can be 'result' or 'decent'";
+    } else if (name == "search") {
+      page.search = Trim(value);
+      if (value.size() <= kMaxSearchBytes && IsValidUtf8(value)) continue;
+      error.message = absl::StrCat("'search' must be at most ", kMaxSearchBytes, " bytes of UTF-8");
+    } else if (name == "since_unix_ms") {
+      if (ParseNumber(value, page.since_unix_ms) && page.since_unix_ms >= 0) continue;
+      error.message = "'since_unix_ms' must be an integer of at least 0";
+    } else if (name == "fold") {
+      page.fold = value == "true";
+      if (page.fold || value == "false") continue;
+      error.message = "'fold' can be 'true' or 'false'";
+    } else if (name == "run" || name == "id_prefix") {
+      (name == "run" ? page.run : page.id_prefix) = LowerCase(value);
+      continue;
     } else {
       error.message = absl::StrCat("unknown parameter: '", name, "'");
       error.code = "unknown_parameter";
@@ -116,6 +129,25 @@ ApiError NoProof(const absl::Status& status, const RoundId& round) {
   ApiError error = OfRound(status, round);
   if (error.status == 404) error.code = "bundle_not_found";
   return error;
+}
+
+void ReplyWithPage(const ApiAccess& access, const Call& call, const Page& page,
+                   absl::StatusOr<FoundRounds> found) {
+  if (!found.ok()) return call.exchange->Reply(ErrorReply(FromStatus(found.status())));
+  const bool has_more = found->rounds.size() > page.limit;
+  if (has_more) found->rounds.pop_back();
+  const auto send = [exchange = call.exchange, expand = page.expand, has_more, runs = found->runs,
+                     complete = found->complete](const std::vector<RoundSummary>& described,
+                                                 const std::vector<std::string>& accounts) {
+    exchange->Reply({.body = RoundsJson({described, runs, complete}, expand, accounts, has_more)});
+  };
+  std::optional<ReportDetail> detail;
+  if (page.expand != Expand::kNothing) {
+    detail = page.expand == Expand::kResult ? ReportDetail::kResult : ReportDetail::kMembers;
+  }
+  if (!access.proofs->Describe(std::move(found->rounds), detail, send)) {
+    call.exchange->Reply(ErrorReply(TooManyWait()));
+  }
 }
 
 }  // namespace
@@ -185,23 +217,17 @@ void RoundReplies::List(const Call& call) const {
     return call.exchange->Reply(ErrorReply(*error));
   }
   const Page& page = std::get<Page>(read);
-  absl::StatusOr<std::vector<RoundSummary>> rounds =
-      access_.council.ListRounds(page.limit + 1, page.after);
-  if (!rounds.ok()) return call.exchange->Reply(ErrorReply(FromStatus(rounds.status())));
-  const bool has_more = rounds->size() > page.limit;
-  if (has_more) rounds->pop_back();
-  const auto send = [exchange = call.exchange, expand = page.expand, has_more](
-                        const std::vector<RoundSummary>& described,
-                        const std::vector<std::string>& accounts) {
-    exchange->Reply({.body = RoundsJson(described, expand, accounts, has_more)});
-  };
-  std::optional<ReportDetail> detail;
-  if (page.expand != Expand::kNothing) {
-    detail = page.expand == Expand::kResult ? ReportDetail::kResult : ReportDetail::kMembers;
+  RoundFilter filter = static_cast<const RoundFilter&>(page);
+  ++filter.limit;  // for has_more
+  if (filter.IsPlain()) {
+    auto rounds = access_.council.ListRounds(filter.limit, filter.after);
+    if (!rounds.ok()) return call.exchange->Reply(ErrorReply(FromStatus(rounds.status())));
+    return ReplyWithPage(access_, call, page, FoundRounds{*std::move(rounds)});
   }
-  if (!access_.proofs->Describe(*std::move(rounds), detail, send)) {
-    call.exchange->Reply(ErrorReply(TooManyWait()));
-  }
+  const bool queued = long_reads_.Run([this, call, page, filter] {
+    if (!call.exchange->gone()) ReplyWithPage(access_, call, page, find_(filter));
+  });
+  if (!queued) call.exchange->Reply(ErrorReply(TooManyWait()));
 }
 
 void RoundReplies::One(const Call& call) const {

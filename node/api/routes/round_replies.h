@@ -5,6 +5,7 @@
 
 #include "node/api/ask/api_access.h"
 #include "node/api/router.h"
+#include "node/report/round_filter.h"
 
 namespace decentd {
 
@@ -12,8 +13,9 @@ namespace decentd {
 // which read the store, on a worker's. Thread-safe.
 class RoundReplies {
  public:
-  // `access` outlives it, as it does the exchanges.
-  explicit RoundReplies(const ApiAccess& access) : access_(access) {}
+  // The arguments outlive it, as it does the exchanges. `find` runs on `long_reads`.
+  RoundReplies(const ApiAccess& access, const RoundFinder& find, Workers& long_reads)
+      : access_(access), find_(find), long_reads_(long_reads) {}
 
   void Create(const Call& call) const;
   // A query that the client has signed with its own key.
@@ -33,6 +35,8 @@ class RoundReplies {
   bool BeginProof(const Call& call);
 
   const ApiAccess& access_;
+  const RoundFinder& find_;
+  Workers& long_reads_;
   std::atomic<int> bundles_{0};  // on their way, each of them whole in memory
 };
 

@@ -139,6 +139,7 @@ void Archive::Retain(const Retention& retention, int64_t now_unix_ms, WriteBatch
     writes->Delete(keys::OfRound(keys::kSummary, round));
     writes->Delete(keys::OfRound(keys::kBundle, round));
     writes->Delete(keys::ByTime(finished, round));
+    for (const auto cache : keys::kCaches) writes->Delete(keys::ByTime(finished, round, cache));
     parts_.Release(round, writes);
     record_bytes_ -= records_[round].bytes;
     records_.erase(round);

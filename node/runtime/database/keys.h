@@ -34,6 +34,8 @@ inline constexpr std::string_view kSummary = "r/";    // round -> RoundSummary
 inline constexpr std::string_view kBundle = "b/";     // round -> bundle, or split record
 inline constexpr std::string_view kByTime = "t/";     // finished, round -> nothing
 inline constexpr std::string_view kTally = "y/";      // finished, round -> members::Tally, a cache
+inline constexpr std::string_view kOrigin = "d/";     // finished, round -> see round_cache.h
+inline constexpr std::string_view kWords = "f/";      // the same
 inline constexpr std::string_view kTombstone = "x/";  // round -> expiry, why it has no record
 inline constexpr std::string_view kEvidence = "e/";   // digest -> StoredEvidence
 inline constexpr std::string_view kRoot = "q/";       // round -> top part of its large Query
@@ -55,6 +57,8 @@ inline constexpr std::string_view kBudget = "u/";     // client of the HTTP API 
 inline constexpr std::string_view kNotice = "o/";     // kind, author, cluster_id -> signed notice
 inline constexpr std::string_view kHistory = "l/";    // see node/history/log.h
 
+inline constexpr std::string_view kCaches[] = {kTally, kOrigin, kWords};
+
 inline std::string OfRound(std::string_view prefix, const RoundId& round) {
   return std::string(prefix) + std::string(round.digest.View());
 }
@@ -64,8 +68,9 @@ inline std::string OfPart(std::string_view prefix, const Digest& digest) {
 inline std::string OfRecord(const RoundId& round, uint64_t number) {
   return OfRound(kJournal, round) + BigEndian(number);
 }
-inline std::string ByTime(int64_t finished_unix_ms, const RoundId& round) {
-  return std::string(kByTime) + BigEndian(static_cast<uint64_t>(finished_unix_ms)) +
+inline std::string ByTime(int64_t finished_unix_ms, const RoundId& round,
+                          std::string_view prefix = kByTime) {
+  return std::string(prefix) + BigEndian(static_cast<uint64_t>(finished_unix_ms)) +
          std::string(round.digest.View());
 }
 

@@ -21,6 +21,7 @@
 #include "tools/decentctl/asking/stored_round.h"
 #include "tools/decentctl/commands/rounds/cancel_command.h"
 #include "tools/decentctl/commands/rounds/explain_command.h"
+#include "tools/decentctl/commands/rounds/since_option.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -31,7 +32,9 @@ namespace {
 using RoundState = RoundSummary::State;
 
 struct RoundsOptions : OnlineOptions {
-  uint32_t limit = 20;
+  RoundFilter filter;
+  std::vector<std::string> search;
+  std::string unfold;
   std::string id = kLastRound, out;
 };
 
@@ -65,41 +68,86 @@ std::string QuestionOf(const RoundSummary& round) {
              : round.question;
 }
 
-std::string ShortList(const std::vector<RoundSummary>& rounds, const OnlineSetup& setup,
-                      const Screen& screen) {
-  if (rounds.empty()) return "No rounds yet. To ask a question, run: " + Advised("ask \"...\"") + "\n";
-  TextTable table({{"round"},
-                   {"started"},
-                   {"duration", TextTable::Align::kRight},
-                   {"winner"},
-                   {"confidence"},
-                   {"question", TextTable::Align::kLeft, 200}});
-  for (const RoundSummary& round : rounds) {
-    table.Add({round.id.Hex().substr(0, 8),
-               absl::FormatTime("%b %d %H:%M", absl::FromUnixMillis(round.started_unix_ms),
-                                absl::LocalTimeZone()),
-               DurationOf(round),
-               round.winner ? WinnerOf(round, setup.TrustedFor(round.cluster_id), screen)
-                            : absl::StrCat("(", StateName(round.state), ")"),
-               round.confidence.empty() ? "-" : round.confidence, QuestionOf(round)});
+// A narrow terminal keeps its room for the question.
+template <class Cell>
+std::vector<Cell> ListedColumns(std::vector<Cell> cells, const Screen& screen) {
+  const size_t width = screen.MaxLineWidth() + 1;
+  cells.erase(cells.begin() + 2, cells.begin() + (width < 80 ? 5 : width < 100 ? 3 : 2));
+  return cells;
+}
+
+std::string ShortList(const FoundRounds& found, const OnlineSetup& setup, const Screen& screen) {
+  TextTable table(ListedColumns<TextTable::Column>(
+      {{"round"}, {"started"}, {"duration", TextTable::Align::kRight},
+       {"winner", TextTable::Align::kLeft, screen.MaxLineWidth() / 4}, {"confidence"},
+       {"question", TextTable::Align::kLeft, 200}},
+      screen));
+  std::string hint;
+  for (const RoundSummary& round : found.rounds) {
+    std::vector<std::string> cells = {
+        round.id.Hex().substr(0, 8),
+        absl::FormatTime("%b %d %H:%M", absl::FromUnixMillis(round.started_unix_ms),
+                         absl::LocalTimeZone()),
+        DurationOf(round),
+        round.winner ? WinnerOf(round, setup.TrustedFor(round.cluster_id), screen)
+                     : absl::StrCat("(", StateName(round.state), ")"),
+        round.confidence.empty() ? "-" : round.confidence, QuestionOf(round)};
+    if (const auto run = found.runs.find(round.id); run != found.runs.end() && run->second.rounds > 1) {
+      cells = {cells[0], cells[1], "", "", "",
+               Concat("[", run->second.kind, ": ", run->second.rounds, " rounds] ", round.question)};
+      if (hint.empty()) hint = Concat("To list a folded line, add: --unfold ", cells[0], "\n");
+    }
+    table.Add(ListedColumns(cells, screen));
   }
-  return table.ToString(0, screen.width);
+  return table.ToString(0, screen.width) + hint;
+}
+
+absl::StatusOr<FoundRounds> RoundsToList(const CouncilClient& node, const RoundsOptions& options,
+                                         bool for_people) {
+  RoundFilter filter = options.filter;
+  filter.search = Join(options.search, " ");
+  if (!options.unfold.empty() && options.unfold != "all") {
+    auto line = node.FindRounds({.id_prefix = options.unfold, .fold = true});
+    if (!line.ok()) return line;
+    if (line->runs.size() != 1) {
+      return absl::NotFoundError("--unfold needs the id of a folded line of 'rounds ls', or 'all'");
+    }
+    filter.run = line->runs.begin()->second.id;
+  }
+  filter.fold = for_people && options.unfold.empty();
+  auto found = node.FindRounds(filter);
+  if (!filter.fold || !absl::IsInvalidArgument(found.status())) return found;
+  filter.fold = false;  // a node before 0.5
+  return node.FindRounds(filter);
 }
 
 ExitCode List(const Context& context, const RoundsOptions& options, const OnlineSetup& setup) {
-  const auto rounds = AskOneOf<std::vector<RoundSummary>>(
-      setup, [&](const CouncilClient& client) { return client.ListRounds(options.limit); });
-  if (!rounds.ok()) return FailOfCouncil(rounds.status(), context);
+  const auto reply = AskOneOf<FoundRounds>(setup, [&](const CouncilClient& client) {
+    return RoundsToList(client, options, context.screen.terminal && !options.json);
+  });
+  if (!reply.ok()) return FailOfCouncil(reply.status(), context);
+  const FoundRounds& found = reply->value;
+  if (!found.complete) {
+    context.Warn("the node is still indexing, so rounds can be missing; try again in a minute");
+  }
   if (options.json) {
-    Json json = {{"node", rounds->url}, {"rounds", Json::array()}};
-    for (const RoundSummary& round : rounds->value) {
+    Json json = {{"node", reply->url}, {"rounds", Json::array()}, {"complete", found.complete}};
+    for (const RoundSummary& round : found.rounds) {
       json["rounds"].push_back(ToJson(round, setup.TrustedFor(round.cluster_id)));
     }
     context.out << DumpJson(json);
     return ExitCode::kOk;
   }
   if (context.screen.terminal) {
-    context.out << ShortList(rounds->value, setup, context.screen);
+    const size_t limit = options.filter.limit;
+    if (!found.rounds.empty()) {
+      context.out << ShortList(found, setup, context.screen);
+    } else if (options.search.empty() && options.filter.IsPlain()) {
+      context.out << "No rounds yet. To ask a question, run: " << Advised("ask \"...\"") << "\n";
+    } else {
+      context.out << "No stored round matches.\n";
+    }
+    if (found.rounds.size() == limit) context.out << "For older rounds, use --search or --limit.\n";
     return ExitCode::kOk;
   }
   using Align = TextTable::Align;
@@ -111,7 +159,7 @@ ExitCode List(const Context& context, const RoundsOptions& options, const Online
                    {"answers", Align::kRight},
                    {"sheets", Align::kRight},
                    {"question"}});
-  for (const RoundSummary& round : rounds->value) {
+  for (const RoundSummary& round : found.rounds) {
     table.Add({round.id.Hex().substr(0, 12), FormatLocalTime(round.started_unix_ms),
                StateName(round.state), DurationOf(round),
                WinnerOf(round, setup.TrustedFor(round.cluster_id), context.screen),
@@ -287,12 +335,18 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
   constexpr const char* kIdHelp =
       "Id of the round, at least its first 4 digits, or 'last' for the newest round (default)";
   {
-    const auto [ls, options] = add("ls", "List the rounds of a node, newest first", List);
-    ls->add_option("--limit", options->limit, "Maximum number of rounds")
+    const auto [ls, options] = add("ls", "List or search the rounds of a node, newest first", List);
+    ls->add_option("--search", options->search, "Only rounds with all these words in the question or the answers")
+        ->type_name("WORDS");
+    AddSinceOption(ls, options->filter.since_unix_ms);
+    ls->add_option("--unfold", options->unfold, "List the rounds of this folded line, or of 'all'")
+        ->type_name("ID");
+    ls->add_option("--limit", options->filter.limit, "Maximum number of rounds")
         ->capture_default_str()
         ->check(CLI::Range(1u, 100'000u));
     AddJsonFlag(ls, options->json);
-    SetExamples(ls, {"decentctl rounds ls", "decentctl rounds ls --limit 100 --json"});
+    SetExamples(ls, {"decentctl rounds ls", "decentctl rounds ls --search visa japan --since 7d",
+                     "decentctl rounds ls --limit 100 --json"});
   }
   {
     const auto [show, options] = add("show", "Show a round and verify its proof", Show);

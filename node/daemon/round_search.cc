@@ -1,0 +1,165 @@
+#include "node/daemon/round_search.h"
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "absl/time/time.h"
+#include "node/daemon/round_cache.h"
+#include "node/daemon/search_words.h"
+#include "node/runtime/database/keys.h"
+#include "node/runtime/database/seat_table.h"
+#include "node/text/text.h"
+#include "storage/keyspace.h"
+
+namespace decentd::round_cache {
+namespace {
+
+constexpr size_t kMinSearchedIdDigits = 8;  // shorter numbers would match ids by chance
+
+// Goes back one local day at a time. A run ends with its day, so a full page needs no older round.
+struct Search {
+  Council& council;
+  Store& store;
+  const RoundFilter& filter;
+  std::vector<std::string> keyspaces;
+  std::chrono::nanoseconds patience;
+  std::string wanted = SearchWords(filter.search);
+  absl::TimeZone zone = absl::LocalTimeZone();
+  std::string after{kEnd};
+  FoundRounds found{};
+
+  using Runs = std::map<std::string, std::string, std::greater<>>;  // by position; empty: none
+
+  absl::CivilDay DayAt(std::string_view position) const {
+    return absl::ToCivilDay(absl::FromUnixMillis(TimeAt(position)), zone);
+  }
+  std::string StartOf(absl::CivilDay day) const {
+    const int64_t midnight = absl::ToUnixMillis(absl::FromCivil(day, zone));
+    return keys::BigEndian(static_cast<uint64_t>(std::max(midnight, filter.since_unix_ms)));
+  }
+
+  bool Matches(const RoundId& round, const std::string& run, bool has_words) const {
+    return (filter.run.empty() || filter.run == run) &&
+           (filter.id_prefix.empty() || round.Hex().starts_with(filter.id_prefix)) &&
+           (filter.search.empty() || has_words ||
+            (wanted.size() >= kMinSearchedIdDigits && round.Hex().starts_with(wanted)));
+  }
+
+  absl::Status AddMatches(const Store& roster, std::string from, const std::string& to,
+                          Runs& runs) {
+    const std::string day = absl::FormatCivilTime(DayAt(from));
+    for (;;) {
+      absl::StatusOr<Page> page = ReadPage(roster, from, to, /*with_tallies=*/false);
+      if (!page.ok()) return page.status();
+      std::set<std::string> hits;
+      if (!wanted.empty()) {
+        absl::Status status =
+            roster.Scan(Concat(keys::kWords, from), Concat(keys::kWords, page->next), false,
+                        [&](std::string_view key, std::string_view words) {
+                          if (HasSearchWords(words, wanted))
+                            hits.emplace(key.substr(keys::kWords.size()));
+                          return true;
+                        });
+        if (!status.ok()) return status;
+      }
+      for (Entry& entry : page->rounds) {
+        if (filter.NeedsIndex() && !entry.indexed() && patience.count() > 0) {
+          const absl::StatusOr<bool> exists = Derive(roster, entry, &patience);
+          if (!exists.ok()) return exists.status();
+          if (!*exists) continue;
+          if (HasSearchWords(std::exchange(entry.words, {}), wanted)) hits.insert(entry.position);
+        }
+        found.complete &= entry.indexed() || !filter.NeedsIndex();
+        std::string run = entry.indexed() ? entry.origin.substr(kVersion.size()) : "";
+        if (!run.empty()) Append(run, "-", day);
+        if (Matches(RoundAt(entry.position), run, hits.contains(entry.position))) {
+          runs[entry.position] = filter.fold ? run : "";
+        }
+      }
+      if (page->last) return absl::OkStatus();
+      from = page->next;
+    }
+  }
+
+  absl::Status AddDay(const std::string& from, const std::string& to) {
+    Runs runs;
+    for (const std::string& prefix : keyspaces) {
+      if (auto status = AddMatches(Keyspace(store, prefix), from, to, runs); !status.ok())
+        return status;
+    }
+    std::map<std::string, uint64_t> unlisted;
+    for (const auto& [position, run] : runs) ++unlisted[run];
+    for (const auto& [position, run] : runs) {
+      const uint64_t rounds = run.empty() ? 1 : std::exchange(unlisted[run], 0);
+      if (rounds == 0 || position >= after || found.rounds.size() >= filter.limit) continue;
+      const absl::StatusOr<RoundSummary> round = council.GetRound(RoundAt(position));
+      if (absl::IsNotFound(round.status())) continue;  // discarded meanwhile
+      if (!round.ok()) return round.status();
+      std::erase_if(found.rounds, [&](const RoundSummary& open) { return open.id == round->id; });
+      found.rounds.push_back(*round);
+      if (!run.empty()) found.runs[round->id] = {run, run.substr(0, run.find('-')), rounds};
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status AddFinished() {
+    const std::string since = keys::BigEndian(static_cast<uint64_t>(filter.since_unix_ms));
+    absl::Status status;
+    // The earlier page can have listed a run that has further rounds on the same day.
+    std::string to =
+        filter.fold && after != kEnd ? std::max(after, StartOf(DayAt(after) + 1)) : after;
+    while (status.ok() && found.rounds.size() < filter.limit) {
+      std::string newest;
+      for (const std::string& prefix : keyspaces) {
+        const std::string list = Concat(prefix, keys::kByTime);
+        status.Update(store.Scan(list + since, list + to, true, [&](std::string_view key, auto) {
+          newest = std::max(newest, std::string(key.substr(list.size())));
+          return false;
+        }));
+      }
+      if (newest.empty()) break;
+      const std::string from = std::min(newest, StartOf(DayAt(newest)));
+      status.Update(AddDay(from, std::exchange(to, from)));
+    }
+    return status;
+  }
+
+  absl::Status AddAll() {
+    const auto latest =
+        council.ListRounds(filter.limit + council.Status().rounds_open, filter.after);
+    if (!latest.ok()) return latest.status();
+    for (const RoundSummary& round : *latest) {
+      if (round.finished_unix_ms != 0 || found.rounds.size() >= filter.limit) break;
+      if (round.started_unix_ms >= filter.since_unix_ms &&
+          Matches(round.id, "", HasSearchWords(SearchWords(round.question), wanted))) {
+        found.rounds.push_back(round);
+      }
+    }
+    if (filter.after) {
+      const absl::StatusOr<RoundSummary> last = council.GetRound(*filter.after);
+      if (!last.ok()) return last.status();
+      if (last->finished_unix_ms != 0) {
+        after = keys::ByTime(last->finished_unix_ms, last->id, "");
+      }
+    }
+    return AddFinished();
+  }
+};
+
+}  // namespace
+}  // namespace decentd::round_cache
+
+namespace decentd {
+
+absl::StatusOr<FoundRounds> SearchRounds(Council& council, Store& store, const RoundFilter& filter,
+                                         std::chrono::nanoseconds patience) {
+  const auto keyspaces = seat_table::Keyspaces(store);
+  if (!keyspaces.ok()) return keyspaces.status();
+  round_cache::Search search{council, store, filter, *keyspaces, patience};
+  if (absl::Status status = search.AddAll(); !status.ok()) return status;
+  return std::move(search.found);
+}
+
+}  // namespace decentd

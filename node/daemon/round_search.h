@@ -1,0 +1,17 @@
+// Filters and folds the list of rounds. Only reads the store. Thread-safe.
+#pragma once
+
+#include <chrono>
+
+#include "node/report/round_filter.h"
+#include "storage/store.h"
+
+namespace decentd {
+
+// In the order of Council::ListRounds. Reads rounds that the index lacks for at most `patience`.
+// Open rounds do not fold, and only the beginning of their question is searched.
+absl::StatusOr<FoundRounds> SearchRounds(
+    Council& council, Store& store, const RoundFilter& filter,
+    std::chrono::nanoseconds patience = std::chrono::seconds(1));
+
+}  // namespace decentd

@@ -1,0 +1,40 @@
+// A request for a list of rounds, and its result (GET /v1/rounds).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/council/council.h"
+
+namespace decentd {
+
+struct RoundFilter {
+  size_t limit = 20;
+  std::optional<RoundId> after{};
+  std::string search{}, id_prefix{}, run{};
+  int64_t since_unix_ms = 0;
+  bool fold = false;  // only the newest matching round of each run
+
+  bool NeedsIndex() const { return fold || !search.empty() || !run.empty(); }
+  bool IsPlain() const { return !NeedsIndex() && id_prefix.empty() && since_unix_ms == 0; }
+};
+
+// The rounds of one `batch` or `evaluate`, or of the hook, that ended on one day.
+struct FoldedRun {
+  std::string id{}, kind{};  // kind: "table" or "hook"
+  uint64_t rounds = 0;       // that match the filter
+};
+
+struct FoundRounds {
+  std::vector<RoundSummary> rounds{};
+  std::map<RoundId, FoldedRun> runs{};  // by the round that stands for the run
+  bool complete = true;                 // false: the index still lacks some rounds
+};
+
+using RoundFinder = std::function<absl::StatusOr<FoundRounds>(const RoundFilter&)>;
+
+}  // namespace decentd
