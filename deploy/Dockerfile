@@ -42,7 +42,7 @@ COPY deploy/examples/questions.jsonl deploy/examples/
 ARG JOBS=
 ARG DECENTD_COMMIT
 RUN cmake --preset release -DDECENTD_BUILD_TESTS=OFF -DDECENTD_BUILD_BENCH=OFF \
-        -DCMAKE_INSTALL_PREFIX=/usr/local \
+        -DDECENTD_OPTIMISE_ALL=ON -DCMAKE_INSTALL_PREFIX=/usr/local \
     && cmake --build --preset release -- -j "${JOBS:-$(nproc)}"
 # What is only installed comes late, so that a changed page compiles nothing.
 COPY LICENSE README.md ./

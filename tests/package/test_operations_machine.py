@@ -51,6 +51,8 @@ class Commands(unittest.TestCase):
             machine.copy(made, f"/root/build/package/{made.name}")
             machine.run("bash", "-eu", "-c", f"cd /root && {install} -q -y")
             machine.run("decentd", "--version")
+        # This option would compile decentctl again, while other tests use it.
+        source_block = source_block.replace(" -DDECENTD_OPTIMISE_ALL=ON", "")
         *build_and_install, register = source_block.splitlines()
         with tempfile.TemporaryDirectory(prefix="decentd-install-") as destination:
             self.on_this_machine("\n".join(build_and_install) + "\n", destination)
