@@ -29,6 +29,7 @@ nav:
   - Operate:
       - operate/SETUP.md
       - operate/SERVICE.md
+      - operate/KUBERNETES.md
       - operate/OPERATIONS.md
       - operate/PROOFS.md
       - operate/UPGRADING.md

@@ -1,7 +1,5 @@
-# Every node's node.yaml; the name is filled in at each start. Change the model here, then
-#   kubectl rollout restart statefulset decentd
-# The roster is a ConfigMap of its own, decentd-roster, made from the nodes' cards, as
-# docs/operate/SERVICE.md has it.
+# The common part of each node.yaml. A pod adds its name, and its models from the Secret decentd-models.
+# `up` creates this object once. To change it, run `kubectl edit configmap decentd`, and then `up`.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -21,19 +19,5 @@ data:
     # see the comments in service.yaml, networkpolicy.yaml and statefulset.yaml.
     http:
       listen: 127.0.0.1:8400
-    models:
-      answer:
-        backend: openai
-        url: https://api.example.org/v1
-        model: some-model
-        api_key_file: /run/decentd/model_api_key
-        concurrency: 4
-      judge:
-        backend: openai
-        url: https://api.example.org/v1
-        model: some-model
-        api_key_file: /run/decentd/model_api_key
-        temperature: 0
-        concurrency: 4
     log:
       format: json

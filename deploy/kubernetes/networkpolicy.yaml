@@ -1,4 +1,4 @@
-# Nodes talk to each other, to the cluster's names, and to their model. Nothing else reaches them.
+# Nodes reach each other and the cluster's names. models.yaml adds their models.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -18,5 +18,3 @@ spec:
     - to: [{podSelector: {matchLabels: {app: decentd}}}]
       ports: [{protocol: TCP, port: 7400}]
     - ports: [{protocol: UDP, port: 53}, {protocol: TCP, port: 53}]
-    # A hosted model. For one inside the cluster name its pods and port here instead.
-    - ports: [{protocol: TCP, port: 443}]

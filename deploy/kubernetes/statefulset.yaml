@@ -1,5 +1,4 @@
-# Four nodes. One cluster under one operator shows that it works and is one opinion: a council of
-# several operators has each of them run a node of their own, with the same parts.
+# The nodes. `up` sets their number, the image and the annotations.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -10,15 +9,17 @@ spec:
   serviceName: council
   selector:
     matchLabels: {app: decentd}
-  # At once, for none of them is ready before a quorum is there; updates go one by one all the same,
-  # and wait until the node that was updated votes.
+  # Concurrently, because a pod is ready only with a quorum.
   podManagementPolicy: Parallel
-  updateStrategy:
-    type: RollingUpdate
-  minReadySeconds: 10
+  # A rolling update would delete a pod while another is down, so `up` replaces the pods.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   template:
     metadata:
       labels: {app: decentd}
+      annotations:
+        decentd/revision: "REVISION"
+        decentd/epoch: "EPOCH"
+        kubectl.kubernetes.io/default-container: decentd
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -42,22 +43,45 @@ spec:
                   matchLabels: {app: decentd}
       initContainers:
         # Makes the node's key at its first start, in its own volume, which it never leaves; prints
-        # the node's card at each. A node reads no secret that its group may read too, as secrets of
-        # pods with an fsGroup are, hence the copies.
+        # the node's card at each, and waits for the roster. It mounts only this pod's values of the
+        # Secrets. It copies them, because a node rejects a secret that its group can read.
         - name: identity
           image: decentd:0.5.0
           command:
             - /bin/sh
             - -euc
             - |
-              install -m 0400 /run/secrets/decentd/passphrase /run/decentd/passphrase
-              install -m 0400 /run/secrets/decentd/model_api_key /run/decentd/model_api_key
+              trap 'exit 1' TERM
+              given=/run/secrets/decentd name=$POD_NAME address=$POD_NAME.council:7400
+              roster=/etc/decentd/roster/roster.yaml
+              # A member of other operators' council keeps its roster itself, as proposals require.
+              [ -z "${MEMBER-}" ] || name=$MEMBER address=$ADDRESS roster=roster.yaml
+              install -m 0400 $given/passphrase $given/model_api_key /run/decentd/
               if [ ! -e identity.key ]; then
-                decentctl init --dir . --name "$POD_NAME" --address "$POD_NAME.council:7400" \
-                  --passphrase-file /run/decentd/passphrase >/dev/null
+                [ -s $given/models ] && roles=worker,evaluator || roles=witness
+                rm -rf new
+                decentctl init --dir new --name "$name" ${address:+--address "$address"} \
+                  --roles $roles --family "$(cat $given/family)" --http-listen 127.0.0.1:8400 \
+                  --passphrase-file /run/decentd/passphrase >/run/decentd/log 2>&1 ||
+                  { cat /run/decentd/log; exit 1; }
+                mv new/node.card new/identity.key .
               fi
-              sed "s/NODE_NAME/$POD_NAME/" /etc/decentd/node.yaml >node.yaml
+              if [ ! -e client.key ]; then
+                rm -rf new
+                decentctl client init --dir new >/dev/null 2>&1
+                mv new/client.key .
+              fi
+              rm -rf new
+              ln -sf /usr/local/share/decentd/examples/scripted.yaml .
+              sed "s/NODE_NAME/'$name'/; s|^roster:.*|roster: $roster|" /etc/decentd/node.yaml |
+                awk '/^[^ #]/ { models = /^models:/ } !models' | cat - $given/models >node.yaml
               decentctl card --dir .
+              until grep -qswF "$name" $roster; do sleep 3; done
+              flock . true  # lets `decentctl join` finish
+              earlier=$(find /etc/decentd/roster -maxdepth 1 -name 'earlier-*' | paste -sd ,)
+              echo "{nodes: ['127.0.0.1:8400'], key: client.key, roster: $roster,
+                earlier_rosters: [$earlier]}" >client.yaml
+          envFrom: [{configMapRef: {name: decentd-member, optional: true}}]
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -65,21 +89,19 @@ spec:
             - {name: identity, mountPath: /var/lib/decentd}
             - {name: configuration, mountPath: /etc/decentd/node.yaml, subPath: node.yaml}
             - {name: run, mountPath: /run/decentd}
-            - name: secrets
-              mountPath: /run/secrets/decentd/passphrase
-              subPathExpr: $(POD_NAME)
-              readOnly: true
-            - name: secrets
-              mountPath: /run/secrets/decentd/model_api_key
-              subPath: model_api_key
-              readOnly: true
+            - {name: roster, mountPath: /etc/decentd/roster, readOnly: true}
+            - {name: secrets, mountPath: /run/secrets/decentd/passphrase, subPathExpr: $(POD_NAME)}
+            - {name: models, mountPath: /run/secrets/decentd/model_api_key, subPathExpr: $(POD_NAME).key}
+            - {name: models, mountPath: /run/secrets/decentd/models, subPathExpr: $(POD_NAME).yaml}
+            - {name: models, mountPath: /run/secrets/decentd/family, subPathExpr: $(POD_NAME).family}
           securityContext: &confined
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
+          # Decrypting the key needs 285 MiB. During a recovery, two containers can do this together.
           resources: &resources
-            requests: {cpu: 100m, memory: 128Mi}
-            limits: {memory: 512Mi}
+            requests: {cpu: 100m, memory: 320Mi}
+            limits: {memory: 640Mi}
       containers:
         - name: decentd
           image: decentd:0.5.0
@@ -87,18 +109,17 @@ spec:
             - {name: peers, containerPort: 7400}
             - {name: http, containerPort: 8400}
           # For an Ingress: the SHA-256 of each API key, as lines of the Secret's value api_keys.
-          # env:
-          #   - name: DECENTD_API_KEYS
-          #     valueFrom: {secretKeyRef: {name: decentd, key: api_keys}}
+          env:
+            - name: DECENTD_API_KEYS
+              valueFrom: {secretKeyRef: {name: decentd, key: api_keys, optional: true}}
           volumeMounts:
             - {name: identity, mountPath: /var/lib/decentd}
             - {name: data, mountPath: /var/lib/decentd/data}
             - {name: roster, mountPath: /etc/decentd/roster, readOnly: true}
             - {name: run, mountPath: /run/decentd, readOnly: true}
-          # Ready: it runs and votes. No liveness probe: a node with a full disk, or one that sits
-          # out, is no better after a restart, and one that ends is started again anyway.
+          # No liveness probe: a restart does not help a node that lacks disk space or a quorum.
           readinessProbe:
-            exec: {command: [decentd, --health, --config, /var/lib/decentd/node.yaml]}
+            exec: {command: [decentd, --ready, --config, /var/lib/decentd/node.yaml]}
             periodSeconds: 5
             timeoutSeconds: 10
           securityContext: *confined
@@ -106,11 +127,13 @@ spec:
       volumes:
         - name: configuration
           configMap: {name: decentd}
-        # Absent until it is made from the cards; until then the nodes end and are started again.
+        # Absent until it is made from the cards.
         - name: roster
           configMap: {name: decentd-roster, optional: true}
         - name: secrets
           secret: {secretName: decentd, defaultMode: 0440}
+        - name: models
+          secret: {secretName: decentd-models, defaultMode: 0440}
         - name: run
           emptyDir: {medium: Memory, sizeLimit: 1Mi}
   # Key and configuration apart from the database: a lost database is noticed by what lies beside

@@ -57,7 +57,7 @@ if(TARGET decentd AND TARGET decentctl)
               members_first paper paths pause real_servers small_model thinking two_organisations
               waiting)
   list(TRANSFORM longest PREPEND e2e_)
-  decentd_release_tests(${longest})
+  decentd_release_tests(e2e_kubernetes ${longest})
   # The pages show all score sheets, and a round waits only a second for one that it does not need.
   set_tests_properties(e2e_tutorial PROPERTIES RUN_SERIAL TRUE)
   add_library(faked_clock_futex MODULE faked_clock_futex.cc)

@@ -3,7 +3,8 @@
 The mark after a block's language names the test that runs it: `council`
 (test_operations_document.py and test_byzantine.py), `members` (test_founding.py),
 `machine` and `source` (tests/package),
-`compose` (tests/containers), or `elsewhere` (none). Blocks without a mark are for a council of
+`compose` (tests/containers), `kubernetes` (tests/kubernetes/run), or `elsewhere` (none).
+Blocks without a mark are for a council of
 `up` (test_quickstart.py, test_receipts.py and test_tutorial.py).
 """
 
@@ -15,8 +16,8 @@ import subprocess
 from programs import PATIENCE_SECONDS, ROOT, environment, program
 
 PAGES = ["start/INSTALL", "operate/SERVICE", "reference/CONFIGURATION", "operate/OPERATIONS",
-         "operate/SETUP", "operate/PROOFS"]
-PLACES = ["council", "members", "machine", "source", "compose", "elsewhere"]
+         "operate/SETUP", "operate/PROOFS", "operate/KUBERNETES"]
+PLACES = ["council", "members", "machine", "source", "compose", "kubernetes", "elsewhere"]
 _FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$", re.MULTILINE)
 
 
