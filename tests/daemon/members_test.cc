@@ -438,9 +438,11 @@ TEST_F(MembersStore, EachRoundOfSeveralPagesCountsOnce) {
   const RoundId round = AddRecord(1);
   EXPECT_TRUE(StoreAll());
   const std::string tally = store_.Get(TallyKeys().front()).value();
+  const std::string origin = store_.Get(keys::ByTime(1, round, keys::kOrigin)).value();
   for (int64_t unix_ms = 2; unix_ms <= 2100; ++unix_ms) {
     const std::string key = keys::ByTime(unix_ms, round);
     if (unix_ms % 100 != 0) Put(key, "");
+    Put(keys::ByTime(unix_ms, round, keys::kOrigin), origin);
     if (unix_ms % 100 != 1) Put(Concat(keys::kTally, key.substr(keys::kByTime.size())), tally);
   }
   EXPECT_EQ(Read(), "2059 20 0");
