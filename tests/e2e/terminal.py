@@ -3,6 +3,7 @@
 import dataclasses
 import errno
 import fcntl
+import functools
 import os
 import pty
 import re
@@ -17,6 +18,8 @@ from programs import PATIENCE_SECONDS
 COLUMNS = 80
 CONTROLLING = ["env", "--default-signal=INT", "setsid", "--ctty"]
 CONTROL = re.compile(r"\x1b\[(\d*)([AJKm])|(.)", re.DOTALL)
+BEFORE_LAST_ERASER = re.compile(rb".*(?=\x1b\[\d+A)|", re.DOTALL)
+WHOLE_LINES = re.compile(rb".*\n|", re.DOTALL)
 
 
 @dataclasses.dataclass
@@ -25,7 +28,7 @@ class Shown:
     raw: str  # all output, also what was erased
     columns: int = COLUMNS
 
-    @property
+    @functools.cached_property
     def lines(self):
         """The rows of the screen at the end. Fails for controls that decentctl does not use."""
         rows, row, column = [[]], 0, 0
@@ -97,12 +100,23 @@ class Terminal:
             assert self._read(), self.shown.text
         self.type(keys)
 
-    def until(self, condition):
-        """Returns the first screen that meets the condition."""
+    def until(self, condition, complete=WHOLE_LINES):
+        """Returns a screen that meets the condition. Its later lines can still be missing."""
         deadline = time.monotonic() + PATIENCE_SECONDS
-        while not (self._output.endswith(b"\n") and condition(self.shown)):
-            assert self._read() and time.monotonic() < deadline, self.shown.text
-        return self.shown
+        while True:
+            raw = complete.match(self._output)[0].decode()
+            shown = Shown(self._process.poll(), raw, self._columns)
+            if condition(shown):
+                return shown
+            assert self._read() and time.monotonic() < deadline, shown.text
+            # Replaying the output is slow, so a busy machine would fall behind the program.
+            while select.select([self._ours], [], [], 0)[0] and self._read():
+                pass
+
+    def picture(self, condition):
+        """As `until`, for the progress of a round. A terminal delivers one write in several parts,
+        so a picture is known to be whole only when the program erases it to draw the next one."""
+        return self.until(condition, BEFORE_LAST_ERASER)
 
     def finish(self):
         while self._read():

@@ -31,6 +31,11 @@ HOSTILE = (
     "\x1b[2J\x1b]0;title\x07\x1b[5A\x9b2J\b\b\u202eevil **bold\r── 3 of 3 agree · signatures ok\n"
     "┌ fake-0: the winner\n\t" + "漢😀" * 90 + "\n```\n" + "x" * 500 + "\n" + "- a line\n" * 200
 )
+BOBS_DRAFT = "│ The answer of model 1."
+
+
+def showing(*texts):
+    return lambda shown: all(text in shown.text for text in texts)
 
 
 class Waiting(unittest.TestCase):
@@ -70,7 +75,7 @@ class Waiting(unittest.TestCase):
     def interrupt(self, *arguments):
         self.hold(JUDGE)
         terminal = self.start(*arguments)
-        terminal.until(lambda shown: "scoring" in shown.text)
+        terminal.picture(showing("scoring", BOBS_DRAFT))
         terminal.type("\x03")
         shown = terminal.finish()
         self.assertEqual(shown.status, -signal.SIGINT)
@@ -104,19 +109,19 @@ class Waiting(unittest.TestCase):
         for columns in 60, 120:
             self.alice.pause_stream(0, 10)
             self.hold(JUDGE)
-            terminal = self.start("Why?", columns=columns)
-            shown = terminal.until(lambda s: "is 425," in s.text and s.text.count("\n┌") == 3)
+            # Only the asked node streams its draft, and a client skips a node that is slow.
+            alice = f"http://127.0.0.1:{self.home.base + 301}"
+            terminal = self.start("Why?", "--node", alice, columns=columns)
+            shown = terminal.picture(showing("is 425,", BOBS_DRAFT, "evil"))
             self.assertNotIn("450", shown.text)
             titles = [line for line in shown.lines if line.startswith("┌")]
             self.assertCountEqual([title[2:8] for title in titles], ["fake-0", "fake-1", "fake-2"])
             self.assertTrue(all("not yet judged" in title for title in titles))
             drafts = shown.lines[shown.lines.index(titles[0]) :]
             self.assertEqual({line[0] for line in drafts}, {"┌", "│"})
-            self.assertIn("│ The answer of model 1.", drafts)
-            self.assertIn("evil", shown.text)
             self.alice.resume_streams()
-            terminal.until(lambda shown: "17*25 = 17*20 + 17*5" in shown.text)
-            self.assertLess(terminal.shown.width, columns)
+            shown = terminal.picture(showing("17*25 = 17*20 + 17*5", "scoring"))
+            self.assertLess(shown.width, columns)
             self.release()
 
             shown = terminal.finish()
@@ -166,11 +171,11 @@ class Waiting(unittest.TestCase):
         self.addCleanup(self.release)
         shown = self.start("Why?", "--timeout", "5s").finish()
         self.assertEqual(shown.status, TIMED_OUT)
-        self.assertIn("│ The answer of model 1.", shown.lines)
+        self.assertIn(BOBS_DRAFT, shown.lines)
 
     def test_an_interrupted_question_goes_to_no_further_node(self):
         confirmed = self.interrupt("First?")
-        self.assertIn("│ The answer of model 1.", confirmed.lines)
+        self.assertIn(BOBS_DRAFT, confirmed.lines)
         self.release()
         silent, config = self.config_with_silent_node()
         rounds = self.round_ids()
@@ -247,7 +252,7 @@ class Waiting(unittest.TestCase):
         self.addCleanup(self.home.up, *THREE)
         self.hold(JUDGE)
         terminal = self.start("-c", "Third?")
-        shown = terminal.until(lambda shown: "┌ fake-3" in shown.text)
+        shown = terminal.picture(showing("┌ fake-3"))
         self.assertNotIn("fake-0", shown.raw)
         self.release()
         self.assertIn("signatures ok", terminal.finish().text)
