@@ -30,7 +30,7 @@ decentd_test(decentctl_online_test
     ${PROJECT_SOURCE_DIR}/tests/sanitizers/grpc.cc
   DEPS decentctl_online)
 
-decentd_test(decentctl_drafts_test SOURCES drafts_test.cc DEPS decentctl_online)
+decentd_test(decentctl_drafts_test SOURCES drafts_test.cc markdown_table_test.cc DEPS decentctl_online)
 
 decentd_test(decentctl_hook_test SOURCES hook_rules_test.cc hook_test.cc DEPS decentctl_online)
 target_compile_definitions(decentctl_hook_test PRIVATE

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/markdown.h"
+#include "tools/decentctl/view/markdown_table.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
@@ -67,13 +68,7 @@ void AppendProseRows(std::vector<std::string>& rows, std::string_view line, size
   size_t used = marks;
   for (size_t start = marks, end = marks; start < line.size(); start = end) {
     end = line.find_first_not_of(' ', start);
-    while (end < line.size() && line[end] != ' ') {
-      const size_t run = line[end] == '`' ? line.find_first_not_of('`', end) - end : 0;
-      const size_t close = run == 0 || end + run >= line.size()
-                               ? line.npos
-                               : line.find(line.substr(end, run), end + run);
-      end = close == line.npos ? end + 1 : close + run;
-    }
+    while (end < line.size() && line[end] != ' ') end = EndOfCode(line, end);
     std::string_view piece = line.substr(start, end - start);
     if (IsBlank(piece)) return;
     if (start > marks && used + MaxColumnsOf(piece) > columns) {
@@ -156,7 +151,7 @@ struct AnswerLayout {
   bool only_prose = true;
 };
 
-AnswerLayout LayOutAnswer(std::string_view text, size_t columns, bool styled) {
+AnswerLayout LayOutAnswer(std::string_view text, size_t columns, bool styled, bool tables) {
   std::string printable = PrintableText(text);
   printable.erase(printable.find_last_not_of(" \t\n") + 1);
   printable.erase(0, printable.find_first_not_of('\n'));
@@ -171,6 +166,11 @@ AnswerLayout LayOutAnswer(std::string_view text, size_t columns, bool styled) {
     if (!FenceOf(lines[i]).empty()) {
       layout.only_prose = false;
       i += AppendCodeRows(layout.rows, std::span(lines).subspan(i)) - 1;
+    } else if (const DrawnTable table =
+                   tables ? DrawTable(std::span(lines).subspan(i), columns, styled) : DrawnTable();
+               table.lines > 0) {
+      layout.rows.insert(layout.rows.end(), table.rows.begin(), table.rows.end());
+      i += table.lines - 1;
     } else if (styled && (is_prose || IsStructure(marked[i]))) {
       AppendMarkdownRows(layout.rows, marked[i], keeps_marks, is_prose, columns);
     } else if (is_prose) {
@@ -178,6 +178,8 @@ AnswerLayout LayOutAnswer(std::string_view text, size_t columns, bool styled) {
     } else {
       layout.only_prose &= IsBlank(lines[i]) || lines.size() == 1;
       layout.rows.emplace_back(lines[i]);
+      // A script without a fence can quote a table.
+      tables &= !ContainsAny(lines[i], {"<<", R"(""")", "'''"});
     }
   }
   return layout;
@@ -193,7 +195,7 @@ const std::string& FrameTag() {
 std::string AnswerText(std::string_view text, const Screen& screen, bool among_rows) {
   if (!screen.terminal) return screen.Indented(text);
   const size_t columns = std::max(screen.MaxLineWidth(), kMinProseColumns) - 2;
-  auto [rows, only_prose] = LayOutAnswer(text, columns, screen.color);
+  auto [rows, only_prose] = LayOutAnswer(text, columns, screen.color, /*tables=*/screen.width > 0);
   const bool indented =
       only_prose && !among_rows &&
       std::ranges::all_of(rows, [&](const std::string& row) { return FitsColumns(row, columns); });
@@ -207,13 +209,13 @@ std::string AnswerText(std::string_view text, const Screen& screen, bool among_r
 
 bool IsOnlyProse(std::string_view text) {
   return !ContainsAny(Trim(text), {"  ", "\t"}) &&
-         LayOutAnswer(text, kMinProseColumns, /*styled=*/false).only_prose;
+         LayOutAnswer(text, kMinProseColumns, /*styled=*/false, /*tables=*/false).only_prose;
 }
 
 std::vector<std::string> FittedRows(std::string_view text, size_t columns, bool styled) {
   const Screen narrow{.terminal = true, .width = columns + 1};
   std::vector<std::string> rows;
-  for (std::string& row : LayOutAnswer(text, columns, styled).rows) {
+  for (std::string& row : LayOutAnswer(text, columns, styled, /*tables=*/true).rows) {
     if (FitsColumns(row, columns)) {
       rows.push_back(std::move(row));
       continue;

@@ -11,8 +11,8 @@ namespace decentd {
 
 // Indents a text that is only prose. Any other text keeps its columns, its tabs and its long lines,
 // between two lines with FrameTag(). Both forms break only prose, at spaces outside of inline code.
-// A screen with colours shows the headings, lists and emphasis of prose. A pipe gets
-// Screen::Indented.
+// A screen with colours shows the headings, lists and emphasis of prose. Tables are drawn if its
+// width is known. A pipe gets Screen::Indented.
 // `among_rows`: the text stands between indented rows of a report, so it always has the frame.
 std::string AnswerText(std::string_view text, const Screen& screen, bool among_rows = false);
 

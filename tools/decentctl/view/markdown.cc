@@ -196,6 +196,13 @@ std::vector<MarkdownLine> MarkdownLines(std::string_view text) {
   return lines;
 }
 
+size_t EndOfCode(std::string_view line, size_t start) {
+  const size_t code = line.find_first_not_of('`', start);
+  if (code == start) return start + 1;
+  const size_t close = line.find(line.substr(start, code - start), code);
+  return close == line.npos ? std::min(code, line.size()) : close + code - start;
+}
+
 void PaintRows(std::vector<std::string>& rows) {
   bool bold = false, italic = false;
   const auto style = [&] { return Concat(bold ? "\x1b[1m" : "", italic ? "\x1b[3m" : ""); };

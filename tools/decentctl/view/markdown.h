@@ -23,6 +23,9 @@ struct MarkdownLine {
 // One result for each line. REQUIRES: the text is printable.
 std::vector<MarkdownLine> MarkdownLines(std::string_view text);
 
+// The position after the span of code that opens at `start`, or else after this byte or mark.
+size_t EndOfCode(std::string_view line, size_t start);
+
 // Replaces the codes by a terminal's sequences. Each row begins and ends without a style.
 void PaintRows(std::vector<std::string>& rows);
 
