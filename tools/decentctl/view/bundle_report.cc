@@ -31,18 +31,13 @@ std::string Participation(const RoundReport& report, Phase of, const Screen& scr
   if (!phase.ran) return "not requested\n";
   const MemberNames names = NamesOn(screen, report);
   std::string text = absl::StrCat(phase.received, " of ", phase.expected, "\n");
-  for (const Cause& cause : phase.causes) {
-    std::string line = DescribeCause(cause, report.proof.roster, of);
-    if (screen.terminal) {
-      std::vector<std::string> members;
-      for (const NodeIndex one : cause.members) members.push_back(report.proof.roster.node(one).name);
-      const NodeSet unneeded = of == Phase::kSheet ? UnneededJudges(report.proof) : NodeSet();
-      const bool spare =
-          std::ranges::all_of(cause.members, [&](NodeIndex one) { return unneeded.Has(one); });
-      line = names.List(members) + ": " +
-             (spare ? "not needed, because the winner was certain" : cause.text);
+  const NodeSet unneeded =
+      screen.terminal && of == Phase::kSheet ? UnneededJudges(report.proof) : NodeSet();
+  for (Cause cause : phase.causes) {
+    if (std::ranges::all_of(cause.members, [&](NodeIndex one) { return unneeded.Has(one); })) {
+      cause.text = "not needed, because the winner was certain";
     }
-    text += screen.Entry("           ", line);
+    text += screen.Entry("           ", names.Describe(cause, report.proof.roster, of));
   }
   return text;
 }
@@ -79,11 +74,11 @@ std::string ClosedBy(const CheckedBundle& bundle, Phase phase, const Screen& scr
   return absl::StrJoin(parts, "; ");
 }
 
-std::string SignedBy(const CheckedBundle& bundle) {
+std::string SignedBy(const CheckedBundle& bundle, const MemberNames& labels) {
   std::vector<std::string> names;
   for (const auto& one : bundle.decisions) names.push_back(bundle.roster.node(one.author()).name);
   return absl::StrCat(names.size(), " of ", bundle.roster.n(), " nodes (",
-                      absl::StrJoin(names, ", "), "); the quorum is ", bundle.roster.quorum());
+                      labels.List(names), "); the quorum is ", bundle.roster.quorum());
 }
 
 // Lines about judges that share a model, and about witnesses.
@@ -126,15 +121,15 @@ std::string OutcomeInWords(const RoundReport& report, const MemberNames& names) 
 std::string DescribeRanking(const RoundReport& report, const MemberNames& names) {
   using Align = TextTable::Align;
   TextTable table({{"rank", Align::kRight},
-                   {"node"},
-                   {"model"},
+                   {names.by_model() ? "model" : "node"},
+                   {names.by_model() ? "node" : "model"},
                    {"score", Align::kRight},
                    {"tokens", Align::kRight},
                    {"time", Align::kRight}});
   for (const ReportedAnswer* one : report.ranking) {
     const Usage& usage = one->answer->usage;
-    table.Add({absl::StrCat(one->rank), one->name,
-               names.by_model() ? names.ModelOf(one->name) : one->answer->model,
+    table.Add({absl::StrCat(one->rank), names.by_model() ? names.ModelOf(one->name) : one->name,
+               names.by_model() ? one->name : one->answer->model,
                one->score ? FormatMicroPoints(*one->score) : "-",
                FormatOptional(usage.completion_tokens),
                usage.elapsed_ms ? DurationText(absl::Milliseconds(
@@ -287,7 +282,9 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
                     DescribeAssurance(report, screen));
   }
   if (!bundle.query.members.empty()) {
-    text += screen.Entry("Members    ", ChoiceInWords(bundle.roster, bundle.query));
+    Query labelled = bundle.query;
+    for (std::string& member : labelled.members) member = names(member);
+    text += screen.Entry("Members    ", ChoiceInWords(bundle.roster, labelled));
   }
   if (bundle.query.candidates.empty()) {
     absl::StrAppend(&text, "Answers    ", Participation(report, Phase::kAnswer, screen),
@@ -315,7 +312,7 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
                                             : cost);
   }
   absl::StrAppend(&text, DescribePanels(report, screen), DescribePictures(bundle.query));
-  absl::StrAppend(&text, "Signed     ", SignedBy(bundle), "\n");
+  text += screen.Entry("Signed     ", SignedBy(bundle, names));
   text += screen.Entry("Proof      ", DescribeTrust(bundle));
   absl::StrAppend(&text, "Round      ", bundle.round.Hex(), "\n");
   if (report.earlier_round) absl::StrAppend(&text, "Earlier    ", report.earlier_round->Hex(), "\n");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <span>
 #include <vector>
 
 #include "node/proof/facts.h"
@@ -19,7 +20,7 @@
 namespace decentd {
 namespace {
 
-constexpr size_t kExcerptColumns = 300;
+constexpr size_t kExcerptColumns = 300, kExcerptLines = 12;
 
 std::string WhyLost(const RoundReport& report, Loss loss) {
   if (!report.judged()) return "lost because more members gave the winning result";
@@ -72,6 +73,26 @@ std::string DescribeDissent(const RoundReport& report, const MemberNames& names)
     parts.push_back(Concat(names(judge.name), " prefers ", names(judge.prefers[0])));
   }
   return parts.empty() ? "none" : Join(parts, "; ");
+}
+
+// Calls are never shortened, because their end can do the harm.
+std::string RankedAnswer(const RoundReport& report, const ReportedAnswer& one, const Screen& screen,
+                         const std::string& explain) {
+  Answer answer = *one.answer;
+  const std::string whole = TextWithCalls(answer), excerpt = ExcerptOf(answer);
+  const bool prose = answer.tool_calls.empty() && IsOnlyProse(whole), lost = &one != report.winner;
+  if (!screen.terminal || (prose && excerpt == Trim(whole))) return screen.Entry("   > ", excerpt);
+  if (lost && whole == TextWithCalls(*report.winner->answer)) return "";
+  if (!lost || explain.empty()) return AnswerAndCalls(answer, screen, /*among_rows=*/true);
+  const std::string more =
+      screen.Faint(Concat("   Whole answer: ", explain, " --answer ", one.rank)) + "\n";
+  if (prose) return screen.Entry("   > ", excerpt) + more;
+  std::vector<std::string_view> lines = Split(one.answer->text, '\n');
+  const bool cut = lines.size() > kExcerptLines + 1;
+  if (cut)
+    answer.text =
+        Concat(Join(std::span(lines).first(kExcerptLines), "\n"), "\n", Symbol("…", "..."));
+  return AnswerAndCalls(answer, screen, /*among_rows=*/true) + (cut ? more : "");
 }
 
 }  // namespace
@@ -146,29 +167,27 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen) {
   return text;
 }
 
-std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
+std::string DescribeReasons(const RoundReport& report, const Screen& screen,
+                            const std::string& explain) {
   const MemberNames names = NamesOn(screen, report);
   if (report.proof.query.review) {
     return "\n" +
            DescribeFindings(FindingsOf(report.proof), ShownFindings::kWithReasons, names, screen);
   }
   const std::vector<std::string>& support = report.winner->support;
-  std::string text = screen.Entry(
+  std::string sides = screen.Entry(
       "Support    ", Concat(support.size(), " of ", report.answers.size(),
                             " answers have the winning result (", names.List(support), ")"));
-  if (screen.terminal && report.confidence.basis == Basis::kGoodScores) text.clear();  // no result
-  text += screen.Entry("Dissent    ", DescribeDissent(report, names));
+  if (screen.terminal && report.confidence.basis == Basis::kGoodScores) sides.clear();  // no result
+  sides += screen.Entry("Dissent    ", DescribeDissent(report, names));
+  std::string text;
   for (const ReportedAnswer* one : report.ranking) {
-    Append(text, "\n", one->rank, ". ", names(one->name), ", ",
-           one->score ? FormatMicroPoints(*one->score) + " points" : "not judged", ": ",
-           WhyRanked(report, *one), "\n");
-    const Answer& answer = *one->answer;
-    const std::string whole = TextWithCalls(answer);
-    if (!screen.terminal || (answer.tool_calls.empty() && IsOnlyProse(whole))) {
-      text += screen.Entry("   > ", ExcerptOf(answer));
-    } else if (one == report.winner || whole != TextWithCalls(*report.winner->answer)) {
-      text += AnswerAndCalls(answer, screen, /*among_rows=*/true);
-    }
+    const std::string points =
+        one->score ? FormatMicroPoints(*one->score) + " points" : "not judged";
+    Append(text, "\n",
+           screen.Entry(Concat(one->rank, ". "),
+                        Concat(names(one->name), ", ", points, ": ", WhyRanked(report, *one))),
+           RankedAnswer(report, *one, screen, explain));
     for (const ReportedJudge& judge : report.judges) {
       const SheetEntry& entry = judge.sheet->entries[one - report.answers.data()];
       const double points = PointsUnder(report.proof.verdict.rule, entry);
@@ -183,7 +202,7 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen) {
     text += "\nThe judges' reasons need a roster of version 3; see '" + Advised("roster upgrade") +
             "'.\n";
   }
-  return text;
+  return screen.terminal ? Concat(text, "\n", sides) : sides + text;
 }
 
 std::string UnjudgedAnswers(const RoundReport& report, const Screen& screen) {

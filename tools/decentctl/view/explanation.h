@@ -23,9 +23,11 @@ std::string DescribeAssurance(const RoundReport& report, const Screen& screen);
 // Each result with its members, and why it lost. Empty if the members agree.
 std::string DescribeResults(const RoundReport& report, const Screen& screen);
 
-// The supporters and dissenters, then each answer with the cause of its rank and the judges'
-// reasons.
-std::string DescribeReasons(const RoundReport& report, const Screen& screen = {});
+// Each answer with the cause of its rank and the judges' reasons, and the supporters and
+// dissenters. `explain`: the command that shows a losing answer whole. Without it, a terminal
+// shortens none.
+std::string DescribeReasons(const RoundReport& report, const Screen& screen = {},
+                            const std::string& explain = "");
 
 // The answers of a failed round, for which the user has paid. Only on a terminal.
 std::string UnjudgedAnswers(const RoundReport& report, const Screen& screen);

@@ -100,4 +100,12 @@ std::string MemberNames::List(const std::vector<std::string>& members) const {
   return text;
 }
 
+std::string MemberNames::Describe(const Cause& cause, const Roster& roster, Phase phase) const {
+  if (!by_model_) return DescribeCause(cause, roster, phase);
+  std::vector<std::string> members;
+  members.reserve(cause.members.size());
+  for (const NodeIndex one : cause.members) members.push_back(roster.node(one).name);
+  return Concat(List(members), ": ", cause.text);
+}
+
 }  // namespace decentd

@@ -29,6 +29,8 @@ class MemberNames {
   std::string WithName(const std::string& member) const;
   // "gpt-5, llama3.2"
   std::string List(const std::vector<std::string>& members) const;
+  // As decentd::DescribeCause. By model: "gpt-5, llama3.2: no credit".
+  std::string Describe(const Cause& cause, const Roster& roster, Phase phase) const;
   // Empty without a usable model name.
   std::string ModelOf(const std::string& member) const;
 

@@ -9,6 +9,7 @@
 #include "node/report/disagreement.h"
 #include "node/report/merge_report.h"
 #include "node/text/text.h"
+#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
@@ -36,10 +37,12 @@ class ShortForm {
 
   std::string ToString() const {
     const std::string body = Body();
+    const std::string others = held() ? Held() : Disagreement();
     return Concat(WarningAbove(report_, screen_), body, body.empty() ? "" : "\n",
-                  Line(body.find(FrameTag()) != body.npos), Missing(),
-                  held() ? Held() : Disagreement());
+                  Footer(body.find(FrameTag()) != body.npos), others, NextStep(!others.empty()));
   }
+
+  std::string Footer(bool framed) const { return Line(framed) + Missing(); }
 
  private:
   bool held() const { return report_.delivery.ending == Delivery::Ending::kWithheld; }
@@ -131,15 +134,16 @@ class ShortForm {
         Concat(FormatCount(chosen, "chosen member"), ", tolerates ", faulty, " faulty"));
   }
 
-  // Below a frame, the tag distinguishes this line from a copy of it in the frame.
-  std::string Line(bool tagged) const {
+  // A person would take the frame's tag for the round's id, so only a pipe has it.
+  std::string Line(bool framed) const {
     std::vector<std::string> parts = Outcome();
     AddChoice(parts);
     parts.push_back(DescribeBill(report_.bill));
     // Beside an answer, "verified" would read as "true".
     const char* valid = screen_.terminal ? "signatures ok" : "verified";
     parts.emplace_back(report_.proof.authenticated ? valid : "not authenticated");
-    if (tagged) parts.insert(parts.begin(), FrameTag());
+    if (screen_.terminal) parts.push_back("round " + report_.proof.round.Hex().substr(0, 8));
+    if (framed && !screen_.terminal) parts.insert(parts.begin(), FrameTag());
     std::string line = Symbol("── ", "-- ") + parts.front();
     for (size_t i = 1; i < parts.size(); ++i) {
       const size_t columns = DisplayWidth(line.substr(line.rfind('\n') + 1) + parts[i]) + 3;
@@ -174,6 +178,21 @@ class ShortForm {
              cause.abstained ? ":\n" + screen_.Indented(cause.text) : silence);
     }
     return text;
+  }
+
+  // The judges' prompt gives 10 to 14 points to an answer that is right, but misses something.
+  // `named`: a heading has the command already.
+  std::string NextStep(bool named) const {
+    if (!screen_.terminal || of_client() || WarningLines(report_).empty()) return "";
+    const auto gaps = std::ranges::count_if(report_.confidence.objections, [](const auto& one) {
+      return one.points >= kMinGoodPoints;
+    });
+    const bool incomplete = 2 * gaps > report_.confidence.judged && report_.winner != nullptr &&
+                            report_.winner->answer->tool_calls.empty();
+    if (!incomplete) return named ? "" : Concat("All answers and reasons: ", more_, "\n");
+    return Concat(screen_.Striking("By the judges' scores, this answer is incomplete."),
+                  "\n  Read the other answers: ", more_,
+                  "\n  List all members' findings: ", Advised("review"), " --file FILE\n");
   }
 
   std::string Heading(const char* title) const {
@@ -264,6 +283,10 @@ class ShortForm {
 
 std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more) {
   return ShortForm(report, screen, std::move(more)).ToString();
+}
+
+std::string ReportFooter(const RoundReport& report, const Screen& screen) {
+  return ShortForm(report, screen, "").Footer(/*framed=*/false);
 }
 
 }  // namespace decentd

@@ -12,5 +12,7 @@ namespace decentd {
 // Safe to print on a terminal. Outside a frame, members' texts never begin in the first column.
 // `more`: the command or flag that shows the judges' reasons.
 std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more);
+// Only the line below the answer, and the missing members.
+std::string ReportFooter(const RoundReport& report, const Screen& screen);
 
 }  // namespace decentd

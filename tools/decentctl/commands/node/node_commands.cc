@@ -77,19 +77,20 @@ std::string DescribeReach(const NodeStatus& s) {
                       s.reachable < s.n - s.f ? "; rounds wait for more nodes" : "", "\n");
 }
 
-std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& problems) {
+std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& problems,
+                          const MemberNames& names) {
   std::string text;
   for (const PeerInfo& peer : problems) {
-    absl::StrAppend(&text, "  link       ", PrintableLine(peer.name), ": ",
+    absl::StrAppend(&text, "  link       ", names.WithName(peer.name), ": ",
                     PrintableLine(StateOf(peer)), "\n");
   }
   for (const MemberPath& path : s.paths) {
     if (path.through.empty()) continue;
-    absl::StrAppend(&text, "  path       ", PrintableLine(path.name), ": through ",
-                    PrintableLine(absl::StrJoin(path.through, ", ")), "\n");
+    absl::StrAppend(&text, "  path       ", names.WithName(path.name), ": through ",
+                    names.List(path.through), "\n");
   }
   for (const std::string& hub : s.hubs) {
-    absl::StrAppend(&text, "  warning    ", PrintableLine(hub),
+    absl::StrAppend(&text, "  warning    ", names.WithName(hub),
                     " is the only connection between some members; see '", Advised("doctor"), "'\n");
   }
   return text;
@@ -98,12 +99,12 @@ std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& prob
 std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
                      const std::string& url, const MemberNames& names) {
   std::string text =
-      absl::StrCat(PrintableLine(s.name), " (", url, "), node ", s.index.value, " of ", s.n,
+      absl::StrCat(names.WithName(s.name), " (", url, "), node ", s.index.value, " of ", s.n,
                    ", decentd ", PrintableLine(s.version), ", up for ",
                    DurationText(absl::Now() - absl::FromUnixMillis(s.started_unix_ms)), "\n");
   absl::StrAppend(&text, "  cluster    ", s.cluster_id.Hex(), ", epoch ", s.epoch, "\n");
   absl::StrAppend(&text, DescribeOtherRosters(s), "  council    ", DescribeReach(s),
-                  DescribeLinks(s, problems));
+                  DescribeLinks(s, problems, names));
   absl::StrAppend(&text, "  voting     ",
                   s.voting ? "yes" : absl::StrCat("no: ", PrintableLine(s.not_voting_because)),
                   "\n");
@@ -157,8 +158,9 @@ std::string DescribeInOneTable(const NodeStatus& s, const std::vector<NodeStatus
 }
 
 // Only the lines of Describe that need attention.
-std::string DescribeProblems(const NodeStatus& s, const std::vector<PeerInfo>& problems) {
-  std::string text = DescribeOtherRosters(s) + DescribeLinks(s, problems);
+std::string DescribeProblems(const NodeStatus& s, const std::vector<PeerInfo>& problems,
+                             const MemberNames& names) {
+  std::string text = DescribeOtherRosters(s) + DescribeLinks(s, problems, names);
   if (!s.voting) absl::StrAppend(&text, "  voting     no: ", PrintableLine(s.not_voting_because), "\n");
   if (s.evidence > 0) {
     absl::StrAppend(&text, "  evidence   ", s.evidence, "; see '", Advised("evidence ls"), "'\n");
@@ -230,15 +232,14 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     if (reached.empty()) first_url = client->url();
     reached.push_back(*status);
     const std::string proposed = DescribeProposals(proposals, context.screen);
+    const MemberNames names = NamesOn(context.screen, setup.TrustedFor(status->cluster_id));
     if (!one_table) {
-      context.out << Describe(*status, problems, client->url(),
-                              NamesOn(context.screen, setup.TrustedFor(status->cluster_id)))
-                  << proposed;
+      context.out << Describe(*status, problems, client->url(), names) << proposed;
       continue;
     }
-    const std::string note = DescribeProblems(*status, problems) + proposed;
+    const std::string note = DescribeProblems(*status, problems, names) + proposed;
     if (note.empty() || !noted.insert(note).second) continue;
-    absl::StrAppend(&notes, PrintableLine(status->name), " reports:\n", note);
+    absl::StrAppend(&notes, names.WithName(status->name), " reports:\n", note);
   }
   if (one_table && !reached.empty()) {
     context.out << DescribeInOneTable(reached.front(), reached, first_url,

@@ -72,10 +72,12 @@ std::vector<std::string> NotesOf(const Result& result) {
 }
 
 std::string AsText(const Result& result, const Options& options, const Screen& screen) {
-  std::vector<std::string> notes = NotesOf(result);
-  MemberNames names;
+  const MemberNames names =
+      result.rounds.empty() ? MemberNames() : NamesOn(screen, RoundReport(*result.rounds.front()));
+  Result labelled = result;
+  for (Reviewer& one : labelled.list.members) one.name = names(one.name);
+  std::vector<std::string> notes = NotesOf(labelled);
   if (!result.rounds.empty()) {
-    names = NamesOn(screen, RoundReport(*result.rounds.front()));
     const char* dot = Symbol(" · ", " | ");
     Append(notes.back(), dot, DescribeBill(result.bill), dot, "signatures ok");
   }

@@ -11,6 +11,7 @@
 #include "node/text/encoding.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
+#include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::review {
@@ -89,7 +90,7 @@ void AddReviewer(const Reviewer& one, std::vector<Reviewer>& members) {
 }
 
 // The findings of a failed round are paid for, so they count too.
-void AddRound(const Answered& answered, Result& result) {
+void AddRound(const Answered& answered, const Screen& screen, Result& result) {
   const CheckedBundle& proof = *result.rounds.emplace_back(answered.proof);
   result.bill += answered.bill;
   if (!proof.aggregate) result.failure = ExitCode::kFailedAsAgreed;
@@ -101,7 +102,7 @@ void AddRound(const Answered& answered, Result& result) {
   };
   for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
     for (const Cause& cause : CausesOf(proof, phase))
-      note(DescribeCause(cause, proof.roster, phase));
+      note(NamesOn(screen, RoundReport(proof)).Describe(cause, proof.roster, phase));
   }
   const bool too_long = std::ranges::any_of(proof.answers, [](const auto& slot) {
     const auto* abstain = std::get_if<Abstain>(&slot.second.payload);
@@ -149,7 +150,8 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
         result.interruption = std::make_shared<Interruption>();
       }
       if (done == 0) WarnOfUnpriced(context, options, *answered);
-      AddRound(*answered, result);
+      AddRound(*answered, options.format == "text" && !options.json ? context.screen : Screen(),
+               result);
       const auto& verdict = answered->proof->verdict;
       done += verdict.answer_count > 0 && verdict.outcome != Outcome::kCancelled;
     } else {

@@ -1,25 +1,78 @@
 #include "tools/decentctl/commands/rounds/explain_command.h"
 
+#include "node/report/merge_report.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/stored_round.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/commands/hook/call_report.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
+#include "tools/decentctl/view/short_report.h"
+#include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/warning.h"
 
 namespace decentd {
 namespace {
 
 struct ExplainOptions : OnlineOptions {
-  std::string id = kLastRound;
+  std::string id = kLastRound, answer;
+  bool details = false;
 };
+
+// `wanted`: a rank, a member or a model. A pipe receives the exact text, as with `ask --quiet`.
+ExitCode ShowOneAnswer(const Context& context, const RoundReport& report,
+                       const std::string& wanted) {
+  if (report.proof.query.review || report.answers.empty()) {
+    return context.Fail(ExitCode::kNotFound, "this round has no answers to show; omit --answer");
+  }
+  const MemberNames names(report);
+  std::vector<const ReportedAnswer*> exact, by_model;  // a model's name is only its member's claim
+  std::vector<std::string> known;
+  for (const ReportedAnswer& one : report.answers) {
+    if ((one.rank > 0 && wanted == Concat(one.rank)) || wanted == one.name) exact.push_back(&one);
+    if (wanted == names.ModelOf(one.name) || wanted == one.answer->model) by_model.push_back(&one);
+    known.push_back(names.WithName(one.name));
+  }
+  const auto& found = exact.empty() ? by_model : exact;
+  if (found.size() != 1) {
+    return context.Fail(ExitCode::kUsage,
+                        Concat("--answer '", PrintableLine(wanted), "' matches ", found.size(),
+                               " answers; use a rank, or a name from: ", Join(known, ", ")));
+  }
+  const ReportedAnswer& one = *found.front();
+  if (context.screen.terminal) {
+    context.out << "The answer of " << names(one.name)
+                << (one.rank > 0 ? Concat(", rank ", one.rank, " of ", known.size())
+                                 : ", not judged")
+                << ":\n"
+                << AnswerAndCalls(*one.answer, context.screen);
+  } else {
+    const std::string text = TextWithCalls(*one.answer);
+    context.out << text << (text.ends_with('\n') ? "" : "\n");
+  }
+  return ExitCodeOf(report.proof);
+}
+
+// A person reads the answers first. The protocol of a failed round has its causes.
+std::string Explanation(const RoundReport& report, const Screen& screen, bool details) {
+  const std::string command = ExplainCommand(report);
+  const std::string answers =
+      report.winner ? DescribeReasons(report, screen, command) : UnjudgedAnswers(report, screen);
+  if (!screen.terminal) return DescribeRound(report, screen) + answers;
+  std::string text =
+      WarningAbove(report, screen) + DescribeQuestion(report.proof.query, screen) + answers;
+  if (details || !report.winner) return Concat(text, "\n", DescribeRound(report, screen));
+  if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
+  return Concat(text, DescribeAssurance(report, screen), "Protocol   ", command, " --details\n\n",
+                ReportFooter(report, screen));
+}
 
 ExitCode Explain(const Context& context, const ExplainOptions& options, const OnlineSetup& setup) {
   const auto fetched = FetchRound(context, options, setup, options.id);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) return *code;
   const RoundReport report = ReportOf(std::get<Answered>(fetched));
   const Screen& screen = context.screen;
+  if (!options.answer.empty()) return ShowOneAnswer(context, report, options.answer);
   if (options.json) {
     nlohmann::ordered_json json = RoundAsJson(report);
     json["proof_from"] = std::get<Answered>(fetched).from;
@@ -27,10 +80,7 @@ ExitCode Explain(const Context& context, const ExplainOptions& options, const On
   } else if (const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen)) {
     context.out << *call;
   } else {
-    context.out << WarningAbove(report, screen) << DescribeQuestion(report.proof.query, screen)
-                << DescribeRound(report, screen)
-                << (report.winner ? DescribeReasons(report, screen)
-                                  : UnjudgedAnswers(report, screen));
+    context.out << Explanation(report, screen, options.details);
   }
   return ExitCodeOf(report.proof);
 }
@@ -45,7 +95,13 @@ void AddExplainCommand(CLI::App& app, Context& context) {
       "id", options->id,
       "Id of the round, at least its first 4 digits, or 'last' for the newest round (default)");
   AddJsonFlag(explain, options->json);
-  SetExamples(explain, {"decentctl explain", "decentctl explain 1f3a9c"});
+  explain->add_flag("--details", options->details, "Also show the protocol, as in a pipe");
+  explain
+      ->add_option("--answer", options->answer,
+                   "Show one whole answer, by its rank, model or member")
+      ->type_name("RANK|NAME")
+      ->excludes("--json", "--details");
+  SetExamples(explain, {"decentctl explain", "decentctl explain 1f3a9c --answer 2"});
 }
 
 }  // namespace decentd
