@@ -6,6 +6,7 @@ These checks do not use the parser. They only list the marks that a display may 
 import re
 import textwrap
 import unicodedata
+from collections import Counter
 
 # For each text: what the page shows, with formulas as their source, its code, and its formulas.
 SHOW_ALL = """async (texts) => {
@@ -107,11 +108,17 @@ def fault_on_terminal(text, shown):
         unmarked = re.sub(r"(?m)^[ \t>]*>|[-*_#•]", "", of)
         return unmarked.replace(">", " ").split()
 
-    if words(text) != words(body):
+    if "╭" in body and re.search(TABLE_RULER, text, re.MULTILINE):  # wrapped cells change the order
+        marks = marks_in(text, MARKS + IN_TABLES)
+        needed = Counter(one for i, one in enumerate(text) if i not in marks and not one.isspace())
+        complete, text = needed <= Counter(body), re.sub(r"(?m)\\\|(?=.*\|$)", "|", text)
+    elif words(text) != words(body):
         return "a word has changed"
-    marks = marks_in(text, MARKS)
-    signs = [one for i, one in enumerate(text) if i not in marks and one in "-*_#"]
-    if not is_subsequence(signs, body):
+    else:
+        marks = marks_in(text, MARKS)
+        signs = [one for i, one in enumerate(text) if i not in marks and one in "-*_#"]
+        complete = is_subsequence(signs, body)
+    if not complete:
         return "a character is missing"
     if any(f"\n{code}\n" not in body for code in fenced_code(text)):
         return "code has changed"

@@ -74,7 +74,7 @@ class WithCouncil(unittest.TestCase):
     def parts(self, shown):
         (line,) = re.findall(f"(?m)^{LINE}.*(?:\n   .*)*", shown.text)
         line = line.replace("\n   ", " · ")
-        return re.sub(rf"^{LINE}(#\w+ · )?", "", line).split(" · ")
+        return line.removeprefix(LINE).split(" · ")
 
     def count_lines(self, shown):
         """The line below the answer can continue in an indented row."""
@@ -91,7 +91,7 @@ class WithCouncil(unittest.TestCase):
         self.assertEqual(shown.lines[:2], ["  Canberra.", ""])
         self.assertEqual(self.count_lines(shown), 3)
         self.assertIn("fake-2", shown.raw.partition("Canberra")[0])
-        model, agreement, cost, proof = self.parts(shown)
+        model, agreement, cost, proof, _ = self.parts(shown)
         self.assertRegex(model, r"^fake-\d$")
         self.assertRegex(agreement, r"\b3 of 3\b")
         total = self.home.json("rounds", "show")["usage"]["total_tokens"]
@@ -158,7 +158,7 @@ class WithCouncil(unittest.TestCase):
             tags.add(frame[1])
             outside = shown.text.replace(frame[0], "")
             self.assertNotIn("$0 · verified", outside)
-            (own,) = re.findall(f"(?m)^(?:{LINE}{frame[1]}|Proof ).*", outside)
+            (own,) = re.findall(f"(?m)^(?:{LINE}|Proof ).*", outside)
             self.assertNotIn(f"\n{own}\n", frame[0])
         self.assertEqual(len(tags), 3)
 
@@ -223,7 +223,7 @@ class WithCouncil(unittest.TestCase):
         shown = self.shown("ask", "The capital?")
         self.assertNotIn("No scores", shown.text)
         self.assertNotIn("✗", shown.raw)
-        self.assertRegex(self.shown("explain").text, "fake-2: not needed")
+        self.assertRegex(self.shown("explain", "--details").text, "fake-2: not needed")
 
     def test_a_merge(self):
         shown = self.ask("Explain it.", "--model", "decent-merge")

@@ -108,4 +108,13 @@ std::string MemberNames::Describe(const Cause& cause, const Roster& roster, Phas
   return Concat(List(members), ": ", cause.text);
 }
 
+std::string MemberNames::WhyFailed(const CheckedBundle& proof) const {
+  if (!by_model_ || proof.verdict.outcome == Outcome::kCancelled) return decentd::WhyFailed(proof);
+  const Phase phase = FailedPhase(proof.verdict.outcome);
+  std::string text = DescribeShortfall(proof);
+  for (const Cause& one : CausesOf(proof, phase))
+    Append(text, "; ", Describe(one, proof.roster, phase));
+  return text;
+}
+
 }  // namespace decentd

@@ -31,6 +31,8 @@ class MemberNames {
   std::string List(const std::vector<std::string>& members) const;
   // As decentd::DescribeCause. By model: "gpt-5, llama3.2: no credit".
   std::string Describe(const Cause& cause, const Roster& roster, Phase phase) const;
+  // As decentd::WhyFailed, with these causes.
+  std::string WhyFailed(const CheckedBundle& proof) const;
   // Empty without a usable model name.
   std::string ModelOf(const std::string& member) const;
 

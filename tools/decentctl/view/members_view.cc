@@ -33,15 +33,17 @@ std::string Share(const Json& row, const char* part, const char* whole) {
   return percent == 100 && some < all ? ">99%" : Concat(percent, "%");
 }
 
-// The member's name comes first, so that a model's name cannot imitate another member.
-std::string Label(const Json& row, size_t width) {
-  const std::string member = Shorten(PrintableLine(TextAt(row, {"member"})), width / 2) +
-                             (ValueAt(row, {"current"}) == true ? " " : "* ");
+// The member's name is never displaced, so that a model's name cannot imitate another member.
+std::string Label(const Json& row, size_t width, bool model_first) {
+  const std::string name = Shorten(PrintableLine(TextAt(row, {"member"})), width / 2);
+  const char* mark = ValueAt(row, {"current"}) == true ? "" : "*";
+  const std::string member = model_first ? Concat(" (", name, ")", mark) : Concat(name, mark, " ");
   std::string model = PrintableLine(TextAt(row, {"model"}));
+  if (model_first) std::erase_if(model, [](char c) { return c == '(' || c == ')'; });
   if (model.empty()) model = ValueAt(row, {"other_models"}) == true ? "(others)" : "(unknown)";
   const size_t room = width - DisplayWidth(member);
   if (DisplayWidth(model) > room) model.erase(0, model.rfind('/') + 1);
-  return member + Shorten(model, room);
+  return model_first ? Shorten(model, room) + member : member + Shorten(model, room);
 }
 
 std::string Time(const Json& row, const char* name) {
@@ -69,29 +71,27 @@ std::string Tokens(const Json& row) {
   return tokens < 10'000'000 ? Concat(tokens) : Concat(tokens / 1'000'000, "M");
 }
 
-std::string Tables(const Json& rows, size_t width) {
+std::string Tables(const Json& rows, size_t width, bool model_first) {
+  const char* title = model_first ? "model (member)" : "member, model";
   constexpr auto kRight = TextTable::Align::kRight;
-  TextTable results({{"member, model"},
+  TextTable results({{title},
                      {"won", kRight},
                      {"alone", kRight},
                      {"overruled", kRight},
                      {"objected", kRight},
                      {"missing", kRight},
                      {"changed", kRight}});
-  TextTable costs({{"member, model"},
-                   {"rounds", kRight},
-                   {"time", kRight},
-                   {"tokens", kRight},
-                   {"cost", kRight}});
+  TextTable costs(
+      {{title}, {"rounds", kRight}, {"time", kRight}, {"tokens", kRight}, {"cost", kRight}});
   bool former = false;
   for (const Json& row : rows) {
     former |= ValueAt(row, {"current"}) != true;
-    const std::string label = Label(row, 27);
+    const std::string label = Label(row, 27, model_first);
     results.Add({label, Share(row, "won", "answers"), Share(row, "alone", "answers"),
                  Share(row, "overruled", "answers"), Share(row, "objected", "sheets"),
                  Share(row, "missing", "rounds"), Concat(Number(row, "changed"))});
-    costs.Add({Label(row, 34), Concat(Number(row, "rounds")), Time(row, "mean_answer_ms"),
-               Tokens(row), Money(row)});
+    costs.Add({Label(row, 34, model_first), Concat(Number(row, "rounds")),
+               Time(row, "mean_answer_ms"), Tokens(row), Money(row)});
   }
   return Concat(results.Folded(0, width), "\n", costs.Folded(0, width),
                 former ? "* an earlier model or member\n" : "");
@@ -154,7 +154,7 @@ std::string MembersText(const nlohmann::ordered_json& reply, const Screen& scree
   // The total comes last, where a terminal still shows it.
   const std::string total = screen.terminal || since > 0 ? members_view::Total(reply, width) : "";
   if (rows.empty()) return text + total;
-  Append(text, "\n", members_view::Tables(rows, screen.width), "\n");
+  Append(text, "\n", members_view::Tables(rows, screen.width, screen.terminal), "\n");
   for (const char* column :
        {"won", "alone", "overruled", "objected", "missing", "changed", "rounds", "time", "cost"}) {
     text +=

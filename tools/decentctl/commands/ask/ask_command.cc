@@ -88,7 +88,7 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
     return ExitCode::kCallWithheld;  // the report has the cause
   }
   if (!decided && options.quiet) {
-    context.Warn(absl::StrCat("the round failed: ", WhyFailed(bundle),
+    context.Warn(absl::StrCat("the round failed: ", NamesOn(context.screen, report).WhyFailed(bundle),
                               "\n  To see the answers that it has, run: ",
                               ExplainCommand(report)));
   }
