@@ -256,7 +256,10 @@ absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, Quer
   if (roster == nullptr) return InvalidArgument("--model needs a trusted roster; use --roster");
   const auto [name, choice] = SplitChoice(model);
   if (SelectModel(*roster, name, query)) return ChooseMembers(*roster, choice, query);
-  return InvalidArgument("the council has no model '", PrintableLine(model), "'; expected ",
+  // The council's names come first, so a member cannot attract questions with its model's name.
+  absl::Status chosen = ChooseMembers(*roster, ParseChoice(model), query);
+  if (chosen.ok()) return chosen;
+  return InvalidArgument("--model: ", PrintableLine(MessageOf(chosen)), ". The council also has ",
                          absl::StrJoin(ModelNames(*roster), ", "));
 }
 

@@ -25,8 +25,9 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure);
 // null.
 absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, Query& query);
 inline constexpr char kModelFlagHelp[] =
-    "How the council is asked: decent (all members), decent-auto, decent-guarded, decent-merge, "
-    "decent-review or decent-K, as in the HTTP API";
+    "Ask only the member with this model or name. Or choose how the council is asked: decent (all "
+    "members), decent-auto (more members only if needed), decent-merge (combines the answers), "
+    "decent-guarded (one judge can hold a tool call), decent-review or decent-K (K members)";
 
 // ChooseMembers for the flag --members, with the same rules. Call it after ApplyModelFlag.
 absl::Status ApplyMembersFlag(const std::vector<std::string>& members, const Roster* roster,

@@ -156,7 +156,7 @@ void AddRequestOptions(CLI::App* command, SessionOptions& options) {
       ->check(IsLimit);
   command->add_option("--temperature", sampling.temperature, "Sampling temperature")
       ->check(CLI::Range(0.0, 2.0));
-  command->add_option("--model", options.model, kModelFlagHelp);
+  command->add_option("--model,-m", options.model, kModelFlagHelp);
   AddMembersOption(command, options.members);
   command->add_flag("--no-wait", options.no_wait,
                     "Continue without slow members, as for other questions");

@@ -241,7 +241,7 @@ void AddInit(CLI::App& app, Context& context) {
                    "none")
       ->allow_extra_args(false);
   CLI::Option* model = init->add_option_function<std::string>(
-      "--model", [arguments](const std::string& value) { arguments->model = value; },
+      "--model,-m", [arguments](const std::string& value) { arguments->model = value; },
       "The node's model, in a form of 'decentctl up', such as ollama/NAME or NAME@URL");
   init->add_flag("--no-test", arguments->no_test, "Do not send test requests to the model");
   CLI::Option* witness =
