@@ -37,37 +37,26 @@ if(TARGET decentd-drill)
   add_dependencies(installed decentd-drill)
 endif()
 
-# Completion and manual pages are made by the programs from their own commands.
-if(TARGET decentctl)
-  set(completion ${CMAKE_CURRENT_BINARY_DIR}/decentctl.bash)
-  add_custom_command(OUTPUT ${completion} COMMAND decentctl completion bash > ${completion}
-                     DEPENDS decentctl VERBATIM)
-  add_custom_target(decentctl_completion DEPENDS ${completion})
-  add_dependencies(installed decentctl_completion)
-  install(FILES ${completion} DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions
-          RENAME decentctl COMPONENT decentd OPTIONAL)
-endif()
+# decentd_install_output(path program argument ...): installs what a program prints.
+function(decentd_install_output path program)
+  if(NOT TARGET ${program})
+    return()
+  endif()
+  get_filename_component(folder ${path} DIRECTORY)
+  get_filename_component(name ${path} NAME)
+  set(output ${CMAKE_CURRENT_BINARY_DIR}/${name}.printed)
+  add_custom_command(OUTPUT ${output} COMMAND ${program} ${ARGN} > ${output} DEPENDS ${program} VERBATIM)
+  add_custom_target(print_${name} DEPENDS ${output})
+  add_dependencies(installed print_${name})
+  install(FILES ${output} DESTINATION ${folder} RENAME ${name} COMPONENT decentd OPTIONAL)
+endfunction()
 
-# Without help2man there are none, and the programs' --help says the same.
-find_program(HELP2MAN help2man)
-set(about_decentd "one node of a council of language models that has no leader")
-set(about_decentctl "set up decentd nodes, ask their council and check its proofs")
-foreach(program decentd decentctl)
-  if(TARGET ${program})
-    add_dependencies(installed ${program})
-  endif()
-  if(TARGET ${program} AND HELP2MAN AND NOT CMAKE_CROSSCOMPILING)
-    set(page ${CMAKE_CURRENT_BINARY_DIR}/${program}.1)
-    set(script ${PROJECT_SOURCE_DIR}/cmake/manual_page.sh)
-    add_custom_command(
-      OUTPUT ${page}
-      COMMAND ${script} $<TARGET_FILE:${program}> ${program} ${about_${program}} > ${page}
-      DEPENDS ${program} ${script} VERBATIM)
-    add_custom_target(${program}_manual DEPENDS ${page})
-    add_dependencies(installed ${program}_manual)
-    install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT decentd OPTIONAL)
-  endif()
-endforeach()
+set(share ${CMAKE_INSTALL_DATADIR})
+decentd_install_output(${share}/bash-completion/completions/decentctl decentctl completion bash)
+decentd_install_output(${share}/zsh/site-functions/_decentctl decentctl completion zsh)
+decentd_install_output(${share}/fish/vendor_completions.d/decentctl.fish decentctl completion fish)
+decentd_install_output(${CMAKE_INSTALL_MANDIR}/man1/decentctl.1 decentctl --manual man)
+decentd_install_output(${CMAKE_INSTALL_MANDIR}/man1/decentd.1 decentd --manual man)
 
 # The unit names where the programs were installed to.
 set(systemd ${PROJECT_SOURCE_DIR}/deploy/systemd)

@@ -104,6 +104,7 @@ group_test=(
   iproute2                   # tests, and their organisations, on networks of their own
   nftables                   # packets that get lost between them
   strace                     # kills decentctl up at its writes
+  zsh fish groff-base        # read the completion and the manual pages
   shellcheck                 # the scripts of deploy/ and tests/
   clang-format-16 clang-tidy-16 eslint  # tools/lint/run
   clang-16                   # the second compiler, which must compute the same scores
@@ -121,7 +122,6 @@ group_wheel=(
 group_package=(
   "${group_wheel[@]}"
   dpkg-dev debhelper  # what builds Debian's packages
-  help2man            # manual pages from --help
   po-debconf          # the question that purging asks
   lintian             # what Debian would say of the package
   mmdebstrap          # the clean Debian that tests/package installs it on

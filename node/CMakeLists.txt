@@ -1,5 +1,5 @@
 foreach(room text json process documents core log codec proof history council report config llm transport http api
-             client metrics runtime compat daemon)
+             client metrics runtime compat daemon help)
   add_subdirectory(${room})
 endforeach()
 
@@ -15,10 +15,10 @@ add_dependencies(version find_commit)
 
 add_executable(decentd main.cc)
 target_compile_definitions(decentd PRIVATE DECENTD_VERSION="${PROJECT_VERSION}")
-target_link_libraries(decentd PRIVATE client daemon version CLI11::CLI11)
+target_link_libraries(decentd PRIVATE client daemon help_pages version CLI11::CLI11)
 
 # Their time goes into models, networks and people.
 decentd_optimise_less(text process documents config log llm http council report api client metrics compat daemon
-                      daemon_models decentd)
+                      daemon_models help_pages decentd)
 decentd_compile_together(api config council report client)
 decentd_compile_together(daemon compat metrics)

@@ -12,6 +12,8 @@
 #include "node/config/node_check.h"
 #include "node/config/node_config.h"
 #include "node/daemon/daemon.h"
+#include "node/help/definitions.h"
+#include "node/help/help.h"
 #include "node/version.h"
 
 namespace {
@@ -62,10 +64,8 @@ int Health(const decentd::NodeConfig& config, bool needs_quorum) {
 
 int main(int argc, char** argv) {
   GuardStandardStreams();
-  CLI::App app("Runs one node of a council of language models.", "decentd");
-#if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
-  app.get_formatter()->enable_footer_formatting(false);  // keeps the lines of examples and tables
-#endif
+  CLI::App app("Run one node of a council of language models", "decentd");
+  decentd::help::AddHelp(app);
   std::string path = "node.yaml";
   bool check = false, health = false, ready = false;
   decentd::DaemonOptions options;
@@ -81,7 +81,8 @@ int main(int argc, char** argv) {
       "--accept-lost-database", options.accept_lost_database,
       "Start with a new or restored database. The node does not vote until all rounds that were "
       "open before have expired. Use this option only once after the loss of a database");
-  app.set_version_flag("--version", std::string("decentd ") + decentd::VersionWithCommit());
+  app.set_version_flag("--version", std::string("decentd ") + decentd::VersionWithCommit(),
+                       "Print the version");
   app.footer(
       "The node runs in the foreground, logs to standard error, and stops on SIGTERM or SIGINT.\n\n"
       "Examples:\n"
@@ -98,7 +99,8 @@ int main(int argc, char** argv) {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return app.exit(error);  // --help, --version
-    std::cerr << "decentd: error: " << error.what() << "\n"
+    const std::string mistyped = decentd::help::MistypedOption(app);
+    std::cerr << "decentd: error: " << (mistyped.empty() ? error.what() : mistyped) << "\n"
               << "See 'decentd --help'.\n";
     return kExitUsage;
   }

@@ -9,6 +9,7 @@ import unittest
 import stored_records
 import stored_work
 from fake_model import ANSWER
+from help_text import commands_in, flags_in
 from hook_events import event
 from http_client import get
 from http_cluster import CHAT, HttpClient, question
@@ -45,13 +46,11 @@ UNSTEADY = {
 
 def flags(release, name, *command):
     text = release.run(*command, "--help", name=name).stdout
-    lines = {
-        " ".join(["flag", name, *command, flag])
-        for names in re.findall(r"(?m)^ {2,4}(-[\w,-]+)", text)
-        for flag in names.split(",")
-    }
-    commands = text.partition("Subcommands:\n")[2].partition("\n\n")[0]
-    for inner in re.findall(r"(?m)^  ([a-z][\w-]*)", commands):
+    lines = {" ".join(["flag", name, *command, flag]) for flag in flags_in(text)}
+    commands = set(commands_in(text))
+    if name == "decentctl" and not command and release not in BEFORE_UP:
+        commands.add("setup-containers")  # hidden, but it has its own help
+    for inner in commands:
         lines |= flags(release, name, *command, inner)
     return lines
 

@@ -93,6 +93,20 @@ class Choice(SharedCluster):
         self.cluster.wait_decided(self.cluster.begin(members=["dave"])["id"])
         self.assertEqual(self.asked(), {DAVE})
 
+    def test_the_flag_of_the_model_names_members(self):
+        ask = ("ask", "Why?", "--wait-for-all", *self.cluster.at())
+        choices = {"one/big": {BOB}, "alice": {ALICE}, "TWO/big,bob": {BOB, CAROL}}
+        for model, members in choices.items():
+            decentctl(*ask, "-m", model)
+            self.assertEqual(self.asked(), members)
+        for words in ["big"], ["nobody"], ["bob,"], ["bob", "--members", "carol"]:
+            decentctl(*ask, "--model", *words, expect=USAGE)
+        self.assertEqual(self.asked(), set())
+        table = self.cluster.directory / "one_member.csv"
+        table.write_text("text\nWhy?\n")
+        decentctl("batch", table, "--prompt", "{text}", "-m", "two/big", *self.cluster.at())
+        self.assertEqual(self.asked(), {CAROL})
+
     def test_models_and_providers_are_listed(self):
         listed = [one["id"] for one in self.cluster.call("GET", "/v1/models")[2]["data"]]
         self.assertEqual(listed[-5:], [f"decent:{node.name}" for node in self.cluster.nodes])

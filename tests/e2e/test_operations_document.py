@@ -32,7 +32,7 @@ class Document(unittest.TestCase):
         # The last words may be arguments. Then the help is that of a command without subcommands.
         if f"Usage: decentctl {' '.join(names)} " not in help_text:
             self.assertIn(f"Usage: decentctl {names[0]} ", help_text)
-            self.assertNotIn("Subcommands:", help_text)
+            self.assertNotIn("Commands:", help_text)
         for option in (word for word in words if word.startswith("--")):
             self.assertIn(option, help_text)
 

@@ -3,7 +3,6 @@
 import json
 import os
 import pathlib
-import re
 import shutil
 import tempfile
 import unittest
@@ -170,19 +169,6 @@ class TypedFiles(unittest.TestCase):
         for bad in [("system", "")], [("system", "Be short."), ("user", "")]:
             write(bad)
             self.home.run("evaluate", "rows", "--check", "--system", "Hi.", expect=CONFIGURATION)
-
-    def test_the_help_of_each_command_has_an_example(self):
-        pending, seen = [[]], 0
-        while pending:
-            command = pending.pop()
-            text = self.home.run(*command, "--help").stdout
-            listed = re.search(r"(?im)^Subcommands:\n((?: .*\n)+)", text)
-            for name in re.findall(r"(?m)^ {1,4}([\w-]+)", listed[1] if listed else ""):
-                pending.append([*command, name])
-            if command:
-                seen += 1
-                self.assertRegex(text, rf"Examples:\n.*decentctl {command[0]}\b")
-        self.assertGreater(seen, 50)
 
 
 if __name__ == "__main__":

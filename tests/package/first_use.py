@@ -82,6 +82,11 @@ class FirstUse(unittest.TestCase):
         self.use()
         self.use_tutorial()
 
+    def check_help_files(self, prefix):
+        self.shell(f"""cd {prefix}/share && ls man/man1/decentd.1 man/man1/decentctl.1 \\
+                       bash-completion/completions/decentctl zsh/site-functions/_decentctl \\
+                       fish/vendor_completions.d/decentctl.fish""")
+
     def use_archive(self, suite, archive):
         self.start(roots.clean(suite))
         self.system.copy(archive, "/opt/archive.tar.gz")
@@ -90,6 +95,7 @@ class FirstUse(unittest.TestCase):
                       cd 'a b:c'; libexec/decentd/decentd-drill --help
                       cd share/doc/decentd/third-party; grep glibc= SOURCES
                       test -s libc6.copyright; test -s common-licenses/LGPL-2.1""")
+        self.check_help_files("'a b:c'")
         # This system has no certificate authorities, so those of the archive apply.
         self.shell(self.up, expect=78)
         council = self.use("cat server.crt >>'a b:c/lib/ca-certificates.crt';")
@@ -113,6 +119,7 @@ class FirstUse(unittest.TestCase):
         pipx = "PIP_NO_INDEX=1 PIP_FIND_LINKS=/usr/share/python-wheels PIPX_BIN_DIR=$HOME/bin pipx"
         started = time.monotonic()
         self.shell(f"{pipx} install /opt/{wheel.name}")
+        self.check_help_files('"$(dirname "$(realpath bin/decentctl)")"/..')
         up = f"decentctl up scripted scripted scripted --port-base {free_base(PORTS)} --json"
         url = json.loads(self.shell(up))["base_url"].removesuffix("v1")
         self.shell("decentctl ask 'What is the capital of Australia?' --save first")

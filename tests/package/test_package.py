@@ -121,6 +121,8 @@ class Package(unittest.TestCase):
                              ["decentd", changelog_version()])
             for path in ("/usr/share/man/man1/decentd.1.gz", "/usr/share/man/man1/decentctl.1.gz",
                          "/usr/share/bash-completion/completions/decentctl", SCRIPT,
+                         "/usr/share/zsh/vendor-completions/_decentctl",
+                         "/usr/share/fish/vendor_completions.d/decentctl.fish",
                          "/usr/share/decentd/prompts/judge_all.txt",
                          "/usr/share/decentd/verify.html",
                          "/usr/share/decentd/monitoring/alerts.yaml",

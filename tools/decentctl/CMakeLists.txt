@@ -4,7 +4,7 @@ list(REMOVE_ITEM sources main.cc)
 decentd_library(decentctl_online SOURCES ${sources})
 target_compile_definitions(decentctl_online PRIVATE DECENTD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(decentctl_online PUBLIC
-  api client codec config core crypto daemon_models documents evaluation history llm process proof runtime storage tool_cluster
+  api client codec config core crypto daemon_models documents evaluation help_pages history llm process proof runtime storage tool_cluster
   CLI11::CLI11 OpenSSL::Crypto PkgConfig::utf8proc nlohmann_json::nlohmann_json
   absl::cleanup absl::status absl::statusor absl::strings absl::str_format absl::time)
 # A few units, so that an edit compiles only a part of the program. Other sources are in "shared".

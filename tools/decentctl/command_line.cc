@@ -4,17 +4,21 @@
 
 #include <algorithm>
 #include <iostream>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "CLI/CLI.hpp"
+#include "node/help/definitions.h"
+#include "node/text/text.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/exit_codes.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/hook/hook.h"
 #include "tools/decentctl/compat/flags.h"
+#include "tools/decentctl/help_layout.h"
 #include "tools/decentctl/online_commands.h"
 
 namespace decentd {
@@ -22,7 +26,7 @@ namespace {
 
 using AddCommands = void (*)(CLI::App& app, Context& context);
 
-// In the order of --help. AddRosterChangeCommands needs the command that AddRosterCommands adds.
+// AddRosterChangeCommands needs the command that AddRosterCommands adds.
 constexpr AddCommands kCommandGroups[] = {
     AddUpCommands,         AddModelsCommand,  AddKeysCommands,         AddInitCommands,
     AddJoinCommand,        AddRosterCommands, AddRosterChangeCommands, AddConfigCommands,
@@ -33,21 +37,7 @@ constexpr AddCommands kCommandGroups[] = {
     AddCompletionCommands,
 };
 
-constexpr char kFirstSteps[] =
-    R"(decentctl asks a council of language models, and verifies its decisions.
-
-  decentctl models                  list the models that you can use
-  decentctl up MODEL MODEL MODEL    start a council on this machine
-  decentctl ask "QUESTION"          ask it
-  decentctl ask -c "FOLLOW-UP"      continue the last conversation
-  decentctl explain                 show why the last answer won
-  decentctl members                 compare the models
-  decentctl evaluate --sample       test the council with 20 questions
-  decentctl doctor                  find problems
-  decentctl down                    stop the council
-
-'decentctl up --help' lists all providers, and 'decentctl --help' all commands.
-)";
+constexpr char kPurpose[] = "Ask a council of language models, and verify its decisions";
 
 // A group's name alone, or with "list" or "ls", runs this command of the group.
 constexpr std::pair<std::string_view, const char*> kDefaultCommands[] = {
@@ -58,7 +48,8 @@ constexpr std::pair<std::string_view, const char*> kDefaultCommands[] = {
 // In reverse order, as CLI11 expects them. REQUIRES: there is an argument.
 std::vector<std::string> WordsToParse(int argc, char** argv) {
   std::vector<std::string> words(argv + 1, argv + argc);
-  if (words.front() == "help") {
+  if (words.front() == "help" &&
+      (words.size() == 1 || (words[1] != "exit-status" && !words[1].starts_with('-')))) {
     words.erase(words.begin());
     words.emplace_back("--help");
   }
@@ -75,13 +66,24 @@ std::vector<std::string> WordsToParse(int argc, char** argv) {
   return words;
 }
 
-std::string ExitCodeHelp() {
-  std::string text = "Exit status:\n";
+std::string PlainHelp(const char* purpose, std::string_view sections) {
+  return help::AsText({.purpose = purpose, .sections = help::ParseSections(sections)},
+                      help::StyleOfOutput());
+}
+
+// WordsToParse turns `help COMMAND` into `COMMAND --help`.
+void AddHelpCommand(CLI::App& app, Context& context) {
+  CLI::App* command = app.add_subcommand("help", "Print the whole help of any command");
+  SetExamples(command, {"decentctl help rounds ls", "decentctl help exit-status"});
+  std::string table = "Exit status:\n";
   for (const auto& [code, meaning] : kExitCodeMeanings) {
-    const std::string number = std::to_string(static_cast<int>(code));
-    text += std::string(4 - number.size(), ' ') + number + "  " + std::string(meaning) + "\n";
+    Append(table, "  ", static_cast<int>(code), "  ", meaning, "\n");
   }
-  return text;
+  CLI::App* topic = command->add_subcommand("exit-status", "List the exit statuses")->footer(table);
+  SetAction(topic, context, [&context, table] {
+    context.out << PlainHelp("A status never changes its meaning", table);
+    return ExitCode::kOk;
+  });
 }
 
 // A group, such as `roster`, shows the first example of each of its commands.
@@ -120,53 +122,58 @@ const CLI::App* NamedCommand(const CLI::App& app) {
   return command;
 }
 
-std::string PathOf(const CLI::App* command) {
-  std::string path = command->get_name();
-  for (const CLI::App* up = command->get_parent(); up != nullptr; up = up->get_parent()) {
-    path = up->get_name() + " " + path;
+// Empty if no word stands in the place of a command. The library would only miss a command.
+std::string UnknownCommand(const CLI::App& group) {
+  std::vector<std::string> names;
+  for (const CLI::App* one : help::CommandsOf(group)) names.push_back(one->get_name());
+  const std::vector<std::string> unknown = group.remaining();
+  if (names.empty() || unknown.empty() || unknown.front().starts_with('-')) {
+    return group.get_subcommands().empty() ? "" : UnknownCommand(*group.get_subcommands().back());
   }
-  return path;
-}
-
-// For an unknown command, the library only reports that a command is missing.
-std::string UsageError(const CLI::ParseError& error, const CLI::App& named) {
-  const std::vector<std::string> unknown = named.remaining();
-  const bool none = error.get_exit_code() == static_cast<int>(CLI::ExitCodes::RequiredError);
-  const bool has_commands = !named.get_subcommands([](const CLI::App*) { return true; }).empty();
-  if (!none || !has_commands || unknown.empty() || unknown.front().starts_with('-')) {
-    return error.what();
+  std::map<std::string, std::string> commands;  // by their other names
+  for (const auto& [words, command] : kOtherNames) {
+    if (group.get_parent() != nullptr) break;
+    for (const std::string_view word : Split(words, ' '))
+      commands[names.emplace_back(word)] = command;
   }
-  return "unknown command '" + unknown.front() + "'";
+  std::string meant = help::MeantWord(unknown.front(), names);
+  if (commands.contains(meant)) meant = commands[meant];
+  return Concat(
+      "unknown command '", OneLine(unknown.front(), 64), "'",
+      meant.empty() ? "" : Concat("; did you mean '", help::PathOf(group), " ", meant, "'?"));
 }
 
 }  // namespace
 
 int RunCommandLine(int argc, char** argv, const char* version) {
   if (argc < 2) {
-    std::cout << kFirstSteps;
+    std::cout << PlainHelp(kPurpose, kFirstSteps);
     return static_cast<int>(ExitCode::kOk);
   }
   Context context{std::cout, std::cerr, std::cin};
   context.screen = Screen::Of(STDOUT_FILENO);
-  CLI::App app("Sets up decentd nodes, asks the council, and verifies the proofs of its decisions.",
-               "decentctl");
-#if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
-  app.get_formatter()->enable_footer_formatting(false);  // keeps the lines of examples and tables
-#endif
-  app.set_version_flag("--version", std::string("decentctl ") + version);
+  CLI::App app(kPurpose, "decentctl");
+  help::AddHelp(app, kHelpGroups);
+  app.set_version_flag("--version", std::string("decentctl ") + version, "Print the version");
   app.require_subcommand(1);
   for (AddCommands add : kCommandGroups) add(app, context);
+  AddHelpCommand(app, context);
+  app.get_subcommand("setup-containers")->group("");  // hidden, because only containers run it
   AddExamplesOfGroups(app);
   AddOtherOldFlags(app, context);
   RejectOptionsAsNewFiles(app);
-  app.footer(ExitCodeHelp());  // last, because commands inherit it when they are added
+  app.footer(kFirstSteps);  // last, because commands inherit it when they are added
 
   try {
     app.parse(WordsToParse(argc, argv));
   } catch (const CLI::ParseError& error) {
-    if (error.get_exit_code() == 0) return app.exit(error, context.out, context.err);  // --help
-    const ExitCode code = context.Fail(ExitCode::kUsage, UsageError(error, *NamedCommand(app)));
-    context.err << "See '" << PathOf(NamedCommand(app)) << " --help'.\n";
+    std::string problem = UnknownCommand(app);
+    if (problem.empty() && error.get_exit_code() == 0) {
+      return app.exit(error, context.out, context.err);  // --help
+    }
+    if (problem.empty()) problem = help::MistypedOption(*NamedCommand(app));
+    const ExitCode code = context.Fail(ExitCode::kUsage, problem.empty() ? error.what() : problem);
+    context.err << "See '" << help::PathOf(*NamedCommand(app)) << " --help'.\n";
     const bool is_hook = NamedCommand(app)->get_name() == hook::kCommandName;
     return static_cast<int>(is_hook ? hook::kBlocksCall : code);
   }

@@ -33,6 +33,7 @@ MAY_INCLUDE = {
     "node/text/": (),
     "node/json/": ("node/text/", "node/core/limits.h"),
     "node/log/": (),
+    "node/help/": ("node/text/",),
     "node/process/": ("node/text/",),
     "node/documents/": ("node/text/", "node/process/", "node/core/limits.h",
                         "node/council/pictures.h"),
@@ -58,7 +59,7 @@ MAY_INCLUDE = {
     "tools/decentctl/": (*REPORT, "node/client/", "node/config/", "node/process/", "node/version.h",
                          "node/api/parse_tools.h", "node/api/held_calls.h", "tools/cluster/",
                          "tools/evaluation/", "node/documents/", "node/history/",
-                         "node/api/user_reply.h",
+                         "node/api/user_reply.h", "node/help/",
                          # `doctor` calls the models as a node does.
                          "node/daemon/model_config.h", "node/llm/compose/",
                          "node/llm/backends/http/http_backend.h", "node/llm/backends/exec/agent.h",

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
+#include "node/help/definitions.h"
 #include "node/council/proof_file.h"
 #include "node/proof/causes.h"
 #include "node/text/text.h"
@@ -108,7 +109,7 @@ void AddRoundOptions(CLI::App* command, AskOptions& options) {
   command
       ->add_option("--timeout", options.timeout, "Maximum time to wait, for example 90s, 5m or 1h")
       ->capture_default_str();
-  auto* model = command->add_option("--model", options.model, kModelFlagHelp);
+  auto* model = command->add_option("--model,-m", options.model, kModelFlagHelp);
   command
       ->add_option("--committee", options.committee,
                    "Number of randomly chosen members that answer and score (default: all)")
@@ -250,6 +251,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "decentctl ask why is the sky blue",
                "decentctl ask --continue \"And the fewest?\"",
                "decentctl ask --continue-from 3f9a1c07 \"And in winter?\"",
+               "decentctl ask -m llama3.2 \"Translate 'thank you' into Polish\"",
                "decentctl ask --model decent-auto \"What is 17 * 23?\"",
                "decentctl ask --model decent-merge \"Plan a week in Rome\"",
                "decentctl ask --file old.pdf --file new.pdf \"What has changed?\"",
@@ -261,7 +263,10 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
   SetAction(ask, context, [&context, options, ask] {
     absl::StatusOr<std::string> question = JoinQuestionWords(options->question, ask->remaining());
-    if (!question.ok()) return context.Fail(ExitCode::kUsage, question.status());
+    if (!question.ok()) {
+      const std::string typo = help::MistypedOption(*ask);
+      return context.Fail(ExitCode::kUsage, typo.empty() ? MessageOf(question.status()) : typo);
+    }
     options->question = *std::move(question);
     options->remembers = ask->count("--no-history") == 0;
     return RunRound(context, *ask, *options);

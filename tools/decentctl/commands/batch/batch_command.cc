@@ -190,8 +190,8 @@ ExitCode RunBatch(const Context& context, BatchOptions options) {
 void decentd::AddBatchCommand(CLI::App& app, Context& context) {
   const auto options = std::make_shared<evaluation::BatchOptions>();
   options->concurrency = evaluation::kBatchConcurrency;
-  CLI::App* command = app.add_subcommand(
-      "batch", "Ask one question about each row of a table, and add the answers with their levels");
+  CLI::App* command =
+      app.add_subcommand("batch", "Label the rows of a table, or ask one question about each row");
   command->add_option("file", options->file, "The table, as XLSX, CSV or JSON Lines")->required();
   command->add_option(
       "--out", options->out,

@@ -76,9 +76,11 @@ void AddHookCommands(CLI::App& app, Context& context) {
 
   CLI::App* install = hook->add_subcommand("install", "Add the hook to the agent's settings");
   AddFileOptions(install, *options);
-  install->add_option("--tools", options->tools,
-                      "Regular expression for the judged tools (default: those that can change or "
-                      "send something)");
+  install
+      ->add_option("--tools", options->tools,
+                   "Regular expression for the judged tools (default: those that can change or "
+                   "send something)")
+      ->type_name("REGEX");
   install
       ->add_option("--judge", options->judge,
                    Concat(kJudgeHelp, " (default: risky, and all with --tools)"))

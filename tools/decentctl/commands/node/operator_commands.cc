@@ -49,7 +49,7 @@ void AddOperatorCommands(CLI::App& app, Context& context) {
   const auto arguments = std::make_shared<OperatorArguments>();
   CLI::App* backup = app.add_subcommand("backup", "Copy the database of a running node");
   AddNodeFiles(backup, *arguments);
-  backup->add_option("--out", arguments->out, "New directory for the copy")->required();
+  backup->add_option("--out", arguments->out, "New directory for the copy")->type_name("DIR")->required();
   AddJsonFlag(backup, arguments->json);
   SetExamples(backup, {"decentctl backup --dir alice --out /backup/alice-2026-11-25",
                        "decentctl backup --config /etc/decentd/node.yaml --out /backup/today --json"});

@@ -52,8 +52,7 @@ ExitCode RunCommand(const Context& context, Options options) {
 
 void AddReviewCommand(CLI::App& app, Context& context) {
   const auto options = std::make_shared<review::Options>();
-  CLI::App* command = app.add_subcommand(
-      "review", "List the faults of a change or document, and how many members found each");
+  CLI::App* command = app.add_subcommand("review", "Find the faults of a change or document");
   auto* range = command->add_option("range", options->range,
                                     "BASE..TIP, one commit, or '-' for a diff on standard input "
                                     "(default: the uncommitted work, or else the branch)");

@@ -327,7 +327,8 @@ std::variant<Answered, ExitCode> FetchRound(const Context& context, const Online
 }
 
 void AddRoundsCommands(CLI::App& app, Context& context) {
-  CLI::App* rounds = app.add_subcommand("rounds", "List, show, export and cancel rounds");
+  CLI::App* rounds =
+      app.add_subcommand("rounds", "Find and show earlier answers, and export or cancel rounds");
   rounds->require_subcommand(1);
   const auto add = [&](const char* name, const char* help, auto action) {
     return AddOnlineCommand<RoundsOptions>(*rounds, context, name, help, action);

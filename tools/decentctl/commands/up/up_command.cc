@@ -299,7 +299,7 @@ namespace decentd {
 
 void AddUpCommands(CLI::App& app, Context& context) {
   const auto arguments = std::make_shared<up::UpArguments>();
-  CLI::App* start = app.add_subcommand("up", "Start a council of your models on this machine");
+  CLI::App* start = app.add_subcommand("up", "Start a council of your models, or start it again");
   CLI::App* stop =
       app.add_subcommand("down", "Stop the nodes of 'up' or 'join', and keep their files");
   for (CLI::App* command : {start, stop}) {

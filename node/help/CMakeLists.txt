@@ -1,0 +1,1 @@
+decentd_library(help_pages DEPS text CLI11::CLI11)

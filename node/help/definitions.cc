@@ -1,0 +1,149 @@
+#include "node/help/definitions.h"
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
+#include "node/text/nearest_word.h"
+#include "node/text/text.h"
+
+namespace decentd::help {
+namespace {
+
+// Without a type_name or an entry here, a text has the name of its option's last word.
+constexpr std::pair<const char*, std::string_view> kValueNames[] = {
+    {"FILE", " authority config html image out page roster save schema settings tools "},
+    {"DIR", " bin data folder state "},
+    {"TEXT", " answer instruction lie prompt question system "},
+    {"TOOL", " agreed guard judged "},
+    {"ADDRESS", " listen node "},
+    {"COMMAND", " grader "},
+    {"DURATION", " timeout "},
+    {"LEVEL", " confidence on "},
+};
+
+std::string ValueName(const CLI::Option& option) {
+  if (option.get_items_expected_max() == 0) return "";
+  if (option.get_positional()) return absl::AsciiStrToUpper(option.get_name(true));
+  const std::string checks = option.get_type_name(), name = option.get_name();
+  std::string type = checks.substr(0, checks.find(':'));
+  if (type == "INT" || type == "UINT" || type == "FLOAT") return "N";
+  if (type != "TEXT") return type;
+  const std::string word = name.substr(name.rfind('-') + 1);
+  for (const auto& [value, words] : kValueNames) {
+    if (words.find(Concat(" ", word, " ")) != words.npos) return value;
+  }
+  return absl::AsciiStrToUpper(word);
+}
+
+// CLI11 shows its checks only as text, such as "TEXT:{low,high}" and "INT:INT in [1 - 9]".
+std::string CheckBetween(const CLI::Option& option, char open, char close) {
+  const std::string checks = option.get_type_name();
+  const size_t start = checks.find(open, checks.find(':'));
+  if (start == checks.npos) return "";
+  return checks.substr(start + 1, checks.find(close, start) - start - 1);
+}
+
+std::string FlagList(const std::set<CLI::Option*>& options) {
+  std::set<std::string> names;
+  for (const CLI::Option* one : options) {
+    names.insert(one->get_positional() ? ValueName(*one) : one->get_name());
+  }
+  return Join(names, ", ");
+}
+
+Parameter ParameterOf(const CLI::Option& option) {
+  Parameter one{.value = ValueName(option),
+                .text = option.get_description(),
+                .required = option.get_required(),
+                .many = option.get_allow_extra_args()};
+  for (const std::string& name : option.get_snames()) one.flags.push_back("-" + name);
+  for (const std::string& name : option.get_lnames()) one.flags.push_back("--" + name);
+  if (const std::string list = CheckBetween(option, '{', '}'); !list.empty()) {
+    for (const std::string_view choice : Split(list, ',')) one.choices.emplace_back(choice);
+  }
+  std::vector<std::string> notes;
+  const auto note = [&](const char* label, const std::string& fact) {
+    if (!fact.empty()) notes.push_back(label + fact);
+  };
+  note("one of ", Join(one.choices, ", "));
+  note("", absl::StrReplaceAll(CheckBetween(option, '[', ']'), {{" - ", " to "}}));
+  if (!one.value.empty()) {
+    note("default: ", absl::StrReplaceAll(option.get_default_str(), {{"[", ""}, {"]", ""}}));
+  }
+  note("needs ", FlagList(option.get_needs()));
+  const bool has_note = !notes.empty() && one.text.ends_with(')');
+  if (has_note) one.text.pop_back();
+  if (!notes.empty()) Append(one.text, has_note ? "; " : " (", Join(notes, "; "), ")");
+  const std::string excluded = FlagList(option.get_excludes());
+  if (one.text.find(excluded) == std::string::npos) Append(one.text, kExclusion, excluded);
+  return one;
+}
+
+}  // namespace
+
+std::string PathOf(const CLI::App& command) {
+  const CLI::App* parent = command.get_parent();
+  return (parent == nullptr ? "" : PathOf(*parent) + " ") + command.get_name();
+}
+
+std::vector<const CLI::App*> CommandsOf(const CLI::App& command) {
+  return command.get_subcommands(
+      [](const CLI::App* one) { return !one->get_name().empty() && !one->get_group().empty(); });
+}
+
+std::vector<Parameter> ParametersOf(const CLI::App& command) {
+  // CLI11 keeps a group of options as a command without a name.
+  auto owners =
+      command.get_subcommands([](const CLI::App* one) { return one->get_name().empty(); });
+  owners.push_back(&command);
+  std::vector<Parameter> all;
+  std::set<std::string> seen = {"-h", "--help"};
+  for (const CLI::App* owner : owners) {
+    for (const CLI::Option* option : owner->get_options()) {
+      if (option->get_group().empty() || !seen.insert(option->get_name()).second) continue;
+      all.push_back(ParameterOf(*option));
+      if (!option->get_positional() || !option->nonpositional()) continue;
+      all.back().text = "The same as the argument";
+      all.emplace_back(ParameterOf(*option)).flags.clear();
+    }
+  }
+  all.push_back({.flags = {"-h", "--help"}, .text = "Print a summary (-h), or the whole help"});
+  return all;
+}
+
+std::string Summary(const std::string& text) {
+  return text.substr(0, std::min({text.find(". "), text.find("; "), text.find(":\n"),
+
+                                  text.find(" (")}));
+}
+
+std::string MeantWord(const std::string& word, const std::vector<std::string>& candidates) {
+  const std::string typed = LowerCase(word);
+  for (const std::string& one : candidates) {
+    if (std::ranges::is_permutation(one, typed)) return one;
+  }
+  if (typed.size() < 2) return "";
+  for (const std::string& one : candidates) {
+    if (one.starts_with(typed)) return one;
+  }
+  return std::string(NearestWord(typed, {candidates.begin(), candidates.end()}));
+}
+
+std::string MistypedOption(const CLI::App& command) {
+  std::vector<std::string> names;
+  for (const Parameter& one : ParametersOf(command)) {
+    if (!one.flags.empty()) names.push_back(one.flags.back().substr(2));
+  }
+  for (const std::string& word : command.remaining()) {
+    if (word == "--") break;
+    if (!word.starts_with('-')) continue;
+    const std::string flag = OneLine(word.substr(0, word.find('=')), 64);
+    const std::string meant = MeantWord(flag.substr(flag.starts_with("--") ? 2 : 1), names);
+    if (!meant.empty()) return Concat("unknown option ", flag, "; did you mean '--", meant, "'?");
+  }
+  return "";
+}
+
+}  // namespace decentd::help

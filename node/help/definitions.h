@@ -1,0 +1,37 @@
+// Reads the definitions of a command line in the terms of its users. Hidden parts are left out.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "CLI/CLI.hpp"
+
+namespace decentd::help {
+
+// "decentctl rounds ls"
+std::string PathOf(const CLI::App& command);
+std::vector<const CLI::App*> CommandsOf(const CLI::App& command);
+
+// In the text of a parameter, this precedes the options that it excludes.
+inline constexpr char kExclusion[] = ". Not with ";
+
+// An option, or an argument if it has no flags.
+struct Parameter {
+  std::vector<std::string> flags{};  // "-m", "--model"
+  std::string value{};               // "FILE"; empty for a switch
+  std::vector<std::string> choices{};
+  std::string text{};  // with the choices, limits and default
+  bool required = false, many = false;
+};
+std::vector<Parameter> ParametersOf(const CLI::App& command);
+
+// The first statement of a description.
+std::string Summary(const std::string& text);
+
+// The candidate that a mistyped or shortened word means, or an empty text.
+std::string MeantWord(const std::string& word, const std::vector<std::string>& candidates);
+// An error for a parsed command if it has received a word that resembles one of its options.
+// Otherwise empty.
+std::string MistypedOption(const CLI::App& command);
+
+}  // namespace decentd::help
