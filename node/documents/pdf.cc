@@ -17,7 +17,7 @@ namespace decentd {
 namespace {
 
 constexpr std::chrono::seconds kMaxPdfTime{60}, kMaxPdfCheckTime{20};
-constexpr size_t kMaxPdfMemoryMiB = 512;
+constexpr size_t kMaxPdfMemoryMiB = 512, kMaxPdfCheckBytes = 128 << 20;
 constexpr char kAdviseOcr[] = "recognise its text with an OCR program, or send pages as pictures";
 
 struct PdfPage {
@@ -134,7 +134,7 @@ bool HasReversedWords(const std::string& text) {
 // Scanners add a stamp or a page number as text, so each large picture can be a scan.
 void WarnOfLosses(const std::string& bytes, const ProgramLimits& limits,
                   const std::vector<size_t>& empty_pages, Document& pdf) {
-  PdfLosses losses = FindPdfLosses(bytes, limits);
+  PdfLosses losses = FindPdfLosses(bytes, pdf.pages, limits);
   std::erase_if(losses.pictures,
                 [&](size_t page) { return std::ranges::binary_search(empty_pages, page); });
   if (!losses.pictures.empty()) {
@@ -147,6 +147,12 @@ void WarnOfLosses(const std::string& bytes, const ProgramLimits& limits,
         {"unread_content",
          Concat("has form fields or annotations on ", PageRanges(losses.marks),
                 "; ticks and notes can be missing, so also send these pages as pictures")});
+  }
+  if (!std::ranges::includes(losses.marks, losses.drawings)) {
+    pdf.warnings.push_back(
+        {"unread_content",
+         Concat("has drawn boxes, ticks or symbols on ", PageRanges(losses.drawings),
+                "; the models do not see them, so also send these pages as pictures")});
   }
   if (ContainsAny(bytes, {"/EmbeddedFile"})) {
     pdf.warnings.push_back({"unread_content", "has attached files; send them separately"});
@@ -210,6 +216,7 @@ absl::StatusOr<Document> ReadPdf(std::string bytes, std::function<bool()> cancel
   }
   if (damaged) pdf.warnings.push_back({"damaged_parts", "has errors, so text can be missing"});
   bounds.time = kMaxPdfCheckTime;
+  bounds.output_bytes = kMaxPdfCheckBytes;
   WarnOfLosses(bytes, bounds, empty, pdf);
   if (bounds.cancelled && bounds.cancelled()) return absl::CancelledError("cancelled");
   return pdf;

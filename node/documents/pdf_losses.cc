@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "node/documents/pdf_ticks.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -32,7 +33,7 @@ std::vector<size_t> PagesWithPictures(const std::string& list) {
 
 }  // namespace
 
-PdfLosses FindPdfLosses(const std::string& bytes, const ProgramLimits& limits) {
+PdfLosses FindPdfLosses(const std::string& bytes, size_t pages, const ProgramLimits& limits) {
   PdfLosses losses;
   const auto run = [&](std::vector<std::string> argv) -> std::string {
     if (!losses.failure.empty()) return "";
@@ -50,18 +51,24 @@ PdfLosses FindPdfLosses(const std::string& bytes, const ProgramLimits& limits) {
   static const re2::RE2 form(R"((?m)^Form: +(?:AcroForm|XFA))"),
       mark(R"(/Subtype\s*/(?:Widget|Ink|Stamp|StrikeOut|Caret|Text|Circle|Square|Line)\b)",
            re2::RE2::Latin1);
-  if (!re2::RE2::PartialMatch(bytes, mark) && !re2::RE2::PartialMatch(run({"pdfinfo"}), form)) {
-    return losses;
-  }
-  constexpr size_t kPageBytes = std::string_view("P5\n150 150\n255\n").size() + 150 * 150;
-  std::vector<std::string> draw = {"pdftoppm", "-gray", "-scale-to-x", "150", "-scale-to-y", "150"};
-  const std::string with = run(draw);
-  draw.emplace_back("-hide-annotations");
-  const std::string without = run(draw);
-  for (size_t at = 0; at < std::min(with.size(), without.size()); at += kPageBytes) {
-    if (with.compare(at, kPageBytes, without, at, kPageBytes) != 0) {
-      losses.marks.push_back(at / kPageBytes + 1);
+  if (re2::RE2::PartialMatch(bytes, mark) || re2::RE2::PartialMatch(run({"pdfinfo"}), form)) {
+    constexpr size_t kPageBytes = std::string_view("P5\n150 150\n255\n").size() + 150 * 150;
+    std::vector<std::string> draw = {"pdftoppm", "-gray",       "-scale-to-x",
+                                     "150",      "-scale-to-y", "150"};
+    const std::string with = run(draw);
+    draw.emplace_back("-hide-annotations");
+    const std::string without = run(draw);
+    for (size_t at = 0; at < std::min(with.size(), without.size()); at += kPageBytes) {
+      if (with.compare(at, kPageBytes, without, at, kPageBytes) != 0) {
+        losses.marks.push_back(at / kPageBytes + 1);
+      }
     }
+  }
+  if (losses.pictures.size() < pages) {  // a scan is slow to convert, and has its warning
+    const auto found =
+        PagesWithTicks(run({"pdftops", "-level3", "-rasterize", "never", "-passfonts", "-noembt1",
+                            "-noembtt", "-noembcidps", "-noembcidtt", "-"}));
+    losses.drawings.assign(found.begin(), found.end());
   }
   return losses;
 }

@@ -13,9 +13,10 @@ namespace decentd {
 struct PdfLosses {
   std::vector<size_t> pictures{};  // larger than a logo
   std::vector<size_t> marks{};     // fields of a form, ink, stamps and notes
+  std::vector<size_t> drawings{};  // of the size of a tick
   std::string failure{};           // of a program; the lists are then incomplete
 };
 
-PdfLosses FindPdfLosses(const std::string& bytes, const ProgramLimits& limits);
+PdfLosses FindPdfLosses(const std::string& bytes, size_t pages, const ProgramLimits& limits);
 
 }  // namespace decentd

@@ -282,6 +282,23 @@ class Documents(SharedCluster):
             self.assertEqual(warning["code"], "unread_content")
             self.assertIn("page 2", warning["message"])
 
+    def test_a_flattened_tick_is_named_but_no_rule_bullet_or_logo(self):
+        text = lines_of("This page has enough text to count as a page of an ordinary document.")
+        rules = b"50 700 m 500 700 l S 50 600 90 14 re S 50 500 4 4 re f q 9 9 9 9 re W n Q "
+        logo = b"50 400 9 9 re f 60 400 9 9 re f"
+        for tick in (
+            b"50 55 m 53 50 l 59 60 l S",
+            b"50 50 9 9 re 50 90 9 9 re S",
+            b"48 48 1 12 re f 50 50 8 8 re f",
+            b"q 0 .1 -.1 0 99 0 cm 500 500 m 500 590 570 590 570 500 c f* Q",
+            PICTURE.replace(b"500 0 0 700", b"10 0 0 10"),
+            b"9 0 0 9 50 50 cm BI /W 2 /H 2 /IM true ID \x80\x40 EI",
+        ):
+            with self.subTest(tick):
+                (warning,) = self.read(pdf([text + rules + logo, text + tick, text]))["warnings"]
+                self.assertEqual(warning["code"], "unread_content")
+                self.assertIn("page 2", warning["message"])
+
     def test_slow_conversions_delay_no_other_request_and_end_with_their_clients(self):
         self.read(CONTRACT)
         waiting = [
