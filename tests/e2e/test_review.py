@@ -213,6 +213,19 @@ class Review(unittest.TestCase):
         self.assertEqual([one["reason"] for one in result["skipped_files"]], ["maybe_secret"] * 2)
         self.assertIn("staged()", self.models.prompts[0])
 
+    def test_unmarked_utf16_is_read_and_a_moved_secret_is_not(self):
+        self.models.findings = lambda *_: []
+        self.write({".env": "K=PRIVATE\r\n\nA=1\n", "id_rsa": "PRIVATE\n", "b": "1\n"}, "first")
+        (self.folder / ".env").rename(self.folder / "a")
+        (self.folder / "id_rsa").rename(self.folder / "b")
+        self.write({".gitignore": ".env\n\n", "c": "n\0a\0m\0e\0\0\0\1\0"})
+        for order in "le", "be":
+            (self.folder / order).write_text(f"größe_{order}()\r\n", encoding=f"utf-16-{order}")
+        reasons = {one["file"]: one["reason"] for one in self.review()["skipped_files"]}
+        self.assertEqual(list(map(reasons.get, "abc")), ["maybe_secret", "maybe_secret", "binary"])
+        self.assertNotIn("PRIVATE", self.models.prompts[0])
+        self.assertRegex(self.models.prompts[0], "(?s)größe_be.*größe_le")
+
     def test_a_flood_is_cut_and_a_hostile_judge_hides_nothing(self):
         flood = [finding(f"doubtful: {i}", "minor") for i in range(50)] + [finding("last: bad")]
         self.models.findings = lambda node, _: flood if node == 2 else usual_findings(node, _)

@@ -32,9 +32,34 @@ std::string AsBackground(std::string_view heading, const std::string& bytes) {
 
 // For git, UTF-16, one NUL in a comment or a new attribute makes a program binary.
 std::optional<std::string> TextInBinary(const absl::StatusOr<std::string>& bytes) {
-  const absl::StatusOr<std::string> text = bytes.ok() ? ToUtf8(*bytes) : bytes;
-  if (!text.ok() || !IsValidUtf8(*text) || LooksBinary(*text)) return std::nullopt;
-  return *text;
+  if (!bytes.ok()) return std::nullopt;
+  absl::StatusOr<std::string> text = ToUtf8(*bytes);
+  if (text.ok() && IsValidUtf8(*text) && !LooksBinary(*text)) return *text;
+  // Without a mark, only the right order of bytes gives words of ASCII and no control characters.
+  static const RE2 code(R"([\PC\s\p{Cf}]*[ -~]{4}[\PC\s\p{Cf}]*)");
+  for (const char* mark : {"\xFF\xFE", "\xFE\xFF"}) {
+    text = ToUtf8(mark + *bytes);
+    if (text.ok() && RE2::FullMatch(*text, code)) return *text;
+  }
+  return std::nullopt;
+}
+
+// After a plain `mv`, git sees no rename. A file that gains half of a secret's lines continues it.
+void FollowMovedSecrets(std::vector<DiffFile>& files) {
+  for (const DiffFile& secret : files) {
+    if (!secret.deleted || WhyLeftOut(secret) != "secret") continue;
+    std::set<std::string_view> lines;
+    for (const DiffLine& line : secret.lines) {
+      if (line.mark == '-' && !IsBlank(line.text)) lines.insert(line.text);
+    }
+    for (DiffFile& file : files) {
+      std::set<std::string_view> moved;
+      for (const DiffLine& line : file.lines) {
+        if (line.mark == '+' && lines.contains(line.text)) moved.insert(line.text);
+      }
+      if (!moved.empty() && 2 * moved.size() >= lines.size()) file.old_path = secret.path;
+    }
+  }
 }
 
 class Repository {
@@ -190,6 +215,7 @@ class Repository {
       for (const std::string_view name : Split(*names, '\0')) {
         if (!name.empty()) AddUntracked(std::string(name), change);
       }
+      FollowMovedSecrets(change.files);
       // Local settings are often tracked and ignored. Commits are read whole, or they could hide
       // files.
       const auto ignored = Git({"ls-files", "-z", "--cached", "--ignored", "--exclude-standard",
