@@ -148,7 +148,7 @@ bool HasWesternWords(std::string_view bytes) {
 bool HasRareSpelling(std::string_view bytes) {
   static const re2::RE2 rare(
       R"((?i)[þðý]|[ìòù©®¼¾]\pL|\pL[¹³¾¿]|õ[^e]|ã[^\PLeios]|ç[^aouãõáéíóúâôû]|œ[^iu])"
-      R"(|[aeiouy]æ[^a-df-z]|æ[aiou]|[èê][aáeiíjkouwy]|\PLè[^\PLrs]|è[^\PLs][aiou]|\pLø[ií]\PL)"
+      R"(|[aeiouy]æ[^a-df-z]|æ[aiou]|[èê][aáeiíjkouwy]|\PLè[^\PLrs]|è[^\PLgqs][aiou]|\pLø[ií]\PL)"
       R"(|î[^clmnt]|â[^b-df-il-npq-v]|û[^\PLclmnrt]|[^aeiou][ëï]|ñ[^aeiouáéíóú])"
       R"(|[^\dn]º\pL|(?:eï|â[mnrs]|[^ao]ît)\PL)");
   static const re2::RE2 shared("(?i)[áäéíóöúü]");  // with Central Europe, so they prove nothing
@@ -156,7 +156,8 @@ bool HasRareSpelling(std::string_view bytes) {
   return 20 * CountOf(rare, text) > HighBytes(bytes) - CountOf(shared, text);
 }
 
-// Whether another encoding gives a different text, with nearly all letters from one language.
+// Whether another encoding gives a different text, with nearly all letters from one language, and
+// in places where that language has them.
 bool HasRivalReading(std::string_view bytes) {
   static const std::pair<std::vector<const char*>, std::vector<const char*>> kAlphabets[] = {
       {{"cp1250", "iso-8859-2"},
@@ -165,11 +166,23 @@ bool HasRivalReading(std::string_view bytes) {
       {{"cp1254"}, {"[âçğıİîöşûü]"}},
       {{"cp1257"}, {R"([āčēģīļņšūž]|ķ\b)", "[ąčęėįšųūž]", "[äõöüšž]"}}};
   static const re2::RE2 letter(R"([^\PLA-Za-z]|[\x{80}-\x{9F}˝˛])");
+  // Such as "lęer", "memňria", "referčncia", "svęši" and "pėr", for Afrikaans "lêer", Catalan
+  // "memòria" and "referència", Icelandic "svæði" and Albanian "për".
+  static const re2::RE2 misplaced(
+      "(?i)(?:ę|[^s]ą)[aeimnoruy]|ęš|[^ .e]į[^ .js]|ų[^ .jls]"
+      "|[b-df-hj-np-tv-x][ňņ][^aeiouyáíúůāēīūkš]"
+      "|[iu]ň[dlnr]|[ aeilou]ŕ|ŕ[ .aefgilorux]| čn? |č(?:[fqx]|n[cdst]|[rt]ic|s )"
+      "|[bdfghjmpstvz][čć][cdđgmnprst]|đ[ .bdfghklmprstv]|[^bdfmnptv]ě|(?: [mnstq]|[^e]is)ė[ .]"
+      "|pėr|(?:[gn]j|[hq]|ll|rr)ė|ė(?:z|nd|rm|sh|ri[as]|sia|[nrtv][ .])"),
+      between_words(R"([^\pL.]+)");
   for (const auto& [encodings, alphabets] : kAlphabets) {
     for (const char* encoding : encodings) {
       const std::string text = Iconv(bytes, encoding).value_or(Converted()).text;
       if (text == FromWindows1252(bytes) || LooksGarbled(bytes, encoding)) continue;
       const size_t letters = CountOf(letter, text);
+      std::string words = Concat(" ", text, " ");
+      re2::RE2::GlobalReplace(&words, between_words, " ");
+      if (10 * CountOf(misplaced, words) > letters) continue;
       for (const char* alphabet : alphabets) {
         if (10 * CountOf(re2::RE2(Concat("(?i)", alphabet)), text) > 9 * letters) return true;
       }
