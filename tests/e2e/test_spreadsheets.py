@@ -94,12 +94,31 @@ class Spreadsheets(unittest.TestCase):
             self.check(f"text\n{text}".encode(f"cp{page}"), expect=BAD_FILE)
             self.assertRegex(self.done.stderr, f"{text}.*--encoding")
 
-    def test_stray_quotes_around_a_short_row_are_named(self):
-        for rows in b'1,"a\n2\n3\n4,b"\n', b'1,"a\n2,b\n3"\n':
-            self.check(b"id,text\n" + rows)
-            self.assertIn("--no-quotes", self.done.stderr)
-        self.check(b'id,text\n1,"Hello,\nit fails.\nThanks"\n')
+    def test_a_reading_that_no_language_spells_is_no_rival(self):
+        for text in "bibliothèque", "memòria", "referència", "lêer", "svæði", "për një ditë":
+            self.assertEqual(self.check(f"text\n{text}".encode("cp1252")), [text])
+
+    def test_each_cell_of_several_lines_is_read_and_named(self):
+        for start in "id,text\n1,", "text\n":
+            for cell in "a\n2\n3\n4,b", "a\n2,b\n3", "a\n2":
+                self.assertEqual(self.check(f'{start}"{cell}"\n'.encode()), [cell])
+                self.assertRegex(self.done.stderr, "line 2 .*--no-quotes")
+        self.check(b'text,"id\na,1"\n"Hello\nyou",2\n"b,3\nc",4\n')
+        for line in 1, 3, 5:
+            self.assertRegex(self.done.stderr, f"line {line} .*--no-quotes")
+        self.check(b'id,text\n1,"a, b"\n\n')
         self.assertNotIn("--no-quotes", self.done.stderr)
+
+    def test_dates_stay_dates_in_a_workbook(self):
+        dates = (45000, "yyyy-mm-dd"), (45000.5, "yyyy-mm-dd hh:mm"), (61, "dd.mm.yyyy")
+        cells = *dates, "2023-02-30", "1899-01-01", "2023-1-2", "01/02/2024"
+        content = xlsx({"A": [["text", "day"], *(["Row 1", cell] for cell in cells)]})
+        shown = self.check(content, "--prompt", "{day}")
+        self.batch(*LABELS, ending=".xlsx")
+        with zipfile.ZipFile(self.out) as archive:
+            sheet = ElementTree.fromstring(archive.read("xl/worksheets/sheet1.xml"))
+        self.assertEqual([float(v.text) for v in sheet.findall(".//{*}v")], [45000, 45000.5, 61])
+        self.assertEqual(self.check(self.out.read_bytes(), "--prompt", "{day}"), shown)
 
     def test_struck_cells_are_marked_and_comments_and_links_named(self):
         self.assertEqual(self.check(annotated_xlsx()), ["[struck out: 5]", "6"])

@@ -1,9 +1,11 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "absl/time/time.h"
 #include "node/documents/office/office.h"
 #include "node/documents/office/package.h"
 #include "node/text/text.h"
@@ -16,6 +18,12 @@ constexpr char kSheetSchema[] = "spreadsheetml/2006/main";
 // The positions in StylesXml.
 constexpr size_t kIdStyle = 0, kBodyStyle = 1, kHeaderStyle = 2, kFirstColourStyle = 3;
 constexpr size_t kMaxCellUnits = 32'767, kMaxColumnWidth = 60;
+// For Abseil and for Excel. Their styles follow the colours. 01/02/2024 is ambiguous, and stays
+// text.
+constexpr const char* kDateForms[][2] = {{"%Y-%m-%d", R"(yyyy\-mm\-dd)"},
+                                         {"%Y-%m-%d %H:%M", R"(yyyy\-mm\-dd hh:mm)"},
+                                         {"%Y-%m-%d %H:%M:%S", R"(yyyy\-mm\-dd hh:mm:ss)"},
+                                         {"%d.%m.%Y", R"(dd\.mm\.yyyy)"}};
 
 // Excel counts code units of UTF-16. Returns whether the text was too long.
 bool CutToCell(std::string& text) {
@@ -56,6 +64,18 @@ bool LooksSameAsNumber(const std::string& text, bool decimal_points) {
          re2::RE2::FullMatch(text, plain);
 }
 
+// The position in kDateForms, and Excel's number. Spreadsheets disagree before March 1900.
+std::optional<std::pair<size_t, double>> DateInCell(const std::string& text) {
+  absl::Time time;
+  for (size_t i = 0; i < std::size(kDateForms) && text.size() < 20; ++i) {
+    if (!absl::ParseTime(kDateForms[i][0], text, &time, nullptr)) continue;
+    const double days = 25'569 + absl::ToDoubleHours(time - absl::UnixEpoch()) / 24;
+    const bool same = absl::FormatTime(kDateForms[i][0], time, absl::UTCTimeZone()) == text;
+    if (same && days >= 61 && days < 2'958'466) return std::pair(i, days);
+  }
+  return std::nullopt;
+}
+
 std::string ColumnLetters(size_t index) {
   return (index < 26 ? "" : ColumnLetters(index / 26 - 1)) + static_cast<char>('A' + index % 26);
 }
@@ -89,9 +109,11 @@ absl::StatusOr<std::string> SheetXml(const NewSheet& table,
       if (column == table.coloured_column && table.colours.contains(text)) {
         style = kFirstColourStyle + std::distance(table.colours.begin(), table.colours.find(text));
       }
+      const auto date = row > 1 ? DateInCell(text) : std::nullopt;
+      if (date) style = kFirstColourStyle + table.colours.size() + date->first;
       Append(rows, "<c r=\"", ColumnLetters(column), row, "\" s=\"", style);
-      if (row > 1 && LooksSameAsNumber(text, table.decimal_points)) {
-        Append(rows, "\"><v>", text, "</v></c>");
+      if (date || (row > 1 && LooksSameAsNumber(text, table.decimal_points))) {
+        Append(rows, "\"><v>", date ? absl::StrFormat("%.17g", date->second) : text, "</v></c>");
       } else {
         Append(rows, R"(" t="inlineStr"><is><t xml:space="preserve">)", XmlText(text),
                "</t></is></c>");
@@ -116,7 +138,7 @@ absl::StatusOr<std::string> SheetXml(const NewSheet& table,
 std::string StylesXml(const NewSheet& table) {
   std::vector<unsigned> colours = {0xE7E6E6};
   for (const auto& [text, colour] : table.colours) colours.push_back(colour);
-  std::string fills, styles;
+  std::string fills, styles, forms;
   for (const unsigned colour : colours) {
     fills += absl::StrFormat(
         R"(<fill><patternFill patternType="solid"><fgColor rgb="FF%06X"/></patternFill></fill>)",
@@ -128,9 +150,15 @@ std::string StylesXml(const NewSheet& table) {
         R"(applyFill="1" applyAlignment="1"><alignment vertical="top" wrapText="%d"/></xf>)",
         i == kHeaderStyle, i < kHeaderStyle ? 0 : i, i == kBodyStyle);
   }
+  for (int id = 164; const auto& form : kDateForms) {  // lower ids are built in
+    forms += absl::StrFormat(R"(<numFmt numFmtId="%d" formatCode="%s"/>)", id, form[1]);
+    Append(styles, R"(<xf numFmtId=")", id++, R"(" fontId="0" fillId="0" borderId="0" xfId="0" )",
+           R"(applyNumberFormat="1" applyAlignment="1"><alignment vertical="top"/></xf>)");
+  }
   const char* font = R"(<sz val="11"/><name val="Calibri"/><family val="2"/></font>)";
   return PartXml(
-      "styleSheet", kSheetSchema, "<fonts><font>", font, "<font><b/>", font,
+      "styleSheet", kSheetSchema, "<numFmts>", forms, "</numFmts><fonts><font>", font, "<font><b/>",
+      font,
       R"(</fonts><fills><fill><patternFill patternType="none"/></fill>)"
       R"(<fill><patternFill patternType="gray125"/></fill>)",
       fills,

@@ -132,16 +132,18 @@ char SeparatorOfOneColumn(std::string_view text, bool quotes) {
   return ',';
 }
 
-// Two stray quotation marks make one cell of all rows between them. Some can be short.
-bool MayJoinRows(std::string_view record, char separator, size_t columns) {
-  if (columns < 2 || Trim(record).find('\n') == record.npos) return false;
+// Two stray quotation marks make one cell of all rows between them. Rows can be short, so each cell
+// of several lines gets a notice. A likely mistake gets its own, or real cells would hide its line.
+const char* NoticeOfJoinedLines(std::string_view record, char separator, size_t columns) {
   if (record.ends_with('\n')) record.remove_suffix(1);
   const auto lines = Split(record, '\n');
   const auto is_row = [&](std::string_view line) {
     return Split(line, separator).size() >= columns;
   };
-  return (is_row(lines.front()) && is_row(lines.back())) ||
-         2 * std::ranges::count_if(lines, is_row) > std::ssize(lines);
+  const bool likely = (is_row(lines.front()) && is_row(lines.back())) ||
+                      2 * std::ranges::count_if(lines, is_row) > std::ssize(lines);
+  return likely ? "begins a cell whose lines look like rows; --no-quotes reads them as rows"
+                : "begins a cell of several lines; if they are rows, use --no-quotes";
 }
 
 }  // namespace
@@ -244,6 +246,11 @@ void Rows::UseHeader(TextCursor start, const HeaderTest& is_header) {
   padded_ = !of_sheet_ && CsvRecord(again, {separator_, quotes_, /*trim=*/false}) != header_;
   const size_t columns =
       CsvRecord(in, {.separator = separator_, .quotes = quotes_, .empty_end = true})->size();
+  if (!of_sheet_ && in.line > start.line + 1) {
+    const std::string_view record(start.rest.data(), in.rest.data());
+    warnings_.push_back(
+        Concat("line ", start.line, " ", NoticeOfJoinedLines(record, separator_, columns)));
+  }
   if (columns == 1 && !of_sheet_) separator_ = SeparatorOfOneColumn(start.rest, quotes_);
   FindCsvRows(in, of_sheet_ ? SIZE_MAX : columns);
 }
@@ -265,9 +272,8 @@ void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
       lines["has text in a column without a name, which the models do not read"].push_back(line);
       columns = std::max(columns, cells->size());
     }
-    if (cells && !of_sheet_ && MayJoinRows(record, separator_, header_.size())) {
-      lines["begins a cell whose lines look like rows; --no-quotes reads them as rows"].push_back(
-          line);
+    if (cells && !of_sheet_ && ContainsAny(Trim(record), {"\n"})) {
+      lines[NoticeOfJoinedLines(record, separator_, header_.size())].push_back(line);
     }
     places_.push_back({line, static_cast<size_t>(start - text_.data()), record.size()});
   }
