@@ -3,6 +3,7 @@
 import re
 import shlex
 import subprocess
+import time
 import unittest
 
 from fake_model import ANSWER, JUDGE, FakeModel
@@ -137,8 +138,8 @@ class EditedNode(SharedCluster):
         self.addCleanup(self.dave.kill)
         self.models.stall()
 
-    def ask(self):
-        return self.cluster.ask_in_background("Private?", self.cluster.nodes[0], ["--wait-for-all"])
+    def ask(self, text="Private?"):
+        return self.cluster.ask_in_background(text, self.cluster.nodes[0], ["--wait-for-all"])
 
     def move(self, count):
         """Moves the last `count` models to the other server, and starts the node."""
@@ -166,10 +167,14 @@ class EditedNode(SharedCluster):
     def test_a_new_large_question_reaches_the_changed_models(self):
         self.dave.kill()
         self.move(2)
+        self.dave.pause()
+        asking = self.ask(" ".join(map(str, range(5_000))))
+        self.models.wait_for_held(0, ANSWER)
+        time.sleep(2)  # the peers list the round before dave can fetch its parts
+        self.dave.resume()
+        self.cluster.wait_reachable(4, self.cluster.nodes)
         self.models.release()
-        text = self.cluster.directory / "large.txt"
-        text.write_text(" ".join(map(str, range(60_000))))
-        self.cluster.ask("Why?", self.cluster.nodes[0], options=["--wait-for-all", "--file", text])
+        asking.result()
         self.assertIn((3, ANSWER), self.hosted.requests)
 
     def test_a_round_begins_while_the_node_is_stopped(self):
