@@ -16,7 +16,7 @@ if(DECENTD_BUILD_BENCH)
   decentd_optimise_less(decentd_bench)
   # Without --bin, the benchmark uses the daemon of the same build.
   add_dependencies(decentd_bench decentd)
-  add_executable(decentd_bench_members council.cc delay.cc faulty.cc members_main.cc)
+  add_executable(decentd_bench_members council.cc delay.cc faulty.cc load.cc members_main.cc)
   target_link_libraries(decentd_bench_members PRIVATE runtime tool_cluster CLI11::CLI11 absl::str_format)
   decentd_optimise_less(decentd_bench_members)
   add_dependencies(decentd_bench_members decentd)

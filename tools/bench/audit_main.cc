@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 #include "node/core/verdict.h"
+#include "node/daemon/round_cache.h"
 #include "node/history/log.h"
 #include "node/json/reader.h"
 #include "node/process/run_program.h"
@@ -77,8 +78,9 @@ void AddPastRecord(const history::Leaf& leaf, size_t proof_bytes, Archive& archi
   }
   archive.AddRecord(leaf.round, summary, leaf.expiry_unix_ms, std::move(proof), &writes);
   if (proof_bytes == 0) return;
-  const std::string by_time = keys::ByTime(summary.finished_unix_ms(), leaf.round);
-  writes.Put(Concat(keys::kTally, by_time.substr(keys::kByTime.size())), members::EncodeTally({}));
+  const int64_t finished = summary.finished_unix_ms();
+  writes.Put(keys::ByTime(finished, leaf.round, keys::kTally), members::EncodeTally({}));
+  writes.Put(keys::ByTime(finished, leaf.round, keys::kOrigin), std::string(round_cache::kVersion));
 }
 
 // Returns the disk bytes for each leaf, measured before the first record.

@@ -1,20 +1,26 @@
-// decentd_bench_members: measures GET /v1/members of a real daemon with many stored rounds.
+// decentd_bench_members: measures GET /v1/members and the search with many stored rounds.
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <iostream>
 #include <optional>
 #include <random>
+#include <span>
 #include <string>
+#include <thread>
 
 #include "CLI/CLI.hpp"
 #include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 #include "node/process/scratch_directory.h"
 #include "node/runtime/database/archive.h"
+#include "node/runtime/database/seat_table.h"
 #include "node/text/text.h"
+#include "storage/keyspace.h"
 #include "storage/rocksdb_store.h"
 #include "tests/proof/members_rounds.h"
 #include "tools/bench/council.h"
+#include "tools/bench/load.h"
 #include "tools/cluster/find_program.h"
 
 namespace decentd::bench {
@@ -23,9 +29,21 @@ namespace {
 struct MembersOptions {
   uint64_t rounds = 100'000;
   int nodes = 4;
-  double max_seconds = 1;
+  double max_seconds = 1, max_search_seconds = 2, max_delay = 1.1;
   std::string directory, bin;
 };
+
+// Words of 2 to 9 letters from a vocabulary of 50,000, with the frequencies of Zipf's law.
+std::string RandomProse(std::mt19937_64& random, size_t bytes) {
+  std::string text;
+  while (text.size() < bytes) {
+    const double rank = std::pow(50'000, std::uniform_real_distribution<>()(random));
+    std::minstd_rand letters(static_cast<uint32_t>(rank));
+    text += ' ';
+    for (auto n = 2 + letters() % 8; n > 0; --n) text += static_cast<char>('a' + letters() % 26);
+  }
+  return text;
+}
 
 // Members give one of three results. In half of the rounds, the last judge is absent.
 testing::RoundPlan RandomRound(const testing::TestCluster& cluster, uint64_t number) {
@@ -33,11 +51,14 @@ testing::RoundPlan RandomRound(const testing::TestCluster& cluster, uint64_t num
   const auto usage = [&] {
     return Usage{random() % 4000, random() % 1000, random() % 20'000, random() % 9000};
   };
-  testing::RoundPlan plan{cluster.MakeQuery(Concat("Question ", number, "?"))};
+  testing::RoundPlan plan{cluster.MakeQuery(Concat("Question ", number, RandomProse(random, 200),
+                                                   number == 1 ? " Москва 在东京吗" : "?"))};
+  std::array<std::string, 3> results;
+  for (std::string& result : results) result = RandomProse(random, 1000);
   const int n = cluster.roster().n();
   for (int node = 0; node < n; ++node) {
-    plan.answers[node] = {Concat("Result ", random() % 3, std::string(500, '.')),
-                          Concat("provider/a-usual-model-name-", node), "stop", usage()};
+    plan.answers[node] = {results[random() % 3], Concat("provider/a-usual-model-name-", node),
+                          "stop", usage()};
     if (node == n - 1 && number % 2 == 0) continue;
     plan.judge_models[node] = plan.answers[node].model;
     for (int i = 0; i < n; ++i)
@@ -53,7 +74,8 @@ absl::Status FillStore(const std::string& path, const MembersOptions& options) {
   database.path = path;
   const auto store = OpenRocksDbStore(database);
   if (!store.ok()) return store.status();
-  absl::StatusOr<Archive> archive = Archive::Open(**store);
+  Keyspace keyspace(**store, seat_table::KeyspaceOf(1));
+  absl::StatusOr<Archive> archive = Archive::Open(keyspace);
   if (!archive.ok()) return archive.status();
   const testing::TestCluster cluster(
       options.nodes, 1, [](auto&, RosterParameters& rules) { rules = NewRosterParameters(); });
@@ -71,10 +93,13 @@ absl::Status FillStore(const std::string& path, const MembersOptions& options) {
     summary.set_bundle_bytes(proof.size());
     archive->AddRecord(round, summary, 0, std::move(proof), &writes);
     if (number % 1000 != 0 && number != options.rounds) continue;
-    if (absl::Status status = (*store)->WriteSynced(writes); !status.ok()) return status;
+    if (absl::Status status = keyspace.WriteSynced(writes); !status.ok()) return status;
     writes = {};
   }
-  return absl::OkStatus();
+  // Peers do not fetch the rounds of a retired roster.
+  seat_table::Put({cluster.roster(), seat_table::KeyspaceOf(1), SeatRecord::State::kRetired},
+                  &writes);
+  return (*store)->WriteSynced(writes);
 }
 
 double SecondsSince(absl::Time start) { return absl::ToDoubleSeconds(absl::Now() - start); }
@@ -122,18 +147,61 @@ absl::StatusOr<double> WaitUntilCounted(const CouncilClient& client, uint64_t ro
       Concat("the node counted ", counted, " of ", rounds, " rounds"));
 }
 
+// Only the oldest round matches, so the node reads all of them.
+absl::StatusOr<double> TimeSearch(const CouncilClient& client) {
+  const absl::Time start = absl::Now();
+  const auto found = client.FindRounds({.search = "QUESTION МОСКВА 东京", .fold = true});
+  if (!found.ok()) return found.status();
+  if (!found->complete || found->rounds.size() != 1) return absl::DataLossError("a wrong result");
+  return SecondsSince(start);
+}
+
+// Alternates rounds with and without searches, so that other load affects both alike. The searching
+// node receives each question.
+absl::Status MeasureSearch(LocalCouncil& council, const MembersOptions& options) {
+  const auto key = NewEd25519Signer();
+  std::vector<double> searches, alone, beside;
+  absl::Status status;
+  for (int turn = 0; turn < 42 && status.ok(); ++turn) {
+    const bool searching = turn % 2 == 1;
+    const std::jthread searcher([&](const std::stop_token& stop) {
+      while (searching && status.ok() && !stop.stop_requested()) {
+        const absl::StatusOr<double> seconds = TimeSearch(*council.clients().front());
+        status = seconds.status();
+        searches.push_back(seconds.value_or(0));
+      }
+    });
+    const auto load = RunLoad(council, *key, {.rounds = 1}, [] { return false; });
+    if (!load.ok()) return load.status();
+    (searching ? beside : alone).push_back(load->latency_ms.front() / 1000);
+  }
+  if (!status.ok()) return status;
+  const auto median = [](std::vector<double> values) {
+    std::ranges::sort(values);
+    return values[values.size() / 2];
+  };
+  const double slowest = std::ranges::max(searches), delay = median(beside) / median(alone);
+  PrintMeasure("search, median", median(searches));
+  PrintMeasure("search, slowest", slowest);
+  PrintMeasure("round with model calls of 100 ms, median of 21", median(alone));
+  PrintMeasure("the same during continuous searches", median(beside));
+  PrintMeasure("ratio of both", delay);
+  if (slowest <= options.max_search_seconds && delay <= options.max_delay) return absl::OkStatus();
+  return absl::DeadlineExceededError("the search exceeds --max-search-seconds or --max-delay");
+}
+
 absl::Status MeasureMembers(const MembersOptions& options) {
   const auto program = FindProgram("decentd", options.bin);
   if (!program.ok()) return program.status();
   const auto directory = ScratchDirectory::Make(options.directory, "decentd-bench-", false);
   if (!directory.ok()) return directory.status();
   CouncilOptions setup;
-  setup.delay = *ParseDelay("constant:0ms");
+  setup.delay = *ParseDelay("constant:100ms");
   setup.program = *program;
   setup.directory = (*directory)->path() + "/council";
   auto council = StartCouncil(setup, [] { return false; });
   if (!council.ok()) return council.status();
-  for (DaemonProcess& daemon : council->daemons()) daemon.Kill();
+  council->daemons().front().Kill();
   const std::string folder = setup.directory + "/node0";
   const CouncilClient& client = *council->clients().front();
 
@@ -152,7 +220,7 @@ absl::Status MeasureMembers(const MembersOptions& options) {
   PrintMeasure("slowest reply during this time", *while_counting);
   first->Kill();
 
-  const auto second = StartAlone(*program, folder, client);
+  auto second = StartAlone(*program, folder, client);
   if (!second.ok()) return second.status();
   std::array<double, 11> seconds{};
   for (double& one : seconds) {
@@ -164,6 +232,12 @@ absl::Status MeasureMembers(const MembersOptions& options) {
   PrintMeasure("first reply after a crash and a restart", seconds.front());
   std::ranges::sort(seconds);
   PrintMeasure("median of 11 replies", seconds[seconds.size() / 2]);
+  std::vector<DaemonProcess> running;
+  running.push_back(*std::move(second));
+  for (DaemonProcess& peer : std::span(council->daemons()).subspan(1))
+    running.push_back(std::move(peer));
+  council->daemons().swap(running);
+  if (absl::Status status = MeasureSearch(*council, options); !status.ok()) return status;
   if (std::max(seconds.back(), *while_counting) <= options.max_seconds) return absl::OkStatus();
   return absl::DeadlineExceededError(
       Concat("a reply needed more than ", options.max_seconds, " s"));
@@ -174,11 +248,14 @@ absl::Status MeasureMembers(const MembersOptions& options) {
 
 int main(int argc, char** argv) {
   decentd::bench::MembersOptions options;
-  CLI::App app("Measures GET /v1/members. Exit status 1: an error, or a reply was too slow.");
+  CLI::App app(
+      "Measures GET /v1/members and the search. Exit status 1: an error, or a reply was too slow.");
   app.add_option("--rounds", options.rounds, "Stored rounds")
       ->check(CLI::Range(uint64_t{1}, decentd::Retention{}.rounds));
   app.add_option("--nodes", options.nodes, "Members of each round")->check(CLI::Range(4, 128));
   app.add_option("--max-seconds", options.max_seconds, "The limit for each reply");
+  app.add_option("--max-search-seconds", options.max_search_seconds, "The limit for each search");
+  app.add_option("--max-delay", options.max_delay, "The limit for the ratio of the rounds' times");
   app.add_option("--dir", options.directory, "The parent of the temporary folder");
   app.add_option("--bin", options.bin, "The folder of decentd");
   CLI11_PARSE(app, argc, argv);
