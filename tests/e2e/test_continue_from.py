@@ -4,6 +4,7 @@ import json
 import unittest
 
 from fake_model import ANSWER, text_of
+from finders import DIFF, Finders
 from programs import wait_until
 from up_home import Home
 
@@ -71,6 +72,16 @@ class StoredRounds(unittest.TestCase):
         heard = " ".join(text for _, text in self.follow(stopped))
         self.assertEqual(heard.split(), ["Private?", "And?"])
         self.assertEqual(self.first.requests, [])
+
+
+class Reviews(unittest.TestCase):
+    def test_the_models_read_the_change_and_the_findings(self):
+        home = Home(self, models=Finders)
+        server = home.servers[0]
+        home.up(f"gpt@{server.url_of(0)}", "--no-test")
+        home.run("review", "-", text=DIFF)
+        home.run("ask", "--continue-from", "last", "Why?", expect=None)
+        self.assertRegex(server.prompts[-1], r"(?s)SQL % name.*the first row is skipped.*Why\?$")
 
 
 if __name__ == "__main__":

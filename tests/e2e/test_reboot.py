@@ -49,7 +49,7 @@ class Offer(unittest.TestCase):
     def test_the_default_council_stays(self):
         home = self.home
         self.addCleanup(home.run, "down", "--dir", "private")
-        home.up("scripted", "--dir", "private")
+        home.up(THREE[2], "--dir", "private")
         home.run("down", "--dir", "private")
         default = home.json("key", "show")
         self.assertEqual(self.typed('"$0" status --dir "$1"', "y\n").status, 0)

@@ -16,6 +16,7 @@
 #include "node/config/roster_file.h"
 #include "node/text/host_port.h"
 #include "tools/cluster/find_program.h"
+#include "tools/decentctl/commands/up/model_record.h"
 #include "tools/decentctl/commands/up/own_limits.h"
 #include "tools/decentctl/commands/up/yaml_edit.h"
 
@@ -133,9 +134,12 @@ class Planner {
       absl::Status status = PlanConfig(i, member, upgrade);
       if (status.ok()) status = PlanEntry(i, member);
       if (!status.ok()) return status;
+      PlanModelName(i);
     }
     RosterParameters parameters =
         new_epoch_ || !stored_ ? NextParameters(stored_, entries_) : stored_->parameters();
+    // An edit of node.yaml leaves the rules as they are.
+    new_epoch_ |= std::ranges::any_of(nodes_, &PlannedNode::replaces);
     const RosterParameters newest = NewRosterParameters();
     if (upgrade && (parameters.rule != newest.rule || parameters.version != newest.version)) {
       parameters.rule = newest.rule;
@@ -242,8 +246,18 @@ class Planner {
     entry.name = config.name;
     entry.key = key;
     entry.worker = entry.evaluator = member->kind != Member::Kind::kWitness;
-    entry.model_family = FamilyOf(config, site_.Config(node));
     return absl::OkStatus();
+  }
+
+  void PlanModelName(size_t node) {
+    PlannedNode& planned = nodes_[node];
+    std::string& name = entries_[node].model_family;
+    const NamedModels named =
+        NameModels(site_, node, planned.config, Joins(node) ? std::nullopt : std::optional(name),
+                   FamilyOf(planned.config, site_.Config(node)));
+    Write(named.record.path, named.record.content);
+    if (!planned.new_model && !Joins(node)) planned.replaces = named.name != name;
+    name = named.name;
   }
 
   void PlanRosterFiles(const Roster& roster) {
