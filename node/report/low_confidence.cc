@@ -25,10 +25,11 @@ bool MeansMinimum(const std::string& name, const Json& value) {
 }
 
 // Without the members' errors: agents search the message of a 422 for their provider's phrases.
-std::string MissingAnswers(const RoundReport& report) {
+std::string MissingAnswers(const RoundReport& report, const MemberLabel& label) {
   std::vector<std::string> names;
   for (const Cause& cause : report.of(Phase::kAnswer).causes) {
-    for (const NodeIndex one : cause.members) names.push_back(report.proof.roster.node(one).name);
+    for (const NodeIndex one : cause.members)
+      names.push_back(label(report.proof.roster.node(one).name));
   }
   if (names.empty()) return "";
   return Concat(" Only ", report.of(Phase::kAnswer).received, " of ", report.confidence.asked,
@@ -37,22 +38,23 @@ std::string MissingAnswers(const RoundReport& report) {
 
 }  // namespace
 
-std::string LowConfidenceError(const RoundReport& report) {
-  std::string error = report.delivery.Error() + MissingAnswers(report);
+std::string LowConfidenceError(const RoundReport& report, const MemberLabel& label) {
+  std::string error = report.delivery.Error() + MissingAnswers(report, label);
   for (const auto& [judge, points, reason] : report.confidence.objections) {
     if (reason.empty()) continue;
-    Append(error, " ", judge, " writes: ", QuotedWords(reason, limits::kMaxReasonBytes));
+    Append(error, " ", label(judge), " writes: ", QuotedWords(reason, limits::kMaxReasonBytes));
   }
   if (const auto& change = report.confidence.after_merge) {
     return Concat(error, " It is ", QuotedWords(change->result), ".");
   }
-  const std::vector<HeldResult> results = ResultsOf(report);
+  std::vector<HeldResult> results = ResultsOf(report);
   if (results.size() < 2) return error;
   std::vector<std::string> quoted;
-  for (const HeldResult& result : results) {
+  for (HeldResult& result : results) {
     const std::string& words = result.claim.empty() ? result.answer->text : result.claim;
     // A long text without a claim has no result to name.
     if (words.empty() || words.size() > limits::kMaxClaimBytes) continue;
+    for (std::string& member : result.members) member = label(member);
     quoted.push_back(Concat(QuotedWords(words), " (", Join(result.members, ", "), ")"));
     if (quoted.size() == kMaxQuotedResults) break;
   }

@@ -1,6 +1,7 @@
 // The errors of a client's min_confidence. Pure, thread-safe.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "node/report/json.h"
@@ -8,9 +9,13 @@
 
 namespace decentd {
 
+// Turns a member's name into the name that the reader knows.
+using MemberLabel = std::function<std::string(const std::string&)>;
+
 // The cause, the judges' objections and the different results. Members' words are quoted.
 // REQUIRES: the delivery has the ending kLowConfidence.
-std::string LowConfidenceError(const RoundReport& report);
+std::string LowConfidenceError(const RoundReport& report,
+                               const MemberLabel& label = std::identity());
 
 // The error for a field that is meant as min_confidence, but has another spelling or place. Empty
 // if the request has none. If such a field were ignored, its client would trust each answer.

@@ -87,6 +87,7 @@ class Answers(unittest.TestCase):
         self.ask()
         for command in (
             "explain --details",
+            "ask Why? --wait-for-all --min-confidence high",
             "ask Why? --members fake-2 --quiet",
             "review --file a.txt",
             "status --details",

@@ -396,14 +396,15 @@ ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const Ro
     return context.Fail(ExitCode::kCallWithheld, report.delivery.Error());
   }
   if (report.delivery.ending == Delivery::Ending::kLowConfidence) {
+    const MemberNames names = NamesOn(context.screen, report);
     for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
       for (const Cause& cause : report.of(phase).causes) {
         if (!cause.abstained) continue;
-        context.Warn(PrintableLine(DescribeCause(cause, report.proof.roster, phase)));
+        context.Warn(PrintableLine(names.Describe(cause, report.proof.roster, phase)));
       }
     }
     return context.Fail(ExitCode::kLowConfidence,
-                        Concat(PrintableLine(LowConfidenceError(report)),
+                        Concat(PrintableLine(LowConfidenceError(report, names)),
                                " To see all answers, run: ", ExplainCommand(report)));
   }
   if (code != ExitCode::kOk || !options.min_score) return code;
