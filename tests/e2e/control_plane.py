@@ -121,7 +121,7 @@ class ControlPlane(contextlib.ExitStack):
     def run(self, *command, text="", expect=0, **variables):
         options = {"input": text, "env": self.variables | variables, "cwd": self.folder}
         done = subprocess.run(command, text=True, capture_output=True, check=False, **options)
-        assert done.returncode == expect, done
+        assert expect in (None, done.returncode), done
         return done
 
     def kubectl(self, *arguments, text=""):

@@ -16,6 +16,15 @@ from programs import ROOT, decentctl_json, wait_until
 PODS = [f"decentd-{number}" for number in range(4)]
 MODELS = ["one@http://a.test:8000/v1", "two@http://b.test/v1", "three@https://c.test/v1"]
 KEYS = {"DECENTD_API_KEY_1": "first-key", "DECENTD_API_KEY_2": "second-key"}
+# Replaces kubectl. It kills the script after each write that no earlier run has reached.
+INTERRUPTING = """
+kubectl() {
+  command kubectl "$@" || return
+  [[ $1 != get && $1 != logs && $* != *--dry-run* ]] || return 0
+  local write="${FUNCNAME[*]} ${BASH_LINENO[*]} $1 ${3##*/}"
+  grep -qsxF "$write" writes || { echo "$write" >>writes; kill $$; }
+}
+"""
 
 
 class StandInKubelet:
@@ -179,6 +188,20 @@ class Up(unittest.TestCase):
         self.up("--image", "second", "--repair")
         self.assertEqual(self.images(), ["second"] * 4)
         self.assertEqual(self.kubelet.min_ready, 3)
+
+    def test_a_run_continues_after_each_write(self):
+        (self.plane.folder / "interrupting").write_text(INTERRUPTING)
+        for epoch, models in ((1, MODELS), (2, MODELS[:2])):
+            (self.plane.folder / "writes").write_text("")
+            options = {"expect": None, "BASH_ENV": "./interrupting", **KEYS}
+            interruptions = 0
+            while (done := self.up("--image", f"image{epoch}", *models, **options)).returncode < 0:
+                interruptions += 1
+            self.assertEqual(done.returncode, 0, done)
+            self.assertGreater(interruptions, 5)
+            self.assertEqual(self.roster()["epoch"], epoch)
+            self.assertEqual(self.images(), [f"image{epoch}"] * 4)
+            self.assertEqual(self.keys(), ["first-key", "second-key", "", ""])
 
     def test_a_council_of_the_previous_manifests_is_kept(self):
         plane = self.plane
