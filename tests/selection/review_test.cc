@@ -31,11 +31,12 @@ struct ReviewRound {
   FindingList List() const {
     std::vector<RosterNode> nodes(answers.size());
     AgreedSets sets;
-    for (uint16_t i = 0; i < nodes.size(); ++i) {
+    for (size_t i = 0; i < nodes.size(); ++i) {
+      const NodeIndex node{static_cast<uint16_t>(i)};
       nodes[i].name = std::string(1, static_cast<char>('a' + i));
       nodes[i].key = *PublicKey::FromBytes(Sha256(nodes[i].name).View());
-      sets.answers.push_back({NodeIndex{i}, {}, &answers[i]});
-      sets.sheets.push_back({NodeIndex{i}, {}, &sheets[i]});
+      sets.answers.push_back({node, {}, &answers[i]});
+      sets.sheets.push_back({node, {}, &sheets[i]});
     }
     RosterParameters parameters = NewRosterParameters();
     parameters.majority = nodes.size() == 3;
