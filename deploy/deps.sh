@@ -106,7 +106,7 @@ group_test=(
   strace                     # kills decentctl up at its writes
   zsh fish groff-base        # read the completion and the manual pages
   shellcheck                 # the scripts of deploy/ and tests/
-  clang-format-16 clang-tidy-16 eslint  # tools/lint/run
+  clang-format-16 clang-tidy-22 eslint  # tools/lint/run
   clang-16                   # the second compiler, which must compute the same scores
   libclang-rt-16-dev         # its sanitizers and libFuzzer
   llvm-16                    # names the functions in their reports
@@ -139,7 +139,7 @@ declare -A kind=(
   [libspdlog1.10]='libspdlog[0-9.]+' [libfmt9]='libfmt[0-9]+' [libutf8proc2]='libutf8proc[0-9]+'
   [libprometheus-cpp-core1.0]='libprometheus-cpp-core[0-9.]+' [libsodium23]='libsodium[0-9]+'
   [libzip4]='libzip[0-9]+'
-  [clang-16]=clang [clang-format-16]=clang-format [clang-tidy-16]=clang-tidy
+  [clang-16]=clang [clang-format-16]=clang-format [clang-tidy-22]=clang-tidy
   [libclang-rt-16-dev]=libclang-rt-dev [pkg-config]=pkgconf
 )
 

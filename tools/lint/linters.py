@@ -47,7 +47,8 @@ def clang_tidy(job: Job) -> bool:
         with tempfile.NamedTemporaryFile("w", suffix=".cc") as source:
             source.writelines(f'#include "{path}"\n' for path in paths)
             source.flush()
-            return job.run("clang-tidy-16", "--quiet", "--config-file=.clang-tidy",
+            # This version is faster, because it skips the libraries' headers.
+            return job.run("clang-tidy-22", "--quiet", "--config-file=.clang-tidy",
                            f"--header-filter=^({'|'.join(map(re.escape, paths))})$",
                            source.name, "--", f"-I{job.root}", *unit.flags,
                            GLIBC_TUNABLES="glibc.malloc.hugetlb=1")  # 5% faster
