@@ -32,13 +32,15 @@ class StoredRounds(unittest.TestCase):
         private = home.ask(*options)["round_id"]
         home.ask("--wait-for-all")
         self.first.requests.clear()
+        home.run("ask", "--continue-from", private[:8] + "x", "And?", expect=USAGE)
+        home.run("ask", "-c", "And then?", expect=ERROR)
         system, question, *rest = self.follow(private)
         self.assertEqual(system, ("system", "Be brief."))
         self.assertIn("my diagnosis", question[1])
         self.assertEqual(rest, [("assistant", self.local.answer_of(1)), ("user", "And?")])
         home.run("ask", "-c", "And then?")
         self.assertEqual(len(self.local.last_question["messages"]), 6)
-        for wrong in [""], ["xyz"], [private, "-c"]:
+        for wrong in [""], ["xyz"], ["last"], [private, "-c"]:
             home.run("ask", "And?", "--continue-from", *wrong, expect=USAGE)
         self.up(self.hosted)
         home.run("ask", "--continue-from", private, "And?", expect=ERROR)
@@ -80,7 +82,8 @@ class Reviews(unittest.TestCase):
         server = home.servers[0]
         home.up(f"gpt@{server.url_of(0)}", "--no-test")
         home.run("review", "-", text=DIFF)
-        home.run("ask", "--continue-from", "last", "Why?", expect=None)
+        (review,) = home.json("rounds", "ls")["rounds"]
+        home.run("ask", "--continue-from", review["round_id"], "Why?", expect=None)
         self.assertRegex(server.prompts[-1], r"(?s)SQL % name.*the first row is skipped.*Why\?$")
 
 

@@ -67,6 +67,9 @@ absl::Status Follow(const EarlierConversation& earlier, const Roster* roster, Qu
 
 ExitCode FollowRound(const Context& context, const OnlineSetup& setup, const std::string& id,
                      Query& query) {
+  if (id == "last") {  // the round of any client
+    return context.Fail(ExitCode::kUsage, "--continue-from needs an id; or use --continue");
+  }
   // The state of a round without a proof is no result of this command.
   const auto fetched = FetchRound({context.err, context.err, context.in}, {}, setup, id);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) {
@@ -298,6 +301,8 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   if (options.continues || options.remembers) last.emplace(*setup);
   const absl::Time deadline = absl::Now() + *timeout;
   if (options.continue_from) {
+    // If this fails, --continue must not send the follow-up to another conversation's members.
+    if (options.remembers && !options.estimate) last->MarkChoice("the members of another round");
     PutSilentNodesLast(*setup);
     const ExitCode found = FollowRound(context, *setup, *options.continue_from, *request);
     if (found != ExitCode::kOk) return found;
