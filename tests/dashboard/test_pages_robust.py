@@ -99,7 +99,7 @@ class Robust(PagesTest):
         self.assertEqual(page.evaluate("document.activeElement.id"), "main")
         press("/")
         page.keyboard.type("kilogram")
-        self.wait_text(page, "1 of all 3 rounds found.")
+        self.wait_text(page, "1 matching round.")
         tab_to("Which is heavier")
         press("Enter")
         page.get_by_role("heading", name="Certificate").wait_for()
