@@ -16,7 +16,7 @@ namespace {
 using Reasons = std::vector<std::pair<std::string, absl::Status>>;
 
 constexpr absl::Duration kPause = absl::Milliseconds(500);  // after each node has failed once
-constexpr size_t kMaxSearchedRounds = 20'000;
+constexpr size_t kNewestRounds = 100, kMaxSearchedRounds = 20'000;
 
 // Whether a round with an obstacle only waits for members that are at work.
 bool ProofFollows(const CouncilClient& client, const RoundId& round, const Roster* trusted) {
@@ -202,11 +202,16 @@ absl::StatusOr<RoundId> FindRound(const CouncilClients& clients, const std::stri
     return absl::InvalidArgumentError(
         "invalid round id; expected 64 hexadecimal digits, or at least the first 4");
   }
+  const auto matches = [&](const RoundSummary& one) { return one.id.Hex().starts_with(prefix); };
   std::set<RoundId> found;
   Reasons reasons;
   bool any = false;
   for (const auto& client : clients) {
-    auto rounds = client->FindRounds({.id_prefix = prefix});
+    // The newest rounds first, so that a cancellation does not wait behind a search or an audit.
+    auto rounds = client->FindRounds({.limit = kNewestRounds});
+    if (rounds.ok() && std::ranges::none_of(rounds->rounds, matches)) {
+      rounds = client->FindRounds({.id_prefix = prefix});
+    }
     if (absl::IsInvalidArgument(rounds.status())) {  // a node before 0.5
       rounds = client->FindRounds({.limit = kMaxSearchedRounds});
     }
@@ -216,7 +221,7 @@ absl::StatusOr<RoundId> FindRound(const CouncilClients& clients, const std::stri
     }
     any = true;
     for (const RoundSummary& round : rounds->rounds) {
-      if (round.id.Hex().starts_with(prefix)) found.insert(round.id);
+      if (matches(round)) found.insert(round.id);
     }
     if (!found.empty()) break;
   }

@@ -172,12 +172,15 @@ class Decentctl(WithNode):
         numbers = itertools.count()
 
         def page(request):
-            size = int(parse_qs(urlsplit(request.path).query)["limit"][0])
+            query = parse_qs(urlsplit(request.path).query)
+            if query.keys() - {"limit", "after"}:  # as release 0.4 replies
+                return 400, {}, {"error": {"message": "unknown parameter"}}
+            size = int(query["limit"][0])
             rounds = [{"id": f"{next(numbers):064x}"} for _ in range(size)]
             return 200, {}, {"data": rounds, "has_more": True}
 
         self.assertGreater(self.run_at(page, "rounds", "show", "ffff").returncode, 0)
-        self.assertEqual(next(numbers), 20_000)
+        self.assertEqual(next(numbers), 100 + 20_000)
 
     def test_a_long_name_of_a_model(self):
         home, model = Home(self), "openai/" + "m" * 2001
