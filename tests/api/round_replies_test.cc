@@ -25,7 +25,8 @@ class RoundRepliesTest : public RoutesFixture {
     request.last_event_id = last_event_id;
     return Exchange(std::move(request));
   }
-  RoundReplies replies_{access_};
+  const RoundFinder no_search_;
+  RoundReplies replies_{access_, no_search_, access_.workers};
 };
 
 TEST_F(RoundRepliesTest, TheEventsOfARoundThatWasGivenUpAreGone) {

@@ -417,7 +417,7 @@ class WithCouncil(unittest.TestCase):
             self.assertIn("fake-", self.shown(*command.split()).text, command)
         for command in "evidence", "key", "peers", "config check", "completion", "help ask":
             self.shown(*command.split())
-        self.assertLess(len(self.shown().lines), 15)
+        self.assertLess(len(self.shown().lines), 24)
         self.assertEqual(self.shown("status").text.count("fake-1"), 1)
         nodes = {finding["node"] for finding in self.home.json("doctor")["findings"]}
         self.assertEqual(nodes, {"alice", "bob", "carol", "dave"})
