@@ -46,6 +46,11 @@ class Answers(unittest.TestCase):
         home = self.home
         return on_terminal([home.decentctl, *arguments], home.variables, home.path, columns)
 
+    def test_the_votes_of_a_table_name_the_models(self):
+        (self.home.path / "rows.csv").write_text("text\nWhy?\n")
+        table = self.home.run("batch", "rows.csv", "--prompt", "{text}", "--details").stdout
+        self.assertIn("fake-1 (bob): ", table)
+
     def ask(self, best=18, **how):
         for node, server in enumerate(self.home.servers):
             server.best = best

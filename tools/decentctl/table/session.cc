@@ -252,7 +252,7 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
   }
   if (run.stored() == 0 && has_proofs) {
     context.Warn(options.state + " has only proofs of other questions, options or rosters; the " +
-                 "report and the budget leave them out");
+                 "report and the budget leave them out, and each row needs a new round");
   }
   if (!options.estimate && (options.offline || run.remaining() == 0)) return std::optional<Stop>();
   const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);

@@ -156,9 +156,14 @@ ExitCode LabelRows(const Context& context, const BatchOptions& options, const Ro
   }
   if (!warnings.empty()) context.Warn(ListOfFile(options.file, warnings));
   Run run(roster, options, job);
-  const auto ended =
-      CompleteRun(context, options, roster, run, [](const Cost&) { return absl::OkStatus(); });
+  bool asks = false;
+  const auto ended = CompleteRun(context, options, roster, run, [&](const Cost&) {
+    asks = true;
+    return absl::OkStatus();
+  });
   if (const auto* code = std::get_if<ExitCode>(&ended)) return *code;
+  if (!asks && context.screen.terminal)
+    context.err << "All results and costs are of earlier runs.\n";
   return ReportLabels(context, options, job, rows.size(), run.budget().spent(),
                       std::get<std::optional<Stop>>(ended));
 }
@@ -200,7 +205,7 @@ void decentd::AddBatchCommand(CLI::App& app, Context& context) {
   command->add_flag("--excel", options->excel,
                     "Write CSV with a byte order mark and the input's separator");
   command->add_flag("--details", options->details,
-                    "Add each member's vote and a judge's reason, as in .xlsx");
+                    "Add each member's vote, and a judge's reason for judged rows, as in .xlsx");
   auto* schema = command->add_option(
       "--schema", options->schema, "File with a JSON schema for the answers, in place of --labels");
   command

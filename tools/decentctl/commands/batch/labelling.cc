@@ -69,10 +69,10 @@ Json VotesOf(const AnswerForm& form, const std::vector<HeldResult>& results) {
 }
 
 // A person checks the best answer, so its most critical judge helps most.
-Json ReasonOf(const std::vector<HeldResult>& results) {
+Json ReasonOf(const std::vector<HeldResult>& results, const MemberNames& names) {
   for (const HeldResult& held : results) {
     if (held.remarks.empty()) continue;
-    return Concat(held.remarks[0].judge, " on ", held.members[0],
+    return Concat(names(held.remarks[0].judge), " on ", names(held.members[0]),
                   "'s answer: ", held.remarks[0].reason);
   }
   return nullptr;
@@ -122,7 +122,8 @@ AddedCells Labelling::CellsOf(const InquiryResult& result) const {
   const RoundReport report = ReportOf(result);
   const std::vector<HeldResult> results = ResultsOf(report);
   cells.votes = VotesOf(options_.form, results);
-  cells.reason = ReasonOf(results);
+  cells.names = MemberNames(&result.proof->roster);
+  cells.reason = ReasonOf(results, cells.names);
   const Json* shown = nullptr;
   const absl::StatusOr<Json> value = DeliveredValue(options_.form, result.delivery);
   if (value.ok()) {

@@ -131,7 +131,7 @@ std::string TableWriter::End(const AddedCells& added) const {
   Texts others, votes, fields;
   for (const Json& other : added.other_results) others.push_back(Shown(other));
   for (const auto& vote : added.votes.items())
-    votes.push_back(Concat(vote.key(), ": ", Shown(vote.value())));
+    votes.push_back(Concat(added.names.WithName(vote.key()), ": ", Shown(vote.value())));
   const bool json = format_.json();
   const Json values[] = {json ? added.answer : Json(Shown(added.answer)),
                          added.confidence,

@@ -9,6 +9,7 @@
 #include "absl/status/statusor.h"
 #include "tools/decentctl/table/cells.h"
 #include "tools/decentctl/table/rows.h"
+#include "tools/decentctl/view/member_names.h"
 
 namespace decentd::evaluation {
 
@@ -16,6 +17,7 @@ namespace decentd::evaluation {
 struct AddedCells {
   Json answer{}, confidence{}, other_results = Json::array(), error{}, round{};
   Json votes = Json::object(), reason{};  // the votes by member
+  MemberNames names{};
 };
 
 struct TableFormat {
