@@ -111,7 +111,8 @@ absl::StatusOr<std::string> FindClientConfig(const std::string& flag,
     Append(tried, " and ", path);
   }
   return absl::NotFoundError(Concat("found no ", kFileName, " (tried ", tried,
-                                    "); run 'decentctl up', 'decentctl join' or 'decentctl client init', or set --config or $",
+                                    "); run 'decentctl up' to start a council. For an existing one, run "
+                                    "'decentctl join' or 'decentctl client init', or set --config or $",
                                     kVariable));
 }
 

@@ -62,7 +62,10 @@ absl::Status Follow(const EarlierConversation& earlier, const Roster* roster, Qu
   const bool replaces = query.messages.size() > 1 && earlier.messages.front().role == "system";
   query.messages.insert(query.messages.end() - 1, earlier.messages.begin() + (replaces ? 1 : 0),
                         earlier.messages.end());
-  return query.members.empty() ? ApplyTrustedChoice(earlier.kept, roster, query) : absl::OkStatus();
+  if (!query.members.empty()) return absl::OkStatus();
+  absl::Status kept = ApplyTrustedChoice(earlier.kept, roster, query);
+  if (!absl::IsFailedPrecondition(kept)) return kept;
+  return absl::FailedPreconditionError(MessageOf(kept) + ". To choose, add --members NAME");
 }
 
 ExitCode FollowRound(const Context& context, const OnlineSetup& setup, const std::string& id,
@@ -130,6 +133,7 @@ bool ShowsDrafts(const Context& context, const AskOptions& options) {
 bool Interrupt(const Context& context, const AskOptions& options, const Asker& asker,
                const RoundId& round, bool confirmed) {
   if (Screen::Of(STDERR_FILENO).terminal) context.err << "\r";  // over the echo "^C"
+  std::string_view state = "The round continues on the nodes.\n";
   if (Interruption::ByPerson() || options.cancels()) {
     const auto cancelled = CancelRound(asker.nodes, &asker.key, asker.trusted, round);
     if (cancelled.ok()) {
@@ -139,10 +143,11 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
       return cancelled->cancelled;
     }
     context.Warn("cannot cancel the round: " + PrintableLine(MessageOf(cancelled.status())));
+    if (IsUnreachable(cancelled.status())) state = "The round continues whenever the nodes run.\n";
   }
   context.err << "Interrupted. "
               << (confirmed
-                      ? "The round continues on the nodes.\n"
+                      ? state
                       : "No node has confirmed the question, but its round can still start.\n")
               << "  its answer:   " << Advised("rounds show " + round.Hex().substr(0, 12)) << "\n";
   if (!options.remembers) return false;

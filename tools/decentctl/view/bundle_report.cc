@@ -61,6 +61,7 @@ std::string Declined(const RoundReport& report, const MemberNames& names) {
 // Why the phase ended at each signer. Example: "all arrived (ada, bob); enough, without waiting for
 // the others (cyd)". A terminal omits the signers, which readers take for the members that arrived.
 std::string ClosedBy(const CheckedBundle& bundle, Phase phase, const Screen& screen) {
+  if (bundle.verdict.outcome == Outcome::kCancelled) return "the round was cancelled";
   std::map<Closed, std::vector<std::string>> by_reason;
   for (const auto& decision : bundle.decisions) {
     by_reason[phase == Phase::kAnswer ? decision->closed_answers : decision->closed_sheets]

@@ -171,7 +171,8 @@ std::vector<std::string> RoundProgress::Picture(absl::Duration elapsed, size_t w
                       : phases_[1].started ? "scoring the answers"
                       : phases_[0].closed  ? "agreeing on the answers"
                       : phases_[0].started ? "collecting answers"
-                                           : "starting";
+                      : last_seq_ > 0      ? "starting"
+                                           : "waiting for a node";
   std::vector<std::string> lines = {absl::StrCat(DurationText(elapsed), "  ", phase),
                                     PhaseLine("answers", Phase::kAnswer),
                                     PhaseLine("scores ", Phase::kSheet)};

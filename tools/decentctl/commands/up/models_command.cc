@@ -186,7 +186,8 @@ void PrintModels(const std::vector<UsableModel>& models, const std::vector<std::
            "'decentctl keys set PROVIDER', start Ollama or LM Studio, or log in to Claude Code or "
            "Codex.\n";
   }
-  out << "To test three different models, and start their council, run:\n  decentctl up";
+  out << "Name a model of another server as NAME@URL. 'decentctl status' shows your council.\n"
+      << "To test three different models, and start their council, run:\n  decentctl up";
   for (const std::string& argument : suggested) out << " " << ShellWord(argument);
   out << "\n";
 }

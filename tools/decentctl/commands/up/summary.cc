@@ -56,8 +56,10 @@ std::string DescribeMembers(const Plan& plan) {
     notes = {Concat("Costs are estimates. The list prices are those of ", ListPrices().date, ","),
              Concat("from ", ListPrices().source, ".")};
   }
-  if (unknown)
+  if (unknown) {
     notes.emplace_back("Cost limits miss unknown prices. Set them in node.yaml: prices.");
+    notes.emplace_back("For example: prices: {prompt: 0.1, completion: 0.5}");
+  }
   if (has_plan) {
     notes.emplace_back("A plan is for your own use. Check its terms.");
     notes.emplace_back("It can bill usage credits, which cost limits miss.");
