@@ -24,6 +24,7 @@ MODULES = (
     ("node/report/", "tests/api"),
     ("node/compat/", "config_test|e2e_old_clients"),
     ("node/process/", "llm_test|documents_test"),
+    ("node/help/", "e2e_help"),
     ("node/documents/", "documents_test|e2e_documents"),
     ("storage/", "tests/contract"),
     ("proto/", "tests/codec"),

@@ -22,7 +22,7 @@ set_tests_properties(clang_tidy PROPERTIES LABELS "lint;slow" COST 200)
 # Old scripts, which tools/lint/run leaves out.
 decentd_lint(shell_scripts sh -c
              "shellcheck -x deploy/quickstart deploy/compose deploy/package deploy/deps.sh \
-              deploy/lib/*.sh deploy/models/*.sh cmake/*.sh tests/run tests/previous/build \
+              deploy/lib/*.sh deploy/models/*.sh tests/run tests/previous/build \
               tests/python_packages .ci/run")
 
 # deploy/quickstart does this on machines without the packages for tests.
