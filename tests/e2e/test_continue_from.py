@@ -48,6 +48,19 @@ class StoredRounds(unittest.TestCase):
         self.follow(private, "--members", "bob")
         self.assertIn("my diagnosis", json.dumps(self.hosted.last_question))
 
+    def test_no_follow_up_of_a_private_attempt_reaches_the_others(self):
+        for private in (
+            ["ask", "-m", "llama", "--file", "missing", "Mine?"],
+            ["ask", "-m", "lama", "Mine?"],
+            ["review", "--members", "llama", "--file", "missing"],
+        ):
+            self.home.ask("--wait-for-all")
+            self.first.requests.clear()
+            self.home.run(*private, expect=USAGE)
+            self.home.run("ask", "-c", "And?", expect=ERROR)
+            self.home.run("ask", "-m", "", "Mine?", expect=USAGE)
+            self.assertEqual(self.first.requests, [])
+
     def test_rounds_without_an_ordinary_answer(self):
         home = self.home
         merged = home.json("ask", "Plan a week.", "--model", "decent-merge")

@@ -155,6 +155,22 @@ class Review(unittest.TestCase):
         self.models.findings = findings
         result = self.review("-", "--fail-on=minor", expect=INCOMPLETE)
         self.assertEqual((result["findings"], result["complete"]), ([], False))
+        self.assertIn("cancelled", self.ctl("review", "-", expect=FAILED))
+
+    def test_the_id_of_a_finished_part_cancels_the_further_parts(self):
+        self.write(dict.fromkeys(["a.py", "b.py", "c.py"], "first = 1\n" * 110))
+
+        def rounds():
+            return self.cluster.rounds(self.cluster.nodes[0])
+
+        def findings(node, prompt):
+            if node == 0 and "b.py" in prompt:
+                self.ctl("rounds", "cancel", rounds()[1]["id"])
+            return []
+
+        self.models.findings = findings
+        self.assertIn("a.py", self.review("--part-bytes=2000", expect=FAILED)["files"])
+        self.assertNotIn("c.py", "".join(self.models.prompts))
 
     def test_an_estimate_from_ordinary_rounds_fits_a_review(self):
         with HttpCluster(self.models, n=3, majority=True) as self.cluster:
@@ -225,6 +241,15 @@ class Review(unittest.TestCase):
         self.assertEqual(list(map(reasons.get, "abc")), ["maybe_secret", "maybe_secret", "binary"])
         self.assertNotIn("PRIVATE", self.models.prompts[0])
         self.assertRegex(self.models.prompts[0], "(?s)größe_be.*größe_le")
+
+    def test_copies_and_committed_moves_of_secrets_stay_here(self):
+        self.write({".env": "K=PRIVATE\n"}, "first")
+        (self.folder / ".env").unlink()
+        self.write({"conf.txt": "K=PRIVATE\n" + "more\n" * 30, "db.py": "1\n"}, "second")
+        self.assertEqual(self.review("HEAD")["files"], ["db.py"])
+        copies = "creds (1).json", "id_rsa copy 2", "#.env#", "secrets - Kopie.yml", "a.key.txt"
+        self.write(dict.fromkeys([*copies, "password policy.txt"], "text\n"))
+        self.assertEqual(self.review()["files"], ["password policy.txt"])
 
     def test_a_flood_is_cut_and_a_hostile_judge_hides_nothing(self):
         flood = [finding(f"doubtful: {i}", "minor") for i in range(50)] + [finding("last: bad")]
@@ -359,6 +384,9 @@ class Review(unittest.TestCase):
         self.write({"a.py": "1\n", ".env": "A=1"}, "first")
         for words in (["nowhere..HEAD"], ["HEAD..--output=x"], ["--file", "b"], ["--file", ".env"]):
             self.ctl("review", *words, expect=USAGE)
+        for unset_variable in "", "..HEAD":
+            self.ctl("review", unset_variable, expect=USAGE)
+        self.ctl("review", "-", input=DIFF + "Submodule a contains modified content", expect=USAGE)
         self.assertEqual(self.review("--fail-on", "minor")["rounds"], [])
         self.assertEqual(self.models.requests, [])
 
@@ -435,7 +463,10 @@ class Review(unittest.TestCase):
         result = call()["structuredContent"]
         self.assertEqual((result["files"], len(result["findings"])), (["project/db.py"], 4))
         self.assertEqual(call(diff=DIFF)["structuredContent"]["files"], ["db.py"])
-        self.assertTrue(call(files=["../outside.py"])["isError"])
+        self.models.requests.clear()
+        for wrong in {"files": ["../outside.py"]}, {"file": "db.py"}, {"model": "decent:bob"}:
+            self.assertTrue(call(**wrong)["isError"])
+        self.assertEqual(self.models.requests, [])
 
     def test_an_older_roster_names_the_upgrade(self):
         with Cluster(self.models, n=1, version=5) as old:

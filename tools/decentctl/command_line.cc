@@ -165,6 +165,12 @@ int RunCommandLine(int argc, char** argv, const char* version) {
   app.footer(kFirstSteps);  // last, because commands inherit it when they are added
 
   try {
+    // An unset variable must not choose all members. Released programs rely on this for --model.
+    for (int i = 1; i + 1 < argc; ++i) {
+      if (std::string_view(argv[i]) == "-m" && *argv[i + 1] == '\0') {
+        return static_cast<int>(context.Fail(ExitCode::kUsage, "-m: the name is empty"));
+      }
+    }
     app.parse(WordsToParse(argc, argv));
   } catch (const CLI::ParseError& error) {
     std::string problem = UnknownCommand(app);

@@ -102,7 +102,9 @@ absl::Status Continue(const Context& context, const LastConversation& last, cons
     if (!chosen.empty() && chosen != Join(query.members, ",")) {
       return absl::FailedPreconditionError(
           Concat("your last question, for only ", PrintableLine(chosen),
-                 ", has no answer; ask it again, or add --members to follow \"", title, "\""));
+                 ", has no answer that --continue knows; ask it again, use --continue-from ID, or "
+                 "add --members to follow \"",
+                 title, "\""));
     }
   }
   if (last.HasUnanswered()) {
@@ -137,7 +139,8 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
   if (Interruption::ByPerson() || options.cancels()) {
     const auto cancelled = CancelRound(asker.nodes, &asker.key, asker.trusted, round);
     if (cancelled.ok()) {
-      context.err << (cancelled->cancelled ? "Cancelled. For details, run: "
+      // A round that needs no further call still ends with its answer.
+      context.err << (cancelled->cancelled ? "Cancelled the remaining calls. For details, run: "
                                            : "The round had just ended. To see it, run: ")
                   << Advised("rounds show " + round.Hex().substr(0, 12)) << "\n";
       return cancelled->cancelled;
@@ -285,6 +288,17 @@ void AddMembersOption(CLI::App* command, std::vector<std::string>& members) {
       ->allow_extra_args(false);
 }
 
+void NoteChoice(const AskOptions& options) {
+  std::string chosen = options.continue_from ? "the members of another round" : "";
+  const std::string& model = options.model;
+  if (!model.empty() && (!model.starts_with(kModelName) || ContainsAny(model, {":"})))
+    chosen = model;
+  if (!options.members.empty()) chosen = Join(options.members, ",");
+  if (chosen.empty() || options.estimate || options.continues) return;
+  const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
+  if (setup.ok()) LastConversation(*setup).MarkChoice(chosen);
+}
+
 std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
                                          std::string question) {
   const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
@@ -306,8 +320,6 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   if (options.continues || options.remembers) last.emplace(*setup);
   const absl::Time deadline = absl::Now() + *timeout;
   if (options.continue_from) {
-    // If this fails, --continue must not send the follow-up to another conversation's members.
-    if (options.remembers && !options.estimate) last->MarkChoice("the members of another round");
     PutSilentNodesLast(*setup);
     const ExitCode found = FollowRound(context, *setup, *options.continue_from, *request);
     if (found != ExitCode::kOk) return found;

@@ -29,6 +29,10 @@ inline constexpr char kModelFlagHelp[] =
     "members), decent-auto (more members only if needed), decent-merge (combines the answers), "
     "decent-guarded (one judge can hold a tool call), decent-review or decent-K (K members)";
 
+// Call it before anything can fail. Otherwise, --continue would send the follow-up of a private
+// question to the members of an earlier conversation.
+void NoteChoice(const AskOptions& options);
+
 // ChooseMembers for the flag --members, with the same rules. Call it after ApplyModelFlag.
 absl::Status ApplyMembersFlag(const std::vector<std::string>& members, const Roster* roster,
                               Query& query);

@@ -126,13 +126,19 @@ void AddOnlineOptions(CLI::App* command, OnlineOptions& options) {
                       "PEM file of the certificate authority of the nodes");
 }
 
-absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options) {
+absl::StatusOr<OnlineSetup> SetUpWithoutNodes(const OnlineOptions& options) {
   OnlineSetup setup;
   absl::StatusOr<std::optional<ClientConfig>> config = LoadConfig(options.config, options.nodes);
   if (!config.ok()) return config.status();
   setup.config = *std::move(config);
   if (absl::Status status = LoadRosters(options, setup); !status.ok()) return status;
+  return setup;
+}
 
+absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options) {
+  absl::StatusOr<OnlineSetup> loaded = SetUpWithoutNodes(options);
+  if (!loaded.ok()) return loaded;
+  OnlineSetup setup = *std::move(loaded);
   ClientConfig settings = setup.config.value_or(ClientConfig{});
   if (!options.nodes.empty()) settings.nodes = options.nodes;
   if (!options.tls_authority.empty()) settings.tls_authority = options.tls_authority;

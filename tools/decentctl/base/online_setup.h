@@ -53,6 +53,7 @@ struct OnlineSetup {
 // Errors are about the configuration and state what was expected. client.yaml may be missing if
 // --node is given.
 absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options);
+absl::StatusOr<OnlineSetup> SetUpWithoutNodes(const OnlineOptions& options);
 
 // Moves the first nodes to the end while they do not reply in time. Otherwise a frozen node would
 // delay each long request, such as one for a proof, by a minute.

@@ -30,12 +30,18 @@ bool IsSecretFile(std::string_view path) {
       R"(|id_(rsa|dsa|ecdsa|ed25519)[\w-]*|ssh_host_\w+_key)"
       R"(|[^/]*\.(pem|key|p8|p12|pfx|ppk|jks|keystore|keytab|kdbx|ovpn|tfstate|tfvars(\.json)?))"
       // Copies.
-      R"()(\.(bak|backup|old|orig|local|\d+)|~)*(/|$))",
+      R"()(\.(bak|backup|old|orig|local|save|sw[op]|tmp|txt|\d+)|~)*(/|$))",
       re2::RE2::Latin1);
   // Such as a package "secrets".
   static const re2::RE2 kSource(R"(^[^.]*\.(c|cc|cpp|cs|go|h|java|[jt]sx?|kt|md|py|rb|rs|swift)$)");
-  const std::string name = LowerCase(path);
-  return re2::RE2::PartialMatch(name, kSecret) && !re2::RE2::PartialMatch(name, kSource);
+  // What browsers, file managers and Emacs put into the name of a copy.
+  static const re2::RE2 kCopy(R"(#|copy of |(?: - [^ ./]+|[ _-]copy| ?\([^/()]*\)| \d+)+([./]|$))",
+                              re2::RE2::Latin1);
+  std::string name = LowerCase(path);
+  if (re2::RE2::PartialMatch(name, kSource)) return false;
+  return re2::RE2::PartialMatch(name, kSecret) ||
+         (re2::RE2::GlobalReplace(&name, kCopy, R"(\1)") > 0 &&
+          re2::RE2::PartialMatch(name, kSecret));
 }
 
 }  // namespace decentd

@@ -262,13 +262,14 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "git diff | decentctl ask \"Summarize this\" --stdin --timeout 10m",
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
   SetAction(ask, context, [&context, options, ask] {
+    options->remembers = ask->count("--no-history") == 0;
+    if (options->remembers) NoteChoice(*options);
     absl::StatusOr<std::string> question = JoinQuestionWords(options->question, ask->remaining());
     if (!question.ok()) {
       const std::string typo = help::MistypedOption(*ask);
       return context.Fail(ExitCode::kUsage, typo.empty() ? MessageOf(question.status()) : typo);
     }
     options->question = *std::move(question);
-    options->remembers = ask->count("--no-history") == 0;
     return RunRound(context, *ask, *options);
   });
   AddReviewCommand(app, context);

@@ -51,6 +51,11 @@ std::string CheckArguments(const Json& schema, Json& arguments) {
   if (schema["properties"].contains("min_confidence")) {
     if (std::string error = MisspeltMinimumError(arguments); !error.empty()) return error;
   }
+  // Without arguments, such a tool sends the most text to the most members.
+  for (const auto& given : arguments.items()) {
+    if (!schema["required"].empty() || schema["properties"].contains(given.key())) continue;
+    return Concat("the tool has no argument ", Dump(Json(given.key())), "; see its input schema");
+  }
   Json known = Json::object();
   for (const auto& [name, property] : schema["properties"].items()) {
     const Json value = arguments.is_object() ? arguments.value(name, Json()) : Json();

@@ -97,21 +97,40 @@ std::string WhyLeftOut(const DiffFile& file) {
   return !file.document && IsGenerated(file) ? "generated" : "";
 }
 
+void FollowMovedSecrets(std::vector<DiffFile>& files) {
+  for (const DiffFile& secret : files) {
+    if (!secret.deleted || WhyLeftOut(secret) != "secret") continue;
+    std::set<std::string_view> lines;
+    for (const DiffLine& line : secret.lines) {
+      if (line.mark == '-' && !IsBlank(line.text)) lines.insert(line.text);
+    }
+    for (DiffFile& file : files) {
+      std::set<std::string_view> moved;
+      for (const DiffLine& line : file.lines) {
+        if (line.mark == '+' && lines.contains(line.text)) moved.insert(line.text);
+      }
+      if (!moved.empty() && 2 * moved.size() >= lines.size()) file.old_path = secret.path;
+    }
+  }
+}
+
 absl::StatusOr<std::vector<DiffFile>> ReadChangedFiles(std::string_view diff) {
   Diff read = ParseDiff(diff);
   if (read.damaged_line > 0) {
     return InvalidArgument("cannot read the diff at its line ", read.damaged_line,
                            ": it is cut, edited, or the combined diff of a merge");
   }
-  static const RE2 omitted(R"(Only in .+: .+|\* Unmerged path .+|File .+ while file .+)");
+  static const RE2 omitted(R"(Only in .+: .+|\* Unmerged path .+|File .+ while file .+|)"
+                           R"(Submodule .+ (contains modified content|[0-9a-f]+\.\..+))");
   for (const DiffFile& file : read.files) {
     for (const DiffLine& line : file.lines) {
       if (!file.header.empty() || !RE2::FullMatch(line.text, omitted)) continue;
       return InvalidArgument("the diff lacks the text of a file (", line.text,
-                             "); use 'diff -ruN', or resolve the conflict");
+                             "); use 'diff -ruN' or --submodule=short, or resolve the conflict");
     }
   }
   std::erase_if(read.files, [](const DiffFile& file) { return file.header.empty(); });
+  FollowMovedSecrets(read.files);
   if (!read.files.empty() || diff.empty()) return std::move(read.files);
   return InvalidArgument(
       "the input is no unified diff; use 'git diff --no-color', or --file for a document");

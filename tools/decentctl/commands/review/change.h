@@ -37,6 +37,9 @@ struct Change {
 // The reason for which no member receives the file, or empty.
 std::string WhyLeftOut(const DiffFile& file);
 
+// git misses some renames. A file that gains half of a deleted secret's lines continues it.
+void FollowMovedSecrets(std::vector<DiffFile>& files);
+
 // INVALID_ARGUMENT if the text is damaged, or is no diff.
 absl::StatusOr<std::vector<DiffFile>> ReadChangedFiles(std::string_view diff);
 absl::StatusOr<Change> ReadDocuments(const Context& context, const std::vector<std::string>& paths,

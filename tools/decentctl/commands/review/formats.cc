@@ -50,8 +50,9 @@ std::vector<std::string> NotesOf(const Result& result) {
   if (!result.complete()) {
     const std::string missing = NamesOf(result, &Reviewer::missing);
     notes.push_back("The review is incomplete: " +
-                    (missing.empty() ? "some files were not read."
-                                     : "findings or scores of " + missing + " are missing."));
+                    (result.cancelled  ? "it was cancelled."
+                     : missing.empty() ? "some files were not read."
+                                       : "findings or scores of " + missing + " are missing."));
   }
   notes.insert(notes.end(), result.causes.begin(), result.causes.end());
   for (const Reviewer& one : result.list.members) {

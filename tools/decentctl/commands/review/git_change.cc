@@ -44,24 +44,6 @@ std::optional<std::string> TextInBinary(const absl::StatusOr<std::string>& bytes
   return std::nullopt;
 }
 
-// After a plain `mv`, git sees no rename. A file that gains half of a secret's lines continues it.
-void FollowMovedSecrets(std::vector<DiffFile>& files) {
-  for (const DiffFile& secret : files) {
-    if (!secret.deleted || WhyLeftOut(secret) != "secret") continue;
-    std::set<std::string_view> lines;
-    for (const DiffLine& line : secret.lines) {
-      if (line.mark == '-' && !IsBlank(line.text)) lines.insert(line.text);
-    }
-    for (DiffFile& file : files) {
-      std::set<std::string_view> moved;
-      for (const DiffLine& line : file.lines) {
-        if (line.mark == '+' && lines.contains(line.text)) moved.insert(line.text);
-      }
-      if (!moved.empty() && 2 * moved.size() >= lines.size()) file.old_path = secret.path;
-    }
-  }
-}
-
 class Repository {
  public:
   Repository(const Context& context, std::string folder)
@@ -142,6 +124,7 @@ class Repository {
     const size_t length = range.compare(dots, 3, "...") == 0 ? 3 : 2;
     const auto base = Commit(range.substr(0, dots)), tip = Commit(range.substr(dots + length));
     if (!base.ok() || !tip.ok()) return (base.ok() ? tip : base).status();
+    if (dots == 0 && *base == *tip) return InvalidArgument(range, " names no base before the dots");
     const std::string ancestor = Output({"merge-base", *base, *tip});
     if (typed && ancestor == *tip && *base != *tip) {
       return InvalidArgument(range, " is reversed or already merged; name the older commit first");

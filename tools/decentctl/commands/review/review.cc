@@ -11,6 +11,7 @@
 #include "node/text/encoding.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
+#include "tools/decentctl/asking/cancel_mark.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -96,6 +97,7 @@ void AddRound(const Answered& answered, const Screen& screen, Result& result) {
   if (!proof.aggregate) result.failure = ExitCode::kFailedAsAgreed;
   FindingList list = FindingsOf(proof);
   for (ListedFinding& one : list.findings) result.list.findings.push_back(std::move(one));
+  result.cancelled = proof.verdict.outcome == Outcome::kCancelled;
   for (const Reviewer& one : list.members) AddReviewer(one, result.list.members);
   const auto note = [&](const std::string& cause) {
     if (std::ranges::count(result.causes, cause) == 0) result.causes.push_back(cause);
@@ -130,6 +132,10 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
   auto plan = Plan(context, options, result.change, parts);
   if (const auto* code = std::get_if<ExitCode>(&plan)) return *code;
   AskOptions& each = std::get<AskOptions>(plan);
+  each.cancels = [&] {
+    const auto is_marked = [](const SharedProof& one) { return CancelMark(one->round).IsSet(); };
+    return options.cancels() || std::ranges::any_of(result.rounds, is_marked);
+  };
   size_t done = 0;
   // After a failure, the further parts would probably fail too, and cost money.
   while (done < parts.size() && result.failure == ExitCode::kOk) {
@@ -152,10 +158,10 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
       if (done == 0) WarnOfUnpriced(context, options, *answered);
       AddRound(*answered, options.format == "text" && !options.json ? context.screen : Screen(),
                result);
-      const auto& verdict = answered->proof->verdict;
-      done += verdict.answer_count > 0 && verdict.outcome != Outcome::kCancelled;
+      done += answered->proof->verdict.answer_count > 0 && !result.cancelled;
     } else {
-      result.failure = std::get<ExitCode>(asked);
+      result.cancelled = each.cancels() || Interruption::ByPerson();
+      result.failure = result.cancelled ? ExitCode::kFailedAsAgreed : std::get<ExitCode>(asked);
     }
   }
   if (result.rounds.empty()) return result.failure;

@@ -33,6 +33,7 @@ struct Result {
   std::vector<std::string> causes{};  // of missing lists and sheets
   Bill bill{};
   ExitCode failure = ExitCode::kOk;  // of the last part that has failed
+  bool cancelled = false;
   // The findings are paid for, so Ctrl-C ends the program only after the caller has used them.
   std::shared_ptr<Interruption> interruption{};
 

@@ -32,6 +32,7 @@ ExitCode Gate(const Context& context, const Options& options, const Result& resu
 ExitCode RunCommand(const Context& context, Options options) {
   options.json |= options.format == "json";
   options.interactive = options.short_form = true;
+  NoteChoice(options);
   const auto ran = Run(context, options);
   if (const auto* code = std::get_if<ExitCode>(&ran)) return *code;
   const Result& result = std::get<Result>(ran);
@@ -89,8 +90,12 @@ void AddReviewCommand(CLI::App& app, Context& context) {
               {"decentctl review", "decentctl review main..HEAD --fail-on major --format sarif",
                "git diff --staged | decentctl review -",
                "decentctl review --file lease.pdf --prompt \"Risks for the tenant\""});
-  SetAction(command, context,
-            [&context, options] { return review::RunCommand(context, *options); });
+  SetAction(command, context, [&context, options, range] {
+    if (range->count() > 0 && options->range.empty()) {  // an unset variable of the shell
+      return context.Fail(ExitCode::kUsage, "the range is empty; omit it for the uncommitted work");
+    }
+    return review::RunCommand(context, *options);
+  });
 }
 
 }  // namespace decentd
