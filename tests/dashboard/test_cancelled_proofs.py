@@ -47,6 +47,17 @@ class CancelledProofs(VerifierTest):
                 with self.subTest(phase=phase, change=change):
                     self.assert_agree(cancelled(phase, **change), check, trusted=False)
 
+    def test_the_certificate_gives_the_cancellation_as_the_end_of_each_phase(self):
+        rows = self.page.evaluate(
+            """async (report) => {
+              const { certificate } = await import('/certificate.js');
+              const rows = certificate(report)[1].querySelectorAll('tbody tr');
+              return [...rows].map((row) => row.textContent);
+            }""",
+            self.browser_says(cancelled(SHEETS), trusted=False)["report"],
+        )
+        self.assertEqual({row.count("cancelled") for row in rows}, {2})
+
     def test_one_chosen_member_needs_no_judge_from_version_6_on(self):
         def alone(version, optional=True):
             council = Council(4, MEMBERS_FIRST, version, members=["node-1"])

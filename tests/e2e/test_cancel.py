@@ -317,6 +317,27 @@ class Cancelling(Council):
     def test_the_first_ctrl_c_lets_only_paid_rows_finish(self):
         self.check_paid_row_finishes(*self.interrupted_batch())
 
+    def test_a_forwarded_ctrl_c_is_no_second_one(self):
+        terminal, words = self.interrupted_batch()
+        status = pathlib.Path(f"/proc/{terminal._process.pid}/status")
+        for _ in range(2):
+            terminal._process.send_signal(signal.SIGINT)
+            wait_until(lambda: f"ShdPnd:\t{2:016}" not in status.read_text(), "SIGINT has arrived")
+        self.check_paid_row_finishes(terminal, words)
+
+    def test_ctrl_c_that_also_ends_the_reader_of_a_pipe(self):
+        self.stall(ANSWER)
+        command = self.command(*self.batch(6), "--members", "alice")
+        logged = ["bash", "-c", '"$@" 2>&1 | cat', "-", *command]
+        terminal = self.enterContext(Terminal(logged, self.variables, self.folder))
+        self.wait_running(4)
+        self.models.wait_open(1)
+        terminal.type(CTRL_C)
+        self.wait_running(1)
+        self.check_continues(self.running(calls=1))
+        terminal.finish()
+        self.assertEqual([call.kind for call in self.models.calls], [ANSWER, JUDGE])
+
     def test_ctrl_c_in_evaluate(self):
         command = "evaluate", "--answer-column=right"
         self.check_paid_row_finishes(*self.interrupted_batch(command=command))

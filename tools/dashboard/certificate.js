@@ -4,12 +4,12 @@ import { h, words } from './dom.js';
 import { CLOSED, code, count, plural } from './format.js';
 import { plainTable } from './table.js';
 
-const closedInWords = (closed) => CLOSED[closed] ?? String(closed);
-
 const isWitness = ({ worker, evaluator }) => !worker && !evaluator;
 
 export function certificate(report) {
-  const { decisions, roster } = report;
+  const { decisions, roster, verdict } = report;
+  const closedInWords = (closed) =>
+    (verdict.outcome === 'cancelled' ? 'the round was cancelled' : CLOSED[closed] ?? String(closed));
   const rows = decisions.map((one) => ({
     cells: [
       [words(one.name), isWitness(roster.nodes[one.author]) && h('span', { class: 'badge after' }, 'witness')],

@@ -10,7 +10,12 @@ std::atomic<bool> ctrl_c_by_person = false;
 std::atomic<Interruption::Delays> ctrl_c_delays = Interruption::Delays::kOne;
 
 void OnCtrlC(int /*signal*/, siginfo_t* info, void* /*context*/) {
-  if (info->si_code == SI_KERNEL) ctrl_c_by_person = true;
+  if (info->si_code == SI_KERNEL) {
+    ctrl_c_by_person = true;
+    signal(SIGPIPE, SIG_IGN);  // the same key has ended the readers of a pipeline
+  } else if (ctrl_c_by_person) {
+    return;  // a wrapper such as `timeout` forwards the same key
+  }
   const int of_table = ctrl_c_by_person ? 2 : 0;
   if (++ctrl_c_count <= (ctrl_c_delays == Interruption::Delays::kOne ? 1 : of_table)) return;
   signal(SIGINT, SIG_DFL);
