@@ -151,7 +151,8 @@ void WarnOfLosses(const std::string& bytes, const ProgramLimits& limits,
   if (!std::ranges::includes(losses.marks, losses.drawings)) {
     pdf.warnings.push_back(
         {"unread_content",
-         Concat("has drawn boxes, ticks or symbols on ", PageRanges(losses.drawings),
+         Concat("has drawn boxes, ticks, symbols or lines through words on ",
+                PageRanges(losses.drawings),
                 "; the models do not see them, so also send these pages as pictures")});
   }
   if (ContainsAny(bytes, {"/EmbeddedFile"})) {

@@ -6,6 +6,8 @@
 #include <map>
 #include <utility>
 
+#include <boost/beast/zlib/inflate_stream.hpp>
+
 #include "node/documents/pdf_ticks.h"
 #include "node/text/text.h"
 
@@ -31,6 +33,30 @@ std::vector<size_t> PagesWithPictures(const std::string& list) {
   return pages;
 }
 
+// The kinds of ISO 32000, table 169, except links, and free text, which pdftotext reads.
+bool HasAnnotations(const std::string& bytes) {
+  static const re2::RE2 mark(
+      R"(/Subtype\s*/(?:Widget|Ink|Stamp|Caret|Text|Circle|Square|Line|Polygon|PolyLine|Redact|)"
+      R"(Highlight|Underline|Squiggly|StrikeOut|FileAttachment|Sound)\b)",
+      re2::RE2::Latin1),
+      packed_objects(R"((?s)/ObjStm\b.*?stream\r?\n..)", re2::RE2::Latin1);  // with zlib's header
+  if (re2::RE2::PartialMatch(bytes, mark)) return true;
+  namespace zlib = boost::beast::zlib;
+  std::string objects(16 << 20, '\0');
+  zlib::z_params stream;
+  stream.next_out = objects.data();
+  stream.avail_out = objects.size();
+  for (re2::StringPiece rest(bytes); re2::RE2::FindAndConsume(&rest, packed_objects);) {
+    stream.next_in = rest.data();
+    stream.avail_in = rest.size();
+    boost::beast::error_code ignored;
+    zlib::inflate_stream().write(stream, zlib::Flush::sync, ignored);
+    rest.remove_prefix(rest.size() - stream.avail_in);
+  }
+  objects.resize(objects.size() - stream.avail_out);
+  return stream.avail_out == 0 || re2::RE2::PartialMatch(objects, mark);
+}
+
 }  // namespace
 
 PdfLosses FindPdfLosses(const std::string& bytes, size_t pages, const ProgramLimits& limits) {
@@ -48,10 +74,8 @@ PdfLosses FindPdfLosses(const std::string& bytes, size_t pages, const ProgramLim
 
   // Drawing is slow, so it needs a hint. A tick can be any drawing, and no program lists the
   // fields.
-  static const re2::RE2 form(R"((?m)^Form: +(?:AcroForm|XFA))"),
-      mark(R"(/Subtype\s*/(?:Widget|Ink|Stamp|StrikeOut|Caret|Text|Circle|Square|Line)\b)",
-           re2::RE2::Latin1);
-  if (re2::RE2::PartialMatch(bytes, mark) || re2::RE2::PartialMatch(run({"pdfinfo"}), form)) {
+  static const re2::RE2 form(R"((?m)^Form: +(?:AcroForm|XFA))");
+  if (HasAnnotations(bytes) || re2::RE2::PartialMatch(run({"pdfinfo"}), form)) {
     constexpr size_t kPageBytes = std::string_view("P5\n150 150\n255\n").size() + 150 * 150;
     std::vector<std::string> draw = {"pdftoppm", "-gray",       "-scale-to-x",
                                      "150",      "-scale-to-y", "150"};
@@ -65,10 +89,13 @@ PdfLosses FindPdfLosses(const std::string& bytes, size_t pages, const ProgramLim
     }
   }
   if (losses.pictures.size() < pages) {  // a scan is slow to convert, and has its warning
-    const auto found =
-        PagesWithTicks(run({"pdftops", "-level3", "-rasterize", "never", "-passfonts", "-noembt1",
-                            "-noembtt", "-noembcidps", "-noembcidtt", "-"}));
-    losses.drawings.assign(found.begin(), found.end());
+    PdfDrawings found =
+        FindPdfDrawings(run({"pdftops", "-level3", "-rasterize", "never", "-passfonts", "-noembt1",
+                             "-noembtt", "-noembcidps", "-noembcidtt", "-"}));
+    if (!found.rules.empty()) {
+      found.pages.merge(PagesWithStruckWords(found, run({"pdftotext", "-bbox", "-"})));
+    }
+    losses.drawings.assign(found.pages.begin(), found.pages.end());
   }
   return losses;
 }

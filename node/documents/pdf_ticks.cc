@@ -1,5 +1,7 @@
 #include "node/documents/pdf_ticks.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -41,8 +43,9 @@ struct PdfShape {
 
 }  // namespace
 
-std::set<size_t> PagesWithTicks(std::string_view postscript) {
-  std::set<size_t> pages;
+PdfDrawings FindPdfDrawings(std::string_view postscript) {
+  PdfDrawings found;
+  std::set<size_t>& pages = found.pages;
   std::vector<PdfMatrix> stack{{1, 0, 0, 1, 0, 0}};
   PdfShape before, last, path, part;  // a path can have many parts, such as all boxes of a form
   bool has_small_part = false;
@@ -82,10 +85,40 @@ std::set<size_t> PagesWithTicks(std::string_view postscript) {
       if (is_picture) path.Add(m, 0, 0), path.Add(m, 1, 1);
       if (name == "S" && (has_small_part || part.HasSizeOfTick())) pages.insert(path.page);
       if (is_picture || name[0] == 'f') fill();
+      if (name[0] != 'W' && std::abs(path.top - path.bottom) < 2 && path.right - path.left > 4) {
+        found.rules[{path.page, std::round((path.top + path.bottom) / 2), std::round(path.left)}] =
+            path.right;
+      }
       path = part = {.page = path.page}, has_small_part = false;
     }
   }
   fill();
+  return found;
+}
+
+std::set<size_t> PagesWithStruckWords(const PdfDrawings& drawings, std::string_view words) {
+  static const re2::RE2 new_page(R"re(^ *<page width="[^"]*" height="([^"]*)")re"),
+      word(
+          R"re(^ *<word xMin="([^"]*)" yMin="([^"]*)" xMax="([^"]*)" yMax="([^"]*)">[\pL\pN\p{Sc}]{2})re");
+  constexpr double kSlack = 5, kMaxLetter = 100;  // points; a struck space can precede the word
+  std::set<size_t> pages;
+  size_t page = 0;
+  double height = 0, left = 0, top = 0, right = 0, bottom = 0;
+  for (const absl::string_view text :
+       absl::StrSplit(absl::string_view(words.data(), words.size()), '\n')) {
+    const re2::StringPiece line(text.data(), text.size());
+    page += re2::RE2::PartialMatch(line, new_page, &height);
+    if (!re2::RE2::PartialMatch(line, word, &left, &top, &right, &bottom)) continue;
+    const double size = std::min(bottom - top, kMaxLetter);
+    for (int step = 0; step < 0.35 * size; ++step) {
+      const double y = std::round(height - bottom + 0.35 * size) + step;
+      const auto rule = drawings.rules.lower_bound({page, y, left - kSlack});
+      if (rule != drawings.rules.upper_bound({page, y, left + kSlack}) &&
+          rule->second > (left + right) / 2) {
+        pages.insert(page);
+      }
+    }
+  }
   return pages;
 }
 

@@ -6,6 +6,7 @@ import json
 import os
 import shutil
 import unittest
+import zlib
 import zipfile
 
 from fake_model import JUDGE, text_of
@@ -282,11 +283,22 @@ class Documents(SharedCluster):
             self.assertEqual(warning["code"], "unread_content")
             self.assertIn("page 2", warning["message"])
 
+    def test_a_highlight_is_named_also_among_packed_objects(self):
+        note = b"/Annots[<</Subtype/%s/Rect[0 0 99 99]/C[1 0 0]/QuadPoints[0 99 99 99 0 0 99 0]>>]"
+        # The escaped name hides the annotation from a search, as packing would.
+        packed = b"/X(/ObjStm stream\n%s)" % zlib.compress(b" " * 99 + b"/Subtype/Highlight")
+        for page in note % b"Highlight", note % b"#48ighlight" + packed:
+            (warning,) = self.read(pdf(["The notice is 30 days."], last_page=page))["warnings"]
+            self.assertEqual(warning["code"], "unread_content")
+
     def test_a_flattened_tick_is_named_but_no_rule_bullet_or_logo(self):
         text = lines_of("This page has enough text to count as a page of an ordinary document.")
         rules = b"50 700 m 500 700 l S 50 600 90 14 re S 50 500 4 4 re f q 9 9 9 9 re W n Q "
         logo = b"50 400 9 9 re f 60 400 9 9 re f"
+        rules += b"50 748.5 m 200 748.5 l S "  # underlines the text
         for tick in (
+            b"50 753 m 200 753 l S",
+            b"50 752.5 150 .5 re f",
             b"50 55 m 53 50 l 59 60 l S",
             b"50 50 9 9 re 50 90 9 9 re S",
             b"48 48 1 12 re f 50 50 8 8 re f",

@@ -99,6 +99,17 @@ class OfficeFiles(SharedCluster):
         )
         self.check(content, ["I. x", "  I.a) x", "  I.b) x", "II. x", "  II.a) x"])
 
+    def test_named_styles_and_shapes_can_hide_text(self):
+        style = '<w:style w:styleId="{}"><w:basedOn w:val="{}"/><w:rPr>{}</w:rPr></w:style>'.format
+        styles = style("a", "b", "") + style("b", "a", "<w:vanish/>")
+        styles += style("c", "", "<w:strike/>")
+        named = '<w:rStyle w:val="a"/>'
+        runs = run("x", named) + run("y", named + '<w:vanish w:val="0"/>')
+        body = paragraph("w", '<w:pStyle w:val="c"/>') + f"<w:p>{runs}</w:p>"
+        body += f'<p:sp><p:nvSpPr><p:cNvPr hidden="1"/></p:nvSpPr>{paragraph("z")}</p:sp>'
+        lines = ["[struck out: w]", "[hidden: x]y", "[hidden: z]"]
+        self.check(docx(body, styles=f"<s>{styles}</s>"), lines, ["hidden_content"])
+
     def test_slides_have_the_order_of_the_presentation(self):
         content = package(
             '<presentation><sldId id="1" r:id="slide2"/><sldId r:id="slide1"/></presentation>',

@@ -16,6 +16,7 @@ namespace decentd::office {
 namespace {
 
 constexpr size_t kMaxSpan = 64;
+constexpr char kHasHiddenText[] = "has hidden text, which is read too";
 
 std::string Marked(std::string_view mark, std::string_view text) {
   if (IsBlank(text)) return std::string(text);
@@ -59,6 +60,37 @@ std::string FieldLink(const std::string& instruction) {
   return Marked("link", Concat(address, anchor.empty() ? "" : "#", anchor));
 }
 
+// Word's named styles can hide or strike out text too.
+class RunStyles {
+ public:
+  void Read(Package& package, const Links& links) {
+    package.Read(PartOfKind(links, "styles"), {"style"}, [&](const Element& stored) {
+      Style& style =
+          styles_[stored.Get(":styleId")] = {OneLine(stored["basedOn"].Get(":val"), 255)};
+      for (const char* name : {"vanish", "strike", "dstrike"}) {
+        const Element& set = stored["rPr"][name];
+        if (set) style.properties.push_back({name, "", {{":val", IsOn(set) ? "1" : "0"}}});
+      }
+    });
+  }
+
+  // The first child of a name counts, so the run's own properties stay in force.
+  void AddTo(Element& properties, const std::string& id) const {
+    auto style = styles_.find(id);
+    for (int depth = 0; style != styles_.end() && depth < 10; ++depth) {
+      for (const Element& one : style->second.properties) properties.children.push_back(one);
+      style = styles_.find(style->second.base);
+    }
+  }
+
+ private:
+  struct Style {
+    std::string base{};
+    std::vector<Element> properties{};
+  };
+  std::map<std::string, Style> styles_;
+};
+
 class Prose {
  public:
   explicit Prose(Package& package, ListNumbers numbers = {})
@@ -90,6 +122,7 @@ class Prose {
   std::string place;  // for warnings
   Element root;       // of the last part
   bool has_text = false;
+  RunStyles styles;
 
  private:
   std::string Inside(const Element& parent) {
@@ -135,9 +168,11 @@ class Prose {
   }
 
   std::string Run(const Element& run) {
-    const Element& style = run["rPr"];
+    Element style = run["rPr"];
+    styles.AddTo(style, run["rPr"]["rStyle"].Get(":val"));
+    styles.AddTo(style, paragraph_style_);
     const std::string text = Inside(run);
-    if (IsOn(style["vanish"])) return Hidden("has hidden text, which is read too", "hidden", text);
+    if (IsOn(style["vanish"])) return Hidden(kHasHiddenText, "hidden", text);
     return Linked(style["hlinkClick"], StyledText(style, text));
   }
 
@@ -189,8 +224,14 @@ class Prose {
     if (is("r")) return Run(e);
     if (is("p")) {
       const std::string number = e["pPr"]["rPr"]["del"] ? "" : numbers_.Next(e["pPr"]);
+      std::string outer = std::exchange(paragraph_style_, e["pPr"]["pStyle"].Get(":val"));
       const std::string text = Inside(e);
+      paragraph_style_ = std::move(outer);
       return IsBlank(text) ? "" : Concat(number, text, "\n");
+    }
+    if (is("sp", "graphicFrame") && !e.children.empty() &&
+        e.children.front()["cNvPr"].Flag("hidden")) {
+      return Hidden(kHasHiddenText, "hidden", Inside(e));
     }
     if (is("tab", "ptab")) return "\t";
     if (is("br", "cr")) return "\n";
@@ -228,6 +269,7 @@ class Prose {
 
   Package& package_;
   ListNumbers numbers_;
+  std::string paragraph_style_;
   Links links_;                      // of the current part
   std::vector<std::string> fields_;  // the instructions of the open ones
   std::map<std::string, std::map<size_t, size_t>> notes_;
@@ -238,6 +280,7 @@ class Prose {
 std::string WordText(Package& package, const std::string& part) {
   const Links links = package.LinksOf(part);
   Prose prose(package, ListNumbers(package, links));
+  prose.styles.Read(package, links);
   std::string text = prose.OfPart(part);
   AddText(text, prose.OfLinks(links, "diagramData", "diagram"));
   for (const char* kind : {"footnotes", "endnotes", "comments"}) {
