@@ -29,7 +29,10 @@ std::optional<std::vector<std::string>> CsvRecord(TextCursor& in, const CsvStyle
       cell += '"';
     }
     const std::string_view plain = in.Take(in.rest.find_first_of(ends));
-    valid &= !quoted || IsBlank(plain);
+    if (quoted && !IsBlank(plain)) {  // as in: "Hi" he said
+      valid &= Concat(cell, plain).find_first_of(ends + '"') == std::string::npos;
+      cell = Concat(spaces, "\"", cell, "\"", plain);
+    }
     if (!quoted) Append(cell, spaces, plain);
     cells.emplace_back(style.trim ? Trim(cell) : std::string_view(cell));
   } while (in.Consume(style.separator));

@@ -25,7 +25,7 @@ struct CsvStyle {
   bool empty_end = false;  // keeps the empty cells at the end
 };
 
-// No value if a quotation mark is not closed at the end of its cell.
+// No value if a quotation mark leaves the end of its cell in doubt.
 std::optional<std::vector<std::string>> CsvRecord(TextCursor& in, const CsvStyle& style);
 
 std::string QuotedCsvCell(const std::string& text);

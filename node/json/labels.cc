@@ -101,16 +101,30 @@ class Speller {
   std::map<const nlohmann::json*, std::optional<Labels>> labels_;
 };
 
-// Of an object, the member `name` counts, or else the only member.
+bool IsDenial(const std::string& introduction) {
+  static const re2::RE2 denial(
+      R"((?i)(?:^|\PL)(?:no|not|none|nothing|neither|never|wrong|incorrect|unlikely|except|\pL+n['’]t|)"
+      R"(exclu\pL+|reject\pL*|nicht|kein\pL*|pas|non|não|niet|nie|не)(?:\PL|$)|[不非])");
+  return re2::RE2::PartialMatch(introduction, denial);
+}
+
+// Of an object, the member `name` counts, or else the first one.
 std::optional<LabelList> LabelsInValue(const Labels& labels, const LooseValue& value,
                                        const std::string& name) {
   if (value.is_scalar()) return labels.Several(Unescaped(value.text));
   const bool is_list = value.kind == LooseValue::Kind::kArray;
+  const auto is_named = [&](const LooseMember& one) { return LabelKey(one.key) == LabelKey(name); };
+  const bool guesses = !is_list && std::ranges::none_of(value.members, is_named);
   LabelList all;
   for (const LooseMember& member : value.members) {
-    if (!is_list && value.members.size() > 1 && LabelKey(member.key) != LabelKey(name)) continue;
+    if (!is_list && !guesses && !is_named(member)) continue;
     const auto more = LabelsInValue(labels, member.value, name);
-    if (!more) return std::nullopt;
+    // Behind the first member, a label can be a second choice or a score.
+    if (guesses && &member != &value.members.front()) {
+      if (more) return std::nullopt;
+      continue;
+    }
+    if (!more || (guesses && IsDenial(std::string(member.key)))) return std::nullopt;
     all.insert(all.end(), more->begin(), more->end());
   }
   return is_list || !all.empty() ? std::optional(all) : std::nullopt;
@@ -153,15 +167,23 @@ std::optional<LabelList> Labels::InReply(std::string_view reply) const {
   static const re2::RE2 markup(R"((?m)^```\w*$|</?\w+>|\*\*)"),
       introduction(R"((?i)^\W*(?:the )?(?:final |correct |best )?\pL+(?: is:?| are:?|[:：]))"),
       explanation(R"((?:[.!] | [-–—] | \(|,? because ).*)"),
-      negation(R"((?i)^\W*(?:the )?(?:no|not|none|nothing|neither|never|wrong|except)\b)");
+      sentence(R"((?i)(?:(?:this|it|that)(?: is|'s| looks like| belongs to)|)"
+               R"(I(?: would|'d)? (?:say|choose|(?:classify|label) (?:this|it) as)) (?:an? |the )?)"
+               R"((.+?)(?: (?:issue|problem|question|request|report|category|team))?\.?)");
   if (auto whole = Several(reply)) return whole;
   std::string text(reply);
   re2::RE2::GlobalReplace(&text, markup, "");
   if (auto whole = Several(text)) return whole;
   const std::vector<std::string_view> lines = Split(Trim(text), '\n');
-  for (std::string line : {std::string(lines.front()), std::string(lines.back())}) {
-    if (!re2::RE2::PartialMatch(line, negation)) re2::RE2::Replace(&line, introduction, "");
+  for (const size_t at : {size_t{0}, lines.size() - 1}) {
+    const std::string whole(Trim(lines[at])), above(at > 0 ? Trim(lines[at - 1]) : "");
+    std::string line = whole;
+    re2::RE2::Replace(&line, introduction, "");
+    if (IsDenial((above.ends_with(':') ? above : "") + whole.substr(0, whole.size() - line.size())))
+      continue;
     auto found = Several(line);
+    if (std::string named; !found && re2::RE2::FullMatch(whole, sentence, &named))
+      found = Several(named);
     if (!found && re2::RE2::Replace(&line, explanation, "")) found = Several(line);
     if (!found) continue;
     const std::string words = SpacedWords(LabelKey(text));

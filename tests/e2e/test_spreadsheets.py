@@ -120,13 +120,29 @@ class Spreadsheets(unittest.TestCase):
         self.assertEqual([float(v.text) for v in sheet.findall(".//{*}v")], [45000, 45000.5, 61])
         self.assertEqual(self.check(self.out.read_bytes(), "--prompt", "{day}"), shown)
 
+    def test_all_amounts_of_a_column_stay_numbers(self):
+        cells = (12.5, "0.00"), (12.55, "0.00"), (-1200, "#,##0.00"), "007", "-0.0", "1,20"
+        content = xlsx({"A": [["text", "price"], *(["Row 1", cell] for cell in cells)]})
+        shown = self.check(content, "--prompt", "{price}")
+        self.batch(*LABELS, ending=".xlsx")
+        with zipfile.ZipFile(self.out) as archive:
+            sheet = ElementTree.fromstring(archive.read("xl/worksheets/sheet1.xml"))
+        self.assertEqual([float(v.text) for v in sheet.findall(".//{*}v")], [12.5, 12.55, -1200])
+        self.assertEqual(self.check(self.out.read_bytes(), "--prompt", "{price}"), shown)
+
+    def test_two_possible_separators_and_text_behind_a_quotation(self):
+        self.assertEqual(self.check(b"text, long;text;n\nx, y;hello;1"), ["hello"])
+        self.assertIn("separator", self.done.stderr)
+        self.assertEqual(self.check(b'id,text\n1,"Hi" he said\n2,"x, y"'), ['"Hi" he said', "x, y"])
+        self.assertNotIn("separator", self.done.stderr)
+
     def test_struck_cells_are_marked_and_comments_and_links_named(self):
         self.assertEqual(self.check(annotated_xlsx()), ["[struck out: 5]", "6"])
         self.assertRegex(self.done.stderr, "(?s)comments.*A3.*links")
 
     def test_an_estimate_keeps_the_lines_that_scripts_read(self):
         self.file.write_text("text\nRow 1\n")
-        with Cluster(self.models, n=1) as new:
+        with Cluster(self.models) as new:
             new.let_clients_ask()
             new.start()
             done = decentctl("batch", self.file, *LABELS, "--estimate", *new.at())
@@ -229,6 +245,7 @@ class Spreadsheets(unittest.TestCase):
         for near, words, options, reply in (
             ("low", 10, LABELS, lambda node, row: "bug"),
             ("high", 2000, LABELS, lambda node, row: ["bug", "other"][node % 2]),
+            ("usual", 10, [*LABELS, "--members", "alice,bob"], lambda node, row: "bug"),
             ("usual", 100, PROMPT, lambda node, row: f"Summary {node}. " * 20),
         ):
             rows = (f"Row {i}" + " word" * lot.randint(1, words) for i in range(3))
@@ -240,6 +257,13 @@ class Spreadsheets(unittest.TestCase):
                 low, high = estimate["low"][unit], estimate["high"][unit]
                 self.assertTrue(low <= value <= high, (spent, estimate))
                 self.assertTrue(1 / 3 < estimate.get(near, estimate)[unit] / value < 3, spent)
+
+    def test_the_estimate_allows_answers_as_long_as_their_rows(self):
+        self.file.write_text("text\nRow 1" + " word" * 2000)
+        self.models.reply = lambda node, row: f"mot{node} " * 2000
+        estimate = json.loads(self.batch(*PROMPT, "--estimate", "--json").stdout)
+        spent = json.loads(self.batch(*PROMPT, "--json").stdout)["spent"]
+        self.assertLess(spent["cost_usd"], estimate["high"]["cost_usd"])
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/time/time.h"
 #include "node/documents/office/office.h"
@@ -18,6 +19,8 @@ constexpr char kSheetSchema[] = "spreadsheetml/2006/main";
 // The positions in StylesXml.
 constexpr size_t kIdStyle = 0, kBodyStyle = 1, kHeaderStyle = 2, kFirstColourStyle = 3;
 constexpr size_t kMaxCellUnits = 32'767, kMaxColumnWidth = 60;
+// Excel keeps 15 digits. Long whole numbers are ids.
+constexpr size_t kMaxNumberBytes = 15, kMaxWholeBytes = 11;
 // For Abseil and for Excel. Their styles follow the colours. 01/02/2024 is ambiguous, and stays
 // text.
 constexpr const char* kDateForms[][2] = {{"%Y-%m-%d", R"(yyyy\-mm\-dd)"},
@@ -57,11 +60,31 @@ std::string XmlText(std::string_view rest) {
   return xml;
 }
 
-// Excel would show longer numbers with an exponent, and would drop outer zeros.
-bool LooksSameAsNumber(const std::string& text, bool decimal_points) {
-  static const re2::RE2 plain(R"(0|-?[1-9]\d*|-?(?:0|[1-9]\d*)\.\d*[1-9])");
-  return text.size() <= 11 && (decimal_points || !ContainsAny(text, {"."})) &&
-         re2::RE2::FullMatch(text, plain);
+// The formats of dates, and then those of numbers, without and with groups of thousands.
+std::vector<std::string> CellFormats() {
+  std::vector<std::string> formats;
+  for (const auto& form : kDateForms) formats.emplace_back(form[1]);
+  for (size_t decimals = 0; decimals < kMaxNumberBytes; ++decimals) {
+    for (const char* whole : {"0", "#,##0"}) {
+      formats.push_back(Concat(whole, decimals > 0 ? "." : "", std::string(decimals, '0')));
+    }
+  }
+  return formats;
+}
+
+// The position in CellFormats that shows the same text, and the number. A sum would skip a text.
+std::optional<std::pair<size_t, double>> NumberInCell(std::string text, bool decimal_points) {
+  static const re2::RE2 plain(R"(-?(?:0|[1-9]\d*|[1-9]\d{0,2}(?:,\d{3})+)(?:\.\d+)?)");
+  const bool is_whole = !ContainsAny(text, {".", ","});
+  if (!(is_whole || decimal_points) || !re2::RE2::FullMatch(text, plain)) return std::nullopt;
+  const bool grouped = std::erase(text, ',') > 0;
+  const size_t decimals = text.size() - 1 - std::min(text.find('.'), text.size() - 1);
+  double number = 0;
+  if (text.size() > (is_whole ? kMaxWholeBytes : kMaxNumberBytes) ||
+      !absl::SimpleAtod(text, &number) || (number == 0 && text[0] == '-')) {
+    return std::nullopt;
+  }
+  return std::pair(std::size(kDateForms) + 2 * decimals + grouped, number);
 }
 
 // The position in kDateForms, and Excel's number. Spreadsheets disagree before March 1900.
@@ -109,11 +132,12 @@ absl::StatusOr<std::string> SheetXml(const NewSheet& table,
       if (column == table.coloured_column && table.colours.contains(text)) {
         style = kFirstColourStyle + std::distance(table.colours.begin(), table.colours.find(text));
       }
-      const auto date = row > 1 ? DateInCell(text) : std::nullopt;
-      if (date) style = kFirstColourStyle + table.colours.size() + date->first;
+      auto value = row > 1 ? DateInCell(text) : std::nullopt;
+      if (row > 1 && !value) value = NumberInCell(text, table.decimal_points);
+      if (value) style = kFirstColourStyle + table.colours.size() + value->first;
       Append(rows, "<c r=\"", ColumnLetters(column), row, "\" s=\"", style);
-      if (date || (row > 1 && LooksSameAsNumber(text, table.decimal_points))) {
-        Append(rows, "\"><v>", date ? absl::StrFormat("%.17g", date->second) : text, "</v></c>");
+      if (value) {
+        Append(rows, "\"><v>", absl::StrFormat("%.17g", value->second), "</v></c>");
       } else {
         Append(rows, R"(" t="inlineStr"><is><t xml:space="preserve">)", XmlText(text),
                "</t></is></c>");
@@ -150,8 +174,8 @@ std::string StylesXml(const NewSheet& table) {
         R"(applyFill="1" applyAlignment="1"><alignment vertical="top" wrapText="%d"/></xf>)",
         i == kHeaderStyle, i < kHeaderStyle ? 0 : i, i == kBodyStyle);
   }
-  for (int id = 164; const auto& form : kDateForms) {  // lower ids are built in
-    forms += absl::StrFormat(R"(<numFmt numFmtId="%d" formatCode="%s"/>)", id, form[1]);
+  for (int id = 164; const std::string& form : CellFormats()) {  // lower ids are built in
+    forms += absl::StrFormat(R"(<numFmt numFmtId="%d" formatCode="%s"/>)", id, form);
     Append(styles, R"(<xf numFmtId=")", id++, R"(" fontId="0" fillId="0" borderId="0" xfId="0" )",
            R"(applyNumberFormat="1" applyAlignment="1"><alignment vertical="top"/></xf>)");
   }

@@ -110,6 +110,9 @@ struct Estimator {
       const double recent = scenario.habits * own.text.value_or(kUsualCase.text);
       tokens = &scenario == &kUsualCase ? recent : std::max(recent, scenario.text);
     }
+    if (&scenario == &kHighCase && options.form.labels().empty()) {  // such as a translation
+      tokens = std::max(tokens, scenario.tokens_per_byte * question_bytes);
+    }
     return std::min<double>(tokens, options.base.sampling.max_tokens.value_or(UINT32_MAX));
   }
 
@@ -147,11 +150,16 @@ struct Estimator {
     return {sum(tokens), sum(usd)};
   }
 
+  bool may_skip_judges() const {
+    return options.base.judges_optional &&
+           roster.panel_size(Phase::kAnswer) >= roster.min_equal_answers();
+  }
+
   Cost Of(const Scenario& scenario) const {
     const Query& query = options.base;
     const Cost answers = OfPhase(scenario, Phase::kAnswer),
                sheets = OfPhase(scenario, Phase::kSheet);
-    const double judged = query.judges_optional ? scenario.judged : 1;
+    const double judged = may_skip_judges() ? scenario.judged : 1;
     const double second_rounds = query.policy == kMergeModelName ? scenario.habits
                                  : query.policy.empty()          ? 0
                                                                  : scenario.judged;
@@ -175,7 +183,8 @@ CostRange EstimateQuestion(const Roster& roster, const QuestionOptions& options,
         estimator.dearest = *own.prices;
     });
   }
-  CostRange range{estimator.Of(kLowCase), estimator.Of(kUsualCase), estimator.Of(kHighCase)};
+  CostRange range{estimator.Of(kLowCase), estimator.Of(kUsualCase), estimator.Of(kHighCase),
+                  estimator.OfPhase(kLowCase, Phase::kAnswer), estimator.may_skip_judges()};
   if (!all_priced && estimator.dearest.prompt == 0) {
     range.low.usd = range.usual.usd = range.high.usd = std::nullopt;
   }

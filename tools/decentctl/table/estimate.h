@@ -17,7 +17,9 @@ namespace decentd::evaluation {
 struct CostRange {
   Cost low{};  // short answers that agree
   Cost usual{};
-  Cost high{};  // long answers that all need judges
+  Cost high{};     // long answers that all need judges
+  Cost reading{};  // the least that the answering models need
+  bool may_skip_judges = false;
 };
 
 // `question_bytes`: the mean size of the encoded queries.

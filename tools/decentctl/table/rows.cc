@@ -75,19 +75,19 @@ std::map<size_t, nlohmann::json> InnerRows(nlohmann::json object, const HeaderTe
   return rows;
 }
 
-// For a file without a header: the separator that gives most of the first rows `width` cells.
-// 0: as many as the first row has.
+// How many of the first rows have `width` cells, and this width. 0: as many as the first row has.
+std::pair<size_t, size_t> FittingRows(std::string_view text, size_t width, char separator) {
+  size_t rows = 0;
+  for (TextCursor in{text}; !in.rest.empty() && in.line <= kMaxTitleLines;) {
+    const size_t cells = CsvRecord(in, {separator}).value_or(std::vector<std::string>()).size();
+    if (width == 0) width = cells;
+    rows += cells > 1 && cells == width;
+  }
+  return {rows, width};
+}
+
 char SeparatorOf(std::string_view text, size_t width) {
-  const auto fitting_rows = [&](char separator) {
-    size_t rows = 0, wanted = width;
-    for (TextCursor in{text}; !in.rest.empty() && in.line <= kMaxTitleLines;) {
-      const size_t cells = CsvRecord(in, {separator}).value_or(std::vector<std::string>()).size();
-      if (wanted == 0) wanted = cells;
-      rows += cells > 1 && cells == wanted;
-    }
-    return std::pair(rows, wanted);
-  };
-  return std::ranges::max(kSeparators, {}, fitting_rows);
+  return std::ranges::max(kSeparators, {}, [&](char one) { return FittingRows(text, width, one); });
 }
 
 // The first row of a table that `line` can continue, or empty. A title is narrower than its table.
@@ -174,12 +174,23 @@ Rows::Rows(TableText table, const std::vector<std::string>& header, const Header
   }
   for (TextCursor start{text_}; !start.rest.empty() && start.line <= kMaxTitleLines;
        start.Consume('\n')) {
-    for (const char separator : kSeparators) {
+    const char likely = of_sheet_ ? ',' : SeparatorOf(start.rest, 0);
+    for (const char separator :
+         likely + std::string(std::begin(kSeparators), std::end(kSeparators))) {
       TextCursor in = start;
       const auto names = CsvRecord(in, {separator, quotes_});
       if (!names || !(is_header(*names) || is_header(DistinctNames(*names)))) continue;
       header_ = *names;
       separator_ = separator;
+      for (const char other : kSeparators) {
+        const size_t rows = FittingRows(start.rest, 0, other).first;
+        if (of_sheet_ || other == separator ||
+            rows < std::max<size_t>(2, FittingRows(start.rest, 0, separator).first))
+          continue;
+        warnings_.push_back(Concat("the columns are \"", Join(header_, "\", \""),
+                                   "\", but another separator fits too; if they are wrong, name a "
+                                   "right column in --prompt"));
+      }
       UseHeader(start, is_header);
       return;
     }

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "node/config/list_prices.h"
 #include "node/council/council_models.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
@@ -55,20 +54,12 @@ std::string TotalInWords(const Cost& each, size_t questions, bool names_plan) {
 }
 
 // A new council has no rounds from which a node could estimate, but the questions' size is known.
-std::string CostOfReading(const Roster& roster, size_t bytes) {
-  const double tokens = kTokensPerByte * static_cast<double>(bytes);
-  double usd = 0;
-  roster.panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
-    const std::string& model = roster.node(member).model_family;
-    const size_t slash = model.find('/');
-    if (slash == std::string::npos) return;
-    const std::vector<Prices> prices =
-        ListPricesOf(model.substr(0, slash), model.substr(slash + 1));
-    if (!prices.empty()) usd += tokens * prices.front().prompt / 1e6;
-  });
+std::string CostOfReading(const Cost& each, size_t questions) {
+  const auto count = static_cast<double>(questions);
+  const double usd = count * each.usd.value_or(0);
   return Concat(
       absl::StrFormat("Reading the questions alone needs about %.0f tokens",
-                      tokens * roster.panel_size(Phase::kAnswer)),
+                      count * *each.total_tokens),
       usd > 0 ? absl::StrFormat(", and %.4f USD for the models with a list price.", usd) : ".");
 }
 
@@ -110,13 +101,17 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
   out << FormatCount(count, "question") << " to ask, " << run.stored() << " stored in "
       << options.state << ".\nExpected: " << calls << " model calls, "
       << TotalInWords(range.usual, count, names_plan) << ".\n";
-  if (options.form.fixed()) out << "Equal answers need no judges, and then cost less.\n";
-  if (!options.prompt.empty() && !each.total_tokens && !each.usd) {
-    out << CostOfReading(roster, run.remaining_bytes()) << "\n";
+  if (options.form.fixed()) {
+    out << (range.may_skip_judges
+                ? "Equal answers need no judges, and then cost less.\n"
+                : "Equal answers need judges too, with these members and options.\n");
   }
-  out << "  " << (options.base.judges_optional ? "If all agree:      " : "With short answers: ")
+  if (!options.prompt.empty() && !each.total_tokens && !each.usd) {
+    out << CostOfReading(range.reading, count) << "\n";
+  }
+  out << "  " << (range.may_skip_judges ? "If all agree:      " : "With short answers: ")
       << TotalInWords(range.low, count, names_plan) << ".\n  "
-      << (options.base.judges_optional ? "If all are judged: " : "With long answers:  ")
+      << (range.may_skip_judges ? "If all are judged: " : "With long answers:  ")
       << TotalInWords(range.high, count, names_plan) << "." << std::endl;
   if (has_plan) out << kOmitsPlan;
   return each;
