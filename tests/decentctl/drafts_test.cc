@@ -98,6 +98,9 @@ TEST(DraftsPicture, FitsTheScreenAndEachLineBeginsWithItsOwnSign) {
 constexpr Screen kColoured{true, 60, true};
 
 TEST(Markdown, ShowsHeadingsListsAndEmphasis) {
+#if !__has_include(<md4c.h>)
+  GTEST_SKIP() << "built without md4c";
+#endif
   EXPECT_EQ(
       AnswerText("# Plan\n\n- **one** thing\n  * a *nested* one\n\n1. ***All*** of it.", kColoured),
       "  \x1b[1mPlan\x1b[0m\n\n"

@@ -35,6 +35,9 @@ TEST(MarkdownTable, AlignsAndWrapsCells) {
 }
 
 TEST(MarkdownTable, AStyleStaysInItsCell) {
+#if !__has_include(<md4c.h>)
+  GTEST_SKIP() << "built without md4c";
+#endif
   EXPECT_THAT(AnswerText("|a|b|\n|-|-|\n|**important information**|x|", {true, 24, true}),
               HasSubstr("│ \x1b[1mimportant\x1b[0m     │ x │\n  │ \x1b[1minformation\x1b[0m "));
 }

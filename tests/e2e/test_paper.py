@@ -55,7 +55,7 @@ class Joined(Cluster):
                 lines = ["backend: openai", f"url: {url}", f"model: fake-{node.index}"]
                 set_models(node.directory / "node.yaml", lines)
         first = self.nodes[0].directory
-        join = ["join", "--dir", first, "--no-start"]
+        join = ["join", "--dir", first, "--no-start", "--yes"]
         self.without_witnesses = decentctl(*join, *cards[: WITNESSES[0]]).stdout
         self.missing = [
             json.loads(decentctl(*join, "--json", *cards[:count]).stdout)["missing_witnesses"]

@@ -130,10 +130,10 @@ class CondaForge(unittest.TestCase):
     def test_units(self):
         folder = folder_of("conda-forge")
         prefix = folder / "environment"
-        if not (prefix / "bin" / "grpc_cpp_plugin").exists():
-            create = ["micromamba", "create", "-y", "-p", prefix, "-c", "conda-forge"]
-            packages = roots.output(ROOT / "deploy/deps.sh", "--list", "conda").split()
-            roots.output(*create, *packages, "gtest", "gmock")
+        action = "install" if prefix.exists() else "create"
+        packages = roots.output(ROOT / "deploy/deps.sh", "--list", "conda").split()
+        packages += ["gtest", "gmock"]
+        roots.output("micromamba", action, "-y", "-p", prefix, "-c", "conda-forge", *packages)
         variables = {
             "PATH": f"{prefix}/bin:{os.environ['PATH']}",
             "CMAKE_PREFIX_PATH": str(prefix),
@@ -190,7 +190,7 @@ class Release(unittest.TestCase):
     def test_nodes_of_both_processors_decide_together(self):
         verifiers = program("decentctl"), self.emulated("decentctl")
         for rule in "members_first", "geometric_median":
-            with FakeModel() as models, Cluster(models, version=5, rule=rule) as cluster:
+            with FakeModel() as models, Cluster(models, rule=rule) as cluster:
                 # The quorum of three needs a node of each kind.
                 for node in cluster.nodes[2:]:
                     node.daemon = str(self.emulated("decentd"))
