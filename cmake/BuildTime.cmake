@@ -36,7 +36,9 @@ endfunction()
 # decentd_use_precompiled(name target ...): the targets must be optimised like that library. GCC
 # otherwise reads the headers again. ccache does not store their units.
 function(decentd_use_precompiled name)
+  get_property(launcher TARGET ${name} PROPERTY CXX_COMPILER_LAUNCHER)
   foreach(target ${ARGN})
+    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${launcher})
     target_precompile_headers(${target} REUSE_FROM ${name})
     target_compile_options(${target} PRIVATE -pthread -Wno-error=invalid-pch)
   endforeach()

@@ -1,6 +1,7 @@
-foreach(test paper_table rules geometric_median dropping contested oracle certain_winner)
+foreach(test paper_table rules geometric_median dropping contested certain_winner)
   decentd_test(aggregate_${test}_test SOURCES ${test}_test.cc DEPS core)
 endforeach()
+decentd_test(aggregate_oracle_test SLOW SOURCES oracle_test.cc DEPS core)
 
 add_executable(golden_transcript golden_transcript.cc)
 target_link_libraries(golden_transcript PRIVATE core)
@@ -31,5 +32,6 @@ if(NOT CMAKE_CXX_FLAGS_${build_type} MATCHES "-fsanitize")
                    --root ${PROJECT_SOURCE_DIR} --golden ${CMAKE_CURRENT_SOURCE_DIR}/golden
                    ${sources} --link $<TARGET_OBJECTS:golden_transcript>
                    --link $<TARGET_FILE:core> --link $<TARGET_FILE:crypto> ${same_bits_LDFLAGS})
-  set_tests_properties(aggregate_same_bits_test PROPERTIES LABELS "unit;slow" TIMEOUT 900)
+  set_tests_properties(aggregate_same_bits_test PROPERTIES LABELS unit TIMEOUT 900)
+  decentd_release_tests(aggregate_same_bits_test)
 endif()

@@ -56,6 +56,7 @@ class RoutesFixture : public ::testing::Test {
   FakeCouncil council_;
   Workers workers_;
   MemStore budgets_;
+  const std::shared_ptr<Proofs> proofs_ = std::make_shared<Proofs>(council_, workers_);
   const ApiAccess access_{
       council_,
       CheckWith(verifier_),
@@ -63,9 +64,9 @@ class RoutesFixture : public ::testing::Test {
       std::shared_ptr<const Signer>(testing::TestSigner(1, 200)),
       std::make_shared<AdmissionControl>(std::map<PublicKey, ClientLimits>{}, ClientLimits{},
                                          [](const RoundId&) { return true; }),
-      std::make_shared<Proofs>(council_, workers_),
-      std::make_shared<CostEstimator>(council_, *access_.proofs),
-      std::make_shared<Budgets>(budgets_, *access_.proofs, StillRunning(council_)),
+      proofs_,
+      std::make_shared<CostEstimator>(council_, *proofs_),
+      std::make_shared<Budgets>(budgets_, *proofs_, StillRunning(council_)),
       std::make_shared<RepeatedRequests>(),
       workers_,
       std::chrono::minutes(10)};

@@ -19,6 +19,10 @@ foreach(module ${modules})
 endforeach()
 # Large photos, or a council for each test.
 decentd_release_tests(dashboard_chat_conversations dashboard_chat_members dashboard_chat_own_council)
+# Rare states of the pages, and the long comparisons of their content.
+decentd_release_tests(dashboard_chat_markdown dashboard_chat_recovery dashboard_pages_broken_way
+                      dashboard_pages_explained dashboard_pages_panels dashboard_pages_played
+                      dashboard_pages_reading dashboard_second_pass)
 # Hundreds of rounds or damaged proofs each.
 decentd_release_tests(dashboard_aggregate dashboard_encodings dashboard_pages_robust dashboard_proof
                       dashboard_random_rounds)

@@ -53,9 +53,9 @@ if(TARGET decentd AND TARGET decentctl)
   list(TRANSFORM slow PREPEND e2e_)
   decentd_slow_tests(${slow})
   # The longest scenes: they wait for minutes, flood a node, or run a real model.
-  set(longest busy_models drill failing_machine flood full_disk http_bounds http_description kill_loop
-              members_first paper paths pause real_servers small_model thinking two_organisations
-              waiting)
+  set(longest busy_models damaged_database drill failing_machine flood founding full_disk http_bounds
+              http_description kill_loop members_first paper paths pause real_servers sdk_fields
+              small_model thinking two_organisations waiting)
   list(TRANSFORM longest PREPEND e2e_)
   decentd_release_tests(e2e_kubernetes ${longest})
   # The pages show all score sheets, and a round waits only a second for one that it does not need.
