@@ -33,7 +33,7 @@ std::vector<size_t> PagesWithPictures(const std::string& list) {
   return pages;
 }
 
-// The kinds of ISO 32000, table 169, except links, and free text, which pdftotext reads.
+// Links lose nothing, and pdftotext reads free text.
 bool HasAnnotations(const std::string& bytes) {
   static const re2::RE2 mark(
       R"(/Subtype\s*/(?:Widget|Ink|Stamp|Caret|Text|Circle|Square|Line|Polygon|PolyLine|Redact|)"

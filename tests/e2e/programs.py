@@ -75,7 +75,7 @@ def capped(name):
 def environment():
     """The environment of the programs, without the configuration of the user."""
     own = {key: value for key, value in os.environ.items() if not key.startswith("DECENTD_")}
-    return {**own, "XDG_CONFIG_HOME": "/nonexistent"}
+    return {**own, "XDG_CONFIG_HOME": os.path.join(_STATE.name, "config")}
 
 
 def decentctl(*arguments, expect=0, timeout=PATIENCE_SECONDS, **options):
