@@ -1,7 +1,14 @@
 # All commands are in a library, so that tests can call them.
 file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
 list(REMOVE_ITEM sources main.cc)
-decentd_library(decentctl_online SOURCES ${sources})
+# Tables can have many rows, so their code is always optimised. It comes first in the program, because
+# the linker keeps the first copy of each template.
+set(of_tables ${sources})
+list(FILTER of_tables INCLUDE REGEX "^(table|commands/(batch|evaluate))/")
+list(REMOVE_ITEM sources ${of_tables})
+add_library(decentctl_tables OBJECT ${of_tables})
+target_link_libraries(decentctl_tables PRIVATE api client evaluation CLI11::CLI11)
+decentd_library(decentctl_online SOURCES ${sources} $<TARGET_OBJECTS:decentctl_tables>)
 target_compile_definitions(decentctl_online PRIVATE DECENTD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(decentctl_online PUBLIC
   api client codec config core crypto daemon_models documents evaluation help_pages history llm process proof runtime storage tool_cluster
@@ -9,12 +16,11 @@ target_link_libraries(decentctl_online PUBLIC
   absl::cleanup absl::status absl::statusor absl::strings absl::str_format absl::time)
 # A few units, so that an edit compiles only a part of the program. Other sources are in "shared".
 set(unit_asking "asking|commands/(ask|review|rounds)")
-set(unit_tables "table|commands/(batch|evaluate)")
 set(unit_hook "commands/(hook|doctor|drill)")
 set(unit_setup "commands/(node|roster|up)")
 set_target_properties(decentctl_online PROPERTIES UNITY_BUILD_MODE GROUP)
 set_source_files_properties(${sources} PROPERTIES UNITY_GROUP shared)
-foreach(unit asking tables hook setup)
+foreach(unit asking hook setup)
   set(members ${sources})
   list(FILTER members INCLUDE REGEX "^(${unit_${unit}})/")
   set_source_files_properties(${members} PROPERTIES UNITY_GROUP ${unit})
@@ -47,4 +53,4 @@ decentd_embed(decentctl_online FUNCTION SampleQuestions
               FILES questions.jsonl=${PROJECT_SOURCE_DIR}/deploy/examples/questions.jsonl)
 
 add_executable(decentctl main.cc)
-target_link_libraries(decentctl PRIVATE decentctl_online version)
+target_link_libraries(decentctl PRIVATE decentctl_tables decentctl_online version)
