@@ -20,7 +20,7 @@ endforeach()
 # Large photos, or a council for each test.
 decentd_release_tests(dashboard_chat_conversations dashboard_chat_members dashboard_chat_own_council)
 # Rare states of the pages, and the long comparisons of their content.
-decentd_release_tests(dashboard_chat_markdown dashboard_chat_recovery dashboard_pages_broken_way
+decentd_release_tests(dashboard_chat_recovery dashboard_pages_broken_way
                       dashboard_pages_explained dashboard_pages_panels dashboard_pages_played
                       dashboard_pages_reading dashboard_second_pass)
 # Hundreds of rounds or damaged proofs each.
