@@ -245,7 +245,6 @@ class Spreadsheets(unittest.TestCase):
         for near, words, options, reply in (
             ("low", 10, LABELS, lambda node, row: "bug"),
             ("high", 2000, LABELS, lambda node, row: ["bug", "other"][node % 2]),
-            ("usual", 10, [*LABELS, "--members", "alice,bob"], lambda node, row: "bug"),
             ("usual", 100, PROMPT, lambda node, row: f"Summary {node}. " * 20),
         ):
             rows = (f"Row {i}" + " word" * lot.randint(1, words) for i in range(3))
@@ -257,6 +256,16 @@ class Spreadsheets(unittest.TestCase):
                 low, high = estimate["low"][unit], estimate["high"][unit]
                 self.assertTrue(low <= value <= high, (spent, estimate))
                 self.assertTrue(1 / 3 < estimate.get(near, estimate)[unit] / value < 3, spent)
+
+    def test_the_estimate_knows_when_equal_answers_need_judges(self):
+        self.file.write_text("text\nRow 1")
+        for model in "alice", "alice,bob", "decent-2", "decent-3", "decent":
+            options = *LABELS, "--json", "--model", model, "--state", f"{self.file}.{model}"
+            low = json.loads(self.batch(*options, "--estimate").stdout)["low"]["total_tokens"]
+            self.models.requests.clear()
+            self.batch(*options)
+            judged = any(kind != ANSWER for _, kind in self.models.requests)
+            self.assertEqual(low > 300, judged, model)  # a judge's instructions are longer
 
     def test_the_estimate_allows_answers_as_long_as_their_rows(self):
         self.file.write_text("text\nRow 1" + " word" * 2000)

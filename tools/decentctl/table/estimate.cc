@@ -151,8 +151,9 @@ struct Estimator {
   }
 
   bool may_skip_judges() const {
-    return options.base.judges_optional &&
-           roster.panel_size(Phase::kAnswer) >= roster.min_equal_answers();
+    const auto committee = static_cast<int>(options.base.committee);
+    const int asked = committee > 0 ? committee : roster.panel_size(Phase::kAnswer);
+    return options.base.judges_optional && asked >= roster.min_equal_answers();
   }
 
   Cost Of(const Scenario& scenario) const {
