@@ -114,9 +114,18 @@ def command_outputs(release, council):
         )
 
 
+def post(council, path, body):
+    """Nodes stop waiting for the member that keeps failing, but its abstention has fields too."""
+    if council.release not in BEFORE_UP:
+        body = {**body, "wait_for_all": True}
+    status, _, reply = HttpClient(council.nodes[0]).call("POST", path, body)
+    assert status == 200, reply
+    return reply
+
+
 def http_replies(council):
     client = HttpClient(council.nodes[0])
-    chat = client.chat()[2]
+    chat = post(council, CHAT, question())
     yield "/v1/chat/completions", chat
     round_id = chat["decent"]["round_id"]
     yield "events", [json.loads(one["data"]) for one in client.events_of(round_id) if "data" in one]
@@ -135,9 +144,7 @@ def http_replies(council):
             ("/v1/responses", {"input": "Why?"}),
             ("/v1/judgements", {"question": "Why?", "answers": ["The answer of model 1.", "No."]}),
         ):
-            status, _, reply = client.call("POST", path, {"model": "decent", **body})
-            assert status == 200, reply
-            yield path, reply
+            yield path, post(council, path, {"model": "decent", **body})
     for path in paths:
         yield path, client.call("GET", path.replace("ID", round_id))[2]
 
@@ -155,8 +162,7 @@ def outputs_since_up(release, council, models):
         ("/v1/messages", "/v1/messages", question(max_tokens=99)),
         ("stored response", "/v1/responses", {"model": "decent", "input": "Why?"}),
     ):
-        status, _, reply = client.call("POST", path, body)
-        assert status == 200, reply
+        reply = post(council, path, body)
         if name == "receipt":
             (folder / "receipt.json").write_text(json.dumps(reply))
         if name == "stored response":

@@ -4,6 +4,7 @@ import json
 import pathlib
 import subprocess
 import tempfile
+import time
 import unittest
 
 import stored_home
@@ -40,11 +41,20 @@ def is_hidden_flag(line):
     return f"warning: {words[-1]} " in PRESENT.run(*words, "1", name=name, expect=None).stderr
 
 
+class LateFailure(FakeModel):
+    """The model that interface() lets fail replies after the others."""
+
+    def _serve(self, handler):
+        if handler.path.startswith("/node3"):
+            time.sleep(0.2)
+        super()._serve(handler)
+
+
 class StoredReleases(unittest.TestCase):
     maxDiff = None
 
     def check(self, release):
-        with FakeModel() as models, StoredCouncil(release, models) as council:
+        with LateFailure() as models, StoredCouncil(release, models) as council:
             PRESENT.run("db", "check", "--dir", council.nodes[1].directory)
             council.start()
             for node in council.nodes:
