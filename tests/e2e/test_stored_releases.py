@@ -42,7 +42,7 @@ def is_hidden_flag(line):
 
 
 class LateFailure(FakeModel):
-    """The model that interface() lets fail replies after the others."""
+    """Delays the fourth model, which fails in interface()."""
 
     def _serve(self, handler):
         if handler.path.startswith("/node3"):
