@@ -11,9 +11,10 @@ namespace {
 
 class BudgetsTest : public RoutesFixture {
  protected:
-  Budgets Make() {
+  Budgets Make() { return Make(store_, "alice"); }
+  Budgets Make(Store& store, const std::string& node) {
     return Budgets(
-        store_, ledger_, "alice", *access_.proofs,
+        store, ledger_, node, *access_.proofs,
         [this](const RoundId& round) { return running_.contains(round); },
         [this] { return now_; });
   }
@@ -57,11 +58,15 @@ TEST_F(BudgetsTest, OpenRoundsCountWithTheirEstimates) {
 TEST_F(BudgetsTest, ARoundIsOpenUntilTheCouncilHasAcceptedIt) {
   Budgets budgets = Make();
   ASSERT_TRUE(budgets.Add(client_, limits_, Round(4), {600, 0.5}).ok());
-  now_ += absl::Hours(24);
   EXPECT_EQ(budgets.Left(client_, limits_).max_total_tokens, 400);
-  budgets.Settle(client_, Round(4), true);
-  running_.insert(Round(4));
-  EXPECT_EQ(budgets.Left(client_, limits_).max_total_tokens, 400);
+  budgets.Settle(client_, Round(4), false);
+  EXPECT_EQ(budgets.Left(client_, limits_).max_total_tokens, 1000);
+}
+
+TEST_F(BudgetsTest, NodesWithOneLedgerCountEachOthersOpenRounds) {
+  MemStore of_bob;
+  ASSERT_TRUE(Make().Add(client_, limits_, Round(1), {1000, 0.5}).ok());
+  EXPECT_TRUE(absl::IsResourceExhausted(Make(of_bob, "bob").Add(client_, limits_, Round(2), {})));
 }
 
 TEST_F(BudgetsTest, EndedRoundsCountWithTheirRealCost) {
@@ -93,7 +98,7 @@ TEST_F(BudgetsTest, TheSumOfAnEarlierReleaseEntersTheLedgerOnce) {
                 R"(","asked":true,"tokens":100.0,"usd":0.25}]})");
   ASSERT_TRUE(store_.WriteSynced(batch).ok());
   ASSERT_TRUE(Make().EnterAll().ok());
-  EXPECT_EQ(SumSince(ledger_, spending::Book::kKeys, 0)->at(0).spent().tokens, 300);
+  EXPECT_EQ(SumSince(ledger_, spending::Book::kKeys, 0)->at(0).spent().tokens, 400);
   EXPECT_EQ(Make().Left(client_, limits_).max_total_tokens, 600);
   EXPECT_EQ(Make().Left(client_, limits_).max_cost_usd, 1.25);
 }

@@ -1,11 +1,13 @@
 #include "node/api/ask/budgets.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cmath>
-#include <iterator>
+#include <condition_variable>
 #include <optional>
 #include <string>
 #include <utility>
+#include <variant>
 
 #include "absl/strings/str_cat.h"
 #include "node/proof/bill.h"
@@ -15,6 +17,8 @@
 
 namespace decentd {
 namespace {
+
+constexpr std::chrono::milliseconds kEnterBillsEvery{250};
 
 // The rest of a budget. 0 = no limit.
 std::optional<double> Rest(double limit, double spent) {
@@ -34,19 +38,42 @@ double UsdOfAmount(const spending::Amount& amount) {
 
 std::string LedgerIdOf(const PublicKey& client) { return client == PublicKey{} ? "" : client.Hex(); }
 
-// The part of the estimate for the members that a proof lacks. Their providers bill late calls too,
-// and a client can make a slow model late with a short deadline.
-spending::Amount ShareOfMissingCalls(const CheckedBundle& bundle, const spending::Amount& estimate) {
-  int64_t expected = bundle.roster.panel_size(Phase::kSheet), missing = 0;
-  // Without any sheet, the round has needed no judges.
-  if (!bundle.sheets.empty()) missing = expected - std::ssize(bundle.sheets);
-  if (bundle.query.candidates.empty()) {
-    const int workers = bundle.roster.panel_size(Phase::kAnswer);
-    expected += workers;
-    missing += workers - std::ssize(bundle.answers);
+spending::Amount SpentByKey(const spending::Rows& rows, const PublicKey& client) {
+  const std::string id = LedgerIdOf(client);
+  spending::Amount total;
+  for (const spending::Row& row : rows) {
+    if (row.account.id == id) total += row.spent();
   }
-  if (missing <= 0) return {};
-  return {0, estimate.tokens * missing / expected, estimate.micro_usd * missing / expected};
+  return total;
+}
+
+// Providers also bill late and interrupted calls, and a client can cause both.
+bool IsUnfinishedCall(const Propose* propose) {
+  if (propose == nullptr || propose->cancellation() != nullptr) return true;
+  const auto* abstain = std::get_if<Abstain>(&propose->payload);
+  return abstain != nullptr && abstain->reason == AbstainReason::kModelTimedOut;
+}
+
+// The model calls of a round, as its proof shows them.
+struct CallCounts {
+  int64_t planned = 0, reported = 0, unfinished = 0;
+};
+
+CallCounts CountCallsIn(const CheckedBundle& bundle) {
+  CallCounts calls;
+  for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
+    bundle.roster.panel(phase).ForEach([&](NodeIndex member) {
+      ++calls.planned;
+      if (!WasAsked(bundle, phase, member)) return;
+      const Propose* propose = ProposalOf(bundle, phase, member);
+      if (propose != nullptr && (propose->usable() || ReportedUsage(*propose).prompt_tokens > 0U)) {
+        ++calls.reported;
+      } else if (IsUnfinishedCall(propose)) {
+        ++calls.unfinished;
+      }
+    });
+  }
+  return calls;
 }
 
 // Without a proof, the estimate remains. Providers bill interrupted calls without a report, so it is
@@ -56,20 +83,17 @@ spending::Row CostOfEndedRound(const absl::StatusOr<Proofs::Bundle>& proof,
   if (!proof.ok()) return {.estimated = estimate};
   const CheckedBundle& bundle = **proof;
   const Bill bill = BillOf(bundle);
-  spending::Row cost{.reported = {0, static_cast<int64_t>(bill.total_tokens()),
-                                  static_cast<int64_t>(bill.cost_micro_usd)}};
-  for (const auto* slots : {&bundle.answers, &bundle.sheets}) {
-    for (const auto& [author, propose] : *slots) {
-      const bool called = propose.usable() || ReportedUsage(propose).prompt_tokens > 0U;
-      if (called && author.value < bundle.roster.n()) ++cost.reported.calls;
-    }
-  }
+  const CallCounts calls = CountCallsIn(bundle);
+  spending::Row cost{.reported = {calls.reported, static_cast<int64_t>(bill.total_tokens()),
+                                  static_cast<int64_t>(bill.cost_micro_usd)},
+                     .estimated = {.calls = calls.unfinished}};
   const Outcome outcome = bundle.verdict.outcome;
   if (outcome == Outcome::kCancelled || (outcome != Outcome::kDecided && !bill.tokens_known)) {
     cost.estimated.tokens = std::max<int64_t>(0, estimate.tokens - cost.reported.tokens);
     cost.estimated.micro_usd = std::max<int64_t>(0, estimate.micro_usd - cost.reported.micro_usd);
-  } else {
-    cost.estimated = ShareOfMissingCalls(bundle, estimate);
+  } else if (calls.unfinished > 0) {
+    cost.estimated.tokens = estimate.tokens * calls.unfinished / calls.planned;
+    if (!bill.cost_known) cost.estimated.micro_usd = estimate.micro_usd * calls.unfinished / calls.planned;
   }
   return cost;
 }
@@ -108,7 +132,9 @@ int64_t Budgets::Today() const { return absl::ToUnixMillis(now_()) / spending::k
 CostLimits Budgets::Left(const PublicKey& client, const ClientLimits& limits) {
   const std::lock_guard lock(mutex_);
   // Add rejects the question if the disk fails.
-  const spending::Amount spent = Total(client, Read(client)).value_or(spending::Amount());
+  Enter(client, Read(client)).IgnoreError();
+  const spending::Amount spent =
+      SpentByKey(ledger_.Read({spending::Book::kKeys, Today()}).value_or(spending::Rows()), client);
   return {Rest(limits.max_tokens_per_day, static_cast<double>(spent.tokens)),
           Rest(limits.max_cost_usd_per_day, UsdOfAmount(spent))};
 }
@@ -117,35 +143,59 @@ absl::Status Budgets::Add(const PublicKey& client, const ClientLimits& limits, c
                           const Cost& estimate) {
   const std::lock_guard lock(mutex_);
   Account& account = Read(client);
-  account.name = limits.name;
-  if (account.open.contains(round)) return absl::OkStatus();
-  const absl::StatusOr<spending::Amount> spent = Total(client, account);
-  if (!spent.ok()) return absl::UnavailableError(spent.status().message());
-  if (absl::Status status = CheckKeyBudget(limits, *spent); !status.ok()) {
-    const auto count = [&](spending::Rows& rows) {
-      ++RowOf(rows, node_, {LedgerIdOf(client), account.name}).refused;
-    };
-    ledger_.Update({spending::Book::kKeys, Today()}, count).IgnoreError();
-    return status;
-  }
-  account.open[round] = {LedgerAmount(estimate.total_tokens.value_or(0), estimate.usd.value_or(0)),
-                         Today()};
-  absl::Status written = Write(client, account);
-  if (!written.ok()) account.open.erase(round);
-  return written;
+  absl::Status status = Enter(client, account);
+  if (!status.ok()) return absl::UnavailableError(status.message());
+  if (account.contains(round)) return absl::OkStatus();
+  Open open{LedgerAmount(estimate.total_tokens.value_or(0), estimate.usd.value_or(0)), Today(),
+            limits.name};
+  const spending::Page page{spending::Book::kKeys, open.day};
+  absl::Status allowed;
+  // One update, so that two nodes cannot both admit the last question.
+  status = ledger_.Update(page, [&](spending::Rows& rows) {
+    allowed = CheckKeyBudget(limits, SpentByKey(rows, client));
+    spending::Row& row = RowOf(rows, node_, {LedgerIdOf(client), open.key_name});
+    if (allowed.ok()) {
+      row.estimated += open.estimate;
+    } else {
+      ++row.refused;
+    }
+  });
+  if (!allowed.ok()) return allowed;
+  if (!status.ok()) return absl::UnavailableError(status.message());
+  account[round] = std::move(open);
+  status = ledger_.Sync(page);
+  if (status.ok()) status = Write(client, account);
+  if (status.ok()) return status;
+  account[round].state = Open::State::kRejected;
+  return absl::UnavailableError(status.message());
 }
 
 absl::Status Budgets::EnterAll() {
-  std::vector<PublicKey> clients;
-  absl::Status status = store_.Scan("", "", false, [&](std::string_view key, std::string_view) {
-    if (const auto client = PublicKey::FromBytes(key)) clients.push_back(*client);
-    return true;
-  });
-  for (const PublicKey& client : clients) {
-    const std::lock_guard lock(mutex_);
-    status.Update(Enter(client, Read(client)));
+  const std::lock_guard lock(mutex_);
+  absl::Status status;
+  if (!has_read_all_) {
+    std::vector<PublicKey> clients;
+    status = store_.Scan("", "", false, [&](std::string_view key, std::string_view) {
+      if (const auto client = PublicKey::FromBytes(key)) clients.push_back(*client);
+      return true;
+    });
+    for (const PublicKey& client : clients) Read(client);
+    has_read_all_ = status.ok();
   }
+  ApplySettled();
+  for (auto& [client, account] : accounts_) status.Update(Enter(client, account));
   return status;
+}
+
+std::jthread Budgets::KeepEntering() {
+  return std::jthread([this](const std::stop_token& stop) {
+    std::mutex mutex;
+    std::unique_lock lock(mutex);
+    std::condition_variable_any stopped;
+    while (!stopped.wait_for(lock, stop, kEnterBillsEvery, [&] { return stop.stop_requested(); })) {
+      EnterAll().IgnoreError();  // the next question or `usage` reports a failing disk
+    }
+  });
 }
 
 void Budgets::Settle(const PublicKey& client, const RoundId& round, bool accepted) {
@@ -162,13 +212,9 @@ void Budgets::ApplySettled() {
   for (const auto& [client, round, accepted] : settled) {
     const auto account = accounts_.find(client);
     if (account == accounts_.end()) continue;
-    const auto found = account->second.open.find(round);
-    if (found == account->second.open.end()) continue;
-    if (accepted) {
-      found->second.accepted = true;
-    } else if (!found->second.accepted) {
-      account->second.open.erase(found);
-    }
+    const auto found = account->second.find(round);
+    if (found == account->second.end() || found->second.state == Open::State::kAccepted) continue;
+    found->second.state = accepted ? Open::State::kAccepted : Open::State::kRejected;
   }
 }
 
@@ -181,65 +227,69 @@ Budgets::Account& Budgets::Read(const PublicKey& client) {
   if (!stored.ok()) return account;
   const Json json = ParseJson<Json>(*stored);
   if (!json.is_object()) return account;
-  account.name = json.value("name", "");
-  const auto amount = [](const Json& of) {
-    return LedgerAmount(of.value("tokens", 0.0), of.value("usd", 0.0));
+  const auto read = [&](const Json& of) {
+    return Open{LedgerAmount(of.value("tokens", 0.0), of.value("usd", 0.0)),
+                of.value("day", json.value("day", int64_t{0})), of.value("name", ""),
+                Open::State::kAccepted, of.value("in_ledger", false)};
   };
   // Releases before 0.6 stored the day's sum here. It enters the ledger like a round without a proof.
-  const int64_t day = json.value("day", int64_t{0});
-  if (amount(json) != spending::Amount()) account.open[RoundId{}] = {amount(json), day, true};
+  if (const Open sum = read(json); sum.estimate != spending::Amount()) account[RoundId{}] = sum;
   for (const Json& open : json.value("open", Json::array())) {
-    const auto round = Digest::FromHex(open.value("round", ""));
-    if (round) account.open[{*round}] = {amount(open), open.value("day", day), true};
+    if (const auto round = Digest::FromHex(open.value("round", ""))) account[{*round}] = read(open);
   }
   return account;
 }
 
-// The ledger is written first, so a crash between the writes counts a round twice, and loses none.
-absl::Status Budgets::Enter(const PublicKey& client, Account& account) {
-  absl::Status status;
-  const size_t before = account.open.size();
-  for (auto next = account.open.begin(); next != account.open.end() && status.ok();) {
-    const auto at = next++;
-    if (!at->second.accepted || still_running_(at->first)) continue;
-    const spending::Row cost = CostOfEndedRound(proofs_.Read(at->first), at->second.estimate);
-    const spending::Page page{spending::Book::kKeys, at->second.day};
-    status = ledger_.Update(page, [&](spending::Rows& rows) {
-      spending::Row& row = RowOf(rows, node_, {LedgerIdOf(client), account.name});
-      row.reported += cost.reported;
-      row.estimated += cost.estimated;
-    });
-    if (!status.ok()) break;
-    account.open.erase(at);
-    status = ledger_.Sync(page);
-  }
-  if (account.open.size() != before) status.Update(Write(client, account));
+absl::Status Budgets::ChangeRow(const PublicKey& client, const Open& open,
+                                const spending::Row& change) {
+  const spending::Page page{spending::Book::kKeys, open.day};
+  absl::Status status = ledger_.Update(page, [&](spending::Rows& rows) {
+    spending::Row& row = RowOf(rows, node_, {LedgerIdOf(client), open.key_name});
+    row.reported += change.reported;
+    row.estimated += change.estimated;
+  });
+  if (status.ok()) ledger_.Sync(page).IgnoreError();  // a repetition would count twice
   return status;
 }
 
-absl::StatusOr<spending::Amount> Budgets::Total(const PublicKey& client, Account& account) {
-  if (absl::Status status = Enter(client, account); !status.ok()) return status;
-  const absl::StatusOr<spending::Rows> rows = ledger_.Read({spending::Book::kKeys, Today()});
-  if (!rows.ok()) return rows.status();
-  const std::string id = LedgerIdOf(client);
-  spending::Amount total;
-  for (const spending::Row& row : *rows) {
-    if (row.account.id == id) total += row.spent();
+// The store forgets a round first. Otherwise, a restart could withdraw its estimate twice.
+absl::Status Budgets::Enter(const PublicKey& client, Account& account) {
+  Account running, ended;
+  bool migrated = false;
+  for (auto& [round, open] : account) {
+    if (!open.in_ledger) {
+      absl::Status status = ChangeRow(client, open, {.estimated = open.estimate});
+      if (!status.ok()) return status;
+      open.in_ledger = migrated = true;
+    }
+    const bool runs = open.state == Open::State::kAsked ||
+                      (open.state == Open::State::kAccepted && still_running_(round));
+    (runs ? running : ended).emplace(round, open);
   }
-  for (const auto& [round, open] : account.open) total += open.estimate;
-  return total;
+  if (ended.empty() && !migrated) return absl::OkStatus();
+  if (absl::Status status = Write(client, running); !status.ok()) return status;
+  for (const auto& [round, open] : ended) {
+    spending::Row change;
+    if (open.state == Open::State::kAccepted) change = CostOfEndedRound(proofs_.Read(round), open.estimate);
+    change.estimated -= open.estimate;
+    if (absl::Status status = ChangeRow(client, open, change); !status.ok()) return status;
+    account.erase(round);
+  }
+  return absl::OkStatus();
 }
 
 absl::Status Budgets::Write(const PublicKey& client, const Account& account) {
   Json open = Json::array();
-  for (const auto& [round, one] : account.open) {
+  for (const auto& [round, one] : account) {
     open.push_back({{"round", round.Hex()},
                     {"day", one.day},
+                    {"name", one.key_name},
+                    {"in_ledger", one.in_ledger},
                     {"tokens", one.estimate.tokens},
                     {"usd", UsdOfAmount(one.estimate)}});
   }
   WriteBatch batch;
-  batch.Put(std::string(client.View()), Dump({{"name", account.name}, {"open", std::move(open)}}));
+  batch.Put(std::string(client.View()), Dump({{"open", std::move(open)}}));
   return store_.WriteSynced(batch);
 }
 

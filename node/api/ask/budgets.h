@@ -1,6 +1,7 @@
 // Enters the rounds of each API key into the ledger, and applies the key's max_tokens_per_day and
-// max_cost_usd_per_day. A round counts with the calls of all members: with an estimate while it is
-// open, and then with the bill of its proof.
+// max_cost_usd_per_day. A round counts with the calls of all members, for the day of its question.
+// Its estimate is in the ledger before the council is asked, so all nodes with this ledger count it.
+// The bill of its proof later replaces the estimate. A crash between two writes leaves the estimate.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +9,7 @@
 #include <map>
 #include <mutex>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -43,25 +45,28 @@ class Budgets {
   // After the council's decision about the question. Rejected ones are not counted.
   void Settle(const PublicKey& client, const RoundId& round, bool accepted);
 
-  // Enters the ended rounds of all clients into the ledger.
+  // Replaces the estimates of the ended rounds of all clients.
   absl::Status EnterAll();
+  // Repeats EnterAll, because the client's next question can go to another node.
+  [[nodiscard]] std::jthread KeepEntering();
 
  private:
+  // A round whose bill is not in the ledger yet.
   struct Open {
+    enum class State : uint8_t { kAsked, kAccepted, kRejected };
     spending::Amount estimate;
-    int64_t day = 0;        // on which it was asked, and for which it counts
-    bool accepted = false;  // before, the council does not know the round
+    int64_t day = 0;
+    std::string key_name;  // of its row in the ledger
+    State state = State::kAsked;
+    bool in_ledger = true;  // releases before 0.6 had no ledger
   };
-  struct Account {
-    std::string name;
-    std::map<RoundId, Open> open;
-  };
+  using Account = std::map<RoundId, Open>;
 
   int64_t Today() const;
   Account& Read(const PublicKey& client);
   void ApplySettled();
   absl::Status Enter(const PublicKey& client, Account& account);
-  absl::StatusOr<spending::Amount> Total(const PublicKey& client, Account& account);
+  absl::Status ChangeRow(const PublicKey& client, const Open& open, const spending::Row& change);
   absl::Status Write(const PublicKey& client, const Account& account);
 
   Store& store_;
@@ -72,6 +77,7 @@ class Budgets {
   const std::function<absl::Time()> now_;
   std::mutex mutex_;
   std::map<PublicKey, Account> accounts_;  // as many as there are API keys
+  bool has_read_all_ = false;
 
   // The core thread calls Settle, and must not wait for the disk.
   struct Settled {

@@ -182,11 +182,20 @@ Cost CostEstimator::ToReserve(const Roster& roster, const Query& query, std::str
   const Roster chosen = roster.Chosen(query.members);
   const size_t bytes = QuestionBytes(query, body);
   const bool only_judge = !query.candidates.empty();
-  const Cost known = LargestWithin(Estimate(chosen, bytes, only_judge), query.committee, {}).cost;
-  if (known.total_tokens || known.usd) return known;
-  const int members = chosen.panel_size(only_judge ? Phase::kSheet : Phase::kAnswer);
-  const double tokens = kTokensPerByte * static_cast<double>(bytes) * members;
-  return {tokens, tokens * spending::kAssumedMicroUsdPerToken / spending::kMicroUsdPerUsd};
+  Cost cost = LargestWithin(Estimate(chosen, bytes, only_judge), query.committee, {}).cost;
+  const Phase first = only_judge ? Phase::kSheet : Phase::kAnswer;
+  const double prompt = kTokensPerByte * static_cast<double>(bytes);
+  if (!cost.total_tokens) cost.total_tokens = prompt * chosen.panel_size(first);
+  if (cost.usd > 0.0) return cost;
+  // A client can cancel each round between the answers of a free model and of a paid one.
+  const std::lock_guard lock(mutex_);
+  int unknown = 0;
+  chosen.panel(first).ForEach([&](NodeIndex member) {
+    const std::string& name = chosen.node(member).name;
+    unknown += !NeedOf(name, Phase::kAnswer, 0) && !NeedOf(name, Phase::kSheet, 0);
+  });
+  cost.usd = prompt * unknown * spending::kAssumedMicroUsdPerToken / spending::kMicroUsdPerUsd;
+  return cost;
 }
 
 }  // namespace decentd

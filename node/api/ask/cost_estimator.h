@@ -28,8 +28,8 @@ class CostEstimator {
   // rounds, so it is for workers.
   std::vector<CostEstimate> Estimate(const Roster& roster, size_t question_bytes, bool only_judge);
 
-  // What a budget counts for the question until its bill is known. If no call of its members is
-  // known, their prompts count at an assumed price. `body`: the encoded query.
+  // The cost that a budget counts until the question's bill is known. Without a known paid call,
+  // the prompts of unknown members count at an assumed price. `body`: the encoded query.
   Cost ToReserve(const Roster& roster, const Query& query, std::string_view body);
 
   // The members whose latest answer or latest score sheet lacks a cost. No value if the recent

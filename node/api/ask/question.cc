@@ -76,13 +76,10 @@ ApiError SubmitError(const absl::Status& status, const RoundId& round) {
 absl::Status Reserve(const ApiAccess& access, const PublicKey& client, const Verified<Query>& query,
                      const RoundId& round) {
   const ClientLimits& limits = access.limits->LimitsOf(client);
-  if (!HasBudget(limits)) {
-    // The council reports a failing disk itself.
-    access.budgets->Add(client, limits, round, {}).IgnoreError();
-    return absl::OkStatus();
-  }
   const Cost expected = access.costs->ToReserve(access.roster(), *query, query.envelope()->body);
-  return access.budgets->Add(client, limits, round, expected);
+  const absl::Status status = access.budgets->Add(client, limits, round, expected);
+  // A failing ledger must not stop a client without a budget.
+  return HasBudget(limits) ? status : absl::OkStatus();
 }
 
 Guard GuardFor(const ClientLimits& limits) {

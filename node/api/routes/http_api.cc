@@ -358,6 +358,7 @@ struct HttpApi::Impl {
   Workers operator_worker{1};  // a backup must not delay other requests
   Workers long_reads{1};       // nor must a sum over all rounds, a search, or an audit
   const ApiAccess access;
+  const std::jthread bookkeeper = access.budgets->KeepEntering();
   RoundReplies rounds{access, node.find_rounds, long_reads};
   const Router router{MakeRoutes()};
   std::unique_ptr<HttpServer> server;
