@@ -21,8 +21,10 @@ JudgeObjection DescribeObjection(const CheckedBundle& bundle, const Objection& o
     if (propose == nullptr) return {judge, "missing", {}, judge + " is absent or late"};
     const auto* abstain = std::get_if<Abstain>(&propose->payload);
     const bool exhausted = abstain != nullptr && abstain->reason == AbstainReason::kOverBudget;
-    return {
-        judge, "missing", {}, judge + (exhausted ? " is over its budget" : " could not judge it")};
+    return {judge,
+            "missing",
+            {},
+            judge + (exhausted ? " is over its budget or overloaded" : " could not judge it")};
   }
   const SheetEntry& entry =
       std::ranges::find(bundle.input->sheets, objection.judge, &AggregateSheet::author)

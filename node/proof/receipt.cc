@@ -9,6 +9,7 @@
 #include "node/core/bytes.h"
 #include "node/core/candidates.h"
 #include "node/proof/bundle.h"
+#include "node/proof/delivery.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -119,9 +120,24 @@ absl::Status CheckAttachedWinner(const std::string& body, CheckedReceipt& out) {
   return absl::OkStatus();
 }
 
+bool MayBeHeld(const CheckedReceipt& receipt) {
+  if (!receipt.winner || receipt.candidate || receipt.winner->tool_calls.empty()) return false;
+  const int sheets = receipt.verdict.sheet_count;
+  if (sheets == 0 || sheets == receipt.roster.panel_size(Phase::kSheet)) return false;
+  return !receipt.query || GuardOf(receipt.query->offer, *receipt.winner) == Guard::kPresentJudges;
+}
+
+// Verifiers of all releases take the calls of an attached reply as delivered.
+bool SignsHeldCalls(const CheckedBundle& bundle) {
+  const std::optional<Assurance> assurance = AssuranceOf(bundle);
+  return assurance && assurance->withheld == Withheld::kHeld &&
+         bundle.reply->withheld == Withheld::kNo;
+}
+
 // The winner's own answer can have a withheld call, or a text that the council left out.
 absl::Status CheckAttachedReply(const std::string& bytes, CheckedReceipt& out) {
   const bool is_signed = out.roster.Allows(Feature::kSignedReply);
+  out.may_be_held = MayBeHeld(out);
   if (is_signed && !out.candidate) out.winner.reset();
   if (bytes.empty()) return absl::OkStatus();
   const std::optional<CouncilReply> reply = CouncilReply::Decode(bytes);
@@ -130,6 +146,7 @@ absl::Status CheckAttachedReply(const std::string& bytes, CheckedReceipt& out) {
   }
   out.winner = reply->answer;
   out.withheld = reply->withheld;
+  out.may_be_held = MayBeHeld(out);
   out.checks.push_back({"delivery", Concat("reply digest ", out.verdict.result.Hex())});
   return absl::OkStatus();
 }
@@ -158,7 +175,7 @@ Receipt MakeReceipt(const CheckedBundle& bundle) {
   for (const BundleSlot& slot : parts.slots) {
     if (Sha256(slot.proposal->body) == bundle.verdict.winner) receipt.winner = slot.proposal->body;
   }
-  if (bundle.reply) receipt.delivery = bundle.reply->Encode();
+  if (bundle.reply && !SignsHeldCalls(bundle)) receipt.delivery = bundle.reply->Encode();
   return receipt;
 }
 

@@ -37,9 +37,12 @@ struct CheckedReceipt {
   std::optional<Withheld> withheld{};  // known only from a signed reply
   std::optional<size_t> candidate{};   // the winner's position among the candidates of the query
   std::vector<Check> checks{};
+  // A judge's sheet is missing, and the guard can have allowed this. Only the bundle shows whether
+  // the judge was over its budget, which holds the calls although the signed reply delivers them.
+  bool may_be_held = false;
 };
 
-// With all attachments that the round has.
+// With all attachments that the round has, except a signed reply whose calls are held.
 Receipt MakeReceipt(const CheckedBundle& bundle);
 
 // Runs the checks encoding, roster and decisions, then query, winner and delivery if their parts

@@ -213,7 +213,7 @@ bool IsSignedReply(const Json& reply, const CheckedReceipt& receipt) {
   if (reply.contains("answers")) matches.push_back(IsSignedRanking(reply["answers"], receipt));
   if (!PartOf(reply, "error").is_null()) {
     // The agreed failure, or the calls of a decided round are withheld.
-    matches.push_back(receipt.verdict.outcome != Outcome::kDecided ||
+    matches.push_back(receipt.verdict.outcome != Outcome::kDecided || receipt.may_be_held ||
                       (receipt.withheld ? receipt.withheld != Withheld::kNo
                                         : receipt.winner && !receipt.winner->tool_calls.empty()));
   }
@@ -234,7 +234,7 @@ Json ReceiptJson(const CheckedBundle& bundle) {
   for (const auto& [name, part] : kReceiptParts) {
     json[name] = OrNull(absl::Base64Escape(receipt.*part));
   }
-  if (!bundle.reply) json.erase("delivery");
+  if (receipt.delivery.empty()) json.erase("delivery");
   return json;
 }
 

@@ -45,6 +45,7 @@ export function receiptView(bytes) {
 function signedSections(signed) {
   const { query, winner, candidate, outcome, answerCount, sheetCount, signers, delivery } = signed;
   const decided = outcome === 'decided';
+  const uncertain = signed.mayBeHeld || (!delivery && winner?.toolCalls.length > 0);
   const facts = [
     ['Outcome', outcome.replaceAll('_', ' ')],
     candidate !== null && ['Winner', `answer ${candidate + 1} of the client`],
@@ -65,7 +66,7 @@ function signedSections(signed) {
       h('ol', {}, query.candidates.map((one, i) => h('li', {}, shown(one, `Answer ${i + 1}`))))),
     section('Result', query?.parent && uncheckedQuotation(query.parent.round),
       winner ? shown(winner, 'Winner') : decided && h('p', {}, 'The winner is not attached.'),
-      !delivery && winner?.toolCalls.length > 0 && notice('warn', h('p', { 'data-assurance': 'unknown' },
+      uncertain && notice('warn', h('p', { 'data-assurance': 'unknown' },
         'These calls ranked first. Only the bundle shows whether they may be delivered.')),
       h('dl', { class: 'facts' },
         facts.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]))),

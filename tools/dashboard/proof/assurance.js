@@ -3,7 +3,8 @@
 import { asReadBy } from './members_first.js';
 import { minShared, proposersOf, proposesCalls, reaches, standingsOf } from './support.js';
 
-const ALL_JUDGES = 1, PRESENT_JUDGES = 2;
+const ALL_JUDGES = 1;
+export const PRESENT_JUDGES = 2;
 const GUARDS = [null, 'all_judges', 'present_judges'];
 
 // Of tools or calls: 0 if they have no guard.

@@ -1,4 +1,5 @@
 // Verifies a receipt (RECEIPTS.md) with the same checks as node/proof/receipt.cc.
+import { PRESENT_JUDGES, strictestGuard } from './assurance.js';
 import { ByteReader, asciiBytes, concat, equal, toHex } from './bytes.js';
 import { candidateSlot } from './candidates.js';
 import { DIGEST_BYTES, sha256 } from './digest.js';
@@ -79,6 +80,16 @@ async function checkedWinner(body, { roster, query, roundId, verdict }) {
   return { winner, candidate };
 }
 
+// Only the bundle shows whether a missing judge was over its budget, which holds a guarded call.
+function allowsMissingJudge(roster, query, { sheetCount }, calls) {
+  const judges = roster.nodes.filter(({ evaluator }) => evaluator).length;
+  if (calls.length === 0 || sheetCount === 0 || sheetCount === judges) return false;
+  if (!query) return true;
+  const { tools } = query.offer;
+  const called = calls.flatMap((call) => tools.find(({ name }) => name === call.name) ?? tools);
+  return strictestGuard(called) === PRESENT_JUDGES;
+}
+
 /**
  * `parts`: {bytes, roster, query, winner, delivery} as bytes; attachments can be null. `trusted`: a
  * cluster id in lower-case hex, or null. Resolves to the signed values, or throws a ProofError.
@@ -110,12 +121,14 @@ export async function verifyReceipt(parts, trusted) {
     ensure(delivery, 'delivery', 'the verdict does not name the attached reply');
     checks.delivery = `reply digest ${toHex(verdict.result)}`;
   }
+  const calls = (delivery ?? best.winner)?.toolCalls ?? [];
+  const mayBeHeld = best.candidate === null && allowsMissingJudge(roster, query, verdict, calls);
   // The winner's own answer can have a withheld call, or a text that the council left out.
   if (roster.version4 && best.candidate === null) best.winner = delivery;
   const [workers, judges] = query ? await panelsOf(roster, roundId, query) : [];
   return {
     tolerated: query && { workers: workers.faulty, judges: judges.faulty },
-    authenticated, query, ...best, delivery, roundId: round, outcome: OUTCOMES[verdict.outcome],
+    authenticated, query, ...best, delivery, mayBeHeld, roundId: round, outcome: OUTCOMES[verdict.outcome],
     answerCount: verdict.answerCount, sheetCount: verdict.sheetCount,
     signers: decisions.map(({ author }) => roster.nodes[author].name),
     checks: Object.entries(checks).map(([name, detail]) => ({ name, detail })),

@@ -108,7 +108,7 @@ function hasSignedCounts(reply, { promptTokens, completionTokens, cachedTokens }
   return fits(['usage', reply.usage ?? null]);
 }
 
-function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount, delivery }) {
+function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount, delivery, mayBeHeld }) {
   // Without a signed reply, any calls can be withheld, and the text beside them can be left out.
   const hasCalls = !delivery && winner?.toolCalls.length > 0;
   const withheld = Boolean(delivery?.withheld);
@@ -129,7 +129,7 @@ function isSignedReply(reply, { query, winner, candidate, outcome, sheetCount, d
   if ('output_text' in reply) matches.push(isSignedText(reply.output_text));
   if ('winner' in reply) matches.push(candidate !== null && reply.winner === candidate);
   if ('answers' in reply) matches.push(isSignedRanking(reply.answers, query, candidate));
-  if (reply.error) matches.push(outcome !== 'decided' || hasCalls || withheld);
+  if (reply.error) matches.push(outcome !== 'decided' || hasCalls || withheld || mayBeHeld);
   if (delivery && !withheld && candidate === null &&
       !(hasSignedFinish(reply, delivery.finishReason) && hasSignedCounts(reply, delivery.usage))) {
     return false;

@@ -161,11 +161,13 @@ std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen,
     if (receipt.withheld.value_or(Withheld::kNo) != Withheld::kNo) {
       Append(text, "Withheld   the calls must not be executed: ", WithheldName(*receipt.withheld),
              "\n");
-    } else if (!receipt.withheld && !receipt.winner->tool_calls.empty()) {
-      text += "Assurance  not known: only the bundle shows whether these calls may be delivered\n";
     }
   } else if (decided) {
     text += "Winner     not attached\n";
+  }
+  const bool has_calls = receipt.winner && !receipt.winner->tool_calls.empty();
+  if (receipt.may_be_held || (has_calls && !receipt.withheld)) {
+    text += "Assurance  not known: only the bundle shows whether these calls may be delivered\n";
   }
   if (receipt.query && receipt.query->parent) {
     Append(text, "Merge      a second pass; only both bundles show whether it quotes round ",
@@ -188,6 +190,7 @@ std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen,
 Json ReceiptAsJson(const CheckedReceipt& receipt) {
   const auto& query = receipt.query;
   const auto& winner = receipt.winner;
+  const bool knows_delivery = receipt.withheld && !receipt.may_be_held;
   return {{"object", "receipt"},
           {"authenticated", receipt.authenticated},
           {"cluster_id", receipt.roster.cluster_id().Hex()},
@@ -203,7 +206,7 @@ Json ReceiptAsJson(const CheckedReceipt& receipt) {
           {"answer", winner ? Json(winner->text) : Json()},
           // Not "tool_calls", which in the report of a bundle has only calls that may be executed.
           {"winning_calls", winner ? ProposedCallsJson(winner->tool_calls) : Json()},
-          {"delivered", receipt.withheld ? Json(receipt.withheld == Withheld::kNo) : Json()},
+          {"delivered", knows_delivery ? Json(receipt.withheld == Withheld::kNo) : Json()},
           {"candidate", OrNull(receipt.candidate)},
           {"unchecked", UncheckedParts(receipt)},
           {"checks", ChecksAsJson(receipt.checks)}};
