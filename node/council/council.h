@@ -144,6 +144,7 @@ struct NodeStatus {
   bool linking = false;  // some members are missing, but their links can still be coming up
   // The rounds for which a closing roster waits: open ones, and those that ended since the start.
   uint64_t awaited_open = 0, awaited_ended = 0;
+  int64_t awaited_phases_ms = 0;  // the largest sum of both hard deadlines among the open ones
 };
 
 struct StoredEvidence {

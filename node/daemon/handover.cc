@@ -12,12 +12,6 @@ NodeSet RemovedMembers(const Roster& old, const Roster& next) {
   return removed;
 }
 
-int64_t ClosingDeadline(const Roster& roster, int64_t closing_since_unix_ms) {
-  const RosterParameters& limits = roster.parameters();
-  return closing_since_unix_ms + static_cast<int64_t>(limits.longest_lifetime_ms) +
-         limits.answer.hard_ms + limits.sheet.hard_ms;
-}
-
 Handover::Step Handover::Next(const Facts& facts, int64_t now) {
   if (!facts.switched) {
     switched_ms_.reset();

@@ -11,10 +11,6 @@ namespace decentd {
 // The members of `old` whose keys `next` lacks.
 NodeSet RemovedMembers(const Roster& old, const Roster& next);
 
-// When a closing roster ends despite open rounds. A round can begin until its question expires, and
-// then needs both phases.
-int64_t ClosingDeadline(const Roster& roster, int64_t closing_since_unix_ms);
-
 class Handover {
  public:
   // Local clients that have just read the old file can still ask.

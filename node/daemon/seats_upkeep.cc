@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/daemon/handover.h"
 #include "node/daemon/seats.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
@@ -40,9 +39,9 @@ void Seats::Maintain() {
     // Until then, another node can have an open round for this roster.
     const auto lifetime =
         static_cast<int64_t>(one->record.roster.parameters().longest_lifetime_ms);
-    if (now < one->record.since_unix_ms + lifetime) continue;
-    const bool waits = one->seat->council().snapshot()->status.awaited_open > 0;
-    if (waits && now < ClosingDeadline(one->record.roster, one->record.since_unix_ms)) continue;
+    // Such a round then needs both phases, whose deadlines its query can extend.
+    const int64_t phases_ms = one->seat->council().snapshot()->status.awaited_phases_ms;
+    if (now < one->record.since_unix_ms + lifetime + phases_ms) continue;
     if (absl::Status ended = End(one, "this node has retired the round's roster"); !ended.ok()) {
       environment_.logger->warn("cannot retire {}: {}", Named(one->record.roster),
                                 std::string(ended.message()));

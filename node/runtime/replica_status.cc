@@ -49,6 +49,12 @@ void Replica::FillStatus(Now now, NodeStatus* status) const {
   status->rounds_open = rounds_.size();
   status->awaited_open =
       std::ranges::count_if(rounds_, [this](const auto& one) { return IsAwaited(one.second); });
+  for (const auto& [id, open] : rounds_) {
+    if (!IsAwaited(open)) continue;
+    const int64_t phases_ms =
+        int64_t{open.round.set(Phase::kAnswer).hard_ms()} + open.round.set(Phase::kSheet).hard_ms();
+    status->awaited_phases_ms = std::max(status->awaited_phases_ms, phases_ms);
+  }
   status->awaited_ended = awaited_ended_;
   status->rounds_stored = archive_.size();
   status->signatures_verified = verifier_.signatures_verified();
