@@ -55,6 +55,7 @@ void ReadSpending(MapReader reader, spending::Config& config) {
   ReadDailyLimit(per_member, config.limits.per_member, "an equal share");
   per_member.Finish();
   reader.Path("ledger", config.ledger, Need::kOptional);
+  reader.Bool("only_tests", config.only_tests, Need::kOptional);
   reader.Finish();
 }
 
@@ -64,6 +65,7 @@ std::string RenderSpending(const spending::Config& config) {
     Append(text, "  per_member:\n", RenderDailyLimit(config.limits.per_member, "    "));
   }
   if (!config.ledger.empty()) Append(text, "  ledger: ", YamlScalar(config.ledger), "\n");
+  if (config.only_tests) Append(text, "  only_tests: true\n");
   return text.empty() ? "" : "spending:\n" + text;
 }
 

@@ -1,5 +1,5 @@
 # Separate, so that decentctl starts without loading gRPC.
-decentd_library(daemon_models SOURCES model_config.cc DEPS config llm)
+decentd_library(daemon_models SOURCES model_config.cc spending_setup.cc DEPS config llm spending)
 
 decentd_library(daemon
   SOURCES
@@ -26,6 +26,5 @@ decentd_library(daemon
     seats_upkeep.cc
     service_manager.cc
     signals.cc
-    spending_setup.cc
   DEPS api compat config daemon_models llm log metrics runtime storage transport absl::synchronization absl::time spdlog::spdlog nlohmann_json::nlohmann_json)
 target_link_libraries(daemon PRIVATE PkgConfig::utf8proc)

@@ -113,7 +113,7 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
               .spending = spending,
               .peers = [&seats] { return seats.Peers(); },
               .metrics = [&metrics] { return metrics.Text(); },
-              .actions = MakeOperatorActions(seats, changes, store, reloader, logger),
+              .actions = MakeOperatorActions(seats, changes, store, spending.ledger(), reloader, logger),
               .answered =
                   [&metrics, logger](const std::string& method, const std::string& route,
                                      int status) {
@@ -176,6 +176,22 @@ absl::StatusOr<std::unique_ptr<Models>> MakeModels(const DaemonOptions& options,
   return llm::MakeModels(*config);
 }
 
+spending::Spending OpenSpending(const NodeConfig& config, spending::Ledger& ledger,
+                                const std::shared_ptr<spdlog::logger>& logger) {
+  spending::Spending::Options options = SpendingOptions(config);
+  options.on_ledger_error = [logger](const absl::Status& status) {
+    Log(*logger, spdlog::level::warn, {"ledger", "", "", /*lasting=*/true},
+        "ledger: " + std::string(status.message()));
+  };
+  if (options.shares_ledger) {
+    // From a restored backup, or from the time before the node had spending.ledger.
+    spending::FolderLedger earlier(LedgerFolderIn(config.data_directory));
+    const absl::Status merged = MergeLedger(earlier, ledger);
+    if (!merged.ok()) options.on_ledger_error(merged);
+  }
+  return {ledger, std::move(options)};
+}
+
 }  // namespace
 
 void BlockStopSignals() {
@@ -220,7 +236,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
 
   // Before the models and the seats, whose calls and rounds hold reservations.
   spending::FolderLedger ledger(LedgerFolder(config));
-  spending::Spending spending(ledger, SpendingOptions(config, logger));
+  spending::Spending spending = OpenSpending(config, ledger, logger);
   absl::StatusOr<std::unique_ptr<Models>> models = MakeModels(options, *roster, logger);
   if (!models.ok()) return models.status();
   absl::StatusOr<TlsIdentity> tls = MakeTlsIdentity(**identity);

@@ -7,11 +7,31 @@
 #include "absl/time/time.h"
 #include "node/config/roster_file.h"
 #include "node/daemon/logging.h"
+#include "node/daemon/spending_setup.h"
 #include "node/runtime/database/binding.h"
+#include "node/spending/folder_ledger.h"
+#include "node/text/text.h"
 
 namespace decentd {
+namespace {
+
+// The ledger comes second, so it has the estimate of each open round in the copied database.
+absl::StatusOr<uint64_t> WriteBackup(DiskStore& store, spending::Ledger& ledger,
+                                     const std::string& directory) {
+  absl::StatusOr<uint64_t> bytes = store.CopyTo(directory, CopyMark(absl::ToUnixMillis(absl::Now())));
+  if (!bytes.ok()) return bytes;
+  spending::FolderLedger copy(LedgerFolderIn(directory));
+  const absl::Status copied = MergeLedger(ledger, copy);
+  if (copied.ok()) return bytes;
+  return absl::InternalError(
+      Concat(directory, " has the database, but not the whole ledger: ", MessageOf(copied)));
+}
+
+}  // namespace
+
 OperatorActions MakeOperatorActions(Seats& seats, RosterChanges& changes, DiskStore& store,
-                                    Reloader& reloader, std::shared_ptr<spdlog::logger> logger) {
+                                    spending::Ledger& ledger, Reloader& reloader,
+                                    std::shared_ptr<spdlog::logger> logger) {
   OperatorActions actions;
   actions.set_log_level = [logger](const std::string& level) -> absl::StatusOr<std::string> {
     const std::string before = LevelOf(*logger);
@@ -19,8 +39,8 @@ OperatorActions MakeOperatorActions(Seats& seats, RosterChanges& changes, DiskSt
     logger->info("log level changed from {} to {}", before, level);
     return before;
   };
-  actions.backup = [&store, logger](const std::string& directory) {
-    const absl::StatusOr<uint64_t> bytes = store.CopyTo(directory, CopyMark(absl::ToUnixMillis(absl::Now())));
+  actions.backup = [&store, &ledger, logger](const std::string& directory) {
+    const absl::StatusOr<uint64_t> bytes = WriteBackup(store, ledger, directory);
     if (bytes.ok()) {
       logger->info("copied the database to {} ({} bytes)", directory, *bytes);
     } else {

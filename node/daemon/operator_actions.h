@@ -9,12 +9,14 @@
 #include "node/daemon/reload.h"
 #include "node/daemon/roster_changes.h"
 #include "node/daemon/seats.h"
+#include "node/spending/ledger.h"
 #include "storage/rocksdb_store.h"
 
 namespace decentd {
 
 // The references outlive the actions.
 OperatorActions MakeOperatorActions(Seats& seats, RosterChanges& changes, DiskStore& store,
-                                    Reloader& reloader, std::shared_ptr<spdlog::logger> logger);
+                                    spending::Ledger& ledger, Reloader& reloader,
+                                    std::shared_ptr<spdlog::logger> logger);
 
 }  // namespace decentd

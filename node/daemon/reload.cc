@@ -17,7 +17,7 @@ bool IsReloadedSetting(const std::string& path) {
                            "guard_allows_missing_judges", "cancel_on_disconnect"}) {
     if (path == Concat("http.", name)) return true;
   }
-  return path.starts_with("spending") && path != "spending.ledger";
+  return path.starts_with("spending") && path != "spending.ledger" && path != "spending.only_tests";
 }
 
 std::set<std::string> ChangesForRestart(const std::vector<Setting>& before,

@@ -1,8 +1,8 @@
 #include "node/daemon/spending_setup.h"
 
+#include <filesystem>
+
 #include "absl/time/clock.h"
-#include "node/log/log.h"
-#include "node/text/text.h"
 
 namespace decentd {
 namespace {
@@ -24,15 +24,21 @@ spending::Tariff TariffOfModel(const ModelBackend& model) {
 
 }  // namespace
 
+std::string LedgerFolderIn(const std::string& data_directory) { return data_directory + "/ledger"; }
+
 std::string LedgerFolder(const NodeConfig& config) {
-  if (!config.spending.ledger.empty()) return config.spending.ledger;
-  return config.data_directory + "/ledger";
+  const std::string& named = config.spending.ledger;
+  const std::string folder = named.empty() ? LedgerFolderIn(config.data_directory) : named;
+  // Without "..", because `up` tests a new node before it creates the node's folder.
+  std::error_code error;
+  const std::filesystem::path plain =
+      std::filesystem::weakly_canonical(std::filesystem::absolute(folder, error), error);
+  return plain.empty() ? folder : plain.string();
 }
 
-spending::Spending::Options SpendingOptions(const NodeConfig& config,
-                                            const std::shared_ptr<spdlog::logger>& logger) {
+spending::Spending::Options SpendingOptions(const NodeConfig& config) {
   spending::Spending::Options options;
-  options.node = config.name;
+  options.node = config.spending.only_tests ? spending::kTests : config.name;
   options.limits = config.spending.limits;
   options.shares_ledger = !config.spending.ledger.empty();
   options.now_unix_ms = [] { return absl::ToUnixMillis(absl::Now()); };
@@ -42,10 +48,6 @@ spending::Spending::Options SpendingOptions(const NodeConfig& config,
     judge = TariffOfModel(config.judge_model->backend);
     options.judges_separately = config.judge_model->method != JudgeMethod::kAllAtOnce;
   }
-  options.on_ledger_error = [logger](const absl::Status& status) {
-    Log(*logger, spdlog::level::warn, {"ledger", "", "", /*lasting=*/true},
-        "ledger: " + MessageOf(status));
-  };
   return options;
 }
 

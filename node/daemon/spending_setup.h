@@ -1,9 +1,6 @@
-// Connects node/spending with the node's settings, its clock and its log.
+// Connects node/spending with the node's settings and its clock, for the daemon and for decentctl.
 #pragma once
 
-#include <spdlog/logger.h>
-
-#include <memory>
 #include <string>
 
 #include "node/config/node_config.h"
@@ -11,9 +8,11 @@
 
 namespace decentd {
 
+// The ledger's default place, which a backup also uses.
+std::string LedgerFolderIn(const std::string& data_directory);
+// An absolute path.
 std::string LedgerFolder(const NodeConfig& config);
 
-spending::Spending::Options SpendingOptions(const NodeConfig& config,
-                                            const std::shared_ptr<spdlog::logger>& logger);
+spending::Spending::Options SpendingOptions(const NodeConfig& config);
 
 }  // namespace decentd

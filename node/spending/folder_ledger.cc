@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <optional>
 #include <thread>
+#include <tuple>
 
 #include "absl/time/civil_time.h"
 #include "node/core/check.h"
@@ -71,6 +72,34 @@ absl::Status FileError(const char* verb, const std::string& path) {
   return absl::ErrnoToStatus(error, Concat("cannot ", verb, " ", path));
 }
 
+// Makes a new file or folder durable. If root tests a node's models, the node must still be able to
+// write it, so it gets the owner of its folder.
+absl::Status FinishEntry(const Descriptor& entry, const std::filesystem::path& path) {
+  if (!entry.open()) return FileError("create", path);
+  struct stat folder {};
+  if (geteuid() == 0 && stat(path.parent_path().c_str(), &folder) == 0 && folder.st_uid != 0) {
+    // Some file systems and containers allow no change of the owner.
+    std::ignore = fchown(entry.get(), folder.st_uid, folder.st_gid);
+  }
+  return SyncFolderOf(path);
+}
+
+absl::Status CreateLedgerFolder(const std::filesystem::path& path) {
+  if (!path.has_relative_path() || access(path.c_str(), F_OK) == 0) return absl::OkStatus();
+  if (absl::Status status = CreateLedgerFolder(path.parent_path()); !status.ok()) return status;
+  if (mkdir(path.c_str(), 0700) != 0) {
+    return errno == EEXIST ? absl::OkStatus() : FileError("create", path);
+  }
+  return FinishEntry(Descriptor(open(path.c_str(), O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)), path);
+}
+
+absl::Status CreatePage(const std::filesystem::path& path) {
+  if (absl::Status status = CreateLedgerFolder(path.parent_path()); !status.ok()) return status;
+  const Descriptor file(open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  if (!file.open() && errno == EEXIST) return SyncFolderOf(path);
+  return FinishEntry(file, path);
+}
+
 // One page's file, which stays locked until the object ends.
 class LockedPage {
  public:
@@ -80,7 +109,7 @@ class LockedPage {
 
   // NOT_FOUND without the file.
   absl::StatusOr<Rows> Open() {
-    const int fd = open(path_.c_str(), O_RDWR | O_CLOEXEC);
+    const int fd = open(path_.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC);
     if (fd < 0) return FileError("open", path_);
     file_ = Descriptor(fd);
     const auto deadline = std::chrono::steady_clock::now() + kMaxLockWait;
@@ -133,21 +162,12 @@ std::string FolderLedger::PathOf(const Page& page) const {
   return Concat(folder_, "/", absl::FormatCivilTime(kFirstDay + page.day), ExtensionOf(page.book));
 }
 
-absl::Status FolderLedger::Create(const std::string& path) const {
-  if (mkdir(folder_.c_str(), 0700) != 0 && errno != EEXIST) return FileError("create", folder_);
-  const Descriptor file(open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  if (!file.open()) return FileError("create", path);
-  absl::Status status = SyncFolderOf(folder_);
-  status.Update(SyncFolderOf(path));
-  return status;
-}
-
 absl::Status FolderLedger::Update(const Page& page, const std::function<void(Rows&)>& change) {
   const std::string path = PathOf(page);
   LockedPage file(path);
   absl::StatusOr<Rows> before = file.Open();
   if (absl::IsNotFound(before.status())) {
-    if (absl::Status status = Create(path); !status.ok()) return status;
+    if (absl::Status status = CreatePage(path); !status.ok()) return status;
     before = file.Open();
   }
   if (!before.ok()) return before.status();

@@ -15,7 +15,7 @@ namespace decentd::spending {
 // Returns DATA_LOSS for a damaged file, and leaves it unchanged.
 class FolderLedger final : public Ledger {
  public:
-  // The first update creates the folder. Its parent must exist.
+  // The first update creates the folder and its parents.
   explicit FolderLedger(std::string folder) : folder_(std::move(folder)) {}
 
   absl::Status Update(const Page& page, const std::function<void(Rows&)>& change) override;
@@ -25,7 +25,6 @@ class FolderLedger final : public Ledger {
 
  private:
   std::string PathOf(const Page& page) const;
-  absl::Status Create(const std::string& path) const;
 
   const std::string folder_;
 };

@@ -1,9 +1,35 @@
 #include "node/spending/ledger.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace decentd::spending {
+namespace {
+
+// Orders the states of one row. An estimate can shrink, but then the reported amount grows.
+auto ProgressOfRow(const Row& row) {
+  return std::tuple(row.reported.calls, row.reported.tokens, row.estimated.calls,
+                    row.estimated.tokens, row.estimated.micro_usd, row.refused);
+}
+
+absl::Status MergePage(Ledger& from, Ledger& to, const Page& page) {
+  const absl::StatusOr<Rows> source = from.Read(page);
+  if (!source.ok() || source->empty()) return source.status();
+  bool changed = false;
+  const absl::Status status = to.Update(page, [&](Rows& rows) {
+    for (Row copy : *source) {
+      Row& row = RowOf(rows, copy.node, copy.account);
+      if (ProgressOfRow(copy) <= ProgressOfRow(row)) continue;
+      copy.reserved = row.reserved;
+      row = std::move(copy);
+      changed = true;
+    }
+  });
+  return status.ok() && changed ? to.Sync(page) : status;
+}
+
+}  // namespace
 
 Amount& Amount::operator+=(const Amount& other) {
   calls += other.calls;
@@ -33,7 +59,7 @@ absl::StatusOr<Rows> SumSince(Ledger& ledger, Book book, int64_t first_day) {
     if (!rows.ok()) return rows.status();
     for (const Row& row : *rows) {
       Row& sum = by_id[row.account.id];
-      sum.account = row.account;
+      if (!row.account.name.empty() || sum.account.name.empty()) sum.account = row.account;
       sum.reported += row.reported;
       sum.estimated += row.estimated;
       sum.refused += row.refused;
@@ -45,6 +71,16 @@ absl::StatusOr<Rows> SumSince(Ledger& ledger, Book book, int64_t first_day) {
     return std::pair(row.spent().micro_usd, row.spent().tokens);
   });
   return sums;
+}
+
+absl::Status MergeLedger(Ledger& from, Ledger& to) {
+  absl::Status status;
+  for (const Book book : {Book::kMembers, Book::kKeys}) {
+    const absl::StatusOr<std::vector<int64_t>> days = from.Days(book);
+    if (!days.ok()) return days.status();
+    for (const int64_t day : *days) status.Update(MergePage(from, to, {book, day}));
+  }
+  return status;
 }
 
 absl::Status MemoryLedger::Update(const Page& page, const std::function<void(Rows&)>& change) {

@@ -77,7 +77,11 @@ Row& RowOf(Rows& rows, const std::string& node, const Account& account);
 // latest name, and no reservations. The most expensive one comes first.
 absl::StatusOr<Rows> SumSince(Ledger& ledger, Book book, int64_t first_day);
 
-// For tests and the simulator.
+// Copies the rows that `to` lacks or has in an earlier state, durably and without reservations. A
+// repetition changes nothing. After an error, it still copies the other pages.
+absl::Status MergeLedger(Ledger& from, Ledger& to);
+
+// For a node that has no folder yet, and for the simulator.
 class MemoryLedger final : public Ledger {
  public:
   absl::Status Update(const Page& page, const std::function<void(Rows&)>& change) override;

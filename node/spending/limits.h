@@ -23,7 +23,8 @@ struct Limits {
 
 struct Config {
   Limits limits{};
-  std::string ledger{};  // a folder; empty: in the data directory
+  std::string ledger{};     // a folder; empty: in the data directory
+  bool only_tests = false;  // the process tests the models of the node that owns the ledger
 };
 
 }  // namespace decentd::spending

@@ -21,6 +21,10 @@
 
 namespace decentd::spending {
 
+// The node and the account of test calls. No member can have this name. Tests reserve nothing, so
+// their processes can share one row, and a killed one leaves no reservation.
+inline constexpr char kTests[] = "(tests)";
+
 class Spending;
 
 // One round's part of the budget. It must end before its Spending.
@@ -67,6 +71,8 @@ class Spending {
 
   // The errors are those of CheckAllowance, or UNAVAILABLE if the ledger fails under a limit.
   absl::StatusOr<std::shared_ptr<Reservation>> Reserve(const Payer& payer, const Claim& claim);
+  // Only the total limits these calls. REQUIRES: the node is kTests.
+  std::shared_ptr<Reservation> ForTests();
   void CountRefusal(const Account& account);
 
   void SetLimits(const Limits& limits);  // also for the further requests of open rounds

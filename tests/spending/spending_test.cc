@@ -7,6 +7,7 @@
 #include <fstream>
 #include <random>
 #include <thread>
+#include <utility>
 
 #include "node/spending/folder_ledger.h"
 
@@ -113,6 +114,36 @@ TEST_F(SpendingTest, ADamagedFileStopsOnlyNodesWithALimit) {
   EXPECT_TRUE(absl::IsUnavailable((*round)->Begin(Phase::kAnswer, 10).status()));
   EXPECT_TRUE((*Reserve(unlimited, "bob", 10))->Begin(Phase::kAnswer, 10).ok());
   EXPECT_EQ(std::filesystem::file_size(file), 700U);
+}
+
+TEST_F(SpendingTest, AnOlderCopyChangesNothingAndANewerOneReplacesIt) {
+  std::mt19937 random(74);
+  Spending node = Node("a", {});
+  MemoryLedger copy;
+  std::array<RequestEnded, 3> running;
+  for (int step = 0; step < 200; ++step) {
+    RequestEnded& call = running[random() % running.size()];
+    if (call) {
+      std::exchange(call, nullptr)(Report(1 + random() % 500, random() % 500));
+    } else {
+      call = *(*Reserve(node, "bob", 10))->Begin(Phase::kAnswer, 300);
+    }
+    const Rows present = *node.ReadToday();
+    ASSERT_TRUE(MergeLedger(copy, *ledger_).ok());
+    ASSERT_EQ(*node.ReadToday(), present);
+    if (random() % 4 != 0) continue;
+    ASSERT_TRUE(MergeLedger(*ledger_, copy).ok());
+    ASSERT_EQ(*copy.Read({}), present);
+  }
+}
+
+TEST_F(SpendingTest, TestsCountBesideTheReservationsOfARunningNode) {
+  Spending node = Node("a", limits_);
+  const auto round = Reserve(node, "self", 30'000);
+  Spending tests = Node(kTests, limits_);
+  EXPECT_FALSE(tests.ForTests()->Begin(Phase::kAnswer, 20'000).ok());
+  EXPECT_TRUE((*Reserve(tests, "bob", 5'000))->Begin(Phase::kAnswer, 5'000).ok());
+  EXPECT_EQ(SumSince(*ledger_, Book::kMembers, 0)->front().account.name, kTests);
 }
 
 TEST_F(SpendingTest, NodesThatShareALedgerExceedItOnlyByTheirRunningCalls) {

@@ -64,6 +64,7 @@ MAY_INCLUDE = {
                          "node/api/user_reply.h", "node/help/",
                          # `doctor` calls the models as a node does.
                          "node/daemon/model_config.h", "node/llm/compose/",
+                         "node/daemon/spending_setup.h", "node/spending/",
                          "node/llm/backends/http/http_backend.h", "node/llm/backends/exec/agent.h",
                          # `database` reads the files of a stopped node.
                          "node/runtime/database/", "storage/"),

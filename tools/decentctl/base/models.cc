@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <future>
 #include <memory>
 #include <utility>
@@ -11,10 +12,12 @@
 #include "absl/strings/str_format.h"
 #include "node/config/providers.h"
 #include "node/daemon/model_config.h"
+#include "node/daemon/spending_setup.h"
 #include "node/llm/backends/http/http_backend.h"
 #include "node/llm/compose/formats.h"
 #include "node/llm/compose/make_models.h"
 #include "node/proof/facts.h"
+#include "node/spending/folder_ledger.h"
 #include "node/text/text.h"
 #include "tools/decentctl/base/load.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -99,8 +102,9 @@ uint32_t AnswerTokens(const NodeConfig& config) {
 class Examination {
  public:
   Examination(Models& models, const NodeConfig& config, const Roster& roster,
-              std::ostream& progress, milliseconds limit)
-      : models_(models), config_(config), roster_(roster), progress_(progress), limit_(limit) {}
+              std::ostream& progress, milliseconds limit, std::shared_ptr<spending::Meter> meter)
+      : models_(models), config_(config), roster_(roster), progress_(progress), limit_(limit),
+        meter_(std::move(meter)) {}
 
   Findings Try() {
     if ((!config_.answer_model || AskAnswer()) && config_.judge_model) AskJudge();
@@ -130,8 +134,19 @@ class Examination {
   }
 
  private:
+  CallSchedule Within(milliseconds limit) const { return {.time_limit = limit, .meter = meter_}; }
+
+  // A spent budget is no fault of the model, and must not prevent a start.
+  bool WarnIfOverBudget(const char* subject, const Abstain& abstain) {
+    if (abstain.reason != AbstainReason::kOverBudget) return false;
+    findings_.push_back({State::kWarning, subject, "not tested: " + PrintableLine(abstain.detail),
+                         "see 'decentctl usage', and 'spending' in node.yaml"});
+    return true;
+  }
+
   bool Failed(const char* subject, const char* setting, const ModelBackend& backend,
               const Abstain& abstain) {
+    if (WarnIfOverBudget(subject, abstain)) return false;
     findings_.push_back({State::kFailure, subject,
                          PrintableLine(abstain.detail) + OfferedModels(backend, abstain),
                          absl::StrCat("check ", setting, " in node.yaml and the model's server; ",
@@ -143,7 +158,7 @@ class Examination {
   bool AskAnswer() {
     const auto reply = Ask<Answer>(1, [&](size_t, AnswerDone done) {
       AnswerRequest request{MakeRound(0), Asking(kQuestion)};
-      request.schedule.time_limit = std::min(limit_, TimeLimit(roster_.parameters().answer));
+      request.schedule = Within(std::min(limit_, TimeLimit(roster_.parameters().answer)));
       models_.Answer(std::move(request), std::move(done));
     });
     if (const auto* abstain = std::get_if<Abstain>(&reply[0].result)) {
@@ -163,7 +178,7 @@ class Examination {
                            {{NodeIndex{0}, Sha256(kRight), kRight},
                             {NodeIndex{1}, Sha256(kAbsurd), kAbsurd}},
                            roster_.parameters().criteria};
-      request.schedule.time_limit = std::min(limit_, TimeLimit(roster_.parameters().sheet));
+      request.schedule = Within(std::min(limit_, TimeLimit(roster_.parameters().sheet)));
       request.overall = roster_.Allows(Feature::kClaims);
       models_.Judge(std::move(request), std::move(done));
     });
@@ -185,8 +200,10 @@ class Examination {
 
   template <class T>
   void AddLoad(Load load, const std::vector<Reply<T>>& replies, const PhaseDeadlines& deadlines) {
+    const char* subject = load.phase == Phase::kAnswer ? "answers under load" : "scores under load";
     for (const Reply<T>& reply : replies) {
       if (const auto* abstain = std::get_if<Abstain>(&reply.result)) {
+        if (WarnIfOverBudget(subject, *abstain)) return;
         load.failures.push_back(PrintableLine(abstain->detail));
       } else {
         load.seconds.push_back(reply.seconds);
@@ -202,7 +219,7 @@ class Examination {
           AnswerRequest request{
               MakeRound(i + 1),
               Asking(LongText(kQuestionWords, i) + "\n\nSummarise these notes in 100 words.")};
-          request.schedule.time_limit = TimeLimit(deadlines);
+          request.schedule = Within(TimeLimit(deadlines));
           models_.Answer(std::move(request), std::move(done));
         });
     AddLoad({Phase::kAnswer, absl::StrCat("a prompt of ", kQuestionWords, " words")}, replies,
@@ -223,7 +240,7 @@ class Examination {
             request.answers.push_back(
                 {NodeIndex{static_cast<uint16_t>(author)}, Sha256(text), std::move(text)});
           }
-          request.schedule.time_limit = TimeLimit(deadlines);
+          request.schedule = Within(TimeLimit(deadlines));
           request.overall = roster_.Allows(Feature::kClaims);
           models_.Judge(std::move(request), std::move(done));
         });
@@ -240,11 +257,18 @@ class Examination {
   const Roster& roster_;
   std::ostream& progress_;
   const milliseconds limit_;  // for the short calls
+  const std::shared_ptr<spending::Meter> meter_;
   Findings findings_;
 };
 
 Findings Examine(const NodeConfig& config, const Roster& roster, std::ostream& progress,
-                 milliseconds limit, Findings (Examination::*run)()) {
+                 milliseconds limit, spending::Ledger& of_new_node, Findings (Examination::*run)()) {
+  spending::FolderLedger stored(LedgerFolder(config));
+  spending::Spending::Options options = SpendingOptions(config);
+  options.node = spending::kTests;
+  std::error_code unreadable;
+  const bool exists = std::filesystem::is_regular_file(config.roster, unreadable);
+  spending::Spending budget(exists ? stored : of_new_node, std::move(options));
   absl::StatusOr<llm::ModelsConfig> models_config = MakeModelsConfig(config, ProcessEnvironment());
   if (models_config.ok()) models_config->waits_for_servers = false;
   const absl::StatusOr<std::unique_ptr<Models>> models =
@@ -253,18 +277,20 @@ Findings Examine(const NodeConfig& config, const Roster& roster, std::ostream& p
     return {{State::kFailure, "models", std::string(models.status().message()),
              "correct 'models' in node.yaml"}};
   }
-  return (Examination(**models, config, roster, progress, limit).*run)();
+  return (Examination(**models, config, roster, progress, limit, budget.ForTests()).*run)();
 }
 
 }  // namespace
 
 Findings AskModels(const NodeConfig& config, const Roster& roster, std::ostream& progress) {
-  return Examine(config, roster, progress, kFirstReply, &Examination::Run);
+  spending::MemoryLedger of_new_node;
+  return Examine(config, roster, progress, kFirstReply, of_new_node, &Examination::Run);
 }
 
-Findings TryModels(const NodeConfig& config, const Roster& roster, milliseconds limit) {
+Findings TryModels(const NodeConfig& config, const Roster& roster, milliseconds limit,
+                   spending::Ledger& of_new_node) {
   std::ostream silent(nullptr);
-  return Examine(config, roster, silent, limit, &Examination::Try);
+  return Examine(config, roster, silent, limit, of_new_node, &Examination::Try);
 }
 
 }  // namespace decentd::doctor

@@ -1,4 +1,4 @@
-// Tests the node's models, for doctor --deep.
+// Tests the node's models, for doctor --deep. The calls count in the node's ledger, within its limit.
 #pragma once
 
 #include <chrono>
@@ -6,6 +6,7 @@
 
 #include "node/config/node_config.h"
 #include "node/core/roster.h"
+#include "node/spending/ledger.h"
 #include "tools/decentctl/base/finding.h"
 
 namespace decentd::doctor {
@@ -18,6 +19,8 @@ inline constexpr std::chrono::milliseconds kFirstReply{60'000};
 Findings AskModels(const NodeConfig& config, const Roster& roster, std::ostream& progress);
 
 // Only the short question, and after an answer the short judgement. `limit` is for each reply.
-Findings TryModels(const NodeConfig& config, const Roster& roster, std::chrono::milliseconds limit);
+// If the node has no roster yet, the calls count in `of_new_node`, so that no file is created.
+Findings TryModels(const NodeConfig& config, const Roster& roster, std::chrono::milliseconds limit,
+                   spending::Ledger& of_new_node);
 
 }  // namespace decentd::doctor

@@ -9,9 +9,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "crypto/ed25519_signer.h"
 #include "node/config/roster_file.h"
+#include "node/daemon/spending_setup.h"
+#include "node/spending/folder_ledger.h"
 #include "node/text/text.h"
 #include "node/core/limits.h"
 #include "tools/cluster/find_program.h"
@@ -56,6 +59,35 @@ class StopSignals {
  private:
   static constexpr std::array<int, 3> kSignals = {SIGINT, SIGTERM, SIGHUP};
   std::array<struct sigaction, 3> before_{};
+};
+
+// Notices when the real node's budget refuses a call of the drill. Honest nodes then abstain, so the
+// drill's results would be false.
+class BudgetWatch {
+ public:
+  explicit BudgetWatch(const NodeConfig& config)
+      : ledger_(LedgerFolder(config)), limited_(config.spending.limits.total.any()) {}
+
+  absl::Status Start() {
+    if (!limited_) return absl::OkStatus();
+    refused_before_ = Refused();
+    return ledger_.Update({spending::Book::kMembers, first_day_}, [](spending::Rows&) {});
+  }
+  bool Spent() { return limited_ && Refused() > refused_before_; }
+
+ private:
+  int64_t Refused() {
+    const auto sums = SumSince(ledger_, spending::Book::kMembers, first_day_);
+    for (const spending::Row& row : sums.value_or(spending::Rows())) {
+      if (row.account.id == spending::kTests) return row.refused;
+    }
+    return 0;
+  }
+
+  spending::FolderLedger ledger_;
+  const bool limited_;
+  const int64_t first_day_ = absl::ToUnixMillis(absl::Now()) / spending::kDayMs;
+  int64_t refused_before_ = 0;
 };
 
 absl::Status CheckModels(const NodeConfig& config, const Roster& roster) {
@@ -151,6 +183,10 @@ ExitCode RunDrill(const DrillArguments& arguments, const Context& context) {
   plan->scratch.honest_program = *honest;
   plan->scratch.faulty_program = *faulty;
 
+  BudgetWatch budget(*config);
+  if (absl::Status writable = budget.Start(); !writable.ok()) {
+    return context.Fail(ExitCode::kError, writable);
+  }
   const StopSignals signals;
   const auto directory = ScratchDirectory::Make("", "decentd-drill-", arguments.keep);
   if (!directory.ok()) return context.Fail(ExitCode::kError, directory.status());
@@ -160,7 +196,12 @@ ExitCode RunDrill(const DrillArguments& arguments, const Context& context) {
   plan->directory = (*directory)->path();
   const absl::Status status = drill::Run(
       *plan, [&](const std::string& line) { context.err << line << std::endl; },
-      [] { return stop_requested.load(); }, &plan->report);
+      [&] { return stop_requested.load() || budget.Spent(); }, &plan->report);
+  if (budget.Spent()) {
+    return context.Fail(ExitCode::kError,
+                        "the drill has reached the node's daily budget; raise 'spending' in "
+                        "node.yaml, or repeat the drill after midnight UTC");
+  }
   if (!status.ok()) return context.Fail(ExitCode::kError, status);
   if (!arguments.json) context.err << std::endl;
   context.out << (arguments.json ? ToJson(plan->report) : ToTable(plan->report, context.screen));

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "node/config/units.h"
+#include "node/daemon/spending_setup.h"
 #include "node/json/reader.h"
 
 namespace decentd::drill {
@@ -104,10 +105,22 @@ Json ModelsOf(const NodeConfig& real) {
   return models;
 }
 
+// The drill spends from the real node's total.
+Json SpendingOf(const NodeConfig& real) {
+  const spending::Limit& total = real.spending.limits.total;
+  Json json = {{"ledger", LedgerFolder(real)}, {"only_tests", true}};
+  Add(json, "max_tokens_per_day", total.tokens);
+  if (total.micro_usd) {
+    json["max_cost_usd_per_day"] = static_cast<double>(*total.micro_usd) / spending::kMicroUsdPerUsd;
+  }
+  return json;
+}
+
 }  // namespace
 
 Json HonestNodeSettings(const NodeConfig& real) {
   return {{"models", ModelsOf(real)},
+          {"spending", SpendingOf(real)},
           {"limits", {{"max_waiting_model_calls", real.limits.max_waiting_model_calls}}}};
 }
 

@@ -26,8 +26,8 @@ ExitCode RunBackup(const OperatorArguments& arguments, const Context& context) {
     return ExitCode::kOk;
   }
   context.out
-      << "Copied " << *bytes << " bytes. Back up identity.key, node.yaml and roster.yaml "
-      << "separately.\n"
+      << "Copied " << *bytes << " bytes. Back up identity.key, node.yaml, roster.yaml and any "
+      << "access.keys separately.\n"
       << "After a restore, start the node once with --accept-lost-database. It does not vote "
       << "until all rounds that were open have expired.\n";
   return ExitCode::kOk;

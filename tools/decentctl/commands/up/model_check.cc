@@ -7,6 +7,8 @@
 #include <string>
 
 #include "crypto/secret_bytes.h"
+#include "node/daemon/spending_setup.h"
+#include "node/spending/folder_ledger.h"
 #include "tools/decentctl/base/models.h"
 #include "tools/decentctl/commands/up/members.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -56,6 +58,7 @@ absl::Status CheckModelKeys(const std::vector<NodeConfig>& nodes) {
 absl::Status TestModels(const std::vector<NodeConfig>& nodes, const Roster& roster,
                         const Context& context, ModelTest test) {
   const bool restart = test == ModelTest::kRestart;
+  spending::MemoryLedger of_new_council;
   std::vector<std::string> labels;
   std::vector<std::future<doctor::Findings>> tests;
   for (auto node = nodes.begin(); node != nodes.end(); ++node) {
@@ -66,8 +69,8 @@ absl::Status TestModels(const std::vector<NodeConfig>& nodes, const Roster& rost
     const auto at_restart = has_agent ? kAgentReplyAtRestart : kReplyAtRestart;
     const std::chrono::milliseconds limit = restart ? at_restart : doctor::kFirstReply;
     labels.push_back(PrintableLine(ModelLabel(*node)));
-    tests.push_back(std::async(std::launch::async, [node, &roster, limit] {
-      return doctor::TryModels(*node, roster, limit);
+    tests.push_back(std::async(std::launch::async, [node, &roster, limit, &of_new_council] {
+      return doctor::TryModels(*node, roster, limit, of_new_council);
     }));
   }
   if (!tests.empty()) context.err << "Testing " << Join(labels, ", ") << " ..." << std::endl;
@@ -91,7 +94,11 @@ absl::Status TestModels(const std::vector<NodeConfig>& nodes, const Roster& rost
       break;
     }
   }
-  return OneError(problems);
+  if (!problems.empty()) return OneError(problems);
+  if (nodes.empty() || nodes.front().spending.ledger.empty()) return absl::OkStatus();
+  // Only now, because a failed first start leaves no folder.
+  spending::FolderLedger ledger(LedgerFolder(nodes.front()));
+  return MergeLedger(of_new_council, ledger);
 }
 
 }  // namespace decentd::up
