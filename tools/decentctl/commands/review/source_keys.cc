@@ -1,10 +1,14 @@
 #include "tools/decentctl/commands/review/source_keys.h"
 
 #include <algorithm>
+#include <array>
+#include <cmath>
 #include <map>
 #include <ranges>
+#include <set>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
@@ -22,16 +26,115 @@ bool Occurs(const RE2& pattern, std::string_view text) {
   return RE2::PartialMatch({text.data(), text.size()}, pattern);
 }
 
-bool HasRandomPart(std::string_view value) {
-  return std::ranges::any_of(key_forms::PartsBetweenWords(value), [](std::string_view part) {
-    return part.size() >= kMinSecretBytes && LooksRandom(part) && !key_forms::CouldBeName(part);
+enum CharacterKind : uint8_t { kSmallLetter, kCapitalLetter, kDecimalDigit };
+using ByCharacterKind = std::array<double, 3>;
+
+CharacterKind KindOfCharacter(char c) {
+  if (absl::ascii_isdigit(c)) return kDecimalDigit;
+  return absl::ascii_isupper(c) ? kCapitalLetter : kSmallLetter;
+}
+
+double ChanceInWord(char before, char letter) {
+  // For a to z: the letters that follow it in 90 % of the cases, in the words of Python's library.
+  static constexpr std::array<std::string_view, 26> kFollowers = {
+      "bcdgilmnprst",   "abceijlorstuy", "acehiklortu",   "abdeilorstu",    "acdeflmnprstx",
+      "aefilorstu",     "aeghilmnorsu",  "aeilmortuy",    "acdeglmnorstvz", "aeikopsu",
+      "acdegilnorstuw", "adeilosty",     "abeimopsu",     "acdefgiostuv",   "bcdlmnoprstuvw",
+      "aeiloprstuy",    "alnrsu",        "acdegimnorsty", "acehilopstuy",   "acehilorstuy",
+      "abceilmnprst",   "aegimov",       "acdehilnors",   "abcdefilprstx",  "abcdefilmnoprstw",
+      "aceimor"};
+  const std::string_view usual = kFollowers.at(absl::ascii_tolower(before) - 'a');
+  const auto count = static_cast<double>(usual.size());
+  return usual.find(absl::ascii_tolower(letter)) != usual.npos ? 0.9 / count : 0.1 / (26 - count);
+}
+
+// The chances of the next character in a name that begins with `start`.
+ByCharacterKind KindsAfter(std::string_view start, bool has_small_letters) {
+  if (absl::ascii_isdigit(start.back())) return {0.15, 0.25, 0.6};
+  if (absl::ascii_islower(start.back())) return {0.8, 0.14, 0.06};
+  if (!has_small_letters) return {0, 0.93, 0.07};
+  const bool in_acronym = start.size() > 1 && absl::ascii_isupper(start[start.size() - 2]);
+  if (in_acronym) return {0.15, 0.65, 0.2};
+  return {0.45, 0.42, 0.13};
+}
+
+// The log-likelihood ratio of a programmer's name against random letters and digits. At most about
+// one in 2^n such keys reaches n bits.
+double BitsForName(std::string_view text) {
+  static const RE2 runs("([[:alnum:]]+)");
+  const bool has_small = std::ranges::any_of(text, absl::ascii_islower);
+  const bool has_capitals = std::ranges::any_of(text, absl::ascii_isupper);
+  const ByCharacterKind sizes = {has_small ? 26.0 : 0.0, has_capitals ? 26.0 : 0.0, 10.0};
+  const double alphabet = sizes[kSmallLetter] + sizes[kCapitalLetter] + sizes[kDecimalDigit];
+  double bits = 0;
+  for (const std::string_view run : GroupsOf(text, runs)) {
+    for (size_t i = 1; i < run.size(); ++i) {
+      const ByCharacterKind chances = KindsAfter(run.substr(0, i), has_small);
+      double possible = 0;
+      for (size_t k = 0; k < sizes.size(); ++k) possible += sizes[k] > 0 ? chances[k] : 0;
+      const CharacterKind kind = KindOfCharacter(run[i]);
+      const bool in_word =
+          absl::ascii_isalpha(run[i - 1]) && kind == (has_small ? kSmallLetter : kCapitalLetter);
+      const double within_kind = in_word ? ChanceInWord(run[i - 1], run[i]) : 1 / sizes[kind];
+      bits += std::log2(chances[kind] / possible * within_kind * alphabet);
+    }
+  }
+  return bits;
+}
+
+// Such as the digits of base64.
+bool IsAlphabet(std::string_view text) {
+  size_t steps = 0;
+  for (size_t i = 1; i < text.size(); ++i) steps += text[i] == text[i - 1] + 1;
+  return 4 * steps >= 3 * text.size();
+}
+
+// Such as an algorithm's name of words, acronyms and numbers: PBKDF2WithHmacSHA256.
+bool ReadsAsConstant(std::string_view part) {
+  constexpr double kBitsWithWords = 3, kBitsAlone = 9;
+  static const RE2 hexadecimal("[[:xdigit:]]{10}|^[[:xdigit:]-]+$");
+  static const RE2 words("[A-Za-z][a-z]{3}.*[A-Z][a-z]{2}"),
+      lone_letter("(^|[^a-z])[a-z]([^a-z]|$)");
+  if (IsAlphabet(part)) return true;
+  if (Occurs(hexadecimal, part)) return false;
+  const bool has_words = Occurs(words, part) && !Occurs(lone_letter, part);
+  return BitsForName(part) > (has_words ? kBitsWithWords : kBitsAlone);
+}
+
+// Random letters of one case often look pronounceable, so LooksRandom misses them.
+bool IsMostlyGibberish(std::string_view value) {
+  constexpr double kMaxBits = -2;
+  constexpr size_t kMinDistinct = 8;  // a placeholder repeats a few characters
+  static const RE2 runs("([[:alnum:]]{16,})");
+  return std::ranges::any_of(GroupsOf(value, runs), [&](std::string_view run) {
+    return 5 * run.size() >= 3 * value.size() && !IsAlphabet(run) && !run.starts_with("0x") &&
+           std::set<char>(run.begin(), run.end()).size() >= kMinDistinct &&
+           BitsForName(run) < kMaxBits;
   });
 }
 
-// A name can have one odd part among its words: box_curve25519xsalsa20poly1305_PUBLIC_KEY_BYTES.
-bool IsMostlyRandom(std::string_view value) {
+Keys RandomParts(std::string_view value) {
+  Keys parts = key_forms::PartsBetweenWords(value);
+  std::erase_if(parts, [](std::string_view part) {
+    return part.size() < kMinSecretBytes || !LooksRandom(part) || key_forms::CouldBeName(part);
+  });
+  return parts;
+}
+
+// `value` lies in `text`, after a name that mentions a secret.
+bool IsRandomValue(std::string_view text, std::string_view value) {
+  // A name can have one odd part among its words: box_curve25519xsalsa20poly1305_PUBLIC_KEY_BYTES.
   const size_t odd_bytes = Join(key_forms::PartsBetweenWords(value), "").size();
-  return 5 * odd_bytes >= 3 * value.size() && HasRandomPart(value);
+  const Keys parts = RandomParts(value);
+  if (parts.empty() || 5 * odd_bytes < 3 * value.size()) return false;
+  // A person can have chosen the value of such a name, so words in it prove nothing.
+  static const RE2 of_secret(
+      R"((?i)(pass(word|wd|phrase)?|pwd|secret|token|bearer|basic|[a-z][_.-]?key))"
+      R"((: *[&\w]+ *=)?[^\w(]*b?\W?$)");
+  constexpr size_t kNameBytes = 80;
+  const std::string_view before(text.data(), value.data());
+  return Occurs(of_secret, before.substr(before.size() - std::min(before.size(), kNameBytes))) ||
+         !std::ranges::all_of(parts, ReadsAsConstant);
 }
 
 // PEM (RFC 7468), OpenSSH, PGP and PuTTY, also within the strings and comments of any language.
@@ -95,10 +198,12 @@ void FindNamedKeys(std::string_view text, Keys& keys) {
   static const RE2 identifier(R"(^[a-z\d]+([_.-][a-z\d]+)+$)");
   for (const std::string_view value : GroupsOf(text, quoted)) {
     const bool is_long = value.size() >= key_forms::kMinRandomBytes;
-    if ((is_long || Occurs(mixed, value)) && IsMostlyRandom(value)) keys.push_back(value);
+    const bool is_random = (is_long || Occurs(mixed, value)) && IsRandomValue(text, value);
+    if (is_random || IsMostlyGibberish(value)) keys.push_back(value);
   }
   for (const std::string_view value : GroupsOf(text, bare)) {
-    if (Occurs(mixed, value) && IsMostlyRandom(value)) keys.push_back(value);
+    const bool is_random = Occurs(mixed, value) && IsRandomValue(text, value);
+    if (is_random || IsMostlyGibberish(value)) keys.push_back(value);
   }
   for (const std::string_view value : GroupsOf(text, password)) {
     if (Occurs(chosen, value) && !Occurs(identifier, value)) keys.push_back(value);
@@ -115,7 +220,10 @@ void FindTokensAndLogins(std::string_view text, Keys& keys) {
       if (Occurs(of_service, line)) values.push_back(value);
     }
   }
-  std::ranges::copy_if(values, std::back_inserter(keys), HasRandomPart);
+  static const RE2 of_aws("^A[KS]IA[A-Z0-9]{16}$");  // too short for statistics
+  std::ranges::copy_if(values, std::back_inserter(keys), [](std::string_view value) {
+    return !RandomParts(value).empty() || IsMostlyGibberish(value) || Occurs(of_aws, value);
+  });
 }
 
 }  // namespace
