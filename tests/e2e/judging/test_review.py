@@ -261,9 +261,10 @@ class Review(ReviewCase):
             diff = DIFF.replace("40,", f"{line - 1},").replace("db.py", "ü b.py")
             [run] = json.loads(self.ctl("review", "-", "--format", "sarif", input=diff))["runs"]
             [result] = run["results"]
+            region = {"startLine": line, "endLine": line, "startColumn": 5, "endColumn": 20}
             self.assertEqual(
                 result["locations"][0]["physicalLocation"],
-                {"artifactLocation": {"uri": "%C3%BC%20b.py"}, "region": {"startLine": line}},
+                {"artifactLocation": {"uri": "%C3%BC%20b.py"}, "region": region},
             )
             prints.append(result["partialFingerprints"])
         self.assertEqual(*prints)

@@ -8,12 +8,22 @@
 #include "node/json/members.h"
 #include "node/text/squeezed.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/review/source_keys.h"
 
 namespace decentd::review {
 namespace {
 
 constexpr size_t kIdDigits = 8;
 constexpr uint32_t kLinesOfOnePlace = 3;  // members name different lines of one statement
+
+size_t ColumnAfter(std::string_view text) {
+  if (text.starts_with("\uFEFF")) text.remove_prefix(3);
+  size_t column = 1;
+  for (const unsigned char byte : text) {
+    if ((byte & 0xC0) != 0x80) column += byte >= 0xF0 ? 2 : 1;
+  }
+  return column;
+}
 
 CodePlace InCode(const FindingPlace& place, const ChangedFile& file) {
   const DiffLine* found = nullptr;
@@ -29,6 +39,11 @@ CodePlace InCode(const FindingPlace& place, const ChangedFile& file) {
   }
   CodePlace out{place, found == nullptr ? place.quote : std::string(Trim(found->text))};
   const bool removed = found != nullptr && found->mark == '-';
+  if (found != nullptr && !removed && !file.document && !ContainsAny(out.code, {kKeyMark})) {
+    const size_t indent = found->text.find(out.code);
+    out.start_column = ColumnAfter(found->text.substr(0, indent));
+    out.end_column = ColumnAfter(found->text.substr(0, indent + out.code.size()));
+  }
   size_t occurrence = 0;
   for (const DiffLine& line : file.lines) {
     if (&line == found) break;

@@ -15,6 +15,8 @@ namespace decentd::review {
 struct CodePlace : FindingPlace {
   std::string code{};  // the whole line
   std::string id{};    // of the file, the code, and this code's occurrence in the file
+  // Around the code, in UTF-16 units from 1. Both are 0 if the file has other text at this line.
+  size_t start_column = 0, end_column = 0;
 };
 
 // A finding of any round, as the user sees it.

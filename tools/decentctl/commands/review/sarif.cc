@@ -15,16 +15,19 @@ namespace {
 
 constexpr char kSarifRule[] = "finding";
 
-Json SarifLocation(const std::string& path, uint32_t line) {
+Json SarifLocation(const CodePlace& place) {
   std::string uri;
-  for (const unsigned char c : path) {
+  for (const unsigned char c : place.file) {
     const bool plain =
         (c < 0x80 && std::isalnum(c) != 0) || c == '/' || c == '.' || c == '-' || c == '_';
     uri += plain ? std::string(1, static_cast<char>(c)) : absl::StrFormat("%%%02X", c);
   }
   Json location;
   location["physicalLocation"]["artifactLocation"]["uri"] = uri;
-  location["physicalLocation"]["region"]["startLine"] = line;
+  Json region = {{"startLine", place.line}, {"endLine", place.line}};
+  if (place.end_column > place.start_column)
+    region.update({{"startColumn", place.start_column}, {"endColumn", place.end_column}});
+  location["physicalLocation"]["region"] = region;
   return location;
 }
 
@@ -56,13 +59,12 @@ Json SarifResult(const Finding& one, const CodePlace& place, const std::string& 
   Json json = {{"ruleId", kSarifRule},
                {"level", kLevels[static_cast<size_t>(one.severity)]},
                {"message", SarifMessage(Concat(one.text, " (", CountsOf(one), unplaced, ")"))},
-               {"locations", Json::array({SarifLocation(place.file, place.line)})},
+               {"locations", Json::array({SarifLocation(place)})},
                {"partialFingerprints",
                 {{"codeHash/v1", fingerprint}, {"primaryLocationLineHash", fingerprint}}},
                {"properties", FindingAsJson(one, /*with_texts=*/false)}};
   for (const CodePlace& other : one.places) {
-    if (other.id != place.id)
-      json["relatedLocations"].push_back(SarifLocation(other.file, other.line));
+    if (other.id != place.id) json["relatedLocations"].push_back(SarifLocation(other));
   }
   if (one.dismissed) json["suppressions"][0]["kind"] = "external";
   return json;
@@ -104,6 +106,7 @@ Json AsSarif(const Result& result, const Options& options) {
       {"name", "decentctl"}, {"version", DECENTD_VERSION}, {"rules", Json::array({rule})}};
   run["invocations"] = Json::array({invocation});
   run["properties"]["compared"] = result.change.title;
+  run["columnKind"] = "utf16CodeUnits";
   run["results"] = SarifResults(result, options);
   return {{"$schema", "https://json.schemastore.org/sarif-2.1.0.json"},
           {"version", "2.1.0"},
