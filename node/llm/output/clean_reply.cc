@@ -36,7 +36,8 @@ ReplyProblem CutReply(const Sampling& asked, const RawReply& reply, std::string_
                                    : "its token limit");
   if (const auto used = reply.usage.completion_tokens) Append(limit, " (", *used, " used)");
   limit += !wrong_part.empty()
-               ? Concat(" before its reply was complete: ", wrong_part, "; raise max_tokens")
+               ? Concat(" before its reply was complete: ", wrong_part, "; raise max_tokens",
+                        of_client ? "" : " in the node's settings")
                : " before it wrote an answer, mostly by thinking; raise max_tokens (answers) or "
                  "extra_tokens (judgements)";
   return {ProblemKind::kTokenLimit, std::move(limit),

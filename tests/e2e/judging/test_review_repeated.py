@@ -1,4 +1,4 @@
-"""What a review reuses and remembers, and when it asks a model again."""
+"""The reuse of rounds, dismissals, and repeated calls of a model."""
 
 import base64
 import json
@@ -224,6 +224,18 @@ class Repeated(ReviewCase):
         prints = {one["partialFingerprints"]["primaryLocationLineHash"] for one in run["results"]}
         self.assertEqual(len(prints), 5)
 
+    def test_sarif_has_columns_only_for_the_files_own_text(self):
+        self.write({"db.py": "\trun('ü😀')\r\npassword = 'hunter22!'\r\n"})
+        self.report(finding("one: a", "critical", line=1), finding("two: a", line=2))
+        [run] = json.loads(self.ctl("review", "--format=sarif"))["runs"]
+        self.assertEqual(
+            [one["locations"][0]["physicalLocation"]["region"] for one in run["results"]],
+            [
+                {"startLine": 1, "endLine": 1, "startColumn": 2, "endColumn": 12},
+                {"startLine": 2, "endLine": 2},
+            ],
+        )
+
     def test_an_attached_file_has_its_own_lines(self):
         self.report(finding("bug: a", line=2, quote="run(x)"))
         data = "data:text/plain;base64," + base64.b64encode(b"import os\nrun(x)\n").decode()
@@ -244,3 +256,21 @@ class Repeated(ReviewCase):
         self.models.findings, self.models.opinion = lambda *_: "Yes.", lambda *_: ("yes", 15)
         self.ctl("ask", "--continue", "Why?", input="")
         self.assertRegex(self.models.prompts[-1], r"(?s)SQL % name.*first row is skipped.*Why\?$")
+
+
+class OperatorsLimit(ReviewCase):
+    model_class = Servers
+
+    @classmethod
+    def configure(cls):
+        config, section = cls.cluster.nodes[0].config, "\n  answer:\n"
+        config.write_text(config.read_text().replace(section, section + "    max_tokens: 300\n"))
+
+    def test_a_cut_list_is_paid_once_passes_no_gate_and_names_the_setting(self):
+        cut = json.dumps({"findings": [finding("one: a"), finding("two: a")]})[:-30]
+        self.models.findings = lambda node, _: [] if node else cut
+        self.models.ending = lambda node: "stop" if node else "length"
+        result = self.review("-", "--fail-on=major", expect=INCOMPLETE)
+        self.assertEqual([one["answered"] for one in result["members"]], [False, True, True])
+        self.assertEqual(self.models.requests.count((0, ANSWER)), 1)
+        self.assertRegex("\n".join(result["notes"]), "alice.* 300 .*max_tokens.*node")
