@@ -7,8 +7,11 @@ import os
 import random
 import re
 import shlex
+import shutil
+import string
 import subprocess
 import textwrap
+from unittest import mock
 
 from exit_statuses import FINDINGS, INCOMPLETE, USAGE
 from finders import finding
@@ -41,14 +44,16 @@ class Team:
         self.remote = self.lot.choice(["origin", "company"])
         self.theirs, self.ours = f"{seed}/theirs", f"{seed}/ours"
         self.report, url = test.folder / f"{seed}/report", f"file://{test.folder}/{seed}/remote"
+        self.url, self.knows_trunk = url, True
         test.git("init", "--bare", "-b", self.trunk, f"{seed}/remote")
         test.git("clone", url, self.theirs)
         test.write({"sub/shared.py": functions(60)}, "begin", self.theirs)
+        test.git("push", "origin", "HEAD:refs/heads/abandoned", cwd=self.theirs)
         self.colleague_pushes()
         test.git("clone", "-o", self.remote, *self.lot.choice([[], ["--depth=1"]]), url, self.ours)
         test.install_hook(self.ours, self.report)
         if self.lot.random() < 0.4:
-            self.git("remote", "set-head", self.remote, "--delete")
+            self.forget_trunk()
         self.on_trunk = seed % 3 == 2
         if seed % 3 == 0:
             self.git("worktree", "add", "-b", "topic", "../tree")
@@ -58,6 +63,18 @@ class Team:
 
     def git(self, *words, **how):
         return self.test.git(*words, cwd=self.ours, **how)
+
+    def forget_trunk(self):
+        self.git("config", f"remote.{self.remote}.followRemoteHEAD", "never")
+        self.git("remote", "set-head", self.remote, "--delete")
+        self.knows_trunk = self.trunk != "release/next"
+
+    def clone_topic(self, option):
+        """Continues in a clone that lacks the trunk."""
+        self.git("push", "--no-verify", "--force", self.remote, "HEAD:refs/heads/topic")
+        self.ours, self.unpushed = self.ours + "-topic", set()
+        self.test.git("clone", "-o", self.remote, "-btopic", option, self.url, self.ours)
+        self.test.install_hook(self.ours, self.report)
 
     def edit(self, cwd, faulty, commit=None):
         self.count += 1
@@ -123,7 +140,8 @@ class Changes(ReviewCase):
 
     def install_hook(self, clone, report, name="pre-push", words='--pre-push "$@"'):
         hook = self.folder / clone / ".git/hooks" / name
-        hook.write_text(f"#!/bin/sh\ncd sub\nexec {self.command()} --json {words} > {report}\n")
+        command = f"{self.command()} --json {words} > {report}"
+        hook.write_text(f"#!/bin/sh\nPATH=$HOOK_PATH$PATH\ncd sub\nexec {command}\n")
         hook.chmod(0o755)
 
     def assert_gate(self, expected, *words, **how):
@@ -131,20 +149,87 @@ class Changes(ReviewCase):
         self.assertEqual(faults(result), expected, words)
         return result
 
+    def follow_advice(self, result, cwd):
+        [commands] = re.findall(r"run: (git .*)", "\n".join(result["notes"]))
+        for command in commands.split(" && "):
+            self.git(*shlex.split(command)[1:], cwd=cwd)
+
+    def assert_unknown_base_and_repair(self, uncommitted, cwd):
+        self.write({"stray.py": "good()\n"}, cwd=cwd)
+        status = FINDINGS if uncommitted else INCOMPLETE
+        result = self.review("--fail-on=major", cwd=cwd, expect=status)
+        self.assertEqual((faults(result), result["complete"]), (uncommitted, False))
+        self.follow_advice(result, cwd)
+
+    def git_version(self, old):
+        """The review's git lacks `merge-tree --write-tree` if it is `old`, as before 2.38."""
+        script = self.folder / "old/git"
+        script.parent.mkdir(exist_ok=True)
+        script.write_text(
+            '#!/bin/sh\ncase "$*" in *--write-tree*) exit 129;; esac\n'
+            f'exec {shutil.which("git")} "$@"\n'
+        )
+        script.chmod(0o755)
+        return mock.patch.dict(os.environ, HOOK_PATH=f"{script.parent}:" if old else "")
+
     def test_a_gate_sees_exactly_the_users_faults_in_random_repositories(self):
         for seed in range(int(os.environ.get("REVIEW_SEEDS", "3"))):
-            with self.subTest(seed=seed):
+            with self.subTest(seed=seed), self.git_version(old=seed % 2):
                 team = Team(self, seed)
                 team.work()
                 uncommitted, cwd = team.staged | team.unstaged, team.ours + "/sub"
+                if not team.knows_trunk:
+                    self.assert_unknown_base_and_repair(uncommitted, team.ours)
                 self.assert_gate(team.committed | uncommitted, cwd=cwd)
                 base = f"--base={team.remote}/{team.trunk}"
                 self.assert_gate(team.committed | uncommitted, base, cwd=cwd)
                 self.assert_gate(uncommitted, "--uncommitted", cwd=cwd)
                 self.assert_gate(team.staged, "--staged", cwd=cwd)
+                team.clone_topic(team.lot.choice(["--single-branch", "--depth=1"]))
+                self.ctl("review", "--fail-on=major", cwd=team.ours, expect=USAGE)
+                self.assert_unknown_base_and_repair(set(), team.ours)
+                self.assert_gate(team.committed, cwd=team.ours)
+
+    def test_a_push_from_a_single_branch_leaves_out_the_pulled_trunk(self):
+        team = Team(self, 1)
+        team.commit()
+        team.clone_topic("--single-branch")
+        team.merge()
+        team.push()
+
+    def test_a_trunk_with_an_unusual_name(self):
+        self.write({"a.py": "1\n"}, "first")
+        self.git("branch", "-m", "next")
+        self.git("branch", "abandoned")
+        self.git("clone", ".", ".git/fork")
+        self.write({"a.py": "fault_theirs()\n"}, "second")
+        self.git("clone", ".", "clone")
+        self.write({"b.py": "fault_ours()\n"}, "third", "clone")
+        self.git("remote", "set-head", "origin", "--delete", cwd="clone")
+        self.assert_unknown_base_and_repair(set(), "clone")
+        self.assert_gate({"fault_ours"}, cwd="clone")
+        with self.subTest("beside an abandoned master"):
+            self.git("push", "origin", "origin/abandoned:refs/heads/master", cwd="clone")
+            self.git("remote", "set-head", "origin", "--delete", cwd="clone")
+            self.git("checkout", "-b", "topic", cwd="clone")
+            self.follow_advice(self.review(cwd="clone"), "clone")
+            self.assert_gate({"fault_ours"}, cwd="clone")
+        with self.subTest("in a fork"):
+            self.git("remote", "add", "upstream", self.folder, cwd=".git/fork")
+            self.git("pull", "upstream", "next", cwd=".git/fork")
+            self.assert_gate(set(), cwd=".git/fork")
 
     def test_a_push_reads_a_conflicts_resolution_each_branch_and_no_deletion(self):
+        self.push_a_conflict()
+
+    def test_an_old_git_reads_the_same_push(self):
+        with self.git_version(old=True):
+            self.push_a_conflict()
+
+    def push_a_conflict(self):
         team = Team(self, 1)
+        team.git("mv", "sub/shared.py", "sub/moved.py")
+        self.write({"sub/shared.py": "fault_moved()\n" + functions(60)}, "theirs", team.theirs)
         self.write({"both.py": "ours()\n"}, "ours", team.ours)
         team.push()
         self.write({"both.py": "fault_theirs()\n"}, "theirs", team.theirs)
@@ -272,6 +357,13 @@ class Changes(ReviewCase):
             "#define KEY_BYTES crypto_box_curve25519xsalsa20poly1305_PUBLICKEYBYTES",
             'check("MONKEYS", "xn---with-SUPER-MONKEYS-pc58ag80a8qai00g7n9n")',
             "token = oauth2RefreshToken",
+            '#define LN_pbe_WithSHA1And3_Key_TripleDES_CBC "pbeWithSHA1And3-KeyTripleDES-CBC"',
+            'key = "pbeWithSHA1And2-KeyTripleDES-CBC"',
+            'SECRET_KEY_ALGORITHM = "PBKDF2WithHmacSHA256"',
+            'wrapKey("RSA/ECB/OAEPWithSHA-256AndMGF1Padding")',
+            "key_curve: brainpoolP256r1",
+            'keyType: "EcdsaSecp256k1VerificationKey2019"',
+            f'keyStr = "{string.ascii_letters}{string.digits}+/="',
         ]
         names = (
             "src/credentials/credentials.service.ts",
@@ -291,6 +383,21 @@ class Changes(ReviewCase):
             sent += self.models.prompts[0]
         for secret in *body, key, wrapped[100:]:
             self.assertNotIn(secret[:12], sent)
+
+    def test_random_keys_of_each_alphabet_are_masked(self):
+        lot = random.Random(1)
+        base32, base62 = string.ascii_uppercase + "234567", string.ascii_letters + string.digits
+        base36 = string.ascii_lowercase + string.digits
+        for alphabet in base32, base36, base62, base62 + "+/", "0123456789abcdef":
+            keys = ["".join(lot.choices(alphabet, k=32)) for _ in range(300)]
+            forms = 'API_KEY = "%s"\n', "key_of_shop: %s\n"
+            self.write({"a.py": "".join(lot.choice(forms) % key for key in keys)})
+            self.review()
+            # A few random keys look like words.
+            self.assertLessEqual(sum(key in self.models.prompts[0] for key in keys), 3, alphabet)
+        self.write({"a.py": "\n".join("AKIA" + "".join(lot.choices(base32, k=16)) for _ in keys)})
+        self.review()
+        self.assertNotIn("AKIA", self.models.prompts[0])
 
     def test_each_side_of_a_file_has_its_encoding(self):
         russian = "# Эта функция возвращает список всех пользователей нашего магазина\n"

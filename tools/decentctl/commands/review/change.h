@@ -44,8 +44,8 @@ struct Change {
   std::vector<SkippedFile> skipped{};
   std::vector<std::string> notes{};  // for the user
   bool from_git = false;
-  bool lacks_ancestor = false;  // so the files also have the base's later commits, in reverse
-  std::string messages{};       // of the commits
+  std::string wrong_base{};  // if the true base is missing: the consequence and the remedy
+  std::string messages{};    // of the commits
   std::map<std::string, std::string> rules{};  // AGENTS.md by its folder: "" or "src/"
 
   // Moves all versions of the file to `skipped`.

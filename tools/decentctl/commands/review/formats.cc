@@ -68,9 +68,7 @@ std::string WhyIncomplete(const Result& result) {
   const std::string missing = NamesOf(result, &Reviewer::missing);
   if (result.cancelled) return "it was cancelled.";
   if (!missing.empty()) return "findings or scores of " + missing + " are missing.";
-  if (!result.change.lacks_ancestor) return "some files were not read.";
-  return "this shallow clone lacks the common ancestor, so the base's later commits appear in "
-         "reverse. Run 'git fetch --unshallow'.";
+  return result.change.wrong_base.empty() ? "some files were not read." : result.change.wrong_base;
 }
 
 void AddDismissals(const Result& result, std::vector<std::string>& notes) {
@@ -85,7 +83,7 @@ void AddDismissals(const Result& result, std::vector<std::string>& notes) {
   }
 }
 
-// What is known before the first round.
+// The notes that are known before the first round.
 std::vector<std::string> NotesOfChange(const Result& result) {
   constexpr size_t kMaxUnselected = 20;  // the user knows the others
   std::vector<std::string> notes = result.change.notes;
@@ -251,6 +249,9 @@ std::string WithFiles(const std::string& estimate, const Result& result, bool js
   }
   std::string out = estimate + "\nFILES\n";
   for (const std::string& path : result.read) Append(out, PrintableLine(path), "\n");
+  if (!result.change.wrong_base.empty())
+    Append(out, "-- The review would be incomplete: ", PrintableLine(result.change.wrong_base),
+           "\n");
   for (const std::string& note : NotesOfChange(result))
     Append(out, "-- ", PrintableLine(note), "\n");
   return out;

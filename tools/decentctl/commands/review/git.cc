@@ -49,7 +49,9 @@ absl::StatusOr<std::string> Git::Run(const Words& words, std::string input) cons
   absl::StatusOr<ProgramResult> result =
       RunProgram(command, std::move(input), {std::chrono::minutes(5), kMaxGitOutputBytes});
   if (!result.ok()) return InvalidArgument("git: ", result.status().message());
-  const bool has_conflicts = words.front() == "merge-tree" && result->failure == "exit status 1";
+  const bool has_conflicts =
+      (words.front() == "merge-tree" || words.front() == "merge-recursive") &&
+      result->failure == "exit status 1";
   if (result->failure.empty() || has_conflicts) return std::move(result->output);
   return InvalidArgument("git: ", Trim(result->errors));
 }
@@ -92,9 +94,34 @@ std::string Git::Merged(const std::string& first, const std::string& second) {
   }
   const Words merged =
       Lines({"merge-tree", "--write-tree", "--allow-unrelated-histories", first, second});
-  if (merged.empty()) return "";
+  const std::string tree =
+      merged.empty() ? MergeInScratchRepository(first, second) : merged.front();
+  if (tree.empty()) return "";
   return Output({"-c", "user.name=decentctl", "-c", "user.email=decentctl@localhost", "commit-tree",
-                 "-m", "merge", "-p", first, "-p", second, merged.front()});
+                 "-m", "merge", "-p", first, "-p", second, tree});
+}
+
+std::string Git::MergeInScratchRepository(const std::string& first,
+                                          const std::string& second) const {
+  const auto folder = ScratchDirectory::Make("", "decentctl-merge-", /*keep=*/false);
+  const char* programs = std::getenv("PATH");
+  if (!folder.ok() || programs == nullptr) return "";
+  Git scratch;
+  scratch.folder_ = (*folder)->path();
+  // Without the user's variables and settings, git touches no other index and runs no filter.
+  scratch.environment_ = Joined({"-i"}, environment_);
+  scratch.environment_ = Joined(
+      scratch.environment_, {Concat("PATH=", programs), "GIT_CONFIG_NOSYSTEM=1",
+                             "GIT_DEFAULT_HASH=" + Output({"rev-parse", "--show-object-format"})});
+  if (!scratch.Run({"init", "--template="}).ok()) return "";
+  std::error_code absent;
+  std::filesystem::copy_file(common_ + "/shallow", scratch.folder_ + "/.git/shallow", absent);
+  if (!scratch.Run({"read-tree", first}).ok()) return "";
+  if (!scratch.Run({"merge-recursive", "--", first, second}).ok()) return "";
+  const auto conflicts = scratch.Run({"diff-files", "--name-only", "-z", "--diff-filter=U"});
+  if (!conflicts.ok()) return "";
+  const Words add = {"update-index", "--add", "--remove", "--replace", "-z", "--stdin"};
+  return scratch.Run(add, *conflicts).ok() ? scratch.Output({"write-tree"}) : "";
 }
 
 }  // namespace decentd::review

@@ -39,10 +39,13 @@ class Git {
   // The commits whose parents a shallow clone lacks.
   Words ShallowCommits() const;
   // The automatic merge, with markers for its conflicts. It exists only for this object. Empty if
-  // git is older than 2.38.
+  // git fails.
   std::string Merged(const std::string& first, const std::string& second);
 
  private:
+  // The tree of that merge, or empty. Before git 2.38, a merge needs an index and a working tree.
+  std::string MergeInScratchRepository(const std::string& first, const std::string& second) const;
+
   std::string folder_, root_, prefix_, common_;
   Words environment_;  // arguments of env(1)
   std::shared_ptr<ScratchDirectory> objects_;

@@ -318,21 +318,17 @@ absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selec
   for (const Comparison& sides : *comparisons) {
     absl::StatusOr<Change> one = ComparisonReader(git, selection, sides).Read();
     if (!one.ok()) return one;
-    if (sides.lacks_trunk) {
-      const std::string advice =
-          "base is unknown, so its commits are not read; name it with --base";
-      const auto is_read = [](const DiffFile& file) { return WhyLeftOut(file).empty(); };
-      if (std::ranges::none_of(one->files, is_read))
-        return InvalidArgument("the branch's ", advice);
-      all.notes.push_back(Concat("The branch's ", advice, "."));
-    }
+    const auto is_read = [](const DiffFile& file) { return WhyLeftOut(file).empty(); };
+    if (sides.lacks_trunk && std::ranges::none_of(one->files, is_read))
+      return InvalidArgument(sides.wrong_base);
+    std::ranges::copy(sides.notes, std::back_inserter(all.notes));
     Append(all.title, all.title.empty() ? "" : ", and ", sides.title);
     Append(all.messages, one->messages, "\n\n");
     std::ranges::move(one->files, std::back_inserter(all.files));
     std::ranges::move(one->skipped, std::back_inserter(all.skipped));
     std::ranges::move(one->notes, std::back_inserter(all.notes));
     all.rules.merge(one->rules);
-    all.lacks_ancestor |= sides.lacks_ancestor;
+    if (all.wrong_base.empty()) all.wrong_base = sides.wrong_base;
   }
   if (comparisons->empty()) all.title = "a push without new commits";
   return all;

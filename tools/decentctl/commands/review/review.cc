@@ -108,7 +108,7 @@ void AddTasks(const std::vector<Task>& tasks, const Screen& screen, Result& resu
 }  // namespace
 
 bool Result::complete() const {
-  return failure == ExitCode::kOk && !change.lacks_ancestor &&
+  return failure == ExitCode::kOk && change.wrong_base.empty() &&
          std::ranges::none_of(members, &Reviewer::missing) &&
          std::ranges::none_of(change.skipped, &SkippedFile::is_gap);
 }

@@ -1,6 +1,7 @@
 #include "tools/decentctl/commands/review/selection.h"
 
 #include <algorithm>
+#include <fstream>
 #include <map>
 #include <utility>
 
@@ -18,10 +19,33 @@ std::string ShortRef(std::string ref) {
   return ref;
 }
 
+// "a/b" of "refs/heads/a/b" and of "refs/remotes/origin/a/b".
+std::string BranchName(std::string ref) {
+  static const RE2 folder("^refs/(heads|remotes/[^/]+)/");
+  RE2::Replace(&ref, folder, "");
+  return ref;
+}
+
+// The latest fetch from this remote. A single-branch clone has no other record of a pulled trunk.
+Words FetchedCommits(const Git& git, const std::string& remote) {
+  static const RE2 login(R"(^(\w+://)?[^/@]*@)"), ending(R"((\.git)?/*$)");  // git omits both
+  std::string url = git.Output({"remote", "get-url", "--", remote});
+  RE2::Replace(&url, login, R"(\1)");
+  RE2::Replace(&url, ending, "");
+  const RE2 form(R"(([0-9a-f]+)\t\t(?:.* of )?)" + RE2::QuoteMeta(url));
+  std::ifstream file(git.Output({"rev-parse", "--absolute-git-dir"}) + "/FETCH_HEAD");
+  Words commits;
+  for (std::string line, id; std::getline(file, line);) {
+    if (RE2::FullMatch(line, form, &id) && git.Commit(id).ok()) commits.push_back(id);
+  }
+  return commits;
+}
+
 // Finds the version from which the user's own work begins.
 class BaseSearch {
  public:
-  BaseSearch(const Context& context, Git& git) : context_(context), git_(git) {
+  BaseSearch(const Context& context, Git& git)
+      : context_(context), git_(git), remotes_(git.Lines({"remote"})) {
     for (const std::string& line :
          git.Lines({"for-each-ref", "--format=%(refname) %(symref)", kHeads, kRemotes})) {
       const std::vector<std::string_view> names = Split(line, ' ');
@@ -44,14 +68,14 @@ class BaseSearch {
     }
     const std::string branch = git_.Output({"symbolic-ref", "--quiet", "HEAD"});
     const Words bases = BasesOf(branch);
-    if (bases.empty()) {
-      uncommitted.lacks_trunk = branch.empty() || branch != TrunkIn(kHeads);
+    if (!bases.empty()) return SinceTrunk(bases, branch, *head);
+    const auto is_remote = [](const auto& one) { return one.first.starts_with(kRemotes); };
+    if (!branch.empty() && branch == TrunkIn(kHeads) && std::ranges::none_of(branches_, is_remote))
       return uncommitted;
-    }
-    Words names;
-    for (const std::string& base : bases) names.push_back(ShortRef(base));
-    const std::string since = names.size() > 2 ? "the remotes' branches" : Join(names, " and ");
-    return Since(bases, *head, {"the work since " + since});
+    uncommitted.lacks_trunk = true;
+    uncommitted.wrong_base =
+        "the branch's base is unknown, so its commits are not read. " + AdviseOnTrunk();
+    return uncommitted;
   }
 
   // githooks(5), "pre-push"
@@ -91,55 +115,89 @@ class BaseSearch {
   }
 
  private:
-  // `folder`: of the local branches, or of those of a remote. Empty if it has no usual name.
+  // The team's first. In a fork, either can have the newer trunk.
+  Words MainRemotes() const {
+    Words main = {"upstream", "origin"};
+    std::erase_if(main,
+                  [&](const std::string& one) { return std::ranges::count(remotes_, one) == 0; });
+    return main.empty() ? Joined(remotes_, {"origin"}) : main;
+  }
+
+  // The trunk's name according to a remote's HEAD, or empty.
+  std::string DeclaredTrunk() const {
+    for (const std::string& remote : MainRemotes()) {
+      const auto head = branches_.find(Concat(kRemotes, remote, "/HEAD"));
+      if (head != branches_.end()) return BranchName(head->second);
+    }
+    return "";
+  }
+
+  // `folder`: of the local branches, or of those of a remote. Empty if the trunk is unknown.
   std::string TrunkIn(const std::string& folder) const {
-    for (const char* name : {"HEAD", "main", "master", "trunk", "develop"}) {
+    for (const std::string& name :
+         Words{"HEAD", DeclaredTrunk(), "main", "master", "trunk", "develop"}) {
       if (branches_.contains(folder + name)) return branches_.at(folder + name);
     }
     const std::string usual = folder + git_.Output({"config", "init.defaultBranch"});
     return branches_.contains(usual) ? usual : "";
   }
 
-  // The team's first. In a fork, either can be the newer one.
   Words RemoteTrunks() const {
-    const Words all = git_.Lines({"remote"});
-    Words remotes = {"upstream", "origin"}, trunks;
-    std::erase_if(remotes,
-                  [&](const std::string& one) { return std::ranges::count(all, one) == 0; });
-    if (remotes.empty()) remotes = Joined(all, {"origin"});
-    for (const std::string& remote : remotes) trunks.push_back(TrunkIn(kRemotes + remote + "/"));
+    Words trunks;
+    for (const std::string& remote : MainRemotes())
+      trunks.push_back(TrunkIn(kRemotes + remote + "/"));
     std::erase(trunks, "");
     return trunks;
   }
 
+  // Only a trunk is a base. Any other branch, also a topic's upstream, can have the user's commits
+  // or lack those of colleagues.
   Words BasesOf(const std::string& branch) const {
-    const auto is_branch = [&](const std::string& ref) {
-      const std::string name = ShortRef(ref);
-      return ref == branch ||
-             (ref.starts_with(kRemotes) && kHeads + name.substr(name.find('/') + 1) == branch);
-    };
-    const std::string upstream = git_.Output({"rev-parse", "--symbolic-full-name", "@{upstream}"});
     Words bases = RemoteTrunks();
     if (bases.empty()) bases = {TrunkIn(kHeads)};
-    std::erase(bases, "");
-    if (std::ranges::any_of(bases, is_branch) && !upstream.empty()) return {upstream};
-    std::erase(bases, branch);
-    if (!bases.empty()) return bases;
-    // The trunk has an unusual name. It is then among the other branches of the remotes.
-    for (const auto& [ref, target] : branches_) {
-      if (!ref.starts_with(kRemotes) || is_branch(target)) continue;
-      bases.push_back(ref);
+    if (bases.front().empty()) return {};
+    const std::string upstream = git_.Output({"rev-parse", "--symbolic-full-name", "@{upstream}"});
+    if (!upstream.empty() && std::ranges::count(bases, BranchName(branch), BranchName) > 0) {
+      bases.resize(1);
+      if (upstream != bases.front()) bases.push_back(upstream);
     }
-    if (!upstream.empty() && (bases.empty() || !is_branch(upstream))) return {upstream};
+    std::erase(bases, branch);
     return bases;
+  }
+
+  std::string AdviseOnTrunk() const {
+    if (remotes_.empty()) return "Pass --base REF or --uncommitted.";
+    const std::string remote = MainRemotes().front();
+    std::string advice = "Pass --base REF or --uncommitted, or run: ";
+    if (!ContainsAny(git_.Output({"config", "--get-all", Concat("remote.", remote, ".fetch")}),
+                     {"heads/*"}))
+      Append(advice, "git remote set-branches ", remote, " '*' && ");
+    return Concat(advice, "git fetch ", git_.ShallowCommits().empty() ? "" : "--unshallow ", remote,
+                  " && git remote set-head ", remote, " --auto");
+  }
+
+  Comparison SinceTrunk(const Words& bases, const std::string& branch, const std::string& head) {
+    Words names;
+    for (const std::string& base : bases) names.push_back(ShortRef(base));
+    Comparison comparison = Since(bases, head, {"the work since " + Join(names, " and ")});
+    if (branch.empty() || !DeclaredTrunk().empty()) return comparison;
+    // A usual name can belong to an abandoned trunk. The true one looks like an earlier topic of
+    // the user, so its commits stay in the review.
+    const Words count = Joined({"rev-list", "--count", head, "--not"}, bases);
+    if (git_.Output(count) !=
+        git_.Output(Joined(count, {"--exclude=*/" + BranchName(branch), "--remotes"}))) {
+      comparison.notes.push_back(Concat("The change has commits of other branches, so ",
+                                        names.front(), " may not be the trunk. ", AdviseOnTrunk()));
+    }
+    return comparison;
   }
 
   // Arguments of rev-list. A fork lacks the team's newest commits, which are not the user's work.
   Words KnownTo(const std::string& remote) const {
-    Words known = git_.ShallowCommits();
-    const bool has_name = std::ranges::count(git_.Lines({"remote"}), remote) > 0;
-    known.push_back(has_name ? "--remotes=" + remote : "--remotes");
-    if (const Words trunks = RemoteTrunks(); !trunks.empty()) known.push_back(trunks.front());
+    Words known = Joined(git_.ShallowCommits(), FetchedCommits(git_, remote));
+    known.push_back(std::ranges::count(remotes_, remote) > 0 ? "--remotes=" + remote : "--remotes");
+    const std::string trunk = TrunkIn(Concat(kRemotes, MainRemotes().front(), "/"));
+    known.push_back(trunk.empty() ? "--remotes=upstream" : trunk);
     return known;
   }
 
@@ -150,7 +208,11 @@ class BaseSearch {
     if (ancestors.empty()) {
       context_.Warn("this clone has no common ancestor, so the two commits are compared directly");
       comparison.base = known.front();
-      comparison.lacks_ancestor = !git_.ShallowCommits().empty();
+      if (!git_.ShallowCommits().empty()) {
+        comparison.wrong_base =
+            "this shallow clone lacks the common ancestor, so the base's later commits appear in "
+            "reverse. Run 'git fetch --unshallow'.";
+      }
       return comparison;
     }
     if (ancestors.size() > 1) {  // so that conflicts have the order in which the user saw them
@@ -162,7 +224,8 @@ class BaseSearch {
     for (size_t i = 1; i < ancestors.size(); ++i) {
       const std::string merged = git_.Merged(comparison.base, ancestors[i]);
       if (merged.empty()) {
-        context_.Warn("the review includes merged work of others; git 2.38 can leave it out");
+        comparison.notes.emplace_back(
+            "git cannot repeat a merge, so the change includes merged work.");
         break;
       }
       comparison.base = merged;
@@ -202,6 +265,7 @@ class BaseSearch {
 
   const Context& context_;
   Git& git_;
+  const Words remotes_;
   std::map<std::string, std::string> branches_;  // full names, and those to which they lead
 };
 

@@ -26,7 +26,9 @@ struct Comparison {
   std::string base{};   // a commit, or the empty tree
   std::string tip{};    // a commit; empty for the index or the working tree
   bool staged = false;  // the index
-  bool lacks_ancestor = false, lacks_trunk = false;
+  bool lacks_trunk = false;
+  std::string wrong_base{};  // as in Change
+  Words notes{};
 };
 
 // One, or one for each pushed reference with new commits.
