@@ -42,6 +42,17 @@ std::vector<std::string> EarlierRosterFiles(const std::string& file) {
   return paths;
 }
 
+std::string RosterFileOfHooks(const std::string& file) {
+  return std::filesystem::path(TargetOf(file)).replace_extension(".hooks");
+}
+
+absl::Status KeepRosterForHooks(const std::string& file, const Roster& roster) {
+  const std::string kept = RosterFileOfHooks(file);
+  std::error_code ignored;
+  if (std::filesystem::exists(kept, ignored)) return absl::OkStatus();
+  return ReplaceFile(kept, RenderRoster(roster), 0644);  // for clients of other users
+}
+
 absl::Status AdvanceRosterFile(const std::string& file, const Roster& old, const Roster& next) {
   if (absl::Status status = KeepEarlier(file, old); !status.ok()) return status;
   const std::string target = TargetOf(file);
@@ -55,6 +66,7 @@ absl::Status AdvanceRosterFile(const std::string& file, const Roster& old, const
       if (!status.ok()) return status;
     }
   }
+  if (absl::Status status = KeepRosterForHooks(target, old); !status.ok()) return status;
   return ReplaceFile(target, RenderRoster(next));
 }
 

@@ -13,6 +13,11 @@ namespace decentd {
 // The paths of the earlier rosters of this file, sorted by name.
 std::vector<std::string> EarlierRosterFiles(const std::string& file);
 
+// Hooks of releases before 0.6 do not name their judges. They ask those of the roster in this file.
+std::string RosterFileOfHooks(const std::string& file);
+// Writes that file, unless it exists.
+absl::Status KeepRosterForHooks(const std::string& file, const Roster& roster);
+
 // Keeps `old`, and then writes `next`. A file with `next` or a later epoch stays unchanged. A third
 // roster in the file, such as a draft, is kept as FILE.replaced.
 absl::Status AdvanceRosterFile(const std::string& file, const Roster& old, const Roster& next);

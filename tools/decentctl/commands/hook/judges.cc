@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "node/config/earlier_rosters.h"
 #include "node/config/roster_file.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/site.h"
 
 namespace decentd::hook {
 namespace {
@@ -58,9 +58,11 @@ absl::StatusOr<Audience> InstalledJudges(const OnlineSetup& setup, const HookOpt
   const Roster& roster = setup.roster.value();
   absl::StatusOr<Audience> judges = JudgesIn(roster, options);
   if (!judges.ok()) return judges;
-  const auto file = up::fs::path(setup.roster_file).replace_filename(up::kRosterOfOldHooks);
-  if (options.judge_members.empty() && up::Exists(file)) {
-    const absl::StatusOr<Roster> before = LoadRoster(file);
+  if (options.judge_members.empty()) {
+    // In a folder that only the node can write, the node keeps the roster before it replaces it.
+    KeepRosterForHooks(setup.roster_file, roster).IgnoreError();
+    absl::StatusOr<Roster> before = LoadRoster(RosterFileOfHooks(setup.roster_file));
+    if (absl::IsNotFound(before.status())) before = roster;
     judges = before.ok() ? JudgesIn(*before, options) : before.status();
     if (!judges.ok()) return judges;
   }
