@@ -1,9 +1,11 @@
 """decentctl down --purge."""
 
+import re
 import unittest
 
 import stored_home
 from exit_statuses import CONFIGURATION, ERROR
+from operators import Member
 from releases import WITH_REVIEWS
 from terminal import Terminal
 from up_home import Home
@@ -51,6 +53,24 @@ class Purge(unittest.TestCase):
         self.assertEqual(list(home.path.rglob("*.service")), [])
         self.assertTrue(files_with(home, b"secret-stored"))
         self.assertEqual(home.up("scripted")["roster_epoch"], 1)
+
+    def test_down_names_each_folder_with_the_text_of_a_table(self):
+        home = Home(self)
+        home.up("scripted")
+        table = home.path / "rows.csv"
+        table.write_text("text\nMy diagnosis\n")
+        for state in [], ["--state", "elsewhere"]:
+            home.run("batch", table.name, "--prompt", "{text}", *state)
+        table.unlink()
+        named = re.findall(r"'(/.*)'", home.run("down").stdout)
+        for file in files_with(home, b"diagnosis"):
+            self.assertTrue(any(map(file.is_relative_to, named)), (file, named))
+
+    def test_a_member_of_a_shared_council_keeps_its_key(self):
+        member = Member(self, "alice").init("--witness")
+        done = member.run("down", "--purge", "--yes", "--dir", ".", expect=CONFIGURATION)
+        self.assertIn("--remove", done.stderr)
+        self.assertTrue((member.home / "identity.key").exists())
 
     def test_the_folder_of_an_earlier_release_disappears(self):
         home = stored_home.restore(self, WITH_REVIEWS)

@@ -16,13 +16,17 @@
 #include "node/core/limits.h"
 #include "node/council/choice.h"
 #include "node/text/text.h"
+#include "tools/decentctl/base/table_states.h"
 
 namespace decentd::evaluation {
 
 absl::StatusOr<Descriptor> LockLedger(const std::string& folder) {
   const bool exists = mkdir(folder.c_str(), 0700) == 0 || errno == EEXIST;
   Descriptor lock(exists ? open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1);
-  if (lock.open() && flock(lock.get(), LOCK_EX | LOCK_NB) == 0) return lock;
+  if (lock.open() && flock(lock.get(), LOCK_EX | LOCK_NB) == 0) {
+    NoteTableState(folder);
+    return lock;
+  }
   const char* cause = errno == EWOULDBLOCK ? "another run uses it" : std::strerror(errno);
   return absl::UnavailableError(
       Concat("cannot use ", folder, ": ", cause, "; --state names another folder"));

@@ -6,6 +6,7 @@
 #include "node/config/stored_keys.h"
 #include "tools/decentctl/asking/last_conversation.h"
 #include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/table_states.h"
 #include "tools/decentctl/commands/hook/hook.h"
 #include "tools/decentctl/commands/hook/install/settings.h"
 #include "tools/decentctl/commands/hook/journal.h"
@@ -55,8 +56,20 @@ std::string TextElsewhere(const fs::path& folder) {
   if (!state.empty() && Exists(state / "reviews")) {
     text += PlaceLine("reviews' notes", ShellWord(state / "reviews"));
   }
-  return text + PlaceLine("chats", "in your browser: delete them, or the dashboard's site data") +
-         PlaceLine("tables", "the folders of --state, beside your tables");
+  for (const std::string& table : NotedTableStates()) {
+    text += PlaceLine("copy of a table", ShellWord(table));
+  }
+  return text + PlaceLine("other tables", "each folder FILE.evaluation or --state has a copy") +
+         PlaceLine("chats", "in your browser: delete them, or the dashboard's site data");
+}
+
+// The other members count on the node's key, which has no replacement. The user therefore deletes
+// it.
+std::string HowToLeave(const fs::path& folder) {
+  return Concat("The other members keep their copies of all rounds. To leave the council:\n",
+                "  1. Agree on your removal with 'decentctl roster propose --remove NAME'.\n",
+                "  2. Run ", CommandFor("down", folder), "\n",
+                "  3. Delete the node's files, and the places that 'down' lists.");
 }
 
 std::string RemainingHooks() {
@@ -120,7 +133,10 @@ absl::Status DeleteCouncil(const fs::path& folder) {
 
 std::string DescribeStoredText(const fs::path& folder) {
   if (!Exists(ClientFileIn(folder))) return "";
-  std::string text = "Your text remains here:\n" + PlaceLine("rounds", ShellWord(folder));
+  const absl::StatusOr<LoadedNodeConfig> joined = LoadNodeConfig(folder / "node.yaml");
+  const std::string rounds = joined.ok() ? joined->config.data_directory : folder.string();
+  std::string text = "Your text remains here:\n" + PlaceLine("rounds", ShellWord(rounds));
+  if (joined.ok()) text += PlaceLine("", "and at each other member");
   if (const fs::path conversations = ConversationsOf(folder); !conversations.empty()) {
     text += PlaceLine("conversations", ShellWord(conversations));
   }
@@ -131,6 +147,10 @@ std::string DescribeStoredText(const fs::path& folder) {
 
 ExitCode Purge(const fs::path& folder, bool confirmed, const Context& context) {
   if (!Exists(SiteIn(folder).CompleteFile())) {
+    if (Exists(folder / "node.yaml")) {
+      return context.Fail(InvalidArgument("--purge deletes no member of a shared council.\n  ",
+                                          HowToLeave(folder)));
+    }
     return context.Fail(InvalidArgument("--purge deletes only a council of 'up', and ",
                                         ShellWord(folder), " has none; set --dir as for 'up'"));
   }
