@@ -77,7 +77,10 @@ spec:
               sed "s/NODE_NAME/'$name'/; s|^roster:.*|roster: $roster|" /etc/decentd/node.yaml |
                 awk '/^[^ #]/ { models = /^models:/ } !models' | cat - $given/models >node.yaml
               decentctl card --dir .
-              until grep -qswF "$name" $roster; do sleep 3; done
+              # A returning member can have the name of another pod, which the roster already has.
+              for word in "$name" "${MEMBER:-$POD_NAME}"; do
+                until grep -qswF "$word" $roster; do sleep 3; done
+              done
               flock . true  # lets `decentctl join` finish
               earlier=$(find /etc/decentd/roster -maxdepth 1 -name 'earlier-*' | paste -sd ,)
               echo "{nodes: ['127.0.0.1:8400'], key: client.key, roster: $roster,
