@@ -2,6 +2,7 @@
 
 import json
 import re
+import subprocess
 import unittest
 
 import stored_home
@@ -9,6 +10,7 @@ from exit_statuses import ERROR, USAGE
 from hook_events import decision_in, event
 from http_client import get
 from http_cluster import question
+from programs import ROOT
 from releases import WITH_GUARD, WITH_HISTORY, WITH_REVIEWS, WITH_UP
 from up_home import THREE, Home
 
@@ -91,6 +93,25 @@ class ChangedModels(unittest.TestCase):
         self.assertEqual((home.path / "models/decentd-0.name").read_text(), "erin")
         self.assertEqual((home.path / "models/decentd-1.key").read_text(), "key-of-b")
         self.assertEqual(plan("a", "b", "c")["decentd-0"][0], "a")
+
+
+class ChangedBudget(unittest.TestCase):
+    def test_running_nodes_need_no_key(self):
+        home = Home(self)
+        nodes = home.up("openai/gpt-4o", "ollama/fake-2", "--no-test")["nodes"]
+        del home.variables["OPENAI_API_KEY"]
+        for option, limit in ("3", 3), ("none", None):
+            self.assertEqual(home.up("--budget", option)["nodes"], nodes)
+            for node in nodes:
+                limits = home.json("usage", "--node", node["url"])["limits"]
+                self.assertEqual(limits["max_cost_usd_per_day"], limit)
+
+    def test_containers_name_the_setting_instead(self):
+        for script in "compose", "kubernetes/up":
+            command = [ROOT / "deploy" / script, "--budget=5"]
+            done = subprocess.run(command, capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, ERROR)
+            self.assertIn("spending.max_cost_usd_per_day", done.stderr)
 
 
 class EarlierReleases(unittest.TestCase):

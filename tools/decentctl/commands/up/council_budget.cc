@@ -1,8 +1,10 @@
 #include "tools/decentctl/commands/up/council_budget.h"
 
 #include <algorithm>
+#include <csignal>
 #include <utility>
 
+#include "node/client/operator_client.h"
 #include "node/config/files.h"
 #include "node/config/spending_config.h"
 #include "node/text/text.h"
@@ -44,7 +46,8 @@ absl::Status PlanSpendingSection(const fs::path& path, spending::Config config, 
 
 }  // namespace
 
-absl::Status PlanBudget(const Site& site, const std::optional<std::string>& option, Plan& plan) {
+absl::StatusOr<bool> PlanBudget(const Site& site, const std::optional<std::string>& option,
+                                Plan& plan) {
   // The files of an earlier release stay unchanged until the user sets a budget.
   const bool shares_ledger =
       option || !plan.nodes.front().config.spending.ledger.empty() || !Exists(site.CompleteFile());
@@ -52,6 +55,7 @@ absl::Status PlanBudget(const Site& site, const std::optional<std::string>& opti
   if (!budget.ok()) return budget.status();
   const size_t staying = plan.before ? plan.before->nodes().size() : 0;
   spending::Limits strictest;
+  bool moves_ledger = false;
   for (size_t i = 0; i < plan.nodes.size(); ++i) {
     NodeConfig& node = plan.nodes[i].config;
     spending::Config& config = node.spending;
@@ -62,7 +66,10 @@ absl::Status PlanBudget(const Site& site, const std::optional<std::string>& opti
       TightenLimits(config.limits, strictest);
     }
     if (option) config.limits.total.micro_usd = config.limits.per_member.micro_usd = *budget;
-    if (shares_ledger && config.ledger.empty()) config.ledger = site.Folder(i) / kCouncilLedger;
+    if (shares_ledger && config.ledger.empty()) {
+      config.ledger = site.Folder(i) / kCouncilLedger;
+      moves_ledger = true;
+    }
     if (const absl::Status priced = CheckSpendingPrices(config.limits, node); !priced.ok()) {
       return InvalidArgument(MessageOf(priced), "\n  Run this command with --budget none, edit ",
                              fs::path(site.Config(i)).string(), ", and then set the budget.");
@@ -71,7 +78,19 @@ absl::Status PlanBudget(const Site& site, const std::optional<std::string>& opti
     absl::Status status = PlanSpendingSection(site.Config(i), config, plan);
     if (!status.ok()) return status;
   }
-  return absl::OkStatus();
+  return moves_ledger;
+}
+
+absl::Status ReloadBudget(const Plan& plan, const Processes& processes) {
+  absl::Status status;
+  for (size_t i = 0; i < plan.nodes.size(); ++i) {
+    if (const auto socket = OperatorClient::For(plan.nodes[i].config.data_directory); socket.ok()) {
+      status.Update(socket->Reload());
+    } else if (const std::optional<pid_t> pid = processes.Node(i).Pid()) {
+      kill(*pid, SIGHUP);
+    }
+  }
+  return status;
 }
 
 std::string DescribeBudget(const Plan& plan) {

@@ -4,13 +4,18 @@
 #include <optional>
 #include <string>
 
-#include "tools/decentctl/commands/up/plan.h"
+#include "tools/decentctl/commands/up/processes.h"
 
 namespace decentd::up {
 
 // Adds the changes of each node's section `spending` to the plan. `option`: the value of --budget.
 // Without it, each node keeps its limits, and a joining node gets the strictest ones.
-absl::Status PlanBudget(const Site& site, const std::optional<std::string>& option, Plan& plan);
+// Returns whether a node gets another ledger, which needs a restart.
+absl::StatusOr<bool> PlanBudget(const Site& site, const std::optional<std::string>& option,
+                                Plan& plan);
+
+// Makes the running nodes read their limits again. Unlike a restart, this needs no provider's key.
+absl::Status ReloadBudget(const Plan& plan, const Processes& processes);
 
 // A line for the summary of `up`. Empty without a budget.
 std::string DescribeBudget(const Plan& plan);

@@ -65,16 +65,16 @@ class Starter {
     if (absl::IsFailedPrecondition(members.status())) return context_.Fail(members.status());
     if (!members.ok()) return context_.Fail(ExitCode::kUsage, members.status());
     absl::StatusOr<Plan> plan = MakePlan(site_, *members, arguments_.upgrade);
-    status = plan.ok() ? PlanBudget(site_, arguments_.budget, *plan) : plan.status();
+    status = plan.ok() ? AddBudget(*plan) : plan.status();
     if (status.ok()) status = Check(*plan);
     if (lock_ == nullptr && (status.ok() || Exists(processes_.folder))) {
       status.Update(Lock());
       if (lock_ != nullptr && Exists(site_.nodes)) return Run();  // another command was faster
     }
 
-    if (status.ok() && !plan->files.empty()) plan->files.push_back(KeyServers(site_).Record());
+    if (status.ok() && restarts_all_) plan->files.push_back(KeyServers(site_).Record());
     if (status.ok()) status = CommitPlan(*plan, *lock_);
-    if (status.ok()) status = FinishChange();
+    if (status.ok()) status = FinishChange(restarts_all_);
     for (size_t i = 0; status.ok() && i < plan->nodes.size(); ++i) {
       if (NeedsStart(*plan, i)) status = StopProcesses({processes_.Node(i)});
     }
@@ -84,6 +84,11 @@ class Starter {
     if (!status.ok()) {
       return context_.Fail(ExitCode::kError,
                            Concat(MessageOf(status), "\n  To stop the other nodes, run ", Down()));
+    }
+    // Also without a change, because an interrupted command or an edit can have left other limits.
+    if (!restarts_all_ && (arguments_.budget || !DescribeBudget(*plan).empty())) {
+      status = ReloadBudget(*plan, processes_);
+      if (!status.ok()) return context_.Fail(status);
     }
     Print(*plan, is_default);
     if (plan->before) context_.err << DescribeChange(*plan->before, plan->roster, context_.screen);
@@ -101,18 +106,25 @@ class Starter {
     auto lock = LockedFolder::Open(processes_.folder, context_.err);
     if (!lock.ok()) return lock.status();
     lock_ = *std::move(lock);
-    return FinishChange();
+    return FinishChange(/*stops_nodes=*/true);
+  }
+
+  absl::Status AddBudget(Plan& plan) {
+    const bool has_other_changes = !plan.files.empty();
+    const absl::StatusOr<bool> moves_ledger = PlanBudget(site_, arguments_.budget, plan);
+    restarts_all_ = has_other_changes || moves_ledger.value_or(false);
+    return moves_ledger.status();
   }
 
   // Also completes the change of an interrupted command.
-  absl::Status FinishChange() const {
+  absl::Status FinishChange(bool stops_nodes) const {
     if (!lock_->HasPending()) return absl::OkStatus();
-    const absl::Status stopped = StopProcesses(processes_.All());
+    const absl::Status stopped = stops_nodes ? StopProcesses(processes_.All()) : absl::OkStatus();
     return stopped.ok() ? lock_->ApplyPending() : stopped;
   }
 
   bool NeedsStart(const Plan& plan, size_t node) const {
-    if (!plan.files.empty() || !processes_.RunsThisVersion(node)) return true;
+    if (restarts_all_ || !processes_.RunsThisVersion(node)) return true;
     if (arguments_.models.empty()) return false;
     const NodeConfig& config = plan.nodes[node].config;
     if (processes_.HasOtherKeys(node, config)) return true;
@@ -155,7 +167,7 @@ class Starter {
       const absl::Status manager = Autostart::CheckManager();
       return manager.ok() ? Autostart::CheckVariables(plan, context_) : manager;
     }
-    if (autostart_.installed() && !plan.files.empty()) {
+    if (autostart_.installed() && restarts_all_) {
       const absl::Status keys = Autostart::CheckVariables(plan, context_);
       if (!keys.ok()) context_.Warn(MessageOf(keys));
     }
@@ -239,6 +251,7 @@ class Starter {
   const Processes processes_;
   const Autostart autostart_;
   Site site_;
+  bool restarts_all_ = false;  // the plan changes more than limits
   std::unique_ptr<LockedFolder> lock_;
 };
 
