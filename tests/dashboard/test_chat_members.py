@@ -44,6 +44,8 @@ class Choice(BrowserTest):
         self.assertEqual(self.asked(), [False, False, True])
         turn.locator(".summary > summary").click()
         self.assertEqual(turn.locator("[data-chosen=carol]").get_attribute("data-tolerated"), "0,0")
+        self.assertEqual(turn.locator("[data-chosen] .model").inner_text(), THREE[2])
+        page.screenshot(path=PagesTest.screenshots() / "chat-chosen.png")
 
         home.up(THREE[0], THREE[1], "ollama/fake-3")
         self.asked()

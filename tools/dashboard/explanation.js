@@ -4,6 +4,7 @@
 
 import { h, notice, words } from './dom.js';
 import { plural } from './format.js';
+import { member } from './names.js';
 
 export const LOSSES = {
   outvoted: 'Outvoted: more members share another result.',
@@ -105,14 +106,15 @@ export const withoutJudges = () => h('span', { 'data-judged': 'false' },
 
 /** Facts about judges that share a model, and about witnesses. */
 export const panelFacts = ({ independent_judges: independent, judge_models: models, witnesses, members, tolerated }) => [
-  members?.length > 0 && choiceFact(members.map(({ name }) => name), tolerated),
+  members?.length > 0 && choiceFact(members.map(({ name }) => name), tolerated, members.map(({ model }) => model)),
   independent === false && ['Judges', h('span', { 'data-judge-models': models },
     `Not independent: they name only ${plural(models, 'model')}, so they can make the same mistake.`)],
   witnesses?.length > 0 && ['Witnesses', [words(witnesses.join(', ')), ' (voting without a model)']],
 ].filter(Boolean);
 
 /** The members that the client chose, and the numbers of faulty workers and judges that they tolerate. */
-export const choiceFact = (names, { workers, judges }) => ['Chosen members',
+export const choiceFact = (names, { workers, judges }, models = []) => ['Chosen members',
   h('span', { 'data-chosen': names.join(','), 'data-tolerated': `${workers},${judges}` },
-    words(names.join(', ')), `. This choice tolerates ${plural(workers, 'faulty worker')} and `,
+    names.map((name, i) => [i > 0 && ', ', member(models[i], name)]),
+    `. This choice tolerates ${plural(workers, 'faulty worker')} and `,
     `${plural(judges, 'faulty judge')}. Only their providers received the question, but all nodes store it.`)];

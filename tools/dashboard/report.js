@@ -102,7 +102,8 @@ export function panelsOf({ sheets, roster, query, panels }) {
   const models = countModels(named);
   return {
     judge_models: models,
-    members: query.members.map((name) => ({ name })),
+    members: query.members.map((name) =>
+      ({ name, model: roster.nodes.find((node) => node.name === name).modelFamily })),
     tolerated: { workers: panels.answers.faulty, judges: panels.sheets.faulty },
     independent_judges: models < named.length ? false : null,
     witnesses: roster.nodes.filter((node) => !node.worker && !node.evaluator).map(({ name }) => name),

@@ -10,7 +10,7 @@ import { markdown } from '../markdown/view.js';
 import { mergeNotice } from '../merge_notice.js';
 import { member, namesInProof, namesInReports, oneWord } from '../names.js';
 import { onTrustChange, relationTo, trustCouncil } from '../own_council.js';
-import { rankedAnswers, withMissing } from '../report.js';
+import { panelsOf, rankedAnswers, withMissing } from '../report.js';
 import { continueButton } from './draft_card.js';
 
 const MARKS = {
@@ -131,7 +131,8 @@ function proofInWords(checked, checkAgain) {
     return h('p', {}, words(checked.reason), ' ',
       checked.again && h('button', { type: 'button', class: 'quiet', onclick: checkAgain }, 'Verify again'));
   }
-  const { clusterId, decisions, roster, query, panels } = checked.report;
+  const { clusterId, decisions, roster, query } = checked.report;
+  const { members, tolerated } = panelsOf(checked.report);
   const { advice } = markOf(checked);
   const pin = ({ target }) => {
     target.closest('details').querySelector('summary').focus();
@@ -141,7 +142,7 @@ function proofInWords(checked, checkAgain) {
     h('p', {}, `This browser has verified that ${decisions.length} of ${roster.n} nodes signed this `,
       'result for this conversation. A signature does not make an answer true.'),
     query.members.length > 0 && h('p', {}, 'Chosen members: ',
-      choiceFact(query.members, { workers: panels.answers.faulty, judges: panels.sheets.faulty })[1]),
+      choiceFact(query.members, tolerated, members.map(({ model }) => model))[1]),
     advice && h('p', {}, advice, ' Compare the id with ', h('code', {}, 'decentctl roster show'), ': ',
       h('code', { class: 'id' }, clusterId), ' ',
       h('button', { type: 'button', class: 'quiet', onclick: pin }, 'Trust this council')),
