@@ -158,7 +158,15 @@ absl::StatusOr<FoundRounds> SearchRounds(Council& council, Store& store, const R
                                          std::chrono::nanoseconds patience) {
   const auto keyspaces = seat_table::Keyspaces(store);
   if (!keyspaces.ok()) return keyspaces.status();
-  round_cache::Search search{council, store, filter, *keyspaces, patience};
+  RoundFilter resolved = filter;
+  // Times cannot identify the last round, because the clock can have been ahead.
+  if (filter.id_prefix == "last") {
+    for (const std::string& prefix : *keyspaces) {
+      resolved.id_prefix =
+          Keyspace(store, prefix).Get(keys::kLastRound).value_or(resolved.id_prefix);
+    }
+  }
+  round_cache::Search search{council, store, resolved, *keyspaces, patience};
   if (absl::Status status = search.AddAll(); !status.ok()) return status;
   return std::move(search.found);
 }

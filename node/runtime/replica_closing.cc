@@ -68,6 +68,7 @@ void Replica::TakeOver(const input::Record& record) {
   OpenRound& open = it->second;
   if (unknown) {
     open.started_unix_ms = now_.unix_ms;
+    out_.writes().Put(std::string(keys::kLastRound), id.Hex());
     open.round.Silence();
     if (!IsAwaited(open)) ++awaited_ended_;  // the node catches up, and a record names no sponsor
     admission_.Forget(id);

@@ -47,6 +47,7 @@ inline constexpr std::string_view kWatermark = "w";   // time, see archive.h
 inline constexpr std::string_view kHalted = "h";      // why this node must not vote
 inline constexpr std::string_view kCluster = "c";     // cluster_id of the open rounds
 inline constexpr std::string_view kReceivers = "g";   // the models at the last start (receivers.h)
+inline constexpr std::string_view kLastRound = "L";   // the round that began last, in hexadecimal
 // The keys above exist once for each roster, in its keyspace (seat_table.h). The keys below exist
 // once in the database.
 inline constexpr std::string_view kBinding = "i";     // binds the database to the key's directory

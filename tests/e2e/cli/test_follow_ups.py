@@ -112,7 +112,7 @@ class LastRound(unittest.TestCase):
             cluster.start()
             for offset in "+0m", "+3m", "+0m":
                 clock.jump(offset)
-                asked = home.ask(*cluster.at())["round_id"]
+                asked = cluster.ask("From another client?")["round_id"]
                 self.assertEqual(home.json("explain", *cluster.at())["round_id"], asked)
 
 

@@ -10,7 +10,6 @@
 #include "node/core/second_pass.h"
 #include "node/council/proof_file.h"
 #include "node/text/text.h"
-#include "tools/decentctl/asking/asked_rounds.h"
 #include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/output_file.h"
 #include "tools/decentctl/view/answer_text.h"
@@ -211,10 +210,16 @@ ExitCode ShowUnfinished(const Context& context, const RoundsOptions& options,
 
 absl::StatusOr<RoundId> FindLastRound(const OnlineSetup& setup) {
   const auto rounds = AskOneOf<std::vector<RoundSummary>>(
-      setup, [](const CouncilClient& client) { return client.ListRounds(100); });
+      setup, [](const CouncilClient& client) -> absl::StatusOr<std::vector<RoundSummary>> {
+        const auto last = client.FindRounds({.limit = 1, .id_prefix = "last"});
+        if (IsUnreachable(last.status())) return last.status();
+        if (last.ok() && !last->rounds.empty()) return last->rounds;
+        return client.ListRounds(100);  // the node is older than 0.6, or the round is another key's
+      });
   if (!rounds.ok()) return rounds.status();
   // The list begins with the open rounds, however old they are.
-  if (!rounds->value.empty()) return LatestRound(LastConversation(setup), rounds->value);
+  const auto newest = std::ranges::max_element(rounds->value, {}, &RoundSummary::started_unix_ms);
+  if (newest != rounds->value.end()) return newest->id;
   return absl::NotFoundError("the council has no round yet; ask a question with 'decentctl ask'");
 }
 
