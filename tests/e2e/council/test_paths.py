@@ -12,7 +12,7 @@ from cluster import Cluster
 from connect_proxy import ConnectProxy
 from fake_model import ANSWER, FakeModel
 from guarded_council import AgentModels, council, shell
-from http_cluster import HttpClient
+from http_cluster import HttpClient, question
 from ports import free_ports
 from programs import decentctl, wait_until
 from reviewers import FAULTS, Reviewers
@@ -108,6 +108,16 @@ class MissingLinks(unittest.TestCase):
                 found = reply["decent"]["assurance"].get("objections", [])
                 self.assertEqual([(one["agent"], one["kind"]) for one in found], objections)
                 self.assertEqual("tool_calls" in reply["choices"][0]["message"], not objections)
+
+    def test_one_chosen_member_answers_through_a_hub(self):
+        with FakeModel() as models, council(models) as cluster:
+            start_linked(cluster, [[1], [], [1]])
+            body = question(model="decent:carol")
+            asked = cluster.call("POST", "/v1/rounds?drafts=true", body)[2]
+            events = cluster.call("GET", f"/v1/rounds/{asked['id']}/events?drafts=true")
+            self.assertEqual(events[0], 200, events)
+            shown = decentctl("rounds", "show", asked["id"], *cluster.at()).stdout
+            self.assertIn(models.answer_of(2), shown)
 
     def test_a_merge_between_members_behind_nat(self):
         with Reviewers() as models, council(models) as cluster:

@@ -1,7 +1,8 @@
 """Random sequences of questions and changes of models, on real nodes. Each text has a marker, and
 no provider receives a marker unless it was a receiver of the text or has the user's consent.
 
-DECENTD_SEEDS=200 runs more seeds, and DECENTD_FIRST_SEED selects others."""
+DECENTD_SEEDS=200 runs more seeds, and DECENTD_FIRST_SEED selects others. Several processes can run
+their ranges of seeds concurrently."""
 
 import json
 import os
