@@ -1,7 +1,8 @@
-// Beginnings of a Query's nonce that inform nodes and readers of its proof. They change no rule of
+// Parts of a Query's nonce that inform nodes and readers of its proof. They change no rule of
 // the agreement, so they need no feature of the roster. SignNewQuery keeps them.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,8 +18,7 @@ inline std::string NonceWithMinimum(ConfidenceLevel minimum) {
 }
 
 // Other questions overtake the rows of `batch` and `evaluate` in a model's queue. The mark also has
-// the minimum and three bytes that name the run, because the other half of the nonce must stay
-// random.
+// the minimum and three bytes that name the run.
 inline constexpr std::string_view kTableRowMark = "rows";
 inline bool IsTableRow(const Query& query) { return query.nonce.starts_with(kTableRowMark); }
 
@@ -38,6 +38,30 @@ inline std::optional<ConfidenceLevel> MinConfidenceOf(const Query& query) {
       return level;
   }
   return std::nullopt;
+}
+
+// After the marks above, three bytes state the seconds from the signature to the expiry. The rest
+// of the nonce is random.
+inline constexpr size_t kLifetimeMarkBegin = 8, kLifetimeMarkEnd = 11;
+
+// REQUIRES: the nonce has its full size.
+inline void MarkLifetime(Query& query, int64_t lifetime_ms) {
+  int64_t seconds = (lifetime_ms + 999) / 1000;
+  if (seconds < 0 || seconds > 0xff'ff'ff) seconds = 0;
+  for (size_t i = kLifetimeMarkEnd; i-- > kLifetimeMarkBegin; seconds >>= 8) {
+    query.nonce.at(i) = static_cast<char>(seconds & 0xff);
+  }
+}
+
+// By the signer's clock. A query without a valid mark, as before release 0.6, can have had the
+// roster's longest lifetime.
+inline int64_t EarliestSigningMs(const Query& query, int64_t longest_lifetime_ms) {
+  int64_t seconds = 0;
+  for (size_t i = kLifetimeMarkBegin; i < kLifetimeMarkEnd; ++i) {
+    seconds = seconds << 8 | static_cast<uint8_t>(query.nonce.at(i));
+  }
+  const bool is_marked = seconds > 0 && seconds * 1000 <= longest_lifetime_ms;
+  return query.expiry_unix_ms - (is_marked ? seconds * 1000 : longest_lifetime_ms);
 }
 
 }  // namespace decentd

@@ -31,8 +31,8 @@ void DrawCommittee(Query& query, const Roster& roster, const NodeSet& unreachabl
     const NodeSet members = drawn.panel(Phase::kAnswer) | drawn.panel(Phase::kSheet);
     if ((members | unreachable).Size() == members.Size() + unreachable.Size()) return;
     if (draws >= kMinDraws && draws * body.size() > kMaxDrawnBytes) return;
-    constexpr size_t kHalf = limits::kNonceBytes / 2;
-    query.nonce.replace(kHalf, kHalf, round.digest.View().substr(0, kHalf));
+    constexpr size_t kRandom = limits::kNonceBytes - kLifetimeMarkEnd;
+    query.nonce.replace(kLifetimeMarkEnd, kRandom, round.digest.View().substr(0, kRandom));
   }
 }
 
@@ -104,6 +104,9 @@ absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const D
     const uint64_t longest = roster->parameters().longest_lifetime_ms / 10 * 9;
     lifetime = std::min(lifetime, absl::Milliseconds(longest));
   }
+  // With whole seconds, the mark gives the exact time of the signature.
+  if (lifetime > absl::Seconds(10)) lifetime = absl::Floor(lifetime, absl::Seconds(1));
+  MarkLifetime(query, absl::ToInt64Milliseconds(lifetime));
   query.expiry_unix_ms = absl::ToUnixMillis(absl::Now() + lifetime);
   if (roster != nullptr && query.committee != 0 && unreachable.Size() != 0) {
     DrawCommittee(query, *roster, unreachable);

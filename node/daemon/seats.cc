@@ -29,6 +29,16 @@ absl::StatusOr<WriteBatch> Inherited(Store& store, const SeatRecord& record) {
   return Keyspace(store, record.keyspace).InWhole(inherited);
 }
 
+// Unless the new roster names another model for this node, its clients can still expect a former one.
+void InheritReceivers(Store& store, const PublicKey& self, const SeatRecord& before,
+                      const SeatRecord& next, WriteBatch& writes) {
+  const std::optional<NodeIndex> was = before.roster.FindKey(self), is = next.roster.FindKey(self);
+  if (!was || !is || before.roster.node(*was).model_family != next.roster.node(*is).model_family) return;
+  const absl::StatusOr<std::string> stored = Keyspace(store, before.keyspace).Get(keys::kReceivers);
+  if (!stored.ok()) return;
+  writes.Put(next.keyspace + std::string(keys::kReceivers), *stored);
+}
+
 // Whether the node has taken part in a round under the roster.
 absl::StatusOr<bool> HasRounds(Store& store, const SeatRecord& record) {
   const Keyspace seat(store, record.keyspace);
@@ -176,6 +186,8 @@ absl::StatusOr<Seats::AdoptedPtr> Seats::TakeNew(const Roster& roster,
   seat_table::Put(record, &*writes);
   for (const AdoptedPtr& one : replaced) {
     seat_table::Put(InState(one->record, SeatRecord::State::kClosing), &*writes);
+    InheritReceivers(environment_.store, environment_.identity.public_key(), one->record, record,
+                     *writes);
   }
   if (absl::Status status = environment_.store.WriteSynced(*writes); !status.ok()) return status;
   absl::StatusOr<AdoptedPtr> taken = TakeStored(record);

@@ -56,7 +56,7 @@ void Driver::ModelAnswers::Take(const RoundId& round, Phase phase, Payload paylo
 
 void Driver::Call(ModelCall& call) {
   static const Abstain kChanged{AbstainReason::kNotConfigured,
-                                "its model or server has changed since the round began"};
+                                "its model or server has changed, and the question can be older"};
   std::visit(
       [this](auto& a) {
         using T = std::decay_t<decltype(a)>;

@@ -68,9 +68,10 @@ absl::Status Replica::ReplayAll(const Store& store) {
   if (!status.ok()) return status;
   if (!damage.ok()) return damage;
 
-  const int64_t latest =
-      now_.unix_ms + static_cast<int64_t>(roster_.parameters().longest_lifetime_ms);
-  const absl::Status opened = receivers_.Open(store, options_.receivers, latest, out_.writes());
+  const auto lifetime_ms = static_cast<int64_t>(roster_.parameters().longest_lifetime_ms);
+  const int64_t latest = now_.unix_ms + lifetime_ms;
+  const absl::Status opened =
+      receivers_.Open(store, options_.receivers, lifetime_ms, now_.unix_ms, out_.writes());
   if (!opened.ok()) return opened;
 
   // Rounds of another roster: this node never votes in them again.

@@ -39,13 +39,12 @@ void Replica::TryJoin(const RoundId& id, std::optional<NodeIndex> from) {
 void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeIndex> from) {
   const RoundId id{joined.query.body_digest()};
   OpenRound& open = rounds_.try_emplace(id, roster_, self_, joined.query).first->second;
-  // A Query that arrives unrequested counts as new (receivers.h), so a missed round is only listed.
-  const bool missed = !sponsor && receivers_.HasMissed(id);
-  exchange_.Add(open.round, now_.monotonic_ms + (missed ? 0 : kFirstHaveMs));
+  exchange_.Add(open.round, now_.monotonic_ms + kFirstHaveMs);
   touched_.insert(id);
   open.sponsor = joined.sponsor;
   open.started_unix_ms = now_.unix_ms;
-  receivers_.Record(id, joined.query->expiry_unix_ms, open.record);
+  out_.writes().Put(std::string(keys::kLastRound), id.Hex());
+  receivers_.Record(*joined.query, now_.unix_ms, open.record);
   open.allowed = receivers_.AllowedBy(open.record);
   if (joined.sponsor) {
     admission_.BeginSponsored(*joined.sponsor, QueryWeight(joined.query));
@@ -70,13 +69,13 @@ void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeInd
     journal::AppendQueryWithoutBody(joined.query, &open.record);
     if (sponsor) {
       out_.Send(std::nullopt, exchange::OfferQuery(open.round, *open.root, std::move(fresh)));
-    } else if (!missed) {
+    } else {
       OfferQuery(open, std::move(fresh), from);
     }
   } else {
     journal::AppendQuery(joined.query, &open.record);
     // Otherwise, the Query would overtake its cancellation. A request for it returns both.
-    if (!cancelled && !missed) out_.Relay(*joined.query.envelope());
+    if (!cancelled) out_.Relay(*joined.query.envelope());
   }
   if (!halted_.empty()) open.round.Silence();
   Effects started = open.round.Start(sponsor);
@@ -85,7 +84,7 @@ void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeInd
   const NodeSet absent = unlinked_.value_or(NodeSet()) | health_.SilentIn(*joined.query);
   if (!absent.Empty()) Deliver(open, event::UnlinkedChanged{absent});
   for (const Event& event : joined.events) {
-    if (const auto* s = std::get_if<event::SponsorReceived>(&event); s && !missed) {
+    if (const auto* s = std::get_if<event::SponsorReceived>(&event)) {
       out_.Relay(*s->sponsor.envelope());
     }
     Receive(open, event, std::nullopt);

@@ -1,47 +1,56 @@
 #include "node/runtime/database/receivers.h"
 
+#include <algorithm>
+
 #include "node/core/bytes.h"
+#include "node/core/nonce_marks.h"
 #include "node/runtime/database/keys.h"
 
 namespace decentd {
 
 absl::Status Receivers::Open(const Store& store, const Options& options,
-                             int64_t latest_expiry_unix_ms, WriteBatch& writes) {
+                             int64_t longest_lifetime_ms, int64_t now_unix_ms, WriteBatch& writes) {
   const absl::StatusOr<std::string> stored = store.Get(keys::kReceivers);
   if (!stored.ok() && !absl::IsNotFound(stored.status())) return stored.status();
   const std::string before = stored.value_or("");
-  marks_ = options.marks;
+  options_ = options;
+  longest_lifetime_ms_ = longest_lifetime_ms;
   ByteReader in(before);
-  ByteWriter out;
-  for (size_t i = 0; i < marks_.size(); ++i) {
-    doubt_until_[i] = static_cast<int64_t>(in.U64());
-    const bool changed = stored.ok() ? in.String() != marks_[i] : options.changed;
-    if (changed) doubt_until_[i] = latest_expiry_unix_ms;
-    out.I64(doubt_until_[i]);
-    out.String(marks_[i]);
+  Marks former;
+  for (size_t i = 0; i < former.size(); ++i) {
+    changed_unix_ms_[i] = static_cast<int64_t>(in.U64());
+    former[i] = in.String();
   }
+  // Release 0.5 adds the lifetime to each time. The record can come from another roster.
+  const int64_t added_ms = in.AtEnd() ? longest_lifetime_ms : static_cast<int64_t>(in.U64());
+  ByteWriter out;
+  for (size_t i = 0; i < former.size(); ++i) {
+    int64_t& change = changed_unix_ms_[i];
+    if (change != 0) change -= added_ms;
+    // Releases before 0.5 have stored no marks.
+    if (stored.ok() ? former[i] != options.marks[i] : options.changed) change = now_unix_ms;
+    out.I64(change == 0 ? 0 : change + longest_lifetime_ms);
+    out.String(options.marks[i]);
+  }
+  out.I64(longest_lifetime_ms);
   if (out.bytes() != before) writes.Put(std::string(keys::kReceivers), out.bytes());
   return absl::OkStatus();
 }
 
-void Receivers::OnMissed(const RoundId& round) {
-  // Only a faulty peer names so many, and that peer could pass on the texts itself.
-  constexpr size_t kMaxMissed = 65'536;
-  if (missed_.size() == kMaxMissed) missed_.clear();
-  missed_.insert(round);
-}
-
-void Receivers::Record(const RoundId& round, int64_t expiry_unix_ms,
-                       store::v1::JournalRecord& first) {
-  const bool missed = missed_.erase(round) > 0;
-  for (size_t i = 0; i < marks_.size(); ++i) {
-    first.add_receivers(missed && expiry_unix_ms <= doubt_until_[i] ? "unknown" : marks_[i]);
+void Receivers::Record(const Query& query, int64_t now_unix_ms, store::v1::JournalRecord& first) {
+  const int64_t signed_ms = EarliestSigningMs(query, longest_lifetime_ms_);
+  for (size_t i = 0; i < changed_unix_ms_.size(); ++i) {
+    int64_t& change = changed_unix_ms_[i];
+    change = std::min(change, now_unix_ms);  // the clock can have been ahead
+    const bool is_for_former_model = change != 0 && (signed_ms < change || options_.changed);
+    first.add_receivers(is_for_former_model ? "unknown" : options_.marks[i]);
   }
 }
 
 Receivers::Allowed Receivers::AllowedBy(const store::v1::JournalRecord& first) const {
   const auto same = [&](int i) {
-    return i < first.receivers_size() ? first.receivers(i) == marks_[i] : doubt_until_[i] == 0;
+    return i < first.receivers_size() ? first.receivers(i) == options_.marks[i]
+                                      : changed_unix_ms_[i] == 0;
   };
   return {same(0), same(1)};
 }

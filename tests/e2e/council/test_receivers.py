@@ -1,16 +1,20 @@
-"""A text reaches only the model and server that a member had when its round began."""
+"""A text reaches only the model and server that a member had when it was signed."""
 
+import json
 import re
 import shlex
 import subprocess
 import time
 import unittest
 
+from canned_server import canned_server
 from exit_statuses import CONFIGURATION, ERROR, USAGE
 from fake_model import ANSWER, JUDGE, FakeModel
+from hook_events import event
+from http_cluster import HttpClient
 from operators import Member
 from ports import free_ports
-from programs import PATIENCE_SECONDS, concurrently, wait_until
+from programs import PATIENCE_SECONDS, concurrently, decentctl, wait_until
 from shared_cluster import SharedCluster
 from up_home import Home
 
@@ -183,6 +187,27 @@ class EditedNode(SharedCluster):
         asking.result()
         self.assertIn((3, ANSWER), self.hosted.requests)
 
+    def test_a_question_is_submitted_after_the_change(self):
+        signed = []
+
+        def keep(request):
+            if request.path.startswith("/v1/queries"):
+                signed.append(request.body)
+            return 403, {}, {"error": {"message": "not now"}}
+
+        with canned_server(keep) as node:
+            at = "--config", self.cluster.client_config, "--node", node.url
+            decentctl("ask", "Private?", "--wait-for-all", *at, expect=None)
+        self.dave.kill()
+        self.move(2)
+        self.cluster.wait_reachable(4, self.cluster.nodes)
+        self.models.release()
+        reply = HttpClient(self.cluster.nodes[0]).call("POST", "/v1/queries", signed[0])[2]
+        self.cluster.wait_decided(reply["id"])
+        self.assertEqual(self.hosted.requests, [])
+        self.ask().result()
+        self.assertIn((3, ANSWER), self.hosted.requests)
+
     def test_a_round_begins_while_the_node_is_stopped(self):
         self.dave.kill()
         asking = self.ask()
@@ -222,6 +247,24 @@ class BehindAHub(unittest.TestCase):
         self.assertEqual(hosted.requests, [])
         alice.run("ask", "New?", "--members", "bob")
         self.assertIn((1, ANSWER), hosted.requests)
+
+
+class HookWithoutNames(unittest.TestCase):
+    """Release 0.4 has installed such commands."""
+
+    def test_a_later_judge_of_a_shared_council_is_left_out(self):
+        models, members = self.enterContext(FakeModel()), []
+        for index, name in enumerate(["alice", "bob"]):
+            peers, http = (f"127.0.0.1:{port}" for port in free_ports(2))
+            options = "--model", f"fake-{index}@{models.url_of(index)}", "--http-listen", http
+            members.append(Member(self, name).init(*options, "--address", peers))
+        alice, bob = members
+        alice.run("join", alice.card)
+        join = "join", alice.card, bob.card, "--epoch", 2, "--yes", "--wait", 100
+        concurrently(*(lambda member=member: member.run(*join) for member in members))
+        models.requests.clear()
+        alice.run("hook", text=json.dumps(event()))
+        self.assertEqual(set(models.requests), {(0, JUDGE)})
 
 
 if __name__ == "__main__":
