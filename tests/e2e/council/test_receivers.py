@@ -262,6 +262,9 @@ class HookWithoutNames(unittest.TestCase):
         alice.run("join", alice.card)
         join = "join", alice.card, bob.card, "--epoch", 2, "--yes", "--wait", 100
         concurrently(*(lambda member=member: member.run(*join) for member in members))
+        alice.wait(lambda: alice.status()["reachable"] == 2, "reaches bob")
+        alice.run("ask", "Are both there?", "--wait-for-all")
+        self.assertIn((1, ANSWER), models.requests)
         models.requests.clear()
         alice.run("hook", text=json.dumps(event()))
         self.assertEqual(set(models.requests), {(0, JUDGE)})

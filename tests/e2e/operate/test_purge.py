@@ -4,7 +4,8 @@ import re
 import unittest
 
 import stored_home
-from exit_statuses import CONFIGURATION, ERROR
+from exit_statuses import CONFIGURATION, ERROR, USAGE
+from hook_events import decision_in, event
 from operators import Member
 from releases import WITH_REVIEWS
 from terminal import Terminal
@@ -47,12 +48,25 @@ class Purge(unittest.TestCase):
         for named in "hook uninstall", "keys remove openai", "node1/notes":
             self.assertIn(named, shown.raw)
         self.assertEqual((home.daemons(), files_with(home, b"diagnosis")), (set(), []))
-        self.assertCountEqual([one for one in home.council.rglob("*") if one.is_file()], mine)
+        left = [one for one in home.council.rglob("*") if one.is_file()]
+        self.assertCountEqual(left, [*mine, home.council / "nodes/names"])
         self.assertCountEqual(files_with(home, b"Another council"), others)
         self.assertIn("disable", (home.path / "calls").read_text())
         self.assertEqual(list(home.path.rglob("*.service")), [])
         self.assertTrue(files_with(home, b"secret-stored"))
         self.assertEqual(home.up("scripted")["roster_epoch"], 1)
+
+    def test_old_names_do_not_reach_the_server_of_the_next_council(self):
+        home = Home(self)
+        local, hosted, _ = home.servers
+        home.up(f"llama@{local.url_of(0)}", "--no-test")
+        home.run("hook", "install")
+        home.run("down", "--purge", "--yes")
+        home.up(f"llama@{hosted.url_of(0)}", "--no-test")
+        reply = home.run_hook(event())
+        home.run("ask", "Private?", "--members", "llama", expect=USAGE)
+        self.assertEqual((hosted.requests, decision_in(reply)[0]), ([], "ask"))
+        home.ask()
 
     def test_down_names_each_folder_with_the_text_of_a_table(self):
         home = Home(self)
@@ -72,11 +86,11 @@ class Purge(unittest.TestCase):
         self.assertIn("--remove", done.stderr)
         self.assertTrue((member.home / "identity.key").exists())
 
-    def test_the_folder_of_an_earlier_release_disappears(self):
+    def test_only_the_names_of_an_earlier_release_remain(self):
         home = stored_home.restore(self, WITH_REVIEWS)
-        home.up("--remove", "bob", "--no-test")
         listed = home.run("down", "--purge", "--yes").stdout
-        self.assertFalse(home.council.exists(), listed)
+        left = [one.name for one in home.council.rglob("*")]
+        self.assertCountEqual(left, ["nodes", "names", "roster.hooks"], listed)
         self.assertEqual(list(home.path.glob(".local/state/decentd/conversations/*")), [])
 
 

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "node/config/earlier_rosters.h"
+#include "node/config/files.h"
+#include "node/config/roster_file.h"
 #include "node/config/stored_keys.h"
 #include "tools/decentctl/asking/last_conversation.h"
 #include "tools/decentctl/base/folder.h"
@@ -11,6 +14,7 @@
 #include "tools/decentctl/commands/hook/install/settings.h"
 #include "tools/decentctl/commands/hook/journal.h"
 #include "tools/decentctl/commands/up/autostart.h"
+#include "tools/decentctl/commands/up/name_record.h"
 #include "tools/decentctl/commands/up/own_files.h"
 #include "tools/decentctl/commands/up/processes.h"
 
@@ -90,8 +94,28 @@ std::string RemainingHooks() {
          PlaceLine("", "A hook without its council holds each judged call.");
 }
 
+// Hooks, chats and clients outlive the council. Without these files, their names of members would
+// select other servers in the next council of this folder.
+bool ReservesNames(const Site& site, const fs::path& file) {
+  return file == NamesFile(site) || file == site.common / kRosterOfOldHooks;
+}
+
+// A council of an earlier release has no such files before its next `up`.
+absl::Status ReserveNames(Site site) {
+  const absl::StatusOr<Roster> roster = LoadRoster(site.RosterFile());
+  if (Exists(NamesFile(site)) || !roster.ok()) return absl::OkStatus();
+  site.port_base = StoredPortBase(site);
+  const absl::StatusOr<NameRecord> record = LoadNameRecord(site, roster->nodes());
+  if (!record.ok()) return record.status();
+  const absl::Status kept = KeepRosterForHooks(site.RosterFile(), *roster);
+  return kept.ok() ? ReplaceFile(NamesFile(site), record->Text()) : kept;
+}
+
 std::string DescribeRest(const fs::path& folder, const std::vector<fs::path>& others) {
-  std::string text = RemainingHooks();
+  std::string text =
+      PlaceLine("members' names", ShellWord(SiteIn(folder).common)) +
+      PlaceLine("", "They keep old hooks and chats from a later council's servers.") +
+      RemainingHooks();
   for (const std::string& owner : StoredKeyOwners(ProcessEnvironment())) {
     text += PlaceLine("stored key", "decentctl keys remove " + ShellWord(owner));
   }
@@ -121,7 +145,7 @@ absl::Status DeleteCouncil(const fs::path& folder) {
   const fs::path mark = SiteIn(folder).CompleteFile();
   const FilesOfCouncil files = ListFilesOfCouncil(folder);
   for (const fs::path& file : files.own) {
-    if (file != mark) status.Update(DeleteWhole(file));
+    if (file != mark && !ReservesNames(SiteIn(folder), file)) status.Update(DeleteWhole(file));
   }
   if (status.ok()) status = DeleteWhole(mark);
   std::error_code not_empty;
@@ -172,6 +196,7 @@ ExitCode Purge(const fs::path& folder, bool confirmed, const Context& context) {
   absl::Status status = service.Remove();
   const auto lock = status.ok() ? LockedFolder::Open(folder, context.err) : status;
   status = lock.ok() ? StopProcesses(Processes{folder}.All()) : lock.status();
+  if (status.ok()) status = ReserveNames(SiteIn(folder));
   if (status.ok()) status = DeleteCouncil(folder);
   if (!status.ok()) return context.Fail(ExitCode::kError, status);
   context.out << "Deleted the council.\n";

@@ -281,9 +281,9 @@ ExitCode RunDown(const UpArguments& arguments, const Context& context) {
   absl::StatusOr<fs::path> folder = CouncilFolder(arguments.directory);
   if (!folder.ok()) return context.Fail(folder.status());
   const fs::path last = LastFolder();
+  const bool has_council = Exists(*folder / "run") || Exists(*folder / "nodes/complete");
   // After `join`, the user has no council of `up`.
-  if (arguments.directory.empty() && !Exists(*folder) && !last.empty() &&
-      Exists(last / "node.yaml")) {
+  if (arguments.directory.empty() && !has_council && !last.empty() && Exists(last / "node.yaml")) {
     folder = last;
   }
   const fs::path other = CouncilOfNode(*folder).empty() ? last : CouncilOfNode(*folder);
