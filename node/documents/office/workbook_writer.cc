@@ -28,6 +28,33 @@ std::string PartXml(const char* root, const char* schema, const Parts&... conten
                 kSchemas, schema, "\">", content..., "</", root, ">");
 }
 
+// The space that a text needs in a column of at most kMaxColumnWidth characters.
+struct TextExtent {
+  size_t width = 0, lines = 0;
+};
+
+TextExtent ExtentOf(std::string_view text) {
+  TextExtent extent;
+  for (const std::string_view line : Split(text, '\n')) {
+    size_t width = 0;
+    for (const unsigned char byte : line) {
+      if ((byte & 0xC0) != 0x80) ++width;
+      if (byte >= 0xE3) ++width;  // from U+3000, most characters are twice as wide
+    }
+    extent.width = std::max(extent.width, width);
+    extent.lines += std::max<size_t>(1, (width + kMaxColumnWidth - 1) / kMaxColumnWidth);
+  }
+  return extent;
+}
+
+// LibreOffice 7.4 does not fit the rows of a file that it opens. Without `customHeight`, a
+// spreadsheet can still correct this estimate.
+std::string HeightAttribute(size_t lines) {
+  constexpr size_t kLinePoints = 15, kMaxRowPoints = 409;
+  if (lines <= 1) return "";
+  return Concat(" ht=\"", std::min(lines * kLinePoints, kMaxRowPoints), "\"");
+}
+
 struct CellStyle {
   CellFormat format{};
   unsigned colour = 0;  // 0: none
@@ -164,6 +191,10 @@ class SheetWriter {
     return Concat("A1:", ColumnLetters(widths_.size() - 1), table_.rows + 1);
   }
 
+  bool IsHidden(size_t column) const {
+    return column < table_.hidden_columns.size() && table_.hidden_columns[column];
+  }
+
   // Its length is fixed, so that it can be written again when the widths are known.
   std::string Beginning() const {
     constexpr size_t kFilterButton = 4;
@@ -174,16 +205,16 @@ class SheetWriter {
                R"("/><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" )"
                R"(activePane="bottomLeft" state="frozen"/></sheetView></sheetViews><cols>)");
     for (size_t i = 0; i < widths_.size(); ++i) {
-      const bool hidden = i < table_.hidden_columns.size() && table_.hidden_columns[i];
       xml += absl::StrFormat(R"(<col min="%d" max="%d" width="%02d" hidden="%d" customWidth="1"/>)",
                              i + 1, i + 1, std::min(widths_[i], kMaxColumnWidth) + kFilterButton,
-                             hidden);
+                             IsHidden(i));
     }
     return xml + "</cols><sheetData>";
   }
 
   std::string RowXml(SheetRow cells, size_t row) {
-    std::string xml = Concat("<row r=\"", row, "\">");
+    std::string xml;
+    size_t lines = 1;
     for (size_t column = 0; column < widths_.size(); ++column) {
       SheetCell& cell = cells.at(column);
       if (cell.type == SheetCell::Type::kEmpty && cell.format == CellFormat()) continue;
@@ -195,27 +226,28 @@ class SheetWriter {
       const bool is_id = cell.value.size() > kMaxColumnWidth &&
                          cell.value.find_first_not_of("0123456789abcdef") == std::string::npos;
       const bool clipped = is_id || (row > 1 && table_.narrow_columns.contains(column));
-      if (!clipped) widths_[column] = std::max(widths_[column], WidthOf(cell));
-      CellStyle style{.format = cell.format};
+      const TextExtent extent = clipped ? TextExtent() : ExtentOf(ShownText(cell));
+      widths_[column] = std::max(widths_[column], extent.width);
+      CellStyle style{.format = cell.format,
+                      .wraps = cell.type == SheetCell::Type::kText && !clipped};
+      if (style.wraps && !IsHidden(column)) lines = std::max(lines, extent.lines);
       if (row == 1) {
         style.bold = true;
         style.colour = kHeaderColour;
       } else if (column == table_.coloured_column && table_.colours.contains(cell.value)) {
         style.colour = table_.colours.at(cell.value);
-      } else {
-        style.wraps = cell.type == SheetCell::Type::kText && !clipped;
       }
       xml += CellXml(cell, column, row, styles_.PositionOf(style));
     }
-    return xml + "</row>";
+    return Concat("<row r=\"", row, "\"", HeightAttribute(lines), ">", xml, "</row>");
   }
 
   // In a column that is too narrow, a number shows as ###.
-  size_t WidthOf(const SheetCell& cell) {
-    if (cell.type != SheetCell::Type::kNumber) return cell.value.size();
+  std::string ShownText(const SheetCell& cell) {
+    if (cell.type != SheetCell::Type::kNumber) return cell.value;
     std::string code = cell.format.code;
     if (code.empty()) code = BuiltInFormat(cell.format.built_in);
-    return formats_.try_emplace(code, code).first->second.Show(cell.value).size();
+    return formats_.try_emplace(code, code).first->second.Show(cell.value);
   }
 
   void WarnOfCut(size_t row) {
