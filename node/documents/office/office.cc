@@ -119,4 +119,27 @@ absl::StatusOr<Document> ReadSheet(std::string_view bytes, const std::string& sh
   return WithPackage(bytes, {}, read);
 }
 
+absl::Status VisitSheet(std::string_view bytes, const std::string& preferred,
+                        const SheetRowVisitor& visit) {
+  const auto read = [&](Package& package, const std::string& part,
+                        const std::string& kind) -> absl::StatusOr<Document> {
+    if (kind != "workbook") return InvalidArgument("is no workbook; save it as XLSX");
+    Workbook workbook(package, part);
+    std::vector<Workbook::Sheet> sheets = workbook.sheets();
+    std::ranges::stable_sort(sheets, {}, [&](const Workbook::Sheet& sheet) {
+      return std::pair(sheet.name != preferred, sheet.hidden);
+    });
+    bool has_rows = false;
+    office::SheetValues values;
+    for (size_t i = 0; i < sheets.size() && !has_rows; ++i) {
+      workbook.ReadRows(sheets[i], &values, [&](const Workbook::Row& row) {
+        has_rows = true;
+        visit(row.number, row.cells, values.TakeRow());
+      });
+    }
+    return Document();
+  };
+  return WithPackage(bytes, {}, read).status();
+}
+
 }  // namespace decentd

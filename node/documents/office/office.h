@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "node/documents/document.h"
@@ -26,5 +27,12 @@ absl::StatusOr<Document> ReadOffice(std::string_view bytes, std::function<bool()
 // stored.
 absl::StatusOr<Document> ReadSheet(std::string_view bytes, const std::string& sheet,
                                    office::SheetValues* values = nullptr);
+
+// Visits the rows with cells of the sheet `preferred`, or else of the first visible one. Unlike
+// ReadSheet, it keeps only one row in memory.
+using SheetRowVisitor = std::function<void(size_t number, const std::vector<std::string>& shown,
+                                           const office::SheetRow& stored)>;
+absl::Status VisitSheet(std::string_view bytes, const std::string& preferred,
+                        const SheetRowVisitor& visit);
 
 }  // namespace decentd

@@ -69,4 +69,13 @@ SheetRow SheetValues::Row(size_t number, size_t columns) const {
   return row;
 }
 
+SheetRow SheetValues::TakeRow() {
+  size_t columns = 0;
+  for (const Entry& entry : entries_) columns = std::max(columns, size_t{entry.column} + 1);
+  SheetRow row = Row(first_entries_.size(), columns);
+  entries_.clear();
+  texts_.clear();
+  return row;
+}
+
 }  // namespace decentd::office

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -52,13 +51,12 @@ class SheetValues {
   void BeginRow(size_t number);
   void Add(size_t column, const SheetCell& cell, size_t style);
   SheetRow Row(size_t number, size_t columns) const;
+  // Removes the latest row, and returns its cells. REQUIRES: each earlier row was taken.
+  SheetRow TakeRow();
 
   std::vector<CellFormat> formats;
   std::vector<bool> hidden_columns;
   bool from_1904 = false;  // the day from which dates count
-  // One text for each kind of thing that the workbook has beside these values, such as a further
-  // sheet, a colour or comments. A new entry in a later version of a file shows an edit.
-  std::set<std::string> extras;
 
  private:
   struct Entry {

@@ -81,22 +81,6 @@ SheetCell StoredString(const Element& item) {
   return cell;
 }
 
-// Empty for the colour of plain text, which each program spells in its own way.
-std::string ColourName(const Element& colour) {
-  if (colour.Get("rgb").ends_with("000000") || colour.Get("theme") == "1") return "";
-  return OneLine(Concat(colour.Get("rgb"), colour.Get("theme"), colour.Get("indexed")), 20);
-}
-
-std::string EmphasisOf(const Element& font, const Element& fill) {
-  std::string words = Concat("text ", ColourName(font["color"]), " on ",
-                             ColourName(fill["patternFill"]["fgColor"]));
-  for (const char* name : {"b", "i", "strike"}) {
-    if (HasFlag(font, name)) Append(words, " ", name);
-  }
-  if (font["u"] && font["u"].Get("val") != "none") words += " u";
-  return words;
-}
-
 // An entry of a list of styles can have a form for new programs, and one for all others.
 const Element& EntryAt(const Element& list, size_t position) {
   static const Element absent;
@@ -152,7 +136,7 @@ void Workbook::WarnOfSymbols(const Element& item) {
 
 void Workbook::ReadFormats(const std::string& part) {
   std::map<std::string, Element> lists;
-  package_.Read(part, {"numFmts", "fonts", "fills", "cellXfs"},
+  package_.Read(part, {"numFmts", "fonts", "cellXfs"},
                 [&](const Element& list) { lists[list.name] = list; });
   std::map<size_t, std::string> codes;
   for (size_t i = 0; const Element& format = EntryAt(lists["numFmts"], i); ++i) {
@@ -162,15 +146,12 @@ void Workbook::ReadFormats(const std::string& part) {
     const size_t id = entry.Number("numFmtId");
     const std::string& code = codes[id];
     const Element& font = EntryAt(lists["fonts"], entry.Number("fontId"));
-    const Element& fill = EntryAt(lists["fills"], entry.Number("fillId"));
-    CheckLimit(font.children.size() + fill.children.size(), kMaxProperties,
-               "properties of a style");
+    CheckLimit(font.children.size(), kMaxProperties, "properties of a style");
     Style& style = styles_.emplace_back();
     style.shown = &formats_.try_emplace(id, code.empty() ? BuiltInFormat(id) : code).first->second;
     style.stored = {.built_in = id, .code = code, .struck = HasFlag(font, "strike")};
     if (const std::string& name = font["name"].Get("val"); IsSymbolFont(name))
       style.stored.symbol_font = name;
-    style.emphasis = EmphasisOf(font, fill);
     CheckLimit(formats_.size(), kMaxFormats, "formats of numbers");
     CheckLimit(styles_.size(), kMaxStyles, "styles");
   }
@@ -208,20 +189,13 @@ SheetCell Workbook::Stored(const Element& cell) const {
   return {kText, Shown(cell)};
 }
 
-void Workbook::KeepValues(const Element& stored, const Row& row, SheetValues& values) {
-  using enum SheetCell::Type;
+void Workbook::KeepValues(const Element& stored, const Row& row, SheetValues& values) const {
   values.BeginRow(row.number);
   size_t column = 0;
   for (const Element& cell : stored.children) {
     const size_t named = ColumnOf(cell.Get("r")), style = cell.Number("s");
     column = named > 0 ? named : column + 1;
-    if (column > kMaxSheetColumns) continue;
-    const SheetCell value = Stored(cell);
-    values.Add(column - 1, value, style);
-    if (style < styles_.size()) styles_[style].used = true;
-    // LibreOffice saves these two types as formulas.
-    if (cell["f"] && value.type != kBoolean && value.type != kError)
-      values.extras.insert("formulas");
+    if (column <= kMaxSheetColumns) values.Add(column - 1, Stored(cell), style);
   }
 }
 
@@ -235,24 +209,6 @@ void Workbook::ReadColumns(const Sheet& sheet, const Element& list, SheetValues*
     const size_t last = std::clamp(range.Number("max"), first, kMaxSheetColumns);
     values->hidden_columns.resize(kMaxSheetColumns);
     std::fill_n(values->hidden_columns.begin() + first - 1, last - first + 1, true);
-  }
-}
-
-void Workbook::AddExtras(const Sheet& sheet, SheetValues& values) {
-  values.from_1904 = from_1904_;
-  for (const Style& style : styles_) {
-    values.formats.push_back(style.stored);
-    if (style.used) values.extras.insert(style.emphasis);
-  }
-  for (const Sheet& one : sheets_) values.extras.insert("sheet " + one.name);
-  for (const auto& [id, link] : package_.LinksOf(sheet.part)) {
-    // Programs add their printer and an empty drawing without being asked.
-    if (link.kind == "drawing" && package_.Has(link.part)) {
-      package_.Read(link.part, {"clientData"},
-                    [&](const Element&) { values.extras.insert("shapes"); });
-    } else if (link.kind != "printerSettings") {
-      values.extras.insert(link.kind);
-    }
   }
 }
 
@@ -302,7 +258,11 @@ void Workbook::FillRow(const Sheet& sheet, const Element& stored, Row& row) {
 
 void Workbook::ReadRows(const Sheet& sheet, SheetValues* values,
                         const std::function<void(const Row&)>& visit) {
-  if (values != nullptr) *values = {};
+  if (values != nullptr) {
+    *values = {};
+    values->from_1904 = from_1904_;
+    for (const Style& style : styles_) values->formats.push_back(style.stored);
+  }
   Row row;
   package_.Read(
       sheet.part, {"row", "cols", "mergeCell", "oleObjects", "controls"},
@@ -325,7 +285,6 @@ void Workbook::ReadRows(const Sheet& sheet, SheetValues* values,
           package_.Warn("unread_content", kHasObjects, sheet.name);
         }
       });
-  if (values != nullptr) AddExtras(sheet, *values);
 }
 
 std::string Workbook::Text() {

@@ -38,17 +38,14 @@ class Workbook {
   struct Style {
     const NumberFormat* shown = nullptr;
     CellFormat stored{};
-    std::string emphasis{};  // describes its colours and its font's weight
-    bool used = false;
   };
 
   void ReadFormats(const std::string& part);
   std::string Shown(const Element& cell) const;
   void FillRow(const Sheet& sheet, const Element& stored, Row& row);
   SheetCell Stored(const Element& cell) const;
-  void KeepValues(const Element& stored, const Row& row, SheetValues& values);
+  void KeepValues(const Element& stored, const Row& row, SheetValues& values) const;
   void ReadColumns(const Sheet& sheet, const Element& list, SheetValues* values);
-  void AddExtras(const Sheet& sheet, SheetValues& values);
   void WarnOfSymbols(const Element& item);
 
   Package& package_;

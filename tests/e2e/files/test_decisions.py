@@ -174,8 +174,7 @@ class Decisions(unittest.TestCase):
         self.assertEqual((check["sample_left"], check["high_accuracy"]), (1, None))
         with self.editing() as rows:
             rows[marks.index("sample")]["decision"] = "bug"
-        totals = self.batch()
-        check = totals["decisions"]
+        check = self.batch()["decisions"]
         self.assertEqual(
             [round(x, 3) for x in check["high_accuracy"].values()], [0.8, 0.711, 0.867]
         )
@@ -183,9 +182,7 @@ class Decisions(unittest.TestCase):
         self.assertEqual(
             check["confusions"][0], {"answer": "bug", "decision": LABELS[1], "rows": 15}
         )
-        self.assertEqual(
-            (self.column("check"), totals["kept_copy"], self.models.asked), (marks, None, {})
-        )
+        self.assertEqual((self.column("check"), self.models.asked), (marks, {}))
         self.write(["d", *range(600)])
         self.assertIsNone(self.batch()["decisions"]["high_accuracy"])
         pairs = set(zip(marks, self.column("check"), strict=False))
@@ -226,14 +223,14 @@ class Decisions(unittest.TestCase):
             rows[1] |= {"id": "7", "decision": "1.10"}
         self.check_refused("3, 4")
 
-    def test_the_rounding_of_a_spreadsheet_is_no_edit(self):
+    def test_the_rounding_of_a_spreadsheet_keeps_the_decisions(self):
         self.use(".xlsx", ".xlsx")
         self.write([float(f"{i}.000000000000005") for i in range(1, 8)])
         self.batch()
         with self.editing() as rows:
             for i, row in enumerate(rows, 1):
                 row |= {"id": float(f"{i}.00000000000001"), "decision": "1.10"}
-        self.assertIsNone(self.batch()["kept_copy"])
+        self.batch()
         self.assertEqual(self.column("final"), ["1.10"] * 7)
 
     def test_a_cell_that_is_corrected_in_both_files_keeps_its_decision(self):
@@ -252,6 +249,9 @@ class Decisions(unittest.TestCase):
             lambda sheet: sheet.cell(2, 3, "1.10"),
             lambda sheet: sheet.cell(2, 20, "a note"),
             lambda sheet: sheet.insert_cols(2),
+            lambda sheet: setattr(sheet, "title", "Checked"),
+            lambda sheet: setattr(sheet.column_dimensions["B"], "width", 99),
+            lambda sheet: setattr(sheet["A2"], "number_format", "0.0"),
             lambda sheet: sheet.parent.create_sheet("Sums", 0).append([1]),
             lambda sheet: setattr(sheet["A2"], "comment", openpyxl.comments.Comment("Why?", "")),
             lambda sheet: setattr(
@@ -267,6 +267,43 @@ class Decisions(unittest.TestCase):
             self.assertEqual((self.batch()["kept_copy"], copy.read_bytes()), (str(copy), edited))
             self.assertIn(copy.name, self.done.stderr)
             self.assertEqual(self.column("decision"), [LABELS[number % 3], None])
+        self.assertIsNone(self.batch()["kept_copy"])
+
+    def test_decisions_survive_a_deleted_column_unless_it_identified_their_rows(self):
+        save(self.file, [{"id": i, "text": "Row 0", "n": n} for n, i in enumerate("abb")])
+        self.batch()
+        self.decide("1.10", "1.10")
+        self.write("bab")
+        for _ in range(2):
+            self.batch()
+            self.assertEqual(self.column("decision"), [None, "1.10", None])
+
+    def test_a_new_column_spreads_no_decision(self):
+        self.write("ab")
+        self.batch()
+        self.decide("1.10", "1.10")
+        save(self.file, [{"id": i, "text": "Row 0", "n": n} for n, i in enumerate("abb")])
+        self.batch()
+        self.assertEqual(self.column("decision"), ["1.10", None, None])
+        self.assertRegex(self.done.stderr, "3 .* 4")
+
+    def test_a_run_with_another_state_withdraws_no_decision(self):
+        self.write("ab")
+        self.batch()
+        self.decide("1.10", "1.10")
+        self.batch("--limit", 1)
+        for state in self.folder / "other", self.state:
+            self.state = state
+            self.batch()
+        self.assertEqual(self.column("decision"), ["1.10"] * 2)
+
+    def test_rows_are_high_enough_for_their_lines(self):
+        self.write(["я" * 60, "a\n\nb", "word " * 20, "語" * 40, "a\n" * 99], **{"two\nlines": 1})
+        self.batch()
+        sheet = first_sheet(self.out)
+        heights = [sheet.row_dimensions[row].height for row in range(1, 7)]
+        self.assertEqual(heights, [30, None, 45, 30, 30, 409])
+        self.assertTrue(sheet["C1"].alignment.wrap_text)
 
     def test_a_table_without_decisions_keeps_corrections_and_obeys_the_umask(self):
         self.use(".csv", ".csv")

@@ -57,7 +57,7 @@ std::variant<SavedTable, ExitCode> SaveTable(const Context& context, const Batch
   saved.copy = *copy;
   if (!copy->empty()) {
     context.Warn(PrintableLine(Concat("the earlier output is kept as ", *copy,
-                                      ", because it can have edits that the new one lacks")));
+                                      ", in case it has other edits than decisions")));
   }
   if (!carried.warnings.empty())
     context.Warn(ListOfFile(copy->empty() ? options.out : *copy, carried.warnings));

@@ -91,11 +91,11 @@ void RestoreKeys(const std::vector<OutputRow>& written, std::vector<OutputRow>& 
   if (unknown.empty()) return;
   for (const OutputRow& row : input()) keys.insert(row.key);
   // The round shows that the models have read the same cells.
-  std::erase_if(
-      unknown, [&](const OutputRow* row) { return row->round.empty() || keys.contains(row->key); });
+  std::erase_if(unknown,
+                [&](const OutputRow* row) { return row->round == 0 || keys.contains(row->key); });
   const std::set<size_t> unchanged = UnchangedColumns(written, present);
   MatchRows(written, unknown, [&](const OutputRow& row) {
-    std::string traits = row.round;
+    std::string traits = Concat(row.round);
     for (const auto& [column, text] : row.cells) {
       if (unchanged.contains(column)) Append(traits, " ", column, "=", text);
     }

@@ -19,12 +19,13 @@ struct LooseCell {
 };
 std::vector<LooseCell> LooseCells(const NamedCells& cells, const ColumnSet& columns);
 
+// Has hashes in place of texts, because a merge holds each row of two large files.
 struct OutputRow {
   size_t line = 0;
   Digest key{};
   std::vector<LooseCell> cells{};  // of the input
-  std::string round{}, decision{};
-  Digest content{};  // all cells but the decision
+  size_t round = 0;                // the hash of its cell, or 0 for an empty one
+  std::string decision{};
 };
 
 // Gives a changed row the key of the only written row that it can be. Either all their loose cells

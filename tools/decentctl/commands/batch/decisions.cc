@@ -1,6 +1,7 @@
 #include "tools/decentctl/commands/batch/decisions.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -12,9 +13,14 @@
 namespace decentd::evaluation {
 namespace {
 
+// If the input has lost columns: the key that each row had, by the key of its remaining cells. No
+// value if only the lost cells distinguished two rows.
+using WiderKeys = std::map<Digest, std::optional<Digest>>;
+
+// The parts of an output file that identify its rows and their decisions.
 struct ScannedOutput {
   std::vector<OutputRow> rows{};
-  std::set<std::string> extras{};
+  WiderKeys wider_keys{};
   bool has_decision_column = false;
 };
 
@@ -43,17 +49,7 @@ PersonsDecision ReadDecision(const AnswerForm& form, const std::string& text) {
   return {text, is_json ? value : Json(text)};
 }
 
-// The order of the rows is no edit.
-bool HasOtherEdits(const ScannedOutput& present, const ScannedOutput& written) {
-  const auto contents = [](const ScannedOutput& output) {
-    std::multiset<Digest> all;
-    for (const OutputRow& row : output.rows) all.insert(row.content);
-    return all;
-  };
-  return !std::ranges::includes(written.extras, present.extras) ||
-         contents(present) != contents(written);
-}
-
+// The state of one call of CarryDecisions.
 class DecisionMerge {
  public:
   DecisionMerge(const OutputStore& store, const TableWriter& writer)
@@ -82,26 +78,28 @@ class DecisionMerge {
 
   absl::StatusOr<ScannedOutput> Scan(const std::string& path) {
     ScannedOutput output;
-    ColumnSet others;
+    output.rows.reserve(writer_.rows().size());
+    const bool lost_columns =
+        earlier_.columns != own_columns_ && std::ranges::includes(earlier_.columns, own_columns_);
     const std::string answer_column = writer_.NameOf("answer"),
                       round_column = writer_.NameOf("round");
-    auto extras = ReadOutput(path, writer_, [&](size_t line, const NamedCells& cells) {
+    const auto add = [&](size_t line, const NamedCells& cells) {
       if (!has_record_) LearnColumns(cells, answer_column);
       OutputRow row{line, RowKey(cells, earlier_.columns), LooseCells(cells, earlier_.columns)};
       for (const auto& [column, text] : cells) {
-        if (column == round_column) row.round = text;
+        if (column == round_column && !text.empty()) row.round = std::hash<std::string>()(text);
         if (!column.empty() && column == earlier_.decision_column) {
           output.has_decision_column = true;
           row.decision = Trim(text);
-        } else {
-          others.insert(column);
         }
       }
-      row.content = RowKey(cells, others);
+      if (lost_columns) {
+        auto& only = output.wider_keys.emplace(RowKey(cells, own_columns_), row.key).first->second;
+        if (only != row.key) only.reset();
+      }
       output.rows.push_back(std::move(row));
-    });
-    if (!extras.ok()) return extras.status();
-    output.extras = *std::move(extras);
+    };
+    if (absl::Status read = ReadOutput(path, writer_, add); !read.ok()) return read;
     return output;
   }
 
@@ -132,10 +130,10 @@ class DecisionMerge {
     present_ = *std::move(present);
     if (untouched) return ReadDecisions(present_.rows);
     absl::StatusOr<ScannedOutput> written = Scan(store_.written());
-    out_.needs_copy = !written.ok() || HasOtherEdits(present_, *written);
     // The output can belong to another state.
     if (!written.ok()) written = ScannedOutput{RowsOfInput()};
     RestoreKeys(written->rows, present_.rows, [&] { return RowsOfInput(); });
+    present_.wider_keys = std::move(written->wider_keys);
     ReadDecisions(written->rows);
   }
 
@@ -149,7 +147,8 @@ class DecisionMerge {
       if (!row.decision.empty()) equal.decided.push_back(&row);
     }
     for (const auto& [key, equal] : groups_) {
-      earlier_.decisions.erase(key);  // an empty cell withdraws its decision
+      // An empty cell withdraws its decision, unless a run with another state has added the row.
+      if (counts[key] > 0) earlier_.decisions.erase(key);
       if (equal.decided.empty()) continue;
       earlier_.decisions[key] = equal.decided[0]->decision;
       CheckDuplicates(equal, counts[key]);
@@ -173,20 +172,44 @@ class DecisionMerge {
     }
   }
 
+  // By row of the input: its key before the input gained or lost columns.
+  std::vector<Digest> EarlierKeys() {
+    std::vector<Digest> keys = out_.keys;
+    for (Digest& key : keys) {
+      if (present_.wider_keys.contains(key)) key = present_.wider_keys.at(key).value_or(key);
+    }
+    if (std::ranges::includes(earlier_.columns, own_columns_)) return keys;
+    const std::set<Digest> present_keys(keys.begin(), keys.end());
+    std::map<Digest, std::vector<size_t>> successors;
+    for (size_t i = 0; i < keys.size(); ++i) {
+      if (earlier_.decisions.contains(keys[i])) continue;
+      const Digest key = RowKey(writer_.OwnCells(i), earlier_.columns);
+      // If that row still exists, this one is new.
+      if (earlier_.decisions.contains(key) && !present_keys.contains(key))
+        successors[key].push_back(i);
+    }
+    for (const auto& [key, rows] : successors) {
+      const size_t before = groups_.contains(key) ? groups_.at(key).lines.size() : 1;
+      if (rows.size() > before) {
+        out_.warnings.push_back(Concat(
+            "lines ", writer_.rows().At(rows[0]).line, " and ", writer_.rows().At(rows[1]).line,
+            " of the input match the same earlier row, so its decision is ambiguous"));
+        continue;
+      }
+      for (const size_t row : rows) keys[row] = key;
+    }
+    return keys;
+  }
+
   void Place() {
     out_.rows.resize(writer_.rows().size());
     for (size_t i = 0; i < out_.rows.size(); ++i)
       out_.keys.push_back(RowKey(writer_.OwnCells(i), own_columns_));
     if (earlier_.decisions.empty()) return;
-    const std::set<Digest> present_keys(out_.keys.begin(), out_.keys.end());
-    const bool has_new_columns = !std::ranges::includes(earlier_.columns, own_columns_);
+    const std::vector<Digest> earlier_keys = EarlierKeys();
     std::set<Digest> placed;
     for (size_t i = 0; i < out_.rows.size(); ++i) {
-      Digest key = out_.keys[i];
-      if (has_new_columns && !earlier_.decisions.contains(key)) {
-        key = RowKey(writer_.OwnCells(i), earlier_.columns);
-        if (present_keys.contains(key)) continue;  // that row still exists, so this one is new
-      }
+      const Digest& key = earlier_keys[i];
       if (!earlier_.decisions.contains(key)) continue;
       const std::string& text = earlier_.decisions.at(key);
       out_.rows[i].decision = ReadDecision(writer_.form(), text);

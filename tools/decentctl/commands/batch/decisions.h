@@ -14,7 +14,7 @@ struct CarriedDecisions {
   std::vector<CheckedRow> rows{};
   std::vector<Digest> keys{};
   OutputRecord record{};    // of the next output
-  bool needs_copy = false;  // the present output has work that the next one lacks
+  bool needs_copy = false;  // the next output lacks a decision of the present one
   Texts warnings{};
   Texts problems{};  // the output must stay until the person has corrected them
 };

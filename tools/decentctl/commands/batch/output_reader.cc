@@ -11,7 +11,7 @@
 namespace decentd::evaluation {
 namespace {
 
-using OutputExtras = std::set<std::string>;
+constexpr char kIsNoOutput[] = "is no output of this command";
 
 bool IsOutputHeader(const Texts& names) {
   return std::ranges::any_of(
@@ -30,45 +30,57 @@ char SeparatorOfOutput(std::string_view text) {
   return ',';
 }
 
-// Records are numbered as the rows of a spreadsheet. `values` can replace their texts.
-absl::StatusOr<OutputExtras> ReadRecords(std::string_view text, char separator,
-                                         const office::SheetValues* values,
-                                         const OutputVisitor& visit) {
-  OutputExtras extras;
-  Texts header;
+// Finds the header among the records of a file, and names the cells of the later ones.
+class OutputRecords {
+ public:
+  explicit OutputRecords(const OutputVisitor& visit) : visit_(visit) {}
+
+  void Add(size_t number, Texts cells) {
+    while (!cells.empty() && IsBlank(cells.back())) cells.pop_back();
+    if (cells.empty()) return;
+    if (!header_.empty()) {
+      visit_(number, WithColumns(header_, std::move(cells)));
+    } else if (IsOutputHeader(cells)) {
+      header_ = KeyColumns(std::move(cells));
+    }
+  }
+
+  absl::Status End() const {
+    return header_.empty() ? absl::NotFoundError(kIsNoOutput) : absl::OkStatus();
+  }
+
+ private:
+  const OutputVisitor& visit_;
+  Texts header_;
+};
+
+// Records are numbered as the rows of a spreadsheet.
+absl::Status ReadOutputCsv(std::string_view text, const OutputVisitor& visit) {
+  const char separator = SeparatorOfOutput(text);
+  OutputRecords records(visit);
   size_t number = 1;
   for (TextCursor in{text}; !in.rest.empty(); ++number) {
     std::optional<Texts> cells = CsvRecord(in, {separator});
     if (!cells) return InvalidArgument("has an unclosed quotation mark in row ", number);
-    if (cells->empty()) continue;
-    if (values != nullptr)
-      cells = KeyTexts(values->Row(number, std::max(cells->size(), header.size())));
-    if (!header.empty()) {
-      visit(number, WithColumns(header, *std::move(cells)));
-      continue;
-    }
-    extras.insert(Join(KeyColumns(*cells), "\n"));
-    if (IsOutputHeader(*cells)) header = KeyColumns(*cells);
+    records.Add(number, *std::move(cells));
   }
-  if (header.empty()) return absl::NotFoundError("is no output of this command");
-  return extras;
+  return records.End();
 }
 
-absl::StatusOr<OutputExtras> ReadOutputSheet(const std::string& bytes, bool from_sheet,
-                                             const OutputVisitor& visit) {
-  office::SheetValues values;
-  absl::StatusOr<Document> shown = ReadSheet(bytes, office::kNewSheetName, &values);
-  if (absl::IsInvalidArgument(shown.status())) shown = ReadSheet(bytes, "", &values);
-  if (!shown.ok()) return shown.status();
+absl::Status ReadOutputSheet(const std::string& bytes, bool from_sheet,
+                             const OutputVisitor& visit) {
+  OutputRecords records(visit);
   // A cell from CSV shows its text, whether or not its column has become numbers.
-  auto extras = ReadRecords(shown->content, ',', from_sheet ? &values : nullptr, visit);
-  if (extras.ok()) extras->merge(values.extras);
-  return extras;
+  const auto add = [&](size_t number, const Texts& shown, const office::SheetRow& stored) {
+    records.Add(number, from_sheet ? KeyTexts(stored) : shown);
+  };
+  const absl::Status read = VisitSheet(bytes, office::kNewSheetName, add);
+  return read.ok() ? records.End() : read;
 }
 
-absl::StatusOr<OutputExtras> ReadOutputObjects(std::string text, const OutputVisitor& visit) {
+absl::Status ReadOutputObjects(std::string text, const OutputVisitor& visit) {
   const Rows rows({.text = std::move(text)}, {}, IsOutputHeader);
-  if (rows.size() == 0) return absl::NotFoundError("is no output of this command");
+  if (rows.size() == 0) return absl::NotFoundError(kIsNoOutput);
   for (size_t i = 0; i < rows.size(); ++i) {
     const Row row = rows.At(i);
     if (!row.problem.empty())
@@ -79,13 +91,13 @@ absl::StatusOr<OutputExtras> ReadOutputObjects(std::string text, const OutputVis
       cells.push_back({member.key(), PlainValue(member.value())});
     visit(row.line, cells);
   }
-  return OutputExtras();
+  return absl::OkStatus();
 }
 
 }  // namespace
 
-absl::StatusOr<OutputExtras> ReadOutput(const std::string& path, const TableWriter& writer,
-                                        const OutputVisitor& visit) {
+absl::Status ReadOutput(const std::string& path, const TableWriter& writer,
+                        const OutputVisitor& visit) {
   absl::StatusOr<std::string> bytes = ReadFileBytes(path, 4 * kMaxTableBytes);
   if (!bytes.ok()) return bytes.status();
   if (writer.format().workbook) return ReadOutputSheet(*bytes, writer.rows().of_sheet(), visit);
@@ -93,7 +105,7 @@ absl::StatusOr<OutputExtras> ReadOutput(const std::string& path, const TableWrit
   if (!file.ok()) return file.status();
   if (writer.format().json()) return ReadOutputObjects(std::move(file->content), visit);
   absl::StrReplaceAll({{"\r\n", "\n"}, {"\r", "\n"}}, &file->content);
-  return ReadRecords(file->content, SeparatorOfOutput(file->content), nullptr, visit);
+  return ReadOutputCsv(file->content, visit);
 }
 
 }  // namespace decentd::evaluation

@@ -93,12 +93,15 @@ std::string OutputStore::Seed() const {
 absl::StatusOr<std::string> OutputStore::Replace(
     const std::function<absl::Status(std::ostream&)>& write, bool keep_copy) const {
   std::string copy;
-  if (keep_copy) {
+  // The comparison comes last, because the person can save while a large table is written.
+  const auto write_and_copy = [&](std::ostream& out) {
+    if (absl::Status status = write(out); !status.ok()) return status;
+    if (!HasOutput() || (IsUntouched() && !keep_copy)) return absl::OkStatus();
     copy = FreeNameForCopy(out_);
-    if (absl::Status kept = CopyDurably(out_, copy); !kept.ok()) return kept;
-  }
-  const absl::Status replaced = ReplaceFile(TargetOf(out_), write, ModeForOutput(out_));
-  if (std::error_code error; keep_copy && HaveSameBytes(out_, copy)) {
+    return CopyDurably(out_, copy);
+  };
+  const absl::Status replaced = ReplaceFile(TargetOf(out_), write_and_copy, ModeForOutput(out_));
+  if (std::error_code error; !copy.empty() && HaveSameBytes(out_, copy)) {
     std::filesystem::remove(copy, error);
     copy.clear();
   }

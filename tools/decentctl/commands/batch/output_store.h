@@ -37,7 +37,9 @@ class OutputStore {
   // The first call creates it.
   std::string Seed() const;
 
-  // With `keep_copy`, returns the path of the present content, unless the new one is equal.
+  // Keeps a copy if any byte has changed since Remember, or with `keep_copy`. A spreadsheet
+  // rewrites the whole file, so no comparison of parts could find each edit. Returns the copy's
+  // path, which is empty if the new output is equal.
   absl::StatusOr<std::string> Replace(const std::function<absl::Status(std::ostream&)>& write,
                                       bool keep_copy) const;
   // Follows Replace. After a crash between both, the next run takes the new output for an edit.
