@@ -62,8 +62,6 @@ class AnswerForm {
   std::optional<Json> LabelsIn(const std::string& text) const;
   // If all labels are numbers, as in a rating, their values are numbers too.
   Json Typed(const Json& value) const;
-  // The PlainValue of the labels in a cell of `evaluate`. Throws BadRow for other texts.
-  std::string RightAnswer(const std::string& cell) const;
 
  private:
   Json schema_;

@@ -6,6 +6,7 @@
 
 #include "tools/decentctl/asking/tool_list.h"
 #include "tools/decentctl/commands/evaluate/default_grading.h"
+#include "tools/decentctl/commands/evaluate/right_labels.h"
 #include "tools/decentctl/commands/evaluate/row_choices.h"
 
 namespace decentd::evaluation {
@@ -148,12 +149,12 @@ Question RowReader::Read(const Row& row) {
   columns_.NoteUnused(unused);
   if (!has_grader && options_.form.multiple()) {
     out.reference.grading = Grading::kExact;
-    out.reference.accepted = {options_.form.RightAnswer(PlainValue(answer.value))};
+    out.reference.accepted = {RightLabels(options_.form, PlainValue(answer.value))};
   } else if (!has_grader) {
     warnings_.insert(answers_.Read(parts.answer, out.query.offer, out.reference));
     warnings_.erase("");
     for (std::string& accepted : out.reference.accepted) {
-      if (options_.form.fixed()) accepted = options_.form.RightAnswer(accepted);
+      if (options_.form.fixed()) accepted = RightLabels(options_.form, accepted);
     }
   } else if (!answer.value.is_null()) {
     out.reference.accepted = {answer.value.is_string() ? CellText(answer.value)
