@@ -13,11 +13,19 @@ namespace {
 // The chance of a right answer. No value leaves the question out.
 using Method = std::function<std::optional<double>(const Trial&)>;
 
+bool IsRightByOwnRule(const Roster& roster, const Trial& trial) {
+  return CouncilIsRight(roster, trial.OwnRoster(roster).parameters().rule, trial);
+}
+
+// Sheets of older rosters lack the claims that members_first needs.
+bool CanApply(Rule rule, const Roster& roster) {
+  return rule != Rule::kMembersFirst || roster.Allows(Feature::kClaims);
+}
+
 class Comparison {
  public:
   Comparison(const Roster& roster, const std::vector<Trial>& trials) : trials_(trials) {
-    for (const Trial& trial : trials)
-      council_.push_back(CouncilIsRight(roster, roster.parameters().rule, trial));
+    for (const Trial& trial : trials) council_.push_back(IsRightByOwnRule(roster, trial));
   }
 
   const Sample& council() const { return council_; }
@@ -161,11 +169,10 @@ Analysis Analyse(const Roster& roster, const std::vector<Trial>& trials) {
     if (node.evaluator) out.judges.push_back(QualityOf(node.name, member, trials));
     out.without.push_back(compare.OnJudged(node.name, [&](const Trial& trial) {
       const Trial rest = Without(roster, trial, member);
-      return rest.decided ? std::optional<double>(CouncilIsRight(roster, rule, rest))
-                          : std::nullopt;
+      return rest.decided ? std::optional<double>(IsRightByOwnRule(roster, rest)) : std::nullopt;
     }));
     out.faulty.push_back(compare.OnJudged(node.name, [&](const Trial& trial) {
-      return CouncilIsRight(roster, rule, TurnedFaulty(trial, {member}));
+      return IsRightByOwnRule(roster, TurnedFaulty(trial, {member}));
     }));
     out.faulty_plurality.push_back(compare.OnJudged(node.name, [&](const Trial& trial) {
       return KnownPlurality(TurnedFaulty(trial, {member}));
@@ -173,11 +180,10 @@ Analysis Analyse(const Roster& roster, const std::vector<Trial>& trials) {
   }
   for (const std::string_view name : RuleNames()) {
     const Rule other = *RuleFromName(name);
-    // Sheets of older rosters lack the claims that members_first needs.
-    if (other == rule || (other == Rule::kMembersFirst && !roster.Allows(Feature::kClaims)))
-      continue;
+    if (other == rule || !CanApply(other, roster)) continue;
     out.rules.push_back(compare.OnJudged(std::string(name), [&](const Trial& trial) {
-      return CouncilIsRight(roster, other, trial);
+      if (!CanApply(other, trial.OwnRoster(roster))) return std::optional<double>();
+      return std::optional<double>(CouncilIsRight(roster, other, trial));
     }));
   }
   return out;

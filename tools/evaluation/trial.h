@@ -14,8 +14,13 @@ struct Trial {
   std::vector<Grade> grades{};  // one for each answer
   bool decided = true;
   uint32_t committee = 0;  // as in Query
+  // Set if the round precedes the council's roster. Its members have the same positions in both.
+  const Roster* earlier = nullptr;
 
-  Roster Asked(const Roster& roster) const { return roster.Committee(input.round, committee); }
+  const Roster& OwnRoster(const Roster& council) const { return earlier ? *earlier : council; }
+  Roster Asked(const Roster& council) const {
+    return OwnRoster(council).Committee(input.round, committee);
+  }
   std::optional<size_t> AnswerOf(NodeIndex member) const;
   const AggregateSheet* SheetOf(NodeIndex member) const;
 };

@@ -327,6 +327,42 @@ class Batch(unittest.TestCase):
 
 
 class EarlierRosters(unittest.TestCase):
+    def test_an_upgrade_repeats_no_begun_round(self):
+        home = stored_home.restore(self, WITH_HISTORY)
+        home.run("up")
+        stored_records.write_rows(home.path / "open.csv", [99])
+        batch = ["batch", "open.csv", "--prompt", "Review {text}.", "--out", "open.jsonl"]
+        how = {"env": home.variables, "cwd": home.path, "stderr": subprocess.PIPE, "text": True}
+        for index, server in enumerate(home.servers):
+            server.hold(index, ANSWER)
+        with subprocess.Popen([home.decentctl, *batch], **how) as process:
+            try:
+                home.servers[0].wait_for_held(0, ANSWER)
+            finally:
+                process.kill()
+        (begun,) = home.json("rounds", "ls", "--limit", 1)["rounds"]
+        home.run("up", "--upgrade", "--no-test")
+        with subprocess.Popen([home.decentctl, *batch], **how) as process:
+            process.stderr.readline()  # the estimate
+            for server in home.servers:
+                server.release()
+            errors = process.communicate()[1]
+        self.assertEqual(process.returncode, 0, errors)
+        self.assertEqual(json.loads((home.path / "open.jsonl").read_text())["round"], begun["id"])
+
+    def test_evaluate_continues_after_an_upgrade(self):
+        home = stored_home.restore(self, WITH_HISTORY)
+        evaluate = "evaluate", "questions.jsonl"
+        before = home.json(*evaluate, "--offline")
+        home.run("up", "--upgrade", "--no-test")
+        after = home.json(*evaluate, "--offline")
+        self.assertIn("earlier_roster", [one["code"] for one in after["findings"]])
+        self.assertEqual(after | {"findings": []}, before | {"findings": []})
+        # One of these rounds has its proof only at the nodes.
+        for limit in stored_home.ASKED, stored_home.QUESTIONS:
+            self.assertEqual(home.json(*evaluate, "--limit", limit)["asked"], limit)
+            self.assertEqual(home.servers[0].requests.count((0, ANSWER)), limit - stored_home.ASKED)
+
     def test_proofs_count_while_the_models_and_their_keys_stay(self):
         def stored(home, *options):
             return home.json(*stored_records.BATCH, "--estimate", *options)["stored"]

@@ -8,6 +8,7 @@
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/proof/bundle.h"
+#include "tools/decentctl/table/ledger.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -37,23 +38,38 @@ bool HasTrustedSigners(const Roster& earlier, const Roster& trusted) {
 }  // namespace
 
 std::vector<Roster> EarlierRosters(const std::string& folder, const Roster& trusted,
-                                   const std::vector<std::string>& members) {
+                                   const std::vector<std::string>& members,
+                                   const std::vector<Roster>& known) {
   std::vector<Roster> rosters;
   std::set<std::string> seen = {trusted.CanonicalBytes()};
-  std::error_code error;
-  for (const auto& file : std::filesystem::directory_iterator(folder, error)) {
-    if (file.path().extension() != ".bundle") continue;
-    const auto bundle =
-        DecodeBundle(ReadFileBytes(file.path(), limits::kMaxBundleBytes).value_or(""));
-    if (!bundle.ok() || !seen.insert(bundle->roster).second) continue;
-    std::optional<Roster> roster = Roster::FromCanonicalBytes(bundle->roster);
+  const auto consider = [&](const std::string& bytes) {
+    if (!seen.insert(bytes).second) return;
+    std::optional<Roster> roster = Roster::FromCanonicalBytes(bytes);
     if (roster && HasTrustedSigners(*roster, trusted) &&
         HaveSameModels(roster->Chosen(members), trusted.Chosen(members))) {
       rosters.push_back(*std::move(roster));
     }
+  };
+  bool lacks_proof = false;
+  std::error_code error;
+  for (std::filesystem::path file : std::filesystem::directory_iterator(folder, error)) {
+    if (file.extension() != ".query") continue;
+    file.replace_extension(".bundle");
+    const auto bytes = ReadFileBytes(file, limits::kMaxBundleBytes);
+    lacks_proof |= !bytes.ok();
+    if (!bytes.ok()) continue;
+    if (const auto bundle = DecodeBundle(*bytes); bundle.ok()) consider(bundle->roster);
+  }
+  if (lacks_proof) {
+    for (const Roster& roster : known) consider(roster.CanonicalBytes());
   }
   std::ranges::sort(rosters, {}, &Roster::epoch);
   return rosters;
+}
+
+bool WasBegun(const std::string& folder, const Roster& roster, Query query) {
+  query.wait_for_all &= roster.Allows(Feature::kWaitForAll);
+  return !absl::IsNotFound(Attempt(folder, roster, query).Signed().status());
 }
 
 }  // namespace decentd::evaluation

@@ -27,6 +27,7 @@ struct RunOptions {
   std::string state{};  // the ledger's folder
   size_t concurrency = 4;
   CostLimits limits{};
+  std::vector<Roster> earlier{};  // of EarlierRosters
 };
 
 struct Stop {

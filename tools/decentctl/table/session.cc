@@ -10,6 +10,7 @@
 #include "node/council/council_models.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/table/earlier_rosters.h"
 #include "tools/decentctl/table/estimate.h"
 #include "tools/decentctl/table/label_list.h"
 #include "tools/decentctl/table/progress_bar.h"
@@ -216,7 +217,11 @@ absl::Status ReadRequestFlags(SessionOptions& options) {
 }
 
 std::variant<Roster, ExitCode> ChooseCouncil(const Context& context, SessionOptions& options) {
-  const absl::StatusOr<std::optional<Roster>> trusted = LoadTrustedRoster(options);
+  std::vector<Roster> former;
+  const auto trusted = LoadTrustedRoster(options, [&](const Roster& earlier) {
+    former.push_back(earlier);
+    return false;
+  });
   if (!trusted.ok()) return context.Fail(trusted.status());
   if (!*trusted) {
     return context.Fail(ExitCode::kConfiguration,
@@ -229,6 +234,7 @@ std::variant<Roster, ExitCode> ChooseCouncil(const Context& context, SessionOpti
   if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
   options.max_query_bytes = roster.max_query_bytes();
   if (options.state.empty()) options.state = options.file + ".evaluation";
+  options.earlier = EarlierRosters(options.state, roster, options.base.members, former);
   return roster;
 }
 

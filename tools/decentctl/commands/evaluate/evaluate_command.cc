@@ -16,6 +16,7 @@
 #include "tools/decentctl/commands/evaluate/sample.h"
 #include "tools/decentctl/commands/evaluate/summary.h"
 #include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/table/earlier_rosters.h"
 #include "tools/decentctl/table/session.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -81,10 +82,33 @@ bool MaySpend(const Context& context, const EvaluateOptions& options, const Cost
   return context.Confirms(Concat("Ask the questions of ", kBuiltInName, "?")).value_or(false);
 }
 
+// The analysis identifies a member by its position.
+bool KeepsPositions(const Roster& earlier, const Roster& present) {
+  bool keeps = true;
+  (earlier.panel(Phase::kAnswer) | earlier.panel(Phase::kSheet)).ForEach([&](NodeIndex member) {
+    keeps &= present.FindName(earlier.node(member).name) == member;
+  });
+  return keeps;
+}
+
+// The report must not name a rule that has decided none of its rounds.
+const Roster& LatestRosterOf(const GradedJob& job, const Roster& present) {
+  const Roster* latest = nullptr;
+  for (const auto& [item, round] : job.rounds()) {
+    if (round.trial.earlier == nullptr) return present;
+    if (latest == nullptr || latest->epoch() < round.trial.earlier->epoch())
+      latest = round.trial.earlier;
+  }
+  return latest == nullptr ? present : *latest;
+}
+
 absl::Status PrintResults(const Context& context, const EvaluateOptions& options,
                           const Roster& roster, const GradedJob& job, const Bill& spent) {
-  Results results{
-      roster, std::filesystem::path(options.source()).filename(), job.size(), {}, spent};
+  Results results{LatestRosterOf(job, roster),
+                  std::filesystem::path(options.source()).filename(),
+                  job.size(),
+                  {},
+                  spent};
   for (const auto& [item, round] : job.rounds()) results.rounds.push_back(&round);
   std::ranges::stable_sort(results.rounds, {},
                            [](const GradedRound* round) { return round->question->line; });
@@ -103,14 +127,15 @@ absl::Status PrintResults(const Context& context, const EvaluateOptions& options
 ExitCode RunEvaluation(const Context& context, const EvaluateOptions& options,
                        const Roster& roster) {
   const auto questions = LoadQuestions(context, options, [&](const Query& query) {
-    return !absl::IsNotFound(Attempt(options.state, roster, query).Signed().status());
+    const auto has_it = [&](const Roster& one) { return WasBegun(options.state, one, query); };
+    return has_it(roster) || std::ranges::any_of(options.earlier, has_it);
   });
   if (!questions.ok()) return context.Fail(questions.status());
   const absl::Status page = options.html.empty()
                                 ? absl::OkStatus()
                                 : CheckOutputFile(options.html, {options.labels_file});
   if (!page.ok()) return context.Fail(ExitCode::kUsage, "--html: " + MessageOf(page));
-  GradedJob job(*questions, options, options.retry_failed);
+  GradedJob job(*questions, options);
   Run run(roster, options, job);
   const auto ended = CompleteRun(context, options, roster, run, [&](const Cost& each) {
     if (MaySpend(context, options, each)) return absl::OkStatus();
@@ -142,6 +167,9 @@ ExitCode Evaluate(const Context& context, EvaluateOptions options) {
   if (options.state.empty() && options.file.empty()) options.state = BuiltInState();
   const auto roster = ChooseCouncil(context, options);
   if (const auto* code = std::get_if<ExitCode>(&roster)) return *code;
+  std::erase_if(options.earlier, [&](const Roster& earlier) {
+    return !KeepsPositions(earlier.Chosen(options.base.members), std::get<Roster>(roster));
+  });
   return RunEvaluation(context, options, std::get<Roster>(roster));
 }
 

@@ -9,15 +9,18 @@
 
 #include "tools/decentctl/commands/evaluate/graded_round.h"
 #include "tools/decentctl/table/job.h"
+#include "tools/decentctl/table/session.h"
 
 namespace decentd::evaluation {
 
 class GradedJob final : public Job {
  public:
   // `questions` must outlive this object and its rounds.
-  GradedJob(const std::vector<Question>& questions, const QuestionOptions& options,
-            bool retry_failed)
-      : questions_(questions), options_(options), retry_failed_(retry_failed) {}
+  GradedJob(const std::vector<Question>& questions, const SessionOptions& options)
+      : questions_(questions), options_(options) {
+    for (const Roster& roster : options.earlier)
+      earlier_.push_back(roster.Chosen(options.base.members));
+  }
 
   Rules rules() const override { return {5, "add --retry-failed", /*timed=*/true}; }
   size_t size() const override { return questions_.size(); }
@@ -28,6 +31,9 @@ class GradedJob final : public Job {
     absl::StatusOr<GradedRound> round = GradeResult(questions_[item], result, options_);
     if (!round.ok()) return round.status();
     round->seconds = seconds;
+    for (const Roster& roster : earlier_) {
+      if (roster.cluster_id() == result.proof->roster.cluster_id()) round->trial.earlier = &roster;
+    }
     const Symptom symptom{round->trial.decided, round->trial.decided ? "" : round->failure};
     const std::lock_guard lock(mutex_);
     // A repetition that fails does not replace a decided round.
@@ -38,7 +44,7 @@ class GradedJob final : public Job {
 
   bool NeedsAttempt(size_t item) const override {
     const std::lock_guard lock(mutex_);
-    return retry_failed_ && rounds_.at(item).disturbed();
+    return options_.retry_failed && rounds_.at(item).disturbed();
   }
 
   // REQUIRES: no run is asking.
@@ -46,8 +52,8 @@ class GradedJob final : public Job {
 
  private:
   const std::vector<Question>& questions_;
-  const QuestionOptions& options_;
-  const bool retry_failed_;
+  const SessionOptions& options_;
+  std::vector<Roster> earlier_;
   mutable std::mutex mutex_;  // guards the rounds
   std::map<size_t, GradedRound> rounds_;
 };

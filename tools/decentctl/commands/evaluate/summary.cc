@@ -182,11 +182,13 @@ void ConcludeOnAttendance(Results& results) {
 // Circumstances that change the meaning of the figures.
 void ConcludeOnRounds(Results& results) {
   size_t failed = 0, unjudged = 0, shared = 0, reused = 0, unread = 0, cut = 0, unpriced = 0;
+  size_t earlier = 0;
   for (const GradedRound* round : results.rounds) {
     failed += !round->failure.empty();
     unjudged += round->trial.decided && round->trial.input.sheets.empty();
     shared += round->judges_share_model;
     reused += round->question->other_instruction;
+    earlier += round->trial.earlier != nullptr;
     unpriced += results.spent.any_cost && !round->bill.cost_known;
     for (const Grade& grade : round->trial.grades) unread += !grade.right && grade.result.empty();
     for (const Answer& answer : round->answers) cut += answer.finish_reason == "length";
@@ -209,6 +211,8 @@ void ConcludeOnRounds(Results& results) {
       "These judges are not independent, and can make the same mistake.");
   add(reused, "other_instruction", "Stored rounds with the instruction of another grading",
       "To ask them again, name a new --state.");
+  add(earlier, "earlier_roster", "Stored rounds of an earlier roster",
+      "They count with that roster's rule. To ask them again, name a new --state.");
   add(unread, "unreadable_answers", "Answers without a recognised result", "They count as wrong.");
   add(cut, "cut_answers", "Answers that reached the token limit", "They are graded as they are.");
   add(unpriced, "incomplete_costs", "Rounds with an unreported cost",
