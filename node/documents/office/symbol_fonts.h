@@ -12,7 +12,7 @@ bool IsSymbolFont(std::string_view font);
 // Begins the text for a symbol without a known meaning, as in "[symbol: Webdings F061]".
 inline constexpr char kUnknownSymbol[] = "[symbol: ";
 
-// What a person sees. Office stores a position as it is, or with 0xF000 added.
+// The visible symbol. Office stores a position as it is, or with 0xF000 added.
 std::string SymbolAt(std::string_view font, unsigned position);
 std::string SymbolsOf(std::string_view font, std::string_view text);
 

@@ -352,6 +352,7 @@ class EarlierRosters(unittest.TestCase):
 
     def test_evaluate_continues_after_an_upgrade(self):
         home = stored_home.restore(self, WITH_HISTORY)
+        home.run("up")
         evaluate = "evaluate", "questions.jsonl"
         before = home.json(*evaluate, "--offline")
         home.run("up", "--upgrade", "--no-test")
