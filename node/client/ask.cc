@@ -72,12 +72,13 @@ Submission SubmitTo(const CouncilClients& clients, const Envelope& query, bool a
 }
 
 // The client waits instead of the nodes, so that one node without a quorum causes no delay.
-Submission SubmitWithQuorum(const Asker& asker, const Envelope& query,
+Submission SubmitWithQuorum(const Asker& asker, const Envelope& query, const RoundId& round,
                             const AskProgress& progress) {
+  const CouncilClients nodes = asker.NodesFor(round);
   const absl::Time latest = absl::Now() + std::min(asker.timeout / 2, progress.wait_for_quorum);
   const auto misses_nodes = [](const auto& refusal) { return MissesNodes(refusal.second); };
   while (true) {
-    Submission submitted = SubmitTo(asker.nodes, query, asker.submit_to_all, progress);
+    Submission submitted = SubmitTo(nodes, query, asker.submit_to_all, progress);
     if (submitted.taken || std::ranges::none_of(submitted.refusals, misses_nodes)) return submitted;
     absl::SleepFor(absl::Milliseconds(500));
     if (absl::Now() >= latest || progress.cancelled()) return submitted;
@@ -124,10 +125,19 @@ absl::StatusOr<Envelope> Asker::Sign(const Query& query) const {
   return SignNewQuery(query, key, status->cluster_id, lifetime, nullptr);
 }
 
+CouncilClients Asker::NodesFor(const RoundId& round) const {
+  CouncilClients copies;
+  for (const auto& node : nodes) {
+    copies.push_back(std::make_unique<CouncilClient>(node->AsAsker(key, round)));
+  }
+  return copies;
+}
+
 std::variant<FetchedBundle, FetchFailure> Asker::Ask(const Envelope& query,
                                                      const AskProgress& progress) const {
   const absl::Time deadline = absl::Now() + timeout;
-  const Submission submitted = SubmitWithQuorum(*this, query, progress);
+  const RoundId round{Sha256(query.body)};
+  const Submission submitted = SubmitWithQuorum(*this, query, round, progress);
   // A call from a more lenient node would evade the operator's protection.
   const bool unprotected = std::ranges::any_of(
       submitted.refusals, [](const auto& one) { return DemandsAssurance(one.second); });
@@ -145,7 +155,6 @@ std::variant<FetchedBundle, FetchFailure> Asker::Ask(const Envelope& query,
       progress.on_note(reason);
     }
   }
-  const RoundId round{Sha256(query.body)};
   auto result =
       WatchToProof(submitted.clients, round, {query, submitted.taken}, trusted, deadline, progress);
   auto* failure = std::get_if<FetchFailure>(&result);

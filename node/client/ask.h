@@ -22,6 +22,9 @@ struct Asker {
   // Errors of SignNewQuery. Without a trusted roster, also those of AskInTurn.
   absl::StatusOr<Envelope> Sign(const Query& query) const;
 
+  // For a round of this asker. Each of these nodes also shows it to a key with the scope `ask`.
+  CouncilClients NodesFor(const RoundId& round) const;
+
   // If a limit of a node causes kRefused, the status is RESOURCE_EXHAUSTED. The status of kTimedOut
   // describes the state of the round.
   std::variant<FetchedBundle, FetchFailure> Ask(const Envelope& query,

@@ -5,6 +5,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
+#include "node/council/asker_signature.h"
 #include "node/proof/tool_policy.h"
 #include "node/report/json.h"
 #include "node/report/proposal_json.h"
@@ -164,6 +165,14 @@ bool MissesNodes(const absl::Status& status) {
 
 bool DemandsAssurance(const absl::Status& status) {
   return status.GetPayload(kAssuranceRequired).has_value();
+}
+
+CouncilClient CouncilClient::AsAsker(const Signer& asker, const RoundId& round) const {
+  if (options_.api_key.empty()) return *this;
+  HttpClientOptions options = options_;
+  options.headers.push_back(
+      Concat(kAskerSignatureHeader, ": ", SignAsAsker(asker, round, Sha256(options.api_key))));
+  return {address_, std::move(options)};
 }
 
 absl::StatusOr<RoundId> CouncilClient::Submit(const Envelope& query,

@@ -39,6 +39,8 @@ class CouncilClient {
     options.cancelled = std::move(cancelled);
     return {address_, std::move(options)};
   }
+  // A copy whose calls prove that its API key belongs to the round's asker.
+  CouncilClient AsAsker(const Signer& asker, const RoundId& round) const;
 
   // Returns when the node has stored the query. Appends the messages of the node's warnings.
   // `for_drafts`: the caller will watch them, so the node streams from its model. `cancelled`: as in

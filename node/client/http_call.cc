@@ -107,6 +107,7 @@ absl::StatusOr<HttpResponse> Perform(const NodeAddress& node, const HttpClientOp
   CURL* easy = owned.get();
   Headers headers(nullptr, curl_slist_free_all);
   for (const std::string& line : call.headers) Add(headers, line);
+  for (const std::string& line : options.headers) Add(headers, line);
   if (!options.api_key.empty()) Add(headers, "Authorization: Bearer " + options.api_key);
   Add(headers, "Expect:");  // do not wait for "100 Continue"
   if (call.method != "GET") {

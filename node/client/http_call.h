@@ -37,6 +37,7 @@ struct HttpClientOptions {
   std::string tls_authority = {};  // PEM file of the certificate's authority; empty = the system's
   std::string api_key = {};        // empty = none
   std::function<bool()> cancelled = nullptr;  // for calls without their own
+  std::vector<std::string> headers = {};      // of each call
 };
 
 // Thread-safe. Loopback addresses never use a proxy; others use the proxy of the environment.

@@ -1,7 +1,9 @@
+#include "crypto/keyfile.h"
 #include "node/api/ask/round_owners.h"
 
 #include <gtest/gtest.h>
 
+#include "node/council/asker_signature.h"
 #include "node/text/text.h"
 #include "storage/mem_store.h"
 #include "tests/api/fake_council.h"
@@ -25,11 +27,20 @@ TEST_F(RoundOwnersTest, TheFirstClaimCountsBeforeTheCouncilKnowsTheRound) {
   EXPECT_FALSE(owners.Owns(erin, round));
 }
 
-TEST_F(RoundOwnersTest, ExpiredAndKnownQueriesGetNoOwner) {
-  EXPECT_TRUE(absl::IsDeadlineExceeded(owners.Claim(dana, round, 1, 2)));
-  council.AddRound(round);
-  EXPECT_TRUE(absl::IsPermissionDenied(owners.Claim(dana, round, 2, 1)));
-  EXPECT_FALSE(owners.Owns(dana, round));
+TEST_F(RoundOwnersTest, AnAskersSignatureFitsOnlyItsRoundAndItsKeys) {
+  const auto asker = NewEd25519Signer(), other = NewEd25519Signer();
+  const Digest key{dana.bytes};
+  const std::string value = SignAsAsker(*asker, round, key);
+  EXPECT_TRUE(IsAskerSignature(value, asker->public_key(), round, key));
+  EXPECT_FALSE(IsAskerSignature(value, other->public_key(), round, key));
+  EXPECT_FALSE(IsAskerSignature(value, asker->public_key(), {Sha256("another")}, key));
+  EXPECT_FALSE(IsAskerSignature(value, asker->public_key(), round, {erin.bytes}));
+  for (size_t i = 0; i < value.size(); ++i) {
+    std::string changed = value;
+    changed[i] = value[i] == '0' ? '1' : '0';
+    EXPECT_FALSE(IsAskerSignature(changed, asker->public_key(), round, key));
+    EXPECT_FALSE(IsAskerSignature(value.substr(0, i), asker->public_key(), round, key));
+  }
 }
 
 TEST_F(RoundOwnersTest, OnlyEntriesWithoutAPossibleRoundAreDeleted) {

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "absl/time/clock.h"
+#include "node/council/asker_signature.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -38,6 +39,21 @@ void HideWordsOfError(std::string& error) {
   error += " (the operator can read the details)";
 }
 
+bool IsSignedByAsker(const Call& call, const PublicKey& asker, const RoundId& round) {
+  const auto& headers = call.exchange->request().headers;
+  const auto header = headers.find(kAskerSignatureHeader);
+  return header != headers.end() &&
+         IsAskerSignature(header->second, asker, round, Digest{call.client.bytes});
+}
+
+std::optional<PublicKey> AskerOfRound(const ApiAccess& access, const RoundId& round) {
+  const absl::StatusOr<RoundSummary> summary = access.council.GetRound(round);
+  if (!summary.ok()) return std::nullopt;
+  if (summary->asker != PublicKey{}) return summary->asker;  // only open rounds name it
+  const absl::StatusOr<Proofs::Bundle> proof = access.proofs->Read(round);
+  return proof.ok() ? std::optional((*proof)->query.client_key) : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<ApiError> WhyForbidden(const ClientLimits& key, Access route) {
@@ -69,18 +85,45 @@ ApiError NotOwnRound(const RoundId& round) {
   return error;
 }
 
+std::optional<RoundId> HiddenRound(const ApiAccess& access, Access route, const Call& call) {
+  if (route != Access::kRound && route != Access::kCancel) return std::nullopt;
+  const std::optional<Digest> id = Digest::FromHex(call.argument);  // else the route rejects it
+  if (!id || MayRead(access, call.client, {*id})) return std::nullopt;
+  return RoundId{*id};
+}
+
+bool ClaimAsAsker(const ApiAccess& access, const Call& call, const RoundId& round) {
+  if (!call.exchange->request().headers.contains(kAskerSignatureHeader)) return false;
+  const std::optional<PublicKey> asker = AskerOfRound(access, round);
+  if (!asker || !IsSignedByAsker(call, *asker, round)) return false;
+  const int64_t now = absl::ToUnixMillis(absl::Now());
+  return access.owners->Claim(call.client, round, /*expiry_unix_ms=*/now, now).ok();
+}
+
+std::optional<ApiError> WhyNotOwnQuery(const ApiAccess& access, const Call& call,
+                                       const Verified<Query>& query) {
+  const RoundId round{query.body_digest()};
+  if (MayRead(access, call.client, round) || IsSignedByAsker(call, query->client_key, round)) {
+    return std::nullopt;
+  }
+  return FromStatus(absl::PermissionDeniedError(
+      "a key with the scope 'ask' can submit only its own queries; use decentctl 0.6 or later, or "
+      "send the header Decent-Asker-Signature"));
+}
+
 std::optional<ApiError> ClaimRound(const ApiAccess& access, const PublicKey& client,
                                    const Verified<Query>& query) {
   if (client == PublicKey{}) return std::nullopt;
   // The key can have lost its rights since the request began, as before a second round.
   if (auto error = WhyForbidden(access.limits->LimitsOf(client), Access::kAsk)) return error;
+  const RoundId round{query.body_digest()};
+  const bool reads_all = ReadsAllRounds(access, client);
+  // Such a key can send anybody's query, and an owner could cancel the round.
+  if (reads_all && access.council.GetRound(round).ok()) return std::nullopt;
   const absl::Status status = access.owners->Claim(
-      client, {query.body_digest()}, query->expiry_unix_ms, absl::ToUnixMillis(absl::Now()));
-  if (status.ok() || ReadsAllRounds(access, client)) return std::nullopt;
+      client, round, query->expiry_unix_ms, absl::ToUnixMillis(absl::Now()));
+  if (status.ok() || reads_all) return std::nullopt;
   if (absl::IsPermissionDenied(status)) return FromStatus(status);
-  if (absl::IsDeadlineExceeded(status)) {
-    return ApiError{.message = MessageOf(status), .code = "query_expired"};
-  }
   return FromStatus(
       absl::UnavailableError(Concat("cannot store the question: ", status.message())));
 }

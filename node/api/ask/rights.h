@@ -1,4 +1,4 @@
-// What the scope of a client's API key allows. Thread-safe.
+// Checks requests against the scope of their API key, and against a round's owner. Thread-safe.
 #pragma once
 
 #include <optional>
@@ -17,9 +17,17 @@ bool ReadsAllRounds(const ApiAccess& access, const PublicKey& client);
 bool MayRead(const ApiAccess& access, const PublicKey& client, const RoundId& round);
 // The reply if MayRead is false. It does not reveal whether the round exists.
 ApiError NotOwnRound(const RoundId& round);
+// The round that the call's path names, if MayRead is false for it.
+std::optional<RoundId> HiddenRound(const ApiAccess& access, Access route, const Call& call);
 
-// Makes the client the owner of a new round, durably. After an error, the query must not be
-// submitted. For workers.
+// If the request has the signature of a known round's asker, makes the client its owner. A client
+// thus follows its round at a node that it has not asked. For workers.
+bool ClaimAsAsker(const ApiAccess& access, const Call& call, const RoundId& round);
+// No value if the client may already read the query's round, or has the asker's signature.
+std::optional<ApiError> WhyNotOwnQuery(const ApiAccess& access, const Call& call,
+                                       const Verified<Query>& query);
+// Makes the client the round's owner, durably. After an error, the query must not be submitted.
+// REQUIRES: the node has signed the query for this client, or WhyNotOwnQuery allows it. For workers.
 std::optional<ApiError> ClaimRound(const ApiAccess& access, const PublicKey& client,
                                    const Verified<Query>& query);
 

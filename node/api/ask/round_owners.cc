@@ -29,17 +29,8 @@ absl::Status RoundOwners::Claim(const PublicKey& client, const RoundId& round,
   const std::lock_guard lock(claiming_);
   const absl::StatusOr<std::string> entry = store_.Get(round.digest.View());
   if (entry.ok() && entry->starts_with(client.View())) return absl::OkStatus();
-  // Each proof contains its signed query, so the sender of a known query need not be its asker.
-  for (const absl::Status& known : {entry.status(), council_.GetRound(round).status()}) {
-    if (absl::IsNotFound(known)) continue;
-    if (!known.ok()) return known;
-    return absl::PermissionDeniedError(
-        "this query was first sent with another API key, or to another node; read the round there");
-  }
-  // The node could still fetch such a round from its peers.
-  if (expiry_unix_ms <= now_unix_ms) {
-    return absl::DeadlineExceededError("the query has expired; check the clock, and ask again");
-  }
+  if (entry.ok()) return absl::PermissionDeniedError("this query was sent with another API key");
+  if (!absl::IsNotFound(entry.status())) return entry.status();
   WriteBatch batch;
   if (auto status = DeleteObsoleteAfter(round, now_unix_ms, batch); !status.ok()) return status;
   batch.Put(std::string(round.digest.View()), Concat(client.View(), expiry_unix_ms));

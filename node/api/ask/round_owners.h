@@ -18,9 +18,9 @@ class RoundOwners {
   // Both outlive this object. `store` has no other keys.
   RoundOwners(Store& store, Council& council) : store_(store), council_(council) {}
 
-  // Call it before the council receives the query. OK: the client is the owner, also after a crash.
-  // PERMISSION_DENIED if the round is another client's, or has come from a peer. DEADLINE_EXCEEDED
-  // for an expired query. Other errors are those of the store.
+  // REQUIRES: the client may read the round. OK: the client is the owner, also after a crash.
+  // PERMISSION_DENIED if the round is another client's. Other errors are those of the store.
+  // After the expiry, the entry stays only while the council has the round.
   absl::Status Claim(const PublicKey& client, const RoundId& round, int64_t expiry_unix_ms,
                      int64_t now_unix_ms);
 

@@ -199,6 +199,9 @@ void RoundReplies::CreateSigned(const Call& call) const {
                                             .code = "roster_retired"}));
   }
   if (!query.ok()) return call.exchange->Reply(ErrorReply(FromStatus(query.status())));
+  if (const auto error = WhyNotOwnQuery(access_, call, *query)) {
+    return call.exchange->Reply(ErrorReply(*error));
+  }
   Json warnings = ExpectedCostWarnings(access_, call.client, {});
   for (const Json& warning : GuardWarnings(**query)) warnings.push_back(warning);
   Submit(access_, call.client, *query, ReplyWithRound(access_, call.exchange, warnings),

@@ -23,8 +23,9 @@ class RowInterruption {
   bool Leaves() {
     const int count = Interruption::Count();
     if (left_ || std::exchange(handled_, count) == count) return left_;
-    if (count > 1 || HasNoCall(asker_.nodes, round_)) {
-      const auto round = CancelRound(asker_.nodes, &asker_.key, asker_.trusted, round_);
+    const CouncilClients nodes = asker_.NodesFor(round_);
+    if (count > 1 || HasNoCall(nodes, round_)) {
+      const auto round = CancelRound(nodes, &asker_.key, asker_.trusted, round_);
       if (!round.ok()) note_("Open rounds continue: " + MessageOf(round.status()));
       left_ = round.ok() || count > 1;
     }
