@@ -84,7 +84,7 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
                                                        const RoundId& round, const AskedWith& asked,
                                                        const Roster* trusted, absl::Time deadline,
                                                        const AskProgress& progress) {
-  std::set<size_t> distrusted, gave_up;
+  std::set<size_t> distrusted, gave_up, reject_key;
   std::map<size_t, absl::Status> refused;    // permanently
   std::map<size_t, std::string> last_notes;  // each node is asked many times
   std::string lacked;                        // when a node abandoned the round
@@ -144,6 +144,12 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
                 : client.Watch(round, 0, deadline, on_event, poll, progress.on_drafts);
     if (!status.ok() && progress.cancelled()) continue;
     if (!status.ok() && obstacle) return *obstacle;
+    if (absl::IsUnauthenticated(status) || absl::IsPermissionDenied(status)) {
+      reject_key.insert(current);
+    }
+    if (reject_key.size() == clients.size()) {
+      return FetchFailure{FetchFailure::Kind::kKeyRejected, status};
+    }
     if (last) failures = 0;
     if (status.ok() && last == RoundEvent::Type::kCertified) {
       if (lacks_members) report_status();

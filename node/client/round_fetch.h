@@ -22,7 +22,8 @@ struct FetchedBundle {
 
 struct FetchFailure {
   enum class Kind {
-    kInvalidProof, kNotThere, kGivenUp, kRefused, kTimedOut, kUnreachable, kCancelled, kObstacle
+    kInvalidProof, kNotThere, kGivenUp, kRefused, kTimedOut, kUnreachable, kCancelled, kObstacle,
+    kKeyRejected  // by all nodes, after the submission
   };
   Kind kind = Kind::kNotThere;
   absl::Status status;  // lists each node and its problem

@@ -121,6 +121,7 @@ class CouncilService final : public v1::Council::Service {
         node_.council.Watch(*round, 0, [&events](const RoundEvent& event) { events.Push(event); });
     if (!subscription.ok()) return ToGrpc(subscription.status());
     while (const std::optional<RoundEvent> event = events.Pop(*context, stopping_)) {
+      if (needs_key_) return ToGrpc(KeylessAccessEnded());
       if (event->seq > request->after_seq() && !writer->Write(ToProto(*event))) break;
       if (event->last()) return grpc::Status::OK;
     }

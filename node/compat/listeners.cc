@@ -82,11 +82,18 @@ absl::StatusOr<std::unique_ptr<HttpApi>> OldListeners::StartClients(const HttpOp
   node.guard = [this, checks_keys, any_host = IsForOtherMachines(options)](HttpHandler handler) {
     handler.is_other_protocol = BeginsGrpc;
     handler.serve_other_protocol = [this](int socket) { grpc_->Serve(socket); };
-    handler.admit = [this, checks_keys, any_host, admit = handler.admit](
+    const auto closed = [this, checks_keys](const HttpRequest&) -> std::optional<HttpReply> {
+      if (!has_scopes_ || checks_keys) return std::nullopt;
+      return ErrorReply(FromStatus(KeylessAccessEnded()));
+    };
+    handler.admit = [closed, checks_keys, any_host, admit = handler.admit](
                         HttpRequest request) -> std::variant<HttpReply, Admitted> {
-      if (has_scopes_ && !checks_keys) return ErrorReply(FromStatus(KeylessAccessEnded()));
+      if (const std::optional<HttpReply> error = closed(request)) return *error;
       if (any_host) request.host = "localhost";
-      return admit(request);
+      std::variant<HttpReply, Admitted> result = admit(request);
+      auto* admitted = std::get_if<Admitted>(&result);
+      if (admitted != nullptr && !checks_keys) admitted->revoked = closed;
+      return result;
     };
     return handler;
   };

@@ -82,6 +82,11 @@ struct Admitted {
   size_t max_body_bytes = 0;  // larger bodies: 413
   std::function<void(std::shared_ptr<HttpExchange>)> handle;
   std::shared_ptr<const void> held;  // released when the exchange ends
+  // Asked before `handle`, and before each output. A value ends the exchange. It replaces the reply,
+  // or its body, which must be one line, becomes the stream's last event.
+  std::function<std::optional<HttpReply>(const HttpRequest&)> revoked = [](const HttpRequest&) {
+    return std::nullopt;
+  };
 };
 
 using HttpHeaders = std::vector<std::pair<std::string, std::string>>;

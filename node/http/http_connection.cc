@@ -230,7 +230,7 @@ void HttpConnection::Handle() {
   deadline_.cancel();
   state_ = State::kHandling;
   ReadOn();
-  admitted_.handle(shared_from_this());
+  if (!EndIfRevoked()) admitted_.handle(shared_from_this());
 }
 
 // Reads behind the request, to detect that the client disconnects. Bytes that arrive are dropped.

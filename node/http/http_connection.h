@@ -93,6 +93,9 @@ class HttpConnection final : public HttpExchange,
 
   void Send(const HttpReply& reply);
   void SendChunk(const std::string& events);
+  void SendLastChunk(const std::string& events);
+  // True if the client has lost its right to the reply, and receives an error instead.
+  bool EndIfRevoked();
   void Queue(std::string bytes);
   void WriteNext();
   void FillLater();

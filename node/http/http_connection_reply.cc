@@ -9,6 +9,7 @@
 #include <sstream>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "node/http/http_connection.h"
 
@@ -63,7 +64,7 @@ void HttpConnection::Refuse() {
 
 void HttpConnection::Reply(HttpReply reply) {
   Post([this, reply = std::move(reply)] {
-    if (state_ == State::kHandling) Send(reply);
+    if (state_ == State::kHandling && !EndIfRevoked()) Send(reply);
   });
 }
 
@@ -83,7 +84,7 @@ void HttpConnection::Send(const HttpReply& reply) {
 
 void HttpConnection::StartStream(std::string filler) {
   Post([this, filler = std::move(filler)] {
-    if (state_ != State::kHandling) return;
+    if (state_ != State::kHandling || EndIfRevoked()) return;
     state_ = State::kStreaming;
     filler_ = filler;
     shared_->handler.answered(request_, 200);
@@ -98,7 +99,7 @@ void HttpConnection::StartStream(std::string filler) {
 
 void HttpConnection::Write(std::string events) {
   Post([this, events = std::move(events)] {
-    if (state_ == State::kStreaming) SendChunk(events);
+    if (state_ == State::kStreaming && !EndIfRevoked()) SendChunk(events);
   });
 }
 
@@ -110,13 +111,28 @@ void HttpConnection::SendChunk(const std::string& events) {
 
 void HttpConnection::EndStreamWith(std::string events) {
   Post([this, events = std::move(events)] {
-    if (state_ != State::kStreaming) return;
-    state_ = State::kClosing;
-    silence_.cancel();
-    answered_by_ = LatestEnd(shared_->limits, queued_bytes_ + events.size());
-    SendChunk(events);
-    Queue(chunked_ ? "0\r\n\r\n" : "");
+    if (state_ == State::kStreaming && !EndIfRevoked()) SendLastChunk(events);
   });
+}
+
+void HttpConnection::SendLastChunk(const std::string& events) {
+  state_ = State::kClosing;
+  silence_.cancel();
+  answered_by_ = LatestEnd(shared_->limits, queued_bytes_ + events.size());
+  SendChunk(events);
+  Queue(chunked_ ? "0\r\n\r\n" : "");
+}
+
+bool HttpConnection::EndIfRevoked() {
+  const std::optional<HttpReply> error = admitted_.revoked(request_);
+  if (!error) return false;
+  if (state_ == State::kStreaming) {
+    SendLastChunk(
+        absl::StrCat("event: error\ndata: ", absl::StripAsciiWhitespace(error->body), "\n\n"));
+  } else {
+    Send(*error);
+  }
+  return true;
 }
 
 static_assert(std::ssize(kStillOpen) > HttpLimits{}.filler_every / std::chrono::seconds(1));
@@ -124,7 +140,7 @@ static_assert(std::ssize(kStillOpen) > HttpLimits{}.filler_every / std::chrono::
 void HttpConnection::FillLater() {
   silence_.expires_after(shared_->limits.filler_every);
   silence_.async_wait([self = shared_from_this()](Error error) {
-    if (error || self->state_ != State::kStreaming) return;
+    if (error || self->state_ != State::kStreaming || self->EndIfRevoked()) return;
     self->on_silence_ ? self->on_silence_() : self->SendChunk(self->filler_);
   });
 }

@@ -183,6 +183,8 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure) {
       return {ExitCode::kProofInvalid, reason};
     case FetchFailure::Kind::kRefused:
       return {ExitCode::kRefused, "the nodes rejected the question: " + reason};
+    case FetchFailure::Kind::kKeyRejected:
+      return {ExitCode::kRefused, "the question was sent, but its round is now hidden: " + reason};
     case FetchFailure::Kind::kUnreachable:
       return {ExitCode::kUnreachable, up::WithAdviceToStart("no node is reachable: " + reason)};
     case FetchFailure::Kind::kObstacle:

@@ -246,7 +246,7 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
     }
     if (!absl::IsResourceExhausted(failure.status) || absl::Now() >= deadline || halted()) {
       const auto [code, reason] = ExplainFailure(failure);
-      if (code != ExitCode::kRefused) budget_.AddUnproved();
+      if (failure.kind != FetchFailure::Kind::kRefused) budget_.AddUnproved();
       return Stop{code, reason};
     }
     progress(Concat("waiting for a limit of the node: ", MessageOf(failure.status),
