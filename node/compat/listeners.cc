@@ -70,6 +70,7 @@ absl::StatusOr<std::unique_ptr<HttpApi>> OldListeners::StartWithApi(const NodeCo
     if (!api.ok()) return OfSection("clients", api.status());
     if (old.clients_are_http) return api;
     clients_ = *std::move(api);
+    clients_options_ = options;
   }
   return HttpApi::Start(config.http, std::move(api_keys), std::move(node));
 }
@@ -101,6 +102,10 @@ absl::StatusOr<std::unique_ptr<HttpApi>> OldListeners::StartClients(const HttpOp
 }
 
 void OldListeners::Reload(const HttpOptions& http, const ApiKeys& api_keys) {
+  if (clients_) {
+    clients_options_.tool_policy = http.tool_policy;
+    clients_->Reload(clients_options_, {});
+  }
   if (http.needs_key()) has_keys_ = true;
   if (!http.access_file.empty()) has_scopes_ = true;
   for (const auto& [digest, key] : api_keys) {

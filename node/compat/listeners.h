@@ -34,6 +34,7 @@ class OldListeners {
   std::atomic<bool> has_keys_ = false, has_scopes_ = false;
   std::unique_ptr<GrpcClientServer> grpc_;
   std::unique_ptr<HttpApi> clients_;  // null if `http` has the same address
+  HttpOptions clients_options_;
   std::unique_ptr<HttpServer> metrics_;
 };
 

@@ -114,7 +114,7 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
   options.self = *self;
   options.boot = environment.boot;
   options.removed = removed;
-  options.max_own_rounds = config.limits.max_open_rounds;
+  options.max_own_rounds = environment.max_open_rounds;
   options.retention = RetentionOf(config);
   options.receivers = ReceiversOf(config, roster, *self);
   options.spending = environment.spending;

@@ -23,6 +23,7 @@
 #include "node/daemon/draft_relay.h"
 #include "node/daemon/history_keeper.h"
 #include "node/daemon/notice_board.h"
+#include "node/live_setting.h"
 #include "node/llm/models.h"
 #include "node/metrics/metrics.h"
 #include "node/runtime/driver.h"
@@ -51,6 +52,7 @@ struct SeatEnvironment {
   HistoryKeeper* history = nullptr;  // set if `notices` is
   std::shared_ptr<DraftBoard> drafts = std::make_shared<DraftBoard>();
   spending::Spending* spending = nullptr;
+  LiveSetting<uint32_t> max_open_rounds = config.limits.max_open_rounds;
 };
 
 Retention RetentionOf(const NodeConfig& config);

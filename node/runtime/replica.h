@@ -20,6 +20,7 @@
 #include "node/codec/verifier.h"
 #include "node/core/admission.h"
 #include "node/core/round.h"
+#include "node/live_setting.h"
 #include "node/proof/bundle.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/evidence_log.h"
@@ -44,7 +45,7 @@ class Replica {
   struct Options {
     NodeIndex self;
     uint64_t boot = 1;               // start counter of the database
-    uint32_t max_own_rounds = 1024;  // open rounds that clients of this node submitted
+    LiveSetting<uint32_t> max_own_rounds = 1024;  // open rounds that clients of this node submitted
     Retention retention;
     // False only in simulations of release 37bc397. Such a node forwards no message of a round, and
     // counts each member without a link as absent.

@@ -28,7 +28,7 @@ TEST(ModelConfig, HasTheLimitOfWaitingCalls) {
   const auto models = MakeModelsConfig(
       Config(kServer, kProgram, "limits: {max_waiting_model_calls: 3}\n"), NoEnvironment);
   ASSERT_TRUE(models.ok()) << models.status();
-  EXPECT_EQ(models->max_waiting_calls, 3u);
+  EXPECT_EQ(models->max_waiting_calls.Get(), 3u);
 }
 
 TEST(ModelConfig, ReadsTheApiKeyOfEachModel) {

@@ -28,6 +28,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/live_setting.h"
 #include "node/llm/backend.h"
 #include "node/text/text.h"
 
@@ -46,7 +47,8 @@ class CallQueue {
  public:
   struct Limits {
     size_t running = 1;
-    size_t waiting = 0;  // in addition to running calls; dropped calls abstain with kOverBudget
+    // In addition to running calls. Dropped calls abstain with kOverBudget.
+    LiveSetting<uint32_t> waiting = 0;
   };
   struct Call {
     CallId id;
@@ -268,7 +270,7 @@ class CallQueue {
     EndIf([&](const Call& call) { return &call == dropped; },
           [&](Call&) {
             return Failure(AbstainReason::kOverBudget,
-                           Concat("the queue of this node's model is full (limit ", limits_.waiting,
+                           Concat("the queue of this node's model is full (limit ", limits_.waiting.Get(),
                                   ", limits.max_waiting_model_calls)"));
           });
   }

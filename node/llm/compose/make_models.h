@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "crypto/digest.h"
+#include "node/live_setting.h"
 #include "node/llm/backend.h"
 #include "node/llm/model_options.h"
 #include "node/llm/models.h"
@@ -26,7 +27,7 @@ struct ModelsConfig {
   std::optional<ModelBackend> answer;  // absent: the node abstains with kNotConfigured
   std::optional<JudgeConfig> judge;    // likewise
   std::string answer_api_key = {}, judge_api_key = {};  // empty: the node sends none
-  uint32_t max_waiting_calls = 64;  // of each backend, beside its concurrent calls
+  LiveSetting<uint32_t> max_waiting_calls = 64;  // of each backend, beside its concurrent calls
   bool waits_for_servers = true;    // that are unreachable
   ModelRetried on_retry{};
 };

@@ -46,7 +46,7 @@ std::string WithoutInheritedKeys(std::string text) {
 
 class ProgramRunner final : public Backend {
  public:
-  ProgramRunner(const ExecBackend& options, uint32_t max_waiting_calls,
+  ProgramRunner(const ExecBackend& options, const LiveSetting<uint32_t>& max_waiting_calls,
                 std::pair<Descriptor, Descriptor> wake)
       : options_(options),
         model_(options.model.empty() ? options.command[0] : options.model),
@@ -229,7 +229,7 @@ class ProgramRunner final : public Backend {
 }  // namespace
 
 absl::StatusOr<std::shared_ptr<Backend>> MakeExec(const ExecBackend& options,
-                                                  uint32_t max_waiting_calls) {
+                                                  const LiveSetting<uint32_t>& max_waiting_calls) {
   auto wake = MakePipe();
   if (!wake.ok()) return wake.status();
   SetNonBlocking(wake->first);

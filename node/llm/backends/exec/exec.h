@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "absl/status/statusor.h"
+#include "node/live_setting.h"
 #include "node/llm/backend.h"
 #include "node/llm/model_options.h"
 
@@ -13,6 +14,6 @@ namespace decentd::llm {
 
 // Fails only if the system has no more descriptors. REQUIRES: a command.
 absl::StatusOr<std::shared_ptr<Backend>> MakeExec(const ExecBackend& options,
-                                                  uint32_t max_waiting_calls);
+                                                  const LiveSetting<uint32_t>& max_waiting_calls);
 
 }  // namespace decentd::llm

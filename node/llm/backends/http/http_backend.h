@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "node/live_setting.h"
 #include "node/llm/backends/wire_format.h"
 
 namespace decentd::llm {
@@ -16,7 +17,7 @@ namespace decentd::llm {
 // State that all models of one server share.
 struct ServerAccount {
   std::string api_key;  // empty: the node sends none
-  uint32_t max_waiting_calls = 64;
+  LiveSetting<uint32_t> max_waiting_calls = 64;
   // Before the first repetition of a request. It doubles up to 5 s.
   std::chrono::milliseconds retry_delay{500};
   bool waits_for_server = true;  // false: a call fails immediately if the server is unreachable
