@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <openssl/rand.h>
 #include <sys/file.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -12,18 +11,18 @@
 #include <variant>
 #include <vector>
 
-#include "absl/strings/str_replace.h"
 #include "absl/time/clock.h"
 #include "node/config/files.h"
 #include "node/config/key_file.h"
 #include "node/config/key_limits.h"
-#include "node/config/units.h"
 #include "node/process/child_process.h"
 #include "node/text/text.h"
 #include "storage/directory_lock.h"
 #include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
+#include "tools/decentctl/commands/node/access_files.h"
+#include "tools/decentctl/commands/node/access_options.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -31,9 +30,6 @@ namespace decentd {
 namespace {
 
 constexpr size_t kAccessIdDigits = 12;
-constexpr char kAccessFileHead[] =
-    "# The SHA-256 of each key of 'decentctl access'. While this file exists, clients need a "
-    "key.\n";
 
 struct AccessArguments : NodeFiles {
   std::string name, out;
@@ -43,6 +39,7 @@ struct AccessArguments : NodeFiles {
 
 // A node, with its keys as they were before the command.
 struct AccessNode {
+  std::string file;  // node.yaml
   NodeConfig config;
   ApiKeys keys;
 };
@@ -60,10 +57,6 @@ struct AccessRun {
   }
 };
 
-struct KeyFileText {
-  std::string path, text;
-};
-
 std::string AccessIdOf(const Digest& key) { return key.Hex().substr(0, kAccessIdDigits); }
 
 std::optional<Digest> FindAccessKey(const ApiKeys& keys, const std::string& name) {
@@ -71,31 +64,6 @@ std::optional<Digest> FindAccessKey(const ApiKeys& keys, const std::string& name
     if (name == key.name || name == AccessIdOf(digest) || name == digest.Hex()) return digest;
   }
   return std::nullopt;
-}
-
-absl::StatusOr<KeyFileText> FileWithKey(const HttpOptions& http, const Digest& key) {
-  for (const std::string& path : KeyFilesOf(http)) {
-    const absl::StatusOr<std::string> text = ReadTextFile(path);
-    if (!text.ok()) return text.status();
-    if (ParseApiKeys(*text, path).value_or(ApiKeys()).contains(key))
-      return KeyFileText{path, *text};
-  }
-  return absl::FailedPreconditionError(Concat("this key is in the environment variable ",
-                                              http.api_keys_env,
-                                              "; edit it, and restart the node"));
-}
-
-// After `sudo`, the node's user must still be able to read the file.
-absl::Status WriteKeyFile(const KeyFileText& file) {
-  if (const auto valid = ParseApiKeys(file.text, file.path); !valid.ok()) return valid.status();
-  struct stat owner {};
-  const bool known =
-      stat(file.path.c_str(), &owner) == 0 || stat(RelativeTo(file.path, ".").c_str(), &owner) == 0;
-  if (absl::Status status = ReplaceFile(file.path, file.text); !status.ok()) return status;
-  if (known && chown(file.path.c_str(), owner.st_uid, owner.st_gid) != 0 && geteuid() == 0) {
-    return absl::ErrnoToStatus(errno, "cannot set the owner of " + file.path);
-  }
-  return absl::OkStatus();
 }
 
 // A missing socket is no proof, because a node can run without one.
@@ -121,7 +89,7 @@ ExitCode ApplyAccessChange(const AccessRun& run, const char* verb) {
   WarnOfSeparateLedgers(run);
   ExitCode code = ExitCode::kOk;
   bool any_runs = false;
-  for (const auto& [config, keys] : run.nodes) {
+  for (const auto& [file, config, keys] : run.nodes) {
     const absl::StatusOr<OperatorClient> node = OperatorClient::For(config.data_directory);
     const absl::Status reloaded = node.ok() ? node->Reload() : node.status();
     any_runs |= reloaded.ok();
@@ -168,19 +136,13 @@ void WarnOfKeylessClients(const AccessRun& run) {
   }
 }
 
-// Only http.api_keys, or a deleted file, can protect a part of a council.
+// After an edit of node.yaml, a part of a council can be open.
 void WarnOfOpenNodes(const AccessRun& run) {
-  for (const auto& [config, keys] : run.nodes) {
+  for (const auto& [file, config, keys] : run.nodes) {
     if (run.keys.empty() || config.http.needs_key()) continue;
     run.context.Warn(
         Concat(config.name, " serves clients without a key until you run 'decentctl access add'"));
   }
-}
-
-absl::Status WriteKeyFiles(const std::vector<KeyFileText>& files) {
-  absl::Status status;
-  for (const KeyFileText& file : files) status.Update(WriteKeyFile(file));
-  return status;
 }
 
 absl::Status StoreNewKey(const AccessRun& run, const std::string& key) {
@@ -189,11 +151,9 @@ absl::Status StoreNewKey(const AccessRun& run, const std::string& key) {
   settings.emplace("scope", KeyScopeName(KeyScope::kAsk));
   std::vector<KeyFileText> files;
   for (const AccessNode& node : run.nodes) {
-    const std::string path = AccessFileOf(node.config);
-    absl::StatusOr<std::string> text = ReadTextFile(path);
-    if (absl::IsNotFound(text.status())) text = kAccessFileHead;
-    if (!text.ok()) return text.status();
-    files.push_back({path, WithKey(*text, Sha256(key), settings)});
+    const absl::StatusOr<KeyFileText> file = FileForNewKey(node.config);
+    if (!file.ok()) return file.status();
+    files.push_back({file->path, WithKey(file->text, Sha256(key), settings)});
   }
   const std::string& out = run.arguments.out;
   if (!out.empty()) {
@@ -225,6 +185,12 @@ ExitCode AddAccessKey(const AccessRun& run) {
     context.err << "Copy the key now. The node stores only its digest.\n";
   }
   WarnOfKeylessClients(run);
+  for (const AccessNode& node : nodes) {
+    const absl::Status required = RequireAccessFile(node.file);
+    if (required.ok()) continue;
+    context.Warn(Concat("set http.api_keys to ", AccessFileOf(node.config),
+                        ", because releases before 0.6 ignore this file: ", required.message()));
+  }
   return ApplyAccessChange(run, "Added");
 }
 
@@ -305,20 +271,25 @@ ExitCode ListAccessKeys(const AccessRun& run) {
   return ExitCode::kOk;
 }
 
+std::string SelectedNodeFile(const NodeFiles& files) {
+  return files.file.empty() ? NodeFolders(files.directory).front() + "/node.yaml" : files.file;
+}
+
 // The folder of `up` that has the selected node, or an empty path.
 up::fs::path SelectedCouncil(const NodeFiles& files) {
-  const std::string node =
-      files.file.empty() ? NodeFolders(files.directory).front() : RelativeTo(files.file, ".");
+  const std::string node = RelativeTo(SelectedNodeFile(files), ".");
   std::error_code missing;
   return up::CouncilOfNode(up::fs::canonical(node, missing));
 }
 
-absl::Status AddAccessNode(absl::StatusOr<NodeConfig> config, AccessRun& run) {
+absl::Status AddAccessNode(const std::string& file, AccessRun& run) {
+  absl::StatusOr<NodeConfig> config = LoadNode({.file = file});
   if (!config.ok()) return config.status();
   const Context& context = run.context;
-  // The lock's last holder can have created it.
-  if (up::Exists(AccessFileOf(*config))) config->http.access_file = AccessFileOf(*config);
-  const absl::StatusOr<ApiKeys> keys = ReadApiKeys(config->http, [&](const std::string& variable) {
+  HttpOptions http = config->http;
+  // `add` replaces a lost access.keys.
+  if (http.api_keys_file == AccessFileOf(*config)) http.api_keys_file.clear();
+  const absl::StatusOr<ApiKeys> keys = ReadApiKeys(http, [&](const std::string& variable) {
     const std::optional<std::string> text = ProcessEnvironment()(variable);
     if (!text)
       context.Warn(Concat("the node has further keys in ", variable, ", which is not set here"));
@@ -326,7 +297,7 @@ absl::Status AddAccessNode(absl::StatusOr<NodeConfig> config, AccessRun& run) {
   });
   if (!keys.ok()) return keys.status();
   run.keys.insert(keys->begin(), keys->end());
-  run.nodes.push_back({*std::move(config), *keys});
+  run.nodes.push_back({file, *std::move(config), *keys});
   return absl::OkStatus();
 }
 
@@ -343,7 +314,7 @@ ExitCode RunAccess(const AccessArguments& arguments, const Context& context,
     }
     absl::Status status;
     for (const std::string& folder : NodeFolders(council)) {
-      status.Update(AddAccessNode(LoadNode({.directory = folder}), run));
+      status.Update(AddAccessNode(folder + "/node.yaml", run));
     }
     return status.ok() ? subcommand(run) : context.Fail(status);
   }
@@ -353,60 +324,8 @@ ExitCode RunAccess(const AccessArguments& arguments, const Context& context,
   const Descriptor folder(open(RelativeTo(file, ".").c_str(), O_RDONLY | O_CLOEXEC));
   // Some file systems have no locks.
   while (flock(folder.get(), LOCK_EX) != 0 && errno == EINTR) continue;
-  const absl::Status status = AddAccessNode(config, run);
+  const absl::Status status = AddAccessNode(SelectedNodeFile(arguments), run);
   return status.ok() ? subcommand(run) : context.Fail(status);
-}
-
-// The value for the file, or an empty text for "never". Throws CLI::ValidationError.
-std::string ExpiryOfOption(const std::string& text) {
-  if (text == "never") return "";
-  const int64_t now = absl::ToUnixMillis(absl::Now());
-  std::optional<int64_t> time = ParseExpiry(text);
-  if (const auto duration = ParseDuration(text); duration.ok()) {
-    time = absl::ToUnixMillis(absl::FromUnixMillis(now) + absl::Milliseconds(*duration));
-  }
-  if (time && *time > now && ParseExpiry(FormatExpiry(*time))) return FormatExpiry(*time);
-  throw CLI::ValidationError("--expires",
-                             "expected a duration such as 30d, a future YYYY-MM-DD, or never");
-}
-
-void AddKeySettingOptions(CLI::App* command, KeySettings& settings) {
-  command
-      ->add_option_function<std::string>(
-          "--scope", [&settings](const std::string& scope) { settings["scope"] = scope; },
-          "ask: ask, and read its own rounds (default of a new key). read: read everything. "
-          "metrics: read the metrics. all: ask, and read everything")
-      ->check(CLI::IsMember(
-          std::vector<std::string>(std::begin(kKeyScopeNames), std::end(kKeyScopeNames))));
-  command
-      ->add_option_function<std::string>(
-          "--expires",
-          [&settings](const std::string& text) { settings["expires"] = ExpiryOfOption(text); },
-          "A duration such as 30d, the first invalid day in UTC such as 2030-01-31, or never")
-      ->type_name("TIME");
-  for (const NamedLimit& limit : kClientLimits) {
-    const std::string flag = "--" + absl::StrReplaceAll(limit.name, {{"_", "-"}});
-    const auto set = [&settings, &limit, flag](const std::string& given) {
-      // In the file, 0 means no limit. A user who types it can mean the opposite.
-      if (limit.min == 0 && ParseDecimal(given) == 0.0) {
-        throw CLI::ValidationError(flag,
-                                   "expected more than 0, or 'none' for no limit; to stop a key, "
-                                   "run 'decentctl access rm'");
-      }
-      const std::string text = given == "none" ? "0" : given;
-      if (!ParseDecimal(text) || !ParseApiKeys(WithKey("", {}, {{limit.name, text}}), flag).ok()) {
-        throw CLI::ValidationError(
-            flag, Concat("expected a number ", limit.min == 0 ? "up" : Concat("from ", limit.min),
-                         " to ", limit.max));
-      }
-      settings[limit.name] = text;
-    };
-    const char* none = limit.min == 0 ? "; 'none' means no limit" : "";
-    command
-        ->add_option_function<std::string>(
-            flag, set, Concat("Replaces http.", limit.name, " for this key", none))
-        ->type_name("N");
-  }
 }
 
 }  // namespace

@@ -133,4 +133,14 @@ absl::StatusOr<std::string> WithSection(const std::string& text, const std::stri
   return Concat(text.substr(0, offset(found->line - 1)), section, text.substr(offset(end)));
 }
 
+absl::StatusOr<std::string> WithSettingOfSection(const std::string& text, const std::string& file,
+                                                 const std::string& section, const std::string& key,
+                                                 const std::string& value) {
+  const absl::StatusOr<YamlValue> document = ParseYaml(text, file);
+  if (!document.ok()) return document.status();
+  const YamlValue* map = ValueOfKey(*document, section);
+  if (map != nullptr && !map->keys.empty()) return WithSetting(text, file, {section}, key, value);
+  return WithSection(text, file, section, Concat(section, ":\n  ", key, ": ", YamlScalar(value), "\n"));
+}
+
 }  // namespace decentd::up

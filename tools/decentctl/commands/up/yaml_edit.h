@@ -26,4 +26,9 @@ absl::StatusOr<std::string> WithSetting(const std::string& text, const std::stri
                                         const std::string& key,
                                         const std::optional<std::string>& value);
 
+// Sets `key` in a top-level section, which can be empty or missing.
+absl::StatusOr<std::string> WithSettingOfSection(const std::string& text, const std::string& file,
+                                                 const std::string& section, const std::string& key,
+                                                 const std::string& value);
+
 }  // namespace decentd::up
