@@ -17,6 +17,7 @@
 #include "node/config/roster_file.h"
 #include "node/text/host_port.h"
 #include "tools/cluster/find_program.h"
+#include "tools/decentctl/commands/up/inherited_settings.h"
 #include "tools/decentctl/commands/up/name_record.h"
 #include "tools/decentctl/commands/up/own_limits.h"
 #include "tools/decentctl/commands/up/yaml_edit.h"
@@ -128,7 +129,6 @@ class Planner {
       if (status.ok()) status = PlanEntry(i, member);
       if (!status.ok()) return status;
     }
-    if (absl::Status status = PlanAccessKeys(); !status.ok()) return status;
     RosterParameters parameters =
         new_epoch_ || !stored_ ? NextParameters(stored_, entries_) : stored_->parameters();
     // An edit of node.yaml leaves the rules as they are.
@@ -206,6 +206,12 @@ class Planner {
     if (status.ok() && !site_.containers && (is_new || upgrade)) {
       status = use(WithOwnLimits(text, path));
     }
+    // In containers, clients reach only the first node.
+    if (status.ok() && !site_.containers && Joins(node)) {
+      status = use(WithInheritedSettings({path, text, planned.config}, staying_));
+      status.Update(PlanAccessKeys(planned.config));
+    }
+    if (!Joins(node)) staying_.push_back({path, text, planned.config});
     texts_.push_back(text);
     return status;
   }
@@ -241,19 +247,16 @@ class Planner {
     return absl::OkStatus();
   }
 
-  // A joining node gets the council's API keys. A returning one's can have been revoked.
-  absl::Status PlanAccessKeys() {
-    if (site_.containers) return absl::OkStatus();  // clients reach only the first node
-    std::string source;
-    for (size_t i = 0; i < nodes_.size(); ++i) {
-      NodeConfig& config = nodes_[i].config;
-      if (!Joins(i) && source.empty()) source = config.http.access_file;
-      if (!Joins(i) || source.empty()) continue;
-      const absl::StatusOr<std::string> keys = ReadTextFile(source);
-      if (!keys.ok()) return keys.status();
-      config.http.access_file = AccessFileOf(config);
-      Write(config.http.access_file, *keys);
-    }
+  // Also replaces the keys of a returning node, because they can have been revoked.
+  absl::Status PlanAccessKeys(NodeConfig& joining) {
+    const NodeYaml* source = SourceOfApiKeys(staying_);
+    if (source == nullptr) return absl::OkStatus();
+    const std::string& file = source->config.http.access_file;
+    if (file.empty() && joining.http.access_file.empty()) return absl::OkStatus();
+    const absl::StatusOr<std::string> keys = file.empty() ? std::string() : ReadTextFile(file);
+    if (!keys.ok()) return keys.status();
+    joining.http.access_file = AccessFileOf(joining);
+    Write(joining.http.access_file, *keys);
     return absl::OkStatus();
   }
 
@@ -340,6 +343,7 @@ class Planner {
   std::vector<RosterNode> entries_;
   std::vector<PlannedNode> nodes_;
   std::vector<std::string> texts_;  // each node.yaml, until it has its name
+  std::vector<NodeYaml> staying_;
   std::vector<PlannedKey> keys_;
   std::vector<FileChange> files_;
 };
