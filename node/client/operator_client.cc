@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "absl/strings/str_cat.h"
+#include "node/json/members.h"
 #include "node/report/json.h"
 #include "node/report/proposal_json.h"
 #include "node/council/operator_actions.h"
@@ -109,9 +110,15 @@ absl::StatusOr<std::string> OperatorClient::SetLogLevel(const std::string& level
   return reply->value("previous_level", "");
 }
 
-absl::Status OperatorClient::Reload() const {
+bool OperatorClient::IsStopping() const {
+  const absl::StatusOr<HttpResponse> reply = Perform(address_, {}, {.path = "/readyz"});
+  return reply.ok() && TextAt(ParseJson<Json>(reply->body), {"reason"}) == kStoppingReason;
+}
+
+absl::StatusOr<std::vector<std::string>> OperatorClient::Reload() const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
   const auto reply = CallNode(address_, "POST", "/admin/reload", Json::object(), kRosterTimeout);
+  if (reply.ok()) return reply->value("needs_restart", std::vector<std::string>());
   if (!absl::IsNotFound(reply.status())) return reply.status();
   return absl::FailedPreconditionError("the running node's release cannot reload; restart the node");
 }

@@ -19,6 +19,7 @@ class OperatorClient {
   static absl::StatusOr<OperatorClient> For(const std::string& data_directory);
 
   absl::StatusOr<NodeStatus> GetStatus() const;
+  bool IsStopping() const;  // the node only answers its waiting clients
   absl::StatusOr<std::vector<PeerInfo>> ListPeers() const;
   absl::StatusOr<std::vector<RosterProposal>> ListProposals() const;
   // The members whose logs this node has found to contradict their checkpoints.
@@ -34,7 +35,7 @@ class OperatorClient {
   absl::Status WithdrawProposal() const;
   absl::StatusOr<RosterProposal> ApproveRoster(const std::string& id_or_line) const;
   absl::Status SetAddresses(const std::vector<std::string>& addresses) const;
-  absl::Status Reload() const;
+  absl::StatusOr<std::vector<std::string>> Reload() const;
 
  private:
   OperatorClient(std::string data_directory, const std::string& socket);

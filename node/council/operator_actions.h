@@ -13,6 +13,9 @@
 
 namespace decentd {
 
+// The reason in the reply of GET /readyz after SIGTERM.
+inline constexpr char kStoppingReason[] = "the node stops";
+
 // Called on any thread. They may take minutes.
 struct OperatorActions {
   // To debug, info, warn or error. Returns the previous level.
@@ -34,8 +37,9 @@ struct OperatorActions {
   std::function<absl::Status(const std::vector<std::string>& addresses)> set_addresses{};
   // For all clients. Does not wait for the disk.
   std::function<std::vector<RosterProposal>()> proposals{};
-  // Reads the keys and limits again. After an error, the previous ones apply.
-  std::function<absl::Status()> reload{};
+  // Reads the keys and limits again. After an error, the previous ones apply. Returns the changed
+  // settings that need a restart.
+  std::function<absl::StatusOr<std::vector<std::string>>()> reload{};
 };
 
 // The operator's socket in this data directory. INVALID_ARGUMENT if its path is too long for a

@@ -103,7 +103,7 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
   if (!api_keys.ok()) return api_keys.status();
   absl::StatusOr<std::shared_ptr<const Signer>> key = ApiSigner(config, *logger);
   if (!key.ok()) return key.status();
-  auto api = old_listeners.StartWithApi(
+  return old_listeners.StartWithApi(
       config, *std::move(api_keys),
       ApiNode{.council = seats,
               .check = [&seats](const Envelope& envelope) { return seats.Check(envelope); },
@@ -135,21 +135,6 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
               .drafts = drafts,
               .owners = std::make_shared<RoundOwners>(owners, seats),
               .waiting = waiting});
-  if (!api.ok()) return api.status();
-  HttpApi& started = **api;
-  reloader.SetApply([&](const NodeConfig& fresh, const ApiKeys& fresh_keys) {
-    absl::Status priced = CheckSpendingPrices(fresh.spending.limits, config);
-    if (!priced.ok()) return priced;
-    spending.SetLimits(fresh.spending.limits);
-    old_listeners.Reload(fresh.http, fresh_keys);
-    started.Reload(fresh.http, fresh_keys);
-    return absl::OkStatus();
-  });
-  const absl::StatusOr<std::string> socket = OperatorSocket(config.data_directory);
-  const absl::Status added = socket.ok() ? (*api)->AddOperatorSocket(*socket) : socket.status();
-  // The node can run without the operator's socket.
-  if (!added.ok()) logger->warn("http: {}", std::string(added.message()));
-  return api;
 }
 
 std::string BackendName(const ModelBackend& backend) {
@@ -166,10 +151,12 @@ BackendNames NamesOfBackends(const NodeConfig& config) {
 
 absl::StatusOr<std::unique_ptr<Models>> MakeModels(const DaemonOptions& options,
                                                    const Roster& roster,
+                                                   const LiveSetting<uint32_t>& max_waiting_calls,
                                                    const std::shared_ptr<spdlog::logger>& logger) {
   if (options.make_models) return options.make_models(roster);
   absl::StatusOr<llm::ModelsConfig> config = MakeModelsConfig(options.config, ProcessEnvironment());
   if (!config.ok()) return config.status();
+  config->max_waiting_calls = max_waiting_calls;
   config->on_retry = [logger](const std::string& model, const Abstain& why) {
     LogRetry(*logger, model, why);
   };
@@ -237,7 +224,9 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   // Before the models and the seats, whose calls and rounds hold reservations.
   spending::FolderLedger ledger(LedgerFolder(config));
   spending::Spending spending = OpenSpending(config, ledger, logger);
-  absl::StatusOr<std::unique_ptr<Models>> models = MakeModels(options, *roster, logger);
+  const LiveSetting<uint32_t> max_waiting_calls = config.limits.max_waiting_model_calls;
+  absl::StatusOr<std::unique_ptr<Models>> models =
+      MakeModels(options, *roster, max_waiting_calls, logger);
   if (!models.ok()) return models.status();
   absl::StatusOr<TlsIdentity> tls = MakeTlsIdentity(**identity);
   if (!tls.ok()) return tls.status();
@@ -284,13 +273,32 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   Keyspace budgets(**store, std::string(keys::kBudget));
   members::Record record(**store, [logger](const std::string& text) { logger->warn("{}", text); });
   Keyspace owners(**store, std::string(keys::kOwner));
-  Reloader reloader(options.config_file, options.settings, logger);
+  Reloader reloader(options.config_file, {config, options.settings}, logger);
   const auto waiting = std::make_shared<WaitingClients>();
   OldListeners old_listeners;
   absl::StatusOr<std::unique_ptr<HttpApi>> api =
       StartApi(config, seats, changes, record, keeper, **store, budgets, spending, metrics,
                old_listeners, environment.drafts, owners, reloader, waiting, logger);
   if (!api.ok()) return api.status();
+  reloader.SetApply([&](const NodeConfig& fresh, const ApiKeys& fresh_keys,
+                        std::set<std::string>& needs_restart) {
+    absl::Status priced = CheckSpendingPrices(fresh.spending.limits, fresh);
+    if (!priced.ok()) return priced;
+    if (CheckSpendingPrices(fresh.spending.limits, config).ok()) {
+      spending.SetLimits(fresh.spending.limits);
+    } else {
+      needs_restart.insert("spending");  // the running models lack the new prices
+    }
+    environment.max_open_rounds.Set(fresh.limits.max_open_rounds);
+    max_waiting_calls.Set(fresh.limits.max_waiting_model_calls);
+    old_listeners.Reload(fresh.http, fresh_keys);
+    (*api)->Reload(fresh.http, fresh_keys);
+    return absl::OkStatus();
+  });
+  const absl::StatusOr<std::string> socket = OperatorSocket(config.data_directory);
+  const absl::Status added = socket.ok() ? (*api)->AddOperatorSocket(*socket) : socket.status();
+  // The node can run without the operator's socket.
+  if (!added.ok()) logger->warn("http: {}", std::string(added.message()));
   const Roster present = seats.present();
   logger->info("ready: node {} of {}, cluster {}, peers at port {}, {}", config.name, present.n(),
                present.cluster_id().Hex().substr(0, 16), (*server)->port(), (*api)->url());

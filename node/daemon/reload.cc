@@ -3,20 +3,16 @@
 #include <algorithm>
 #include <set>
 
-#include "node/config/key_limits.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
 
 bool IsReloadedSetting(const std::string& path) {
-  for (const NamedLimit& limit : kClientLimits) {
-    if (path == Concat("http.", limit.name)) return true;
+  for (const char* name : {"listen", "tls_certificate", "tls_key", "insecure", "max_connections"}) {
+    if (path == Concat("http.", name)) return false;
   }
-  for (const char* name : {"api_keys", "api_keys_env", "on_withheld", "min_confidence",
-                           "guard_allows_missing_judges", "cancel_on_disconnect"}) {
-    if (path == Concat("http.", name)) return true;
-  }
+  if (path.starts_with("http.") || path.starts_with("limits.")) return true;
   return path.starts_with("spending") && path != "spending.ledger" && path != "spending.only_tests";
 }
 
@@ -41,28 +37,33 @@ void Reloader::SetApply(Apply apply) {
   apply_ = std::move(apply);
 }
 
-absl::Status Reloader::Reload() {
+absl::StatusOr<std::vector<std::string>> Reloader::Reload() {
   const std::lock_guard lock(mutex_);
-  const absl::Status status = ReadAndApply();
-  if (status.ok()) return absl::OkStatus();
-  const std::string message =
-      Concat("cannot reload, so the previous keys and limits still apply: ", status.message());
+  auto result = ReadAndApply();
+  if (result.ok()) return result;
+  const std::string message = Concat("cannot reload, so the previous keys and limits still apply: ",
+                                     result.status().message());
   logger_->error("{}", OneLine(message, message.size()));
   return absl::FailedPreconditionError(message);
 }
 
-absl::Status Reloader::ReadAndApply() {
+absl::StatusOr<std::vector<std::string>> Reloader::ReadAndApply() {
   if (!apply_) return absl::UnavailableError("the node is starting or stopping");
   const absl::StatusOr<LoadedNodeConfig> loaded = LoadNodeConfig(file_);
   if (!loaded.ok()) return loaded.status();
   const absl::StatusOr<ApiKeys> api_keys = ReadApiKeys(loaded->config.http, ProcessEnvironment());
   if (!api_keys.ok()) return api_keys.status();
-  if (absl::Status status = apply_(loaded->config, *api_keys); !status.ok()) return status;
-  if (const auto others = ChangesForRestart(settings_, loaded->settings); !others.empty()) {
+  std::set<std::string> others = ChangesForRestart(settings_, loaded->settings);
+  if (absl::Status status = apply_(loaded->config, *api_keys, others); !status.ok()) return status;
+  if (!others.empty()) {
     logger_->warn("these changed settings need a restart: {}", Join(others, ", "));
   }
+  if (needed_key_ && !loaded->config.http.needs_key()) {
+    logger_->warn("http.api_keys is no longer set; the node rejects all clients until a restart");
+  }
+  needed_key_ |= loaded->config.http.needs_key();
   logger_->info("reloaded the limits and the API keys ({} listed)", api_keys->size());
-  return absl::OkStatus();
+  return std::vector(others.begin(), others.end());
 }
 
 }  // namespace decentd

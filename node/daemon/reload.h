@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,26 +18,32 @@ namespace decentd {
 // Thread-safe.
 class Reloader {
  public:
-  // Applies valid files. If it fails, it must have changed no setting.
-  using Apply = std::function<absl::Status(const NodeConfig&, const ApiKeys&)>;
+  // Applies valid files. If it fails, it must have changed no setting. It can add settings to
+  // `needs_restart`.
+  using Apply = std::function<absl::Status(const NodeConfig&, const ApiKeys&,
+                                           std::set<std::string>& needs_restart)>;
 
-  // `file`: node.yaml. `settings`: its values at the start.
-  Reloader(std::string file, std::vector<Setting> settings, std::shared_ptr<spdlog::logger> logger)
-      : file_(std::move(file)), settings_(std::move(settings)), logger_(std::move(logger)) {}
+  // `file`: node.yaml. `started`: its content at the start.
+  Reloader(std::string file, LoadedNodeConfig started, std::shared_ptr<spdlog::logger> logger)
+      : file_(std::move(file)),
+        settings_(std::move(started.settings)),
+        logger_(std::move(logger)),
+        needed_key_(started.config.http.needs_key()) {}
 
   // Waits for a running reload. Without a function, reloads fail.
   void SetApply(Apply apply);
-  // Logs its result, and the changed settings that need a restart.
-  absl::Status Reload();
+  // Returns the changed settings that need a restart. Also logs its result.
+  absl::StatusOr<std::vector<std::string>> Reload();
 
  private:
-  absl::Status ReadAndApply();
+  absl::StatusOr<std::vector<std::string>> ReadAndApply();
 
   const std::string file_;
   const std::vector<Setting> settings_;
   const std::shared_ptr<spdlog::logger> logger_;
   std::mutex mutex_;  // so that an older file cannot replace a newer one
   Apply apply_;
+  bool needed_key_;  // at any time since the start
 };
 
 }  // namespace decentd

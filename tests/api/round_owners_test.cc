@@ -1,5 +1,5 @@
-#include "crypto/keyfile.h"
 #include "node/api/ask/round_owners.h"
+#include "crypto/keyfile.h"
 
 #include <gtest/gtest.h>
 

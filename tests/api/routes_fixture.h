@@ -70,7 +70,7 @@ class RoutesFixture : public ::testing::Test {
       std::make_shared<Budgets>(budgets_, ledger_, "alice", *proofs_, StillRunning(council_)),
       std::make_shared<RepeatedRequests>(),
       workers_,
-      std::chrono::minutes(10)};
+      {std::chrono::minutes(10)}};
 };
 
 }  // namespace decentd

@@ -19,7 +19,8 @@ CORE_VALUES = tuple(f"node/core/{name}.h" for name in (
     "verified"))
 
 ANYTHING = ("",)
-SHARED = ("crypto/", "node/text/", "node/json/", "node/codec/", "node/proof/", "decentd/", *CORE_VALUES)
+SHARED = ("crypto/", "node/text/", "node/json/", "node/codec/", "node/proof/", "decentd/",
+          "node/live_setting.h", *CORE_VALUES)
 REPORT = (*SHARED, "node/council/", "node/report/")
 
 # Module -> folders (ending in '/') and headers that it may include in addition to its own. A file
@@ -54,7 +55,7 @@ MAY_INCLUDE = {
     "node/runtime/": ("node/core/", "node/codec/", "node/proof/", "crypto/", "storage/", "decentd/",
                       "node/transport/links.h", "node/llm/models.h", "node/council/council.h",
                       "node/log/log.h", "node/text/", "node/history/", "node/http/query.h",
-                      "node/process/write_file.h", "node/spending/"),
+                      "node/process/write_file.h", "node/spending/", "node/live_setting.h"),
     "node/daemon/": ANYTHING,
     "node/": ANYTHING,         # main.cc
     "tools/cluster/": (*SHARED, "node/client/", "node/config/", "node/process/"),
@@ -92,7 +93,7 @@ LAYERS = {
         "commands/doctor/": ("commands/hook/",),
         "commands/up/": ("commands/hook/",),
         "commands/rounds/": ("commands/hook/call_report.h",),
-        "commands/node/": ("commands/roster/roster_proposals.h",),
+        "commands/node/": ("commands/roster/roster_proposals.h", "commands/up/yaml_edit.h"),
         "commands/roster/": ("commands/up/model_check.h", "commands/up/processes.h"),
     },
 }

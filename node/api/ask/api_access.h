@@ -19,6 +19,7 @@
 #include "node/api/ask/repeated_requests.h"
 #include "node/api/workers.h"
 #include "node/core/roster.h"
+#include "node/live_setting.h"
 
 namespace decentd {
 
@@ -41,9 +42,9 @@ struct ApiAccess {
   std::shared_ptr<Budgets> budgets;
   std::shared_ptr<RepeatedRequests> repeated;
   Workers& workers;
-  std::chrono::milliseconds request_timeout;
-  ToolPolicy tool_policy{};  // for all clients
-  bool progress = false;     // the default of streams
+  LiveSetting<std::chrono::milliseconds> request_timeout;
+  LiveSetting<ToolPolicy> tool_policy{};  // for all clients
+  LiveSetting<bool> progress = false;     // the default of streams
   std::shared_ptr<DraftBoard> drafts = std::make_shared<DraftBoard>();
   std::shared_ptr<RoundOwners> owners{};  // only clients with an API key use it
   std::shared_ptr<EarlierAnswers> answers = std::make_shared<EarlierAnswers>(council, *proofs);

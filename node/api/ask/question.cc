@@ -263,9 +263,8 @@ ApiError ErrorOfObstacle(const Obstacle& obstacle) {
 
 ToolOffer WithPolicies(const ApiAccess& access, const PublicKey& client, ToolOffer offer) {
   const ClientLimits& limits = access.limits->LimitsOf(client);
-  for (const ToolPolicy* policy : {&access.tool_policy, &limits.tool_policy}) {
-    ApplyToolPolicy(*policy, offer, GuardFor(limits));
-  }
+  ApplyToolPolicy(access.tool_policy.Get(), offer, GuardFor(limits));
+  ApplyToolPolicy(limits.tool_policy, offer, GuardFor(limits));
   return offer;
 }
 
@@ -277,7 +276,7 @@ void AddPolicies(const ApiAccess& access, const PublicKey& client, ChatRequest& 
   }
   request.offer = WithPolicies(access, client, std::move(request.offer));
   const auto is_unguarded = [](const Tool& tool) { return tool.guard == Guard::kNone; };
-  if ((!access.tool_policy.guard.empty() || !limits.tool_policy.guard.empty()) &&
+  if ((!access.tool_policy.Get().guard.empty() || !limits.tool_policy.guard.empty()) &&
       AcceptsCalls(request.offer) && std::ranges::all_of(request.offer.tools, is_unguarded)) {
     request.warnings.push_back(UnguardedWarning());
   }

@@ -92,6 +92,14 @@ std::optional<RoundId> HiddenRound(const ApiAccess& access, Access route, const 
   return RoundId{*id};
 }
 
+Access AccessInUse(const ApiAccess& access, Access route, const Call& call) {
+  if (route != Access::kRound || call.client == PublicKey{}) return route;
+  const RoundId round{Digest::FromHex(call.argument).value_or(Digest{})};
+  const bool reads_foreign_round =
+      ReadsAllRounds(access, call.client) && !access.owners->Owns(call.client, round);
+  return reads_foreign_round ? Access::kKey : route;
+}
+
 bool ClaimAsAsker(const ApiAccess& access, const Call& call, const RoundId& round) {
   if (!call.exchange->request().headers.contains(kAskerSignatureHeader)) return false;
   const std::optional<PublicKey> asker = AskerOfRound(access, round);
@@ -120,8 +128,8 @@ std::optional<ApiError> ClaimRound(const ApiAccess& access, const PublicKey& cli
   const bool reads_all = ReadsAllRounds(access, client);
   // Such a key can send anybody's query, and an owner could cancel the round.
   if (reads_all && access.council.GetRound(round).ok()) return std::nullopt;
-  const absl::Status status = access.owners->Claim(
-      client, round, query->expiry_unix_ms, absl::ToUnixMillis(absl::Now()));
+  const absl::Status status =
+      access.owners->Claim(client, round, query->expiry_unix_ms, absl::ToUnixMillis(absl::Now()));
   if (status.ok() || reads_all) return std::nullopt;
   if (absl::IsPermissionDenied(status)) return FromStatus(status);
   return FromStatus(

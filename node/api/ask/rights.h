@@ -19,6 +19,8 @@ bool MayRead(const ApiAccess& access, const PublicKey& client, const RoundId& ro
 ApiError NotOwnRound(const RoundId& round);
 // The round that the call's path names, if MayRead is false for it.
 std::optional<RoundId> HiddenRound(const ApiAccess& access, Access route, const Call& call);
+// The access that the key must keep until the reply ends: kKey for another client's round.
+Access AccessInUse(const ApiAccess& access, Access route, const Call& call);
 
 // If the request has the signature of a known round's asker, makes the client its owner. A client
 // thus follows its round at a node that it has not asked. For workers.
@@ -27,7 +29,8 @@ bool ClaimAsAsker(const ApiAccess& access, const Call& call, const RoundId& roun
 std::optional<ApiError> WhyNotOwnQuery(const ApiAccess& access, const Call& call,
                                        const Verified<Query>& query);
 // Makes the client the round's owner, durably. After an error, the query must not be submitted.
-// REQUIRES: the node has signed the query for this client, or WhyNotOwnQuery allows it. For workers.
+// REQUIRES: the node has signed the query for this client, or WhyNotOwnQuery allows it. For
+// workers.
 std::optional<ApiError> ClaimRound(const ApiAccess& access, const PublicKey& client,
                                    const Verified<Query>& query);
 

@@ -85,7 +85,7 @@ HttpReply WrongMethod(const HttpRequest& request, const std::string& allowed) {
 }
 
 HttpReply StoppingReply() {
-  return {.status = 503, .body = Dump({{"status", "not_ready"}, {"reason", "the node stops"}}) + "\n"};
+  return {.status = 503, .body = Dump({{"status", "not_ready"}, {"reason", kStoppingReason}}) + "\n"};
 }
 
 bool HasKnownType(const std::string& content_type) {
@@ -216,7 +216,8 @@ struct HttpApi::Impl {
         HistoryRoute("retention", "application/octet-stream"),
         {"GET", "/v1/nodes", kClient, kQuick, reply([this](const Call& call) {
            ClientLimits limits = access.limits->LimitsOf(call.client);
-           for (const auto& tool : access.tool_policy.guard) limits.tool_policy.guard.push_back(tool);
+           const ToolPolicy of_node = access.tool_policy.Get();
+           for (const auto& tool : of_node.guard) limits.tool_policy.guard.push_back(tool);
            return NodesReply(StatusFor(access, call.client), node.peers(), node.roster(), limits);
          })},
         {"GET", "/v1/peers", kClient, kQuick,
@@ -270,7 +271,7 @@ struct HttpApi::Impl {
 
   // A browser asks with OPTIONS whether a page of another origin may send a request.
   HttpHeaders HeadersFor(const HttpRequest& request) const {
-    if (std::ranges::find(origins, request.origin) == origins.end()) return {};
+    if (std::ranges::count(origins.Get(), request.origin) == 0) return {};
     HttpHeaders headers = {
         {"Access-Control-Allow-Origin", request.origin},
         {"Vary", "Origin"},
@@ -298,6 +299,8 @@ struct HttpApi::Impl {
       const ClientLimits& limits = callers.LimitsOf(*caller);
       call.client = *caller;
       admitted.max_body_bytes = limits.max_body_bytes;
+      admitted.revoked =
+          std::bind_front(&Impl::Revoked, this, AccessInUse(access, route->access, call), *caller);
       admitted.held = callers.Begin(*caller);
       if (!admitted.held) {
         return ErrorFor(request, FromStatus(absl::ResourceExhaustedError(absl::StrCat(
@@ -312,14 +315,12 @@ struct HttpApi::Impl {
     return admitted;
   }
 
-  void RunIfVisible(const Route& route, const Call& call) const {
-    if (route.access == Access::kRound || route.access == Access::kCancel) {
-      const std::optional<Digest> id = Digest::FromHex(call.argument);  // else the route rejects it
-      if (id && !MayRead(access, call.client, {*id})) {
-        return call.exchange->Reply(ErrorReply(NotOwnRound({*id})));
-      }
-    }
-    route.run(call);
+  // Since the request began, its key can have been removed, narrowed or expired.
+  std::optional<HttpReply> Revoked(Access needed, const PublicKey& client,
+                                   const HttpRequest& request) const {
+    if (callers.CallerOf(request) != client) return WrongKey(request);
+    const std::optional<ApiError> error = WhyForbidden(access.limits->LimitsOf(client), needed);
+    return error ? std::optional(ErrorFor(request, *error)) : std::nullopt;
   }
 
   void Run(const Route& route, const Call& call) {
@@ -329,9 +330,15 @@ struct HttpApi::Impl {
         return exchange && !exchange->hung_up();
       });
     }
-    if (!route.slow) return RunIfVisible(route, call);
+    if (!route.slow && !HiddenRound(access, route.access, call)) return route.run(call);
     const auto task = [this, &route, call] {
-      if (!call.exchange->gone()) RunIfVisible(route, call);
+      if (call.exchange->gone()) return;
+      const std::optional<RoundId> hidden = HiddenRound(access, route.access, call);
+      if (hidden && !ClaimAsAsker(access, call, *hidden)) {
+        return call.exchange->Reply(ErrorReply(NotOwnRound(*hidden)));
+      }
+      if (route.slow) return route.run(call);
+      call.exchange->Post([&route, call] { route.run(call); });
     };
     // Questions do not wait behind readers of stored rounds.
     const bool queued =
@@ -352,7 +359,7 @@ struct HttpApi::Impl {
   }
 
   Callers callers;
-  const std::vector<std::string> origins;
+  const LiveSetting<std::vector<std::string>> origins;
   const ApiNode node;
   Workers workers;
   Workers operator_worker{1};  // a backup must not delay other requests
@@ -396,6 +403,10 @@ absl::Status HttpApi::AddOperatorSocket(const std::string& path) {
 }
 
 void HttpApi::Reload(const HttpOptions& options, const ApiKeys& api_keys) {
+  impl_->origins.Set(options.origins);
+  impl_->access.request_timeout.Set(std::chrono::milliseconds(options.request_timeout_ms));
+  impl_->access.tool_policy.Set(options.tool_policy);
+  impl_->access.progress.Set(options.progress);
   // In the other order, a new key would briefly have the scope `all`.
   impl_->access.limits->SetLimits(LimitsByCaller(api_keys), options.limits);
   impl_->callers.Replace(api_keys, options.limits, options.needs_key());

@@ -68,7 +68,7 @@ class HttpApi {
   // Also serves a Unix socket, with the operator's routes and without API keys.
   absl::Status AddOperatorSocket(const std::string& path);
 
-  // Replaces the keys, and the limits of clients. The other options stay.
+  // Replaces the keys, and all options except the address, TLS and `max_connections`.
   void Reload(const HttpOptions& options, const ApiKeys& api_keys);
 
   int port() const;

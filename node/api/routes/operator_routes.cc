@@ -44,6 +44,11 @@ absl::StatusOr<Json> EmptyObject(const absl::Status& status) {
   return Json::object();
 }
 
+absl::StatusOr<Json> ReloadJson(const absl::StatusOr<std::vector<std::string>>& settings) {
+  if (!settings.ok()) return settings.status();
+  return Json{{"needs_restart", *settings}};
+}
+
 template <class Value>
 absl::StatusOr<Json> RosterJson(const absl::StatusOr<Value>& roster) {
   if (!roster.ok()) return roster.status();
@@ -102,7 +107,7 @@ std::vector<Route> OperatorRoutes(const OperatorActions& actions, Workers& worke
       }),
       // Not on the operator's worker, because the removal of a key must not wait for a backup.
       {"POST", "/admin/reload", Access::kOperator, /*slow=*/true,
-       [&actions](const Call& call) { call.exchange->Reply(Reply(EmptyObject(actions.reload()))); }},
+       [&actions](const Call& call) { call.exchange->Reply(Reply(ReloadJson(actions.reload()))); }},
       {"GET", "/v1/roster/proposals", Access::kClient, /*slow=*/true, [&actions](const Call& call) {
          Json list = Json::array();
          if (actions.proposals) {

@@ -67,9 +67,11 @@ std::optional<Digest> FindAccessKey(const ApiKeys& keys, const std::string& name
 }
 
 // A missing socket is no proof, because a node can run without one.
-bool IsCertainlyStopped(const std::string& data_directory) {
+bool IsCertainlyStopped(const NodeConfig& config) {
+  const std::string& data_directory = config.data_directory;
   if (access(Concat(data_directory, "/", kDirectoryLockName).c_str(), F_OK) != 0) {
-    return errno == ENOENT;
+    // A node that has started before can still run with an earlier data_directory.
+    return errno == ENOENT && !up::Exists(RelativeTo(config.identity_key, "identity.binding"));
   }
   return DirectoryLock::Acquire(data_directory, "decentctl").ok();
 }
@@ -91,12 +93,12 @@ ExitCode ApplyAccessChange(const AccessRun& run, const char* verb) {
   bool any_runs = false;
   for (const auto& [file, config, keys] : run.nodes) {
     const absl::StatusOr<OperatorClient> node = OperatorClient::For(config.data_directory);
-    const absl::Status reloaded = node.ok() ? node->Reload() : node.status();
+    const absl::Status reloaded = node.ok() ? node->Reload().status() : node.status();
     any_runs |= reloaded.ok();
-    if (reloaded.ok() || IsCertainlyStopped(config.data_directory)) continue;
+    if (reloaded.ok() || IsCertainlyStopped(config)) continue;
     code = run.context.Fail(
         ExitCode::kError,
-        Concat("the change is stored, but the running node ", config.name,
+        Concat("the change is stored, but the node ", config.name,
                " has not applied it; restart the node. Cause: ", reloaded.message()));
   }
   if (code != ExitCode::kOk) return code;
@@ -301,6 +303,11 @@ absl::Status AddAccessNode(const std::string& file, AccessRun& run) {
   return absl::OkStatus();
 }
 
+ExitCode FailWithKeysUnchanged(const absl::Status& status, const Context& context) {
+  return context.Fail(
+      absl::Status(status.code(), Concat(status.message(), "\n  All keys remain as they were.")));
+}
+
 ExitCode RunAccess(const AccessArguments& arguments, const Context& context,
                    ExitCode (*subcommand)(const AccessRun&)) {
   AccessRun run{arguments, context};
@@ -316,16 +323,16 @@ ExitCode RunAccess(const AccessArguments& arguments, const Context& context,
     for (const std::string& folder : NodeFolders(council)) {
       status.Update(AddAccessNode(folder + "/node.yaml", run));
     }
-    return status.ok() ? subcommand(run) : context.Fail(status);
+    return status.ok() ? subcommand(run) : FailWithKeysUnchanged(status, context);
   }
   const absl::StatusOr<NodeConfig> config = LoadNode(arguments);
-  if (!config.ok()) return context.Fail(config.status());
+  if (!config.ok()) return FailWithKeysUnchanged(config.status(), context);
   const std::string file = AccessFileOf(*config);
   const Descriptor folder(open(RelativeTo(file, ".").c_str(), O_RDONLY | O_CLOEXEC));
   // Some file systems have no locks.
   while (flock(folder.get(), LOCK_EX) != 0 && errno == EINTR) continue;
   const absl::Status status = AddAccessNode(SelectedNodeFile(arguments), run);
-  return status.ok() ? subcommand(run) : context.Fail(status);
+  return status.ok() ? subcommand(run) : FailWithKeysUnchanged(status, context);
 }
 
 }  // namespace

@@ -20,7 +20,8 @@ constexpr char kAccessFileHead[] =
 // After `sudo`, the node's user must still be able to read the file.
 absl::Status ReplaceKeepingOwner(const std::string& path, const std::string& text) {
   struct stat owner {};
-  const bool known = stat(path.c_str(), &owner) == 0 || stat(RelativeTo(path, ".").c_str(), &owner) == 0;
+  const bool known =
+      stat(path.c_str(), &owner) == 0 || stat(RelativeTo(path, ".").c_str(), &owner) == 0;
   if (absl::Status status = ReplaceFile(path, text); !status.ok()) return status;
   if (known && chown(path.c_str(), owner.st_uid, owner.st_gid) != 0 && geteuid() == 0) {
     return absl::ErrnoToStatus(errno, "cannot set the owner of " + path);

@@ -15,10 +15,12 @@ namespace {
 using SectionEntries = std::map<std::string, std::string>;
 
 // Each node has its own listener, and InheritApiKeys sets the keys.
-constexpr const char* kNotCopiedSettings[] = {"listen", "tls_certificate", "tls_key", "insecure", "api_keys", "api_keys_env"};
+constexpr const char* kNotCopiedSettings[] = {"listen",   "tls_certificate", "tls_key",
+                                              "insecure", "api_keys",        "api_keys_env"};
 
 std::string ScalarOrList(const YamlValue& value) {
-  if (value.type == YamlValue::Type::kScalar) return YamlScalar(value.text);
+  if (value.type == YamlValue::Type::kScalar)
+    return value.quoted ? YamlScalar(value.text) : value.text;
   std::vector<std::string> items;
   for (const YamlValue& item : value.items) items.push_back(YamlScalar(item.text));
   return Concat("[", Join(items, ", "), "]");
@@ -39,7 +41,8 @@ SectionEntries EntriesOfSection(const NodeYaml& node, const std::string& name) {
   return entries;
 }
 
-SectionEntries InheritedEntries(const NodeYaml& joining, const std::vector<NodeYaml>& staying, const std::string& section) {
+SectionEntries InheritedEntries(const NodeYaml& joining, const std::vector<NodeYaml>& staying,
+                                const std::string& section) {
   SectionEntries entries;
   for (const NodeYaml& node : staying) entries.merge(EntriesOfSection(node, section));
   for (const char* name : kNotCopiedSettings) entries.erase(name);
@@ -58,7 +61,8 @@ void InheritApiKeys(const NodeYaml& joining, const NodeConfig& source, SectionEn
   std::filesystem::path file = source.http.api_keys_file;
   if (file.empty() || file == AccessFileOf(source)) file = AccessFileOf(joining.config);
   // A relative path survives a move of the home folder.
-  file = std::filesystem::absolute(file).lexically_relative(std::filesystem::absolute(joining.path).parent_path());
+  file = std::filesystem::absolute(file).lexically_relative(
+      std::filesystem::absolute(joining.path).parent_path());
   http["api_keys"] = YamlScalar(file.string());
 }
 
@@ -69,7 +73,8 @@ SectionEntries InheritedClients(const NodeConfig& joining, const std::vector<Nod
     if (!old.clients_are_http || old.allowed_keys.empty()) continue;
     std::vector<std::string> keys;
     for (const PublicKey& key : old.allowed_keys) keys.push_back(YamlScalar(key.Hex()));
-    return {{"listen", YamlScalar(joining.http.listen)}, {"allowed_keys", Concat("[", Join(keys, ", "), "]")}};
+    return {{"listen", YamlScalar(joining.http.listen)},
+            {"allowed_keys", Concat("[", Join(keys, ", "), "]")}};
   }
   return {};
 }

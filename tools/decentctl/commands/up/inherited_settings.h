@@ -18,8 +18,8 @@ struct NodeYaml {
 // The node whose API keys a joining node gets, or null if all admit clients without a key.
 const NodeYaml* SourceOfApiKeys(const std::vector<NodeYaml>& staying);
 
-// The text of `joining` with the API keys, the allowed clients, `retention`, and all of `http` except
-// the listener. If the staying nodes differ, the first one that has a setting counts.
+// The text of `joining` with the API keys, the allowed clients, `retention`, and all of `http`
+// except the listener. If the staying nodes differ, the first one that has a setting counts.
 absl::StatusOr<std::string> WithInheritedSettings(const NodeYaml& joining,
                                                   const std::vector<NodeYaml>& staying);
 

@@ -358,6 +358,11 @@ absl::Status Processes::Start(const Plan& plan, const Site& site, const std::str
   }
   for (size_t i = 0; i < plan.nodes.size(); ++i) {
     const NodeConfig& config = plan.nodes[i].config;
+    // Such a node still replies, but it would end after this command.
+    if (const auto node = OperatorClient::For(config.data_directory);
+        node.ok() && node->IsStopping()) {
+      if (absl::Status stopped = StopProcesses({Node(i)}); !stopped.ok()) return stopped;
+    }
     services.push_back({config.name,
                         Node(i),
                         {daemon, "--config", site.Config(i)},

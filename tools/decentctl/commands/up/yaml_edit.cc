@@ -140,7 +140,8 @@ absl::StatusOr<std::string> WithSettingOfSection(const std::string& text, const 
   if (!document.ok()) return document.status();
   const YamlValue* map = ValueOfKey(*document, section);
   if (map != nullptr && !map->keys.empty()) return WithSetting(text, file, {section}, key, value);
-  return WithSection(text, file, section, Concat(section, ":\n  ", key, ": ", YamlScalar(value), "\n"));
+  return WithSection(text, file, section,
+                     Concat(section, ":\n  ", key, ": ", YamlScalar(value), "\n"));
 }
 
 }  // namespace decentd::up
