@@ -5,7 +5,7 @@ import unittest
 from machine import Machine, why_no_machine
 from packages import HIGHER, build
 from programs import wait_until
-from test_package import CONFIG, DATA, ask, rounds, set_up_council_of_one, use_http
+from test_package import CONFIG, DATA, ask, http, rounds, set_up_council_of_one, use_http
 
 BACKUPS = "/var/backups/decentd"
 # Prints the writable directories of the upper three levels.
@@ -109,6 +109,20 @@ class Systemd(unittest.TestCase):
         self.machine.run("systemctl", "stop", "decentd")
         self.assertEqual((self.shown("Result"), self.shown("ExecMainStatus")), ("success", "0"))
         self.assertEqual(self.shown("NRestarts"), "0")
+
+    def test_a_reload_applies_a_limit_and_rejects_a_wrong_file(self):
+        self.start()
+        pid, config = self.shown("MainPID"), f"{CONFIG}/node.yaml"
+        self.machine.run("cp", config, "/root/node.yaml")
+        self.addCleanup(self.machine.run, "cp", "/root/node.yaml", config)
+        request = "POST /v1/rounds", "x" * 2000
+        self.assertEqual(http(self.machine, *request)[0], 400)
+        for setting, status in ("max_body_bytes: 1024", 0), ("mistyped: 1", 1):
+            self.machine.run("sed", "-i", f"s/^http:.*/&\\n  {setting}/", config)
+            self.machine.run("systemctl", "reload", "decentd", expect=status)
+            self.assertEqual(http(self.machine, *request)[0], 413)
+        wait_until(lambda: "mistyped" in self.journal(), "the cause is in the journal")
+        self.assertEqual((self.shown("MainPID"), self.shown("ActiveState")), (pid, "active"))
 
     def test_upgrade_restarts_a_running_node_and_removal_stops_it(self):
         self.start()

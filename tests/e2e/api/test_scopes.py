@@ -1,5 +1,6 @@
 """An API key reads only what its scope allows, on each route and by each detour."""
 
+import contextlib
 import json
 import unittest
 
@@ -182,6 +183,27 @@ class Scopes(SharedCluster):
             self.erin.outcome("POST", "/v1/queries", query), (403, "client_not_allowed")
         )
         self.assertEqual(self.erin.listed(), [])
+
+    def test_a_query_that_the_node_has_not_seen_grants_nothing(self):
+        others = self.cluster.nodes[1:]
+        self.node.stop()
+        round_id = self.cluster.ask(SECRET, others[0])["round_id"]
+        query = signed_query(HttpClient(others[0]).call("GET", f"/v1/rounds/{round_id}/bundle")[2])
+        with contextlib.ExitStack() as paused:
+            for other in others:
+                other.pause()
+                paused.callback(other.resume)
+            self.node.start()
+            self.node.wait_status()
+            submitted = [
+                self.erin.outcome("POST", "/v1/queries", query, **headers)
+                for headers in ({}, {"Decent-Asker-Signature": query[-64:].hex()})
+            ]
+        self.cluster.wait_reachable(4, self.cluster.nodes)
+        self.cluster.agreed([round_id])
+        self.assertEqual(submitted, [(403, "client_not_allowed")] * 2)
+        read = self.erin.call("GET", f"/v1/rounds/{round_id}", Decent_Asker_Signature=query[-64:].hex())
+        self.assertEqual((read[0], self.erin.listed()), (404, []))
 
     def test_the_owner_of_an_open_round_survives_a_crash(self):
         self.models.stall()

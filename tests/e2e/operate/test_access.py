@@ -1,14 +1,20 @@
 """An operator changes the keys and limits of a running node, and stops it while clients wait."""
 
+import concurrent.futures
 import functools
+import hashlib
+import os
+import json
 import signal
 import subprocess
+import types
 import unittest
 
 from exit_statuses import CONFIGURATION, REFUSED, USAGE
 from fake_model import ANSWER, FakeModel
-from http_cluster import CHAT, KEY, HttpCluster, error_code, question
+from http_cluster import CHAT, KEY, HttpCluster, error_code, events, question
 from programs import concurrently, decentctl_json, program, wait_until
+from releases import edit
 from team_keys import KeyClient, access
 from up_home import THREE, Home
 
@@ -65,10 +71,65 @@ class CouncilOfUp(unittest.TestCase):
         nodes = home.up(*THREE)["nodes"]
         self.assertEqual(at_each(nodes, "rounds", "ls", *dana), [REFUSED] * len(nodes))
 
+    def test_a_new_node_inherits_the_operators_protections(self):
+        home, first = Home(self), "nodes/node1"
+        home.up(*THREE[:2])
+        (home.council / first / "api.keys").write_text(hashlib.sha256(KEY.encode()).hexdigest())
+        settings = "retention: {age: 7d}\nhttp:\n  api_keys: api.keys\n  guard: ['*']\n"
+        edit(home.council / first / "node.yaml", "\nhttp:\n", f"\n{settings}  progress: true\n")
+        nodes = home.up("--add", THREE[2])["nodes"]
+        new = types.SimpleNamespace(http=nodes[-1]["url"])
+        self.assertEqual(KeyClient(new, "another").outcome(*ROUNDS), WRONG_KEY)
+        self.assertEqual(KeyClient(new, KEY).call("GET", "/v1/nodes")[2]["guard"], ["*"])
+        self.assertIn("age: 7d", (home.council / f"nodes/node{len(nodes)}/node.yaml").read_text())
+
+    def held_question(self, home, *options):
+        """Returns the future of its result, and the process id of the asked node."""
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor())
+        for index, server in enumerate(home.servers):
+            server.hold(index, ANSWER)
+            self.addCleanup(server.release)
+        asked = pool.submit(home.ask, "--timeout", "60s", *options)
+        for index, server in enumerate(home.servers):
+            server.wait_for_held(index, ANSWER)
+        return asked, int((home.council / "run/node1.pid").read_text().split()[0])
+
+    def test_a_key_that_only_asks_fails_over_and_pays_once(self):
+        home, dana = Home(self), ("--api-key-file", "dana.key")
+        second = "--node", home.up(*THREE)["nodes"][1]["url"]
+        home.run("access", "add", "dana", "--out", "dana.key")
+        home.run("access", "add", "audit", "--scope", "read", "--out", "audit.key")
+        asked, first = self.held_question(home, *dana)
+        usage = functools.partial(home.json, "usage", "--api-key-file", "audit.key", *second)
+        reserved = usage()["keys"]
+        os.kill(first, signal.SIGKILL)
+        wait_until(lambda: "Australia" in home.run("rounds", "ls", *dana, *second).stdout, "failover")
+        self.assertEqual(usage()["keys"], reserved)
+        home.up()
+        for server in home.servers:
+            server.release()
+        self.assertTrue(asked.result()["answer"])
+        listed = home.run("rounds", "ls", "--api-key-file", "audit.key", *second).stdout
+        self.assertEqual(listed.count("Australia"), 1)
+
+    def test_up_replaces_a_node_that_is_stopping(self):
+        home = Home(self)
+        home.up(*THREE)
+        asked, first = self.held_question(home)
+        os.kill(first, signal.SIGTERM)
+        wait_until(lambda: "stops on" in (home.council / "logs/node1.log").read_text(), "the drain")
+        concurrently(home.up, *[server.release for server in home.servers])
+        self.assertTrue(asked.result()["answer"])
+        self.assertEqual(len(home.daemons() - {first}), 4)
+
 
 class Keys(OneCouncil):
     def listed(self):
         return decentctl_json("access", "ls", "--dir", self.node.directory)["keys"]
+
+    def decentd(self, option):
+        command = [program("decentd"), "--config", self.node.directory / "node.yaml", option]
+        return subprocess.run(command, capture_output=True, text=True, check=False)
 
     def restart(self):
         self.node.stop()
@@ -91,8 +152,59 @@ class Keys(OneCouncil):
         namesake = KeyClient.add(self.node, "dana")
         self.assertEqual(namesake.listed(), [])
         (self.node.directory / "access.keys").unlink()
-        self.send(signal.SIGHUP, "reloaded")
+        self.assertEqual(self.decentd("--check-config").returncode, CONFIGURATION)
+        self.assertEqual(KeyClient.add(self.node, "erin").listed(), [])
         self.assertEqual((namesake.outcome(*ROUNDS), self.cluster.chat()[0]), (WRONG_KEY, 401))
+
+    def test_open_requests_end_with_their_rights(self):
+        self.start()
+        waiting = [self.held_request(self.cluster, question())]  # before the first key
+        path = f"/v1/rounds/{self.cluster.begin()['id']}/events?drafts=true"
+        names = "removed", "expired", "narrowed", "kept"
+        keys = {name: KeyClient.add(self.node, name, "--scope", "all") for name in names}
+        streams = [key.open("GET", path)[1] for key in keys.values()]
+        chat = question(stream=True, max_tokens=99)
+        streams += [keys["removed"].open("POST", one, chat)[1] for one in (CHAT, "/v1/messages")]
+        waiting.append(self.held_request(keys["expired"], question()))
+        wait_until(lambda: len(keys["kept"].listed()) == 5, "all rounds")
+        access(self.node, "rm", "removed")
+        access(self.node, "set", "narrowed", "--scope", "ask")
+        access(self.node, "set", "expired", "--expires", "1s")
+        wait_until(lambda: keys["expired"].outcome(*ROUNDS) == WRONG_KEY, "the key expires")
+        self.models.release()
+        texts = [stream.read().decode() for stream in streams]
+        self.assertIn("round.certified", texts.pop(names.index("kept")))
+        for text in texts:
+            self.assertIn("error", json.loads(events(text)[-1]["data"]))
+            self.assertNotIn(self.models.answer_of(0), text)
+        self.assertEqual([one.getresponse().status for one in waiting], [401, 401])
+
+    def test_decentctl_stops_waiting_when_its_key_is_removed(self):
+        self.start()
+        file = self.cluster.directory / "dana.key"
+        access(self.node, "add", "dana", "--out", file)
+        self.models.stall()
+        asking = self.cluster.ask_in_background("Why?", options=["--api-key-file", file])
+        asking.round_id()
+        access(self.node, "rm", "dana")
+        self.models.release()
+        asking.result(expect=REFUSED)
+
+    def test_a_reload_applies_the_guard_and_the_nodes_limits(self):
+        self.start()
+        self.models.stall()
+        self.cluster.begin()
+        origin = "https://chat.example.org"
+        self.node.configure(http={"guard": "[pay]", "origins": f"['{origin}']"}, limits={"max_open_rounds": 1})
+        self.assertEqual(self.decentd("--reload").stderr, "")
+        _, headers, nodes = self.cluster.call("GET", "/v1/nodes", Origin=origin)
+        self.assertEqual((nodes["guard"], headers["Access-Control-Allow-Origin"]), (["pay"], origin))
+        self.assertEqual(self.cluster.call("POST", "/v1/rounds", question())[0], 503)
+        self.node.configure(limits={"max_open_rounds": 99, "max_waiting_model_calls": 1}, http={"max_open_rounds": 0})
+        self.assertEqual(self.decentd("--reload").stderr, "")
+        for _ in range(20):
+            last = self.cluster.begin()["id"]
+        wait_until(lambda: "over_budget" in str(self.cluster.round(last, self.node)), "a full queue")
 
     def test_limits_and_expiry_change_and_the_rounds_stay(self):
         self.start()
@@ -136,6 +248,8 @@ class Keys(OneCouncil):
         self.start()
         dana = KeyClient.add(self.node, "dana")
         (self.node.data / "control.sock").unlink()
+        access(self.node, "set", "dana", "--scope", "read", expect=1)
+        self.node.configure(data_directory="elsewhere")
         access(self.node, "rm", "dana", expect=1)
         self.send(signal.SIGHUP, "reloaded")
         self.assertEqual(dana.outcome(*ROUNDS), WRONG_KEY)
@@ -150,10 +264,19 @@ class Keys(OneCouncil):
         waiting.getresponse().read()
         self.assertEqual(len(self.cluster.rounds(self.node)), 1)
 
+    def test_a_budget_that_needs_a_restart_does_not_block_a_removal(self):
+        self.start()
+        dana = KeyClient.add(self.node, "dana")
+        for model in "  answer:\n", "  judge:\n":
+            edit(self.node.directory / "node.yaml", model, model + "    prices: {input: 1, output: 1}\n")
+        self.node.configure(spending={"max_cost_usd_per_day": 1})
+        self.assertIn("spending", self.decentd("--reload").stderr)
+        access(self.node, "rm", "dana")
+        self.assertEqual(dana.outcome(*ROUNDS), WRONG_KEY)
+
     def test_a_reload_applies_both_files_or_none(self):
         self.start(keys=True)
         client, long = KeyClient(self.node, KEY), "word " * 300
-        reload = [program("decentd"), "--config", self.node.directory / "node.yaml", "--reload"]
         self.node.configure(http={"max_body_bytes": 1024, "max_connections": 99})
         for name in "api.keys", "node.yaml":
             file = self.node.directory / name
@@ -161,7 +284,7 @@ class Keys(OneCouncil):
             file.write_text(right + "wrong: [\n")
             self.assertIn(f"{name}:", self.send(signal.SIGHUP, "cannot reload"))
             self.assertNotEqual(
-                subprocess.run(reload, capture_output=True, check=False).returncode, 0
+                self.decentd("--reload").returncode, 0
             )
             self.assertEqual(client.chat(long)[0], 200)
             file.write_text(right)
@@ -170,7 +293,8 @@ class Keys(OneCouncil):
         self.assertNotIn("max_body_bytes", logged)
         self.assertEqual(client.chat(long)[0], 413)
         self.node.configure(http={"max_body_bytes": 9999})
-        subprocess.run(reload, check=True)
+        reloaded = self.decentd("--reload")
+        self.assertEqual((reloaded.returncode, "http.max_connections" in reloaded.stderr), (0, True))
         self.assertEqual(client.chat(long)[0], 200)
 
 
