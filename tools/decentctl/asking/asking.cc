@@ -21,7 +21,6 @@
 #include "node/report/low_confidence.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
-#include "tools/decentctl/asking/asked_rounds.h"
 #include "tools/decentctl/asking/cancel_mark.h"
 #include "tools/decentctl/asking/follow_up.h"
 #include "tools/decentctl/asking/interruption.h"
@@ -111,7 +110,6 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
     inquiry.Sent(round);
     sent = round;
     if (options.remembers) last->MarkUnanswered(round);
-    if (last) NoteAskedRound(*last, round);
     options.on_round(round);
     view.emplace(context.err, ProgressMode(context, options), panels ? &*panels : nullptr,
                  options.short_form ? title : "");
