@@ -128,6 +128,8 @@ class Scopes(SharedCluster):
         first, _, last = [self.ask(one, "Why?") for one in (self.erin, self.dana, self.erin)]
         for query in "", "fold=true", "since_unix_ms=1", "expand=result":
             self.assertEqual(self.erin.listed(query), [last, first])
+        self.ask(self.dana, "And then?")
+        self.assertEqual(self.erin.listed("id_prefix=last"), [last])
         for query, rest in ("", (last, True)), (f"&after={last}", (first, False)):
             page = self.erin.call("GET", f"/v1/rounds?limit=1{query}")[2]
             self.assertEqual((page["data"][0]["id"], page["has_more"]), rest)

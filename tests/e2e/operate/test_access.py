@@ -268,7 +268,7 @@ class Keys(OneCouncil):
         self.start()
         dana = KeyClient.add(self.node, "dana")
         for model in "  answer:\n", "  judge:\n":
-            edit(self.node.directory / "node.yaml", model, model + "    prices: {input: 1, output: 1}\n")
+            edit(self.node.directory / "node.yaml", model, model + "    prices: {prompt: 1, completion: 1}\n")
         self.node.configure(spending={"max_cost_usd_per_day": 1})
         self.assertIn("spending", self.decentd("--reload").stderr)
         access(self.node, "rm", "dana")

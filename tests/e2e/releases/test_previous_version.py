@@ -8,12 +8,14 @@ import unittest
 
 import quickstart_script
 from audits import audit, check_clean
+from exit_statuses import CONFIGURATION
 from fake_model import FakeModel
 from http_cluster import HttpClient
 from load import Load
 from programs import wait_until
 from releases import NEWEST, PRESENT, OldCouncil
 from stored_home import LARGE_QUESTION
+from team_keys import access
 
 TOOLS = [{"type": "function", "function": {"name": "read_file", "parameters": {
     "type": "object", "properties": {"path": {"type": "string"}}}}}]
@@ -45,6 +47,16 @@ def set_version(cluster, version):
 def serves_only(node, epoch):
     rosters = node.wait_status()["rosters"]
     return [one["epoch"] for one in rosters if one["state"] != "retired"] == [epoch]
+
+
+class NewKeys(unittest.TestCase):
+    def test_the_previous_release_does_not_start_without_understanding_them(self):
+        with FakeModel() as models, OldCouncil(NEWEST, models, n=1) as cluster:
+            check = "--config", cluster.nodes[0].directory / "node.yaml", "--check-config"
+            NEWEST.run(*check, name="decentd")
+            for change in "add", "rm":
+                access(cluster.nodes[0], change, "dana")
+                NEWEST.run(*check, name="decentd", expect=CONFIGURATION)
 
 
 class SameProtocol(unittest.TestCase):
