@@ -14,7 +14,7 @@ namespace decentd::evaluation {
 // If a question lacks its proof, the client's `known` rosters are candidates too.
 std::vector<Roster> EarlierRosters(const std::string& folder, const Roster& trusted,
                                    const std::vector<std::string>& members,
-                                   const std::vector<Roster>& known = {});
+                                   const std::vector<Roster>& known);
 
 // Whether a run has signed this question under the roster.
 bool WasBegun(const std::string& folder, const Roster& roster, Query query);

@@ -26,9 +26,8 @@ class Job {
   };
   struct Rules {
     size_t max_failed_in_a_row;
-    const char* after_outage;             // advice
-    bool timed;                           // the ledger stores each round's duration
-    bool reuses_earlier_rosters = false;  // a report about one roster's rule must not
+    const char* after_outage;  // advice
+    bool timed;                // the ledger stores each round's duration
   };
 
   virtual ~Job() = default;

@@ -89,16 +89,13 @@ std::unique_ptr<Run::Task> Run::FirstTask(const Turn& turn, const Roster& roster
   if (item.request.members.size() == 1) item.request.judges_optional = false;  // keeps its scores
   Inquiry inquiry(std::move(item.request), &roster);
   Query query = inquiry.First().query;
-  return std::make_unique<Task>(Task{item.line, std::move(inquiry), std::move(query), attempt});
+  return std::make_unique<Task>(
+      Task{item.line, &roster, std::move(inquiry), std::move(query), attempt});
 }
 
 absl::Status Run::Load() {
-  std::vector<Roster> earlier;
-  if (job_.rules().reuses_earlier_rosters && job_.size() > 0) {
-    earlier = EarlierRosters(options_.state, roster_, job_.At(0).request.members);
-  }
   for (size_t item = 0; item < job_.size(); ++item) {
-    if (absl::Status loaded = Load(item, earlier); !loaded.ok()) return loaded;
+    if (absl::Status loaded = Load(item); !loaded.ok()) return loaded;
   }
   return absl::OkStatus();
 }
@@ -121,16 +118,21 @@ absl::StatusOr<Run::Turn> Run::Replay(size_t item, const Roster& roster) {
   }
 }
 
-absl::Status Run::Load(size_t item, const std::vector<Roster>& earlier) {
+absl::Status Run::Load(size_t item) {
   bool has_result = false;
-  for (const Roster& roster : earlier) {
-    const absl::StatusOr<Turn> next = Replay(item, roster);
+  std::optional<Turn> unfinished;  // under the latest of the earlier rosters that has asked it
+  for (const Roster& roster : options_.earlier) {
+    if (!WasBegun(options_.state, roster, job_.At(item).request)) continue;
+    absl::StatusOr<Turn> next = Replay(item, roster);
     if (!next.ok()) return next.status();
     has_result |= next->attempt > 1;
+    unfinished.reset();
+    if (next->task->has_files) unfinished = *std::move(next);
   }
   absl::StatusOr<Turn> next = Replay(item, roster_);
   if (!next.ok()) return next.status();
   has_result |= next->attempt > 1;
+  if (unfinished && next->attempt == 1 && !next->task->has_files) next = *std::move(unfinished);
   stored_ += has_result;
   if (has_result && !next->task->has_files && !job_.NeedsAttempt(item)) return absl::OkStatus();
   remaining_bytes_ += EncodeBody(next->task->query).size();
@@ -180,10 +182,10 @@ std::optional<Run::Turn> Run::NextTurn() {
   return std::nullopt;
 }
 
-void Run::CountCancelled(const Attempt& attempt, const CheckedBundle& proof) {
-  const std::vector<CheckedBundle> counted = attempt.Cancelled(roster_);
+void Run::CountCancelled(const Task& task, const CheckedBundle& proof) {
+  const std::vector<CheckedBundle> counted = task.attempt.Cancelled(*task.roster);
   if (!counted.empty() && counted.back().round == proof.round) return;
-  const absl::Status saved = attempt.SaveCancelled(proof, counted.size());
+  const absl::Status saved = task.attempt.SaveCancelled(proof, counted.size());
   const std::lock_guard lock(mutex_);
   if (!saved.ok()) stop_ = Stop{ExitCode::kError, MessageOf(saved)};
   budget_.Add(proof, /*stored=*/false);
@@ -194,12 +196,13 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   absl::StatusOr<Envelope> query = task.attempt.Signed();
   if (query.ok()) {
     // A finished round needs no submission, which the client's limits could prevent.
-    if (auto proof = EarlierProof(asker.nodes, *query, roster_)) {
+    if (auto proof = EarlierProof(asker.nodes, *query, *task.roster)) {
       if (proof->verdict.outcome != Outcome::kCancelled) return *std::move(proof);
-      CountCancelled(task.attempt, *proof);
+      CountCancelled(task, *proof);
     }
   }
-  const Fate fate = query.ok() ? FateOf(asker.nodes, *query) : Fate::kOpen;
+  const bool collects = task.roster != &roster_;
+  const Fate fate = query.ok() && !collects ? FateOf(asker.nodes, *query) : Fate::kOpen;
   if (fate == Fate::kUnknown) {
     return Stop{ExitCode::kUnreachable,
                 Concat("an unreachable node could have its round; to ask again, delete ",
@@ -219,11 +222,12 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   asking.needs_quorum = true;
   asking.wait_for_quorum =
       absl::ZeroDuration();  // the loop below waits, until WatchCouncil ends it
-  RowInterruption interruption(asker, {Sha256(query->body)}, [&](const std::string& note) {
+  const RoundId round{Sha256(query->body)};
+  RowInterruption interruption(asker, round, [&](const std::string& note) {
     const std::lock_guard lock(mutex_);
     if (interruption_notes_.insert(note).second) progress(note);
   });
-  bool submitted = false;
+  bool submitted = collects;
   asking.on_submitted = [&](bool) { submitted = true; };
   asking.cancelled = [&] { return (submitted && interruption.Leaves()) || council_lost_; };
   asking.on_warning = [&](const std::string& warning) {
@@ -232,10 +236,12 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   };
   while (true) {
     if (Interruption::Count() > 0) return Stop{ExitCode::kError, "interrupted"};
-    auto result = asker.Ask(*query, asking);
+    auto result = collects ? WatchToProof(asker.nodes, round, {*query, /*taken=*/true}, task.roster,
+                                          deadline, asking)
+                           : asker.Ask(*query, asking);
     if (auto* fetched = std::get_if<FetchedBundle>(&result)) {
       if (fetched->bundle.verdict.outcome != Outcome::kCancelled) return std::move(fetched->bundle);
-      CountCancelled(task.attempt, fetched->bundle);
+      CountCancelled(task, fetched->bundle);
       return Stop{ExitCode::kFailedAsAgreed, "its round was cancelled", /*halts=*/false};
     }
     const FetchFailure& failure = std::get<FetchFailure>(result);
@@ -263,9 +269,13 @@ void Run::CountFailure(ExitCode code, const std::string& cause) {
 
 // Asks one round.
 std::optional<Stop> Run::Take(Turn turn, const Asker& asker, const Progress& progress) {
+  // Nodes accept no new round under an earlier roster.
+  if (turn.task && turn.task->roster != &roster_ && !turn.begun) turn = {turn.item, 1};
   if (!turn.task) turn.task = FirstTask(turn, roster_);
   Task& task = *turn.task;
-  auto result = ProofOf(task, asker, progress);
+  Asker of_task = asker;
+  of_task.trusted = task.roster;
+  auto result = ProofOf(task, of_task, progress);
   if (Stop* stop = std::get_if<Stop>(&result)) {
     if (stop->code == ExitCode::kError) return *stop;
     const bool of_question = !stop->halts || stop->code == ExitCode::kTimedOut ||
@@ -328,9 +338,9 @@ std::optional<Stop> Run::AskAll(const Asker& asker, const Progress& progress) {
     turn.begun = fate == Fate::kOpen;
     // The budget needs these costs before it admits the first row.
     const auto proof =
-        fate == Fate::kLost ? EarlierProof(asker.nodes, *query, roster_) : std::nullopt;
+        fate == Fate::kLost ? EarlierProof(asker.nodes, *query, *turn.task->roster) : std::nullopt;
     if (proof && proof->verdict.outcome == Outcome::kCancelled) {
-      CountCancelled(turn.task->attempt, *proof);
+      CountCancelled(*turn.task, *proof);
     }
   }
   // Questions that have failed come last, so that they cannot block the others in each run.

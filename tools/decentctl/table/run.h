@@ -63,6 +63,7 @@ class Run {
  private:
   struct Task {
     size_t line;
+    const Roster* roster;  // under an earlier one, a run only collects a begun round
     Inquiry inquiry;
     Query query;                        // of its next round
     Attempt attempt;                    // of this round
@@ -80,13 +81,13 @@ class Run {
   bool failing() const { return failed_in_a_row_ >= job_.rules().max_failed_in_a_row; }
   std::unique_ptr<Task> FirstTask(const Turn& turn, const Roster& roster) const;
   absl::StatusOr<Turn> Replay(size_t item, const Roster& roster);
-  absl::Status Load(size_t item, const std::vector<Roster>& earlier);
+  absl::Status Load(size_t item);
   bool Advance(Task& task, CheckedBundle proof, bool stored);
   std::optional<Turn> NextTurn();
   std::variant<CheckedBundle, Stop> ProofOf(const Task& task, const Asker& asker,
                                             const Progress& progress);
   std::optional<Stop> Take(Turn turn, const Asker& asker, const Progress& progress);
-  void CountCancelled(const Attempt& attempt, const CheckedBundle& proof);
+  void CountCancelled(const Task& task, const CheckedBundle& proof);
   void CountFailure(ExitCode code, const std::string& cause);
   void WatchCouncil(const CouncilClients& nodes);
 

@@ -34,9 +34,7 @@ class Labelling final : public Job {
   // The rows that have no cells: "line N: ...".
   const Texts& unreadable() const { return unreadable_; }
 
-  Rules rules() const override {
-    return {10, "repeat the command", /*timed=*/false, /*reuses_earlier_rosters=*/true};
-  }
+  Rules rules() const override { return {10, "repeat the command", /*timed=*/false}; }
   size_t size() const override { return order_.size(); }
   Item At(size_t item) const override;
   absl::StatusOr<Symptom> Accept(size_t item, const InquiryResult& result,
