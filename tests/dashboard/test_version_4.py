@@ -13,6 +13,8 @@ from councils import GUARDED_DUELS, MEMBERS_FIRST, Answer, Council, entry, text_
 from forge import ANSWERS, DECISION, SHEETS, block, number, sha256
 from proofs import VerifierTest, concluded
 from spellings import FRAMES, VALUES
+from test_guarded_rounds import guarded
+from test_receipt_files import as_json, parts_of
 
 ROUNDS = 120
 _RECEIPT = """async (text) => {
@@ -127,6 +129,22 @@ class Version4(VerifierTest):
                 (right, changed, "delivery"),
             ]:
                 text = json.dumps(reply | {"receipt": parts})
+                self.assertEqual(self.page.evaluate(_RECEIPT, text), failing)
+                theirs = self.decentctl(text.encode(), roster=False)
+                self.assertEqual(theirs.get("failed_check"), failing)
+
+    def test_a_receipt_does_not_show_whether_a_missing_judge_holds_a_call(self):
+        answers = dict.fromkeys(range(4), Answer(calls=[("pay", "{}")]))
+        for guard, absent, delivered in (2, [3], None), (2, [], True), (0, [3], True):
+            council = Council(4, MEMBERS_FIRST, 4, tools=guarded("pay", guard))
+            forged = concluded(self.page, council.round(answers, lambda *_: entry(20), absent))
+            without = as_json(parts_of(forged))
+            whole = without | {"delivery": self.receipt(forged, withheld=False)["delivery"]}
+            report = self.decentctl(json.dumps(whole).encode(), roster=False)
+            self.assertIs(report["delivered"], delivered)
+            for receipt in without, whole:
+                text = json.dumps({"error": {"code": "tool_call_held"}, "receipt": receipt})
+                failing = "reply" if delivered else None
                 self.assertEqual(self.page.evaluate(_RECEIPT, text), failing)
                 theirs = self.decentctl(text.encode(), roster=False)
                 self.assertEqual(theirs.get("failed_check"), failing)

@@ -12,12 +12,14 @@ import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
+from cluster import set_deadlines
 from counted_models import CountedModels, set_concurrency
-from exit_statuses import CONFIGURATION, INCOMPLETE, USAGE
+from exit_statuses import CONFIGURATION, FAILED, INCOMPLETE, USAGE
 from fake_model import ANSWER, JUDGE
 from hook_events import event
 from http_cluster import CHAT, KEY, HttpClient, HttpCluster, authorized, error_code, question
 from programs import decentctl, decentctl_json, wait_until
+from test_paths import paths_of, start_linked
 from up_home import Home
 
 SEEDS = int(os.environ.get("DECENTD_SPENDING_SEEDS", "1"))
@@ -115,6 +117,44 @@ class Limits(Council):
         wait_until(lambda: "reloaded" in self.alice.log_text(), "alice reloads")
         self.assertEqual(self.ask(self.dave, LARGE)["answers"]["received"], 4)
 
+    def test_shares_apply_to_members_behind_a_hub(self):
+        self.alice.configure(spending={"max_cost_usd_per_day": 0.5})
+        start_linked(self.cluster, [[1], [], [1], [1]])
+        wait_until(lambda: paths_of(self.alice).get("dave") == ["bob"], "bob is the hub")
+        reports = [self.ask(node, LARGE) for node in [self.dave] * 3 + [self.carol]]
+        self.assertEqual([reports[i]["answers"]["received"] for i in (0, 2, 3)], [4, 3, 4])
+        self.assertIn("spending.per_member", json.dumps(reports[2]["causes"]))
+        usage = self.usage()
+        self.assertEqual(set(usage), {"carol", "dave"})
+        self.assertLessEqual(usage["dave"]["cost_usd"], 0.5 / 4)
+        self.assertEqual(sum(row["tokens"] for row in usage.values()), self.models.tokens(0))
+
+    def start_with_one_exhausted_and_one_down(self):
+        """Two score sheets remain, and a round needs three."""
+        self.carol.configure(spending={"max_tokens_per_day": 0})
+        self.cluster.start(self.cluster.nodes[:3])
+
+    def test_the_asker_reads_both_causes_long_before_the_deadline(self):
+        self.start_with_one_exhausted_and_one_down()
+        with ThreadPoolExecutor() as pool:
+            asking = pool.submit(decentctl, "ask", "Why?", *self.cluster.at(), expect=FAILED)
+            status, _, reply = self.cluster.chat()
+        self.assertEqual((status, error_code(reply)), (502, "too_few_sheets"))
+        for text in reply["error"]["message"], asking.result().stderr:
+            self.assertRegex(text, r"(?s)carol.*spending\.max_tokens_per_day.*dave")
+        self.cluster.start([self.dave])
+        round_id = reply["error"]["decent"]["round_id"]
+        self.cluster.agreed([round_id])
+        self.assertEqual(self.cluster.round(round_id, self.alice)["outcome"], "decided")
+
+    def test_the_round_ends_at_its_deadline_if_the_member_stays_down(self):
+        for roster in self.cluster.directory.rglob("roster.yaml"):
+            set_deadlines(roster, {"soft": "2s", "hard": "5s"})
+        self.start_with_one_exhausted_and_one_down()
+        round_id = self.cluster.begin()["id"]
+        self.cluster.events_of(round_id)
+        self.assertEqual(self.cluster.round(round_id, self.alice)["status"], "failed")
+
     def test_a_failed_attempt_counts_unless_it_was_rejected(self):
         self.cluster.start()
         self.models.fail(0, ANSWER, status=401)
@@ -183,7 +223,13 @@ class Limits(Council):
         self.assertNotIn("tool_calls", reply["choices"][0]["message"])
         self.cluster.agreed([reply["decent"]["round_id"]])
 
-        at = self.cluster.at()
+        at, saved = self.cluster.at(), self.cluster.directory / "reply.json"
+        how = {"model": "decent-guarded", "on_withheld": "error", "receipt": True}
+        reply = self.cluster.chat(tools=TOOLS, **how)[2]
+        self.assertNotIn("delivery", reply["error"]["receipt"])
+        saved.write_text(json.dumps(reply))
+        self.assertIsNone(decentctl_json("verify", saved, *at)["delivered"])
+
         ruling = decentctl("hook", "--allow-missing", *at, input=json.dumps(event())).stdout
         ruling = json.loads(ruling)["hookSpecificOutput"]
         self.assertEqual(ruling["permissionDecision"], "ask")

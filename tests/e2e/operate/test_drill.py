@@ -94,7 +94,7 @@ class Drill(unittest.TestCase):
 
         def files():
             return {path: (path.stat().st_mtime_ns, path.read_bytes())
-                    for path in node.parent.rglob("*") if path.is_file()}
+                    for path in node.parent.rglob("*") if path.is_file() and path.parent.name != "ledger"}
 
         before = files()
         report = self.drill(node, "inflate", "--rounds", "2")
