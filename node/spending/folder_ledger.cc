@@ -194,6 +194,18 @@ absl::StatusOr<Rows> FolderLedger::Read(const Page& page) {
   return rows;
 }
 
+bool FolderLedger::ClaimBill(const Page& page, const std::string& bill, const std::string& node) {
+  constexpr off_t kMaxSearchedBytes = 128 << 10;
+  const std::string path = PathOf(page) + ".claims", line = Concat(bill, "\t", node, "\n");
+  const Descriptor file(open(path.c_str(), O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
+  if (!file.open() || write(file.get(), line.data(), line.size()) != std::ssize(line)) return true;
+  const off_t end = lseek(file.get(), 0, SEEK_CUR);
+  const off_t size = std::clamp<off_t>(end, 0, kMaxSearchedBytes);
+  std::string recent(static_cast<size_t>(size), '\0');
+  if (pread(file.get(), recent.data(), recent.size(), end - size) != size) return true;
+  return recent.find(bill + "\t") == recent.find(line);
+}
+
 absl::StatusOr<std::vector<int64_t>> FolderLedger::Days(Book book) {
   std::vector<int64_t> days;
   std::error_code error;

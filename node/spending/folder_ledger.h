@@ -22,6 +22,8 @@ class FolderLedger final : public Ledger {
   absl::Status Sync(const Page& page) override;
   absl::StatusOr<Rows> Read(const Page& page) override;
   absl::StatusOr<std::vector<int64_t>> Days(Book book) override;
+  // Appends a line to a file beside the page. The first line with this bill wins.
+  bool ClaimBill(const Page& page, const std::string& bill, const std::string& node) override;
 
  private:
   std::string PathOf(const Page& page) const;

@@ -68,6 +68,11 @@ class Ledger {
   virtual absl::Status Sync(const Page& page) = 0;
   virtual absl::StatusOr<Rows> Read(const Page& page) = 0;
   virtual absl::StatusOr<std::vector<int64_t>> Days(Book book) = 0;  // ascending
+  // Whether `node` is the first that claims this bill, which several nodes could enter. In doubt,
+  // as after an error or a thousand later claims, it is.
+  virtual bool ClaimBill(const Page&, const std::string& /*bill*/, const std::string& /*node*/) {
+    return true;
+  }
 };
 
 // Appends the row if it is missing, which invalidates references to the others.

@@ -252,6 +252,17 @@ absl::Status Budgets::ChangeRow(const PublicKey& client, const Open& open,
   return status;
 }
 
+// A client can send one query to several nodes of this ledger. The models are paid only once.
+bool Budgets::BillsHere(const PublicKey& client, const RoundId& round, const Open& open) {
+  if (open.state == Open::State::kRejected) return false;
+  if (round == RoundId{}) return true;  // this node's sum from an earlier release
+  const spending::Page page{spending::Book::kKeys, open.day};
+  const std::string id = LedgerIdOf(client);
+  const auto elsewhere = [&](const spending::Row& row) { return row.account.id == id && row.node != node_; };
+  return std::ranges::none_of(ledger_.Read(page).value_or(spending::Rows()), elsewhere) ||
+         ledger_.ClaimBill(page, Sha256(id + round.Hex()).Hex(), node_);
+}
+
 // The store forgets a round first. Otherwise, a restart could withdraw its estimate twice.
 absl::Status Budgets::Enter(const PublicKey& client, Account& account) {
   Account running, ended;
@@ -270,7 +281,7 @@ absl::Status Budgets::Enter(const PublicKey& client, Account& account) {
   if (absl::Status status = Write(client, running); !status.ok()) return status;
   for (const auto& [round, open] : ended) {
     spending::Row change;
-    if (open.state == Open::State::kAccepted) change = CostOfEndedRound(proofs_.Read(round), open.estimate);
+    if (BillsHere(client, round, open)) change = CostOfEndedRound(proofs_.Read(round), open.estimate);
     change.estimated -= open.estimate;
     if (absl::Status status = ChangeRow(client, open, change); !status.ok()) return status;
     account.erase(round);

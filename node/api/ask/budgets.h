@@ -66,6 +66,7 @@ class Budgets {
   Account& Read(const PublicKey& client);
   void ApplySettled();
   absl::Status Enter(const PublicKey& client, Account& account);
+  bool BillsHere(const PublicKey& client, const RoundId& round, const Open& open);
   absl::Status ChangeRow(const PublicKey& client, const Open& open, const spending::Row& change);
   absl::Status Write(const PublicKey& client, const Account& account);
 

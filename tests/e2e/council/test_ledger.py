@@ -10,6 +10,7 @@ from types import SimpleNamespace
 import test_spending
 from exit_statuses import ERROR
 from http_cluster import CHAT, KEY, HttpClient, authorized, error_code, question
+from own_queries import sign_query, submit
 from programs import decentctl, wait_until
 from test_spending import LARGE, Providers
 from up_home import Home
@@ -105,13 +106,16 @@ class NodesOfUp(unittest.TestCase):
     def billed_tokens(self) -> int:
         return sum(server.tokens(i) for i, server in enumerate(self.home.servers))
 
-    def test_a_key_has_one_budget_at_all_nodes(self) -> None:
+    def test_a_key_has_one_budget_at_all_nodes_and_pays_each_round_once(self) -> None:
         home = self.home
         nodes = home.up("openai/gpt-4o", "ollama/fake-2", "--no-test")["nodes"]
         first, second = (HttpClient(SimpleNamespace(http=node["url"])) for node in nodes[:2])
+        query = sign_query(first.call("GET", "/v1/nodes")[2]["node"]["cluster_id"])
         added = home.run("access", "add", "dana", "--scope=all", "--max-tokens-per-day=1000")
         dana = authorized(added.stdout.strip())
         home.servers[0].stall_if(lambda call: True)
+        for node in first, second:
+            submit(node, query, **dana)
         request = "POST", "/v1/rounds", {"question": LARGE, "wait_for_all": True}
         codes = [error_code(node.call(*request, **dana)[2]) for node in (first, second)]
         self.assertEqual(codes, [None, "insufficient_quota"])
