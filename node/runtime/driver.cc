@@ -120,7 +120,11 @@ void Driver::Run() {
   }
   const std::optional<std::string> give_up = give_up_;
   lock.unlock();
-  if (give_up) held_.push_back(replica_->Process({input::GiveUp{*give_up}}, Clock()));
+  if (give_up) {
+    held_.push_back(replica_->Process({input::GiveUp{*give_up}}, Clock()));
+    // The models outlive this roster, and would still run the calls of its abandoned rounds.
+    for (ModelCall& call : held_.back().model_calls) Call(call);
+  }
   Commit();
 }
 

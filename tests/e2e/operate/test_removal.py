@@ -1,28 +1,15 @@
 """A removed member costs nothing and delays nothing, although it keeps asking."""
 
-import hashlib
-import subprocess
 import time
 import unittest
 
-from counted_models import CountedModels
+from counted_models import CountedModels, set_concurrency
 from faked_clock import FakedClock, why_no_clock
 from http_cluster import HttpClient, HttpCluster
+from own_queries import sign_query, submit
 from programs import decentctl, decentctl_json, wait_until
 
 HOUR_MS = 3_600_000
-
-
-def number_field(number, value):
-    data = [number << 3]
-    while value > 127:
-        data.append(value & 127 | 128)
-        value >>= 7
-    return bytes([*data, value])
-
-
-def short_field(number, data):
-    return bytes([number << 3 | 2, len(data)]) + data
 
 
 class Removal(unittest.TestCase):
@@ -43,29 +30,6 @@ class Removal(unittest.TestCase):
             ),
             "all have switched",
         )
-
-    def begin_with_answer_deadline(self, hard_ms):
-        """Only a client that signs its own query can set a deadline."""
-
-        def openssl(arguments):
-            return subprocess.check_output(["openssl", *arguments.split()], cwd=folder)
-
-        folder = self.cluster.directory
-        openssl("genpkey -algorithm ed25519 -out asker.pem")
-        query = short_field(1, openssl("pkey -in asker.pem -pubout -outform DER")[-32:])
-        query += short_field(2, short_field(1, b"user") + short_field(2, b"Why?"))
-        query += number_field(5, hard_ms) + short_field(8, bytes(range(16)))
-        query += number_field(9, int(time.time() * 1000) + HOUR_MS // 2)
-        cluster_id = bytes.fromhex(self.alice.status()["cluster_id"])
-        (folder / "signed").write_bytes(b"decentd/v1/query\0" + cluster_id + query)
-        signature = openssl("pkeyutl -sign -rawin -inkey asker.pem -in signed")
-        envelope = number_field(1, 1) + number_field(2, 0xFFFFFFFF)
-        envelope += short_field(3, query) + short_field(4, signature)
-        status, _, reply = self.cluster.call(
-            "POST", "/v1/queries", envelope, Content_Type="application/octet-stream"
-        )
-        self.assertEqual(status, 202, reply)
-        return hashlib.sha256(query).hexdigest()
 
     def has_retired(self, node):
         return node.status()["rosters"][0]["state"] == "retired"
@@ -104,12 +68,29 @@ class Removal(unittest.TestCase):
         self.change("--set", "majority=true")
         self.assertEqual(self.cluster.chat()[0], 200)
 
+    def test_the_calls_of_abandoned_rounds_end_with_their_roster(self):
+        set_concurrency(self.cluster, 1)
+        self.cluster.start()
+        self.models.stall_if(lambda call: True)
+        for _ in range(3):
+            HttpClient(self.removed).begin("Greedy?", members=["alice"])
+        wait_until(lambda: self.alice.status()["rounds_open"] == 3, "two calls wait")
+        self.models.wait_open(1)
+        self.change("--remove", self.removed.name)
+        wait_until(lambda: self.has_retired(self.alice), "the old roster ends")
+        before = self.models.asked("Greedy")
+        self.models.stall_if(lambda call: False)
+        for _ in range(3):
+            self.assertEqual(self.cluster.chat(members=["alice"])[0], 200)
+        self.assertEqual(self.models.asked("Greedy"), before)
+
     @unittest.skipIf(why_no_clock(), why_no_clock())
     def test_an_open_round_delays_the_end_only_until_a_stored_deadline(self):
         alice, clock = self.alice, FakedClock(self.alice)
         self.cluster.start()
         self.models.stall_if(lambda call: True)
-        endless = self.begin_with_answer_deadline(2 * HOUR_MS)
+        query = sign_query(alice.status()["cluster_id"], answer_hard_ms=2 * HOUR_MS)
+        endless = submit(self.cluster, query)
         self.change("--remove", self.removed.name)
         decentctl("roster", "retire", "--dir", alice.directory)
         alice.kill()
