@@ -29,7 +29,8 @@ constexpr int kMaxFailedCouncilChecks = 5;
 enum class Fate { kOpen, kUnsent, kLost, kUnknown };
 
 // Whether a stored query can still lead to a proof. An unreachable node could have one.
-Fate FateOf(const CouncilClients& nodes, const Envelope& query) {
+Fate FateOf(const Asker& asker, const Envelope& query) {
+  const CouncilClients nodes = asker.NodesFor({Sha256(query.body)});
   const bool expired = DecodeQuery(query.body)->expiry_unix_ms <= absl::ToUnixMillis(absl::Now());
   Fate fate = Fate::kLost;
   for (const auto& node : nodes) {
@@ -43,8 +44,9 @@ Fate FateOf(const CouncilClients& nodes, const Envelope& query) {
   return fate;
 }
 
-std::optional<CheckedBundle> EarlierProof(const CouncilClients& nodes, const Envelope& query,
+std::optional<CheckedBundle> EarlierProof(const Asker& asker, const Envelope& query,
                                           const Roster& roster) {
+  const CouncilClients nodes = asker.NodesFor({Sha256(query.body)});
   std::set<size_t> distrusted;
   auto earlier =
       FetchChecked(nodes, 0, {Sha256(query.body)}, &roster, distrusted, [](const auto&) {});
@@ -196,13 +198,13 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   absl::StatusOr<Envelope> query = task.attempt.Signed();
   if (query.ok()) {
     // A finished round needs no submission, which the client's limits could prevent.
-    if (auto proof = EarlierProof(asker.nodes, *query, *task.roster)) {
+    if (auto proof = EarlierProof(asker, *query, *task.roster)) {
       if (proof->verdict.outcome != Outcome::kCancelled) return *std::move(proof);
       CountCancelled(task, *proof);
     }
   }
   const bool collects = task.roster != &roster_;
-  const Fate fate = query.ok() && !collects ? FateOf(asker.nodes, *query) : Fate::kOpen;
+  const Fate fate = query.ok() && !collects ? FateOf(asker, *query) : Fate::kOpen;
   if (fate == Fate::kUnknown) {
     return Stop{ExitCode::kUnreachable,
                 Concat("an unreachable node could have its round; to ask again, delete ",
@@ -236,8 +238,8 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   };
   while (true) {
     if (Interruption::Count() > 0) return Stop{ExitCode::kError, "interrupted"};
-    auto result = collects ? WatchToProof(asker.nodes, round, {*query, /*taken=*/true}, task.roster,
-                                          deadline, asking)
+    auto result = collects ? WatchToProof(asker.NodesFor(round), round, {*query, /*taken=*/true},
+                                          task.roster, deadline, asking)
                            : asker.Ask(*query, asking);
     if (auto* fetched = std::get_if<FetchedBundle>(&result)) {
       if (fetched->bundle.verdict.outcome != Outcome::kCancelled) return std::move(fetched->bundle);
@@ -291,7 +293,8 @@ std::optional<Stop> Run::Take(Turn turn, const Asker& asker, const Progress& pro
   }
   CheckedBundle& proof = std::get<CheckedBundle>(result);
   const absl::Status saved = task.attempt.Save(
-      proof, job_.rules().timed ? SecondsOf(asker.nodes, proof.round) : std::nullopt);
+      proof,
+      job_.rules().timed ? SecondsOf(asker.NodesFor(proof.round), proof.round) : std::nullopt);
   const bool continues = Advance(task, std::move(proof), /*stored=*/false);
   absl::StatusOr<Job::Symptom> symptom = Job::Symptom();
   if (!continues) symptom = job_.Accept(turn.item, *task.inquiry.Result(), task.seconds);
@@ -334,11 +337,11 @@ std::optional<Stop> Run::AskAll(const Asker& asker, const Progress& progress) {
   for (Turn& turn : queue_) {
     if (!turn.task) continue;
     const absl::StatusOr<Envelope> query = turn.task->attempt.Signed();
-    const Fate fate = query.ok() ? FateOf(asker.nodes, *query) : Fate::kUnsent;
+    const Fate fate = query.ok() ? FateOf(asker, *query) : Fate::kUnsent;
     turn.begun = fate == Fate::kOpen;
     // The budget needs these costs before it admits the first row.
     const auto proof =
-        fate == Fate::kLost ? EarlierProof(asker.nodes, *query, *turn.task->roster) : std::nullopt;
+        fate == Fate::kLost ? EarlierProof(asker, *query, *turn.task->roster) : std::nullopt;
     if (proof && proof->verdict.outcome == Outcome::kCancelled) {
       CountCancelled(*turn.task, *proof);
     }
