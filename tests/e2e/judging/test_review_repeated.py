@@ -119,6 +119,17 @@ class Repeated(ReviewCase):
             self.ctl("review", flag, "../x", expect=NOT_FOUND)
         self.assertTrue(self.mcp("review", dismiss=ids[0])["isError"])
 
+    def test_a_copy_inherits_no_dismissal(self):
+        safe, other = "def safe():\n    run(x)\n", "def other(x):\n    run(x)\n"
+        self.write({"db.py": safe})
+        self.report(finding("bug: a", line=2))
+        self.ctl("review", "--dismiss", self.review()["findings"][0]["id"])
+        for code in other, other + safe, safe + "    run(x)\n":
+            self.write({"db.py": code})
+            self.review("--fail-on=major", expect=FINDINGS)
+        self.write({"db.py": safe + other})
+        self.review("--fail-on=major")
+
     def test_a_finding_without_a_place_is_dismissed_for_its_round(self):
         self.report(finding("bug: everywhere", line=0))
         self.ctl("review", "--dismiss", self.review("-")["findings"][0]["id"])
@@ -263,7 +274,7 @@ class OperatorsLimit(ReviewCase):
 
     @classmethod
     def configure(cls):
-        config, section = cls.cluster.nodes[0].config, "\n  answer:\n"
+        config, section = cls.cluster.nodes[0].directory / "node.yaml", "\n  answer:\n"
         config.write_text(config.read_text().replace(section, section + "    max_tokens: 300\n"))
 
     def test_a_cut_list_is_paid_once_passes_no_gate_and_names_the_setting(self):

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "crypto/digest.h"
 #include "node/json/members.h"
 #include "node/text/squeezed.h"
@@ -25,6 +26,36 @@ size_t ColumnAfter(std::string_view text) {
   return column;
 }
 
+// Tells a line from equal ones: the first lines of its enclosing blocks, and "2 of 3" within them.
+// With a number alone, a new copy before the line would inherit its dismissal.
+std::string OccurrenceOf(const DiffLine& wanted, const ChangedFile& file) {
+  const char other_side = wanted.mark == '-' ? '+' : '-';
+  std::map<size_t, std::string_view> open;  // by their indentation
+  std::map<std::string, size_t> copies;     // by their blocks
+  std::string own_blocks;
+  size_t number = 0;
+  for (const DiffLine& line : file.lines) {
+    if (line.mark == '@' || line.mark == other_side) continue;
+    const std::string_view code = Trim(line.text);
+    const size_t indent = line.text.find(code);
+    if (code == Trim(wanted.text)) {
+      std::string blocks;
+      for (const auto& [depth, text] : open) {
+        if (depth < indent) Append(blocks, text, "\n");
+      }
+      ++copies[blocks];
+      if (&line == &wanted) {
+        own_blocks = blocks;
+        number = copies[blocks];
+      }
+    }
+    if (code.empty() || !absl::ascii_isalpha(code.front())) continue;  // a brace or a comment
+    open.erase(open.lower_bound(indent), open.end());
+    open[indent] = code;
+  }
+  return Concat(own_blocks, number, " of ", copies[own_blocks]);
+}
+
 CodePlace InCode(const FindingPlace& place, const ChangedFile& file) {
   const DiffLine* found = nullptr;
   const std::string quote = Squeezed(place.quote);
@@ -44,11 +75,7 @@ CodePlace InCode(const FindingPlace& place, const ChangedFile& file) {
     out.start_column = ColumnAfter(found->text.substr(0, indent));
     out.end_column = ColumnAfter(found->text.substr(0, indent + out.code.size()));
   }
-  size_t occurrence = 0;
-  for (const DiffLine& line : file.lines) {
-    if (&line == found) break;
-    occurrence += line.mark != '@' && (line.mark == '-') == removed && Trim(line.text) == out.code;
-  }
+  const std::string occurrence = found == nullptr ? "" : OccurrenceOf(*found, file);
   // The dismissal of a key for tests must not hold for a real key in its place.
   out.id =
       Sha256(Concat(file.path, "\n", file.masked, removed ? "-" : "+", occurrence, "\n", out.code))
