@@ -399,6 +399,20 @@ class Changes(ReviewCase):
         self.review()
         self.assertNotIn("AKIA", self.models.prompts[0])
 
+    def test_a_secret_file_of_the_branch_passes_no_gate_and_stays_here(self):
+        self.write({"sub/a.py": "1\n"}, "first")
+        self.git("checkout", "-b", "topic")
+        self.write({".env": f"API_KEY={random.Random(1).randbytes(20).hex()}\nPW=PRIVATE\n"})
+        self.assert_gate(set())
+        self.write({}, "second")
+        self.review("--fail-on=major", expect=INCOMPLETE)
+        self.assert_gate(set(), "--exclude=.env")
+        (self.folder / ".env").rename(self.folder / "notes.txt")
+        for commit in None, "third":
+            self.write({}, commit)
+            self.assertEqual(skipped(self.review(cwd="sub")), {"notes.txt": "maybe_secret"})
+        self.assertEqual(self.models.requests, [])
+
     def test_each_side_of_a_file_has_its_encoding(self):
         russian = "# Эта функция возвращает список всех пользователей нашего магазина\n"
         chinese = "# 这个函数返回我们商店的所有用户的列表，并且按照名字进行排序。\n"

@@ -15,6 +15,7 @@
 #include "re2/re2.h"
 #include "tools/decentctl/commands/review/memory.h"
 #include "tools/decentctl/commands/review/selection.h"
+#include "tools/decentctl/commands/review/source_keys.h"
 
 namespace decentd::review {
 namespace {
@@ -69,9 +70,11 @@ class ComparisonReader {
     absl::StatusOr<Files> files = Compare(sides_);
     if (!files.ok()) return files.status();
     change_.files = *std::move(files);
+    const Words tracked = Paths();
     absl::Status status = FindSelected();
     if (status.ok() && is_working_tree()) status = AddUncommitted();
     if (status.ok() && sides_.tip.empty()) status = SkipIgnored();
+    if (status.ok()) status = FollowInterimSecrets();
     if (!status.ok()) return status;
     const auto declares = [](const DiffFile& one) { return one.path.ends_with(".gitattributes"); };
     if (std::ranges::none_of(change_.files, declares)) {  // or the change could hide its own files
@@ -81,6 +84,7 @@ class ComparisonReader {
     for (const std::string& path : Paths()) {
       if (const char* reason = WhyUnselected(path)) change_.Skip(path, reason);
     }
+    ReportCommittedKeys(tracked);
     std::set<std::string> paths;
     for (const std::string& path : Paths()) {
       if (paths.insert(path).second || !staged_.contains(path)) continue;
@@ -234,6 +238,51 @@ class ComparisonReader {
     for (const std::string& path : Paths())
       std::erase(change_.skipped, SkippedFile{path, "ignored"});
     return added;
+  }
+
+  // One commit can add .env, and the next one can rename it. Neither side has that name then.
+  absl::Status FollowInterimSecrets() {
+    const absl::StatusOr<std::string> tip = git_.Commit(sides_.tip);
+    if (!tip.ok()) return absl::OkStatus();  // before the first commit
+    const auto commits = git_.Run({"rev-list", *tip, "^" + sides_.base, "--"});
+    if (!commits.ok()) return commits.status();
+    const auto written = git_.Run(
+        {"diff-tree", "--stdin", "--root", "-r", "-z", "--no-commit-id", "--diff-filter=AM"},
+        *commits);
+    if (!written.ok()) return written.status();
+    const Words present = Paths();
+    const std::vector<std::string_view> fields =
+        Split(*written, '\0');  // ":mode mode id id A", path
+    for (size_t i = 0; i + 1 < fields.size(); i += 2) {
+      const std::string path(fields[i + 1]), id(Split(fields[i], ' ').at(3));
+      if (WhyLeftOut({.path = path}) != "secret" || std::ranges::count(present, path) > 0) continue;
+      ChangedFile secret{
+          AddedFile(path, git_.Output({"cat-file", "blob", id}), /*document=*/false)};
+      secret.deleted = true;
+      for (DiffLine& line : secret.lines) line.mark = '-';
+      change_.files.push_back(std::move(secret));
+      FollowMovedSecrets(change_.files);
+      change_.files.pop_back();
+    }
+    return absl::OkStatus();
+  }
+
+  // Members report a new key in other files. They never receive these, so the review has a gap.
+  void ReportCommittedKeys(const Words& tracked) {
+    std::set<std::string> paths;
+    for (const DiffFile& file : change_.files) {
+      if (WhyLeftOut(file) != "secret" || std::ranges::count(tracked, file.path) == 0) continue;
+      std::string added;
+      for (const DiffLine& line : file.lines) {
+        if (line.mark == '+') Append(added, line.text, "\n");
+      }
+      if (WithoutKeys(added, /*is_excerpt=*/true) != added) paths.insert(file.path);
+    }
+    for (const std::string& path : paths) {
+      change_.Skip(path, "not_read");
+      change_.notes.push_back(Concat("The change seems to add a key to ", path,
+                                     ". Remove it from git, or --exclude the file."));
+    }
   }
 
   void AddUntracked(const std::string& name) {
