@@ -119,13 +119,16 @@ absl::StatusOr<Document> ReadSheet(std::string_view bytes, const std::string& sh
   return WithPackage(bytes, {}, read);
 }
 
-absl::Status VisitSheet(std::string_view bytes, const std::string& preferred,
-                        const SheetRowVisitor& visit) {
+absl::StatusOr<std::vector<std::string>> VisitSheet(std::string_view bytes,
+                                                    const std::string& preferred,
+                                                    const SheetRowVisitor& visit) {
+  std::vector<std::string> names;
   const auto read = [&](Package& package, const std::string& part,
                         const std::string& kind) -> absl::StatusOr<Document> {
     if (kind != "workbook") return InvalidArgument("is no workbook; save it as XLSX");
     Workbook workbook(package, part);
     std::vector<Workbook::Sheet> sheets = workbook.sheets();
+    for (const Workbook::Sheet& sheet : sheets) names.push_back(sheet.name);
     std::ranges::stable_sort(sheets, {}, [&](const Workbook::Sheet& sheet) {
       return std::pair(sheet.name != preferred, sheet.hidden);
     });
@@ -139,7 +142,8 @@ absl::Status VisitSheet(std::string_view bytes, const std::string& preferred,
     }
     return Document();
   };
-  return WithPackage(bytes, {}, read).status();
+  if (const auto done = WithPackage(bytes, {}, read); !done.ok()) return done.status();
+  return names;
 }
 
 }  // namespace decentd

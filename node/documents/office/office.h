@@ -29,10 +29,11 @@ absl::StatusOr<Document> ReadSheet(std::string_view bytes, const std::string& sh
                                    office::SheetValues* values = nullptr);
 
 // Visits the rows with cells of the sheet `preferred`, or else of the first visible one. Unlike
-// ReadSheet, it keeps only one row in memory.
+// ReadSheet, it keeps only one row in memory. Returns the names of all sheets.
 using SheetRowVisitor = std::function<void(size_t number, const std::vector<std::string>& shown,
                                            const office::SheetRow& stored)>;
-absl::Status VisitSheet(std::string_view bytes, const std::string& preferred,
-                        const SheetRowVisitor& visit);
+absl::StatusOr<std::vector<std::string>> VisitSheet(std::string_view bytes,
+                                                    const std::string& preferred,
+                                                    const SheetRowVisitor& visit);
 
 }  // namespace decentd

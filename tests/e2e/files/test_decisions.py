@@ -223,14 +223,14 @@ class Decisions(unittest.TestCase):
             rows[1] |= {"id": "7", "decision": "1.10"}
         self.check_refused("3, 4")
 
-    def test_the_rounding_of_a_spreadsheet_keeps_the_decisions(self):
+    def test_the_rounding_of_a_spreadsheet_is_no_edit(self):
         self.use(".xlsx", ".xlsx")
         self.write([float(f"{i}.000000000000005") for i in range(1, 8)])
         self.batch()
         with self.editing() as rows:
             for i, row in enumerate(rows, 1):
                 row |= {"id": float(f"{i}.00000000000001"), "decision": "1.10"}
-        self.batch()
+        self.assertIsNone(self.batch()["kept_copy"])
         self.assertEqual(self.column("final"), ["1.10"] * 7)
 
     def test_a_cell_that_is_corrected_in_both_files_keeps_its_decision(self):
@@ -250,13 +250,8 @@ class Decisions(unittest.TestCase):
             lambda sheet: sheet.cell(2, 20, "a note"),
             lambda sheet: sheet.insert_cols(2),
             lambda sheet: setattr(sheet, "title", "Checked"),
-            lambda sheet: setattr(sheet.column_dimensions["B"], "width", 99),
-            lambda sheet: setattr(sheet["A2"], "number_format", "0.0"),
+            lambda sheet: sheet.delete_rows(3),
             lambda sheet: sheet.parent.create_sheet("Sums", 0).append([1]),
-            lambda sheet: setattr(sheet["A2"], "comment", openpyxl.comments.Comment("Why?", "")),
-            lambda sheet: setattr(
-                sheet["A2"], "fill", openpyxl.styles.PatternFill("solid", "FFFF00")
-            ),
         ]
         for number, edit in enumerate(edits, 1):
             sheet = first_sheet(self.out)
@@ -268,6 +263,37 @@ class Decisions(unittest.TestCase):
             self.assertIn(copy.name, self.done.stderr)
             self.assertEqual(self.column("decision"), [LABELS[number % 3], None])
         self.assertIsNone(self.batch()["kept_copy"])
+
+    def test_formats_stay_in_a_backup(self):
+        self.write("ab")
+        self.batch()
+        edits = [
+            lambda sheet: setattr(sheet.column_dimensions["B"], "width", 99),
+            lambda sheet: setattr(sheet["A2"], "number_format", "0.0"),
+            lambda sheet: setattr(sheet["A2"], "comment", openpyxl.comments.Comment("Why?", "")),
+            lambda sheet: setattr(
+                sheet["A2"], "fill", openpyxl.styles.PatternFill("solid", "FFFF00")
+            ),
+        ]
+        backups = {}
+        for edit in edits:
+            edit(sheet := first_sheet(self.out))
+            sheet.parent.save(self.out)
+            edited = self.out.read_bytes()
+            backups[edited] = self.home.path / self.batch()["backup"]
+        self.assertEqual([path.read_bytes() for path in backups.values()], list(backups))
+        self.assertIsNone(self.batch()["backup"])
+
+    def test_deciding_and_sorting_cause_no_warning_and_no_further_file(self):
+        for ending in FORMATS:
+            self.use(".csv", ending)
+            self.write("ab")
+            self.batch()
+            with self.editing() as rows:
+                rows[0]["decision"] = "1.10"
+                rows.reverse()
+            self.assertEqual((self.batch()["kept_copy"], self.done.stderr), (None, ""))
+            self.assertCountEqual(self.folder.iterdir(), [self.file, self.out])
 
     def test_decisions_survive_a_deleted_column_unless_it_identified_their_rows(self):
         save(self.file, [{"id": i, "text": "Row 0", "n": n} for n, i in enumerate("abb")])

@@ -13,7 +13,9 @@ namespace {
 
 struct SavedTable {
   std::optional<SpotCheck> check{};
-  std::string copy{};  // of the earlier output, or empty
+  OutputCopy copy{};
+
+  Json CopyAt(CopyPlace place) const { return copy.place == place ? Json(copy.path) : Json(); }
 };
 
 absl::Status WriteTable(const Context& context, const Labelling& job, const TableWriter& writer,
@@ -52,15 +54,15 @@ std::variant<SavedTable, ExitCode> SaveTable(const Context& context, const Batch
   const auto write = [&](std::ostream& out) {
     return WriteTable(context, job, writer, carried.rows, out);
   };
-  const absl::StatusOr<std::string> copy = store.Replace(write, carried.needs_copy);
+  const absl::StatusOr<OutputCopy> copy = store.Replace(write, carried.copy);
   if (!copy.ok()) return context.Fail(ExitCode::kError, copy.status());
   saved.copy = *copy;
-  if (!copy->empty()) {
-    context.Warn(PrintableLine(Concat("the earlier output is kept as ", *copy,
-                                      ", in case it has other edits than decisions")));
+  if (copy->place == CopyPlace::kBesideOutput) {
+    context.Warn(PrintableLine(Concat("the earlier output is kept as ", copy->path,
+                                      ", because it can have edits that the new one lacks")));
   }
   if (!carried.warnings.empty())
-    context.Warn(ListOfFile(copy->empty() ? options.out : *copy, carried.warnings));
+    context.Warn(ListOfFile(copy->path.empty() ? options.out : copy->path, carried.warnings));
   if (absl::Status kept = store.Remember(carried.record); !kept.ok()) context.Warn(MessageOf(kept));
   return saved;
 }
@@ -85,7 +87,8 @@ void PrintTotals(const Context& context, const BatchOptions& options, LabelTotal
          {"withheld", totals.withheld},
          {"incomplete", totals.incomplete},
          {"decisions", saved.check ? SpotCheckAsJson(*saved.check) : Json()},
-         {"kept_copy", saved.copy.empty() ? Json() : Json(saved.copy)},
+         {"kept_copy", saved.CopyAt(CopyPlace::kBesideOutput)},
+         {"backup", saved.CopyAt(CopyPlace::kInState)},
          {"spent",
           {{"total_tokens", spent.total_tokens()}, {"cost_usd", usd ? Json(*usd) : Json()}}}});
     return;
@@ -102,6 +105,9 @@ void PrintTotals(const Context& context, const BatchOptions& options, LabelTotal
   if (totals.withheld > 0) out << "Empty because of --min-confidence: " << totals.withheld << "\n";
   out << "Cost: " << (spent.usd() || spent.total_tokens() > 0 ? DescribeBill(spent) : "unknown")
       << "\n";
+  if (saved.copy.place == CopyPlace::kInState) {
+    out << "Backup with your formats and comments: " << PrintableLine(saved.copy.path) << "\n";
+  }
   if (saved.check) out << SpotCheckAsText(*saved.check);
 }
 

@@ -21,6 +21,8 @@ using WiderKeys = std::map<Digest, std::optional<Digest>>;
 struct ScannedOutput {
   std::vector<OutputRow> rows{};
   WiderKeys wider_keys{};
+  Texts frame{};       // of ReadOutput
+  size_t content = 0;  // sums the hashes of the rows without their decisions, in any order
   bool has_decision_column = false;
 };
 
@@ -78,6 +80,7 @@ class DecisionMerge {
 
   absl::StatusOr<ScannedOutput> Scan(const std::string& path) {
     ScannedOutput output;
+    ColumnSet others;
     output.rows.reserve(writer_.rows().size());
     const bool lost_columns =
         earlier_.columns != own_columns_ && std::ranges::includes(earlier_.columns, own_columns_);
@@ -91,15 +94,20 @@ class DecisionMerge {
         if (!column.empty() && column == earlier_.decision_column) {
           output.has_decision_column = true;
           row.decision = Trim(text);
+        } else {
+          others.insert(column);
         }
       }
+      output.content += std::hash<std::string_view>()(RowKey(cells, others).View());
       if (lost_columns) {
         auto& only = output.wider_keys.emplace(RowKey(cells, own_columns_), row.key).first->second;
         if (only != row.key) only.reset();
       }
       output.rows.push_back(std::move(row));
     };
-    if (absl::Status read = ReadOutput(path, writer_, add); !read.ok()) return read;
+    absl::StatusOr<Texts> frame = ReadOutput(path, writer_, add);
+    if (!frame.ok()) return frame.status();
+    output.frame = *std::move(frame);
     return output;
   }
 
@@ -121,7 +129,7 @@ class DecisionMerge {
     if (untouched && has_record_ && earlier_.decisions.empty()) return;
     absl::StatusOr<ScannedOutput> present = Scan(store_.out());
     if (!present.ok()) {
-      out_.needs_copy = true;
+      out_.copy = CopyPlace::kBesideOutput;
       if (!has_record_ || earlier_.decision_column.empty()) return;
       out_.problems.push_back(
           Concat("cannot read the decisions, because the file ", MessageOf(present.status())));
@@ -130,6 +138,11 @@ class DecisionMerge {
     present_ = *std::move(present);
     if (untouched) return ReadDecisions(present_.rows);
     absl::StatusOr<ScannedOutput> written = Scan(store_.written());
+    if (!written.ok() || written->content != present_.content || written->frame != present_.frame) {
+      out_.copy = CopyPlace::kBesideOutput;
+    } else if (writer_.format().workbook) {
+      out_.copy = CopyPlace::kInState;
+    }
     // The output can belong to another state.
     if (!written.ok()) written = ScannedOutput{RowsOfInput()};
     RestoreKeys(written->rows, present_.rows, [&] { return RowsOfInput(); });
@@ -222,7 +235,7 @@ class DecisionMerge {
     }
     for (const OutputRow& row : present_.rows) {
       if (row.decision.empty() || placed.contains(row.key)) continue;
-      out_.needs_copy = true;
+      out_.copy = CopyPlace::kBesideOutput;
       out_.warnings.push_back(Concat("row ", row.line,
                                      ": this run has no row with these cells, so the decision '",
                                      OneLine(row.decision, 60), "' waits for its row"));

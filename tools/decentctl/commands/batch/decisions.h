@@ -13,8 +13,8 @@ struct CarriedDecisions {
   // Both by row of the input, or empty for a table without decisions.
   std::vector<CheckedRow> rows{};
   std::vector<Digest> keys{};
-  OutputRecord record{};    // of the next output
-  bool needs_copy = false;  // the next output lacks a decision of the present one
+  OutputRecord record{};              // of the next output
+  CopyPlace copy = CopyPlace::kNone;  // for the present output
   Texts warnings{};
   Texts problems{};  // the output must stay until the person has corrected them
 };

@@ -40,22 +40,24 @@ class OutputRecords {
     if (cells.empty()) return;
     if (!header_.empty()) {
       visit_(number, WithColumns(header_, std::move(cells)));
-    } else if (IsOutputHeader(cells)) {
-      header_ = KeyColumns(std::move(cells));
+      return;
     }
+    frame_.push_back(Join(KeyColumns(cells), "\n"));
+    if (IsOutputHeader(cells)) header_ = KeyColumns(std::move(cells));
   }
 
-  absl::Status End() const {
-    return header_.empty() ? absl::NotFoundError(kIsNoOutput) : absl::OkStatus();
+  absl::StatusOr<Texts> Frame() const {
+    if (header_.empty()) return absl::NotFoundError(kIsNoOutput);
+    return frame_;
   }
 
  private:
   const OutputVisitor& visit_;
-  Texts header_;
+  Texts header_, frame_;
 };
 
 // Records are numbered as the rows of a spreadsheet.
-absl::Status ReadOutputCsv(std::string_view text, const OutputVisitor& visit) {
+absl::StatusOr<Texts> ReadOutputCsv(std::string_view text, const OutputVisitor& visit) {
   const char separator = SeparatorOfOutput(text);
   OutputRecords records(visit);
   size_t number = 1;
@@ -64,21 +66,24 @@ absl::Status ReadOutputCsv(std::string_view text, const OutputVisitor& visit) {
     if (!cells) return InvalidArgument("has an unclosed quotation mark in row ", number);
     records.Add(number, *std::move(cells));
   }
-  return records.End();
+  return records.Frame();
 }
 
-absl::Status ReadOutputSheet(const std::string& bytes, bool from_sheet,
-                             const OutputVisitor& visit) {
+absl::StatusOr<Texts> ReadOutputSheet(const std::string& bytes, bool from_sheet,
+                                      const OutputVisitor& visit) {
   OutputRecords records(visit);
   // A cell from CSV shows its text, whether or not its column has become numbers.
   const auto add = [&](size_t number, const Texts& shown, const office::SheetRow& stored) {
     records.Add(number, from_sheet ? KeyTexts(stored) : shown);
   };
-  const absl::Status read = VisitSheet(bytes, office::kNewSheetName, add);
-  return read.ok() ? records.End() : read;
+  const absl::StatusOr<Texts> sheets = VisitSheet(bytes, office::kNewSheetName, add);
+  if (!sheets.ok()) return sheets.status();
+  absl::StatusOr<Texts> frame = records.Frame();
+  if (frame.ok()) frame->push_back(Join(*sheets, "\n"));
+  return frame;
 }
 
-absl::Status ReadOutputObjects(std::string text, const OutputVisitor& visit) {
+absl::StatusOr<Texts> ReadOutputObjects(std::string text, const OutputVisitor& visit) {
   const Rows rows({.text = std::move(text)}, {}, IsOutputHeader);
   if (rows.size() == 0) return absl::NotFoundError(kIsNoOutput);
   for (size_t i = 0; i < rows.size(); ++i) {
@@ -91,13 +96,13 @@ absl::Status ReadOutputObjects(std::string text, const OutputVisitor& visit) {
       cells.push_back({member.key(), PlainValue(member.value())});
     visit(row.line, cells);
   }
-  return absl::OkStatus();
+  return Texts();
 }
 
 }  // namespace
 
-absl::Status ReadOutput(const std::string& path, const TableWriter& writer,
-                        const OutputVisitor& visit) {
+absl::StatusOr<Texts> ReadOutput(const std::string& path, const TableWriter& writer,
+                                 const OutputVisitor& visit) {
   absl::StatusOr<std::string> bytes = ReadFileBytes(path, 4 * kMaxTableBytes);
   if (!bytes.ok()) return bytes.status();
   if (writer.format().workbook) return ReadOutputSheet(*bytes, writer.rows().of_sheet(), visit);

@@ -3,15 +3,15 @@
 
 #include <functional>
 #include <string>
-#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "tools/decentctl/commands/batch/table_writer.h"
 
 namespace decentd::evaluation {
 
 using OutputVisitor = std::function<void(size_t line, const NamedCells& cells)>;
 
-// Visits each row below the header.
-absl::Status ReadOutput(const std::string& path, const TableWriter& writer,
-                        const OutputVisitor& visit);
+// Visits each row below the header. Returns the other texts: titles, header and names of sheets.
+absl::StatusOr<Texts> ReadOutput(const std::string& path, const TableWriter& writer,
+                                 const OutputVisitor& visit);
 
 }  // namespace decentd::evaluation

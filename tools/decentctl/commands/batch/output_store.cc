@@ -59,6 +59,7 @@ OutputStore::OutputStore(std::string state, std::string out)
       std::filesystem::relative(std::filesystem::absolute(TargetOf(out_), error),
                                 std::filesystem::absolute(state_, error), error);
   stem_ = Concat(state_, "/out-", Sha256(error ? out_ : path).Hex().substr(0, 16));
+  saved_at_ = std::filesystem::last_write_time(out_, error);
 }
 
 bool OutputStore::HasOutput() const {
@@ -90,20 +91,33 @@ std::string OutputStore::Seed() const {
   return ReadTextFile(path).value_or("");
 }
 
-absl::StatusOr<std::string> OutputStore::Replace(
-    const std::function<absl::Status(std::ostream&)>& write, bool keep_copy) const {
-  std::string copy;
-  // The comparison comes last, because the person can save while a large table is written.
-  const auto write_and_copy = [&](std::ostream& out) {
+absl::StatusOr<OutputCopy> OutputStore::CopyOutput(CopyPlace place) const {
+  if (std::error_code error; std::filesystem::last_write_time(out_, error) != saved_at_) {
+    place = CopyPlace::kBesideOutput;
+  }
+  if (place == CopyPlace::kNone || !HasOutput()) return OutputCopy();
+  if (place == CopyPlace::kInState) {
+    const std::string path = FreeNameForCopy(state_ / std::filesystem::path(out_).filename());
+    if (CopyDurably(out_, path).ok()) return OutputCopy{place, path};  // the state can be read-only
+  }
+  const std::string path = FreeNameForCopy(out_);
+  if (absl::Status kept = CopyDurably(out_, path); !kept.ok()) return kept;
+  return OutputCopy{CopyPlace::kBesideOutput, path};
+}
+
+absl::StatusOr<OutputCopy> OutputStore::Replace(
+    const std::function<absl::Status(std::ostream&)>& write, CopyPlace place) const {
+  absl::StatusOr<OutputCopy> copy = OutputCopy();
+  // The copy comes last, because the person can save while a large table is written.
+  const auto write_and_copy = [&](std::ostream& out) -> absl::Status {
     if (absl::Status status = write(out); !status.ok()) return status;
-    if (!HasOutput() || (IsUntouched() && !keep_copy)) return absl::OkStatus();
-    copy = FreeNameForCopy(out_);
-    return CopyDurably(out_, copy);
+    copy = CopyOutput(place);
+    return copy.status();
   };
   const absl::Status replaced = ReplaceFile(TargetOf(out_), write_and_copy, ModeForOutput(out_));
-  if (std::error_code error; !copy.empty() && HaveSameBytes(out_, copy)) {
-    std::filesystem::remove(copy, error);
-    copy.clear();
+  if (std::error_code error; copy.ok() && HaveSameBytes(out_, copy->path)) {
+    std::filesystem::remove(copy->path, error);
+    copy = OutputCopy();
   }
   if (!replaced.ok()) return replaced;
   return copy;

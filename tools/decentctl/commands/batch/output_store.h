@@ -2,11 +2,13 @@
 //
 //   out-ID.written   the output as `batch` last wrote it, which shows a person's edits
 //   out-ID.json      its OutputRecord
+//   NAME.edited-N.*  each saved workbook whose cells have no other edit than decisions
 //   sample.seed      the random bytes from which the sample follows
 //
 // ID depends on the output's path, because two outputs can answer different questions.
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <map>
 #include <optional>
@@ -24,6 +26,16 @@ struct OutputRecord {
   std::map<Digest, std::string> decisions{};
 };
 
+// A spreadsheet rewrites the whole file, so no comparison can find each new colour or comment. A
+// saved workbook is therefore always kept, at least in the state.
+enum class CopyPlace { kNone, kInState, kBesideOutput };
+
+// The earlier content of a replaced output.
+struct OutputCopy {
+  CopyPlace place = CopyPlace::kNone;
+  std::string path{};
+};
+
 class OutputStore {
  public:
   OutputStore(std::string state, std::string out);
@@ -37,16 +49,18 @@ class OutputStore {
   // The first call creates it.
   std::string Seed() const;
 
-  // Keeps a copy if any byte has changed since Remember, or with `keep_copy`. A spreadsheet
-  // rewrites the whole file, so no comparison of parts could find each edit. Returns the copy's
-  // path, which is empty if the new output is equal.
-  absl::StatusOr<std::string> Replace(const std::function<absl::Status(std::ostream&)>& write,
-                                      bool keep_copy) const;
+  // An output that was saved after this object's creation is always copied beside itself. An output
+  // that equals the new one is never copied.
+  absl::StatusOr<OutputCopy> Replace(const std::function<absl::Status(std::ostream&)>& write,
+                                     CopyPlace place) const;
   // Follows Replace. After a crash between both, the next run takes the new output for an edit.
   absl::Status Remember(const OutputRecord& record) const;
 
  private:
+  absl::StatusOr<OutputCopy> CopyOutput(CopyPlace place) const;
+
   std::string state_, out_, stem_;
+  std::filesystem::file_time_type saved_at_;
 };
 
 }  // namespace decentd::evaluation
