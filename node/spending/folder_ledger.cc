@@ -203,6 +203,11 @@ bool FolderLedger::ClaimBill(const Page& page, const std::string& bill, const st
   const off_t size = std::clamp<off_t>(end, 0, kMaxSearchedBytes);
   std::string recent(static_cast<size_t>(size), '\0');
   if (pread(file.get(), recent.data(), recent.size(), end - size) != size) return true;
+  // Older claims are obsolete. The hole frees their space, and keeps the other processes' offsets.
+  if (end > 2 * size) {
+    std::ignore =
+        fallocate(file.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, end - 2 * size);
+  }
   return recent.find(bill + "\t") == recent.find(line);
 }
 

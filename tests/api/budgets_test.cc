@@ -63,6 +63,14 @@ TEST_F(BudgetsTest, ARoundIsOpenUntilTheCouncilHasAcceptedIt) {
   EXPECT_EQ(budgets.Left(client_, limits_).max_total_tokens, 1000);
 }
 
+TEST_F(BudgetsTest, AClientWithoutABudgetIsCountedWithoutTheStore) {
+  Budgets budgets = Make();
+  for (int i = 0; i < 2; ++i) budgets.Note(client_, "dana", Round(4), [] { return Cost{600, 0.5}; });
+  budgets.Settle(client_, Round(4), true);
+  EXPECT_EQ(budgets.Left(client_, limits_).max_total_tokens, 400);
+  EXPECT_TRUE(absl::IsNotFound(store_.Get(client_.View()).status()));
+}
+
 TEST_F(BudgetsTest, NodesWithOneLedgerCountEachOthersOpenRounds) {
   MemStore of_bob;
   ASSERT_TRUE(Make().Add(client_, limits_, Round(1), {1000, 0.5}).ok());

@@ -130,7 +130,9 @@ Budgets::Budgets(Store& store, spending::Ledger& ledger, std::string node, Proof
 int64_t Budgets::Today() const { return absl::ToUnixMillis(now_()) / spending::kDayMs; }
 
 CostLimits Budgets::Left(const PublicKey& client, const ClientLimits& limits) {
+  if (!HasBudget(limits)) return {};
   const std::lock_guard lock(mutex_);
+  ApplyDeferred();
   // Add rejects the question if the disk fails.
   Enter(client, Read(client)).IgnoreError();
   const spending::Amount spent =
@@ -142,6 +144,7 @@ CostLimits Budgets::Left(const PublicKey& client, const ClientLimits& limits) {
 absl::Status Budgets::Add(const PublicKey& client, const ClientLimits& limits, const RoundId& round,
                           const Cost& estimate) {
   const std::lock_guard lock(mutex_);
+  ApplyDeferred();
   Account& account = Read(client);
   absl::Status status = Enter(client, account);
   if (!status.ok()) return absl::UnavailableError(status.message());
@@ -182,7 +185,7 @@ absl::Status Budgets::EnterAll() {
     for (const PublicKey& client : clients) Read(client);
     has_read_all_ = status.ok();
   }
-  ApplySettled();
+  ApplyDeferred();
   for (auto& [client, account] : accounts_) status.Update(Enter(client, account));
   return status;
 }
@@ -192,34 +195,47 @@ std::jthread Budgets::KeepEntering() {
     std::mutex mutex;
     std::unique_lock lock(mutex);
     std::condition_variable_any stopped;
-    while (!stopped.wait_for(lock, stop, kEnterBillsEvery, [&] { return stop.stop_requested(); })) {
+    for (bool last = false; !last;) {
+      last = stopped.wait_for(lock, stop, kEnterBillsEvery, [&] { return stop.stop_requested(); });
       EnterAll().IgnoreError();  // the next question or `usage` reports a failing disk
     }
   });
 }
 
-void Budgets::Settle(const PublicKey& client, const RoundId& round, bool accepted) {
-  const std::lock_guard lock(settled_mutex_);
-  settled_.push_back({client, round, accepted});
+void Budgets::Note(const PublicKey& client, const std::string& key_name, const RoundId& round,
+                   std::function<Cost()> estimate) {
+  const std::lock_guard lock(deferred_mutex_);
+  deferred_.emplace_back([=, this, day = Today(), estimate = std::move(estimate)] {
+    const Cost cost = estimate();
+    const Open open{.estimate = LedgerAmount(cost.total_tokens.value_or(0), cost.usd.value_or(0)),
+                    .day = day,
+                    .key_name = key_name,
+                    .in_ledger = false,
+                    .durable = false};
+    Read(client).emplace(round, open);
+  });
 }
 
-void Budgets::ApplySettled() {
-  std::vector<Settled> settled;
-  {
-    const std::lock_guard lock(settled_mutex_);
-    settled.swap(settled_);
-  }
-  for (const auto& [client, round, accepted] : settled) {
-    const auto account = accounts_.find(client);
-    if (account == accounts_.end()) continue;
-    const auto found = account->second.find(round);
-    if (found == account->second.end() || found->second.state == Open::State::kAccepted) continue;
+void Budgets::Settle(const PublicKey& client, const RoundId& round, bool accepted) {
+  const std::lock_guard lock(deferred_mutex_);
+  deferred_.emplace_back([=, this] {
+    Account& account = Read(client);
+    const auto found = account.find(round);
+    if (found == account.end() || found->second.state == Open::State::kAccepted) return;
     found->second.state = accepted ? Open::State::kAccepted : Open::State::kRejected;
+  });
+}
+
+void Budgets::ApplyDeferred() {
+  std::vector<std::function<void()>> deferred;
+  {
+    const std::lock_guard lock(deferred_mutex_);
+    deferred.swap(deferred_);
   }
+  for (const auto& work : deferred) work();
 }
 
 Budgets::Account& Budgets::Read(const PublicKey& client) {
-  ApplySettled();
   const auto [found, is_new] = accounts_.try_emplace(client);
   Account& account = found->second;
   if (!is_new) return account;
@@ -248,7 +264,7 @@ absl::Status Budgets::ChangeRow(const PublicKey& client, const Open& open,
     row.reported += change.reported;
     row.estimated += change.estimated;
   });
-  if (status.ok()) ledger_.Sync(page).IgnoreError();  // a repetition would count twice
+  if (status.ok() && open.durable) ledger_.Sync(page).IgnoreError();  // a repetition would count twice
   return status;
 }
 
@@ -256,29 +272,29 @@ absl::Status Budgets::ChangeRow(const PublicKey& client, const Open& open,
 bool Budgets::BillsHere(const PublicKey& client, const RoundId& round, const Open& open) {
   if (open.state == Open::State::kRejected) return false;
   if (round == RoundId{}) return true;  // this node's sum from an earlier release
-  const spending::Page page{spending::Book::kKeys, open.day};
-  const std::string id = LedgerIdOf(client);
-  const auto elsewhere = [&](const spending::Row& row) { return row.account.id == id && row.node != node_; };
-  return std::ranges::none_of(ledger_.Read(page).value_or(spending::Rows()), elsewhere) ||
-         ledger_.ClaimBill(page, Sha256(id + round.Hex()).Hex(), node_);
+  const std::string bill = Sha256(LedgerIdOf(client) + round.Hex()).Hex();
+  return ledger_.ClaimBill({spending::Book::kKeys, open.day}, bill, node_);
 }
 
 // The store forgets a round first. Otherwise, a restart could withdraw its estimate twice.
 absl::Status Budgets::Enter(const PublicKey& client, Account& account) {
   Account running, ended;
-  bool migrated = false;
+  bool store_changes = false;
   for (auto& [round, open] : account) {
     if (!open.in_ledger) {
       absl::Status status = ChangeRow(client, open, {.estimated = open.estimate});
       if (!status.ok()) return status;
-      open.in_ledger = migrated = true;
+      open.in_ledger = true;
+      store_changes |= open.durable;
     }
     const bool runs = open.state == Open::State::kAsked ||
                       (open.state == Open::State::kAccepted && still_running_(round));
     (runs ? running : ended).emplace(round, open);
+    store_changes |= !runs && open.durable;
   }
-  if (ended.empty() && !migrated) return absl::OkStatus();
-  if (absl::Status status = Write(client, running); !status.ok()) return status;
+  if (store_changes) {
+    if (absl::Status status = Write(client, running); !status.ok()) return status;
+  }
   for (const auto& [round, open] : ended) {
     spending::Row change;
     if (BillsHere(client, round, open)) change = CostOfEndedRound(proofs_.Read(round), open.estimate);
@@ -292,6 +308,7 @@ absl::Status Budgets::Enter(const PublicKey& client, Account& account) {
 absl::Status Budgets::Write(const PublicKey& client, const Account& account) {
   Json open = Json::array();
   for (const auto& [round, one] : account) {
+    if (!one.durable) continue;
     open.push_back({{"round", round.Hex()},
                     {"day", one.day},
                     {"name", one.key_name},

@@ -26,7 +26,7 @@ namespace decentd {
 
 bool HasBudget(const ClientLimits& limits);
 
-// Thread-safe. Days are in UTC. Settle never waits. The other methods read the store, so only
+// Thread-safe. Days are in UTC. Note and Settle never wait. The other methods read the store, so only
 // workers may call them.
 class Budgets {
  public:
@@ -42,6 +42,10 @@ class Budgets {
   // Other errors are those of the disk.
   absl::Status Add(const PublicKey& client, const ClientLimits& limits, const RoundId& round,
                    const Cost& estimate);
+  // Counts the round of a client without a budget, at the next EnterAll and without a sync. If the
+  // node stops before the round ends, its estimate remains.
+  void Note(const PublicKey& client, const std::string& key_name, const RoundId& round,
+            std::function<Cost()> estimate);
   // After the council's decision about the question. Rejected ones are not counted.
   void Settle(const PublicKey& client, const RoundId& round, bool accepted);
 
@@ -58,13 +62,14 @@ class Budgets {
     int64_t day = 0;
     std::string key_name;  // of its row in the ledger
     State state = State::kAsked;
-    bool in_ledger = true;  // releases before 0.6 had no ledger
+    bool in_ledger = true;  // false after Note, and for releases before 0.6
+    bool durable = true;    // in the store, and synced in the ledger
   };
   using Account = std::map<RoundId, Open>;
 
   int64_t Today() const;
   Account& Read(const PublicKey& client);
-  void ApplySettled();
+  void ApplyDeferred();
   absl::Status Enter(const PublicKey& client, Account& account);
   bool BillsHere(const PublicKey& client, const RoundId& round, const Open& open);
   absl::Status ChangeRow(const PublicKey& client, const Open& open, const spending::Row& change);
@@ -80,14 +85,9 @@ class Budgets {
   std::map<PublicKey, Account> accounts_;  // as many as there are API keys
   bool has_read_all_ = false;
 
-  // The core thread calls Settle, and must not wait for the disk.
-  struct Settled {
-    PublicKey client;
-    RoundId round;
-    bool accepted;
-  };
-  std::mutex settled_mutex_;  // locked after mutex_
-  std::vector<Settled> settled_;
+  // The work of Note and Settle, whose callers must not wait for the disk. It runs under mutex_.
+  std::mutex deferred_mutex_;  // locked after mutex_
+  std::vector<std::function<void()>> deferred_;
 };
 
 }  // namespace decentd

@@ -76,10 +76,12 @@ ApiError SubmitError(const absl::Status& status, const RoundId& round) {
 absl::Status Reserve(const ApiAccess& access, const PublicKey& client, const Verified<Query>& query,
                      const RoundId& round) {
   const ClientLimits& limits = access.limits->LimitsOf(client);
-  const Cost expected = access.costs->ToReserve(access.roster(), *query, query.envelope()->body);
-  const absl::Status status = access.budgets->Add(client, limits, round, expected);
-  // A failing ledger must not stop a client without a budget.
-  return HasBudget(limits) ? status : absl::OkStatus();
+  auto estimate = [costs = access.costs, roster = access.roster(), query] {
+    return costs->ToReserve(roster, *query, query.envelope()->body);
+  };
+  if (HasBudget(limits)) return access.budgets->Add(client, limits, round, estimate());
+  access.budgets->Note(client, limits.name, round, std::move(estimate));
+  return absl::OkStatus();
 }
 
 Guard GuardFor(const ClientLimits& limits) {
