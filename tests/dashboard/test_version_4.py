@@ -135,16 +135,16 @@ class Version4(VerifierTest):
 
     def test_a_receipt_does_not_show_whether_a_missing_judge_holds_a_call(self):
         answers = dict.fromkeys(range(4), Answer(calls=[("pay", "{}")]))
-        for guard, absent, delivered in (2, [3], None), (2, [], True), (0, [3], True):
+        for guard, absent, may_be_held in (2, [3], True), (2, [], False), (0, [3], False):
             council = Council(4, MEMBERS_FIRST, 4, tools=guarded("pay", guard))
             forged = concluded(self.page, council.round(answers, lambda *_: entry(20), absent))
             without = as_json(parts_of(forged))
             whole = without | {"delivery": self.receipt(forged, withheld=False)["delivery"]}
             report = self.decentctl(json.dumps(whole).encode(), roster=False)
-            self.assertIs(report["delivered"], delivered)
+            self.assertEqual((report["delivered"], report["may_be_held"]), (True, may_be_held))
             for receipt in without, whole:
                 text = json.dumps({"error": {"code": "tool_call_held"}, "receipt": receipt})
-                failing = "reply" if delivered else None
+                failing = None if may_be_held else "reply"
                 self.assertEqual(self.page.evaluate(_RECEIPT, text), failing)
                 theirs = self.decentctl(text.encode(), roster=False)
                 self.assertEqual(theirs.get("failed_check"), failing)

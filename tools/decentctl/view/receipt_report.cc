@@ -190,7 +190,6 @@ std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen,
 Json ReceiptAsJson(const CheckedReceipt& receipt) {
   const auto& query = receipt.query;
   const auto& winner = receipt.winner;
-  const bool knows_delivery = receipt.withheld && !receipt.may_be_held;
   return {{"object", "receipt"},
           {"authenticated", receipt.authenticated},
           {"cluster_id", receipt.roster.cluster_id().Hex()},
@@ -206,7 +205,8 @@ Json ReceiptAsJson(const CheckedReceipt& receipt) {
           {"answer", winner ? Json(winner->text) : Json()},
           // Not "tool_calls", which in the report of a bundle has only calls that may be executed.
           {"winning_calls", winner ? ProposedCallsJson(winner->tool_calls) : Json()},
-          {"delivered", knows_delivery ? Json(receipt.withheld == Withheld::kNo) : Json()},
+          {"delivered", receipt.withheld ? Json(receipt.withheld == Withheld::kNo) : Json()},
+          {"may_be_held", receipt.may_be_held},
           {"candidate", OrNull(receipt.candidate)},
           {"unchecked", UncheckedParts(receipt)},
           {"checks", ChecksAsJson(receipt.checks)}};
