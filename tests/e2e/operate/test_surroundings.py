@@ -83,7 +83,7 @@ class Surroundings(unittest.TestCase):
         self.assertEqual([one["id"] for one in listed], [second, first])
         self.home.run("rounds", "ls", expect=REFUSED)
         self.home.run("down", "--purge", "--yes")
-        self.assertFalse(self.home.council.exists())
+        self.assertEqual([one.name for one in self.home.council.rglob("*")], ["nodes", "names"])
 
     def test_ollamas_missing_model_needs_one_request(self):
         with canned_server(lambda _: (404, {}, {"error": "model 'a:1b' not found"})) as server:
