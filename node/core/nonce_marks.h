@@ -53,15 +53,14 @@ inline void MarkLifetime(Query& query, int64_t lifetime_ms) {
   }
 }
 
-// By the signer's clock. A query without a valid mark, as before release 0.6, can have had the
-// roster's longest lifetime.
-inline int64_t EarliestSigningMs(const Query& query, int64_t longest_lifetime_ms) {
+// By the signer's clock. No value without a valid mark, as before release 0.6.
+inline std::optional<int64_t> SigningMs(const Query& query, int64_t longest_lifetime_ms) {
   int64_t seconds = 0;
   for (size_t i = kLifetimeMarkBegin; i < kLifetimeMarkEnd; ++i) {
     seconds = seconds << 8 | static_cast<uint8_t>(query.nonce.at(i));
   }
-  const bool is_marked = seconds > 0 && seconds * 1000 <= longest_lifetime_ms;
-  return query.expiry_unix_ms - (is_marked ? seconds * 1000 : longest_lifetime_ms);
+  if (seconds == 0 || seconds * 1000 > longest_lifetime_ms) return std::nullopt;
+  return query.expiry_unix_ms - seconds * 1000;
 }
 
 }  // namespace decentd

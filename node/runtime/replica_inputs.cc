@@ -91,6 +91,9 @@ void Replica::On(input::Have& in) {
   for (const auto& have : in.batch.open()) {
     const std::optional<RoundId> id = exchange::ToRoundId(have.round_id());
     if (id && rounds_.contains(*id)) OnListed(rounds_.at(*id), in.from);
+    // The Sponsor of a new round precedes its Have, also if a large Query is still on its way.
+    if (!id || rounds_.contains(*id) || admission_.HasSponsor(*id)) continue;
+    if (!archive_.IsOver(*id)) receivers_.OnMissed(*id);
   }
   const int finished = std::min(in.batch.closed_size(), static_cast<int>(RecordServer::kMaxNamed));
   for (int i = 0; i < finished; ++i) {

@@ -44,7 +44,7 @@ void Replica::Join(Admission::Joined joined, bool sponsor, std::optional<NodeInd
   open.sponsor = joined.sponsor;
   open.started_unix_ms = now_.unix_ms;
   out_.writes().Put(std::string(keys::kLastRound), id.Hex());
-  receivers_.Record(*joined.query, now_.unix_ms, open.record);
+  receivers_.Record(id, *joined.query, now_.unix_ms, open.record);
   open.allowed = receivers_.AllowedBy(open.record);
   if (joined.sponsor) {
     admission_.BeginSponsored(*joined.sponsor, QueryWeight(joined.query));

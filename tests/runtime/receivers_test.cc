@@ -37,7 +37,7 @@ class ChangedServer : public testing::Test {
 
   bool Answers(const Query& query, int64_t now = kChange + kHour) {
     store::v1::JournalRecord first;
-    receivers_.Record(query, now, first);
+    receivers_.Record(RoundId{}, query, now, first);
     EXPECT_TRUE(receivers_.AllowedBy(first).judge);
     return receivers_.AllowedBy(first).answer;
   }
@@ -56,11 +56,15 @@ TEST_F(ChangedServer, OnlyTheTimeOfTheSignatureDecides) {
   }
 }
 
-TEST_F(ChangedServer, AQueryWithoutAMarkHasTheLongestLifetime) {
+TEST_F(ChangedServer, AQueryWithoutAMarkIsOldOnlyIfItWasMissedOrChoosesMembers) {
   for (const char filling : {'\0', 'n'}) {
     Query query;
     query.nonce.assign(limits::kNonceBytes, filling);
     query.expiry_unix_ms = kChange + kHour - 1;
+    EXPECT_TRUE(Answers(query));
+    receivers_.OnMissed(RoundId{});
+    EXPECT_FALSE(Answers(query));
+    query.members = {"bob"};
     EXPECT_FALSE(Answers(query));
     ++query.expiry_unix_ms;
     EXPECT_TRUE(Answers(query));

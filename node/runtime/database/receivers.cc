@@ -37,8 +37,20 @@ absl::Status Receivers::Open(const Store& store, const Options& options,
   return absl::OkStatus();
 }
 
-void Receivers::Record(const Query& query, int64_t now_unix_ms, store::v1::JournalRecord& first) {
-  const int64_t signed_ms = EarliestSigningMs(query, longest_lifetime_ms_);
+void Receivers::OnMissed(const RoundId& round) {
+  // Only a faulty peer names so many, and that peer could pass on the texts itself.
+  constexpr size_t kMaxMissed = 65'536;
+  if (missed_.size() == kMaxMissed) missed_.clear();
+  if (changed_unix_ms_[0] != 0 || changed_unix_ms_[1] != 0) missed_.insert(round);
+}
+
+void Receivers::Record(const RoundId& round, const Query& query, int64_t now_unix_ms,
+                       store::v1::JournalRecord& first) {
+  // Older releases state no time. Their ordinary questions count as new, so that they keep working.
+  const bool is_doubtful = missed_.erase(round) > 0 || !query.members.empty();
+  const int64_t assumed_ms =
+      is_doubtful ? query.expiry_unix_ms - longest_lifetime_ms_ : now_unix_ms;
+  const int64_t signed_ms = SigningMs(query, longest_lifetime_ms_).value_or(assumed_ms);
   for (size_t i = 0; i < changed_unix_ms_.size(); ++i) {
     int64_t& change = changed_unix_ms_[i];
     change = std::min(change, now_unix_ms);  // the clock can have been ahead

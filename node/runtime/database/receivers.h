@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstdint>
+#include <set>
 #include <string>
 
 #include "absl/status/status.h"
@@ -28,14 +29,18 @@ class Receivers {
 
   absl::Status Open(const Store& store, const Options& options, int64_t longest_lifetime_ms,
                     int64_t now_unix_ms, WriteBatch& writes);
+  // A peer lists an open round that this node has missed, so the round can be older than a change.
+  void OnMissed(const RoundId& round);
   // `first`: the first record of the round's journal.
-  void Record(const Query& query, int64_t now_unix_ms, store::v1::JournalRecord& first);
+  void Record(const RoundId& round, const Query& query, int64_t now_unix_ms,
+              store::v1::JournalRecord& first);
   Allowed AllowedBy(const store::v1::JournalRecord& first) const;
 
  private:
   Options options_;
   int64_t longest_lifetime_ms_ = 0;
   std::array<int64_t, 2> changed_unix_ms_{};  // 0 without a change
+  std::set<RoundId> missed_;
 };
 
 }  // namespace decentd
