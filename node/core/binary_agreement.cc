@@ -97,6 +97,10 @@ bool BinaryAgreement::FinishRound(Effects& out) {
   BinaryRound& state = rounds_[round_];
   if (state.bin == 0 || !SendAux(state, out)) return false;
 
+  // Most votes arrive before the round can end, and save the visit of each node.
+  const int enough = roster_.n() - roster_.f();
+  if ((state.aux[0] | state.aux[1] | decided_by_[0] | decided_by_[1]).Size() < enough) return false;
+
   int admissible = 0;
   std::array<int, 4> count{};
   ValueMask held = 0;
@@ -107,7 +111,6 @@ bool BinaryAgreement::FinishRound(Effects& out) {
     ++count[values];
     held |= values;
   }
-  const int enough = roster_.n() - roster_.f();
   if (admissible < enough) return false;
   if (round_ >= kFirstTimedRound && !state.aux_wait_over) return false;
 

@@ -29,13 +29,14 @@ bool Broadcast::OnEcho(const Digest& digest, const Verified<Votes>& votes, Effec
     }
     return false;
   }
-  if (certified_) return false;
+  const int quorum = roster_.quorum();
+  if (certified_ || std::ssize(echoes_) < quorum) return false;
   std::vector<Verified<Votes>> same;
   for (const auto& [author, echo] : echoes_) {
     if (echo.first == digest) same.push_back(echo.second);
   }
-  if (static_cast<int>(same.size()) < roster_.quorum()) return false;
-  same.resize(roster_.quorum(), same.front());
+  if (static_cast<int>(same.size()) < quorum) return false;
+  same.resize(quorum, same.front());
   certified_ = digest;
   certificate_ = std::move(same);
   return true;
