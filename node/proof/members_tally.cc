@@ -142,6 +142,8 @@ Tally TallyOf(const CheckedBundle& proof) {
   Tally tally{proof.aggregate ? Tally::Ending::kDecided : Tally::Ending::kFailed};
   const NodeSet unneeded = UnneededJudges(proof);
   const bool delivered = proof.aggregate && IsDelivered(proof);
+  const NodeSet panels = proof.roster.panel(Phase::kAnswer) | proof.roster.panel(Phase::kSheet);
+  const NodeSet decisive = IsContest(proof) ? DecisiveAmong(proof, panels) : NodeSet();
   for (NodeIndex member{0}; member.value < proof.roster.nodes().size(); ++member.value) {
     MemberTally one{proof.roster.node(member).name,
                     PartOfMember(proof, Phase::kAnswer, member, true),
@@ -152,7 +154,7 @@ Tally TallyOf(const CheckedBundle& proof) {
       one.family = family;
     }
     if (IsContest(proof) && !proof.query.parent) CountOpinions(proof, delivered, member, one);
-    if (IsContest(proof) && ChangesWithout(proof, member)) {
+    if (decisive.Has(member)) {
       for (Part* part : {&one.answer, &one.sheet}) part->counts[kChanged] = part->counts[kRounds];
     }
     tally.members.push_back(one);

@@ -20,21 +20,19 @@ size_t PositionOfAuthor(const AggregateInput& input, NodeIndex author) {
 }
 
 // The digests stay, because they decide the lot between equal scores.
-AggregateInput InputWithout(AggregateInput input, NodeIndex member) {
+void RemoveMember(AggregateInput& input, NodeIndex member) {
   const auto is_own = [member](const auto& part) { return part.author == member; };
   std::erase_if(input.answers, is_own);
   std::erase_if(input.sheets, is_own);
   for (AggregateSheet& sheet : input.sheets) std::erase_if(sheet.entries, is_own);
-  return input;
 }
 
 // Each node computes this for each member of each round. The rest of an AggregateResult would need
-// more time than the round of a large council.
-size_t OnlyWinnerOf(const Roster& roster, Rule rule, const AggregateInput& given) {
-  if (rule != Rule::kMembersFirst || given.sheets.empty()) {
-    return WinnerIn(Aggregate(roster, rule, given));
+// more time than the round of a large council. REQUIRES: `input` comes from AsReadBy.
+size_t OnlyWinnerOf(const Roster& roster, Rule rule, const AggregateInput& input) {
+  if (rule != Rule::kMembersFirst || input.sheets.empty()) {
+    return WinnerIn(Aggregate(roster, rule, input));
   }
-  const AggregateInput input = aggregate::AsReadBy(rule, given);
   const aggregate::ScoreTable table(roster, input);
   return aggregate::MembersFirst(roster, input, table).ranking().front();
 }
@@ -70,6 +68,18 @@ bool Delivers(const CheckedBundle& proof, const AggregateInput& input, size_t wi
                              [&](const Objection& one) { return one.judge == left_out; });
 }
 
+bool ChangesWithout(const CheckedBundle& proof, const AggregateInput& rest, NodeIndex member) {
+  const bool delivered = IsDelivered(proof);
+  if (rest.answers.empty() || (rest.sheets.empty() && !proof.verdict.unjudged())) {
+    return delivered || !proof.query.parent;
+  }
+  const size_t winner = OnlyWinnerOf(proof.roster, proof.verdict.rule, rest);
+  if (Delivers(proof, rest, winner, member) != delivered) return true;
+  if (proof.query.parent && !delivered) return false;  // the first winner stays in both cases
+  return !HasWinningResult(*proof.aggregate,
+                           PositionOfAuthor(*proof.input, rest.answers[winner].author));
+}
+
 }  // namespace
 
 bool HasWinningResult(const AggregateResult& result, size_t answer) {
@@ -96,17 +106,16 @@ bool IsDelivered(const CheckedBundle& proof) {
   return Delivers(proof, *proof.input, WinnerIn(*proof.aggregate), std::nullopt);
 }
 
-bool ChangesWithout(const CheckedBundle& proof, NodeIndex member) {
-  const AggregateInput rest = InputWithout(*proof.input, member);
-  const bool delivered = IsDelivered(proof);
-  if (rest.answers.empty() || (rest.sheets.empty() && !proof.verdict.unjudged())) {
-    return delivered || !proof.query.parent;
-  }
-  const size_t winner = OnlyWinnerOf(proof.roster, proof.verdict.rule, rest);
-  if (Delivers(proof, rest, winner, member) != delivered) return true;
-  if (proof.query.parent && !delivered) return false;  // the first winner stays in both cases
-  return !HasWinningResult(*proof.aggregate,
-                           PositionOfAuthor(*proof.input, rest.answers[winner].author));
+NodeSet DecisiveAmong(const CheckedBundle& proof, const NodeSet& members) {
+  const AggregateInput all = aggregate::AsReadBy(proof.verdict.rule, *proof.input);
+  AggregateInput rest;  // outside the loop, so that each copy reuses the memory of its n^2 entries
+  NodeSet decisive;
+  members.ForEach([&](NodeIndex member) {
+    rest = all;
+    RemoveMember(rest, member);
+    if (ChangesWithout(proof, rest, member)) decisive.Add(member);
+  });
+  return decisive;
 }
 
 }  // namespace decentd::members

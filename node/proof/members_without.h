@@ -18,9 +18,9 @@ bool ObjectsTo(const Roster& roster, const AggregateInput& input, const Aggregat
 // False if the winner's calls are withheld, or if the first winner stays after a second pass.
 bool IsDelivered(const CheckedBundle& proof);
 
-// Applies the round's rule to the other members' answers and sheets. True if another result wins,
-// or if the delivery differs. One answer and one sheet suffice: a council without the member would
-// have lower minimums, or would wait for another judge.
-bool ChangesWithout(const CheckedBundle& proof, NodeIndex member);
+// The members without whose answer and sheet another result wins under the round's rule, or the
+// delivery differs. One answer and one sheet suffice: a council without the member would have lower
+// minimums, or would wait for another judge.
+NodeSet DecisiveAmong(const CheckedBundle& proof, const NodeSet& members);
 
 }  // namespace decentd::members

@@ -4,7 +4,9 @@
 #include <limits>
 #include <numeric>
 #include <string>
+#include <string_view>
 #include <tuple>
+#include <unordered_map>
 
 #include "node/core/aggregate/ranking.h"
 #include "node/core/aggregate/support.h"
@@ -21,6 +23,20 @@ constexpr int64_t kFaultless = 15'000, kNoise = 3'000;
 constexpr int64_t kContender = 0, kOutvoted = -1, kInvalid = -2;
 
 using Form = AggregateAnswer::Form;
+
+// The rule compares the claims of each pair of answers on each sheet, which is slow with texts.
+std::vector<uint32_t> NumberClaims(const AggregateInput& input) {
+  std::unordered_map<std::string_view, uint32_t> numbers{{"", 0}};
+  std::vector<uint32_t> claims;
+  claims.reserve(input.answers.size() * input.sheets.size());
+  for (size_t answer = 0; answer < input.answers.size(); ++answer) {
+    for (const AggregateSheet& sheet : input.sheets) {
+      const auto next = static_cast<uint32_t>(numbers.size());
+      claims.push_back(numbers.try_emplace(sheet.entries[answer].claim, next).first->second);
+    }
+  }
+  return claims;
+}
 
 }  // namespace
 
@@ -50,7 +66,8 @@ MembersFirst::MembersFirst(const Roster& roster, const AggregateInput& input,
     : input_(input),
       table_(table),
       min_shared_(MinShared(roster)),
-      min_judges_(std::min(static_cast<int>(min_shared_), roster.minimum(Phase::kSheet))) {
+      min_judges_(std::min(static_cast<int>(min_shared_), roster.minimum(Phase::kSheet))),
+      claims_(NumberClaims(input)) {
   const std::vector<Digest> lots = LotsOfAuthors(input);
   FindCopies(lots);
   const std::vector<size_t> members = CountMembers(0);
@@ -92,10 +109,12 @@ bool MembersFirst::HaveSameResult(size_t a, size_t b, int more_sheets) const {
   }
   // Faulty members can copy any essay. Copies count by themselves only with two honest authors.
   if (a == b || (one.result == other.result && equal_[a] > min_shared_)) return true;
-  const auto sheets = std::ranges::count_if(input_.sheets, [&](const AggregateSheet& sheet) {
-    const std::string& claim = sheet.entries[chosen_[a]].claim;
-    return !claim.empty() && claim == sheet.entries[chosen_[b]].claim;
-  });
+  const size_t judges = input_.sheets.size();
+  int sheets = 0;
+  for (size_t e = 0; e < judges; ++e) {
+    const uint32_t claim = claims_[chosen_[a] * judges + e];
+    sheets += claim != 0 && claim == claims_[chosen_[b] * judges + e];
+  }
   return sheets + more_sheets >= min_judges_;
 }
 
@@ -195,15 +214,12 @@ int64_t MembersFirst::WorstDuel(size_t a, size_t b, Doubt doubt) const {
 }
 
 bool MembersFirst::Beats(size_t a, size_t b, Doubt doubt) const {
-  // A majority decides the sign of the median. Counting is much faster than sorting.
+  // Counting is much faster than sorting. It gives the sign of the median, unless exactly half of
+  // the judges prefer one answer.
   if (doubt.removed == 0 && doubt.added == 0) {
-    const std::vector<size_t> judges = table_.CountedForPair(a, b);
-    size_t ahead = 0, behind = 0;
-    for (const size_t e : judges) {
-      ahead += table_.Total(e, a) > table_.Total(e, b);
-      behind += table_.Total(e, a) < table_.Total(e, b);
-    }
-    if (2 * std::max(ahead, behind) > judges.size()) return ahead > behind;
+    const auto [judges, for_a, for_b] = table_.Compare(a, b);
+    if (2 * std::max(for_a, for_b) > judges) return for_a > for_b;
+    if (2 * std::max(for_a, for_b) < judges) return lots_[a] > lots_[b];
   }
   const int64_t lead = WorstDuel(a, b, doubt);
   return lead > 0 || (lead == 0 && lots_[a] > lots_[b]);

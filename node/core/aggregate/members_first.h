@@ -63,6 +63,7 @@ class MembersFirst {
   const ScoreTable& table_;
   size_t min_shared_;
   int min_judges_;
+  std::vector<uint32_t> claims_;  // by answer, then by sheet; equal for equal claims, 0 for none
   // For each answer:
   std::vector<size_t> equal_;   // the number of answers with an equal result
   std::vector<size_t> chosen_;  // the copy whose entries count for all copies

@@ -85,6 +85,7 @@ std::vector<size_t> ScoreTable::CountJudgesOf(size_t answer) const {
   for (size_t e = 0; e < judges_; ++e) counted[e] = e;
   for (Tie tie : {Tie::kOwnAnswer, Tie::kSameOwner, Tie::kSameFamily}) {
     std::vector<size_t> untied;
+    untied.reserve(counted.size());
     for (size_t e : counted) {
       if (TieOf(e, answer) != tie) untied.push_back(e);
     }
@@ -108,6 +109,21 @@ std::vector<size_t> ScoreTable::CountedForPair(size_t a, size_t b, size_t missin
   judges.resize(judges_);
   std::iota(judges.begin(), judges.end(), 0);
   return judges;
+}
+
+ScoreTable::Preferences ScoreTable::Compare(size_t a, size_t b) const {
+  const auto count = [&](bool with_ties) {
+    Preferences counted;
+    for (size_t e = 0; e < judges_; ++e) {
+      if (!with_ties && (TieOf(e, a) != Tie::kNone || TieOf(e, b) != Tie::kNone)) continue;
+      ++counted.judges;
+      counted.for_a += Total(e, a) > Total(e, b);
+      counted.for_b += Total(e, a) < Total(e, b);
+    }
+    return counted;
+  };
+  const Preferences untied = count(false);
+  return untied.judges >= 2 * faulty_ + 1 ? untied : count(true);
 }
 
 }  // namespace decentd::aggregate

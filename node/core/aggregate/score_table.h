@@ -43,6 +43,12 @@ class ScoreTable {
   // answer, or all judges if fewer than 2 f_E + 1 + `missing` have no ties.
   std::vector<size_t> CountedForPair(size_t a, size_t b, size_t missing = 0) const;
 
+  // How many of the judges of CountedForPair prefer each answer.
+  struct Preferences {
+    size_t judges = 0, for_a = 0, for_b = 0;
+  };
+  Preferences Compare(size_t a, size_t b) const;
+
   // Determines the order of judges that are equal by a rule.
   const Digest& JudgeLot(size_t judge) const { return judge_lots_[judge]; }
 
