@@ -91,7 +91,11 @@ void Gossip::Publish(const Bulletin& own, const Roster& roster, const Signer& se
   if (!index) return;
   const Bulletin& last = kept_[*index].bulletin;
   const std::string payload = own.Payload(roster);
-  if (payload == last.Payload(roster)) return;
+  // A proof that no peer needs any longer is harmless. Its removal would send all notes again.
+  const Bulletin unchanged{.linked = last.linked, .proofs = own.proofs, .notes = last.notes};
+  if (std::ranges::includes(last.proofs, own.proofs) && payload == unchanged.Payload(roster)) {
+    return;
+  }
   const uint64_t sequence = std::max(last.sequence + 1, static_cast<uint64_t>(unix_ms));
   std::optional<Bulletin> next = Bulletin::Read(
       NoticeForm::Sign(self, kBulletinKind, roster.cluster_id(), sequence, payload), roster);

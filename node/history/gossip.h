@@ -53,7 +53,7 @@ class Gossip {
   bool Offer(Bulletin bulletin);
   // The peer can have restarted, or lost what was sent on the previous link.
   void OnLink(NodeIndex peer);
-  // Signs the bulletin if its content has changed.
+  // Signs the bulletin if its content has changed, except by fewer proofs.
   void Publish(const Bulletin& own, const Roster& roster, const Signer& self, int64_t unix_ms);
   // Call it before Flush. While links come up, a bulletin names too few of them, and all nodes
   // would forward it to all others. During this wait, the author usually replaces it.

@@ -14,11 +14,13 @@ constexpr std::string_view kDash = "\xE2\x80\x94 ";  // begins the line of a sig
 constexpr std::string_view kOwnerType = "\x01", kWitnessType = "\x04";
 constexpr size_t kKeyIdBytes = 4, kCosignedAtBytes = 8;
 
+std::string KeyId(std::string_view name, std::string_view type, const PublicKey& key) {
+  return std::string(Sha256(Concat(name, "\n", type, key.View())).View().substr(0, kKeyIdBytes));
+}
+
 std::string SignatureLine(std::string_view name, std::string_view type, const PublicKey& key,
                           std::string_view signature) {
-  const Digest key_id = Sha256(Concat(name, "\n", type, key.View()));
-  return Concat(kDash, name, " ",
-                ToBase64(Concat(key_id.View().substr(0, kKeyIdBytes), signature)));
+  return Concat(kDash, name, " ", ToBase64(Concat(KeyId(name, type, key), signature)));
 }
 
 std::string OwnerLine(const Origin& origin, std::string_view signature) {
@@ -45,23 +47,46 @@ std::optional<Checkpoint> ParseCheckpoint(std::string_view origin, std::string_v
   if (parts.size() != 5) return std::nullopt;
   Checkpoint checkpoint;
   checkpoint.origin.owner = PublicKey::FromHex(parts[2]).value_or(PublicKey{});
-  checkpoint.root = Digest::FromBytes(FromBase64(root).value_or("")).value_or(Digest{});
-  if (!ParseNumber(parts[3], checkpoint.origin.began_unix_ms) ||
+  const std::optional<Digest> digest = Digest::FromBytes(FromBase64(root).value_or(""));
+  if (!digest || !ParseNumber(parts[3], checkpoint.origin.began_unix_ms) ||
       !ParseNumber(parts[4], checkpoint.origin.database) || !ParseNumber(size, checkpoint.size) ||
-      checkpoint.Text() != Concat(origin, "\n", size, "\n", root, "\n")) {
+      checkpoint.origin.Text() != origin || Concat(checkpoint.size) != size) {
     return std::nullopt;
   }
+  checkpoint.root = *digest;
   return checkpoint;
 }
 
-bool ParseSignature(std::string_view line, Note& note) {
-  const std::vector<std::string_view> words = Split(line, ' ');
-  const std::optional<std::string> bytes = FromBase64(words.back());
-  if (words.size() != 3 || !bytes || bytes->size() <= kKeyIdBytes) return false;
-  const std::string signature = bytes->substr(kKeyIdBytes);
-  if (line == OwnerLine(note.checkpoint.origin, signature)) note.signature = signature;
-  const std::optional<PublicKey> witness = PublicKey::FromHex(Split(words[1], '/').back());
-  if (witness && line == WitnessLine(*witness, signature)) note.cosignatures[*witness] = signature;
+// The witness in a signature's name. A bulletin repeats one name in all its notes.
+struct NamedWitness {
+  std::string_view name{};
+  std::optional<PublicKey> key{};
+  std::string key_id{};
+};
+
+NamedWitness ParseWitness(std::string_view name) {
+  const std::optional<PublicKey> key = PublicKey::FromHex(Split(name, '/').back());
+  if (!key || name != Concat(kWitnessName, key->Hex())) return {name};
+  return {name, key, KeyId(name, kWitnessType, *key)};
+}
+
+// `origin` is the first line of the note. REQUIRES: `line` starts with kDash.
+bool ParseSignature(std::string_view line, std::string_view origin, NamedWitness& witness,
+                    Note& note) {
+  const size_t space = line.find(' ', kDash.size());
+  if (space == std::string_view::npos) return false;
+  const std::string_view name = line.substr(kDash.size(), space - kDash.size());
+  const std::optional<std::string> bytes = FromBase64(line.substr(space + 1));
+  if (!bytes || bytes->size() <= kKeyIdBytes) return false;
+  if (name == origin) {
+    const std::string key_id = KeyId(name, kOwnerType, note.checkpoint.origin.owner);
+    if (bytes->starts_with(key_id)) note.signature = bytes->substr(kKeyIdBytes);
+    return true;
+  }
+  if (name != witness.name) witness = ParseWitness(name);
+  if (witness.key && bytes->starts_with(witness.key_id)) {
+    note.cosignatures[*witness.key] = bytes->substr(kKeyIdBytes);
+  }
   return true;
 }
 
@@ -119,13 +144,15 @@ std::optional<std::vector<Note>> ParseNotes(std::string_view text) {
     if (!IsBlank(line)) lines.push_back(Trim(line));
   }
   std::vector<Note> notes;
+  NamedWitness witness;
   for (size_t i = 0; i < lines.size();) {
     if (lines.size() - i < 3) return std::nullopt;
-    const auto checkpoint = ParseCheckpoint(lines[i], lines[i + 1], lines[i + 2]);
+    const std::string_view origin = lines[i];
+    const auto checkpoint = ParseCheckpoint(origin, lines[i + 1], lines[i + 2]);
     if (!checkpoint) return std::nullopt;
     Note& note = notes.emplace_back(Note{*checkpoint});
     for (i += 3; i < lines.size() && lines[i].starts_with(kDash); ++i) {
-      if (!ParseSignature(lines[i], note)) return std::nullopt;
+      if (!ParseSignature(lines[i], origin, witness, note)) return std::nullopt;
     }
     if (note.signature.empty()) return std::nullopt;
   }

@@ -61,6 +61,8 @@ class Book {
  public:
   // Returns false if it has left out an invalid signature.
   bool Add(const Note& note);
+  // Saves the signature checks. REQUIRES: the note comes from a Book.
+  void AddVerified(const Note& note) { notes_.try_emplace(note.checkpoint, note); }
   const std::map<Checkpoint, Note>& notes() const { return notes_; }
   std::vector<const Note*> Of(const PublicKey& owner) const;  // ascending
   // The largest witnessed checkpoint of this log, or null.

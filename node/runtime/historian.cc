@@ -123,6 +123,7 @@ absl::Status Historian::Publish(const Served& served, history::Gossip& gossip, N
     if (roster.FindKey(owner)) own.notes.push_back(held.newest);
   }
   history::Book cosigned;
+  if (witnessed_) cosigned.AddVerified(*witnessed_);
   cosigned.Add(own.notes.front());
   for (const auto& [author, kept] : gossip.kept()) {
     for (const history::Note& note : kept.bulletin.notes) {

@@ -141,6 +141,18 @@ TEST_F(HistoryGossip, SendsEachChangeOnceOnEachLink) {
   EXPECT_EQ(Flushed(), "0>3");
 }
 
+TEST_F(HistoryGossip, SendsANewProofButNotTheRemovalOfOne) {
+  const auto after = [&](const Bulletin& own) {
+    gossip.Publish(own, RosterOfFour(), IdentityOf(0), now_ms);
+    return Flushed();
+  };
+  EXPECT_NE(after({.proofs = {{1, Hashes(1)}}}), "");
+  EXPECT_EQ(after({}), "");
+  EXPECT_NE(after({.proofs = {{1, Hashes(2)}}}), "");
+  EXPECT_NE(after({.proofs = {{2, Hashes(2)}}}), "");
+  EXPECT_NE(after({.linked = NodesOf({1})}), "");
+}
+
 TEST_F(HistoryGossip, ForwardsOnlyToPeersThatTheAuthorDoesNotReach) {
   EXPECT_TRUE(gossip.Offer(Of(1, 1000, {0, 2, 3})));
   EXPECT_EQ(Flushed(), "");
