@@ -2,18 +2,17 @@
 
 #include <fcntl.h>
 #include <linux/tcp.h>
-#include <netdb.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
-#include <string_view>
+#include <optional>
 
 #include "node/core/limits.h"
+#include "node/transport/sockets.h"
 
 namespace decentd {
 namespace {
@@ -29,29 +28,12 @@ ino_t InodeOf(int socket) {
   return fstat(socket, &status) == 0 && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
 }
 
-// One form for the system's and gRPC's names of a host: no brackets, zone or prefix of IPv4 in
-// IPv6.
-std::string PlainHost(std::string host) {
-  constexpr std::string_view kMapped = "::ffff:";
-  std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
-  if (host.starts_with(kMapped)) host.erase(0, kMapped.size());
-  return host.substr(0, host.find('%'));
-}
-
 }  // namespace
 
 bool ConnectionWatch::Add(int socket) {
-  sockaddr_storage address{};
-  auto* any = reinterpret_cast<sockaddr*>(&address);
-  socklen_t size = sizeof address;
-  std::array<char, NI_MAXHOST> host{};
-  std::array<char, NI_MAXSERV> port{};
-  if (getpeername(socket, any, &size) != 0 ||
-      getnameinfo(any, size, host.data(), host.size(), port.data(), port.size(),
-                  NI_NUMERICHOST | NI_NUMERICSERV) != 0) {
-    return false;
-  }
-  const Connection added{socket, InodeOf(socket), PlainHost(host.data()), port.data()};
+  const std::optional<RemoteEnd> end = RemoteEnd::OfSocket(socket);
+  if (!end) return false;
+  const Connection added{socket, InodeOf(socket), end->host, end->port};
   const std::lock_guard lock(mutex_);
   // Streams are found by the caller's address, so only its newest connection stays.
   std::erase_if(connections_, [&](const Connection& one) {
@@ -65,8 +47,7 @@ bool ConnectionWatch::Add(int socket) {
 
 void ConnectionWatch::AddStream(const std::string& address,
                                 const std::shared_ptr<const ReadCount>& reads) {
-  const size_t colon = address.rfind(':');
-  const std::string host = PlainHost(address.substr(0, colon)), port = address.substr(colon + 1);
+  const auto [host, port] = RemoteEnd::OfAddress(address);
   const std::lock_guard lock(mutex_);
   for (Connection& one : connections_) {
     if (one.port == port && one.host == host) one.readers.push_back({reads, *reads, one.delivered});

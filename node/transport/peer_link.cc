@@ -14,7 +14,8 @@ namespace {
 using std::chrono::steady_clock;
 
 constexpr size_t kMaxControlWaiting = 3;
-// A busy machine also replies late. After a slow handshake, only a repetition shows a wrong MTU.
+// A busy machine also replies late. If TCP sees no loss, as behind a proxy, only a repetition shows
+// a wrong MTU.
 constexpr int kFailedProbesOfSlowPeer = 3;
 // A node that starts dials its peers itself, so their repeated calls would only slow it down.
 constexpr int64_t kWavesInFirstBackoff = 8;
@@ -281,7 +282,7 @@ void PeerLink::Adopt(const StreamPtr& stream, const peer::v1::Hello& hello, Acti
   if (Announces(hello, kPiecesFeature)) stream->UsePieces();
   accepts_notices_ = Announces(hello, kNoticesFeature);
   accepts_drafts_ = Announces(hello, kDraftsFeature);
-  proven_ = false;
+  proven_ = probe_lost_ = false;
   Ping(live_since_, actions);
   env_.wake();
 }
@@ -311,8 +312,8 @@ void PeerLink::DropLive(const std::string& state, const std::string& detail) {
   const bool was_good = proven_ && now - live_since_ >= times_.good_after;
   const bool probe_failed = !proven_ && now - live_since_ >= times_.good_after;
   if (probe_failed) ++failed_probes_;
-  const bool busy = slowness_ > 1 || handshake_ >= times_.slow_handshake;
-  const bool loses_large = probe_failed && (!busy || failed_probes_ >= kFailedProbesOfSlowPeer);
+  const bool loses_large =
+      probe_failed && (probe_lost_ || !SeemsBusy() || failed_probes_ >= kFailedProbesOfSlowPeer);
   if (std::exchange(proven_, false)) {
     events_.push_back({Event::Type::kDown, live_, {}});
     last_loss_ = detail;

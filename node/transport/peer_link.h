@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "node/transport/link_options.h"
+#include "node/transport/sockets.h"
 #include "node/transport/stream.h"
 
 namespace decentd {
@@ -98,6 +99,10 @@ class PeerLink final : public StreamOwner {
   void Ping(SteadyTime now, Actions& actions);
   bool NeedsPing(SteadyTime now) const;
   SteadyTime dead_at() const;  // REQUIRES: live_
+  bool SeemsBusy() const;
+  void ExcuseBacklog(SteadyTime now);
+  void InspectProbe();        // REQUIRES: live_
+  RemoteEnd LiveEnd() const;  // REQUIRES: live_
   milliseconds link_within() const { return slowness_ * times_.link_within; }
   void SetState(std::string state, std::string detail);
   grpc::Status RefusalOfCalls(SteadyTime now) const;
@@ -124,6 +129,7 @@ class PeerLink final : public StreamOwner {
   SteadyTime::duration handshake_{};  // how long live_ needed until its hello, or until proven
   int slowness_ = 1;                  // of the latest Tick
   int failed_probes_ = 0;             // streams in a row that ended before they were proven
+  bool probe_lost_ = false;           // TCP cannot deliver the first ping of live_
   bool accepts_notices_ = false, accepts_drafts_ = false;
   uint64_t live_boot_ = 0, proven_boot_ = 0;
   SteadyTime live_since_, last_frame_, next_ping_, next_probe_, ping_sent_;

@@ -349,11 +349,13 @@ SteadyTime PeerLink::Tick(SteadyTime now, bool may_dial, int slowness) {
     std::lock_guard lock(mutex_);
     if (stopping_) return next;
     slowness_ = slowness;
+    ExcuseBacklog(now);
     GiveUpLate(now, actions);
     if (live_ && now >= next_ping_) {
       if (!NeedsPing(now)) {
         next_ping_ = std::min(last_frame_, last_sent_) + 2 * times_.ping_every;
       } else if (live_->control_waiting() == 0) {
+        InspectProbe();
         Ping(now, actions);
       } else {
         next_ping_ = now + std::min(times_.ping_every, kPingAgain);

@@ -7,10 +7,12 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <span>
 #include <stop_token>
 #include <utility>
 
 #include "absl/strings/numbers.h"
+#include "node/transport/work_timer.h"
 
 namespace decentd {
 namespace {
@@ -18,6 +20,7 @@ namespace {
 constexpr int kReservedDescriptors = 256;  // for the database, models, clients and own calls
 constexpr int kUnacknowledgedMs = 10'000;  // then the system closes the connection
 constexpr std::chrono::milliseconds kAcceptPause{10};
+constexpr std::chrono::milliseconds kIdleCheckInterval{500};
 
 void SetOption(int socket, int level, int name, int value) {
   setsockopt(socket, level, name, &value, sizeof value);
@@ -76,15 +79,18 @@ void PeerListener::Start(std::function<void(int, int)> serve, std::function<bool
                          std::chrono::milliseconds interval) {
   thread_ = std::jthread([sockets = sockets_, serve = std::move(serve), check = std::move(check),
                           interval](const std::stop_token& stop) mutable {
+    const WorkTimer work(interval);
+    const std::chrono::milliseconds longest = work.running() ? kIdleCheckInterval : interval;
+    sockets.push_back({work.descriptor(), POLLIN, 0});
     std::chrono::steady_clock::time_point check_at;
     bool checks = false;
     while (!stop.stop_requested()) {
-      poll(sockets.data(), sockets.size(), checks ? static_cast<int>(interval.count()) : -1);
-      if (const auto now = std::chrono::steady_clock::now(); now >= check_at) {
+      poll(sockets.data(), sockets.size(), checks ? static_cast<int>(longest.count()) : -1);
+      if (const auto now = std::chrono::steady_clock::now(); work.TakeExpiry() || now >= check_at) {
         checks = check();
-        check_at = now + interval;
+        check_at = now + longest;
       }
-      for (const pollfd& listener : sockets) {
+      for (const pollfd& listener : std::span(sockets).first(sockets.size() - 1)) {
         if ((listener.revents & POLLIN) == 0) continue;
         AcceptOne(listener.fd, serve);
         checks = true;

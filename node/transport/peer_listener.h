@@ -23,7 +23,8 @@ class PeerListener {
   // port, or 0 if no address can be used.
   int Listen(const std::string& address);
   // Passes each new socket to `serve`, on another thread. The sockets do not block. This thread
-  // also calls `check` at the interval, until it returns false and again after the next socket.
+  // also calls `check` whenever the process has used `interval` of CPU time. An idle process calls
+  // it about twice a second, until it returns false and again after the next socket.
   void Start(std::function<void(int listener, int socket)> serve, std::function<bool()> check,
              std::chrono::milliseconds interval);
   // Afterwards, `serve` is not running, and the port is free.

@@ -28,8 +28,8 @@ namespace {
 
 using RawService = peer::v1::Peer::WithRawCallbackMethod_Link<peer::v1::Peer::Service>;
 
-// A fast link delivers about 10 MiB in this time.
-constexpr std::chrono::milliseconds kWatchInterval{25};
+// In CPU time, which gRPC needs to buffer anything. It decrypts about 10 MiB in this time.
+constexpr std::chrono::milliseconds kWatchInterval{20};
 // Of all accepted connections. It limits what peers send ahead while this node does not read.
 constexpr size_t kMaxServerBufferBytes = size_t{96} << 20;
 

@@ -2,13 +2,17 @@
 #include <gmock/gmock.h>
 #include <grpcpp/grpcpp.h>
 #include <gtest/gtest.h>
+#include <linux/filter.h>
 #include <netdb.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <array>
+
 #include "crypto/digest.h"
 #include "decentd/peer/v1/peer.grpc.pb.h"
 #include "node/core/limits.h"
+#include "node/transport/sockets.h"
 #include "node/transport/stream.h"
 #include "tests/transport/nodes.h"
 
@@ -241,7 +245,51 @@ TEST_F(HostilePeer, OneThatLargeFramesDoNotReachIsNotLinked) {
   EXPECT_EQ(alice->recorder.seen(kBob).ups, 0);
 }
 
-TEST_F(HostilePeer, AfterASlowHandshakeOnlyRepeatedFailuresBlameThePath) {
+// The socket drops the packets of a probe before TCP sees them. Accepted sockets inherit this.
+void DropLargePackets(int socket) {
+  std::array<sock_filter, 4> code{{{BPF_LD | BPF_W | BPF_LEN, 0, 0, 0},
+                                   {BPF_JMP | BPF_JGT | BPF_K, 0, 1, kProbeBytes / 2},
+                                   {BPF_RET | BPF_K, 0, 0, 0},
+                                   {BPF_RET | BPF_K, 0, 0, UINT32_MAX}}};
+  const sock_fprog filter{code.size(), code.data()};
+  ASSERT_EQ(setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter), 0);
+}
+
+void ExpectSlowHandshakes(LinkOptions& options) {
+  options.times.slow_handshake = {};
+  options.times.ping_every = std::chrono::milliseconds(300);
+  options.times.dead_after = std::chrono::seconds(2);
+  options.times.first_backoff = options.times.longest_backoff = std::chrono::hours(1);
+}
+
+bool LosesLargeFrames(const PeerState& state) { return state.state == "loses large frames"; }
+
+TEST_F(HostilePeer, LostPacketsOfAnAcceptedCallBlameThePathAtTheFirstAttempt) {
+  auto alice = StartNode(roster_, identities_[0], 0, ExpectSlowHandshakes);
+  auto call = Call(*alice, &bobs_tls_);
+  const std::vector<int> sockets = SocketsTo(RemoteEnd::OfAddress(alice->address()));
+  ASSERT_EQ(sockets.size(), 1u);
+  DropLargePackets(sockets.front());
+  call->stream->Write(Hello());
+  EXPECT_TRUE(testing::WaitState(*alice, kBob, LosesLargeFrames));
+  call->context.TryCancel();
+  call->End();
+}
+
+TEST_F(HostilePeer, LostPacketsOfADialledCallBlameThePathAtTheFirstAttempt) {
+  auto alice = StartNode(roster_, identities_[0], 0, ExpectSlowHandshakes);
+  auto bob = StartNode(roster_, identities_[1], 1);
+  for (int socket = 0; socket < FD_SETSIZE; ++socket) {
+    sockaddr_in own{};
+    socklen_t size = sizeof own;
+    if (getsockname(socket, reinterpret_cast<sockaddr*>(&own), &size) != 0) continue;
+    if (ntohs(own.sin_port) == bob->server->port()) DropLargePackets(socket);
+  }
+  alice->links->SetAddresses(kBob, {bob->address()});
+  EXPECT_TRUE(testing::WaitState(*alice, kBob, LosesLargeFrames));
+}
+
+TEST_F(HostilePeer, WithoutLostPacketsOnlyRepeatedFailuresOfASlowPeerBlameThePath) {
   auto alice = StartNode(roster_, identities_[0], 0, [](LinkOptions& options) {
     options.times.dead_after = std::chrono::milliseconds(250);
     options.times.slow_handshake = {};
