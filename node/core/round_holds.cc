@@ -13,7 +13,9 @@ constexpr int64_t kMaxAwaitedHoldMs = 3;  // for votes that other nodes wait for
 constexpr int64_t kMaxHoldMs = 20;
 
 // Only in large councils.
-constexpr int64_t kMaxWaveHoldMs = 250;  // well below the shortest patience
+constexpr int64_t kMaxWaveHoldMs = 500;  // half of the shortest patience
+// Votes and score sheets grow with the council. Above this size, that lengthens their waves.
+constexpr int kNodesOfPlainWave = 16;
 constexpr int64_t kMaxIdleHoldMs = 3'000;
 constexpr int64_t kIdleHoldsInHardDeadline = 30;
 
@@ -59,7 +61,9 @@ int64_t Round::MaxHoldMs() const {
   const SetAgreement& present = set(phase);
   const bool collects = IsLargeCouncil(roster_.n()) && !cancellation_ && !present.closing();
   const int64_t idle_ms = std::min(kMaxIdleHoldMs, present.hard_ms() / kIdleHoldsInHardDeadline);
-  const int64_t wave_ms = std::min({WaveMs(roster_.n()), kMaxWaveHoldMs, idle_ms});
+  const int n = roster_.n();
+  const int64_t full_wave_ms = WaveMs(n) * std::max(n, kNodesOfPlainWave) / kNodesOfPlainWave;
+  const int64_t wave_ms = std::min({full_wave_ms, kMaxWaveHoldMs, idle_ms});
   const auto hold_ms = [&](const Vote& vote) {
     const int64_t brief_ms = BriefHoldMs(vote, present, self_);
     const bool complete = brief_ms == 0 && AllDelivered(present);
