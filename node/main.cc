@@ -62,12 +62,13 @@ int Health(const decentd::NodeConfig& config, bool needs_quorum) {
 
 int Reload(const decentd::NodeConfig& config) {
   const auto node = decentd::OperatorClient::For(config.data_directory);
-  const auto unapplied = node.ok() ? node->Reload() : node.status();
-  if (!unapplied.ok()) {
-    std::cerr << "decentd: error: " << unapplied.status().message() << "\n";
+  std::vector<std::string> unapplied;
+  const absl::Status status = node.ok() ? node->Reload(&unapplied) : node.status();
+  if (!status.ok()) {
+    std::cerr << "decentd: error: " << status.message() << "\n";
     return kExitFailed;
   }
-  for (const std::string& setting : *unapplied) Warn("the change of " + setting + " needs a restart");
+  for (const std::string& setting : unapplied) Warn("the change of " + setting + " needs a restart");
   return 0;
 }
 

@@ -115,10 +115,12 @@ bool OperatorClient::IsStopping() const {
   return reply.ok() && TextAt(ParseJson<Json>(reply->body), {"reason"}) == kStoppingReason;
 }
 
-absl::StatusOr<std::vector<std::string>> OperatorClient::Reload() const {
+absl::Status OperatorClient::Reload(std::vector<std::string>* needs_restart) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
   const auto reply = CallNode(address_, "POST", "/admin/reload", Json::object(), kRosterTimeout);
-  if (reply.ok()) return reply->value("needs_restart", std::vector<std::string>());
+  if (reply.ok() && needs_restart != nullptr) {
+    *needs_restart = reply->value("needs_restart", std::vector<std::string>());
+  }
   if (!absl::IsNotFound(reply.status())) return reply.status();
   return absl::FailedPreconditionError("the running node's release cannot reload; restart the node");
 }

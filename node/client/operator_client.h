@@ -35,7 +35,7 @@ class OperatorClient {
   absl::Status WithdrawProposal() const;
   absl::StatusOr<RosterProposal> ApproveRoster(const std::string& id_or_line) const;
   absl::Status SetAddresses(const std::vector<std::string>& addresses) const;
-  absl::StatusOr<std::vector<std::string>> Reload() const;
+  absl::Status Reload(std::vector<std::string>* needs_restart = nullptr) const;
 
  private:
   OperatorClient(std::string data_directory, const std::string& socket);

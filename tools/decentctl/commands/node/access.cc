@@ -93,7 +93,7 @@ ExitCode ApplyAccessChange(const AccessRun& run, const char* verb) {
   bool any_runs = false;
   for (const auto& [file, config, keys] : run.nodes) {
     const absl::StatusOr<OperatorClient> node = OperatorClient::For(config.data_directory);
-    const absl::Status reloaded = node.ok() ? node->Reload().status() : node.status();
+    const absl::Status reloaded = node.ok() ? node->Reload() : node.status();
     any_runs |= reloaded.ok();
     if (reloaded.ok() || IsCertainlyStopped(config)) continue;
     code = run.context.Fail(
