@@ -8,7 +8,6 @@ import time
 from http_cluster import HttpClient
 
 _QUERY, _CLIENT = 1, 0xFFFFFFFF
-_LIFETIME_MS = 30 * 60_000
 
 
 def _number(field: int, value: int) -> bytes:
@@ -26,7 +25,7 @@ def _block(field: int, data: bytes) -> bytes:
     return bytes([field << 3 | 2, len(data)]) + data
 
 
-def sign_query(cluster_id: str, answer_hard_ms: int = 0) -> bytes:
+def sign_query(cluster_id: str, answer_hard_ms: int = 0, lifetime_ms: int = 1_800_000) -> bytes:
     """The envelope of a short question that waits for all members, signed with a new key."""
     with tempfile.TemporaryDirectory() as folder:
 
@@ -37,7 +36,7 @@ def sign_query(cluster_id: str, answer_hard_ms: int = 0) -> bytes:
         query = _block(1, openssl("pkey -in key -pubout -outform DER")[-32:])
         query += _block(2, _block(1, b"user") + _block(2, b"Why?"))
         query += _number(5, answer_hard_ms) + _block(8, bytes(range(16)))
-        query += _number(9, int(time.time() * 1000) + _LIFETIME_MS) + _number(15, 1)
+        query += _number(9, int(time.time() * 1000) + lifetime_ms) + _number(15, 1)
         signed = b"decentd/v1/query\0" + bytes.fromhex(cluster_id) + query
         pathlib.Path(folder, "signed").write_bytes(signed)
         signature = openssl("pkeyutl -sign -rawin -inkey key -in signed")

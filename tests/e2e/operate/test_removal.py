@@ -1,8 +1,10 @@
 """A removed member costs nothing and delays nothing, although it keeps asking."""
 
+import re
 import time
 import unittest
 
+from cluster import set_deadlines
 from counted_models import CountedModels, set_concurrency
 from faked_clock import FakedClock, why_no_clock
 from http_cluster import HttpClient, HttpCluster
@@ -84,23 +86,39 @@ class Removal(unittest.TestCase):
             self.assertEqual(self.cluster.chat(members=["alice"])[0], 200)
         self.assertEqual(self.models.asked("Greedy"), before)
 
+    def test_a_closing_roster_awaits_the_longer_deadline_of_a_query(self):
+        alice = self.alice
+        for roster in self.cluster.directory.rglob("roster.yaml"):
+            set_deadlines(roster, {"soft": "1s", "hard": "2s"})
+            roster.write_text(re.sub(r"(longest_lifetime:) \w+", r"\1 8s", roster.read_text()))
+        self.cluster.start()
+        self.models.stall_if(lambda call: True)
+        query = sign_query(alice.status()["cluster_id"], answer_hard_ms=HOUR_MS, lifetime_ms=8000)
+        slow = submit(self.cluster, query)
+        self.change("--remove", self.removed.name)
+        decentctl("roster", "retire", "--dir", alice.directory)
+        alice.kill()
+        alice.start()
+        time.sleep(14)  # beyond the lifetime and the roster's two deadlines
+        self.assertEqual(alice.wait_status()["rosters"][0]["state"], "closing")
+        self.models.stall_if(lambda call: False)
+        wait_until(lambda: self.has_retired(alice), "the old roster ends")
+        self.assertNotEqual(self.cluster.round(slow, alice)["status"], "undecided")
+
     @unittest.skipIf(why_no_clock(), why_no_clock())
     def test_an_open_round_delays_the_end_only_until_a_stored_deadline(self):
         alice, clock = self.alice, FakedClock(self.alice)
         self.cluster.start()
         self.models.stall_if(lambda call: True)
-        query = sign_query(alice.status()["cluster_id"], answer_hard_ms=2 * HOUR_MS)
-        endless = submit(self.cluster, query)
+        endless = self.cluster.begin()["id"]
         self.change("--remove", self.removed.name)
         decentctl("roster", "retire", "--dir", alice.directory)
         alice.kill()
-        clock.jump("+180m")  # beyond the longest lifetime and the roster's deadlines
+        clock.jump("+60m")  # the longest lifetime
         alice.start()
         self.models.wait_open(5)
-        alice.wait_status()
-        time.sleep(2)  # the node checks each second
         self.assertEqual(alice.wait_status()["rosters"][0]["state"], "closing")
-        clock.jump("+200m")  # also the query's deadlines, but no lifetime since the restart
+        clock.jump("+110m")  # also both phases, but no lifetime since the restart
         wait_until(lambda: self.has_retired(alice), "the old roster ends")
         self.assertEqual(self.cluster.round(endless, alice)["status"], "undecided")
 
