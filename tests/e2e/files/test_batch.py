@@ -359,6 +359,7 @@ class EarlierRosters(unittest.TestCase):
         after = home.json(*evaluate, "--offline")
         self.assertIn("earlier_roster", [one["code"] for one in after["findings"]])
         self.assertEqual(after | {"findings": []}, before | {"findings": []})
+        home.servers[0].requests.clear()
         # One of these rounds has its proof only at the nodes.
         for limit in stored_home.ASKED, stored_home.QUESTIONS:
             self.assertEqual(home.json(*evaluate, "--limit", limit)["asked"], limit)
