@@ -59,6 +59,7 @@ struct CellStyle {
   CellFormat format{};
   unsigned colour = 0;  // 0: none
   bool bold = false, wraps = false;
+  bool clips = false;  // otherwise, a long text covers the empty cells beside it
 
   friend auto operator<=>(const CellStyle&, const CellStyle&) = default;
 };
@@ -94,8 +95,9 @@ class StyleSheet {
       styles_ += absl::StrFormat(
           R"(<xf numFmtId="%d" fontId="%d" fillId="%d" borderId="0" xfId="0" applyFont="1" )"
           R"(applyNumberFormat="1" applyFill="1" applyAlignment="1">)"
-          R"(<alignment vertical="top" wrapText="%d"/></xf>)",
-          FormatId(style.format), FontId(style), FillId(style.colour), style.wraps);
+          R"(<alignment horizontal="%s" vertical="top" wrapText="%d"/></xf>)",
+          FormatId(style.format), FontId(style), FillId(style.colour),
+          style.clips ? "fill" : "general", style.wraps);
     }
     return entry->second;
   }
@@ -229,7 +231,8 @@ class SheetWriter {
       const TextExtent extent = clipped ? TextExtent() : ExtentOf(ShownText(cell));
       widths_[column] = std::max(widths_[column], extent.width);
       CellStyle style{.format = cell.format,
-                      .wraps = cell.type == SheetCell::Type::kText && !clipped};
+                      .wraps = cell.type == SheetCell::Type::kText && !clipped,
+                      .clips = row > 1 && table_.narrow_columns.contains(column)};
       if (style.wraps && !IsHidden(column)) lines = std::max(lines, extent.lines);
       if (row == 1) {
         style.bold = true;
