@@ -100,6 +100,7 @@ class CouncilOfUp(unittest.TestCase):
         self.home.run(*batch, expect=USAGE)
         self.local.release()
         self.up("llama", self.local)
+        self.home.run(*batch, expect=None)  # collects the interrupted round, which has failed
         self.home.run(*batch)
         self.up("llama", self.hosted)
         self.home.run(*batch, expect=USAGE)
