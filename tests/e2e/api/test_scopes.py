@@ -129,7 +129,7 @@ class Scopes(SharedCluster):
         for query in "", "fold=true", "since_unix_ms=1", "expand=result":
             self.assertEqual(self.erin.listed(query), [last, first])
         self.ask(self.dana, "And then?")
-        self.assertEqual(self.erin.listed("id_prefix=last"), [last])
+        self.assertEqual(self.erin.listed("id_prefix=last"), [])
         for query, rest in ("", (last, True)), (f"&after={last}", (first, False)):
             page = self.erin.call("GET", f"/v1/rounds?limit=1{query}")[2]
             self.assertEqual((page["data"][0]["id"], page["has_more"]), rest)
@@ -204,7 +204,9 @@ class Scopes(SharedCluster):
         self.cluster.wait_reachable(4, self.cluster.nodes)
         self.cluster.agreed([round_id])
         self.assertEqual(submitted, [(403, "client_not_allowed")] * 2)
-        read = self.erin.call("GET", f"/v1/rounds/{round_id}", Decent_Asker_Signature=query[-64:].hex())
+        read = self.erin.call(
+            "GET", f"/v1/rounds/{round_id}", Decent_Asker_Signature=query[-64:].hex()
+        )
         self.assertEqual((read[0], self.erin.listed()), (404, []))
 
     def test_the_owner_of_an_open_round_survives_a_crash(self):
@@ -240,6 +242,7 @@ class Scopes(SharedCluster):
         access(self.node, "add", "frank", "--out", file)
         options = [*self.cluster.at(), "--api-key-file", file]
         round_id = json.loads(decentctl("ask", "Why?", "--json", *options).stdout)["round_id"]
+        self.ask(self.dana, SECRET)
         for command in ["rounds", "ls"], ["explain"], ["rounds", "show", round_id[:8]]:
             shown = decentctl(*command, *options).stdout
             self.assertIn(round_id[:8], shown)

@@ -97,20 +97,20 @@ class CouncilOfUp(unittest.TestCase):
     def test_a_key_that_only_asks_fails_over_and_pays_once(self):
         home, dana = Home(self), ("--api-key-file", "dana.key")
         second = "--node", home.up(*THREE)["nodes"][1]["url"]
-        home.run("access", "add", "dana", "--out", "dana.key")
+        home.run("access", "add", "dana", "--out", "dana.key", "--max-tokens-per-day", 10**7)
         home.run("access", "add", "audit", "--scope", "read", "--out", "audit.key")
         asked, first = self.held_question(home, *dana)
         usage = functools.partial(home.json, "usage", "--api-key-file", "audit.key", *second)
         reserved = usage()["keys"]
         os.kill(first, signal.SIGKILL)
-        wait_until(lambda: "Australia" in home.run("rounds", "ls", *dana, *second).stdout, "failover")
+        wait_until(lambda: home.json("rounds", "ls", *dana, *second)["rounds"], "failover")
         self.assertEqual(usage()["keys"], reserved)
         home.up()
         for server in home.servers:
             server.release()
         self.assertTrue(asked.result()["answer"])
-        listed = home.run("rounds", "ls", "--api-key-file", "audit.key", *second).stdout
-        self.assertEqual(listed.count("Australia"), 1)
+        listed = home.json("rounds", "ls", "--api-key-file", "audit.key", *second)
+        self.assertEqual(len(listed["rounds"]), 1)
 
     def test_up_replaces_a_node_that_is_stopping(self):
         home = Home(self)
@@ -195,16 +195,25 @@ class Keys(OneCouncil):
         self.models.stall()
         self.cluster.begin()
         origin = "https://chat.example.org"
-        self.node.configure(http={"guard": "[pay]", "origins": f"['{origin}']"}, limits={"max_open_rounds": 1})
+        self.node.configure(
+            http={"guard": "[pay]", "origins": f"['{origin}']"}, limits={"max_open_rounds": 1}
+        )
         self.assertEqual(self.decentd("--reload").stderr, "")
         _, headers, nodes = self.cluster.call("GET", "/v1/nodes", Origin=origin)
-        self.assertEqual((nodes["guard"], headers["Access-Control-Allow-Origin"]), (["pay"], origin))
+        self.assertEqual(
+            (nodes["guard"], headers["Access-Control-Allow-Origin"]), (["pay"], origin)
+        )
         self.assertEqual(self.cluster.call("POST", "/v1/rounds", question())[0], 503)
-        self.node.configure(limits={"max_open_rounds": 99, "max_waiting_model_calls": 1}, http={"max_open_rounds": 0})
+        self.node.configure(
+            limits={"max_open_rounds": 99, "max_waiting_model_calls": 1},
+            http={"max_open_rounds": 0},
+        )
         self.assertEqual(self.decentd("--reload").stderr, "")
         for _ in range(20):
             last = self.cluster.begin()["id"]
-        wait_until(lambda: "over_budget" in str(self.cluster.round(last, self.node)), "a full queue")
+        wait_until(
+            lambda: "over_budget" in str(self.cluster.round(last, self.node)), "a full queue"
+        )
 
     def test_limits_and_expiry_change_and_the_rounds_stay(self):
         self.start()
@@ -268,7 +277,11 @@ class Keys(OneCouncil):
         self.start()
         dana = KeyClient.add(self.node, "dana")
         for model in "  answer:\n", "  judge:\n":
-            edit(self.node.directory / "node.yaml", model, model + "    prices: {prompt: 1, completion: 1}\n")
+            edit(
+                self.node.directory / "node.yaml",
+                model,
+                model + "    prices: {prompt: 1, completion: 1}\n",
+            )
         self.node.configure(spending={"max_cost_usd_per_day": 1})
         self.assertIn("spending", self.decentd("--reload").stderr)
         access(self.node, "rm", "dana")
@@ -283,9 +296,7 @@ class Keys(OneCouncil):
             right = file.read_text()
             file.write_text(right + "wrong: [\n")
             self.assertIn(f"{name}:", self.send(signal.SIGHUP, "cannot reload"))
-            self.assertNotEqual(
-                self.decentd("--reload").returncode, 0
-            )
+            self.assertNotEqual(self.decentd("--reload").returncode, 0)
             self.assertEqual(client.chat(long)[0], 200)
             file.write_text(right)
         logged = self.send(signal.SIGHUP, "reloaded")
@@ -294,7 +305,9 @@ class Keys(OneCouncil):
         self.assertEqual(client.chat(long)[0], 413)
         self.node.configure(http={"max_body_bytes": 9999})
         reloaded = self.decentd("--reload")
-        self.assertEqual((reloaded.returncode, "http.max_connections" in reloaded.stderr), (0, True))
+        self.assertEqual(
+            (reloaded.returncode, "http.max_connections" in reloaded.stderr), (0, True)
+        )
         self.assertEqual(client.chat(long)[0], 200)
 
 
