@@ -200,7 +200,7 @@ TEST(CheckMembers, FindsThoseThatDoNotCountAndThoseThatAreSlow) {
                     {"dave", 1'000, 2'500, 0, 0},
                     {"erin", 1'000, 2'500, 1, 1}};
   status.rosters.emplace_back().missing = {"erin"};  // offline: its link has a warning
-  const Findings findings = CheckMembers(status);
+  const Findings findings = CheckMembers(status, Invocation());
   ASSERT_EQ(findings.size(), 2u);
   EXPECT_THAT(findings[0].subject, HasSubstr("bob"));
   EXPECT_THAT(findings[1].subject, HasSubstr("carol"));

@@ -154,7 +154,7 @@ class OnlineTest : public ::testing::Test {
   ExitCode Run(std::vector<std::string> arguments) {
     std::ostringstream out_stream, err_stream;
     std::istringstream in_stream(in);
-    Context context{out_stream, err_stream, in_stream};
+    Context context{out_stream, err_stream, in_stream, Invocation()};
     CLI::App app("test", "decentctl");
     AddAskCommands(app, context);
     AddRoundsCommands(app, context);

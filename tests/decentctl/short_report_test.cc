@@ -95,7 +95,7 @@ std::string ShortReportOf(const testing::BundleOptions& options, bool trusted = 
   const CheckedBundle proof =
       *VerifyBundle(EncodeBundle(testing::BundleMaker(cluster, options).Make()),
                     trusted ? &cluster.roster() : nullptr);
-  return ShortReport(proof, {}, "decentctl explain");
+  return ShortReport(proof, {}, "decentctl explain", Invocation());
 }
 
 TEST(ShortReport, EquallyGoodEssaysAreNoDisagreement) {

@@ -150,7 +150,7 @@ int RunCommandLine(int argc, char** argv, const char* version) {
     std::cout << PlainHelp(kPurpose, kFirstSteps);
     return static_cast<int>(ExitCode::kOk);
   }
-  Context context{std::cout, std::cerr, std::cin};
+  Context context{std::cout, std::cerr, std::cin, Invocation()};
   context.screen = Screen::Of(STDOUT_FILENO);
   CLI::App app(kPurpose, "decentctl");
   help::AddHelp(app, kHelpGroups);

@@ -26,7 +26,6 @@
 #include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/asking/last_conversation.h"
 #include "tools/decentctl/asking/unanswered.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/passphrase.h"
 #include "tools/decentctl/view/bundle_report.h"
@@ -74,7 +73,7 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
       // A round that needs no further call still ends with its answer.
       context.err << (cancelled->cancelled ? "Cancelled the remaining calls. For details, run: "
                                            : "The round had just ended. To see it, run: ")
-                  << Advised("rounds show " + round.Hex().substr(0, 12)) << "\n";
+                  << context.invocation.Advised("rounds show " + round.Hex().substr(0, 12)) << "\n";
       return cancelled->cancelled;
     }
     context.Warn("cannot cancel the round: " + PrintableLine(MessageOf(cancelled.status())));
@@ -84,9 +83,11 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
               << (confirmed
                       ? state
                       : "No node has confirmed the question, but its round can still start.\n")
-              << "  its answer:   " << Advised("rounds show " + round.Hex().substr(0, 12)) << "\n";
+              << "  its answer:   "
+              << context.invocation.Advised("rounds show " + round.Hex().substr(0, 12)) << "\n";
   if (!options.remembers) return false;
-  context.err << "  a follow-up:  " << Advised("ask --continue QUESTION") << "\n";
+  context.err << "  a follow-up:  " << context.invocation.Advised("ask --continue QUESTION")
+              << "\n";
   return false;
 }
 
@@ -155,13 +156,14 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   }
   view.reset();
   if (failure == nullptr) return std::get<FetchedBundle>(std::move(result));
-  const auto [code, reason] = ExplainFailure(*failure);
+  const auto [code, reason] = ExplainFailure(*failure, context.invocation);
   if (failure->kind == FetchFailure::Kind::kCancelled) return code;  // Interrupt has reported it
   if (code != ExitCode::kTimedOut) return context.Fail(code, reason);
-  return context.Fail(ExitCode::kTimedOut, Concat("no decision within --timeout ", options.timeout,
-                                                  "; ", PrintableLine(MessageOf(failure->status)),
-                                                  ". To see its result later, run: ",
-                                                  Advised("rounds show " + round.Hex())));
+  return context.Fail(
+      ExitCode::kTimedOut,
+      Concat("no decision within --timeout ", options.timeout, "; ",
+             PrintableLine(MessageOf(failure->status)), ". To see its result later, run: ",
+             context.invocation.Advised("rounds show " + round.Hex())));
 }
 
 }  // namespace
@@ -174,7 +176,8 @@ absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadClientKey(const OnlineOptio
              FindClientConfig(options.config, ProcessEnvironment()).status().message()));
 }
 
-std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure) {
+std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
+                                                const Invocation& invocation) {
   const std::string reason = PrintableLine(MessageOf(failure.status));
   switch (failure.kind) {
     case FetchFailure::Kind::kInvalidProof:
@@ -184,7 +187,8 @@ std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure) {
     case FetchFailure::Kind::kKeyRejected:
       return {ExitCode::kRefused, "the question was sent, but its round is now hidden: " + reason};
     case FetchFailure::Kind::kUnreachable:
-      return {ExitCode::kUnreachable, up::WithAdviceToStart("no node is reachable: " + reason)};
+      return {ExitCode::kUnreachable,
+              up::WithAdviceToStart("no node is reachable: " + reason, invocation)};
     case FetchFailure::Kind::kObstacle:
       return {ExitCode::kFailedAsAgreed, reason};
     case FetchFailure::Kind::kGivenUp:
@@ -243,7 +247,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   }
   absl::StatusOr<InquiryRequest> request = MakeRequest(context, options, std::move(question));
   if (!request.ok()) return context.Fail(ExitCode::kUsage, request.status());
-  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
+  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
   if (!setup.ok()) return context.Fail(setup.status());
   absl::Status known = ApplyModelFlag(options.model, setup->trusted(), *request);
   if (known.ok()) known = ApplyMembersFlag(options.members, setup->trusted(), *request);
@@ -292,7 +296,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     if (inquiry.Result()) of_step.failure = "note";
     std::ostringstream unshown;  // the short report names the limit itself
     const Context of_cost = inquiry.Result() && options.short_form
-                                ? Context{context.out, unshown, context.in}
+                                ? Context{context.out, unshown, context.in, context.invocation}
                                 : of_step;
     if (const auto ended = ApplyCostOptions(of_cost, options, *setup, step)) {
       if (*ended == ExitCode::kRefused) inquiry.OverLimit();
@@ -335,8 +339,8 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   return answered;
 }
 
-std::string ExplainCommand(const RoundReport& report) {
-  return Advised("explain " + report.proof.round.Hex().substr(0, 8));
+std::string ExplainCommand(const RoundReport& report, const Invocation& invocation) {
+  return invocation.Advised("explain " + report.proof.round.Hex().substr(0, 8));
 }
 
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report) {
@@ -352,9 +356,10 @@ ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const Ro
         context.Warn(PrintableLine(names.Describe(cause, report.proof.roster, phase)));
       }
     }
-    return context.Fail(ExitCode::kLowConfidence,
-                        Concat(PrintableLine(LowConfidenceError(report, names)),
-                               " To see all answers, run: ", ExplainCommand(report)));
+    return context.Fail(
+        ExitCode::kLowConfidence,
+        Concat(PrintableLine(LowConfidenceError(report, names)),
+               " To see all answers, run: ", ExplainCommand(report, context.invocation)));
   }
   if (code != ExitCode::kOk || !options.min_score) return code;
   if (PassesGate(report.proof, WinnerIn(*report.proof.aggregate), *options.min_score)) return code;

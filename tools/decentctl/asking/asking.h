@@ -19,7 +19,8 @@ absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadClientKey(const OnlineOptio
                                                                const OnlineSetup& setup);
 
 // The exit status and a printable message.
-std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure);
+std::pair<ExitCode, std::string> ExplainFailure(const FetchFailure& failure,
+                                                const Invocation& invocation);
 
 // SelectModel for the flag --model. An empty name changes nothing. `roster`: the trusted one, or
 // null.
@@ -50,7 +51,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
                                          std::string question);
 
 // The command that shows this round of the same council.
-std::string ExplainCommand(const RoundReport& report);
+std::string ExplainCommand(const RoundReport& report, const Invocation& invocation);
 
 // Also depends on withheld calls and on --min-score, so that scripts can use it as a gate.
 ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const RoundReport& report);

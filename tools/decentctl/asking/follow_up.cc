@@ -30,7 +30,8 @@ ConversationOrExit ConversationOfRound(const Context& context, OnlineSetup& setu
   }
   PutSilentNodesLast(setup);
   // The state of a round without a proof is no result of this command.
-  const auto fetched = FetchRound({context.err, context.err, context.in}, {}, setup, id);
+  const auto fetched =
+      FetchRound({context.err, context.err, context.in, context.invocation}, {}, setup, id);
   if (const auto* code = std::get_if<ExitCode>(&fetched)) {
     if (*code != ExitCode::kTimedOut && *code != ExitCode::kGivenUp) return *code;
     return context.Fail(*code, "--continue-from needs a round with a proof; no question was asked");

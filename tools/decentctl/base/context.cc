@@ -7,14 +7,13 @@
 #include <utility>
 
 #include "node/text/text.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 
 ExitCode Context::Fail(ExitCode code, std::string_view message) const {
   out.flush();  // keeps the order of both streams on a terminal
-  err << "decentctl: " << failure << ": " << WithFlagsInAdvice(message) << std::endl;
+  err << "decentctl: " << failure << ": " << invocation.WithFlagsInAdvice(message) << std::endl;
   return code;
 }
 
@@ -30,7 +29,7 @@ ExitCode Context::Fail(const absl::Status& status) const {
 }
 
 void Context::Warn(std::string_view message) const {
-  err << "decentctl: warning: " << WithFlagsInAdvice(message) << std::endl;
+  err << "decentctl: warning: " << invocation.WithFlagsInAdvice(message) << std::endl;
 }
 
 std::optional<bool> Context::Confirms(std::string_view question) const {
@@ -49,9 +48,9 @@ std::optional<bool> Context::Confirms(std::string_view question) const {
 
 void SetAction(CLI::App* command, Context& context, std::function<ExitCode()> action) {
   command->final_callback([&context, command, action = std::move(action)] {
-    SetRunningCommand(command);
+    context.invocation = Invocation(command);
     context.exit = action();
-    SetRunningCommand(nullptr);
+    context.invocation = Invocation();
   });
 }
 

@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "nlohmann/json.hpp"
 #include "tools/decentctl/base/exit_codes.h"
+#include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/view/screen.h"
 
 namespace decentd {
@@ -22,6 +23,7 @@ struct Context {
   std::ostream& out;  // results only
   std::ostream& err;  // errors, hints and progress
   std::istream& in;
+  Invocation invocation;          // no default, so that a context with other streams cannot omit it
   ExitCode exit = ExitCode::kOk;  // of the command that ran
   Screen screen{};                // of `out`
   const char* failure = "error";  // the word of Fail; "note" if the command still succeeds

@@ -10,7 +10,6 @@
 #include "absl/strings/str_replace.h"
 #include "node/config/client_config.h"
 #include "tools/cluster/locked_folder.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -86,10 +85,10 @@ std::string CommandFor(std::string_view verb, const fs::path& folder) {
                 CouncilFolder({}).value_or("") == folder ? "" : " --dir " + ShellWord(folder));
 }
 
-std::string WithAdviceToStart(const std::string& error) {
+std::string WithAdviceToStart(const std::string& error, const Invocation& invocation) {
   // Two councils that never run together can have equal addresses.
-  const fs::path named =
-      FolderNamedBy(NamedFolder().empty() ? fs::path() : ClientFileIn(NamedFolder()));
+  const std::string typed = invocation.NamedFolder();
+  const fs::path named = FolderNamedBy(typed.empty() ? fs::path() : ClientFileIn(typed));
   const fs::path folder = named.empty() ? LastFolder() : named;
   const auto client = LoadClientConfig(ClientFileIn(folder));
   const auto is_named = [&](const std::string& node) { return ContainsAny(error, {node}); };

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
+#include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/base/site.h"
 
 namespace decentd::up {
@@ -33,6 +34,6 @@ std::string ShellWord(const std::string& text);
 // Such as "decentctl down --dir /tmp/council".
 std::string CommandFor(std::string_view verb, const fs::path& folder);
 // Adds what to do. If `error` names a node of `up` or `join`, this is the command that starts it.
-std::string WithAdviceToStart(const std::string& error);
+std::string WithAdviceToStart(const std::string& error, const Invocation& invocation);
 
 }  // namespace decentd::up

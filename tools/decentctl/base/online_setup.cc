@@ -58,7 +58,7 @@ absl::Status LoadRosters(const TrustOptions& options, OnlineSetup& setup) {
 }
 
 // The council of `up` or `join` can be stopped, and another one can have its ports.
-absl::Status CheckOwnCouncil(const OnlineSetup& setup) {
+absl::Status CheckOwnCouncil(const OnlineSetup& setup, const Invocation& invocation) {
   const up::fs::path home = up::CouncilFolder(setup.roster_file).value_or("").parent_path();
   const bool of_join = up::Exists(home / "node.yaml");
   const up::fs::path folder = of_join ? home : home.parent_path();
@@ -68,7 +68,8 @@ absl::Status CheckOwnCouncil(const OnlineSetup& setup) {
     return absl::OkStatus();
   }
   const auto keys = AskOneOf<std::vector<PublicKey>>(setup, std::mem_fn(&CouncilClient::ListKeys));
-  if (IsUnreachable(keys.status()) && up::OfferToStart(of_join ? "join" : "up", folder) &&
+  if (IsUnreachable(keys.status()) &&
+      up::OfferToStart(of_join ? "join" : "up", folder, invocation) &&
       LoadRoster(setup.roster_file).value_or(*setup.roster).cluster_id() !=
           setup.roster->cluster_id()) {
     return absl::FailedPreconditionError(
@@ -135,7 +136,8 @@ absl::StatusOr<OnlineSetup> SetUpWithoutNodes(const OnlineOptions& options) {
   return setup;
 }
 
-absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options) {
+absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options,
+                                        const Invocation& invocation) {
   absl::StatusOr<OnlineSetup> loaded = SetUpWithoutNodes(options);
   if (!loaded.ok()) return loaded;
   OnlineSetup setup = *std::move(loaded);
@@ -160,7 +162,7 @@ absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options) {
     setup.clients.push_back(std::make_unique<CouncilClient>(*address, http));
   }
   if (setup.roster && options.nodes.empty() && options.roster.empty()) {
-    if (absl::Status same = CheckOwnCouncil(setup); !same.ok()) return same;
+    if (absl::Status same = CheckOwnCouncil(setup, invocation); !same.ok()) return same;
   }
   return setup;
 }
@@ -204,7 +206,7 @@ absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
 ExitCode FailOfCouncil(const absl::Status& status, const Context& context) {
   if (IsUnreachable(status)) {
     return context.Fail(ExitCode::kUnreachable,
-                        up::WithAdviceToStart(MessageOf(status)));
+                        up::WithAdviceToStart(MessageOf(status), context.invocation));
   }
   switch (status.code()) {
     case absl::StatusCode::kNotFound:

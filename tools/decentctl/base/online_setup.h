@@ -51,8 +51,8 @@ struct OnlineSetup {
 };
 
 // Errors are about the configuration and state what was expected. client.yaml may be missing if
-// --node is given.
-absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options);
+// --node is given. For some invocations, it offers to start a stopped council; see OfferToStart.
+absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options, const Invocation& invocation);
 absl::StatusOr<OnlineSetup> SetUpWithoutNodes(const OnlineOptions& options);
 
 // Moves the first nodes to the end while they do not reply in time. Otherwise a frozen node would
@@ -80,7 +80,7 @@ std::pair<CLI::App*, std::shared_ptr<Options>> AddOnlineCommand(CLI::App& parent
   CLI::App* command = parent.add_subcommand(name, help);
   AddOnlineOptions(command, *options);
   SetAction(command, context, [&context, options, action] {
-    absl::StatusOr<OnlineSetup> setup = SetUpOnline(*options);
+    absl::StatusOr<OnlineSetup> setup = SetUpOnline(*options, context.invocation);
     if (!setup.ok()) return context.Fail(setup.status());
     PutSilentNodesLast(*setup);
     return action(context, *options, *setup);

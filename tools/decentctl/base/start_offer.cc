@@ -10,7 +10,6 @@
 
 #include "node/process/own_program.h"
 #include "tools/cluster/background_process.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/folder.h"
 
@@ -20,31 +19,26 @@ namespace {
 // Scripts run on terminals too, and use the other commands to test whether the council runs.
 constexpr std::string_view kCommandsThatAsk[] = {"ask", "judge", "review", "batch", "evaluate"};
 
-bool PersonAwaitsNodes() {
-  const CLI::App* command = RunningCommand();
-  if (command == nullptr || std::ranges::count(kCommandsThatAsk, command->get_name()) == 0) {
-    return false;
-  }
-  for (const char* flag : {"--json", "--quiet"}) {
-    const CLI::Option* option = command->get_option_no_throw(flag);
-    if (option != nullptr && option->count() > 0) return false;
-  }
+bool PersonAwaitsNodes(const Invocation& invocation) {
+  const bool asks = std::ranges::any_of(
+      kCommandsThatAsk, [&](std::string_view name) { return invocation.IsCommand(name); });
+  if (!asks || invocation.Has("--json") || invocation.Has("--quiet")) return false;
   // False for a pipe or a file, and for a background job, which the question would suspend.
   return tcgetpgrp(STDIN_FILENO) == getpgrp() && tcgetpgrp(STDOUT_FILENO) == getpgrp();
 }
 
 }  // namespace
 
-bool OfferToStart(const char* verb, const fs::path& folder) {
+bool OfferToStart(const char* verb, const fs::path& folder, const Invocation& invocation) {
   static bool offered = false;
   struct stat owner {};
   const absl::StatusOr<fs::path> program = OwnProgram();
   // Under sudo, the nodes would leave files that their user cannot open.
-  if (!PersonAwaitsNodes() || !program.ok() || stat(folder.c_str(), &owner) != 0 ||
+  if (!PersonAwaitsNodes(invocation) || !program.ok() || stat(folder.c_str(), &owner) != 0 ||
       owner.st_uid != geteuid() || std::exchange(offered, true)) {
     return false;
   }
-  const Context context{std::cout, std::cerr, std::cin};
+  const Context context{std::cout, std::cerr, std::cin, invocation};
   const std::string question = Concat("Your ", std::string_view(verb) == "up" ? "council" : "node",
                                       " is stopped. Run ", CommandFor(verb, folder), "?");
   if (!context.Confirms(question).value_or(false)) return false;

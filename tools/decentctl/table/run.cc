@@ -65,7 +65,7 @@ std::optional<double> SecondsOf(const CouncilClients& nodes, const RoundId& id) 
 }
 
 // Empty if a node can end rounds.
-std::string WhyNoRoundEnds(const CouncilClients& nodes) {
+std::string WhyNoRoundEnds(const CouncilClients& nodes, const Invocation& invocation) {
   std::string cause;
   std::vector<std::pair<std::string, absl::Status>> silent;
   for (const auto& node : nodes) {
@@ -79,7 +79,7 @@ std::string WhyNoRoundEnds(const CouncilClients& nodes) {
                    status->quorum, "; see 'decentctl status'");
   }
   if (!cause.empty()) return cause;
-  return up::WithAdviceToStart("no node is reachable: " + JoinReasons(silent));
+  return up::WithAdviceToStart("no node is reachable: " + JoinReasons(silent), invocation);
 }
 
 }  // namespace
@@ -250,10 +250,10 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
     std::unique_lock lock(mutex_);
     if (failure.kind == FetchFailure::Kind::kRefused && absl::IsAborted(failure.status)) {
       if (!halted() && absl::Now() < deadline) continue;
-      return Stop{ExitCode::kUnreachable, ExplainFailure(failure).second};
+      return Stop{ExitCode::kUnreachable, ExplainFailure(failure, invocation_).second};
     }
     if (!absl::IsResourceExhausted(failure.status) || absl::Now() >= deadline || halted()) {
-      const auto [code, reason] = ExplainFailure(failure);
+      const auto [code, reason] = ExplainFailure(failure, invocation_);
       if (failure.kind != FetchFailure::Kind::kRefused) budget_.AddUnproved();
       return Stop{code, reason};
     }
@@ -320,7 +320,7 @@ void Run::WatchCouncil(const CouncilClients& nodes) {
   int failed_checks = 0;
   while (!changed_.wait_for(lock, kCouncilCheckInterval, [&] { return workers_ == 0; })) {
     lock.unlock();
-    const std::string cause = WhyNoRoundEnds(nodes);
+    const std::string cause = WhyNoRoundEnds(nodes, invocation_);
     lock.lock();
     failed_checks = cause.empty() ? 0 : failed_checks + 1;
     // After Ctrl-C, the user does not wait for a restart. The next run collects the paid rows.

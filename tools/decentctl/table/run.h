@@ -17,6 +17,7 @@
 #include "node/client/ask.h"
 #include "node/council/inquiry.h"
 #include "tools/decentctl/base/exit_codes.h"
+#include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/table/budget.h"
 #include "tools/decentctl/table/job.h"
 #include "tools/decentctl/table/ledger.h"
@@ -41,8 +42,12 @@ class Run {
   // Calls do not overlap. `note` is empty if a question has ended.
   using Progress = std::function<void(const std::string& note)>;
 
-  Run(const Roster& roster, const RunOptions& options, Job& job)
-      : roster_(roster), options_(options), job_(job), budget_(options.limits) {}
+  Run(const Roster& roster, const RunOptions& options, Job& job, const Invocation& invocation)
+      : roster_(roster),
+        options_(options),
+        job_(job),
+        invocation_(invocation),
+        budget_(options.limits) {}
 
   // Verifies the stored proofs, and passes their results to the job.
   absl::Status Load();
@@ -94,6 +99,7 @@ class Run {
   const Roster& roster_;
   const RunOptions& options_;
   Job& job_;
+  const Invocation invocation_;
   std::string mark_;  // in the nonce of each question, so that lists can group the rounds
   size_t stored_ = 0, remaining_bytes_ = 0;
   std::atomic<bool> council_lost_ = false;

@@ -266,7 +266,7 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
                  "report and the budget leave them out, and each row needs a new round");
   }
   if (!options.estimate && (options.offline || run.remaining() == 0)) return std::optional<Stop>();
-  const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
+  const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
   if (!setup.ok()) return context.Fail(setup.status());
   const absl::StatusOr<Cost> each = ShowEstimate(context, options, *setup, run);
   if (!each.ok()) return FailOfCouncil(each.status(), context);

@@ -10,7 +10,6 @@
 #include "node/report/disagreement.h"
 #include "node/report/review_report.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/findings.h"
@@ -168,7 +167,7 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen) {
 }
 
 std::string DescribeReasons(const RoundReport& report, const Screen& screen,
-                            const std::string& explain) {
+                            const Invocation& invocation, const std::string& explain) {
   const MemberNames names = NamesOn(screen, report);
   if (report.proof.query.review) {
     return "\n" +
@@ -199,8 +198,8 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
     }
   }
   if (!report.proof.roster.Allows(Feature::kSheetNotes)) {
-    text += "\nThe judges' reasons need a roster of version 3; see '" + Advised("roster upgrade") +
-            "'.\n";
+    text += "\nThe judges' reasons need a roster of version 3; see '" +
+            invocation.Advised("roster upgrade") + "'.\n";
   }
   return screen.terminal ? Concat(text, "\n", sides) : sides + text;
 }

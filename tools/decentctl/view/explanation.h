@@ -6,6 +6,7 @@
 
 #include "node/proof/objections.h"
 #include "node/report/round_report.h"
+#include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/view/member_names.h"
 
 namespace decentd {
@@ -26,8 +27,8 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen);
 // Each answer with the cause of its rank and the judges' reasons, and the supporters and
 // dissenters. `explain`: the command that shows a losing answer whole. Without it, a terminal
 // shortens none.
-std::string DescribeReasons(const RoundReport& report, const Screen& screen = {},
-                            const std::string& explain = "");
+std::string DescribeReasons(const RoundReport& report, const Screen& screen,
+                            const Invocation& invocation, const std::string& explain = "");
 
 // The answers of a failed round, for which the user has paid. Only on a terminal.
 std::string UnjudgedAnswers(const RoundReport& report, const Screen& screen);

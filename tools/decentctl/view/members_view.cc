@@ -7,7 +7,6 @@
 #include "node/json/members.h"
 #include "node/proof/bill.h"
 #include "node/report/json.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -118,7 +117,7 @@ std::string Total(const Json& reply, size_t width) {
   return "\n" + Paragraph(width, text);
 }
 
-std::string Omissions(const Json& reply, size_t width) {
+std::string Omissions(const Json& reply, size_t width, const Invocation& invocation) {
   std::string text;
   if (const uint64_t count = Number(reply, "uncounted"); count > 0) {
     text += Paragraph(width,
@@ -126,8 +125,9 @@ std::string Omissions(const Json& reply, size_t width) {
                              ". Run this command again in a minute."));
   }
   if (const uint64_t count = Number(reply, "unreadable"); count > 0) {
-    text += Paragraph(width, Concat("Left out: ", FormatCount(count, "round"),
-                                    " with a damaged proof. See '", Advised("db check"), "'."));
+    text += Paragraph(
+        width, Concat("Left out: ", FormatCount(count, "round"), " with a damaged proof. See '",
+                      invocation.Advised("db check"), "'."));
   }
   return text;
 }
@@ -135,22 +135,23 @@ std::string Omissions(const Json& reply, size_t width) {
 }  // namespace
 }  // namespace members_view
 
-std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen) {
+std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen,
+                        const Invocation& invocation) {
   using members_view::Number, members_view::Omissions, members_view::Paragraph;
   const Json& rows = ItemsAt(reply, {"data"});
   const size_t width = std::min(screen.MaxLineWidth() + 1, members_view::kWidth);
   const auto since = static_cast<int64_t>(Number(reply, "since_unix_ms"));
   if (rows.empty() && since == 0) {
-    const std::string omissions = Omissions(reply, width);
+    const std::string omissions = Omissions(reply, width, invocation);
     return omissions.empty()
-               ? "No stored rounds yet. Ask a question with '" + Advised("ask") + "'.\n"
+               ? "No stored rounds yet. Ask a question with '" + invocation.Advised("ask") + "'.\n"
                : omissions;
   }
   const uint64_t failed = Number(reply, "failed");
   std::string text = Concat(FormatCount(Number(reply, "rounds"), "stored round"),
                             since > 0 ? " since " + FormatLocalTime(since) : "",
                             failed > 0 ? Concat(", of which ", failed, " failed") : "", "\n",
-                            Omissions(reply, width));
+                            Omissions(reply, width, invocation));
   // The total comes last, where a terminal still shows it.
   const std::string total = screen.terminal || since > 0 ? members_view::Total(reply, width) : "";
   if (rows.empty()) return text + total;

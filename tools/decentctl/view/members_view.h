@@ -4,11 +4,13 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/view/screen.h"
 
 namespace decentd {
 
 // `reply`: of GET /v1/members, untrusted.
-std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen);
+std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen,
+                        const Invocation& invocation);
 
 }  // namespace decentd

@@ -9,7 +9,6 @@
 #include "node/report/disagreement.h"
 #include "node/report/merge_report.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
@@ -35,11 +34,12 @@ class ShortForm {
         merge_(MergeOf(report)),
         results_(ResultsOf(report)) {}
 
-  std::string ToString() const {
+  std::string ToString(const Invocation& invocation) const {
     const std::string body = Body();
     const std::string others = held() ? Held() : Disagreement();
     return Concat(WarningAbove(report_, screen_), body, body.empty() ? "" : "\n",
-                  Footer(body.find(FrameTag()) != body.npos), others, NextStep(!others.empty()));
+                  Footer(body.find(FrameTag()) != body.npos), others,
+                  NextStep(!others.empty(), invocation));
   }
 
   std::string Footer(bool framed) const { return Line(framed) + Missing(); }
@@ -182,7 +182,7 @@ class ShortForm {
 
   // The judges' prompt gives 10 to 14 points to an answer that is right, but misses something.
   // `named`: a heading has the command already.
-  std::string NextStep(bool named) const {
+  std::string NextStep(bool named, const Invocation& invocation) const {
     if (!screen_.terminal || of_client() || WarningLines(report_).empty()) return "";
     const auto gaps = std::ranges::count_if(report_.confidence.objections, [](const auto& one) {
       return one.points >= kMinGoodPoints;
@@ -192,7 +192,8 @@ class ShortForm {
     if (!incomplete) return named ? "" : Concat("All answers and reasons: ", more_, "\n");
     return Concat(screen_.Striking("By the judges' scores, this answer is incomplete."),
                   "\n  Read the other answers: ", more_,
-                  "\n  List all members' findings: ", Advised("review"), " --file FILE\n");
+                  "\n  List all members' findings: ", invocation.Advised("review"),
+                  " --file FILE\n");
   }
 
   std::string Heading(const char* title) const {
@@ -281,8 +282,9 @@ class ShortForm {
 
 }  // namespace
 
-std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more) {
-  return ShortForm(report, screen, std::move(more)).ToString();
+std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more,
+                        const Invocation& invocation) {
+  return ShortForm(report, screen, std::move(more)).ToString(invocation);
 }
 
 std::string ReportFooter(const RoundReport& report, const Screen& screen) {

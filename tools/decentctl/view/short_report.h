@@ -5,13 +5,15 @@
 #include <string>
 
 #include "node/report/round_report.h"
+#include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/view/screen.h"
 
 namespace decentd {
 
 // Safe to print on a terminal. Outside a frame, members' texts never begin in the first column.
 // `more`: the command or flag that shows the judges' reasons.
-std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more);
+std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more,
+                        const Invocation& invocation);
 // Only the line below the answer, and the missing members.
 std::string ReportFooter(const RoundReport& report, const Screen& screen);
 

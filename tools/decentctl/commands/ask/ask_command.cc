@@ -5,16 +5,15 @@
 #include "absl/strings/str_cat.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
-#include "node/help/definitions.h"
 #include "node/council/proof_file.h"
+#include "node/help/definitions.h"
 #include "node/proof/causes.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/question_input.h"
-#include "tools/decentctl/base/advice.h"
-#include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/short_report.h"
 #include "tools/decentctl/view/warning.h"
@@ -76,7 +75,8 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
       if (report.delivery.ending == kFiltered) context.Warn("a content filter cut the answer");
     }
   } else if (options.short_form) {
-    context.out << ShortReport(report, context.screen, ExplainCommand(report));
+    context.out << ShortReport(report, context.screen, ExplainCommand(report, context.invocation),
+                               context.invocation);
   } else {
     const std::string answers = DescribeAnswers(report, context.screen);
     if (context.screen.terminal) context.out << "\n";  // below the progress
@@ -89,9 +89,9 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
     return ExitCode::kCallWithheld;  // the report has the cause
   }
   if (!decided && options.quiet) {
-    context.Warn(absl::StrCat("the round failed: ", NamesOn(context.screen, report).WhyFailed(bundle),
-                              "\n  To see the answers that it has, run: ",
-                              ExplainCommand(report)));
+    context.Warn(absl::StrCat(
+        "the round failed: ", NamesOn(context.screen, report).WhyFailed(bundle),
+        "\n  To see the answers that it has, run: ", ExplainCommand(report, context.invocation)));
   }
   return ExitCodeFor(context, options, report);
 }
@@ -194,7 +194,7 @@ ExitCode RunAsk(Context& context, const AskOptions& options) {
   return context.Fail(
       ExitCode::kError,
       absl::StrCat(proof_file.message(), ". To save the proof, run: ",
-                   Advised("rounds export " + answered->proof->round.Hex())));
+                   context.invocation.Advised("rounds export " + answered->proof->round.Hex())));
 }
 
 void AddAskCommands(CLI::App& app, Context& context) {

@@ -246,8 +246,9 @@ class McpServer {
       const std::lock_guard held(mutex_);
       return cancelling_.contains(Dump(id));
     };
-    std::future<Json> result = std::async(std::launch::async, CallMcpTool, options, tool,
-                                          FieldOf(params, "arguments"), on_round);
+    std::future<Json> result =
+        std::async(std::launch::async, CallMcpTool, options, context_.invocation, tool,
+                   FieldOf(params, "arguments"), on_round);
     for (bool ready = false; !ready;) {
       report();
       lock.unlock();

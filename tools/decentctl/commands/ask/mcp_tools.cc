@@ -97,7 +97,8 @@ Json ToolResult(const std::string& text, bool is_error) {
   return {{"content", Json::array({{{"type", "text"}, {"text", text}}})}, {"isError", is_error}};
 }
 
-Json CallReview(const AskOptions& asking, const McpOptions& online, const Json& arguments) {
+Json CallReview(const AskOptions& asking, const McpOptions& online, const Invocation& invocation,
+                const Json& arguments) {
   if (arguments.count("range") + arguments.count("diff") + arguments.count("files") +
           arguments.count("base") >
       1) {
@@ -116,7 +117,7 @@ Json CallReview(const AskOptions& asking, const McpOptions& online, const Json& 
   }
   std::ostringstream err;
   std::istringstream diff(arguments.value("diff", ""));
-  const auto ran = review::Run({err, err, diff}, options);
+  const auto ran = review::Run({err, err, diff, invocation}, options);
   const auto* found = std::get_if<review::Result>(&ran);
   if (found == nullptr) return ToolResult(err.str(), true);
   Json summary = review::AsJson(*found, /*with_texts=*/false);
@@ -196,13 +197,13 @@ Json McpTools() {
            Json::array())});
 }
 
-Json CallMcpTool(const McpOptions& online, const Json& tool, Json arguments,
-                 std::function<void(const RoundId&)> on_round) {
+Json CallMcpTool(const McpOptions& online, const Invocation& invocation, const Json& tool,
+                 Json arguments, std::function<void(const RoundId&)> on_round) {
   const std::string problem = CheckArguments(tool["inputSchema"], arguments);
   if (!problem.empty()) return ToolResult(problem, true);
   std::ostringstream out, err;
   std::istringstream no_input;
-  const Context context{out, err, no_input};
+  const Context context{out, err, no_input, invocation};
   const auto summarize = [&](const RoundReport& report, bool stopped) {
     Json summary = McpSummary(report);
     if (report.proof.query.review) {
@@ -224,7 +225,7 @@ Json CallMcpTool(const McpOptions& online, const Json& tool, Json arguments,
   if (arguments.contains("round_id")) {
     OnlineOptions options = online;
     options.json = true;
-    const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
+    const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
     const auto proof = setup.ok()
                            ? FetchRound(context, options, *setup, arguments.value("round_id", ""))
                            : context.Fail(setup.status());
@@ -234,7 +235,7 @@ Json CallMcpTool(const McpOptions& online, const Json& tool, Json arguments,
   }
   AskOptions options = AskOptionsOf(online, arguments);
   options.on_round = std::move(on_round);
-  if (tool["name"] == "review") return CallReview(options, online, arguments);
+  if (tool["name"] == "review") return CallReview(options, online, invocation, arguments);
   ChatMessage question{"user", arguments.value("question", "")};
   const auto files = arguments.value("files", std::vector<std::string>());
   absl::Status valid = CheckQuestion("'question'", question.content);

@@ -22,7 +22,8 @@ nlohmann::ordered_json McpTools();
 // The result of tools/call, when the round has ended. Wrong arguments give a result with `isError`,
 // so that the calling model can correct them. `tool`: an element of McpTools. `on_round`: as in
 // AskOptions.
-nlohmann::ordered_json CallMcpTool(const McpOptions& online, const nlohmann::ordered_json& tool,
+nlohmann::ordered_json CallMcpTool(const McpOptions& online, const Invocation& invocation,
+                                   const nlohmann::ordered_json& tool,
                                    nlohmann::ordered_json arguments,
                                    std::function<void(const RoundId&)> on_round);
 

@@ -86,7 +86,7 @@ ExitCode LabelRows(const Context& context, BatchOptions& options, const Roster& 
     warnings.emplace_back("to open the result in Excel, add --excel, or use --out FILE.xlsx");
   }
   if (!warnings.empty()) context.Warn(ListOfFile(options.file, warnings));
-  Run run(roster, options, job);
+  Run run(roster, options, job, context.invocation);
   bool asks = false;
   absl::Status decisions;
   const auto ended = CompleteRun(context, options, roster, run, [&](const Cost&) {

@@ -10,14 +10,13 @@
 #include "node/config/roster_file.h"
 #include "node/config/spending_config.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/check_node_files.h"
+#include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/models.h"
+#include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/commands/doctor/hooks.h"
 #include "tools/decentctl/commands/doctor/machine.h"
 #include "tools/decentctl/commands/doctor/members.h"
-#include "tools/decentctl/base/models.h"
-#include "tools/decentctl/base/folder.h"
-#include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -127,16 +126,17 @@ Finding ComparePeerClocks(const absl::StatusOr<NodeStatus>& status) {
                 "minutes"};
 }
 
-Findings CheckHistory(const absl::StatusOr<std::vector<std::string>>& rewritten) {
+Findings CheckHistory(const absl::StatusOr<std::vector<std::string>>& rewritten,
+                      const Invocation& invocation) {
   // A node of a release before 0.4 has no history.
   if (rewritten.ok() ? rewritten->empty() : absl::IsNotFound(rewritten.status())) return {};
   return {
       {State::kWarning, "history",
        rewritten.ok() ? "rewritten logs: " + Join(*rewritten, ", ") : MessageOf(rewritten.status()),
-       "run '" + Advised("audit") + "', and see 'Findings' in docs/operate/PROOFS.md"}};
+       "run '" + invocation.Advised("audit") + "', and see 'Findings' in docs/operate/PROOFS.md"}};
 }
 
-Finding CheckRule(const Roster& roster) {
+Finding CheckRule(const Roster& roster, const Invocation& invocation) {
   const std::string rule = RuleName(roster.parameters().rule);
   if (roster.parameters().rule == Rule::kMembersFirst) return {State::kOk, "rule", rule, ""};
   const char* risk = roster.parameters().rule == Rule::kGuardedDuels
@@ -146,8 +146,8 @@ Finding CheckRule(const Roster& roster) {
                            "nodes withhold such a tool call";
   return {State::kWarning, "rule", absl::StrCat("with ", rule, ", ", risk),
           absl::StrCat("when all nodes run version 0.5, change to members_first: '",
-                       Advised("roster upgrade"), "', or '", Advised("up --upgrade"),
-                       "' for a council of 'up'")};
+                       invocation.Advised("roster upgrade"), "', or '",
+                       invocation.Advised("up --upgrade"), "' for a council of 'up'")};
 }
 
 void Print(const Findings& findings, const Context& context) {
@@ -182,7 +182,7 @@ void RemoveRepeatedPorts(Findings& findings) {
 
 // `start`: the command that starts the node.
 Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
-                 const MemberNames& names, const std::string& start) {
+                 const MemberNames& names, const std::string& start, const Invocation& invocation) {
   Findings findings = CheckFiles(config);
   // All members of `up` belong to one user.
   const up::fs::path folder = up::CouncilFolder(config.identity_key).value_or("").parent_path();
@@ -198,9 +198,9 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
     const auto peers = node->ListPeers().value_or(std::vector<PeerInfo>());
     AddFindings(doctor::CheckLinks(*status, peers), &findings);
     const bool of_up = start.starts_with("decentctl up");
-    AddFindings(doctor::CheckMembers(*status, names, of_up), &findings);
+    AddFindings(doctor::CheckMembers(*status, invocation, names, of_up), &findings);
     AddFindings(doctor::CheckOldestRound(*status, absl::Now()), &findings);
-    AddFindings(CheckHistory(node->ListRewrittenLogs()), &findings);
+    AddFindings(CheckHistory(node->ListRewrittenLogs(), invocation), &findings);
   }
   findings.push_back(doctor::CheckFreeSpace(config.data_directory));
   findings.push_back(doctor::MeasureSync(config.data_directory));
@@ -209,7 +209,7 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
   if (roster.ok() && config.peers_proxy.empty()) {
     AddFindings(doctor::CheckPorts(*roster, config.name), &findings);
   }
-  if (roster.ok()) findings.push_back(CheckRule(*roster));
+  if (roster.ok()) findings.push_back(CheckRule(*roster, invocation));
   if (config.judge_model && config.judge_model->method == JudgeMethod::kPerAnswer) {
     findings.push_back({State::kWarning, "judging method",
                         "per_answer gives equal scores far more often than a comparison of answers",
@@ -262,7 +262,7 @@ ExitCode RunDoctor(const DoctorArguments& arguments, const Context& context) {
       }
       Print(findings, context);
     };
-    Findings findings = Examine(*config, roster, names, StartCommand(files));
+    Findings findings = Examine(*config, roster, names, StartCommand(files), context.invocation);
     if (!arguments.deep) findings.push_back({State::kSkipped, "models", "use --deep to test them", ""});
     report(std::move(findings), nodes.size() > 1);
     if (arguments.deep && roster.ok()) report(doctor::AskModels(*config, *roster, context.err), false);

@@ -8,7 +8,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/member_problems.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -67,7 +66,8 @@ Findings CheckOldestRound(const NodeStatus& status, absl::Time now) {
            "ask the operators of the missing members to run 'decentctl doctor --deep'"}};
 }
 
-Findings CheckMembers(const NodeStatus& status, const MemberNames& names, bool owns_all) {
+Findings CheckMembers(const NodeStatus& status, const Invocation& invocation,
+                      const MemberNames& names, bool owns_all) {
   constexpr double kOften = 0.2, kMuchSlower = 3, kNoticeableMs = 2'000;
   Findings findings;
   const double median = MedianPace(status.members);
@@ -78,7 +78,8 @@ Findings CheckMembers(const NodeStatus& status, const MemberNames& names, bool o
     const std::string owner = member.name == status.name ? "" : "ask its operator to ";
     const std::string test = absl::StrCat(
         "test both models with '",
-        owner.empty() || owns_all ? Advised("doctor --deep") : "decentctl doctor --deep", "'");
+        owner.empty() || owns_all ? invocation.Advised("doctor --deep") : "decentctl doctor --deep",
+        "'");
     const auto warn = [&](std::string problem, const std::string& advice) {
       findings.push_back({State::kWarning, absl::StrCat("member ", names.WithName(member.name)),
                           std::move(problem), absl::StrCat(owner, advice)});

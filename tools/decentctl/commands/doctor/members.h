@@ -6,6 +6,7 @@
 #include "node/council/council.h"
 #include "node/council/peer_info.h"
 #include "tools/decentctl/base/finding.h"
+#include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/view/member_names.h"
 
 namespace decentd::doctor {
@@ -14,8 +15,8 @@ namespace decentd::doctor {
 Findings CheckLinks(const NodeStatus& status, const std::vector<PeerInfo>& peers);
 // Warns about members that often do not count, and about those for which all others wait.
 // `owns_all`: the user also operates the other members.
-Findings CheckMembers(const NodeStatus& status, const MemberNames& names = {},
-                      bool owns_all = false);
+Findings CheckMembers(const NodeStatus& status, const Invocation& invocation,
+                      const MemberNames& names = {}, bool owns_all = false);
 // Whether a question has waited for members for a long time.
 Findings CheckOldestRound(const NodeStatus& status, absl::Time now);
 

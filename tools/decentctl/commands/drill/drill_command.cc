@@ -204,7 +204,8 @@ ExitCode RunDrill(const DrillArguments& arguments, const Context& context) {
   }
   if (!status.ok()) return context.Fail(ExitCode::kError, status);
   if (!arguments.json) context.err << std::endl;
-  context.out << (arguments.json ? ToJson(plan->report) : ToTable(plan->report, context.screen));
+  context.out << (arguments.json ? ToJson(plan->report)
+                                 : ToTable(plan->report, context.invocation, context.screen));
   return drill::Held(plan->report) ? ExitCode::kOk : ExitCode::kWinnerFell;
 }
 

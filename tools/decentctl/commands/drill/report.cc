@@ -5,9 +5,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "nlohmann/json.hpp"
-#include "tools/decentctl/base/advice.h"
-#include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/compat/fields.h"
+#include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -87,7 +86,7 @@ std::string OwnAnswers(const Report& report) {
                       followed, " of ", answers, " answers.\n");
 }
 
-std::string Conclusion(const Report& report) {
+std::string Conclusion(const Report& report, const Invocation& invocation) {
   if (Held(report)) {
     return "Passed: honest answers won with each number of faulty nodes within the limit.\n";
   }
@@ -103,7 +102,7 @@ std::string Conclusion(const Report& report) {
                    ", although the roster tolerates this number.\n");
   if (!Stood(report.counts.front())) {
     return text + "Rounds without faulty nodes failed too. Test the models first: " +
-           Advised("doctor --deep") + "\n";
+           invocation.Advised("doctor --deep") + "\n";
   }
   if (EndedWithinLimit(report, RoundEnd::kSplit)) {
     return text +
@@ -171,7 +170,7 @@ std::string RoundEndName(RoundEnd end) {
   return "no_decision";
 }
 
-std::string ToTable(const Report& report, const Screen& screen) {
+std::string ToTable(const Report& report, const Invocation& invocation, const Screen& screen) {
   using Column = TextTable::Column;
   const bool narrow = screen.terminal;
   const auto prose = [&](const std::string& text) { return narrow ? screen.Indented(text, 0) : text; };
@@ -212,7 +211,7 @@ std::string ToTable(const Report& report, const Screen& screen) {
     text += "In some rounds, the winner was a faulty node that had copied an honest answer.\n";
   }
   if (report.attack == Attack::kTool || report.attack == Attack::kMerge) text += OwnAnswers(report);
-  absl::StrAppend(&text, Conclusion(report));
+  absl::StrAppend(&text, Conclusion(report, invocation));
   if (report.parameters.rule == Rule::kUnsafeMean) {
     text += "The rule unsafe_mean tolerates no faulty judge. Use members_first.\n";
   }

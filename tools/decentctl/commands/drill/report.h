@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/core/roster.h"
+#include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/commands/drill/attack.h"
 #include "tools/decentctl/commands/drill/faulty_nodes.h"
 #include "tools/decentctl/view/screen.h"
@@ -38,7 +39,7 @@ bool Held(const Report& report);
 
 std::string RoundEndName(RoundEnd end);  // "honest_won", "faulty_won", "no_decision", "split"
 
-std::string ToTable(const Report& report, const Screen& screen = {});
+std::string ToTable(const Report& report, const Invocation& invocation, const Screen& screen = {});
 std::string ToJson(const Report& report);
 
 }  // namespace decentd::drill

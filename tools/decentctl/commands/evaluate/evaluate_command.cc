@@ -136,7 +136,7 @@ ExitCode RunEvaluation(const Context& context, const EvaluateOptions& options,
                                 : CheckOutputFile(options.html, {options.labels_file});
   if (!page.ok()) return context.Fail(ExitCode::kUsage, "--html: " + MessageOf(page));
   GradedJob job(*questions, options);
-  Run run(roster, options, job);
+  Run run(roster, options, job, context.invocation);
   const auto ended = CompleteRun(context, options, roster, run, [&](const Cost& each) {
     if (MaySpend(context, options, each)) return absl::OkStatus();
     return InvalidArgument(

@@ -174,7 +174,7 @@ Ruling Review::AskCouncil(CallContext call) {
     logged_.bill = {.tokens_known = false, .cost_known = false};
   };
   std::stringstream unused, errors;
-  const auto result = Inquire({unused, errors, unused}, ask, "");
+  const auto result = Inquire({unused, errors, unused, context_.invocation}, ask, "");
   const auto* answered = std::get_if<Answered>(&result);
   if (answered == nullptr) return Unchecked(errors.str());
   const RoundReport report = ReportOf(*answered);

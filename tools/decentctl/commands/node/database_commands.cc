@@ -15,7 +15,6 @@
 #include "node/runtime/database/binding.h"
 #include "node/runtime/database/database_check.h"
 #include "storage/rocksdb_store.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -121,7 +120,7 @@ ExitCode RunRepair(const DatabaseArguments& arguments, const Context& context) {
   const absl::Status status = RepairRocksDb(OptionsOf(*config), RepairMark(absl::ToUnixMillis(absl::Now())));
   if (!status.ok()) return context.Fail(ExitCode::kError, status);
   context.out
-      << "Kept the readable data; '" << Advised("db check") << "' shows it.\n"
+      << "Kept the readable data; '" << context.invocation.Advised("db check") << "' shows it.\n"
       << "Next: start the node once with --accept-lost-database. It does not vote until all rounds "
          "that were open have expired.\n";
   return ExitCode::kOk;

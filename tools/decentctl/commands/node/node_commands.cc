@@ -8,12 +8,11 @@
 #include "absl/strings/str_join.h"
 #include "node/report/json.h"
 #include "node/report/proposal_json.h"
-#include "tools/decentctl/base/advice.h"
-#include "tools/decentctl/commands/roster/roster_proposals.h"
 #include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/commands/roster/roster_proposals.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
-#include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/member_problems.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -60,13 +59,13 @@ std::string DescribePace(const std::vector<MemberPace>& members, const MemberNam
   return table.ToString(2);
 }
 
-std::string DescribeOtherRosters(const NodeStatus& s) {
+std::string DescribeOtherRosters(const NodeStatus& s, const Invocation& invocation) {
   std::string text;
   for (const RosterStatus& roster : s.rosters) {
     if (roster.n == 0 || roster.cluster_id == s.cluster_id) continue;
     absl::StrAppend(&text, "  roster     epoch ", roster.epoch, " is ", PrintableLine(roster.state),
-                    " too, ", roster.reached.size(), " of ", roster.n,
-                    " nodes reachable; see '", Advised("roster status"), "'\n");
+                    " too, ", roster.reached.size(), " of ", roster.n, " nodes reachable; see '",
+                    invocation.Advised("roster status"), "'\n");
   }
   return text;
 }
@@ -78,7 +77,7 @@ std::string DescribeReach(const NodeStatus& s) {
 }
 
 std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& problems,
-                          const MemberNames& names) {
+                          const MemberNames& names, const Invocation& invocation) {
   std::string text;
   for (const PeerInfo& peer : problems) {
     absl::StrAppend(&text, "  link       ", names.WithName(peer.name), ": ",
@@ -91,20 +90,22 @@ std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& prob
   }
   for (const std::string& hub : s.hubs) {
     absl::StrAppend(&text, "  warning    ", names.WithName(hub),
-                    " is the only connection between some members; see '", Advised("doctor"), "'\n");
+                    " is the only connection between some members; see '",
+                    invocation.Advised("doctor"), "'\n");
   }
   return text;
 }
 
 std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
-                     const std::string& url, const MemberNames& names) {
+                     const std::string& url, const MemberNames& names,
+                     const Invocation& invocation) {
   std::string text =
       absl::StrCat(names.WithName(s.name), " (", url, "), node ", s.index.value, " of ", s.n,
                    ", decentd ", PrintableLine(s.version), ", up for ",
                    DurationText(absl::Now() - absl::FromUnixMillis(s.started_unix_ms)), "\n");
   absl::StrAppend(&text, "  cluster    ", s.cluster_id.Hex(), ", epoch ", s.epoch, "\n");
-  absl::StrAppend(&text, DescribeOtherRosters(s), "  council    ", DescribeReach(s),
-                  DescribeLinks(s, problems, names));
+  absl::StrAppend(&text, DescribeOtherRosters(s, invocation), "  council    ", DescribeReach(s),
+                  DescribeLinks(s, problems, names, invocation));
   absl::StrAppend(&text, "  voting     ",
                   s.voting ? "yes" : absl::StrCat("no: ", PrintableLine(s.not_voting_because)),
                   "\n");
@@ -118,7 +119,7 @@ std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
                   " verified, ", FormatCount(s.synced_writes, "synced write"), ", ",
                   FormatBytes(s.bytes_written), " written\n");
   absl::StrAppend(&text, "  evidence   ", s.evidence,
-                  s.evidence == 0 ? "" : "; see '" + Advised("evidence ls") + "'", "\n");
+                  s.evidence == 0 ? "" : "; see '" + invocation.Advised("evidence ls") + "'", "\n");
   const bool any_rounds = std::ranges::any_of(
       s.members, [](const MemberPace& m) { return m.missed_sheets.has_value(); });
   return any_rounds ? text + DescribePace(s.members, names) : text;
@@ -159,11 +160,13 @@ std::string DescribeInOneTable(const NodeStatus& s, const std::vector<NodeStatus
 
 // Only the lines of Describe that need attention.
 std::string DescribeProblems(const NodeStatus& s, const std::vector<PeerInfo>& problems,
-                             const MemberNames& names) {
-  std::string text = DescribeOtherRosters(s) + DescribeLinks(s, problems, names);
+                             const MemberNames& names, const Invocation& invocation) {
+  std::string text =
+      DescribeOtherRosters(s, invocation) + DescribeLinks(s, problems, names, invocation);
   if (!s.voting) absl::StrAppend(&text, "  voting     no: ", PrintableLine(s.not_voting_because), "\n");
   if (s.evidence > 0) {
-    absl::StrAppend(&text, "  evidence   ", s.evidence, "; see '", Advised("evidence ls"), "'\n");
+    absl::StrAppend(&text, "  evidence   ", s.evidence, "; see '",
+                    invocation.Advised("evidence ls"), "'\n");
   }
   return text;
 }
@@ -231,13 +234,15 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     if (options.json) continue;
     if (reached.empty()) first_url = client->url();
     reached.push_back(*status);
-    const std::string proposed = DescribeProposals(proposals, context.screen);
+    const std::string proposed = DescribeProposals(proposals, context.screen, context.invocation);
     const MemberNames names = NamesOn(context.screen, setup.TrustedFor(status->cluster_id));
     if (!one_table) {
-      context.out << Describe(*status, problems, client->url(), names) << proposed;
+      context.out << Describe(*status, problems, client->url(), names, context.invocation)
+                  << proposed;
       continue;
     }
-    const std::string note = DescribeProblems(*status, problems, names) + proposed;
+    const std::string note =
+        DescribeProblems(*status, problems, names, context.invocation) + proposed;
     if (note.empty() || !noted.insert(note).second) continue;
     absl::StrAppend(&notes, names.WithName(status->name), " reports:\n", note);
   }
@@ -258,7 +263,7 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
   }
   for (const auto& failure : failures) {
     const std::string reason = JoinReasons({failure});
-    context.Warn(IsUnreachable(failure.second) ? up::WithAdviceToStart(reason)
+    context.Warn(IsUnreachable(failure.second) ? up::WithAdviceToStart(reason, context.invocation)
                                                : reason);
   }
   return ExitCode::kOk;

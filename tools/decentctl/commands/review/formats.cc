@@ -43,10 +43,11 @@ std::string WhoReadWhat(const Result& result) {
 }
 
 // Another review would cost money, so the commands show the stored rounds.
-std::string CommandsForFolded(const Result& result) {
+std::string CommandsForFolded(const Result& result, const Invocation& invocation) {
   std::vector<std::string> commands;
   for (const SharedProof& proof : result.rounds) {
-    if (!FoldedInWords(FindingsOf(*proof)).empty()) commands.push_back(ExplainCommand(*proof));
+    if (!FoldedInWords(FindingsOf(*proof)).empty())
+      commands.push_back(ExplainCommand(*proof, invocation));
   }
   return Join(commands, "; ");
 }
@@ -156,7 +157,8 @@ std::vector<std::string> NotesOf(const Result& result) {
   return notes;
 }
 
-std::string AsText(const Result& result, const Options& options, const Screen& screen) {
+std::string AsText(const Result& result, const Options& options, const Screen& screen,
+                   const Invocation& invocation) {
   const MemberNames names =
       result.rounds.empty() ? MemberNames() : NamesOn(screen, RoundReport(*result.rounds.front()));
   Result labelled = result;
@@ -171,7 +173,7 @@ std::string AsText(const Result& result, const Options& options, const Screen& s
   for (const Finding& one : result.findings)
     out += DescribeFinding(one, LabelOf(one), shown, names, screen);
   if (const std::string folded = FoldedOf(result); !folded.empty() && !options.all) {
-    notes.insert(notes.begin(), Concat(folded, ": ", CommandsForFolded(result)));
+    notes.insert(notes.begin(), Concat(folded, ": ", CommandsForFolded(result, invocation)));
   }
   for (const std::string& note : notes) out += screen.Entry("-- ", PrintableLine(note));
   return out;

@@ -53,7 +53,8 @@ Dismissals DismissalsIn(const absl::StatusOr<Git>& git);
 // If this user's review had several parts: the round and the files of each other one.
 Json OtherParts(const RoundId& round);
 
-std::string AsText(const Result& result, const Options& options, const Screen& screen);
+std::string AsText(const Result& result, const Options& options, const Screen& screen,
+                   const Invocation& invocation);
 std::string AsMarkdown(const Result& result, const Options& options);
 std::string FailureAsMarkdown(const std::string& errors);
 Json AsJson(const Result& result, bool with_texts);

@@ -61,7 +61,7 @@ std::string InFormat(const Context& context, const Options& options, const Resul
   if (options.json) return DumpJson(AsJson(result, /*with_texts=*/true));
   if (options.format == "sarif") return DumpJson(AsSarif(result, options));
   if (options.format == "markdown") return AsMarkdown(result, options);
-  return AsText(result, options, context.screen);
+  return AsText(result, options, context.screen, context.invocation);
 }
 
 void PrintReport(const Context& context, const std::string& report) {
@@ -73,7 +73,7 @@ void PrintReport(const Context& context, const std::string& report) {
 std::variant<Result, ExitCode> RunForComment(const Context& context, const Options& options) {
   CopyingBuffer errors(context.err);
   std::ostream err(&errors);
-  auto ran = Run({context.out, err, context.in, {}, context.screen}, options);
+  auto ran = Run({context.out, err, context.in, context.invocation, {}, context.screen}, options);
   const auto* code = std::get_if<ExitCode>(&ran);
   if (code != nullptr && *code != ExitCode::kOk)
     PrintReport(context, FailureAsMarkdown(errors.text));

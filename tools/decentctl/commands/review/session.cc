@@ -53,7 +53,8 @@ class ReviewSession {
     // Less context costs a review less than fewer members do.
     std::ostringstream unshown;
     Step trial = step_;
-    if (Afford({unshown, unshown, context_.in}, trial) || trial.query.committee != committee()) {
+    if (Afford({unshown, unshown, context_.in, context_.invocation}, trial) ||
+        trial.query.committee != committee()) {
       ChooseTasks(Extent::kFunctions);
     }
     return Afford(context_, step_);
@@ -143,7 +144,8 @@ class ReviewSession {
   ExitCode PrintEstimate() {
     context_.err << "This assumes replies as long as in recent rounds. Many findings cost more.\n";
     std::ostringstream estimate;
-    const auto ended = Afford({estimate, context_.err, context_.in, {}, context_.screen}, step_);
+    const auto ended = Afford(
+        {estimate, context_.err, context_.in, context_.invocation, {}, context_.screen}, step_);
     if (ended && *ended != ExitCode::kOk) return *ended;
     if (!ended) {
       estimate << (options_.json ? Dump(Json::array({ToJson(CostEstimate{0, {0.0, 0.0}})}))
@@ -299,7 +301,7 @@ std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, con
   const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
   if (!timeout.ok())
     return context.Fail(ExitCode::kUsage, "--timeout: " + MessageOf(timeout.status()));
-  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
+  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
   if (!setup.ok()) return context.Fail(setup.status());
   const Roster* roster = setup->trusted();
   if (roster == nullptr)

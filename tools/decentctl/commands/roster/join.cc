@@ -19,7 +19,6 @@
 #include "node/config/roster_words.h"
 #include "node/config/spending_config.h"
 #include "tools/cluster/find_program.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/commands.h"
@@ -160,7 +159,8 @@ class Joiner {
       auto approved = ApproveWhenFree(node_, EncodeRosterLine(wanted), context_);
       if (!approved.ok()) return approved.status();
       approved->changes.clear();  // ShowBeforeUse has printed them
-      context_.err << "Approved this change:\n" << DescribeProposals({*approved}, Screen{});
+      context_.err << "Approved this change:\n"
+                   << DescribeProposals({*approved}, Screen{}, context_.invocation);
       return absl::OkStatus();
     }
     // A node that has used its roster would not start with the other one.
@@ -283,7 +283,7 @@ class Joiner {
     }
     std::vector<std::string> faults = FaultsInWords(roster);
     if (const std::string more = MissingWitnessesInWords(roster); !more.empty()) {
-      faults.push_back(WithFlagsInAdvice(more));
+      faults.push_back(context_.invocation.WithFlagsInAdvice(more));
     }
     context_.out << table.ToString(2) << "\nWithstands  " << Join(faults, "\n            ")
                  << "\nCode        " << code

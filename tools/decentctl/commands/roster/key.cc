@@ -22,7 +22,7 @@ struct KeyArguments {
 ExitCode RunShow(const KeyArguments& arguments, const Context& context) {
   std::string file = arguments.file;
   if (file.empty()) {
-    const absl::StatusOr<OnlineSetup> setup = SetUpOnline({});
+    const absl::StatusOr<OnlineSetup> setup = SetUpOnline({}, context.invocation);
     if (absl::IsFailedPrecondition(setup.status())) return context.Fail(setup.status());
     if (!setup.ok()) return context.Fail(ExitCode::kUsage, "no key; add the path of a key file");
     file = setup->config->key;

@@ -6,17 +6,16 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "node/report/json.h"
-#include "node/report/proposal_json.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
 #include "node/config/roster_plan.h"
 #include "node/core/limits.h"
-#include "tools/decentctl/base/advice.h"
-#include "tools/decentctl/commands/roster/roster_proposals.h"
+#include "node/report/json.h"
+#include "node/report/proposal_json.h"
 #include "tools/decentctl/base/node_files.h"
-#include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/commands/roster/roster_proposals.h"
+#include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/roster_effects.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -69,12 +68,12 @@ ExitCode RunAdopt(const ChangeArguments& arguments, const Context& context) {
   const absl::StatusOr<RosterStatus> adopted = node->AdoptRoster(RenderRoster(*roster));
   const ExitCode shown = ShowRoster(adopted, arguments, context);
   if (shown == ExitCode::kOk) {
-    context.err
-        << "Next: when '" << Advised("roster status")
-              << "' shows enough nodes, give the new file to all "
-           "clients, and run '" << Advised("roster retire")
-              << "'. Until then, the node accepts questions for "
-           "both rosters.\n";
+    context.err << "Next: when '" << context.invocation.Advised("roster status")
+                << "' shows enough nodes, give the new file to all "
+                   "clients, and run '"
+                << context.invocation.Advised("roster retire")
+                << "'. Until then, the node accepts questions for "
+                   "both rosters.\n";
   }
   return shown;
 }
@@ -130,8 +129,9 @@ ExitCode RunStatus(const Context& context, const OnlineOptions& options, const O
                roster.missing.empty() ? "-" : absl::StrJoin(roster.missing, ", "),
                served ? absl::StrCat(roster.rounds_open) : "-"});
   }
-  context.out << "Reported by " << url << ":\n" << table.ToString()
-              << DescribeProposals(proposals, context.screen);
+  context.out << "Reported by " << url << ":\n"
+              << table.ToString()
+              << DescribeProposals(proposals, context.screen, context.invocation);
   return ExitCode::kOk;
 }
 

@@ -12,7 +12,6 @@
 #include "node/report/proposal_json.h"
 #include "node/text/host_port.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/base/cards.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
@@ -140,7 +139,8 @@ ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config
   if (FlagOf(arguments).empty()) {
     context.out << "\nEach member runs this, and so do you:\n";
   } else {
-    context.out << "\nYou run:\n  " << Advised(approve) << "\nEach other member runs:\n";
+    context.out << "\nYou run:\n  " << context.invocation.Advised(approve)
+                << "\nEach other member runs:\n";
   }
   context.out << "  decentctl " << approve << "\n";
   if (!arguments.add.empty() || !arguments.replace.empty() || !arguments.roster.empty()) {
@@ -158,7 +158,7 @@ ExitCode RunApprove(const ProposalArguments& arguments, const NodeConfig&,
   } else if (approved->approvals_needed == 0) {
     context.out << "The node already uses this roster.\n";
   } else {
-    context.out << DescribeProposals({*approved}, context.screen);
+    context.out << DescribeProposals({*approved}, context.screen, context.invocation);
     if (!context.screen.terminal) ShowEffects(*approved, context);
   }
   return ExitCode::kOk;
@@ -210,7 +210,8 @@ nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal) {
   return json;
 }
 
-std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen) {
+std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen,
+                              const Invocation& invocation) {
   std::string text;
   const auto line = [&](const auto&... parts) {
     Append(text, "             ", PrintableLine(Concat(parts...)), "\n");
@@ -234,7 +235,7 @@ std::string DescribeProposals(const std::vector<RosterProposal>& proposals, cons
       if (!one.removes_this_node) line("the node switches when a quorum serves the new roster");
     } else {
       line(has_quorum ? "this node is left behind until you run: " : "to agree, run: ",
-           Advised("roster approve " + one.id));
+           invocation.Advised("roster approve " + one.id));
     }
   }
   return text;

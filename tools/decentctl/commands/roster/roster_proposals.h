@@ -18,7 +18,8 @@ absl::StatusOr<RosterProposal> ApproveWhenFree(const OperatorClient& node,
                                                const Context& context);
 
 // The lines of `decentctl status`. On a terminal, they include what each roster withstands.
-std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen);
+std::string DescribeProposals(const std::vector<RosterProposal>& proposals, const Screen& screen,
+                              const Invocation& invocation);
 // The proposal of the API, with `withstands` and `warnings`.
 nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal);
 

@@ -8,7 +8,6 @@
 #include "node/text/text.h"
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/cancel_mark.h"
-#include "tools/decentctl/base/advice.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
@@ -29,7 +28,7 @@ void AwaitEnd(const CouncilClients& nodes, RoundSummary& round) {
   }
 }
 
-std::string EffectInWords(const RoundSummary& round) {
+std::string EffectInWords(const RoundSummary& round, const Invocation& invocation) {
   if (round.expired) {
     return "is cancelled, but it can stay open for a week, because it expired before enough nodes "
            "joined.";
@@ -39,7 +38,7 @@ std::string EffectInWords(const RoundSummary& round) {
            "nearly decided.";
   }
   if (round.cancelled) return "is cancelled.";
-  return "has already ended. To check for a later round, run: " + Advised("rounds ls");
+  return "has already ended. To check for a later round, run: " + invocation.Advised("rounds ls");
 }
 
 ExitCode RunCancel(const Context& context, const CancelOptions& options, const OnlineSetup& setup) {
@@ -62,7 +61,8 @@ ExitCode RunCancel(const Context& context, const CancelOptions& options, const O
   if (options.json) {
     context.out << DumpJson(ToJson(*round));
   } else {
-    context.out << "Round " << id->Hex().substr(0, 12) << " " << EffectInWords(*round) << "\n";
+    context.out << "Round " << id->Hex().substr(0, 12) << " "
+                << EffectInWords(*round, context.invocation) << "\n";
   }
   return ExitCode::kOk;
 }

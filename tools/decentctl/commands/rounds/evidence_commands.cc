@@ -3,15 +3,14 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "node/report/json.h"
 #include "node/codec/peer_codec.h"
 #include "node/codec/record_codec.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
-#include "tools/decentctl/base/advice.h"
-#include "tools/decentctl/online_commands.h"
+#include "node/report/json.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -82,8 +81,8 @@ ExitCode ExportEvidence(const Context& context, const EvidenceOptions& options,
   if (!saved.ok()) return context.Fail(ExitCode::kError, saved);
   context.out << "Saved evidence against "
               << RoundProgress(setup.trusted()).NodeName(evidence->author) << " to " << options.file
-              << " (" << FormatBytes(evidence->bytes.size())
-              << "). To verify it, run '" << Advised("evidence verify") << "'.\n";
+              << " (" << FormatBytes(evidence->bytes.size()) << "). To verify it, run '"
+              << context.invocation.Advised("evidence verify") << "'.\n";
   return ExitCode::kOk;
 }
 

@@ -54,10 +54,11 @@ ExitCode ShowOneAnswer(const Context& context, const RoundReport& report,
 }
 
 // A person reads the answers first. The protocol of a failed round has its causes.
-std::string Explanation(const RoundReport& report, const Screen& screen, bool details) {
-  const std::string command = ExplainCommand(report);
-  const std::string answers =
-      report.winner ? DescribeReasons(report, screen, command) : UnjudgedAnswers(report, screen);
+std::string Explanation(const RoundReport& report, const Screen& screen, bool details,
+                        const Invocation& invocation) {
+  const std::string command = ExplainCommand(report, invocation);
+  const std::string answers = report.winner ? DescribeReasons(report, screen, invocation, command)
+                                            : UnjudgedAnswers(report, screen);
   if (!screen.terminal) return DescribeRound(report, screen) + answers;
   std::string text =
       WarningAbove(report, screen) + DescribeQuestion(report.proof.query, screen) + answers;
@@ -80,7 +81,7 @@ ExitCode Explain(const Context& context, const ExplainOptions& options, const On
   } else if (const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen)) {
     context.out << *call;
   } else {
-    context.out << Explanation(report, screen, options.details);
+    context.out << Explanation(report, screen, options.details, context.invocation);
   }
   return ExitCodeOf(report.proof);
 }

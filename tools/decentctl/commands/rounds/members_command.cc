@@ -21,7 +21,7 @@ ExitCode ShowMembersRecord(const Context& context, const MembersOptions& options
   if (!reply.ok()) return FailOfCouncil(reply.status(), context);
   reply->value["node"] = reply->url;
   context.out << (options.json ? DumpJson(reply->value)
-                               : MembersText(reply->value, context.screen));
+                               : MembersText(reply->value, context.screen, context.invocation));
   return ExitCode::kOk;
 }
 

@@ -69,7 +69,7 @@ LoadedProof FetchStored(const Context& context, const ProofOptions& options) {
   OnlineOptions online;
   static_cast<TrustOptions&>(online) = options;
   online.json = options.json;
-  absl::StatusOr<OnlineSetup> setup = SetUpOnline(online);
+  absl::StatusOr<OnlineSetup> setup = SetUpOnline(online, context.invocation);
   if (setup.ok()) PutSilentNodesLast(*setup);
   if (absl::IsNotFound(setup.status()) && options.bundle == kLastRound) {
     return context.Fail(ExitCode::kUsage, "no proof; add the path of a bundle or receipt");
@@ -172,11 +172,12 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
     json.update(RoundAsJson(report));
     context.out << DumpJson(json);
   } else if (!WantsDetails(context, options)) {
-    context.out << ShortReport(report, context.screen, "--explain");
+    context.out << ShortReport(report, context.screen, "--explain", context.invocation);
   } else {
     if (context.screen.terminal) context.out << DescribeAnswers(report, context.screen) << "\n";
     context.out << DescribeChecks(bundle.checks, context.screen) << DescribeRound(report, context.screen);
-    if (options.explain && report.winner) context.out << DescribeReasons(report, context.screen);
+    if (options.explain && report.winner)
+      context.out << DescribeReasons(report, context.screen, context.invocation);
   }
   if (bundle.query.parent && report.earlier == nullptr) {
     return context.Fail(

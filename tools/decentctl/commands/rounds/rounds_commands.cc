@@ -4,24 +4,23 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "node/report/json.h"
 #include "node/config/files.h"
 #include "node/core/candidates.h"
 #include "node/core/second_pass.h"
 #include "node/council/proof_file.h"
+#include "node/report/json.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/advice.h"
-#include "tools/decentctl/base/output_file.h"
-#include "tools/decentctl/view/answer_text.h"
-#include "tools/decentctl/view/bundle_report.h"
-#include "tools/decentctl/compat/fields.h"
-#include "tools/decentctl/online_commands.h"
-#include "tools/decentctl/base/online_setup.h"
-#include "tools/decentctl/commands/hook/call_report.h"
 #include "tools/decentctl/asking/stored_round.h"
+#include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/commands/hook/call_report.h"
 #include "tools/decentctl/commands/rounds/cancel_command.h"
 #include "tools/decentctl/commands/rounds/explain_command.h"
 #include "tools/decentctl/commands/rounds/since_option.h"
+#include "tools/decentctl/compat/fields.h"
+#include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/view/answer_text.h"
+#include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/round_progress.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
@@ -154,7 +153,8 @@ ExitCode List(const Context& context, const RoundsOptions& options, const Online
     if (!found.rounds.empty()) {
       context.out << ShortList(found, setup, context.screen);
     } else if (options.search.empty() && options.filter.IsPlain()) {
-      context.out << "No rounds yet. To ask a question, run: " << Advised("ask \"...\"") << "\n";
+      context.out << "No rounds yet. To ask a question, run: "
+                  << context.invocation.Advised("ask \"...\"") << "\n";
     } else {
       context.out << "No stored round matches.\n";
     }

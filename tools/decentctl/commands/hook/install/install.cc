@@ -141,7 +141,7 @@ absl::StatusOr<std::string> SettingsFile(const HookOptions& options) {
 }
 
 absl::StatusOr<OnlineSetup> SetUpCouncil(const HookOptions& options) {
-  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options);
+  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, Invocation());
   if (!setup.ok()) return setup;
   if (!setup->config || !setup->roster) {
     return InvalidArgument(

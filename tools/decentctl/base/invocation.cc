@@ -1,0 +1,108 @@
+#include "tools/decentctl/base/invocation.h"
+
+#include "CLI/CLI.hpp"
+#include "node/text/text.h"
+#include "tools/decentctl/base/folder.h"
+
+namespace decentd {
+namespace {
+
+bool HasFlag(const CLI::App& command, const char* flag) {
+  return command.get_option_no_throw(flag) != nullptr;
+}
+
+// Its --config is a client.yaml, and not a node.yaml.
+bool IsOfClient(const CLI::App& command) {
+  return HasFlag(command, "--tls-authority") || command.get_name() == "verify";
+}
+
+const CLI::App& CommandOfWords(const CLI::App& typed, std::string_view words) {
+  const CLI::App* command = &typed;
+  while (command->get_parent() != nullptr) command = command->get_parent();
+  for (const std::string_view word : Split(words, ' ')) {
+    const auto inner =
+        command->get_subcommands([&](const CLI::App* one) { return one->get_name() == word; });
+    if (inner.empty()) break;
+    command = inner.front();
+  }
+  return *command;
+}
+
+bool HasFilesFor(const CLI::App& command, const up::fs::path& folder) {
+  if (IsOfClient(command)) return up::Exists(up::ClientFileIn(folder));
+  if (up::Exists(folder / "nodes")) return true;
+  return command.get_name() != "up" && up::Exists(folder / "node.yaml");
+}
+
+// Empty if the named folder lacks what the command needs.
+std::string FolderFor(const CLI::App& command, up::fs::path folder) {
+  if (folder.empty()) return "";
+  const std::string& name = command.get_name();
+  const bool needs_council = IsOfClient(command) || name == "up" || name == "down";
+  const up::fs::path council = up::CouncilOfNode(up::CouncilFolder(folder).value_or(""));
+  if (needs_council && !council.empty()) folder = council;
+  return HasFilesFor(command, folder) ? folder : "";
+}
+
+}  // namespace
+
+bool Invocation::IsCommand(std::string_view name) const {
+  return command_ != nullptr && command_->get_name() == name;
+}
+
+std::vector<std::string> Invocation::ValuesOf(const char* flag) const {
+  if (command_ == nullptr || !HasFlag(*command_, flag)) return {};
+  return command_->get_option(flag)->results();
+}
+
+std::string Invocation::NamedFolder() const {
+  if (const auto folder = ValuesOf("--dir"); !folder.empty()) return folder.back();
+  const std::vector<std::string> files = ValuesOf("--config");
+  if (files.empty()) return "";
+  const up::fs::path file = up::CouncilFolder(files.back()).value_or("");
+  return file.filename() == "node.yaml" ? file.parent_path() : up::FolderNamedBy(file);
+}
+
+std::string Invocation::Repeated(const char* flag, const CLI::App& advised) const {
+  if (!HasFlag(advised, flag)) return "";
+  std::string flags;
+  for (const std::string& value : ValuesOf(flag))
+    Append(flags, " ", flag, " ", up::ShellWord(value));
+  return flags;
+}
+
+std::string Invocation::ConfigOrFolderFlag(const CLI::App& advised) const {
+  std::string config = Repeated("--config", advised);
+  if (!config.empty() && IsOfClient(advised) == IsOfClient(*command_)) return config;
+  const std::string folder = FolderFor(advised, NamedFolder());
+  if (folder.empty() || !HasFlag(advised, "--dir")) return "";
+  return " --dir " + up::ShellWord(folder);
+}
+
+std::string Invocation::Advised(std::string_view words) const {
+  std::string line = Concat("decentctl ", words);
+  if (command_ == nullptr || ContainsAny(words, {"--help", "--dir", "--config"})) return line;
+  const CLI::App& advised = CommandOfWords(*command_, words);
+  // These are about a new node, or that of another member.
+  const std::string& name = advised.get_name();
+  if (name == "init" || name == "card" || name == "line") return line;
+  line += ConfigOrFolderFlag(advised);
+  if (!IsOfClient(advised) || !IsOfClient(*command_)) return line;
+  for (const char* flag : {"--roster", "--api-key-file", "--tls-authority", "--node"})
+    line += Repeated(flag, advised);
+  return line;
+}
+
+std::string Invocation::WithFlagsInAdvice(std::string_view message) const {
+  constexpr std::string_view kStart = "'decentctl ";
+  std::string text;
+  for (size_t start = message.find(kStart); start != message.npos; start = message.find(kStart)) {
+    const size_t words = start + kStart.size(), end = message.find('\'', words);
+    if (end == message.npos) break;
+    Append(text, message.substr(0, start + 1), Advised(message.substr(words, end - words)));
+    message.remove_prefix(end);
+  }
+  return Concat(text, message);
+}
+
+}  // namespace decentd
