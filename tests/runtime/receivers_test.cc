@@ -11,7 +11,7 @@
 namespace decentd {
 namespace {
 
-class ChangedServer : public testing::Test {
+class ChangedServer : public ::testing::Test {
  protected:
   static constexpr int64_t kHour = 3'600'000, kChange = 1'000 * kHour;
 
