@@ -64,6 +64,7 @@ absl::StatusOr<std::unique_ptr<HttpApi>> OldListeners::StartWithApi(const NodeCo
       return has_keys_ ? checks_keys : open;
     };
     ApiNode restricted = node;
+    if (!old.clients_are_http) restricted.budgets = no_budgets_;
     restricted.check = CheckClientKeys(node, old.allowed_keys, allow_unsigned);
     auto api = StartClients(options, old.clients_are_http ? api_keys : ApiKeys(), restricted,
                             old.clients_are_http);

@@ -6,6 +6,7 @@
 
 #include "node/api/routes/http_api.h"
 #include "node/config/node_config.h"
+#include "storage/mem_store.h"
 
 namespace decentd {
 
@@ -32,6 +33,8 @@ class OldListeners {
                                                         bool checks_keys);
 
   std::atomic<bool> has_keys_ = false, has_scopes_ = false;
+  // `clients_` has no budgets. With the database, it would bill the other API's rounds again.
+  MemStore no_budgets_;
   std::unique_ptr<GrpcClientServer> grpc_;
   std::unique_ptr<HttpApi> clients_;  // null if `http` has the same address
   HttpOptions clients_options_;

@@ -71,6 +71,15 @@ TEST_F(BudgetsTest, AClientWithoutABudgetIsCountedWithoutTheStore) {
   EXPECT_TRUE(absl::IsNotFound(store_.Get(client_.View()).status()));
 }
 
+TEST_F(BudgetsTest, ARetryAfterARejectionCounts) {
+  Budgets budgets = Make();
+  const auto estimate = [] { return Cost{600, 0.5}; };
+  budgets.Note(client_, "dana", Round(1), estimate);
+  budgets.Settle(client_, Round(1), false);
+  budgets.Note(client_, "dana", Round(1), estimate);
+  EXPECT_EQ(budgets.Left(client_, limits_).max_total_tokens, 400);
+}
+
 TEST_F(BudgetsTest, NodesWithOneLedgerCountEachOthersOpenRounds) {
   MemStore of_bob;
   ASSERT_TRUE(Make().Add(client_, limits_, Round(1), {1000, 0.5}).ok());

@@ -50,7 +50,7 @@ MAY_INCLUDE = {
     "node/client/": (*REPORT, "node/http/"),
     "node/config/": (*SHARED, "node/api/http_options.h", "node/llm/model_options.h",
                      "node/compat/settings.h", "node/process/", "node/spending/limits.h"),
-    "node/compat/": (*REPORT, "node/api/", "node/config/", "node/http/"),
+    "node/compat/": (*REPORT, "node/api/", "node/config/", "node/http/", "storage/mem_store.h"),
     "node/metrics/": (*REPORT, "storage/", "node/llm/models.h", "node/spending/"),
     "node/runtime/": ("node/core/", "node/codec/", "node/proof/", "crypto/", "storage/", "decentd/",
                       "node/transport/links.h", "node/llm/models.h", "node/council/council.h",

@@ -212,7 +212,8 @@ void Budgets::Note(const PublicKey& client, const std::string& key_name, const R
                     .key_name = key_name,
                     .in_ledger = false,
                     .durable = false};
-    Read(client).emplace(round, open);
+    Open& kept = Read(client).emplace(round, open).first->second;
+    if (kept.state == Open::State::kRejected) kept.state = Open::State::kAsked;  // a retry
   });
 }
 

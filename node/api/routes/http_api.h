@@ -32,7 +32,7 @@ struct ApiNode {
   QueryCheck check;
   std::function<Roster()> roster;        // for new questions
   std::shared_ptr<const Signer> key;     // signs questions that have no signature
-  Store& budgets;                        // for the clients' open rounds; without other keys
+  std::reference_wrapper<Store> budgets;  // for the clients' open rounds; only this API uses it
   spending::Spending& spending;
   PeerInfoProvider peers;
   std::function<std::string()> metrics;  // in Prometheus' text format
