@@ -12,7 +12,8 @@ from exit_statuses import ERROR
 from http_client import get
 from http_cluster import CHAT, KEY, HttpClient, authorized, error_code, question
 from own_queries import sign_query, submit
-from programs import decentctl, free_ports, wait_until
+from ports import free_ports
+from programs import decentctl, wait_until
 from test_spending import LARGE, Providers
 from up_home import Home
 
