@@ -238,7 +238,7 @@ TEST_F(LoneReplicaOfMany, ARestartBetweenVotesThatWereSplitSaysNothingElse) {
   }
   Step(std::move(inputs));
   EXPECT_THAT(said_, IsEmpty()) << "its own answer is missing";
-  now_ms_ += 250;  // a large council collects its votes for so long
+  now_ms_ += 500;  // a large council collects its votes for so long
   Step({});
   std::vector<uint64_t> before = SaidSeqs();
   now_ms_ += 3'000;  // the AUX are not urgent while an answer is missing

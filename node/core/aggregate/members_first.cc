@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <numeric>
 #include <string>
 #include <string_view>
 #include <tuple>
-#include <unordered_map>
 
 #include "node/core/aggregate/ranking.h"
 #include "node/core/aggregate/support.h"
@@ -26,7 +26,7 @@ using Form = AggregateAnswer::Form;
 
 // The rule compares the claims of each pair of answers on each sheet, which is slow with texts.
 std::vector<uint32_t> NumberClaims(const AggregateInput& input) {
-  std::unordered_map<std::string_view, uint32_t> numbers{{"", 0}};
+  std::map<std::string_view, uint32_t> numbers{{"", 0}};
   std::vector<uint32_t> claims;
   claims.reserve(input.answers.size() * input.sheets.size());
   for (size_t answer = 0; answer < input.answers.size(); ++answer) {
