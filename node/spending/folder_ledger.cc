@@ -208,7 +208,8 @@ bool FolderLedger::ClaimBill(const Page& page, const std::string& bill, const st
     std::ignore =
         fallocate(file.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, end - 2 * size);
   }
-  return recent.find(bill + "\t") == recent.find(line);
+  const size_t first = recent.find(bill + "\t");
+  return first == std::string::npos || std::string_view(recent).substr(first).starts_with(line);
 }
 
 absl::StatusOr<std::vector<int64_t>> FolderLedger::Days(Book book) {

@@ -71,6 +71,18 @@ TEST_F(BudgetsTest, AClientWithoutABudgetIsCountedWithoutTheStore) {
   EXPECT_TRUE(absl::IsNotFound(store_.Get(client_.View()).status()));
 }
 
+TEST_F(BudgetsTest, AYoungRoundIsEstimatedOnlyIfItEndsWithoutABill) {
+  Budgets budgets = Make();
+  int estimates = 0;
+  budgets.Note(client_, "dana", Round(1), [&] { return Cost{600.0 * ++estimates, 0.5}; });
+  budgets.Settle(client_, Round(1), true);
+  ASSERT_TRUE(budgets.EnterAll(absl::Seconds(1)).ok());
+  EXPECT_EQ(estimates, 0);
+  running_.clear();
+  ASSERT_TRUE(budgets.EnterAll(absl::Seconds(1)).ok());
+  EXPECT_EQ(budgets.Left(client_, limits_).max_total_tokens, 400);
+}
+
 TEST_F(BudgetsTest, ARetryAfterARejectionCounts) {
   Budgets budgets = Make();
   const auto estimate = [] { return Cost{600, 0.5}; };

@@ -19,6 +19,8 @@ namespace decentd {
 namespace {
 
 constexpr std::chrono::milliseconds kEnterBillsEvery{250};
+// An estimate verifies the recent proofs, which would slow down a stream of short rounds.
+constexpr absl::Duration kMinAgeOfEstimates = absl::Seconds(10);
 
 // The rest of a budget. 0 = no limit.
 std::optional<double> Rest(double limit, double spent) {
@@ -30,6 +32,10 @@ spending::Amount LedgerAmount(double tokens, double usd) {
   constexpr double kMax = 1e15;  // a faulty member's reports enter the estimates
   return {0, std::llround(std::min(tokens, kMax)),
           std::llround(std::min(usd * spending::kMicroUsdPerUsd, kMax))};
+}
+
+spending::Amount LedgerAmount(const Cost& cost) {
+  return LedgerAmount(cost.total_tokens.value_or(0), cost.usd.value_or(0));
 }
 
 double UsdOfAmount(const spending::Amount& amount) {
@@ -79,8 +85,8 @@ CallCounts CountCallsIn(const CheckedBundle& bundle) {
 // Without a proof, the estimate remains. Providers bill interrupted calls without a report, so it is
 // also the minimum after a cancellation, and after deadlines that the models could not meet.
 spending::Row CostOfEndedRound(const absl::StatusOr<Proofs::Bundle>& proof,
-                               const spending::Amount& estimate) {
-  if (!proof.ok()) return {.estimated = estimate};
+                               const std::function<spending::Amount()>& get_estimate) {
+  if (!proof.ok()) return {.estimated = get_estimate()};
   const CheckedBundle& bundle = **proof;
   const Bill bill = BillOf(bundle);
   const CallCounts calls = CountCallsIn(bundle);
@@ -89,9 +95,11 @@ spending::Row CostOfEndedRound(const absl::StatusOr<Proofs::Bundle>& proof,
                      .estimated = {.calls = calls.unfinished}};
   const Outcome outcome = bundle.verdict.outcome;
   if (outcome == Outcome::kCancelled || (outcome != Outcome::kDecided && !bill.tokens_known)) {
+    const spending::Amount estimate = get_estimate();
     cost.estimated.tokens = std::max<int64_t>(0, estimate.tokens - cost.reported.tokens);
     cost.estimated.micro_usd = std::max<int64_t>(0, estimate.micro_usd - cost.reported.micro_usd);
   } else if (calls.unfinished > 0) {
+    const spending::Amount estimate = get_estimate();
     cost.estimated.tokens = estimate.tokens * calls.unfinished / calls.planned;
     if (!bill.cost_known) cost.estimated.micro_usd = estimate.micro_usd * calls.unfinished / calls.planned;
   }
@@ -149,8 +157,7 @@ absl::Status Budgets::Add(const PublicKey& client, const ClientLimits& limits, c
   absl::Status status = Enter(client, account);
   if (!status.ok()) return absl::UnavailableError(status.message());
   if (account.contains(round)) return absl::OkStatus();
-  Open open{LedgerAmount(estimate.total_tokens.value_or(0), estimate.usd.value_or(0)), Today(),
-            limits.name};
+  Open open{LedgerAmount(estimate), Today(), limits.name};
   const spending::Page page{spending::Book::kKeys, open.day};
   absl::Status allowed;
   // One update, so that two nodes cannot both admit the last question.
@@ -173,7 +180,7 @@ absl::Status Budgets::Add(const PublicKey& client, const ClientLimits& limits, c
   return absl::UnavailableError(status.message());
 }
 
-absl::Status Budgets::EnterAll() {
+absl::Status Budgets::EnterAll(absl::Duration min_age) {
   const std::lock_guard lock(mutex_);
   absl::Status status;
   if (!has_read_all_) {
@@ -186,7 +193,7 @@ absl::Status Budgets::EnterAll() {
     has_read_all_ = status.ok();
   }
   ApplyDeferred();
-  for (auto& [client, account] : accounts_) status.Update(Enter(client, account));
+  for (auto& [client, account] : accounts_) status.Update(Enter(client, account, min_age));
   return status;
 }
 
@@ -197,21 +204,22 @@ std::jthread Budgets::KeepEntering() {
     std::condition_variable_any stopped;
     for (bool last = false; !last;) {
       last = stopped.wait_for(lock, stop, kEnterBillsEvery, [&] { return stop.stop_requested(); });
-      EnterAll().IgnoreError();  // the next question or `usage` reports a failing disk
+      // The next question or `usage` reports a failing disk.
+      EnterAll(last ? absl::ZeroDuration() : kMinAgeOfEstimates).IgnoreError();
     }
   });
 }
 
 void Budgets::Note(const PublicKey& client, const std::string& key_name, const RoundId& round,
                    std::function<Cost()> estimate) {
+  Open open{.estimate = {},
+            .day = Today(),
+            .key_name = key_name,
+            .durable = false,
+            .pending_estimate = std::move(estimate),
+            .noted = now_()};
   const std::lock_guard lock(deferred_mutex_);
-  deferred_.emplace_back([=, this, day = Today(), estimate = std::move(estimate)] {
-    const Cost cost = estimate();
-    const Open open{.estimate = LedgerAmount(cost.total_tokens.value_or(0), cost.usd.value_or(0)),
-                    .day = day,
-                    .key_name = key_name,
-                    .in_ledger = false,
-                    .durable = false};
+  deferred_.emplace_back([=, this, open = std::move(open)] {
     Open& kept = Read(client).emplace(round, open).first->second;
     if (kept.state == Open::State::kRejected) kept.state = Open::State::kAsked;  // a retry
   });
@@ -278,10 +286,14 @@ bool Budgets::BillsHere(const PublicKey& client, const RoundId& round, const Ope
 }
 
 // The store forgets a round first. Otherwise, a restart could withdraw its estimate twice.
-absl::Status Budgets::Enter(const PublicKey& client, Account& account) {
+absl::Status Budgets::Enter(const PublicKey& client, Account& account, absl::Duration min_age) {
   Account running, ended;
   bool store_changes = false;
   for (auto& [round, open] : account) {
+    if (open.pending_estimate && now_() - open.noted >= min_age) {
+      open.estimate = LedgerAmount(std::exchange(open.pending_estimate, nullptr)());
+      open.in_ledger = false;
+    }
     if (!open.in_ledger) {
       absl::Status status = ChangeRow(client, open, {.estimated = open.estimate});
       if (!status.ok()) return status;
@@ -297,8 +309,11 @@ absl::Status Budgets::Enter(const PublicKey& client, Account& account) {
     if (absl::Status status = Write(client, running); !status.ok()) return status;
   }
   for (const auto& [round, open] : ended) {
+    const auto estimate = [&of = open] {
+      return of.pending_estimate ? LedgerAmount(of.pending_estimate()) : of.estimate;
+    };
     spending::Row change;
-    if (BillsHere(client, round, open)) change = CostOfEndedRound(proofs_.Read(round), open.estimate);
+    if (BillsHere(client, round, open)) change = CostOfEndedRound(proofs_.Read(round), estimate);
     change.estimated -= open.estimate;
     if (absl::Status status = ChangeRow(client, open, change); !status.ok()) return status;
     account.erase(round);

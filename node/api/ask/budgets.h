@@ -43,14 +43,15 @@ class Budgets {
   absl::Status Add(const PublicKey& client, const ClientLimits& limits, const RoundId& round,
                    const Cost& estimate);
   // Counts the round of a client without a budget, at the next EnterAll and without a sync. If the
-  // node stops before the round ends, its estimate remains.
+  // node stops before the round ends, its estimate remains. A crash can lose a young round.
   void Note(const PublicKey& client, const std::string& key_name, const RoundId& round,
             std::function<Cost()> estimate);
   // After the council's decision about the question. Rejected ones are not counted.
   void Settle(const PublicKey& client, const RoundId& round, bool accepted);
 
-  // Replaces the estimates of the ended rounds of all clients.
-  absl::Status EnterAll();
+  // Replaces the estimates of the ended rounds of all clients. An open round of Note gets its
+  // estimate at `min_age`.
+  absl::Status EnterAll(absl::Duration min_age = {});
   // Repeats EnterAll, because the client's next question can go to another node.
   [[nodiscard]] std::jthread KeepEntering();
 
@@ -62,15 +63,17 @@ class Budgets {
     int64_t day = 0;
     std::string key_name;  // of its row in the ledger
     State state = State::kAsked;
-    bool in_ledger = true;  // false after Note, and for releases before 0.6
+    bool in_ledger = true;  // its estimate; releases before 0.6 had no ledger
     bool durable = true;    // in the store, and synced in the ledger
+    std::function<Cost()> pending_estimate{};  // while it is set, `estimate` is zero
+    absl::Time noted{};
   };
   using Account = std::map<RoundId, Open>;
 
   int64_t Today() const;
   Account& Read(const PublicKey& client);
   void ApplyDeferred();
-  absl::Status Enter(const PublicKey& client, Account& account);
+  absl::Status Enter(const PublicKey& client, Account& account, absl::Duration min_age = {});
   bool BillsHere(const PublicKey& client, const RoundId& round, const Open& open);
   absl::Status ChangeRow(const PublicKey& client, const Open& open, const spending::Row& change);
   absl::Status Write(const PublicKey& client, const Account& account);
