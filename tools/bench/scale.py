@@ -30,7 +30,7 @@ BY_SIZE = ["start", "questions", "pause"]
 MEASURES = [*BY_SIZE, "spread", "small"]
 SPREAD_DELAYS_MS = [1000 + 19_000 * index // 15 for index in range(16)]
 SETTLE_SECONDS = 10  # after a start, the nodes cosign each other's history
-SMALL_TURNS, CLIENTS = 20, 16
+SMALL_TURNS, CLIENTS = 60, 16
 
 Figures = dict[str, float]
 
@@ -128,7 +128,8 @@ def measure_small(builds: list[Programs]) -> None:
         for council in councils:
             council.start_all()
         for first in range(0, 40 * SMALL_TURNS, 40):
-            for council in councils:
+            # A council's background work after its turn slows the next one.
+            for council in reversed(councils) if first % 80 else councils:
                 times[council] += [seconds_of(council.question, first + i) for i in range(8)]
                 rates[council].append(rate_of(council, range(first + 8, first + 40)))
     for programs, council in zip(builds, councils, strict=True):
