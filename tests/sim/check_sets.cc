@@ -51,6 +51,10 @@ class Records final : public Checker {
                std::string(checked.status().message()));
           continue;
         }
+        // The verifier shares this step with the round, so it would repeat a mistake in it.
+        if (checked->input && checked->input->sheets.size() != checked->verdict.sheet_count) {
+          Fail("the aggregation omits a sheet of round " + Short(round));
+        }
         if (!verdict) verdict = checked->verdict;
         if (*verdict != checked->verdict) Fail("two verdicts in records of round " + Short(round));
       }
