@@ -137,6 +137,7 @@ class Description(SharedCluster):
             [python_packages.program("schemathesis"), "--config-file", configuration, "run",
              document, "--url", f"http://127.0.0.1:{client.port}/", "--seed", "1",
              "--phases", phases, "--continue-on-failure", *options,
+             "--suppress-health-check=too_slow",  # it measures the machine
              "--request-timeout", str(PATIENCE_SECONDS), "--no-color"],
             cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout)
