@@ -196,15 +196,18 @@ class WithoutTheScript(unittest.TestCase):
         self.assertEqual(wait_until(answer, "alice listens"), server.answer_of(1))
         asked = json.loads(compose("exec", "-T", "bob", "decentctl", "ask", "Why?", "--json"))
         self.assertEqual((asked["roster_epoch"], asked["authenticated"]), (2, True))
-        self.assertEqual(asked["winner"], "bob", "a model keeps its member")
+        self.assertEqual(asked["winner"], "frank", "another model gets another name")
         self.assertEqual(len(json.loads(get(f"{url}/v1/rounds", key)[2])["data"]), 3)
 
         compose("up", "-d", DECENTD_MODELS=f'"openai/other, {THREE[1]}, {THREE[2]}"')
         wait_until(answer, "alice listens")
-        for name, status in ("alice", 400), ("erin", 200), ("other", 200):
+        for name, status in ("alice", 400), ("other", 200), ("erin", 200):
             body = {"model": f"decent:{name}", "messages": [{"role": "user", "content": "Why?"}]}
             wait_until(lambda body=body, status=status:
                        get(f"{url}/v1/chat/completions", key, body)[0] == status, f"{name}: {status}")
+        reply = json.loads(get(f"{url}/v1/chat/completions", key, body)[2])
+        self.assertEqual(reply["choices"][0]["message"]["content"], server.answer_of(2),
+                         "a model keeps its member")
 
 
 if __name__ == "__main__":
