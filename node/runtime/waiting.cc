@@ -160,7 +160,10 @@ void Waiting::OnNotice(const PhaseProgress& progress, const Notice& notice, int6
                              wait.certain_winner);
   }
   const int64_t received_ms = wait.received_ms.try_emplace(*notice.node, now_ms).first->second;
-  member.statistics[phase].AddTime(static_cast<double>(received_ms - *wait.started_ms));
+  // A late or restarted node can hold a proposal before its own phase starts.
+  if (received_ms >= *wait.started_ms) {
+    member.statistics[phase].AddTime(static_cast<double>(received_ms - *wait.started_ms));
+  }
   wait.allowed_ms.erase(*notice.node);
 }
 

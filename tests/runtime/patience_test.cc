@@ -272,6 +272,19 @@ TEST_F(PatienceTest, IfTheWinnerIsCertainAFastJudgeHasAMoment) {
   EXPECT_GT(patience_.PaceOf(kSlow).missed_sheets, 0);
 }
 
+TEST_F(PatienceTest, AnAnswerThatPrecedesThePhaseHasNoDuration) {
+  const auto deliver = [&](int64_t received_ms) {
+    const RoundId round{Sha256(std::to_string(++questions_))};
+    patience_.OnNotice({round, Phase::kAnswer},
+                       {.type = Notice::Type::kAnswerReceived, .node = kSlow}, received_ms);
+    patience_.OnStarted(round, Phase::kAnswer, 20);
+    patience_.OnDelivery(round, Phase::kAnswer, kSlow, 30);
+    return patience_.PaceOf(kSlow).answer_ms;
+  };
+  EXPECT_EQ(deliver(10), std::nullopt);
+  EXPECT_EQ(deliver(25), 5);
+}
+
 TEST_F(PatienceTest, SlowCouncilsWaitLonger) {
   EXPECT_EQ(Ask(Always(std::nullopt), /*usual_ms=*/60'000), 180'000);
 }
