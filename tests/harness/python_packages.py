@@ -5,6 +5,7 @@ import os
 import pathlib
 import site
 import sys
+import sysconfig
 from importlib.util import find_spec
 
 REQUIREMENTS = pathlib.Path(__file__).resolve().parents[1] / "requirements.txt"
@@ -32,5 +33,8 @@ def missing(package):
     return None if find_spec(package) else f"no {package} in {directory()}; {INSTALL}"
 
 
-site.addsitedir(str(directory() / "lib" / f"python{sys.version_info.major}.{sys.version_info.minor}"
-                    / "site-packages"))
+_packages = str(directory() / "lib" / f"python{sys.version_info.major}.{sys.version_info.minor}"
+                / "site-packages")
+# As in the environment itself, they precede the system's packages, which can be older.
+sys.path.insert(sys.path.index(sysconfig.get_path("stdlib")) + 1, _packages)
+site.addsitedir(_packages)

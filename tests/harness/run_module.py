@@ -9,9 +9,12 @@ in the form that tools/lint/skips.py reads.
 """
 
 import argparse
+import fcntl
 import os
+import signal
 import subprocess
 import sys
+import termios
 import unittest
 
 from programs import ROOT, memory_directory
@@ -41,6 +44,22 @@ def enter_own_network():
         os.execvp(command[0], command)
 
 
+def leave_terminal():
+    """decentctl keeps a conversation for each terminal, and asks questions there. Ctrl-C still
+    arrives, because the process stays in its group."""
+    with open(os.devnull) as nothing:
+        os.dup2(nothing.fileno(), sys.stdin.fileno())
+    try:
+        terminal = os.open("/dev/tty", os.O_RDONLY)
+    except OSError:  # there is none
+        return
+    # The leader of a session receives SIGHUP when it leaves.
+    handler = signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    fcntl.ioctl(terminal, termios.TIOCNOTTY)
+    signal.signal(signal.SIGHUP, handler)
+    os.close(terminal)
+
+
 def folders_of(names):
     """The folders of tests/e2e that have these modules. A test can import only its neighbours."""
     modules = [name.partition(".")[0] for name in names]
@@ -68,6 +87,7 @@ def main():
     arguments = parser.parse_args()
     if arguments.own_network:
         enter_own_network()
+    leave_terminal()
     sys.path += folders_of(arguments.modules)
     tests = unittest.defaultTestLoader.loadTestsFromNames(arguments.modules)
     result = unittest.TextTestRunner(verbosity=2, resultclass=_Result).run(tests)

@@ -48,6 +48,10 @@ class Home:
         test.addCleanup(self.run, "down", expect=None)
 
     def run(self, *arguments, expect=0, before=(), text="", **variables):
+        # The quickstart's council can be running on the default ports.
+        creates_council = arguments[:1] == ("up",) and not (self.council / "nodes").exists()
+        if creates_council and not {"--dir", "--port-base"} & set(arguments):
+            arguments = ("up", "--port-base", self.base, *arguments[1:])
         done = subprocess.run(
             [*before, self.decentctl, *map(str, arguments)],
             env={**self.variables, **variables},

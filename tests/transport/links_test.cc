@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <fstream>
 #include <thread>
 
 #include "tests/transport/nodes.h"
@@ -170,7 +171,10 @@ TEST_F(Links, OfSeveralAddressesOneThatAnswersIsFound) {
 
 TEST_F(Links, HostNamesAndIpv6AddressesWork) {
   auto bob = Start(kBob, 1, {}, "[::]:0");
-  for (const char* host : {"localhost", "[::1]"}) {
+  std::ifstream ipv6_addresses("/proc/net/if_inet6");
+  const bool has_ipv6 = ipv6_addresses.peek() != EOF;
+  for (const std::string host : {"localhost", "[::1]"}) {
+    if (host == "[::1]" && !has_ipv6) GTEST_SKIP() << "this machine has no IPv6 address";
     auto alice = Start(kAlice);
     alice->links->SetAddresses(kBob, {absl::StrCat(host, ":", bob->server->port())});
     EXPECT_TRUE(alice->recorder.WaitUp(kBob)) << alice->log.Text();
