@@ -1,11 +1,12 @@
 # End-to-end tests whose daemons have sanitizers.
-foreach(module round drafts documents history roster_change crash)
+foreach(module round drafts documents history roster_change crash access spending)
   add_test(NAME asan_${module} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run fuzz test_${module})
   add_test(NAME tsan_${module} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run races test_${module})
   set_tests_properties(asan_${module} tsan_${module} PROPERTIES LABELS sanitizer TIMEOUT 2400 COST 150
     ENVIRONMENT "DECENTD_BIN=${CMAKE_BINARY_DIR};PYTHONDONTWRITEBYTECODE=1")
   decentd_release_tests(tsan_${module})
 endforeach()
+decentd_release_tests(asan_access asan_spending)
 
 if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
   target_sources(decentd PRIVATE libraries.cc)
@@ -15,5 +16,5 @@ if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
   decentd_precompile(sanitized_headers)
   decentd_use_precompiled(sanitized_headers fuzz aggregate api client codec compat config core council
     crypto daemon daemon_models documents history http json llm metrics process proof report runtime
-    storage text transport)
+    spending storage text transport)
 endif()
