@@ -129,6 +129,7 @@ group_package=(
   po-debconf          # the question that purging asks
   lintian             # what Debian would say of the package
   mmdebstrap          # the clean Debian that tests/package installs it on
+  iptables            # delays and drops packets in tests/containers
 )
 # shellcheck disable=SC2034
 group_dev=(

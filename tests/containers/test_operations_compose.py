@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import unittest
 
-from container_cluster import docker, why_no_containers
+from container_cluster import compose_command, docker, why_no_containers
 from ports import free_ports
 from operations_document import blocks
 from programs import PATIENCE_SECONDS, ROOT, program, wait_until
@@ -39,6 +39,7 @@ class Commands(unittest.TestCase):
 
     def run_it(self, block, check=True):
         block = block.replace("127.0.0.1:8400", f"127.0.0.1:{self.port}")
+        block = block.replace("docker-compose ", " ".join(compose_command()) + " ")
         done = subprocess.run(["bash", "-eu", "-c", self.prelude + block], cwd=ROOT,
                               env=self.variables, stdin=subprocess.DEVNULL, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,
