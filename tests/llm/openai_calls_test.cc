@@ -7,6 +7,7 @@
 
 #include "node/llm/answering.h"
 #include "node/llm/compose/make_models.h"
+#include "node/text/text.h"
 #include "tests/llm/openai_testing.h"
 
 namespace decentd::llm {
