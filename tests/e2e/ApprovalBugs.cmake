@@ -3,7 +3,7 @@
 add_custom_target(approval_bugs)
 add_library(daemon_main OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/node/main.cc)
 target_compile_definitions(daemon_main PRIVATE DECENTD_VERSION="${PROJECT_VERSION}")
-target_link_libraries(daemon_main PUBLIC client daemon version CLI11::CLI11)
+target_link_libraries(daemon_main PUBLIC client daemon help_pages version CLI11::CLI11)
 decentd_do_not_optimise(daemon_main)
 
 function(decentd_approval_bug name source right wrong)
