@@ -105,7 +105,7 @@ group_test=(
   chromium-headless-shell    # the dashboard's tests
   libfaketime                # their nodes whose clock jumps
   iproute2                   # tests, and their organisations, on networks of their own
-  nftables                   # packets that get lost between them
+  nftables iptables          # packets that get lost between them, and between containers
   strace                     # kills decentctl up at its writes
   zsh fish groff-base        # read the completion and the manual pages
   shellcheck                 # the scripts of deploy/ and tests/
@@ -129,7 +129,6 @@ group_package=(
   po-debconf          # the question that purging asks
   lintian             # what Debian would say of the package
   mmdebstrap          # the clean Debian that tests/package installs it on
-  iptables            # delays and drops packets in tests/containers
 )
 # shellcheck disable=SC2034
 group_dev=(
