@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <cerrno>
 
 #include "crypto/digest.h"
 #include "decentd/peer/v1/peer.grpc.pb.h"
@@ -246,14 +247,26 @@ TEST_F(HostilePeer, OneThatLargeFramesDoNotReachIsNotLinked) {
 }
 
 // The socket drops the packets of a probe before TCP sees them. Accepted sockets inherit this.
-void DropLargePackets(int socket) {
+// Returns 0 or the error's number.
+int DropLargePackets(int socket) {
   std::array<sock_filter, 4> code{{{BPF_LD | BPF_W | BPF_LEN, 0, 0, 0},
                                    {BPF_JMP | BPF_JGT | BPF_K, 0, 1, kProbeBytes / 2},
                                    {BPF_RET | BPF_K, 0, 0, 0},
                                    {BPF_RET | BPF_K, 0, 0, UINT32_MAX}}};
   const sock_fprog filter{code.size(), code.data()};
-  ASSERT_EQ(setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter), 0);
+  return setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) == 0 ? 0 : errno;
 }
+
+// Tests that call DropLargePackets, which some kernels allow only with CAP_NET_ADMIN.
+class LossyPath : public HostilePeer {
+ protected:
+  void SetUp() override {
+    const int probe = socket(AF_INET, SOCK_STREAM, 0);
+    const int error = DropLargePackets(probe);
+    close(probe);
+    if (error == EPERM) GTEST_SKIP() << "needs the right to filter a TCP socket";
+  }
+};
 
 void ExpectSlowHandshakes(LinkOptions& options) {
   options.times.slow_handshake = {};
@@ -264,26 +277,27 @@ void ExpectSlowHandshakes(LinkOptions& options) {
 
 bool LosesLargeFrames(const PeerState& state) { return state.state == "loses large frames"; }
 
-TEST_F(HostilePeer, LostPacketsOfAnAcceptedCallBlameThePathAtTheFirstAttempt) {
+TEST_F(LossyPath, LostPacketsOfAnAcceptedCallBlameThePathAtTheFirstAttempt) {
   auto alice = StartNode(roster_, identities_[0], 0, ExpectSlowHandshakes);
   auto call = Call(*alice, &bobs_tls_);
   const std::vector<int> sockets = SocketsTo(RemoteEnd::OfAddress(alice->address()));
   ASSERT_EQ(sockets.size(), 1u);
-  DropLargePackets(sockets.front());
+  ASSERT_EQ(DropLargePackets(sockets.front()), 0);
   call->stream->Write(Hello());
   EXPECT_TRUE(testing::WaitState(*alice, kBob, LosesLargeFrames));
   call->context.TryCancel();
   call->End();
 }
 
-TEST_F(HostilePeer, LostPacketsOfADialledCallBlameThePathAtTheFirstAttempt) {
+TEST_F(LossyPath, LostPacketsOfADialledCallBlameThePathAtTheFirstAttempt) {
   auto alice = StartNode(roster_, identities_[0], 0, ExpectSlowHandshakes);
   auto bob = StartNode(roster_, identities_[1], 1);
   for (int socket = 0; socket < FD_SETSIZE; ++socket) {
     sockaddr_in own{};
     socklen_t size = sizeof own;
     if (getsockname(socket, reinterpret_cast<sockaddr*>(&own), &size) != 0) continue;
-    if (ntohs(own.sin_port) == bob->server->port()) DropLargePackets(socket);
+    if (ntohs(own.sin_port) != bob->server->port()) continue;
+    ASSERT_EQ(DropLargePackets(socket), 0);
   }
   alice->links->SetAddresses(kBob, {bob->address()});
   EXPECT_TRUE(testing::WaitState(*alice, kBob, LosesLargeFrames));
