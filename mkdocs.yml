@@ -43,13 +43,13 @@ nav:
       - reference/SECURITY.md
       - reference/MEASUREMENTS.md
       - reference/PAPER.md
-      - CHANGELOG.md
   - Internals:
       - CONTRIBUTING.md
       - internals/ARCHITECTURE.md
       - internals/SPEC.md
       - internals/JUDGING.md
       - internals/MERGE.md
+      - internals/REVIEW.md
       - internals/RECEIPTS.md
       - internals/HISTORY.md
       - internals/HOOK.md
@@ -58,4 +58,4 @@ nav:
       - internals/SIMULATION.md
       - internals/EVALUATION.md
       - internals/PERFORMANCE.md
-      - internals/RELEASES.md
+      - internals/COMPATIBILITY.md

@@ -79,7 +79,7 @@ class Translator {
  private:
   void Warn(const YamlValue& at, std::string_view message) {
     old_.warnings.push_back(
-        Concat(report_.file(), ":", at.line, ": ", message, " (see RELEASES.md)"));
+        Concat(report_.file(), ":", at.line, ": ", message, " (see COMPATIBILITY.md)"));
   }
 
   std::optional<MapEntry> TakeSection(std::string_view name, std::string_view warning) {

@@ -13,7 +13,6 @@ DOCS = ROOT / "docs"
 # The pages outside docs, and their names in the site.
 ROOT_PAGES = {
     ROOT / "README.md": "index.md",
-    ROOT / "CHANGELOG.md": "CHANGELOG.md",
     ROOT / "CONTRIBUTING.md": "CONTRIBUTING.md",
 }
 # Code comes first, so that a link inside it stays unchanged.

@@ -22,7 +22,7 @@ std::string ClientsSection(const std::string& listen) {
   if (!address.ok() || !IsLoopback(address->host)) {
     throw CLI::ValidationError("--client-listen", "expected 127.0.0.1:PORT, found " + listen);
   }
-  return Concat("# For gRPC clients (RELEASES.md).\nclients:\n  listen: ", YamlScalar(listen),
+  return Concat("# For gRPC clients (COMPATIBILITY.md).\nclients:\n  listen: ", YamlScalar(listen),
                 "\n");
 }
 
