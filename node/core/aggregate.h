@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "node/core/ids.h"
@@ -32,7 +33,15 @@ Digest TextDigest(const Answer& answer);
 struct AggregateSheet {
   NodeIndex author;
   std::vector<SheetEntry> entries;  // exactly the answers, in their order
+  bool ranks_only = false;          // see RanksOnly; no rule reads it
 };
+
+// Whether the sheet's `scorer` names the method `likelihood`. Such scores order the answers, but a
+// low one is no objection, and a high one no praise.
+inline bool RanksOnly(const Sheet& sheet) {
+  const std::string_view scorer = sheet.scorer;
+  return scorer.substr(scorer.rfind(' ') + 1).starts_with("likelihood.");
+}
 
 // Without abstentions. Answers and sheets are ascending by author. At least one answer. Without
 // sheets, the number of equal answers decides under each rule, and all shown scores are 0.

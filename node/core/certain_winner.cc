@@ -80,7 +80,7 @@ CertifiedSheets CertifiedSheetsOf(const Round& round) {
     if (propose == nullptr) {
       out.missing.push_back(judge);
     } else if (const auto* sheet = std::get_if<Sheet>(&(*propose)->payload)) {
-      out.input.sheets.push_back({judge, sheet->entries});
+      out.input.sheets.push_back({judge, sheet->entries, RanksOnly(*sheet)});
     }
   });
   return out;

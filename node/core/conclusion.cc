@@ -42,7 +42,7 @@ AggregateInput InputOf(const Roster& roster, const Query& query, const AgreedSet
     input.answers.push_back(ToAggregate(author, digest, *answer, query.offer, structured));
   }
   for (const auto& [author, digest, sheet] : sets.sheets) {
-    if (sheet != nullptr) input.sheets.push_back({author, sheet->entries});
+    if (sheet != nullptr) input.sheets.push_back({author, sheet->entries, RanksOnly(*sheet)});
   }
   return input;
 }

@@ -32,6 +32,7 @@ constexpr BasisRow kBases[] = {
     {"disagreement", ConfidenceLevel::kLow},
     {"weak_scores", ConfidenceLevel::kLow},
     {"overturned", ConfidenceLevel::kLow},
+    {"unchecked", ConfidenceLevel::kLow},
     {"plurality", ConfidenceLevel::kMedium},
     {"few_models", ConfidenceLevel::kMedium},
     {"objection", ConfidenceLevel::kMedium},
@@ -45,18 +46,27 @@ constexpr BasisRow kBases[] = {
     {"review", std::nullopt},
 };
 
-int SheetsWithAtLeast(const Roster& roster, const AggregateInput& input, size_t position,
-                      uint32_t points) {
-  return static_cast<int>(std::ranges::count_if(input.sheets, [&](const AggregateSheet& sheet) {
-    return PointsUnder(roster.parameters().rule, sheet.entries[position]) >= points;
-  }));
+// The scores of the judges that assess the answer.
+std::vector<double> Assessments(const Roster& roster, const AggregateInput& input,
+                                size_t position) {
+  std::vector<double> points;
+  for (const AggregateSheet& sheet : input.sheets) {
+    if (!Assesses(sheet, input.answers[position])) continue;
+    points.push_back(PointsUnder(roster.parameters().rule, sheet.entries[position]));
+  }
+  return points;
+}
+
+int CountAtLeast(std::span<const double> points, uint32_t minimum) {
+  return static_cast<int>(
+      std::ranges::count_if(points, [&](double given) { return given >= minimum; }));
 }
 
 // The judges on each side of min_call_score.
 struct Approvals {
-  Approvals(const Roster& roster, const AggregateInput& input, size_t position)
-      : given(SheetsWithAtLeast(roster, input, position, roster.parameters().min_call_score)),
-        refused(static_cast<int>(input.sheets.size()) - given),
+  Approvals(const Roster& roster, std::span<const double> points)
+      : given(CountAtLeast(points, roster.parameters().min_call_score)),
+        refused(static_cast<int>(points.size()) - given),
         decisive(DecisiveJudges(roster)) {}
 
   int given, refused, decisive;
@@ -91,29 +101,33 @@ bool LeadsOtherResults(const AggregateResult& result) {
 Basis BasisOf(const Roster& roster, std::span<const Answer* const> answers,
               const AggregateInput& input, const AggregateResult& result) {
   const size_t winner = result.ranking.front();
-  if (!input.sheets.empty()) {
-    const Approvals approvals(roster, input, winner);
-    if (approvals.refused >= approvals.decisive) return Basis::kJudgesReject;
-    if (approvals.given < approvals.decisive) return Basis::kFewApprovals;
-  }
-  const auto asked = static_cast<size_t>(roster.panel_size(Phase::kAnswer));
-  if (asked == 1) return Basis::kOneMember;
+  const AggregateAnswer& answer = input.answers[winner];
   const std::vector<size_t>& support = result.support[winner];
+  const std::vector<double> points = Assessments(roster, input, winner);
+  const Approvals approvals(roster, points);
+  const auto asked = static_cast<size_t>(roster.panel_size(Phase::kAnswer));
+  if (approvals.refused >= approvals.decisive) return Basis::kJudgesReject;
+  const bool unread = answer.calls.empty() && LacksReaders(roster, input);
+  // All other texts can share one result, so only a majority of equal texts leads for certain.
+  const bool leads = support.size() >= 2 && 2 * support.size() > input.answers.size();
+  if (unread && asked > 1 && answer.form == AggregateAnswer::Form::kText && !leads) {
+    return Basis::kUnchecked;
+  }
+  // A member that claims to rank must not lift an answer that another judge refuses.
+  const bool needs_approvals = !input.sheets.empty() && (!unread || approvals.refused > 0);
+  if (needs_approvals && approvals.given < approvals.decisive) return Basis::kFewApprovals;
+  if (asked == 1) return Basis::kOneMember;
   // Of three or four members, these are all. A faulty one cannot replace an honest one.
   if (4 * support.size() > 3 * asked) {
     const bool independent =
         support.size() >= aggregate::MinShared(roster) && HasDifferentModels(answers, support);
     if (!independent) return Basis::kFewModels;
-    std::vector<double> points(input.sheets.size());
-    std::ranges::transform(input.sheets, points.begin(), [&](const AggregateSheet& sheet) {
-      return PointsUnder(roster.parameters().rule, sheet.entries[winner]);
-    });
     return ScoresObject(roster, points) ? Basis::kObjection : Basis::kAgreement;
   }
   if (LeadsOtherResults(result)) return Basis::kPlurality;
   if (StatesResult(roster, input, winner, *answers[winner])) return Basis::kDisagreement;
-  const int good = SheetsWithAtLeast(roster, input, winner, kGoodPoints);
-  return 2 * good > std::ssize(input.sheets) ? Basis::kGoodScores : Basis::kWeakScores;
+  const int good = CountAtLeast(points, kGoodPoints);
+  return 2 * good > std::ssize(points) ? Basis::kGoodScores : Basis::kWeakScores;
 }
 
 }  // namespace
@@ -158,6 +172,15 @@ int DecisiveJudges(const Roster& roster) {
   return std::min(static_cast<int>(aggregate::MinShared(roster)), roster.panel_size(Phase::kSheet));
 }
 
+bool Assesses(const AggregateSheet& sheet, const AggregateAnswer& answer) {
+  return !sheet.ranks_only || !answer.calls.empty();
+}
+
+bool LacksReaders(const Roster& roster, const AggregateInput& input) {
+  const auto readers = std::ranges::count(input.sheets, false, &AggregateSheet::ranks_only);
+  return readers < std::ssize(input.sheets) && readers < DecisiveJudges(roster);
+}
+
 bool ScoresObject(const Roster& roster, std::span<const double> points) {
   const auto below = [&](uint32_t limit) {
     return std::ranges::count_if(points, [&](double given) { return given < limit; });
@@ -191,20 +214,23 @@ bool StatesResult(const Roster& roster, const AggregateInput& input, size_t posi
                   const Answer& answer) {
   const AggregateAnswer& read = input.answers[position];
   if (!read.calls.empty() || read.form != AggregateAnswer::Form::kText) return true;
+  if (LacksReaders(roster, input)) return false;
   const bool has_claims = roster.Allows(Feature::kClaims);
   if (!has_claims && answer.text.size() <= kBareResultBytes) return true;
   const auto finds_result = [&](const AggregateSheet& sheet) {
+    if (sheet.ranks_only) return false;
     // Older sheets show only that the answer of the judge's own member has a result.
     return has_claims ? !sheet.entries[position].claim.empty()
                       : std::ranges::any_of(sheet.entries, &SheetEntry::same_result);
   };
   // Half suffice, so that a faulty judge cannot turn a disputed result into a good essay.
-  return 2 * std::ranges::count_if(input.sheets, finds_result) >= std::ssize(input.sheets);
+  return 2 * std::ranges::count_if(input.sheets, finds_result) >=
+         std::ranges::count(input.sheets, false, &AggregateSheet::ranks_only);
 }
 
 bool IsApprovalSettled(const Roster& roster, const AggregateInput& input, size_t position,
                        int missing) {
-  const Approvals approvals(roster, input, position);
+  const Approvals approvals(roster, Assessments(roster, input, position));
   const auto is_open = [&](int judges) {
     return judges < approvals.decisive && judges + missing >= approvals.decisive;
   };

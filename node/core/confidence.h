@@ -27,6 +27,7 @@ enum class Basis : uint8_t {
   kDisagreement,  // the winner has a result, which does not lead the others
   kWeakScores,    // it has no result, and most judges find a fault
   kOverturned,    // in the second pass, the members share another result
+  kUnchecked,     // the texts differ, and too few judges read them
   // medium:
   kPlurality,
   kFewModels,  // nearly all agree, but they are too few, or copies of one model
@@ -62,6 +63,14 @@ bool HasDifferentModels(std::span<const Answer* const> answers, std::span<const 
 
 // So many judges include an honest one, as far as the panel allows: t of SPEC.md.
 int DecisiveJudges(const Roster& roster);
+
+// Whether this sheet's score of the answer can be an objection or an approval. Calls have their own
+// rules (assurance.h), under which each score counts.
+bool Assesses(const AggregateSheet& sheet, const AggregateAnswer& answer);
+
+// Whether judges that only rank leave fewer than DecisiveJudges that read. Different texts can then
+// have one result, and the round does not show it.
+bool LacksReaders(const Roster& roster, const AggregateInput& input);
 
 // Whether these scores of an answer, one of each judge, rule out the level high. Members agree only
 // on a result, and a judge has also read the rest of the text.

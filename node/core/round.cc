@@ -294,8 +294,8 @@ AggregateInput Round::MakeInput() const {
   AggregateInput input = InputOf(roster_, *query_, Sets());
   input.sheets.clear();
   sheets_.usable().ForEach([&](NodeIndex author) {
-    const Propose& propose = **sheets_.broadcast(author)->payload();
-    input.sheets.push_back({author, std::get<Sheet>(propose.payload).entries});
+    const auto& sheet = std::get<Sheet>((*sheets_.broadcast(author)->payload())->payload);
+    input.sheets.push_back({author, sheet.entries, RanksOnly(sheet)});
   });
   return input;
 }

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "node/core/bytes.h"
+#include "node/core/confidence.h"
 #include "node/proof/bill.h"
 #include "node/proof/facts.h"
 #include "node/proof/members_without.h"
@@ -80,7 +81,9 @@ void CountOpinions(const CheckedBundle& proof, bool delivered, NodeIndex member,
   const auto sheet = std::ranges::find(input.sheets, member, &AggregateSheet::author);
   if (sheet != input.sheets.end()) {
     tally.sheet.counts[kSheets] = 1;
-    tally.sheet.counts[kObjected] = ObjectsTo(proof.roster, input, *sheet, winner);
+    // The hook holds a client's call after any low score.
+    const bool counts = Assesses(*sheet, input.answers[winner]) || proof.query.judge_harm;
+    tally.sheet.counts[kObjected] = counts && ObjectsTo(proof.roster, input, *sheet, winner);
   }
 }
 

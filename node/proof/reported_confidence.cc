@@ -34,6 +34,8 @@ std::string SentenceOf(const Confidence& confidence, size_t answers) {
     case Basis::kOverturned:
       return Concat("Unsure: after reading each other, ", answers, " of ", confidence.asked,
                     " members give another result.");
+    case Basis::kUnchecked:
+      return "Not checked: too few judges can read. For better models, run 'decentctl models'.";
     case Basis::kPlurality:
     case Basis::kAgreement:
       return agree + " on the result.";
@@ -103,11 +105,13 @@ ReportedConfidence OfOwnWinner(const CheckedBundle& proof) {
   if (out.basis == Basis::kJudgement || proof.input->sheets.empty()) return out;
   const size_t winner = WinnerIn(*proof.aggregate);
   Doubts scores;
-  for (const auto& [judge, entries] : proof.input->sheets) {
-    scores.push_back({proof.roster.node(judge).name,
-                      PointsUnder(proof.verdict.rule, entries[winner]), entries[winner].reason});
+  for (const AggregateSheet& sheet : proof.input->sheets) {
+    if (!Assesses(sheet, proof.input->answers[winner])) continue;
+    const SheetEntry& entry = sheet.entries[winner];
+    scores.push_back({proof.roster.node(sheet.author).name, PointsUnder(proof.verdict.rule, entry),
+                      entry.reason});
   }
-  out.judged = static_cast<int>(scores.size());
+  out.judged = static_cast<int>(proof.input->sheets.size());
   out.judges = proof.roster.panel_size(Phase::kSheet);
   out.objections = ObjectionsAmong(std::move(scores), proof.roster);
   if (answers[winner]->tool_calls.empty()) out.result = SharedClaim(proof, winner);
@@ -168,7 +172,7 @@ ReportedConfidence OfKeptWinner(ReportedConfidence first, const CheckedBundle& s
   std::vector<double> points;
   for (const auto& [judge, propose] : second.sheets) {
     const auto* sheet = std::get_if<Sheet>(&propose.payload);
-    if (sheet == nullptr || !sheet->parent_winner) continue;
+    if (sheet == nullptr || !sheet->parent_winner || RanksOnly(*sheet)) continue;
     points.push_back(PointsUnder(second.verdict.rule, *sheet->parent_winner));
     first.objections.push_back(
         {second.roster.node(judge).name, points.back(), sheet->parent_winner->reason});

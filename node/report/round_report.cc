@@ -119,6 +119,10 @@ RoundReport::RoundReport(const CheckedBundle& bundle, Delivery delivered, Report
   tie = proof.aggregate->tie;
   contested = proof.aggregate->contested;
   if (!judged()) return;
+  unread = proof.query.candidates.empty() && LacksReaders(proof.roster, *proof.input) &&
+           std::ranges::all_of(proof.input->answers, [](const AggregateAnswer& one) {
+             return one.calls.empty() && one.form == AggregateAnswer::Form::kText;
+           });
   if (proof.roster.Allows(Feature::kSheetNotes)) read_completely = true;
   CompareJudges(*proof.aggregate, *this);
 }

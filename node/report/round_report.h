@@ -93,6 +93,7 @@ struct RoundReport {
   std::optional<int> tie;
   std::optional<bool> contested;
   std::optional<bool> read_completely;  // no value if the sheets cannot show it
+  bool unread = false;                  // the members' texts lack judges that read (LacksReaders)
 
   size_t judge_models = 0;                 // the different models that the sheets name
   std::optional<bool> independent_judges;  // no value if too few sheets name their model

@@ -104,9 +104,9 @@ class Council:
         members.sort(key=lambda i: sha256(seed + struct.pack(">H", i)))
         return sorted(members[: self.committee or None])
 
-    def round(self, answers, judge, absent=()):
+    def round(self, answers, judge, absent=(), ranking=()):
         """A Forgery whose verdict has no winner. `answers`: by author. judge(member, author)
-        returns an entry. `absent`: judges without a sheet."""
+        returns an entry. `absent`: judges without a sheet. `ranking`: those that only rank."""
         query = self.query()
         head = block(1, sha256(query))
         slots = [Slot(ANSWERS, i, head + block(3, answers[i].encode())) for i in sorted(answers)]
@@ -117,7 +117,8 @@ class Council:
         judges = [member for member in self.panel(SHEETS) if member not in absent]
         for member in judges:
             entries = b"".join(block(2, implicit(1, i) + judge(member, i)) for i in digests)
-            sheet = block(4, block(1, agreed) + entries)
+            scorer = block(3, b"tiny likelihood.1") * (member in ranking)
+            sheet = block(4, block(1, agreed) + entries + scorer)
             slots.append(Slot(SHEETS, member, head + number(2, SHEETS) + sheet))
         counts = len(digests), len(judges), len(self.panel(ANSWERS)), len(self.panel(SHEETS))
         sheets = forge.set_digest(slots, SHEETS)

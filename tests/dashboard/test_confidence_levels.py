@@ -12,7 +12,7 @@ MODELS = ["a", "org/A", "a:latest", "b", "c", "d", "scripted", ""]
 MODELS += ["a:3b", "a:3B-q8_0", "a:0.5b", "b-Q4_K_M.gguf"]
 
 
-def random_round(rng):
+def random_round(rng, ranking_judges=lambda _: 0):
     rule, version = rng.choice([(MEMBERS_FIRST, 4)] * 3 + [(GUARDED_DUELS, 3), (GUARDED_DUELS, 4)])
     council = Council(rng.choice([3, 4, 4, 5]), rule, version, question=f"{rng.random()}?")
     council.committee = rng.choice([0] * 6 + [1, 2])
@@ -34,20 +34,31 @@ def random_round(rng):
         reason = rng.choice(["", f"Reason {member}"])
         return entry(rng.choice(points), reason=reason, same_result=same, more=notes)
 
-    return council.round(answers, judge, absent=[0] * (council.committee == 0) * rng.randrange(2))
+    absent = [0] * (council.committee == 0) * rng.randrange(2)
+    ranking = rng.sample(range(council.n), ranking_judges(council.n))
+    return council.round(answers, judge, absent, ranking)
 
 
 class Levels(VerifierTest):
-    def test_random_rounds(self):
+    def bases_of(self, rounds, **how):
         seen = set()
-        for count in range(ROUNDS):
+        for count in range(rounds):
             with self.subTest(seed=SEED, round=count):
-                forged = random_round(random.Random(f"{SEED} {count}"))
+                forged = random_round(random.Random(f"{SEED} {count}"), **how)
                 bundle = concluded(self.page, forged).encode()
                 ours = self.browser_says(bundle, "readBundle", trusted=False)["report"]
                 theirs = self.decentctl(bundle, roster=False)
                 self.assertEqual(ours["confidence"], theirs["confidence"])
                 seen.add(ours["confidence"]["basis"])
+        return seen
+
+    def test_judges_that_only_rank(self):
+        rng = random.Random(SEED)
+        seen = self.bases_of(ROUNDS // 2, ranking_judges=lambda n: rng.randint(n - 2, n))
+        self.assertLessEqual({"unchecked", "few_approvals", "few_models"}, seen)
+
+    def test_random_rounds(self):
+        seen = self.bases_of(ROUNDS)
         expected = """judges_reject few_approvals one_member agreement few_models plurality
             disagreement good_scores weak_scores objection"""
         self.assertEqual(seen, set(expected.split()))

@@ -82,6 +82,48 @@ TEST(Confidence, TheFirstRowThatAppliesDecides) {
   }
 }
 
+// The judges with an 'r' in `methods` only rank. They claim a text itself, so the members with one
+// letter in `results` write equal texts.
+NoisyCouncil Ranked(const std::string& results, const std::vector<int>& points,
+                    const std::string& methods) {
+  NoisyCouncil council = Planned(results, points);
+  for (size_t i = 0; i < results.size(); ++i) {
+    if (results[i] >= 'a') council.answers[i].text = results[i];
+    if (methods[i] == 'r') council.sheets[i].scorer = "tiny model likelihood.1";
+  }
+  return council;
+}
+
+TEST(Confidence, AJudgeThatOnlyRanksStatesNothing) {
+  struct Row {
+    std::string results;
+    std::vector<int> points;
+    std::string methods;
+    Basis basis;
+  };
+  using enum Basis;
+  const std::vector<Row> rows = {{"abcd", {8, 8, 8, 8}, "rrrr", kUnchecked},
+                                 {"....", {18, 18, 18, 18}, "rrrr", kUnchecked},
+                                 {"aabb", {18, 18, 18, 18}, "rrrr", kUnchecked},
+                                 {"aabc", {18, 18, 18, 18}, "rrrr", kUnchecked},
+                                 {"abcd", {8, 8, 8, 20}, "rrr-", kUnchecked},
+                                 {"abcd", {8, 8, 8, 0}, "rrr-", kUnchecked},
+                                 {"aaab", {8, 8, 8, 8}, "rrrr", kPlurality},
+                                 {"aaaa", {8, 8, 8, 8}, "rrrr", kAgreement},
+                                 {"aaaa", {20, 20, 20, 0}, "rrr-", kFewApprovals},
+                                 {"aaaa", {8, 8, 18, 18}, "rr--", kAgreement},
+                                 {"aaaa", {20, 20, 3, 3}, "rr--", kJudgesReject},
+                                 {"aabb", {8, 8, 18, 18}, "rr--", kDisagreement},
+                                 {"....", {8, 8, 18, 18}, "rr--", kGoodScores},
+                                 {"....", {20, 20, 12, 18}, "rr--", kWeakScores},
+                                 {"!!!", {8, 8, 8}, "rrr", kJudgesReject},
+                                 {"a", {8}, "r", kOneMember}};
+  for (const Row& row : rows) {
+    const NoisyCouncil council = Ranked(row.results, row.points, row.methods);
+    EXPECT_EQ(BasisName(ConfidenceIn(council).basis), BasisName(row.basis)) << &row - rows.data();
+  }
+}
+
 TEST(Confidence, AMissingMemberDoesNotAgree) {
   const NoisyCouncil council = Planned("aaaa", {-1, -1, -1, -1});
   AgreedSets sets = council.Sets();

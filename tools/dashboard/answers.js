@@ -46,7 +46,7 @@ function used({ promptTokens, completionTokens, costMicroUsd, elapsedMs }, model
 function standing(report, { author }) {
   const others = report.aggregate.support[author].filter((other) => other !== author);
   return [
-    report.judged && lossInWords(report.aggregate.losses[author]),
+    report.judged && lossInWords(report.aggregate.losses[author], report.unread),
     others.length === 0 ? null
       : h('p', { class: 'hint' }, 'Same result: ', namesInProof(report).all(namesOf(report, others))),
   ];

@@ -15,6 +15,7 @@ import { findingsView } from './findings.js';
 import { heatMap } from './heat_map.js';
 import { mergeNotice } from './merge_notice.js';
 import { namesInProof } from './names.js';
+import { ranksOnly } from './proof/input.js';
 import { questionSection } from './question.js';
 import { reasonsSection } from './reasons.js';
 import { dissenters, judgesOf, namesOf, panelsOf, rankedAnswers, withMissing } from './report.js';
@@ -134,7 +135,7 @@ function summary(report, judges) {
       ],
       ...explainingFacts({
         support: namesOf(report, support[best.answer.author]),
-        answers: report.verdict.answerCount, assurance, judges,
+        answers: report.verdict.answerCount, assurance, judges, unread: report.unread,
       }, who));
     if (report.judged) parts.push(
       [
@@ -164,6 +165,7 @@ function dissent(report, sheets, who) {
   const found = dissenters(report);
   const objectors = report.confidence.objections.map(({ agent }) => [who.judge(agent), ' objects. ']);
   if (found.length === 0 && objectors.length > 0) return objectors;
+  if (found.length === 0 && report.sheets.some(ranksOnly)) return 'None. A judge that only ranks does not dissent.';
   if (found.length === 0) return 'None: all judges gave the first result their highest score.';
   return [
     objectors, `${found.length} of ${plural(sheets, 'judge')} gave another result a higher score: `,

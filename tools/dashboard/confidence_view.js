@@ -20,7 +20,8 @@ export function agreementInWords({ basis, agreeing, asked, result }, answers) {
     : [`${agreeing} of ${asked} agree on `, short ? words(JSON.stringify(short)) : 'the result'];
   return {
     agreement: agree, objection: agree, plurality: agree, disagreement: agree, few_models: [agree, ', but few models'],
-    good_scores: `the judges' favourite of ${answers}`, merged: 'merged answer', one_member: 'the only answer',
+    good_scores: `the judges' favourite of ${answers}`, unchecked: 'not checked', merged: 'merged answer',
+    one_member: 'the only answer',
   }[basis] ?? null;
 }
 
@@ -47,6 +48,8 @@ export function confidenceWarning(confidence, results, who) {
   const objections = objectionsOf(confidence), isLow = ['low', 'rejected'].includes(confidence?.level);
   if (!isLow && objections.length === 0) return null;
   const { level, text, after_merge: change } = confidence;
+  if (confidence.basis === 'unchecked' && objections.length === 0)
+    return h('p', { class: 'hint confidence', role: 'status' }, words(text));
   const heading = isLow ? words(text) : `Objection of ${plural(objections.length, 'judge')}:`;
   return notice(`confidence ${level === 'rejected' ? 'error' : 'warn'}`,
     h('p', { role: 'status' }, h('strong', {}, change ? 'Unsure: the members have changed their result.' : heading)),

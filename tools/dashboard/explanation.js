@@ -30,8 +30,11 @@ const OBJECTIONS = {
   not_asked: 'was not asked',
 };
 
-export const lossInWords = (loss) =>
-  (loss ? h('p', { class: 'loss', 'data-loss': loss }, LOSSES[loss] ?? words(loss)) : null);
+// Without judges that read, only equal texts are known to share a result.
+const LOSSES_OF_UNREAD = { ...LOSSES, outvoted: 'Outvoted: more members wrote one text.' };
+
+export const lossInWords = (loss, unread = false) => (loss
+  ? h('p', { class: 'loss', 'data-loss': loss }, (unread ? LOSSES_OF_UNREAD : LOSSES)[loss] ?? words(loss)) : null);
 
 export const withheldBadge = (assurance) => (assurance?.withheld
   ? h('span', { class: 'badge status-undecided after' },
@@ -84,12 +87,12 @@ function partialInWords(judges, who) {
  * Facts about a decided round as [title, content]. `support`: the authors of the first answer's
  * result. `answers`: the number of answers. `judges`: as for reasonsSection.
  */
-export function explainingFacts({ support, answers, assurance, judges }, who) {
+export function explainingFacts({ support, answers, assurance, judges, unread: byText }, who) {
   const incomplete = judges
     .map((one) => ({ name: one.name, unread: [...new Set([...one.partial, ...one.declined])] }))
     .filter(({ unread }) => unread.length > 0);
   return [
-    ['Same result',
+    [byText ? 'Same text' : 'Same result',
       [`${support.length} of ${plural(answers, 'answer')}: `, who.all(support)]],
     assurance && ['Tool calls', assuranceInWords(assurance)],
     assurance?.objections?.length > 0 && ['Objections', objectionsInWords(assurance.objections, who)],

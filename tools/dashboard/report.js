@@ -1,6 +1,7 @@
 // Derives the ranking, outliers, dissent and missing members from the report of a proof.
 
 import { countModels } from './proof/confidence.js';
+import { ranksOnly } from './proof/input.js';
 
 // Nodes stop waiting for a judge that cannot change the winner. A member without an answer can be
 // offline, and a guard and the level high need each judge.
@@ -66,8 +67,9 @@ export function dissenters(report) {
   if (!report.aggregate) return [];
   const same = report.aggregate.support[report.aggregate.ranking[0]];
   const usable = report.answers.filter((answer) => answer.usable);
+  const hasCalls = answerBy(report, report.aggregate.ranking[0]).toolCalls.length > 0;
   const total = (sheet, answer) => pointsOf(report, sheet, answer.author);
-  return report.sheets.filter(({ usable: scored }) => scored)
+  return report.sheets.filter((sheet) => sheet.usable && (hasCalls || !ranksOnly(sheet)))
     .map((sheet) => {
       const best = Math.max(...usable.map((answer) => total(sheet, answer)));
       const prefers = usable.filter((answer) => total(sheet, answer) === best);

@@ -3,6 +3,7 @@
 
 import { cancelRound, followEvents, get, postForEvents } from '../api.js';
 import { objectionInWords, objectionsOf } from '../confidence_view.js';
+import { ranksOnly } from '../proof/input.js';
 import { delay } from '../retries.js';
 import { key as apiKey } from '../session.js';
 import { addressed } from './receivers.js';
@@ -250,7 +251,7 @@ class Asking {
         winner, assurance, answers: decent.answers.received, confidence: decent.confidence,
         model: decent.agents.find(({ agent }) => agent === winner)?.answer?.model,
         agents: decent.agents.map(({ agent, answer }) => ({ agent, answer: { model: answer?.model } })),
-        results: (decent.results ?? []).map(({ agents, claim, lost_by: loss, remarks }) =>
+        results: (decent.agents.some(({ sheet }) => sheet && ranksOnly(sheet)) ? [] : decent.results ?? []).map(({ agents, claim, lost_by: loss, remarks }) =>
           ({ members: agents, claim, loss, remarks: remarks.map((one) => ({ ...one, judge: one.agent })) })),
       },
       bill: {

@@ -1,7 +1,7 @@
 // How far an answer can be trusted (SPEC.md, section 8; node/core/confidence.cc and
 // node/proof/reported_confidence.cc). Rounds are the BundleCheckers of verify.js.
 import { canonicalValue } from './canonical_arguments.js';
-import { trimmed } from './input.js';
+import { ranksOnly, trimmed } from './input.js';
 import { prefixOf } from './merge.js';
 import { PHASE_ANSWER, PHASE_SHEET } from './roster.js';
 import { FIRST_WINNER_STAYS, enoughJudges } from './second_pass.js';
@@ -35,6 +35,7 @@ const BASES = {
   weak_scores: ['low', () => 'Unsure: too few judges find this answer good.'],
   overturned: ['low', ({ asked }, answers) =>
     `Unsure: after reading each other, ${answers} of ${asked} members give another result.`],
+  unchecked: ['low', () => 'Not checked: too few judges can read. For better models, run \'decentctl models\'.'],
   plurality: ['medium', (counts) => `${agree(counts)} on the result.`],
   few_models: ['medium', (counts) => `${agree(counts)}, but they have too few different models.`],
   objection: ['medium', (counts) => `${agree(counts)}, but a judge objects.`],
@@ -68,8 +69,20 @@ function scoreIn({ roster, input }, judge, { overall, scores, reason }) {
   return { agent: roster.nodes[judge].name, score, reason: reason || null };
 }
 
-const scoresOfWinner = (round) =>
-  round.input.sheets.map(({ author, entries }) => scoreIn(round, author, entries[round.aggregate.ranking[0]]));
+const readersOf = ({ input }) => input.sheets.filter((sheet) => !sheet.ranksOnly);
+const decisiveJudges = ({ roster, panels }) => Math.min(minShared(roster), panels[PHASE_SHEET].size);
+
+/** Judges that only rank leave too few that read. Different texts can then have one result. */
+export const lacksReaders = (round) =>
+  readersOf(round).length < Math.min(round.input.sheets.length, decisiveJudges(round));
+
+// Each score of a call counts.
+function scoresOfWinner(round) {
+  const [winner] = round.aggregate.ranking;
+  const sheets = round.input.answers[winner].calls.length > 0 ? round.input.sheets : readersOf(round);
+  return sheets.map(({ author, entries }) => scoreIn(round, author, entries[winner]));
+}
+
 const below = (scores, points) => scores.filter(({ score }) => score < points);
 const scoresObject = (roster, scores) =>
   below(scores, roster.minCallScore).length > 0 || 2 * below(scores, GOOD_POINTS).length > scores.length;
@@ -82,8 +95,9 @@ function objectionsAmong(scores, roster) {
 }
 
 export function statesResult(round, position) {
-  const { roster, input: { answers, sheets } } = round, { calls, form } = answers[position];
+  const { roster, input: { answers } } = round, { calls, form } = answers[position], sheets = readersOf(round);
   if (calls.length > 0 || form !== 'text') return true;
+  if (lacksReaders(round)) return false;
   const { text } = answersOf(round)[position];
   if (!roster.version4 && bytesOf(text).length <= BARE_RESULT_BYTES) return true;
   const findsResult = ({ entries }) =>
@@ -97,16 +111,16 @@ export function hasDifferentModels(answers) {
 }
 
 function basisOf(round) {
-  const { roster, panels, input: { sheets }, aggregate } = round, scores = scoresOfWinner(round);
-  if (sheets.length > 0) {
-    const refused = below(scores, roster.minCallScore).length;
-    const decisive = Math.min(minShared(roster), panels[PHASE_SHEET].size);
-    if (refused >= decisive) return 'judges_reject';
-    if (sheets.length - refused < decisive) return 'few_approvals';
-  }
-  const asked = panels[PHASE_ANSWER].size;
+  const { roster, panels, input: { answers, sheets }, aggregate } = round, scores = scoresOfWinner(round);
+  const [winner] = aggregate.ranking, support = aggregate.support[winner], asked = panels[PHASE_ANSWER].size;
+  const refused = below(scores, roster.minCallScore).length, decisive = decisiveJudges(round);
+  if (refused >= decisive) return 'judges_reject';
+  const unread = answers[winner].calls.length === 0 && lacksReaders(round);
+  const isMajority = support.length >= 2 && 2 * support.length > answers.length;
+  if (unread && asked > 1 && answers[winner].form === 'text' && !isMajority) return 'unchecked';
+  const needsApprovals = sheets.length > 0 && (!unread || refused > 0);
+  if (needsApprovals && scores.length - refused < decisive) return 'few_approvals';
   if (asked === 1) return 'one_member';
-  const [winner] = aggregate.ranking, support = aggregate.support[winner];
   if (4 * support.length > 3 * asked) {
     const different = hasDifferentModels(answersOf(round).filter((_, i) => support.includes(i)));
     const independent = support.length >= minShared(roster) && different;
@@ -116,7 +130,7 @@ function basisOf(round) {
   const leads = (other) => countIf(other, (one) => !support.includes(one)) < support.length;
   if (support.length >= 2 && aggregate.support.every(leads)) return 'plurality';
   if (statesResult(round, winner)) return 'disagreement';
-  return 2 * below(scores, GOOD_POINTS).length < sheets.length ? 'good_scores' : 'weak_scores';
+  return 2 * below(scores, GOOD_POINTS).length < scores.length ? 'good_scores' : 'weak_scores';
 }
 
 function ofOwnWinner(round) {
@@ -161,7 +175,7 @@ function ofKeptWinner(first, second) {
   const { roster, input, aggregate: { ranking, support } } = second;
   const changed = ranking.find((position) => support[position].length >= minShared(roster) &&
       canContradict(second, position) && !hasFirstWinnersResult(second, position));
-  const again = second.sheets.filter(({ value }) => value.sheet?.parentWinner)
+  const again = second.sheets.filter(({ value }) => value.sheet?.parentWinner && !ranksOnly(value.sheet))
       .map(({ author, value }) => scoreIn(second, author, value.sheet.parentWinner));
   const kept = { ...first, ...objectionsAmong([...first.objections, ...again], roster) };
   if (first.level === 'rejected' || changed === undefined)

@@ -54,12 +54,15 @@ async function answerOf({ author, digest, value: { answer } }, { tools }, struct
   };
 }
 
+/** The method `likelihood` orders the answers. A low score is no objection, and a high one no praise. */
+export const ranksOnly = ({ scorer }) => (scorer ?? '').split(' ').at(-1).startsWith('likelihood.');
+
 // `answers` and `sheets` are the agreed sets as [{author, digest, value}]. Resolves to:
 //
 //   answers  [{author, digest, text, result, form, alwaysJudged,
 //              calls: [{name, key, requireAgreed, guard}]}]
-//   sheets   [{author, entries: [{scores, partial, sameResult, claim, overall}]}], with an entry for
-//            each answer
+//   sheets   [{author, entries: [{scores, partial, sameResult, claim, overall}], ranksOnly}],
+//            with an entry for each answer
 //   panel    the judges of the round, of which at most `faulty` (f_E) are faulty
 //   minSheets, roundId, sheetsDigest, and `rule`: the name of the roster's rule
 //
@@ -72,7 +75,7 @@ export async function inputOf({ roster, roundId, query, panels, answers, sheets 
     answers: await Promise.all(answers.filter(({ value }) => value.answer)
         .map((slot) => answerOf(slot, query.offer, structured))),
     sheets: sheets.filter(({ value }) => value.sheet)
-        .map(({ author, value }) => ({ author, entries: value.sheet.entries })),
+        .map(({ author, value }) => ({ author, entries: value.sheet.entries, ...(ranksOnly(value.sheet) && { ranksOnly: true }) })),
     panel: panels[PHASE_SHEET].members,
     faulty: panels[PHASE_SHEET].faulty,
     minSheets: panels[PHASE_SHEET].minimum,

@@ -11,7 +11,7 @@
 import { aggregate } from './aggregate.js';
 import { assuranceOf, heldForExhausted } from './assurance.js';
 import { fromHex, toHex } from './bytes.js';
-import { confidenceOf, statesResult } from './confidence.js';
+import { confidenceOf, lacksReaders, statesResult } from './confidence.js';
 import { reviewOf } from './review.js';
 import { PHASE_ANSWER, PHASE_SHEET, RULES, authorName } from './roster.js';
 import { DECIDED, OUTCOMES, isZero } from './verdict.js';
@@ -134,6 +134,8 @@ export function makeReport(checked, second = null) {
     deliveredText: isDecided ? deliveredText(checked) : null,
     confidence: confidenceOf(checked, second),
     // The authors whose answers state a result, unlike essays and greetings.
+    unread: isDecided && checked.query.candidates.length === 0 && lacksReaders(checked) &&
+      input.answers.every(({ calls, form }) => calls.length === 0 && form === 'text'),
     withResult: isDecided ? input.answers.filter((_, i) => statesResult(checked, i)).map(({ author }) => author) : [],
     ...(checked.query.review && { review: reviewOf(checked) }),
     criteria: roster.criteria,

@@ -25,7 +25,8 @@ std::string WhyLost(const RoundReport& report, Loss loss) {
   if (!report.judged()) return "lost because more members gave the winning result";
   switch (loss) {
     case Loss::kOutvoted:
-      return "lost because more members agree on another result";
+      return report.unread ? "lost because more members wrote one text"
+                           : "lost because more members agree on another result";
     case Loss::kUnapproved:
       return "lost because too few judges approved its calls";
     case Loss::kScores:
@@ -69,6 +70,7 @@ std::string DescribeDissent(const RoundReport& report, const MemberNames& names)
       return std::ranges::count(others, one) > 0;
     };
     if (!judge.dissents || !std::ranges::all_of(judge.prefers, differs)) continue;
+    if (RanksOnly(*judge.sheet) && report.winner->answer->tool_calls.empty()) continue;
     parts.push_back(Concat(names(judge.name), " prefers ", names(judge.prefers[0])));
   }
   return parts.empty() ? "none" : Join(parts, "; ");
@@ -143,7 +145,7 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen) {
   const MemberNames names = NamesOn(screen, report);
   const std::vector<HeldResult> results =
       screen.terminal ? DisputedResults(report) : ResultsOf(report);
-  if (results.size() < 2 || !report.proof.query.candidates.empty()) return "";
+  if (results.size() < 2 || !report.proof.query.candidates.empty() || report.unread) return "";
   std::string text;
   for (const HeldResult& result : results) {
     const bool first = &result == results.data();
@@ -178,6 +180,11 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
       "Support    ", Concat(support.size(), " of ", report.answers.size(),
                             " answers have the winning result (", names.List(support), ")"));
   if (screen.terminal && report.confidence.basis == Basis::kGoodScores) sides.clear();  // no result
+  if (report.unread) {
+    sides = screen.Entry("Support    ", Concat(support.size(), " of ", report.answers.size(),
+                                               " answers have the winning text (",
+                                               names.List(support), ")"));
+  }
   sides += screen.Entry("Dissent    ", DescribeDissent(report, names));
   std::string text;
   for (const ReportedAnswer* one : report.ranking) {
@@ -193,6 +200,7 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
       text += screen.Entry(
           "   ",
           Concat(names(judge.name), " gave ", FormatMicroPoints(std::llround(points * 1e6)),
+                 RanksOnly(*judge.sheet) ? " (only ranks)" : "",
                  entry.declined ? " (declined)" : "", entry.partial ? " (read only a part)" : "",
                  entry.reason.empty() ? "" : ": ", PrintableLine(entry.reason)));
     }

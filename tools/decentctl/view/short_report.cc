@@ -77,7 +77,8 @@ class ShortForm {
     for (const HeldResult& result : results_) answers += result.members.size();
     if (merged()) return Concat("merged from ", FormatCount(answers, "answer"));
     if (answers == 1) return "the only answer";
-    if (of_client() || !AreComparable()) return Concat("best of ", answers, " answers");
+    const bool unchecked = report_.confidence.basis == Basis::kUnchecked;
+    if (of_client() || unchecked || !AreComparable()) return Concat("best of ", answers, " answers");
     const size_t supporters = results_.front().members.size();
     return Concat(supporters, " of ", answers, supporters == 1 ? " agrees" : " agree");
   }
@@ -109,7 +110,12 @@ class ShortForm {
     }
     if (screen_.terminal && merged()) parts.emplace_back("merged");
     const bool warned = screen_.terminal && report_.confidence.warns();
-    if (!warned && report_.winner->points().value_or(kMinGoodPoints) < kMinGoodPoints) {
+    // Likelihoods lower the winner's score, although they find no fault.
+    const bool ranked = !of_client() && report_.winner->answer->tool_calls.empty() &&
+                        std::ranges::any_of(report_.judges, [](const ReportedJudge& judge) {
+                          return RanksOnly(*judge.sheet);
+                        });
+    if (!warned && !ranked && report_.winner->points().value_or(kMinGoodPoints) < kMinGoodPoints) {
       parts.push_back(Concat("only ", std::floor(*report_.winner->points()), " of 20 points"));
     }
     if (delivery.assurance) parts.push_back(Concat("call ", LevelName(delivery.assurance->level)));
@@ -150,8 +156,8 @@ class ShortForm {
       const bool fits = screen_.width == 0 || columns < screen_.width;
       Append(line, fits ? Symbol(" · ", " | ") : "\n   ", parts[i]);
     }
-    const bool usual = report_.winner != nullptr && !held() && report_.proof.authenticated &&
-                       !report_.confidence.warns();
+    const bool calm = !report_.confidence.warns() || report_.confidence.basis == Basis::kUnchecked;
+    const bool usual = report_.winner != nullptr && !held() && report_.proof.authenticated && calm;
     return (usual ? screen_.Faint(line) : screen_.Striking(line)) + "\n";
   }
 
@@ -252,6 +258,7 @@ class ShortForm {
 
   std::string Disagreement() const {
     if (of_client()) return Scores();
+    if (report_.unread) return "";
     if (screen_.terminal && report_.confidence.basis == Basis::kDisagreement && !merged()) {
       return "";  // the warning has the results
     }

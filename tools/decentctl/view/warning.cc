@@ -104,6 +104,9 @@ std::vector<std::string> WarningLines(const RoundReport& report) {
 std::string WarningAbove(const RoundReport& report, const Screen& screen) {
   const std::vector<std::string> lines = WarningLines(report);
   if (!screen.terminal || lines.empty()) return "";
+  if (report.confidence.basis == Basis::kUnchecked && lines.size() == 1) {
+    return screen.Faint(std::string(Trim(screen.Indented(lines.front(), 0)))) + "\n\n";
+  }
   std::string rows;
   for (const std::string& line : lines) rows += screen.Indented(line);
   const size_t heading = screen.Indented(lines.front()).size();
@@ -130,6 +133,8 @@ std::string LevelInWords(const RoundReport& report) {
       return confidence.agreeing == 1 ? count + " agrees" : agree;
     case Basis::kFewModels:
       return agree + ", but few models";
+    case Basis::kUnchecked:
+      return level + ": not checked";
     case Basis::kGoodScores:
       return Concat("not cross-checked: the judges' favourite of ", report.ranking.size());
     default:
