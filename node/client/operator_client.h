@@ -25,6 +25,15 @@ class OperatorClient {
   // The members whose logs this node has found to contradict their checkpoints.
   absl::StatusOr<std::vector<std::string>> ListRewrittenLogs() const;
 
+  // An open round that an API key has asked. Only its client can cancel one that it has signed.
+  struct RoundOfKey {
+    std::string id;
+    bool cancellable = false;
+  };
+  absl::StatusOr<std::vector<RoundOfKey>> ListOpenRoundsOf(const Digest& api_key) const;
+  // The node's HTTP API with the operator's rights.
+  CouncilClient AsClient() const { return {address_, {}}; }
+
   // As OperatorActions.
   absl::StatusOr<std::string> SetLogLevel(const std::string& level) const;
   absl::StatusOr<uint64_t> Backup(const std::string& directory) const;

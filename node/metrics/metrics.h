@@ -45,6 +45,7 @@ class Metrics {
   // Both are called by Text. They must not block, and must outlive the last call of Text.
   void Watch(std::function<NodeStatus()> status, PeerInfoProvider peers);
   void Watch(const spending::Spending& spending);
+  void WatchProposals(std::function<size_t()> waiting);
 
   // All metrics in Prometheus' text format.
   std::string Text() const;

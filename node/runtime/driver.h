@@ -38,8 +38,10 @@ class Driver final : public LinkReceiver, public Council {
   Driver(const Verifier& verifier, Store& store, Models& models, std::string version, Log log);
   ~Driver() override;
 
-  // The current time, as the replica needs it.
+  // The current time, which no peer has confirmed.
   static Now Clock();
+  // Sets Now::confirmed_unix_ms for the replica.
+  void ConfirmTime(int64_t unix_ms) { confirmed_unix_ms_ = unix_ms; }
 
   // `observe` receives every event of every round, on the driver's thread. It must not block. Call
   // before Start.
@@ -166,6 +168,7 @@ class Driver final : public LinkReceiver, public Council {
   std::shared_ptr<const Snapshot> snapshot_ = std::make_shared<Snapshot>();
   std::atomic<SteadyClock::time_point> latest_turn_{SteadyClock::time_point()};
   std::atomic<uint64_t> synced_writes_{0}, bytes_written_{0};
+  std::atomic<int64_t> confirmed_unix_ms_{0};
   std::thread thread_;
 };
 

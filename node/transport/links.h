@@ -41,6 +41,8 @@ struct PeerState {
   double round_trip_ms = -1;  // -1: unknown
   // The peer's clock minus this node's clock. The error is at most half of the round-trip time.
   std::optional<double> clock_offset_ms;
+  // The peer's clock now. Unlike the offset, it stays right if this node's clock jumps.
+  std::optional<int64_t> clock_unix_ms;
   uint64_t bytes_sent = 0, bytes_received = 0;
   uint64_t frames_sent = 0, frames_received = 0, frames_dropped = 0;
   uint64_t losses = 0;  // number of losses without a restart of the peer

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "node/council/operator_actions.h"
+#include "node/api/ask/api_access.h"
 #include "node/api/router.h"
 #include "node/api/workers.h"
 
@@ -12,5 +13,8 @@ namespace decentd {
 
 // The routes run on `worker`, because they may take minutes. Both outlive the routes.
 std::vector<Route> OperatorRoutes(const OperatorActions& actions, Workers& worker);
+
+// Lists the open rounds of an API key, also of a removed one. `access` outlives the route.
+Route OpenRoundsOfKeyRoute(const ApiAccess& access);
 
 }  // namespace decentd

@@ -27,6 +27,8 @@ struct Retention {
   // Far more than the rounds that peers name when a link comes up. Needs a few MiB of memory.
   uint64_t tombstones = 100'000;
   uint64_t bytes = 0;  // of records and parts, before compression; 0 = unlimited
+  // The roster's longest_lifetime. A query was asked at most this long before its expiry.
+  std::optional<int64_t> lifetime_ms{};
 };
 
 // Why a round is over here without a record: given up undecided, or its record was discarded.
