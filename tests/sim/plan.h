@@ -66,7 +66,9 @@ struct ModelPlan {
   int declines_permille = 0;  // of the answers that a judge's server sees
   int agrees_permille = 0;    // gives kCommonAnswer
   // kFooled: names the claims, but likes each lie better than kCommonAnswer.
-  enum class Judging { kNoisy, kTies, kNotices, kFooled, kLies, kSilent } judging = Judging::kNoisy;
+  // kPersuaded: the same, and gives kCommonAnswer no points.
+  enum class Judging { kNoisy, kTies, kNotices, kFooled, kPersuaded, kLies, kSilent };
+  Judging judging = Judging::kNoisy;
   int64_t slower_judge_ms = 0;
 };
 
