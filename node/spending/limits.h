@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -18,7 +19,8 @@ struct Limit {
 struct Limits {
   Limit total{};
   Limit per_member{};  // for each other sponsor; by default an equal share of the total
-  bool any() const { return total.any() || per_member.any(); }
+  std::map<std::string, Limit> members{};  // by name; each value replaces that of per_member
+  bool any() const { return total.any() || per_member.any() || !members.empty(); }
 };
 
 struct Config {
