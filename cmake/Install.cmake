@@ -25,6 +25,8 @@ install(PROGRAMS ${PROJECT_SOURCE_DIR}/deploy/models/install_small_model.sh
                  ${PROJECT_SOURCE_DIR}/deploy/models/fetch_small_model.py
                  ${PROJECT_SOURCE_DIR}/deploy/models/small_model_server.py
         DESTINATION ${DECENTD_SHARE}/models COMPONENT decentd OPTIONAL)
+install(FILES ${PROJECT_SOURCE_DIR}/deploy/models/shared_likelihoods.py
+        DESTINATION ${DECENTD_SHARE}/models COMPONENT decentd OPTIONAL)
 install(FILES ${PROJECT_BINARY_DIR}/verify.html DESTINATION ${DECENTD_SHARE} COMPONENT decentd OPTIONAL)
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE ${PROJECT_SOURCE_DIR}/README.md
         DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT decentd)

@@ -13,7 +13,8 @@ RUN apt-get update \
     && useradd --uid 7401 --gid 7401 --no-create-home --home-dir /model \
         --shell /usr/sbin/nologin model \
     && install -d -o model -g model -m 0755 /model
-COPY fetch_small_model.py install_small_model.sh small_model_server.py /opt/small-model/
+COPY fetch_small_model.py install_small_model.sh shared_likelihoods.py small_model_server.py \
+     /opt/small-model/
 USER 7401:7401
 WORKDIR /opt/small-model
 EXPOSE 8080

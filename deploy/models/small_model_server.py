@@ -10,14 +10,19 @@ The API has no key: it is bound to the loopback address unless --host says other
 """
 
 import argparse
+import asyncio
 import contextlib
 import json
 import os
+import secrets
 import signal
 import sys
 import threading
 import time
 import urllib.request
+
+sys.dont_write_bytecode = True  # the folder can belong to a package
+from shared_likelihoods import Front
 
 # Threads that wait must not burn the cores that other nodes of a small machine need.
 os.environ.setdefault("OMP_WAIT_POLICY", "PASSIVE")
@@ -49,7 +54,18 @@ def arguments():
     return options
 
 
-def start(options):
+def listen(options, socket_name):
+    """Accepts the clients on a thread of its own, and passes their requests to llama.cpp."""
+    loop = asyncio.new_event_loop()
+    try:
+        loop.run_until_complete(
+            asyncio.start_server(Front("\0" + socket_name).serve, options.host, options.port))
+    except OSError as error:
+        sys.exit(f"small_model_server: cannot listen at {options.host}:{options.port}: {error}")
+    threading.Thread(target=loop.run_forever, daemon=True).start()
+
+
+def start(options, socket_name):
     """Starts the server's own threads; the returned object keeps them alive."""
     try:
         import xllamacpp
@@ -59,8 +75,7 @@ def start(options):
     params = xllamacpp.CommonParams()
     params.model.path = options.model
     params.model_alias = {options.alias}
-    params.hostnames = [options.host]
-    params.port = options.port
+    params.hostnames = ["@" + socket_name]
     params.n_parallel = options.parallel
     params.n_ctx = options.parallel * options.context  # it is divided among the requests
     params.cache_ram_mib = 0
@@ -110,13 +125,15 @@ def main():
     stopped = threading.Event()
     for name in (signal.SIGTERM, signal.SIGINT):
         signal.signal(name, lambda *_: stopped.set())
-    server = start(options)
+    socket_name = f"decentd-model-{secrets.token_hex(8)}.sock"  # abstract, so it needs no file
+    listen(options, socket_name)
+    server = start(options, socket_name)
     host = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}.get(options.host, options.host)
     base = f"http://{host}:{options.port}"
     ready = wait_until_ready(base, options.start_timeout, stopped)
     if not ready and not stopped.is_set():
         print(f"small_model_server: {base} did not answer within {options.start_timeout:g} s; is the "
-              "port in use, or the machine out of memory?", file=sys.stderr)
+              "machine out of memory?", file=sys.stderr)
         return 1
     if ready:
         print(f"ready {base}/v1", flush=True)
