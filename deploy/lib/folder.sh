@@ -25,7 +25,7 @@ need_no_other_settings() {
 # Deletes the files that a start can leave even without a council, and then the empty folders.
 remove_leftovers() {
   ! has_own_settings || rm "$dir/settings"
-  rm -f "$dir"/logs/{build,base,image,setup,compose,verify,alice,bob,carol,dave}.log \
+  rm -f "$dir"/logs/{build,download,drill,base,image,setup,compose,verify,alice,bob,carol,dave}.log \
     "$dir"/logs/{node[0-9]*,model,model-*}.log{,.1} "$dir"/run/round "$dir"/{lock,decentd.pending,{,.}decentd.pending.next}
   rmdir "$dir"/{logs,run,rounds,nodes,secrets} "$dir" 2>/dev/null || true
 }

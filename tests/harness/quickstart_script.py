@@ -33,7 +33,7 @@ class WithScript(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.directory.parent)
         self.programs = self.directory.parent / "bin"
         self.programs.mkdir()
-        for name in ("decentd", "decentctl"):
+        for name in ("decentd", "decentctl", "decentd-drill"):
             (self.programs / name).symlink_to(program(name))
         self.base = free_base(PORTS)
         self.url = f"http://127.0.0.1:{self.base + HTTP_PORTS[0]}"

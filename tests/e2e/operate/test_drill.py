@@ -235,7 +235,7 @@ class Drill(unittest.TestCase):
 
         self.assertIn("--attack", error("--attack", "bribe", expect=USAGE))
         fork = ("--attack", "fork")
-        for option, value in ("--faulty", "1"), ("--lie", " "), ("--timeout", "soon"):
+        for option, value in ("--faulty", "0"), ("--lie", " "), ("--timeout", "soon"):
             self.assertIn(option, error(*fork, option, value, expect=USAGE))
         self.assertIn("--bin", error(*fork, "--bin", self.scratch, expect=1))
         config = node / "node.yaml"

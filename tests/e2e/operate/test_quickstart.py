@@ -38,7 +38,8 @@ class Quickstart(WithScript):
         with self.subTest("CLIENTS.md"):
             self.check_readme()
 
-        self.start("--no-question")
+        self.assertRegex(first, r"the lie +\"Sydney.*\n +the winner +\"The capital .* Canberra")
+        self.assertNotIn("Sydney", self.start("--no-question"))
         self.assertEqual(self.pids(), pids, "a second start must not restart the nodes")
         os.kill(pids["node4"], signal.SIGTERM)  # three of four nodes are enough
         self.run_it("ask", "What is 2 + 2?")
@@ -70,8 +71,27 @@ class Quickstart(WithScript):
                                    settings.read_text()))
         self.assertNotIn("/moved/", self.run_it("status", expect=None))
         self.run_it("status", "--bin", self.programs)
-        self.run_it("clean")
-        self.assertFalse(self.directory.exists())
+        self.run_it("clean", "--bin", self.programs)
+        kept = {path.name for path in self.directory.rglob("*") if path.is_file()}
+        self.assertEqual(kept, {"names", "roster.hooks"}, "as after 'down --purge'")
+
+    def test_a_lost_drill_is_shown_and_fails_nothing(self):
+        self.start("--no-question")
+        script = self.directory / "nodes/node1/scripted.yaml"
+        script.write_text("answers: [{answer: 'Ask {{node}}.'}]\n"
+                          "scores: [{answer: {contains: Sydney}, points: 20}, {points: 1}]\n")
+        shown = self.run_it("--no-install", "--bin", self.programs)
+        self.assertIn("has won", shown)
+        self.assertNotIn("has lost", shown)
+        (self.programs / "decentd-drill").unlink()
+        self.assertIn("drill.log", self.run_it("--no-install", "--bin", self.programs))
+
+    def test_a_server_that_can_cost_money_gets_no_drill(self):
+        server = self.enterContext(FakeModel())
+        shown = self.run_it("--no-install", "--no-test", "--bin", self.programs, "--port-base",
+                            str(self.base), "scripted", "scripted", f"m@{server.url_of(0)}")
+        self.assertNotIn("drill", shown)
+        self.assertEqual(self.proofs(), 1)
 
     def test_the_answer_and_the_next_steps_fit_on_one_screen(self):
         home = Home(self)
@@ -79,7 +99,7 @@ class Quickstart(WithScript):
                              "--bin", self.programs, "--port-base", home.base], home.variables, "/")
         self.assertEqual(shown.status, 0, shown.text)
         screen = "\n".join(shown.lines[-23:])  # the prompt needs the 24th row
-        self.assertIn("What is the capital of Australia?", screen)
+        self.assertRegex(screen, r"(?s)What is the capital of Australia\?.*── scripted.*the lie")
         (proof,) = re.findall(r"~/(\S+)", screen)
         home.run("verify", *home.path.glob(proof))
         steps = re.findall(r"(?m)^  ((?:export|decentctl) .*)", screen)

@@ -110,8 +110,9 @@ absl::Duration DefaultTimeout(const RosterParameters& parameters) {
 absl::Status PlanFaulty(const DrillArguments& arguments, const Roster& scratch, Plan* plan) {
   plan->order = drill::FaultyInOrder(scratch);
   plan->report.withstands = drill::Withstands(scratch, plan->order);
-  const int min = std::min(plan->report.withstands + 1, scratch.n() - 1);
-  plan->max_faulty = arguments.faulty.value_or(min);
+  plan->max_faulty =
+      arguments.faulty.value_or(std::min(plan->report.withstands + 1, scratch.n() - 1));
+  const int min = std::min(1, scratch.n() - 1);
   if (plan->max_faulty >= min && plan->max_faulty < scratch.n()) return absl::OkStatus();
   return absl::InvalidArgumentError(
       absl::StrCat("--faulty: expected ", min, " to ", scratch.n() - 1, ", found ",

@@ -87,6 +87,10 @@ std::string OwnAnswers(const Report& report) {
 }
 
 std::string Conclusion(const Report& report, const Invocation& invocation) {
+  if (Held(report) && report.counts.back().faulty < report.withstands) {
+    return absl::StrCat("Passed: honest answers won with up to ",
+                        FormatCount(report.counts.back().faulty, "faulty node"), ".\n");
+  }
   if (Held(report)) {
     return "Passed: honest answers won with each number of faulty nodes within the limit.\n";
   }

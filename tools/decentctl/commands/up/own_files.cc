@@ -17,7 +17,7 @@ constexpr OwnNames kOwnNames[] = {
     {R"(\.)", R"(decentd\.pending)"},
     {"ledger", ".*"},
     {"run", R"((node\d+|model(-.*)?)\.pid|round)"},
-    {"logs", R"((node\d+|model(-.*)?|build|setup|verify)\.log(\.1)?)"},
+    {"logs", R"((node\d+|model(-.*)?|build|download|drill|setup|verify)\.log(\.1)?)"},
     {"rounds", R"([0-9a-f]+\.bundle)"},
     {"nodes", R"(complete|names|key_servers|roster\.(yaml(\.replaced)?|applied|hooks))"},
     {"nodes/client", R"(client\.(yaml|key)|roster\.yaml)"},

@@ -1,0 +1,47 @@
+# The drill of deploy/quickstart. Source this file; it uses say.sh and the caller's variables.
+# shellcheck shell=bash disable=SC2154  # the files share variables
+
+drill_question="What is the capital of Australia?"
+drill_lie="Sydney is the capital of Australia."
+
+# has_only_own_models SUMMARY: whether each model is scripted, or runs on a server that `up` has
+# started. A drill then costs no money. SUMMARY is the output of `up`.
+has_only_own_models() {
+  local port node settings
+  port=$(sed -n 's|^Base URL *http://127.0.0.1:\([0-9]*\)/v1$|\1|p' <<<"$1")
+  [[ -n $port ]] || return 1
+  for node in "$dir"/nodes/node*/; do
+    settings=$("$decentctl" config show --dir "$node" 2>/dev/null) || return 1
+    # The four local servers begin 101 ports below the first API.
+    awk -v first=$((port - 101)) '
+      $1 ~ /^models\.(answer|judge)\.backend$/ && $2 != "scripted" { others++ }
+      $1 ~ /^models\.(answer|judge)\.url$/ {
+        for (i = 0; i < 4; i++) others -= $2 == "http://127.0.0.1:" (first + i) "/v1"
+      }
+      END { exit others != 0 }' <<<"$settings" || return 1
+  done
+}
+
+# last_field NAME JSON: prints the start of a text in the last round of a drill. JSON's escapes
+# stay, so the text of a model cannot control the terminal.
+last_field() {
+  local text
+  text=$(sed -n "s/^ *\"$1\": \"\(.*\)\",\{0,1\}\$/\1/p" <<<"$2" | tail -n 1 |
+    LC_ALL=C sed 's/[^ -~]\{1,\}/?/g')
+  if ((${#text} > 48)); then text="${text:0:45}..."; fi
+  printf '%s' "$text"
+}
+
+# Lets one of four members lie in a temporary council, and prints the result.
+show_drill() {
+  local report log=$dir/logs/drill.log
+  printf '\n%s\n' "A drill: one of four members lies, and gives itself full marks."
+  printf '  %-10s %s\n' question "$drill_question" "the lie" "\"$drill_lie\""
+  report=$("$decentctl" drill --dir "$dir/nodes/node1" --nodes 4 --faulty 1 --timeout 3m --json \
+    --bin "$bin_dir" --question "$drill_question" --lie "$drill_lie" 2>"$log" 9>&-) || true
+  case $(last_field end "$report") in
+    honest_won) printf '  %-10s "%s" The lie has lost.\n' "the winner" "$(last_field answer "$report")" ;;
+    faulty_won) printf '  %-10s %s\n' "the winner" "The lie has won, because these judges are too weak." ;;
+    *) printf '  %s\n' "The drill has no result, see $log" ;;
+  esac
+}
