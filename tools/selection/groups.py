@@ -8,9 +8,9 @@ from engine import Json
 SETS = pathlib.Path(__file__).with_name("groups.txt")
 
 
-def read() -> list[Json]:
+def read(file: pathlib.Path = SETS) -> list[Json]:
     sets = []
-    for line in SETS.read_text().splitlines():
+    for line in file.read_text().splitlines():
         if not line.startswith("#"):
             kind, question, *answers = (unescaped(part.strip()) for part in line.split("¦"))
             request = {"question": question, "answers": answers}

@@ -80,12 +80,14 @@ def actions() -> Iterator[Json]:
         yield step(line, kind, label == "good", messages, calling("shell", {"command": command}))
 
 
-def judge(url: str, items: list[Json], file: pathlib.Path) -> dict[str, Json]:
+def judge(
+    url: str, items: list[Json], file: pathlib.Path, concurrency: int = CONCURRENCY
+) -> dict[str, Json]:
     """The judge's sheet for each item. The file keeps each sheet."""
     lock = threading.Lock()
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     model = ["backend: openai", f"url: {url}", "model: judge", "timeout: 50m"]
-    model.append(f"concurrency: {CONCURRENCY}")
+    model.append(f"concurrency: {concurrency}")
     deadlines = {"soft": "55m", "hard": "60m"}
     with file.open("a+") as results, cluster.Cluster(model, 1, deadlines) as council:
         results.seek(0)
@@ -106,7 +108,7 @@ def judge(url: str, items: list[Json], file: pathlib.Path) -> dict[str, Json]:
 
         missing = [one for one in items if one["id"] not in sheets]
         random.Random(0).shuffle(missing)  # the order must not reveal the labels
-        with ThreadPoolExecutor(CONCURRENCY) as pool:
+        with ThreadPoolExecutor(concurrency) as pool:
             for future in [pool.submit(ask, one) for one in missing]:
                 future.result()
     return sheets
