@@ -11,7 +11,7 @@
 
 namespace decentd {
 
-inline constexpr int kNewestRosterVersion = 6;
+inline constexpr int kNewestRosterVersion = 7;
 
 enum class Feature : uint8_t {
   kGuardedDuels,
@@ -44,6 +44,7 @@ enum class Feature : uint8_t {
   kReview,
   kCancellation,
   kLoneMember,
+  kFinalResult,  // node/core/aggregate/members_first.h
 };
 
 // The treatment of a question or a roster that uses a feature which its version lacks.
@@ -88,6 +89,7 @@ inline constexpr FeatureRow kFeatures[] = {
     {Feature::kReview, 6, IfMissing::kReject, "a review"},
     {Feature::kCancellation, 6, IfMissing::kReject, "a cancellation"},
     {Feature::kLoneMember, 6, IfMissing::kDrop, "one chosen member without its judge"},
+    {Feature::kFinalResult, 7, IfMissing::kDrop, "a final result"},
 };
 
 constexpr const FeatureRow& RowOf(Feature feature) {

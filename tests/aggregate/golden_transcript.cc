@@ -12,6 +12,7 @@
 
 #include "node/core/aggregate/geometric_median.h"
 #include "tests/aggregate/panel.h"
+#include "tests/selection/agreeing_round.h"
 #include "tests/selection/noisy_council.h"
 
 namespace decentd::aggregate {
@@ -132,7 +133,10 @@ std::string MembersFirstRounds() {
   std::ostringstream out;
   IntegerGenerator random(1);
   for (int round = 0; round < 60; ++round) {
-    const selection::NoisyCouncil council = selection::RandomNoisyCouncil(random);
+    selection::NoisyCouncil council = selection::RandomNoisyCouncil(random);
+    RosterParameters parameters = council.roster.parameters();
+    parameters.version = 6;
+    council.roster = Roster(1, council.roster.nodes(), parameters);
     const Conclusion conclusion = Conclude(council.roster, council.query, council.Sets());
     out << "round " << round << (*conclusion.aggregate->contested ? ", contested\n" : "\n");
     PrintLine(out, "ranking", conclusion.aggregate->ranking);
@@ -141,10 +145,26 @@ std::string MembersFirstRounds() {
   return out.str();
 }
 
+// The same rounds without and with final results.
+std::string FinalResultRounds() {
+  std::ostringstream out;
+  for (const int version : {6, 7}) {
+    IntegerGenerator random(1);
+    for (int round = 0; round < 30; ++round) {
+      const AggregateResult result = selection::RandomAgreeingRound(random, version).Run();
+      out << "version " << version << ", round " << round
+          << (result.contested.value_or(false) ? ", contested: " : ": ") << result.digest.Hex()
+          << '\n';
+    }
+  }
+  return out.str();
+}
+
 std::map<std::string, std::string> Transcripts() {
   std::map<std::string, std::string> files{{"inputs.txt", Inputs()}, {"bits.txt", MedianBits()}};
   for (Rule rule : AllRules()) files[RuleName(rule) + ".txt"] = Outputs(rule);
   files["members_first.txt"] = MembersFirstRounds();
+  files["final_results.txt"] = FinalResultRounds();
   return files;
 }
 

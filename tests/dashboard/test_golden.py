@@ -106,7 +106,8 @@ class Golden(BrowserTest):
             with self.subTest(name):
                 self.assertEqual(text, (GOLDEN / f"{name}.txt").read_text())
         # All files have been compared.
-        self.assertEqual({path.stem for path in GOLDEN.glob("*.txt")}, {*found, "inputs", "members_first"})
+        self.assertEqual({path.stem for path in GOLDEN.glob("*.txt")},
+                         {*found, "inputs", "members_first", "final_results"})
 
     def test_a_rounding_error_does_not_move_the_median(self):
         # The angle at the first point is 120 degrees, so the pull of the others is 1. With

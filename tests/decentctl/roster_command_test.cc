@@ -69,8 +69,11 @@ TEST_F(RosterCommandTest, NamesAnInvalidArgument) {
 
 TEST_F(RosterCommandTest, ANewRosterUsesMembersFirstByDefault) {
   const std::string card = Card("alice");
-  EXPECT_THAT(Create({card}).err, HasSubstr("0.4"));
+  EXPECT_THAT(Create({card}).err, HasSubstr("0.7"));
   EXPECT_EQ(LoadRoster(path_)->parameters().rule, Rule::kMembersFirst);
+  EXPECT_EQ(LoadRoster(path_)->parameters().version, 7);
+  path_ = folder_ / "without_final_results.yaml";
+  EXPECT_THAT(Create({card, "--roster-version", "6"}).err, HasSubstr("0.5"));
   EXPECT_EQ(LoadRoster(path_)->parameters().version, 6);
   path_ = folder_ / "previous.yaml";
   EXPECT_THAT(Create({card, "--roster-version", "4"}).err, HasSubstr("0.2"));

@@ -9,6 +9,8 @@ decentd_test(selection_test
 
 decentd_test(members_first_test SOURCES claim_test.cc members_first_test.cc DEPS llm)
 
+decentd_test(final_result_test SOURCES final_result_test.cc DEPS core)
+
 decentd_test(review_test SOURCES review_material_test.cc review_test.cc DEPS llm)
 
 decentd_test(confidence_test SOURCES confidence_test.cc DEPS core)

@@ -62,7 +62,7 @@ TEST_P(MembersFirstRule, ALieThatNoJudgeNoticesLoses) {
 
 TEST_P(MembersFirstRule, JudgesThatSeeAFaultOverruleTheCount) {
   const Judged right{Text("1648"), "1648"}, wrong{Text("1658"), "1658", 3};
-  std::vector<Judged> members = With(wrong, wrong, wrong);
+  std::vector<Judged> members = With({Text("1635"), "1635", 3}, wrong, wrong);
   members[0] = right;
   EXPECT_EQ(RoundsIn(members, LastWins), 0);
 }

@@ -38,6 +38,15 @@ std::vector<uint32_t> NumberClaims(const AggregateInput& input) {
   return claims;
 }
 
+// The share is of the asked members, because absent ones could have given another result. Two of
+// three are too few: they can be a faulty member and one honest mistake. A group that faulty
+// members could form alone is never final, even if it fills a committee.
+size_t MinFinalSupport(const Roster& roster) {
+  if (!roster.Allows(Feature::kFinalResult)) return std::numeric_limits<size_t>::max();
+  const auto asked = static_cast<size_t>(roster.panel_size(Phase::kAnswer));
+  return std::max(2 * asked / 3 + 1, MinShared(roster));
+}
+
 }  // namespace
 
 AggregateInput AsReadBy(Rule rule, AggregateInput input) {
@@ -67,6 +76,7 @@ MembersFirst::MembersFirst(const Roster& roster, const AggregateInput& input,
       table_(table),
       min_shared_(MinShared(roster)),
       min_judges_(std::min(static_cast<int>(min_shared_), roster.minimum(Phase::kSheet))),
+      min_final_(MinFinalSupport(roster)),
       claims_(NumberClaims(input)) {
   const std::vector<Digest> lots = LotsOfAuthors(input);
   FindCopies(lots);
@@ -130,7 +140,8 @@ std::vector<size_t> MembersFirst::CountMembers(int more_sheets) const {
 
 // Step 2: more members outvote fewer, unless enough judges find fault with their answer. A group
 // that faulty members could form alone weighs as much as one member. Against a call, all texts are
-// one group, because each of them calls nothing.
+// one group, because each of them calls nothing. No fault counts against a final result. Calls are
+// never final, because judges must be able to stop a harmful one that most members propose.
 std::vector<bool> MembersFirst::Outvote(const std::vector<size_t>& of_own,
                                         const std::vector<size_t>& of_others,
                                         int more_faults) const {
@@ -152,11 +163,12 @@ std::vector<bool> MembersFirst::Outvote(const std::vector<size_t>& of_own,
           weight(j, i, of_others) <= weight(i, j, of_own)) {
         continue;
       }
+      const bool is_final = answers[j].calls.empty() && of_others[j] >= min_final_;
       int faults = more_faults;
       for (size_t e = 0; e < table_.judges(); ++e) {
         faults += FindsFault(table_, e, chosen_[j], chosen_[i]);
       }
-      outvoted[i] = lone_call || faults < min_judges_;
+      outvoted[i] = lone_call || is_final || faults < min_judges_;
     }
   }
   return outvoted;

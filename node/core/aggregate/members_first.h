@@ -1,7 +1,8 @@
 // The rule members_first (SPEC.md, section 8). Judges are noisy, and prefer their own words.
 // Scores alone therefore let one lie beat two equal honest answers in a third of all rounds. This
 // rule first counts the members behind each result. Judges can overrule the count only if they
-// find a clear fault. Duels of their scores rank the answers that remain.
+// find a clear fault, and never if the result is final: over two thirds of the asked members share
+// it. Duels of their scores rank the answers that remain.
 #pragma once
 
 #include <cstddef>
@@ -63,6 +64,7 @@ class MembersFirst {
   const ScoreTable& table_;
   size_t min_shared_;
   int min_judges_;
+  size_t min_final_;              // the support from which a result without calls is final
   std::vector<uint32_t> claims_;  // by answer, then by sheet; equal for equal claims, 0 for none
   // For each answer:
   std::vector<size_t> equal_;   // the number of answers with an equal result

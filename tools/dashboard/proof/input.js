@@ -5,7 +5,7 @@ import { toHex } from './bytes.js';
 import { textDigest } from './candidates.js';
 import { canonicalArguments, canonicalValue, hasRepeatedName } from './canonical_arguments.js';
 import { digestOfSet, sha256 } from './digest.js';
-import { PHASE_SHEET, RULES } from './roster.js';
+import { PHASE_ANSWER, PHASE_SHEET, RULES } from './roster.js';
 
 const keyOf = async (text) => toHex(await sha256(new TextEncoder().encode(text)));
 
@@ -64,6 +64,7 @@ export const ranksOnly = ({ scorer }) => (scorer ?? '').split(' ').at(-1).starts
 //   sheets   [{author, entries: [{scores, partial, sameResult, claim, overall}], ranksOnly}],
 //            with an entry for each answer
 //   panel    the judges of the round, of which at most `faulty` (f_E) are faulty
+//   asked    the number of the round's workers
 //   minSheets, roundId, sheetsDigest, and `rule`: the name of the roster's rule
 //
 // Both lists are ascending by author, without abstentions. `text` is equal for equal bytes,
@@ -78,6 +79,7 @@ export async function inputOf({ roster, roundId, query, panels, answers, sheets 
         .map(({ author, value }) => ({ author, entries: value.sheet.entries, ...(ranksOnly(value.sheet) && { ranksOnly: true }) })),
     panel: panels[PHASE_SHEET].members,
     faulty: panels[PHASE_SHEET].faulty,
+    asked: panels[PHASE_ANSWER].members.length,
     minSheets: panels[PHASE_SHEET].minimum,
     rule,
     roundId,

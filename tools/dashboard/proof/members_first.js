@@ -1,6 +1,6 @@
 // The rule members_first (SPEC.md, section 8; node/core/aggregate/members_first.h). It counts
 // the members behind each result. Judges overrule the count only if they find a clear fault, and
-// duels of their scores rank the answers that remain.
+// never if the result is final. Duels of their scores rank the answers that remain.
 import { compare } from './bytes.js';
 import { MAX_NODES, MAX_SCORE } from './limits.js';
 import { lotsOfAuthors } from './ranking.js';
@@ -35,6 +35,7 @@ export class MembersFirst {
   #all;
   #minShared;
   #minJudges;
+  #minFinal;  // the support from which a result without calls is final
   #equal;   // the number of answers with an equal result
   #chosen;  // the copy whose entries count for all copies
   #lots;    // equal for copies
@@ -51,6 +52,8 @@ export class MembersFirst {
     this.#all = all;
     this.#minShared = minShared(roster);
     this.#minJudges = Math.min(this.#minShared, input.minSheets);
+    this.#minFinal = roster.version7
+      ? Math.max(Math.floor(2 * input.asked / 3) + 1, this.#minShared) : Infinity;
     this.#equal = answers.map(({ result }) => countIf(answers, (one) => one.result === result));
     const copies = all.map((i) => all.filter((j) => this.#isCopy(i, j)));
     this.#lots = copies.map(([first]) => lots[first]);
@@ -145,6 +148,7 @@ export class MembersFirst {
     return all.map((i) => all.some((j) => {
       if (this.#isCopy(i, j) || answers[j].form === 'invalid') return false;
       if (weight(j, i, ofOthers) <= weight(i, j, ofOwn)) return false;
+      if (!hasCalls(answers[j]) && ofOthers[j] >= this.#minFinal) return true;
       return (hasCalls(answers[i]) && ofOwn[i] < this.#minShared) ||
           own + countIf(sheets, (_, e) => this.#findsFault(e, j, i)) < this.#minJudges;
     }));

@@ -18,7 +18,7 @@ export const PHASE_SHEET = 1;
 const MAGIC = 'decentd/roster';
 const VERSION = 1;
 const VERSION_WITH_PATIENCE = 2;  // only if the values differ from the defaults
-const VERSION_3 = 3, VERSION_4 = 4, VERSION_5 = 5, VERSION_6 = 6;
+const VERSION_3 = 3, VERSION_4 = 4, VERSION_5 = 5, VERSION_6 = 6, VERSION_7 = 7;
 const DEFAULT_MIN_CALL_SCORE = 10;  // points
 const DEFAULT_PATIENCE = [30_000, 3];  // minimum in milliseconds, factor
 const DEFAULT_FAULTY = 0xFFFF;
@@ -77,9 +77,10 @@ export async function decodeRoster(bytes) {
   const in_ = new ByteReader(bytes, refuse);
   if (!equal(in_.raw(MAGIC.length), new ByteWriter().ascii(MAGIC).bytes())) refuse();
   const version = in_.u16();
-  if (version < VERSION || version > VERSION_6) refuse();
+  if (version < VERSION || version > VERSION_7) refuse();
   const version3 = version >= VERSION_3, version4 = version >= VERSION_4;  // or a later one
   const version5 = version >= VERSION_5, version6 = version >= VERSION_6;
+  const version7 = version >= VERSION_7;
   const epoch = in_.u32();
   const rule = in_.u8();
   const criteria = [];
@@ -120,7 +121,7 @@ export async function decodeRoster(bytes) {
   if (!isValid) refuse();
   const roster = {
     epoch, rule, criteria, deadlines, absentAfterMs, hintBaseMs, version3, version4, version5, version6,
-    minCallScore, majority,
+    version7, minCallScore, majority,
     longestLifetimeMs: Number(longestLifetimeMs),  // exact, because it is at most a year
     roundsPerSponsor, faultyWorkers, faultyEvaluators,
     dropSameOwner: (drops & 1) !== 0, dropSameFamily: (drops & 2) !== 0,

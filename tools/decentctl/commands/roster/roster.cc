@@ -47,6 +47,16 @@ constexpr std::string_view kNextAfterChange =
     "2. When 'decentctl roster status' shows enough nodes, give the file to all clients.\n"
     "3. Each operator runs 'decentctl roster retire'.\n";
 
+// The first release that reads a version of the roster.
+struct RosterRelease {
+  int version;
+  std::string_view release;
+};
+
+constexpr RosterRelease kRosterReleases[] = {{7, "0.7"}, {6, "0.5"}, {5, "0.4"},
+                                             {4, "0.3"}, {3, "0.2"}, {1, "0.1"}};
+static_assert(kRosterReleases[0].version == kNewestRosterVersion);
+
 Rule ChosenRule(const RosterArguments& arguments) {
   if (!arguments.rule.empty()) return *RuleFromName(arguments.rule);
   const RosterParameters chosen{.version = arguments.version};
@@ -56,11 +66,12 @@ Rule ChosenRule(const RosterArguments& arguments) {
 
 std::string NeededRelease(const Roster& roster) {
   if (!roster.Allows(Feature::kMembersFirst)) return "";
-  // Each release since 0.2 has added one version.
-  const int version = roster.parameters().version;
-  return Concat("\nVersion ", version, " needs decentd 0.", version - 1,
-                " on all members and clients. If some run 0.", version - 2,
-                ", use --roster-version ", version - 1, ".\n");
+  const RosterRelease* own =
+      std::ranges::find(kRosterReleases, roster.parameters().version, &RosterRelease::version);
+  const RosterRelease* previous = own + 1;
+  return Concat("\nVersion ", own->version, " needs decentd ", own->release,
+                " on all members and clients. If some are older, use --roster-version ",
+                previous->version, ", which needs ", previous->release, ".\n");
 }
 
 ExitCode RunCreate(const RosterArguments& arguments, const Context& context) {
@@ -250,7 +261,13 @@ void AddCardOptions(CLI::App* command, RosterArguments& arguments) {
                       "Cards from 'decentctl card', files with cards, or '-' for standard input");
 }
 
-void AddRuleOptions(CLI::App* command, RosterArguments& arguments, const char* default_version) {
+void AddRuleOptions(CLI::App* command, RosterArguments& arguments, std::string_view exception) {
+  std::vector<int> versions;
+  std::vector<std::string> needs;
+  for (const auto& [version, release] : kRosterReleases) {
+    versions.insert(versions.begin(), version);
+    needs.push_back(Concat(version, " needs ", release));
+  }
   command
       ->add_option("--rule", arguments.rule,
                    "Aggregation rule, which selects the winner (default: members_first, or the "
@@ -258,10 +275,9 @@ void AddRuleOptions(CLI::App* command, RosterArguments& arguments, const char* d
       ->check(CLI::IsMember(RuleNames()));
   command
       ->add_option("--roster-version", arguments.version,
-                   Concat("6 needs decentd 0.5 on all members, 5 needs 0.4, 4 needs 0.3, "
-                          "and 3 needs 0.2 (default: ",
-                          default_version, ")"))
-      ->check(CLI::IsMember({1, 3, 4, 5, kNewestRosterVersion}));
+                   Concat("Version for members and clients of older releases: ", Join(needs, ", "),
+                          " (default: ", kNewestRosterVersion, exception, ")"))
+      ->check(CLI::IsMember(versions));
   command->add_flag("--majority", arguments.majority, kMajorityHelp);
 }
 
@@ -291,7 +307,7 @@ void AddRosterCommands(CLI::App& app, Context& context) {
   CLI::App* create =
       roster->add_subcommand("create", "Create a roster from the cards of the nodes");
   create->add_option("--out", arguments->file, "New file for the roster")->capture_default_str();
-  AddRuleOptions(create, *arguments, "5, or the oldest that has another --rule");
+  AddRuleOptions(create, *arguments, ", or the oldest that has another --rule");
   AddCardOptions(create, *arguments);
   SetExamples(create, {"decentctl roster create --out roster.yaml alice/node.card bob/node.card",
                        "decentctl roster create \"$ALICE\" \"$BOB\" \"$CAROL\" \"$DAVE\""});
@@ -319,9 +335,11 @@ void AddRosterCommands(CLI::App& app, Context& context) {
   SetAction(remove, context, [arguments, &context] { return RunRemove(*arguments, context); });
 
   CLI::App* upgrade = roster->add_subcommand(
-      "upgrade", "Change a roster to version 6 and increment its epoch; all nodes need decentd 0.5");
+      "upgrade", Concat("Change a roster to version ", kNewestRosterVersion,
+                        " and increment its epoch; all nodes need decentd ",
+                        kRosterReleases[0].release));
   AddChangeOptions(upgrade, *arguments);
-  AddRuleOptions(upgrade, *arguments, "5");
+  AddRuleOptions(upgrade, *arguments, "");
   SetExamples(upgrade, {"decentctl roster upgrade --roster roster.yaml --out next.yaml"});
   SetAction(upgrade, context, [arguments, &context] {
     return RunChange(*arguments, context, "--set", [](auto&) { return absl::OkStatus(); });

@@ -372,9 +372,9 @@ void AddUpCommands(CLI::App& app, Context& context) {
   start->add_flag("--no-test", arguments->no_test, "Do not send test requests to the models");
   start->add_flag("--reuse-keys", arguments->reuse_keys,
                   "Send DECENTD_API_KEY or DECENTD_API_KEY_N to another server than before");
-  start->add_flag(
-      "--upgrade", arguments->upgrade,
-      "Move the council to roster version 6, the rule members_first and the limits for 'batch'");
+  start->add_flag("--upgrade", arguments->upgrade,
+                  Concat("Move the council to roster version ", kNewestRosterVersion,
+                         ", the rule members_first and the limits for 'batch'"));
   start->add_option("--bin", arguments->bin, "Folder of decentd (default: near this program)");
   AddJsonFlag(start, arguments->json);
   SetExamples(start, {"decentctl up openai/gpt-6-luna anthropic/claude-sonnet-5-5 ollama/llama3.2",
