@@ -30,6 +30,13 @@ Audience CommonAudience(Audience one, const Audience& other) {
   return one;
 }
 
+Audience JoinedAudience(Audience one, const Audience& other) {
+  for (const WantedMember& member : other.members) {
+    if (!IsAmong(one.members, member)) one.members.push_back(member);
+  }
+  return one;
+}
+
 AudienceChange CompareAudience(const Roster& roster, const Audience& audience, const Query& query) {
   const Choice present = AudienceOf(roster, query).members;
   AudienceChange change;

@@ -7,7 +7,7 @@
 
 namespace decentd {
 
-// The receivers of a conversation, a stored response or a hook.
+// The receivers of a conversation, a stored response, a hook, a table or the reviews of a clone.
 struct Audience {
   Choice members{};     // each with its model
   bool chosen = false;  // the user has named them; otherwise they were the whole council
@@ -17,6 +17,8 @@ struct Audience {
 Audience AudienceOf(const Roster& roster, const Query& query);
 // For a question that combines two stored texts.
 Audience CommonAudience(Audience one, const Audience& other);
+// For a job whose text has gone to both. It is chosen only if `one` is.
+Audience JoinedAudience(Audience one, const Audience& other);
 
 struct AudienceChange {
   Choice left{}, lost{};

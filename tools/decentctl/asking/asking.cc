@@ -92,10 +92,11 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
 }
 
 ProofOrExit AskInView(const Context& context, const AskOptions& options, const Asker& asker,
-                      const Query& query, const std::string& title, Inquiry& inquiry,
+                      const Receivers& receivers, const Step& step, Inquiry& inquiry,
                       const std::optional<LastConversation>& last, std::set<std::string>& warnings,
                       std::optional<RoundId>& sent) {
-  const absl::StatusOr<Envelope> envelope = asker.Sign(query);
+  const Query& query = step.query;
+  const absl::StatusOr<Envelope> envelope = SignFor(receivers, asker, query);
   if (absl::IsInvalidArgument(envelope.status()) || absl::IsOutOfRange(envelope.status())) {
     return context.Fail(ExitCode::kUsage, envelope.status());
   }
@@ -113,7 +114,7 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
     if (options.remembers) last->MarkUnanswered(round);
     options.on_round(round);
     view.emplace(context.err, ProgressMode(context, options), panels ? &*panels : nullptr,
-                 options.short_form ? title : "");
+                 options.short_form ? step.reason : "");
     if (!options.short_form) view->Note("round " + round.Hex());
   };
   progress.on_event = [&](const RoundEvent& event) {
@@ -241,6 +242,12 @@ void NoteChoice(const AskOptions& options) {
 
 std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
                                          std::string question) {
+  return Inquire(context, options, std::move(question),
+                 options.audience ? Receivers(*options.audience) : Receivers::OfNewText());
+}
+
+std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
+                                         std::string question, const Receivers& receivers) {
   const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
   if (!timeout.ok()) {
     return context.Fail(ExitCode::kUsage, "--timeout: " + std::string(timeout.status().message()));
@@ -251,8 +258,9 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   if (!setup.ok()) return context.Fail(setup.status());
   absl::Status known = ApplyModelFlag(options.model, setup->trusted(), *request);
   if (known.ok()) known = ApplyMembersFlag(options.members, setup->trusted(), *request);
-  if (known.ok() && options.audience) {
-    known = KeepAudience(setup->roster.value(), *options.audience, *request);
+  if (known.ok() && receivers.audience() && setup->roster && request->members.empty()) {
+    // SignFor checks a choice. Without one, a query for all receivers needs none.
+    known = KeepAudience(*setup->roster, {receivers.audience()->members}, *request);
   }
   if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
   if (options.detach && !request->policy.empty() && request->policy != kGuardedModelName) {
@@ -309,8 +317,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     if (!options.quiet && !options.short_form && !step.reason.empty()) {
       context.err << step.reason << "\n";
     }
-    return AskInView(of_step, watching, asker, step.query, step.reason, inquiry, last, warnings,
-                     sent);
+    return AskInView(of_step, watching, asker, receivers, step, inquiry, last, warnings, sent);
   };
   std::string from;
   for (std::optional<Step> step = inquiry.First(); step;) {

@@ -10,6 +10,7 @@
 #include "node/client/ask.h"
 #include "node/report/round_report.h"
 #include "tools/decentctl/asking/query_options.h"
+#include "tools/decentctl/asking/receivers.h"
 
 namespace decentd {
 
@@ -46,7 +47,11 @@ struct Answered : InquiryResult {
   std::string from{};  // the node that has sent the last proof
 };
 
-// Drives the inquiry of the options, and shows the progress.
+// Drives the inquiry of the options, and shows the progress. If the options choose no members, it
+// leaves out those that are no receivers.
+std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
+                                         std::string question, const Receivers& receivers);
+// The receivers are `options.audience`.
 std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
                                          std::string question);
 

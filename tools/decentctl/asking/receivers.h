@@ -1,0 +1,64 @@
+// Jobs that are repeated, such as a table and the reviews of a clone, remember who has received
+// their text (ADR 26). A job loads its audience, calls AdmitReceivers, stores the result, and only
+// then asks.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/statusor.h"
+#include "node/client/ask.h"
+#include "node/council/audience.h"
+#include "node/report/json.h"
+#include "tools/decentctl/base/context.h"
+
+namespace decentd {
+
+// Who may receive a question. It has no default, so each caller of Inquire and SignFor must decide.
+class Receivers {
+ public:
+  explicit Receivers(Audience audience) : audience_(std::move(audience)) {}
+  // For text that the user has just given to this command. Its query alone names the members.
+  static Receivers OfNewText() { return {}; }
+
+  const std::optional<Audience>& audience() const { return audience_; }
+
+ private:
+  Receivers() = default;
+
+  std::optional<Audience> audience_;
+};
+
+// Signs each question of a command. FAILED_PRECONDITION if it would reach anybody else.
+absl::StatusOr<Envelope> SignFor(const Receivers& receivers, const Asker& asker,
+                                 const Query& query);
+
+// What a repeated job knows before it asks.
+struct RepeatedJob {
+  std::string text;               // as messages call it: "this table"
+  std::optional<Audience> known;  // no value before its first question
+  bool may_ask = false;           // a person at the terminal can be asked for consent
+  bool wants_all = false;         // the user has named the whole council
+  std::string effect{};           // of consent, as a sentence before the question
+};
+
+struct Admission {
+  // To store: the known receivers, also absent ones, and those of the query. It is `chosen` after
+  // the person has declined further members.
+  Audience audience;
+  Choice added{};     // of these, the ones that this run adds
+  Choice left_out{};  // present members that the query no longer addresses
+};
+
+// A query with a choice of members stays as it is, since the choice is consent. Another one reaches
+// new members only if the person agrees. Otherwise, this warns, and limits it to the known members.
+// If none of them is left, the error is printable, and names --members.
+absl::StatusOr<Admission> AdmitReceivers(const Context& context, const Roster& roster,
+                                         const RepeatedJob& job, Query& query);
+
+// The stored form. No value if it is damaged.
+Json AudienceAsJson(const Audience& audience);
+std::optional<Audience> AudienceOfJson(const Json& json);
+
+}  // namespace decentd
