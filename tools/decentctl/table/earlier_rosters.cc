@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
 #include <set>
+#include <tuple>
 #include <utility>
+#include "crypto/signer.h"
+#include "node/codec/peer_codec.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/proof/bundle.h"
@@ -14,17 +16,17 @@ namespace decentd::evaluation {
 namespace {
 
 // `up` gives another model or server another pair of names.
-std::map<std::string, std::string> ModelsByMember(const Roster& roster, Phase phase) {
-  std::map<std::string, std::string> models;
-  for (NodeIndex i{0}; i.value < roster.n(); ++i.value) {
-    if (roster.panel(phase).Has(i)) models[roster.node(i).name] = roster.node(i).model_family;
-  }
-  return models;
-}
+using ModelRoles = std::set<std::tuple<Phase, std::string, std::string>>;
 
-bool HaveSameModels(const Roster& a, const Roster& b) {
-  return ModelsByMember(a, Phase::kAnswer) == ModelsByMember(b, Phase::kAnswer) &&
-         ModelsByMember(a, Phase::kSheet) == ModelsByMember(b, Phase::kSheet);
+ModelRoles ModelRolesOf(const AskedCouncil& council) {
+  const Roster roster = council.panels();
+  ModelRoles roles;
+  for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
+    roster.panel(phase).ForEach([&](NodeIndex member) {
+      roles.emplace(phase, roster.node(member).name, roster.node(member).model_family);
+    });
+  }
+  return roles;
 }
 
 // Anybody can invent a roster, so its proofs need more trusted signers than can be faulty.
@@ -35,41 +37,83 @@ bool HasTrustedSigners(const Roster& earlier, const Roster& trusted) {
   return std::ranges::all_of(earlier.nodes(), is_known) && earlier.quorum() > trusted.f();
 }
 
-}  // namespace
-
-std::vector<Roster> EarlierRosters(const std::string& folder, const Roster& trusted,
-                                   const std::vector<std::string>& members,
-                                   const std::vector<Roster>& known) {
-  std::vector<Roster> rosters;
-  std::set<std::string> seen = {trusted.CanonicalBytes()};
-  const auto consider = [&](const std::string& bytes) {
-    if (!seen.insert(bytes).second) return;
-    std::optional<Roster> roster = Roster::FromCanonicalBytes(bytes);
-    if (roster && HasTrustedSigners(*roster, trusted) &&
-        HaveSameModels(roster->Chosen(members), trusted.Chosen(members))) {
-      rosters.push_back(*std::move(roster));
+// The canonical bytes of the roster for which a stored question was signed, or empty.
+std::string RosterOfQuestion(std::filesystem::path file, const Envelope& question,
+                             const PublicKey& client, const std::vector<Roster>& known) {
+  const auto bytes = ReadFileBytes(file.replace_extension(".bundle"), limits::kMaxBundleBytes);
+  if (const auto bundle = DecodeBundle(bytes.value_or("")); bundle.ok()) return bundle->roster;
+  for (const Roster& roster : known) {
+    if (Ed25519Scheme().Verify(client, KindName(question.kind), roster.cluster_id(), question.body,
+                               question.signature)) {
+      return roster.CanonicalBytes();
     }
-  };
-  bool lacks_proof = false;
-  std::error_code error;
-  for (std::filesystem::path file : std::filesystem::directory_iterator(folder, error)) {
-    if (file.extension() != ".query") continue;
-    file.replace_extension(".bundle");
-    const auto bytes = ReadFileBytes(file, limits::kMaxBundleBytes);
-    lacks_proof |= !bytes.ok();
-    if (!bytes.ok()) continue;
-    if (const auto bundle = DecodeBundle(*bytes); bundle.ok()) consider(bundle->roster);
   }
-  if (lacks_proof) {
-    for (const Roster& roster : known) consider(roster.CanonicalBytes());
-  }
-  std::ranges::sort(rosters, {}, &Roster::epoch);
-  return rosters;
+  return "";
 }
 
-bool WasBegun(const std::string& folder, const Roster& roster, Query query) {
-  query.wait_for_all &= roster.Allows(Feature::kWaitForAll);
-  return !absl::IsNotFound(Attempt(folder, roster, query).Signed().status());
+}  // namespace
+
+std::optional<Audience> LedgerHistory::Receivers() const {
+  if (!has_questions) return std::nullopt;
+  Audience all;
+  for (const AskedCouncil& council : councils) {
+    Query query;
+    query.members = council.members;
+    all = JoinedAudience(all, AudienceOf(council.roster, query));
+  }
+  return all;
+}
+
+LedgerHistory ReadHistory(const std::string& folder, const std::vector<Roster>& known) {
+  LedgerHistory history;
+  std::set<std::pair<std::string, std::vector<std::string>>> asked;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
+    const std::filesystem::path& file = entry.path();
+    if (file.extension() != ".query") continue;
+    history.has_questions = true;
+    const absl::StatusOr<Envelope> question = ReadSignedQuery(file);
+    if (!question.ok()) continue;
+    const Query query = DecodeQuery(question->body).value();
+    asked.emplace(RosterOfQuestion(file, *question, query.client_key, known), query.members);
+  }
+  for (const auto& [bytes, members] : asked) {
+    if (std::optional<Roster> roster = Roster::FromCanonicalBytes(bytes)) {
+      history.councils.push_back({*std::move(roster), members});
+    }
+  }
+  return history;
+}
+
+std::vector<AskedCouncil> ReusableCouncils(const LedgerHistory& history,
+                                           const AskedCouncil& present,
+                                           const std::vector<Roster>& known, Reuse reuse) {
+  const ModelRoles wanted = reuse == Reuse::kAll ? ModelRoles() : ModelRolesOf(present);
+  std::vector<AskedCouncil> reusable;
+  for (AskedCouncil council : history.councils) {
+    if (council.IsSame(present.roster, present.members)) continue;
+    const bool is_known =
+        std::ranges::count(known, council.roster.cluster_id(), &Roster::cluster_id) > 0;
+    if (!is_known && !HasTrustedSigners(council.roster, present.roster)) continue;
+    const ModelRoles roles = ModelRolesOf(council);
+    council.wider = roles != wanted;
+    if (council.wider && reuse == Reuse::kSameModels) continue;
+    if (std::ranges::includes(roles, wanted)) reusable.push_back(std::move(council));
+  }
+  std::ranges::stable_sort(reusable, {}, [](const AskedCouncil& council) {
+    return std::pair(!council.wider, council.roster.epoch());
+  });
+  return reusable;
+}
+
+void FitToCouncil(const AskedCouncil& council, Query& query) {
+  query.wait_for_all &= council.roster.Allows(Feature::kWaitForAll);
+  query.members = council.members;
+}
+
+bool WasBegun(const std::string& folder, const AskedCouncil& council, Query query) {
+  FitToCouncil(council, query);
+  return !absl::IsNotFound(Attempt(folder, council.roster, query).Signed().status());
 }
 
 }  // namespace decentd::evaluation

@@ -1,22 +1,56 @@
-// A new roster gives each question of a ledger a new name. If its models are the same, the stored
-// answers still hold, and need no second payment.
+// A new roster, or another choice of members, gives each question of a ledger a new name. If the
+// models are the same, the stored answers still hold, and need no second payment.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 #include "node/core/message.h"
 #include "node/core/roster.h"
+#include "node/council/audience.h"
 
 namespace decentd::evaluation {
 
-// The other rosters of the folder's proofs in which `members` have their present models, the oldest
-// first. Without `members`, all count. Each node of these rosters is also in the trusted one.
-// If a question lacks its proof, the client's `known` rosters are candidates too.
-std::vector<Roster> EarlierRosters(const std::string& folder, const Roster& trusted,
-                                   const std::vector<std::string>& members,
-                                   const std::vector<Roster>& known);
+// The council that a run has asked.
+struct AskedCouncil {
+  Roster roster;
+  std::vector<std::string> members{};  // as in Query
+  bool wider = false;                  // it had further models than the present run
 
-// Whether a run has signed this question under the roster.
-bool WasBegun(const std::string& folder, const Roster& roster, Query query);
+  Roster panels() const { return roster.Chosen(members); }
+  bool IsSame(const Roster& other, const std::vector<std::string>& chosen) const {
+    return roster.cluster_id() == other.cluster_id() && members == chosen;
+  }
+};
+
+// What the files of a ledger show about its earlier runs.
+struct LedgerHistory {
+  std::vector<AskedCouncil> councils{};
+  bool has_questions = false;
+
+  // All who have received a question. No value for a new ledger.
+  std::optional<Audience> Receivers() const;
+};
+
+// `known`: the client's rosters. Only these can be recognised in a question without a proof.
+LedgerHistory ReadHistory(const std::string& folder, const std::vector<Roster>& known);
+
+// Whose stored answers a run accepts.
+enum class Reuse {
+  kSameModels,
+  kAlsoWider,  // also of councils that had further models
+  kAll,        // the run has no model left, and asks nobody
+};
+
+// The other councils whose answers count for a run of `present`. Later ones have priority.
+std::vector<AskedCouncil> ReusableCouncils(const LedgerHistory& history,
+                                           const AskedCouncil& present,
+                                           const std::vector<Roster>& known, Reuse reuse);
+
+// The query that a run of this council has asked in its place.
+void FitToCouncil(const AskedCouncil& council, Query& query);
+
+// Whether a run has signed this question for the council.
+bool WasBegun(const std::string& folder, const AskedCouncil& council, Query query);
 
 }  // namespace decentd::evaluation

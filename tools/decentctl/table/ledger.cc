@@ -15,7 +15,9 @@
 #include "node/config/files.h"
 #include "node/core/limits.h"
 #include "node/council/choice.h"
+#include "node/json/reader.h"
 #include "node/text/text.h"
+#include "tools/decentctl/asking/receivers.h"
 #include "tools/decentctl/base/table_states.h"
 
 namespace decentd::evaluation {
@@ -36,6 +38,23 @@ bool HasProofs(const std::string& folder) {
   std::error_code error;
   return std::ranges::any_of(std::filesystem::directory_iterator(folder, error),
                              [](const auto& file) { return file.path().extension() == ".bundle"; });
+}
+
+std::optional<Audience> StoredReceivers(const std::string& folder) {
+  return AudienceOfJson(ParseJson<Json>(ReadTextFile(folder + "/receivers.json").value_or("")));
+}
+
+absl::Status StoreReceivers(const std::string& folder, const Audience& audience) {
+  return ReplaceFile(folder + "/receivers.json", Dump(AudienceAsJson(audience)) + "\n");
+}
+
+absl::StatusOr<Envelope> ReadSignedQuery(const std::string& path) {
+  const auto bytes = ReadFileBytes(path, limits::kMaxBundleBytes);
+  if (!bytes.ok()) return bytes.status();
+  types::v1::Envelope stored;
+  std::optional<Envelope> query = stored.ParseFromString(*bytes) ? FromProto(stored) : std::nullopt;
+  if (query && DecodeQuery(query->body)) return *std::move(query);
+  return absl::DataLossError(path + " is damaged");
 }
 
 absl::Status KeepChosenModels(const std::string& folder, const Roster& roster, const Query& query) {
@@ -67,13 +86,10 @@ Attempt Attempt::After(const RoundId& round) const {
 std::string Attempt::Path(const char* suffix) const { return Concat(stem_, "-", number_, suffix); }
 
 absl::StatusOr<Envelope> Attempt::Signed() const {
-  const auto bytes = ReadFileBytes(Path(".query"), limits::kMaxBundleBytes);
-  if (!bytes.ok()) return bytes.status();
-  types::v1::Envelope stored;
-  std::optional<Envelope> query = stored.ParseFromString(*bytes) ? FromProto(stored) : std::nullopt;
-  if (query && DecodeQuery(query->body)) return *std::move(query);
+  absl::StatusOr<Envelope> query = ReadSignedQuery(Path(".query"));
+  if (!absl::IsDataLoss(query.status())) return query;
   return absl::DataLossError(
-      Concat(Path(".query"), " is damaged; delete ", Path(".*"), " to ask this question again"));
+      Concat(MessageOf(query.status()), "; delete ", Path(".*"), " to ask this question again"));
 }
 
 absl::StatusOr<CheckedBundle> Attempt::Proof(const Roster& roster) const {

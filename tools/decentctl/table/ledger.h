@@ -7,6 +7,7 @@
 //
 // KEY depends on the roster and the query, but not on the row's position or its accepted answers.
 // For a later round of an attempt, KEY-ROUND names the round before it.
+// The file receivers.json has the Audience of all questions.
 // Each file is replaced atomically. Threads can use different attempts concurrently.
 #pragma once
 
@@ -15,6 +16,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "node/council/audience.h"
 #include "node/process/child_process.h"
 #include "node/proof/verify.h"
 
@@ -24,6 +26,13 @@ namespace decentd::evaluation {
 absl::StatusOr<Descriptor> LockLedger(const std::string& folder);
 
 bool HasProofs(const std::string& folder);
+
+// No value if the file is missing or damaged. The ledger's questions also show their receivers.
+std::optional<Audience> StoredReceivers(const std::string& folder);
+absl::Status StoreReceivers(const std::string& folder, const Audience& audience);
+
+// NOT_FOUND if the file does not exist, and DATA_LOSS if it is damaged.
+absl::StatusOr<Envelope> ReadSignedQuery(const std::string& path);
 
 // A repeated command continues its run, so it keeps its choice as a conversation does. Stores each
 // chosen member's model in NAME.model, and fails if this file has another one.

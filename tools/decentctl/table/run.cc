@@ -16,7 +16,6 @@
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/base/folder.h"
-#include "tools/decentctl/table/earlier_rosters.h"
 #include "tools/decentctl/table/row_interruption.h"
 
 namespace decentd::evaluation {
@@ -84,15 +83,16 @@ std::string WhyNoRoundEnds(const CouncilClients& nodes, const Invocation& invoca
 
 }  // namespace
 
-std::unique_ptr<Run::Task> Run::FirstTask(const Turn& turn, const Roster& roster) const {
+std::unique_ptr<Run::Task> Run::FirstTask(const Turn& turn, const AskedCouncil& council) const {
+  const Roster& roster = council.roster;
   Job::Item item = job_.At(turn.item);
-  item.request.wait_for_all &= roster.Allows(Feature::kWaitForAll);
+  FitToCouncil(council, item.request);
   const Attempt attempt(options_.state, roster, item.request, turn.attempt);
   if (item.request.members.size() == 1) item.request.judges_optional = false;  // keeps its scores
   Inquiry inquiry(std::move(item.request), &roster);
   Query query = inquiry.First().query;
   return std::make_unique<Task>(
-      Task{item.line, &roster, std::move(inquiry), std::move(query), attempt});
+      Task{item.line, &council, std::move(inquiry), std::move(query), attempt});
 }
 
 absl::Status Run::Load() {
@@ -102,10 +102,11 @@ absl::Status Run::Load() {
   return absl::OkStatus();
 }
 
-// Passes the item's finished attempts under this roster to the job. Returns the next attempt.
-absl::StatusOr<Run::Turn> Run::Replay(size_t item, const Roster& roster) {
+// Passes the item's finished attempts of this council to the job. Returns the next attempt.
+absl::StatusOr<Run::Turn> Run::Replay(size_t item, const AskedCouncil& council) {
+  const Roster& roster = council.roster;
   for (Turn turn{item, 1};; ++turn.attempt) {
-    turn.task = FirstTask(turn, roster);
+    turn.task = FirstTask(turn, council);
     Task& task = *turn.task;
     task.has_files = !absl::IsNotFound(task.attempt.Signed().status());
     for (bool continues = true; continues;) {
@@ -121,22 +122,26 @@ absl::StatusOr<Run::Turn> Run::Replay(size_t item, const Roster& roster) {
 }
 
 absl::Status Run::Load(size_t item) {
-  bool has_result = false;
-  std::optional<Turn> unfinished;  // under the latest of the earlier rosters that has asked it
-  for (const Roster& roster : options_.earlier) {
-    if (!WasBegun(options_.state, roster, job_.At(item).request)) continue;
-    absl::StatusOr<Turn> next = Replay(item, roster);
+  const AskedCouncil* answered = nullptr;  // the last one with a result
+  std::optional<Turn> unfinished;          // of the last earlier council that was asked
+  for (const AskedCouncil& council : options_.earlier) {
+    if (!WasBegun(options_.state, council, job_.At(item).request)) continue;
+    absl::StatusOr<Turn> next = Replay(item, council);
     if (!next.ok()) return next.status();
-    has_result |= next->attempt > 1;
+    if (next->attempt > 1) answered = &council;
     unfinished.reset();
     if (next->task->has_files) unfinished = *std::move(next);
   }
-  absl::StatusOr<Turn> next = Replay(item, roster_);
+  absl::StatusOr<Turn> next = Replay(item, council_);
   if (!next.ok()) return next.status();
-  has_result |= next->attempt > 1;
+  if (next->attempt > 1) answered = &council_;
+  const bool has_result = answered != nullptr;
   if (unfinished && next->attempt == 1 && !next->task->has_files) next = *std::move(unfinished);
   stored_ += has_result;
-  if (has_result && !next->task->has_files && !job_.NeedsAttempt(item)) return absl::OkStatus();
+  if (has_result && !next->task->has_files && !job_.NeedsAttempt(item)) {
+    stored_of_wider_ += answered->wider;
+    return absl::OkStatus();
+  }
   remaining_bytes_ += EncodeBody(next->task->query).size();
   if (!next->task->has_files) next->task.reset();
   queue_.push_back(*std::move(next));
@@ -185,7 +190,7 @@ std::optional<Run::Turn> Run::NextTurn() {
 }
 
 void Run::CountCancelled(const Task& task, const CheckedBundle& proof) {
-  const std::vector<CheckedBundle> counted = task.attempt.Cancelled(*task.roster);
+  const std::vector<CheckedBundle> counted = task.attempt.Cancelled(task.council->roster);
   if (!counted.empty() && counted.back().round == proof.round) return;
   const absl::Status saved = task.attempt.SaveCancelled(proof, counted.size());
   const std::lock_guard lock(mutex_);
@@ -198,12 +203,12 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   absl::StatusOr<Envelope> query = task.attempt.Signed();
   if (query.ok()) {
     // A finished round needs no submission, which the client's limits could prevent.
-    if (auto proof = EarlierProof(asker, *query, *task.roster)) {
+    if (auto proof = EarlierProof(asker, *query, task.council->roster)) {
       if (proof->verdict.outcome != Outcome::kCancelled) return *std::move(proof);
       CountCancelled(task, *proof);
     }
   }
-  const bool collects = task.roster != &roster_;
+  const bool collects = task.council != &council_;
   const Fate fate = query.ok() && !collects ? FateOf(asker, *query) : Fate::kOpen;
   if (fate == Fate::kUnknown) {
     return Stop{ExitCode::kUnreachable,
@@ -214,7 +219,7 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   if (fate == Fate::kLost || absl::IsNotFound(query.status())) {
     Query row = task.query;
     row.nonce = NonceOfTableRow(MinConfidenceOf(row)) + mark_;
-    query = asker.Sign(row);
+    query = SignFor(receivers_, asker, row);
     if (absl::Status saved = query.ok() ? task.attempt.Save(*query) : query.status(); !saved.ok())
       query = saved;
   }
@@ -239,7 +244,7 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   while (true) {
     if (Interruption::Count() > 0) return Stop{ExitCode::kError, "interrupted"};
     auto result = collects ? WatchToProof(asker.NodesFor(round), round, {*query, /*taken=*/true},
-                                          task.roster, deadline, asking)
+                                          &task.council->roster, deadline, asking)
                            : asker.Ask(*query, asking);
     if (auto* fetched = std::get_if<FetchedBundle>(&result)) {
       if (fetched->bundle.verdict.outcome != Outcome::kCancelled) return std::move(fetched->bundle);
@@ -271,12 +276,12 @@ void Run::CountFailure(ExitCode code, const std::string& cause) {
 
 // Asks one round.
 std::optional<Stop> Run::Take(Turn turn, const Asker& asker, const Progress& progress) {
-  // Nodes accept no new round under an earlier roster.
-  if (turn.task && turn.task->roster != &roster_ && !turn.begun) turn = {turn.item, 1};
-  if (!turn.task) turn.task = FirstTask(turn, roster_);
+  // An earlier council gets no new round.
+  if (turn.task && turn.task->council != &council_ && !turn.begun) turn = {turn.item, 1};
+  if (!turn.task) turn.task = FirstTask(turn, council_);
   Task& task = *turn.task;
   Asker of_task = asker;
-  of_task.trusted = task.roster;
+  of_task.trusted = &task.council->roster;
   auto result = ProofOf(task, of_task, progress);
   if (Stop* stop = std::get_if<Stop>(&result)) {
     if (stop->code == ExitCode::kError) return *stop;
@@ -340,8 +345,8 @@ std::optional<Stop> Run::AskAll(const Asker& asker, const Progress& progress) {
     const Fate fate = query.ok() ? FateOf(asker, *query) : Fate::kUnsent;
     turn.begun = fate == Fate::kOpen;
     // The budget needs these costs before it admits the first row.
-    const auto proof =
-        fate == Fate::kLost ? EarlierProof(asker, *query, *turn.task->roster) : std::nullopt;
+    const auto proof = fate == Fate::kLost ? EarlierProof(asker, *query, turn.task->council->roster)
+                                           : std::nullopt;
     if (proof && proof->verdict.outcome == Outcome::kCancelled) {
       CountCancelled(*turn.task, *proof);
     }

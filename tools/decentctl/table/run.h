@@ -11,14 +11,17 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
 #include "node/client/ask.h"
 #include "node/council/inquiry.h"
+#include "tools/decentctl/asking/receivers.h"
 #include "tools/decentctl/base/exit_codes.h"
 #include "tools/decentctl/base/invocation.h"
 #include "tools/decentctl/table/budget.h"
+#include "tools/decentctl/table/earlier_rosters.h"
 #include "tools/decentctl/table/job.h"
 #include "tools/decentctl/table/ledger.h"
 
@@ -28,7 +31,7 @@ struct RunOptions {
   std::string state{};  // the ledger's folder
   size_t concurrency = 4;
   CostLimits limits{};
-  std::vector<Roster> earlier{};  // of EarlierRosters
+  std::vector<AskedCouncil> earlier{};  // of ReusableCouncils
 };
 
 struct Stop {
@@ -42,8 +45,10 @@ class Run {
   // Calls do not overlap. `note` is empty if a question has ended.
   using Progress = std::function<void(const std::string& note)>;
 
-  Run(const Roster& roster, const RunOptions& options, Job& job, const Invocation& invocation)
-      : roster_(roster),
+  Run(const AskedCouncil& council, Receivers receivers, const RunOptions& options, Job& job,
+      const Invocation& invocation)
+      : council_(council),
+        receivers_(std::move(receivers)),
         options_(options),
         job_(job),
         invocation_(invocation),
@@ -56,8 +61,9 @@ class Run {
   std::optional<Stop> AskAll(const Asker& asker, const Progress& progress);
 
   size_t total() const { return job_.size(); }
-  // Both describe the state after Load. A question that is asked again also counts as stored.
+  // These describe the state after Load. A question that is asked again also counts as stored.
   size_t stored() const { return stored_; }
+  size_t stored_of_wider() const { return stored_of_wider_; }  // as in AskedCouncil
   size_t remaining_bytes() const { return remaining_bytes_; }
   // During AskAll, only `progress` may call these.
   size_t remaining() const { return queue_.size(); }
@@ -68,7 +74,7 @@ class Run {
  private:
   struct Task {
     size_t line;
-    const Roster* roster;  // under an earlier one, a run only collects a begun round
+    const AskedCouncil* council;  // of an earlier one, a run only collects a begun round
     Inquiry inquiry;
     Query query;                        // of its next round
     Attempt attempt;                    // of this round
@@ -84,8 +90,8 @@ class Run {
 
   bool halted() const { return stop_ && stop_->halts; }
   bool failing() const { return failed_in_a_row_ >= job_.rules().max_failed_in_a_row; }
-  std::unique_ptr<Task> FirstTask(const Turn& turn, const Roster& roster) const;
-  absl::StatusOr<Turn> Replay(size_t item, const Roster& roster);
+  std::unique_ptr<Task> FirstTask(const Turn& turn, const AskedCouncil& council) const;
+  absl::StatusOr<Turn> Replay(size_t item, const AskedCouncil& council);
   absl::Status Load(size_t item);
   bool Advance(Task& task, CheckedBundle proof, bool stored);
   std::optional<Turn> NextTurn();
@@ -96,12 +102,13 @@ class Run {
   void CountFailure(ExitCode code, const std::string& cause);
   void WatchCouncil(const CouncilClients& nodes);
 
-  const Roster& roster_;
+  const AskedCouncil& council_;
+  const Receivers receivers_;
   const RunOptions& options_;
   Job& job_;
   const Invocation invocation_;
   std::string mark_;  // in the nonce of each question, so that lists can group the rounds
-  size_t stored_ = 0, remaining_bytes_ = 0;
+  size_t stored_ = 0, stored_of_wider_ = 0, remaining_bytes_ = 0;
   std::atomic<bool> council_lost_ = false;
   std::mutex mutex_;  // guards the members below
   std::condition_variable changed_;

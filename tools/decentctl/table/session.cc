@@ -10,7 +10,6 @@
 #include "node/council/council_models.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
-#include "tools/decentctl/table/earlier_rosters.h"
 #include "tools/decentctl/table/estimate.h"
 #include "tools/decentctl/table/label_list.h"
 #include "tools/decentctl/table/progress_bar.h"
@@ -216,10 +215,11 @@ absl::Status ReadRequestFlags(SessionOptions& options) {
   return absl::OkStatus();
 }
 
-std::variant<Roster, ExitCode> ChooseCouncil(const Context& context, SessionOptions& options) {
-  std::vector<Roster> former;
+std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, SessionOptions& options,
+                                                   CouncilRules rules) {
+  std::vector<Roster> rosters;
   const auto trusted = LoadTrustedRoster(options, [&](const Roster& earlier) {
-    former.push_back(earlier);
+    rosters.push_back(earlier);
     return false;
   });
   if (!trusted.ok()) return context.Fail(trusted.status());
@@ -234,8 +234,30 @@ std::variant<Roster, ExitCode> ChooseCouncil(const Context& context, SessionOpti
   if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
   options.max_query_bytes = roster.max_query_bytes();
   if (options.state.empty()) options.state = options.file + ".evaluation";
-  options.earlier = EarlierRosters(options.state, roster, options.base.members, former);
-  return roster;
+  rosters.push_back(roster);
+  const LedgerHistory history = ReadHistory(options.state, rosters);
+  const bool named = !options.base.members.empty(), wants_all = options.model == kModelName;
+  RepeatedJob job{
+      .text = "this table",
+      .known = StoredReceivers(options.state),
+      .may_ask = !options.quiet && !options.json && !options.estimate && !options.offline,
+      .wants_all = wants_all || rules.is_public,
+      .effect = "All rows would be asked and paid again."};
+  if (!job.known) job.known = history.Receivers();
+  const absl::StatusOr<Admission> admission = AdmitReceivers(context, roster, job, options.base);
+  Reuse reuse = named || wants_all ? Reuse::kSameModels : rules.reuse;
+  if (!admission.ok()) {
+    if (reuse != Reuse::kAlsoWider) return context.Fail(ExitCode::kUsage, admission.status());
+    if (!options.offline) {
+      return context.Fail(ExitCode::kUsage,
+                          MessageOf(admission.status()) + "; --offline writes the stored answers");
+    }
+    reuse = Reuse::kAll;
+  }
+  const TableCouncil council{
+      {roster, options.base.members}, admission.value_or(Admission()), named};
+  options.earlier = ReusableCouncils(history, council, rosters, reuse);
+  return council;
 }
 
 std::string ListOfFile(const std::string& file, Texts lines) {
@@ -248,10 +270,16 @@ std::string ListOfFile(const std::string& file, Texts lines) {
 }
 
 std::variant<std::optional<Stop>, ExitCode> CompleteRun(
-    const Context& context, const SessionOptions& options, const Roster& roster, Run& run,
+    const Context& context, const SessionOptions& options, const TableCouncil& council, Run& run,
     const std::function<absl::Status(const Cost&)>& may_spend) {
+  const Roster& roster = council.roster;
+  const Admission& admission = council.admission;
   const auto lock = options.offline || options.estimate ? Descriptor() : LockLedger(options.state);
   if (!lock.ok()) return context.Fail(lock.status());
+  // Otherwise, the next run would ask for the declined consent again.
+  if (lock->open() && !admission.left_out.empty()) {
+    StoreReceivers(options.state, admission.audience).IgnoreError();
+  }
   const bool has_proofs = HasProofs(options.state);
   if (has_proofs && !options.quiet && Screen::Of(STDERR_FILENO).terminal) {
     context.err << "Verifying the stored proofs." << std::endl;
@@ -265,20 +293,28 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
     context.Warn(options.state + " has only proofs of other questions, options or rosters; the " +
                  "report and the budget leave them out, and each row needs a new round");
   }
+  if (run.stored_of_wider() > 0) {
+    context.Warn(Concat("keeping ", FormatCount(run.stored_of_wider(), "stored answer"),
+                        " of models that have left; to ask these rows again, name the present ",
+                        "ones with --members"));
+  }
   if (!options.estimate && (options.offline || run.remaining() == 0)) return std::optional<Stop>();
   const absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
   if (!setup.ok()) return context.Fail(setup.status());
   const absl::StatusOr<Cost> each = ShowEstimate(context, options, *setup, run);
   if (!each.ok()) return FailOfCouncil(each.status(), context);
   if (options.estimate) return ExitCode::kOk;
-  if (absl::Status same = KeepChosenModels(options.state, roster, options.base); !same.ok()) {
-    return context.Fail(ExitCode::kError, same);
-  }
+  const absl::Status same =
+      council.named ? KeepChosenModels(options.state, roster, options.base) : absl::OkStatus();
+  if (!same.ok()) return context.Fail(ExitCode::kError, same);
   if (absl::Status consent = may_spend(*each); !consent.ok()) {
     return context.Fail(ExitCode::kUsage, consent);
   }
   const auto key = LoadClientKey(options, *setup);
   if (!key.ok()) return context.Fail(key.status());
+  if (absl::Status stored = StoreReceivers(options.state, admission.audience); !stored.ok()) {
+    return context.Fail(ExitCode::kError, stored);
+  }
   const Asker asker{setup->clients, **key, &roster, *ParseTimeout(options.timeout)};
   std::optional<Stop> stop = AskWithProgress(context, options.quiet, asker, run);
   WarnOfNodes(context, run.warnings());

@@ -24,8 +24,22 @@ void AddSessionOptions(CLI::App* command, SessionOptions& options);
 // Checks the flags that need no council, and completes `form` and `base`.
 absl::Status ReadRequestFlags(SessionOptions& options);
 
-// Loads the trusted roster, and completes the options that depend on it.
-std::variant<Roster, ExitCode> ChooseCouncil(const Context& context, SessionOptions& options);
+// The council that a run asks.
+struct TableCouncil : AskedCouncil {
+  Admission admission{};
+  bool named = false;  // the options choose its members
+};
+
+// What a command does after the models have changed.
+struct CouncilRules {
+  Reuse reuse = Reuse::kSameModels;  // unless the options choose the members
+  bool is_public = false;            // the questions can go to each member
+};
+
+// Loads the trusted roster, keeps the state's receivers, and completes the options that depend on
+// both. It can ask the person for consent.
+std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, SessionOptions& options,
+                                                   CouncilRules rules);
 
 // The first lines, printable, each after the name of their file.
 std::string ListOfFile(const std::string& file, Texts lines);
@@ -34,7 +48,7 @@ std::string ListOfFile(const std::string& file, Texts lines);
 // questions. `may_spend` receives the expected cost of one round. Returns the exit status if the
 // command has no results to report, and otherwise why the run has stopped early.
 std::variant<std::optional<Stop>, ExitCode> CompleteRun(
-    const Context& context, const SessionOptions& options, const Roster& roster, Run& run,
+    const Context& context, const SessionOptions& options, const TableCouncil& council, Run& run,
     const std::function<absl::Status(const Cost&)>& may_spend);
 
 ExitCode FailOfStop(const Context& context, const SessionOptions& options, const Stop& stop);

@@ -48,7 +48,7 @@ ExitCode FailOfInput(const Context& context, const BatchOptions& options, Texts 
       InvalidArgument(ListOfFile(options.file, std::move(problems)), "\nNo question was asked."));
 }
 
-ExitCode LabelRows(const Context& context, BatchOptions& options, const Roster& roster,
+ExitCode LabelRows(const Context& context, BatchOptions& options, const TableCouncil& council,
                    Rows& rows) {
   if (!rows.warnings().empty()) context.Warn(ListOfFile(options.file, rows.warnings()));
   const Texts columns = rows.ColumnNames();
@@ -86,10 +86,10 @@ ExitCode LabelRows(const Context& context, BatchOptions& options, const Roster& 
     warnings.emplace_back("to open the result in Excel, add --excel, or use --out FILE.xlsx");
   }
   if (!warnings.empty()) context.Warn(ListOfFile(options.file, warnings));
-  Run run(roster, options, job, context.invocation);
+  Run run(council, Receivers(council.admission.audience), options, job, context.invocation);
   bool asks = false;
   absl::Status decisions;
-  const auto ended = CompleteRun(context, options, roster, run, [&](const Cost&) {
+  const auto ended = CompleteRun(context, options, council, run, [&](const Cost&) {
     asks = true;
     // A mistake in the output is better found before a long run.
     if (!options.out.empty()) {
@@ -110,9 +110,10 @@ ExitCode RunBatch(const Context& context, BatchOptions options) {
   if (absl::Status valid = ReadBatchFlags(options); !valid.ok()) {
     return context.Fail(ExitCode::kUsage, valid);
   }
-  const auto roster = ChooseCouncil(context, options);
-  if (const auto* code = std::get_if<ExitCode>(&roster)) return *code;
-  const Roster asked = RosterOf(std::get<Roster>(roster), RoundId{}, options.base);
+  const auto chosen = ChooseCouncil(context, options, {.reuse = Reuse::kAlsoWider});
+  if (const auto* code = std::get_if<ExitCode>(&chosen)) return *code;
+  const auto& council = std::get<TableCouncil>(chosen);
+  const Roster asked = RosterOf(council.roster, RoundId{}, options.base);
   if (options.min_confidence == "high" && asked.panel_size(Phase::kAnswer) < kMembersForHigh) {
     return context.Fail(ExitCode::kUsage,
                         Concat("--min-confidence high needs ", kMembersForHigh,
@@ -124,7 +125,7 @@ ExitCode RunBatch(const Context& context, BatchOptions options) {
     return RowPrompt(options.prompt, names).fits();
   });
   if (!rows.ok()) return FailOfInput(context, options, {MessageOf(rows.status())});
-  return LabelRows(context, options, std::get<Roster>(roster), *rows);
+  return LabelRows(context, options, council, *rows);
 }
 
 }  // namespace

@@ -103,7 +103,8 @@ const Roster& LatestRosterOf(const GradedJob& job, const Roster& present) {
 }
 
 absl::Status PrintResults(const Context& context, const EvaluateOptions& options,
-                          const Roster& roster, const GradedJob& job, const Bill& spent) {
+                          const TableCouncil& council, const GradedJob& job, const Bill& spent) {
+  const Roster roster = council.panels();
   Results results{LatestRosterOf(job, roster),
                   std::filesystem::path(options.source()).filename(),
                   job.size(),
@@ -114,6 +115,12 @@ absl::Status PrintResults(const Context& context, const EvaluateOptions& options
                            [](const GradedRound* round) { return round->question->line; });
   if (options.grader.empty()) results.labels = ResultsByLabel(options.form, results.rounds);
   Summarise(results);
+  for (const WantedMember& member : council.admission.left_out) {
+    results.conclusions.push_back(
+        {"left_out", member.name,
+         Concat(PrintableLine(ListOfModels({member})), " is left out, because these questions ",
+                "have not gone there before. --members can add it.")});
+  }
   if (options.file.empty()) {
     results.conclusions.insert(results.conclusions.begin(),
                                {"built_in_sample", "", std::string(kBuiltInCaveat)});
@@ -125,27 +132,28 @@ absl::Status PrintResults(const Context& context, const EvaluateOptions& options
 }
 
 ExitCode RunEvaluation(const Context& context, const EvaluateOptions& options,
-                       const Roster& roster) {
+                       const TableCouncil& council) {
   const auto questions = LoadQuestions(context, options, [&](const Query& query) {
-    const auto has_it = [&](const Roster& one) { return WasBegun(options.state, one, query); };
-    return has_it(roster) || std::ranges::any_of(options.earlier, has_it);
+    const auto has_it = [&](const AskedCouncil& one) {
+      return WasBegun(options.state, one, query);
+    };
+    return has_it(council) || std::ranges::any_of(options.earlier, has_it);
   });
   if (!questions.ok()) return context.Fail(questions.status());
   const absl::Status page = options.html.empty()
                                 ? absl::OkStatus()
                                 : CheckOutputFile(options.html, {options.labels_file});
   if (!page.ok()) return context.Fail(ExitCode::kUsage, "--html: " + MessageOf(page));
-  GradedJob job(*questions, options);
-  Run run(roster, options, job, context.invocation);
-  const auto ended = CompleteRun(context, options, roster, run, [&](const Cost& each) {
+  GradedJob job(*questions, options, council.roster);
+  Run run(council, Receivers(council.admission.audience), options, job, context.invocation);
+  const auto ended = CompleteRun(context, options, council, run, [&](const Cost& each) {
     if (MaySpend(context, options, each)) return absl::OkStatus();
     return InvalidArgument(
         "no question was asked, because the models can cost money; use --sample "
         "or --max-cost-usd for the built-in questions, or name a file");
   });
   if (const auto* code = std::get_if<ExitCode>(&ended)) return *code;
-  const absl::Status printed = PrintResults(context, options, roster.Chosen(options.base.members),
-                                            job, run.budget().spent());
+  const absl::Status printed = PrintResults(context, options, council, job, run.budget().spent());
   const ExitCode code = printed.ok() ? ExitCode::kOk : context.Fail(ExitCode::kError, printed);
   const auto& stop = std::get<std::optional<Stop>>(ended);
   return stop ? FailOfStop(context, options, *stop) : code;
@@ -165,12 +173,13 @@ ExitCode Evaluate(const Context& context, EvaluateOptions options) {
   }
   if (options.check) return PrintQuestions(context, options);
   if (options.state.empty() && options.file.empty()) options.state = BuiltInState();
-  const auto roster = ChooseCouncil(context, options);
-  if (const auto* code = std::get_if<ExitCode>(&roster)) return *code;
-  std::erase_if(options.earlier, [&](const Roster& earlier) {
-    return !KeepsPositions(earlier.Chosen(options.base.members), std::get<Roster>(roster));
+  const auto chosen = ChooseCouncil(context, options, {.is_public = options.file.empty()});
+  if (const auto* code = std::get_if<ExitCode>(&chosen)) return *code;
+  const auto& council = std::get<TableCouncil>(chosen);
+  std::erase_if(options.earlier, [&](const AskedCouncil& earlier) {
+    return !KeepsPositions(earlier.panels(), council.roster);
   });
-  return RunEvaluation(context, options, std::get<Roster>(roster));
+  return RunEvaluation(context, options, council);
 }
 
 void AddQuestionOptions(CLI::App* command, EvaluateOptions& options) {

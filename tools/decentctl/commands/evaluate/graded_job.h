@@ -16,10 +16,12 @@ namespace decentd::evaluation {
 class GradedJob final : public Job {
  public:
   // `questions` must outlive this object and its rounds.
-  GradedJob(const std::vector<Question>& questions, const SessionOptions& options)
+  GradedJob(const std::vector<Question>& questions, const SessionOptions& options,
+            const Roster& present)
       : questions_(questions), options_(options) {
-    for (const Roster& roster : options.earlier)
-      earlier_.push_back(roster.Chosen(options.base.members));
+    for (const AskedCouncil& council : options.earlier) {
+      if (council.roster.cluster_id() != present.cluster_id()) earlier_.push_back(council.panels());
+    }
   }
 
   Rules rules() const override { return {5, "add --retry-failed", /*timed=*/true}; }
