@@ -77,12 +77,14 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
   if (!estimates.ok()) return estimates.status();
   // The node reads more rounds, also those of other clients. It knows whether members report costs.
   Cost each = estimates->front().cost;
-  CostRange range = EstimateQuestion(roster, options, bytes, RecentProofs(setup));
+  const std::vector<CheckedBundle> recent = RecentProofs(setup);
+  CostRange range = EstimateQuestion(roster, options, bytes, recent);
   for (Cost* cost : {&range.low, &range.usual, &range.high}) {
     if (cost->usd || !each.usd) continue;
     cost->usd = *each.usd * (each.total_tokens > 0 ? *cost->total_tokens / *each.total_tokens : 1);
   }
   each = {std::min(each.total_tokens, range.high.total_tokens), std::min(each.usd, range.high.usd)};
+  if (recent.empty()) each = {};  // list prices do not show whether the members report costs
   run.budget().Expect(each);
   const size_t rounds = count * (options.base.policy == kMergeModelName ? 2 : 1);
   const size_t calls =
