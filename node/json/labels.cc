@@ -265,8 +265,8 @@ bool LeavesLabelInDoubt(const nlohmann::json& schema, std::string_view reply) {
   if (std::ranges::any_of(loose.values, differs) || !IsUniqueObject(std::string(value)))
     return true;
   const auto offset = static_cast<size_t>(value.data() - reply.data());
-  const size_t start = reply.rfind('\n', offset) + 1, end = reply.find('\n', offset + value.size());
-  return request->labels.HasRival(reply.substr(start, end - start), value);
+  // Earlier lines can weigh all labels, but each later one can correct the value.
+  return request->labels.HasRival(reply.substr(reply.rfind('\n', offset) + 1), value);
 }
 
 }  // namespace decentd::llm

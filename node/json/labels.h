@@ -46,7 +46,7 @@ std::string WithExactLabels(const nlohmann::json& schema, std::string_view json,
 std::string LabelsAsJson(const nlohmann::json& schema, std::string_view reply, bool sets);
 
 // Whether the schema requests only labels, and the JSON in the reply has a rival: another value, or
-// another label in its line.
+// another label in its line or in a later one.
 bool LeavesLabelInDoubt(const nlohmann::json& schema, std::string_view reply);
 
 }  // namespace decentd::llm

@@ -211,9 +211,11 @@ TEST(Labels, AValueWithARivalIsInDoubt) {
   for (const char* rival : {R"({"answer": "C"})", "{answer: 'spam'}", "Ärger", R"({"ans)"}) {
     EXPECT_TRUE(llm::LeavesLabelInDoubt(schema, Concat(rival, ", not ", value))) << rival;
     EXPECT_TRUE(llm::LeavesLabelInDoubt(schema, Concat(value, ", not ", rival))) << rival;
+    EXPECT_TRUE(llm::LeavesLabelInDoubt(schema, Concat(value, "\n\nWait: ", rival))) << rival;
   }
   EXPECT_TRUE(llm::LeavesLabelInDoubt(schema, R"({"answer": "C", "answer": "bug"})"));
-  for (const std::string& reply : {value, "Sure: " + value, value + value, value + "\nNo Ärger."}) {
+  for (const std::string& reply :
+       {value, "Sure: " + value, value + value, "No Ärger.\n" + value, value + "\nIt is a bug."}) {
     EXPECT_FALSE(llm::LeavesLabelInDoubt(schema, reply)) << reply;
   }
 }
