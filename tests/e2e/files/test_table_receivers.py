@@ -1,0 +1,97 @@
+"""A table that is repeated after a change of models stays with its receivers."""
+
+import json
+import unittest
+
+from exit_statuses import USAGE
+from labellers import Labellers
+from terminal import Terminal
+from up_home import Home
+
+QUESTION = "rows.csv", "--prompt", "{text}", "--labels", "bug,other"
+BATCH = "batch", *QUESTION, "--out", "out.csv"
+
+
+class TableReceivers(unittest.TestCase):
+    def setUp(self):
+        self.home = Home(self, models=Labellers)
+        self.models = self.home.servers[0]
+        self.write(2)
+
+    def write(self, count):
+        rows = "".join(f"Row {row},bug\n" for row in range(count))
+        (self.home.path / "rows.csv").write_text("text,answer\n" + rows)
+
+    def up(self, *providers):
+        entries = [f"fake-{one}@{self.models.url_of(one)}" for one in providers]
+        nodes = self.home.up(*entries, "--no-test")["nodes"]
+        self.everybody = ",".join(node["name"] for node in nodes if node["model"])
+
+    def check_asked(self, providers=(), rows=()):
+        """Since the last check."""
+        self.assertEqual(self.models.asked, {(one, row): 1 for one in providers for row in rows})
+        self.models.asked.clear()
+
+    def on_terminal(self, reply=None):
+        command = [self.home.decentctl, *BATCH]
+        with Terminal(command, self.home.variables, self.home.path) as terminal:
+            if reply:
+                terminal.reply("[y/N]", reply + "\n")
+            shown = terminal.finish()
+        self.assertEqual((shown.status, "[y/N]" in shown.raw), (0, bool(reply)), shown.text)
+
+    def test_a_person_is_asked_once_and_only_about_a_new_receiver(self):
+        self.up(0)
+        self.on_terminal()
+        self.check_asked([0], [0, 1])
+        self.up(0, 1)
+        self.on_terminal("y")
+        self.check_asked([0, 1], [0, 1])
+        self.up(0, 1, 2)
+        self.on_terminal("n")
+        self.check_asked()
+        self.write(3)
+        self.on_terminal()
+        self.check_asked([0, 1], [2])
+        self.home.run(*BATCH, "--members", self.everybody)
+        self.check_asked([0, 1, 2], [0, 1, 2])
+        self.assertEqual(self.home.run(*BATCH).stderr.count("fake-2"), 0)
+        self.check_asked()
+
+    def test_a_script_continues_with_the_known_models_while_one_is_left(self):
+        self.up(0, 1)
+        self.home.run(*BATCH)
+        self.check_asked([0, 1], [0, 1])
+        table = (self.home.path / "out.csv").read_text()
+        self.up(0, 2)
+        self.write(3)
+        # The state's questions also show its receivers.
+        (self.home.path / "rows.csv.evaluation/receivers.json").write_text("{")
+        self.assertIn("fake-2", self.home.run(*BATCH).stderr)
+        self.check_asked([0], [2])
+        self.assertTrue((self.home.path / "out.csv").read_text().startswith(table))
+        self.up(2)
+        self.assertIn(f"--members {self.everybody}", self.home.run(*BATCH, expect=USAGE).stderr)
+        self.assertEqual(self.home.json(*BATCH, "--offline")["counts"]["not_asked"], 0)
+        self.check_asked()
+        self.home.run(*BATCH, "-m", "decent")
+        self.check_asked([2], [0, 1, 2])
+
+    def test_evaluate_names_the_models_that_it_leaves_out(self):
+        self.up(0, 1)
+        before = self.home.json("evaluate", *QUESTION)
+        self.home.run("evaluate", "--sample", "--limit", 1)
+        self.check_asked([0, 1], [0, 1])
+        self.up(0, 1, 2)
+        after = self.home.json("evaluate", *QUESTION)
+        self.check_asked()
+        self.assertEqual(after["members"], before["members"])
+        left_out = [one["subject"] for one in after["findings"] if one["code"] == "left_out"]
+        self.assertEqual(left_out, self.everybody.split(",")[2:])
+        sample = self.home.json("evaluate", "--sample", "--limit", 1)
+        self.assertEqual(len(sample["members"]), 3, "the built-in questions are public")
+        self.assertNotIn("left_out", json.dumps(sample["findings"]))
+
+
+if __name__ == "__main__":
+    unittest.main()
