@@ -278,6 +278,13 @@ class Batch(unittest.TestCase):
             json.loads(self.batch(*LABELS, "--estimate", "--json").stdout)["remaining"], 3
         )
 
+    def test_a_table_has_at_most_10000_labels(self):
+        self.write(1)
+        labels = self.file.with_suffix(".labels")
+        for count, status in (10_000, 0), (10_001, USAGE):
+            labels.write_text("\n".join(["label", *map(str, range(count))]))
+            self.batch(*PROMPT, "--labels-file", labels, "--estimate", expect=status)
+
     def test_mistakes_cost_nothing(self):
         self.write(2)
         schema = self.file.with_suffix(".json")
@@ -365,7 +372,7 @@ class EarlierRosters(unittest.TestCase):
             self.assertEqual(home.json(*evaluate, "--limit", limit)["asked"], limit)
             self.assertEqual(home.servers[0].requests.count((0, ANSWER)), limit - stored_home.ASKED)
 
-    def test_proofs_count_while_the_models_and_their_keys_stay(self):
+    def test_proofs_count_while_no_model_joins_and_the_keys_stay(self):
         def stored(home, *options):
             return home.json(*stored_records.BATCH, "--estimate", *options)["stored"]
 
@@ -383,7 +390,8 @@ class EarlierRosters(unittest.TestCase):
         self.assertTrue((home.path / "labelled.csv").read_text().startswith(table))
         self.assertEqual(stored(home), stored_home.QUESTIONS + 1)
         home.run("up", *THREE[:2], f"other@{home.servers[2].url_of(2)}", "--no-test")
-        self.assertEqual(stored(home), 0)
+        self.assertEqual(stored(home), stored_home.QUESTIONS + 1)
+        self.assertEqual(stored(home, "-m", "decent"), 0)
         stranger = Home(self)
         stranger.up(*THREE, "--no-test")
         stored_records.write_rows(stranger.path / "rows.csv", range(2))

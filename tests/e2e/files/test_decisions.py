@@ -5,14 +5,16 @@ DECENTD_SEEDS sets the number of random sequences.
 
 import contextlib
 import csv
+import itertools
 import json
 import os
 import random
+import re
 import subprocess
 import types
 import unittest
 
-from exit_statuses import CONFIGURATION, ROWS_FAILED, USAGE
+from exit_statuses import CONFIGURATION, REFUSED, ROWS_FAILED, USAGE
 from fake_model import ANSWER, JUDGE
 from labellers import Labellers
 from office_files import xlsx
@@ -51,6 +53,65 @@ def save(path, rows):
     for cells in table:
         book.active.append(cells)
     book.save(path)
+
+
+def name_of(row):
+    return row["status"].rpartition("|")[0]
+
+
+class Export:
+    """A table that another program writes again and again. The rows of a group have one text, and
+    only their ids separate them. The last group has no ids. A row's status also names it."""
+
+    GROUPS = [["7", "007"], ["1.1", "1.10"], ["A", "a"], ["ü"], ['a,"\nb'], ["10" * 10], ["x", "y"]]
+
+    def __init__(self, lot):
+        self.lot, self.time, self.columns = lot, 0, {"now"}
+        self.changed = {name: 0 for group in self.GROUPS for name in group}
+        self.decided, self.lost = {}, 0  # by name: the decision, and the status beside it
+        self.choose(lot.sample(self.GROUPS, 3))
+
+    def choose(self, groups):
+        self.groups = groups
+        self.names = [name for group in groups for name in group]
+        self.lot.shuffle(self.names)
+
+    def add(self):
+        wanted = self.groups + self.lot.sample(self.GROUPS, 2)
+        self.choose([group for group in self.GROUPS if group in wanted])
+
+    def delete(self):
+        self.choose(self.lot.sample(self.groups, max(len(self.groups) - 1, 2)))
+
+    def complete(self):
+        self.choose(self.GROUPS)
+
+    def update(self):
+        self.time += 1
+        for name in self.lot.sample(sorted(self.changed), 4) + self.GROUPS[-1]:
+            self.changed[name] = self.time
+
+    def reshape(self):
+        self.columns ^= set(self.lot.sample(["now", "city", "source"], self.lot.randint(1, 2)))
+        self.update()
+
+    def status(self, name):
+        return f"{name}|{self.changed[name]}"
+
+    def rows(self):
+        more = {one: f"{one} {self.time * (one == 'now')}" for one in sorted(self.columns)}
+        texts = {name: f"Row 0 ({i})" for i, group in enumerate(self.GROUPS) for name in group}
+        cells = {name: {"id": name, "text": text} for name, text in texts.items()}
+        cells |= {name: {"id": None, "text": DOUBTFUL} for name in self.GROUPS[-1]}
+        return [{**cells[name], "status": self.status(name), **more} for name in self.names]
+
+    def count_without_row(self):
+        """Forgets the decisions whose rows have become ambiguous."""
+        for name in set(self.GROUPS[-1]) & set(self.names) & set(self.decided):
+            if self.decided[name][1] != self.status(name):
+                self.lost += self.decided.pop(name)[0] is not None
+        absent = set(self.decided) - set(self.names)
+        return self.lost + sum(self.decided[name][0] is not None for name in absent)
 
 
 class Decisions(unittest.TestCase):
@@ -127,22 +188,22 @@ class Decisions(unittest.TestCase):
 
     def play(self, seed):
         lot = random.Random(seed)
-        pool = ["1", "2", "7", "007", "1.1", "1.10", "d", "ü", "a,b", 'a"\nb', "A", "a", "10" * 10]
-        ids, decided = pool[:3], {}
-        self.write(ids)
+        export, last_sample = Export(lot), None
+        self.form += ["--sample", "3"]
+        save(self.file, export.rows())
         self.batch()
-        steps = ["decide", "run", "add"] * 6 + ["sort", "delete"] * 3 + ["drop", "kill", "limit"]
+        changes = [export.add] * 4 + [export.delete] * 2 + [export.update, export.reshape] * 3
+        steps = [*changes, *["decide", "run"] * 7, *["sort"] * 2, "drop", "kill", "limit"]
         lot.shuffle(steps)
-        for step in [*steps, "all", "run"]:
-            if step in ("add", "delete", "all"):
-                changed = {"add": ids + lot.sample(pool, 2), "delete": ids[1:] or ids, "all": pool}
-                ids = list(dict.fromkeys(changed[step]))
-                lot.shuffle(ids)
-                self.write(ids)
+        for step in [*steps, export.update, "run", export.complete, "run", export.reshape, "run"]:
+            if callable(step):
+                step()
+                save(self.file, export.rows())
             elif step == "decide":
                 with self.editing() as rows:
-                    for row in lot.choices(rows, k=2):
-                        decided[str(row["id"])] = row["decision"] = lot.choice([*LABELS, None])
+                    for row in lot.choices(rows, k=3):
+                        row["decision"] = lot.choice([*LABELS, None])
+                        export.decided[name_of(row)] = row["decision"], row["status"]
             elif step == "sort":
                 with self.editing() as rows:
                     lot.shuffle(rows)
@@ -151,13 +212,97 @@ class Decisions(unittest.TestCase):
                 with self.running() as process:
                     process.kill()
             else:
-                self.batch(*(["--limit", 2] if step == "limit" else []))
-                for row in read(self.out):
-                    decision = decided.get(str(row["id"]))
-                    self.assertEqual((row["decision"], row["final"]), (decision, decision or "bug"))
+                rows = self.check_run(export, *(["--limit", 2] if step == "limit" else []))
+                sample = {name_of(row): row["check"] for row in rows}
+                if last_sample and last_sample.keys() == sample.keys():
+                    self.assertEqual(sample, last_sample)
+                last_sample = sample if step != "limit" else None
                 if step == "drop":
-                    save(self.out, read(self.out)[:2])
-        self.assertEqual(self.column("id"), ids)
+                    save(self.out, rows[:2])
+        self.assertEqual(list(map(name_of, read(self.out))), export.names)
+
+    def check_run(self, export, *options):
+        check = self.batch(*options)["decisions"]
+        self.assertEqual(check["without_row"], export.count_without_row())
+        for row in (rows := read(self.out)):
+            decision, _ = export.decided.get(name_of(row), (None, None))
+            self.assertEqual((row["decision"], row["final"]), (decision, decision or "bug"))
+        return rows
+
+    def test_only_what_the_prompt_inserts_belongs_to_a_decision(self):
+        self.use(".jsonl", ".jsonl")
+        self.prompt = "{mail.body}"
+
+        def export(seen, *bodies):
+            save(self.file, [{"mail": {"body": f"Row 0 {one}", "seen": seen}} for one in bodies])
+            return self.batch()["decisions"]["without_row"]
+
+        export(1, "a", "b")
+        self.decide("1.10", "1.10")
+        self.assertEqual((export(2, "c", "a"), self.column("decision")), (1, [None, "1.10"]))
+        self.assertEqual((export(3, "b", "a"), self.column("decision")), (0, ["1.10"] * 2))
+
+    def test_an_id_separates_equal_prompts(self):
+        self.write("ab", status="open")
+        self.batch()
+        self.decide("1.10", "bug")
+        self.write("cba", status="closed")
+        self.batch()
+        self.assertEqual(self.column("decision"), [None, "bug", "1.10"])
+
+    def test_headers_match_as_in_an_input(self):
+        for ending in FORMATS:
+            self.use(".csv", ending)
+            self.write("ab")
+            self.batch()
+            self.decide("1.10")
+            rows = read(self.out)
+            names = {"decision": "Verdict", "id": "ID"}
+            save(self.out, [{names.get(key, key): row[key] for key in row} for row in rows])
+            self.assertIsNone(self.batch(expect=CONFIGURATION))
+            self.assertIn("'Verdict'", self.done.stderr)
+            save(self.out, [{key.title(): row[key] for key in row} for row in rows])
+            self.batch()
+            self.assertEqual(self.column("final"), ["1.10", "bug"])
+
+    def test_an_edit_of_an_added_column_is_named(self):
+        self.write("abc")
+        self.batch()
+        with self.editing() as rows:
+            rows[1]["final"], rows[2]["answer"] = "1.10", None
+        self.assertEqual(read(self.folder / self.batch()["kept_copy"]), rows)
+        named = re.findall(r"row (\d): .*? '(\w+)'", self.done.stderr)
+        self.assertEqual(named, [("3", "final"), ("4", "answer")])
+
+    def test_a_run_that_would_lose_answers_keeps_a_copy(self):
+        self.use(".csv", ".csv")
+        self.form.remove("--decisions")
+        self.state = self.folder / "state"
+        save(self.file, [{"text": f"Row {i}"} for i in range(10, 15)])
+        tokens = self.batch()["spent"]["total_tokens"]
+        whole, self.prompt = self.out.read_bytes(), "Label {text}"
+        budget = "--concurrency", 1, "--max-total-tokens", tokens // 2
+        copy = self.batch(*budget, expect=REFUSED)["kept_copy"]
+        self.assertEqual((self.folder / copy).read_bytes(), whole)
+        self.assertIsNone(self.batch(*budget, expect=REFUSED)["kept_copy"])
+        self.assertIsNone(self.batch()["kept_copy"])
+        self.assertIsNotNone(self.batch("--limit", 2)["kept_copy"])
+
+    def test_a_nightly_job_replaces_its_output_unless_somebody_has_edited_it(self):
+        for ending, has_home in itertools.product(FORMATS, [True, False]):
+            self.use(".csv", ending, has_home)
+            self.form.remove("--decisions")
+            for day, own in enumerate([{"decision": "refund"}, {}, {"decision": "refund"}]):
+                self.state = self.folder / f"state{day % 2 if has_home else day}"
+                self.write(f"a{day}", **own)
+                notes = self.folder / f"notes{0 if has_home else day}"
+                self.assertIsNone(self.batch(XDG_STATE_HOME=str(notes))["kept_copy"])
+                self.assertEqual(self.column("id"), ["a", str(day)])
+            with self.editing() as rows:
+                rows[0]["answer"] = "1.10"
+            self.state = self.folder / "later"
+            copy = self.batch(XDG_STATE_HOME=str(notes))["kept_copy"]
+            self.assertEqual(read(self.folder / copy), rows)
 
     def test_only_the_complete_sample_measures_high(self):
         self.write(["d", *range(300)])

@@ -98,9 +98,10 @@ class Objections(unittest.TestCase):
     def test_batch_names_the_rows_with_an_objection(self):
         self.models.play("drugs", {1: 12})
         table = self.cluster.directory / "questions.csv"
-        table.write_text("text\nBoth?\n")
+        table.write_text("text\nBoth?\nBoth?\nBoth?\n")
         done = self.piped("batch", table, "--prompt", "Answer: {text}", "--model", "decent")
-        self.assertRegex(done.stderr, "line 2: .*Reversed1")
+        self.assertRegex(done.stderr, "line 2: .*Reversed1.*line 3, 4")
+        self.assertEqual(done.stderr.count("Reversed1"), 1)
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "node/core/limits.h"
@@ -96,18 +97,23 @@ RowPrompt::RowPrompt(std::string_view text, const Texts& names) {
   }
 }
 
-std::string RowPrompt::Fill(const Json& row) const {
-  bool all_blank = true;
-  std::string text = texts_[0];
-  for (size_t i = 0; i < columns_.size(); ++i) {
+Texts RowPrompt::Inserted(const Json& row) const {
+  Texts cells;
+  for (const std::string& name : columns_) {
     // A row of JSON can have both "Text" and "text".
-    const std::string& name = columns_[i];
-    const std::string cell =
-        PlainValue(row.contains(name) ? row[name] : Cells(row).Take({name}, /*exact=*/true).value);
-    all_blank &= IsBlank(cell);
-    Append(text, Trim(cell), texts_[i + 1]);
+    cells.emplace_back(Trim(PlainValue(
+        row.contains(name) ? row[name] : Cells(row).Take({name}, /*exact=*/true).value)));
   }
-  if (all_blank) throw BadRow("the cells that --prompt inserts are empty");
+  return cells;
+}
+
+std::string RowPrompt::Fill(const Json& row) const {
+  const Texts cells = Inserted(row);
+  if (std::ranges::all_of(cells, [](const std::string& cell) { return IsBlank(cell); })) {
+    throw BadRow("the cells that --prompt inserts are empty");
+  }
+  std::string text = texts_[0];
+  for (size_t i = 0; i < cells.size(); ++i) Append(text, cells[i], texts_[i + 1]);
   return std::string(Trim(text));
 }
 
@@ -115,13 +121,18 @@ absl::StatusOr<AnswerForm> AnswerForm::OfLabels(const Texts& labels, bool multip
                                                 const std::string& guide) {
   AnswerForm form;
   Texts quoted;
+  std::set<std::string> seen;
   for (const std::string& given : labels) {
     const std::string label(Trim(given));
-    if (label.empty() || std::ranges::count(form.labels_, label) > 0) continue;
+    if (label.empty() || !seen.insert(label).second) continue;
     form.labels_.push_back(label);
     quoted.push_back(Dump(Json(label)));
   }
   if (quoted.size() < 2) return InvalidArgument("expected at least two labels, such as yes,no");
+  if (quoted.size() > kMaxLabels) {
+    return InvalidArgument("found ", quoted.size(), " labels; the limit is ", kMaxLabels,
+                           ". Ask for a group first, and then for its labels");
+  }
   const Json one = {{"type", "string"}, {"enum", form.labels_}};
   form.schema_ = InObject(multiple ? Json{{"type", "array"}, {"items", one}} : one);
   form.wrapped_ = true;

@@ -15,6 +15,8 @@ namespace decentd::evaluation {
 inline constexpr char kPromptWithoutCell[] =
     "--prompt inserts no cell; name a column in single braces, as {text}";
 
+inline constexpr size_t kMaxLabels = 10'000;
+
 // In a prompt, {NAME} is a cell, and {{NAME}} is the text {NAME}. Braces around quotation marks or
 // line breaks stay unchanged, so that a prompt can show JSON, unless they name a column.
 class RowPrompt {
@@ -30,7 +32,9 @@ class RowPrompt {
   // About braces that stay text, but resemble a column more than JSON.
   const Texts& warnings() const { return warnings_; }
 
-  // `row`: of Row::Exact. Throws BadRow if all inserted cells are blank.
+  // The trimmed text for each of columns(). `row`: of Row::Exact.
+  Texts Inserted(const Json& row) const;
+  // Throws BadRow if all inserted cells are blank.
   std::string Fill(const Json& row) const;
 
  private:

@@ -1,5 +1,6 @@
 // decentctl batch: asks one question about each row of a table, and writes the table with answers.
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "node/config/files.h"
@@ -64,13 +65,19 @@ ExitCode LabelRows(const Context& context, BatchOptions& options, const TableCou
   }
   if (rows.size() == 0) return FailOfInput(context, options, {"the file has no rows"});
   if (options.limit >= rows.size()) options.limit = 0;
-  if (options.limit > 0) rows.KeepSample(options.limit);
+  std::optional<Rows> all_rows;
+  if (options.limit > 0) {
+    all_rows = rows;
+    rows.KeepSample(options.limit);
+  }
   absl::StatusOr<TableFormat> format = FormatFor(options.out, rows, options.excel);
   if (!format.ok()) return context.Fail(ExitCode::kUsage, "--out: " + MessageOf(format.status()));
   format->details |= options.details;
   options.decisions |= format->workbook;
   const TableWriter writer(rows, columns, *format, options.form);
   const RowPrompt prompt(options.prompt, columns);
+  const TableWriter whole(all_rows ? *all_rows : rows, columns, *format, options.form);
+  const InputTable input{writer, all_rows ? whole : writer, prompt};
   Labelling job(prompt, writer, options, ParseMinConfidence(options.min_confidence));
   if (Texts bad = job.unreadable(); bad.size() == rows.size()) {
     return FailOfInput(context, options, std::move(bad));
@@ -93,8 +100,8 @@ ExitCode LabelRows(const Context& context, BatchOptions& options, const TableCou
     asks = true;
     // A mistake in the output is better found before a long run.
     if (!options.out.empty()) {
-      decisions = CheckDecisions(
-          options, CarryDecisions({options.state, options.out}, writer, /*wanted=*/false).problems);
+      decisions =
+          CheckDecisions(options, CarryDecisions({options.state, options.out}, input, {}).problems);
     }
     return decisions;
   });
@@ -102,7 +109,7 @@ ExitCode LabelRows(const Context& context, BatchOptions& options, const TableCou
   if (const auto* code = std::get_if<ExitCode>(&ended)) return *code;
   if (!asks && context.screen.terminal)
     context.err << "All results and costs are of earlier runs.\n";
-  return ReportLabels(context, options, job, writer, run.budget().spent(),
+  return ReportLabels(context, options, job, input, run.budget().spent(),
                       std::get<std::optional<Stop>>(ended));
 }
 

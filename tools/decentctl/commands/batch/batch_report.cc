@@ -1,5 +1,6 @@
 #include "tools/decentctl/commands/batch/batch_report.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <sstream>
 #include <utility>
@@ -39,10 +40,14 @@ std::variant<SavedTable, ExitCode> PrintTable(const Context& context, const Labe
 
 // Reads the decisions only now, because the person can have saved more during the run.
 std::variant<SavedTable, ExitCode> SaveTable(const Context& context, const BatchOptions& options,
-                                             const Labelling& job, const TableWriter& writer,
+                                             const Labelling& job, const InputTable& input,
                                              bool finished) {
+  const TableWriter& writer = input.shown;
   const OutputStore store(options.state, options.out);
-  CarriedDecisions carried = CarryDecisions(store, writer, options.decisions);
+  NextOutput next{options.decisions};
+  for (size_t row = 0; row < writer.rows().size(); ++row)
+    next.answered.push_back(job.HasAnswer(row));
+  CarriedDecisions carried = CarryDecisions(store, input, next);
   if (absl::Status valid = CheckDecisions(options, carried.problems); !valid.ok())
     return context.Fail(valid);
   SavedTable saved;
@@ -58,8 +63,12 @@ std::variant<SavedTable, ExitCode> SaveTable(const Context& context, const Batch
   if (!copy.ok()) return context.Fail(ExitCode::kError, copy.status());
   saved.copy = *copy;
   if (copy->place == CopyPlace::kBesideOutput) {
-    context.Warn(PrintableLine(Concat("the earlier output is kept as ", copy->path,
-                                      ", because it can have edits that the new one lacks")));
+    const std::string reason =
+        carried.lost_answers > 0
+            ? Concat("the new one lacks its answers in ", FormatCount(carried.lost_answers, "row"))
+            : "it can have edits that the new one lacks";
+    context.Warn(
+        PrintableLine(Concat("the earlier output is kept as ", copy->path, ", because ", reason)));
   }
   if (!carried.warnings.empty())
     context.Warn(ListOfFile(copy->path.empty() ? options.out : copy->path, carried.warnings));
@@ -67,10 +76,24 @@ std::variant<SavedTable, ExitCode> SaveTable(const Context& context, const Batch
   return saved;
 }
 
+// One line, because each later run repeats it.
+std::string DescribeObjections(const LabelTotals& totals) {
+  constexpr size_t kMaxNamedLines = 20;
+  const std::vector<size_t>& lines = totals.objected;
+  std::string text = Concat("line ", lines.front(), ": ", totals.objection);
+  if (lines.size() == 1) return text;
+  Append(text, " | Judges also object in ", FormatCount(lines.size() - 1, "other row"), " (line ",
+         lines[1]);
+  for (size_t i = 2; i < std::min(lines.size(), kMaxNamedLines); ++i) Append(text, ", ", lines[i]);
+  return Concat(text, lines.size() > kMaxNamedLines ? ", ..." : "",
+                "); see 'decentctl explain' for a row's round");
+}
+
 void PrintTotals(const Context& context, const BatchOptions& options, LabelTotals totals,
-                 size_t rows, const Bill& spent, const SavedTable& saved) {
+                 const TableWriter& writer, const Bill& spent, const SavedTable& saved) {
+  const size_t rows = writer.rows().size();
   // A further column would break the readers of the table.
-  for (const std::string& objection : totals.objections) context.Warn(objection);
+  if (!totals.objected.empty()) context.Warn(DescribeObjections(totals));
   using enum ConfidenceLevel;
   Json counts = Json::object();
   for (const ConfidenceLevel level : {kHigh, kMedium, kLow, kRejected}) {
@@ -105,8 +128,10 @@ void PrintTotals(const Context& context, const BatchOptions& options, LabelTotal
   if (totals.withheld > 0) out << "Empty because of --min-confidence: " << totals.withheld << "\n";
   out << "Cost: " << (spent.usd() || spent.total_tokens() > 0 ? DescribeBill(spent) : "unknown")
       << "\n";
-  if (saved.copy.place == CopyPlace::kInState) {
+  if (saved.copy.place == CopyPlace::kInState && writer.format().workbook) {
     out << "Backup with your formats and comments: " << PrintableLine(saved.copy.path) << "\n";
+  } else if (saved.copy.place == CopyPlace::kInState && context.screen.terminal) {
+    out << "Backup of the earlier output: " << PrintableLine(saved.copy.path) << "\n";
   }
   if (saved.check) out << SpotCheckAsText(*saved.check);
 }
@@ -120,16 +145,16 @@ absl::Status CheckDecisions(const BatchOptions& options, Texts problems) {
 }
 
 ExitCode ReportLabels(const Context& context, const BatchOptions& options, const Labelling& job,
-                      const TableWriter& writer, const Bill& spent,
-                      const std::optional<Stop>& stop) {
+                      const InputTable& input, const Bill& spent, const std::optional<Stop>& stop) {
+  const TableWriter& writer = input.shown;
   const LabelTotals totals = job.Totals();
   // A run that stops before its first answer must not replace an earlier output.
   if (stop && totals.levels.empty()) return FailOfStop(context, options, *stop);
   const bool finished = !stop && totals.not_asked == 0 && options.limit == 0;
   const auto saved = options.out.empty() ? PrintTable(context, job, writer)
-                                         : SaveTable(context, options, job, writer, finished);
+                                         : SaveTable(context, options, job, input, finished);
   if (const auto* code = std::get_if<ExitCode>(&saved)) return *code;
-  PrintTotals(context, options, totals, writer.rows().size(), spent, std::get<SavedTable>(saved));
+  PrintTotals(context, options, totals, writer, spent, std::get<SavedTable>(saved));
   if (totals.incomplete > 0) {
     context.Warn(Concat("a member's answer is missing in ", FormatCount(totals.incomplete, "row"),
                         " (", PrintableLine(totals.absence), "); --retry-failed asks them again"));

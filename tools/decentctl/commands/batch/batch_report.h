@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include "tools/decentctl/commands/batch/decisions.h"
 #include "tools/decentctl/commands/batch/labelling.h"
 
 namespace decentd::evaluation {
@@ -18,7 +19,6 @@ struct BatchOptions : SessionOptions {
 absl::Status CheckDecisions(const BatchOptions& options, Texts problems);
 
 ExitCode ReportLabels(const Context& context, const BatchOptions& options, const Labelling& job,
-                      const TableWriter& writer, const Bill& spent,
-                      const std::optional<Stop>& stop);
+                      const InputTable& input, const Bill& spent, const std::optional<Stop>& stop);
 
 }  // namespace decentd::evaluation

@@ -63,13 +63,16 @@ std::vector<OutputRow*> MatchRows(const std::vector<OutputRow>& written,
 
 }  // namespace
 
-std::vector<LooseCell> LooseCells(const NamedCells& cells, const ColumnSet& columns) {
+LooseCell LooseCellOf(const NamedCell& cell) {
   const std::hash<std::string> hash{};
+  return {hash(cell.column), hash(LooseText(cell.text))};
+}
+
+std::vector<LooseCell> LooseCells(const NamedCells& cells, const ColumnSet& columns) {
   std::vector<LooseCell> loose;
   loose.reserve(columns.size());
-  for (const auto& [column, text] : cells) {
-    if (columns.contains(column) && !IsBlank(text))
-      loose.push_back({hash(column), hash(LooseText(text))});
+  for (const NamedCell& cell : cells) {
+    if (columns.contains(cell.column) && !IsBlank(cell.text)) loose.push_back(LooseCellOf(cell));
   }
   std::ranges::sort(loose);
   return loose;

@@ -17,6 +17,7 @@ struct LooseCell {
 
   friend auto operator<=>(const LooseCell&, const LooseCell&) = default;
 };
+LooseCell LooseCellOf(const NamedCell& cell);
 std::vector<LooseCell> LooseCells(const NamedCells& cells, const ColumnSet& columns);
 
 // Has hashes in place of texts, because a merge holds each row of two large files.
@@ -26,6 +27,8 @@ struct OutputRow {
   std::vector<LooseCell> cells{};  // of the input
   size_t round = 0;                // the hash of its cell, or 0 for an empty one
   std::string decision{};
+  std::vector<LooseCell> added{};  // the other cells that `batch` has added, also blank ones
+  bool answered = false;
 };
 
 // Gives a changed row the key of the only written row that it can be. Either all their loose cells

@@ -1,30 +1,16 @@
 #include "tools/decentctl/commands/batch/decisions.h"
 
 #include <algorithm>
-#include <functional>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
 #include <utility>
 #include "node/json/exact_json.h"
-#include "tools/decentctl/commands/batch/changed_rows.h"
-#include "tools/decentctl/commands/batch/output_reader.h"
+#include "tools/decentctl/commands/batch/output_scan.h"
 
 namespace decentd::evaluation {
 namespace {
-
-// If the input has lost columns: the key that each row had, by the key of its remaining cells. No
-// value if only the lost cells distinguished two rows.
-using WiderKeys = std::map<Digest, std::optional<Digest>>;
-
-// The parts of an output file that identify its rows and their decisions.
-struct ScannedOutput {
-  std::vector<OutputRow> rows{};
-  WiderKeys wider_keys{};
-  Texts frame{};       // of ReadOutput
-  size_t content = 0;  // sums the hashes of the rows without their decisions, in any order
-  bool has_decision_column = false;
-};
 
 // The rows of the present output with one key.
 struct EqualRows {
@@ -54,63 +40,29 @@ PersonsDecision ReadDecision(const AnswerForm& form, const std::string& text) {
 // The state of one call of CarryDecisions.
 class DecisionMerge {
  public:
-  DecisionMerge(const OutputStore& store, const TableWriter& writer)
-      : store_(store), writer_(writer), own_columns_(writer.OwnColumns()) {}
+  DecisionMerge(const OutputStore& store, const InputTable& input,
+                const std::optional<OutputRecord>& record)
+      : store_(store),
+        shown_(input.shown),
+        writer_(input.whole),
+        own_columns_(writer_.OwnColumns()),
+        has_record_(record.has_value()),
+        scanner_(writer_, input.prompt, record),
+        earlier_(record.value_or(OutputRecord())) {}
 
-  CarriedDecisions Carry(bool wanted) {
+  CarriedDecisions Carry(const NextOutput& next) {
     out_.record.columns = own_columns_;
-    // To delete the output is to begin again.
-    if (store_.HasOutput()) ReadEdits();
-    if (wanted || !earlier_.decisions.empty()) {
-      out_.record.decision_column = writer_.NameOf("decision");
-      Place();
-    }
+    const auto answers = static_cast<size_t>(std::ranges::count(next.answered, true));
+    const bool lacks_answers = !next.answered.empty() && answers < writer_.rows().size();
+    if (store_.HasOutput()) ReadEdits(/*needs_rows=*/next.wants_decisions || lacks_answers);
+    const bool has_decisions = next.wants_decisions || !earlier_.decisions.empty();
+    if (has_decisions || (lacks_answers && !present_.rows.empty())) IdentifyRows();
+    if (lacks_answers && !present_.rows.empty()) CountLostAnswers(next.answered);
+    if (has_decisions) Place();
     return std::move(out_);
   }
 
  private:
-  // Without a record, the input's columns are those before the answer.
-  void LearnColumns(const NamedCells& cells, const std::string& answer_column) {
-    bool before_answer = true;
-    for (const NamedCell& cell : cells) {
-      before_answer &= cell.column != answer_column && cell.column != earlier_.decision_column;
-      if (before_answer || own_columns_.contains(cell.column)) earlier_.columns.insert(cell.column);
-    }
-  }
-
-  absl::StatusOr<ScannedOutput> Scan(const std::string& path) {
-    ScannedOutput output;
-    ColumnSet others;
-    output.rows.reserve(writer_.rows().size());
-    const bool lost_columns =
-        earlier_.columns != own_columns_ && std::ranges::includes(earlier_.columns, own_columns_);
-    const std::string answer_column = writer_.NameOf("answer"),
-                      round_column = writer_.NameOf("round");
-    const auto add = [&](size_t line, const NamedCells& cells) {
-      if (!has_record_) LearnColumns(cells, answer_column);
-      OutputRow row{line, RowKey(cells, earlier_.columns), LooseCells(cells, earlier_.columns)};
-      for (const auto& [column, text] : cells) {
-        if (column == round_column && !text.empty()) row.round = std::hash<std::string>()(text);
-        if (!column.empty() && column == earlier_.decision_column) {
-          output.has_decision_column = true;
-          row.decision = Trim(text);
-        } else {
-          others.insert(column);
-        }
-      }
-      output.content += std::hash<std::string_view>()(RowKey(cells, others).View());
-      if (lost_columns) {
-        auto& only = output.wider_keys.emplace(RowKey(cells, own_columns_), row.key).first->second;
-        if (only != row.key) only.reset();
-      }
-      output.rows.push_back(std::move(row));
-    };
-    absl::StatusOr<Texts> frame = ReadOutput(path, writer_, add);
-    if (!frame.ok()) return frame.status();
-    output.frame = *std::move(frame);
-    return output;
-  }
-
   std::vector<OutputRow> RowsOfInput() const {
     std::vector<OutputRow> rows;
     for (size_t i = 0; i < writer_.rows().size(); ++i) {
@@ -121,33 +73,59 @@ class DecisionMerge {
     return rows;
   }
 
-  void ReadEdits() {
-    const std::optional<OutputRecord> record = store_.Record();
-    has_record_ = record.has_value();
-    earlier_ = record.value_or(OutputRecord{.decision_column = writer_.NameOf("decision")});
+  void ReadEdits(bool needs_rows) {
     const bool untouched = store_.IsUntouched();
-    if (untouched && has_record_ && earlier_.decisions.empty()) return;
-    absl::StatusOr<ScannedOutput> present = Scan(store_.out());
+    if (untouched && has_record_ && earlier_.decisions.empty() && !needs_rows) return;
+    absl::StatusOr<ScannedOutput> present = scanner_.Scan(store_.out());
+    earlier_.columns = scanner_.input_columns();
     if (!present.ok()) {
       out_.copy = CopyPlace::kBesideOutput;
-      if (!has_record_ || earlier_.decision_column.empty()) return;
+      if (earlier_.decision_column.empty()) return;
       out_.problems.push_back(
           Concat("cannot read the decisions, because the file ", MessageOf(present.status())));
       return;
     }
     present_ = *std::move(present);
     if (untouched) return ReadDecisions(present_.rows);
-    absl::StatusOr<ScannedOutput> written = Scan(store_.written());
-    if (!written.ok() || written->content != present_.content || written->frame != present_.frame) {
-      out_.copy = CopyPlace::kBesideOutput;
-    } else if (writer_.format().workbook) {
-      out_.copy = CopyPlace::kInState;
-    }
+    absl::StatusOr<ScannedOutput> written = scanner_.Scan(store_.written());
+    has_written_ = written.ok();
     // The output can belong to another state.
-    if (!written.ok()) written = ScannedOutput{RowsOfInput()};
+    if (!has_written_) written = ScannedOutput{RowsOfInput()};
     RestoreKeys(written->rows, present_.rows, [&] { return RowsOfInput(); });
+    if (const std::optional<bool> edited = store_.WasEdited(); edited != false) {
+      out_.copy = PlaceOfCopy(*written, edited.has_value());
+      if (has_written_) NameEdits(*written);
+    }
     present_.wider_keys = std::move(written->wider_keys);
+    if (has_written_) {
+      for (const OutputRow& row : written->rows) earlier_keys_.insert(row.key);
+    }
     ReadDecisions(written->rows);
+  }
+
+  CopyPlace PlaceOfCopy(const ScannedOutput& written, bool is_edited) const {
+    if (!has_written_) {
+      const bool is_undecided =
+          std::ranges::all_of(present_.rows, &std::string::empty, &OutputRow::decision);
+      // A nightly job with a new state and a new home folder must not fill the output's folder.
+      return is_undecided && !is_edited ? CopyPlace::kInState : CopyPlace::kBesideOutput;
+    }
+    if (written.content != present_.content || written.frame != present_.frame) {
+      return CopyPlace::kBesideOutput;
+    }
+    return writer_.format().workbook ? CopyPlace::kInState : CopyPlace::kNone;
+  }
+
+  void NameEdits(const ScannedOutput& written) {
+    if (written.content == present_.content) return;
+    out_.warnings = scanner_.EditsOfAddedCells(written, present_);
+    if (!written.has_decision_column || present_.has_decision_column) return;
+    for (const std::string& column : present_.filled_columns) {
+      if (written.columns.contains(column)) continue;
+      out_.problems.push_back(Concat("the column '", writer_.NameOf("decision"),
+                                     "' is missing; if '", OneLine(column, 60),
+                                     "' has the decisions, give it that name again"));
+    }
   }
 
   void ReadDecisions(const std::vector<OutputRow>& written) {
@@ -186,8 +164,8 @@ class DecisionMerge {
   }
 
   // By row of the input: its key before the input gained or lost columns.
-  std::vector<Digest> EarlierKeys() {
-    std::vector<Digest> keys = out_.keys;
+  std::vector<Digest> KeysWithEarlierColumns() {
+    std::vector<Digest> keys = keys_;
     for (Digest& key : keys) {
       if (present_.wider_keys.contains(key)) key = present_.wider_keys.at(key).value_or(key);
     }
@@ -214,31 +192,126 @@ class DecisionMerge {
     return keys;
   }
 
+  // A spreadsheet can have changed the cells of the present output, so the written ones count.
+  EarlierRows TraitsOfEarlierRows() const {
+    std::map<Digest, RowTraits> others = earlier_.absent;
+    for (RowTraits& row :
+         has_written_ ? scanner_.TraitsIn(store_.written()) : std::vector<RowTraits>()) {
+      others[row.key] = std::move(row);
+    }
+    std::vector<RowTraits> present = scanner_.TraitsIn(store_.out());
+    // The person can have saved again. OutputStore then keeps a copy.
+    if (present.size() != present_.rows.size()) present.clear();
+    EarlierRows rows;
+    for (size_t i = 0; i < present.size(); ++i) {
+      present[i].key = present_.rows[i].key;
+      const auto written = others.find(present[i].key);
+      rows.shown.push_back(written == others.end() ? std::move(present[i]) : written->second);
+    }
+    // Earlier releases have stored only the key of an absent row.
+    for (const Digest& key : earlier_keys_) others.emplace(key, RowTraits{key});
+    for (const RowTraits& row : rows.shown) others.erase(row.key);
+    for (auto& [key, row] : others) rows.absent.push_back(std::move(row));
+    return rows;
+  }
+
+  RowTraits TraitsOfInput(size_t row) const {
+    return scanner_.TraitsOf(writer_.OwnCells(row), own_columns_);
+  }
+
+  // Finds the earlier row for each row of the input.
+  void IdentifyRows() {
+    const auto keys_of = [&](const TableWriter& table) {
+      std::vector<Digest> keys;
+      for (size_t i = 0; i < table.rows().size(); ++i)
+        keys.push_back(RowKey(table.OwnCells(i), own_columns_));
+      return keys;
+    };
+    keys_ = keys_of(writer_);
+    shown_keys_ = &shown_ == &writer_ ? keys_ : keys_of(shown_);
+    matches_ = KeysWithEarlierColumns();
+    for (const OutputRow& row : present_.rows) earlier_keys_.insert(row.key);
+    for (const auto& [key, text] : earlier_.decisions) earlier_keys_.insert(key);
+    const std::set<Digest> matched(matches_.begin(), matches_.end());
+    if (std::ranges::includes(matched, earlier_keys_)) return;
+    earlier_rows_ = TraitsOfEarlierRows();
+    std::vector<RowTraits> input;
+    for (size_t i = 0; i < keys_.size(); ++i) input.push_back(TraitsOfInput(i));
+    ColumnSet common;
+    std::ranges::set_intersection(earlier_.columns, own_columns_,
+                                  std::inserter(common, common.end()));
+    MatchByPrompt(earlier_rows_, input, common, matches_);
+  }
+
+  // A run with a new prompt can stop early. A row that has left the input is no loss.
+  void CountLostAnswers(const std::vector<bool>& answered) {
+    std::set<Digest> before, after;
+    for (const OutputRow& row : present_.rows) {
+      if (row.answered) before.insert(row.key);
+    }
+    for (size_t i = 0; i < answered.size(); ++i) {
+      if (answered[i]) after.insert(shown_keys_[i]);
+    }
+    std::set<uint64_t> prompts;  // of answered rows that have no certain successor
+    const std::set<Digest> matched(matches_.begin(), matches_.end());
+    for (const RowTraits& row : earlier_rows_.shown) {
+      if (before.contains(row.key) && !matched.contains(row.key)) prompts.insert(row.read);
+    }
+    for (size_t i = 0; i < keys_.size(); ++i) {
+      if (after.contains(keys_[i])) continue;
+      out_.lost_answers += before.contains(matches_[i]) ||
+                           (!prompts.empty() && prompts.contains(TraitsOfInput(i).read));
+    }
+    if (out_.lost_answers > 0) out_.copy = CopyPlace::kBesideOutput;
+  }
+
+  Digest FirstKeyOf(const Digest& key) const {
+    return earlier_.first_keys.contains(key) ? earlier_.first_keys.at(key) : key;
+  }
+
   void Place() {
-    out_.rows.resize(writer_.rows().size());
-    for (size_t i = 0; i < out_.rows.size(); ++i)
-      out_.keys.push_back(RowKey(writer_.OwnCells(i), own_columns_));
-    if (earlier_.decisions.empty()) return;
-    const std::vector<Digest> earlier_keys = EarlierKeys();
+    OutputRecord& record = out_.record;
+    record.decision_column = writer_.NameOf("decision");
+    const std::set<Digest> shown(shown_keys_.begin(), shown_keys_.end());
     std::set<Digest> placed;
-    for (size_t i = 0; i < out_.rows.size(); ++i) {
-      const Digest& key = earlier_keys[i];
+    for (size_t i = 0; i < keys_.size(); ++i) {
+      const Digest& key = matches_[i];
+      if (FirstKeyOf(key) != keys_[i]) record.first_keys[keys_[i]] = FirstKeyOf(key);
       if (!earlier_.decisions.contains(key)) continue;
-      const std::string& text = earlier_.decisions.at(key);
-      out_.rows[i].decision = ReadDecision(writer_.form(), text);
-      out_.record.decisions[out_.keys[i]] = text;
-      if (placed.insert(key).second && out_.rows[i].decision.value.is_null())
+      const std::string& text = record.decisions[keys_[i]] = earlier_.decisions.at(key);
+      if (!shown.contains(keys_[i])) record.absent[keys_[i]] = TraitsOfInput(i);
+      if (placed.insert(key).second && ReadDecision(writer_.form(), text).value.is_null())
         NameUnknownLabel(key, i);
     }
+    for (const Digest& key : shown_keys_) {
+      CheckedRow& row = out_.rows.emplace_back();
+      if (record.decisions.contains(key))
+        row.decision = ReadDecision(writer_.form(), record.decisions.at(key));
+      out_.first_keys.push_back(record.first_keys.contains(key) ? record.first_keys.at(key) : key);
+    }
+    KeepUnplaced(placed);
+  }
+
+  void KeepUnplaced(const std::set<Digest>& placed) {
+    OutputRecord& record = out_.record;
+    std::set<Digest> waiting;
     for (const auto& [key, text] : earlier_.decisions) {
-      if (!placed.contains(key)) out_.record.decisions.emplace(key, text);
+      if (placed.contains(key) || !record.decisions.emplace(key, text).second) continue;
+      waiting.insert(key);
+      if (FirstKeyOf(key) != key) record.first_keys[key] = FirstKeyOf(key);
+    }
+    out_.without_row = waiting.size();
+    for (const auto* rows : {&earlier_rows_.shown, &earlier_rows_.absent}) {
+      for (const RowTraits& row : *rows) {
+        if (waiting.contains(row.key)) record.absent.emplace(row.key, row);
+      }
     }
     for (const OutputRow& row : present_.rows) {
       if (row.decision.empty() || placed.contains(row.key)) continue;
       out_.copy = CopyPlace::kBesideOutput;
-      out_.warnings.push_back(Concat("row ", row.line,
-                                     ": this run has no row with these cells, so the decision '",
-                                     OneLine(row.decision, 60), "' waits for its row"));
+      out_.warnings.push_back(
+          Concat("row ", row.line, ": no row of the input is certainly this one, so the decision '",
+                 OneLine(row.decision, 60), "' waits for its row"));
     }
   }
 
@@ -255,19 +328,27 @@ class DecisionMerge {
   }
 
   const OutputStore& store_;
-  const TableWriter& writer_;
+  const TableWriter &shown_, &writer_;  // the latter has the whole input
   const ColumnSet own_columns_;
-  bool has_record_ = false;
+  const bool has_record_;
+  OutputScanner scanner_;
   OutputRecord earlier_;  // ReadDecisions adds the person's changes
   ScannedOutput present_;
+  bool has_written_ = false;            // the state has an output that differs from the present one
   std::map<Digest, EqualRows> groups_;  // by the key that the rows had when they were written
+  std::set<Digest> earlier_keys_;
+  EarlierRows earlier_rows_;  // empty if the input has them all
+  std::vector<Digest> keys_, shown_keys_;
+  std::vector<Digest> matches_;  // by row of the input: the key of its earlier row, or else its own
   CarriedDecisions out_;
 };
 
 }  // namespace
 
-CarriedDecisions CarryDecisions(const OutputStore& store, const TableWriter& writer, bool wanted) {
-  return DecisionMerge(store, writer).Carry(wanted);
+CarriedDecisions CarryDecisions(const OutputStore& store, const InputTable& input,
+                                const NextOutput& next) {
+  // To delete the output is to begin again.
+  return DecisionMerge(store, input, store.HasOutput() ? store.Record() : std::nullopt).Carry(next);
 }
 
 }  // namespace decentd::evaluation

@@ -193,7 +193,8 @@ LabelTotals Labelling::Totals() const {
       totals.withheld += outcome.withheld;
       totals.incomplete += outcome.incomplete;
       if (outcome.objections.empty()) continue;
-      totals.objections.push_back(Concat("line ", rows_.At(row).line, ": ", outcome.objections));
+      if (totals.objected.empty()) totals.objection = outcome.objections;
+      totals.objected.push_back(rows_.At(row).line);
     } else if (outcome.error.empty()) {
       ++totals.not_asked;
     } else {
@@ -207,6 +208,8 @@ bool Labelling::WasTried(size_t row) const {
   const Outcome& outcome = outcomes_[first_equal_[row]];
   return outcome.answered() || !outcome.error.empty();
 }
+
+bool Labelling::HasAnswer(size_t row) const { return outcomes_[first_equal_[row]].answered(); }
 
 bool Labelling::IsHigh(size_t row) const {
   const Outcome& outcome = outcomes_[first_equal_[row]];

@@ -20,10 +20,11 @@ namespace decentd::evaluation {
 struct LabelTotals {
   std::map<std::optional<ConfidenceLevel>, size_t> levels{};  // includes the withheld answers
   size_t withheld = 0, not_asked = 0;
-  size_t incomplete = 0;  // a member's answer is missing
-  std::string absence{};  // the cause in one such row
-  Texts failures{};       // "line N: ..."
-  Texts objections{};     // of judges, in the same form
+  size_t incomplete = 0;           // a member's answer is missing
+  std::string absence{};           // the cause in one such row
+  Texts failures{};                // "line N: ..."
+  std::vector<size_t> objected{};  // the lines in which a judge objects to the answer
+  std::string objection{};         // in the first of them
 };
 
 class Labelling final : public Job {
@@ -45,6 +46,7 @@ class Labelling final : public Job {
   // These REQUIRE: no run is asking.
   LabelTotals Totals() const;
   bool WasTried(size_t row) const;
+  bool HasAnswer(size_t row) const;
   bool IsHigh(size_t row) const;
   absl::StatusOr<Json> EndOf(size_t row) const;  // as TableWriter::End
 

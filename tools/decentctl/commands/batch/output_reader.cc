@@ -15,7 +15,8 @@ constexpr char kIsNoOutput[] = "is no output of this command";
 
 bool IsOutputHeader(const Texts& names) {
   return std::ranges::any_of(
-      names, [](const std::string& name) { return name == "decision" || name == "confidence"; });
+      names, [](const std::string& key) { return key == "decision" || key == "confidence"; },
+      ColumnKey);
 }
 
 // A spreadsheet can save the file with the separator of its country.

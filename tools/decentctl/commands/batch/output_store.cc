@@ -8,9 +8,12 @@
 #include <iterator>
 #include <random>
 #include <utility>
+#include "node/config/client_config.h"
 #include "node/config/files.h"
 #include "node/documents/office/office.h"
+#include "node/json/members.h"
 #include "node/json/reader.h"
+#include "tools/cluster/locked_folder.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -49,6 +52,24 @@ std::string FreeNameForCopy(const std::filesystem::path& file) {
   }
 }
 
+// Empty without a home folder.
+std::filesystem::path NoteOfOutput(const std::string& out) {
+  const std::filesystem::path state =
+      UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
+  std::error_code error;
+  const std::string path = std::filesystem::canonical(out, error);
+  return state.empty() || error ? "" : state / "outputs" / Sha256(path).Hex();
+}
+
+std::string DigestOfOutput(const std::string& out) {
+  const absl::StatusOr<std::string> bytes = ReadFileBytes(out, 4 * kMaxTableBytes);
+  return bytes.ok() ? Sha256(*bytes).Hex() : "";
+}
+
+Digest KeyIn(const Json& entry, size_t index) {
+  return Digest::FromHex(entry.at(index).get<std::string>()).value_or(Digest());
+}
+
 }  // namespace
 
 // The relative path survives a move of the folder that has both.
@@ -69,6 +90,12 @@ bool OutputStore::HasOutput() const {
 
 bool OutputStore::IsUntouched() const { return HaveSameBytes(out_, written()); }
 
+std::optional<bool> OutputStore::WasEdited() const {
+  const std::string noted = ReadTextFile(NoteOfOutput(out_)).value_or("");
+  if (noted.empty()) return std::nullopt;
+  return noted != DigestOfOutput(out_);
+}
+
 std::optional<OutputRecord> OutputStore::Record() const try {
   const auto json = ParseJson<Json>(ReadFileBytes(stem_ + ".json", kMaxTableBytes).value_or(""),
                                     {.max_values = SIZE_MAX});
@@ -78,6 +105,14 @@ std::optional<OutputRecord> OutputStore::Record() const try {
     const std::optional<Digest> key = Digest::FromHex(entry.at(0).get<std::string>());
     if (key) record.decisions[*key] = entry.at(1).get<std::string>();
   }
+  for (const Json& entry : ItemsAt(json, {"absent"})) {
+    RowTraits row{KeyIn(entry, 0), entry.at(1).get<uint64_t>()};
+    for (const Json& cell : entry.at(2))
+      row.cells.push_back({cell.at(0).get<uint64_t>(), cell.at(1).get<uint64_t>()});
+    record.absent[row.key] = row;
+  }
+  for (const Json& entry : ItemsAt(json, {"first_keys"}))
+    record.first_keys[KeyIn(entry, 0)] = KeyIn(entry, 1);
   return record;
 } catch (const Json::exception&) {
   return std::nullopt;
@@ -129,6 +164,18 @@ absl::Status OutputStore::Remember(const OutputRecord& record) const {
                {"decisions", Json::array()}};
   for (const auto& [key, text] : record.decisions)
     json["decisions"].push_back(Json::array({key.Hex(), text}));
+  for (const auto& [key, row] : record.absent) {
+    Json cells = Json::array();
+    for (const CellHash& cell : row.cells) cells.push_back(Json::array({cell.column, cell.text}));
+    json["absent"].push_back(Json::array({key.Hex(), row.read, cells}));
+  }
+  for (const auto& [key, first] : record.first_keys)
+    json["first_keys"].push_back(Json::array({key.Hex(), first.Hex()}));
+  // A table needs no home folder.
+  const std::filesystem::path note = NoteOfOutput(out_);
+  if (!note.empty() && MakeFolders(note.parent_path()).ok()) {
+    ReplaceFile(note, DigestOfOutput(out_)).IgnoreError();
+  }
   const absl::Status saved = ReplaceFile(stem_ + ".json", Dump(json));
   return saved.ok() ? CopyDurably(out_, written()) : saved;
 }

@@ -5,7 +5,8 @@
 //   NAME.edited-N.*  each saved workbook whose cells have no other edit than decisions
 //   sample.seed      the random bytes from which the sample follows
 //
-// ID depends on the output's path, because two outputs can answer different questions.
+// ID depends on the output's path, because two outputs can answer different questions. Two states
+// can also write one output, so the user's own state folder has the digest of each last output.
 #pragma once
 
 #include <filesystem>
@@ -15,7 +16,7 @@
 #include <ostream>
 #include <string>
 #include "absl/status/statusor.h"
-#include "tools/decentctl/commands/batch/row_key.h"
+#include "tools/decentctl/commands/batch/row_traits.h"
 
 namespace decentd::evaluation {
 
@@ -24,6 +25,9 @@ struct OutputRecord {
   std::string decision_column{};  // empty without one
   // By RowKey, also of rows that have left the input and can return.
   std::map<Digest, std::string> decisions{};
+  std::map<Digest, RowTraits> absent{};  // of the decided rows that the output lacks
+  // By RowKey, for rows whose cells have changed. The sample follows from a row's first key.
+  std::map<Digest, Digest> first_keys{};
 };
 
 // A spreadsheet rewrites the whole file, so no comparison can find each new colour or comment. A
@@ -43,7 +47,9 @@ class OutputStore {
   const std::string& out() const { return out_; }
   std::string written() const { return stem_ + ".written"; }
   bool HasOutput() const;
-  bool IsUntouched() const;
+  bool IsUntouched() const;  // it equals written()
+  // Since a run with any state wrote it. No value if this user has no note of such a run.
+  std::optional<bool> WasEdited() const;
   // No value if it is missing or damaged. The output itself has the decisions of its rows.
   std::optional<OutputRecord> Record() const;
   // The first call creates it.

@@ -12,12 +12,6 @@
 namespace decentd::evaluation {
 namespace {
 
-// Programs differ in their ends of lines.
-std::string WithPlainLines(const std::string& text) {
-  if (text.find('\r') == text.npos) return std::string(Trim(text));
-  return std::string(Trim(absl::StrReplaceAll(text, {{"\r\n", "\n"}, {"\r", "\n"}})));
-}
-
 // Spreadsheets save 15 digits, and round a last decimal 5 away from zero.
 std::string WithSavedDigits(double number) {
   static const re2::RE2 tie(R"((\.\d{14})5e)");
@@ -29,6 +23,11 @@ std::string WithSavedDigits(double number) {
 }
 
 }  // namespace
+
+std::string WithPlainLines(const std::string& text) {
+  if (text.find('\r') == text.npos) return std::string(Trim(text));
+  return std::string(Trim(absl::StrReplaceAll(text, {{"\r\n", "\n"}, {"\r", "\n"}})));
+}
 
 Texts KeyColumns(Texts header) {
   std::map<std::string, size_t> seen;

@@ -17,6 +17,8 @@ struct NamedCell {
 using NamedCells = std::vector<NamedCell>;
 using ColumnSet = std::set<std::string>;
 
+// Programs differ in their ends of lines. Also trims the text.
+std::string WithPlainLines(const std::string& text);
 // The same name for each column, whichever program has saved the header.
 Texts KeyColumns(Texts header);
 // Cells beyond the header are named by their position.

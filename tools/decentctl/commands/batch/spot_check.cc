@@ -88,9 +88,11 @@ std::string MeasurementText(const SpotCheck& check) {
 
 absl::StatusOr<SpotCheck> CheckRows(const Labelling& job, const TableWriter& writer,
                                     const SamplePlan& plan, CarriedDecisions& carried) {
-  const std::vector<size_t> high = HighRowsByRank(job, carried.keys, plan.seed);
-  SpotCheck check{
-      .high = high.size(), .sample = std::min(plan.size, high.size()), .finished = plan.finished};
+  const std::vector<size_t> high = HighRowsByRank(job, carried.first_keys, plan.seed);
+  SpotCheck check{.without_row = carried.without_row,
+                  .high = high.size(),
+                  .sample = std::min(plan.size, high.size()),
+                  .finished = plan.finished};
   for (size_t i = 0; i < carried.rows.size(); ++i) {
     const bool decided = !carried.rows[i].decision.value.is_null();
     check.decided += decided;
@@ -134,6 +136,7 @@ Json SpotCheckAsJson(const SpotCheck& check) {
     confusions.push_back({{"answer", answer}, {"decision", decision}, {"rows", rows}});
   }
   return {{"decided", check.decided},
+          {"without_row", check.without_row},
           {"doubtful_left", check.doubtful_left},
           {"sample", check.sample},
           {"sample_left", check.sample_left},
@@ -146,6 +149,9 @@ Json SpotCheckAsJson(const SpotCheck& check) {
 std::string SpotCheckAsText(const SpotCheck& check) {
   std::string text = Concat("Decided: ", check.decided, ". Left to check: ", check.doubtful_left,
                             " doubtful, and ", check.sample_left, " of the sample.\n");
+  if (check.without_row > 0) {
+    Append(text, "Decisions without a row in this input: ", check.without_row, ".\n");
+  }
   if (!check.finished) {
     text += "The sample counts only after all rows are asked, and can change until then.\n";
   } else if (check.sample_left > 0) {

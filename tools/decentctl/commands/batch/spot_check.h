@@ -18,6 +18,7 @@ struct Confusion {
 // Counts rows.
 struct SpotCheck {
   size_t decided = 0, doubtful_left = 0;
+  size_t without_row = 0;  // decisions
   size_t high = 0, high_left = 0;
   size_t sample = 0, sample_left = 0;
   bool finished = false;  // each row of the input was asked

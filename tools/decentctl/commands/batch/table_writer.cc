@@ -143,6 +143,11 @@ NamedCells TableWriter::OwnCells(size_t row) const {
   return WithColumns(key_columns_, std::move(cells));
 }
 
+const std::string& TableWriter::NameInInput(const std::string& column) const {
+  const auto found = std::ranges::find(key_columns_, column);
+  return found == key_columns_.end() ? column : columns_[found - key_columns_.begin()];
+}
+
 std::string TableWriter::JsonStart(size_t row) const {
   if (rows_.separator() == 0) {
     if (const Row read = rows_.At(row); read.problem.empty()) return OpenObject(read.json);

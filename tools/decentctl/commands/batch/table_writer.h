@@ -56,6 +56,7 @@ class TableWriter {
   const Rows& rows() const { return rows_; }
   const TableFormat& format() const { return format_; }
   const AnswerForm& form() const { return form_; }
+  Texts UsualNames(bool with_decisions) const;
   // An added column's name, which differs from the usual one if the input has that.
   std::string NameOf(std::string usual) const;
   Texts Warnings(bool with_decisions) const;
@@ -63,6 +64,8 @@ class TableWriter {
   // The input's columns and cells, as ReadOutput finds them.
   ColumnSet OwnColumns() const { return {key_columns_.begin(), key_columns_.end()}; }
   NamedCells OwnCells(size_t row) const;
+  // The name by which a prompt knows such a column.
+  const std::string& NameInInput(const std::string& column) const;
 
   // The added cells as a list that can wait in a file. It begins with the answer.
   Json End(const AddedCells& added) const;
@@ -73,7 +76,6 @@ class TableWriter {
   std::string Shown(const Json& value) const;
 
  private:
-  Texts UsualNames(bool with_decisions) const;
   Texts Header() const;
   Texts Start(size_t row) const;
   std::string JsonStart(size_t row) const;
