@@ -11,8 +11,10 @@
 #include "node/report/json.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/stored_round.h"
+#include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/base/site.h"
 #include "tools/decentctl/commands/hook/call_report.h"
 #include "tools/decentctl/commands/rounds/cancel_command.h"
 #include "tools/decentctl/commands/rounds/explain_command.h"
@@ -79,20 +81,33 @@ std::string QuestionOf(const RoundSummary& round) {
              : round.question;
 }
 
-// A narrow terminal keeps its room for the question.
+// In a council of `up`, one person asks through all nodes.
+bool IsSharedCouncil(const OnlineSetup& setup) {
+  const up::fs::path home = up::CouncilFolder(setup.roster_file).value_or("").parent_path();
+  const bool of_up =
+      !up::Exists(home / "node.yaml") && up::Exists(home.parent_path() / "nodes/client/client.yaml");
+  return !of_up;
+}
+
+// A narrow terminal keeps its room for the question. Only a shared council has an asker.
 template <class Cell>
-std::vector<Cell> ListedColumns(std::vector<Cell> cells, const Screen& screen) {
+std::vector<Cell> ListedColumns(std::vector<Cell> cells, const Screen& screen,
+                                const std::optional<Cell>& asker) {
   const size_t width = screen.MaxLineWidth() + 1;
   cells.erase(cells.begin() + 2, cells.begin() + (width < 80 ? 5 : width < 100 ? 3 : 2));
+  if (asker) cells.insert(cells.end() - 1, *asker);
   return cells;
 }
 
 std::string ShortList(const FoundRounds& found, const OnlineSetup& setup, const Screen& screen) {
+  const bool shared = IsSharedCouncil(setup);
+  std::optional<TextTable::Column> asker_column;
+  if (shared) asker_column = {"asked by", TextTable::Align::kLeft, screen.MaxLineWidth() / 8};
   TextTable table(ListedColumns<TextTable::Column>(
       {{"round"}, {"started"}, {"duration", TextTable::Align::kRight},
        {"winner", TextTable::Align::kLeft, screen.MaxLineWidth() / 4}, {"confidence"},
        {"question", TextTable::Align::kLeft, 200}},
-      screen));
+      screen, asker_column));
   std::string hint;
   for (const RoundSummary& round : found.rounds) {
     std::vector<std::string> cells = {
@@ -107,7 +122,9 @@ std::string ShortList(const FoundRounds& found, const OnlineSetup& setup, const 
                Concat("[", run->second.kind, ": ", run->second.rounds, " rounds] ", round.question)};
       if (hint.empty()) hint = Concat("To list a folded line, add: --unfold ", cells[0], "\n");
     }
-    table.Add(ListedColumns(cells, screen));
+    std::optional<std::string> asker;
+    if (shared) asker = round.sponsor.empty() ? "-" : PrintableLine(round.sponsor);
+    table.Add(ListedColumns(cells, screen, asker));
   }
   return table.ToString(0, screen.width) + hint;
 }
@@ -180,6 +197,15 @@ ExitCode List(const Context& context, const RoundsOptions& options, const Online
   return ExitCode::kOk;
 }
 
+// The proof does not show the asking member, so this is the word of the first reachable node.
+std::string AskerLine(const RoundId& round, const OnlineSetup& setup, const Screen& screen) {
+  if (!screen.terminal || !IsSharedCouncil(setup)) return "";
+  const auto summary = AskOneOf<RoundSummary>(
+      setup, [&](const CouncilClient& client) { return client.GetRound(round); });
+  if (!summary.ok() || summary->value.sponsor.empty()) return "";
+  return screen.Entry("Asked by   ", PrintableLine(summary->value.sponsor));
+}
+
 // REQUIRES: the round has no proof.
 ExitCode UnfinishedCode(const RoundSummary& round) {
   return round.state == RoundState::kUndecided ? ExitCode::kGivenUp : ExitCode::kTimedOut;
@@ -249,7 +275,11 @@ std::variant<FetchedBundle, ExitCode> Fetch(const Context& context, const Rounds
     if (round->state != RoundState::kUndecided) break;
   }
   if (!reported) return FailOfCouncil(failure.status, context);
-  if (show) return ShowUnfinished(context, options, *reported, setup.trusted());
+  if (show) {
+    const ExitCode code = ShowUnfinished(context, options, *reported, setup.trusted());
+    if (!options.json) context.out << AskerLine(*id, setup, context.screen);
+    return code;
+  }
   return context.Fail(
       UnfinishedCode(*reported),
       absl::StrCat("the round has no proof; state: ", StateName(reported->state),
@@ -275,13 +305,13 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
                                     : ": " + PrintableText(ContentOf(message)) + "\n\n");
   }
   if (const std::optional<std::string> call = hook::DescribeJudgedCall(report, screen)) {
-    context.out << *call;
+    context.out << *call << AskerLine(report.proof.round, setup, screen);
     return ExitCodeOf(report.proof);
   }
   if (const std::string answers = DescribeAnswers(report, screen); !answers.empty()) {
     context.out << (screen.terminal && report.winner ? "answer:\n" : "") << answers << "\n";
   }
-  context.out << DescribeRound(report, screen);
+  context.out << DescribeRound(report, screen) << AskerLine(report.proof.round, setup, screen);
   return ExitCodeOf(report.proof);
 }
 
