@@ -48,7 +48,8 @@ std::vector<RejectionRow> MakeRejectionTable() {
       "(depleted|exhausted|used up|r[au]n out|too low|insufficient|not enough|expired|is empty)|"
       R"(\b(insufficient|enough|out of|no|any|used all|exhausted|exceeded your)[ _](\w+ ){0,3})"
       R"((credits|balance|funds)\b|(insufficient|enough|out of) credit\b|credits are required|)"
-      "spend(ing)? (cap|limit)|budget has been exceeded|overdue|余额不足";
+      "spend(ing)? (cap|limit)|budget has been exceeded|(crossed|over) budget|exceeded ?budget|"
+      "overdue|余额不足";
   const std::vector<Quirk> simpler_form = {kNoSchemaBounds, kNoSchema, kNoForm};
   return {
     // Statuses and codes. Numbers above 1000 are those of Zhipu and MiniMax.
@@ -60,6 +61,9 @@ std::vector<RejectionRow> MakeRejectionTable() {
     {.status = "429", .words = {"request too large"}, .kind = kPromptTooLong,
      .example = {429, "request too large for tokens per minute"}},
     // These limits last longer than any delay that the error names, so the call ends early.
+    {.code = "\\w*budget\\w*(exceeded|exhausted|reached)\\w*|(exceeded|insufficient|over)_?budget",
+     .kind = kPermanent, .advice = "; raise the budget of this API key at its provider or gateway",
+     .example = {429, "", {"budget_exceeded"}, "", true}},
     {.code = "\\w*(spend|usage)_limit_(reached|exceeded)|usage_not_included|linked_\\w*billing\\w*",
      .kind = kPermanent, .advice = kAddCredit,
      .example = {429, "", {"enforced_spend_limit_reached"}, "", true}},
