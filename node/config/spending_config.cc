@@ -1,6 +1,8 @@
 #include "node/config/spending_config.h"
 
+#include <algorithm>
 #include <cmath>
+#include <map>
 #include <variant>
 #include <vector>
 
@@ -29,6 +31,25 @@ std::string RenderDailyLimit(const spending::Limit& limit, std::string_view inde
   return text;
 }
 
+void ReadMemberLimits(MapReader reader, std::map<std::string, spending::Limit>& members) {
+  for (size_t i = 0; reader.value() != nullptr && i < reader.value()->keys.size(); ++i) {
+    const std::string& name = reader.value()->keys[i].text;
+    MapReader of_member = reader.Map(name, Need::kRequired);
+    ReadDailyLimit(of_member, members[name], "as in per_member");
+    if (of_member.value() != nullptr && of_member.value()->keys.empty()) {
+      reader.ProblemAt(name, "expected max_cost_usd_per_day or max_tokens_per_day");
+    }
+    if (name.empty()) reader.ProblemAt(name, "expected the name of a member");
+    of_member.Finish();
+  }
+}
+
+bool LimitsDollars(const spending::Limits& limits) {
+  const auto in_dollars = [](const auto& member) { return member.second.micro_usd.has_value(); };
+  return limits.total.micro_usd || limits.per_member.micro_usd ||
+         std::ranges::any_of(limits.members, in_dollars);
+}
+
 struct ModelInSection {
   const char* section;
   const ModelBackend* backend;
@@ -54,6 +75,7 @@ void ReadSpending(MapReader reader, spending::Config& config) {
   MapReader per_member = reader.Map("per_member", Need::kOptional);
   ReadDailyLimit(per_member, config.limits.per_member, "an equal share");
   per_member.Finish();
+  ReadMemberLimits(reader.Map("members", Need::kOptional), config.limits.members);
   reader.Path("ledger", config.ledger, Need::kOptional);
   reader.Bool("only_tests", config.only_tests, Need::kOptional);
   reader.Finish();
@@ -63,6 +85,10 @@ std::string RenderSpending(const spending::Config& config) {
   std::string text = RenderDailyLimit(config.limits.total, "  ");
   if (config.limits.per_member.any()) {
     Append(text, "  per_member:\n", RenderDailyLimit(config.limits.per_member, "    "));
+  }
+  if (!config.limits.members.empty()) text += "  members:\n";
+  for (const auto& [name, limit] : config.limits.members) {
+    Append(text, "    ", YamlScalar(name), ":\n", RenderDailyLimit(limit, "      "));
   }
   if (!config.ledger.empty()) Append(text, "  ledger: ", YamlScalar(config.ledger), "\n");
   if (config.only_tests) Append(text, "  only_tests: true\n");
@@ -89,7 +115,7 @@ std::string FormatMicroUsd(int64_t micro_usd) {
 }
 
 absl::Status CheckSpendingPrices(const spending::Limits& limits, const NodeConfig& node) {
-  if (!limits.total.micro_usd && !limits.per_member.micro_usd) return absl::OkStatus();
+  if (!LimitsDollars(limits)) return absl::OkStatus();
   for (const auto& [section, backend] : ModelsInSections(node)) {
     const auto* server = std::get_if<OpenAiBackend>(backend);
     if (server != nullptr && !HasPrices(*server)) {
@@ -106,9 +132,22 @@ absl::Status CheckSpendingPrices(const spending::Limits& limits, const NodeConfi
   return absl::OkStatus();
 }
 
+std::optional<std::string> UnknownMembersWarning(const spending::Limits& limits,
+                                                 const Roster& roster) {
+  std::vector<std::string> unknown;
+  for (const auto& [name, limit] : limits.members) {
+    if (std::ranges::count(roster.nodes(), name, &RosterNode::name) > 0) continue;
+    unknown.push_back(OneLine(name, 64));
+  }
+  if (unknown.empty()) return std::nullopt;
+  return Concat("spending.members names ", Join(unknown, ", "),
+                ", but the roster has no such member; correct the name, or remove its limit");
+}
+
 std::optional<std::string> UnlimitedSpendingWarning(const NodeConfig& node) {
   const spending::Limits& limits = node.spending.limits;
   if (limits.total.tokens || limits.per_member.tokens) return std::nullopt;
+  const bool limits_all = limits.total.any() || limits.per_member.any();
   const auto warning = [](const std::string& what, const char* setting) {
     return Concat("each other member can use ", what,
                   " at your cost, without a limit; set spending.", setting, " in node.yaml");
@@ -119,7 +158,7 @@ std::optional<std::string> UnlimitedSpendingWarning(const NodeConfig& node) {
       return warning("your plan of " + program->agent, "max_tokens_per_day");
     }
     const auto* server = std::get_if<OpenAiBackend>(backend);
-    if (server == nullptr || limits.any() || !IsPaidServer(*server)) continue;
+    if (server == nullptr || limits_all || !IsPaidServer(*server)) continue;
     return warning(server->model,
                    HasPrices(*server) ? "max_cost_usd_per_day" : "max_tokens_per_day");
   }

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "node/config/node_config.h"
+#include "node/core/roster.h"
 
 namespace decentd {
 
@@ -20,6 +21,10 @@ std::string FormatMicroUsd(int64_t micro_usd);
 
 // INVALID_ARGUMENT if a limit in dollars would not count a model of `node`.
 absl::Status CheckSpendingPrices(const spending::Limits& limits, const NodeConfig& node);
+
+// No error, because a node must still start after a named member has left.
+std::optional<std::string> UnknownMembersWarning(const spending::Limits& limits,
+                                                 const Roster& roster);
 
 // A warning if other members can use a paid model of `node` without a limit.
 std::optional<std::string> UnlimitedSpendingWarning(const NodeConfig& node);

@@ -1,5 +1,6 @@
 #include "node/daemon/spending_setup.h"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "absl/time/clock.h"
@@ -12,13 +13,13 @@ spending::Tariff TariffOfModel(const ModelBackend& model) {
   if (server == nullptr) return {};
   if (!server->PricesFor(0)) {
     if (!server->requirements.Has(Quirk::kReportsCost)) return {};
-    return spending::Tariff(spending::kAssumedMicroUsdPerToken);
+    return spending::Tariff(spending::kAssumedRates);
   }
-  // Dollars for a million tokens are micro-dollars for one.
-  return spending::Tariff([priced = *server](int64_t prompt, int64_t completion) {
-    const Prices prices = *priced.PricesFor(static_cast<uint64_t>(prompt));
-    return prices.prompt * static_cast<double>(prompt) +
-           prices.completion * static_cast<double>(completion);
+  return spending::Tariff([priced = *server](int64_t prompt) {
+    // The provider's own count can reach a dearer tier.
+    const Prices prices = *priced.PricesFor(static_cast<uint64_t>(prompt + prompt / 4));
+    return spending::Rates{std::max({prices.prompt, prices.cached, prices.cache_write}),
+                           prices.completion};
   });
 }
 
@@ -41,6 +42,7 @@ spending::Spending::Options SpendingOptions(const NodeConfig& config) {
   options.node = config.spending.only_tests ? spending::kTests : config.name;
   options.limits = config.spending.limits;
   options.shares_ledger = !config.spending.ledger.empty();
+  options.has_clerk = true;
   options.now_unix_ms = [] { return absl::ToUnixMillis(absl::Now()); };
   auto& [answer, judge] = options.tariffs;
   if (config.answer_model) answer = TariffOfModel(*config.answer_model);

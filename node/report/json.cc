@@ -241,6 +241,7 @@ void Fields(Io& io, MemberPace& member) {
   io("not_voting_because", member.not_voting_because);
   io("answer_error", member.answer_error);
   io("judge_error", member.judge_error);
+  io("over_budget", member.over_budget);
 }
 
 template <class Io>

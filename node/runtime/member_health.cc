@@ -5,6 +5,7 @@
 
 #include "node/core/limits.h"
 #include "node/runtime/sync/reachability.h"
+#include "node/spending/ledger.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -41,13 +42,19 @@ void MemberHealth::OnReport(NodeIndex member, Health health, int64_t now_ms) {
   reports_[member] = {std::move(health), now_ms};
 }
 
-void MemberHealth::OnNotice(const Round& round, const Notice& notice) {
+void MemberHealth::OnNotice(const Round& round, const Notice& notice, int64_t now_unix_ms) {
   const bool answer = notice.type == Notice::Type::kAnswerReceived;
   if (!answer && notice.type != Notice::Type::kSheetReceived) return;
   const Verified<Propose>* propose =
       round.set(answer ? Phase::kAnswer : Phase::kSheet).broadcast(*notice.node)->first();
   if (propose == nullptr) return;
   const auto* abstain = std::get_if<Abstain>(&(*propose)->payload);
+  if (abstain == nullptr) over_budget_.erase(*notice.node);
+  // A full queue has the same reason.
+  if (abstain != nullptr && abstain->reason == AbstainReason::kOverBudget &&
+      ContainsAny(abstain->detail, {"budget"})) {
+    over_budget_[*notice.node] = {HealthLine(abstain->detail), now_unix_ms / spending::kDayMs};
+  }
   if (abstain != nullptr && !IsModelError(*abstain)) return;
   ModelErrors& errors = abstained_[*notice.node];
   (answer ? errors.answer : errors.judge) = abstain == nullptr ? "" : HealthLine(abstain->detail);
@@ -73,6 +80,13 @@ NodeSet MemberHealth::SilentIn(const Query& query) const {
     if (query.expiry_unix_ms <= until) silent.Add(member);
   }
   return silent;
+}
+
+std::string MemberHealth::OverBudget(NodeIndex member, int64_t now_unix_ms) const {
+  const auto refusal = over_budget_.find(member);
+  const bool of_today =
+      refusal != over_budget_.end() && refusal->second.day == now_unix_ms / spending::kDayMs;
+  return of_today ? refusal->second.words : "";
 }
 
 Health MemberHealth::Of(NodeIndex member) const {

@@ -135,6 +135,15 @@ void Replica::AbstainOverBudget(OpenRound& open, Phase phase, const std::string&
   On(abstention);
 }
 
+std::string Replica::SpentLimit() const {
+  if (options_.spending == nullptr || !options_.spending->limits().any()) return "";
+  std::vector<spending::Payer> payers;
+  for (NodeIndex member{0}; member.value < roster_.n(); ++member.value) {
+    payers.push_back(PayerOf(roster_, self_, member));
+  }
+  return options_.spending->SpentLimit(payers);
+}
+
 // Without a cause, the log omits no line. The simulator's nodes have no operator to read it.
 void Replica::ReportSponsor(const OpenRound& open) {
   if (options_.spending == nullptr) return;

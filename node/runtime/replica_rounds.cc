@@ -142,10 +142,11 @@ void Replica::Apply(OpenRound& open, Effects effects) {
     }
     if (notice.type == Notice::Type::kCertified) notice.detail = CausesOfFailure(open.round);
     AddEvent(open, notice);
-    if (!replaying_) health_.OnNotice(open.round, notice);
+    if (!replaying_) health_.OnNotice(open.round, notice, now_.unix_ms);
   }
   if (!replaying_) {
     StartModels(open, effects);
+    if (effects.cancelled && open.funding.reservation) open.funding.reservation->Cancel();
     if (effects.stop_models) out_.Call(action::CancelModels{id});
     if (effects.cancelled) out_.Send(std::nullopt, exchange::CancellationOf(open.round));
   }

@@ -27,16 +27,20 @@ constexpr size_t kRowBytes = 512;
 constexpr size_t kMaxTextBytes = 64;
 constexpr size_t kTextFields = 3;
 constexpr absl::CivilDay kFirstDay(1970, 1, 1);
-// A process that is paused while it holds the lock must not stop the votes of the others.
-constexpr std::chrono::seconds kMaxLockWait{5};
+constexpr size_t kRequiredNumbers = 9;  // a row of 0.6 ends there, and 0.6 ignores the others
+// A process that is paused while it holds the lock must not stop the calls of the others. After one
+// long wait, the further ones are short, so that a queue of calls fails quickly.
+constexpr std::chrono::milliseconds kMaxLockWait{5'000}, kRepeatedLockWait{100};
 
 const char* ExtensionOf(Book book) { return book == Book::kMembers ? ".members" : ".keys"; }
 
 // In the order of the file.
 auto NumbersOf(auto& row) {
-  return std::array{&row.reported.calls,  &row.reported.tokens,    &row.reported.micro_usd,
-                    &row.estimated.calls, &row.estimated.tokens,   &row.estimated.micro_usd,
-                    &row.reserved.tokens, &row.reserved.micro_usd, &row.refused};
+  auto& [reserved, running, until_unix_ms] = row.pending;
+  return std::array{&row.reported.calls,  &row.reported.tokens,  &row.reported.micro_usd,
+                    &row.estimated.calls, &row.estimated.tokens, &row.estimated.micro_usd,
+                    &reserved.tokens,     &reserved.micro_usd,   &row.refused,
+                    &running.tokens,      &running.micro_usd,    &until_unix_ms};
 }
 
 std::string EncodeRow(const Row& row) {
@@ -57,11 +61,12 @@ std::optional<Row> DecodeRow(std::string_view line) {
   if (line.find_first_not_of('\0') == line.npos) return row;
   const std::vector<std::string_view> fields = Split(line, '\t');
   const auto numbers = NumbersOf(row);
-  if (line.size() != kRowBytes || fields.size() <= kTextFields + numbers.size())
+  if (line.size() != kRowBytes || fields.size() <= kTextFields + kRequiredNumbers)
     return std::nullopt;
   row.node = fields[0];
   row.account = {std::string(fields[1]), std::string(fields[2])};
-  for (size_t i = 0; i < numbers.size(); ++i) {
+  const size_t present = std::min(numbers.size(), fields.size() - kTextFields - 1);
+  for (size_t i = 0; i < present; ++i) {
     if (!ParseNumber(fields[kTextFields + i], *numbers[i]) || *numbers[i] < 0) return std::nullopt;
   }
   return row;
@@ -103,7 +108,7 @@ absl::Status CreatePage(const std::filesystem::path& path) {
 // One page's file, which stays locked until the object ends.
 class LockedPage {
  public:
-  explicit LockedPage(std::string path) : path_(std::move(path)) {}
+  LockedPage(std::string path, std::atomic<bool>& stuck) : path_(std::move(path)), stuck_(stuck) {}
   // Closing would not suffice while a new child process still has the descriptor.
   ~LockedPage() { flock(file_.get(), LOCK_UN); }
 
@@ -112,12 +117,17 @@ class LockedPage {
     const int fd = open(path_.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC);
     if (fd < 0) return FileError("open", path_);
     file_ = Descriptor(fd);
-    const auto deadline = std::chrono::steady_clock::now() + kMaxLockWait;
+    const auto deadline =
+        std::chrono::steady_clock::now() + (stuck_ ? kRepeatedLockWait : kMaxLockWait);
     while (flock(fd, LOCK_EX | LOCK_NB) != 0) {
       const bool busy = errno == EWOULDBLOCK;
-      if (!busy || std::chrono::steady_clock::now() > deadline) return FileError("lock", path_);
+      if (!busy || std::chrono::steady_clock::now() > deadline) {
+        stuck_ = true;
+        return FileError("lock", path_);
+      }
       std::this_thread::sleep_for(std::chrono::microseconds(200));
     }
+    stuck_ = false;
     return ReadRows();
   }
 
@@ -153,6 +163,7 @@ class LockedPage {
   }
 
   const std::string path_;
+  std::atomic<bool>& stuck_;
   Descriptor file_;
 };
 
@@ -164,7 +175,7 @@ std::string FolderLedger::PathOf(const Page& page) const {
 
 absl::Status FolderLedger::Update(const Page& page, const std::function<void(Rows&)>& change) {
   const std::string path = PathOf(page);
-  LockedPage file(path);
+  LockedPage file(path, stuck_);
   absl::StatusOr<Rows> before = file.Open();
   if (absl::IsNotFound(before.status())) {
     if (absl::Status status = CreatePage(path); !status.ok()) return status;
@@ -189,7 +200,7 @@ absl::Status FolderLedger::Sync(const Page& page) {
 }
 
 absl::StatusOr<Rows> FolderLedger::Read(const Page& page) {
-  absl::StatusOr<Rows> rows = LockedPage(PathOf(page)).Open();
+  absl::StatusOr<Rows> rows = LockedPage(PathOf(page), stuck_).Open();
   if (absl::IsNotFound(rows.status())) return Rows();
   return rows;
 }

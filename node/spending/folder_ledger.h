@@ -5,6 +5,7 @@
 // sector whole. A file thus grows with the accounts, and not with the calls.
 #pragma once
 
+#include <atomic>
 #include <string>
 #include <utility>
 
@@ -29,6 +30,7 @@ class FolderLedger final : public Ledger {
   std::string PathOf(const Page& page) const;
 
   const std::string folder_;
+  std::atomic<bool> stuck_ = false;  // the latest wait for a lock has timed out
 };
 
 }  // namespace decentd::spending

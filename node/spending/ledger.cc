@@ -7,7 +7,7 @@
 namespace decentd::spending {
 namespace {
 
-// Orders the states of one row. An estimate can shrink, but then the reported amount grows.
+// Orders the states of one row. If an estimate shrinks without a report, the higher one counts.
 auto ProgressOfRow(const Row& row) {
   return std::tuple(row.reported.calls, row.reported.tokens, row.estimated.calls,
                     row.estimated.tokens, row.estimated.micro_usd, row.refused);
@@ -21,7 +21,7 @@ absl::Status MergePage(Ledger& from, Ledger& to, const Page& page) {
     for (Row copy : *source) {
       Row& row = RowOf(rows, copy.node, copy.account);
       if (ProgressOfRow(copy) <= ProgressOfRow(row)) continue;
-      copy.reserved = row.reserved;
+      copy.pending = row.pending;
       row = std::move(copy);
       changed = true;
     }

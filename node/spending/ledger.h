@@ -36,13 +36,22 @@ struct Account {
   friend auto operator<=>(const Account&, const Account&) = default;
 };
 
+// What a node's process has in hand. Others believe it only for some seconds, because the process
+// can have died.
+struct Pending {
+  Amount reserved{};  // for the sheets of open rounds
+  Amount running{};   // the part of the row's estimates that reports will replace
+  int64_t until_unix_ms = 0;
+  friend bool operator==(const Pending&, const Pending&) = default;
+};
+
 struct Row {
   std::string node{};  // the only one that changes this row
   Account account{};
   Amount reported{};
   Amount estimated{};   // of calls that are running, or have ended without a report
-  Amount reserved{};    // for the further calls of open rounds
   int64_t refused = 0;  // calls or questions beyond a limit
+  Pending pending{};
 
   Amount spent() const { return reported + estimated; }
   friend bool operator==(const Row&, const Row&) = default;

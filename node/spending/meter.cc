@@ -3,8 +3,6 @@
 namespace decentd::spending {
 namespace {
 
-constexpr int64_t kFrameTokens = 5;
-
 // Tokenizers join the letters of words. Digits, signs and other scripts need more tokens.
 constexpr int TenthsOfToken(unsigned char byte) {
   if (byte == ' ' || (byte >= 'a' && byte <= 'z')) return 3;

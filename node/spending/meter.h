@@ -1,30 +1,63 @@
-// The interface through which a backend reports each request to a model, before it sends it.
+// The interface through which a backend has each request to a model covered, before it sends it.
 #pragma once
 
 #include <cstdint>
-#include <functional>
+#include <memory>
+#include <optional>
+#include <string_view>
 
 #include "absl/status/statusor.h"
 #include "node/core/message.h"
 
 namespace decentd::spending {
 
-// Replaces a request's estimate with the provider's report. At most one call. Without a call, as
-// after a cancellation or a crash, the estimate remains.
-using RequestEnded = std::function<void(const Usage&)>;
+// A lower token limit would mostly pay for a cut reply.
+inline constexpr int64_t kShortReplyTokens = 256;
+
+// The token limits that one request can carry. All of them include the model's thoughts.
+struct ReplyRange {
+  int64_t min = kShortReplyTokens;
+  int64_t max = INT32_MAX;  // of the client, the settings and the model
+  int64_t thoughts = 0;     // that the settings grant the model
+  int64_t cut_at = 0;       // the limit that has cut this call's previous reply
+};
+
+struct Request {
+  Phase phase = Phase::kAnswer;
+  int64_t prompt_tokens = 0;
+  std::optional<ReplyRange> reply{};  // no value: the backend cannot limit the reply
+};
+
+// The amount that the ledger holds for one request. Without End, as after a cancellation or a
+// crash, it counts as spent. It must end before its Spending.
+class Cover {
+ public:
+  virtual ~Cover() = default;
+  // Whether a limit counts the request. Its reply must then stay within reply_tokens. Otherwise,
+  // they are only an estimate.
+  virtual bool binds() const = 0;
+  virtual int64_t reply_tokens() const = 0;
+  // Replaces the cover with the provider's report. If the report lacks a count, the prompt's
+  // estimate and `reply_tokens` count. At most one call, which can wait for the disk.
+  virtual void End(const Usage& reported, int64_t reply_tokens) = 0;
+};
 
 // Of one round. Thread-safe.
 class Meter {
  public:
   virtual ~Meter() = default;
-  // Counts the request with an estimate, and can wait for the disk. After an error, the request
-  // must not be sent, and the message is for the asker.
-  virtual absl::StatusOr<RequestEnded> Begin(Phase phase, int64_t prompt_tokens) = 0;
+  // Can wait for the disk. Returns null while only other calls and rounds block the request, so the
+  // caller tries again later. After an error, the call ends, and the message is for the asker.
+  virtual absl::StatusOr<std::unique_ptr<Cover>> Begin(const Request& request) = 0;
+  // Whether the asker has cancelled the round. Its requests then end without their reports.
+  virtual bool cancelled() const = 0;
 };
 
+// Providers scale pictures down, so their files' sizes say little about tokens.
 inline constexpr int64_t kPictureTokens = 1'600;
+inline constexpr int64_t kFrameTokens = 5;  // around a message, a tool or a call
 
-// Estimates that are rather too high, because an asker can cancel before the provider has counted.
+// Counts that are rather too high, because they bound a request.
 int64_t PromptTokens(std::string_view text);
 int64_t PromptTokens(const Conversation& conversation);
 

@@ -1,40 +1,83 @@
 #include "node/spending/spending.h"
 
 #include <algorithm>
-#include <utility>
+#include <chrono>
 
 #include "node/core/check.h"
+#include "node/spending/clerk.h"
+#include "node/spending/forecast.h"
+#include "node/text/text.h"
 
 namespace decentd::spending {
 namespace {
 
-constexpr int64_t kJudgeInstructionTokens = 600;
+constexpr std::chrono::seconds kFlushInterval{1};
+// Pending::until_unix_ms moves in steps, so that most updates leave an unchanged row unwritten.
+constexpr int64_t kLeaseStepMs = 5'000, kLeaseSteps = 3;
+// A sheet's forecast is the median of so many, so a few long ones do not change it.
+constexpr size_t kRecentSheets = 9;
+// A higher forecast could exclude all questions, and no later sheet would correct it.
+constexpr int kMinSheetsInLimit = 3;
 
 // The cause names a path, so only the operator's log has it.
 absl::Status CannotCount() {
   return absl::UnavailableError("it cannot write its ledger, so it cannot keep to its budget");
 }
 
-// A member can make the usual reply very long. Its reservations must not block the others' shares.
-Amount WithinShare(Amount amount, const Limit& share, const Row& row) {
-  const Amount used = row.spent() + row.reserved;
-  const auto cut = [](int64_t& value, int64_t left) {
-    value = std::clamp<int64_t>(left, 0, value);
-  };
-  if (share.tokens) cut(amount.tokens, *share.tokens - used.tokens);
-  if (share.micro_usd) cut(amount.micro_usd, *share.micro_usd - used.micro_usd);
-  return amount;
+SheetShape ShapeOfSheet(const Claim& claim, int64_t question_tokens, bool separately) {
+  if (claim.judged_answers == 0) return {};
+  const int requests = separately ? claim.judged_answers : 1;
+  int64_t candidates = 0;
+  for (const Answer& candidate : claim.query.candidates) candidates += PromptTokens(candidate.text);
+  const int answers = claim.query.candidates.empty() ? claim.judged_answers / requests : 0;
+  return {requests, answers, question_tokens + candidates / requests};
+}
+
+Amount LeastOfEach(const Amount& a, const Amount& b) {
+  return {0, std::min(a.tokens, b.tokens), std::min(a.micro_usd, b.micro_usd)};
 }
 
 }  // namespace
 
-Reservation::Reservation(Spending& spending, Payer payer)
-    : spending_(spending), payers_{std::move(payer)} {}
+// A request whose cover is in the ledger.
+class Spending::Charge final : public Cover {
+ public:
+  struct Terms {
+    RowKey row;
+    Request request;
+    bool binds;
+    int64_t reply_tokens;
+    Amount amount;
+    int64_t known_tokens;  // as in SheetShape
+  };
+
+  Charge(Spending& spending, Terms terms) : spending_(spending), terms_(std::move(terms)) {}
+  ~Charge() override {
+    if (!ended_ && terms_.binds) spending_.Settle(*this, {}, terms_.reply_tokens);
+  }
+
+  bool binds() const override { return terms_.binds; }
+  int64_t reply_tokens() const override { return terms_.reply_tokens; }
+  void End(const Usage& reported, int64_t reply_tokens) override {
+    Require(!std::exchange(ended_, true), "a request ends once");
+    spending_.Settle(*this, reported, reply_tokens);
+    spending_.Update(terms_.row.first, [](Rows&) {});
+  }
+  const Terms& terms() const { return terms_; }
+
+ private:
+  Spending& spending_;
+  const Terms terms_;
+  bool ended_ = false;
+};
+
+Reservation::Reservation(Spending& spending, Payer payer, SheetShape sheet)
+    : spending_(spending), sheet_(sheet), payers_{std::move(payer)} {}
 
 Reservation::~Reservation() { spending_.Release(*this); }
 
-absl::StatusOr<RequestEnded> Reservation::Begin(Phase phase, int64_t prompt_tokens) {
-  return spending_.Begin(*this, phase, prompt_tokens);
+absl::StatusOr<std::unique_ptr<Cover>> Reservation::Begin(const Request& request) {
+  return spending_.Begin(*this, request);
 }
 
 void Reservation::AddPayer(Payer payer) {
@@ -46,11 +89,15 @@ void Reservation::AddPayer(Payer payer) {
 Spending::Spending(Ledger& ledger, Options options)
     : ledger_(ledger), options_(std::move(options)) {
   if (options_.limits.any()) Update(Today(), [](Rows&) {});
+  if (options_.has_clerk) clerk_ = std::make_unique<Clerk>(kFlushInterval, [this] { Flush(); });
 }
+
+Spending::~Spending() = default;
 
 void Spending::SetLimits(const Limits& limits) {
   const std::lock_guard lock(mutex_);
   options_.limits = limits;
+  WakeClerk();
 }
 
 Limits Spending::limits() const {
@@ -58,113 +105,211 @@ Limits Spending::limits() const {
   return options_.limits;
 }
 
-Amount Spending::CostOf(const Claim& claim, int64_t question_tokens, bool with_replies) {
-  const auto reply = [&](Phase phase) { return with_replies ? TariffOf(phase).usual_reply() : 0; };
-  Amount cost;
-  if (claim.answer) cost = TariffOf(Phase::kAnswer).Of(question_tokens, reply(Phase::kAnswer));
-  if (claim.judged_answers == 0) return cost;
-  int64_t answers = 0;
-  for (const Answer& candidate : claim.query.candidates) answers += PromptTokens(candidate.text);
-  if (claim.query.candidates.empty()) answers = claim.judged_answers * reply(Phase::kAnswer);
-  const int requests = options_.judges_separately ? claim.judged_answers : 1;
-  const int64_t prompt = kJudgeInstructionTokens + question_tokens + answers / requests;
-  for (int i = 0; i < requests; ++i)
-    cost += TariffOf(Phase::kSheet).Of(prompt, reply(Phase::kSheet));
-  return cost;
+Allowance Spending::KnownAllowance(const Payer& payer) const {
+  static const Rows kNoRows;
+  // The copy does not age, or its running calls would count as spent while the ledger is locked.
+  return {options_.limits, known_.first == Today() ? known_.second : kNoRows, payer, 0};
 }
 
-// The prompts must fit, and the usual replies are reserved too. If they had to fit, a few long
-// replies could exclude all questions, and no later reply would correct the estimate.
+Amount Spending::SheetForecast(const SheetShape& shape, const Payer& payer,
+                               const Allowance& allowance) const {
+  const auto recent = recent_sheets_.find(payer.account);
+  const auto median = [&](int64_t SheetTokens::*part, int64_t usual) {
+    std::vector<int64_t> values(kRecentSheets, usual);
+    if (recent != recent_sheets_.end())
+      std::ranges::transform(recent->second, values.begin(), part);
+    std::ranges::sort(values);
+    return values[kRecentSheets / 2];
+  };
+  const auto cost = [&](int64_t prompt, int64_t reply) {
+    Amount sum;
+    for (int i = 0; i < shape.requests; ++i) sum += TariffOf(Phase::kSheet).Of(prompt, reply);
+    return sum;
+  };
+  const Tokens usual = UsualSheet(shape.answers, kUsualAnswerTokens);
+  const int64_t added = median(&SheetTokens::prompt, std::llround(usual.prompt));
+  const int64_t reply = median(&SheetTokens::reply, std::llround(usual.reply));
+  // Half of the sheets exceed the median, so the forecast has a margin.
+  const Amount rest = cost(added + added / 4, reply + kShortReplyTokens);
+  return cost(shape.known_tokens, 0) + allowance.WithinPart(rest, kMinSheetsInLimit);
+}
+
 absl::StatusOr<std::shared_ptr<Reservation>> Spending::Reserve(const Payer& payer,
                                                                const Claim& claim) {
   if (node() == kTests) return ForTests();
-  const auto round = std::make_shared<Reservation>(*this, payer);  // outlives the lock
-  if (!limits().any()) return round;
+  if (!limits().any()) return std::make_shared<Reservation>(*this, payer, SheetShape());
   const int64_t question = PromptTokens(claim.query);
+  const SheetShape sheet = ShapeOfSheet(claim, question, options_.judges_separately);
   const std::lock_guard lock(mutex_);
-  absl::Status allowed;
-  const bool written = Update(Today(), [&](Rows& rows) {
-    const Amount prompts = CostOf(claim, question, /*with_replies=*/false);
-    allowed = CheckAllowance(options_.limits, rows, payer, prompts, {});
-    if (!allowed.ok()) return;
-    round->held_ = WithinShare(CostOf(claim, question, /*with_replies=*/true),
-                               ShareOf(options_.limits, payer), RowOf(rows, node(), payer.account));
-    holders_.insert(round.get());
-  });
-  if (!written) return CannotCount();
-  if (!allowed.ok()) return allowed;
-  return round;
+  const Allowance allowance = KnownAllowance(payer);
+  Amount wanted = SheetForecast(sheet, payer, allowance);
+  const int64_t reply =
+      std::min<int64_t>(claim.query.sampling.max_tokens.value_or(UINT32_MAX), kShortReplyTokens);
+  if (claim.answer) wanted += TariffOf(Phase::kAnswer).Of(question, reply);
+  if (const absl::Status fits = allowance.Check(wanted); !fits.ok()) return WithRemedy(fits);
+  return std::make_shared<Reservation>(*this, payer, sheet);
+}
+
+std::string Spending::SpentLimit(const std::vector<Payer>& payers) const {
+  const std::lock_guard lock(mutex_);
+  for (const Payer& payer : payers) {
+    const bool was_refused = std::ranges::any_of(known_.second, [&](const Row& row) {
+      return row.refused > 0 && row.account == payer.account;
+    });
+    if (!payer.is_self && !was_refused) continue;
+    const Allowance allowance = KnownAllowance(payer);
+    const SheetShape sheet{.requests = 1, .answers = payer.roster_nodes};
+    const absl::Status fits = allowance.Check(TariffOf(Phase::kAnswer).Of(0, kShortReplyTokens) +
+                                              SheetForecast(sheet, payer, allowance));
+    if (!fits.ok()) return MessageOf(WithRemedy(fits));
+  }
+  return "";
+}
+
+absl::Status Spending::WithRemedy(const absl::Status& refusal) const {
+  return {refusal.code(),
+          Concat(MessageOf(refusal), "; its operator can raise the limit in node.yaml",
+                 options_.shares_ledger ? ", or with 'decentctl up --budget USD'" : "")};
 }
 
 std::shared_ptr<Reservation> Spending::ForTests() {
   Require(node() == kTests, "a test does not overwrite the reservations of a running node");
-  return std::make_shared<Reservation>(*this, Payer{{kTests, kTests}, /*is_self=*/true});
+  return std::make_shared<Reservation>(*this, Payer{{kTests, kTests}, /*is_self=*/true},
+                                       SheetShape());
 }
 
-absl::StatusOr<Account> Spending::ChoosePayer(const Reservation& round, const Rows& rows,
-                                              const Amount& prompt) const {
-  absl::Status first_refusal;
-  Amount held = round.held_;
-  for (const Payer& payer : round.payers_) {
-    const absl::Status allowed = CheckAllowance(options_.limits, rows, payer, prompt, held);
-    if (allowed.ok()) return payer.account;
-    first_refusal.Update(allowed);
-    held = {};
+// Null if the request has to wait.
+absl::StatusOr<std::unique_ptr<Spending::Charge>> Spending::ChargeTo(const Payer& payer,
+                                                                     Reservation& round,
+                                                                     const Request& request,
+                                                                     const Page& page, Rows& rows) {
+  const Tariff& tariff = TariffOf(request.phase);
+  const Allowance allowance(options_.limits, rows, payer, options_.now_unix_ms());
+  Need need{request, tariff.RatesFor(request.prompt_tokens), {}, round.holder_.has_value()};
+  const bool binds = allowance.Counts(need.rates.Of(1, 1));
+  const bool is_answer = request.phase == Phase::kAnswer;
+  int64_t reply_tokens = tariff.usual_reply();
+  if (binds) {
+    if (is_answer)
+      need.sheet = need.begun ? round.held_ : SheetForecast(round.sheet_, payer, allowance);
+    if (!request.reply) need.request.reply = {.min = 1, .max = reply_tokens};
+    const auto granted = allowance.Grant(need);
+    if (!granted.ok()) return granted.status();
+    if (!*granted) return nullptr;
+    reply_tokens = **granted;
   }
-  return first_refusal;
+  const Amount amount = Amount{.calls = 1} + need.rates.Of(request.prompt_tokens, reply_tokens);
+  const RowKey key{page, payer.account};
+  RowOf(rows, node(), payer.account).estimated += amount;
+  if (binds) running_[key] += amount;
+  if (!is_answer) {
+    round.held_ -= LeastOfEach(round.held_, amount);
+  } else if (binds && !need.begun) {
+    round.holder_ = payer.account;
+    round.held_ = need.sheet;
+    holders_.insert(&round);
+  }
+  return std::make_unique<Charge>(
+      *this, Charge::Terms{key, request, binds, reply_tokens, amount, round.sheet_.known_tokens});
 }
 
-absl::StatusOr<RequestEnded> Spending::Begin(Reservation& round, Phase phase,
-                                             int64_t prompt_tokens) {
-  std::unique_lock lock(mutex_);
-  const bool limited = options_.limits.any();
+// The first payer that can pay now does so.
+absl::StatusOr<std::unique_ptr<Spending::Charge>> Spending::Choose(Reservation& round,
+                                                                   const Request& request,
+                                                                   const Page& page, Rows& rows) {
+  WritePending(page, &round, rows);
+  absl::Status first_refusal;
+  bool can_wait = false;
+  for (const Payer& payer : round.payers_) {
+    auto charge = ChargeTo(payer, round, request, page, rows);
+    if (charge.ok() && *charge != nullptr) return charge;
+    can_wait |= charge.ok();
+    first_refusal.Update(charge.status());
+  }
+  if (can_wait) return nullptr;
+  ++RowOf(rows, node(), round.payers_.front().account).refused;
+  return WithRemedy(first_refusal);
+}
+
+absl::StatusOr<std::unique_ptr<Cover>> Spending::Begin(Reservation& round, const Request& request) {
   const Page page = Today();
-  const Amount estimate = Amount{.calls = 1} + TariffOf(phase).WithUsualReply(prompt_tokens);
-  absl::StatusOr<Account> payer;
+  absl::StatusOr<std::unique_ptr<Charge>> charge;
+  bool decided = false;
   const bool written = Update(page, [&](Rows& rows) {
-    // With one token of the reply, because some models charge only for these.
-    payer = ChoosePayer(round, rows, TariffOf(phase).Of(prompt_tokens, 1));
-    if (!payer.ok()) {
-      ++RowOf(rows, node(), round.payers_.front().account).refused;
-      return;
-    }
-    RowOf(rows, node(), *payer).estimated += estimate;
-    round.held_.tokens -= std::min(round.held_.tokens, estimate.tokens);
-    round.held_.micro_usd -= std::min(round.held_.micro_usd, estimate.micro_usd);
+    charge = Choose(round, request, page, rows);
+    decided = true;
   });
-  lock.unlock();
-  if (!written && limited) return CannotCount();
-  if (!written) return RequestEnded([](const Usage&) {});
-  if (!payer.ok()) return payer.status();
-  if (limited && !Works(ledger_.Sync(page))) return CannotCount();
-  const Charge charge{page, *payer, phase, estimate};
-  return RequestEnded([this, charge](const Usage& usage) { Settle(charge, usage); });
+  if (!decided) {
+    // A request that no limit counts needs no ledger. Its cover is written later.
+    const std::lock_guard lock(mutex_);
+    const Payer& payer = round.payers_.front();
+    const Amount token = TariffOf(request.phase).Of(1, 1);
+    if (KnownAllowance(payer).Counts(token)) return CannotCount();
+    Rows rows;
+    charge = ChargeTo(payer, round, request, page, rows);
+    unwritten_[{page, payer.account}].estimated += rows.front().estimated;
+  }
+  if (!charge.ok()) return charge.status();
+  const bool binds = *charge != nullptr && (*charge)->binds();
+  if (binds && !(written && Works(ledger_.Sync(page)))) return CannotCount();
+  return std::unique_ptr<Cover>(*std::move(charge));
 }
 
 // A request counts for the day on which it began.
-void Spending::Settle(const Charge& charge, const Usage& usage) {
+void Spending::Settle(const Charge& charge, const Usage& usage, int64_t reply_tokens) {
+  const Charge::Terms& terms = charge.terms();
+  const Request& request = terms.request;
   const std::lock_guard lock(mutex_);
-  const std::optional<Amount> reported = TariffOf(charge.phase).Learn(usage);
-  Amount unreported = charge.estimate;
-  if (usage.cost_micro_usd) unreported.micro_usd = Countable(*usage.cost_micro_usd);
-  if (reported) unreported = {};
-  if (unreported == charge.estimate) return;
-  Update(charge.page, [&](Rows& rows) {
-    Row& row = RowOf(rows, node(), charge.account);
-    row.estimated -= charge.estimate;
-    row.estimated += unreported;
-    row.reported += reported.value_or(Amount());
-  });
+  Tariff& tariff = options_.tariffs[static_cast<size_t>(request.phase)];
+  Row& change = unwritten_[terms.row];
+  if (terms.binds) change.pending.running += terms.amount;
+  change.estimated -= terms.amount;
+  const std::optional<Amount> reported = tariff.Learn(usage);
+  if (reported) {
+    change.reported += *reported;
+  } else {
+    Amount estimate = Amount{.calls = 1} + tariff.Of(request.prompt_tokens, reply_tokens);
+    if (usage.cost_micro_usd) estimate.micro_usd = Countable(*usage.cost_micro_usd);
+    change.estimated += estimate;
+  }
+  if (!reported || reported->calls == 0 || !terms.binds || request.phase != Phase::kSheet) return;
+  std::deque<SheetTokens>& recent = recent_sheets_[terms.row.second];
+  recent.push_back({std::max<int64_t>(0, request.prompt_tokens - terms.known_tokens),
+                    Countable(*usage.completion_tokens)});
+  if (recent.size() > kRecentSheets) recent.pop_front();
 }
 
 void Spending::Release(const Reservation& round) {
   const std::lock_guard lock(mutex_);
-  if (holders_.erase(&round) > 0) Update(Today(), [](Rows&) {});
+  if (holders_.erase(&round) == 0 || round.held_ == Amount()) return;
+  unwritten_.try_emplace({Today(), *round.holder_});
+  WakeClerk();
 }
 
 void Spending::CountRefusal(const Account& account) {
   const std::lock_guard lock(mutex_);
-  Update(Today(), [&](Rows& rows) { ++RowOf(rows, node(), account).refused; });
+  ++unwritten_[{Today(), account}].refused;
+  WakeClerk();
+}
+
+void Spending::WakeClerk() {
+  if (clerk_ != nullptr) clerk_->Wake();
+}
+
+void Spending::Flush() {
+  const Page today = Today();
+  std::set<Page> changed;
+  {
+    const std::lock_guard lock(mutex_);
+    for (const auto& [key, change] : unwritten_) changed.insert(key.first);
+    if (!running_.empty() || !holders_.empty()) changed.insert(today);  // renews the lease
+  }
+  for (const Page& page : changed) Update(page, [](Rows&) {});
+  if (changed.contains(today) || !limits().any()) return;
+  absl::StatusOr<Rows> rows = ledger_.Read(today);
+  if (!Works(rows.status())) return;
+  const std::lock_guard lock(mutex_);
+  known_ = {today, *std::move(rows)};
 }
 
 bool Spending::Works(const absl::Status& of_ledger) const {
@@ -172,22 +317,45 @@ bool Spending::Works(const absl::Status& of_ledger) const {
   return of_ledger.ok();
 }
 
-// Reservations live in memory. The ledger has a copy for the nodes that share it, which each update
-// renews. Neither midnight nor a failed write can therefore leave a wrong one.
+// A change is dropped if its write fails, because a repetition could withdraw a cover twice.
 bool Spending::Update(const Page& page, const std::function<void(Rows&)>& change) {
   return Works(ledger_.Update(page, [&](Rows& rows) {
-    WriteReservations(rows);
+    const std::lock_guard lock(mutex_);
+    for (const auto& [key, delta] : unwritten_) {
+      if (key.first != page) continue;
+      Row& row = RowOf(rows, node(), key.second);
+      row.reported += delta.reported;
+      row.estimated += delta.estimated;
+      row.refused += delta.refused;
+      Amount& running = running_[key] -= delta.pending.running;
+      Require(running.calls > 0 || running == Amount(), "the running sum has only open covers");
+      if (running.calls == 0) running_.erase(key);
+    }
+    std::erase_if(unwritten_, [&](const auto& one) { return one.first.first == page; });
     change(rows);
-    WriteReservations(rows);
+    WritePending(page, nullptr, rows);
+    if (page == Today()) known_ = {page, rows};
   }));
 }
 
-void Spending::WriteReservations(Rows& rows) const {
+// Reservations and running calls live in memory. The ledger has a copy for the nodes that share it,
+// which each update renews. Neither midnight nor a failed write can therefore leave a wrong one.
+void Spending::WritePending(const Page& page, const Reservation* without, Rows& rows) const {
   for (Row& row : rows) {
-    if (row.node == node()) row.reserved = {};
+    if (row.node == node()) row.pending = {};
+  }
+  const int64_t until = (options_.now_unix_ms() / kLeaseStepMs + kLeaseSteps) * kLeaseStepMs;
+  const auto pending_of = [&](const Account& account) -> Pending& {
+    Pending& pending = RowOf(rows, node(), account).pending;
+    pending.until_unix_ms = until;
+    return pending;
+  };
+  for (const auto& [key, amount] : running_) {
+    if (key.first == page) pending_of(key.second).running = {0, amount.tokens, amount.micro_usd};
   }
   for (const Reservation* round : holders_) {
-    RowOf(rows, node(), round->payers_.front().account).reserved += round->held_;
+    if (round == without || round->held_ == Amount()) continue;
+    pending_of(*round->holder_).reserved += round->held_;
   }
 }
 

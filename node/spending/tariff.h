@@ -1,5 +1,4 @@
-// The expected cost of a request to one model, from its prices and its earlier replies. Not
-// thread-safe.
+// The cost of a request to one model, from its prices and its earlier bills. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -12,31 +11,43 @@
 
 namespace decentd::spending {
 
-// The price of a token that is probably paid, before any report. Large hosted models charge this.
-inline constexpr double kAssumedMicroUsdPerToken = 5;
+// Micro-dollars for one token, which are also dollars for a million.
+struct Rates {
+  double prompt = 0, completion = 0;
+
+  // The result counts no call.
+  Amount Of(int64_t prompt_tokens, int64_t completion_tokens) const;
+};
+
+// Of a model that is probably paid, before any report. Large hosted models charge this.
+inline constexpr Rates kAssumedRates{5, 25};
+// Of an answer in free text, before any report.
+inline constexpr int64_t kUsualAnswerTokens = 250;
 
 class Tariff {
  public:
-  using MicroUsdOf = std::function<double(int64_t prompt_tokens, int64_t completion_tokens)>;
+  using RatesOf = std::function<Rates(int64_t prompt_tokens)>;
 
-  // Without prices, the latest reported cost applies, and `micro_usd_per_token` before it.
+  // Without prices, the bills show the rates, and `assumed` applies before the first one.
   Tariff() = default;
-  explicit Tariff(double micro_usd_per_token) : micro_usd_per_token_(micro_usd_per_token) {}
-  explicit Tariff(MicroUsdOf prices) : prices_(std::move(prices)) {}
+  explicit Tariff(Rates assumed) : assumed_(assumed) {}
+  explicit Tariff(RatesOf prices) : prices_(std::move(prices)) {}
 
-  // The results count no call.
-  Amount Of(int64_t prompt_tokens, int64_t completion_tokens) const;
-  Amount WithUsualReply(int64_t prompt_tokens) const { return Of(prompt_tokens, usual_reply()); }
-  int64_t usual_reply() const { return usual_reply_.value_or(kFirstReplyTokens); }
+  // The highest ones that can apply to a request with this prompt.
+  Rates RatesFor(int64_t prompt_tokens) const;
+  Amount Of(int64_t prompt_tokens, int64_t completion_tokens) const {
+    return RatesFor(prompt_tokens).Of(prompt_tokens, completion_tokens);
+  }
+  // For a request without a token limit.
+  int64_t usual_reply() const { return usual_reply_.value_or(kUsualAnswerTokens); }
 
   // The reported amount of one request. No value if the report lacks the tokens.
   std::optional<Amount> Learn(const Usage& usage);
 
  private:
-  static constexpr int64_t kFirstReplyTokens = 250;
-
-  MicroUsdOf prices_;
-  double micro_usd_per_token_ = 0;
+  RatesOf prices_;
+  Rates assumed_;
+  std::optional<Rates> billed_;         // the highest that the bills allow
   std::optional<int64_t> usual_reply_;  // a moving average of the tokens
 };
 

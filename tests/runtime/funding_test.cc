@@ -16,6 +16,7 @@ class FundingTest : public LoneReplica {
       RowOf(rows, "self", {"an earlier key", Name(node)}).reported.tokens = 10'000;
     };
     ASSERT_TRUE(ledger_.Update({}, spend).ok());
+    spending_.Flush();
   }
   // The sponsor of the answer that this batch starts, "abstains", or "waits".
   std::string After(int64_t ms, std::vector<Input> inputs = {}) {

@@ -31,6 +31,7 @@ set(sim_sources
   plan.cc
   plan_maker.cc
   plan_paths.cc
+  provider.cc
   puppets.cc
   run_digest.cc
   signatures.cc

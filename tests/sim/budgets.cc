@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "node/text/text.h"
+#include "tests/sim/cancellations.h"
 #include "tests/sim/puppets.h"
 
 namespace decentd::sim {
@@ -74,17 +75,24 @@ class Payments final : public Checker {
 
   void OnCalled(const Node& node, const RoundId& round) override {
     if (FollowsRemoval(node, round)) Blame(node, "pays for a removed member", round);
-    const std::optional<int64_t> total = MoneyOf(node).tokens_per_day;
-    if (!total) return;
+  }
+
+  void OnBilled(const Node& node, const RoundId& round, int64_t tokens) override {
+    const MoneyPlan& money = MoneyOf(node);
+    const int64_t total = *money.TokensAt(world_.now_ms());
     Spent& spent = spent_[node.self()];
-    if (spent.in_all >= *total) Blame(node, "exceeds its total", round);
-    spent.in_all += kTokensPerCall;
+    spent.in_all += tokens;
+    if (spent.in_all > total) Blame(node, "exceeds its total", round);
     if (world_.IsOfHonestClient(round)) return;
-    // If a Sponsor is lost, the round uses the allowance of those without one.
-    const int64_t share = *total / world_.roster().n();
-    const int64_t without_sponsor = share / 4 + kTokensPerCall;
-    if (spent.for_liars >= share + without_sponsor) Blame(node, "exceeds a share", round);
-    spent.for_liars += kTokensPerCall;
+    // If a Sponsor is lost, the round uses the allowance of those without one. One of the two can
+    // have been spent before a reload.
+    const int64_t share = std::max(total, *money.tokens_per_day) / world_.roster().n();
+    spent.for_liars += tokens;
+    if (spent.for_liars > share + share / 4) Blame(node, "exceeds a share", round);
+  }
+
+  void OnStepWaited(const Node& node) override {
+    Fail(Concat("node ", node.self().value, " waits for its ledger instead of voting"));
   }
 
   void OnSaid(const Node& node, const AnyVerified& said) override {
@@ -141,13 +149,33 @@ void MakeSponsorsPunctual(Plan* plan) {
   plan->parameters.sheet = usual.sheet;
 }
 
+// A share pays a few short calls, or a few long ones.
+void DrawLimit(Random random, int nodes, MoneyPlan& money) {
+  const auto draw = [&] {
+    return random.Between(1, nodes * (random.Chance(500) ? 8'000 : 150'000));
+  };
+  money.tokens_per_day = draw();
+  if (random.Chance(300)) {
+    money.reload_ms = random.Between(1, kAskingMs);
+    money.reloaded_tokens = draw();
+  }
+  if (random.Chance(300)) {
+    money.locked_from_ms = random.Between(0, kAskingMs);
+    money.locked_until_ms = money.locked_from_ms + random.Between(1, 60'000);
+  }
+}
+
 }  // namespace
 
 void DrawBudgets(Random random, Plan* plan) {
   plan->liars.clear();
   plan->real_signatures = false;
   plan->keep = {};
-  if (random.Chance(300)) MakeSponsorsPunctual(plan);
+  if (random.Chance(300)) {
+    MakeSponsorsPunctual(plan);
+  } else if (random.Chance(500)) {
+    DrawCancellations(random.Fork(100), plan);
+  }
   NodeSet removed;
   if (std::ssize(plan->Faulty()) < (plan->n - 1) / 3) {
     const int asker = random.Index(plan->n);
@@ -157,7 +185,7 @@ void DrawBudgets(Random random, Plan* plan) {
   }
   for (int node = 0; node < plan->n; ++node) {
     MoneyPlan& money = plan->money_of[node];
-    if (random.Chance(600)) money.tokens_per_day = random.Between(1, 6 * kTokensPerCall * plan->n);
+    if (random.Chance(600)) DrawLimit(random.Fork(static_cast<uint64_t>(node)), plan->n, money);
     if (!removed.Empty()) money.switch_ms = random.Between(0, kAskingMs / 2);
     money.removed = removed;
   }

@@ -38,7 +38,21 @@ Node::Node(const Cluster& cluster, Scheduler& scheduler, Outside& outside, SimMo
       random_(options.random),
       monotonic_offset_ms_(random_.Between(0, 1'000'000'000)),
       unix_offset_ms_(random_.Between(-kSkewMs, kSkewMs)),
-      disk_(random_.Fork(1), options.shared_store) {}
+      disk_(random_.Fork(1), options.shared_store) {
+  if (!options.money.tokens_per_day) return;
+  PaidCalls::Callbacks callbacks;
+  callbacks.billed = [this](const RoundId& round, int64_t tokens) {
+    outside_.OnCalled(*this, round);
+    outside_.OnBilled(*this, round, tokens);
+  };
+  callbacks.finished = [this](const RoundId& round, Phase phase, Payload payload) {
+    Push({input::ModelFinished{round, phase, std::move(payload)}});
+  };
+  callbacks.waited_for_ledger = [this] {
+    if (stepping_) outside_.OnStepWaited(*this);
+  };
+  paid_ = std::make_unique<PaidCalls>(options.money, scheduler, random_.Fork(2), callbacks);
+}
 
 Now Node::Clock() const {
   return {scheduler_.now_ms() + monotonic_offset_ms_,
@@ -47,11 +61,7 @@ Now Node::Clock() const {
 
 void Node::ApplyMoneyPlan(Replica::Options& options) {
   const MoneyPlan& money = options_.money;
-  if (money.tokens_per_day) {
-    spending::Spending::Options budget{.node = "node", .now_unix_ms = [] { return kEpochMs; }};
-    budget.limits.total.tokens = money.tokens_per_day;
-    options.spending = &spending_.emplace(ledger_, std::move(budget));
-  }
+  if (paid_) options.spending = &paid_->Start();
   if (!money.switch_ms) return;
   if (*money.switch_ms <= scheduler_.now_ms()) {
     options.removed = money.removed;
@@ -85,6 +95,7 @@ absl::Status Node::Start() {
 void Node::Crash() {
   if (syncing_) disk_.Crash();
   replica_ = nullptr;
+  if (paid_) paid_->Crash();
   mailbox_.clear();
   held_.clear();
   held_urgent_ = false;
@@ -167,8 +178,11 @@ void Node::Step() {
   Output output;
   {
     const HeapAccount account(self().value);
+    stepping_ = true;
     output = replica_->Process(std::move(batch), Clock());
+    stepping_ = false;
   }
+  if (paid_ && !output.writes.empty()) paid_->WakeClerk();
   stepped_ms_ = Clock().monotonic_ms;
   for (const ModelCall& call : output.model_calls) Call(call);
   outside_.OnStepped(*this);
@@ -246,18 +260,15 @@ void Node::Call(const ModelCall& call) {
   } else if (const auto* judge = std::get_if<action::StartJudge>(&call)) {
     Expect(judge->request.round, Phase::kSheet, judge->request.schedule,
            models_.Judge(judge->request));
+  } else if (const auto* cancel = std::get_if<action::CancelModels>(&call)) {
+    if (paid_) paid_->Cancel(cancel->round);
   }
 }
 
 void Node::Expect(const RoundId& round, Phase phase, const CallSchedule& schedule,
                   std::optional<Reply> reply) {
-  // The provider reports no usage, so the estimate remains.
-  const int64_t prompt_tokens = kTokensPerCall - spending::Tariff().usual_reply();
-  if (!schedule.meter || schedule.meter->Begin(phase, prompt_tokens).ok()) {
-    outside_.OnCalled(*this, round);
-  } else {
-    reply = Reply{0, Abstain{AbstainReason::kOverBudget, ""}};
-  }
+  if (paid_) return paid_->Call(round, phase, schedule, std::move(reply));
+  outside_.OnCalled(*this, round);
   if (!reply) return;
   scheduler_.In(reply->after_ms,
                 [this, boot = boot_, round, phase, payload = std::move(reply->payload)] {

@@ -13,16 +13,15 @@
 
 #include "node/runtime/frame_reader.h"
 #include "node/runtime/replica.h"
-#include "node/spending/spending.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/disk.h"
 #include "tests/sim/models.h"
+#include "tests/sim/provider.h"
 #include "tests/sim/scheduler.h"
 
 namespace decentd::sim {
 
 inline constexpr int64_t kRetryWriteMs = 1'000;  // after a full disk
-inline constexpr int64_t kTokensPerCall = 1'000;
 
 class Node {
  public:
@@ -38,6 +37,8 @@ class Node {
     virtual void OnWritten(Node&, const WriteBatch&) {}
     virtual void OnStepped(Node&) {}
     virtual void OnCalled(Node&, const RoundId&) {}
+    virtual void OnBilled(Node&, const RoundId&, int64_t /*tokens*/) {}
+    virtual void OnStepWaited(Node&) {}  // for the ledger
   };
   struct Options {
     NodeIndex self;
@@ -96,8 +97,8 @@ class Node {
   const int64_t monotonic_offset_ms_;
   int64_t unix_offset_ms_;
   Disk disk_;
-  spending::MemoryLedger ledger_;  // survives a crash
-  std::optional<spending::Spending> spending_;
+  std::unique_ptr<PaidCalls> paid_;  // null without a budget
+  bool stepping_ = false;
   std::unique_ptr<Verifier> verifier_;
   std::unique_ptr<FrameReader> reader_;
   std::unique_ptr<Replica> replica_;

@@ -22,6 +22,8 @@ class Observer {
   virtual void OnDelivered(const Node&, NodeIndex /*from*/, const peer::v1::Frame&) {}
   virtual void OnStepped(const Node&) {}
   virtual void OnCalled(const Node&, const RoundId&) {}  // a model
+  virtual void OnBilled(const Node&, const RoundId&, int64_t /*tokens*/) {}
+  virtual void OnStepWaited(const Node&) {}  // for the ledger
   virtual void OnWritten(const Node&, const WriteBatch&) {}
   // A frame leaves; a statement of its own in it comes before, whenever it is sent.
   virtual void OnSent(const Node&, std::optional<NodeIndex> /*to*/, const peer::v1::Frame&) {}

@@ -104,6 +104,8 @@ std::string Plan::Describe() const {
   }
   for (const auto& [node, money] : money_of) {
     if (money.tokens_per_day) out << "  " << node << " pays " << *money.tokens_per_day << " tokens\n";
+    if (money.reload_ms) out << "  " << node << " pays " << money.reloaded_tokens << " from " << *money.reload_ms << " ms\n";
+    if (money.locked_until_ms > 0) out << "  " << node << " has a locked ledger from " << money.locked_from_ms << " to " << money.locked_until_ms << " ms\n";
     if (money.switch_ms) out << "  " << node << " removes the liars at " << *money.switch_ms << " ms\n";
   }
   for (size_t i = 0; i < questions.size(); ++i) {

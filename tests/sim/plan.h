@@ -84,6 +84,13 @@ struct MoneyPlan {
   std::optional<int64_t> tokens_per_day{};
   std::optional<int64_t> switch_ms{};  // from then on, the next roster lacks the `removed` members
   NodeSet removed{};
+  std::optional<int64_t> reload_ms{};  // from then on, the limit is `reloaded_tokens`
+  int64_t reloaded_tokens = 0;
+  int64_t locked_from_ms = 0, locked_until_ms = 0;  // the ledger
+
+  std::optional<int64_t> TokensAt(int64_t now_ms) const {
+    return reload_ms && *reload_ms <= now_ms ? reloaded_tokens : tokens_per_day;
+  }
 };
 
 struct Plan {

@@ -213,6 +213,14 @@ void World::OnCalled(Node& node, const RoundId& round) {
   Tell([&](Observer& o) { o.OnCalled(node, round); });
 }
 
+void World::OnBilled(Node& node, const RoundId& round, int64_t tokens) {
+  Tell([&](Observer& o) { o.OnBilled(node, round, tokens); });
+}
+
+void World::OnStepWaited(Node& node) {
+  Tell([&](Observer& o) { o.OnStepWaited(node); });
+}
+
 void World::Block(const Fault& fault, bool blocked) {
   for (int a : fault.nodes) {
     for (int b : fault.others) {

@@ -61,6 +61,8 @@ class World final : private Node::Outside, private Network::Receiver {
   void OnWritten(Node& node, const WriteBatch& batch) override;
   void OnStepped(Node& node) override;
   void OnCalled(Node& node, const RoundId& round) override;
+  void OnBilled(Node& node, const RoundId& round, int64_t tokens) override;
+  void OnStepWaited(Node& node) override;
   void OnFrame(int to, int from, const action::FramePtr& frame) override;
   void OnLink(int node, int peer, bool up) override;
 

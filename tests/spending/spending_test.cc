@@ -31,13 +31,22 @@ class SpendingTest : public ::testing::Test {
     query.messages = {{"user", std::string(tokens * 10 / 3, 'a')}};
     return node.Reserve(Member(member), {query, true, judged});
   }
+  // The request of a round that has been admitted.
+  static auto Begin(Reservation& round, int64_t prompt, ReplyRange range = {},
+                    Phase phase = Phase::kAnswer) {
+    return round.Begin({phase, prompt, range});
+  }
+  static void Spend(Spending& node, const std::string& member, uint64_t tokens) {
+    (*Begin(**Reserve(node, member, 1), 1))->End(Report(1, tokens - 1), 0);
+  }
   static Usage Report(uint64_t prompt, uint64_t reply) { return {prompt, reply, {}, {}}; }
   Row Sum() {
     Row sum;
     for (const Row& row : ledger_->Read({Book::kMembers, now_ / kDayMs}).value_or(Rows())) {
       sum.reported += row.reported;
       sum.estimated += row.estimated;
-      sum.reserved += row.reserved;
+      sum.pending.reserved += row.pending.reserved;
+      sum.pending.running += row.pending.running;
     }
     return sum;
   }
@@ -49,84 +58,171 @@ class SpendingTest : public ::testing::Test {
 };
 
 TEST_F(SpendingTest, EachKindOfSponsorHasItsAllowance) {
-  Spending node = Node("a", limits_);
-  for (const auto& [member, tokens] : {std::pair("self", 40'000), {"bob", 10'000}, {"", 2'500}}) {
-    EXPECT_TRUE(Reserve(node, member, tokens - 50).ok()) << member;
-    EXPECT_FALSE(Reserve(node, member, tokens + 50).ok()) << member;
+  Limits limits = limits_;
+  limits.members = {{"carol", {.tokens = 20'000}}, {"dave", {.tokens = 0}}};
+  Spending node = Node("a", limits);
+  for (const auto& [member, tokens] :
+       {std::pair("self", 40'000), {"bob", 10'000}, {"carol", 20'000}, {"", 2'500}}) {
+    EXPECT_TRUE(Reserve(node, member, tokens - kShortReplyTokens - 50).ok()) << member;
+    EXPECT_FALSE(Reserve(node, member, tokens - kShortReplyTokens + 50).ok()) << member;
   }
+  EXPECT_TRUE(absl::IsResourceExhausted(Reserve(node, "dave", 1).status()));
 }
 
-TEST_F(SpendingTest, TheSheetIsReservedWithTheAnswer) {
+TEST_F(SpendingTest, ALimitByNameLeavesTheOtherMembersRequestsUnchanged) {
+  Spending node = Node("a", {.members = {{"dave", {.tokens = 1'000}}}});
+  EXPECT_TRUE((*Begin(**Reserve(node, "dave", 1), 1))->binds());
+  EXPECT_FALSE((*Begin(**Reserve(node, "bob", 1), 1))->binds());
+}
+
+TEST_F(SpendingTest, AFreeModelNeedsNoDollars) {
+  Spending node = Node("a", {.total = {.micro_usd = 0}});
+  EXPECT_FALSE((*Begin(**Reserve(node, "bob", 1, 4), 1))->binds());
+}
+
+TEST_F(SpendingTest, ALimitBeginsModestlyAndGrowsAfterACut) {
+  Spending node = Node("a", {.total = {.tokens = 1'280'000}});
+  const auto limit = [&](const std::string& member, ReplyRange range) {
+    const auto cover = Begin(**Reserve(node, member, 1), 0, range);
+    if (!cover.ok()) return int64_t{0};
+    (*cover)->End({0, 0, 0, {}}, 0);
+    return (*cover)->reply_tokens();
+  };
+  EXPECT_EQ(limit("self", {}), 20'000);
+  EXPECT_EQ(limit("bob", {}), 8'192);
+  EXPECT_EQ(limit("bob", {.max = 100}), 100);
+  EXPECT_EQ(limit("bob", {.thoughts = 10'000}), 18'192);
+  EXPECT_EQ(limit("bob", {.cut_at = 8'192}), 65'536);
+  EXPECT_EQ(limit("bob", {.cut_at = 65'536}), 320'000) << "what the share can pay";
+  EXPECT_EQ(limit("bob", {.cut_at = 320'000}), 0);
+}
+
+TEST_F(SpendingTest, ACallWaitsForRunningOnesAndIsRefusedForSpentOnes) {
+  Spending node = Node("a", limits_), other = Node("b", limits_);
+  const auto first = *Reserve(node, "bob", 10), second = *Reserve(other, "bob", 10);
+  auto running = *Begin(*first, 1'700);
+  EXPECT_EQ(*Begin(*second, 10), nullptr);
+  running->End(Report(1'700, 10), 0);
+  running = *Begin(*first, 10);
+  EXPECT_EQ(*Begin(*second, 10), nullptr);
+  running = nullptr;  // cancelled
+  node.Flush();
+  EXPECT_TRUE(absl::IsResourceExhausted(Begin(*second, 10).status()));
+}
+
+TEST_F(SpendingTest, NobodyWaitsLongForTheCallsOfADeadProcess) {
+  Spending dead = Node("a", limits_), other = Node("b", limits_);
+  const auto running = *Begin(**Reserve(dead, "bob", 10), 10);
+  const auto round = *Reserve(other, "bob", 10);
+  EXPECT_EQ(*Begin(*round, 10), nullptr);
+  now_ += 20'000;
+  EXPECT_EQ((*Begin(*round, 10))->reply_tokens(), 10'000 - 8'202 - 10);
+}
+
+TEST_F(SpendingTest, AnAnswerLeavesTheMoneyOfItsSheet) {
   Spending node = Node("a", limits_);
-  EXPECT_FALSE(Reserve(node, "bob", 6'000, 4).ok());
-  const auto round = *Reserve(node, "bob", 4'000, 4);
-  (*round->Begin(Phase::kAnswer, 4'000))(Report(4'000, 100));
-  EXPECT_FALSE(Reserve(node, "bob", 2'000).ok());
-  EXPECT_TRUE(round->Begin(Phase::kSheet, 5'000).ok());
+  EXPECT_FALSE(Reserve(node, "bob", 4'500, 4).ok());
+  const auto round = *Reserve(node, "bob", 3'000, 4), next = *Reserve(node, "bob", 2'000);
+  const auto answer = *Begin(*round, 3'000);
+  answer->End(Report(3'000, answer->reply_tokens()), 0);
+  EXPECT_FALSE(Begin(*next, 2'000).ok());
+  EXPECT_NE(*Begin(*round, 4'700, {}, Phase::kSheet), nullptr);
+}
+
+TEST_F(SpendingTest, ANodeThatIsAheadWaitsForItsSheets) {
+  Spending node = Node("a", {.total = {.tokens = 400'000}});
+  std::vector<std::shared_ptr<Reservation>> rounds;
+  for (;;) {
+    const auto cover = Begin(*rounds.emplace_back(*Reserve(node, "bob", 10, 4)), 10);
+    ASSERT_TRUE(cover.ok()) << cover.status();
+    if (*cover == nullptr) break;
+    (*cover)->End(Report(10, 10), 0);
+  }
+  EXPECT_GT(rounds.size(), 16U);
+  rounds.erase(rounds.begin());
+  EXPECT_NE(*Begin(*rounds.back(), 10), nullptr);
+}
+
+TEST_F(SpendingTest, OneLongReplyRefusesNoShortQuestion) {
+  Spending node = Node("a", {.total = {.tokens = 400'000}});
+  const auto round = *Reserve(node, "bob", 10, 4);
+  (*Begin(*round, 10))->End(Report(10, 8'000), 0);
+  (*Begin(*round, 9'000, {.max = 40'000}, Phase::kSheet))->End(Report(9'000, 30'000), 0);
+  std::vector<std::shared_ptr<Reservation>> rounds;
+  for (int i = 0; i < 8; ++i) {
+    EXPECT_TRUE(Begin(*rounds.emplace_back(*Reserve(node, "bob", 10, 4)), 10, {.max = 300}).ok());
+  }
 }
 
 TEST_F(SpendingTest, AFurtherSponsorPaysIfTheFirstExhaustsItself) {
   Spending node = Node("a", limits_);
-  const auto honest = *Reserve(node, "dave", 100), own = *Reserve(node, "dave", 100);
-  (*own->Begin(Phase::kAnswer, 100))(Report(100, 10'000));
-  EXPECT_FALSE(honest->Begin(Phase::kAnswer, 100).ok());
+  const auto honest = *Reserve(node, "dave", 100);
+  Spend(node, "dave", 10'000);
+  EXPECT_FALSE(Begin(*honest, 100).ok());
   honest->AddPayer(Member("bob"));
-  EXPECT_TRUE(honest->Begin(Phase::kAnswer, 100).ok());
+  EXPECT_NE(*Begin(*honest, 100), nullptr);
 }
 
-TEST_F(SpendingTest, AReservationStaysWithinItsShare) {
+TEST_F(SpendingTest, ARequestCountsForTheDayOnWhichItBegan) {
   Spending node = Node("a", limits_);
-  (*(*Reserve(node, "dave", 10))->Begin(Phase::kAnswer, 10))(Report(10, 9'000));
-  const auto open = *Reserve(node, "dave", 10, 4);
-  EXPECT_TRUE(Reserve(node, "self", 29'000).ok());
-}
-
-TEST_F(SpendingTest, MidnightRenewsTheBudgetAndKeepsReservations) {
-  Spending node = Node("a", limits_);
-  const auto round = *Reserve(node, "bob", 4'000, 4);
-  const RequestEnded ended = *round->Begin(Phase::kAnswer, 4'000);
+  const auto round = *Reserve(node, "bob", 100, 4);
+  const auto cover = *Begin(*round, 100);
   now_ += kDayMs;
-  ended(Report(4'000, 50'000));
-  EXPECT_FALSE(Reserve(node, "bob", 6'000).ok());
-  EXPECT_TRUE(Reserve(node, "bob", 3'000).ok());
-  EXPECT_EQ(SumSince(*ledger_, Book::kMembers, 0)->front().spent().tokens, 54'000);
-  EXPECT_EQ(SumSince(*ledger_, Book::kMembers, 1)->front().spent().tokens, 0);
+  cover->End(Report(100, 50'000), 0);
+  EXPECT_NE(*Begin(*round, 100, {}, Phase::kSheet), nullptr);
+  EXPECT_EQ(ledger_->Read({})->front().spent().tokens, 50'100);
+  EXPECT_EQ(Sum().reported.tokens, 0);
 }
 
 TEST_F(SpendingTest, ARestartFreesReservationsAndKeepsRunningCalls) {
   Spending killed = Node("a", limits_);
-  const auto round = *Reserve(killed, "bob", 4'000, 4);
-  ASSERT_TRUE(round->Begin(Phase::kAnswer, 4'000).ok());
+  const auto round = *Reserve(killed, "self", 4'000, 4);
+  const auto cover = *Begin(*round, 4'000);
   Node("b", limits_);
-  EXPECT_GT(Sum().reserved.tokens, 4'000);
+  EXPECT_GT(Sum().pending.reserved.tokens, 4'000);
   Node("a", limits_);
-  EXPECT_EQ(Sum().reserved.tokens, 0);
-  EXPECT_GE(Sum().estimated.tokens, 4'000);
+  EXPECT_EQ(Sum().pending, Pending());
+  EXPECT_EQ(Sum().estimated.tokens, 4'000 + 8'192);
 }
 
-TEST_F(SpendingTest, ADamagedFileStopsOnlyNodesWithALimit) {
+TEST_F(SpendingTest, ARowOfTheEarlierReleaseOpens) {
+  std::string line = "a\tbob\tbob\t1\t9000\t0\t1\t900\t0\t5000\t0\t2\t";
+  line.resize(511, ' ');
+  std::ofstream(folder_ + "/1970-01-01.members") << line << "\n";
+  Spending node = Node("b", limits_);
+  EXPECT_EQ(Sum().spent().tokens, 9'900);
+  EXPECT_FALSE(Reserve(node, "bob", 1).ok());
+  EXPECT_NE(node.SpentLimit({Member("self"), Member("bob")}), "");
+  node.SetLimits({.total = {.tokens = 80'000}});
+  EXPECT_EQ(node.SpentLimit({Member("self"), Member("bob")}), "");
+}
+
+TEST_F(SpendingTest, ADamagedFileStopsOnlyLimitedCallsAndLosesNoReport) {
   const std::string file = folder_ + "/1970-01-01.members";
   std::ofstream(file) << std::string(512, '\0');
   Spending limited = Node("a", limits_), unlimited = Node("b", {});
-  const auto round = Reserve(limited, "bob", 10);
-  ASSERT_TRUE(round.ok()) << "an appended row that a power cut has lost";
+  const auto round = *Reserve(limited, "bob", 10);
+  ASSERT_TRUE(limited.ReadToday().ok()) << "an appended row that a power cut has lost";
   std::filesystem::resize_file(file, 700);
-  EXPECT_TRUE(absl::IsUnavailable((*round)->Begin(Phase::kAnswer, 10).status()));
-  EXPECT_TRUE((*Reserve(unlimited, "bob", 10))->Begin(Phase::kAnswer, 10).ok());
+  EXPECT_TRUE(absl::IsUnavailable(Begin(*round, 10).status()));
+  Spend(unlimited, "bob", 77);
   EXPECT_EQ(std::filesystem::file_size(file), 700U);
+  std::filesystem::remove(file);
+  unlimited.Flush();
+  EXPECT_EQ(Sum().spent(), (Amount{1, 77, 0}));
 }
 
 TEST_F(SpendingTest, AnOlderCopyChangesNothingAndANewerOneReplacesIt) {
   std::mt19937 random(74);
   Spending node = Node("a", {});
   MemoryLedger copy;
-  std::array<RequestEnded, 3> running;
+  std::array<std::unique_ptr<Cover>, 3> running;
   for (int step = 0; step < 200; ++step) {
-    RequestEnded& call = running[random() % running.size()];
+    std::unique_ptr<Cover>& call = running[random() % running.size()];
     if (call) {
-      std::exchange(call, nullptr)(Report(1 + random() % 500, random() % 500));
+      std::exchange(call, nullptr)->End(Report(1 + random() % 500, random() % 500), 0);
     } else {
-      call = *(*Reserve(node, "bob", 10))->Begin(Phase::kAnswer, 300);
+      call = *Begin(**Reserve(node, "bob", 10), 300);
     }
     const Rows present = *node.ReadToday();
     ASSERT_TRUE(MergeLedger(copy, *ledger_).ok());
@@ -137,45 +233,47 @@ TEST_F(SpendingTest, AnOlderCopyChangesNothingAndANewerOneReplacesIt) {
   }
 }
 
-TEST_F(SpendingTest, TestsCountBesideTheReservationsOfARunningNode) {
-  Spending node = Node("a", limits_);
-  const auto round = Reserve(node, "self", 30'000);
-  Spending tests = Node(kTests, limits_);
-  EXPECT_FALSE(tests.ForTests()->Begin(Phase::kAnswer, 20'000).ok());
-  EXPECT_TRUE((*Reserve(tests, "bob", 5'000))->Begin(Phase::kAnswer, 5'000).ok());
-  EXPECT_EQ(SumSince(*ledger_, Book::kMembers, 0)->front().account.name, kTests);
+TEST_F(SpendingTest, TestsSpendFromTheTotal) {
+  Spending node = Node("a", limits_), tests = Node(kTests, limits_);
+  Spend(node, "self", 30'000);
+  EXPECT_FALSE(Begin(*tests.ForTests(), 20'000).ok());
+  EXPECT_NE(*Begin(**Reserve(tests, "bob", 5'000), 5'000), nullptr);
+  EXPECT_EQ(SumSince(*ledger_, Book::kMembers, 0)->back().account.name, kTests);
 }
 
-TEST_F(SpendingTest, NodesThatShareALedgerExceedItOnlyByTheirRunningCalls) {
-  constexpr int kNodes = 4, kMaxTokens = 500;
+TEST_F(SpendingTest, NodesThatShareALedgerStayWithinItsLimit) {
+  constexpr int kNodes = 4;
+  constexpr int64_t kLimit = 300'000;
   std::atomic<int64_t> billed = 0, reported = 0;
   const auto run = [&](int seed) {
     std::mt19937 random(seed);
-    Spending node = Node(std::to_string(seed), limits_);
+    Spending node = Node(std::to_string(seed), {.total = {.tokens = kLimit}});
     std::array<std::shared_ptr<Reservation>, 3> rounds;
-    for (int step = 0; step < 200; ++step) {
+    for (int step = 0; step < 150; ++step) {
       auto& round = rounds[random() % rounds.size()];
-      const auto prompt = static_cast<int>(1 + random() % kMaxTokens);
-      const auto reply = static_cast<int>(random() % kMaxTokens);
+      const auto prompt = static_cast<int64_t>(1 + random() % 500);
       if (random() % 2 == 0) round = Reserve(node, "self", prompt, 1).value_or(nullptr);
       if (round == nullptr) continue;
-      const auto ended = round->Begin(Phase::kAnswer, prompt);
-      if (!ended.ok()) continue;
-      billed += prompt;
+      const Phase phase = random() % 2 == 0 ? Phase::kAnswer : Phase::kSheet;
+      const auto cover = Begin(*round, prompt, {.max = 20'000}, phase);
+      if (!cover.ok() || *cover == nullptr) continue;
+      const auto reply = std::min<int64_t>((*cover)->reply_tokens(), random() % 100'000);
+      billed += prompt + reply;
       if (random() % 4 == 0) continue;  // cancelled
-      billed += reply;
       reported += prompt + reply;
-      (*ended)(Report(prompt, reply));
+      (*cover)->End(Report(prompt, reply), 0);
     }
+    rounds = {};
+    node.Flush();
   };
   std::vector<std::jthread> threads;
   for (int seed = 0; seed < kNodes; ++seed) threads.emplace_back(run, seed);
   threads.clear();
-  EXPECT_GT(billed, 20'000);
-  EXPECT_LE(billed, 40'000 + kNodes * 2 * kMaxTokens);
+  EXPECT_GT(billed, kLimit * 8 / 10);
+  EXPECT_LE(billed, kLimit);
   EXPECT_EQ(Sum().reported.tokens, reported);
   EXPECT_GE(Sum().spent().tokens, billed);
-  EXPECT_EQ(Sum().reserved, Amount());
+  EXPECT_EQ(Sum().pending, Pending());
 }
 
 }  // namespace

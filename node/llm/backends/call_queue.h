@@ -12,6 +12,9 @@
 // A server that has recovered often never replies to its earlier requests, so a silent call gives
 // its place to a waiting question. The call keeps running: a model that thinks is silent too, and a
 // repeated request would be paid twice.
+//
+// A call that waits for money also holds back the later calls of its sponsor, or small ones could
+// take each amount that becomes free.
 #pragma once
 
 #include <algorithm>
@@ -30,6 +33,7 @@
 
 #include "node/live_setting.h"
 #include "node/llm/backend.h"
+#include "node/llm/backends/metering.h"
 #include "node/text/text.h"
 
 namespace decentd::llm {
@@ -66,12 +70,16 @@ class CallQueue {
     Clock::time_point sent{};
     std::optional<Clock::time_point> heard{};
     bool gave_way = false;
+    bool awaits_money = false;
+    bool has_paid = false;  // a request was covered; the backend sets it
   };
   using Calls = std::list<Call>;  // a call stays at its address until it ends
 
   // `wake` must cause a turn of the backend's thread. Any thread can call it, without a lock.
-  CallQueue(const Limits& limits, std::function<void()> wake)
-      : limits_(limits), wake_(std::move(wake)) {}
+  // If `outlives` is true for a call that its deadline or Cancel ends, the call moves to late().
+  CallQueue(const Limits& limits, std::function<void()> wake,
+            std::function<bool(Call&)> outlives = nullptr)
+      : limits_(limits), wake_(std::move(wake)), outlives_(std::move(outlives)) {}
 
   // For any thread:
 
@@ -128,6 +136,7 @@ class CallQueue {
     while (!submitted.empty()) {
       const auto newest = submitted.begin();
       Queue(submitted, newest);
+      for (auto call = waiting_.begin(); call != newest; ++call) HoldBack(*call, *newest);
       if (waiting_.size() + running_.size() > limits_.waiting + limits_.running) DropOne(*newest);
     }
     for (Calls* calls : {&waiting_, &running_}) {
@@ -164,6 +173,7 @@ class CallQueue {
     if (next == waiting_.end()) return nullptr;
     Dequeue(*next);
     next->started = true;
+    next->awaits_money = false;
     latest_start_[next->call.sponsor] = ++starts_;
     running_.splice(running_.end(), waiting_, next);
     return &running_.back();
@@ -175,6 +185,16 @@ class CallQueue {
     call.gave_way = false;
     Queue(running_, Position(call));
   }
+  // REQUIRES: one of running().
+  void AwaitMoney(Call& call) {
+    const auto position = Position(call);
+    call.awaits_money = true;
+    call.heard.reset();
+    PutBack(call, Clock::now() + kMoneyPoll);
+    for (auto later = std::next(position); later != waiting_.end(); ++later) HoldBack(call, *later);
+  }
+  // Their callbacks have run, and they take no place. The backend erases them.
+  Calls& late() { return late_; }
   Calls& running() { return running_; }
   const Calls& running() const { return running_; }
 
@@ -188,6 +208,9 @@ class CallQueue {
       usual_ = std::max(Clock::now() - call.sent, usual_.value_or(Clock::duration()) * 9 / 10);
     }
     running_.erase(found);
+    for (Call& other : waiting_) {
+      if (other.awaits_money) other.not_before = Clock::time_point::min();
+    }
     done(std::move(result));
   }
 
@@ -207,7 +230,11 @@ class CallQueue {
       failure.usage = ended.front().spent.value_or(Usage{});
       const CallDone done = std::move(ended.front().done);
       Dequeue(ended.front());
-      ended.pop_front();  // stops its work before the callback
+      if (outlives_ && outlives_(ended.front())) {
+        late_.splice(late_.end(), ended, ended.begin());
+      } else {
+        ended.pop_front();  // stops its work before the callback
+      }
       done(failure);
     }
   }
@@ -239,6 +266,16 @@ class CallQueue {
   bool IsFull() const {
     return std::cmp_greater_equal(std::ranges::count(running_, false, &Call::gave_way),
                                   limits_.running);
+  }
+
+  // A call that has paid can hold the sheet's money for which `earlier` waits, so it goes on.
+  static void HoldBack(const Call& earlier, Call& later) {
+    if (!earlier.awaits_money || later.has_paid || later.call.sponsor != earlier.call.sponsor ||
+        later.call.background != earlier.call.background) {
+      return;
+    }
+    later.awaits_money = true;
+    later.not_before = earlier.not_before;
   }
 
   // Lower values go first: the sponsor with the fewest running calls, then with the oldest start.
@@ -307,6 +344,7 @@ class CallQueue {
 
   CallFailure Late(Call& call) const {
     if (call.at_deadline.has_value()) return *std::move(call.at_deadline);
+    if (call.awaits_money && (call.started || !IsFull())) return NoMoneyInTime();
     if (call.started) return TimedOut();
     const auto waited =
         std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - call.submitted);
@@ -318,6 +356,7 @@ class CallQueue {
 
   const Limits limits_;
   const std::function<void()> wake_;
+  const std::function<bool(Call&)> outlives_;
 
   std::mutex mutex_;
   Calls submitted_;
@@ -326,7 +365,7 @@ class CallQueue {
   bool stopping_ = false;
 
   // Only for the backend's thread.
-  Calls waiting_, running_;
+  Calls waiting_, running_, late_;
   uint64_t starts_ = 0;
   std::map<std::string, uint64_t> latest_start_;  // a value of starts_, by sponsor
   int overtakes_ = 0;  // of the first waiting row

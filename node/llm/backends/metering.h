@@ -1,23 +1,53 @@
-// Counts a call's requests in its round's budget. Each backend does this before each request.
+// Covers a call's requests with its round's budget. Each backend does this before each request.
 #pragma once
 
+#include <chrono>
+#include <cstdint>
+#include <memory>
 #include <optional>
+#include <string_view>
+#include <variant>
+#include <vector>
 
 #include "node/llm/backend.h"
 #include "node/spending/meter.h"
 
 namespace decentd::llm {
 
-// The latest request of one call. Without End, it counts with its estimate.
+// Other processes can free money too, so a waiting call asks the ledger again after this time.
+inline constexpr std::chrono::milliseconds kMoneyPoll{50};
+
+struct Covered {};
+struct AwaitsMoney {};  // only other calls and rounds block the request
+using Coverage = std::variant<Covered, AwaitsMoney, CallFailure>;
+
+// The result of a call that still waits for money at its deadline.
+CallFailure NoMoneyInTime();
+
+// For a backend that cannot limit the reply.
+spending::Request UnlimitedRequest(const ModelCall& call);
+
+// Of a complete reply without a report. The count is generous.
+int64_t WrittenTokens(std::string_view text, const std::vector<ToolCall>& calls);
+
+// The latest request of one call. Without End, its cover counts.
 class MeteredRequest {
  public:
-  // After a failure, the request must not be sent.
-  [[nodiscard]] std::optional<CallFailure> Begin(const ModelCall& call);
-  // Does nothing without an open request.
-  void End(const Usage& reported);
+  // The request may be sent only if it is Covered.
+  [[nodiscard]] Coverage Begin(const ModelCall& call, const spending::Request& request);
+  // That the request must carry. No value if no limit counts it, and after its end.
+  std::optional<uint64_t> token_limit() const;
+
+  // These functions do nothing without an open request.
+
+  // `written`: the tokens of the reply, in case the report lacks them. Without them, the cover
+  // stays.
+  void End(const Usage& reported, std::optional<int64_t> written = std::nullopt);
+  // The provider may have continued after the part that has arrived.
+  void EndBroken(int64_t written);
 
  private:
-  spending::RequestEnded ended_;
+  std::unique_ptr<spending::Cover> cover_;
 };
 
 }  // namespace decentd::llm

@@ -85,8 +85,10 @@ std::optional<Abstain> JudgeSheet::Abstention(const Findings& findings) const {
     const bool is_short = distinct_[i].bytes <= kShortAnswerBytes;
     const bool answer_is_cause =
         DependsOnContent(reason) || (!is_short && distinct_[i].bytes > *longest_read);
+    // Otherwise, a padded answer that the budget cannot pay would silence the judge.
+    const bool lacks_money = reason == AbstainReason::kOverBudget && i < usual_answers_;
     if (!answer_is_cause || reason == AbstainReason::kCancelled ||
-        reason == AbstainReason::kShuttingDown || reason == AbstainReason::kOverBudget) {
+        reason == AbstainReason::kShuttingDown || lacks_money) {
       return finding.failure;
     }
     // A client's short candidate that confuses the judge must not end the judgement of the others.

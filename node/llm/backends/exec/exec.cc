@@ -113,10 +113,17 @@ class ProgramRunner final : public Backend {
       const PlanAgent* agent = PlanAgentNamed(options_.agent);
       if (agent == nullptr || DialectOf(*agent).catalog_arguments.empty()) catalog_ = "";
       call->work.reads_catalog = !catalog_;
-      if (auto refusal = catalog_ ? call->work.metered.Begin(call->call) : std::nullopt) {
-        calls_.End(*call, *std::move(refusal));
+      Coverage coverage = Covered{};
+      if (catalog_) coverage = call->work.metered.Begin(call->call, UnlimitedRequest(call->call));
+      if (auto* refusal = std::get_if<CallFailure>(&coverage)) {
+        calls_.End(*call, std::move(*refusal));
         continue;
       }
+      if (std::holds_alternative<AwaitsMoney>(coverage)) {
+        calls_.AwaitMoney(*call);
+        continue;
+      }
+      call->has_paid = true;
       auto child =
           options_.agent.empty()
               ? ChildProcess::Start(options_.command,
@@ -161,8 +168,13 @@ class ProgramRunner final : public Backend {
   }
 
   void EndRun(Queue::Call& call, CallResult result) {
-    std::visit([&](const auto& ended) { call.work.metered.End(ended.usage); }, result);
     auto* failure = std::get_if<CallFailure>(&result);
+    if (failure != nullptr) {
+      call.work.metered.End(failure->usage);
+    } else {
+      const Completion& reply = std::get<Completion>(result);
+      call.work.metered.End(reply.usage, WrittenTokens(reply.text, reply.tool_calls));
+    }
     if (failure == nullptr) return calls_.End(call, std::move(result));
     failure->abstain.detail = WithoutInheritedKeys(std::move(failure->abstain.detail));
     catalog_.reset();  // it can be incomplete, or older than the agent

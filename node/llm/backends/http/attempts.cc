@@ -1,12 +1,12 @@
 #include "node/llm/backends/http/attempts.h"
 
 #include <algorithm>
-#include <cmath>
 #include <functional>
 #include <utility>
 
 #include "node/json/json_text.h"
 #include "node/json/members.h"
+#include "node/llm/backends/http/billing.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/output/cut_prompt.h"
@@ -28,31 +28,6 @@ constexpr uint32_t kListTokens = 16'000, kLongListTokens = 64'000;
 constexpr size_t kAnswersOfSmallSchema = 8;
 constexpr WireRoute kTokenizeRoute{"/tokenize", true};
 
-Usage BilledUsage(const OpenAiBackend& options, const TokenCounts& tokens) {
-  Usage usage{tokens.prompt, tokens.completion, std::nullopt, std::nullopt};
-  const uint64_t prompt = tokens.prompt.value_or(0);
-  usage.cached_tokens = std::min(tokens.cached, prompt);
-  const uint64_t written = std::min(tokens.cache_written, prompt - usage.cached_tokens);
-  const std::optional<Prices> prices = options.PricesFor(prompt);
-  double cost = -1;
-  if (prices == Prices{}) {
-    cost = 0;  // also if the server counts no tokens
-  } else if (prices && tokens.prompt && tokens.completion) {
-    // Dollars for a million tokens are micro-dollars for one.
-    const auto at = [](double price, uint64_t count) { return static_cast<double>(count) * price; };
-    cost = at(prices->prompt, prompt - usage.cached_tokens - written) +
-           at(prices->cached, usage.cached_tokens) + at(prices->cache_write, written) +
-           at(prices->completion, *tokens.completion);
-  }
-  // The provider's own figure replaces list prices, but not those of the operator.
-  const bool own = cost >= 0 && (options.prompt_price || options.completion_price);
-  if (!own && tokens.cost_usd && options.requirements.Has(Quirk::kReportsCost)) {
-    cost = *tokens.cost_usd * 1e6;
-  }
-  if (cost >= 0 && cost < 1e15) usage.cost_micro_usd = static_cast<uint64_t>(std::llround(cost));
-  return usage;
-}
-
 std::string ReportedModel(const OpenAiBackend& options, const Json& body) {
   const std::string model = TextAt(body, {"model"});
   return model.empty() ? options.model : model;
@@ -63,13 +38,6 @@ bool NeedsAbilities(const Conversation& conversation) {
          std::ranges::any_of(conversation.messages, [](const ChatMessage& message) {
            return !message.images.empty() || !message.tool_calls.empty();
          });
-}
-
-// After another error, such as a gateway's timeout, the model may have read the prompt.
-bool IsRejectedUnread(const HttpReply& reply, const Json& body) {
-  if (!TextAt(body, {"error", "failed_generation"}).empty()) return false;
-  const bool overloaded = reply.status == 503 || reply.status == 529;
-  return overloaded || (reply.status >= 300 && reply.status < 500 && reply.status != 408);
 }
 
 // Also an error without a remedy, because servers reject a stream with any status and any words.
@@ -118,7 +86,7 @@ Requirements Attempts::Learnt() const {
   return needs;
 }
 
-Attempts::Request Attempts::Render(SentRequest& sent) const {
+Attempts::Request Attempts::Render(SentRequest& sent, uint64_t cap) const {
   const Requirements learnt = Learnt();
   const bool moved =
       options_.format == "openai" && !likelihood_ &&
@@ -126,15 +94,34 @@ Attempts::Request Attempts::Render(SentRequest& sent) const {
   const WireFormat* format = formats_(moved ? "responses" : options_.format);
   ModelRequest request =
       list_tokens_ == 0
-          ? MakeRequest(*format, options_, call_, learnt)
-          : MakeRequest(*format, options_, WithTokenLimit(call_, list_tokens_), learnt);
+          ? MakeRequest(*format, options_, call_, learnt, cap)
+          : MakeRequest(*format, options_, WithTokenLimit(call_, list_tokens_), learnt, cap);
   sent = std::move(request.sent);
   if (likelihood_) request.body = likelihood_->Request(std::move(request.body));
   return {format, likelihood_ && likelihood_->asks_tokenizer() ? kTokenizeRoute : format->route,
           request.body.dump(-1, ' ', false, Json::error_handler_t::replace)};
 }
 
-std::variant<Attempts::Request, CallFailure> Attempts::Next() {
+// A server's minimum changes a capped request only through its next cover.
+size_t Attempts::Fingerprint(const Request& request, const SentRequest& sent) const {
+  return std::hash<std::string>()(request.body) +
+         (cap_ > 0 ? static_cast<size_t>(sent.range.min) : 0);
+}
+
+spending::Request Attempts::RequestToCover() const {
+  spending::Request request{IsJudgement(call_) ? Phase::kSheet : Phase::kAnswer,
+                            sent_.prompt_tokens, sent_.range};
+  request.reply->cut_at = static_cast<int64_t>(cut_at_);
+  if (call_.likelihood_of) {
+    // The server reads the text, or is made to write it.
+    const int64_t text = spending::PromptTokens(*call_.likelihood_of) + spending::kFrameTokens;
+    request.prompt_tokens += text;
+    request.reply = {.min = text, .max = text};
+  }
+  return request;
+}
+
+Attempts::Step Attempts::Next() {
   if (asks_abilities_) {
     return Request{format_, format_->abilities_route,
                    Concat("{\"model\":", JsonString(options_.model), "}")};
@@ -147,15 +134,25 @@ std::variant<Attempts::Request, CallFailure> Attempts::Next() {
       return *std::move(unseen);
     }
   }
-  Request request = Render(sent_);
-  if (request.route.path != kTokenizeRoute.path) {
-    if (auto refusal = metered_.Begin(call_)) {
+  cap_ = 0;
+  if (!uncovered_) uncovered_ = Render(sent_, 0);
+  if (uncovered_->route.path != kTokenizeRoute.path) {
+    Coverage coverage = metered_.Begin(call_, RequestToCover());
+    if (std::holds_alternative<AwaitsMoney>(coverage)) return AwaitsMoney{};
+    if (auto* refusal = std::get_if<CallFailure>(&coverage)) {
+      if (cut_at_ > 0) Append(refusal->abstain.detail, "; a reply was cut at ", cut_at_, " tokens");
       Spend(Unbilled());
-      return *std::move(refusal);
+      return std::move(*refusal);
     }
   }
+  Request request = *std::exchange(uncovered_, std::nullopt);
+  const std::optional<uint64_t> limit = metered_.token_limit();
+  if (limit && !likelihood_ && limit != sent_.own_limit) {
+    cap_ = *limit;
+    request = Render(sent_, cap_);
+  }
   format_ = request.format;
-  body_hash_ = std::hash<std::string>()(request.body);
+  fingerprint_ = Fingerprint(request, sent_);
   return request;
 }
 
@@ -178,10 +175,14 @@ void Attempts::ReadBroken(const HttpReply& part, bool by_server) {
   ReadReplyBody(*format_, part.body, body).IgnoreError();
   if (const TokenCounts tokens = format_->count(body); tokens.prompt && tokens.completion) {
     Spend(BilledUsage(options_, tokens));
-    metered_.End(BilledUsage(options_, tokens));
-    return;
   }
-  metered_.End({});
+  SettleRequest(options_, *format_, sent_, part, body, metered_);
+}
+
+void Attempts::ReadLate(const HttpReply& reply) {
+  Json body;
+  ReadReplyBody(*format_, reply.body, body).IgnoreError();
+  SettleRequest(options_, *format_, sent_, reply, body, metered_);
 }
 
 Attempts::Outcome Attempts::Read(const HttpReply& reply) {
@@ -196,9 +197,7 @@ Attempts::Outcome Attempts::Read(const HttpReply& reply) {
                            raw->ending != Ending::kWhole);
   const bool billed = (tokens.prompt && tokens.completion) || has_output;
   Spend(billed ? usage : Unbilled());
-  if (!billed && IsRejectedUnread(reply, body)) Withdraw();
-  // Some gateways report 0 tokens for each reply.
-  metered_.End(tokens.prompt == 0U ? Usage{} : usage);
+  SettleRequest(options_, *format_, sent_, reply, body, metered_);
 
   if (asks_abilities_) return ReadAbilities(reply, body);
   if (likelihood_) return ReadLikelihood(reply, body);
@@ -208,6 +207,9 @@ Attempts::Outcome Attempts::Read(const HttpReply& reply) {
     raw->token_limit = sent_.token_limit;
     const bool at_limit = sent_.token_limit > 0 && tokens.completion >= sent_.token_limit;
     if (raw->reason == kClosedStream && at_limit) raw->ending = Ending::kCut;
+    // Some servers name no cut. One that ignores the limit rarely ends exactly there.
+    const bool at_cap = cap_ > 0 && tokens.completion == cap_;
+    if (at_cap && raw->ending != Ending::kFiltered) raw->ending = Ending::kCut;
     return Clean(*std::move(raw), tokens);
   }
   if (reply.status >= 300 && reply.status < 400) {
@@ -311,7 +313,12 @@ Attempts::Outcome Attempts::Clean(RawReply reply, const TokenCounts& tokens) {
   if (reply.ending == Ending::kCut && context_is_full && RaiseContext()) return Again{};
   if (!IsJudgement(call_)) memory_.begins_in_thought = BeginsInThought(reply.text);
   const bool thinks = reply.has_thoughts || FindThoughtTag(reply.text, 0);
+  const bool cut = reply.ending == Ending::kCut;
   auto cleaned = CleanReply(call_, std::move(reply));
+  if (cut && IsCutByCap(cleaned, tokens)) {
+    cut_at_ = cap_;
+    return Again{};
+  }
   if (auto* problem = std::get_if<ReplyProblem>(&cleaned)) {
     // Otherwise, each later call would pay for this attempt too.
     if (thinks && problem->kind == ProblemKind::kNoText &&
@@ -324,6 +331,17 @@ Attempts::Outcome Attempts::Clean(RawReply reply, const TokenCounts& tokens) {
   if (stream_ == true) memory_.learnt.Add({{Quirk::kStream}}, "the server ended a silent request");
   LearnAboutDrafts(tokens);
   return std::get<Completion>(std::move(cleaned));
+}
+
+// Far below the cap, the model's context or another limit has ended the reply.
+bool Attempts::IsCutByCap(const std::variant<Completion, ReplyProblem>& cleaned,
+                          const TokenCounts& tokens) const {
+  if (cap_ == 0 || std::cmp_greater_equal(cap_, sent_.range.max)) return false;
+  if (const auto* problem = std::get_if<ReplyProblem>(&cleaned)) {
+    return problem->kind == ProblemKind::kTokenLimit || problem->kind == ProblemKind::kWrongCall;
+  }
+  const bool ended_early = tokens.completion > 0U && tokens.completion < cap_ / 2;
+  return std::get<Completion>(cleaned).finish_reason == "length" && !ended_early;
 }
 
 void Attempts::LearnAboutDrafts(const TokenCounts& tokens) {
@@ -361,7 +379,7 @@ Attempts::Outcome Attempts::AfterProblem(ServerError error) {
     if (RaiseContext()) return Again{};
     Append(failure.abstain.detail, " (max_context_tokens: ", options_.max_context_tokens, ")");
   }
-  if (ChangeListLimit(kind)) return Again{};
+  if (LowerCap(kind, error.words) || ChangeListLimit(kind)) return Again{};
   const bool bad_reply = failure.kind == FailureKind::kNoReply || kind == ProblemKind::kNoText;
   if (!bad_reply || ++failed_replies_ >= call_.max_replies || ++errors_ >= kMaxEqualRequests)
     return failure;
@@ -407,7 +425,8 @@ bool Attempts::Adapt(const Remedy& remedy, const std::string& words) {
     Adaptations before = changes;
     changes.Add(step, words);
     SentRequest next;
-    if (std::hash<std::string>()(Render(next).body) != body_hash_) return true;
+    const Request request = Render(next, cap_);
+    if (Fingerprint(request, next) != fingerprint_) return true;
     changes = std::move(before);
   }
   return false;
@@ -429,14 +448,25 @@ bool Attempts::GiveUpDrafts() {
   if (drafts_ != Drafts::kStreamed) return false;
   drafts_ = Drafts::kGivenUp;
   SentRequest next;
-  Render(next);
+  Render(next, cap_);
   return next.Has(Trait::kUnstreamed);  // some servers only stream
+}
+
+// The request might have had no limit without the budget, so its limit can be the cause of a
+// rejection, whatever the words are.
+bool Attempts::LowerCap(ProblemKind kind, const std::string& words) {
+  constexpr uint64_t kMinLoweredCap = 1'024;
+  const bool rejected = kind == ProblemKind::kPromptTooLong || kind == ProblemKind::kRefused ||
+                        kind == ProblemKind::kRejected;
+  if (!rejected || sent_.own_limit > 0 || cap_ / 2 < kMinLoweredCap) return false;
+  return Adapt({{Requirements{.max_tokens = cap_ / 2}}}, words);
 }
 
 bool Attempts::ChangeListLimit(ProblemKind kind) {
   if (list_tokens_ != kListTokens) return false;
   if (kind == ProblemKind::kTokenLimit && sent_.token_limit == kListTokens) {
     list_tokens_ = kLongListTokens;
+    cut_at_ = kListTokens;
   } else if (kind == ProblemKind::kPromptTooLong || kind == ProblemKind::kRefused ||
              kind == ProblemKind::kRejected) {
     list_tokens_ = 0;  // the limit can be the cause

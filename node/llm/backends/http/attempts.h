@@ -39,6 +39,7 @@ class Attempts {
     std::string body;
   };
   struct Again {};  // send the next request immediately
+  using Step = std::variant<Request, CallFailure, AwaitsMoney>;
   using Outcome = std::variant<CallResult, Again, Setback>;
 
   // REQUIRES: the arguments outlive the object, and the format of `options` exists. `key_advice`
@@ -47,7 +48,7 @@ class Attempts {
            ModelMemory& memory, std::string key_advice = "");
 
   // Fails if the model cannot serve the call, or if the budget does not allow a further request.
-  std::variant<Request, CallFailure> Next();
+  Step Next();
   Outcome Read(const HttpReply& reply);
   // Whether the server has stated an error before its reply broke off. Then Read applies.
   bool StatesError(const HttpReply& part) const;
@@ -55,19 +56,27 @@ class Attempts {
   void ReadBroken(const HttpReply& part, bool by_server);
   // The last request has reached no model, so it is free.
   void Withdraw();
+  // Whether a limit of the budget counts the open request.
+  bool is_covered() const { return metered_.token_limit().has_value(); }
+  // Only counts a reply, or a part of it, that the call no longer needs.
+  void ReadLate(const HttpReply& reply);
 
   // Of all replies. Only the tokens of the last one are not marked as discarded.
   const std::optional<Usage>& spent() const { return spent_; }
 
  private:
   Requirements Learnt() const;
-  Request Render(SentRequest& sent) const;
+  Request Render(SentRequest& sent, uint64_t cap) const;
+  size_t Fingerprint(const Request& request, const SentRequest& sent) const;
+  spending::Request RequestToCover() const;
   void Spend(const Usage& usage);
 
   Outcome ReadAbilities(const HttpReply& reply, const nlohmann::json& body);
   Outcome ReadLikelihood(const HttpReply& reply, const nlohmann::json& body);
   Outcome ReadError(const HttpReply& reply, const nlohmann::json& body);
   Outcome Clean(RawReply reply, const TokenCounts& tokens);
+  bool IsCutByCap(const std::variant<Completion, ReplyProblem>& cleaned,
+                  const TokenCounts& tokens) const;
   Outcome AfterProblem(ServerError error);
   void OmitSettings(ProblemKind kind);
   void LearnAboutDrafts(const TokenCounts& tokens);
@@ -75,6 +84,7 @@ class Attempts {
   // These functions return whether the next request differs from the last one.
   bool Adapt(const Remedy& remedy, const std::string& words);
   bool RaiseContext();
+  bool LowerCap(ProblemKind kind, const std::string& words);
   bool ChangeListLimit(ProblemKind kind);
   bool GiveUpDrafts();
   bool HonourOtherwise(const std::string& words);
@@ -97,12 +107,15 @@ class Attempts {
   uint32_t failed_replies_ = 0, rejections_ = 0;
   uint32_t errors_ = 0;  // unusable replies, and errors that are not temporary
   std::optional<Usage> spent_;
+  uint64_t cut_at_ = 0;               // as in spending::ReplyRange
+  std::optional<Request> uncovered_;  // the next request, while it waits for money
 
   // Of the last request:
   const WireFormat* format_;
   SentRequest sent_;
   MeteredRequest metered_;
-  size_t body_hash_ = 0;
+  uint64_t cap_ = 0;  // the token limit that the budget has set, or 0
+  size_t fingerprint_ = 0;
 };
 
 }  // namespace decentd::llm

@@ -34,6 +34,7 @@ using CurlMulti = std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)>;
 constexpr milliseconds kIdlePoll{60'000};  // the maximum; events end the wait earlier
 constexpr std::chrono::seconds kMinShownWait{10};
 constexpr int kMaxRedirects = 5;  // of one call
+constexpr size_t kMaxLateRequests = 64;
 
 // Wrong certificates and addresses are permanent errors.
 bool IsTemporary(CURLcode code) {
@@ -93,8 +94,9 @@ class HttpBackend final : public Backend {
         answer_retries_(account.retry_delay, milliseconds(answers.retry_time_ms)),
         judge_retries_(account.retry_delay, milliseconds(judgements.retry_time_ms)),
         multi_(curl_multi_init(), curl_multi_cleanup),
-        calls_({std::max(answers.concurrency, judgements.concurrency), account.max_waiting_calls},
-               [this] { curl_multi_wakeup(multi_.get()); }),
+        calls_(
+            {std::max(answers.concurrency, judgements.concurrency), account.max_waiting_calls},
+            [this] { curl_multi_wakeup(multi_.get()); }, AwaitsReport),
         thread_([this] { Run(); }) {}
 
   ~HttpBackend() override {
@@ -131,11 +133,24 @@ class HttpBackend final : public Backend {
     Retries::Call retries;
     int redirects = 0;
     bool decompress = true;
+    bool is_late = false;  // its call is in Queue::late
   };
   using Queue = CallQueue<Work>;
 
   const OpenAiBackend& OptionsOf(const Queue::Call& call) const {
     return IsJudgement(call.call) ? judgements_ : answers_;
+  }
+
+  // The provider probably bills a late request anyway, and only its report can replace its cover.
+  static bool AwaitsReport(Queue::Call& call) {
+    Work& work = call.work;
+    if (work.post == nullptr || !work.attempts->is_covered() || call.call.meter->cancelled()) {
+      return false;
+    }
+    work.draft = nullptr;
+    work.is_late = true;
+    call.call.meter = nullptr;  // frees the money of the round's sheet
+    return true;
   }
 
   void HideKeys(Abstain& abstain) const {
@@ -197,12 +212,21 @@ class HttpBackend final : public Backend {
           [&](const Queue::Call&) { return pause_reason_; });
       return;
     }
-    while (calls_.StartNext() != nullptr) {
-    }
     for (auto next = calls_.running().begin(); next != calls_.running().end();) {
       Queue::Call& call = *next++;
       if (call.work.post == nullptr) StartRequest(call);
     }
+    while (Queue::Call* call = calls_.StartNext()) StartRequest(*call);
+    Queue::Calls& late = calls_.late();
+    while (late.size() > PlacesForLateRequests()) late.pop_front();
+  }
+
+  // A server that costs nothing is the operator's own, where new requests would wait for late ones.
+  size_t PlacesForLateRequests() const {
+    const std::optional<Prices> prices = answers_.PricesFor(0);
+    if (prices ? *prices != Prices{} : !account_.api_key.empty()) return kMaxLateRequests;
+    const size_t places = std::max(answers_.concurrency, judgements_.concurrency);
+    return places - std::min(places, calls_.running().size());
   }
 
   void StartRequest(Queue::Call& call) {
@@ -213,7 +237,9 @@ class HttpBackend final : public Backend {
           std::make_unique<Attempts>(call.call, options, formats_, models_[options.model],
                                      KeyAdvice(options, account_.api_key));
     }
-    auto next = work.attempts->Next();
+    Attempts::Step next = work.attempts->Next();
+    if (std::holds_alternative<AwaitsMoney>(next)) return calls_.AwaitMoney(call);
+    call.has_paid = true;
     call.spent = work.attempts->spent();
     if (auto* failure = std::get_if<CallFailure>(&next))
       return calls_.End(call, std::move(*failure));
@@ -256,10 +282,12 @@ class HttpBackend final : public Backend {
       curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &call);
       EndRequest(*static_cast<Queue::Call*>(call), code);
     }
-    for (Queue::Call& call : calls_.running()) {
-      if (call.work.post == nullptr || !call.work.post->IsLeftOpen(Clock::now())) continue;
-      EndRequest(call, CURLE_OK);
-      return true;  // the list has changed
+    for (Queue::Calls* calls : {&calls_.running(), &calls_.late()}) {
+      for (Queue::Call& call : *calls) {
+        if (call.work.post == nullptr || !call.work.post->IsLeftOpen(Clock::now())) continue;
+        EndRequest(call, CURLE_OK);
+        return true;  // the list has changed
+      }
     }
     return any;
   }
@@ -268,15 +296,24 @@ class HttpBackend final : public Backend {
     const auto now = Clock::now();
     auto no_later =
         now < paused_until_ ? std::min(paused_until_, now + kIdlePoll) : now + kIdlePoll;
-    for (const Queue::Call& call : calls_.running()) {
-      if (call.work.post == nullptr) continue;
-      no_later = std::min(no_later, call.work.post->next_check());
+    for (const Queue::Calls* calls : {&calls_.running(), &calls_.late()}) {
+      for (const Queue::Call& call : *calls) {
+        if (call.work.post != nullptr) no_later = std::min(no_later, call.work.post->next_check());
+      }
     }
     const auto next = calls_.NextTurn(no_later, paused_until_);
     return std::max(std::chrono::ceil<milliseconds>(next - now), milliseconds(0));
   }
 
+  void EndLateRequest(Queue::Call& call) {
+    HttpPost& post = *call.work.post;
+    if (!post.connected()) call.work.attempts->Withdraw();
+    if (post.FitReply()) call.work.attempts->ReadLate(post.TakeReply());
+    calls_.late().remove_if([&](const Queue::Call& other) { return &other == &call; });
+  }
+
   void EndRequest(Queue::Call& call, CURLcode code) {
+    if (call.work.is_late) return EndLateRequest(call);
     const std::unique_ptr<HttpPost> post = std::move(call.work.post);
     if (!post->FitReply()) {
       return calls_.End(call, Failure(AbstainReason::kReplyUnusable,
@@ -346,6 +383,9 @@ class HttpBackend final : public Backend {
     const auto now = Clock::now();
     const auto next = RetriesOf(call).After(setback, call.call, call.work.retries, now, random_());
     CallFailure& failure = setback.failure;
+    // Late requests can fill the provider's limit of concurrent ones.
+    if (setback.kind == Setback::Kind::kRateLimit && !calls_.late().empty())
+      calls_.late().pop_front();
     if (setback.pauses_server()) {
       const milliseconds named = setback.named_wait.value_or(milliseconds(0));
       const Clock::time_point until = next.value_or(now + std::min(named, kMaxPause));

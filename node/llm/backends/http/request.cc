@@ -104,7 +104,8 @@ uint32_t FittedLimit(uint64_t tokens, const Requirements& needs) {
 
 // A power of two, because the server loads the model again for each new length.
 uint64_t ContextFor(const Prompt& prompt) {
-  constexpr uint64_t kBytesPerToken = 3, kImageTokens = 1'024, kReplyTokens = 4'096;
+  constexpr uint64_t kBytesPerToken = 3, kImageTokens = spending::kPictureTokens,
+                     kReplyTokens = 4'096;
   uint64_t bytes = 0;
   for (const PromptTool& tool : prompt.tools)
     bytes += tool.description.size() + tool.schema.dump().size();
@@ -115,6 +116,39 @@ uint64_t ContextFor(const Prompt& prompt) {
     }
   }
   return std::bit_ceil(bytes / kBytesPerToken + kReplyTokens + 1);
+}
+
+// Providers put tools and forms into the prompt. `extra` can have further ones.
+int64_t TokensOfPrompt(const Prompt& prompt, const Ordered& extra) {
+  using spending::kFrameTokens, spending::PromptTokens;
+  const auto of_json = [](const Ordered& json) {
+    return json.empty()
+               ? 0
+               : PromptTokens(json.dump(-1, ' ', false, Ordered::error_handler_t::replace));
+  };
+  int64_t tokens = of_json(prompt.form) + of_json(extra);
+  for (const PromptTool& tool : prompt.tools) tokens += of_json(tool.ToJson("parameters"));
+  for (const PromptTurn& turn : prompt.turns) {
+    tokens += kFrameTokens;
+    for (const ToolCall& call : turn.calls)
+      tokens += kFrameTokens + PromptTokens(call.name) + PromptTokens(call.arguments);
+    for (const PromptBlock& block : turn.blocks)
+      tokens += block.image != nullptr ? spending::kPictureTokens : PromptTokens(block.text);
+  }
+  return tokens;
+}
+
+// A cap can lower a thinking budget of extra_body, but not one that only the server knows.
+spending::ReplyRange RangeOfLimits(const Requirements& needs, const Ordered& extra) {
+  const uint64_t lowerable = ThinkingBudget(extra);
+  spending::ReplyRange range;
+  range.thoughts = static_cast<int64_t>(std::max(lowerable, needs.thinking_tokens));
+  range.min += needs.thinking_tokens > lowerable
+                   ? range.thoughts
+                   : static_cast<int64_t>(std::min(lowerable, kMinThinkingBudget));
+  range.max =
+      static_cast<int64_t>(std::min<uint64_t>(needs.max_tokens.value_or(INT32_MAX), INT32_MAX));
+  return range;
 }
 
 std::set<Trait> TraitsOf(const Prompt& prompt) {
@@ -153,7 +187,7 @@ void RenameFields(const std::map<std::string, std::string>& names, Ordered& fiel
 }  // namespace
 
 ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
-                         const ModelCall& call, const Requirements& learnt) {
+                         const ModelCall& call, const Requirements& learnt, uint64_t cap) {
   Requirements needs = format.needs;
   needs.Add(options.requirements);
   if (options.max_completion_tokens && format.name == "openai")
@@ -193,6 +227,11 @@ ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
   for (const char* name : kTokenLimitNames) {
     if (const auto limit = CountAt(extra, {name})) extra[name] = FittedLimit(*limit, learnt);
   }
+  const spending::ReplyRange range = RangeOfLimits(needs, extra);
+  const bool adds_limit = cap > 0 && !sampling.max_tokens && TokenLimitIn(extra) == 0;
+  cap = std::min(cap, needs.max_tokens.value_or(cap));
+  if (adds_limit) sampling.max_tokens = static_cast<uint32_t>(cap);
+  if (cap > 0) FitExtraToCap(cap, extra);
 
   Prompt prompt = MakePrompt(call, std::move(sampling), std::move(needs));
   prompt.model = options.model;
@@ -203,10 +242,19 @@ ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
     sent.context_tokens = prompt.needs.context_tokens = std::min<uint64_t>(
         std::max(learnt.context_tokens, ContextFor(prompt)), options.max_context_tokens);
   }
+  if (call.meter != nullptr) sent.prompt_tokens = TokensOfPrompt(prompt, extra);
   WireRequest wire = format.write(std::move(prompt));
   RenameFields(documented_names, wire.fields);
   wire.fields.merge_patch(extra);
   RenameFields(learnt.fields, wire.fields);
+  sent.range = range;
+  if (!adds_limit) sent.own_limit = HighestTokenLimit(wire.fields);
+  if (sent.own_limit > 0)
+    sent.range.max = static_cast<int64_t>(std::min<uint64_t>(sent.own_limit, INT32_MAX));
+  if (cap > 0) {
+    CapTokenLimits(cap, wire.fields);
+    sent.token_limit = HighestTokenLimit(wire.fields);
+  }
   if (const uint64_t limit = TokenLimitIn(wire.fields)) sent.token_limit = limit;
   sent.fields = wire.fields;
   wire.fields[format.conversation_name] = std::move(wire.conversation);

@@ -8,6 +8,7 @@
 
 #include "nlohmann/json.hpp"
 #include "node/llm/backends/wire_format.h"
+#include "node/spending/meter.h"
 
 namespace decentd::llm {
 
@@ -34,6 +35,10 @@ struct SentRequest {
   std::set<Trait> traits{};
   uint64_t token_limit = 0, context_tokens = 0;  // 0: not set
   std::string effort{};
+  // For its cover:
+  int64_t prompt_tokens = 0;  // only of a call with a meter
+  spending::ReplyRange range{};
+  uint64_t own_limit = 0;  // the highest token limit of the body without a cap; 0: none
 
   bool Has(Trait trait) const { return trait == Trait::kAny || traits.contains(trait); }
 };
@@ -43,8 +48,9 @@ struct ModelRequest {
   SentRequest sent;
 };
 
-// Only `learnt` requirements change extra_body.
+// Only `learnt` requirements and `cap` change extra_body. With a `cap`, the body has a token limit
+// of at most this value, unless the server has rejected all its names.
 ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
-                         const ModelCall& call, const Requirements& learnt = {});
+                         const ModelCall& call, const Requirements& learnt = {}, uint64_t cap = 0);
 
 }  // namespace decentd::llm

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/numbers.h"
 #include "node/json/members.h"
@@ -50,7 +51,58 @@ uint64_t NextMinimum(const std::set<uint64_t>& numbers, uint64_t sent) {
   return above != numbers.end() ? *above : std::clamp(2 * sent, kFirstGuess, kMaxThinkingBudget);
 }
 
+// The last two are the names of llama.cpp and of Ollama.
+std::vector<nlohmann::ordered_json*> PlacesOfLimits(nlohmann::ordered_json& fields) {
+  std::vector<nlohmann::ordered_json*> places;
+  const auto add = [&](nlohmann::ordered_json& object, const char* name) {
+    if (object.contains(name)) places.push_back(&object[name]);
+  };
+  for (const char* name : kTokenLimitNames) add(fields, name);
+  add(fields, "n_predict");
+  if (fields.contains("options")) add(fields["options"], "num_predict");
+  return places;
+}
+
+// The same places as in ThinkingBudget.
+void LowerThinkingBudgets(uint64_t cap, bool nested, nlohmann::ordered_json& fields) {
+  for (const auto& member : fields.items()) {
+    const std::string& name = member.key();
+    const bool is_budget = ContainsAny(LowerCase(name), {"budget"}) ||
+                           (nested && std::ranges::count(kTokenLimitNames, name) > 0);
+    if (member.value().is_object() && !name.ends_with("format")) {
+      LowerThinkingBudgets(cap, true, member.value());
+    } else if (is_budget && CountAt(member.value(), {}) >= cap) {
+      member.value() = std::max(cap / 2, kMinThinkingBudget);
+    }
+  }
+}
+
 }  // namespace
+
+uint64_t HighestTokenLimit(nlohmann::ordered_json& fields) {
+  uint64_t highest = 0;
+  for (const nlohmann::ordered_json* place : PlacesOfLimits(fields)) {
+    const uint64_t limit = CountAt(*place, {}).value_or(0);
+    if (limit == 0) return 0;
+    highest = std::max(highest, limit);
+  }
+  return highest;
+}
+
+void CapTokenLimits(uint64_t cap, nlohmann::ordered_json& fields) {
+  for (nlohmann::ordered_json* place : PlacesOfLimits(fields)) {
+    const uint64_t limit = CountAt(*place, {}).value_or(0);
+    if (limit == 0 || limit > cap) *place = cap;
+  }
+}
+
+void FitExtraToCap(uint64_t cap, nlohmann::ordered_json& extra) {
+  LowerThinkingBudgets(cap, false, extra);
+  extra.erase("best_of");
+  for (const char* name : kTokenLimitNames) {
+    if (extra.contains(name) && extra[name].is_null()) extra.erase(name);
+  }
+}
 
 uint64_t TokenLimitIn(const nlohmann::ordered_json& fields) {
   for (const char* name : kTokenLimitNames) {

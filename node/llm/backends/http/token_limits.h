@@ -15,6 +15,16 @@ inline constexpr const char* kTokenLimitNames[] = {"max_tokens", "max_completion
 // These functions return 0 if the fields of a request have no such value.
 uint64_t TokenLimitIn(const nlohmann::ordered_json& fields);
 uint64_t ThinkingBudget(const nlohmann::ordered_json& fields);
+// Of all places from which servers read it. 0 also if one of them lifts the limit.
+uint64_t HighestTokenLimit(nlohmann::ordered_json& fields);
+
+inline constexpr uint64_t kMinThinkingBudget = 1'024;  // that Anthropic accepts
+
+// Lowers each token limit of the fields to `cap`.
+void CapTokenLimits(uint64_t cap, nlohmann::ordered_json& fields);
+// Lowers the thinking budgets that leave no room for an answer. Drops the members that would remove
+// the limit, or multiply it.
+void FitExtraToCap(uint64_t cap, nlohmann::ordered_json& extra);
 
 // Whether the error names the sent limit or a lower one, and not only the parameter.
 bool ConcernsLimitValue(const ErrorFacts& error, const SentRequest& sent);

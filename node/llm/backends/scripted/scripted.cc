@@ -57,11 +57,17 @@ class ScriptPlayer final : public Backend {
       std::lock_guard lock(mutex_);
       auto pending = pending_.find(id);
       if (pending == pending_.end()) return;
-      call = std::move(pending->second.call);
+      call = pending->second.call;
       start = pending->second.start;
     }
     MeteredRequest metered;
-    if (auto refusal = metered.Begin(call)) return Finish(id, *std::move(refusal));
+    Coverage coverage = metered.Begin(call, UnlimitedRequest(call));
+    if (auto* refusal = std::get_if<CallFailure>(&coverage)) return Finish(id, std::move(*refusal));
+    if (std::holds_alternative<AwaitsMoney>(coverage)) {
+      if (Clock::now() >= call.deadline) return Finish(id, NoMoneyInTime());
+      timers_.Add(Clock::now() + kMoneyPoll, [this, id] { Play(id); });
+      return;
+    }
     ScriptedReply reply = script_.Reply(call, node_);
     Clock::time_point due = start + reply.delay;
     if (reply.never || due > call.deadline) {

@@ -24,6 +24,10 @@ void TightenLimits(spending::Limits& limits, const spending::Limits& other) {
   tighten(limits.total.tokens, other.total.tokens);
   tighten(limits.per_member.micro_usd, other.per_member.micro_usd);
   tighten(limits.per_member.tokens, other.per_member.tokens);
+  for (const auto& [name, limit] : other.members) {
+    tighten(limits.members[name].micro_usd, limit.micro_usd);
+    tighten(limits.members[name].tokens, limit.tokens);
+  }
 }
 
 bool ShareOneBudget(const spending::Config& a, const spending::Config& b) {

@@ -1,0 +1,78 @@
+#include "node/llm/backends/http/billing.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "node/json/members.h"
+#include "node/llm/backends/http/reply_body.h"
+#include "node/llm/usage.h"
+#include "node/text/text.h"
+
+namespace decentd::llm {
+namespace {
+
+// Each format has other places for thoughts, so the whole body counts then.
+int64_t TokensInReply(const RawReply& raw, const nlohmann::json& body) {
+  if (!raw.has_thoughts) return WrittenTokens(raw.text + raw.refusal, raw.calls);
+  return WrittenTokens(body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), {});
+}
+
+// Behind a gateway that has given up, the model continues. 524 is Cloudflare's status for this.
+bool IsTimeoutStatus(uint64_t status) { return status == 408 || status == 504 || status == 524; }
+
+bool IsErrorWithoutOutput(const HttpReply& reply, const nlohmann::json& body) {
+  if (!TextAt(body, {"error", "failed_generation"}).empty()) return false;
+  if (reply.status >= 300) return !IsTimeoutStatus(static_cast<uint64_t>(reply.status));
+  if (Trim(reply.body).starts_with('<')) return true;  // the address is no API
+  const nlohmann::json* error = ReportedError(body);
+  return error != nullptr && !IsTimeoutStatus(CountAt(*error, {"code"}).value_or(0));
+}
+
+}  // namespace
+
+Usage BilledUsage(const OpenAiBackend& options, const TokenCounts& tokens) {
+  Usage usage{tokens.prompt, tokens.completion, std::nullopt, std::nullopt};
+  const uint64_t prompt = tokens.prompt.value_or(0);
+  usage.cached_tokens = std::min(tokens.cached, prompt);
+  const uint64_t written = std::min(tokens.cache_written, prompt - usage.cached_tokens);
+  const std::optional<Prices> prices = options.PricesFor(prompt);
+  double cost = -1;
+  if (prices == Prices{}) {
+    cost = 0;  // also if the server counts no tokens
+  } else if (prices && tokens.prompt && tokens.completion) {
+    // Dollars for a million tokens are micro-dollars for one.
+    const auto at = [](double price, uint64_t count) { return static_cast<double>(count) * price; };
+    cost = at(prices->prompt, prompt - usage.cached_tokens - written) +
+           at(prices->cached, usage.cached_tokens) + at(prices->cache_write, written) +
+           at(prices->completion, *tokens.completion);
+  }
+  // The provider's own figure replaces list prices, but not those of the operator.
+  const bool own = cost >= 0 && (options.prompt_price || options.completion_price);
+  if (!own && tokens.cost_usd && options.requirements.Has(Quirk::kReportsCost)) {
+    cost = *tokens.cost_usd * 1e6;
+  }
+  if (cost >= 0 && cost < 1e15) usage.cost_micro_usd = static_cast<uint64_t>(std::llround(cost));
+  return usage;
+}
+
+void SettleRequest(const OpenAiBackend& options, const WireFormat& format, const SentRequest& sent,
+                   const HttpReply& reply, const nlohmann::json& body, MeteredRequest& request) {
+  const TokenCounts tokens = format.count(body);
+  const std::optional<RawReply> raw = format.read(body);
+  const bool has_output = raw && (!raw->text.empty() || !raw->calls.empty() || raw->has_thoughts ||
+                                  raw->ending == Ending::kCut);
+  // The start of a stream has counts too, and some gateways report 0 tokens for each reply.
+  if (raw && raw->ending == Ending::kBroken) return request.EndBroken(TokensInReply(*raw, body));
+  if (tokens.prompt > 0U && tokens.completion && (tokens.completion > 0U || !has_output)) {
+    return request.End(BilledUsage(options, tokens));
+  }
+  if (!has_output && IsErrorWithoutOutput(reply, body)) return request.End(Unbilled());
+  if (!raw) return request.EndBroken(0);
+  int64_t written = TokensInReply(*raw, body);
+  if (const auto limit = static_cast<int64_t>(sent.token_limit); limit > 0) {
+    written = raw->ending == Ending::kCut ? limit : std::min(written, limit);
+  }
+  request.End({}, written);
+}
+
+}  // namespace decentd::llm

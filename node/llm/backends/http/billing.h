@@ -1,0 +1,23 @@
+// What one reply of a model server costs. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "nlohmann/json.hpp"
+#include "node/llm/backends/http/http_reply.h"
+#include "node/llm/backends/http/request.h"
+#include "node/llm/backends/metering.h"
+
+namespace decentd::llm {
+
+// With the cost, if the prices or the provider's report show it.
+Usage BilledUsage(const OpenAiBackend& options, const TokenCounts& tokens);
+
+// Ends the request with the provider's report. Without a report, a complete reply counts by its
+// text, an error without output is free, and any other request keeps its cover. `body` is the
+// reply's JSON, as far as it has arrived.
+void SettleRequest(const OpenAiBackend& options, const WireFormat& format, const SentRequest& sent,
+                   const HttpReply& reply, const nlohmann::json& body, MeteredRequest& request);
+
+}  // namespace decentd::llm

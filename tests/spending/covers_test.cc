@@ -1,0 +1,186 @@
+// The token limits and the cost of covered requests, in each provider's format.
+#include <gtest/gtest.h>
+
+#include "node/llm/backends/http/attempts.h"
+#include "node/llm/compose/formats.h"
+#include "node/llm/judge/judge_sheet.h"
+#include "node/spending/spending.h"
+#include "node/text/text.h"
+
+namespace decentd::llm {
+namespace {
+
+using nlohmann::json;
+using Pointer = json::json_pointer;
+
+HttpReply ChatReply(const std::string& text, const std::string& reason, const json& usage) {
+  const json choice = {{"message", {{"content", text}}}, {"finish_reason", reason}};
+  return {200, {}, json{{"choices", {choice}}, {"usage", usage}}.dump()};
+}
+
+json Counts(int written) { return {{"prompt_tokens", 10}, {"completion_tokens", written}}; }
+
+HttpReply Rejection(long status, const std::string& words, const std::string& type = "") {
+  return {status, {}, json{{"error", {{"message", words}, {"type", type}}}}.dump()};
+}
+
+class CoversTest : public ::testing::Test {
+ protected:
+  // Begins a call of the node's own client, and returns its first request.
+  json Ask(int64_t budget_tokens, std::optional<uint32_t> max_tokens = std::nullopt) {
+    attempts_.reset();
+    call_ = {};
+    spending_.SetLimits({.total = {.tokens = Spent().tokens + budget_tokens}});
+    const auto query = std::make_shared<Query>();
+    query->messages = {{"user", "Why?"}};
+    query->sampling.max_tokens = max_tokens;
+    call_.conversation = call_.asked = query;
+    call_.meter = *spending_.Reserve({{"a", "a"}, true}, {*query, true});
+    attempts_.emplace(call_, options_, FindFormat, memory_);
+    return Next();
+  }
+  json Next() { return json::parse(std::get<Attempts::Request>(attempts_->Next()).body); }
+  bool AsksAgainAfter(const HttpReply& reply) {
+    return std::holds_alternative<Attempts::Again>(attempts_->Read(reply));
+  }
+  spending::Row Booked() {
+    spending_.Flush();
+    const spending::Rows rows = *spending_.ReadToday();
+    return rows.empty() ? spending::Row() : rows.front();
+  }
+  spending::Amount Spent() { return Booked().spent(); }
+
+  spending::MemoryLedger ledger_;
+  spending::Spending spending_{ledger_, {.node = "a", .now_unix_ms = [] { return 0; }}};
+  OpenAiBackend options_;
+  ModelMemory memory_;
+  ModelCall call_;
+  std::optional<Attempts> attempts_;
+};
+
+TEST_F(CoversTest, NoSettingLiftsTheLimit) {
+  const struct {
+    const char *format, *extra_body, *place;
+  } rows[] = {{"openai", "", "/max_tokens"},
+              {"openai", R"({"max_completion_tokens": 90000})", "/max_completion_tokens"},
+              {"openai", R"({"max_tokens": null})", "/max_tokens"},
+              {"openai", R"({"max_tokens": -1})", "/max_tokens"},
+              {"openai", R"({"n_predict": -1})", "/n_predict"},
+              {"responses", "", "/max_output_tokens"},
+              {"responses", R"({"max_output_tokens": 90000})", "/max_output_tokens"},
+              {"anthropic", "", "/max_tokens"},
+              {"anthropic", R"({"max_tokens": 90000})", "/max_tokens"},
+              {"ollama", "", "/options/num_predict"},
+              {"ollama", R"({"options": {"num_predict": -1}})", "/options/num_predict"}};
+  for (const auto& row : rows) {
+    options_.format = row.format;
+    options_.extra_body = row.extra_body;
+    for (const auto max_tokens : {std::optional<uint32_t>(), std::optional<uint32_t>(128'000)}) {
+      EXPECT_EQ(Ask(20'000, max_tokens)[Pointer(row.place)], 8'192) << row.format << row.extra_body;
+    }
+  }
+}
+
+TEST_F(CoversTest, AThinkingBudgetStaysWhileItCanBePaid) {
+  options_.format = options_.provider = "anthropic";
+  options_.extra_body = R"({"thinking": {"type": "enabled", "budget_tokens": 16000}})";
+  const json rich = Ask(100'000);
+  EXPECT_EQ(rich["thinking"]["budget_tokens"], 16'000);
+  EXPECT_GT(rich["max_tokens"], 16'000);
+  const json poor = Ask(5'000, 100);
+  EXPECT_LT(poor["max_tokens"], 5'000);
+  EXPECT_LT(poor["thinking"]["budget_tokens"], poor["max_tokens"]);
+}
+
+TEST_F(CoversTest, ARepairedRequestIsCoveredToo) {
+  Ask(30'000);
+  ASSERT_TRUE(AsksAgainAfter(
+      Rejection(400, "Unsupported parameter: 'max_tokens'. Use 'max_completion_tokens' instead.")));
+  EXPECT_EQ(Next()["max_completion_tokens"], 8'192);
+  ASSERT_TRUE(AsksAgainAfter(Rejection(400, "Bad request")));
+  EXPECT_EQ(Next()["max_completion_tokens"], 4'096) << "the limit can be the cause";
+
+  Ask(30'000);
+  ASSERT_TRUE(AsksAgainAfter(
+      Rejection(400, "`max_tokens` must be greater than `thinking.budget_tokens` (20000)")));
+  const json raised = Next();
+  EXPECT_GT(raised["max_tokens"], 20'000);
+  EXPECT_LT(raised["max_tokens"], 30'000);
+}
+
+TEST_F(CoversTest, AReplyThatOnlyTheBudgetHasCutIsNoAnswer) {
+  for (const auto& [text, reason] :
+       {std::pair("Half", "length"), {"", "length"}, {"Half", "stop"}}) {
+    Ask(40'000);
+    ASSERT_TRUE(AsksAgainAfter(ChatReply(text, reason, Counts(8'192))));
+    const int rest = Next()["max_tokens"];
+    EXPECT_NEAR(rest, 40'000 - 8'202, 20);
+    ASSERT_TRUE(AsksAgainAfter(ChatReply(text, reason, Counts(rest))));
+    EXPECT_EQ(std::get<CallFailure>(attempts_->Next()).abstain.reason, AbstainReason::kOverBudget);
+  }
+}
+
+TEST_F(CoversTest, TheClientsOwnLimitStillCutsAnAnswer) {
+  Ask(100'000, 9'000);
+  ASSERT_TRUE(AsksAgainAfter(ChatReply("Half", "length", Counts(8'192))));
+  EXPECT_EQ(Next()["max_tokens"], 9'000);
+  const auto outcome = attempts_->Read(ChatReply("More", "length", Counts(9'000)));
+  EXPECT_EQ(std::get<Completion>(std::get<CallResult>(outcome)).finish_reason, "length");
+}
+
+TEST_F(CoversTest, AReplyWithoutCountsCountsByItsText) {
+  for (const json& usage :
+       {json(), Counts(0), json{{"prompt_tokens", 0}, {"completion_tokens", 0}}}) {
+    const int64_t before = Spent().tokens;
+    Ask(100'000);
+    attempts_->Read(ChatReply(std::string(8'000, 'a'), "stop", usage));
+    EXPECT_GT(Spent().tokens - before, 2'000) << usage;
+    EXPECT_LT(Spent().tokens - before, 8'000) << usage;
+  }
+  EXPECT_EQ(Booked().reported, spending::Amount());
+}
+
+TEST_F(CoversTest, ABrokenStreamKeepsItsCoverAlthoughItsStartHasCounts) {
+  options_.format = "anthropic";
+  Ask(100'000);
+  const char* start = R"(data: {"type": "message_start", "message": {"content": [], )"
+                      R"("usage": {"input_tokens": 10, "output_tokens": 1}}})";
+  attempts_->ReadBroken({200, {}, Concat(start, "\n\n")}, true);
+  EXPECT_EQ(Booked().reported, spending::Amount());
+  EXPECT_GT(Booked().estimated.tokens, 8'192);
+}
+
+TEST_F(CoversTest, AnErrorIsFreeUnlessTheModelCanStillBeRunning) {
+  for (const long status : {200, 400, 401, 408, 429, 500, 502, 503, 504, 524, 529}) {
+    const int64_t before = Spent().tokens;
+    Ask(100'000);
+    attempts_->Read(Rejection(status, "failed"));
+    EXPECT_EQ(Spent().tokens > before, status == 408 || status == 504 || status == 524) << status;
+  }
+}
+
+TEST_F(CoversTest, AGatewaysSpentBudgetEndsTheCall) {
+  for (HttpReply reply : {Rejection(429, "Ask the AI team.", "budget_exceeded"),
+                          Rejection(429, "No deployments available - crossed budget"),
+                          Rejection(429, "ExceededBudget: End User=dana over budget")}) {
+    Ask(100'000);
+    EXPECT_TRUE(std::holds_alternative<CallResult>(attempts_->Read(reply))) << reply.body;
+  }
+}
+
+TEST(PaddedAnswers, OnlyTheyMayStayUnreadForLackOfMoney) {
+  for (const size_t bytes : {2'000, 200'000}) {
+    JudgeRequest request{{}, std::make_shared<Conversation>(), {}, {"right"}};
+    request.max_faulty_answers = 1;
+    for (const std::string& text : {std::string("a"), std::string("b"), std::string(bytes, 'c')}) {
+      request.answers.push_back({{static_cast<uint16_t>(text[0] - 'a')}, Sha256(text), text});
+    }
+    Findings findings{std::vector<Finding>(3)};
+    for (Finding& finding : findings.answers) finding.row.scores = {10};
+    findings.answers[2].failure = Abstain{AbstainReason::kOverBudget, "over its daily budget"};
+    EXPECT_EQ(std::holds_alternative<Judgement>(JudgeSheet(request).Fill(findings)), bytes > 2'000);
+  }
+}
+
+}  // namespace
+}  // namespace decentd::llm
