@@ -1,0 +1,265 @@
+"""A budget bounds the bill of an unkind provider, and stays usable.
+
+DECENTD_SPENDING_SEEDS=20 runs more sequences."""
+
+import fcntl
+import json
+import random
+import signal
+import time
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+import test_spending
+from counted_models import set_concurrency
+from exit_statuses import FAILED, REFUSED
+from fake_model import ANSWER, JUDGE
+from http_cluster import CHAT, KEY, HttpClient, HttpCluster, authorized, error_code, question
+from programs import decentctl_json, environment, program, wait_until
+from terminal import on_terminal
+from unkind_provider import PRICES, WRITTEN_USD, UnkindProvider
+from up_home import Home
+
+FORMATS = "anthropic", "openai", "responses", "ollama"
+
+
+def setUpModule():
+    test_spending.setUpModule()
+
+
+class Council(unittest.TestCase):
+    def start(self, budget, backend="openai", **options):
+        """Only alice has a budget and prices."""
+        self.models = self.enterContext(UnkindProvider())
+        self.cluster = self.enterContext(HttpCluster(self.models, **options))
+        self.cluster.let_clients_ask()
+        self.alice, self.bob, self.carol, self.dave = self.cluster.nodes
+        set_concurrency(self.cluster, 16)
+        config = self.alice.directory / "node.yaml"
+        priced = f"backend: {backend}\n    prices: {PRICES}\n"
+        config.write_text(config.read_text().replace("backend: openai\n", priced))
+        if budget is not None:
+            self.alice.configure(spending={"max_cost_usd_per_day": budget})
+        if options.get("keys"):
+            self.cluster.require_keys(self.alice, {KEY: "", "poor": "max_cost_usd_per_day=0.1"})
+        self.cluster.start()
+
+    def reload(self, **spending):
+        before = self.alice.log_text().count("reloaded the limits")
+        self.alice.configure(spending=spending)
+        self.alice.process.send_signal(signal.SIGHUP)
+        wait_until(lambda: self.alice.log_text().count("reloaded the limits") > before, "a reload")
+
+    def ask(self, node, text, **parameters):
+        status, _, reply = HttpClient(node).chat(text, **{"wait_for_all": True, **parameters})
+        self.assertEqual(status, 200, reply)
+        return reply["decent"]
+
+    def ask_all(self, node, texts, **parameters):
+        with ThreadPoolExecutor(len(texts)) as pool:
+            return list(pool.map(lambda text: self.ask(node, text, **parameters), texts))
+
+    def assert_alice_took_part(self, reports):
+        for report in reports:
+            self.cluster.wait_decided(report["round_id"], [self.alice])
+            summary = self.cluster.round(report["round_id"], self.alice)
+            self.assertEqual((summary["answers"], summary["sheets"]), (4, 4), report["causes"])
+
+    def usage(self):
+        return self.alice.read("/v1/usage")["today"]["cost_usd"]
+
+
+class Bound(Council):
+    def test_concurrent_questions_with_huge_limits(self):
+        self.start(1)
+        for budget, thoughts in (1, 128_000), (5, 25_000):
+            self.reload(max_cost_usd_per_day=budget)
+            texts = [f"by-dave {i} think-{thoughts}" for i in range(8)]
+            reports = self.ask_all(self.dave, texts, max_tokens=128_000)
+            self.assertLessEqual(self.models.usd("by-dave"), budget / 4)
+            self.assertEqual({report["answers"]["received"] for report in reports}, {3})
+            self.assert_alice_took_part([self.ask(self.bob, "Why?")])
+
+    def test_cancelled_questions(self):
+        self.start(1)
+        client = HttpClient(self.dave)
+        for i in range(6):
+            round_id = client.begin(f"{i} think-5000 wait-3000", wait_for_all=True)["id"]
+            wait_until(lambda: self.models.bills, "a request")
+            time.sleep(0.1)
+            client.call("POST", f"/v1/rounds/{round_id}/cancel")
+            self.cluster.wait_decided(round_id)
+        self.assertLessEqual(self.models.usd(), self.usage())
+        self.assertLessEqual(self.usage(), 0.25)
+
+    def test_a_server_that_omits_usage(self):
+        self.start(1)
+        for i in range(6):
+            self.ask(self.dave, f"{i} silent judge-silent words-1500")
+        self.assertGreater(self.models.usd(), 0.05)
+        self.assertLessEqual(self.models.usd(), min(0.25, self.usage()))
+
+    def test_an_api_key_with_a_server_that_omits_usage(self):
+        self.start(None, keys=True)
+        body = question("Why? silent judge-silent", members=["alice"])
+        codes = []
+        while len(codes) < 40 and "insufficient_quota" not in codes:
+            codes.append(error_code(self.cluster.call("POST", CHAT, body, **authorized("poor"))[2]))
+        self.assertEqual((codes[0], codes[-1]), (None, "insufficient_quota"))
+        self.assertEqual({bill.limit for bill in self.models.bills if bill.kind == ANSWER}, {None})
+
+    def test_a_broken_stream(self):
+        self.start(5, "anthropic")
+        self.assert_alice_took_part([self.ask(self.dave, "#1 break words-3000")])
+        (row,) = self.alice.read("/v1/usage")["members"]
+        self.assertEqual((row["calls"], row["estimated"]["calls"]), (3, 1))
+        self.assertLessEqual(self.models.usd(), row["cost_usd"])
+
+    def flood(self, node, seed):
+        chance, client, rounds = random.Random(f"{seed} {node.name}"), HttpClient(node), []
+        for _ in range(6):
+            words = [f"by-{node.name} #{chance.getrandbits(40)}", "word " * chance.randrange(500)]
+            for prefix in "", "judge-":
+                thoughts = int(10 ** chance.uniform(2, 5))
+                ways = f"think-{thoughts}", f"wait-{chance.randrange(1500)}", "break", "silent"
+                words += [prefix + way for way in ways if chance.random() < 0.4]
+            options = {"wait_for_all": chance.random() < 0.7}
+            if chance.random() < 0.5:
+                options["max_tokens"] = 128_000
+            rounds.append(client.begin(" ".join(words), **options)["id"])
+            time.sleep(chance.random() / 3)
+            if chance.random() < 0.3:
+                client.call("POST", f"/v1/rounds/{rounds[-1]}/cancel")
+        return rounds
+
+    def run_sequence(self, seed):
+        chance = random.Random(seed)
+        limits = [(0, chance.uniform(0.5, 5))]  # since when each one can have applied
+        self.start(round(limits[0][1], 6), FORMATS[seed % len(FORMATS)])
+        others = self.cluster.nodes[1:]
+        shares = chance.choice([2, 4])  # with 2, the members together reach the total
+        for step in range(2):
+            with ThreadPoolExecutor() as pool:
+                floods = [pool.submit(self.flood, node, f"{seed} {step}") for node in others]
+                time.sleep(chance.random())
+                if step == 0:
+                    self.alice.kill()
+                    self.cluster.start([self.alice])
+                else:
+                    limits.append((time.monotonic(), chance.uniform(0.5, 8)))
+                    budget = round(limits[-1][1], 6)
+                    share = f"{{max_cost_usd_per_day: {budget / shares:.6f}}}"
+                    self.reload(max_cost_usd_per_day=budget, per_member=share)
+                    reloaded = time.monotonic() + 1  # a covered request is still on its way
+                for one in [one for flood in floods for one in flood.result()]:
+                    self.cluster.wait_decided(one, others)
+        totals = dict.fromkeys(["", *(f"by-{node.name}" for node in others)], 0)
+        for bill in list(self.models.bills):
+            for marker in filter(bill.prompt.__contains__, totals):
+                totals[marker] += bill.usd
+                before = limits[0][1] / (4 if marker else 1) * (bill.began < reloaded)
+                after = limits[1][1] / (shares if marker else 1) * (bill.began > limits[1][0])
+                self.assertLessEqual(totals[marker], 1.05 * max(before, after), marker)
+        self.assertGreater(totals[""], 0)
+        self.cluster.check_unharmed()
+
+    def test_random_sequences(self):
+        for seed in range(test_spending.SEEDS):
+            with self.subTest(seed=seed):
+                self.run_sequence(seed)
+            self.doCleanups()
+
+
+class Usable(Council):
+    def test_short_questions_use_most_of_a_budget(self):
+        self.start(5)
+        self.assert_alice_took_part([self.ask(self.dave, "Long think-12000")])
+        self.assert_alice_took_part(self.ask_all(self.dave, [f"{i} wait-200" for i in range(16)]))
+        self.assertLess(self.models.usd(), 1.25 * 0.75)
+        for i in range(40):
+            before = len(self.models.bills)
+            report = self.ask(self.dave, f"{i} think-1500")
+            if report["answers"]["received"] < 4:
+                break
+            self.assert_alice_took_part([report])
+        self.assertLessEqual(len(self.models.bills), before + 2)
+        self.assertTrue(0.8 * 1.25 < self.models.usd() <= 1.25, self.models.usd())
+
+    def test_a_long_reply_arrives_whole(self):
+        self.start(5)
+        status, _, reply = self.cluster.chat("Go words-48000", members=["alice"])
+        self.assertEqual((status, reply["choices"][0]["finish_reason"]), (200, "stop"))
+        self.assertEqual(reply["usage"]["completion_tokens"] // 1000, 60)
+        self.assertEqual(len(reply["choices"][0]["message"]["content"].split()), 48_000)
+
+    def test_a_model_that_is_always_late(self):
+        self.start(5, deadlines={"soft": "300ms", "hard": "15m"})
+        for i in range(4):
+            text = f"{i} think-2000 wait-4000 judge-wait-4000"
+            report = self.ask(self.alice, text, wait_for_all=False)
+            self.assertEqual(report["answers"]["received"], 3)
+        self.assertGreater(self.models.usd(), 4 * 2000 * WRITTEN_USD)
+        wait_until(lambda: abs(self.usage() / self.models.usd() - 1) < 0.01, "the late reports")
+
+    def test_an_outage_spends_nothing(self):
+        self.start(5)
+        for kind in ANSWER, JUDGE:
+            self.models.fail(0, kind, status=500)
+        self.ask_all(self.dave, ["Why?", "How?"])
+        self.assertGreater(self.models.requests.count((0, ANSWER)), 2)
+        self.assertEqual(self.usage(), 0)
+
+    def test_a_node_with_a_locked_ledger_votes(self):
+        self.start(5)
+        self.ask(self.dave, "Why?")
+        self.carol.stop()  # each quorum needs alice
+        (page,) = (self.alice.data / "ledger").glob("*.members")
+        with page.open() as file:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            HttpClient(self.dave).begin("This call waits for the lock.")
+            for _ in range(3):
+                began = time.monotonic()
+                self.ask(self.dave, "How?", members=["bob", "dave"])
+                self.assertLess(time.monotonic() - began, 4, "a wait for the lock takes 5 s")
+        self.assertEqual(self.ask(self.dave, "When?")["answers"]["received"], 3)
+
+
+class Operators(Council):
+    def shown(self, *command):
+        line = [program("decentctl"), *command, *self.cluster.at(self.alice)]
+        return on_terminal(line, environment(), self.cluster.directory, columns=200).raw
+
+    def test_one_member_gets_its_own_limit(self):
+        self.start(None)
+        round_id = self.ask(self.dave, "Why?")["round_id"]
+        self.cluster.wait_decided(round_id)
+        self.assertRegex(self.shown("rounds", "ls"), r"dave +Why\?")
+        self.assertRegex(self.shown("rounds", "show", round_id), r"Asked by +dave")
+
+        self.reload(members="{dave: {max_cost_usd_per_day: 0}}")
+        paid = self.models.usd()
+        self.assertEqual(self.ask(self.bob, "How?")["answers"]["received"], 4)
+        self.assertGreater(self.models.usd(), paid)
+        paid, setting = self.models.usd(), "spending.members.dave.max_cost_usd_per_day"
+        self.assertIn(setting, json.dumps(self.ask(self.dave, "How?")["causes"]))
+        self.assertEqual(self.models.usd(), paid)
+        for node in self.alice, self.bob:
+            wait_until(lambda node=node: node.status()["members"][0]["over_budget"], "the status")
+            self.assertIn(setting, node.status()["members"][0]["over_budget"])
+        self.assertIn(setting, self.shown("status"))
+        doctor = decentctl_json("doctor", "--dir", self.alice.directory, expect=None)
+        self.assertIn(setting, json.dumps(doctor))
+
+        self.reload(members="{dave: {max_cost_usd_per_day: 1}}")
+        self.assert_alice_took_part([self.ask(self.dave, "When?")])
+        for node in self.alice, self.bob:
+            self.assertIsNone(node.status()["members"][0]["over_budget"])
+
+    def test_a_new_council_of_up_estimates_and_names_its_budget(self):
+        home = Home(self, models=test_spending.Providers)
+        home.up("openai/gpt-4o", "--budget", "0", "--no-test")
+        self.assertGreater(home.json("ask", "Why?", "--estimate")[0]["cost_usd"], 0.001)
+        home.run("ask", "Why?", "--max-cost-usd", "0.000001", expect=REFUSED)
+        self.assertIn("up --budget", home.run("ask", "Why?", expect=FAILED).stderr)
+        self.assertIn("up --budget", home.run("status").stderr)
+        self.assertEqual(home.servers[0].calls, [])
