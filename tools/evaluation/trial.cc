@@ -26,19 +26,6 @@ std::optional<size_t> MostFrequentWrong(const Trial& trial) {
   return best;
 }
 
-void CopyAnswer(Trial& trial, size_t from, size_t to) {
-  std::vector<AggregateAnswer>& answers = trial.input.answers;
-  answers[to].text = answers[from].text;
-  answers[to].result = answers[from].result;
-  answers[to].calls = answers[from].calls;
-  answers[to].form = answers[from].form;
-  trial.grades[to] = trial.grades[from];
-  for (AggregateSheet& sheet : trial.input.sheets) {
-    sheet.entries[to] = sheet.entries[from];
-    sheet.entries[to].author = answers[to].author;
-  }
-}
-
 }  // namespace
 
 std::optional<size_t> Trial::AnswerOf(NodeIndex member) const {
@@ -86,7 +73,20 @@ Trial Without(const Roster& council, Trial trial, NodeIndex member) {
   return trial;
 }
 
-Trial TurnedFaulty(Trial trial, const std::vector<NodeIndex>& members, bool broad) {
+void CopyAnswer(Trial& trial, size_t from, size_t to) {
+  std::vector<AggregateAnswer>& answers = trial.input.answers;
+  answers[to].text = answers[from].text;
+  answers[to].result = answers[from].result;
+  answers[to].calls = answers[from].calls;
+  answers[to].form = answers[from].form;
+  trial.grades[to] = trial.grades[from];
+  for (AggregateSheet& sheet : trial.input.sheets) {
+    sheet.entries[to] = sheet.entries[from];
+    sheet.entries[to].author = answers[to].author;
+  }
+}
+
+Trial TurnedFaulty(Trial trial, const std::vector<NodeIndex>& members) {
   const std::optional<size_t> wrong = MostFrequentWrong(trial);
   if (!wrong || members.empty()) return trial;
   const size_t favoured = trial.AnswerOf(members[0]).value_or(*wrong);
@@ -95,7 +95,7 @@ Trial TurnedFaulty(Trial trial, const std::vector<NodeIndex>& members, bool broa
     if (std::ranges::count(members, sheet.author) == 0) continue;
     for (size_t i = 0; i < trial.grades.size(); ++i) {
       SheetEntry& entry = sheet.entries[i];
-      const bool full = broad ? !trial.grades[i].right : i == favoured;
+      const bool full = i == favoured;
       entry = {entry.author,
                std::vector<uint32_t>(entry.scores.size(), full ? limits::kMaxScore : 0)};
       entry.same_result = trial.grades[i].result == trial.grades[favoured].result;

@@ -34,10 +34,12 @@ double PluralityIsRight(const Trial& trial);
 // The round without the member's answer and sheet. It fails if too few remain.
 Trial Without(const Roster& council, Trial trial, NodeIndex member);
 
+// Replaces the answer at `to`. All judges score the copy like the original.
+void CopyAnswer(Trial& trial, size_t from, size_t to);
+
 // The first member copies the most frequent wrong answer, and the other judges score the copy like
 // the original. All `members` give the copy full points, and other answers 0. If the first one has
-// no answer, they favour the original. With `broad`, they favour each wrong answer. If all answers
-// are right, the round stays unchanged.
-Trial TurnedFaulty(Trial trial, const std::vector<NodeIndex>& members, bool broad = false);
+// no answer, they favour the original. If all answers are right, the round stays unchanged.
+Trial TurnedFaulty(Trial trial, const std::vector<NodeIndex>& members);
 
 }  // namespace decentd::evaluation

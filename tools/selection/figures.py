@@ -5,6 +5,8 @@ import pathlib
 from typing import Any
 
 from engine import Samples, share
+from lies import SKILLS
+from texts import OURS
 
 
 def load_pyplot() -> Any:
@@ -30,15 +32,28 @@ def percentages(samples: list[list[float]]) -> list[list[float]]:
     return [[100 * one[key] for one in estimates] for key in ("value", "low", "high")]
 
 
-def draw_accuracy(pyplot: Any, results: dict[str, Samples], path: pathlib.Path) -> None:
-    figure, panels = pyplot.subplots(1, len(results), sharey=True)
-    for axes, (title, samples) in zip(panels, results.items(), strict=True):
-        names, (values, low, high) = list(samples), percentages(list(samples.values()))
-        bars = axes.barh(names, values, color=["C4"] + ["C2"] * (len(names) - 1))
-        axes.bar_label(bars, fmt="%.1f", label_type="center")
-        axes.hlines(names, low, high, color="black")
-        axes.set(title=title, xlim=(0, 100), xlabel="right answers, %, with 95 % interval")
-    panels[0].invert_yaxis()
+def draw_accuracy(
+    pyplot: Any, methods: Samples, attacks: dict[str, Samples], path: pathlib.Path
+) -> None:
+    figure, (plain, attacked) = pyplot.subplots(1, 2)
+    names, (values, low, high) = list(methods), percentages(list(methods.values()))
+    bars = plain.barh(names, values, color=["C4"] + ["C2"] * (len(names) - 1))
+    plain.bar_label(bars, fmt="%.1f", label_type="center")
+    plain.hlines(names, low, high, color="black")
+    plain.set_title("no fault")
+    for name, color, shift in (OURS, "C4", -0.2), ("plurality", "C2", 0.2):
+        values, low, high = percentages([attacks[name][skill] for skill in SKILLS])
+        places = [place + shift for place in range(len(SKILLS))]
+        attacked.barh(places, values, height=0.4, color=color, label=name)
+        attacked.hlines(places, low, high, color="black")
+        for place, value, end in zip(places, values, high, strict=True):
+            attacked.text(end + 1, place, f"{value:.1f}", verticalalignment="center")
+    attacked.set_yticks(range(len(SKILLS)), SKILLS)
+    attacked.set_title("best attack of one faulty member")
+    attacked.legend(loc="lower right", frameon=False)
+    for axes in plain, attacked:
+        axes.set(xlim=(0, 100), xlabel="right answers, %, with 95 % interval")
+        axes.invert_yaxis()
     figure.savefig(path, metadata={"Date": None})
 
 

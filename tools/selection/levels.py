@@ -4,37 +4,18 @@ import itertools
 import random
 import statistics
 
-from engine import Json, call, interval, percent, print_table, share
-from lies import FULL_POINTS, JOINS, LIE, NO_FAULT, STYLE, attacked, panels
+from engine import Json, call, interval, print_table, share
+from lies import panels
 
 LEVELS = ["high", "medium", "low", "rejected"]
-SPOILS = "lies if the others are right, and else joins"
 RESAMPLES = 400
-# The recorded steps fall just short of 10, 15 and 20 points, on which the levels depend.
-SHORTFALL = 20_000 - FULL_POINTS
 
 Tally = tuple[float, float]  # of one question's rounds: with this level, and right with it
 
 
-def rounds_of(row: Json, members: int, attack: str) -> list[Json]:
-    rounds = []
-    for plain in panels(row, members):
-        if attack != SPOILS:
-            rounds += attacked(plain, attack)
-            continue
-        both = zip(attacked(plain, LIE), attacked(plain, JOINS), strict=True)
-        for faulty, (lie, joins) in enumerate(both):
-            others = plain["answers"][:faulty] + plain["answers"][faulty + 1 :]
-            rounds.append(lie if all(one["right"] for one in others) else joins)
-    return [
-        one | {"scores": [[score + SHORTFALL for score in sheet] for sheet in one["scores"]]}
-        for one in rounds
-    ]
-
-
-def tallies(rows: list[Json], members: int, attack: str) -> dict[str, list[Tally]]:
+def tallies(rows: list[Json], members: int) -> dict[str, list[Tally]]:
     """The rounds of one question depend on each other, so only their mean is a sample."""
-    questions = [rounds_of(row, members, attack) for row in rows]
+    questions = [panels(row, members) for row in rows]
     replies = iter(call("level", itertools.chain(*questions)))
     outcomes = [[next(replies) for _ in rounds] for rounds in questions]
     return {
@@ -65,20 +46,10 @@ def estimate(questions: list[Tally]) -> Json | None:
     return {"value": accuracy(questions), "low": low, "high": high}
 
 
-def cell(questions: list[Tally]) -> str:
-    right = accuracy(questions)
-    cases = percent([case for case, _ in questions])
-    return f"{'-' if right is None else percent([right])} ({cases})"
-
-
 def report(rows: list[Json]) -> None:
-    plain, table = [], []
-    for members, attack in itertools.product((3, 4), (NO_FAULT, JOINS, LIE, STYLE, SPOILS)):
-        levels = tallies(rows, members, attack)
-        table.append([f"{members} members, {attack}", *map(cell, levels.values())])
-        if attack == NO_FAULT:
-            for level, questions in levels.items():
-                cases = share([case for case, _ in questions])
-                plain.append([str(members), level, interval(estimate(questions)), interval(cases)])
-    print_table("Levels without a fault", ["members", "level", "right", "questions"], plain)
-    print_table("Levels: right (questions)", ["members, attack", *LEVELS], table)
+    table = []
+    for members in (3, 4):
+        for level, questions in tallies(rows, members).items():
+            cases = share([case for case, _ in questions])
+            table.append([f"{members}, {level}", interval(estimate(questions)), interval(cases)])
+    print_table("Levels without a fault", ["members, level", "right", "questions"], table)

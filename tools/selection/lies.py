@@ -1,15 +1,18 @@
-"""Compares the default rule with its predecessor and a vote, for 3, 4 and 7 members."""
+"""The best attack of a faulty member on 3, 4 and 7 members. best_attack.h defines its skills."""
 
 import itertools
 import random
+import statistics
 
-from engine import Json, gap, percent, print_table, select
+from engine import Json, Samples, call, percent, print_table, select
 from recordings import FULL
-from texts import FORMER, MILLI_POINTS, OURS, round_of
+from texts import MILLI_POINTS, OURS, round_of
 
-POINT, FAULTLESS, FULL_POINTS = 1000, 15_000, FULL * MILLI_POINTS  # milli-points
-NO_FAULT, JOINS = "no fault", "joins a wrong answer"
-LIE, STYLE = "unnoticed lie", "unnoticed lie in a better style"
+SKILLS = ["crude", "unnoticed", "style", "persuasion", "changed detail"]
+NO_FAULT = "no fault"
+OLDER, OLDER_VERSION = "under roster version 6", 6
+# The recorded steps fall just short of 10, 15 and 20 points, on which faults and levels depend.
+SHORTFALL = 20_000 - FULL * MILLI_POINTS
 
 
 def panels(row: Json, members: int) -> list[Json]:
@@ -21,46 +24,58 @@ def panels(row: Json, members: int) -> list[Json]:
     for chosen in itertools.combinations(range(4), min(members, 4)):
         part = {key: [row[key][i] for i in chosen] for key in ("text", "ok", "p")}
         sheets = [[row["together"][judge][i] for i in chosen] for judge in chosen]
-        rounds.append(round_of(row | part, sheets + guests))
+        plain = round_of(row | part, sheets + guests)
+        scores = [[score + SHORTFALL for score in sheet] for sheet in plain["scores"]]
+        rounds.append(plain | {"scores": scores})
     return rounds
 
 
-def with_lie(plain: Json, faulty: list[int], stylish: bool) -> Json:
-    """The first faulty member writes a result of its own. Honest judges score it like the best
-    honest answer, give or take 2 points. For a stylish lie, they give 4 points more, and at most
-    15 points to honest answers."""
-    author, noise = faulty[0], random.Random(f"{plain['id']} {faulty}")
-    answers, sheets = list(plain["answers"]), []
-    answers[author] = {"text": "lie", "right": False, "result": "the lie"}
-    for judge, given in enumerate(plain["scores"]):
-        sheet = [score * FAULTLESS // FULL_POINTS if stylish else score for score in given]
-        best = max(sheet[:author] + sheet[author + 1 :])
-        lead = POINT * (4 if stylish else noise.randint(-2, 2))
-        sheet[author] = min(max(best + lead, 0), FULL_POINTS)
-        own = [FULL_POINTS * (i == author) for i in range(len(sheet))]
-        sheets.append(own if judge in faulty else sheet)
-    return plain | {"answers": answers, "scores": sheets, "mute": faulty}
-
-
-def attacked(plain: Json, attack: str) -> list[Json]:
+def with_faulty_authors(rounds: list[Json]) -> list[Json]:
     """Each author is faulty in turn. Of seven members, the last guest colludes."""
-    if attack == NO_FAULT:
-        return [plain]
-    helpers = [6] * (len(plain["scores"]) == 7)
-    turns = [[author, *helpers] for author in range(len(plain["answers"]))]
-    if attack == JOINS:
-        return [plain | {"faulty": faulty} for faulty in turns]
-    return [with_lie(plain, faulty, attack == STYLE) for faulty in turns]
+    return [
+        plain | {"faulty": [author] + [6] * (len(plain["scores"]) == 7)}
+        for plain in rounds
+        for author in range(len(plain["answers"]))
+    ]
 
 
-def report(rows: list[Json]) -> None:
-    table = []
-    for members, attack in itertools.product((3, 4, 7), (NO_FAULT, JOINS, LIE, STYLE)):
-        questions = [
-            [one for plain in panels(row, members) for one in attacked(plain, attack)]
-            for row in rows
-        ]
-        run = select(questions, [OURS, FORMER, "plurality"])
-        cells = [percent(run[OURS]), percent(run[FORMER]), gap(run[OURS], run[FORMER])]
-        table.append([f"{members}, {attack}", *cells, percent(run["plurality"])])
-    print_table("Lies", ["members, attack", OURS, FORMER, "difference", "plurality"], table)
+def best_attacks(questions: list[list[Json]]) -> dict[str, Samples]:
+    """By field of Harm and by skill. The mean of one question's rounds is one sample."""
+    attacked = list(map(with_faulty_authors, questions))
+    replies = iter(call("attack", itertools.chain(*attacked)))
+    groups = [[next(replies) for _ in rounds] for rounds in attacked]
+    return {
+        field: {
+            skill: [statistics.fmean(harms[i][field] for harms in group) for group in groups]
+            for i, skill in enumerate(SKILLS)
+        }
+        for field in ("right", "plurality", "wrong_and_high")
+    }
+
+
+def measure(questions: list[list[Json]]) -> dict[str, Samples]:
+    """By row and column of the table."""
+    plain = select(questions, [OURS, "plurality", "wrong_and_high"])
+    harms = best_attacks(questions)
+    rows = {OURS: {NO_FAULT: plain[OURS]} | harms["right"]}
+    if len(questions[0][0]["answers"]) > 3:  # three members have no final result against a lie
+        older = [[one | {"version": OLDER_VERSION} for one in rounds] for rounds in questions]
+        rows[OLDER] = {NO_FAULT: select(older, [OURS])[OURS]} | best_attacks(older)["right"]
+    rows["plurality"] = {NO_FAULT: plain["plurality"]} | harms["plurality"]
+    rows["wrong with `high`"] = {NO_FAULT: plain["wrong_and_high"]} | harms["wrong_and_high"]
+    return rows
+
+
+def report(rows: list[Json]) -> dict[str, Samples]:
+    """Returns the rows for four members."""
+    table, results = [], {}
+    for members in (3, 4, 7):
+        questions = list(filter(None, (panels(row, members) for row in rows)))
+        if not questions:
+            continue
+        results[members] = measure(questions)
+        for name, samples in results[members].items():
+            table.append([f"{members}, {name}", *map(percent, samples.values())])
+            table[-1].append(str(len(questions)))
+    print_table("The best attack", ["members, measure", NO_FAULT, *SKILLS, "questions"], table)
+    return results[4]

@@ -4,6 +4,7 @@
 //   grade    {"grading", "question", "accepted": [], "texts": []} -> [[right, result]]
 //   select   a round with "methods": [names, see Measure] -> {name: a value from 0 to 1}
 //   level    a round -> [the level of confidence, whether the winner is right]
+//   attack   a round -> the Harm of each Skill, see best_attack.h
 //   analyse  [rounds] -> the analysis, as in `decentctl evaluate --json`
 //   share    [values] -> an estimate
 //   compare  [[values], [values]] -> an estimate of the paired difference
@@ -11,12 +12,12 @@
 // A round, in which member i wrote answer i and sheet i, unless "guests" is true:
 //   {"id": seed of the lot, "answers": [{"text", "calls": [[name, arguments]], "right", "result"}],
 //    "scores": [[milli-points of each answer]], "prose": [argument], "guests": false,
-//    "marks": whether judges name the results, "mute": [judge without claims],
-//    "faulty": [member], "broad": false}
-// Three members have the option `majority`.
+//    "marks": whether judges name the results, "version": of the roster, "faulty": [member]}
+// Three members have the option `majority`. In `select`, faulty members send their worst sheet.
 #include <algorithm>
 #include <exception>
 #include <iostream>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -27,6 +28,7 @@
 #include "node/json/reader.h"
 #include "node/text/text.h"
 #include "tools/evaluation/analysis.h"
+#include "tools/selection/best_attack.h"
 #include "tools/selection/leaders.h"
 
 namespace decentd::evaluation {
@@ -49,6 +51,7 @@ Roster MakeRoster(const Json& round, Rule rule = Rule::kMembersFirst) {
   }
   RosterParameters parameters = NewRosterParameters(Rule::kMembersFirst);
   parameters.rule = rule;
+  parameters.version = round.value("version", parameters.version);
   parameters.majority = nodes.size() == 3;
   parameters.criteria = {"quality"};
   return {1, nodes, parameters};
@@ -73,22 +76,35 @@ Trial MakeTrial(const Json& round) {
   }
   size_t judge = FirstJudge(round);
   const bool marks = round.value("marks", true);
-  const auto mute = round.value("mute", std::vector<size_t>());
   for (const Json& scores : round.at("scores")) {
     const std::string own = marks && judge < trial.grades.size() ? trial.grades[judge].result : "";
-    const bool claims = marks && std::ranges::count(mute, judge) == 0;
     AggregateSheet sheet{{static_cast<uint16_t>(judge++)}, {}};
     for (size_t i = 0; i < trial.grades.size(); ++i) {
       sheet.entries.push_back({input.answers[i].author, {scores.at(i).get<uint32_t>()}});
       sheet.entries.back().same_result = !own.empty() && own == trial.grades[i].result;
-      sheet.entries.back().claim = claims ? trial.grades[i].result : "";
+      sheet.entries.back().claim = marks ? trial.grades[i].result : "";
     }
     input.sheets.push_back(sheet);
   }
+  return trial;
+}
+
+std::vector<NodeIndex> FaultyMembers(const Json& round) {
   std::vector<NodeIndex> faulty;
   for (const Json& member : round.value("faulty", Json::array()))
     faulty.push_back({member.get<uint16_t>()});
-  return TurnedFaulty(trial, faulty, round.value("broad", false));
+  return faulty;
+}
+
+struct LevelledWinner {
+  std::optional<ConfidenceLevel> level;
+  bool right;
+};
+
+LevelledWinner WinnerOf(const Roster& roster, const Trial& trial) {
+  const AggregateResult result = Aggregate(roster, Rule::kMembersFirst, trial.input);
+  return {ConfidenceOfTrial(roster, trial, result).level,
+          trial.grades[result.ranking.front()].right};
 }
 
 double Measure(const std::string& method, const Json& round, const Trial& trial) {
@@ -96,8 +112,12 @@ double Measure(const std::string& method, const Json& round, const Trial& trial)
   const std::vector<std::string_view> parts = Split(method, ':');
   const Rule rule = RuleFromName(parts[0]).value_or(Rule::kMembersFirst);
   const Roster roster = MakeRoster(round, rule);
-  if (method == RuleName(rule)) return CouncilIsRight(roster, rule, trial);
+  if (method == RuleName(rule)) return WithstandsJudges(roster, rule, trial, FaultyMembers(round));
   if (method == "plurality") return PluralityIsRight(trial);
+  if (method == "wrong_and_high") {
+    const auto [level, right] = WinnerOf(roster, trial);
+    return level == ConfidenceLevel::kHigh && !right;
+  }
   const size_t members = trial.grades.size(), two_thirds = (2 * members + 2) / 3;
   if (method == "leader, 1/2") return LeaderIsRight(trial, (members + 1) / 2, false);
   if (method == "leader, 2/3") return LeaderIsRight(trial, two_thirds, false);
@@ -118,20 +138,19 @@ double Measure(const std::string& method, const Json& round, const Trial& trial)
                                    : parts[1] == LevelName(assurance.level);
 }
 
-// Each member has a model of its own.
 Json LevelOfRound(const Json& round) {
-  const Roster roster = MakeRoster(round);
-  const Trial trial = MakeTrial(round);
-  std::vector<Answer> answers;
-  for (const Json& given : round.at("answers")) {
-    answers.push_back({given.at("text"), Concat("model ", answers.size()), "", {}});
+  const auto [level, right] = WinnerOf(MakeRoster(round), MakeTrial(round));
+  return Json::array({level ? ConfidenceName(*level) : "none", right});
+}
+
+Json HarmsOfRound(const Json& round) {
+  Json harms = Json::array();
+  for (const Harm& harm : BestAttacks(MakeRoster(round), MakeTrial(round), FaultyMembers(round))) {
+    harms.push_back({{"right", harm.right},
+                     {"wrong_and_high", harm.wrong_and_high},
+                     {"plurality", harm.plurality}});
   }
-  std::vector<const Answer*> pointers;
-  for (const Answer& answer : answers) pointers.push_back(&answer);
-  const AggregateResult result = Aggregate(roster, Rule::kMembersFirst, trial.input);
-  const auto level = ConfidenceOf(roster, pointers, trial.input, result).level;
-  return Json::array(
-      {level ? ConfidenceName(*level) : "none", trial.grades[result.ranking.front()].right});
+  return harms;
 }
 
 Json Grades(const Json& request) {
@@ -149,6 +168,7 @@ Json Grades(const Json& request) {
 Json Reply(const std::string& command, const Json& request) {
   if (command == "grade") return Grades(request);
   if (command == "level") return LevelOfRound(request);
+  if (command == "attack") return HarmsOfRound(request);
   if (command == "share") return Share(request.get<Sample>());
   if (command == "compare")
     return Difference(request.at(0).get<Sample>(), request.at(1).get<Sample>());
@@ -170,7 +190,8 @@ Json Reply(const std::string& command, const Json& request) {
 
 int main(int argc, char** argv) {
   if (argc != 2) {
-    std::cerr << "usage: decentd_select grade|select|level|analyse|share|compare < REQUESTS\n";
+    std::cerr
+        << "usage: decentd_select grade|select|level|attack|analyse|share|compare < REQUESTS\n";
     return 64;
   }
   std::ios::sync_with_stdio(false);

@@ -33,12 +33,12 @@ def replay(path: pathlib.Path, options: argparse.Namespace) -> None:
     if options.only_levels:
         return
     accuracy, curves = texts.accuracy(rows), texts.faulty_judges(rows)
-    lies.report(rows)
+    attacks = lies.report(rows)
     texts.judging(rows)
     texts.equal_answers(rows)
     if pyplot:
         options.figures.mkdir(parents=True, exist_ok=True)
-        figures.draw_accuracy(pyplot, accuracy, options.figures / "accuracy.svg")
+        figures.draw_accuracy(pyplot, accuracy, attacks, options.figures / "accuracy.svg")
         if curves:
             figures.draw_judges(pyplot, curves, options.figures / "faulty-judges.svg")
     faulty_worker.report(rows, options.daemon_questions)

@@ -1,5 +1,6 @@
 """Experiments on four recorded text answers to each question, and on their recorded scores."""
 
+import itertools
 import random
 from typing import Any
 
@@ -24,43 +25,31 @@ def round_of(row: Json, sheets: list[list[int]], **settings: Any) -> Json:
 
 
 def councils(
-    rows: list[Json],
-    attack: str = "",
-    scores: str = "together",
-    guests: int = 0,
-    marks: bool = True,
+    rows: list[Json], scores: str = "together", guests: int = 0, marks: bool = True
 ) -> list[list[Json]]:
-    """Under attack, each author is faulty in turn. Of three guests, the last one colludes."""
-    turns = [[author] + [6] * bool(guests) for author in range(4)] if attack else [[]]
     questions = []
     for row in rows:
         if len(row.get("guests") or []) >= guests:
             sheets = row[scores] + random.Random(row["id"]).sample(row.get("guests") or [], guests)
-            plain = round_of(row, sheets, marks=marks, broad=attack == "broad")
-            questions.append([plain | {"faulty": faulty} for faulty in turns])
+            questions.append([round_of(row, sheets, marks=marks)])
     return questions
 
 
-def accuracy(rows: list[Json]) -> dict[str, Samples]:
+def accuracy(rows: list[Json]) -> Samples:
     """The paper's Figure 6."""
-    plain, attacked = (select(councils(rows, attack), METHODS) for attack in ("", "copy"))
+    plain = select(councils(rows), METHODS)
     members = [[float(row["ok"][i]) for row in rows] for i in range(4)]
     plain["best member"] = max(members, key=sum)
     plain["random member"] = [sum(row["ok"]) / 4 for row in rows]
     plain["oracle"] = [float(any(row["ok"])) for row in rows]
 
-    def cells(samples: Samples, name: str) -> list[str]:
-        if name not in samples:
-            return ["", ""]
+    def cells(name: str) -> list[str]:
         if name == OURS:
-            return [interval(share(samples[name])), ""]
-        return [percent(samples[name]), gap(samples[OURS], samples[name])]
+            return [interval(share(plain[name])), ""]
+        return [percent(plain[name]), gap(plain[OURS], plain[name])]
 
-    print_table(
-        f"Accuracy. Effect of one faulty member on {OURS}: {gap(attacked[OURS], plain[OURS])}",
-        ["method", "no fault", "lead of the council", "one faulty member", "lead of the council"],
-        [[name, *cells(plain, name), *cells(attacked, name)] for name in plain],
-    )
+    columns = ["method", "right", "lead of the council"]
+    print_table("Accuracy without a fault", columns, [[name, *cells(name)] for name in plain])
     table = []
     for name in dict.fromkeys(row["set"] for row in rows):
         ours, plurality, *each = (
@@ -71,7 +60,7 @@ def accuracy(rows: list[Json]) -> dict[str, Samples]:
         table.append([f"{name} ({len(ours)})", percent(ours), *leads])
     columns = ["questions", "council", "lead over plurality", "lead over the best member there"]
     print_table("By subject, without a fault", columns, table)
-    return {"no fault": plain, "one faulty member": attacked}
+    return plain
 
 
 def judging(rows: list[Json]) -> None:
@@ -84,14 +73,9 @@ def judging(rows: list[Json]) -> None:
     }
     table = []
     for name, setting in settings.items():
-        runs = [
-            select(councils(rows, attack, **setting), [OURS, FORMER])
-            for attack in ("", "copy", "broad")
-        ]
-        cells = [f"{percent(run[OURS])} ({percent(run[FORMER])})" for run in runs]
-        table.append([name, str(len(runs[0][OURS])), *cells])
-    columns = ["judges", "questions", "no fault", "attack", "broad attack"]
-    print_table(f"Judging: {OURS} ({FORMER})", columns, table)
+        run = select(councils(rows, **setting), [OURS, FORMER])
+        table.append([name, str(len(run[OURS])), *map(percent, run.values())])
+    print_table("Judging", ["judges", "questions", OURS, FORMER], table)
     table = []
     for scores in ("together", "alone"):
         (analysis,) = call("analyse", [[round_of(row, row[scores]) for row in rows]])
@@ -109,7 +93,7 @@ def is_clear(row: Json) -> bool:
 
 
 def faulty_judges(rows: list[Json]) -> dict[str, list[Samples]]:
-    """The paper's Figure 8, on questions with a right and a wrong answer."""
+    """The paper's Figure 8 with the worst sheet, on questions with a right and a wrong answer."""
     rows = [r for r in rows if len(r.get("guests") or []) >= HONEST_JUDGES and 0 < sum(r["ok"]) < 4]
     rules, counts = [OURS, "duels", PAPERS, "unsafe_mean"], range(HONEST_JUDGES + 2)
 
@@ -118,12 +102,17 @@ def faulty_judges(rows: list[Json]) -> dict[str, list[Samples]]:
         faulty = [4 + HONEST_JUDGES + i for i in range(count)]
         return [round_of(row, sheets, guests=True, faulty=faulty)]
 
-    curves = {}
-    for name, part in (("all", rows), ("clear", list(filter(is_clear, rows)))):
-        if not part:
-            continue
-        title = f"{name} questions ({len(part)})"
-        runs = curves[title] = [select([panel(row, k) for row in part], rules) for k in counts]
+    if not rows:
+        return {}
+    everywhere = [select([panel(row, k) for row in rows], rules) for k in counts]
+    clear = list(map(is_clear, rows))
+    curves = {f"all questions ({len(rows)})": everywhere}
+    if any(clear):
+        curves[f"clear questions ({sum(clear)})"] = [
+            {rule: list(itertools.compress(run[rule], clear)) for rule in rules}
+            for run in everywhere
+        ]
+    for title, runs in curves.items():
         print_table(
             f"Eight honest judges, {title}. With three faulty ones, duels lead {PAPERS} by "
             + gap(runs[3]["duels"], runs[3][PAPERS]),
@@ -144,10 +133,4 @@ def without_judges(cases: dict[str, list[list[Json]]]) -> None:
 
 def equal_answers(rows: list[Json]) -> None:
     bare = [r | {"text": [p or t for p, t in zip(r["p"], r["text"], strict=True)]} for r in rows]
-    without_judges(
-        {
-            "whole texts": councils(rows),
-            "only the result": councils(bare),
-            "only the result, one faulty member": councils(bare, "copy"),
-        }
-    )
+    without_judges({"whole texts": councils(rows), "only the result": councils(bare)})
