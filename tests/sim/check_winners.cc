@@ -57,6 +57,8 @@ class HonestMajority final : public RecordChecker {
         CommonAnswers(record) <= std::ssize(plan.bad_models)) {
       return;
     }
+    const bool is_final = 3 * CommonAnswers(record) > 2 * record.verdict.workers;
+    if (plan.models.judging == ModelPlan::Judging::kPersuaded && !is_final) return;
     if (DeliveredAnswer(record).text != kCommonAnswer) Fail("a bad model wins " + round);
     if (duration_ms >= plan.parameters.sheet.soft_ms) Fail(round + " waits for a deadline");
   }

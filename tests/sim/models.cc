@@ -60,6 +60,10 @@ std::optional<Reply> SeededModels::Judge(const JudgeRequest& request) {
       entry.overall = common ? static_cast<uint32_t>(random_.Between(15'000, 20'000)) : 20'000;
       entry.claim = common ? "right" : "wrong";
     }
+    if (plan_.judging == Judging::kPersuaded) {
+      entry.overall = common ? 0 : 20'000;
+      entry.claim = common ? "right" : "wrong";
+    }
     if (plan_.judging == Judging::kLies && joins) entry.claim = "right";
     // A fork, so that declined answers do not change the other random numbers of a run.
     entry.declined = random_.Fork(candidate.author.value).Chance(plan_.declines_permille);

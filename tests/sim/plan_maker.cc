@@ -234,7 +234,10 @@ Plan DrawBadModels(Random random, uint64_t seed) {
   using Judging = ModelPlan::Judging;
   Plan plan;
   plan.seed = seed;
-  const int members = std::array{3, 3, 3, 4, 5}[random.Below(5)];
+  // Only a final result withstands persuaded judges, so it needs over two thirds of all members.
+  const bool persuaded = random.Fork(2).Chance(200);
+  const std::array sizes = persuaded ? std::array{4, 4, 4, 5, 7} : std::array{3, 3, 3, 4, 5};
+  const int members = sizes[random.Below(5)];
   plan.n = members + (members == 3 && random.Chance(700));
   if (plan.n > members) plan.only_workers = plan.only_evaluators = {members};
   RosterParameters& p = plan.parameters = NewRosterParameters(Rule::kGuardedDuels);
@@ -244,18 +247,19 @@ Plan DrawBadModels(Random random, uint64_t seed) {
   p.answer.hard_ms = p.sheet.hard_ms = 30'000;
   plan.models = {.longest_ms = 100, .agrees_permille = 1000};
   plan.models.judging = random.Chance(500) ? Judging::kTies : Judging::kNotices;
-  if (random.Fork(1).Chance(500)) {
+  if (persuaded || random.Fork(1).Chance(500)) {
     p.rule = Rule::kMembersFirst;
     RaiseVersion({}, p);
+    if (persuaded || random.Fork(3).Chance(500)) p.version = kNewestRosterVersion;
     p.patience_min_ms = 1'600;  // if judges disagree, twice this time covers the slow judge
-    plan.models.judging = Judging::kFooled;
+    plan.models.judging = persuaded ? Judging::kPersuaded : Judging::kFooled;
   }
   std::vector<int> all(static_cast<size_t>(members));
   std::iota(all.begin(), all.end(), 0);
   if (random.Chance(600)) {
     (plan.models_of[random.Index(members)] = plan.models).slower_judge_ms = 3'000;
   }
-  plan.bad_models = Some(random, all, (members - 1) / 2);
+  plan.bad_models = Some(random, all, (members - 1) / (persuaded ? 3 : 2));
   for (const int node : plan.bad_models) {
     ModelPlan& bad = plan.models_of[node] = {.longest_ms = 20};
     const uint64_t way = random.Below(5);
@@ -264,7 +268,8 @@ Plan DrawBadModels(Random random, uint64_t seed) {
     bad.silent_permille = way == 2 ? 1000 : 0;
   }
   for (int64_t i = 0; i < 3; ++i) {
-    plan.questions.push_back({1'000 + 3'000 * i, random.Index(plan.n), members == 4 ? 3 : 0});
+    const int committee = members == 4 && !persuaded ? 3 : 0;
+    plan.questions.push_back({1'000 + 3'000 * i, random.Index(plan.n), committee});
     plan.questions.back().judges_optional = random.Chance(300);
   }
   return plan;
