@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/config/roster_file.h"
+#include "node/daemon/clock_offset.h"
 #include "node/daemon/model_config.h"
 #include "node/log/log.h"
 #include "node/text/text.h"
@@ -58,11 +59,12 @@ Receivers::Options ReceiversOf(const NodeConfig& config, const Roster& roster, N
 
 }  // namespace
 
-Retention RetentionOf(const NodeConfig& config) {
+Retention RetentionOf(const NodeConfig& config, const Roster& roster) {
   Retention retention;
   retention.rounds = config.retention.rounds;
   retention.age_ms = static_cast<int64_t>(config.retention.age_ms);
   retention.bytes = config.retention.bytes;
+  retention.lifetime_ms = static_cast<int64_t>(roster.parameters().longest_lifetime_ms);
   return retention;
 }
 
@@ -115,7 +117,7 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
   options.boot = environment.boot;
   options.removed = removed;
   options.max_own_rounds = environment.max_open_rounds;
-  options.retention = RetentionOf(config);
+  options.retention = RetentionOf(config, roster);
   options.receivers = ReceiversOf(config, roster, *self);
   options.spending = environment.spending;
   Output first;
@@ -185,6 +187,20 @@ std::vector<PeerInfo> Seat::Peers() {
     infos.push_back(ToPeerInfo(roster_, std::move(state), now->faults));
   }
   return infos;
+}
+
+std::optional<int64_t> Seat::TimeOfPeers() {
+  if (roster_.n() == 1) return Driver::Clock().unix_ms;
+  std::vector<int64_t> clocks;
+  bool all_reported = true;
+  for (const PeerState& peer : links_->States()) {
+    if (peer.clock_unix_ms) clocks.push_back(*peer.clock_unix_ms);
+    if (peer.linked && !peer.clock_unix_ms) all_reported = false;
+  }
+  // A node that reaches its quorum through a few peers stores rounds, so it must also delete them.
+  const bool has_quorum = driver_.snapshot()->status.reachable >= roster_.n() - roster_.f();
+  if (std::ssize(clocks) <= roster_.f() && !(has_quorum && all_reported)) return std::nullopt;
+  return ConfirmedTime(std::move(clocks), static_cast<size_t>(roster_.f()));
 }
 
 void Seat::SetAddresses(const Roster& moved) {

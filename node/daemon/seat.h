@@ -55,7 +55,7 @@ struct SeatEnvironment {
   LiveSetting<uint32_t> max_open_rounds = config.limits.max_open_rounds;
 };
 
-Retention RetentionOf(const NodeConfig& config);
+Retention RetentionOf(const NodeConfig& config, const Roster& roster);
 
 // Thread-safe.
 class Seat {
@@ -73,6 +73,8 @@ class Seat {
   const Verifier& verifier() const { return verifier_; }
   Driver& council() { return driver_; }
   std::vector<PeerInfo> Peers();
+  // The time that the peers' clocks have reached, see clock_offset.h.
+  std::optional<int64_t> TimeOfPeers();
   // Uses the addresses of `moved`. REQUIRES: it has the same cluster_id.
   void SetAddresses(const Roster& moved);
   // Returns false if the peer has no link or a full queue, or does not accept notices.

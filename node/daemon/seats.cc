@@ -76,7 +76,20 @@ Seats::Adopted::Adopted(const SeatEnvironment& environment, SeatRecord of_table,
     : record(std::move(of_table)),
       store(environment.store, record.keyspace),
       seat(std::move(taken)),
-      kept(seat ? nullptr : std::make_shared<Board>(store)) {}
+      kept(seat ? nullptr : std::make_shared<Board>(store)) {
+  if (kept) CountKeptRounds();
+}
+
+// After an error, the count is too low. Reads of the rounds report the error.
+void Seats::Adopted::CountKeptRounds() {
+  uint64_t count = 0;
+  const auto add = [&](std::string_view, std::string_view) {
+    ++count;
+    return true;
+  };
+  store.Scan(keys::kByTime, PrefixEnd(keys::kByTime), false, add).IgnoreError();
+  kept_rounds = count;
+}
 
 absl::StatusOr<std::unique_ptr<Seats>> Seats::Open(const SeatEnvironment& environment,
                                                    const Roster& configured) {

@@ -89,10 +89,12 @@ class Seats final : public Council {
   // the seat in memory, but the seat can stop.
   struct Adopted {
     Adopted(const SeatEnvironment& environment, SeatRecord of_table, std::shared_ptr<Seat> taken);
+    void CountKeptRounds();
     const SeatRecord record;
     Keyspace store;
     const std::shared_ptr<Seat> seat;   // null if retired
     const std::shared_ptr<Board> kept;  // the events of a retired roster's rounds, else null
+    std::atomic<uint64_t> kept_rounds = 0;  // of a retired roster
   };
   using AdoptedPtr = std::shared_ptr<Adopted>;
 
@@ -112,7 +114,7 @@ class Seats final : public Council {
   AdoptedPtr Replace(const AdoptedPtr& of, SeatRecord record);
   absl::Status End(const AdoptedPtr& closing, const std::string& reason);
   void AdvanceFile(const Roster& old, const Roster& next) const;
-  void RetainKept(const Adopted& kept);
+  void RetainKept(Adopted& kept, int64_t now_unix_ms);
   void OnHalt(const Seat* found_by, const std::string& reason);
   void SpreadHalts();
 
@@ -131,7 +133,8 @@ class Seats final : public Council {
   std::vector<AdoptedPtr> adopted_;  // in the order of adoption
   absl::Status rejection_;
   std::atomic<uint32_t> switched_epoch_ = 0;
-  int64_t next_retain_unix_ms_ = 0;
+  int64_t confirmed_unix_ms_ = 0;  // as in Now
+  int64_t next_retain_ms_ = 0;     // monotonic
 };
 
 }  // namespace decentd

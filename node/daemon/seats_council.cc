@@ -197,6 +197,7 @@ NodeStatus Seats::Status() {
   NodeStatus whole = present->seat->council().Status();
   std::vector<RosterStatus> rosters;
   for (const AdoptedPtr& one : all()) {
+    whole.rounds_stored += one->kept_rounds;
     if (!one->seat || one == present) {
       rosters.push_back(StatusOf(*one, one == present ? &whole : nullptr));
       continue;

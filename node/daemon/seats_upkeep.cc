@@ -33,35 +33,40 @@ absl::Status Seats::End(const AdoptedPtr& closing, const std::string& reason) {
 
 void Seats::Maintain() {
   std::lock_guard changing(changing_);
-  const int64_t now = Driver::Clock().unix_ms;
+  confirmed_unix_ms_ = Present()->seat->TimeOfPeers().value_or(confirmed_unix_ms_);
+  Now now = Driver::Clock();
+  now.confirmed_unix_ms = confirmed_unix_ms_;
   for (const AdoptedPtr& one : served()) {
+    one->seat->council().ConfirmTime(confirmed_unix_ms_);
     if (one->record.state != SeatRecord::State::kClosing) continue;
     // Until then, another node can have an open round for this roster.
     const auto lifetime =
         static_cast<int64_t>(one->record.roster.parameters().longest_lifetime_ms);
     // Such a round then needs both phases, whose deadlines its query can extend.
-    const int64_t phases_ms = one->seat->council().snapshot()->status.awaited_phases_ms;
-    if (now < one->record.since_unix_ms + lifetime + phases_ms) continue;
+    const std::shared_ptr<const Snapshot> seat = one->seat->council().snapshot();
+    const int64_t end = one->record.since_unix_ms + lifetime + seat->status.awaited_phases_ms;
+    if ((seat->open.empty() ? now.unix_ms : now.ForDeletions()) < end) continue;
     if (absl::Status ended = End(one, "this node has retired the round's roster"); !ended.ok()) {
       environment_.logger->warn("cannot retire {}: {}", Named(one->record.roster),
                                 std::string(ended.message()));
     }
   }
-  if (now < next_retain_unix_ms_) return;
-  next_retain_unix_ms_ = now + kRetainEveryMs;
+  if (now.monotonic_ms < next_retain_ms_ || confirmed_unix_ms_ == 0) return;
+  next_retain_ms_ = now.monotonic_ms + kRetainEveryMs;
   for (const AdoptedPtr& one : all()) {
-    if (!one->record.live()) RetainKept(*one);
+    if (!one->record.live()) RetainKept(*one, now.ForDeletions());
   }
 }
 
 // Served rosters delete their old rounds themselves.
-void Seats::RetainKept(const Adopted& kept) {
+void Seats::RetainKept(Adopted& kept, int64_t now_unix_ms) {
   WriteBatch writes;
   absl::StatusOr<Archive> archive = Archive::Open(kept.store);
   absl::Status status = archive.status();
   if (archive.ok()) {
-    archive->Retain(RetentionOf(environment_.config), Driver::Clock().unix_ms, &writes);
+    archive->Retain(RetentionOf(environment_.config, kept.record.roster), now_unix_ms, &writes);
     if (!writes.empty()) status = environment_.store.WriteSynced(kept.store.InWhole(writes));
+    if (status.ok()) kept.kept_rounds = archive->size();
   }
   if (!status.ok()) {
     environment_.logger->warn("cannot delete old rounds of {}: {}", Named(kept.record.roster),

@@ -34,7 +34,8 @@ void LogNewProblems(const NodeStatus& before, const NodeStatus& now, const Drive
 Now Driver::Clock() {
   using namespace std::chrono;
   return {duration_cast<milliseconds>(steady_clock::now().time_since_epoch()).count(),
-          duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count()};
+          duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count(),
+          /*confirmed_unix_ms=*/0};
 }
 
 Driver::Driver(const Verifier& verifier, Store& store, Models& models, std::string version, Log log)
@@ -147,7 +148,9 @@ void Driver::Step(std::unique_lock<std::mutex>& lock) {
   mailbox_.erase(mailbox_.begin(), mailbox_.begin() + static_cast<std::ptrdiff_t>(count));
   lock.unlock();
   const uint64_t query_bytes = replica_->large_query_bytes();
-  Output output = replica_->Process(std::move(batch), Clock());
+  Now now = Clock();
+  now.confirmed_unix_ms = confirmed_unix_ms_;
+  Output output = replica_->Process(std::move(batch), now);
   for (ModelCall& call : output.model_calls) Call(call);
   SendHealth(replica_->OwnHealth(Clock()));
   stepped_ = SteadyClock::now();

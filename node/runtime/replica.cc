@@ -46,6 +46,7 @@ Replica::Replica(const Roster& roster, const Options& options, const Signer& sig
 Output Replica::Process(std::vector<Input> inputs, Now now) {
   // If this process was paused, a quorum before the pause does not cover the pause.
   timers_.Advance(now.monotonic_ms, had_quorum_ && reachability_.HasQuorum(now.monotonic_ms));
+  if (now_.confirmed_unix_ms == 0 && now.confirmed_unix_ms != 0) next_maintenance_ms_ = 0;
   now_ = now;
   budget_freed_ |= admission_.Advance(now.monotonic_ms) || !deferred_.empty();
   for (Input& in : inputs) {
@@ -145,13 +146,14 @@ void Replica::SendHeartbeat() {
 
 void Replica::Maintain() {
   next_maintenance_ms_ = now_.monotonic_ms + kMaintenanceMs;
-  archive_.Retain(options_.retention, now_.unix_ms, &out_.writes());
+  const int64_t now_unix_ms = now_.ForDeletions();
+  archive_.Retain(options_.retention, now_unix_ms, &out_.writes());
   out_.Send(std::nullopt, record_server_.NameRecent());
-  const int64_t oldest = now_.unix_ms - options_.retention.undecided_ms;
+  const int64_t oldest = now_unix_ms - options_.retention.undecided_ms;
   for (auto it = rounds_.begin(); it != rounds_.end();) {
     const OpenRound& open = it->second;
     const bool keep = open.started_unix_ms >= oldest ||
-                      open.round.query()->expiry_unix_ms >= now_.unix_ms;
+                      open.round.query()->expiry_unix_ms >= now_unix_ms;
     it = keep ? std::next(it) : GiveUp(it, WhyUndecided(open.round));
   }
 }

@@ -3,6 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <random>
+
 namespace decentd {
 namespace {
 
@@ -14,6 +17,24 @@ TEST(ClockOffsetTest, IsTheMedianIfMostPeersAreHonest) {
   EXPECT_EQ(ClockOffset({kHours, kHours + 1, 3}, 1), kHours) << "this node's own clock is wrong";
   EXPECT_EQ(ClockOffset({7}, 0), 7) << "a council of two tolerates no faulty node";
   EXPECT_EQ(ClockOffset({1, 2, 3, 4, kHours, kHours}, 2), 4);
+}
+
+TEST(ConfirmedTimeTest, MostPeersAndAnHonestOneHaveReachedIt) {
+  EXPECT_EQ(ConfirmedTime({}, 0), std::nullopt);
+  std::mt19937 random(1);
+  for (int run = 0; run < 2'000; ++run) {
+    const size_t f = random() % 4;
+    std::vector<int64_t> clocks(1 + random() % 10);
+    for (int64_t& clock : clocks) clock = static_cast<int64_t>(random() % 20);
+    const int64_t time = ConfirmedTime(clocks, f).value();
+    const auto confirms = [&](int64_t claim) {
+      const auto count = static_cast<size_t>(
+          std::ranges::count_if(clocks, [&](int64_t clock) { return clock >= claim; }));
+      return 2 * count > clocks.size() && count >= std::min(f + 1, clocks.size());
+    };
+    EXPECT_TRUE(confirms(time));
+    EXPECT_FALSE(confirms(time + 1));
+  }
 }
 
 TEST(ClockOffsetTest, IsUnknownIfAllPeersCanBeFaulty) {

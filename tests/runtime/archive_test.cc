@@ -42,6 +42,17 @@ class ArchiveTest : public ::testing::Test {
   }
 };
 
+TEST_F(ArchiveTest, ARoundThatFinishedByASlowClockHasTheAgeOfItsQuery) {
+  Add(1, /*finished=*/5, /*expiry=*/10'100);
+  Add(2, /*finished=*/100, /*expiry=*/150);
+  const Retention retention{.age_ms = 1'000, .lifetime_ms = 100};
+  Retain(retention, 11'000);
+  EXPECT_TRUE(archive_.HasRecord(Id(1)));
+  EXPECT_FALSE(archive_.HasRecord(Id(2)));
+  Retain(retention, 11'001);
+  EXPECT_FALSE(archive_.HasRecord(Id(1)));
+}
+
 TEST_F(ArchiveTest, ARecordIsThereAfterARestart) {
   Add(1, 100, 50);
   EXPECT_TRUE(archive_.HasRecord(Id(1)));

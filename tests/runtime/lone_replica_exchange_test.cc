@@ -41,6 +41,17 @@ TEST_F(LoneReplicaOfOneRoundEach, ARoundThatIsGivenUpFreesItsSponsorsBudget) {
   EXPECT_TRUE(IsOpen(next));
 }
 
+TEST_F(LoneReplica, OnlyAConfirmedTimeGivesUpARound) {
+  Join();
+  const int64_t right = Time().unix_ms;
+  now_ms_ += options_.retention.undecided_ms + 60'000;
+  for (const int64_t confirmed : {int64_t{0}, right, INT64_MAX}) {
+    now_ms_ += 60'000;
+    Keep(replica_->Process({}, {now_ms_, Time().unix_ms, confirmed}));
+    EXPECT_EQ(IsOpen(id_), confirmed != INT64_MAX);
+  }
+}
+
 // f faulty peers may announce a record and never send it.
 TEST_F(LoneReplica, ARecordIsAskedOfFPlusOnePeersAtATime) {
   peer::v1::HaveBatch closed;

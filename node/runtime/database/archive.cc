@@ -131,7 +131,10 @@ void Archive::Retain(const Retention& retention, int64_t now_unix_ms, WriteBatch
     const bool too_large = retention.bytes != 0 && record_bytes_ + parts_.bytes() > retention.bytes;
     if (!too_many && !too_old && !too_large) break;
     const int64_t expiry = records_[round].expiry;
-    if (expiry >= now_unix_ms) {
+    // If the clock was behind when the round finished, only the query shows the round's age.
+    const bool asked_recently =
+        retention.lifetime_ms && expiry - *retention.lifetime_ms >= now_unix_ms - retention.age_ms;
+    if (expiry >= now_unix_ms || (asked_recently && !too_many && !too_large)) {
       ++it;
       continue;
     }
