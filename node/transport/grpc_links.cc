@@ -40,6 +40,8 @@ EncodedFrame Greeting(const LinkOptions& options) {
   hello.set_answer_provider(options.answer_provider);
   hello.set_judge_provider(options.judge_provider);
   hello.set_boot(options.boot);
+  std::random_device entropy;
+  hello.set_instance(std::uniform_int_distribution<uint64_t>()(entropy));
   hello.add_features(kPiecesFeature);
   hello.add_features(kNoticesFeature);
   hello.add_features(kDraftsFeature);

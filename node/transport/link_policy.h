@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <vector>
 
@@ -62,6 +63,33 @@ class LossHistory {
 
  private:
   std::deque<SteadyTime> losses_;  // the latest ones
+};
+
+// Detects two processes that use one peer's key. After a restart, the earlier process stays silent,
+// whereas two running ones take turns.
+class DaemonTurns {
+ public:
+  static constexpr std::chrono::seconds kWindow{30};
+  // One late hello of an ended process causes two returns.
+  static constexpr size_t kMinReturns = 4;
+
+  // Call it for each hello, and for each frame of the link. `process` identifies the sender.
+  void OnSignOfLife(uint64_t process, SteadyTime now) {
+    if (!processes_.empty() && processes_.back() == process) return;
+    if (std::erase(processes_, process) > 0) returns_.push_back(now);
+    processes_.push_back(process);
+    if (processes_.size() > kMaxProcesses) processes_.pop_front();
+    if (returns_.size() > kMinReturns) returns_.pop_front();
+  }
+  bool HasSecondDaemon(SteadyTime now) const {
+    return returns_.size() == kMinReturns && now - returns_.front() < kWindow;
+  }
+
+ private:
+  static constexpr size_t kMaxProcesses = 8;
+
+  std::deque<uint64_t> processes_;  // the latest one last
+  std::deque<SteadyTime> returns_;  // of a process, after another one
 };
 
 // Counts faults with a token bucket. An empty bucket blocks the peer. If a block starts within a

@@ -14,6 +14,7 @@ namespace {
 using std::chrono::steady_clock;
 
 constexpr size_t kMaxControlWaiting = 3;
+constexpr int64_t kMaxPeerClockMs = INT64_MAX / 2;  // sums with it do not overflow
 // A busy machine also replies late. If TCP sees no loss, as behind a proxy, only a repetition shows
 // a wrong MTU.
 constexpr int kFailedProbesOfSlowPeer = 3;
@@ -29,6 +30,9 @@ bool Announces(const peer::v1::Hello& hello, std::string_view feature) {
   return std::find(hello.features().begin(), hello.features().end(), feature) !=
          hello.features().end();
 }
+
+// Earlier releases send no instance.
+uint64_t ProcessOf(const peer::v1::Hello& hello) { return hello.instance() ^ hello.boot(); }
 
 // Ends a call with a status and deletes itself.
 class Refusal final : public grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer> {
@@ -137,11 +141,15 @@ bool PeerLink::OnFrame(const StreamPtr& stream, peer::v1::Frame frame, Actions& 
     return true;
   }
   last_frame_ = now;
+  NoteProcess(live_process_, now);
   switch (frame.kind_case()) {
     case peer::v1::Frame::kHello:
       Misuse(stream, "a second hello", actions);
       return true;
     case peer::v1::Frame::kPing:
+      // The link can be down at the next ping, so the report outlasts it.
+      doubled_until_ = frame.ping().second_daemon() ? now + 2 * times_.measure_every : SteadyTime{};
+      LogSecondDaemon(now);
       // Limits the number of waiting pongs, so that a peer that does not read cannot use much
       // memory.
       if (stream->control_waiting() < kMaxControlWaiting) {
@@ -166,6 +174,7 @@ bool PeerLink::OnFrame(const StreamPtr& stream, peer::v1::Frame frame, Actions& 
           // The peer replied half a round trip ago.
           clock_offset_ms_ = static_cast<double>(frame.pong().unix_ms()) -
                              (static_cast<double>(last_seen_unix_ms_) - round_trip_ms_ / 2);
+          clock_ = {std::min(frame.pong().unix_ms(), kMaxPeerClockMs), now};
         }
       }
       return true;
@@ -228,12 +237,13 @@ void PeerLink::OnHello(const StreamPtr& stream, const peer::v1::Hello& hello, Ac
                                grpc::Status(grpc::StatusCode::FAILED_PRECONDITION, problem));
     return;
   }
+  NoteProcess(ProcessOf(hello), steady_clock::now());
   if (live_ && hello.boot() < live_boot_) {
     actions.close.emplace_back(
         stream, grpc::Status(grpc::StatusCode::FAILED_PRECONDITION,
                              absl::StrCat("the link belongs to start ", live_boot_,
                                           " of the caller, and this is start ", hello.boot(),
-                                          ": stop the older process")));
+                                          ": a second daemon uses this key, so stop one")));
     return;
   }
   // Both peers dialled at the same time, so the first stream stays. A later stream, or a second
@@ -274,6 +284,7 @@ void PeerLink::Adopt(const StreamPtr& stream, const peer::v1::Hello& hello, Acti
   if (accepted_ == stream) accepted_.reset();
   live_ = stream;
   live_boot_ = hello.boot();
+  live_process_ = ProcessOf(hello);
   live_since_ = last_frame_ = steady_clock::now();
   address_ = stream->address();
   version_ = Printable(hello.software_version(), 64);
@@ -321,6 +332,7 @@ void PeerLink::DropLive(const std::string& state, const std::string& detail) {
   live_.reset();
   round_trip_ms_ = -1;
   clock_offset_ms_.reset();
+  clock_.reset();
   next_dial_ = now;
   if (!arbiter()) next_dial_ += times_.higher_index_waits;
   if (was_good) {

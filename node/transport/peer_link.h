@@ -86,6 +86,9 @@ class PeerLink final : public StreamOwner {
   void OnHello(const StreamPtr& stream, const peer::v1::Hello& hello, Actions& actions);
   std::string HelloProblem(const peer::v1::Hello& hello, std::string& state) const;
   void Adopt(const StreamPtr& stream, const peer::v1::Hello& hello, Actions& actions);
+  void NoteProcess(uint64_t process, SteadyTime now);
+  std::string SecondDaemon(SteadyTime now) const;  // empty without one
+  void LogSecondDaemon(SteadyTime now) const;
   void Prove();
   void DropLive(const std::string& state, const std::string& detail);
   void Misuse(const StreamPtr& stream, const std::string& what, Actions& actions);
@@ -151,6 +154,11 @@ class PeerLink final : public StreamOwner {
   size_t undelivered_frames_ = 0;
   bool draining_ = false;
 
+  DaemonTurns turns_;
+  uint64_t live_process_ = 0;
+  bool sent_second_daemon_ = false;  // in the latest ping
+  SteadyTime doubled_until_{};       // the peer sees a second daemon with this node's key
+
   LossHistory losses_;
   uint64_t loss_count_ = 0;
   std::string last_loss_;  // the reason of the last loss
@@ -158,6 +166,12 @@ class PeerLink final : public StreamOwner {
   std::string state_, detail_, address_, version_, answer_provider_, judge_provider_;
   double round_trip_ms_ = -1;
   std::optional<double> clock_offset_ms_;
+  // A reading of the peer's clock, and its arrival.
+  struct ClockReading {
+    int64_t unix_ms;
+    SteadyTime at;
+  };
+  std::optional<ClockReading> clock_;
   int64_t last_seen_unix_ms_ = 0;
 };
 

@@ -20,6 +20,8 @@ constexpr std::chrono::milliseconds kPingAgain{100};
 // Larger frames need more than one packet in most networks.
 constexpr size_t kLargeFrameBytes = 1'500;
 
+constexpr char kSecondDaemonState[] = "second daemon";
+
 // gRPC wraps the system's error in its own status codes and addresses.
 std::string InPlainWords(const std::string& message) {
   constexpr std::pair<const char*, const char*> kCauses[] = {
@@ -178,6 +180,30 @@ bool PeerLink::Send(EncodedFrame frame, NoticeFeature notice) {
   return false;
 }
 
+void PeerLink::NoteProcess(uint64_t process, SteadyTime now) {
+  const bool known = turns_.HasSecondDaemon(now);
+  turns_.OnSignOfLife(process, now);
+  if (!known && turns_.HasSecondDaemon(now)) LogSecondDaemon(now);
+}
+
+// A faulty peer can invent its report, so the node continues to vote.
+std::string PeerLink::SecondDaemon(SteadyTime now) const {
+  constexpr char kRemedy[] = ": stop one of them, because their votes can contradict each other";
+  if (turns_.HasSecondDaemon(now)) {
+    return absl::StrCat("two daemons use the key of ", name(), kRemedy);
+  }
+  if (now >= doubled_until_) return "";
+  return absl::StrCat(name(), " sees two daemons with the key of ",
+                      env_.options.roster->node(env_.options.self).name, kRemedy);
+}
+
+void PeerLink::LogSecondDaemon(SteadyTime now) const {
+  const std::string text = SecondDaemon(now);
+  if (text.empty()) return;
+  Log(*env_.options.log, spdlog::level::warn, {kSecondDaemonState, name(), "", /*lasting=*/true},
+      absl::StrCat(name(), ": ", kSecondDaemonState, ": ", text));
+}
+
 PeerState PeerLink::State() const {
   PeerState state;
   state.peer = peer_;
@@ -197,6 +223,15 @@ PeerState PeerLink::State() const {
         "lost at least ", LossHistory::kUnstable, " times in ", LossHistory::kWindow.count(),
         " minutes (last reason: ", last_loss_, "): check the path to ", name(),
         " for packet loss, and for a VPN or firewall that closes connections");
+  }
+  const SteadyTime now = steady_clock::now();
+  if (std::string second = SecondDaemon(now); !second.empty()) {
+    state.state = kSecondDaemonState;
+    state.detail = std::move(second);
+  }
+  if (clock_) {
+    state.clock_unix_ms =
+        clock_->unix_ms + std::chrono::duration_cast<milliseconds>(now - clock_->at).count();
   }
   state.address = address_;
   state.version = version_;
@@ -270,7 +305,8 @@ bool PeerLink::FindEndpoints(SteadyTime now) {
   endpoint_replied_ = false;
   if (!found || !found->ok()) {
     DialFailed({grpc::StatusCode::UNAVAILABLE,
-                found ? std::string(found->status().message()) : "the name server does not reply"});
+                found ? std::string(found->status().message())
+                      : "the name server does not reply; check the network and /etc/resolv.conf"});
     return false;
   }
   endpoints_.assign((*found)->begin(), (*found)->end());
@@ -298,7 +334,7 @@ bool PeerLink::NeedsPing(SteadyTime now) const {
   // This node's clock was set, or its machine has slept. The clock offset is then outdated.
   const auto jump = (std::chrono::system_clock::now() - ping_sent_by_clock_) - (now - ping_sent_);
   return !proven_ || std::chrono::abs(jump) > std::chrono::seconds(1) ||
-         now - live_since_ < silence ||
+         now - live_since_ < silence || sent_second_daemon_ != turns_.HasSecondDaemon(now) ||
          now - std::min(last_frame_, last_sent_) >= silence ||
          now - ping_sent_ >= times_.measure_every || now >= next_probe_;
 }
@@ -307,6 +343,8 @@ void PeerLink::Ping(SteadyTime now, Actions& actions) {
   next_ping_ = now + times_.ping_every;
   peer::v1::Frame ping;
   ping.mutable_ping()->set_id(++ping_id_);
+  sent_second_daemon_ = turns_.HasSecondDaemon(now);
+  ping.mutable_ping()->set_second_daemon(sent_second_daemon_);
   if (!proven_ || now >= next_probe_) {
     ping.mutable_ping()->set_padding(std::string(kProbeBytes, '\0'));
     next_probe_ = now + times_.probe_every;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <chrono>
 #include <system_error>
 #include <thread>
@@ -19,6 +20,18 @@ namespace {
 
 constexpr size_t kMaxLookUps = 8;  // of one peer, whose addresses can change at any time
 
+// The errors of getaddrinfo(3) that depend on the machine or on the name.
+std::string WhyUnresolved(int error) {
+  if (error == EAI_SYSTEM) return std::system_category().message(errno);
+  const char* remedy = "";
+  if (error == EAI_AGAIN || error == EAI_FAIL) {
+    remedy = "; check the network, and the name servers in /etc/resolv.conf";
+  } else if (error == EAI_NONAME || error == EAI_NODATA || error == EAI_ADDRFAMILY) {
+    remedy = "; check the address in the roster, and its entry in DNS or /etc/hosts";
+  }
+  return absl::StrCat(gai_strerror(error), remedy);
+}
+
 Endpoints GetAddresses(const std::string& address, int flags) {
   const absl::StatusOr<HostPort> parsed = ParseHostPort(address);
   if (!parsed.ok()) return parsed.status();
@@ -28,7 +41,7 @@ Endpoints GetAddresses(const std::string& address, int flags) {
   addrinfo* found = nullptr;
   if (const int error = getaddrinfo(parsed->host.c_str(), nullptr, &wanted, &found); error != 0) {
     return absl::UnavailableError(
-        absl::StrCat("cannot resolve ", parsed->host, ": ", gai_strerror(error)));
+        absl::StrCat("cannot resolve ", parsed->host, ": ", WhyUnresolved(error)));
   }
   std::vector<std::string> endpoints;
   for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {

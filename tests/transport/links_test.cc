@@ -159,6 +159,8 @@ TEST_F(Links, AStreamOfALaterStartReplacesTheOlderAndNotTheOtherWayRound) {
       kAlice, [](const Recorder::Seen& seen) { return !seen.bodies.empty(); }));
   // The older process dials again and is rejected.
   ASSERT_TRUE(old_alice->log.WaitFor("refused")) << old_alice->log.Text();
+  EXPECT_TRUE(bob->log.WaitFor("second daemon")) << bob->log.Text();
+  EXPECT_TRUE(new_alice->log.WaitFor("second daemon")) << new_alice->log.Text();
   EXPECT_EQ(bob->recorder.seen(kAlice).ups, 2);
 }
 
