@@ -30,6 +30,20 @@ class RecordFetchTest : public ::testing::Test {
   std::vector<Ask> Due() { return fetch_.Due(now_ms_); }
 };
 
+TEST(RecordFetchOfALargeCouncil, AsksOnePeerAfterAnotherUntilOneIsHonest) {
+  const TestCluster cluster(16);
+  RecordFetch fetch(cluster.roster());
+  for (int peer = 1; peer < 16; ++peer) fetch.OnNamed(At(peer), Id(1), /*urgent=*/true);
+  int64_t now_ms = 1'000;
+  for (int asked = 0; asked <= cluster.roster().f(); ++asked) {
+    EXPECT_EQ(fetch.Due(now_ms).size(), 1U);
+    EXPECT_THAT(fetch.Due(now_ms + 1), IsEmpty());
+    now_ms = fetch.NextDueMs(now_ms).value();
+  }
+  EXPECT_THAT(fetch.Due(now_ms), IsEmpty());
+  EXPECT_LT(now_ms, RecordFetch::kGiveUpMs);
+}
+
 TEST_F(RecordFetchTest, APeerIsAskedForOneRecordAtATimeInTheOrderItNamesThem) {
   for (int round : {1, 2, 3}) Name(5, round);
   EXPECT_THAT(Due(), ElementsAre(Ask{At(5), Id(1)}));

@@ -40,11 +40,11 @@ struct Cost {
   double heartbeats = 0, heartbeat_bytes = 0, heartbeats_verified = 0;
 };
 
-Plan GoodCase(int n, const Setting& setting) {
+Plan GoodCase(int n, const Setting& setting, int64_t max_link_ms) {
   Plan plan;
   plan.seed = 1;
   plan.n = n;
-  plan.links = {.shortest_ms = 1, .longest_ms = 10};
+  plan.links = {.shortest_ms = 1, .longest_ms = max_link_ms};
   plan.models = {.shortest_ms = setting.shortest_ms, .longest_ms = setting.longest_ms};
   for (int i = 0; i < setting.rounds; ++i) {
     plan.questions.push_back({kFirstMs + i * kApartMs, i % n});
@@ -122,9 +122,9 @@ class Meter final : public Observer {
 };
 
 // Nothing where a round did not end, which only a fault of the code explains.
-std::optional<Cost> Measure(int n, const Setting& setting) {
+std::optional<Cost> Measure(int n, const Setting& setting, int64_t max_link_ms) {
   SignatureCounts signatures;
-  World world(GoodCase(n, setting), &signatures);
+  World world(GoodCase(n, setting, max_link_ms), &signatures);
   Meter meter(world, signatures);
   world.Watch(meter);
   world.Run();
@@ -217,9 +217,12 @@ nlohmann::json ToJson(const Cost& cost) {
 
 int Main(int argc, char** argv) {
   std::vector<int> sizes = {4, 7, 10, 16, 31, 64};
+  int64_t max_link_ms = 10;
   bool json = false;
   CLI::App app("Counts what one round costs one node, for councils of several sizes.");
   app.add_option("--sizes", sizes, "numbers of nodes")->delimiter(',')->capture_default_str();
+  app.add_option("--max-link-ms", max_link_ms, "longest delay of a frame; seconds imitate overload")
+      ->capture_default_str();
   app.add_flag("--json", json, "print the result as JSON");
   CLI11_PARSE(app, argc, argv);
   nlohmann::json out = nlohmann::json::object();
@@ -227,7 +230,7 @@ int Main(int argc, char** argv) {
   for (const Setting& setting : kSettings) {
     std::vector<Cost> costs;
     for (const int n : sizes) {
-      const std::optional<Cost> cost = Measure(n, setting);
+      const std::optional<Cost> cost = Measure(n, setting, max_link_ms);
       if (!cost) {
         std::cerr << "a round of " << n << " nodes did not end\n";
         return 1;

@@ -5,7 +5,15 @@
 #include <limits>
 #include <utility>
 
+#include "node/core/council_size.h"
+
 namespace decentd {
+namespace {
+
+// The record of a large council has hundreds of KiB, and the first peer usually sends it.
+int64_t FurtherPeerAfterMs(int nodes) { return std::min<int64_t>(2 * WaveMs(nodes), 2'000); }
+
+}  // namespace
 
 void RecordFetch::OnNamed(NodeIndex peer, const RoundId& round, bool urgent) {
   Peer& by = peers_[peer];
@@ -74,7 +82,7 @@ std::vector<RecordFetch::Ask> RecordFetch::Due(int64_t now_ms) {
   std::vector<Ask> asks;
   for (const auto& [gave_up, index] : order) {
     Peer& by = peers_[index];
-    if (!by.asked && now_ms >= by.trusted_from_ms) Begin(by);
+    if (!by.asked && now_ms >= by.trusted_from_ms) Begin(by, now_ms);
     if (!by.asked || !std::exchange(by.part_due, false)) continue;
     by.asked_ms = now_ms;
     by.give_up_at_ms = now_ms + kGiveUpMs;
@@ -92,6 +100,9 @@ std::optional<int64_t> RecordFetch::NextDueMs(int64_t now_ms) const {
     } else if (!by.named.empty() && by.trusted_from_ms > now_ms) {
       due(by.trusted_from_ms);
     }
+  }
+  for (const auto& [round, requests] : asked_of_) {
+    if (requests.further_from_ms > now_ms) due(requests.further_from_ms);
   }
   return next;
 }
@@ -111,21 +122,27 @@ void RecordFetch::Queue(Peer& peer, const RoundId& round, bool urgent) {
 }
 
 void RecordFetch::EndAsk(Peer& peer) {
-  if (--asked_of_[*peer.asked] == 0) asked_of_.erase(*peer.asked);
+  if (--asked_of_[*peer.asked].peers == 0) asked_of_.erase(*peer.asked);
   peer.asked.reset();
   peer.part_due = false;
 }
 
 // Asks for the first record in the queue that fewer than f + 1 peers were asked for.
-void RecordFetch::Begin(Peer& peer) {
+void RecordFetch::Begin(Peer& peer, int64_t now_ms) {
   for (const auto& [place, named] : peer.named) {
     const auto asked = asked_of_.find(named);
-    if (asked != asked_of_.end() && asked->second > roster_.f()) continue;
+    if (asked != asked_of_.end() &&
+        (asked->second.peers > roster_.f() || now_ms < asked->second.further_from_ms)) {
+      continue;
+    }
     const RoundId round = named;
     Remove(peer, round);
     peer.asked = round;
     peer.part_due = true;
-    ++asked_of_[round];
+    Requests& requests = asked_of_[round];
+    ++requests.peers;
+    // A round waits for its Query, which only a few peers offer.
+    if (retries_) requests.further_from_ms = now_ms + FurtherPeerAfterMs(roster_.n());
     return;
   }
 }

@@ -66,12 +66,17 @@ class RecordFetch {
   static void Remove(Peer& peer, const RoundId& round);
   void Queue(Peer& peer, const RoundId& round, bool urgent);
   void EndAsk(Peer& peer);
-  void Begin(Peer& peer);
+  void Begin(Peer& peer, int64_t now_ms);
 
   const Roster& roster_;
   const bool retries_;
   std::map<NodeIndex, Peer> peers_;
-  std::map<RoundId, int> asked_of_;  // number of peers
+  // The open requests for one record.
+  struct Requests {
+    int peers = 0;
+    int64_t further_from_ms = 0;  // no further peer is asked earlier
+  };
+  std::map<RoundId, Requests> asked_of_;
   int64_t next_place_ = 0;
 };
 
