@@ -12,6 +12,7 @@
 #include "node/config/node_check.h"
 #include "node/config/node_config.h"
 #include "node/daemon/daemon.h"
+#include "node/daemon/reload.h"
 #include "node/help/definitions.h"
 #include "node/help/help.h"
 #include "node/version.h"
@@ -56,6 +57,9 @@ int Health(const decentd::NodeConfig& config, bool needs_quorum) {
   std::cout << status->name << (status->voting ? " votes" : " does not vote: ")
             << status->not_voting_because << "; " << status->reachable << " of " << status->n
             << " nodes reachable, " << status->n - status->f << " needed\n";
+  for (const decentd::PeerInfo& peer : node->ListPeers().value_or(std::vector<decentd::PeerInfo>())) {
+    if (peer.state == "second daemon") Warn(peer.detail);
+  }
   const bool good = needs_quorum ? decentd::ReadyReply(*status, false).status == 200 : status->voting;
   return good ? 0 : kExitFailed;
 }
@@ -69,6 +73,7 @@ int Reload(const decentd::NodeConfig& config) {
     return kExitFailed;
   }
   for (const std::string& setting : unapplied) Warn("the change of " + setting + " needs a restart");
+  if (const auto warning = decentd::EnvironmentKeysWarning(config.http)) Warn(*warning);
   return 0;
 }
 

@@ -118,6 +118,14 @@ groups:
           summary: "{{ $labels.instance }} has refused model calls for questions of {{ $labels.sponsor }} today"
           runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdoverbudget
 
+      - alert: DecentdProposalWaits
+        expr: decentd_roster_proposals_waiting > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }}: a proposed roster waits for this operator"
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdproposalwaits
+
       - alert: DecentdDiskRefuses
         expr: increase(decentd_store_failed_writes_total[5m]) > 0
         labels: {severity: page}

@@ -26,5 +26,6 @@ decentd_library(daemon
     seats_upkeep.cc
     service_manager.cc
     signals.cc
+    thread_limit.cc
   DEPS api compat config daemon_models llm log metrics runtime storage transport absl::synchronization absl::time spdlog::spdlog nlohmann_json::nlohmann_json)
 target_link_libraries(daemon PRIVATE PkgConfig::utf8proc)

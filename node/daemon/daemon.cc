@@ -27,6 +27,7 @@
 #include "node/daemon/service_manager.h"
 #include "node/daemon/signals.h"
 #include "node/daemon/spending_setup.h"
+#include "node/daemon/thread_limit.h"
 #include "node/llm/compose/make_models.h"
 #include "node/metrics/metrics.h"
 #include "node/runtime/database/binding.h"
@@ -198,6 +199,8 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   mallopt(M_MMAP_THRESHOLD, 1 << 20);
   mallopt(M_TRIM_THRESHOLD, 8 << 20);
   const NodeConfig& config = options.config;
+  if (absl::Status status = CheckThreadLimit(); !status.ok()) return status;
+  ExplainMissingThreads();
   const auto logger = MakeLogger(config.log, config.name);
 
   if (absl::Status status = RaiseFileLimit(config.http.max_connections); !status.ok()) {
@@ -269,6 +272,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
 
   metrics.Watch([&seats] { return seats.Status(); }, [&seats] { return seats.Peers(); });
   metrics.Watch(spending);
+  metrics.WatchProposals([&changes] { return changes.waiting_proposals(); });
   // Started last, so that the node is ready when clients can connect.
   Keyspace budgets(**store, std::string(keys::kBudget));
   members::Record record(**store, [logger](const std::string& text) { logger->warn("{}", text); });

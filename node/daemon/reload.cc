@@ -32,6 +32,12 @@ std::set<std::string> ChangesForRestart(const std::vector<Setting>& before,
 
 }  // namespace
 
+std::optional<std::string> EnvironmentKeysWarning(const HttpOptions& http) {
+  if (http.api_keys_env.empty()) return std::nullopt;
+  return Concat("the API keys in the variable ", http.api_keys_env,
+                " remain as they were at the node's start; a change of them needs a restart");
+}
+
 void Reloader::SetApply(Apply apply) {
   const std::lock_guard lock(mutex_);
   apply_ = std::move(apply);
@@ -62,7 +68,11 @@ absl::StatusOr<std::vector<std::string>> Reloader::ReadAndApply() {
     logger_->warn("http.api_keys is no longer set; the node rejects all clients until a restart");
   }
   needed_key_ |= loaded->config.http.needs_key();
-  logger_->info("reloaded the limits and the API keys ({} listed)", api_keys->size());
+  if (const auto warning = EnvironmentKeysWarning(loaded->config.http)) {
+    logger_->warn("reloaded the limits and the files of API keys, but {}", *warning);
+  } else {
+    logger_->info("reloaded the limits and the API keys ({} listed)", api_keys->size());
+  }
   return std::vector(others.begin(), others.end());
 }
 

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -14,6 +15,9 @@
 #include "node/config/node_config.h"
 
 namespace decentd {
+
+// A warning for each reload if keys are in the environment, which a running process cannot reread.
+std::optional<std::string> EnvironmentKeysWarning(const HttpOptions& http);
 
 // Thread-safe.
 class Reloader {

@@ -7,6 +7,7 @@
 #include "node/config/roster_file.h"
 #include "node/config/roster_line.h"
 #include "node/config/roster_plan.h"
+#include "node/log/log.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -251,6 +252,23 @@ void RosterChanges::Step() {
   if (now >= next_attempt_ms_) Advance(now);
   exchange_.Step(now);
   seats_.RejectQuestions(CheckNotLeftBehind());
+  ReportWaiting();
+}
+
+void RosterChanges::ReportWaiting() {
+  std::set<std::string> waiting;
+  for (const RosterProposal& one : Proposals()) {
+    if (one.approved) continue;
+    waiting.insert(one.id);
+    if (waiting_.contains(one.id)) continue;
+    // A member that keeps changing its proposal uses only its own share of the log.
+    const std::string member = one.proposers.empty() ? "" : one.proposers.front();
+    Log(*environment_.logger, spdlog::level::warn, {"proposal", member, ""},
+        Concat("the proposal ", one.id, " for epoch ", one.epoch,
+               " waits for this node's operator; 'decentctl status' shows its changes"));
+  }
+  waiting_ = std::move(waiting);
+  waiting_count_ = waiting_.size();
 }
 
 // A question would pay a model, and then wait for members that have retired the roster.

@@ -2,8 +2,10 @@
 // new addresses (docs/internals/adr/0010-roster-change.md). Only the operator adopts a roster.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,12 +30,15 @@ class RosterChanges {
   absl::Status SetAddresses(const std::vector<std::string>& addresses);
   // Does not wait for the disk.
   std::vector<RosterProposal> Proposals() const;
+  // The number of those that this node's operator has not approved.
+  size_t waiting_proposals() const { return waiting_count_; }
 
   // Call it every second.
   void Maintain();
 
  private:
   void Step();
+  void ReportWaiting();
   void Advance(int64_t monotonic_ms);
   absl::Status CheckNotLeftBehind() const;
   absl::StatusOr<Roster> Lookup(const std::string& id_or_line, const Roster& present) const;
@@ -51,6 +56,8 @@ class RosterChanges {
   NoticeExchange exchange_;
   Handover handover_;
   int64_t next_attempt_ms_ = 0;
+  std::set<std::string> waiting_;  // the ids of the logged proposals
+  std::atomic<size_t> waiting_count_ = 0;
 };
 
 }  // namespace decentd

@@ -194,6 +194,10 @@ void Metrics::Watch(std::function<NodeStatus()> status, PeerInfoProvider peers) 
 
 void Metrics::Watch(const spending::Spending& spending) { impl_->node->Watch(spending); }
 
+void Metrics::WatchProposals(std::function<size_t()> waiting) {
+  impl_->node->WatchProposals(std::move(waiting));
+}
+
 std::string Metrics::Text() const {
   std::vector<prometheus::MetricFamily> families = impl_->registry.Collect();
   for (prometheus::MetricFamily& family : impl_->node->Collect()) {

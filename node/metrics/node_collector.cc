@@ -165,6 +165,11 @@ void NodeCollector::Watch(std::function<NodeStatus()> status,
   peers_ = std::move(peers);
 }
 
+void NodeCollector::WatchProposals(std::function<size_t()> waiting) {
+  const std::lock_guard lock(mutex_);
+  waiting_proposals_ = std::move(waiting);
+}
+
 std::vector<MetricFamily> NodeCollector::Collect() const {
   const std::lock_guard lock(mutex_);
   Families out;
@@ -175,6 +180,11 @@ std::vector<MetricFamily> NodeCollector::Collect() const {
   }
   if (peers_) {
     for (const PeerInfo& peer : peers_()) Describe(peer, out);
+  }
+  if (waiting_proposals_) {
+    out.Gauge("decentd_roster_proposals_waiting",
+              "Proposed rosters that this node's operator has not approved.",
+              static_cast<double>(waiting_proposals_()));
   }
   if (spending_ != nullptr) Describe(*spending_, out);
   return out.Take();

@@ -18,12 +18,14 @@ class NodeCollector final : public prometheus::Collectable {
  public:
   void Watch(std::function<NodeStatus()> status, PeerInfoProvider peers);
   void Watch(const spending::Spending& spending);
+  void WatchProposals(std::function<size_t()> waiting);
   std::vector<prometheus::MetricFamily> Collect() const override;
 
  private:
   mutable std::mutex mutex_;
   std::function<NodeStatus()> status_;
   PeerInfoProvider peers_;
+  std::function<size_t()> waiting_proposals_;
   const spending::Spending* spending_ = nullptr;
 };
 

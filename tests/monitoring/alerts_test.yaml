@@ -21,6 +21,7 @@ tests:
       - {series: 'decentd_peer_clock_offset_seconds{instance="alice", peer="carol"}', values: -0.1x600}
       - {series: 'decentd_peer_clock_offset_seconds{instance="alice", peer="dave"}', values: 9999x600}
       - {series: 'decentd_evidence{instance="alice"}', values: 0x600}
+      - {series: 'decentd_roster_proposals_waiting{instance="alice"}', values: 0x294 1x10 0x294}
       - {series: 'decentd_peer_faults_total{instance="alice", peer="bob", kind="too_large"}', values: 7x600}
       - {series: 'decentd_rounds_total{instance="alice", outcome="decided"}', values: 0+10x600}
       - {series: 'decentd_rounds_total{instance="alice", outcome="too_few_answers"}', values: 0+1x600}
@@ -50,6 +51,7 @@ tests:
       - {eval_time: 595m, alertname: DecentdModelFailing}
       - {eval_time: 595m, alertname: DecentdDiskRefuses}
       - {eval_time: 595m, alertname: DecentdOverBudget}
+      - {eval_time: 300m, alertname: DecentdProposalWaits}
       - {eval_time: 595m, alertname: DecentdDiskSlow}
       - {eval_time: 595m, alertname: DecentdStoreGrows}
       - {eval_time: 595m, alertname: DecentdMailboxFills}
@@ -70,6 +72,7 @@ tests:
       - {series: 'decentd_peer_clock_offset_seconds{instance="alice", peer="carol"}', values: -40x600}
       - {series: 'decentd_peer_clock_offset_seconds{instance="alice", peer="dave"}', values: 0x600}
       - {series: 'decentd_evidence{instance="alice"}', values: 0x290 1x310}
+      - {series: 'decentd_roster_proposals_waiting{instance="alice"}', values: 1x600}
       - {series: 'decentd_peer_faults_total{instance="alice", peer="bob", kind="too_large"}', values: _x290 1x310}
       - {series: 'decentd_peer_faults_total{instance="alice", peer="carol", kind="over_budget"}', values: 4x290 5x310}
       - {series: 'decentd_rounds_total{instance="alice", outcome="decided"}', values: 0+3x600}
@@ -143,6 +146,10 @@ tests:
         alertname: DecentdOverBudget
         exp_alerts:
           - exp_labels: {instance: alice, severity: ticket, sponsor: dave}
+      - eval_time: 300m
+        alertname: DecentdProposalWaits
+        exp_alerts:
+          - exp_labels: {instance: alice, severity: ticket}
       - eval_time: 300m
         alertname: DecentdDiskRefuses
         exp_alerts:
