@@ -11,6 +11,7 @@
 
 #include "absl/strings/ascii.h"
 #include "node/process/child_process.h"
+#include "node/process/file_error.h"
 #include "node/text/encoding.h"
 #include "node/text/text.h"
 
@@ -21,7 +22,7 @@ constexpr size_t kMaxSecretBytes = 4096;
 constexpr size_t kMinBuffer = 8192;  // holds a secret without a reallocation, which would copy it
 
 absl::Status DiskError(int error, const std::string& path) {
-  return absl::ErrnoToStatus(error, Concat("cannot read ", path));
+  return FileError(error, "read", path);
 }
 
 // `expected`: the size of the file, which can change during the read.

@@ -1,5 +1,6 @@
 #include "node/config/node_check.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -13,6 +14,7 @@
 #include "node/config/list_prices.h"
 #include "node/config/roster_file.h"
 #include "node/config/spending_config.h"
+#include "node/process/file_error.h"
 #include "node/text/text.h"
 #include "node/config/units.h"
 
@@ -42,6 +44,21 @@ void CheckPriceUnits(std::string_view section, const ModelBackend& model,
   check("cache_write", server->cache_write_price, list.cache_write);
 }
 
+// The files of the database and of the ledger, and the start counter.
+std::vector<std::filesystem::path> FilesThatTheNodeWrites(const NodeConfig& config) {
+  namespace fs = std::filesystem;
+  std::vector<fs::path> files = {RelativeTo(config.identity_key, "identity.binding")};
+  for (const std::string& folder :
+       {config.data_directory, config.data_directory + "/ledger", config.spending.ledger}) {
+    files.emplace_back(folder);
+    std::error_code error;
+    for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error)) {
+      if (it->path().filename() != "lost+found") files.push_back(it->path());
+    }
+  }
+  return files;
+}
+
 class Checker {
  public:
   Checker(const NodeConfig& config, const Environment& environment)
@@ -59,6 +76,7 @@ class Checker {
       CheckMembership(*roster, key);
     }
     CheckServerFiles();
+    if (key) CheckOwners();
     const spending::Limits& limits = config_.spending.limits;
     if (const absl::Status priced = CheckSpendingPrices(limits, config_); !priced.ok()) {
       Problem("spending: ", MessageOf(priced));
@@ -87,7 +105,8 @@ class Checker {
   std::optional<KeyFileInfo> CheckKey() {
     const absl::StatusOr<KeyFileInfo> key = ReadKeyFileInfo(config_.identity_key);
     if (!key.ok()) {
-      Problem(MessageOf(key.status()));
+      const bool denied = access(config_.identity_key.c_str(), R_OK) != 0 && errno == EACCES;
+      Problem(MessageOf(denied ? FileError(EACCES, "read", config_.identity_key) : key.status()));
       return std::nullopt;
     }
     if (key->encrypted && config_.passphrase_file.empty()) {
@@ -97,6 +116,24 @@ class Checker {
       CheckSecret(config_.passphrase_file);
     }
     return *key;
+  }
+
+  // One start with sudo leaves files that the node's user cannot write. This user owns the key.
+  void CheckOwners() {
+    struct stat key {};
+    if (stat(config_.identity_key.c_str(), &key) != 0) return;
+    const uid_t user = geteuid() == 0 ? key.st_uid : geteuid();
+    for (const std::filesystem::path& path : FilesThatTheNodeWrites(config_)) {
+      struct stat file {};
+      if (user == 0 || stat(path.c_str(), &file) != 0 || file.st_uid == user) continue;
+      const bool denied = geteuid() == 0 ? (file.st_mode & (S_IWGRP | S_IWOTH)) == 0
+                                         : access(path.c_str(), R_OK | W_OK) != 0;
+      if (!denied) continue;
+      const std::filesystem::path folder = S_ISDIR(file.st_mode) ? path : path.parent_path();
+      return Warn("the node cannot write ", path.string(), ", which belongs to ",
+                  file.st_uid == 0 ? "root" : Concat("user ", file.st_uid),
+                  "; run: sudo chown -R ", user, " ", folder.empty() ? "." : folder.string());
+    }
   }
 
   void CheckMembership(const Roster& roster, const std::optional<KeyFileInfo>& key) {

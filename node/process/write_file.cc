@@ -11,14 +11,11 @@
 #include <streambuf>
 
 #include "node/process/child_process.h"
+#include "node/process/file_error.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
-
-absl::Status DiskError(int error, std::string_view doing, const std::string& path) {
-  return absl::ErrnoToStatus(error, Concat("cannot ", doing, " ", path));
-}
 
 // Sets errno on failure.
 bool WriteAll(const Descriptor& file, std::string_view content) {
@@ -69,7 +66,7 @@ absl::Status ExpectFileOrNothing(const std::string& path) {
 
 absl::Status SyncFolder(const std::string& folder) {
   Descriptor handle(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!handle.open() || fsync(handle.get()) != 0) return DiskError(errno, "write", folder);
+  if (!handle.open() || fsync(handle.get()) != 0) return FileError(errno, "write", folder);
   return absl::OkStatus();
 }
 
@@ -107,9 +104,9 @@ absl::Status CreateFile(const std::string& path, std::string_view content, int m
     return absl::AlreadyExistsError(
         Concat(path, " already exists; choose another path or remove the file"));
   }
-  if (!file.open()) return DiskError(errno, "create", path);
+  if (!file.open()) return FileError(errno, "create", path);
   const bool written = WriteAll(file, content) && fsync(file.get()) == 0;
-  absl::Status status = written ? SyncFolderOf(path) : DiskError(errno, "write", path);
+  absl::Status status = written ? SyncFolderOf(path) : FileError(errno, "write", path);
   if (!status.ok()) unlink(path.c_str());
   return status;
 }
@@ -129,10 +126,10 @@ absl::Status CheckReplaceable(const std::string& path) {
   if (absl::Status kind = ExpectFileOrNothing(path); !kind.ok()) return kind;
   const std::string draft = DraftNameOf(TargetOf(path));
   const Descriptor file = CreateDraft(draft, 0600);
-  if (!file.open()) return DiskError(errno, "write", path);
+  if (!file.open()) return FileError(errno, "write", path);
   const int error = write(file.get(), "\n", 1) < 0 ? errno : 0;  // finds a full disk
   unlink(draft.c_str());
-  return error == 0 ? absl::OkStatus() : DiskError(error, "write", path);
+  return error == 0 ? absl::OkStatus() : FileError(error, "write", path);
 }
 
 absl::Status ReplaceFile(const std::string& path,
@@ -143,13 +140,13 @@ absl::Status ReplaceFile(const std::string& path,
   if (struct stat old{}; mode < 0 && stat(path.c_str(), &old) == 0) mode = old.st_mode & 0777;
   const std::string target = secret_mode ? path : TargetOf(path), draft = DraftNameOf(target);
   const Descriptor file = CreateDraft(draft, mode < 0 ? 0644 : 0600);
-  if (!file.open()) return DiskError(errno, "write beside", path);
+  if (!file.open()) return FileError(errno, "write beside", path);
   DescriptorBuffer buffer(file);
   std::ostream out(&buffer);
   absl::Status status = write(out);
   if (status.ok() && (!out || (mode >= 0 && fchmod(file.get(), static_cast<mode_t>(mode)) != 0) ||
                       fsync(file.get()) != 0 || rename(draft.c_str(), target.c_str()) != 0)) {
-    status = DiskError(errno, "write", path);
+    status = FileError(errno, "write", path);
   }
   if (status.ok()) return SyncFolderOf(target);
   unlink(draft.c_str());
