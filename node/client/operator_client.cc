@@ -103,6 +103,18 @@ absl::StatusOr<std::vector<std::string>> OperatorClient::ListRewrittenLogs() con
   return history.value("rewritten", std::vector<std::string>());
 }
 
+absl::StatusOr<std::vector<OperatorClient::RoundOfKey>> OperatorClient::ListOpenRoundsOf(
+    const Digest& api_key) const {
+  const absl::StatusOr<std::string> body = AsClient().Get("/admin/keys/" + api_key.Hex() + "/rounds");
+  if (!body.ok()) return body.status();
+  const Json reply = ParseJson<Json>(*body);
+  std::vector<RoundOfKey> rounds;
+  for (const Json& round : ItemsAt(reply, {"data"})) {
+    rounds.push_back({TextAt(round, {"id"}), ValueAt(round, {"cancellable"}) == true});
+  }
+  return rounds;
+}
+
 absl::StatusOr<std::string> OperatorClient::SetLogLevel(const std::string& level) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
   const auto reply = CallNode(address_, "PUT", "/admin/log-level", {{"level", level}}, absl::Seconds(10));

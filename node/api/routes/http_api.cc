@@ -231,6 +231,7 @@ struct HttpApi::Impl {
     };
     std::ranges::move(FormatRoutes(access), std::back_inserter(routes));
     std::ranges::move(OperatorRoutes(node.actions, operator_worker), std::back_inserter(routes));
+    routes.push_back(OpenRoundsOfKeyRoute(access));
     return routes;
   }
 

@@ -1,5 +1,6 @@
 #include "node/api/routes/operator_routes.h"
 
+#include <algorithm>
 #include <functional>
 #include <string>
 #include <utility>
@@ -55,7 +56,29 @@ absl::StatusOr<Json> RosterJson(const absl::StatusOr<Value>& roster) {
   return ToJson(*roster);
 }
 
+absl::StatusOr<Json> OpenRoundsOfKey(const ApiAccess& access, const std::string& digest) {
+  const std::optional<PublicKey> key = PublicKey::FromHex(digest);
+  if (!key) return absl::InvalidArgumentError("expected the SHA-256 of an API key");
+  const size_t open = std::max<uint64_t>(access.council.Status().rounds_open, 1);
+  const auto rounds = access.council.ListRounds(open, std::nullopt);  // the open ones come first
+  if (!rounds.ok()) return rounds.status();
+  Json list = Json::array();
+  for (const RoundSummary& round : *rounds) {
+    if (round.state != RoundSummary::State::kRunning || round.cancelled) continue;
+    if (!access.owners->Owns(*key, round.id)) continue;
+    list.push_back({{"id", round.id.Hex()}, {"cancellable", round.asker == access.key->public_key()}});
+  }
+  return Json{{"object", "list"}, {"data", list}};
+}
+
 }  // namespace
+
+Route OpenRoundsOfKeyRoute(const ApiAccess& access) {
+  return {"GET", "/admin/keys/{digest}/rounds", Access::kOperator, /*slow=*/true,
+          [&access](const Call& call) {
+            call.exchange->Reply(Reply(OpenRoundsOfKey(access, call.argument)));
+          }};
+}
 
 std::vector<Route> OperatorRoutes(const OperatorActions& actions, Workers& worker) {
   const auto route = [&worker](const char* method, const char* pattern, Action action) {

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -21,9 +22,11 @@
 #include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
+#include "tools/decentctl/commands/node/access_effects.h"
 #include "tools/decentctl/commands/node/access_files.h"
 #include "tools/decentctl/commands/node/access_options.h"
 #include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
 namespace decentd {
@@ -106,6 +109,46 @@ ExitCode ApplyAccessChange(const AccessRun& run, const char* verb) {
                   << (run.nodes.size() > 1 ? " in the whole council" : "") << ". This applies "
                   << (any_runs ? "now" : Concat("when the ", run.owner(), " starts")) << ".\n";
   return ExitCode::kOk;
+}
+
+// Reads the stored key, which also has the node's default limits.
+void ExplainStoredKey(const AccessRun& run) {
+  std::optional<ClientLimits> key;
+  std::set<std::string> unpriced;
+  for (const AccessNode& node : run.nodes) {
+    HttpOptions http = LoadNode({.file = node.file}).value_or(node.config).http;
+    http.api_keys_env.clear();
+    const ApiKeys stored = ReadApiKeys(http, ProcessEnvironment()).value_or(ApiKeys());
+    if (const auto digest = FindAccessKey(stored, run.arguments.name)) key = stored.at(*digest);
+    for (std::string& model : ModelsWithoutPrices(node.config)) unpriced.insert(std::move(model));
+  }
+  if (!key) return;
+  run.context.err << DescribeAccessKey(*key, absl::Now());
+  if (key->max_cost_usd_per_day == 0 || key->max_tokens_per_day > 0 || unpriced.empty()) return;
+  run.context.Warn(Concat("the limit in dollars does not count ",
+                          PrintableLine(Join(unpriced, ", ")),
+                          ", whose prices are unknown; add --max-tokens-per-day, or set a server's "
+                          "prices in node.yaml (0 for a free model)"));
+}
+
+// The removal of a key does not end the model calls that it has begun.
+void WarnOfOpenRounds(const AccessRun& run) {
+  for (const AccessNode& node : run.nodes) {
+    const std::optional<Digest> key = FindAccessKey(node.keys, run.arguments.name);
+    const absl::StatusOr<OperatorClient> client = OperatorClient::For(node.config.data_directory);
+    if (!key || !client.ok()) continue;
+    const auto rounds = client->ListOpenRoundsOf(*key);
+    if (!rounds.ok()) continue;  // the node is stopped, or of an earlier release
+    for (const auto& [id, cancellable] : *rounds) {
+      const std::string name = id.substr(0, kAccessIdDigits);
+      const std::string cancel = Concat("to end it, run: decentctl rounds cancel ", name, " --dir ",
+                                        up::ShellWord(RelativeTo(node.file, ".")));
+      run.context.Warn(Concat(
+          "the key's round ", name, " is still open; ",
+          cancellable ? cancel
+                      : "its client has signed the question, so only it can cancel the round"));
+    }
+  }
 }
 
 nlohmann::ordered_json AccessKeyJson(const Digest& digest, const ClientLimits& key) {
@@ -193,6 +236,7 @@ ExitCode AddAccessKey(const AccessRun& run) {
     context.Warn(Concat("set http.api_keys to ", AccessFileOf(node.config),
                         ", because releases before 0.6 ignore this file: ", required.message()));
   }
+  ExplainStoredKey(run);
   return ApplyAccessChange(run, "Added");
 }
 
@@ -221,7 +265,9 @@ ExitCode SetAccessKey(const AccessRun& run) {
   const absl::Status status = EditAccessKey(run, [&](const std::string& text, const Digest& key) {
     return WithKey(text, key, run.arguments.settings);
   });
-  return status.ok() ? ApplyAccessChange(run, "Changed") : run.context.Fail(status);
+  if (!status.ok()) return run.context.Fail(status);
+  ExplainStoredKey(run);
+  return ApplyAccessChange(run, "Changed");
 }
 
 ExitCode RemoveAccessKey(const AccessRun& run) {
@@ -230,7 +276,9 @@ ExitCode RemoveAccessKey(const AccessRun& run) {
     run.context.Warn(Concat("this was the last API key, so the ", run.owner(),
                             " rejects all clients until you add one"));
   }
-  return ApplyAccessChange(run, "Removed");
+  const ExitCode code = ApplyAccessChange(run, "Removed");
+  if (code == ExitCode::kOk) WarnOfOpenRounds(run);
+  return code;
 }
 
 // The daily limits, and those that differ from the node's.

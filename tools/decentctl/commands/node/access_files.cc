@@ -51,6 +51,11 @@ absl::StatusOr<KeyFileText> FileWithKey(const HttpOptions& http, const Digest& k
 }
 
 absl::Status WriteKeyFiles(const std::vector<KeyFileText>& files) {
+  for (const auto& [path, text] : files) {
+    if (text.size() <= kMaxConfigBytes) continue;
+    return InvalidArgument(path, " would have ", text.size(), " bytes (limit ", kMaxConfigBytes,
+                           "); remove unused keys with 'decentctl access rm'");
+  }
   absl::Status status;
   for (const auto& [path, text] : files) {
     const absl::StatusOr<ApiKeys> valid = ParseApiKeys(text, path);

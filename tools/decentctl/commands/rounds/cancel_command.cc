@@ -1,5 +1,8 @@
 #include "tools/decentctl/commands/rounds/cancel_command.h"
 
+#include <algorithm>
+#include <iterator>
+#include <memory>
 #include <string>
 
 #include "absl/time/clock.h"
@@ -8,6 +11,8 @@
 #include "node/text/text.h"
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/cancel_mark.h"
+#include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
@@ -67,11 +72,51 @@ ExitCode RunCancel(const Context& context, const CancelOptions& options, const O
   return ExitCode::kOk;
 }
 
+// The folders of the selected council's nodes on this machine.
+std::vector<std::string> OwnNodeFolders(const CancelOptions& options) {
+  if (options.config.empty())
+    return options.nodes.empty() ? NodeFolders("") : std::vector<std::string>();
+  const up::fs::path council = up::FolderNamedBy(options.config);
+  const up::fs::path beside = up::fs::path(options.config).parent_path();
+  return NodeFolders(council.empty() ? (beside / ".").string() : council.string());
+}
+
+// Over its socket, a node cancels each round that it has signed, whichever API key has asked.
+CouncilClients OperatorSockets(const CancelOptions& options, const Roster* trusted) {
+  CouncilClients sockets;
+  for (const std::string& folder : OwnNodeFolders(options)) {
+    const absl::StatusOr<OperatorClient> node = ConnectToNode({.file = folder + "/node.yaml"});
+    if (!node.ok()) continue;
+    const auto keys = node->AsClient().ListKeys();
+    const auto is_member = [&](const PublicKey& key) {
+      return trusted == nullptr || trusted->FindKey(key);
+    };
+    if (!keys.ok() || std::ranges::none_of(*keys, is_member)) continue;
+    sockets.push_back(std::make_unique<CouncilClient>(node->AsClient()));
+  }
+  return sockets;
+}
+
+ExitCode ConnectAndCancel(const Context& context, const CancelOptions& options) {
+  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
+  CouncilClients nodes = OperatorSockets(options, setup.ok() ? setup->trusted() : nullptr);
+  // An operator needs neither client.yaml nor an API key.
+  if (!setup.ok() && nodes.empty()) return context.Fail(setup.status());
+  if (!setup.ok()) setup = OnlineSetup{};
+  std::ranges::move(setup->clients, std::back_inserter(nodes));
+  setup->clients = std::move(nodes);
+  PutSilentNodesLast(*setup);
+  return RunCancel(context, options, *setup);
+}
+
 }  // namespace
 
 void AddCancelCommand(CLI::App& rounds, Context& context) {
-  const auto [cancel, options] = AddOnlineCommand<CancelOptions>(
-      rounds, context, "cancel", "Stop the model calls of your own round", RunCancel);
+  const auto options = std::make_shared<CancelOptions>();
+  CLI::App* cancel = rounds.add_subcommand(
+      "cancel", "Stop the model calls of your own round, or of one that your node has signed");
+  AddOnlineOptions(cancel, *options);
+  SetAction(cancel, context, [&context, options] { return ConnectAndCancel(context, *options); });
   cancel->add_option("id", options->id, "Id of the round, at least its first 4 digits")->required();
   AddJsonFlag(cancel, options->json);
   SetExamples(cancel, {"decentctl rounds cancel 1f3a9c"});
