@@ -70,30 +70,40 @@ std::string Tokens(const Json& row) {
   return tokens < 10'000'000 ? Concat(tokens) : Concat(tokens / 1'000'000, "M");
 }
 
-std::string Tables(const Json& rows, size_t width, bool model_first) {
-  const char* title = model_first ? "model (member)" : "member, model";
+const char* Title(bool model_first) { return model_first ? "model (member)" : "member, model"; }
+
+std::string Costs(const Json& rows, size_t width, bool model_first) {
   constexpr auto kRight = TextTable::Align::kRight;
-  TextTable results({{title},
+  TextTable costs({{Title(model_first)},
+                   {"rounds", kRight},
+                   {"time", kRight},
+                   {"tokens", kRight},
+                   {"cost", kRight}});
+  bool former = false;
+  for (const Json& row : rows) {
+    former |= ValueAt(row, {"current"}) != true;
+    costs.Add({Label(row, 34, model_first), Concat(Number(row, "rounds")),
+               Time(row, "mean_answer_ms"), Tokens(row), Money(row)});
+  }
+  return Concat(costs.Folded(0, width), former ? "* an earlier model or member\n" : "");
+}
+
+std::string Tables(const Json& rows, size_t width, bool model_first) {
+  constexpr auto kRight = TextTable::Align::kRight;
+  TextTable results({{Title(model_first)},
                      {"won", kRight},
                      {"alone", kRight},
                      {"overruled", kRight},
                      {"objected", kRight},
                      {"missing", kRight},
                      {"changed", kRight}});
-  TextTable costs(
-      {{title}, {"rounds", kRight}, {"time", kRight}, {"tokens", kRight}, {"cost", kRight}});
-  bool former = false;
   for (const Json& row : rows) {
-    former |= ValueAt(row, {"current"}) != true;
     const std::string label = Label(row, 27, model_first);
     results.Add({label, Share(row, "won", "answers"), Share(row, "alone", "answers"),
                  Share(row, "overruled", "answers"), Share(row, "objected", "sheets"),
                  Share(row, "missing", "rounds"), Concat(Number(row, "changed"))});
-    costs.Add({Label(row, 34, model_first), Concat(Number(row, "rounds")),
-               Time(row, "mean_answer_ms"), Tokens(row), Money(row)});
   }
-  return Concat(results.Folded(0, width), "\n", costs.Folded(0, width),
-                former ? "* an earlier model or member\n" : "");
+  return Concat(results.Folded(0, width), "\n", Costs(rows, width, model_first));
 }
 
 // Names each kind of cost that the sum lacks. Nodes before 0.5 send no total.
@@ -134,6 +144,11 @@ std::string Omissions(const Json& reply, size_t width, const Invocation& invocat
 
 }  // namespace
 }  // namespace members_view
+
+std::string ModelCostsText(const nlohmann::ordered_json& reply, const Screen& screen) {
+  const Json& rows = ItemsAt(reply, {"data"});
+  return rows.empty() ? "" : members_view::Costs(rows, screen.width, /*model_first=*/true);
+}
 
 std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen,
                         const Invocation& invocation) {

@@ -13,4 +13,7 @@ namespace decentd {
 std::string MembersText(const nlohmann::ordered_json& reply, const Screen& screen,
                         const Invocation& invocation);
 
+// Only each model's rounds, tokens and cost. Empty without rounds.
+std::string ModelCostsText(const nlohmann::ordered_json& reply, const Screen& screen);
+
 }  // namespace decentd

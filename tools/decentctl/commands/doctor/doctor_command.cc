@@ -145,7 +145,7 @@ Finding CheckRule(const Roster& roster, const Invocation& invocation) {
                          : "one member's answer can win against a result that the others share; "
                            "nodes withhold such a tool call";
   return {State::kWarning, "rule", absl::StrCat("with ", rule, ", ", risk),
-          absl::StrCat("when all nodes run version 0.5, change to members_first: '",
+          absl::StrCat("when all nodes run version 0.7, change to members_first: '",
                        invocation.Advised("roster upgrade"), "', or '",
                        invocation.Advised("up --upgrade"), "' for a council of 'up'")};
 }

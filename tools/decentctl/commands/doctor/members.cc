@@ -38,6 +38,11 @@ Findings CheckLinks(const NodeStatus& status, const std::vector<PeerInfo>& peers
   Findings findings;
   for (const PeerInfo& peer : peers) {
     if (peer.epoch != status.epoch || peer.state == "linked") continue;
+    if (peer.state == "second daemon") {
+      findings.push_back({State::kWarning, "second daemon", peer.detail,
+                          "see 'DecentdPeerUnstable' in docs/operate/OPERATIONS.md"});
+      continue;
+    }
     const std::string path = PathTo(status, peer.name);
     const bool expected = !path.empty() && peer.state == "waiting";  // the peer has no address
     findings.push_back(
@@ -86,7 +91,12 @@ Findings CheckMembers(const NodeStatus& status, const Invocation& invocation,
     };
     const std::vector<std::string> problems = ReportedProblems(member);
     for (const std::string& problem : problems) {
-      warn(problem, votes ? test : "see 'DecentdNotVoting' in docs/operate/OPERATIONS.md");
+      std::string advice = test;
+      if (!member.over_budget.empty() && problem.ends_with(PrintableLine(member.over_budget))) {
+        advice = "see 'DecentdOverBudget' in docs/operate/OPERATIONS.md";
+      }
+      if (!votes) advice = "see 'DecentdNotVoting' in docs/operate/OPERATIONS.md";
+      warn(problem, advice);
     }
     if (!problems.empty()) continue;
     const double no_answer = member.missed_answers.value_or(0);

@@ -125,6 +125,11 @@ std::string Describe(const NodeStatus& s, const std::vector<PeerInfo>& problems,
   return any_rounds ? text + DescribePace(s.members, names) : text;
 }
 
+const char* StateOfModels(const MemberPace& member) {
+  if (!member.answer_error.empty() || !member.judge_error.empty()) return "failing";
+  return member.over_budget.empty() ? "up" : "no budget";
+}
+
 // The council as the node `s` sees it. `all`: the nodes that have replied.
 std::string DescribeInOneTable(const NodeStatus& s, const std::vector<NodeStatus>& all,
                             const std::string& url, const Roster* roster) {
@@ -146,10 +151,7 @@ std::string DescribeInOneTable(const NodeStatus& s, const std::vector<NodeStatus
     const bool offline = served != s.rosters.end() && std::ranges::count(served->missing, member.name);
     const bool silent = !member.not_voting_because.empty() || (own != all.end() && !own->voting);
     table.Add({model.empty() ? "-" : model, member.name,
-               silent                              ? "not voting"
-               : offline                           ? "unreachable"
-               : !ReportedProblems(member).empty() ? "failing"
-                                                   : "up",
+               silent ? "not voting" : offline ? "unreachable" : StateOfModels(member),
                Seconds(member.answer_ms), Seconds(member.sheet_ms),
                Percent(std::max(member.missed_answers, member.missed_sheets))});
   }
@@ -306,6 +308,12 @@ ExitCode Peers(const Context& context, const OnlineOptions& options, const Onlin
          FormatLocalTime(peer.last_seen_unix_ms)});
   }
   context.out << "Reported by " << peers->url << ":\n" << table.Folded(0, context.screen.width);
+  // The table shortens long causes. Programs read the lines of the output.
+  std::ostream& causes = context.screen.terminal ? context.out : context.err;
+  for (const PeerInfo& peer : peers->value) {
+    if (peer.detail.empty()) continue;
+    causes << context.screen.Entry(PrintableLine(peer.name) + ": ", PrintableLine(StateOf(peer)));
+  }
   return ExitCode::kOk;
 }
 

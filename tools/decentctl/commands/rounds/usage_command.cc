@@ -8,6 +8,7 @@
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/commands/rounds/since_option.h"
 #include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/view/members_view.h"
 #include "tools/decentctl/view/text_table.h"
 
 namespace decentd {
@@ -57,7 +58,7 @@ std::string LimitInWords(const Json& limit) {
   return parts.empty() ? "none" : Join(parts, " and ");
 }
 
-std::string Text(const Json& reply, size_t width) {
+std::string Text(const Json& reply, const std::string& by_model, size_t width) {
   const auto since = static_cast<int64_t>(CountAt(reply, {"since_unix_ms"}).value_or(0));
   const bool shared = ValueAt(reply, {"shared_ledger"}) == true;
   std::string text = Concat(
@@ -65,6 +66,7 @@ std::string Text(const Json& reply, size_t width) {
       absl::FormatTime("%Y-%m-%d", absl::FromUnixMillis(since), absl::UTCTimeZone()), " (UTC):");
   const Json &members = ItemsAt(reply, {"members"}), &keys = ItemsAt(reply, {"keys"});
   text += members.empty() ? " none\n" : "\n" + Table(members, "asking member", width);
+  text += by_model;
   if (!keys.empty()) {
     Append(text, "\nCalls of all members for your clients:\n", Table(keys, "API key", width));
   }
@@ -80,12 +82,26 @@ std::string Text(const Json& reply, size_t width) {
   return text + "\n";
 }
 
+// Nodes that share a ledger have one owner, who pays all their models. The ledger names no models,
+// and a member's model can change, so the stored rounds provide them.
+std::string ByModel(const Json& usage, const OnlineSetup& setup, const Screen& screen) {
+  if (!screen.terminal || ValueAt(usage, {"shared_ledger"}) != true) return "";
+  const auto since = static_cast<int64_t>(CountAt(usage, {"since_unix_ms"}).value_or(0));
+  const auto members =
+      AskOneOf<Json>(setup, [&](const CouncilClient& client) { return client.GetMembers(since); });
+  const std::string table = members.ok() ? ModelCostsText(members->value, screen) : "";
+  return table.empty() ? "" : "\nBy model, without calls that no stored round has used:\n" + table;
+}
+
 ExitCode Run(const Context& context, const Options& options, const OnlineSetup& setup) {
   auto reply = AskOneOf<Json>(
       setup, [&](const CouncilClient& client) { return client.GetUsage(options.since_unix_ms); });
   if (!reply.ok()) return FailOfCouncil(reply.status(), context);
   reply->value["node"] = reply->url;
-  context.out << (options.json ? DumpJson(reply->value) : Text(reply->value, context.screen.width));
+  const Json& usage = reply->value;
+  context.out << (options.json
+                      ? DumpJson(usage)
+                      : Text(usage, ByModel(usage, setup, context.screen), context.screen.width));
   return ExitCode::kOk;
 }
 

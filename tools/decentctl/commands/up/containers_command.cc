@@ -34,6 +34,15 @@ struct ContainerArguments {
   std::string pods{};
 };
 
+// Some readers of .env pass a comment on as the value, or as its end.
+absl::Status CheckNoComment(const std::string& variable) {
+  const std::string value = " " + ProcessEnvironment()(variable).value_or("");
+  if (!ContainsAny(value, {" #", "\t#"})) return absl::OkStatus();
+  return InvalidArgument("the value of ", variable,
+                         " contains a comment, which begins with '#'; "
+                         "in .env, move the comment to a line of its own");
+}
+
 // Adds the API keys of the models to the plan. Returns the members with a new model or key. Their
 // settings come from the arguments, because a compromised node can edit its own node.yaml.
 absl::StatusOr<std::vector<NodeConfig>> PlanModelKeys(const Site& site,
@@ -45,6 +54,9 @@ absl::StatusOr<std::vector<NodeConfig>> PlanModelKeys(const Site& site,
     const std::string stored = ReadApiKeyFile(file).value_or("");
     std::string key = members.empty() ? "" : ProcessEnvironment()(members[i].key_env).value_or("");
     key = std::string(Trim(key));
+    if (!key.empty()) {
+      if (absl::Status plain = CheckNoComment(members[i].key_env); !plain.ok()) return plain;
+    }
     if (plan.nodes[i].new_model || (!key.empty() && key != stored)) {
       const absl::StatusOr<NodeConfig> config = ConfigWithOnly(members[i], i);
       if (!config.ok()) return config.status();
@@ -119,6 +131,9 @@ absl::Status CheckServices(const Site& site, const std::vector<Member>& members)
 absl::Status SetUpContainers(const ContainerArguments& arguments, const Context& context) {
   if (!arguments.pods.empty()) {
     return SetUpPods(arguments.pods, arguments.models, !arguments.no_test, context);
+  }
+  for (const char* variable : {"COUNCIL_API_KEY", "DECENTD_MODELS"}) {
+    if (absl::Status plain = CheckNoComment(variable); !plain.ok()) return plain;
   }
   const Site site{.common = "/council",
                   .nodes = "/nodes",
