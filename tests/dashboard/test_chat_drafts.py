@@ -133,6 +133,30 @@ class Drafts(ChatTest):
         answer(send(page, "Go on."))
         self.assertEqual(self.models.heard()[1], ("assistant", SECOND))
 
+    def test_a_draft_stays_if_the_other_models_fail(self):
+        page = self.chat()
+        council = self.cluster.nodes[0].read("/v1/nodes")
+        for node in council["data"]:
+            node["model_family"] = f"gpt-{node['index']}"
+        page.route("**/v1/nodes", lambda route: route.fulfill(json=council))
+        self.models.agree("The local answer.")
+        for node in 1, 2:
+            self.models.hold(node, ANSWER)
+        turn = send(page, "Why?")
+        choose = turn.get_by_role("button", name="Continue from")
+        choose.wait_for()
+        for node in 1, 2:
+            self.models.fail(node, ANSWER, "no credit", status=402)
+        self.models.release()
+        turn.get_by_role("alert").wait_for()
+        page.reload()
+        self.assertRegex(turn.get_by_role("alert").inner_text(), "gpt-1.*gpt-2.*no credit")
+        turn.locator(".other-answer", has_text="The local answer.").wait_for()
+        choose.click()
+        self.models.recover()
+        answer(send(page, "Go on."))
+        self.assertEqual(self.models.heard()[1], ("assistant", "The local answer."))
+
     def test_a_draft_that_no_member_has_signed_is_named(self):
         forge = """const { parse } = JSON;
           JSON.parse = (text) => parse(text?.replace(/^({.*)450 nm/, '$1999 nm') ?? null);"""

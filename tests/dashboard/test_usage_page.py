@@ -41,6 +41,16 @@ class UsagePage(BrowserTest):
         page.get_by_role("rowheader", name=HOSTILE[:40]).wait_for()
         self.assertEqual(page.locator("main img, main script").count(), 0)
 
+    def test_nodes_with_one_ledger_list_their_models(self):
+        page = self.open("/#/usage")
+        page.get_by_role("rowheader", name="alice").wait_for()
+        self.assertEqual(page.get_by_role("heading", name="By model").count(), 0)
+        reply = self.cluster.call("GET", "/v1/usage")[2] | {"shared_ledger": True}
+        page.route("**/v1/usage?*", lambda route: route.fulfill(json=reply))
+        page.get_by_role("link", name="Today").click()
+        for model in "fake-0", "fake-1", "fake-3":
+            page.get_by_role("rowheader", name=model).wait_for()
+
     def test_the_browser_holds_the_call_too(self):
         page = self.open(f"/#/rounds/{self.round_id}")
         notice = page.locator("p[data-withheld]").first

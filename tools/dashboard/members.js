@@ -75,6 +75,9 @@ const COLUMNS = [
   COST,
 ];
 
+/** The columns of a table with only the models' costs. */
+export const COST_COLUMNS = [COLUMNS[0], ROUNDS, COST];
+
 function definitions(texts) {
   return h('dl', { class: 'facts' }, COLUMNS.filter(({ key }) => texts[key])
     .map(({ key, label }) => [h('dt', {}, label), h('dd', {}, texts[key])]));

@@ -3,6 +3,7 @@
 import { get } from './api.js';
 import { fill, h, section } from './dom.js';
 import { count } from './format.js';
+import { COST_COLUMNS } from './members.js';
 import { Table } from './table.js';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -32,17 +33,32 @@ function accounts(who, hint, rows) {
     rows.length > 0 ? table.element : h('p', {}, 'No calls in this period.'));
 }
 
+// Nodes that share a ledger have one owner, who pays all their models. The ledger names no models,
+// and a member's model can change, so the stored rounds provide them.
+async function byModel(usage, signal) {
+  if (!usage.shared_ledger) return null;
+  const { data } = await get(`/v1/members?since_unix_ms=${usage.since_unix_ms}`, signal);
+  if (data.length === 0) return null;
+  const table = new Table({
+    caption: 'Usage by model', hideCaption: true, columns: COST_COLUMNS,
+    rowKey: (row) => JSON.stringify([row.member, row.model, row.other_models]),
+  });
+  table.update(data);
+  return section('By model', h('p', { class: 'hint' }, 'Without calls that no stored round has used.'), table.element);
+}
+
 function limitInWords({ max_cost_usd_per_day: usd, max_tokens_per_day: tokens }) {
   const parts = [usd !== null && USD.format(usd), tokens !== null && `${count(tokens)} tokens`];
   return parts.filter(Boolean).join(' and ') || 'none';
 }
 
-function report(usage) {
+function report(usage, models) {
   const total = limitInWords(usage.limits), share = limitInWords(usage.limits_per_member);
   const whose = usage.shared_ledger ? 'your nodes’' : 'this node’s';
   return [
     h('p', {}, `Today: ${USD.format(usage.today.cost_usd)} and ${count(usage.today.tokens)} tokens. `,
       `Daily limit: ${total}.`, share === total ? null : ` For each other member: ${share}.`),
+    models,
     accounts('asking member', `Calls of ${whose} models. Models without prices count as $0.`, usage.members),
     accounts('API key', 'Calls of all members for your clients, as the members report them.', usage.keys),
   ];
@@ -55,5 +71,6 @@ export async function render(main, { signal }) {
     (length === days ? h('strong', {}, label) : h('a', { href: `#/usage/${length}` }, label));
   fill(main, h('h1', {}, 'Usage'),
     h('p', { class: 'row' }, PERIODS.map(period), h('span', { class: 'hint' }, 'Days are in UTC.')), body);
-  fill(body, report(await get(`/v1/usage?since_unix_ms=${Date.now() - (days - 1) * DAY_MS}`, signal)));
+  const usage = await get(`/v1/usage?since_unix_ms=${Date.now() - (days - 1) * DAY_MS}`, signal);
+  fill(body, report(usage, await byModel(usage, signal)));
 }

@@ -3,6 +3,7 @@
 
 import { cancelRound, followEvents, get, postForEvents } from '../api.js';
 import { objectionInWords, objectionsOf } from '../confidence_view.js';
+import { oneWord } from '../names.js';
 import { ranksOnly } from '../proof/input.js';
 import { delay } from '../retries.js';
 import { key as apiKey } from '../session.js';
@@ -18,6 +19,15 @@ const ONE_ROUND = /^decent(-\d+|-guarded|-review)?$/;
 const IS_FINAL = /^(cancelled|no_quorum|too_few_answers|too_few_sheets|context_length_exceeded)$/;
 
 const active = new Set();
+const finished = new Map();  // by the key of a running turn: its drafts, by member
+
+/** A turn that stops or fails keeps its finished drafts, because they are paid. */
+export function keepFinished(key, draft) {
+  finished.set(key, new Map(finished.get(key)).set(draft.member, draft));
+}
+
+const draftsOf = ({ key, drafts = [] }) =>
+  [...new Map([...drafts.map((draft) => [draft.member, draft]), ...finished.get(key) ?? []]).values()];
 
 /** Changes a turn if it has this state. */
 export const changeTurn = (id, key, state, edit) => change(id, (conversation) => {
@@ -53,21 +63,20 @@ export async function ask(id, key) {
   const wasStopped = signal.aborted;
   stop.abort();
   active.delete(key);
+  finished.delete(key);
   if (wasStopped && await runningTurns(id, key)) ask(id, key);
 }
 
-/**
- * Stops a running turn, and cancels its question. If that fails, the user can still keep waiting.
- * The turn keeps the finished `drafts`, because they are paid.
- */
-export async function cancel(id, key, drafts) {
+/** Stops a running turn, and cancels its question. If that fails, the user can still keep waiting. */
+export async function cancel(id, key) {
   const latest = async () => (await runningTurns(id, key))?.at(-1);
   // The request that is on its way returns the round's id.
   for (let i = 0; i < 20 && (await latest())?.rounds.length === 0; ++i) {
     await delay(100);
   }
   const turn = await latest(), round = turn?.rounds.at(-1);
-  await changeTurn(id, key, 'running', () => ({ state: 'stopped', cancelled: Boolean(round), drafts }));
+  await changeTurn(id, key, 'running', (running) =>
+    ({ state: 'stopped', cancelled: Boolean(round), drafts: draftsOf(running) }));
   if (!round) return;
   const result = await cancelRound(round).then(
     ({ cancelled }) => ({ cancelled: cancelled || !ONE_ROUND.test(turn.model) }),
@@ -87,6 +96,16 @@ const ADVICE = new Map([
   ...['member_changed', 'member_not_found', 'member_unavailable', 'invalid_members', 'members_not_allowed']
     .map((code) => [code, CHOOSE_AGAIN]),
 ]);
+
+// The node's causes name members (causes.js), but the user knows their models.
+function withModels(message, members) {
+  const label = (name) => {
+    const model = oneWord(members.find((one) => one.name === name)?.model);
+    return model ? `${model} of ${name}` : name;
+  };
+  return message.replaceAll(/(?<=\d of \d+ (?:models|judges) \()[^()]+(?=\): )/g,
+    (names) => names.split(', ').map(label).join(', '));
+}
 
 // A checksum of 16 bits tells API keys apart, and reveals none.
 const checksum = (text) => [...text].reduce((sum, one) => (31 * sum + one.codePointAt(0)) % 65521, 0);
@@ -123,10 +142,12 @@ class Asking {
       const staysOpen = error.code === 'no_quorum' && this.turn.rounds.length > 0;
       const canResume = this.turn.sender &&
           (staysOpen || isLost(error) || (this.accepted && error.status >= 429));
-      await this.update(() => ({
+      const message = withModels(error.message, this.turn.members ?? this.turn.receivers ?? []);
+      await this.update((turn) => ({
+        drafts: draftsOf(turn),
         consent: error.consent,
         state: canResume ? 'stopped' : 'failed',
-        error: { message: error.message, advice: canResume ? null : ADVICE.get(error.code) ?? error.advice },
+        error: { message, advice: canResume ? null : ADVICE.get(error.code) ?? error.advice },
       }));
     }
   }

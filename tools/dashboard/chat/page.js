@@ -1,7 +1,7 @@
 // The chat. It shows the stored conversation, and draws again after each change in any tab.
 
 import { announce, fill, h, notice, visible } from '../dom.js';
-import { ask, cancel, changeTurn } from './asking.js';
+import { ask, cancel, changeTurn, keepFinished } from './asking.js';
 import { Composer, hasKeyboard, keepDraft } from './composer.js';
 import { ConversationList } from './list.js';
 import { followsAfter } from './receivers.js';
@@ -39,7 +39,7 @@ class Chat {
     if (signal.aborted) return;
     this.composer = new Composer(this.id, last, {
       send: (input) => this.send(input),
-      stop: () => cancel(this.id, this.last.key, [...this.views.get(this.last.key).drafts.values()]),
+      stop: () => cancel(this.id, this.last.key),
     }, signal);
     this.thread.append(this.composer.element);
     onChange((id) => id === this.id && this.redraw(), signal);
@@ -150,6 +150,7 @@ class Chat {
         changeTurn(this.id, turn.key, 'failed',
           () => ({ ...fields, state: 'running', asked: Date.now(), error: null, consent: null }));
       },
+      keep: (draft) => keepFinished(turn.key, draft),
       retry: () => this.retry(turn.key),
       edit: (input) => this.edit(turn.key, input),
       choose: (chosen) => this.choose(turn.key, chosen),

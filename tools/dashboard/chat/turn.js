@@ -71,10 +71,9 @@ const absenceHints = ({ absences = [] }) => absences.map(({ agent, part, cause }
   h('p', { class: 'hint', 'data-absent': agent }, `No ${part} from `, words(agent), ': ', words(cause)));
 
 export class TurnView {
-  /** on.retry() and on.resume() apply to the last turn. on.choose() sets `chosen`. asked.js describes the others. */
+  /** on.retry() and on.resume() apply to the last turn. on.choose() sets `chosen`. asked.js and progress.js describe the others. */
   constructor(turn, on, leaving) {
     Object.assign(this, { on, leaving, shown: null, ready: Promise.resolve() });
-    this.drafts = new Map(turn.drafts?.map((draft) => [draft.member, draft]));  // the finished ones
     this.asked = new AskedView(turn, on);
     this.reply = h('div', { class: 'reply' });
     this.actions = h('div', { class: 'actions' });
@@ -121,8 +120,7 @@ export class TurnView {
 
   body(turns, signal) {
     const turn = turns.at(-1);
-    const keep = (draft) => this.drafts.set(draft.member, draft);
-    if (isAwaited(turn)) return progress(turn, { choose: this.on.choose, keep }, signal);
+    if (isAwaited(turn)) return progress(turn, this.on, signal);
     if (turn.state === 'answered') return this.answer(turns, signal);
     if (turn.consent) return [consentNotice(turn.consent), this.actions];
     if (turn.state === 'copied') {
