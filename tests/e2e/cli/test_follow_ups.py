@@ -50,6 +50,15 @@ class FollowUps(unittest.TestCase):
         self.assertEqual(self.questions(self.hosted), ["Mine", "More", "Thanks", "All"])
         self.assertEqual(len(list(self.home.path.rglob("terminal-*"))), len(before) - 1)
 
+    def test_a_script_continues_its_review_and_not_the_earlier_question(self):
+        self.home.run("ask", "Mine")
+        diff = "--- a/a.py\n+++ b/a.py\n@@ -1 +1 @@\n-old_line\n+new_line\n"
+        self.local.answer_with(0, '{"findings": []}')
+        self.home.run("review", text=diff)
+        self.home.run("ask", "-c", "More")
+        first, last = self.questions(self.local)
+        self.assertEqual(("new_line" in first, last), (True, "More"))
+
     def test_a_further_receiver_needs_one_answer(self):
         first = self.home.json("ask", "Mine")["round_id"]
         self.add("gpt", self.hosted)
@@ -70,8 +79,8 @@ class FollowUps(unittest.TestCase):
         self.assertIn("--members", self.home.run(*guarded, expect=ERROR).stderr)
         body = {"model": "decent-guarded", "input": "More", "tools": TOOLS}
         body["previous_response_id"] = f"resp_{first}"
-        error = json.loads(get(f"{self.url}/responses", None, body)[2])["error"]
-        self.assertEqual(error["code"], "members_not_allowed")
+        status, _, reply = get(f"{self.url}/responses", None, body)
+        self.assertEqual((status, json.loads(reply)["error"]["code"]), (400, "members_not_allowed"))
         self.assertEqual(self.local.requests + self.hosted.requests, [])
         self.home.run(*guarded, "--members", "llama,gpt")
         body["members"] = "llama,gpt"
