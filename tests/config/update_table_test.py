@@ -19,35 +19,57 @@ def entry(prompt, completion=10, **more):
             "output_cost_per_token": completion / 1e6, **more}
 
 
-def model(name, prompt, changes=()):
+def model(name, prompt, changes=(), completion=10, aliases=()):
     """A model of genai-prices. `prompt` is a price, or a function of the time."""
     def prices(time):
         return SimpleNamespace(input_mtok=prompt(time) if callable(prompt) else prompt,
-                               output_mtok=10)
-    return SimpleNamespace(id=name, deprecated=None, prices=list(changes), get_prices=prices)
+                               output_mtok=completion)
+    match = SimpleNamespace(or_=[SimpleNamespace(equals=one) for one in (name, *aliases)])
+    return SimpleNamespace(id=name, deprecated=None, prices=list(changes), get_prices=prices,
+                           match=match)
 
 
-def table(litellm, **others):
+def table(litellm, *more, seller="p", **others):
     models = {name: model(name, prompt) for name, prompt in others.items()}
+    models |= {one.id: one for one in more}
     provider = SimpleNamespace(models=list(models.values()), find_model=models.get)
     with contextlib.redirect_stderr(io.StringIO()):
-        found = GENERATOR.table_of("p", provider, litellm)
+        found = GENERATOR.table_of(seller, provider, litellm)
     return {name: (rates[0].prices[0], rates[0].redirected) for name, rates in found.items()}
 
 
 class UpdateTable(unittest.TestCase):
-    def test_a_price_needs_both_tables(self):
+    def test_tables_that_both_list_a_model_must_agree(self):
         litellm = {"p/near": entry(1.04), "far": entry(1.1), "output": entry(1, 12),
-                   "alone": entry(1), "audio": entry(1), "sold": entry(1, litellm_provider="q")}
-        self.assertEqual(table(litellm, near=1, far=1, output=1, other=1, audio=1, sold=1),
-                         {"near": (1, False)})
+                   "audio": entry(1), "sold": entry(1, litellm_provider="q")}
+        self.assertEqual(table(litellm, near=1, far=1, output=1, audio=1), {"near": (1, False)})
 
-    def test_an_alias_needs_the_price_of_a_confirmed_model(self):
+    def test_a_model_of_one_table_gets_its_price(self):
+        found = table({"first": entry(2)}, model("second", 3, aliases=["2nd"]))
+        self.assertEqual(found, {"first": (2, False), "second": (3, False), "2nd": (3, False)})
+
+    def test_one_table_gives_no_price_to_other_kinds_of_models(self):
+        litellm = {"p/embed": entry(1, mode="embedding"), "old": entry(1, deprecation_date=PAST)}
+        self.assertEqual(table(litellm, model("mute", 1, completion=None), embed=1, tts=1), {})
+        self.assertEqual(list(table({}, seller="gemini", **{"gemini-9": 1, "grok-9": 1})),
+                         ["gemini-9"])
+        self.assertEqual(table({}, seller="openai", **{"gpt-oss-9b": 1, "gpt-9:free": 1}), {})
+
+    def test_rates_of_litellm_have_its_tiers(self):
+        tiered = entry(1, input_cost_per_token_above_200k_tokens=2e-6,
+                       output_cost_per_token_above_200k_tokens=15e-6,
+                       input_cost_per_token_above_100k_tokens_priority=9e-6,
+                       cache_read_input_token_cost=1e-7)
+        self.assertEqual([rate[:2] for rate in GENERATOR.rates_in_litellm(tiered)],
+                         [((1, 10, 0.1, 1), 0), ((2, 15, 0.1, 2), 200_000)])
+
+    def test_an_alias_gets_the_rates_of_a_confirmed_model_with_its_price(self):
         names = ["m-0309-fast", "m-fast", "m-latest", "m-slow"]
-        litellm = {name: entry(1) for name in names} | {"m-0401-fast": entry(2)}
-        self.assertEqual(list(table(litellm, **{"m-0309-fast": 1})), names[:3])
+        litellm = {name: entry(1.04) for name in names} | {"m-0401-fast": entry(2)}
+        prices = {name: price for name, (price, _) in table(litellm, **{"m-0309-fast": 1}).items()}
+        self.assertEqual(prices, dict.fromkeys(names[:3], 1) | {"m-slow": 1.04, "m-0401-fast": 2})
         disputed = table(litellm, **{"m-0309-fast": 1, "m-fast": 3, "m-latest": 3})
-        self.assertEqual(disputed, {"m-0309-fast": (1, False), "m-latest": (1, False)})
+        self.assertEqual((disputed.get("m-fast"), disputed["m-latest"]), (None, (1, False)))
 
     def test_a_retired_name_needs_both_tables_for_its_successors_price(self):
         def old(date):

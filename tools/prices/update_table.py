@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Prints node/config/price_table.cc, with the prices on which two public tables agree.
+"""Prints node/config/price_table.cc, from two public tables of prices.
 
     pip install genai-prices && pip install --no-deps litellm
     tools/prices/update_table.py > node/config/price_table.cc
 
+If both tables list a model, they must agree. If only one lists it, the model gets that one's price.
 Standard error lists the models that are left out, each with the reason.
 """
 
@@ -23,6 +24,8 @@ PROVIDERS = {"openai": "openai", "anthropic": "anthropic", "gemini": "google",
 # Models for special purposes. Many of them have fees beside their tokens.
 UNUSUAL = re.compile("audio|realtime|tts|image|vision|live|omni|voxtral|search|computer-use|"
                      "robotics|guard|cyber|rosalind|health|-law|genie|beta|multi-agent|gemma|^ft:")
+# genai-prices also lists others' models under a provider, and names that only gateways use.
+FOREIGN = re.compile(r"openai/gpt-oss|gemini/(?!gemini-)|.*(:|-$)")
 DATE = re.compile(r"-(\d{8}|\d{4}-\d\d-\d\d|latest)$")
 VERSION = re.compile(r"-(\d{4}|latest)(?=-|$)")
 FIELDS = {"input_mtok": "input_cost_per_token", "output_mtok": "output_cost_per_token",
@@ -69,6 +72,46 @@ def rates_of(model: Any) -> list[Rate]:
     return [rate for day in sorted({TODAY, *days}) for rate in rates_on(model, day)]
 
 
+def rates_in_litellm(entry: dict[str, Any]) -> list[Rate]:
+    """A field such as input_cost_per_token_above_200k_tokens begins a tier."""
+    tiers = {int(found[1]): found[0].removeprefix("input_cost_per_token") for key in entry
+             if (found := re.fullmatch(r"input_cost_per_token_above_(\d+)k_tokens", key))}
+    costs, rates = dict.fromkeys(FIELDS.values(), 0.0), []
+    for thousands, ending in sorted({0: "", **tiers}.items()):
+        costs = {field: entry.get(field + ending) or below for field, below in costs.items()}
+        rates.append(Rate(complete([cost * 1e6 for cost in costs.values()]), thousands * 1000, 0))
+    return rates
+
+
+def names_of(model: Any) -> set[str]:
+    """The id of a model of genai-prices, and the whole names that it matches."""
+    clauses = getattr(model.match, "or_", [model.match])
+    return {model.id, *(clause.equals for clause in clauses if hasattr(clause, "equals"))}
+
+
+def writes_tokens(model: Any) -> bool:
+    prices = model.get_prices(datetime.datetime.combine(TODAY, datetime.time(), datetime.UTC))
+    return all(getattr(prices, field, None) for field in ("input_mtok", "output_mtok"))
+
+
+def only_in_genai_prices(name: str, provider: Any, litellm: dict[str, Any],
+                         matched: set[str]) -> dict[str, list[Rate]]:
+    """`matched`: the ids of the models that LiteLLM lists for chats."""
+    known = {key.removeprefix(f"{name}/") for key, entry in litellm.items()
+             if str(entry.get("litellm_provider")).endswith(name)}
+    table = {}
+    for other in provider.models:
+        if other.id in matched or other.deprecated or UNUSUAL.search(other.id):
+            continue
+        if FOREIGN.match(f"{name}/{other.id}"):
+            print(f"left out: {name}/{other.id}: of another seller", file=sys.stderr)
+        elif names_of(other) & known or not writes_tokens(other):
+            print(f"left out: {name}/{other.id}: no model for chats", file=sys.stderr)
+        else:
+            table |= dict.fromkeys(names_of(other), rates_of(other))
+    return table
+
+
 def agree(first: tuple[float, ...], second: tuple[float, ...]) -> bool:
     return all(math.isclose(a, b, rel_tol=0.05) for a, b in zip(first, second, strict=True))
 
@@ -84,8 +127,7 @@ def table_of(name: str, provider: Any, litellm: dict[str, Any]) -> dict[str, lis
     entries = {key.removeprefix(f"{name}/"): entry for key, entry in litellm.items()
                if entry.get("litellm_provider") == name and entry.get("input_cost_per_token")
                and entry.get("mode") in ("chat", "responses") and not UNUSUAL.search(key)}
-    listed = {model: complete([(entry.get(field) or 0) * 1e6 for field in FIELDS.values()])
-              for model, entry in entries.items()}
+    listed = {model: rates_in_litellm(entry)[0].prices for model, entry in entries.items()}
     others = {model: rates_of(other) for model in listed if (other := provider.find_model(model))}
     confirmed = {model: rates for model, rates in sorted(others.items())
                  if agree(listed[model], rates[0].prices)}
@@ -102,14 +144,13 @@ def table_of(name: str, provider: Any, litellm: dict[str, Any]) -> dict[str, lis
         elif retired and successor and others.get(model) == successor:
             # LiteLLM keeps the old price, and genai-prices confirms that the successor answers.
             table[model] = [rate._replace(redirected=True) for rate in successor]
-        else:
-            reason = ("retired" if retired else
-                      "the prices differ" if model in others else "only in LiteLLM")
+        elif retired or model in others:
+            reason = "retired" if retired else "the prices differ"
             print(f"left out: {name}/{model}: {reason}", file=sys.stderr)
+        else:
+            table[model] = rates_in_litellm(entry)
     matched = {provider.find_model(model).id for model in others}
-    for other in provider.models:
-        if other.id not in matched and not other.deprecated and not UNUSUAL.search(other.id):
-            print(f"left out: {name}/{other.id}: only in genai-prices", file=sys.stderr)
+    table |= only_in_genai_prices(name, provider, litellm, matched)
     # The node finds these names by itself.
     return {model: rates for model, rates in sorted(table.items())
             if not (DATE.search(model) and table.get(DATE.sub("", model)) == rates)}
