@@ -8,7 +8,8 @@
 # Groups: build, run, test, dev; library, what the built programs load, for a machine or an image
 # without a compiler; container, what deploy/compose may need beside a Docker engine; package and
 # wheel, for deploy/package; arm64, to build for this processor on Debian 13, and emulator, to run the
-# result; unit, the part of test that the unit tests need. '--list conda' prints conda-forge's names.
+# result; unit, the part of test that the unit tests need; quick, the part that tests/run needs without
+# options. '--list conda' prints conda-forge's names.
 # pdf is the part of run that reads PDF files. action is what action.yml needs beside built programs.
 # If apt does not offer a name of Debian 12, the newest package of its kind replaces it.
 # A browser or linter that apt does not offer is left out, unless CI=true.
@@ -98,20 +99,25 @@ group_unit=(
   git                        # lists the files to lint, and has the earlier releases
 )
 # shellcheck disable=SC2034
+group_quick=(
+  "${group_unit[@]}"
+  iproute2                   # tests, and their organisations, on networks of their own
+  clang-16                   # compiles the tests faster, and must compute the same scores
+)
+# shellcheck disable=SC2034
 group_test=(
-  "${group_unit[@]}" "${group_pdf[@]}"
+  "${group_quick[@]}" "${group_pdf[@]}"
+  git-lfs                    # reviews of repositories with large files
   python3-yaml               # the alert rules' test
   python3-venv               # for what Debian does not have (tests/requirements.txt)
   chromium-headless-shell    # the dashboard's tests
   libfaketime                # their nodes whose clock jumps
-  iproute2                   # tests, and their organisations, on networks of their own
   nftables iptables          # packets that get lost between them, and between containers
   strace                     # kills decentctl up at its writes
   zsh fish groff-base        # read the completion and the manual pages
   shellcheck                 # the scripts of deploy/ and tests/
   clang-format-16 clang-tidy-22 eslint  # tools/lint/run
-  clang-16                   # the second compiler, which must compute the same scores
-  libclang-rt-16-dev         # its sanitizers and libFuzzer
+  libclang-rt-16-dev         # Clang's sanitizers and libFuzzer
   llvm-16                    # names the functions in their reports
   libsystemd-dev             # builds of earlier releases
   systemd                    # systemd-analyze checks the unit; this package does not replace init
@@ -164,12 +170,12 @@ for argument in "$@"; do
     --list) mode=list ;;
     --check) mode=check ;;
     -h | --help) usage; exit 0 ;;
-    build | run | unit | test | dev | library | pdf | container | package | wheel | arm64 | emulator | conda | action)
+    build | run | unit | quick | test | dev | library | pdf | container | package | wheel | arm64 | emulator | conda | action)
       groups+=("$argument")
       ;;
     *)
       fail "unknown argument '$argument'; expected --list, --check or groups:" \
-        "build run unit test dev library pdf container package wheel arm64 emulator action"
+        "build run unit quick test dev library pdf container package wheel arm64 emulator action"
       ;;
   esac
 done
