@@ -108,6 +108,7 @@ group_quick=(
 group_test=(
   "${group_quick[@]}" "${group_pdf[@]}"
   git-lfs                    # reviews of repositories with large files
+  pwgen                      # real passwords for the masks of reviews
   python3-yaml               # the alert rules' test
   python3-venv               # for what Debian does not have (tests/requirements.txt)
   chromium-headless-shell    # the dashboard's tests
