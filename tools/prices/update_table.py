@@ -99,7 +99,7 @@ def only_in_genai_prices(name: str, provider: Any, litellm: dict[str, Any],
     """`matched`: the ids of the models that LiteLLM lists for chats."""
     known = {key.removeprefix(f"{name}/") for key, entry in litellm.items()
              if str(entry.get("litellm_provider")).endswith(name)}
-    table = {}
+    table: dict[str, list[Rate]] = {}
     for other in provider.models:
         if other.id in matched or other.deprecated or UNUSUAL.search(other.id):
             continue
