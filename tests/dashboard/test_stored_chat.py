@@ -7,7 +7,7 @@ import stored_chat
 from browser import BrowserTest
 from chats import answer, send
 from fake_model import text_of
-from releases import WITH_GUARD, WITH_HISTORY, WITH_REVIEWS
+from releases import WITH_BUDGETS, WITH_GUARD, WITH_HISTORY, WITH_REVIEWS
 from stored_home import restore
 
 
@@ -21,7 +21,24 @@ class StoredChat(BrowserTest):
     def test_9af5613d(self):
         self.open_and_continue(WITH_REVIEWS)
 
+    def test_1c24edd3(self):
+        self.open_and_continue(WITH_BUDGETS)
+
+    def test_a_conversation_of_1c24edd3_stays_with_its_receivers(self):
+        home, page, stored = self.open_stored(WITH_BUDGETS)
+        server = home.servers[0]
+        home.up("--add", f"later@{server.url_of(7)}", "--no-test")
+        turn = send(page, "And then?")
+        self.assertIn("later", turn.locator("[data-consent]").inner_text())
+        turn.get_by_role("button", name="Only the earlier").click()
+        self.check_continued(turn, server, stored)
+        self.assertEqual({node for node, _ in server.requests}, {0})
+
     def open_and_continue(self, release):
+        home, page, stored = self.open_stored(release)
+        self.check_continued(send(page, "And then?"), home.servers[0], stored)
+
+    def open_stored(self, release):
         home = restore(self, release)
         url = home.json("up")["nodes"][0]["url"]
         stored = json.loads((home.path / "work.json").read_text())["browser"]
@@ -32,8 +49,11 @@ class StoredChat(BrowserTest):
         page.reload()
         turns = page.locator(".turn")
         self.assertEqual([answer(turns.nth(i)) for i in (0, 1)], stored["answers"])
-        answer(send(page, "And then?"))
-        heard = list(map(text_of, home.servers[0].last_question["messages"]))
+        return home, page, stored
+
+    def check_continued(self, turn, server, stored):
+        answer(turn)
+        heard = list(map(text_of, server.last_question["messages"]))
         self.assertEqual(heard[::2], [*stored_chat.QUESTIONS, "And then?"])
         self.assertEqual(heard[1::2], stored["answers"])
 

@@ -17,7 +17,14 @@ from http_cluster import CHAT, HttpClient, question
 from node import NAMES
 from planted_members import write_questions
 from programs import wait_until
-from releases import BEFORE_GUARD, BEFORE_HISTORY, BEFORE_REVIEWS, BEFORE_UP, WITH_GRPC
+from releases import (
+    BEFORE_BUDGETS,
+    BEFORE_GUARD,
+    BEFORE_HISTORY,
+    BEFORE_REVIEWS,
+    BEFORE_UP,
+    WITH_GRPC,
+)
 from reviewers import Reviewers
 from up_home import THREE, Home
 
@@ -146,6 +153,8 @@ def http_replies(council):
             ("/v1/judgements", {"question": "Why?", "answers": ["The answer of model 1.", "No."]}),
         ):
             yield path, post(council, path, {"model": "decent", **body})
+    if council.release not in BEFORE_BUDGETS:
+        paths.append("/v1/usage")
     for path in paths:
         yield path, client.call("GET", path.replace("ID", round_id))[2]
 

@@ -1,4 +1,4 @@
-"""Writes a release's interface, a small council and a user's home folder to tests/previous:
+"""Writes a release's interface, a small council and home folders to tests/previous:
 
 tests/previous/build COMMIT && python3 tests/harness/record_release.py COMMIT
 """
@@ -10,10 +10,11 @@ import tarfile
 import unittest
 
 import stored_home
+import stored_team
 from fake_model import FakeModel
 from interface import interface
 from programs import ROOT
-from releases import BEFORE_UP, PREVIOUS, RELEASES, OldCouncil
+from releases import BEFORE_BUDGETS, BEFORE_UP, PREVIOUS, RELEASES, OldCouncil
 
 
 def without_logs(member):
@@ -61,8 +62,22 @@ def record_home(release):
         cleanups.doCleanups()
 
 
+def record_team(release):
+    cleanups = unittest.TestCase()
+    try:
+        home = stored_team.new_home(cleanups, release.program("decentctl"))
+        (home.path / "team.json").write_text(json.dumps(stored_team.leave(home)))
+        (home.path / "places.json").write_text(json.dumps(stored_home.places(home)))
+        home.run("down")
+        save(home.path, stored_team.archive_of(release))
+    finally:
+        cleanups.doCleanups()
+
+
 if __name__ == "__main__":
     chosen = {release.name: release for release in RELEASES}[sys.argv[1]]
     record_council(chosen)
     if chosen not in BEFORE_UP:
         record_home(chosen)
+    if chosen not in BEFORE_BUDGETS:
+        record_team(chosen)

@@ -83,12 +83,12 @@ def use(home, release, use_chat):
         work = stored_work.leave(home, council["nodes"][0]) | {"browser": in_browser}
         (home.path / "work.json").write_text(json.dumps(work))
     runs = [(write_questions, "evaluate", "questions.jsonl")]
+    if release not in BEFORE_REVIEWS:  # first, because a review also begins a conversation
+        (home.path / "reviews.json").write_text(json.dumps(stored_reviews.leave(home)))
+        runs.append((stored_reviews.write_workbook, *stored_reviews.BATCH))
     if release not in BEFORE_HISTORY:
         (home.path / "records.json").write_text(json.dumps(stored_records.leave(home)))
         runs.append((stored_records.write_rows, *stored_records.BATCH))
-    if release not in BEFORE_REVIEWS:
-        (home.path / "reviews.json").write_text(json.dumps(stored_reviews.leave(home)))
-        runs.append((stored_reviews.write_workbook, *stored_reviews.BATCH))
     count = len(home.json("rounds", "ls", "--limit", 99)["rounds"])
 
     def is_complete(node):
@@ -107,29 +107,36 @@ def use(home, release, use_chat):
     home.run("down")
 
 
-def digest_of_models(record):
-    """What 9af5613d writes into models.applied for the node.yaml beside it."""
-    label = record.read_text().split()[1]
-    url = re.search(r'(?m)^ +url: "?([^"\s]+)', record.with_name("node.yaml").read_text())[1]
+def digest_of_models(folder, label):
+    """What 9af5613d writes into models.applied, and later releases into the council's names."""
+    url = re.search(r'(?m)^ +url: "?([^"\s]+)', (folder / "node.yaml").read_text())[1]
     server = f"{label.partition('/')[2]}@{url}"
     return hashlib.sha256(f"{label}\n{server}\n{server}".encode()).hexdigest()
 
 
-def move_servers(home):
+def move_servers(home, models):
     """Changes the addresses as if the servers had always had the new ones."""
-    records = [home.council / f"nodes/node{i + 1}/models.applied" for i in range(len(THREE))]
-    stored = {record: digest_of_models(record) for record in records if record.exists()}
+    labels = {home.council / f"nodes/node{i + 1}": label for i, label in enumerate(models)}
+    stored = {folder: digest_of_models(folder, label) for folder, label in labels.items()}
     move_places(home.path, places(home))
-    for record, digest in stored.items():
-        edit(record, digest, digest_of_models(record))
+    for folder, label in labels.items():
+        for record in folder / "models.applied", folder.with_name("names"):
+            if record.exists():
+                edit(record, stored[folder], digest_of_models(folder, label))
+
+
+def extract(path, home, models):
+    """Returns the folder's path at the time of the recording."""
+    with tarfile.open(path) as archive:
+        archive.extractall(home.path)
+    move_servers(home, models)
+    return json.loads((home.path / "places.json").read_text())[0]
 
 
 def restore(test, release):
     """The stored folder with new addresses, for the programs under test."""
     home = new_home(test, release)
-    with tarfile.open(archive_of(release)) as archive:
-        archive.extractall(home.path)
-    move_servers(home)
+    stored_path = extract(archive_of(release), home, THREE)
     if release not in BEFORE_GUARD:
-        stored_work.move(home, json.loads((home.path / "places.json").read_text())[0])
+        stored_work.move(home, stored_path)
     return home

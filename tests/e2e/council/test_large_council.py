@@ -3,8 +3,6 @@
 import unittest
 
 from large_council import LargeCouncil
-from programs import decentctl_json
-from releases import WITH_REVIEWS
 
 LONGER_THAN_A_DEAD_LINK_SECONDS = 10
 
@@ -25,14 +23,3 @@ class Large(unittest.TestCase):
             self.check_decides(council, 1)
             self.assertEqual(council.lost_links(), 0)
             self.assertEqual(council.warnings(), [])
-
-    def test_nodes_that_collect_votes_work_beside_nodes_that_do_not(self):
-        with LargeCouncil(8, [300 * index for index in range(8)]) as council:
-            for node in council.nodes[::2]:
-                node.daemon = str(WITH_REVIEWS.program("decentd"))
-            council.start_all()
-            self.check_decides(council, 0)
-            self.check_decides(council, 1)
-            council.check_unharmed()
-            self.assertFalse([link for link in council.links() if link["faults"]])
-            decentctl_json("audit", *council.at(*council.nodes))

@@ -6,7 +6,9 @@ import quickstart_script
 import test_old_clients
 import test_previous_version
 import test_roster_versions
+import test_spending_beside_release
 from audits import audit, check_clean, logged_rounds
+from exit_statuses import CONFIGURATION
 from fake_model import ANSWER, FakeModel
 from http_cluster import HttpClient, question
 from programs import decentctl, wait_until
@@ -17,11 +19,13 @@ from releases import (
     WITH_GUARD,
     WITH_HISTORY,
     WITH_HTTP,
+    WITH_REVIEWS,
     WITH_UP,
     OldCouncil,
 )
 from reports import not_in_time
 from tallies import has_tally, record
+from team_keys import access
 
 RULES = (
     "duels",
@@ -115,6 +119,28 @@ class RosterVersions(test_roster_versions.RosterVersions):
 
 class SameProtocolWithGuard(test_previous_version.SameProtocol):
     release, roster_versions = WITH_GUARD, (1, 2, 3, 4)
+
+
+class NewKeys(unittest.TestCase):
+    def test_release_0_5_does_not_start_without_understanding_them(self):
+        with FakeModel() as models, OldCouncil(WITH_REVIEWS, models, n=1) as cluster:
+            check = "--config", cluster.nodes[0].directory / "node.yaml", "--check-config"
+            WITH_REVIEWS.run(*check, name="decentd")
+            for change in "add", "rm":
+                access(cluster.nodes[0], change, "dana")
+                WITH_REVIEWS.run(*check, name="decentd", expect=CONFIGURATION)
+
+
+class SameProtocolWithReviews(test_previous_version.SameProtocol):
+    release, roster_versions = WITH_REVIEWS, (1, 2, 3, 4, 5, 6)
+
+
+class WithoutBudgets(test_spending_beside_release.MixedCouncil):
+    release = WITH_REVIEWS
+
+
+class WithoutCollectedVotes(test_previous_version.EightNodes):
+    release = WITH_REVIEWS
 
 
 class WithoutHistory(unittest.TestCase):

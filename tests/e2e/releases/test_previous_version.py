@@ -8,14 +8,13 @@ import unittest
 
 import quickstart_script
 from audits import audit, check_clean
-from exit_statuses import CONFIGURATION
 from fake_model import FakeModel
 from http_cluster import HttpClient
+from large_council import LargeCouncil
 from load import Load
 from programs import wait_until
 from releases import NEWEST, PRESENT, OldCouncil
 from stored_home import LARGE_QUESTION
-from team_keys import access
 
 TOOLS = [{"type": "function", "function": {"name": "read_file", "parameters": {
     "type": "object", "properties": {"path": {"type": "string"}}}}}]
@@ -47,16 +46,6 @@ def set_version(cluster, version):
 def serves_only(node, epoch):
     rosters = node.wait_status()["rosters"]
     return [one["epoch"] for one in rosters if one["state"] != "retired"] == [epoch]
-
-
-class NewKeys(unittest.TestCase):
-    def test_the_previous_release_does_not_start_without_understanding_them(self):
-        with FakeModel() as models, OldCouncil(NEWEST, models, n=1) as cluster:
-            check = "--config", cluster.nodes[0].directory / "node.yaml", "--check-config"
-            NEWEST.run(*check, name="decentd")
-            for change in "add", "rm":
-                access(cluster.nodes[0], change, "dana")
-                NEWEST.run(*check, name="decentd", expect=CONFIGURATION)
 
 
 class SameProtocol(unittest.TestCase):
@@ -158,6 +147,25 @@ class History(unittest.TestCase):
             check_clean(audit(cluster, "--since", saved, "--proofs"), 2, cluster.nodes)
             self.assertEqual(NEWEST.json("audit", "--proofs", *cluster.at())["rounds"], 2)
             cluster.check_unharmed()
+
+
+class EightNodes(unittest.TestCase):
+    """Nodes of larger councils can collect their votes."""
+
+    release = NEWEST
+
+    def test_old_and_new_nodes_decide_together(self):
+        with LargeCouncil(8, [300 * index for index in range(8)]) as council:
+            for node in council.nodes[::2]:
+                node.daemon = str(self.release.program("decentd"))
+            council.start_all()
+            for number in range(2):
+                reply = council.question(number, wait_for_all=True)
+                self.assertEqual({reply[part]["received"] for part in ("answers", "sheets")}, {8})
+                council.wait_decided(reply["round_id"])
+            council.check_unharmed()
+            self.assertFalse([link for link in council.links() if link["faults"]])
+            PRESENT.run("audit", *council.at(*council.nodes))
 
 
 class Quickstart(quickstart_script.Upgrade, quickstart_script.WithScript):

@@ -10,8 +10,6 @@ from programs import ROOT, program
 from releases import NEWEST
 from up_home import PORTS
 
-PRESENT_VERSION = 6
-
 
 def use(member, decentctl):
     member.variables["PATH"] = f"{decentctl.parent}:{os.environ['PATH']}"
@@ -23,6 +21,13 @@ def version_in(path):
 
 class RosterVersions(unittest.TestCase):
     release, version = NEWEST, 6
+
+    def setUp(self):
+        founder = Member(self, "founder", DECENTD_SHARE_DIR=str(ROOT / "deploy"))
+        founder.init("--model", "scripted", "--address", "127.0.0.1:7")
+        founder.run("roster", "create", "--out", "new.yaml", founder.card)
+        self.present_version = version_in(founder.home / "new.yaml")
+        self.assertGreaterEqual(self.present_version, self.version)
 
     def test_join_with_the_same_cards_keeps_the_council(self):
         member = Member(self, "alice", DECENTD_SHARE_DIR=str(ROOT / "deploy"))
@@ -41,7 +46,7 @@ class RosterVersions(unittest.TestCase):
         text = (member.home / "roster.yaml").read_text()
         older.write_text(re.sub(r"(?m)^version: \d+", "version: 5", text))
         member.run("roster", "upgrade", "--roster", older, "--out", "next.yaml")
-        self.assertEqual(version_in(member.home / "next.yaml"), PRESENT_VERSION)
+        self.assertEqual(version_in(member.home / "next.yaml"), self.present_version)
 
     def test_up_changes_the_version_only_on_request(self):
         member = Member(self, "alice", DECENTD_SHARE_DIR=str(ROOT / "deploy"))
@@ -53,9 +58,9 @@ class RosterVersions(unittest.TestCase):
         use(member, program("decentctl"))
         member.run("up", *folder)
         self.assertEqual(version_in(roster), self.version)
-        epoch = 1 if self.version == PRESENT_VERSION else 2
+        epoch = 1 if self.version == self.present_version else 2
         self.assertEqual(member.json("up", "--upgrade", *folder)["roster_epoch"], epoch)
-        self.assertEqual(version_in(roster), PRESENT_VERSION)
+        self.assertEqual(version_in(roster), self.present_version)
 
 
 if __name__ == "__main__":

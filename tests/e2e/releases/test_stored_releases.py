@@ -20,6 +20,7 @@ from programs import wait_until
 from releases import (
     PRESENT,
     PREVIOUS,
+    WITH_BUDGETS,
     WITH_GRPC,
     WITH_GUARD,
     WITH_HISTORY,
@@ -30,7 +31,7 @@ from releases import (
 )
 from up_home import THREE
 
-# The releases contradict each other here, and the later one stands (RELEASES.md).
+# The releases contradict each other here, and the later one stands (COMPATIBILITY.md).
 CONTRADICTIONS = {
     f"json {name} $.signed_by[] = string" for name in ("ask", "verify", "rounds show")
 }
@@ -94,6 +95,9 @@ class StoredReleases(unittest.TestCase):
     def test_9af5613d(self):
         self.check(WITH_REVIEWS)
 
+    def test_1c24edd3(self):
+        self.check(WITH_BUDGETS)
+
     def test_the_home_folder_of_37bc397(self):
         self.check_home(WITH_UP)
 
@@ -104,7 +108,12 @@ class StoredReleases(unittest.TestCase):
         self.check_records(*self.check_home(WITH_HISTORY, OPENAI_API_KEY=""))
 
     def test_the_home_folder_of_9af5613d(self):
-        home, council = self.check_home(WITH_REVIEWS, OPENAI_API_KEY="")
+        self.check_reviews(*self.check_home(WITH_REVIEWS, OPENAI_API_KEY=""))
+
+    def test_the_home_folder_of_1c24edd3(self):
+        self.check_reviews(*self.check_home(WITH_BUDGETS, OPENAI_API_KEY=""))
+
+    def check_reviews(self, home, council):
         stored = json.loads((home.path / "reviews.json").read_text())
         review = home.json("rounds", "show", stored["review"]["rounds"][0])
         self.assertEqual(review["answer"], stored["rounds show REVIEW"]["answer"])

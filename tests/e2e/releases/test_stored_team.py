@@ -1,0 +1,112 @@
+"""What a team has stored with 1c24edd3 opens whole. The release's programs are not needed."""
+
+import json
+import types
+import unittest
+
+import stored_home
+import stored_team
+from exit_statuses import FINDINGS, REFUSED
+from fake_model import text_of
+from http_cluster import CHAT, question
+from interface import fields
+from releases import WITH_BUDGETS
+from stored_team import key, review
+from team_keys import KeyClient
+from workbooks import first_sheet
+
+
+def restricted(new, old):
+    """`new` without the fields that later releases have added."""
+    if isinstance(old, dict):
+        return {name: restricted(new[name], inner) for name, inner in old.items()}
+    if isinstance(old, list):
+        return [restricted(*pair) for pair in zip(new, old, strict=True)]
+    return new
+
+
+class StoredTeam(unittest.TestCase):
+    maxDiff = None
+
+    def setUp(self):
+        self.home = home = stored_team.new_home(self)
+        archive = stored_team.archive_of(WITH_BUDGETS)
+        stored_team.move(home, stored_home.extract(archive, home, stored_team.MODELS))
+        self.stored = json.loads((home.path / "team.json").read_text())
+        settings = home.settings()
+        self.nodes = home.json("up", "--no-test")["nodes"]
+        self.assertEqual(home.settings(), settings)
+
+    def check_output(self, command, now):
+        """The output still has each field of the stored one, with its type or with null."""
+        old, new = (set(fields("$", output)) for output in (self.stored[command], now))
+        typed = {line.partition(" = ")[0] for line in new if " = " in line}
+        lost = {line for line in old - new if line.partition(" = ")[0] not in new - typed}
+        self.assertEqual(lost, set())
+
+    def client(self, name, node):
+        secret = (self.home.path / f"{name}.key").read_text().strip()
+        return KeyClient(types.SimpleNamespace(http=node["url"]), secret)
+
+    def test_the_ledger_keeps_its_sums_and_its_accounts(self):
+        old, new = self.stored["usage"], stored_team.settled_usage(self.home)
+        self.check_output("usage", new)
+        for part in "members", "keys", "limits":
+            self.assertEqual(restricted(new[part], old[part]), old[part])
+        self.assertEqual(new["limits"]["max_cost_usd_per_day"], 5)
+
+        self.home.ask("--wait-for-all", *key("dana"))
+        (before,), (after,) = (
+            [row for row in usage["keys"] if row["name"] == "dana"]
+            for usage in (old, stored_team.settled_usage(self.home))
+        )
+        self.assertGreater(after["cost_usd"], before["cost_usd"])
+        self.assertGreater(before["cost_usd"], 0)
+
+    def test_keys_keep_their_scopes_limits_and_rounds(self):
+        listed = self.stored["access ls"]
+        self.assertEqual(restricted(self.home.json("access", "ls"), listed), listed)
+        asked = self.stored["ask with a key"]["round_id"]
+        first = self.nodes[0]
+        self.assertEqual(self.client("dana", first).listed(), [asked])
+        self.assertEqual(self.client("erin", first).listed(), [])
+        for node in self.nodes:
+            self.assertIn(asked, self.client("auditor", node).listed())
+            self.home.run("rounds", "ls", *key("gone"), "--node", node["url"], expect=REFUSED)
+        ask = "POST", CHAT, question(wait_for_all=True)
+        self.assertEqual(self.client("auditor", first).outcome(*ask)[0], 403)
+        self.client("erin", first).outcome(*ask)  # without an estimate, it can pass
+        self.assertEqual(self.client("erin", first).outcome(*ask), (429, "insufficient_quota"))
+
+    def test_a_dismissal_holds_in_a_new_review_until_it_is_undone(self):
+        (old,) = self.stored["review with a dismissal"]["findings"]
+        gate = "--fail-on=major", "--json"
+        self.check_output("review with a dismissal", json.loads(review(self.home, *gate)))
+        (new,) = json.loads(review(self.home, *gate, "--again", words="other words"))["findings"]
+        self.assertEqual((new["id"], new["dismissed"]), (old["id"], True))
+        review(self.home, "--undismiss", old["id"])
+        review(self.home, *gate, expect=FINDINGS)
+
+    def test_a_workbook_keeps_its_decisions_and_its_paid_answers(self):
+        self.check_output("batch with decisions", self.home.json(*stored_team.BATCH))
+        stored_team.write_tickets(self.home, range(4))
+        self.home.run(*stored_team.BATCH)
+        header, *cells = first_sheet(self.home.path / "out.xlsx").values
+        rows = [dict(zip(header, row, strict=True)) for row in cells]
+        self.assertEqual(
+            {row["id"]: (row["decision"], row["final"]) for row in rows},
+            {name: (label, label or "bug") for name, label in stored_team.DECISIONS.items()},
+        )
+        self.assertEqual([server.requests for server in self.home.servers], [[]] * 3)
+
+    def test_a_conversation_stays_with_its_receivers(self):
+        *receivers, later = self.home.servers
+        self.home.run("ask", "And then?", "--continue", "--wait-for-all")
+        for server in receivers:
+            heard = list(map(text_of, server.last_question["messages"]))
+            self.assertEqual(heard[::2], [*stored_team.QUESTIONS, "And then?"])
+        self.assertEqual(later.requests, [])
+
+
+if __name__ == "__main__":
+    unittest.main()
