@@ -10,11 +10,11 @@ function(decentd_library name)
   target_link_libraries(${name} PUBLIC ${ARG_DEPS})
 endfunction()
 
-# tests/run builds these two targets. The first is enough for the tests that run the real programs.
+# tests/run --all builds these two targets. The first is enough for the tests of the real programs.
 add_custom_target(test_programs)
 add_custom_target(short_tests)
 
-# decentd_slow_tests(name ...): only tests/run --all and --release run these tests of the current folder.
+# decentd_slow_tests(name ...): tests/run --changed leaves out these tests of the current folder.
 function(decentd_slow_tests)
   set_property(TEST ${ARGN} APPEND PROPERTY LABELS slow)
 endfunction()

@@ -65,6 +65,7 @@ if(TARGET decentd AND TARGET decentctl)
   decentd_release_tests(e2e_large_council)
   set_tests_properties(e2e_large_council PROPERTIES RUN_SERIAL TRUE)  # it needs all cores
   include(ApprovalBugs.cmake)
+  include(Scenes.cmake)
   set_tests_properties(e2e_previous_version e2e_roster_versions e2e_spending_beside_release
                        PROPERTIES LABELS previous)
 endif()

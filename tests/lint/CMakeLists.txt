@@ -12,7 +12,9 @@ foreach(check deps include_directions json_readers links linters model_names sit
   decentd_lint(${check}_test Python3::Interpreter tests/lint/${check}_test.py)
 endforeach()
 
-decentd_lint(changed_test Python3::Interpreter tests/lint/changed_test.py ${CMAKE_BINARY_DIR})
+foreach(check changed quick)
+  decentd_lint(${check}_test Python3::Interpreter tests/lint/${check}_test.py ${CMAKE_BINARY_DIR})
+endforeach()
 
 decentd_lint(linters Python3::Interpreter tools/lint/run --without clang-tidy)
 decentd_lint(clang_tidy Python3::Interpreter tools/lint/run --only clang-tidy
