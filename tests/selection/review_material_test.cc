@@ -77,6 +77,23 @@ TEST(Material, TheQuotationDecidesAndAnAttachmentHasItsOwnLines) {
   }
 }
 
+TEST(Material, APlaceNeedsItsQuotationInAnyForm) {
+  const Material material(
+      "--- a/db.py\n+++ b/db.py\n@@ -0,0 +1,3 @@\n+import os\n+run(\"SELECT a < %s\" % name)\n"
+      "+return rows\n");
+  for (const char* quote :
+       {"+run(\"SELECT a < %s\" % name)", "2: run('SELECT a < %s' % name)",
+        "`run(\"SELECT a<%s\"%name)`", "db.py:2 run(\\\"SELECT a &lt; %s\\\" % name)",
+        "run(\u201cSELECT ...\u201d % name)", "```python\nrun(\"SELECT a < %s\" % name)\n```",
+        "run('SELECT a < %s' % name)  # unsafe",
+        "+ run(\"SELECT a < %s\" % name)\n+ return rows"}) {
+    const FindingPlace place = material.Locate({"db.py", 1, quote});
+    EXPECT_EQ(place.line, 2u) << quote;
+    EXPECT_TRUE(material.Has(place)) << quote;
+  }
+  EXPECT_EQ(material.Locate({"db.py", 1, "cursor.execute(query)"}).line, 0u);
+}
+
 TEST(Material, JudgesAcceptEachLocatedPlaceInDamagedDiffs) {
   std::mt19937 lot(64);
   int placed = 0;

@@ -29,6 +29,28 @@ std::string SingleSpaced(std::string_view text) {
   return out;
 }
 
+// Only the letters and digits, without capitals.
+std::string LettersOf(std::string_view text) {
+  static const RE2 others(R"(&(?:[lg]t|amp|quot);|[^\pL\pN]+)");
+  std::string letters = LowerCase(text);
+  RE2::GlobalReplace(&letters, others, "");
+  return letters;
+}
+
+// The letters of a quotation's first words, without a fence, a line's number, or what follows an
+// ellipsis or a line break.
+std::string LeadingLetters(std::string_view quotation) {
+  static const RE2 breaks(R"(```\w*|\.\.\.|\x{2026})");
+  static const RE2 number(R"((?im)^[\s`+-]*(?:[\w./-]+:|line |l)?\d+(?:[:|]|\s))");
+  std::string text(quotation);
+  RE2::GlobalReplace(&text, breaks, "\n");
+  RE2::GlobalReplace(&text, number, "");
+  for (const std::string_view piece : Split(text, '\n')) {
+    if (std::string letters = LettersOf(piece); !letters.empty()) return letters;
+  }
+  return "";
+}
+
 uint32_t LinesBetween(const DiffLine& line, uint32_t number) {
   return std::max(line.number, number) - std::min(line.number, number);
 }
@@ -151,6 +173,25 @@ const DiffLine* Material::File::Find(uint32_t number, const std::string& quotati
   return whole != nullptr ? whole : best;
 }
 
+const DiffLine* Material::File::FindLoosely(uint32_t number, std::string_view quotation) const {
+  const std::string wanted = LeadingLetters(quotation);
+  const DiffLine* best = nullptr;
+  std::pair<bool, uint32_t> best_rank;
+  for (const DiffLine& line : lines) {
+    if (line.mark == '@' || wanted.empty()) continue;
+    const std::string letters = LettersOf(line.text);
+    // A model can shorten the line, or add a remark to it.
+    const bool is_part = wanted.size() >= kDistinctiveLineBytes && ContainsAny(letters, {wanted});
+    const bool is_start = letters.size() >= kDistinctiveLineBytes && wanted.starts_with(letters);
+    if (letters != wanted && !is_part && !is_start) continue;
+    const std::pair rank(letters != wanted && line.number != number, LinesBetween(line, number));
+    if (best != nullptr && best_rank <= rank) continue;
+    best = &line;
+    best_rank = rank;
+  }
+  return best;
+}
+
 FindingPlace Material::Locate(const FindingPlace& meant) const {
   static const RE2 margin(R"((?m)^ *(\d+ ?[ +-]?|[+-])\| )");  // of Numbered
   std::string quotation = meant.quote;
@@ -165,8 +206,9 @@ FindingPlace Material::Locate(const FindingPlace& meant) const {
     const bool is_whole = quoted && SingleSpaced(line->text) == quotation;
     const size_t distinctive = is_whole ? kDistinctiveLineBytes : kDistinctiveQuoteBytes;
     if (!named && quotation.size() < distinctive) continue;
-    // In a change, the number suffices. An invented quotation of a document has no place.
-    if (line == nullptr && named && !file.document) line = file.Find(meant.line, "");
+    // A line of a document is a whole paragraph, whose words would match by chance.
+    if (line == nullptr && named && !file.document)
+      line = file.FindLoosely(meant.line, meant.quote);
     if (line == nullptr || line->number == 0) continue;
     const std::tuple rank(!quoted, !named, file.path != meant.file,
                           LinesBetween(*line, meant.line));

@@ -20,7 +20,7 @@ class Material {
   std::string Numbered() const;
 
   // The place that a model means, with the material's own text, or no place. A quotation counts
-  // more than a number.
+  // more than a number, so a finding whose quotation the material lacks has no place.
   FindingPlace Locate(const FindingPlace& meant) const;
   // Whether the file has the line, and the quotation begins there. True for results of Locate.
   bool Has(const FindingPlace& place) const;
@@ -32,6 +32,8 @@ class Material {
 
     // The nearest line in which the quotation begins. Without one, the line itself. Can be null.
     const DiffLine* Find(uint32_t number, const std::string& quotation) const;
+    // The same for a quotation in another form, of which only the letters and digits count.
+    const DiffLine* FindLoosely(uint32_t number, std::string_view quotation) const;
   };
 
   std::vector<File> files_;
