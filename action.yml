@@ -66,6 +66,7 @@ runs:
         REVIEW_OPTIONS: ${{ inputs.review-options }}
         SARIF: ${{ inputs.sarif }}
         BASE: ${{ github.event.pull_request.base.sha }}
+        BASE_BRANCH: ${{ github.event.pull_request.base.ref }}
         HEAD: ${{ github.event.pull_request.head.sha }}
 
     - if: ${{ always() && steps.review.outputs.council }}

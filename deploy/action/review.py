@@ -34,11 +34,20 @@ def words_of(variable: str) -> list[str]:
 
 
 def checked_range(workspace: str) -> str:
-    commits = os.environ["BASE"], os.environ["HEAD"]
-    if subprocess.call(["git", "merge-base", *commits], cwd=workspace, stdout=subprocess.DEVNULL):
+    def merge_base(*commits: str) -> str:
+        done = subprocess.run(["git", "merge-base", *commits], cwd=workspace, check=False,
+                              capture_output=True, text=True)
+        return done.stdout.strip()
+
+    # The event's base can be older than the commits that the author has merged from the branch.
+    # After the pull request's own merge, the branch has the head, and only the event's base helps.
+    head, branch = os.environ["HEAD"], f"refs/remotes/origin/{os.environ['BASE_BRANCH']}"
+    if merge_base(branch, head) not in ("", head):
+        return f"{branch}..{head}"
+    if not merge_base(os.environ["BASE"], head):
         raise ValueError("the workspace lacks commits of the pull request; "
                          "run actions/checkout with 'fetch-depth: 0' before this action")
-    return "..".join(commits)
+    return f"{os.environ['BASE']}..{head}"
 
 
 def review(decentctl: Path, folder: Path) -> int:

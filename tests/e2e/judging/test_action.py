@@ -59,6 +59,15 @@ class Action(unittest.TestCase):
         self.assertRegex(comment["body"], f"(?s)not reviewed.*{self.request.event['head.sha']}")
         self.assertEqual(self.comments, [comment])
 
+    def test_a_stale_base_adds_no_fault_of_a_colleague(self):
+        request = self.request
+        request.push({"db.py": FAULT + "\n"})
+        request.git("update-ref", "refs/remotes/origin/main", "HEAD")
+        request.push({"own.py": "pass\n"})
+        request.event["base.ref"] = "main"
+        request.run(0, fail_on="major")
+        self.assertEqual([FAULT in "".join(one.prompts) for one in self.home.servers], [False] * 3)
+
     def test_only_its_own_comment_is_replaced_also_on_a_later_page(self):
         self.request.run(USAGE, models="")
         copied = self.comments.pop()["body"] + "copied"
