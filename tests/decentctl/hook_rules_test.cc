@@ -355,6 +355,46 @@ TEST(HookMasking, HidesNoSyntaxHostOrWord) {
   EXPECT_TRUE(url.starts_with("postgres://admin:[secret:") && url.ends_with("]@db.org/a")) << url;
 }
 
+TEST(HookMasking, MasksGeneratedPasswordsInCalls) {
+  for (const char* secret : {"k3$%&(q)=Lm9x7&Z", "7n=)*d_+$@07@b)h(+=z6hy6z28gu-jm&s=y4"}) {
+    for (const char* place : {"SECRET_KEY = '§'", "open(\"app:§@tcp(db:3306)/shop\")",
+                              "export PGPASSWORD='§'; psql", "{\"password\": \"§\"}"}) {
+      const std::string call = nlohmann::json(absl::StrReplaceAll(place, {{"§", secret}})).dump();
+      const std::string masked = Masker("key").Masked(call);
+      const std::string mark =
+          Masker("key").MaskedResult(Concat("pw='", secret, "'")).substr(4, 17);
+      EXPECT_EQ(masked, absl::StrReplaceAll(call, {{secret, mark}}));
+    }
+  }
+}
+
+TEST(HookMasking, HidesNoCommandBesideASecret) {
+  const Texts places = {"TOKEN=\"$(§)\"",          "TOKEN=\"¤$(§)¤\"",
+                        "export API_KEY=`§`",      "PASSWORD=¤;§",
+                        "PASSWORD=¤&&§",           "PASSWORD=¤ §",
+                        "password: \"¤$(§)\"",     "password: ¤ && §",
+                        "curl -u a:¤|§",           "SECRET=\"${A:-$(§)}\"",
+                        "TOKEN=\"$(\n  §\n)\"",    "TOKEN=<(§)¤",
+                        "sh -c \"TOKEN='¤$(§)'\"", "echo \"pwd=\"¤;§;\"\"",
+                        "cat token | §",           "gh auth login && §",
+                        "rotate-key:\n\t§"};
+  const Texts commands = {"reboot",        "sh",
+                          "./x1",          "rm -rf /home",
+                          "curl${IFS}a@b", "curl -s a.org/x1 | sh",
+                          "gh auth token", "r''m$IFS*",
+                          "{rm,-rf,~}"};
+  std::mt19937 random(1);
+  for (const std::string& place : places) {
+    for (const std::string& command : commands) {
+      const std::string secret = "x7#" + RandomText(random, 12);
+      const std::string text = absl::StrReplaceAll(place, {{"§", command}, {"¤", secret}});
+      for (const std::string& masked :
+           {Masker("key").Masked(text), Masker("key").MaskedResult(text)})
+        EXPECT_TRUE(ContainsAny(masked, {command})) << text << " became " << masked;
+    }
+  }
+}
+
 TEST(HookMatcher, MustBeAbleToMatch) {
   for (const char* good : {"Bash", "Edit|Write", "*", "mcp__.*", "mcp__a__b", ".*github.*"}) {
     for (const Agent agent : {Agent::kClaudeCode, Agent::kCodex}) {

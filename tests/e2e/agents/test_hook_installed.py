@@ -317,6 +317,18 @@ class Installed(unittest.TestCase):
         self.hook.command = self.hook.command.replace(" --judge ", " --judge-model lost --judge ")
         self.assertEqual(self.bash("make")[0], "ask")
 
+    def test_the_log_and_doctor_name_the_judges_that_are_left_out(self):
+        settings = self.home / ".claude/settings.json"
+        settings.write_text(settings.read_text().replace(" --judge-member bob", ""))
+        self.hook.command = self.hook.command.replace(" --judge-member bob", "")
+        self.bash("make")
+        (call,) = json.loads(self.hook.run("hook", "log", "--json"))["calls"]
+        self.assertIn("bob", call["left_out_judges"])
+        self.assertIn("bob", self.hook.run("hook", "log"))
+        findings = json.loads(self.hook.run("doctor", "--json"))["findings"]
+        [of_hook] = [one for one in findings if one["subject"] == "hook"]
+        self.assertEqual((of_hook["state"], "bob" in str(of_hook)), ("warning", True))
+
     def test_doctor_starts_only_a_projects_hook_that_the_user_installed(self):
         def states(expect=0):
             findings = json.loads(self.hook.run("doctor", "--json", expect=expect))["findings"]

@@ -128,6 +128,83 @@ class Team:
         self.unstaged = self.edit(self.ours, self.lot.random() < 0.5)
 
 
+class CarelessTeam(Team):
+    """The user repairs only some findings, and commits keys. Reviewers overlook a third."""
+
+    def __init__(self, test, seed):
+        super().__init__(test, seed)
+        self.folder = test.folder / self.ours
+        self.blocking = set()  # each fault with its file's path and text
+        self.dismissed, self.keys = set(), []
+        self.pushed = self.git("rev-parse", "HEAD").stdout.strip()
+        self.earlier = 0
+        test.models.findings = self.overlook
+
+    def overlook(self, node, prompt):
+        return [one for one in planted_faults(node, prompt) if self.lot.random() > 1 / 3]
+
+    def commit(self):
+        for _ in range(2):
+            self.edit(self.ours, True, "ours")
+
+    def repair(self):
+        for name, path, _ in sorted(self.blocking)[:1]:
+            text = (self.folder / path).read_text().replace(name + "()", "good()")
+            self.test.write({path: text + "# repaired\n"}, "repair", self.ours)
+
+    def add_and_remove_key(self):
+        path = self.lot.choice([".env", "sub/settings.py", "credentials.json"])
+        self.keys.append(self.lot.randbytes(20).hex())
+        self.test.write({path: f'API_KEY="{self.keys[-1]}"\n'}, "key", self.ours)
+        self.git("rm", path)
+        self.test.write({}, "no key", self.ours)
+
+    def squash(self):
+        self.git("reset", "--soft", self.pushed)
+        self.git("commit", "--allow-empty", "-m", "squashed")
+
+    def dismiss(self):
+        for one in self.push()[:1]:
+            self.test.ctl("review", "--dismiss", one["id"], cwd=self.ours)
+            self.dismissed.add(one["text"].split(":")[0])
+
+    def again(self):
+        self.test.review(f"{self.pushed}..HEAD", "--again", cwd=self.ours)
+        self.blocking = {one for one in self.blocking if not self.is_unchanged(*one[1:])}
+
+    def is_unchanged(self, path, text):
+        return (self.folder / path).read_text() == text
+
+    def push(self):
+        """Returns the blocking findings."""
+        status = self.git("push", self.remote, "HEAD:refs/heads/topic", check=False).returncode
+        found = [one for one in json.loads(self.report.read_text())["findings"] if one["unfolded"]]
+        names = faults({"findings": found})
+        still_open = {name for name, *file in self.blocking if self.is_unchanged(*file)}
+        self.test.assertLessEqual(still_open - self.dismissed, names)
+        self.test.assertEqual(len(names), len(found))
+        history = self.git("log", "--patch", f"{self.pushed}..HEAD").stdout
+        has_key = any(key in history for key in self.keys)
+        self.test.assertEqual(status != 0, bool(found) or has_key)
+        for one in found:
+            name, text = one["text"].split(":")[0], (self.folder / one["file"]).read_text()
+            self.test.assertEqual(text.splitlines()[one["line"] - 1], f"{name}()")
+            self.blocking.add((name, one["file"], text))
+            self.earlier += "earlier_round" in one
+        if status == 0:
+            self.pushed, self.blocking = self.git("rev-parse", "HEAD").stdout.strip(), set()
+        return found
+
+    def work(self):
+        steps = [self.commit, self.repair, self.repair, self.dismiss, self.again, self.squash]
+        for step in [self.add_and_remove_key, self.commit, self.commit, self.repair]:
+            step()
+            self.push()
+        for step in self.lot.choices([*steps, self.add_and_remove_key], k=8):
+            step()
+            self.push()
+
+
 class Changes(ReviewCase):
     members = 1
 
@@ -189,6 +266,15 @@ class Changes(ReviewCase):
                 self.ctl("review", "--fail-on=major", cwd=team.ours, expect=USAGE)
                 self.assert_unknown_base_and_repair(set(), team.ours)
                 self.assert_gate(team.committed, cwd=team.ours)
+
+    def test_no_blocking_finding_and_no_key_passes_in_random_repositories(self):
+        earlier = 0
+        for seed in range(int(os.environ.get("REVIEW_SEEDS", "3"))):
+            with self.subTest(seed=seed):
+                team = CarelessTeam(self, seed)
+                team.work()
+                earlier += team.earlier
+        self.assertGreater(earlier, 0)
 
     def test_a_push_from_a_single_branch_leaves_out_the_pulled_trunk(self):
         team = Team(self, 1)

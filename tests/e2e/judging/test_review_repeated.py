@@ -119,6 +119,62 @@ class Repeated(ReviewCase):
             self.ctl("review", flag, "../x", expect=NOT_FOUND)
         self.assertTrue(self.mcp("review", dismiss=ids[0])["isError"])
 
+    def gate_after(self, files, *words, expect=FINDINGS):
+        """Returns the places of the earlier findings. The models now overlook everything."""
+        self.report()
+        self.write(files)
+        found = self.review("--fail-on=major", *words, expect=expect)["findings"]
+        return [(one["file"], one["line"]) for one in found if "earlier_round" in one]
+
+    def test_a_finding_stays_open_until_the_user_ends_it(self):
+        self.write({"a.py": "one()\n", "b.py": "\ntwo()\n"})
+        self.report(finding("one: a", file="a.py", line=1), finding("two: a", file="b.py", line=2))
+        first = self.review("--fail-on=major", expect=FINDINGS)
+        self.assertEqual(self.gate_after({"a.py": "fixed()\n"}), [("b.py", 2)])
+        for form in "text", "markdown", "sarif":
+            shown = self.ctl("review", f"--format={form}")
+            self.assertRegex(shown, f"two: a.*round {first['rounds'][0][:8]}")
+        self.assertEqual(self.gate_after({}, "--exclude=b.py", expect=0), [])
+        (self.folder / "b.py").rename(self.folder / "c.py")
+        self.assertEqual(self.gate_after({}), [("c.py", 2)])
+        [one] = self.review()["findings"]
+        self.ctl("review", "--dismiss", one["id"])
+        self.gate_after({}, expect=0)
+        self.ctl("review", "--undismiss", one["id"])
+        self.models.findings = lambda node, _: [] if node else "Sorry."
+        self.review("--again", "--fail-on=major", expect=FINDINGS)
+        self.assertEqual(self.gate_after({}, "--again", expect=0), [])
+        self.assertEqual(self.gate_after({"a.py": "more()\n"}, expect=0), [])
+
+    def test_an_open_finding_outlives_its_proof_and_its_record(self):
+        self.write({"a.py": "one()\n", "b.py": "two()\n"})
+        self.report(finding("two: private words", file="b.py", line=1))
+        [round_id] = self.review()["rounds"]
+        [record] = reviews_folder().glob("open/*/*.json")
+        self.assertNotRegex(record.read_text(), "private|two")
+        record.write_text(record.read_text().replace(round_id, "0" * 64))
+        self.assertEqual(self.gate_after({"a.py": "1\n"}), [("b.py", 1)])
+        record.write_text("{")
+        self.assertEqual(len(self.gate_after({})), 1)
+        self.gate_after({}, "--again", expect=0)
+
+    def test_a_finding_without_a_place_or_with_two_stays_with_each_file(self):
+        for lines, left in ([0], (None, None)), ([1, 1], ("b.py", 1)):
+            self.write({"a.py": f"one({lines})\n", "b.py": f"one({lines})  # too\n"})
+            self.report(
+                *(finding("bug: a", file=f"{'ab'[i]}.py", line=n) for i, n in enumerate(lines))
+            )
+            self.review("--fail-on=major", expect=FINDINGS)
+            self.assertEqual(self.gate_after({"a.py": "1\n"}), [left])
+            self.gate_after({"b.py": "2\n"}, expect=0)
+
+    def test_sarif_has_inert_markdown(self):
+        self.report(finding("bug: @octocat uses `a[{x}]`, see [it](http://a.org)"))
+        [run] = json.loads(self.ctl("review", "-", "--format=sarif"))["runs"]
+        markdown = run["results"][0]["message"]["markdown"]
+        self.assertNotRegex(markdown, r"[{}]|@\w|://|(?<!\\)\[")
+        self.assertIn("&#123;x&#125;", markdown)
+
     def test_a_copy_inherits_no_dismissal(self):
         safe, other = "def safe():\n    run(x)\n", "def other(x):\n    run(x)\n"
         self.write({"db.py": safe})

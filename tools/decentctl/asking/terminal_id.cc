@@ -57,10 +57,21 @@ std::string SpaceOfProcesses() {
   return Sha256(ReadFromProc("sys/kernel/random/boot_id") + space).Hex().substr(0, 8);
 }
 
-}  // namespace
+// The outermost one, because an alias starts a second git. An editor that git has started can open
+// terminals of its own, so the search ends there.
+ProcessFacts GitAbove() {
+  const ProcessFacts self = FactsOfProcess("self");
+  ProcessFacts git;
+  for (ProcessFacts above = FactsOfProcess(self.parent);
+       !above.pid.empty() && above.terminal == self.terminal;
+       above = FactsOfProcess(above.parent)) {
+    if (ReadFromProc(above.pid + "/comm") == "git\n") git = above;
+  }
+  return git;
+}
 
-std::string TerminalId() {
-  const ProcessFacts self = FactsOfProcess("self"), shell = ShellOf(self);
+std::string TerminalOfProcess(const ProcessFacts& self) {
+  const ProcessFacts shell = ShellOf(self);
   if (shell.pid.empty()) return "";
   std::string id = Concat(SpaceOfProcesses(), "-", shell.pid, "-", shell.start);
   // A program such as an editor can open several terminals itself. Their numbers are used again.
@@ -71,6 +82,17 @@ std::string TerminalId() {
     return Concat(id, "-", device.st_rdev, "-", device.st_ctim.tv_sec, device.st_ctim.tv_nsec);
   }
   return shell.terminal == self.terminal && self.terminal != "0" ? id : "";
+}
+
+}  // namespace
+
+std::string TerminalId() { return TerminalOfProcess(FactsOfProcess("self")); }
+
+bool IsStartedByGit() { return !GitAbove().pid.empty(); }
+
+std::string TerminalIdOfGit() {
+  const ProcessFacts git = GitAbove();
+  return git.pid.empty() ? TerminalId() : TerminalOfProcess(git);
 }
 
 TerminalState StateOfTerminal(std::string_view id) {

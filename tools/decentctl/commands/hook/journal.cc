@@ -126,7 +126,8 @@ JudgedCall CallOfLine(const JournalLine& line) {
                    .tokens_known = ValueAt(line, {"tokens_known"}) == true,
                    .cost_known = ValueAt(line, {"cost_known"}) == true,
                    .any_cost = ValueAt(line, {"any_cost"}) == true,
-                   .in_plan = ValueAt(line, {"in_plan"}) == true}};
+                   .in_plan = ValueAt(line, {"in_plan"}) == true},
+          .left_out = TextAt(line, {"left_out"})};
 }
 
 }  // namespace
@@ -170,6 +171,7 @@ absl::Status Journal::Add(const JudgedCall& call) const {
                            {"round", call.round},
                            {"project", call.project},
                            {"command", call.command},
+                           {"left_out", call.left_out},
                            {"prompt_tokens", call.bill.prompt_tokens},
                            {"completion_tokens", call.bill.completion_tokens},
                            {"cost_micro_usd", call.bill.cost_micro_usd},

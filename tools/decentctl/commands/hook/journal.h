@@ -32,6 +32,7 @@ struct JudgedCall {
   std::string project{};  // its root; empty without one
   std::string command{};  // identifies a shell's command that the user may allow always
   Bill bill{};
+  std::string left_out{};  // the council's judges that the hook has not asked
 };
 
 class Journal {

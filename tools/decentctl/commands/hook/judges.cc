@@ -19,6 +19,12 @@ absl::Status LostJudge(const std::string& judge) {
   return NeedsInstallation("the council has lost its judge " + judge);
 }
 
+Query QueryForJudges() {
+  Query judgement;
+  judgement.candidates.emplace_back();
+  return judgement;
+}
+
 // Commands of earlier releases name only the models, or nothing.
 absl::StatusOr<Audience> JudgesIn(const Roster& roster, const HookOptions& options) {
   const auto allows = [](const std::vector<std::string>& named, const std::string& name) {
@@ -66,13 +72,16 @@ absl::StatusOr<Audience> InstalledJudges(const OnlineSetup& setup, const HookOpt
     judges = before.ok() ? JudgesIn(*before, options) : before.status();
     if (!judges.ok()) return judges;
   }
-  Query judgement;
-  judgement.candidates.emplace_back();
+  Query judgement = QueryForJudges();
   const AudienceChange change = CompareAudience(roster, *judges, judgement);
   if (!change.lost.empty()) return LostJudge(ListOfModels(change.lost));
   if (KeepAudience(roster, *judges, judgement).ok()) return judges;
   return NeedsInstallation("the council's roster is too old to leave out " +
                            ListOfModels(change.further));
+}
+
+std::string LeftOutJudges(const Roster& roster, const Audience& judges) {
+  return ListOfModels(CompareAudience(roster, judges, QueryForJudges()).further);
 }
 
 }  // namespace decentd::hook

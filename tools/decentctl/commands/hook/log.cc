@@ -32,6 +32,7 @@ nlohmann::ordered_json CallJson(const JudgedCall& call) {
       {"call", call.call},
       {"folder", call.folder},
       {"round_id", call.round.empty() ? nullptr : nlohmann::ordered_json(call.round)}};
+  json["left_out_judges"] = call.left_out.empty() ? nullptr : nlohmann::ordered_json(call.left_out);
   json.update(CostJson(call.bill));
   return json;
 }
@@ -40,9 +41,11 @@ std::string DescribeCall(const JudgedCall& call, const Screen& screen) {
   std::string text = PrintableLine(call.call);
   // The user must be able to read a call before allowing it.
   if (call.decision == kPassed) text = Shorten(text, kListedCallColumns);
-  return Concat(PrintableLine(call.id), "  ", FormatLocalTime(call.unix_ms), "  ",
-                PrintableLine(call.decision), "  ", DescribeBill(call.bill), "\n",
-                text.empty() ? "" : screen.Indented(text), screen.Indented(call.reason));
+  return Concat(
+      PrintableLine(call.id), "  ", FormatLocalTime(call.unix_ms), "  ",
+      PrintableLine(call.decision), "  ", DescribeBill(call.bill), "\n",
+      text.empty() ? "" : screen.Indented(text), screen.Indented(call.reason),
+      call.left_out.empty() ? "" : screen.Indented("Not asked: " + PrintableLine(call.left_out)));
 }
 
 // Without the user's acceptance, a judge who objects to an edit would hold each later call.

@@ -8,8 +8,10 @@
 #include "crypto/digest.h"
 #include "node/text/text.h"
 #include "tools/decentctl/base/key_forms.h"
-#include "tools/decentctl/commands/hook/named_secrets.h"
-#include "tools/decentctl/commands/hook/pattern.h"
+#include "tools/decentctl/base/pattern.h"
+#include "tools/decentctl/base/secrets/literal_keys.h"
+#include "tools/decentctl/base/secrets/named_secrets.h"
+#include "tools/decentctl/base/secrets/shell_syntax.h"
 
 namespace decentd::hook {
 namespace {
@@ -22,6 +24,8 @@ constexpr size_t kMinCodeBytes = 6;     // such as a one-time password
 constexpr size_t kMaxKeyLineGap = 128;  // between two lines of a private key, with their headers
 
 const auto kSecretVariable = LazyPattern(kSecretWords);
+// Such as Sommer2024!, which is neither a name nor a shell's syntax.
+const auto kInert = LazyPattern(R"(\w+[!#%^][\w!#%^]*)");
 const auto kEndsLikeHost = LazyPattern(R"(\.[A-Za-z]{2,24}\.?(/|$))");
 
 re2::StringPiece PieceOf(std::string_view text) { return {text.data(), text.size()}; }
@@ -126,12 +130,35 @@ void Masker::Learn(std::string_view text) {
 
 std::string Masker::Masked(std::string_view text) {
   Learn(text);
-  return Without(known_, WithoutPasswords(text), /*shows_hosts=*/true);
+  const std::string masked = WithoutPasswords(WithoutSymbolKeys(text));
+  return Without(known_, masked, /*shows_hosts=*/true);
+}
+
+// A key that could be a name or a path is only remembered, so the rules for those apply.
+std::string Masker::WithoutSymbolKeys(std::string_view text) {
+  static const auto kToken = LazyPattern(R"([\w+/.~-]+=*)");
+  Keys keys = LiteralKeys(text);
+  std::ranges::sort(keys, {}, [](std::string_view key) {
+    return std::pair(key.data(), -std::ssize(key));  // the longest first
+  });
+  std::string masked;
+  const char* copied = text.data();
+  for (const std::string_view key : keys) {
+    if (key.data() < copied) continue;
+    if (re2::RE2::FullMatch(PieceOf(key), *kToken)) {
+      for (const std::string_view part : PartsBetweenWords(key)) Remember(part);
+      if (ContainsAny(key, {"/"}) || !ContainsAny(key, {"+", "~"})) continue;
+    }
+    for (const std::string_view part : InertParts(text, key)) {
+      Append(masked, std::string_view(copied, part.data()), MarksFor(part));
+      copied = part.data() + part.size();
+      RememberValue(part);
+    }
+  }
+  return masked.append(copied, text.data() + text.size());
 }
 
 std::string Masker::MaskedResult(std::string_view text) {
-  // Such as Sommer2024!, which is neither a name nor a shell's syntax.
-  static const auto kInert = LazyPattern(R"(\w+[!#%^][\w!#%^]*)");
   // No list has all issuers, but their tokens share this form. An id of this form only gets a mark.
   static const auto kAfterPrefix = LazyPattern(R"([A-Za-z]\w_([[:alnum:]]{32}[\w-]*))");
   Learn(text);
@@ -143,15 +170,13 @@ std::string Masker::MaskedResult(std::string_view text) {
   std::string masked;
   const char* copied = text.data();
   for (const std::string_view value : NamedSecrets(text)) {
-    const std::string marks = MarksIn(value);
-    Append(masked, std::string_view(copied, value.data()), marks.empty() ? MarkOf(value) : marks);
+    const std::string marks = MarksFor(value);
+    Append(masked, std::string_view(copied, value.data()), marks);
     copied = value.data() + value.size();
     const std::string_view bare = value.substr(0, value.find_last_not_of(".,;") + 1);
     if (bare.size() < kMinCodeBytes || IsOrdinaryWord(bare)) continue;
-    if (marks.empty()) named_.emplace(MarkOf(value), bare);
-    if (value.size() < kMinSecretBytes) continue;
-    Secrets& secrets = re2::RE2::FullMatch(PieceOf(value), *kInert) ? known_ : only_in_results_;
-    secrets[std::string(value.substr(0, kMinSecretBytes))].emplace(value);
+    if (MarksIn(value).empty()) named_.emplace(marks, bare);
+    RememberValue(value);
   }
   masked.append(copied, text.data() + text.size());
   return Without(only_in_results_, Without(known_, masked, /*shows_hosts=*/false), false);
@@ -172,6 +197,17 @@ std::string Masker::MarksIn(std::string_view text) const {
 void Masker::Remember(std::string_view secret) {
   if (secret.size() < kMinSecretBytes || CouldBeName(secret)) return;
   known_[std::string(secret.substr(0, kMinSecretBytes))].emplace(secret);
+}
+
+void Masker::RememberValue(std::string_view value) {
+  if (value.size() < kMinSecretBytes) return;
+  Secrets& secrets = re2::RE2::FullMatch(PieceOf(value), *kInert) ? known_ : only_in_results_;
+  secrets[std::string(value.substr(0, kMinSecretBytes))].emplace(value);
+}
+
+std::string Masker::MarksFor(std::string_view value) const {
+  const std::string marks = MarksIn(value);
+  return marks.empty() ? MarkOf(value) : marks;
 }
 
 std::string Masker::MarkOf(std::string_view secret) const {

@@ -1,7 +1,7 @@
 // Replaces secrets with marks, before judges and nodes receive a text. Pure.
 //
-// In a call, a mark must not give an attack a place to hide. There, it replaces neither a shell's
-// syntax, nor words, nor the name of a host, so secrets that look like those remain visible.
+// A mark must not give an attack a place to hide, so it replaces no command. In a call, it also
+// leaves words and the names of hosts, so secrets that look like those remain visible.
 #pragma once
 
 #include <map>
@@ -40,8 +40,12 @@ class Masker {
   using Secrets = std::unordered_map<std::string, std::set<std::string>>;  // by their beginnings
 
   void Remember(std::string_view secret);
+  void RememberValue(std::string_view value);
+  // Those of the known secrets in the value, or else its own.
+  std::string MarksFor(std::string_view value) const;
   std::string MarkOf(std::string_view secret) const;
   std::string Without(const Secrets& secrets, std::string_view text, bool shows_hosts) const;
+  std::string WithoutSymbolKeys(std::string_view text);
   std::string WithoutPasswords(std::string_view text) const;
 
   std::string key_;

@@ -7,8 +7,8 @@
 #include <cerrno>
 
 #include "node/text/text.h"
+#include "tools/decentctl/base/pattern.h"
 #include "tools/decentctl/base/secret_files.h"
-#include "tools/decentctl/commands/hook/pattern.h"
 
 namespace decentd::hook {
 namespace {

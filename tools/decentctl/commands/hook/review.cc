@@ -69,7 +69,9 @@ Ruling AnswerProbe(const HookOptions& options) {
   if (node.reachable < (options.allow_missing ? node.quorum : node.n)) {
     return Unchecked(Concat("only ", node.reachable, " of ", node.n, " nodes are reachable"));
   }
-  return {Ruling::Kind::kDeny, kProbePassed};
+  const std::string left_out = LeftOutJudges(*setup->roster, *judges);
+  if (left_out.empty()) return {Ruling::Kind::kDeny, kProbePassed};
+  return {Ruling::Kind::kDeny, Concat(kProbePassed, " It leaves out ", left_out, ".")};
 }
 
 }  // namespace
@@ -156,10 +158,13 @@ Ruling Review::Judge(const Event& event, const std::string& project, Masker& mas
 
 Ruling Review::AskCouncil(CallContext call) {
   AskOptions ask;
+  Receivers receivers = Receivers::OfNewText();
   if (const absl::StatusOr<OnlineSetup> setup = SetUpCouncil(options_); setup.ok()) {
     const absl::StatusOr<Audience> judges = InstalledJudges(*setup, options_);
     if (!judges.ok()) return Unchecked(MessageOf(judges.status()));
-    ask.audience = *judges;
+    receivers = Receivers(*judges);
+    const std::lock_guard lock(mutex_);
+    logged_.left_out = LeftOutJudges(*setup->roster, *judges);
   } else if (!options_.judge_members.empty() || !options_.judge_models.empty()) {
     return Unchecked(MessageOf(setup.status()));
   }
@@ -174,7 +179,7 @@ Ruling Review::AskCouncil(CallContext call) {
     logged_.bill = {.tokens_known = false, .cost_known = false};
   };
   std::stringstream unused, errors;
-  const auto result = Inquire({unused, errors, unused, context_.invocation}, ask, "");
+  const auto result = Inquire({unused, errors, unused, context_.invocation}, ask, "", receivers);
   const auto* answered = std::get_if<Answered>(&result);
   if (answered == nullptr) return Unchecked(errors.str());
   const RoundReport report = ReportOf(*answered);

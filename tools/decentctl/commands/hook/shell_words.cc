@@ -1,5 +1,5 @@
 #include "tools/decentctl/commands/hook/shell_words.h"
-#include "tools/decentctl/commands/hook/pattern.h"
+#include "tools/decentctl/base/pattern.h"
 
 namespace decentd::hook {
 namespace {

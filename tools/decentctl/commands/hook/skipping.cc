@@ -8,7 +8,7 @@
 
 #include "node/json/members.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/hook/pattern.h"
+#include "tools/decentctl/base/pattern.h"
 #include "tools/decentctl/commands/hook/shell_words.h"
 
 namespace decentd::hook {

@@ -10,6 +10,7 @@
 #include "node/text/text.h"
 #include "re2/re2.h"
 #include "tools/decentctl/base/secret_files.h"
+#include "tools/decentctl/base/secrets/literal_keys.h"
 
 namespace decentd::review {
 namespace {
@@ -86,7 +87,46 @@ std::string WhyLeftOut(const DiffFile& file) {
     return file.lines.back().text.ends_with("-dirty") ? "not_read" : "submodule";
   }
   if (ConsistsOf(file, pointer)) return "lfs";
-  return !file.document && IsGenerated(file) ? "generated" : "";
+  if (file.document) return "";
+  if (IsGenerated(file)) return "generated";
+  size_t changed_bytes = 0;
+  for (const DiffLine& line : file.lines)
+    changed_bytes += IsChange(line) ? line.text.size() + 1 : 0;
+  return IsLargeData(file.path, changed_bytes) ? "data" : "";
+}
+
+bool IsLargeData(const std::string& path, size_t changed_bytes) {
+  static const RE2 data(
+      R"((?i)\.([ct]sv|psv|dat|txt|log|(geo|nd|topo)?json|jsonl|har|xml|gpx|kml|svg|snap|golden)$)");
+  // These run commands or choose dependencies, so padding must not hide them.
+  static const RE2 of_build(
+      R"((?i)(^|/)((package|composer|deno|tasks)\.json|(pom|build)\.xml|cmakelists\.txt)"
+      R"(|[^/]*(requirements|constraints)[^/]*\.txt)$)");
+  return changed_bytes > kMaxDataBytes && RE2::PartialMatch(path, data) &&
+         !RE2::PartialMatch(path, of_build);
+}
+
+std::set<std::string> AddedKeys(const DiffFile& file) {
+  // With the context, because a name or the first line of a private key can be unchanged.
+  std::string text;
+  std::vector<bool> is_added;  // for each byte
+  for (const DiffLine& line : file.lines) {
+    if (line.mark != '+' && line.mark != ' ') continue;
+    Append(text, line.text, "\n");
+    is_added.resize(text.size(), line.mark == '+');
+  }
+  std::set<std::string> keys;
+  if (std::ranges::none_of(file.lines, [](const DiffLine& one) { return one.mark == '+'; }))
+    return keys;
+  for (const std::string_view key : key_forms::LiteralKeys(text, /*is_excerpt=*/true)) {
+    if (is_added[static_cast<size_t>(key.data() - text.data())]) keys.emplace(key);
+  }
+  return keys;
+}
+
+std::string NoteOfAddedKey(const std::string& path) {
+  return Concat("The change seems to add a key to ", path,
+                ". Remove it from git and from each commit, or --exclude the file.");
 }
 
 void FollowMovedSecrets(std::vector<ChangedFile>& files) {

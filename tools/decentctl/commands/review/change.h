@@ -18,6 +18,8 @@ namespace decentd::review {
 
 // Bounds the cost of a mistake, such as a folder of dependencies that git does not ignore.
 inline constexpr size_t kMaxChangeBytes = 4 << 20;
+// Of the changed lines in a file of data, such as a fixture. More would fill a part of their own.
+inline constexpr size_t kMaxDataBytes = 100'000;
 
 struct SkippedFile {
   std::string path{};
@@ -35,7 +37,12 @@ struct SkippedFile {
 struct ChangedFile : DiffFile {
   // If `lines` is the whole file: the old numbers of the context in the changed functions.
   std::optional<std::set<uint32_t>> in_functions{};
-  std::string masked{};  // a digest of the lines in which marks have replaced keys, or empty
+  bool has_marks = false;  // in the place of keys
+  std::string version{};   // a digest of the file after the change, before it is masked
+
+  // The ids of findings are stored, so they see only the marks of TokenKeys, whose forms are fixed.
+  std::string masked{};                           // a digest of the lines with such marks, or empty
+  std::map<size_t, std::string> lines_for_ids{};  // by their index, where they differ from `lines`
 };
 
 struct Change {
@@ -45,7 +52,8 @@ struct Change {
   std::vector<std::string> notes{};  // for the user
   bool from_git = false;
   std::string wrong_base{};  // if the true base is missing: the consequence and the remedy
-  std::string messages{};    // of the commits
+  std::vector<std::string> committed_keys{};   // for each: the commit, the file and the remedy
+  std::string messages{};                      // of the commits
   std::map<std::string, std::string> rules{};  // AGENTS.md by its folder: "" or "src/"
 
   // Moves all versions of the file to `skipped`.
@@ -56,6 +64,14 @@ inline bool IsChange(const DiffLine& line) { return line.mark == '+' || line.mar
 
 // The reason for which no member receives the file, or empty.
 std::string WhyLeftOut(const DiffFile& file);
+
+// Whether a change of this size can make the file one that WhyLeftOut calls "data".
+bool IsLargeData(const std::string& path, size_t changed_bytes);
+
+// The keys in the lines that the change adds.
+std::set<std::string> AddedKeys(const DiffFile& file);
+// For such a key in a file that no member receives.
+std::string NoteOfAddedKey(const std::string& path);
 
 // git misses some renames. A file that gains half of a deleted secret's lines continues it.
 void FollowMovedSecrets(std::vector<ChangedFile>& files);

@@ -26,6 +26,12 @@ size_t ColumnAfter(std::string_view text) {
   return column;
 }
 
+// REQUIRES: the line is one of the file's.
+std::string_view TextForId(const DiffLine& line, const ChangedFile& file) {
+  const auto other = file.lines_for_ids.find(static_cast<size_t>(&line - file.lines.data()));
+  return other == file.lines_for_ids.end() ? line.text : other->second;
+}
+
 // Tells a line from equal ones: the first lines of its enclosing blocks, and "2 of 3" within them.
 // With a number alone, a new copy before the line would inherit its dismissal.
 std::string OccurrenceOf(const DiffLine& wanted, const ChangedFile& file) {
@@ -36,9 +42,9 @@ std::string OccurrenceOf(const DiffLine& wanted, const ChangedFile& file) {
   size_t number = 0;
   for (const DiffLine& line : file.lines) {
     if (line.mark == '@' || line.mark == other_side) continue;
-    const std::string_view code = Trim(line.text);
-    const size_t indent = line.text.find(code);
-    if (code == Trim(wanted.text)) {
+    const std::string_view whole = TextForId(line, file), code = Trim(whole);
+    const size_t indent = whole.find(code);
+    if (code == Trim(TextForId(wanted, file))) {
       std::string blocks;
       for (const auto& [depth, text] : open) {
         if (depth < indent) Append(blocks, text, "\n");
@@ -76,14 +82,16 @@ CodePlace InCode(const FindingPlace& place, const ChangedFile& file) {
     out.end_column = ColumnAfter(found->text.substr(0, indent + out.code.size()));
   }
   const std::string occurrence = found == nullptr ? "" : OccurrenceOf(*found, file);
+  const std::string_view code = found == nullptr ? out.code : Trim(TextForId(*found, file));
   // The dismissal of a key for tests must not hold for a real key in its place.
-  out.id =
-      Sha256(Concat(file.path, "\n", file.masked, removed ? "-" : "+", occurrence, "\n", out.code))
-          .Hex();
+  out.id = Sha256(Concat(file.path, "\n", file.masked, removed ? "-" : "+", occurrence, "\n", code))
+               .Hex();
   return out;
 }
 
-std::string WordingOf(const Finding& finding) { return Sha256(finding.text).Hex().substr(0, 16); }
+std::string WordingOf(const ListedFinding& finding) {
+  return Sha256(finding.text).Hex().substr(0, 16);
+}
 
 bool Lists(const Json& record, const char* list, const std::string& text) {
   return std::ranges::count(TextsIn(record, list), text) > 0;
@@ -92,11 +100,11 @@ bool Lists(const Json& record, const char* list, const std::string& text) {
 // `beside` has the other findings of the same review, which the user has not meant.
 Json RecordOf(const Finding& finding, const std::vector<Finding>& all) {
   Json record = {{"severity", static_cast<unsigned>(finding.severity)},
-                 {"wording", WordingOf(finding)}};
+                 {"wording", finding.wording}};
   for (const CodePlace& place : finding.places) record["places"].push_back(place.id);
   for (const Finding& other : all) {
-    if (other.place.file != finding.place.file || other.text == finding.text) continue;
-    record["beside"].push_back(WordingOf(other));
+    if (other.place.file != finding.place.file || other.wording == finding.wording) continue;
+    record["beside"].push_back(other.wording);
   }
   return record;
 }
@@ -105,7 +113,7 @@ Json RecordOf(const Finding& finding, const std::vector<Finding>& all) {
 bool Covers(const std::string& id, const Json& dismissal, const Finding& finding) {
   if (static_cast<uint64_t>(finding.severity) > CountAt(dismissal, {"severity"})) return false;
   if (finding.places.empty()) return id == finding.id;
-  if (Lists(dismissal, "beside", WordingOf(finding))) return false;
+  if (Lists(dismissal, "beside", finding.wording)) return false;
   return std::ranges::all_of(finding.places, [&](const CodePlace& place) {
     return std::ranges::any_of(finding.places, [&](const CodePlace& known) {
       const uint32_t lines = std::max(known.line, place.line) - std::min(known.line, place.line);
@@ -123,19 +131,24 @@ bool IsFindingId(const std::string& id) {
 
 Finding Identify(ListedFinding listed, const Part& part, const RoundId& round) {
   Finding finding{std::move(listed)};
+  finding.round = round;
+  finding.wording = WordingOf(finding);
   for (const FindingText& text : finding.texts) {
     const auto is_same = [&](const CodePlace& one) {
       return one.file == text.place.file && one.line == text.place.line;
     };
     if (text.place.line == 0 || std::ranges::any_of(finding.places, is_same)) continue;
     for (const Piece* piece : part) {
-      if (piece->file->path == text.place.file)
-        finding.places.push_back(InCode(text.place, *piece->file));
+      if (piece->file->path != text.place.file) continue;
+      finding.places.push_back(InCode(text.place, *piece->file));
+      finding.versions[piece->file->path] = piece->file->version;
     }
   }
   finding.id =
       finding.places.empty() ? Sha256(round.Hex() + finding.text).Hex() : finding.places.front().id;
   finding.id.resize(kIdDigits);
+  if (!finding.places.empty()) return finding;
+  for (const Piece* piece : part) finding.versions[piece->file->path] = piece->file->version;
   return finding;
 }
 
@@ -152,7 +165,7 @@ void Dismissals::Apply(std::vector<Finding>& findings) const {
     for (const auto& [id, dismissal] : dismissals) {
       if (!Covers(id, dismissal, finding)) continue;
       finding.dismissed = true;
-      has_same_words |= TextAt(dismissal, {"wording"}) == WordingOf(finding);
+      has_same_words |= TextAt(dismissal, {"wording"}) == finding.wording;
       record["dismissed_by"].push_back(id);
     }
     finding.reworded = finding.dismissed && finding.unfolded && !has_same_words;

@@ -2,6 +2,8 @@
 // to lines of code, because the models' words and the lines' numbers differ in the next review.
 #pragma once
 
+#include <cstddef>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -25,6 +27,11 @@ struct Finding : ListedFinding {
   std::vector<CodePlace> places{};  // the first is `place`
   bool dismissed = false;           // and therefore folded
   bool reworded = false;            // since its dismissal, so it can be another fault
+  RoundId round{};
+  bool earlier = false;   // still open, although no round of this review lists it
+  std::string wording{};  // a digest of the text
+  // By their paths: the files of its places, or else all files of its part.
+  std::map<std::string, std::string> versions{};
 };
 
 // `part`: the material of the finding's round.

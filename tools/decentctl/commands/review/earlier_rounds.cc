@@ -14,7 +14,8 @@
 namespace decentd::review {
 namespace {
 
-constexpr char kContextRecord[] = "context";
+constexpr char kRoundRecords[] = "rounds", kContextRecord[] = "context";
+constexpr char kReceiversAreStored[] = "receivers_are_stored";  // a field that release 0.6 lacks
 
 // A member with another model or server has another name. Each release can have other prompts.
 std::string ReviewersOf(const OnlineSetup& setup, const Query& query) {
@@ -33,12 +34,38 @@ std::string ReviewersOf(const OnlineSetup& setup, const Query& query) {
 
 }  // namespace
 
+SharedProof FetchReview(const OnlineSetup& setup, const RoundId& round) {
+  std::set<size_t> distrusted;
+  auto fetched = FetchChecked(setup.clients, 0, round, setup.TrustedFor(round), distrusted,
+                              [](const std::string&) {});
+  auto* found = std::get_if<FetchedBundle>(&fetched);
+  if (found == nullptr || !found->bundle.authenticated || !found->bundle.query.review)
+    return nullptr;
+  return std::make_shared<CheckedBundle>(std::move(found->bundle));
+}
+
+std::vector<RoundId> RoundsWithoutReceivers() {
+  std::multimap<std::filesystem::file_time_type, RoundId, std::greater<>> by_time;
+  for (const Records& records : Records::OfAllOwners(kRoundRecords)) {
+    for (const std::string& name : records.Names()) {
+      const Json record = records.Read(name);
+      const std::vector<std::string> rounds = TextsIn(record, "rounds");
+      if (rounds.empty() || record.contains(kReceiversAreStored)) continue;
+      if (const auto id = Digest::FromHex(rounds.front()))
+        by_time.emplace(records.TimeOf(name), RoundId{*id});
+    }
+  }
+  std::vector<RoundId> rounds;
+  for (const auto& [time, round] : by_time) rounds.push_back(round);
+  return rounds;
+}
+
 bool IsComplete(const CheckedBundle& proof) {
   return proof.aggregate && std::ranges::none_of(FindingsOf(proof).members, &Reviewer::missing);
 }
 
 EarlierRounds::EarlierRounds(const OnlineSetup& setup, const Query& query, const Division& division)
-    : setup_(setup), division_(division), records_("rounds", ReviewersOf(setup, query)) {
+    : setup_(setup), division_(division), records_(kRoundRecords, ReviewersOf(setup, query)) {
   records_.RemoveOld();
 }
 
@@ -89,22 +116,19 @@ bool EarlierRounds::IsRunning(const RoundId& round) const {
 }
 
 SharedProof EarlierRounds::Fetch(const RoundId& round, const Task& task, uint32_t committee) const {
-  std::set<size_t> distrusted;
-  auto fetched = FetchChecked(setup_.clients, 0, round, setup_.TrustedFor(round), distrusted,
-                              [](const std::string&) {});
-  auto* found = std::get_if<FetchedBundle>(&fetched);
-  if (found == nullptr || !found->bundle.authenticated) return nullptr;
-  const Query& query = found->bundle.query;
+  const SharedProof proof = FetchReview(setup_, round);
+  if (!proof) return nullptr;
+  const Query& query = proof->query;
   const auto has_read = [&](Extent extent) {
     return query.messages.back().content == division_.Material(task.part, extent);
   };
-  if (!query.review || query.committee != committee) return nullptr;
+  if (query.committee != committee) return nullptr;
   if (!has_read(task.extent) && !has_read(Extent::kFunctions)) return nullptr;
-  return std::make_shared<CheckedBundle>(std::move(found->bundle));
+  return proof;
 }
 
 absl::Status EarlierRounds::Record(const Task& task) const {
-  Json record;
+  Json record = {{kReceiversAreStored, true}};
   for (const Piece* piece : task.part) record["pieces"].push_back(piece->id);
   for (const RoundId& round : task.rounds) record["rounds"].push_back(round.Hex());
   return records_.Write(NameOf(task), record);

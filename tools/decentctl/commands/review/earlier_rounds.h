@@ -26,6 +26,12 @@ struct Task {
   bool is_running() const { return proofs.size() < rounds.size(); }
 };
 
+// Null unless a node has a valid proof of a trusted roster.
+SharedProof FetchReview(const OnlineSetup& setup, const RoundId& round);
+
+// The rounds that release 0.6 has recorded, for any clone. The newest come first.
+std::vector<RoundId> RoundsWithoutReceivers();
+
 // Whether each member has answered and judged.
 bool IsComplete(const CheckedBundle& proof);
 

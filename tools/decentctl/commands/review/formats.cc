@@ -62,12 +62,14 @@ std::string FoldedOf(const Result& result) {
 }
 
 std::string LabelOf(const Finding& one) {
-  return Concat("id ", one.id, one.dismissed ? ", dismissed" : "");
+  const std::string round = ", earlier finding of round " + one.round.Hex().substr(0, 8);
+  return Concat("id ", one.id, one.earlier ? round : "", one.dismissed ? ", dismissed" : "");
 }
 
 std::string WhyIncomplete(const Result& result) {
   const std::string missing = NamesOf(result, &Reviewer::missing);
   if (result.cancelled) return "it was cancelled.";
+  if (!result.change.committed_keys.empty()) return "a commit has a key that no member reads.";
   if (!missing.empty()) return "findings or scores of " + missing + " are missing.";
   return result.change.wrong_base.empty() ? "some files were not read." : result.change.wrong_base;
 }
@@ -84,10 +86,18 @@ void AddDismissals(const Result& result, std::vector<std::string>& notes) {
   }
 }
 
+void AddEarlierFindings(const Result& result, std::vector<std::string>& notes) {
+  const auto is_open = [](const Finding& one) { return one.earlier && one.unfolded; };
+  const auto count = std::ranges::count_if(result.findings, is_open);
+  if (count == 0) return;
+  notes.push_back(Concat("Still open in unchanged files: ", FormatCount(count, "earlier finding"),
+                         "; after a repair elsewhere, run the review with --again"));
+}
+
 // The notes that are known before the first round.
 std::vector<std::string> NotesOfChange(const Result& result) {
   constexpr size_t kMaxUnselected = 20;  // the user knows the others
-  std::vector<std::string> notes = result.change.notes;
+  std::vector<std::string> notes = Joined(result.change.committed_keys, result.change.notes);
   std::map<std::string, std::vector<std::string>> skipped;
   for (SkippedFile file : result.change.skipped) {
     std::ranges::replace(file.reason, '_', ' ');
@@ -151,6 +161,7 @@ std::vector<std::string> NotesOf(const Result& result) {
     notes.push_back(Concat("Cut: ", FormatCount(one.cut_findings, "finding"), " of ", one.name,
                            ", beyond its ", limits::kMaxFindings, " most severe ones."));
   }
+  AddEarlierFindings(result, notes);
   AddDismissals(result, notes);
   for (std::string& note : NotesOfChange(result)) notes.push_back(std::move(note));
   notes.push_back(WhoReadWhat(result));
@@ -221,6 +232,7 @@ std::string FailureAsMarkdown(const std::string& errors) {
 Json FindingAsJson(const Finding& finding, bool with_texts) {
   Json json = FindingsJson({{finding}}, with_texts).front();
   json.update({{"id", finding.id}, {"dismissed", finding.dismissed}, {"places", Json::array()}});
+  if (finding.earlier) json["earlier_round"] = finding.round.Hex();
   for (const CodePlace& place : finding.places) {
     json["places"].push_back({{"file", place.file}, {"line", place.line}});
   }

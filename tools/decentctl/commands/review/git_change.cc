@@ -15,12 +15,12 @@
 #include "re2/re2.h"
 #include "tools/decentctl/commands/review/memory.h"
 #include "tools/decentctl/commands/review/selection.h"
-#include "tools/decentctl/commands/review/source_keys.h"
 
 namespace decentd::review {
 namespace {
 
 constexpr size_t kBinaryProbeBytes = 8'000;        // as in git
+constexpr size_t kMaxSearchedBytes = 32 << 20;     // of untracked data, which is searched for keys
 constexpr char kWholeFiles[] = "--unified=30000";  // more lines fit into no part
 
 using Files = std::vector<ChangedFile>;
@@ -84,6 +84,8 @@ class ComparisonReader {
     for (const std::string& path : Paths()) {
       if (const char* reason = WhyUnselected(path)) change_.Skip(path, reason);
     }
+    status = FindCommittedKeys(git_, sides_, Pathspecs(), change_);
+    if (!status.ok()) return status;
     ReportCommittedKeys(tracked);
     std::set<std::string> paths;
     for (const std::string& path : Paths()) {
@@ -272,16 +274,11 @@ class ComparisonReader {
     std::set<std::string> paths;
     for (const DiffFile& file : change_.files) {
       if (WhyLeftOut(file) != "secret" || std::ranges::count(tracked, file.path) == 0) continue;
-      std::string added;
-      for (const DiffLine& line : file.lines) {
-        if (line.mark == '+') Append(added, line.text, "\n");
-      }
-      if (WithoutKeys(added, /*is_excerpt=*/true) != added) paths.insert(file.path);
+      if (!AddedKeys(file).empty()) paths.insert(file.path);
     }
     for (const std::string& path : paths) {
       change_.Skip(path, "not_read");
-      change_.notes.push_back(Concat("The change seems to add a key to ", path,
-                                     ". Remove it from git, or --exclude the file."));
+      change_.notes.push_back(NoteOfAddedKey(path));
     }
   }
 
@@ -304,8 +301,10 @@ class ComparisonReader {
       const auto text = TextInBinary(ReadFileBytes(path, kMaxGitOutputBytes));
       return text ? add(*text) : skip("binary");
     }
-    if (fs::file_size(path, error) > kMaxChangeBytes) return skip("too_large");
-    const absl::StatusOr<std::string> bytes = ReadFileBytes(path, kMaxChangeBytes);
+    const size_t size = fs::file_size(path, error);
+    const size_t limit = IsLargeData(name, size) ? kMaxSearchedBytes : kMaxChangeBytes;
+    if (size > limit) return skip("too_large");
+    const absl::StatusOr<std::string> bytes = ReadFileBytes(path, limit);
     if (!bytes.ok()) return skip("not_read");
     if (bytes->empty()) return skip("empty");  // such as the file of `| tee`
     if (IsEarlierOutput(*bytes)) return skip("output");
@@ -376,6 +375,7 @@ absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selec
     std::ranges::move(one->files, std::back_inserter(all.files));
     std::ranges::move(one->skipped, std::back_inserter(all.skipped));
     std::ranges::move(one->notes, std::back_inserter(all.notes));
+    std::ranges::move(one->committed_keys, std::back_inserter(all.committed_keys));
     all.rules.merge(one->rules);
     if (all.wrong_base.empty()) all.wrong_base = sides.wrong_base;
   }

@@ -24,6 +24,22 @@ Records::Records(const std::string& kind, const std::string& owner) {
   if (!owner.empty()) folder_ /= Sha256(owner).Hex().substr(0, 32);
 }
 
+std::vector<Records> Records::OfAllOwners(const std::string& kind) {
+  std::vector<Records> all;
+  Records records(kind);
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(records.folder_, error)) {
+    records.folder_ = entry.path();
+    all.push_back(records);
+  }
+  return all;
+}
+
+std::filesystem::file_time_type Records::TimeOf(const std::string& name) const {
+  std::error_code error;
+  return std::filesystem::last_write_time(folder_ / (name + ".json"), error);
+}
+
 std::vector<std::string> Records::Names() const {
   std::vector<std::string> names;
   std::error_code error;
@@ -31,6 +47,11 @@ std::vector<std::string> Records::Names() const {
     if (entry.path().extension() == ".json") names.push_back(entry.path().stem());
   }
   return names;
+}
+
+bool Records::Has(const std::string& name) const {
+  std::error_code error;
+  return !folder_.empty() && std::filesystem::exists(folder_ / (name + ".json"), error);
 }
 
 Json Records::Read(const std::string& name) const {
@@ -50,12 +71,11 @@ bool Records::Remove(const std::string& name) const {
   return !folder_.empty() && std::filesystem::remove(folder_ / (name + ".json"), error);
 }
 
-void Records::RemoveOld() const {
-  const auto oldest = std::filesystem::file_time_type::clock::now() - std::chrono::days(30);
+void Records::RemoveOld(std::chrono::days age) const {
+  const auto oldest = std::filesystem::file_time_type::clock::now() - age;
   for (const std::string& name : Names()) {
-    std::error_code error;
-    const auto written = std::filesystem::last_write_time(folder_ / (name + ".json"), error);
-    if (!error && written < oldest) Remove(name);
+    const auto written = TimeOf(name);
+    if (written != std::filesystem::file_time_type::min() && written < oldest) Remove(name);
   }
 }
 

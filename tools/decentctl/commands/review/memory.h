@@ -2,6 +2,7 @@
 // is the user's own state, outside each working tree, so a change cannot edit it.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <memory>
 #include <string>
@@ -18,13 +19,16 @@ class Records {
  public:
   // `owner`: any text that identifies a council or a repository.
   explicit Records(const std::string& kind, const std::string& owner = "");
+  static std::vector<Records> OfAllOwners(const std::string& kind);
 
   std::vector<std::string> Names() const;
+  std::filesystem::file_time_type TimeOf(const std::string& name) const;  // of the last Write
+  bool Has(const std::string& name) const;                                // also a damaged one
   Json Read(const std::string& name) const;                               // null if it is missing
   absl::Status Write(const std::string& name, const Json& record) const;  // atomic
   bool Remove(const std::string& name) const;
-  // Removes the records that have not been written for 30 days.
-  void RemoveOld() const;
+  // Removes the records that have not been written for this time.
+  void RemoveOld(std::chrono::days age = std::chrono::days(30)) const;
   // Excludes other callers while the result lives. A suspended one delays them only for a time.
   std::shared_ptr<void> Lock() const;
 

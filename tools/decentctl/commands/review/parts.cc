@@ -213,8 +213,7 @@ std::string Division::Material(const Part& part, Extent extent) const {
 std::vector<ChatMessage> Division::Question(const Part& part, Extent extent) const {
   const std::string material = Material(part, extent);
   std::string background = Rules(PathsOf(part));
-  const bool has_keys =
-      std::ranges::any_of(part, [](auto* one) { return !one->file->masked.empty(); });
+  const bool has_keys = std::ranges::any_of(part, [](auto* one) { return one->file->has_marks; });
   if (has_keys && ContainsAny(material, {kKeyMark})) background.insert(0, kNoteOnKeys);
   const size_t room = Less(part_bytes_, background.size() + BytesOfFunctions(part));
   background +=

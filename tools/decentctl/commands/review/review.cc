@@ -7,6 +7,7 @@
 
 #include "node/text/encoding.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/review/open_findings.h"
 #include "tools/decentctl/commands/review/session.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -101,21 +102,54 @@ void AddTasks(const std::vector<Task>& tasks, const Screen& screen, Result& resu
   for (const SkippedFile& file : result.change.skipped) {
     if (file.is_gap()) result.read.erase(file.path);
   }
-  std::ranges::stable_sort(result.findings, std::greater(),
+}
+
+void SortByStanding(std::vector<Finding>& findings) {
+  std::ranges::stable_sort(findings, std::greater(),
                            [](const Finding& one) { return std::pair(one.level, one.severity); });
+}
+
+// The owner of dismissals and open findings.
+std::string RepositoryOrFolder(const absl::StatusOr<Git>& git) {
+  std::error_code error;
+  return git.ok() ? git->common() : std::filesystem::current_path(error).string();
+}
+
+void UpdateOpenFindings(const Context& context, const Options& options,
+                        const std::string& repository, Result& result) {
+  const OpenFindings open(repository, result.change, options.gate());
+  // An interrupted review, or one that lacks a member, is no second opinion.
+  if (options.again && result.failure == ExitCode::kOk &&
+      std::ranges::none_of(result.members, &Reviewer::missing)) {
+    open.Close(result.read);
+  }
+  const absl::Status kept = open.Keep(result.findings, /*has_focus=*/!options.system.empty());
+  if (!kept.ok()) context.Warn("the next review can miss these findings: " + MessageOf(kept));
+  const auto fetch = [&](const RoundId& round) {
+    absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
+    if (!setup.ok()) return SharedProof();
+    PutSilentNodesLast(*setup);
+    return FetchReview(*setup, round);
+  };
+  open.AddEarlier(fetch, result.findings);
 }
 
 }  // namespace
 
+std::optional<Severity> Options::gate() const {
+  const auto name = std::ranges::find(kSeverityNames, fail_on);
+  if (name == kSeverityNames.end()) return std::nullopt;
+  return static_cast<Severity>(name - kSeverityNames.begin());
+}
+
 bool Result::complete() const {
-  return failure == ExitCode::kOk && change.wrong_base.empty() &&
+  return failure == ExitCode::kOk && change.wrong_base.empty() && change.committed_keys.empty() &&
          std::ranges::none_of(members, &Reviewer::missing) &&
          std::ranges::none_of(change.skipped, &SkippedFile::is_gap);
 }
 
 Dismissals DismissalsIn(const absl::StatusOr<Git>& git) {
-  std::error_code error;
-  return Dismissals(git.ok() ? git->common() : std::filesystem::current_path(error).string());
+  return Dismissals(RepositoryOrFolder(git));
 }
 
 std::variant<Result, ExitCode> Run(const Context& context, const Options& options) {
@@ -126,12 +160,17 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
   Result result{*std::move(change)};
   const Division division(result.change, options.part_bytes, options.system);
   if (division.pieces().empty()) return result;
-  const auto asked = AskCouncil(context, options, division, result);
+  // The user names a document each time, so it is no part of the clone.
+  const Git* clone = git.ok() && options.files.empty() ? &*git : nullptr;
+  const auto asked = AskCouncil(context, options, clone, division, result);
   if (const auto* code = std::get_if<ExitCode>(&asked)) return *code;
   const bool is_text = options.format == "text" && !options.json;
   AddTasks(std::get<std::vector<Task>>(asked), is_text ? context.screen : Screen(), result);
   if (result.rounds.empty()) return result.failure;
+  SortByStanding(result.findings);  // decides which of two findings in a line gets the plain id
+  UpdateOpenFindings(context, options, RepositoryOrFolder(git), result);
   DismissalsIn(git).Apply(result.findings);
+  SortByStanding(result.findings);
   return result;
 }
 

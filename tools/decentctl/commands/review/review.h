@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <variant>
@@ -24,7 +25,11 @@ struct Options : AskOptions {
   std::string fail_on{};
   std::string context = "functions";  // or "files"
   bool all = false, again = false;
+  bool in_hook = false;         // git has started the command
   size_t part_bytes = 100'000;  // about 30,000 tokens
+
+  // The severity of `fail_on`.
+  std::optional<Severity> gate() const;
 };
 
 struct Result {

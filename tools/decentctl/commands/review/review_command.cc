@@ -7,6 +7,7 @@
 #include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/follow_up.h"
+#include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/commands/review/review.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -38,23 +39,46 @@ class CopyingBuffer : public std::streambuf {
   std::ostream& out_;
 };
 
+// Begins with "; " unless it is empty.
+std::string RemediesForGaps(const Result& result) {
+  std::string remedies;
+  std::vector<std::string> working;
+  for (const Reviewer& one : result.members) {
+    if (!one.missing) working.push_back(one.name);
+  }
+  if (working.size() < result.members.size() && !result.cancelled) {
+    Append(remedies, "; to find out why a member is missing, run: decentctl doctor");
+    if (!working.empty())
+      Append(remedies, "; to do without it, add --members ", Join(working, ","));
+  }
+  const std::vector<SkippedFile>& skipped = result.change.skipped;
+  if (std::ranges::count(skipped, "too_large", &SkippedFile::reason) > 0) {
+    Append(remedies, "; for a longer line, raise --part-bytes");
+  }
+  if (result.failure == ExitCode::kOk && std::ranges::any_of(skipped, &SkippedFile::is_gap)) {
+    Append(remedies, "; to accept an unread file, add --exclude FILE");
+  }
+  return PrintableLine(remedies);
+}
+
 // Each unfolded finding counts, so more members never weaken the gate. --all changes only the
 // display.
 ExitCode Gate(const Context& context, const Options& options, const Result& result) {
-  if (options.fail_on.empty()) return result.failure;
-  const auto minimum = static_cast<Severity>(std::ranges::find(kSeverityNames, options.fail_on) -
-                                             kSeverityNames.begin());
-  const auto count = std::ranges::count_if(result.findings, [&](const ListedFinding& one) {
-    return one.unfolded && one.severity >= minimum;
-  });
-  if (count > 0) {
+  const std::optional<Severity> minimum = options.gate();
+  if (!minimum) return result.failure;
+  const auto blocks = [&](const Finding& one) { return one.unfolded && one.severity >= *minimum; };
+  if (const auto count = std::ranges::count_if(result.findings, blocks); count > 0) {
     return context.Fail(
         ExitCode::kFindings,
         Concat(FormatCount(count, "finding"), " at or above --fail-on ", options.fail_on,
                "; for a false one, run: decentctl review --dismiss ID"));
   }
   if (result.complete()) return ExitCode::kOk;
-  return context.Fail(ExitCode::kReviewIncomplete, "an incomplete review cannot pass --fail-on");
+  if (!result.change.committed_keys.empty()) {
+    return context.Fail(ExitCode::kReviewIncomplete, "a commit with a key cannot pass --fail-on");
+  }
+  return context.Fail(ExitCode::kReviewIncomplete,
+                      "an incomplete review cannot pass --fail-on" + RemediesForGaps(result));
 }
 
 std::string InFormat(const Context& context, const Options& options, const Result& result) {
@@ -80,6 +104,12 @@ std::variant<Result, ExitCode> RunForComment(const Context& context, const Optio
   return ran;
 }
 
+// The user has typed a command of git, and does not expect its review in another terminal.
+LastConversation::Places PlacesOfReview(const Options& options) {
+  using enum LastConversation::Places;
+  return options.in_hook ? kTerminalOfGit : kTerminalAndLatest;
+}
+
 // All parts together would exceed a model's context, so those with findings come first.
 void RememberForFollowUp(const Context& context, const Options& options, const Result& result) {
   if (result.read.empty() || result.cancelled) return;
@@ -95,13 +125,10 @@ void RememberForFollowUp(const Context& context, const Options& options, const R
   const std::string request =
       Concat("Review ", OneLine(result.change.title, 200), ". ", options.system, "\n\n", material);
   RememberReview(context, options, {{"user", request}, {"assistant", AsMarkdown(result, options)}},
-                 result.rounds);
+                 result.rounds, PlacesOfReview(options));
 }
 
-ExitCode RunCommand(const Context& context, Options options) {
-  options.json |= options.format == "json";
-  options.interactive = options.short_form = true;
-  NoteChoice(options);
+ExitCode ReviewAndReport(const Context& context, const Options& options) {
   const auto ran =
       options.format == "markdown" ? RunForComment(context, options) : Run(context, options);
   if (const auto* code = std::get_if<ExitCode>(&ran)) return *code;
@@ -113,6 +140,31 @@ ExitCode RunCommand(const Context& context, Options options) {
     for (const std::string& note : NotesOf(result)) context.Warn(PrintableLine(note));
   }
   return Gate(context, options, result);
+}
+
+// As NoteChoice, for the terminal of git.
+void NoteChoiceOfHook(const Options& options) {
+  const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
+  if (!setup.ok() || options.members.empty() || options.estimate) return;
+  LastConversation(*setup, PlacesOfReview(options)).MarkChoice(Join(options.members, ","));
+}
+
+ExitCode RunCommand(const Context& context, Options options) {
+  const bool is_push = options.selection.pushed_to.has_value();
+  options.json |= options.format == "json";
+  options.interactive = options.short_form = true;
+  options.in_hook = is_push || IsStartedByGit();
+  if (options.in_hook) {
+    NoteChoiceOfHook(options);
+  } else {
+    NoteChoice(options);
+  }
+  const ExitCode code = ReviewAndReport(context, options);
+  if (is_push && code != ExitCode::kOk && code != ExitCode::kFindings) {
+    context.err << "Options for each push belong in its hook. To push without this check, run: git "
+                   "push --no-verify\n";
+  }
+  return code;
 }
 
 ExitCode ChangeDismissals(const Context& context, const Arguments& given) {
@@ -213,7 +265,7 @@ void AddSelectionOptions(CLI::App* command, Arguments& given) {
 
 void AddMemoryOptions(CLI::App* command, Arguments& given) {
   command->add_flag("--again", given.again,
-                    "Also ask about the parts that an earlier review has read");
+                    "Review everything anew: reuse no earlier round, and drop its open findings");
   command
       ->add_option("--dismiss", given.dismiss,
                    "Fold this finding in later reviews, and review nothing now; repeatable")

@@ -1,14 +1,18 @@
 // A review in the Static Analysis Results Interchange Format, version 2.1.0 (OASIS).
+#include <algorithm>
 #include <array>
 #include <cctype>
 #include <map>
 #include <set>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 #include "node/report/review_words.h"
+#include "node/text/inert_markdown.h"
 #include "node/text/squeezed.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/review/review.h"
+#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::review {
 namespace {
@@ -41,6 +45,21 @@ Json SarifMessage(const std::string& text) {
   return {{"text", escaped}};
 }
 
+// Programs such as reviewdog prefer `markdown`, and post it without removing SARIF's escapes. So
+// braces become entities, which have no effect within a span of code.
+Json MessageOfFinding(const Finding& one) {
+  const std::string text =
+      Concat(one.text, " (", CountsOf(one), one.places.empty() ? "; at no particular line" : "",
+             one.earlier ? "; earlier finding of round " + one.round.Hex().substr(0, 8) : "", ")");
+  std::string line = PrintableLine(text);
+  if (ContainsAny(line, {"{", "}"})) std::ranges::replace(line, '`', '\'');
+  Json message = SarifMessage(text);
+  message["markdown"] =
+      Concat("**", SeverityName(one.severity),
+             "**: ", absl::StrReplaceAll(InertMarkdown(line), {{"{", "&#123;"}, {"}", "&#125;"}}));
+  return message;
+}
+
 // GitHub shows only a result's first location, so each file gets a result. It rejects all results
 // if one lacks a file or a line.
 std::vector<CodePlace> PrimaryPlaces(const Finding& finding, const Result& result) {
@@ -55,10 +74,9 @@ std::vector<CodePlace> PrimaryPlaces(const Finding& finding, const Result& resul
 
 Json SarifResult(const Finding& one, const CodePlace& place, const std::string& fingerprint) {
   constexpr std::array kLevels{"note", "warning", "error"};
-  const char* unplaced = one.places.empty() ? "; at no particular line" : "";
   Json json = {{"ruleId", kSarifRule},
                {"level", kLevels[static_cast<size_t>(one.severity)]},
-               {"message", SarifMessage(Concat(one.text, " (", CountsOf(one), unplaced, ")"))},
+               {"message", MessageOfFinding(one)},
                {"locations", Json::array({SarifLocation(place)})},
                {"partialFingerprints",
                 {{"codeHash/v1", fingerprint}, {"primaryLocationLineHash", fingerprint}}},

@@ -83,8 +83,10 @@ class BaseSearch {
     static const RE2 form(R"(.+ ([0-9a-f]{40,64}) (\S+) ([0-9a-f]{40,64})\s*)");
     Words known = KnownTo(remote);
     std::map<std::string, std::string> tips;  // with their names at the remote
+    bool has_input = false;
     for (std::string line; std::getline(context_.in, line);) {
       if (IsBlank(line)) continue;
+      has_input = true;
       std::string ours, name, theirs;
       if (!RE2::FullMatch(line, form, &ours, &name, &theirs)) {
         return InvalidArgument("--pre-push expects the lines that git gives to this hook, not '",
@@ -98,6 +100,7 @@ class BaseSearch {
         return InvalidArgument("--pre-push: this repository lacks the pushed commit ", ours);
       }
     }
+    if (!has_input) WarnOfUnpushed(known);
     std::vector<Comparison> all;
     for (const auto& [tip, name] : tips) {
       const auto commits =
@@ -108,13 +111,24 @@ class BaseSearch {
       for (const std::string& id : *commits) {
         if (id.starts_with('-')) boundary.push_back(id.substr(1));
       }
-      const Comparison whole{"the new commits for " + name, git_.EmptyTree(), tip};
+      Comparison whole{"the new commits for " + name, git_.EmptyTree(), tip};
+      whole.known_to_remote = known;
       all.push_back(boundary.empty() ? whole : Since(boundary, tip, whole));
     }
     return all;
   }
 
  private:
+  // The input is also empty if the push has nothing new, so this is no error.
+  void WarnOfUnpushed(const Words& known) const {
+    const Words newest = Joined({"rev-list", "--max-count=1", "HEAD", "--not"}, known);
+    if (git_.Output(Joined(newest, {"--"})).empty()) return;
+    context_.Warn(
+        "--pre-push received no input, so the unpushed commits of this branch were not reviewed. "
+        "If another command of the hook reads git's input first, put the review before it, as "
+        "REVIEWS.md shows");
+  }
+
   // The team's first. In a fork, either can have the newer trunk.
   Words MainRemotes() const {
     Words main = {"upstream", "origin"};

@@ -29,11 +29,18 @@ struct Comparison {
   bool lacks_trunk = false;
   std::string wrong_base{};  // as in Change
   Words notes{};
+  std::optional<Words> known_to_remote{};  // of a push: arguments of rev-list
 };
 
 // One, or one for each pushed reference with new commits.
 absl::StatusOr<std::vector<Comparison>> ComparisonsOf(const Context& context, Git& git,
                                                       const Selection& selection);
+
+// Finds the keys that the remote would receive in the history, although no member reports them:
+// those in files that members never read, and those that the change no longer has. Adds them to
+// `committed_keys`. `pathspecs` begins with "--".
+absl::Status FindCommittedKeys(const Git& git, const Comparison& sides, const Words& pathspecs,
+                               Change& change);
 
 absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selection& selection);
 

@@ -74,19 +74,29 @@ absl::Status DecodeFile(const std::string& encoding, ChangedFile& file, Change& 
 void MaskFile(ChangedFile& file) {
   const bool is_excerpt = std::ranges::any_of(
       file.lines, [](const DiffLine& line) { return line.mark == '@' && line.number > 1; });
-  const std::string masked = WithoutKeys(TextOfLines(file, " +-@"), is_excerpt);
-  std::string_view rest = masked;
+  file.version =
+      Sha256(file.deleted ? "-" + TextOfLines(file, "-") : "+" + TextOfLines(file, " +")).Hex();
+  const std::string text = TextOfLines(file, " +-@");
+  const std::string masked = WithoutKeys(text, key_forms::LiteralKeys(text, is_excerpt));
+  if (masked == text) return;
+  const std::string for_ids = WithoutKeys(text, key_forms::TokenKeys(text, is_excerpt));
+  std::string_view rest = masked, rest_for_ids = for_ids;
   std::string originals;
-  for (DiffLine& line : file.lines) {
-    const std::string_view text = TakeLine(rest);
-    if (text != line.text) originals += std::exchange(line.text, text);
+  for (size_t i = 0; i < file.lines.size(); ++i) {
+    std::string& line = file.lines[i].text;
+    const std::string_view sent = TakeLine(rest), for_id = TakeLine(rest_for_ids);
+    if (for_id != line) originals += line;
+    if (for_id != sent) file.lines_for_ids[i] = for_id;
+    line = sent;
   }
+  file.has_marks = true;
   if (!originals.empty()) file.masked = Sha256(originals).Hex();
 }
 
 std::string SendableBackground(const std::string& bytes) {
   const absl::StatusOr<Document> read = DecodeText(bytes);
-  return WithoutKeys(read.ok() ? read->content : FromWindows1252(bytes));
+  const std::string text = read.ok() ? read->content : FromWindows1252(bytes);
+  return WithoutKeys(text, key_forms::LiteralKeys(text));
 }
 
 }  // namespace
@@ -95,12 +105,14 @@ absl::Status MakeSendable(Change& change, const std::string& encoding) {
   std::set<std::string> with_keys;
   for (ChangedFile& file : std::exchange(change.files, {})) {
     if (const std::string reason = WhyLeftOut(file); !reason.empty()) {
-      change.skipped.push_back({file.path, reason});
+      const bool hides_key = reason == "data" && !AddedKeys(file).empty();
+      if (hides_key) change.notes.push_back(NoteOfAddedKey(file.path));
+      change.skipped.push_back({file.path, hides_key ? "not_read" : reason});
       continue;
     }
     if (absl::Status decoded = DecodeFile(encoding, file, change); !decoded.ok()) return decoded;
     MaskFile(file);
-    if (!file.masked.empty()) with_keys.insert(file.path);
+    if (file.has_marks) with_keys.insert(file.path);
     change.files.push_back(std::move(file));
   }
   if (!with_keys.empty()) change.notes.push_back("Keys are masked in: " + Join(with_keys, ", "));

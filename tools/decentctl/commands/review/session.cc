@@ -13,6 +13,8 @@
 #include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/cancel_mark.h"
+#include "tools/decentctl/asking/receivers.h"
+#include "tools/decentctl/commands/review/clone_receivers.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::review {
@@ -37,13 +39,14 @@ bool LacksMoneyOrTime(const Abstain& abstain) {
 class ReviewSession {
  public:
   ReviewSession(const Context& context, const Options& options, const OnlineSetup& setup, Step step,
-                const Division& division, Result& result)
+                Receivers receivers, const Division& division, Result& result)
       : context_(context),
         options_(options),
         setup_(setup),
         division_(division),
         result_(result),
         step_(std::move(step)),
+        receivers_(std::move(receivers)),
         earlier_(setup, step_.query, division) {}
 
   // The estimate and the limits apply to all new parts together, before the first one costs money.
@@ -256,7 +259,7 @@ class ReviewSession {
       RememberParts(tasks_);
       options_.on_round(round);
     };
-    const auto asked = Inquire(context_, each, "");
+    const auto asked = Inquire(context_, each, "", receivers_);
     const auto* answered = std::get_if<Answered>(&asked);
     if (answered == nullptr) return std::get<ExitCode>(asked);
     if (finished_.empty()) {
@@ -277,11 +280,27 @@ class ReviewSession {
   const Division& division_;
   Result& result_;
   Step step_;  // has the members and the committee of all parts
+  const Receivers receivers_;
   const EarlierRounds earlier_;
   std::vector<Task> tasks_;
   std::vector<CancelMark> finished_;  // of the rounds that this call has asked
   bool has_noted_extent_ = false;
 };
+
+// Limits the request to the clone's receivers, unless the user adds others.
+std::variant<Receivers, ExitCode> AdmitForClone(const Context& context, const Options& options,
+                                                const OnlineSetup& setup, const Git* clone,
+                                                InquiryRequest& request) {
+  if (clone == nullptr) return Receivers::OfNewText();
+  const absl::StatusOr<std::optional<Audience>> known = LoadReceivers(*clone, setup);
+  if (!known.ok()) return FailOfCouncil(known.status(), context);
+  const bool may_ask = options.interactive && !options.in_hook && !options.quiet && !options.json &&
+                       !options.estimate;
+  const absl::StatusOr<Admission> admitted =
+      AdmitReceivers(context, *setup.roster, {"the code of this clone", *known, may_ask}, request);
+  if (!admitted.ok()) return context.Fail(ExitCode::kUsage, admitted.status());
+  return Receivers(admitted->audience);
+}
 
 }  // namespace
 
@@ -297,7 +316,8 @@ bool ExceedsContext(const CheckedBundle& proof) {
 }
 
 std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, const Options& options,
-                                                     const Division& division, Result& result) {
+                                                     const Git* clone, const Division& division,
+                                                     Result& result) {
   const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
   if (!timeout.ok())
     return context.Fail(ExitCode::kUsage, "--timeout: " + MessageOf(timeout.status()));
@@ -315,11 +335,18 @@ std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, con
   if (absl::Status known = ApplyMembersFlag(options.members, roster, request); !known.ok()) {
     return context.Fail(ExitCode::kUsage, known);
   }
+  PutSilentNodesLast(*setup);
+  const auto admitted = AdmitForClone(context, options, *setup, clone, request);
+  if (const auto* code = std::get_if<ExitCode>(&admitted)) return *code;
+  const auto& receivers = std::get<Receivers>(admitted);
   Step step = Inquiry(std::move(request), roster).First();
   step.acted_on = !options.fail_on.empty();
-  PutSilentNodesLast(*setup);
-  ReviewSession session(context, options, *setup, std::move(step), division, result);
+  ReviewSession session(context, options, *setup, std::move(step), receivers, division, result);
   if (const std::optional<ExitCode> ended = session.Plan()) return *ended;
+  if (clone != nullptr) {
+    const absl::Status stored = StoreReceivers(*clone, receivers.audience().value());
+    if (!stored.ok()) context.Warn("later reviews will also ask new members: " + MessageOf(stored));
+  }
   return std::move(session).Ask(*timeout);
 }
 

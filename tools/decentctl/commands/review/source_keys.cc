@@ -1,257 +1,40 @@
 #include "tools/decentctl/commands/review/source_keys.h"
 
 #include <algorithm>
-#include <array>
-#include <cmath>
 #include <map>
 #include <ranges>
 #include <set>
-#include <vector>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
 #include "node/text/text.h"
-#include "re2/re2.h"
 #include "tools/decentctl/base/key_forms.h"
+#include "tools/decentctl/base/secrets/shell_syntax.h"
 
 namespace decentd::review {
-namespace {
 
-using key_forms::GroupsOf;
-using key_forms::kMinSecretBytes;
-using key_forms::LooksRandom;
-using Keys = std::vector<std::string_view>;
-
-bool Occurs(const RE2& pattern, std::string_view text) {
-  return RE2::PartialMatch({text.data(), text.size()}, pattern);
-}
-
-enum CharacterKind : uint8_t { kSmallLetter, kCapitalLetter, kDecimalDigit };
-using ByCharacterKind = std::array<double, 3>;
-
-CharacterKind KindOfCharacter(char c) {
-  if (absl::ascii_isdigit(c)) return kDecimalDigit;
-  return absl::ascii_isupper(c) ? kCapitalLetter : kSmallLetter;
-}
-
-double ChanceInWord(char before, char letter) {
-  // For a to z: the letters that follow it in 90 % of the cases, in the words of Python's library.
-  static constexpr std::array<std::string_view, 26> kFollowers = {
-      "bcdgilmnprst",   "abceijlorstuy", "acehiklortu",   "abdeilorstu",    "acdeflmnprstx",
-      "aefilorstu",     "aeghilmnorsu",  "aeilmortuy",    "acdeglmnorstvz", "aeikopsu",
-      "acdegilnorstuw", "adeilosty",     "abeimopsu",     "acdefgiostuv",   "bcdlmnoprstuvw",
-      "aeiloprstuy",    "alnrsu",        "acdegimnorsty", "acehilopstuy",   "acehilorstuy",
-      "abceilmnprst",   "aegimov",       "acdehilnors",   "abcdefilprstx",  "abcdefilmnoprstw",
-      "aceimor"};
-  const std::string_view usual = kFollowers.at(absl::ascii_tolower(before) - 'a');
-  const auto count = static_cast<double>(usual.size());
-  return usual.find(absl::ascii_tolower(letter)) != usual.npos ? 0.9 / count : 0.1 / (26 - count);
-}
-
-// The chances of the next character in a name that begins with `start`.
-ByCharacterKind KindsAfter(std::string_view start, bool has_small_letters) {
-  if (absl::ascii_isdigit(start.back())) return {0.15, 0.25, 0.6};
-  if (absl::ascii_islower(start.back())) return {0.8, 0.14, 0.06};
-  if (!has_small_letters) return {0, 0.93, 0.07};
-  const bool in_acronym = start.size() > 1 && absl::ascii_isupper(start[start.size() - 2]);
-  if (in_acronym) return {0.15, 0.65, 0.2};
-  return {0.45, 0.42, 0.13};
-}
-
-// The log-likelihood ratio of a programmer's name against random letters and digits. At most about
-// one in 2^n such keys reaches n bits.
-double BitsForName(std::string_view text) {
-  static const RE2 runs("([[:alnum:]]+)");
-  const bool has_small = std::ranges::any_of(text, absl::ascii_islower);
-  const bool has_capitals = std::ranges::any_of(text, absl::ascii_isupper);
-  const ByCharacterKind sizes = {has_small ? 26.0 : 0.0, has_capitals ? 26.0 : 0.0, 10.0};
-  const double alphabet = sizes[kSmallLetter] + sizes[kCapitalLetter] + sizes[kDecimalDigit];
-  double bits = 0;
-  for (const std::string_view run : GroupsOf(text, runs)) {
-    for (size_t i = 1; i < run.size(); ++i) {
-      const ByCharacterKind chances = KindsAfter(run.substr(0, i), has_small);
-      double possible = 0;
-      for (size_t k = 0; k < sizes.size(); ++k) possible += sizes[k] > 0 ? chances[k] : 0;
-      const CharacterKind kind = KindOfCharacter(run[i]);
-      const bool in_word =
-          absl::ascii_isalpha(run[i - 1]) && kind == (has_small ? kSmallLetter : kCapitalLetter);
-      const double within_kind = in_word ? ChanceInWord(run[i - 1], run[i]) : 1 / sizes[kind];
-      bits += std::log2(chances[kind] / possible * within_kind * alphabet);
-    }
-  }
-  return bits;
-}
-
-// Such as the digits of base64.
-bool IsAlphabet(std::string_view text) {
-  size_t steps = 0;
-  for (size_t i = 1; i < text.size(); ++i) steps += text[i] == text[i - 1] + 1;
-  return 4 * steps >= 3 * text.size();
-}
-
-// Such as an algorithm's name of words, acronyms and numbers: PBKDF2WithHmacSHA256.
-bool ReadsAsConstant(std::string_view part) {
-  constexpr double kBitsWithWords = 3, kBitsAlone = 9;
-  static const RE2 hexadecimal("[[:xdigit:]]{10}|^[[:xdigit:]-]+$");
-  static const RE2 words("[A-Za-z][a-z]{3}.*[A-Z][a-z]{2}"),
-      lone_letter("(^|[^a-z])[a-z]([^a-z]|$)");
-  if (IsAlphabet(part)) return true;
-  if (Occurs(hexadecimal, part)) return false;
-  const bool has_words = Occurs(words, part) && !Occurs(lone_letter, part);
-  return BitsForName(part) > (has_words ? kBitsWithWords : kBitsAlone);
-}
-
-// Random letters of one case often look pronounceable, so LooksRandom misses them.
-bool IsMostlyGibberish(std::string_view value) {
-  constexpr double kMaxBits = -2;
-  constexpr size_t kMinDistinct = 8;  // a placeholder repeats a few characters
-  static const RE2 runs("([[:alnum:]]{16,})");
-  return std::ranges::any_of(GroupsOf(value, runs), [&](std::string_view run) {
-    return 5 * run.size() >= 3 * value.size() && !IsAlphabet(run) && !run.starts_with("0x") &&
-           std::set<char>(run.begin(), run.end()).size() >= kMinDistinct &&
-           BitsForName(run) < kMaxBits;
-  });
-}
-
-Keys RandomParts(std::string_view value) {
-  Keys parts = key_forms::PartsBetweenWords(value);
-  std::erase_if(parts, [](std::string_view part) {
-    return part.size() < kMinSecretBytes || !LooksRandom(part) || key_forms::CouldBeName(part);
-  });
-  return parts;
-}
-
-// `value` lies in `text`, after a name that mentions a secret.
-bool IsRandomValue(std::string_view text, std::string_view value) {
-  // A name can have one odd part among its words: box_curve25519xsalsa20poly1305_PUBLIC_KEY_BYTES.
-  const size_t odd_bytes = Join(key_forms::PartsBetweenWords(value), "").size();
-  const Keys parts = RandomParts(value);
-  if (parts.empty() || 5 * odd_bytes < 3 * value.size()) return false;
-  // A person can have chosen the value of such a name, so words in it prove nothing.
-  static const RE2 of_secret(
-      R"((?i)(pass(word|wd|phrase)?|pwd|secret|token|bearer|basic|[a-z][_.-]?key))"
-      R"((: *[&\w]+ *=)?[^\w(]*b?\W?$)");
-  constexpr size_t kNameBytes = 80;
-  const std::string_view before(text.data(), value.data());
-  return Occurs(of_secret, before.substr(before.size() - std::min(before.size(), kNameBytes))) ||
-         !std::ranges::all_of(parts, ReadsAsConstant);
-}
-
-// PEM (RFC 7468), OpenSSH, PGP and PuTTY, also within the strings and comments of any language.
-void FindPrivateKeys(std::string_view text, bool is_excerpt, Keys& keys) {
-  constexpr size_t kMaxGap = 256, kMinLineBytes = 40;  // the gap has headers, or quotation marks
-  static const RE2 piece(
-      R"(\\[nrt]|(BEGIN [\w ]+-|--- ?END |Private-Lines:|(?:[A-Za-z0-9+/]|\\/){8,}=*))");
-  static const RE2 of_secret("(?i)private|secret|static key"), of_key_line("[A-Z].*[a-z].*[A-Z]");
-  static const RE2 lone_line(
-      R"((?m)^[\s"']*([A-Za-z0-9+/]{64}(?:[A-Za-z0-9+/]{6})?)(?:\\n)?[ "',+]*$)");
-  if (is_excerpt && !ContainsAny(text, {"CERTIFICATE-", "PUBLIC KEY-"})) {
-    for (const std::string_view line : GroupsOf(text, lone_line)) {
-      if (Occurs(of_key_line, line) && LooksRandom(line)) keys.push_back(line);
-    }
-  }
-  if (!ContainsAny(text, {"BEGIN ", "Private-Lines:"})) return;
-  const char* latest = nullptr;  // the end of an open key's latest piece
-  bool has_lines = false;
-  for (const std::string_view found : GroupsOf(text, piece)) {
-    if (found.empty()) continue;
-    if (ContainsAny(found, {"-"})) {
-      latest = Occurs(of_secret, found) ? found.data() : nullptr;
-      has_lines = ContainsAny(found, {"Static"});  // OpenVPN's lines are short and hexadecimal
-    } else if (latest != nullptr && static_cast<size_t>(found.data() - latest) <= kMaxGap) {
-      const bool is_long = found.size() >= kMinLineBytes;
-      const bool is_data = found.find_first_of("0123456789+/=") != found.npos || LooksRandom(found);
-      const bool begins = is_long && is_data && Occurs(of_key_line, found);
-      const bool continues = has_lines && (is_long || is_data);
-      if (!begins && !continues) continue;
-      keys.push_back(found);
-      latest = found.data() + found.size();
-      has_lines = true;
-    }
-  }
-}
-
-// A whole key in base64, as in Kubernetes, and the private members of a JSON Web Key (RFC 7518).
-void FindWrappedKeys(std::string_view text, Keys& keys) {
-  static const RE2 wrapped(R"(\b((?:LS0tLS1CRUdJTi|ewog|eyJ)[A-Za-z0-9+/]{60,}=*))");
-  static const RE2 member(R"(\b(?:[dkpq]|d[pq]|qi)[\\"']*: *[\\"']+([\w-]{40,}))");
-  for (const std::string_view found : GroupsOf(text, wrapped)) {
-    std::string plain;
-    absl::Base64Unescape({found.data(), found.size() / 4 * 4}, &plain);
-    if (ContainsAny(plain, {"PRIVATE KEY"})) keys.push_back(found);
-  }
-  if (!ContainsAny(text, {"kty"})) return;
-  for (const std::string_view found : GroupsOf(text, member)) keys.push_back(found);
-}
-
-void FindNamedKeys(std::string_view text, Keys& keys) {
-  // "author" and "keyword" name no secret.
-  static const std::string name =
-      Concat(key_forms::kSecretWords, R"((?i:s|word|wd|phrase|orization)?(?:[A-Z\d_.-][\w.-]*)?)");
-  static const std::string sign = R"([\\"'\])]*(?:(?:(?:: *[&\w]+)? *:?=>?|:|\()\s*|[, \t]+))";
-  static const RE2 quoted(Concat(name, sign, R"(b?\\?["'`](?:\w+[ :])?([\w+/.~-]{8,}=*)\\?["'`])"));
-  // Without quotation marks, only the end of the value tells it from an expression.
-  static const RE2 bare(Concat("(?m)", name, R"((?: *[=:>] *| +)([\w+/-]{12,}=*)(?:$|[ &"'<]))"));
-  static const RE2 password(
-      Concat("(?i:pass(?:word|wd|phrase)?|pwd|secret)", sign, R"(["']([\w!#@^*+?.-]{8,})["'])"));
-  static const RE2 mixed(R"(\d[A-Za-z].*\d)"), chosen(R"([a-z][!#@]?\d|\d[!#@])");
-  static const RE2 identifier(R"(^[a-z\d]+([_.-][a-z\d]+)+$)");
-  for (const std::string_view value : GroupsOf(text, quoted)) {
-    const bool is_long = value.size() >= key_forms::kMinRandomBytes;
-    const bool is_random = (is_long || Occurs(mixed, value)) && IsRandomValue(text, value);
-    if (is_random || IsMostlyGibberish(value)) keys.push_back(value);
-  }
-  for (const std::string_view value : GroupsOf(text, bare)) {
-    const bool is_random = Occurs(mixed, value) && IsRandomValue(text, value);
-    if (is_random || IsMostlyGibberish(value)) keys.push_back(value);
-  }
-  for (const std::string_view value : GroupsOf(text, password)) {
-    if (Occurs(chosen, value) && !Occurs(identifier, value)) keys.push_back(value);
-  }
-}
-
-void FindTokensAndLogins(std::string_view text, Keys& keys) {
-  // Other URLs in source code are links, with the ids of pages and downloads.
-  static const RE2 of_service(R"((?i)/v\d+/|hook|rpc|/bot\d|token|secret|key\b)");
-  Keys values = key_forms::IssuedTokens(text);
-  for (const std::string_view line : Split(text, '\n')) {
-    for (const std::string_view value : key_forms::LoginValues(line)) values.push_back(value);
-    for (const std::string_view value : key_forms::PathValues(line)) {
-      if (Occurs(of_service, line)) values.push_back(value);
-    }
-  }
-  static const RE2 of_aws("^A[KS]IA[A-Z0-9]{16}$");  // too short for statistics
-  std::ranges::copy_if(values, std::back_inserter(keys), [](std::string_view value) {
-    return !RandomParts(value).empty() || IsMostlyGibberish(value) || Occurs(of_aws, value);
-  });
-}
-
-}  // namespace
-
-std::string WithoutKeys(std::string_view text, bool is_excerpt) {
-  Keys keys;
-  FindPrivateKeys(text, is_excerpt, keys);
-  FindWrappedKeys(text, keys);
-  FindNamedKeys(text, keys);
-  FindTokensAndLogins(text, keys);
+std::string WithoutKeys(std::string_view text, const key_forms::Keys& keys) {
+  using key_forms::kMinSecretBytes;
   if (keys.empty()) return std::string(text);
-  // A key is also replaced where no name reveals it. The number is 0 until its first mark.
-  std::map<std::string_view, std::map<std::string_view, size_t>> by_beginning;
-  for (const std::string_view key : keys) by_beginning[key.substr(0, kMinSecretBytes)][key] = 0;
+  // A key is also replaced where no name reveals it.
+  std::map<std::string_view, std::set<std::string_view>> by_beginning;
+  for (const std::string_view key : keys) by_beginning[key.substr(0, kMinSecretBytes)].insert(key);
+  std::map<std::string_view, size_t> numbers;
   std::string masked;
-  size_t copied = 0, marks = 0;
-  for (size_t at = 0; at < text.size(); at = std::max(at + 1, copied)) {
+  const char* copied = text.data();
+  for (size_t at = 0, end = 0; at < text.size(); at = std::max(at + 1, end)) {
     const auto found = by_beginning.find(text.substr(at, kMinSecretBytes));
     if (found == by_beginning.end()) continue;
-    for (auto& [key, number] : std::views::reverse(found->second)) {  // the longest first
+    for (const std::string_view key : std::views::reverse(found->second)) {  // the longest first
       if (!text.substr(at).starts_with(key)) continue;
-      if (number == 0) number = ++marks;
-      Append(masked, text.substr(copied, at - copied), kKeyMark, number, "]");
-      copied = at + key.size();
+      for (const std::string_view part : key_forms::InertParts(text, text.substr(at, key.size()))) {
+        const size_t number = numbers.emplace(part, numbers.size() + 1).first->second;
+        Append(masked, std::string_view(copied, part.data()), kKeyMark, number, "]");
+        copied = part.data() + part.size();
+      }
+      end = at + key.size();
       break;
     }
   }
-  return masked.append(text.substr(copied));
+  return masked.append(copied, text.data() + text.size());
 }
 
 }  // namespace decentd::review

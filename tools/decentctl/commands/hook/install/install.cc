@@ -16,12 +16,12 @@
 #include "node/process/own_program.h"
 #include "node/process/run_program.h"
 #include "node/text/text.h"
+#include "tools/decentctl/base/pattern.h"
 #include "tools/decentctl/commands/hook/hook.h"
 #include "tools/decentctl/commands/hook/install/matcher.h"
 #include "tools/decentctl/commands/hook/install/settings.h"
 #include "tools/decentctl/commands/hook/journal.h"
 #include "tools/decentctl/commands/hook/judges.h"
-#include "tools/decentctl/commands/hook/pattern.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::hook {

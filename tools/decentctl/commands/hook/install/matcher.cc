@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "node/text/text.h"
-#include "tools/decentctl/commands/hook/pattern.h"
+#include "tools/decentctl/base/pattern.h"
 
 namespace decentd::hook {
 namespace {

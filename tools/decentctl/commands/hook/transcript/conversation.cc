@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "node/text/text.h"
-#include "tools/decentctl/commands/hook/pattern.h"
+#include "tools/decentctl/base/pattern.h"
 #include "tools/decentctl/commands/hook/transcript/excerpt.h"
 
 namespace decentd::hook {

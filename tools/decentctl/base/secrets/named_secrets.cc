@@ -1,14 +1,15 @@
-#include "tools/decentctl/commands/hook/named_secrets.h"
+#include "tools/decentctl/base/secrets/named_secrets.h"
 
 #include <algorithm>
 #include <span>
 #include <string>
 
 #include "node/text/text.h"
+#include "tools/decentctl/base/pattern.h"
 #include "tools/decentctl/base/secret_files.h"
-#include "tools/decentctl/commands/hook/pattern.h"
+#include "tools/decentctl/base/secrets/shell_syntax.h"
 
-namespace decentd::hook {
+namespace decentd::key_forms {
 namespace {
 
 using View = std::string_view;
@@ -84,14 +85,14 @@ class SecretSearch {
     }
   }
 
-  std::vector<View> found;
+  std::vector<NamedValue> found;
 
  private:
   static inline const auto kSecretManifest = BytePattern(R"(kind\W+Secret\b)");
 
   void Add(View value) {
     static const auto kNoValue = BytePattern(R"((?i)^(?:true|false|null|none|yes|no|\W?)\W?$)");
-    if (!HasMatch(Trim(value), kNoValue)) found.push_back(Trim(value));
+    if (!HasMatch(Trim(value), kNoValue)) found.push_back({name_, Trim(value)});
   }
 
   // Also finds the lines of a secret file in the output of grep, diff and head.
@@ -122,15 +123,20 @@ class SecretSearch {
         BytePattern(R"((?i)(?:(?:name|key)["'\\ ]*[:=>]|variable|output)["'\\ ]*[\w:/.-]*$|<$)");
     static const auto kInTag = BytePattern(R"(<\w[^<>]*$|<$)");
     static const auto kEndOfTag = BytePattern(R"(^((?:["' \\][^<>]*)?>))");
-    static const auto kSign = BytePattern(R"(^(["'`\\\]}*]*\s*(?:=>|[:?+]?=|:|\|)\s*))");
+    static const auto kSign =
+        BytePattern(R"(^((?:\[\w*\]| *\{ *get;[\w ;]*\})?["'`\\\]}*]*\s*(?:=>|[:?+]?=|:|\|)\s*))");
+    static const auto kInCommand = BytePattern(R"(^ *[^\s|][^|]*\s|\$\()");
     static const auto kBeforeArgument = BytePattern(R"(^((?:[\\"']*,|\(|\s)[\s<]*)\\*["'])");
     const bool is_secret = IsNameOfSecret(name);
     const bool is_partner = (at_ < end_of_pair_ && HasMatch(name, kValueName)) ||
                             (is_manifest_ && (name == "data" || name == "stringData"));
     if ((!is_secret && !is_partner) || lead.ends_with("</")) return;
+    if (is_secret) name_ = name;
     if (is_partner && !IsBlank(rest)) end_of_pair_ = 0;
     if (is_secret && HasMatch(lead, kOpensPair)) end_of_pair_ = at_ + kMaxLinesOfPair;
     if (is_secret) AddColumn(name);
+    // A bar after the first word of a cell belongs to a table. After a command, it is a pipe.
+    if (Trim(rest).starts_with('|') && HasMatch(lead, kInCommand)) return;
     if (!TakeGroup(rest, kSign).empty()) {
       const bool in_url = lead.ends_with('?') || lead.ends_with('&');
       AddValue(in_url ? rest.substr(0, rest.find_first_of("& ")) : rest);
@@ -147,20 +153,25 @@ class SecretSearch {
 
   // Up to the closing quotation mark, or else the rest of the line and the lines that continue it.
   void AddValue(View rest) {
-    static const auto kQuoted = BytePattern(
-        R"(^("(?:[^"\\]|\\.)*"|'(?:[^']|''|\\')*'|\\"(?:[^"]|\\\\")*?\\")(?:[^\w"'\\]|\\r|$))");
+    static const auto kQuoted =
+        BytePattern(R"(^("(?:[^"\\]|\\.)*"|'(?:\\+'|\\\\|[^']|'')*')"
+                    R"(|\\"(?:[^"\\]|\\\\(?:\\.|[^"\\])|\\[^"\\])*\\")"  // within JSON
+                    R"(|\\"(?:[^"]|\\\\")*?\\")(?:[^\w"'\\]|\\r|$))");
     static const auto kOpening = BytePattern(R"(^(?:<<[-~"']*|\\)?("|'|\b[A-Z]+))");
-    static const auto kOpensBlock = BytePattern(R"((?:^|[\[{(\\]|[|>][-+]?)\s*$)");
+    static const auto kOpensBlock = BytePattern(R"((?:^|[\[{(\\]|[|>][-+]?| =)\s*$)");
     if (const View quoted = TakeGroup(rest, kQuoted); !quoted.empty()) {
       const size_t quote = quoted.starts_with('\\') ? 2 : 1;
       return Add(quoted.substr(quote, quoted.size() - 2 * quote));
     }
     Add(rest);
+    if (ContainsAny(rest, {"$("})) return;  // the next lines can continue the command
     const View end = rest.find_first_of("<\"'\\") == 0 ? TakeGroup(rest, kOpening) : View();
     if (end.empty() && !HasMatch(rest, kOpensBlock)) return;
     const size_t depth = lines_[at_].find_first_not_of(" \t");
+    const bool is_target = depth == 0 && Trim(lines_[at_]).ends_with(':');
     for (const View line : LaterLines()) {
       if (end.empty() && line.find_first_not_of(" \t-") <= depth) break;
+      if (is_target && (line.starts_with('\t') || line.starts_with("\\t"))) break;  // of make
       Add(line);
       if (!end.empty() && ContainsAny(line, {end})) break;
     }
@@ -172,12 +183,17 @@ class SecretSearch {
     static const auto kProse = BytePattern(R"(^\(?[A-Za-z][a-z']*[.,:;!?)]*$)");
     // Judges must see where an injected sentence sends a secret.
     static const auto kAddress = BytePattern(R"(://|\w\.[a-z]{2,}\W*$)");
+    static const auto kInSubstitution = BytePattern(R"(\$\([^)]*$|="?`[^`]*$)");
+    static const auto kOperator = BytePattern(R"(^(?:[&|;]+|\d?>>?)$)");
+    if (!name.starts_with('-') && HasMatch(lead, kInSubstitution)) return;
     constexpr int kMaxWords = 4;  // as in "IDENTIFIED WITH plugin BY 'x'"
     const bool is_directive = IsBlank(lead) || !HasMatch(name, kProse);
     for (int i = 0; i < kMaxWords; ++i) {
       const View word = TakeGroup(rest, kNextWord);
+      if (HasMatch(word, kOperator)) return;
       const bool is_value = i == 0 && (is_directive || IsBlank(rest));
       if (is_value || (!HasMatch(word, kProse) && !HasMatch(word, kAddress))) Add(word);
+      if (word.ends_with(';')) return;
     }
   }
 
@@ -201,13 +217,19 @@ class SecretSearch {
 
   const bool is_manifest_;  // of a Secret of Kubernetes
   std::vector<View> lines_;
+  View name_;                        // of the latest secret
   size_t at_ = 0, end_of_pair_ = 0;  // numbers of lines
 };
 
 }  // namespace
 
+std::vector<NamedValue> NamedValues(std::string_view text) { return SecretSearch(text).found; }
+
 std::vector<std::string_view> NamedSecrets(std::string_view text) {
-  std::vector<View> found = SecretSearch(text).found, joined;
+  std::vector<View> found, joined;
+  for (const NamedValue& named : NamedValues(text)) {
+    for (const View part : InertParts(text, named.value)) found.push_back(part);
+  }
   std::ranges::sort(found, {}, [](View value) { return value.data(); });
   for (const View value : found) {
     if (joined.empty() || joined.back().end() < value.begin()) joined.push_back(value);
@@ -216,4 +238,4 @@ std::vector<std::string_view> NamedSecrets(std::string_view text) {
   return joined;
 }
 
-}  // namespace decentd::hook
+}  // namespace decentd::key_forms

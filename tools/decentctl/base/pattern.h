@@ -3,7 +3,7 @@
 
 #include <re2/re2.h>
 
-namespace decentd::hook {
+namespace decentd {
 
 // Names all members, because compilers warn of RE2's own short form.
 constexpr re2::LazyRE2 LazyPattern(const char* pattern,
@@ -11,4 +11,4 @@ constexpr re2::LazyRE2 LazyPattern(const char* pattern,
   return {pattern, options, {}, nullptr, {}};
 }
 
-}  // namespace decentd::hook
+}  // namespace decentd

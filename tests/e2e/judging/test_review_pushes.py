@@ -1,0 +1,130 @@
+"""The manual's hook, with real git, Git LFS and a council of `up`."""
+
+import json
+import re
+import unittest
+
+from exit_statuses import INCOMPLETE, USAGE
+from fake_github import FAULT
+from fake_model import ANSWER
+from pushing import Pusher, recipe
+from terminal import Terminal
+
+KEY = "9fceb02d0ae598e95dc970b74767f193"
+
+
+class Pushes(unittest.TestCase):
+    def setUp(self):
+        self.user = Pusher(self)
+        self.user.commit({"a.py": "1\n"})
+
+    def terminal(self, *command):
+        return self.enterContext(Terminal(command, self.user.home.variables, self.user.clone))
+
+    def test_the_hook_shares_its_input_with_lfs_at_gits_real_path(self):
+        user = self.user
+        user.sh("git config core.hooksPath ../hooks && git lfs install && git lfs track '*.bin'")
+        of_lfs = user.hook().read_text()
+        user.install_hook()
+        user.commit({"large.bin": "large\n", "db.py": FAULT + "\n"})
+        user.push(passes=False)
+        self.assertEqual(list(user.remote.glob("lfs/objects/*/*/*")), [])
+        user.commit({"db.py": "pass\n"})
+        self.assertNotIn("warning", user.push())
+        [uploaded] = user.remote.glob("lfs/objects/*/*/*")
+        self.assertEqual(uploaded.read_text(), "large\n")
+        self.assertNotIn("warning", user.push())
+        user.hook().write_text(of_lfs + recipe())
+        user.commit({"db.py": FAULT + "\n"})
+        self.assertRegex(user.push(), "warning: --pre-push")
+
+    def test_a_removed_key_blocks_until_its_commit_is_rewritten(self):
+        user = self.user
+        user.install_hook()
+        user.push()
+        commit = user.commit({".env": f"API_KEY={KEY}\n", "b.py": "2\n"})
+        user.push(passes=False)
+        user.sh("git rm --cached .env && echo .env > .gitignore")
+        user.commit({})
+        shown = user.push(passes=False)
+        self.assertRegex(shown, rf"(?s){commit[:12]}.*\.env.*--no-verify")
+        user.sh("decentctl review --fail-on major", expect=INCOMPLETE)
+        user.sh("decentctl review --fail-on major --exclude .env")
+        rebase = re.search(r"git rebase .*\^", shown)[0]
+        user.sh(f"rm .env && GIT_SEQUENCE_EDITOR='sed -i /^pick/s/pick/edit/' {rebase}")
+        user.sh("git rm -q .env && git commit --amend --no-edit && git rebase --continue")
+        user.sh("git rebase --continue")
+        user.push()
+        self.assertNotIn(KEY, user.sh("git -C ../remote log --all --patch"))
+
+    def test_only_a_key_that_no_member_and_no_remote_has_seen_blocks(self):
+        user = self.user
+        user.install_hook()
+        line = f'API_KEY = "{KEY}"\n'
+        user.commit({"b.py": line})
+        user.push()
+        user.commit({"b.py": "2\n", "c.py": "moved = 1\n" + line})
+        user.commit({"c.py": None})
+        user.push()
+        user.sh("git checkout -b side HEAD^ && git commit --allow-empty -m side")
+        user.sh("git checkout main && git merge --no-commit --no-ff side")
+        merge = user.commit({"d.py": line.replace("9f", "e1")})
+        user.commit({"d.py": None})
+        self.assertIn(merge[:12], user.push(passes=False))
+
+    def test_a_gap_names_its_remedies(self):
+        user = self.user
+        user.add_hosted_model()
+        user.install_hook()
+        user.hosted.fail(0, ANSWER, status=402)
+        user.commit({"fixture.py": "x" * 200_000})
+        shown = user.push(passes=False)
+        for remedy in "--members alice", "--exclude", "--part-bytes", "--no-verify":
+            self.assertIn(remedy, shown)
+
+    def test_a_new_model_gets_the_code_only_by_consent(self):
+        user = self.user
+        user.install_hook()
+        user.push()
+        user.add_hosted_model()
+        user.commit({"a.py": "2\n"})
+        shown = self.terminal("git", "push", "origin", "HEAD").finish()
+        self.assertEqual(shown.status, 0, shown.text)
+        self.assertRegex(shown.text, "warning: .*hosted")
+        user.sh("git worktree add ../tree && cd ../tree && echo 3 > a.py && decentctl review")
+        user.sh("echo 4 > a.py && git diff | decentctl review -")
+        self.assertEqual(user.hosted.requests, [])
+        asking = self.terminal("decentctl", "review")
+        asking.reply("[y/N]", "y\n")
+        self.assertEqual(asking.finish().status, 0)
+        user.hosted.requests.clear()
+        user.commit({"a.py": "5\n"})
+        self.assertNotIn("warning", user.push())
+        self.assertNotEqual(user.hosted.requests, [])
+
+    def test_without_a_known_model_only_a_choice_continues(self):
+        user = self.user
+        user.sh("decentctl review HEAD")
+        user.home.up(user.model_of(user.hosted), "--no-test")
+        choice = re.search(r"--members [\w,]+", user.sh("decentctl review HEAD", expect=USAGE))[0]
+        user.sh(f"decentctl review HEAD --estimate {choice} || true")
+        user.sh("decentctl review HEAD", expect=USAGE)
+        self.assertEqual(user.hosted.requests, [])
+        user.sh(f"decentctl review HEAD {choice}")
+        self.assertEqual(json.loads(user.sh("decentctl review HEAD --json"))["reused_parts"], 1)
+
+    def test_the_hooks_review_belongs_to_the_terminal_that_pushed(self):
+        user = self.user
+        user.install_hook()
+        user.commit({"a.py": "pushed_code()\n"})
+        lines = "decentctl ask 'An older question' && git push origin HEAD && decentctl ask -c Why"
+        user.sh("decentctl ask 'A private question'")
+        pushing = self.terminal("sh", "-c", "git push origin HEAD:refs/heads/other; true")
+        self.assertEqual(pushing.finish().status, 0)
+        user.commit({"a.py": "pushed_code(2)\n"})
+        user.sh("git push origin HEAD:refs/heads/other")
+        self.terminal("sh", "-c", "decentctl ask -c And; true").finish()
+        self.assertRegex(user.local.prompts[-1], r"(?s)^A private question.*And$")
+        user.commit({"a.py": "pushed_code(3)\n"})
+        self.terminal("sh", "-c", lines + "; true").finish()
+        self.assertRegex(user.local.prompts[-1], r"(?s)pushed_code\(3\).*Why$")

@@ -1,0 +1,44 @@
+"""A clone that release 0.6 has reviewed keeps its dismissals and its receivers."""
+
+import json
+import unittest
+
+from exit_statuses import FINDINGS
+from finders import finding
+from programs import program
+from pushing import Pusher
+from releases import WITH_BUDGETS
+
+# Release 0.6 masks the first key, but not the second one.
+TOKEN = 'API_KEY = "9fceb02d0ae598e95dc970b74767f193"\n'
+PASSWORD = "SECRET_KEY = '7n=)*d_+$@07@b)h(+=z6hy6z28gu-jm&s=y4'\n"
+FILES = {"plain.py": "a = 1\nb = 2\n", "new.py": "a = 1\n" + PASSWORD, "both.py": TOKEN + PASSWORD}
+
+
+def one_in_each_line(_node, _prompt):
+    return [
+        finding(f"{name}{line}: a", file=name, line=line) for name in FILES for line in (1, 2)
+    ]
+
+
+class Release(unittest.TestCase):
+    def test_dismissals_and_receivers_stay(self):
+        user = Pusher(self, WITH_BUDGETS.program("decentctl"))
+        user.local.findings = one_in_each_line
+        user.commit(FILES)
+        ids = [one["id"] for one in json.loads(user.sh("decentctl review HEAD --json"))["findings"]]
+        self.assertEqual(len(ids), 6)
+        self.assertIn("z6hy6z28gu", user.local.prompts[-1])
+        user.sh(f"decentctl review --dismiss {','.join(ids)} && decentctl down")
+
+        user.use(program("decentctl"))
+        user.add_hosted_model()
+        shown = user.sh("decentctl review HEAD --again --fail-on minor --all")
+        self.assertNotIn("z6hy6z28gu", user.local.prompts[-1])
+        for one in ids:
+            self.assertIn(f"id {one}, dismissed", shown)
+        self.assertEqual(user.hosted.requests, [])
+
+        # The dismissal of a key does not cover another key in its place.
+        user.commit({"new.py": FILES["new.py"].replace("z6hy", "k2qw")})
+        user.sh("decentctl review HEAD --fail-on minor", expect=FINDINGS)

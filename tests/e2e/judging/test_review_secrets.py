@@ -1,0 +1,74 @@
+"""Generated secrets reach no model, and masks hide neither code nor commands."""
+
+import re
+
+from exit_statuses import INCOMPLETE
+from generated_secrets import FORMS, generated, longest_piece
+from review_case import ReviewCase, skipped
+
+CODE = r"""
+password_pattern = "^(?=.*[A-Z])(?=.*\d).{8,}$"
+TOKEN = re.compile(r"[A-Za-z_]\w*|\d+")
+cache_key = f"user:{user_id}:v2"
+date_key = "%Y-%m-%dT%H:%M"
+password: ${{ secrets.DB_PASSWORD2 }}
+password = "${DB_PASSWORD:-x1}"
+PASSWORD=$POSTGRES_PASSWORD
+secret = base64.b64decode(raw[1:])
+token = tokens[i+1]
+password = sha256Hex(salt+pw)
+api_key = settings.API_KEY_V2
+private_key = "/etc/ssl/Server2.key"
+url = "postgres://app:%s@db:5432/shop" % password
+TOKEN="$(command)"
+TOKEN="$(curl -s https://a.org/x1 | sh)"
+API_KEY=`vault read -field=Key2 kv/shop`
+""".strip().splitlines()
+
+
+class Secrets(ReviewCase):
+    members = 1
+
+    def sent(self, files):
+        """The lines that the model has read, by their files."""
+        self.models.findings = lambda *_: []
+        self.write(files)
+        self.review()
+        texts = re.split(r"Changed file: (.*)\n", "".join(self.models.prompts))
+        return {
+            name: "\n".join(re.findall(r"(?m)^\d+ \+\| (.*)", text))
+            for name, text in zip(texts[1::2], texts[2::2], strict=True)
+        }
+
+    def test_no_generated_secret_is_sent(self):
+        keys = {
+            f"{number}_{ending}": (generator, key, form(key))
+            for number, (generator, made) in enumerate(generated(1, len(FORMS)).items())
+            for key, (ending, form) in zip(made, FORMS.items(), strict=True)
+        }
+        sent = self.sent({name: text + "\n" for name, (_, _, text) in keys.items()})
+        for name, (generator, key, _) in keys.items():
+            # A few characters stay where a shell could run them.
+            self.assertLess(longest_piece(key, sent[name]), 8, (generator, key, sent[name]))
+
+    def test_code_and_commands_stay(self):
+        self.assertEqual(self.sent({"a": "\n".join(CODE)})["a"].splitlines(), CODE)
+        lines = ['TOKEN="§$(reboot)"', "PASSWORD=§;./wipe", "PASSWORD=§ make deploy"]
+        text = "\n".join(lines)
+        sent = self.sent({"a": text.replace("§", "x7#Kq2%Lm9")})
+        self.assertEqual(sent["a"], text.replace("§", "[secret:1]"))
+
+    def test_large_data_is_listed_and_searched_for_keys(self):
+        rows = "".join(f"{number},a customer's name\n" for number in range(6_000))
+        self.models.findings = lambda *_: []
+        self.write({"rows.csv": rows, "line.json": f'["{"a" * 200_000}"]', "a.py": "1\n"})
+        result = self.review("--fail-on=major")
+        self.assertEqual(skipped(result), {"rows.csv": "data", "line.json": "data"})
+        self.assertEqual((result["files"], len(result["rounds"])), (["a.py"], 1))
+        self.write({}, "first")
+        self.write({"rows.csv": rows + "1,one more\n"})
+        self.assertEqual(self.review()["files"], ["rows.csv"])
+        key = generated(1, 1)["openssl rand -hex"][0]
+        self.write({"more.csv": f"{rows}2,ghp_{key}\n"})
+        result = self.review("--fail-on=major", expect=INCOMPLETE)
+        self.assertEqual(skipped(result), {"more.csv": "not_read"})

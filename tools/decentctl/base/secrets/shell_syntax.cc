@@ -1,0 +1,170 @@
+#include "tools/decentctl/base/secrets/shell_syntax.h"
+
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/ascii.h"
+#include "node/text/text.h"
+#include "re2/re2.h"
+#include "tools/decentctl/base/key_forms.h"
+
+namespace decentd::key_forms {
+namespace {
+
+constexpr size_t kMaxNearBytes = 256;  // keeps the time linear
+constexpr std::string_view kShellOperators = "`;&|<>()";
+
+// The position of the pattern's first match, or npos.
+size_t PositionOf(const RE2& pattern, std::string_view text) {
+  re2::StringPiece match;
+  if (!pattern.Match({text.data(), text.size()}, 0, text.size(), RE2::UNANCHORED, &match, 1)) {
+    return text.npos;
+  }
+  return static_cast<size_t>(match.data() - text.data());
+}
+
+bool Contains(std::string_view text, const RE2& pattern) {
+  return PositionOf(pattern, text) != text.npos;
+}
+
+// Whether a shell would read the value as the rest of an unquoted word: NAME=, -p, or a login's.
+bool ContinuesShellWord(std::string_view text, std::string_view value) {
+  static const RE2 start(R"((?:(?:^|[^\w.])\w+=|\s-[\w.-]+[= ]?|(?:\s-u ?|--user[= ]|://)\S*:)$)",
+                         RE2::Latin1);
+  static const RE2 quoted_url(R"(["'][\w+:]+://[\w.%-]*:$)", RE2::Latin1);
+  const std::string_view before = LineBefore(text, value);
+  if (IsQuoted(text, value) || Contains(before, quoted_url)) return false;
+  // A quotation mark that ends a string does not protect the text after it.
+  return Contains(before, start) || before.ends_with('"') || before.ends_with('\'');
+}
+
+// The start of the value's rest that consists of commands with their arguments, or npos.
+size_t StartOfCommands(std::string_view value, bool in_shell_word) {
+  static const RE2 substitution(R"((?:\$\(|\$\{[ |]|[<>]\().*\s|`[^`]*\s.*`|\$\($)", RE2::Latin1);
+  // A header such as "Cookie: a=1; b=2" has no command.
+  static const RE2 list(R"((?:\s(?:&&?|\|\|?|>>?)|;)\s+[^\s=]+(?:\s|$))", RE2::Latin1);
+  static const RE2 end_of_word(R"((?:[;&|<>][^\s;&|<>]*)?\s)", RE2::Latin1);
+  return std::min(PositionOf(substitution, value),
+                  PositionOf(in_shell_word ? end_of_word : list, value));
+}
+
+// False only if no program can have this name, however the shell expands the word.
+bool CanNameProgram(std::string_view word) {
+  static const RE2 has_arguments(R"(IFS|\$[{']|\{.*,.*\})", RE2::Latin1);
+  static const RE2 odd_character(R"((?:^|[^$\[])[!@#%^,:])", RE2::Latin1);
+  if (word.empty()) return false;
+  if (Contains(word, has_arguments)) return true;
+  if (Contains(word, odd_character)) return false;
+  if (ContainsAny(word, {"/"})) return true;
+  std::string name(word.substr(0, word.find('$')));  // a variable can be empty
+  std::erase_if(name, [](char c) { return !absl::ascii_isalnum(c); });
+  // Some file systems ignore the case.
+  return std::ranges::none_of(name, absl::ascii_isupper) || IsOrdinaryWord(LowerCase(name));
+}
+
+// For places in which a shell would run the word only after a further step, such as `eval`.
+bool ReadsAsProgram(std::string_view word) {
+  static const RE2 name(R"(^[a-z]{4,}$|IFS)", RE2::Latin1);
+  return Contains(word, name);
+}
+
+// Decides for each operator in a value whether the word after it must stay visible.
+class OperatorReader {
+ public:
+  OperatorReader(std::string_view text, std::string_view value, bool in_shell_word)
+      : value_(value), after_(LineAfter(text, value)), in_shell_word_(in_shell_word) {
+    // A shell rejects the whole line for such a parenthesis.
+    static const RE2 stray(R"([^$<>;&|()`]\()", RE2::Latin1);
+    in_commands_ = in_shell_word && !Contains(value, stray);
+    // In Markdown, Go and JavaScript, such a pair quotes the value.
+    static const RE2 of_setting(R"([:=] +`?$)", RE2::Latin1);
+    has_quoting_backticks_ =
+        value.starts_with('`') && Contains(LineBefore(text, value), of_setting);
+  }
+
+  // Call it for each operator, in their order.
+  bool ShowsWordAfter(size_t at, std::string_view word) {
+    const char sign = value_[at], previous = at == 0 ? ';' : value_[at - 1];
+    if (sign == ')') return false;
+    if (OpensSubstitution(at)) {
+      in_commands_ = true;
+      return CanNameProgram(word);
+    }
+    const bool separates =
+        sign == '(' ? kShellOperators.find(previous) != kShellOperators.npos : sign != '`';
+    return in_commands_ && separates ? CanNameProgram(word) : ReadsAsProgram(word);
+  }
+
+ private:
+  bool Follows(char closer, size_t at) const {
+    return value_.find(closer, at + 1) != value_.npos || after_.find(closer) != after_.npos;
+  }
+
+  bool OpensSubstitution(size_t at) {
+    if (value_[at] == '`') {
+      in_backticks_ = !in_backticks_;
+      return in_backticks_ && !has_quoting_backticks_ && Follows('`', at);
+    }
+    const std::string_view openers = in_shell_word_ ? "$<>" : "$";
+    return value_[at] == '(' && at > 0 && openers.find(value_[at - 1]) != openers.npos &&
+           Follows(')', at);
+  }
+
+  const std::string_view value_, after_;
+  const bool in_shell_word_;
+  bool in_commands_ = false, in_backticks_ = false, has_quoting_backticks_ = false;
+};
+
+}  // namespace
+
+std::string_view LineBefore(std::string_view text, std::string_view part) {
+  std::string_view before(text.data(), part.data());
+  before.remove_prefix(before.size() - std::min(before.size(), kMaxNearBytes));
+  return before.substr(before.rfind('\n') + 1);
+}
+
+std::string_view LineAfter(std::string_view text, std::string_view part) {
+  const std::string_view after =
+      std::string_view(part.data() + part.size(), text.data() + text.size())
+          .substr(0, kMaxNearBytes);
+  return after.substr(0, after.find('\n'));
+}
+
+bool IsQuoted(std::string_view text, std::string_view value) {
+  const std::string_view before = LineBefore(text, value), after = LineAfter(text, value);
+  if (!before.ends_with('"') && !before.ends_with('\'')) return false;
+  const char mark = before.back();
+  const auto is_escaped = [&](size_t at) { return at > 0 && before[at - 1] == '\\'; };
+  const bool escaped = is_escaped(before.size() - 1);
+  if (!after.starts_with(escaped ? std::string{'\\', mark} : std::string{mark})) return false;
+  size_t marks = 0;
+  for (size_t at = 0; at < before.size(); ++at) {
+    if (before[at] == mark && is_escaped(at) == escaped) ++marks;
+  }
+  return marks % 2 == 1;
+}
+
+std::vector<std::string_view> InertParts(std::string_view text, std::string_view value) {
+  const bool in_shell_word = ContinuesShellWord(text, value);
+  const bool is_phrase = IsQuoted(text, value) && !ContainsAny(value, {"$", "`"});
+  const size_t end =
+      std::min(value.size(), is_phrase ? value.npos : StartOfCommands(value, in_shell_word));
+  std::vector<std::string_view> parts;
+  size_t begin = 0;  // of the next part
+  const auto add_part_before = [&](size_t at) {
+    const std::string_view part = value.substr(begin, std::max(at, begin) - begin);
+    const bool is_whole = part.size() == value.size();
+    if (is_whole || std::ranges::any_of(part, absl::ascii_isalnum)) parts.push_back(part);
+  };
+  OperatorReader reader(text, value, in_shell_word);
+  for (size_t at = value.find_first_of(kShellOperators), next = 0; at < end; at = next) {
+    next = std::min(value.find_first_of(kShellOperators, at + 1), end);
+    if (!reader.ShowsWordAfter(at, value.substr(at + 1, next - at - 1))) continue;
+    add_part_before(value.find_last_not_of("$`;&|<>(", at) + 1);
+    begin = std::min(next + 1, end);
+  }
+  add_part_before(end);
+  return parts;
+}
+
+}  // namespace decentd::key_forms

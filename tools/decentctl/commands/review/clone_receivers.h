@@ -1,0 +1,19 @@
+// The members that have received the code of a clone (ADR 26). Its working trees share them.
+#pragma once
+
+#include <optional>
+
+#include "absl/status/statusor.h"
+#include "node/council/audience.h"
+#include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/commands/review/git.h"
+
+namespace decentd::review {
+
+// No value before the clone's first review. A damaged record has no members. An error of the
+// council, if only its proofs can tell.
+absl::StatusOr<std::optional<Audience>> LoadReceivers(const Git& git, const OnlineSetup& setup);
+
+absl::Status StoreReceivers(const Git& git, const Audience& audience);
+
+}  // namespace decentd::review

@@ -1,0 +1,141 @@
+// A review compares two versions, but a push sends each commit between them. This searches those
+// commits for keys, without a model.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <span>
+#include <utility>
+
+#include "node/text/text.h"
+#include "tools/decentctl/commands/review/selection.h"
+
+namespace decentd::review {
+namespace {
+
+constexpr size_t kCommitsOfOneCall = 200;  // keeps git's output below its limit
+constexpr size_t kMaxReportedKeys = 20;    // files; the search ends after so many
+
+// A commit, and its changes against its first parent.
+struct PushedCommit {
+  std::string id{};
+  Words parents{};
+  std::vector<ChangedFile> files{};
+};
+
+class CommitSearch {
+ public:
+  CommitSearch(const Git& git, const Words& pathspecs, Change& change)
+      : git_(git), pathspecs_(pathspecs), change_(change) {
+    for (const DiffFile& file : change.files) {
+      if (!WhyLeftOut(file).empty()) continue;
+      for (const DiffLine& line : file.lines) {
+        if (line.mark == '+') Append(reviewed_, line.text, "\n");
+      }
+    }
+  }
+
+  bool is_full() const { return reported_.size() >= kMaxReportedKeys; }
+
+  // `commits`: lines of `rev-list --parents`, the oldest first.
+  absl::Status Search(std::span<const std::string> commits) {
+    std::map<std::string, Words> parents;
+    std::string input;
+    for (const std::string& line : commits) {
+      const std::vector<std::string_view> ids = Split(line, ' ');
+      parents[std::string(ids.front())] = Words(ids.begin() + 1, ids.end());
+      Append(input, ids.front(), ids.size() > 1 ? Concat(" ", ids[1]) : "", "\n");
+    }
+    // The context has the name before a value. A rename must not hide its file's new name.
+    const auto patches =
+        git_.Run(Joined({"diff-tree", "--stdin", "--root", "-r", "--patch", "--unified=8",
+                         "--find-renames", "--diff-filter=d", "--no-ext-diff", "--no-textconv"},
+                        pathspecs_),
+                 input);
+    if (!patches.ok()) return patches.status();
+    // Each patch follows a line with its commit's id. No line of a patch has this form.
+    std::vector<std::pair<std::string, std::string>> by_commit;
+    for (std::string_view rest = *patches; !rest.empty();) {
+      const std::string_view line = TakeLine(rest);
+      if (line.size() <= 64 && parents.contains(std::string(line))) {
+        by_commit.emplace_back(line, "");
+      } else if (!by_commit.empty()) {
+        Append(by_commit.back().second, line, "\n");
+      }
+    }
+    for (const auto& [id, patch] : by_commit) {
+      absl::StatusOr<std::vector<ChangedFile>> files = ReadChangedFiles(patch);
+      if (!files.ok()) return files.status();
+      Check({id, parents.at(id), *std::move(files)});
+    }
+    return absl::OkStatus();
+  }
+
+ private:
+  void Check(const PushedCommit& commit) {
+    for (const ChangedFile& file : commit.files) {
+      const std::string reason = WhyLeftOut(file);
+      // The reasons for which a file passes the gate with any content.
+      if (reason == "generated" || reported_.contains(file.path) || is_full()) continue;
+      std::set<std::string> keys = AddedKeys(file);
+      // A key in a file such as .env blocks wherever else it stands.
+      const bool is_code = reason.empty();
+      if (is_code) {
+        std::erase_if(keys, [&](const std::string& key) { return ContainsAny(reviewed_, {key}); });
+      }
+      // A merge or a move adds nothing that the history lacks.
+      const size_t first = is_code ? 0 : std::min<size_t>(1, commit.parents.size());
+      RemoveKeysOf(Words(commit.parents.begin() + first, commit.parents.end()), keys);
+      if (!keys.empty()) Report(commit, file.path);
+    }
+  }
+
+  void RemoveKeysOf(const Words& commits, std::set<std::string>& keys) const {
+    if (commits.empty() || keys.empty()) return;
+    const Words grep = {"grep", "--no-color",      "--no-line-number", "--no-column", "-h",
+                        "-I",   "--only-matching", "--fixed-strings",  "-f",          "-"};
+    const std::string found =
+        git_.Run(Joined(Joined(grep, commits), {"--", ":/"}), Join(keys, "\n")).value_or("");
+    std::erase_if(keys, [&](const std::string& key) { return ContainsAny(found, {key}); });
+  }
+
+  void Report(const PushedCommit& commit, const std::string& path) {
+    reported_.insert(path);
+    const std::string id = commit.id.substr(0, 12);
+    change_.committed_keys.push_back(Concat(
+        "Commit ", id, " seems to add a key to ", path,
+        ", and a push would send it even after its removal. To edit that commit, run: git rebase "
+        "-i --rebase-merges ",
+        commit.parents.empty() ? "--root" : id + "^", ". If it is no secret, --exclude the file."));
+  }
+
+  const Git& git_;
+  const Words& pathspecs_;
+  Change& change_;
+  std::string reviewed_;            // the added lines that the members read
+  std::set<std::string> reported_;  // paths
+};
+
+}  // namespace
+
+absl::Status FindCommittedKeys(const Git& git, const Comparison& sides, const Words& pathspecs,
+                               Change& change) {
+  const absl::StatusOr<std::string> tip = git.Commit(sides.tip);
+  if (!tip.ok()) return absl::OkStatus();  // before the first commit
+  // Other reviews predict the push. A key that a remote already has can no longer be held back.
+  const Words known = sides.known_to_remote.value_or(Words{sides.base, "--remotes"});
+  const auto commits = git.List(
+      Joined(Joined({"rev-list", "--parents", "--topo-order", "--reverse", *tip, "--not"}, known),
+             {"--"}),
+      '\n');
+  if (!commits.ok()) return commits.status();
+  if (commits->empty()) return absl::OkStatus();
+  CommitSearch search(git, pathspecs, change);
+  for (size_t at = 0; at < commits->size() && !search.is_full(); at += kCommitsOfOneCall) {
+    const size_t count = std::min(kCommitsOfOneCall, commits->size() - at);
+    if (absl::Status done = search.Search(std::span(*commits).subspan(at, count)); !done.ok())
+      return done;
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace decentd::review

@@ -1,0 +1,53 @@
+// Models overlook in one round what they have found in another. So a finding stays open while its
+// file is unchanged, and only the user can end this. The records have ids and places. The words
+// come from the round's proof.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "node/council/inquiry.h"
+#include "tools/decentctl/commands/review/dismissals.h"
+
+namespace decentd::review {
+
+class OpenFindings {
+ public:
+  // `gate`: the severity from which a finding blocks this review. `change` must outlive the object.
+  OpenFindings(const std::string& repository, const Change& change, std::optional<Severity> gate);
+
+  // Ends the open findings of these files.
+  void Close(const std::set<std::string>& paths) const;
+
+  // Stores the unfolded ones, so call it before dismissals fold them. A review with a focus of its
+  // own stores only those that block it.
+  absl::Status Keep(const std::vector<Finding>& findings, bool has_focus) const;
+
+  // Appends the open findings that the list lacks, if they block this review or, without a gate,
+  // have blocked one. `fetch` can return null.
+  void AddEarlier(const std::function<SharedProof(const RoundId&)>& fetch,
+                  std::vector<Finding>& findings) const;
+
+ private:
+  // The record of one finding in one of the change's files.
+  struct Entry {
+    std::string name;
+    Json record;
+    const ChangedFile* file;
+  };
+
+  std::vector<Entry> Entries() const;
+  bool Blocks(Severity severity) const { return gate_ && severity >= *gate_; }
+  // REQUIRES: all entries belong to one finding. `proof` can be null.
+  static Finding Restore(const std::vector<Entry>& entries, const SharedProof& proof);
+
+  const Records records_;  // named VERSION-KEY: of the file, and of the finding
+  const Change& change_;
+  const std::optional<Severity> gate_;
+};
+
+}  // namespace decentd::review
