@@ -194,7 +194,7 @@ Cost CostEstimator::ToReserve(const Roster& roster, const Query& query, std::str
     const std::string& name = chosen.node(member).name;
     unknown += !NeedOf(name, Phase::kAnswer, 0) && !NeedOf(name, Phase::kSheet, 0);
   });
-  cost.usd = prompt * unknown * spending::kAssumedMicroUsdPerToken / spending::kMicroUsdPerUsd;
+  cost.usd = prompt * unknown * spending::kAssumedRates.prompt / spending::kMicroUsdPerUsd;
   return cost;
 }
 
