@@ -1,6 +1,6 @@
 decentd_library(api
   DEPS
-    codec core crypto documents http json proof report spending storage nlohmann_json::nlohmann_json OpenSSL::Crypto
+    codec config core crypto documents http json proof report spending storage nlohmann_json::nlohmann_json OpenSSL::Crypto
     absl::status absl::statusor absl::strings absl::time)
 
 set(dashboard ${PROJECT_SOURCE_DIR}/tools/dashboard)

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 
+#include "node/spending/meter.h"
+
 namespace decentd {
 namespace {
 
 // A smaller committee could be a single model, whose answer nobody else checks.
 constexpr uint32_t kMinCommittee = 3;
-// As bytes of text. Providers scale pictures down, so their files' sizes say little about tokens.
-constexpr size_t kPictureAsText = 5'000, kFrameAsText = 16;
+// As bytes of text.
+constexpr auto kPictureAsText = static_cast<size_t>(spending::kPictureTokens / kTokensPerByte) + 1;
+constexpr size_t kFrameAsText = 16;
 // What a node adds to each call of a review: its instructions, and a number before each line.
 constexpr size_t kReviewAsText = 1'000, kLineNumberAsText = 6;
 

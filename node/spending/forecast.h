@@ -1,5 +1,21 @@
-// What a question will probably cost. Pure.
+// What a question will probably cost (ADR 18). Estimates, the limits of a question and the budgets
+// of API keys all ask here. A forecast is no bound: that is the cover of each request. Pure.
+//
+// A call begins as the usual one for its question, at list prices. A member's recent reports then
+// correct it. Medians apply, because a faulty member can report anything.
 #pragma once
+
+#include <array>
+#include <optional>
+#include <vector>
+
+#include "node/core/message.h"
+#include "node/council/cost.h"
+#include "node/spending/tariff.h"
+
+namespace decentd {
+struct CheckedBundle;
+}
 
 namespace decentd::spending {
 
@@ -9,5 +25,54 @@ struct Tokens {
 
 // One request of a judge that does not think, without the question.
 Tokens UsualSheet(int answers, double answer_tokens);
+
+// The parts of a call's text, in tokens as their bytes suggest.
+struct Texts {
+  double question = 0;
+  int answers = 0;    // that a judge reads
+  double answer = 0;  // the mean of these, or the one that the model writes
+};
+
+// An answer or a score sheet of a finished round.
+struct PastCall {
+  Texts texts{};
+  std::optional<Tokens> used{};
+  std::optional<double> micro_usd{};
+};
+
+// No value if the member has abstained, or is missing. `question_tokens`: as in Texts.
+std::optional<PastCall> PastCallOf(const CheckedBundle& proof, Phase phase, NodeIndex member,
+                                   double question_tokens);
+
+// The knowledge about one member of a phase.
+struct MemberRecord {
+  std::array<std::vector<PastCall>, 2> calls{};  // by phase
+  std::optional<Rates> list_prices{};
+};
+
+struct Question {
+  double tokens = 0;
+  int answers = 0;  // that each judge reads
+  // If the form of the answers shows it. Otherwise, they are as long as recent ones.
+  std::optional<double> answer_tokens{};
+  // Only with answer_tokens: the weight of a model's own prompt and thoughts, and of its scores.
+  double habits = 1, scores = 1;
+};
+
+// Which members a phase asks, and how those without a known price count.
+struct Asked {
+  enum class Choice : uint8_t {
+    kDearest,   // unknown prices are like the highest known one
+    kCheapest,  // they are free
+    kPaid,      // as kDearest, or else kAssumedRates for a member that has reported no count
+  };
+  int members = 0;
+  Choice choice = Choice::kDearest;
+};
+
+// Of the calls of one phase. The tokens are always known. The dollars are unknown without a price,
+// and if only free models could be the measure of the others.
+Cost Forecast(const std::vector<MemberRecord>& panel, Phase phase, const Question& question,
+              const Asked& asked);
 
 }  // namespace decentd::spending

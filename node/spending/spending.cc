@@ -105,6 +105,12 @@ Limits Spending::limits() const {
   return options_.limits;
 }
 
+std::optional<Rates> Spending::PricesOf(Phase phase) const {
+  const std::lock_guard lock(mutex_);
+  if (!TariffOf(phase).has_prices()) return std::nullopt;
+  return TariffOf(phase).RatesFor(0);
+}
+
 Allowance Spending::KnownAllowance(const Payer& payer) const {
   static const Rows kNoRows;
   // The copy does not age, or its running calls would count as spent while the ledger is locked.

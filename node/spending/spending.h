@@ -104,6 +104,8 @@ class Spending {
   std::string SpentLimit(const std::vector<Payer>& payers) const;
   void SetLimits(const Limits& limits);  // also for the further requests of open rounds
   Limits limits() const;
+  // Of the node's settings, for a short prompt.
+  std::optional<Rates> PricesOf(Phase phase) const;
   bool shares_ledger() const { return options_.shares_ledger; }
   Ledger& ledger() const { return ledger_; }
   const std::string& node() const { return options_.node; }

@@ -38,6 +38,7 @@ class Tariff {
   Amount Of(int64_t prompt_tokens, int64_t completion_tokens) const {
     return RatesFor(prompt_tokens).Of(prompt_tokens, completion_tokens);
   }
+  bool has_prices() const { return prices_ != nullptr; }
   // For a request without a token limit.
   int64_t usual_reply() const { return usual_reply_.value_or(kUsualAnswerTokens); }
 

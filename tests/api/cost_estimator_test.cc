@@ -36,13 +36,17 @@ class CostEstimatorTest : public RoutesFixture {
   }
 };
 
-TEST_F(CostEstimatorTest, WithoutRoundsTheCostIsUnknown) {
+TEST_F(CostEstimatorTest, WithoutRoundsListPricesApply) {
   const std::vector<CostEstimate> estimates = Estimate(100);
   ASSERT_EQ(estimates.size(), 4u);
   EXPECT_EQ(estimates[0].committee, 0u);
   EXPECT_EQ(estimates[1].committee, 3u);
-  EXPECT_FALSE(estimates[0].cost.total_tokens);
   EXPECT_FALSE(estimates[0].cost.usd);
+  list_prices_ = {2, 2};
+  const Cost listed = Estimate(100)[0].cost;
+  EXPECT_GT(listed.total_tokens, 4 * 1'000);
+  EXPECT_NEAR(listed.usd.value_or(0), 2e-6 * *listed.total_tokens, 1e-9);
+  EXPECT_NEAR(*Estimate(AddRound(Priced()))[0].cost.usd, 0.2, 1e-9) << "bills replace them";
 }
 
 TEST_F(CostEstimatorTest, AnEqualQuestionCostsTheSame) {
@@ -106,7 +110,7 @@ TEST_F(CostEstimatorTest, ACostCountsWithoutTokens) {
   for (int i = 0; i < 4; ++i) options.usage[i] = options.sheet_usage[i] = {{}, {}, 1'000, 1};
   const Cost cost = Estimate(AddRound(options))[0].cost;
   EXPECT_NEAR(cost.usd.value_or(0), 0.008, 1e-9);
-  EXPECT_EQ(cost.total_tokens, std::nullopt);
+  EXPECT_GT(cost.total_tokens, 0) << "the usual ones";
 }
 
 TEST_F(CostEstimatorTest, OneWrongReportDoesNotChangeTheEstimate) {

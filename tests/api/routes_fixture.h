@@ -56,6 +56,7 @@ class RoutesFixture : public ::testing::Test {
   FakeCouncil council_;
   Workers workers_;
   MemStore budgets_;
+  std::optional<spending::Rates> list_prices_;  // of each member
   spending::MemoryLedger ledger_;
   const std::shared_ptr<Proofs> proofs_ = std::make_shared<Proofs>(council_, workers_);
   const ApiAccess access_{
@@ -66,8 +67,8 @@ class RoutesFixture : public ::testing::Test {
       std::make_shared<AdmissionControl>(std::map<PublicKey, ClientLimits>{}, ClientLimits{},
                                          [](const RoundId&) { return true; }),
       proofs_,
-      std::make_shared<CostEstimator>(council_, *proofs_),
-      std::make_shared<Budgets>(budgets_, ledger_, "alice", *proofs_, StillRunning(council_)),
+      std::make_shared<CostEstimator>(council_, *proofs_, [this](const RosterNode&, Phase) { return list_prices_; }),
+      std::make_shared<Budgets>(budgets_, ledger_, OptionsOfBudgets("alice", council_, *proofs_)),
       std::make_shared<RepeatedRequests>(),
       workers_,
       {std::chrono::minutes(10)}};

@@ -203,7 +203,7 @@ TEST_F(SpendingTest, ADamagedFileStopsOnlyLimitedCallsAndLosesNoReport) {
   Spending limited = Node("a", limits_), unlimited = Node("b", {});
   const auto round = *Reserve(limited, "bob", 10);
   ASSERT_TRUE(limited.ReadToday().ok()) << "an appended row that a power cut has lost";
-  std::filesystem::resize_file(file, 700);
+  std::ofstream(file) << std::string(700, 'x');
   EXPECT_TRUE(absl::IsUnavailable(Begin(*round, 10).status()));
   Spend(unlimited, "bob", 77);
   EXPECT_EQ(std::filesystem::file_size(file), 700U);

@@ -1,78 +1,44 @@
 #include "node/api/ask/cost_estimator.h"
 
 #include <algorithm>
-#include <functional>
-#include <utility>
-#include <variant>
+#include <cmath>
 
+#include "node/codec/peer_codec.h"
 #include "node/council/council_models.h"
 #include "node/proof/bill.h"
-#include "node/codec/peer_codec.h"
-#include "node/core/candidates.h"
 #include "node/spending/limits.h"
-#include "node/spending/tariff.h"
 
 namespace decentd {
 namespace {
 
 constexpr size_t kRounds = 20;
-// Model services charge about this many times as much for a generated token as for a prompt's
-// token.
-constexpr double kCompletionPrice = 5;
 
-// The sum of the `count` largest values of `members` members. Members without a value count like
-// the largest one. Nothing if no value is known.
-std::optional<double> LargestSum(std::vector<double> known, size_t members, size_t count) {
-  if (known.empty()) return std::nullopt;
-  std::ranges::sort(known, std::greater());
-  const size_t unknown = members - std::min(members, known.size());
-  double sum = 0;
-  for (size_t i = 0; i < std::min(members, count); ++i) {
-    sum += i < unknown ? known.front() : known[i - unknown];
-  }
-  return sum;
-}
+double TokensOfBytes(size_t bytes) { return kTokensPerByte * static_cast<double>(bytes); }
 
-std::optional<double> Median(std::vector<double>& values) {
-  if (values.empty()) return std::nullopt;
-  const auto middle = values.begin() + static_cast<std::ptrdiff_t>(values.size() / 2);
-  std::ranges::nth_element(values, middle);
-  return *middle;
-}
-
-void Add(std::optional<double>& sum, const std::optional<double>& more) {
+void AddKnown(std::optional<double>& sum, const std::optional<double>& more) {
   sum = sum && more ? std::optional(*sum + *more) : std::nullopt;
 }
 
 }  // namespace
 
 CostEstimator::Round CostEstimator::ReadRound(const RoundId& id) {
-  Round round;
-  round.id = id;
+  Round round{id};
   const absl::StatusOr<Proofs::Bundle> bundle = proofs_.Read(id);
   if (!bundle.ok()) return round;
-  const Query& query = (*bundle)->query;
-  round.question_bytes = static_cast<double>(QuestionBytes(query, EncodeBody(query)));
-  const auto add = [&](NodeIndex author, const Propose& propose, const Usage& reported) {
-    const Usage usage = Plausible(reported);
-    Call call{static_cast<double>(usage.prompt_tokens.value_or(0)),
-              static_cast<double>(usage.completion_tokens.value_or(0)), std::nullopt,
-              usage.prompt_tokens && usage.completion_tokens};
-    if (usage.cost_micro_usd) call.usd = static_cast<double>(*usage.cost_micro_usd) / 1e6;
-    round.calls[static_cast<int>(propose.phase)].emplace((*bundle)->roster.node(author).name, call);
-  };
-  for (const auto& [author, propose] : (*bundle)->answers) {
-    const auto* answer = std::get_if<Answer>(&propose.payload);
-    if (answer != nullptr && !IsCandidate(author)) add(author, propose, answer->usage);
-  }
-  for (const auto& [author, propose] : (*bundle)->sheets) {
-    if (const auto* sheet = std::get_if<Sheet>(&propose.payload))
-      add(author, propose, sheet->usage);
+  const CheckedBundle& proof = **bundle;
+  const double question = TokensOfBytes(QuestionBytes(proof.query, EncodeBody(proof.query)));
+  for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
+    proof.roster.panel(phase).ForEach([&](NodeIndex member) {
+      if (const auto call = spending::PastCallOf(proof, phase, member, question)) {
+        round.calls[static_cast<size_t>(phase)].emplace(proof.roster.node(member).name, *call);
+      }
+    });
   }
   return round;
 }
 
 void CostEstimator::ReadRecent() {
+  read_at_ = std::chrono::steady_clock::now();
   // Open rounds come first in the list.
   const absl::StatusOr<std::vector<RoundSummary>> rounds =
       council_.ListRounds(kRounds + council_.Status().rounds_open, std::nullopt);
@@ -89,7 +55,7 @@ void CostEstimator::ReadRecent() {
   }
   // Rounds that are cancelled, fail or omit a member must not displace all knowledge of its prices.
   for (Round& older : recent_) {
-    for (const int phase : {0, 1}) {
+    for (const size_t phase : {0U, 1U}) {
       std::erase_if(older.calls[phase], [&](const auto& call) {
         return std::ranges::any_of(
             recent, [&](const Round& newer) { return newer.calls[phase].contains(call.first); });
@@ -100,31 +66,67 @@ void CostEstimator::ReadRecent() {
   recent_ = std::move(recent);
 }
 
-// The median, because one wrong report must not change the estimate.
-std::optional<CostEstimator::Need> CostEstimator::NeedOf(const std::string& member, Phase phase,
-                                                         double question_bytes) const {
-  std::vector<double> tokens, usd;
-  for (const Round& round : recent_) {
-    const auto& of_phase = round.calls[static_cast<int>(phase)];
-    const auto found = of_phase.find(member);
-    if (found == of_phase.end()) continue;
-    const Call& call = found->second;
-    if (!call.counted) {
-      if (call.usd) usd.push_back(*call.usd);
-      continue;
+std::vector<spending::MemberRecord> CostEstimator::PanelOf(const Roster& roster, Phase phase) const {
+  std::vector<spending::MemberRecord> panel;
+  roster.panel(phase).ForEach([&](NodeIndex index) {
+    const RosterNode& member = roster.node(index);
+    spending::MemberRecord& record = panel.emplace_back();
+    record.list_prices = prices_of_(member, phase);
+    for (const Round& round : recent_) {
+      for (const size_t of : {0U, 1U}) {
+        const auto call = round.calls[of].find(member.name);
+        if (call != round.calls[of].end()) record.calls[of].push_back(call->second);
+      }
     }
-    const double prompt =
-        std::max(kTokensPerByte * question_bytes,
-                 call.prompt + kTokensPerByte * (question_bytes - round.question_bytes));
-    tokens.push_back(prompt + call.completion);
-    if (!call.usd) continue;
-    const double weight = std::max(1.0, call.prompt + kCompletionPrice * call.completion);
-    usd.push_back(*call.usd / weight * (prompt + kCompletionPrice * call.completion));
-  }
-  const bool called = std::ranges::any_of(recent_, [&](const Round& round) {
-    return round.calls[static_cast<int>(phase)].contains(member);
   });
-  return called ? std::optional(Need{Median(tokens), Median(usd)}) : std::nullopt;
+  return panel;
+}
+
+std::vector<CostEstimate> CostEstimator::Forecast(const Roster& roster, size_t question_bytes,
+                                                  bool only_judge,
+                                                  const std::vector<uint32_t>& committees,
+                                                  spending::Asked::Choice choice) const {
+  const spending::Question question{TokensOfBytes(question_bytes),
+                                    only_judge ? 0 : roster.panel_size(Phase::kAnswer)};
+  std::vector<CostEstimate> estimates;
+  estimates.reserve(committees.size());
+  for (const uint32_t committee : committees) estimates.push_back({committee, {0.0, 0.0}});
+  for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
+    if (only_judge && phase == Phase::kAnswer) continue;
+    const std::vector<spending::MemberRecord> panel = PanelOf(roster, phase);
+    for (auto& [committee, sum] : estimates) {
+      const int members = committee == 0 ? roster.panel_size(phase) : static_cast<int>(committee);
+      const Cost cost = spending::Forecast(panel, phase, question, {members, choice});
+      AddKnown(sum.total_tokens, cost.total_tokens);
+      AddKnown(sum.usd, cost.usd);
+    }
+  }
+  return estimates;
+}
+
+std::vector<CostEstimate> CostEstimator::Estimate(const Roster& roster, size_t question_bytes,
+                                                  bool only_judge) {
+  std::vector<uint32_t> committees = {0};
+  for (uint32_t size = LargestCommittee(roster); size > 0; --size) committees.push_back(size);
+  const std::lock_guard lock(mutex_);
+  ReadRecent();
+  return Forecast(roster, question_bytes, only_judge, committees,
+                  spending::Asked::Choice::kDearest);
+}
+
+spending::Amount CostEstimator::ToReserve(const Roster& roster, const Query& query,
+                                          std::string_view body, std::chrono::seconds max_age) {
+  const std::lock_guard lock(mutex_);
+  if (!read_at_ || std::chrono::steady_clock::now() - *read_at_ >= max_age) ReadRecent();
+  // A client can cancel each round before a paid model has shown its prices.
+  const Cost cost =
+      Forecast(roster.Chosen(query.members), QuestionBytes(query, body), !query.candidates.empty(),
+               {query.committee}, spending::Asked::Choice::kPaid)
+          .front()
+          .cost;
+  constexpr double kMax = 1e15;  // a faulty member's reports enter the forecast
+  return {0, std::llround(std::min(cost.total_tokens.value_or(0), kMax)),
+          std::llround(std::min(cost.usd.value_or(0) * spending::kMicroUsdPerUsd, kMax))};
 }
 
 std::optional<std::set<std::string>> CostEstimator::Unpriced(const Roster& roster) {
@@ -133,69 +135,16 @@ std::optional<std::set<std::string>> CostEstimator::Unpriced(const Roster& roste
   std::optional<std::set<std::string>> names;
   for (const RosterNode& node : roster.nodes()) {
     // Each phase has its own model, and the latest round can lack a phase.
-    for (const int phase : {0, 1}) {
+    for (const size_t phase : {0U, 1U}) {
       const auto latest = std::ranges::find_if(
           recent_, [&](const Round& round) { return round.calls[phase].contains(node.name); });
       if (latest == recent_.end()) continue;
       if (!names) names.emplace();
-      if (!latest->calls[phase].at(node.name).usd || IsPlanModel(node.model_family)) names->insert(node.name);
+      const bool has_cost = latest->calls[phase].at(node.name).micro_usd.has_value();
+      if (!has_cost || IsPlanModel(node.model_family)) names->insert(node.name);
     }
   }
   return names;
-}
-
-std::vector<CostEstimate> CostEstimator::Estimate(const Roster& roster, size_t question_bytes,
-                                                  bool only_judge) {
-  const std::lock_guard lock(mutex_);
-  ReadRecent();
-  std::vector<CostEstimate> estimates(1);
-  for (uint32_t size = LargestCommittee(roster); size > 0; --size) estimates.push_back({size, {}});
-  for (CostEstimate& estimate : estimates) estimate.cost = {0, 0};
-  for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
-    if (only_judge && phase == Phase::kAnswer) continue;
-    std::vector<double> tokens, usd;
-    bool unpriced = false;
-    // Recent rounds can all lack a phase. The calls of the other phase read the same question.
-    for (const Phase known : {phase, phase == Phase::kSheet ? Phase::kAnswer : Phase::kSheet}) {
-      roster.panel(known).ForEach([&](NodeIndex member) {
-        const std::optional<Need> need =
-            NeedOf(roster.node(member).name, known, static_cast<double>(question_bytes));
-        if (need && need->tokens) tokens.push_back(*need->tokens);
-        if (need && need->usd) usd.push_back(*need->usd);
-        unpriced |= need && !need->usd;
-      });
-      if (!tokens.empty() || !usd.empty()) break;
-    }
-    // Free models are no measure for a model without prices.
-    if (unpriced && std::ranges::count(usd, 0.0) == std::ssize(usd)) usd.clear();
-    const auto members = static_cast<size_t>(roster.panel_size(phase));
-    for (auto& [committee, cost] : estimates) {
-      const size_t count = committee == 0 ? members : committee;
-      Add(cost.total_tokens, LargestSum(tokens, members, count));
-      Add(cost.usd, LargestSum(usd, members, count));
-    }
-  }
-  return estimates;
-}
-
-Cost CostEstimator::ToReserve(const Roster& roster, const Query& query, std::string_view body) {
-  const Roster chosen = roster.Chosen(query.members);
-  const size_t bytes = QuestionBytes(query, body);
-  const bool only_judge = !query.candidates.empty();
-  Cost cost = LargestWithin(Estimate(chosen, bytes, only_judge), query.committee, {}).cost;
-  const Phase first = only_judge ? Phase::kSheet : Phase::kAnswer;
-  const double prompt = kTokensPerByte * static_cast<double>(bytes);
-  if (!cost.total_tokens) cost.total_tokens = prompt * chosen.panel_size(first);
-  if (cost.usd > 0.0) return cost;
-  // A client can cancel each round between the answers of a free model and of a paid one.
-  const std::lock_guard lock(mutex_);
-  int unknown = 0;
-  chosen.panel(first).ForEach([&](NodeIndex member) {
-    const std::string& name = chosen.node(member).name;
-    unknown += !NeedOf(name, Phase::kAnswer, 0) && !NeedOf(name, Phase::kSheet, 0);
-  });
-  cost.usd = prompt * unknown * spending::kAssumedRates.prompt / spending::kMicroUsdPerUsd;
-  return cost;
 }
 
 }  // namespace decentd

@@ -76,12 +76,11 @@ ApiError SubmitError(const absl::Status& status, const RoundId& round) {
 absl::Status Reserve(const ApiAccess& access, const PublicKey& client, const Verified<Query>& query,
                      const RoundId& round) {
   const ClientLimits& limits = access.limits->LimitsOf(client);
-  auto estimate = [costs = access.costs, roster = access.roster(), query] {
-    return costs->ToReserve(roster, *query, query.envelope()->body);
-  };
-  if (HasBudget(limits)) return access.budgets->Add(client, limits, round, estimate());
-  access.budgets->Note(client, limits.name, round, std::move(estimate));
-  return absl::OkStatus();
+  // Verifying each recent proof would slow down a stream of short rounds. Only a limit needs it.
+  const std::chrono::seconds max_age{HasBudget(limits) ? 0 : 10};
+  return access.budgets->Add(
+      KeyOfClient(client, limits), round,
+      access.costs->ToReserve(access.roster(), *query, query.envelope()->body, max_age));
 }
 
 Guard GuardFor(const ClientLimits& limits) {
@@ -322,7 +321,8 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
     const std::vector<CostEstimate> estimates =
         access.costs->Estimate(roster.Chosen(query.members),
                                QuestionBytes(query, EncodeBody(query)), !query.candidates.empty());
-    if (const auto overrun = step.Afford(estimates, &roster, access.budgets->Left(client, limits))) {
+    const CostLimits left = AsCostLimits(access.budgets->Left(KeyOfClient(client, limits)));
+    if (const auto overrun = step.Afford(estimates, &roster, left)) {
       return Reject(done, {.message = overrun->message,
                            .param = overrun->limit,
                            .code = "cost_limit_exceeded"});

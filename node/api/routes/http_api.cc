@@ -109,10 +109,12 @@ struct HttpApi::Impl {
                node.key,
                std::make_shared<AdmissionControl>(LimitsByCaller(api_keys), options.limits,
                                                   StillPromising(node.council)),
-               std::make_shared<Proofs>(node.council, workers),
-               std::make_shared<CostEstimator>(node.council, *access.proofs),
-               std::make_shared<Budgets>(node.budgets, node.spending.ledger(), node.spending.node(),
-                                         *access.proofs, StillRunning(node.council)),
+               proofs,
+               std::make_shared<CostEstimator>(node.council, *proofs,
+                                               PricesBeforeBills(node.spending)),
+               std::make_shared<Budgets>(
+                   node.budgets, node.spending.ledger(),
+                   OptionsOfBudgets(node.spending.node(), node.council, *proofs)),
                std::make_shared<RepeatedRequests>(),
                workers,
                std::chrono::milliseconds(options.request_timeout_ms),
@@ -365,8 +367,9 @@ struct HttpApi::Impl {
   Workers workers;
   Workers operator_worker{1};  // a backup must not delay other requests
   Workers long_reads{1};       // nor must a sum over all rounds, a search, or an audit
+  const std::shared_ptr<Proofs> proofs = std::make_shared<Proofs>(node.council, workers);
   const ApiAccess access;
-  const std::jthread bookkeeper = access.budgets->KeepEntering();
+  const std::shared_ptr<spending::Clerk> bookkeeper = StartBookkeeper(*access.budgets);
   RoundReplies rounds{access, node.find_rounds, long_reads};
   const Router router{MakeRoutes()};
   std::unique_ptr<HttpServer> server;

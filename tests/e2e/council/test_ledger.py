@@ -46,7 +46,7 @@ class OneNode(test_spending.Council):
         self.cluster.start()
         self.models.stall_if(lambda call: True)
         begun = self.cluster.call("POST", "/v1/rounds", {"question": LARGE}, **authorized(KEY))[2]
-        self.models.wait_open(3)  # without known costs, a budget selects the smallest committee
+        self.models.wait_open(4)
         self.restart(self.alice)
         old_usage = f"http://127.0.0.1:{port}/v1/usage"
         get(old_usage)
@@ -54,7 +54,7 @@ class OneNode(test_spending.Council):
         self.cluster.wait_decided(begun["id"])
         self.alice.read("/v1/usage")
         get(old_usage)
-        self.assertEqual([row["calls"] for row in self.alice.read("/v1/usage")["keys"]], [3])
+        self.assertEqual([row["calls"] for row in self.alice.read("/v1/usage")["keys"]], [4])
 
     def test_a_free_model_does_not_hide_the_price_of_cancelled_ones(self) -> None:
         config = self.alice.directory / "node.yaml"

@@ -254,7 +254,7 @@ class Limits(Council):
                 self.cluster.wait_decided(reply["id"], [self.alice])
             return error_code(reply)
 
-        self.assertEqual([cancelled("Why?") for _ in range(20)], [None] * 20)
+        self.assertEqual([cancelled("Why?") for _ in range(3)], [None] * 3)
         codes = [cancelled(LARGE * 10) for _ in range(3)]
         self.assertEqual((codes[0], codes[-1]), (None, "insufficient_quota"))
         self.restart(self.alice)

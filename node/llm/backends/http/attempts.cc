@@ -190,11 +190,14 @@ Attempts::Outcome Attempts::Read(const HttpReply& reply) {
   const absl::Status read = ReadReplyBody(*format_, reply.body, body);
   std::optional<RawReply> raw;
   if (reply.status == 200 && read.ok() && ReportedError(body) == nullptr) raw = format_->read(body);
-  const TokenCounts tokens = format_->count(body);
-  const Usage usage = BilledUsage(options_, tokens);
   const bool has_output = raw && raw->ending != Ending::kBroken &&
                           (!raw->text.empty() || !raw->calls.empty() || raw->has_thoughts ||
                            raw->ending != Ending::kWhole);
+  TokenCounts tokens = format_->count(body);
+  // Some gateways report 0 tokens for each reply. A signed cost of 0 would pass each key's budget.
+  if (has_output && tokens.prompt == 0U && tokens.completion == 0U)
+    tokens = {.cost_usd = tokens.cost_usd};
+  const Usage usage = BilledUsage(options_, tokens);
   const bool billed = (tokens.prompt && tokens.completion) || has_output;
   Spend(billed ? usage : Unbilled());
   SettleRequest(options_, *format_, sent_, reply, body, metered_);
