@@ -284,6 +284,10 @@ absl::Status RunDaemon(const DaemonOptions& options) {
       StartApi(config, seats, changes, record, keeper, **store, budgets, spending, metrics,
                old_listeners, environment.drafts, owners, reloader, waiting, logger);
   if (!api.ok()) return api.status();
+  const auto check_budgets = [&](const spending::Limits& limits) {
+    if (const auto warning = UnknownMembersWarning(limits, seats.present())) logger->warn("{}", *warning);
+  };
+  check_budgets(config.spending.limits);
   reloader.SetApply([&](const NodeConfig& fresh, const ApiKeys& fresh_keys,
                         std::set<std::string>& needs_restart) {
     absl::Status priced = CheckSpendingPrices(fresh.spending.limits, fresh);
@@ -293,6 +297,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
     } else {
       needs_restart.insert("spending");  // the running models lack the new prices
     }
+    check_budgets(fresh.spending.limits);
     environment.max_open_rounds.Set(fresh.limits.max_open_rounds);
     max_waiting_calls.Set(fresh.limits.max_waiting_model_calls);
     old_listeners.Reload(fresh.http, fresh_keys);
