@@ -14,7 +14,7 @@
 #include "node/spending/tariff.h"
 
 namespace decentd {
-struct CheckedBundle;
+class CheckedBundle;
 }
 
 namespace decentd::spending {

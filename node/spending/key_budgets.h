@@ -23,7 +23,7 @@
 #include "storage/store.h"
 
 namespace decentd {
-struct CheckedBundle;
+class CheckedBundle;
 }
 
 namespace decentd::spending {
