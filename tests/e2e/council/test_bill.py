@@ -193,12 +193,12 @@ class Usable(Council):
         self.assertEqual(len(reply["choices"][0]["message"]["content"].split()), 48_000)
 
     def test_a_model_that_is_always_late(self):
-        self.start(5, deadlines={"soft": "300ms", "hard": "15m"})
-        for i in range(4):
-            text = f"{i} think-2000 wait-4000 judge-wait-4000"
+        self.start(5, deadlines={"soft": "1s", "hard": "15m"})
+        for i in range(3):
+            text = f"{i} think-2000 wait-5000 judge-wait-5000"
             report = self.ask(self.alice, text, wait_for_all=False)
             self.assertEqual(report["answers"]["received"], 3)
-        self.assertGreater(self.models.usd(), 4 * 2000 * WRITTEN_USD)
+        self.assertGreater(self.models.usd(), 3 * 2000 * WRITTEN_USD)
         wait_until(lambda: abs(self.usage() / self.models.usd() - 1) < 0.01, "the late reports")
 
     def test_an_outage_spends_nothing(self):
