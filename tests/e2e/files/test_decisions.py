@@ -250,6 +250,15 @@ class Decisions(unittest.TestCase):
         self.batch()
         self.assertEqual(self.column("decision"), [None, "bug", "1.10"])
 
+    def test_a_row_number_moves_no_decision_to_an_equal_prompt(self):
+        def export(ids):
+            save(self.file, [{"n": n, "id": i, "text": "Row 0"} for n, i in enumerate(ids)])
+            return self.batch()["decisions"]["without_row"]
+
+        export("ab")
+        self.decide("1.10", "1.10")
+        self.assertEqual((export("bc"), self.column("decision")), (2, [None, None]))
+
     def test_headers_match_as_in_an_input(self):
         for ending in FORMATS:
             self.use(".csv", ending)
@@ -281,6 +290,8 @@ class Decisions(unittest.TestCase):
         save(self.file, [{"text": f"Row {i}"} for i in range(10, 15)])
         tokens = self.batch()["spent"]["total_tokens"]
         whole, self.prompt = self.out.read_bytes(), "Label {text}"
+        trial = "--prompt", self.prompt, *self.form, "--limit", 1  # shows the cost of a row
+        self.home.run("batch", self.file, "--state", self.state, *trial)
         budget = "--concurrency", 1, "--max-total-tokens", tokens // 2
         copy = self.batch(*budget, expect=REFUSED)["kept_copy"]
         self.assertEqual((self.folder / copy).read_bytes(), whole)

@@ -67,21 +67,37 @@ class PromptMatch {
     for (const Digest& key : keys) free_.erase(key);
   }
 
-  // Returns the columns in which the rows of a new pair differ.
-  HashedColumns Pair(const TraitsList& earlier, const HashedColumns& columns) {
+  // Pairs the rows that are alike in all these columns. Returns the other ones in which they
+  // differ.
+  HashedColumns PairByAll(const TraitsList& earlier, const HashedColumns& columns) {
     HashedColumns changed;
-    const auto before = OnlyRows(earlier, columns);
-    for (const auto& [likeness, row] : OnlyRows(input_, columns)) {
-      const auto found = before.find(likeness);
-      if (row == nullptr || found == before.end() || found->second == nullptr) continue;
-      const RowTraits& old = *found->second;
-      if (matched_.contains(row->key) || free_.erase(old.key) == 0) continue;
-      matched_[row->key] = old.key;
+    for (const AlikeRows& rows : AlikeIn(earlier, columns)) {
+      if (!Pair(rows)) continue;
       std::vector<CellHash> different;
-      std::ranges::set_symmetric_difference(old.cells, row->cells, std::back_inserter(different));
+      std::ranges::set_symmetric_difference(rows.before->cells, rows.now->cells,
+                                            std::back_inserter(different));
       for (const CellHash& cell : different) changed.insert(cell.column);
     }
     return changed;
+  }
+
+  // Pairs the rows that share a value of one column, unless another column names a rival.
+  void PairByAny(const TraitsList& earlier, const HashedColumns& columns) {
+    std::vector<AlikeRows> candidates;
+    std::map<Digest, std::set<Digest>> predecessors, successors;
+    for (const uint64_t column : columns) {
+      for (const AlikeRows& rows : AlikeIn(earlier, {column})) {
+        if (std::ranges::count(rows.now->cells, column, &CellHash::column) == 0) continue;
+        candidates.push_back(rows);
+        predecessors[rows.now->key].insert(rows.before->key);
+        successors[rows.before->key].insert(rows.now->key);
+      }
+    }
+    for (const AlikeRows& rows : candidates) {
+      if (predecessors[rows.now->key].size() == 1 && successors[rows.before->key].size() == 1) {
+        Pair(rows);
+      }
+    }
   }
 
   Digest EarlierKey(const Digest& key) const {
@@ -89,6 +105,29 @@ class PromptMatch {
   }
 
  private:
+  // Each is the only row of its table with their likeness.
+  struct AlikeRows {
+    const RowTraits *before, *now;
+  };
+
+  std::vector<AlikeRows> AlikeIn(const TraitsList& earlier, const HashedColumns& columns) const {
+    std::vector<AlikeRows> alike;
+    const auto before = OnlyRows(earlier, columns);
+    for (const auto& [likeness, row] : OnlyRows(input_, columns)) {
+      const auto found = before.find(likeness);
+      if (row == nullptr || found == before.end() || found->second == nullptr) continue;
+      alike.push_back({found->second, row});
+    }
+    return alike;
+  }
+
+  // False if one of them has its partner already.
+  bool Pair(const AlikeRows& rows) {
+    if (matched_.contains(rows.now->key) || free_.erase(rows.before->key) == 0) return false;
+    matched_[rows.now->key] = rows.before->key;
+    return true;
+  }
+
   const TraitsList input_;
   std::set<Digest> free_;             // earlier keys without a row of the input
   std::map<Digest, Digest> matched_;  // the earlier keys by those of the input
@@ -122,13 +161,12 @@ void MatchByPrompt(const EarlierRows& earlier, const std::vector<RowTraits>& inp
   PromptMatch match(all, input, keys);
   HashedColumns steady;
   for (const std::string& column : common) steady.insert(StableHash(column));
-  for (const uint64_t changed : match.Pair(all, {})) steady.erase(changed);
+  for (const uint64_t changed : match.PairByAll(all, {})) steady.erase(changed);
+  // The shown rows come first, because an absent one can be an older version of them.
+  for (const TraitsList* rows : {&shown, &absent}) match.PairByAll(*rows, steady);
   // A column can also have changed only in rows that share their prompt.
-  for (const HashedColumns& columns : {steady, IdentifyingColumns(input, steady)}) {
-    // An absent row can be an older version of a shown one.
-    match.Pair(shown, columns);
-    match.Pair(absent, columns);
-  }
+  const HashedColumns identifying = IdentifyingColumns(input, steady);
+  for (const TraitsList* rows : {&shown, &absent}) match.PairByAny(*rows, identifying);
   for (size_t i = 0; i < keys.size(); ++i) keys[i] = match.EarlierKey(input[i].key);
 }
 
