@@ -1,5 +1,6 @@
-"""Random sequences of questions and changes of models, on real nodes. Each text has a marker, and
-no provider receives a marker unless it was a receiver of the text or has the user's consent.
+"""Random sequences of questions, tables, pushes and changes of models, on real nodes. Each text has
+a marker, and no provider receives a marker unless it was a receiver of the text or has the user's
+consent.
 
 DECENTD_SEEDS=200 runs more seeds, and DECENTD_FIRST_SEED selects others. Several processes can run
 their ranges of seeds concurrently."""
@@ -8,6 +9,7 @@ import json
 import os
 import random
 import re
+import shlex
 import subprocess
 import unittest
 
@@ -44,6 +46,13 @@ class Conversation:
         self.markers, self.receivers, self.round_id = [marker], set(receivers), round_id
 
 
+class Job:
+    """A table or a clone. Its text can go to each provider that has received a part of it."""
+
+    def __init__(self):
+        self.markers, self.receivers = [], set()
+
+
 class User:
     """Knows only what a person knows: the list of models, and the names that were shown."""
 
@@ -52,12 +61,15 @@ class User:
         self.present = self.lot.sample(range(3), self.lot.randint(1, 2))
         self.allowed, self.meant, self.steps, self.stored = {}, {}, [], []
         self.last = self.judges = None
+        self.table, self.clone = Job(), Job()
+        self.answered = {}  # by marker of the table: the providers of each of its rounds
         self.has_flags = "--add" in home.run("up", "--help").stdout  # release 0.5 lacks them
 
     def play(self):
         self.up()
         self.do(self.install)
-        self.do(self.ask)
+        for step in self.ask, self.repeat_table, self.push:
+            self.do(step)
         changes = [self.add, self.add, self.remove, self.reorder, self.redirect, self.edit]
         texts = [self.ask, self.install, self.review, self.batch]
         texts += [self.ask_by_name, self.follow, self.follow_stored, self.hook] * 2
@@ -67,6 +79,8 @@ class User:
             self.do(self.lot.choice([*changes, self.restart]))
             for _ in range(TEXTS_PER_CHANGE):
                 self.do(self.lot.choice(texts))
+            self.do(self.repeat_table)
+            self.do(self.push)
 
     def do(self, step):
         self.steps.append(f"{step.__name__} {self.present}")
@@ -93,6 +107,7 @@ class User:
         report = self.home.up(*flags if uses_flags else map(self.entry, self.present), "--no-test")
         self.server.release()
         self.url, self.configs = report["base_url"], {}
+        self.everybody = ",".join(node["name"] for node in report["nodes"] if node["model"])
         for number, node in enumerate(report["nodes"], 1):
             config = self.home.council / f"nodes/node{number}/node.yaml"
             if node["model"]:
@@ -212,6 +227,61 @@ class User:
         marker = self.text([self.meant[name]])
         (self.home.path / f"{marker}.csv").write_text(f"text\n{marker}\n")
         self.home.run("batch", f"{marker}.csv", "--prompt", "{text}", "-m", name, expect=None)
+
+    def extend(self, job, consents):
+        """Returns a new marker of the job, and the providers that must receive it."""
+        if consents or not job.markers:
+            job.receivers |= set(self.present)
+        job.markers.append(self.text([]))
+        for marker in job.markers:
+            self.allowed[marker] |= job.receivers
+        return job.markers[-1], job.receivers & set(self.present)
+
+    def repeat_table(self):
+        consents, earlier = self.lot.random() < 0.25, len(self.server.received)
+        marker, receivers = self.extend(self.table, consents)
+        (self.home.path / "table.csv").write_text("\n".join(["text", *self.table.markers]))
+        options = ["--members", self.everybody] * consents
+        command = "batch", "table.csv", "--prompt", "{text}", "--out", "labelled.csv", *options
+        done = self.home.run(*command, expect=None)
+        self.check_arrival(marker, receivers)
+        assert (done.returncode == 0) == bool(receivers), (self.steps, done)
+        # A row is paid again only for a provider that has not answered it together with the others.
+        repeated = {one for one, _ in self.server.received[earlier:]} & set(self.answered)
+        paid_twice = {one for one in repeated if any(receivers <= by for by in self.answered[one])}
+        assert consents or not paid_twice, (paid_twice, self.steps)
+        for one in {one for one, _ in self.server.received[earlier:]} & set(self.table.markers):
+            self.answered.setdefault(one, []).append(receivers)
+
+    def git(self, *words, check=True):
+        identity = "-c", "user.name=A", "-c", "user.email=a@example.org"
+        how = {"env": self.home.variables, "capture_output": True, "check": check}
+        return subprocess.run(["git", "-C", self.home.path, *identity, *words], **how)
+
+    def create_clone(self):
+        self.git("init", "--bare", "-b", "main", "remote")
+        self.git("clone", "remote", "clone")
+        self.git("-C", "clone", "commit", "--allow-empty", "-m", "Begin")
+        self.git("-C", "clone", "push", "origin", "HEAD")
+        hook = self.home.path / "clone/.git/hooks/pre-push"
+        program = shlex.quote(str(self.home.decentctl))
+        hook.write_text(f'#!/bin/sh\nexec {program} review --fail-on major --pre-push "$@"\n')
+        hook.chmod(0o755)
+
+    def push(self):
+        consents = self.lot.random() < 0.25
+        if not self.clone.markers:
+            self.create_clone()
+        marker, receivers = self.extend(self.clone, consents)
+        (self.home.path / "clone/notes.txt").write_text(marker)
+        self.git("-C", "clone", "add", ".")
+        if consents:
+            self.home.run("review", "--members", self.everybody, before=("env", "-C", "clone"))
+        self.git("-C", "clone", "commit", "-m", "Write a note")
+        done = self.git("-C", "clone", "push", "origin", "HEAD", check=False)
+        self.last = None
+        self.check_arrival(marker, receivers)
+        assert (done.returncode == 0) == bool(receivers), (self.steps, done)
 
     def interrupt(self):
         """Leaves a round open during the next change."""

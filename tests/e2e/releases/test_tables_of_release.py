@@ -1,0 +1,52 @@
+"""The state of a table that release 0.6 has written keeps its decisions, sample and receivers."""
+
+import csv
+import unittest
+
+from labellers import Labellers
+from programs import program
+from releases import WITH_BUDGETS
+from up_home import Home
+
+BATCH = "batch", "in.csv", "--prompt", "{text}", "--labels", "bug,other", "--out", "out.csv"
+
+
+def save(path, rows):
+    with path.open("w", newline="") as file:
+        writer = csv.DictWriter(file, list(rows[0]))
+        writer.writeheader()
+        writer.writerows(rows)
+
+
+class TablesOfRelease(unittest.TestCase):
+    def batch(self, ids, status):
+        rows = [{"id": i, "text": f"Row {i % 8}", "status": status} for i in ids]
+        save(self.home.path / "in.csv", rows)
+        totals = self.home.json(*BATCH, "--sample", 5)
+        with (self.home.path / "out.csv").open(newline="") as file:
+            return list(csv.DictReader(file)), totals["decisions"]
+
+    def test_a_new_model_and_a_new_export_change_nothing(self):
+        home = self.home = Home(self, WITH_BUDGETS.program("decentctl"), Labellers)
+        models = home.servers[0]
+        entries = [f"fake-{i}@{models.url_of(i)}" for i in range(4)]
+        home.up(*entries[:3], "--no-test")
+        rows, _ = self.batch(range(21), "open")
+        for row in rows[::2]:
+            row["decision"] = ["bug", "other"][int(row["id"]) % 4 // 2]
+        save(home.path / "out.csv", rows)
+        before, _ = self.batch(range(20), "open")  # the last decision waits for its row
+        home.run("down")
+        home.decentctl = program("decentctl")
+        home.up(*entries, "--no-test")
+        models.requests.clear()
+        after, check = self.batch(range(20), "closed")
+        self.assertEqual(after, [row | {"status": "closed"} for row in before])
+        self.assertEqual((check["decided"], check["without_row"]), (10, 1))
+        returned, check = self.batch(range(21), "open")
+        self.assertEqual(returned, [row | {"final": row["decision"] or "bug"} for row in rows])
+        self.assertEqual((check["without_row"], models.requests), (0, []))
+
+
+if __name__ == "__main__":
+    unittest.main()
