@@ -92,7 +92,7 @@ bool Interrupt(const Context& context, const AskOptions& options, const Asker& a
 }
 
 ProofOrExit AskInView(const Context& context, const AskOptions& options, const Asker& asker,
-                      const Receivers& receivers, const Step& step, Inquiry& inquiry,
+                      const Addressees& receivers, const Step& step, Inquiry& inquiry,
                       const std::optional<LastConversation>& last, std::set<std::string>& warnings,
                       std::optional<RoundId>& sent) {
   const Query& query = step.query;
@@ -241,13 +241,7 @@ void NoteChoice(const AskOptions& options) {
 }
 
 std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
-                                         std::string question) {
-  return Inquire(context, options, std::move(question),
-                 options.audience ? Receivers(*options.audience) : Receivers::OfNewText());
-}
-
-std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
-                                         std::string question, const Receivers& receivers) {
+                                         std::string question, const Addressees& receivers) {
   const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
   if (!timeout.ok()) {
     return context.Fail(ExitCode::kUsage, "--timeout: " + std::string(timeout.status().message()));

@@ -50,10 +50,7 @@ struct Answered : InquiryResult {
 // Drives the inquiry of the options, and shows the progress. If the options choose no members, it
 // leaves out those that are no receivers.
 std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
-                                         std::string question, const Receivers& receivers);
-// The receivers are `options.audience`.
-std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOptions& options,
-                                         std::string question);
+                                         std::string question, const Addressees& receivers);
 
 // The command that shows this round of the same council.
 std::string ExplainCommand(const RoundReport& report, const Invocation& invocation);

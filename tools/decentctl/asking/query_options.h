@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/council/audience.h"
 #include "node/council/inquiry.h"
 #include "node/core/message.h"
 #include "node/proof/tool_policy.h"
@@ -28,7 +27,6 @@ struct AskOptions : OnlineOptions {
   std::string model;
   uint32_t committee = 0;
   std::vector<std::string> members{};  // each entry can have several names, with commas
-  std::optional<Audience> audience{};  // in place of `members`: only these may be asked
   CostLimits cost_limits;
   bool estimate = false;
   std::string save, id_file;

@@ -39,7 +39,7 @@ std::string LimitToKnown(const Roster& roster, const AudienceChange& change, Que
 
 }  // namespace
 
-absl::StatusOr<Envelope> SignFor(const Receivers& receivers, const Asker& asker,
+absl::StatusOr<Envelope> SignFor(const Addressees& receivers, const Asker& asker,
                                  const Query& query) {
   if (!receivers.audience()) return asker.Sign(query);
   if (asker.trusted == nullptr) {
@@ -52,18 +52,18 @@ absl::StatusOr<Envelope> SignFor(const Receivers& receivers, const Asker& asker,
              " would be new among its receivers; repeat the command"));
 }
 
-absl::StatusOr<Admission> AdmitReceivers(const Context& context, const Roster& roster,
-                                         const RepeatedJob& job, Query& query) {
+absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
+                                                const RepeatedJob& job, Query& query) {
   const bool chooses = job.wants_all || !query.members.empty();
   // Such a choice is only consent, and a guard would reject it.
   if (ChoosesAll(roster, query) && !CheckChoice(roster, query).ok()) query.members.clear();
   if (!job.known) {
     const Choice first = AudienceOf(roster, query).members;
-    return Admission{{first}, first};
+    return AdmittedAudience{{first}, first};
   }
   Audience audience = *job.known;
   const AudienceChange change = CompareAudience(roster, audience, query);
-  if (change.further.empty()) return Admission{audience};
+  if (change.further.empty()) return AdmittedAudience{audience};
   std::optional<bool> consent;
   if (chooses) {
     consent = true;
@@ -74,7 +74,7 @@ absl::StatusOr<Admission> AdmitReceivers(const Context& context, const Roster& r
   if (consent.value_or(false)) {
     audience = JoinedAudience(audience, {change.further});
     audience.chosen &= !CompareAudience(roster, audience, {}).further.empty();
-    return Admission{audience, change.further};
+    return AdmittedAudience{audience, change.further};
   }
   audience.chosen |= consent.has_value();
   if (const std::string obstacle = LimitToKnown(roster, change, query); !obstacle.empty()) {
@@ -85,7 +85,7 @@ absl::StatusOr<Admission> AdmitReceivers(const Context& context, const Roster& r
   context.Warn(PrintableLine(Concat("leaving out ", ListOfModels(change.further), ", where ",
                                     job.text, " has not gone before; to ask all members, add ",
                                     FlagForAllMembers(roster), " once")));
-  return Admission{audience, {}, change.further};
+  return AdmittedAudience{audience, {}, change.further};
 }
 
 Json AudienceAsJson(const Audience& audience) {

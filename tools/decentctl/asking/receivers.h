@@ -16,22 +16,22 @@
 namespace decentd {
 
 // Who may receive a question. It has no default, so each caller of Inquire and SignFor must decide.
-class Receivers {
+class Addressees {
  public:
-  explicit Receivers(Audience audience) : audience_(std::move(audience)) {}
+  explicit Addressees(Audience audience) : audience_(std::move(audience)) {}
   // For text that the user has just given to this command. Its query alone names the members.
-  static Receivers OfNewText() { return {}; }
+  static Addressees OfNewText() { return {}; }
 
   const std::optional<Audience>& audience() const { return audience_; }
 
  private:
-  Receivers() = default;
+  Addressees() = default;
 
   std::optional<Audience> audience_;
 };
 
 // Signs each question of a command. FAILED_PRECONDITION if it would reach anybody else.
-absl::StatusOr<Envelope> SignFor(const Receivers& receivers, const Asker& asker,
+absl::StatusOr<Envelope> SignFor(const Addressees& receivers, const Asker& asker,
                                  const Query& query);
 
 // What a repeated job knows before it asks.
@@ -43,7 +43,7 @@ struct RepeatedJob {
   std::string effect{};           // of consent, as a sentence before the question
 };
 
-struct Admission {
+struct AdmittedAudience {
   // To store: the known receivers, also absent ones, and those of the query. It is `chosen` after
   // the person has declined further members.
   Audience audience;
@@ -54,8 +54,11 @@ struct Admission {
 // A query with a choice of members stays as it is, since the choice is consent. Another one reaches
 // new members only if the person agrees. Otherwise, this warns, and limits it to the known members.
 // If none of them is left, the error is printable, and names --members.
-absl::StatusOr<Admission> AdmitReceivers(const Context& context, const Roster& roster,
-                                         const RepeatedJob& job, Query& query);
+absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
+                                                const RepeatedJob& job, Query& query);
+
+using Receivers = Addressees;
+using Admission = AdmittedAudience;
 
 // The stored form. No value if it is damaged.
 Json AudienceAsJson(const Audience& audience);

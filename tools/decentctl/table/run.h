@@ -45,7 +45,7 @@ class Run {
   // Calls do not overlap. `note` is empty if a question has ended.
   using Progress = std::function<void(const std::string& note)>;
 
-  Run(const AskedCouncil& council, Receivers receivers, const RunOptions& options, Job& job,
+  Run(const AskedCouncil& council, Addressees receivers, const RunOptions& options, Job& job,
       const Invocation& invocation)
       : council_(council),
         receivers_(std::move(receivers)),
@@ -103,7 +103,7 @@ class Run {
   void WatchCouncil(const CouncilClients& nodes);
 
   const AskedCouncil& council_;
-  const Receivers receivers_;
+  const Addressees receivers_;
   const RunOptions& options_;
   Job& job_;
   const Invocation invocation_;

@@ -246,7 +246,8 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
       .wants_all = wants_all || rules.is_public,
       .effect = "All rows would be asked and paid again."};
   if (!job.known) job.known = history.Receivers();
-  const absl::StatusOr<Admission> admission = AdmitReceivers(context, roster, job, options.base);
+  const absl::StatusOr<AdmittedAudience> admission =
+      AdmitReceivers(context, roster, job, options.base);
   Reuse reuse = named || wants_all ? Reuse::kSameModels : rules.reuse;
   if (!admission.ok()) {
     if (reuse != Reuse::kAlsoWider) return context.Fail(ExitCode::kUsage, admission.status());
@@ -257,7 +258,7 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
     reuse = Reuse::kAll;
   }
   const TableCouncil council{
-      {roster, options.base.members}, admission.value_or(Admission()), named};
+      {roster, options.base.members}, admission.value_or(AdmittedAudience()), named};
   options.earlier = ReusableCouncils(history, council, rosters, reuse);
   return council;
 }
@@ -275,7 +276,7 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
     const Context& context, const SessionOptions& options, const TableCouncil& council, Run& run,
     const std::function<absl::Status(const Cost&)>& may_spend) {
   const Roster& roster = council.roster;
-  const Admission& admission = council.admission;
+  const AdmittedAudience& admission = council.admission;
   const auto lock = options.offline || options.estimate ? Descriptor() : LockLedger(options.state);
   if (!lock.ok()) return context.Fail(lock.status());
   // Otherwise, the next run would ask for the declined consent again.

@@ -26,7 +26,7 @@ absl::Status ReadRequestFlags(SessionOptions& options);
 
 // The council that a run asks.
 struct TableCouncil : AskedCouncil {
-  Admission admission{};
+  AdmittedAudience admission{};
   bool named = false;  // the options choose its members
 };
 

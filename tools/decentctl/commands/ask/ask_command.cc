@@ -179,7 +179,7 @@ ExitCode RunAsk(Context& context, const AskOptions& options) {
   asking.on_round = [&](const RoundId& round) {
     if (!options.id_file.empty()) id_file = ReplaceFile(options.id_file, round.Hex() + "\n");
   };
-  const auto result = Inquire(context, asking, std::move(question->content), Receivers::OfNewText());
+  const auto result = Inquire(context, asking, std::move(question->content), Addressees::OfNewText());
   // A slow writer, such as `git diff`, fills the pipe only during the round.
   if (!warned) WarnOfUnreadInput(context, options);
   const auto* answered = std::get_if<Answered>(&result);

@@ -244,7 +244,7 @@ Json CallMcpTool(const McpOptions& online, const Invocation& invocation, const J
   if (!valid.ok()) return ToolResult(MessageOf(valid), true);
   options.pictures = std::move(question.images);
   const auto result =
-      Inquire(context, options, std::move(question.content), Receivers::OfNewText());
+      Inquire(context, options, std::move(question.content), Addressees::OfNewText());
   if (!std::holds_alternative<Answered>(result)) return ToolResult(err.str(), true);
   const RoundReport report = ReportOf(std::get<Answered>(result));
   const ExitCode code = ExitCodeFor(context, options, report);

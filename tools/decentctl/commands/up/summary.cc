@@ -132,10 +132,11 @@ std::string DescribeChange(const Roster& before, const Roster& after, const Scre
   const AudienceChange change = CompareAudience(after, AudienceOf(before, {}), {});
   std::string text;
   if (!change.further.empty()) {
-    text += screen.Entry("Added       ",
-                         PrintableLine(ListOfModels(change.further)) +
-                             ". New questions go there too. Earlier conversations need your "
-                             "consent, and hooks need 'decentctl hook install'.");
+    text += screen.Entry(
+        "Added       ",
+        PrintableLine(ListOfModels(change.further)) +
+            ". New questions go there too. Earlier conversations, tables and "
+            "reviewed clones need your consent, and hooks need 'decentctl hook install'.");
   }
   for (const WantedMember& member : change.further) {
     if (WithoutServerMark(*member.model) == *member.model) continue;
