@@ -33,7 +33,7 @@ def generated(seed, count):
             "openssl rand -hex": each(lambda: lot.randbytes(16).hex()),
             "pwgen -y": pwgen(seed, count, "-y", "16"),
             "pwgen -sy": pwgen(seed, count, "-sy", "24"),
-            "secrets.token_urlsafe": each(secrets.token_urlsafe),
+            "secrets.token_urlsafe": each(lambda: secrets.token_urlsafe(32)),
         }
 
 

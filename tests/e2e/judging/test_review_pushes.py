@@ -102,6 +102,31 @@ class Pushes(unittest.TestCase):
         self.assertNotIn("warning", user.push())
         self.assertNotEqual(user.hosted.requests, [])
 
+    def test_the_hooks_advice_also_works_after_the_push(self):
+        user = self.user
+        user.install_hook()
+        user.push()
+        user.add_hosted_model()
+        user.commit({"a.py": "2\n"})
+        user.sh("decentctl review " + re.search(r"--members [\w,]+", user.push())[0])
+        self.assertEqual(user.hosted.requests, [])
+        user.commit({"a.py": "3\n"})
+        user.push()
+        self.assertNotEqual(user.hosted.requests, [])
+
+    def test_again_ends_a_finding_for_the_hook_too(self):
+        user = self.user
+        user.install_hook()
+        user.push()
+        user.sh("git checkout -b topic")
+        user.commit({"b.py": "1\n"})
+        user.push()
+        user.commit({"db.py": FAULT + "\n", "b.py": "2\n"})
+        user.push(passes=False)
+        user.local.findings = lambda *_: []
+        user.sh("decentctl review --again")
+        user.push()
+
     def test_without_a_known_model_only_a_choice_continues(self):
         user = self.user
         user.sh("decentctl review HEAD")

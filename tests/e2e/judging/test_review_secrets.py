@@ -16,6 +16,8 @@ password = "${DB_PASSWORD:-x1}"
 PASSWORD=$POSTGRES_PASSWORD
 secret = base64.b64decode(raw[1:])
 token = tokens[i+1]
+{"token": null, "id": "aB3xK9mQ2z"}
+connect(password=pw, host="eu1b+Db")
 password = sha256Hex(salt+pw)
 api_key = settings.API_KEY_V2
 private_key = "/etc/ssl/Server2.key"

@@ -104,17 +104,32 @@ std::string_view FirstWordOf(std::string_view value, std::string_view line_befor
   return {found.data(), found.size()};
 }
 
-// The contents of the strings that begin in the value, as in getenv("KEY", "x"). An escape such as
-// \n can have ended the value within a string.
+// Follows the brackets in the code between two strings. False at the end of the expression.
+bool ContinuesExpression(std::string_view code, int& depth) {
+  for (const char c : code) {
+    if (c == '(' || c == '[' || c == '{') ++depth;
+    if (c == ')' || c == ']' || c == '}') --depth;
+    if (depth < 0 || (depth == 0 && (c == ',' || c == ';'))) return false;
+  }
+  return true;
+}
+
+// The contents of the strings in the value's expression, as in getenv("KEY", "x"). An escape such
+// as \n can have ended the value within a string.
 std::vector<std::string_view> StringsFrom(std::string_view text, std::string_view value) {
   static const RE2 literal(
       R"re((\\"(?:[^"\\]|\\\\(?:\\.|[^"\\])|\\[^"\\])*\\"|"(?:[^"\\]|\\.|"")*"|"[^"]*"|`[^`]*`)re"
       R"re(|'(?:\\['\\]|[^'\s]|''|'\\''|'"'"')*'|'[^']*'))re",
       RE2::Latin1);
+  value = value.substr(0, kMaxGeneratedBytes);
   const std::string_view line(value.data(), value.size() + LineAfter(text, value).size());
   std::vector<std::string_view> contents;
+  const char* code = line.data();
+  int depth = 0;
   for (const std::string_view found : GroupsOf(line, literal)) {
     if (found.data() >= value.data() + value.size()) break;
+    if (!ContinuesExpression({code, found.data()}, depth)) break;
+    code = found.data() + found.size();
     const size_t mark = found.starts_with('\\') ? 2 : 1;
     contents.push_back(found.substr(mark, found.size() - 2 * mark));
   }
@@ -140,7 +155,7 @@ std::vector<std::string_view> GeneratedValues(std::string_view text) {
   static const RE2 unclosed(R"(^\w+[(\[{<][^\s)\]}>]*[^\s()\[\]{}>,]$)", RE2::Latin1);
   static const RE2 opens_record(R"(^[({][\w."' ]+[,:=]\s)", RE2::Latin1);
   static const RE2 has_string(
-      R"(^(?:[A-Za-z@]{0,2}#*|[\w:.$>-]+!?[(\[{<]+)\\?(?:".*"|'.*'|`.*`)(?:[\s,;.#)\]}>]|\\|$))",
+      R"(^(?:[A-Za-z@]{0,2}#*|[\w:.$>-]+!?[(\[{<]+)\\?(?:".*"|'.*'|`.*`)(?:[\s,;.#)\]}>"]|\\|$))",
       RE2::Latin1);
   std::vector<std::string_view> values;
   for (const auto& [name, whole] : NamedValues(text)) {
@@ -151,7 +166,8 @@ std::vector<std::string_view> GeneratedValues(std::string_view text) {
     const auto add = [&](std::string_view value, bool is_literal) {
       if (LooksGenerated(value, is_certain_place, is_literal)) values.push_back(value);
     };
-    const std::string_view value = WithoutLabel(whole);
+    // One line can have many names, and each one's value extends to its end.
+    const std::string_view value = WithoutLabel(whole).substr(0, 2 * kMaxGeneratedBytes);
     if (Matches(before, opens_literal) || LineAfter(text, whole).starts_with('@')) {
       add(value, /*is_literal=*/true);
       continue;

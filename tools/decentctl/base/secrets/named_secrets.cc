@@ -186,6 +186,8 @@ class SecretSearch {
     static const auto kInSubstitution = BytePattern(R"(\$\([^)]*$|="?`[^`]*$)");
     static const auto kOperator = BytePattern(R"(^(?:[&|;]+|\d?>>?)$)");
     if (!name.starts_with('-') && HasMatch(lead, kInSubstitution)) return;
+    // Many programs have the subcommand "auth". Redis has the only one that takes a password.
+    if (name == "auth" && !IsBlank(lead) && !ContainsAny(lead, {"redis", ">"})) return;
     constexpr int kMaxWords = 4;  // as in "IDENTIFIED WITH plugin BY 'x'"
     const bool is_directive = IsBlank(lead) || !HasMatch(name, kProse);
     for (int i = 0; i < kMaxWords; ++i) {

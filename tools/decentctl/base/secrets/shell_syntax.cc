@@ -43,7 +43,7 @@ size_t StartOfCommands(std::string_view value, bool in_shell_word) {
   static const RE2 substitution(R"((?:\$\(|\$\{[ |]|[<>]\().*\s|`[^`]*\s.*`|\$\($)", RE2::Latin1);
   // A header such as "Cookie: a=1; b=2" has no command.
   static const RE2 list(R"((?:\s(?:&&?|\|\|?|>>?)|;)\s+[^\s=]+(?:\s|$))", RE2::Latin1);
-  static const RE2 end_of_word(R"((?:[;&|<>][^\s;&|<>]*)?\s)", RE2::Latin1);
+  static const RE2 end_of_word(R"((?:[;&|<>]+[^\s;&|<>]*)?\s)", RE2::Latin1);
   return std::min(PositionOf(substitution, value),
                   PositionOf(in_shell_word ? end_of_word : list, value));
 }

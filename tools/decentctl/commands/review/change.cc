@@ -106,7 +106,13 @@ bool IsLargeData(const std::string& path, size_t changed_bytes) {
          !RE2::PartialMatch(path, of_build);
 }
 
+bool IsExcerpt(const DiffFile& file) {
+  return std::ranges::any_of(
+      file.lines, [](const DiffLine& line) { return line.mark == '@' && line.number > 1; });
+}
+
 std::set<std::string> AddedKeys(const DiffFile& file) {
+  if (std::ranges::count(file.lines, '+', &DiffLine::mark) == 0) return {};
   // With the context, because a name or the first line of a private key can be unchanged.
   std::string text;
   std::vector<bool> is_added;  // for each byte
@@ -115,10 +121,10 @@ std::set<std::string> AddedKeys(const DiffFile& file) {
     Append(text, line.text, "\n");
     is_added.resize(text.size(), line.mark == '+');
   }
+  // A secret file can have a key without its first line.
+  const bool is_excerpt = IsExcerpt(file) || HoldsSecrets(file.path);
   std::set<std::string> keys;
-  if (std::ranges::none_of(file.lines, [](const DiffLine& one) { return one.mark == '+'; }))
-    return keys;
-  for (const std::string_view key : key_forms::LiteralKeys(text, /*is_excerpt=*/true)) {
+  for (const std::string_view key : key_forms::LiteralKeys(text, is_excerpt)) {
     if (is_added[static_cast<size_t>(key.data() - text.data())]) keys.emplace(key);
   }
   return keys;

@@ -68,6 +68,9 @@ std::string WhyLeftOut(const DiffFile& file);
 // Whether a change of this size can make the file one that WhyLeftOut calls "data".
 bool IsLargeData(const std::string& path, size_t changed_bytes);
 
+// Whether the lines lack the beginning of the file, or a part within it.
+bool IsExcerpt(const DiffFile& file);
+
 // The keys in the lines that the change adds.
 std::set<std::string> AddedKeys(const DiffFile& file);
 // For such a key in a file that no member receives.

@@ -8,6 +8,7 @@
 #include "node/config/files.h"
 #include "node/text/diff.h"
 #include "node/text/text.h"
+#include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/receivers.h"
 #include "tools/decentctl/commands/review/earlier_rounds.h"
 
@@ -81,6 +82,17 @@ absl::Status StoreReceivers(const Git& git, const Audience& audience) {
   const Json record = AudienceAsJson(audience);
   if (records.Read(kAudienceRecord) == record) return absl::OkStatus();
   return records.Write(kAudienceRecord, record);
+}
+
+void AddChosenReceivers(const Git& git, const AskOptions& options) {
+  const auto known = AudienceOfJson(Records(kReceiverRecords, git.common()).Read(kAudienceRecord));
+  if (options.members.empty() || !known) return;
+  const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
+  Query query;
+  if (!setup.ok() || !setup->roster) return;
+  if (!ApplyMembersFlag(options.members, setup->trusted(), query).ok()) return;
+  // After a failure, the hook repeats its advice.
+  StoreReceivers(git, JoinedAudience(*known, AudienceOf(*setup->roster, query))).IgnoreError();
 }
 
 }  // namespace decentd::review

@@ -5,6 +5,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/council/audience.h"
+#include "tools/decentctl/asking/query_options.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/commands/review/git.h"
 
@@ -15,5 +16,8 @@ namespace decentd::review {
 absl::StatusOr<std::optional<Audience>> LoadReceivers(const Git& git, const OnlineSetup& setup);
 
 absl::Status StoreReceivers(const Git& git, const Audience& audience);
+
+// For a review without a change. The user can run it only to follow the hook's advice on --members.
+void AddChosenReceivers(const Git& git, const AskOptions& options);
 
 }  // namespace decentd::review

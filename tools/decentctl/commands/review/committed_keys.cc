@@ -26,8 +26,13 @@ class CommitSearch {
  public:
   CommitSearch(const Git& git, const Words& pathspecs, Change& change)
       : git_(git), pathspecs_(pathspecs), change_(change) {
+    for (const SkippedFile& file : change.skipped) {
+      if (file.reason == "generated") generated_.insert(file.path);
+    }
     for (const DiffFile& file : change.files) {
-      if (!WhyLeftOut(file).empty()) continue;
+      const std::string reason = WhyLeftOut(file);
+      if (reason == "generated") generated_.insert(file.path);
+      if (!reason.empty()) continue;
       for (const DiffLine& line : file.lines) {
         if (line.mark == '+') Append(reviewed_, line.text, "\n");
       }
@@ -74,8 +79,9 @@ class CommitSearch {
   void Check(const PushedCommit& commit) {
     for (const ChangedFile& file : commit.files) {
       const std::string reason = WhyLeftOut(file);
-      // The reasons for which a file passes the gate with any content.
-      if (reason == "generated" || reported_.contains(file.path) || is_full()) continue;
+      // Such a file passes the gate with any content.
+      if (reason == "generated" || generated_.contains(file.path)) continue;
+      if (reported_.contains(file.path) || is_full()) continue;
       std::set<std::string> keys = AddedKeys(file);
       // A key in a file such as .env blocks wherever else it stands.
       const bool is_code = reason.empty();
@@ -111,8 +117,8 @@ class CommitSearch {
   const Git& git_;
   const Words& pathspecs_;
   Change& change_;
-  std::string reviewed_;            // the added lines that the members read
-  std::set<std::string> reported_;  // paths
+  std::string reviewed_;                        // the added lines that the members read
+  std::set<std::string> generated_, reported_;  // paths
 };
 
 }  // namespace

@@ -60,6 +60,17 @@ std::vector<RoundId> RoundsWithoutReceivers() {
   return rounds;
 }
 
+void ForgetRounds(const std::set<std::string>& rounds) {
+  if (rounds.empty()) return;
+  const auto is_forgotten = [&](const std::string& round) { return rounds.contains(round); };
+  for (const Records& records : Records::OfAllOwners(kRoundRecords)) {
+    for (const std::string& name : records.Names()) {
+      if (std::ranges::any_of(TextsIn(records.Read(name), "rounds"), is_forgotten))
+        records.Remove(name);
+    }
+  }
+}
+
 bool IsComplete(const CheckedBundle& proof) {
   return proof.aggregate && std::ranges::none_of(FindingsOf(proof).members, &Reviewer::missing);
 }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,9 @@ SharedProof FetchReview(const OnlineSetup& setup, const RoundId& round);
 
 // The rounds that release 0.6 has recorded, for any clone. The newest come first.
 std::vector<RoundId> RoundsWithoutReceivers();
+
+// No review reuses these rounds any longer. The ids are hexadecimal.
+void ForgetRounds(const std::set<std::string>& rounds);
 
 // Whether each member has answered and judged.
 bool IsComplete(const CheckedBundle& proof);

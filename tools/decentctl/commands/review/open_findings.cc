@@ -11,7 +11,7 @@
 namespace decentd::review {
 namespace {
 
-// Since a review last showed the finding. A branch can rest for much longer than a round is reused.
+// A branch can rest for much longer than a round is reused.
 constexpr std::chrono::days kLifeOfOpenFinding{365};
 constexpr char kLostWords[] =
     "No node has the round with this finding's words. Run the review with --again.";
@@ -104,10 +104,14 @@ std::vector<OpenFindings::Entry> OpenFindings::Entries() const {
   return entries;
 }
 
-void OpenFindings::Close(const std::set<std::string>& paths) const {
+std::set<std::string> OpenFindings::Close(const std::set<std::string>& paths) const {
+  std::set<std::string> rounds;
   for (const Entry& entry : Entries()) {
-    if (paths.contains(entry.file->path)) records_.Remove(entry.name);
+    if (!paths.contains(entry.file->path)) continue;
+    records_.Remove(entry.name);
+    rounds.insert(TextAt(entry.record, {"round"}));
   }
+  return rounds;
 }
 
 absl::Status OpenFindings::Keep(const std::vector<Finding>& findings, bool has_focus) const {
@@ -117,9 +121,9 @@ absl::Status OpenFindings::Keep(const std::vector<Finding>& findings, bool has_f
     for (const auto& [path, version] : finding.versions) {
       const std::string name = Concat(version, "-", KeyOfFinding(finding.round, finding));
       Json record = OpenRecordOf(finding, path);
-      record["has_blocked"] =
-          Blocks(finding.severity) || ValueAt(records_.Read(name), {"has_blocked"}) == true;
-      status.Update(records_.Write(name, record));
+      const Json stored = records_.Read(name);
+      record["has_blocked"] = Blocks(finding.severity) || ValueAt(stored, {"has_blocked"}) == true;
+      if (record != stored) status.Update(records_.Write(name, record));
     }
   }
   return status;
@@ -186,7 +190,7 @@ void OpenFindings::AddEarlier(const std::function<SharedProof(const RoundId&)>& 
     if (!proofs.contains(round.Hex())) proofs[round.Hex()] = fetch(round);
     earlier.push_back(Restore(entries, proofs.at(round.Hex())));
     for (Entry& entry : entries) {
-      if (entry.record.is_null()) continue;
+      if (entry.record.is_null() || ValueAt(entry.record, {"has_blocked"}) == true) continue;
       entry.record["has_blocked"] = true;
       records_.Write(entry.name, entry.record).IgnoreError();  // the older record is enough
     }

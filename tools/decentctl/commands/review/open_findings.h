@@ -20,8 +20,8 @@ class OpenFindings {
   // `gate`: the severity from which a finding blocks this review. `change` must outlive the object.
   OpenFindings(const std::string& repository, const Change& change, std::optional<Severity> gate);
 
-  // Ends the open findings of these files.
-  void Close(const std::set<std::string>& paths) const;
+  // Ends the open findings of these files. Returns the ids of their rounds.
+  std::set<std::string> Close(const std::set<std::string>& paths) const;
 
   // Stores the unfolded ones, so call it before dismissals fold them. A review with a focus of its
   // own stores only those that block it.

@@ -7,6 +7,7 @@
 
 #include "node/text/encoding.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/review/clone_receivers.h"
 #include "tools/decentctl/commands/review/open_findings.h"
 #include "tools/decentctl/commands/review/session.h"
 #include "tools/decentctl/view/member_names.h"
@@ -121,7 +122,8 @@ void UpdateOpenFindings(const Context& context, const Options& options,
   // An interrupted review, or one that lacks a member, is no second opinion.
   if (options.again && result.failure == ExitCode::kOk &&
       std::ranges::none_of(result.members, &Reviewer::missing)) {
-    open.Close(result.read);
+    // A push compares other versions, and would otherwise reuse the round with the finding.
+    ForgetRounds(open.Close(result.read));
   }
   const absl::Status kept = open.Keep(result.findings, /*has_focus=*/!options.system.empty());
   if (!kept.ok()) context.Warn("the next review can miss these findings: " + MessageOf(kept));
@@ -159,9 +161,12 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
   if (!read.ok()) return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(read)));
   Result result{*std::move(change)};
   const Division division(result.change, options.part_bytes, options.system);
-  if (division.pieces().empty()) return result;
   // The user names a document each time, so it is no part of the clone.
   const Git* clone = git.ok() && options.files.empty() ? &*git : nullptr;
+  if (division.pieces().empty()) {
+    if (clone != nullptr && !options.estimate) AddChosenReceivers(*clone, options);
+    return result;
+  }
   const auto asked = AskCouncil(context, options, clone, division, result);
   if (const auto* code = std::get_if<ExitCode>(&asked)) return *code;
   const bool is_text = options.format == "text" && !options.json;

@@ -72,8 +72,7 @@ absl::Status DecodeFile(const std::string& encoding, ChangedFile& file, Change& 
 }
 
 void MaskFile(ChangedFile& file) {
-  const bool is_excerpt = std::ranges::any_of(
-      file.lines, [](const DiffLine& line) { return line.mark == '@' && line.number > 1; });
+  const bool is_excerpt = IsExcerpt(file);
   file.version =
       Sha256(file.deleted ? "-" + TextOfLines(file, "-") : "+" + TextOfLines(file, " +")).Hex();
   const std::string text = TextOfLines(file, " +-@");
