@@ -130,7 +130,7 @@ class NodesOfUp(unittest.TestCase):
         nodes = home.up("openai/gpt-4o", "ollama/fake-2", "--no-test")["nodes"]
         first, second = (HttpClient(SimpleNamespace(http=node["url"])) for node in nodes[:2])
         query = sign_query(first.call("GET", "/v1/nodes")[2]["node"]["cluster_id"])
-        added = home.run("access", "add", "dana", "--scope=all", "--max-tokens-per-day=1000")
+        added = home.run("access", "add", "dana", "--scope=all", "--max-tokens-per-day=10000")
         dana = authorized(added.stdout.strip())
         home.servers[0].stall_if(lambda call: True)
         for node in first, second:
