@@ -121,8 +121,8 @@ class Links(Council):
 class Keys(Council):
     def test_the_operator_ends_the_round_of_a_removed_key(self):
         (node,) = self.create(HttpCluster, n=1)
-        leaked, other = (KeyClient.add(node, name) for name in ("leaked", "other"))
         self.cluster.start()
+        leaked, other = (KeyClient.add(node, name) for name in ("leaked", "other"))
         self.models.hold(0, ANSWER)
         stolen, honest = (one.begin(one.key)["id"] for one in (leaked, other))
         self.models.wait_for_held(0, ANSWER)
