@@ -13,7 +13,7 @@
 namespace decentd {
 namespace {
 
-// The smallest node has as many. gRPC adds more on a machine with many cores.
+// Each node needs more. gRPC adds threads on a machine with many cores.
 constexpr size_t kMinNodeThreads = 24;
 constexpr char kThreadLimitRemedy[] =
     "raise the limit of threads (ulimit -u, TasksMax= of a systemd unit, or pids_limit of a "

@@ -8,6 +8,7 @@ import faked_clock
 from cluster import Cluster
 from exit_statuses import ERROR
 from fake_model import text_of
+from finders import Finders
 from http_client import get
 from terminal import Terminal
 from up_home import Home
@@ -49,15 +50,6 @@ class FollowUps(unittest.TestCase):
         self.home.run("ask", "-c", "All", "-m", "decent", "--wait-for-all")
         self.assertEqual(self.questions(self.hosted), ["Mine", "More", "Thanks", "All"])
         self.assertEqual(len(list(self.home.path.rglob("terminal-*"))), len(before) - 1)
-
-    def test_a_script_continues_its_review_and_not_the_earlier_question(self):
-        self.home.run("ask", "Mine")
-        diff = "--- a/a.py\n+++ b/a.py\n@@ -1 +1 @@\n-old_line\n+new_line\n"
-        self.local.answer_with(0, '{"findings": []}')
-        self.home.run("review", text=diff)
-        self.home.run("ask", "-c", "More")
-        first, last = self.questions(self.local)
-        self.assertEqual(("new_line" in first, last), (True, "More"))
 
     def test_a_further_receiver_needs_one_answer(self):
         first = self.home.json("ask", "Mine")["round_id"]
@@ -114,6 +106,17 @@ class FollowUps(unittest.TestCase):
 
 @unittest.skipIf(faked_clock.why_no_clock(), faked_clock.why_no_clock())
 class LastRound(unittest.TestCase):
+    def test_a_script_continues_its_review_and_not_the_earlier_question(self):
+        home = Home(self, models=Finders)
+        model = home.servers[0]
+        model.findings = lambda *_: []
+        home.up(f"llama@{model.url_of(0)}", "--no-test")
+        home.run("ask", "Mine")
+        home.run("review", "-", text="--- a/a.py\n+++ b/a.py\n@@ -1 +1 @@\n-old_line\n+new_line\n")
+        home.run("ask", "-c", "More")
+        self.assertRegex(model.prompts[-1], "(?s)new_line.*More")
+        self.assertNotIn("Mine", model.prompts[-1])
+
     def test_a_clock_that_was_ahead_hides_no_later_round(self):
         home = Home(self)
         with Cluster(home.servers[0], n=1) as cluster:
