@@ -39,6 +39,10 @@ def as_finders(servers):
         yield
 
 
+def running_rounds(home):
+    return [one for one in home.json("rounds", "ls")["rounds"] if one["status"] == "running"]
+
+
 def cancel_a_question(home):
     for index, server in enumerate(home.servers):
         server.hold(index, ANSWER)
@@ -46,7 +50,8 @@ def cancel_a_question(home):
     with subprocess.Popen(command, env=home.variables, stdin=subprocess.DEVNULL):
         for index, server in enumerate(home.servers):
             server.wait_for_held(index, ANSWER)
-        (running,) = home.json("rounds", "ls", "--limit", 1)["rounds"]
+        # The calls begin before the round is durable, and a node lists only durable rounds.
+        (running,) = wait_until(lambda: running_rounds(home), "the node lists the round")
         cancelled = home.json("rounds", "cancel", running["id"])
     for server in home.servers:
         server.release()

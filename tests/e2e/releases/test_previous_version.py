@@ -156,6 +156,8 @@ class EightNodes(unittest.TestCase):
 
     def test_old_and_new_nodes_decide_together(self):
         with LargeCouncil(8, [300 * index for index in range(8)]) as council:
+            for roster in council.directory.rglob("roster.yaml"):
+                roster.write_text(re.sub(r"(?m)^version: \d+$", "version: 6", roster.read_text()))
             for node in council.nodes[::2]:
                 node.daemon = str(self.release.program("decentd"))
             council.start_all()

@@ -35,6 +35,8 @@ from up_home import THREE
 CONTRADICTIONS = {
     f"json {name} $.signed_by[] = string" for name in ("ask", "verify", "rounds show")
 }
+# Null if the round ends before the node has replied to its cancellation.
+RACES = {"json rounds cancel $.ending = string"}
 
 
 def is_hidden_flag(line):
@@ -73,7 +75,7 @@ class StoredReleases(unittest.TestCase):
             council.agreed(saved)
             check_clean(audit(council, "--proofs"), len(saved), council.nodes)
             recorded = (PREVIOUS / f"{release.name}.interface.txt").read_text().splitlines()
-            lost = set(recorded) - CONTRADICTIONS - interface(PRESENT, council, models)
+            lost = set(recorded) - CONTRADICTIONS - RACES - interface(PRESENT, council, models)
             self.assertEqual([line for line in sorted(lost) if not is_hidden_flag(line)], [])
             council.check_unharmed()
 
