@@ -144,11 +144,15 @@ class CarelessTeam(Team):
         return [one for one in planted_faults(node, prompt) if self.lot.random() > 1 / 3]
 
     def commit(self):
-        for _ in range(2):
-            self.edit(self.ours, True, "ours")
+        """Several files share a part, so that the repair of one has the others read again."""
+        for _ in range(3):
+            self.count += 1
+            self.test.write({f"new{self.count}.py": f"fault_{self.count}()\n"}, cwd=self.ours)
+        self.edit(self.ours, True, "ours")
 
     def repair(self):
-        for name, path, _ in sorted(self.blocking)[:1]:
+        still_open = sorted(one for one in self.blocking if self.is_unchanged(*one[1:]))
+        for name, path, _ in still_open[:1]:
             text = (self.folder / path).read_text().replace(name + "()", "good()")
             self.test.write({path: text + "# repaired\n"}, "repair", self.ours)
 
@@ -197,10 +201,10 @@ class CarelessTeam(Team):
 
     def work(self):
         steps = [self.commit, self.repair, self.repair, self.dismiss, self.again, self.squash]
-        for step in [self.add_and_remove_key, self.commit, self.commit, self.repair]:
+        for step in [self.add_and_remove_key, self.squash, self.commit, self.repair, self.repair]:
             step()
             self.push()
-        for step in self.lot.choices([*steps, self.add_and_remove_key], k=8):
+        for step in self.lot.choices([*steps, self.add_and_remove_key], k=6):
             step()
             self.push()
 

@@ -15,10 +15,9 @@ PASSWORD = "SECRET_KEY = '7n=)*d_+$@07@b)h(+=z6hy6z28gu-jm&s=y4'\n"
 FILES = {"plain.py": "a = 1\nb = 2\n", "new.py": "a = 1\n" + PASSWORD, "both.py": TOKEN + PASSWORD}
 
 
-def one_in_each_line(_node, _prompt):
-    return [
-        finding(f"{name}{line}: a", file=name, line=line) for name in FILES for line in (1, 2)
-    ]
+def one_in_each_line(_node, prompt):
+    places = [(name, line) for name in FILES if name in prompt for line in (1, 2)]
+    return [finding(f"injection: {name}{line}: a", file=name, line=line) for name, line in places]
 
 
 class Release(unittest.TestCase):
@@ -26,7 +25,8 @@ class Release(unittest.TestCase):
         user = Pusher(self, WITH_BUDGETS.program("decentctl"))
         user.local.findings = one_in_each_line
         user.commit(FILES)
-        ids = [one["id"] for one in json.loads(user.sh("decentctl review HEAD --json"))["findings"]]
+        found = json.loads(user.sh("decentctl review HEAD --json --quiet"))["findings"]
+        ids = [one["id"] for one in found if one["unfolded"]]
         self.assertEqual(len(ids), 6)
         self.assertIn("z6hy6z28gu", user.local.prompts[-1])
         user.sh(f"decentctl review --dismiss {','.join(ids)} && decentctl down")

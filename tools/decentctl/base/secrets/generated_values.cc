@@ -176,7 +176,8 @@ std::vector<std::string_view> GeneratedValues(std::string_view text) {
       add(WithoutLabel(content), /*is_literal=*/true);
     }
     const bool follows_name = name.empty() || Matches(before, sign);
-    if (!follows_name || Matches(value, has_string)) continue;
+    const std::string_view line(value.data(), value.size() + LineAfter(text, value).size());
+    if (!follows_name || Matches(line, has_string)) continue;
     // In the syntax of a login or of settings, a value cannot be code.
     const bool is_literal = name.empty() || Matches(before, of_setting) || Matches(value, unclosed);
     add(FirstWordOf(value, before), is_literal);

@@ -34,13 +34,21 @@ RoundId RoundInRecord(const Json& record) {
   return RoundId{Digest::FromHex(TextAt(record, {"round"})).value_or(Digest())};
 }
 
-Json OpenRecordOf(const Finding& finding, const std::string& path) {
+bool AddsAnyOf(const Json& lines, const ChangedFile& file) {
+  return std::ranges::any_of(file.lines, [&](const DiffLine& line) {
+    return line.mark == '+' && std::ranges::count(lines, Json(line.number)) > 0;
+  });
+}
+
+Json OpenRecordOf(const Finding& finding, const ChangedFile& file) {
+  const std::string& path = file.path;
   Json lines = Json::array();
   for (const CodePlace& place : finding.places) {
     if (place.file == path) lines.push_back(place.line);
   }
   return {{"path", path},
           {"lines", lines},
+          {"added", AddsAnyOf(lines, file)},
           {"round", finding.round.Hex()},
           {"id", finding.id},
           {"wording", finding.wording},
@@ -99,7 +107,11 @@ std::vector<OpenFindings::Entry> OpenFindings::Entries() const {
         std::find_if(first, end, [&](const auto& one) { return one.second->path == path; });
     // A finding at a line follows a renamed file. Other ones would move to any empty file.
     if (own == end && !record.is_null() && ItemsAt(record, {"lines"}).empty()) continue;
-    entries.push_back({name, std::move(record), (own == end ? first : own)->second});
+    const ChangedFile* file = (own == end ? first : own)->second;
+    // A narrower change, such as the uncommitted work, can have the faulty line in its base.
+    const bool was_added = ValueAt(record, {"added"}) == true;
+    if (was_added && !AddsAnyOf(ItemsAt(record, {"lines"}), *file)) continue;
+    entries.push_back({name, std::move(record), file});
   }
   return entries;
 }
@@ -118,9 +130,11 @@ absl::Status OpenFindings::Keep(const std::vector<Finding>& findings, bool has_f
   absl::Status status;
   for (const Finding& finding : findings) {
     if (!finding.unfolded || (has_focus && !Blocks(finding.severity))) continue;
-    for (const auto& [path, version] : finding.versions) {
-      const std::string name = Concat(version, "-", KeyOfFinding(finding.round, finding));
-      Json record = OpenRecordOf(finding, path);
+    for (const ChangedFile& file : change_.files) {
+      const auto version = finding.versions.find(file.path);
+      if (version == finding.versions.end() || version->second != file.version) continue;
+      const std::string name = Concat(file.version, "-", KeyOfFinding(finding.round, finding));
+      Json record = OpenRecordOf(finding, file);
       const Json stored = records_.Read(name);
       record["has_blocked"] = Blocks(finding.severity) || ValueAt(stored, {"has_blocked"}) == true;
       if (record != stored) status.Update(records_.Write(name, record));
