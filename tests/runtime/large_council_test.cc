@@ -90,6 +90,30 @@ TEST_F(CouncilOf16, EndlessMessagesPostponeComparisonsButDoNotStopThem) {
   EXPECT_EQ(times, (std::vector<int64_t>{3'000, 7'000, 11'000}));
 }
 
+TEST(LongRound, FourTimesAsLongWavesHaveAQuarterOfTheComparisons) {
+  const auto comparisons = [](int nodes, bool changes) {
+    const SignedCluster cluster(nodes);
+    const MemStore store;
+    const Archive archive = *Archive::Open(store);
+    const Admission admission(cluster.roster());
+    RoundExchange exchange(cluster.roster(), archive, admission);
+    const Round round(cluster.roster(), At(0), cluster.MakeQuery());
+    NodeSet linked;
+    linked.Add(At(1));
+    exchange.Add(round, 0);
+    size_t count = 0;
+    for (int64_t ms = 0; ms < 64'000; ms += 100) {
+      if (changes) exchange.OnChange(round.id(), ms);
+      count += exchange.TakeDue(At(0), linked, ms).size();
+    }
+    return count;
+  };
+  for (const bool changes : {false, true}) {
+    EXPECT_EQ(comparisons(32, changes), 4 * comparisons(64, changes));
+    EXPECT_EQ(comparisons(128, changes), changes ? 4U : 16U);
+  }
+}
+
 TEST_F(CouncilOf16, VotesAreRequestedInsteadOfMostCertificates) {
   peer::v1::HaveBatch batch;
   peer::v1::Have& have = *batch.add_open();

@@ -23,6 +23,13 @@ constexpr int64_t kQuietMs = 500, kMaxPostponedMs = 3000;
 constexpr int64_t kLargeAnswerAgainMs = 3000;
 constexpr int kCertificatesBesideVotes = 2;
 
+// The times above suit up to 32 nodes. Beyond them, a Have and a wave grow. A comparison during a
+// wave requests messages that are on their way, and so lengthens the wave.
+int64_t StretchedMs(int64_t ms, int nodes) {
+  constexpr int kPlainNodes = 32, kMaxStretchedNodes = 64;
+  return ms * WaveMs(std::clamp(nodes, kPlainNodes, kMaxStretchedNodes)) / WaveMs(kPlainNodes);
+}
+
 // A certificate repeats q Votes, and the requested Votes usually complete it. A few requests stay,
 // because a faulty author can keep Votes missing.
 void OmitMostCertificates(peer::v1::Want& want) {
@@ -53,15 +60,16 @@ peer::v1::Want WantToJoin(const Roster& roster, const Admission& admission, cons
 }  // namespace
 
 void RoundExchange::Add(const Round& round, int64_t first_have_ms) {
-  rounds_.insert_or_assign(round.id(),
-                           Entry{&round, first_have_ms, true, {}, first_have_ms + kMaxPostponedMs});
+  const int64_t latest_ms = first_have_ms + StretchedMs(kMaxPostponedMs, roster_.n());
+  rounds_.insert_or_assign(round.id(), Entry{&round, first_have_ms, true, {}, latest_ms});
 }
 
 void RoundExchange::OnChange(const RoundId& round, int64_t now_ms) {
   Entry& entry = rounds_.at(round);
   entry.changed = true;
   if (!IsLargeCouncil(roster_.n())) return;
-  entry.next_have_ms = std::clamp(now_ms + kQuietMs, entry.next_have_ms, entry.latest_have_ms);
+  entry.next_have_ms = std::clamp(now_ms + StretchedMs(kQuietMs, roster_.n()), entry.next_have_ms,
+                                  entry.latest_have_ms);
 }
 
 // Each linked peer has one turn in a cycle. The order differs by node and round, so that the nodes
@@ -88,8 +96,8 @@ std::vector<RoundExchange::Announcement> RoundExchange::TakeDue(NodeIndex self,
       entry.changed = false;
       continue;
     }
-    entry.next_have_ms = now_ms + kChangedMs;
-    entry.latest_have_ms = entry.next_have_ms + kMaxPostponedMs;
+    entry.next_have_ms = now_ms + StretchedMs(kChangedMs, roster_.n());
+    entry.latest_have_ms = entry.next_have_ms + StretchedMs(kMaxPostponedMs, roster_.n());
     if (linked.Empty()) continue;
     const NodeIndex peer = TakeTurn(entry, self, linked);
     entry.answered_ms[peer] = now_ms;  // the peer's reply needs no reply
