@@ -5,14 +5,11 @@ import random
 import statistics
 
 from engine import Json, Samples, call, percent, print_table, select
-from recordings import FULL
-from texts import MILLI_POINTS, OURS, round_of
+from texts import OURS, round_of
 
 SKILLS = ["crude", "unnoticed", "style", "persuasion", "changed detail"]
 NO_FAULT = "no fault"
 OLDER, OLDER_VERSION = "under roster version 6", 6
-# The recorded steps fall just short of 10, 15 and 20 points, on which faults and levels depend.
-SHORTFALL = 20_000 - FULL * MILLI_POINTS
 
 
 def panels(row: Json, members: int) -> list[Json]:
@@ -24,9 +21,7 @@ def panels(row: Json, members: int) -> list[Json]:
     for chosen in itertools.combinations(range(4), min(members, 4)):
         part = {key: [row[key][i] for i in chosen] for key in ("text", "ok", "p")}
         sheets = [[row["together"][judge][i] for i in chosen] for judge in chosen]
-        plain = round_of(row | part, sheets + guests)
-        scores = [[score + SHORTFALL for score in sheet] for sheet in plain["scores"]]
-        rounds.append(plain | {"scores": scores})
+        rounds.append(round_of(row | part, sheets + guests))
     return rounds
 
 

@@ -11,7 +11,7 @@ OURS, FORMER, PAPERS = "members_first", "guarded_duels", "geometric_median"
 LEADERS = ["leader, 2/3", "leader, 1/2", "choosing leader, 2/3"]
 METHODS = [OURS, FORMER, PAPERS, "plurality", *LEADERS]
 HONEST_JUDGES = 8
-MILLI_POINTS = 20000 // FULL  # whole numbers keep equal differences equal
+FULL_POINTS = 20_000  # in milli-points
 
 
 def round_of(row: Json, sheets: list[list[int]], **settings: Any) -> Json:
@@ -20,7 +20,7 @@ def round_of(row: Json, sheets: list[list[int]], **settings: Any) -> Json:
         {"text": str(row["text"].index(text)), "right": bool(right), "result": result or ""}
         for text, right, result in zip(row["text"], row["ok"], row["p"], strict=True)
     ]
-    scores = [[score * MILLI_POINTS for score in sheet] for sheet in sheets]
+    scores = [[round(score * FULL_POINTS / FULL) for score in sheet] for sheet in sheets]
     return {"id": row["id"], "answers": answers, "scores": scores, **settings}
 
 
