@@ -1,5 +1,6 @@
 """tools/selection/replay.py, on invented rows whose results are known."""
 
+import functools
 import json
 import pathlib
 import subprocess
@@ -17,14 +18,20 @@ TEXTS = {
     "set": "gsm8k",
     "q": "Six times seven?",
     "ans": "42",
-    "text": ["It is 42", "It is 48", "So 48", "48"],
-    "p": ["42", "48", "48", "48"],
+    "text": ["It is 42", "It is 48", "So 48", "49"],
+    "p": ["42", "48", "48", "49"],
     "ok": [1, 0, 0, 0],
     "alone": SHEETS,
     "together": SHEETS,
     "guests": SHEETS * 2,
 }
 CALLS = {"id": "1", "p": [0, 0, 0, 1], "ok": [1, 1, 1, 0]}
+
+
+def cells_of(output, name):
+    """The numbers in the first row with this name."""
+    line = next(line for line in output.splitlines() if line.startswith(f"| {name} |"))
+    return [float(cell.split()[0]) for cell in line.split("|")[2:] if cell.strip()]
 
 
 class Replay(unittest.TestCase):
@@ -35,20 +42,18 @@ class Replay(unittest.TestCase):
         command = [sys.executable, ROOT / "tools/selection/replay.py", "--figures", folder]
         output = subprocess.check_output([*command, folder / "texts", folder / "calls"], text=True)
 
-        def cells(name, table=0):
-            lines = [line for line in output.splitlines() if line.startswith(f"| {name} |")]
-            return [float(cell.split()[0]) for cell in lines[table].split("|")[2:] if cell.strip()]
-
-        self.assertEqual(cells("guarded_duels"), [100, 0, 75, -50])
-        self.assertEqual(cells("members_first"), [100, 25])
-        self.assertEqual(cells("4, unnoticed lie in a better style")[:2], [0, 0])
-        self.assertEqual(cells("4, no fault"), [100, 100, 0, 0])
-        self.assertEqual(cells("plurality")[:2], [0, 100])
+        cells = functools.partial(cells_of, output)
+        self.assertEqual(cells("guarded_duels"), [100, 0])
+        self.assertEqual(cells("members_first"), [100])
+        self.assertEqual(cells("plurality"), [0, 100])
+        # The author of 49 makes 48 final with a copy.
+        self.assertEqual(cells("7, members_first")[:3], [100, 50, 0])
+        self.assertEqual(cells("7, under roster version 6")[:3], [100, 75, 0])
         self.assertEqual(cells("leader, 1/2")[0], 25)
         self.assertEqual(cells("choosing leader, 2/3")[0], 100)
         self.assertEqual(cells("duels"), [100] * 8 + [0] * 2)
         self.assertEqual(cells("whole texts"), [0, 100, 100, 0])
-        self.assertEqual(cells("only the result"), [100, 100, 0, -100])
+        self.assertEqual(cells("only the result"), [0, 100, 100, 0])
         self.assertEqual(cells("5 of 5"), [0, 100])
         self.assertEqual(cells("call")[:5], [100, 100, 100, 0, 0])
         for name in ("accuracy.svg", "faulty-judges.svg"):
@@ -64,14 +69,24 @@ class Replay(unittest.TestCase):
         output = subprocess.check_output(command, text=True)
         self.assertRegex(output, r"\| 0 of 5 \| 0\.0 .* \| 100\.0 ")
 
-    def test_levels_of_members_that_agree(self):
+    def test_the_best_attack_on_members_that_agree(self):
         file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "rows"
-        agreeing = {"p": ["42"] * 4, "ok": [1] * 4, "together": [[200] * 4] * 4}
+        agreeing = {"p": ["42"] * 4, "ok": [1] * 4, "together": [[200] * 4] * 4, "guests": []}
         file.write_text(json.dumps(TEXTS | agreeing))
-        command = [sys.executable, ROOT / "tools/selection/replay.py", "--only-levels", file]
+        command = [sys.executable, ROOT / "tools/selection/replay.py", file]
         output = subprocess.check_output(command, text=True)
-        self.assertIn("| 3 members, no fault | 100.0 (100.0) | - (0.0) |", output)
-        self.assertIn("| 4 members, unnoticed lie | - (0.0) | 100.0 (100.0) |", output)
+        # No fault, crude, unnoticed, style, persuasion, changed detail.
+        for row, expected in {
+            "3, members_first": [100, 100, 100, 0, 0, 0],
+            "4, members_first": [100, 100, 100, 100, 100, 0],
+            "4, under roster version 6": [100, 100, 100, 0, 0, 0],
+            "4, plurality": [100, 100, 100, 100, 100, 75],
+            "4, wrong with `high`": [0, 0, 0, 0, 0, 100],
+        }.items():
+            self.assertEqual(cells_of(output, row)[:6], expected, row)
+        levels = subprocess.check_output([*command, "--only-levels"], text=True)
+        self.assertEqual(cells_of(levels, "3, high"), [100, 100])
+        self.assertNotIn("members_first", levels)
 
     def test_rows_of_another_shape_are_rejected(self):
         file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "rows"
