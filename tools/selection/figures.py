@@ -50,7 +50,7 @@ def draw_accuracy(
             attacked.text(end + 1, place, f"{value:.1f}", verticalalignment="center")
     attacked.set_yticks(range(len(SKILLS)), SKILLS)
     attacked.set_title("best attack of one faulty member")
-    attacked.legend(loc="lower right", frameon=False)
+    figure.legend(loc="outside lower right", ncols=2, frameon=False)
     for axes in plain, attacked:
         axes.set(xlim=(0, 100), xlabel="right answers, %, with 95 % interval")
         axes.invert_yaxis()
