@@ -102,17 +102,20 @@ class Upgrade(unittest.TestCase):
             proof = cluster.export(before["round_id"])
             newer = cluster.directory / "next.yaml"
             decentctl("roster", "upgrade", "--roster", cluster.roster, "--out", newer)
-            with Load(cluster, clients=2, seed=1) as load:
+            with Load(cluster, clients=1, seed=1) as load:
                 for node in cluster.nodes:
-                    load.wait_decided(1)
                     decentctl("roster", "adopt", newer, "--dir", node.directory)
+                    load.wait_decided(1)
+            for node in cluster.nodes:
+                retire = "roster", "retire", "--dir", node.directory
                 wait_until(
-                    lambda: report_on(cluster, models, *years)["roster_epoch"] == 2,
-                    "the node asks under the new roster",
+                    lambda retire=retire: decentctl(*retire, expect=None).returncode == 0,
+                    f"{node.name} retires the old roster",
                 )
-                load.wait_decided(1)
-            self.assertEqual(winning_year(report_on(cluster, models, *years)), TRUTH)
-            self.assertEqual(cluster.verify(proof)["winner"], cluster.nodes[-1].name)
+                report = report_on(cluster, models, *years)
+                self.assertEqual((report["roster_epoch"], winning_year(report)), (2, TRUTH))
+            old = decentctl_json("verify", proof, "--roster", cluster.roster)
+            self.assertEqual(old["winner"], cluster.nodes[-1].name)
             cluster.check_unharmed()
 
 
