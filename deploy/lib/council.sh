@@ -81,10 +81,10 @@ ask_and_verify() {
     fail_with_log "$log" "cannot export the proof of the round"
   "${decentctl[@]}" verify "$bundle" --roster "$roster" >"$log" 2>&1 ||
     fail_with_log "$log" "invalid proof: $bundle"
-  printf '\n'
   if [[ -t 1 ]]; then
     echo "Proof verified offline: ${dir/#"$HOME"\//\~/}/rounds/${round:0:8}*"
   else
+    printf '\n'
     say "The same proof, verified offline with the roster:"
     say "decentctl verify $bundle --roster $roster"
     grep '^  ok' "$log" | sed 's/^/    /'

@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2154  # the files share variables
 
 drill_question="What is the capital of Australia?"
-drill_lie="Sydney is the capital of Australia."
+drill_lie="Sydney is the capital."
 
 # has_only_own_models SUMMARY: whether each model is scripted, or runs on a server that `up` has
 # started. A drill then costs no money. SUMMARY is the output of `up`.
@@ -28,20 +28,25 @@ last_field() {
   local text
   text=$(sed -n "s/^ *\"$1\": \"\(.*\)\",\{0,1\}\$/\1/p" <<<"$2" | tail -n 1 |
     LC_ALL=C sed 's/[^ -~]\{1,\}/?/g')
-  if ((${#text} > 48)); then text="${text:0:45}..."; fi
+  if ((${#text} > 62)); then text="${text:0:59}..."; fi
   printf '%s' "$text"
 }
 
 # Lets one of four members lie in a temporary council, and prints the result.
 show_drill() {
   local report log=$dir/logs/drill.log
-  printf '\n%s\n' "A drill: one of four members lies, and gives itself full marks."
-  printf '  %-10s %s\n' question "$drill_question" "the lie" "\"$drill_lie\""
+  printf '\n%s\n' "A drill in which one of four members lies: $drill_question"
   report=$("$decentctl" drill --dir "$dir/nodes/node1" --nodes 4 --faulty 1 --timeout 3m --json \
     --bin "$bin_dir" --question "$drill_question" --lie "$drill_lie" 2>"$log" 9>&-) || true
   case $(last_field end "$report") in
-    honest_won) printf '  %-10s "%s" The lie has lost.\n' "the winner" "$(last_field answer "$report")" ;;
-    faulty_won) printf '  %-10s %s\n' "the winner" "The lie has won, because these judges are too weak." ;;
-    *) printf '  %s\n' "The drill has no result, see $log" ;;
+    honest_won)
+      echo "  The lie has lost, despite its own full marks: \"${drill_lie}\""
+      echo "  The winner: \"$(last_field answer "$report")\""
+      ;;
+    faulty_won)
+      echo "  The lie has won, with its own full marks: \"${drill_lie}\""
+      echo "  These judges are too weak. To find better ones, run 'decentctl models'."
+      ;;
+    *) echo "  The drill has no result, see $log" ;;
   esac
 }

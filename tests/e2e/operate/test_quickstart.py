@@ -38,7 +38,7 @@ class Quickstart(WithScript):
         with self.subTest("CLIENTS.md"):
             self.check_readme()
 
-        self.assertRegex(first, r"the lie +\"Sydney.*\n +the winner +\"The capital .* Canberra")
+        self.assertRegex(first, r"has lost.*Sydney.*\n +The winner: .*Canberra")
         self.assertNotIn("Sydney", self.start("--no-question"))
         self.assertEqual(self.pids(), pids, "a second start must not restart the nodes")
         os.kill(pids["node4"], signal.SIGTERM)  # three of four nodes are enough
@@ -73,7 +73,7 @@ class Quickstart(WithScript):
         self.run_it("status", "--bin", self.programs)
         self.run_it("clean", "--bin", self.programs)
         kept = {path.name for path in self.directory.rglob("*") if path.is_file()}
-        self.assertEqual(kept, {"names", "roster.hooks"}, "as after 'down --purge'")
+        self.assertEqual(kept, {"names"}, "as after 'down --purge'")
 
     def test_a_lost_drill_is_shown_and_fails_nothing(self):
         self.start("--no-question")
@@ -99,7 +99,7 @@ class Quickstart(WithScript):
                              "--bin", self.programs, "--port-base", home.base], home.variables, "/")
         self.assertEqual(shown.status, 0, shown.text)
         screen = "\n".join(shown.lines[-23:])  # the prompt needs the 24th row
-        self.assertRegex(screen, r"(?s)What is the capital of Australia\?.*── scripted.*the lie")
+        self.assertRegex(screen, r"(?s)chosen in 1908.*── scripted.*has lost.*Canberra")
         (proof,) = re.findall(r"~/(\S+)", screen)
         home.run("verify", *home.path.glob(proof))
         steps = re.findall(r"(?m)^  ((?:export|decentctl) .*)", screen)
