@@ -47,8 +47,8 @@ class Front(unittest.IsolatedAsyncioTestCase):
         return int(await reply.readline()), server
 
     async def numbers(self, *requests):
-        replies = await asyncio.wait_for(asyncio.gather(*map(self.send, requests)), PATIENCE_SECONDS)
-        return [number for number, _ in replies]
+        replies = asyncio.gather(*map(self.send, requests))
+        return [number for number, _ in await asyncio.wait_for(replies, PATIENCE_SECONDS)]
 
     async def test_equal_likelihoods_are_computed_once(self):
         self.assertEqual(await self.numbers(*[likelihood(1)] * 4), [1] * 4)

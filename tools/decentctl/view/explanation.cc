@@ -181,9 +181,9 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
                             " answers have the winning result (", names.List(support), ")"));
   if (screen.terminal && report.confidence.basis == Basis::kGoodScores) sides.clear();  // no result
   if (report.unread) {
-    sides = screen.Entry("Support    ", Concat(support.size(), " of ", report.answers.size(),
-                                               " answers have the winning text (",
-                                               names.List(support), ")"));
+    sides = screen.Entry("Support    ",
+                         Concat(support.size(), " of ", report.answers.size(),
+                                " answers have the winning text (", names.List(support), ")"));
   }
   sides += screen.Entry("Dissent    ", DescribeDissent(report, names));
   std::string text;

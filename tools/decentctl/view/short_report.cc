@@ -78,7 +78,8 @@ class ShortForm {
     if (merged()) return Concat("merged from ", FormatCount(answers, "answer"));
     if (answers == 1) return "the only answer";
     const bool unchecked = report_.confidence.basis == Basis::kUnchecked;
-    if (of_client() || unchecked || !AreComparable()) return Concat("best of ", answers, " answers");
+    if (of_client() || unchecked || !AreComparable())
+      return Concat("best of ", answers, " answers");
     const size_t supporters = results_.front().members.size();
     return Concat(supporters, " of ", answers, supporters == 1 ? " agrees" : " agree");
   }
