@@ -117,6 +117,21 @@ double SumOfChosen(std::vector<double> values, const Asked& asked) {
   return std::accumulate(values.begin(), values.end(), 0.0);
 }
 
+// Recent rounds can all lack judges. Their answers still show the texts and thoughts of a sheet.
+Tokens UnmeasuredCall(const std::vector<MemberRecord>& panel, Phase phase, Question question) {
+  std::vector<double> texts, thoughts;
+  for (const MemberRecord& member : panel) {
+    for (const PastCall& past : member.calls[IndexOfPhase(Phase::kAnswer)]) {
+      texts.push_back(past.texts.answer);
+      if (past.used) thoughts.push_back(std::max(0.0, past.used->reply - past.texts.answer));
+    }
+  }
+  if (!question.answer_tokens) question.answer_tokens = MedianOf(texts);
+  Tokens usual = UsualCall(phase, question);
+  usual.reply += question.habits * MedianOf(thoughts).value_or(0);
+  return usual;
+}
+
 // A member without counts is like the one with the most tokens.
 std::vector<Tokens> TokensOfPanel(const std::vector<MemberRecord>& panel, Phase phase,
                                   const Question& question) {
@@ -126,11 +141,10 @@ std::vector<Tokens> TokensOfPanel(const std::vector<MemberRecord>& panel, Phase 
     const auto& own = measured.emplace_back(MeasuredTokens(member, phase, question));
     if (own && (!most || own->prompt + own->reply > most->prompt + most->reply)) most = own;
   }
+  if (!most) most = UnmeasuredCall(panel, phase, question);
   std::vector<Tokens> tokens;
   tokens.reserve(panel.size());
-  for (const auto& own : measured) {
-    tokens.push_back(own.value_or(most.value_or(UsualCall(phase, question))));
-  }
+  for (const auto& own : measured) tokens.push_back(own.value_or(*most));
   return tokens;
 }
 

@@ -246,9 +246,9 @@ class Operators(Council):
         for node in self.alice, self.bob:
             wait_until(lambda node=node: node.status()["members"][0]["over_budget"], "the status")
             self.assertIn(setting, node.status()["members"][0]["over_budget"])
-        self.assertIn(setting, self.shown("status"))
+        self.assertRegex(self.shown("status"), rf"(?s)alice +no budget.*{setting}")
         doctor = decentctl_json("doctor", "--dir", self.alice.directory, expect=None)
-        self.assertIn(setting, json.dumps(doctor))
+        self.assertRegex(json.dumps(doctor), rf"{setting}.*DecentdOverBudget")
 
         self.reload(members="{dave: {max_cost_usd_per_day: 1}}")
         self.assert_alice_took_part([self.ask(self.dave, "When?")])
