@@ -57,15 +57,12 @@ Tokens Repeated(Phase phase, const PastCall& past, const Question& question) {
 
 std::optional<Tokens> MeasuredTokens(const MemberRecord& member, Phase phase,
                                      const Question& question) {
-  std::vector<double> prompts, replies;
+  std::vector<Tokens> calls;
   for (const PastCall& past : member.calls[IndexOfPhase(phase)]) {
-    if (!past.used) continue;
-    const Tokens tokens = Repeated(phase, past, question);
-    prompts.push_back(tokens.prompt);
-    replies.push_back(tokens.reply);
+    if (past.used) calls.push_back(Repeated(phase, past, question));
   }
-  if (prompts.empty()) return std::nullopt;
-  return Tokens{*MedianOf(prompts), *MedianOf(replies)};
+  std::ranges::sort(calls, {}, [](const Tokens& call) { return call.prompt + call.reply; });
+  return calls.empty() ? std::nullopt : std::optional(calls[calls.size() / 2]);
 }
 
 // Members report only sums. An answer and a sheet give two equations for the two prices.
