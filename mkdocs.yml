@@ -47,6 +47,7 @@ nav:
       - CONTRIBUTING.md
       - internals/ARCHITECTURE.md
       - internals/SPEC.md
+      - internals/PEER_LIMITS.md
       - internals/JUDGING.md
       - internals/MERGE.md
       - internals/REVIEW.md

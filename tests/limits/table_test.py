@@ -1,4 +1,4 @@
-"""Each row of LIMITS.md has tests in rows.toml, and these tests exist."""
+"""Each row of the pages of limits has tests in rows.toml, and these tests exist."""
 
 import functools
 import pathlib
@@ -7,6 +7,7 @@ import tomllib
 import unittest
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
+PAGES = ["reference/LIMITS.md", "internals/PEER_LIMITS.md"]
 DEFINITION = re.compile(r"(?m)^(?:TEST(?:_[FP])?\(\w+,\s*(?!DISABLED_)|    def (?=test_))(\w+)")
 
 
@@ -32,7 +33,8 @@ class Table(unittest.TestCase):
         self.tests = {(group, row): groups[group][row] for group in groups for row in groups[group]}
 
     def test_each_row_has_a_test(self):
-        documented = rows_of((TESTS.parent / "docs/reference/LIMITS.md").read_text())
+        pages = [(TESTS.parent / "docs" / page).read_text() for page in PAGES]
+        documented = [row for page in pages for row in rows_of(page)]
         self.assertCountEqual(documented, [row for row, tests in self.tests.items() if tests])
 
     def test_each_test_exists(self):
