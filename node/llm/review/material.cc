@@ -31,7 +31,7 @@ std::string SingleSpaced(std::string_view text) {
 
 // Only the letters and digits, without capitals.
 std::string LettersOf(std::string_view text) {
-  static const RE2 others(R"(&(?:[lg]t|amp|quot);|[^\pL\pN]+)");
+  static const RE2 others(R"(&(?:[lg]t|amp|quot);|[^\pL\pN])");
   std::string letters = LowerCase(text);
   RE2::GlobalReplace(&letters, others, "");
   return letters;
