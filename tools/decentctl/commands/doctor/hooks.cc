@@ -74,11 +74,11 @@ Finding CheckHook(const hook::InstalledHook& installed, const hook::HookOptions&
   if (const std::string old = codex ? hook::WarningAboutCodex() : ""; !old.empty()) {
     return finding(State::kWarning, old, "update Codex");
   }
-  // The rest of the reply names the judges that the hook leaves out.
-  const std::string rest = reason->substr(std::string_view(hook::kProbePassed).size());
+  // The rest of the reply's first line names the judges that the hook leaves out.
+  const std::string rest =
+      reason->substr(0, reason->find('\n')).substr(std::string_view(hook::kProbePassed).size());
   if (const std::string_view left_out = Trim(rest); !left_out.empty()) {
-    return finding(State::kWarning, std::string(left_out.substr(0, left_out.find('\n'))),
-                   "to ask all judges, " + install);
+    return finding(State::kWarning, std::string(left_out), "to ask all judges, " + install);
   }
   if (!ContainsAny(installed.command, {" --config "})) {
     return finding(State::kWarning, "the hook follows your latest 'up' or 'join'", install);
