@@ -108,6 +108,7 @@ class Removal(unittest.TestCase):
     @unittest.skipIf(why_no_clock(), why_no_clock())
     def test_an_open_round_delays_the_end_only_until_a_stored_deadline(self):
         alice, clock = self.alice, FakedClock(self.alice)
+        clocks_of_peers = [FakedClock(node) for node in self.staying[1:]]
         self.cluster.start()
         self.models.stall_if(lambda call: True)
         endless = self.cluster.begin()["id"]
@@ -119,6 +120,10 @@ class Removal(unittest.TestCase):
         self.models.wait_open(5)
         self.assertEqual(alice.wait_status()["rosters"][0]["state"], "closing")
         clock.jump("+110m")  # also both phases, but no lifetime since the restart
+        time.sleep(2)  # two checks of the roster, at a time that the peers contradict
+        self.assertFalse(self.has_retired(alice))
+        for one in clocks_of_peers:
+            one.jump("+110m")
         wait_until(lambda: self.has_retired(alice), "the old roster ends")
         self.assertEqual(self.cluster.round(endless, alice)["status"], "undecided")
 
