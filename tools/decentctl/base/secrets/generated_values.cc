@@ -138,7 +138,7 @@ std::vector<std::string_view> StringsFrom(std::string_view text, std::string_vie
 
 // Reviewers should see a scheme, and a prefix such as "django-insecure-".
 std::string_view WithoutLabel(std::string_view value) {
-  static const RE2 label(R"((?i:bearer|basic|token) |(?:[a-z]{4,}-){2,})", RE2::Latin1);
+  static const RE2 label(R"((?i:bearer|basic|token) |base64:|(?:[a-z]{4,}-){2,})", RE2::Latin1);
   re2::StringPiece rest(value.data(), value.size());
   RE2::Consume(&rest, label);
   return {rest.data(), rest.size()};
