@@ -136,9 +136,10 @@ std::vector<std::string_view> StringsFrom(std::string_view text, std::string_vie
   return contents;
 }
 
-// Reviewers should see a scheme, and a prefix such as "django-insecure-".
+// Reviewers should see a scheme, and the prefixes of Laravel, Sanctum, Azure and Django.
 std::string_view WithoutLabel(std::string_view value) {
-  static const RE2 label(R"((?i:bearer|basic|token) |base64:|(?:[a-z]{4,}-){2,})", RE2::Latin1);
+  static const RE2 label(R"((?i:bearer|basic|token) |base64:|\d+\||\w{3}\dQ~|(?:[a-z]{4,}-){2,})",
+                         RE2::Latin1);
   re2::StringPiece rest(value.data(), value.size());
   RE2::Consume(&rest, label);
   return {rest.data(), rest.size()};
