@@ -158,11 +158,11 @@ Ruling Review::Judge(const Event& event, const std::string& project, Masker& mas
 
 Ruling Review::AskCouncil(CallContext call) {
   AskOptions ask;
-  Receivers receivers = Receivers::OfNewText();
+  Addressees receivers = Addressees::OfNewText();
   if (const absl::StatusOr<OnlineSetup> setup = SetUpCouncil(options_); setup.ok()) {
     const absl::StatusOr<Audience> judges = InstalledJudges(*setup, options_);
     if (!judges.ok()) return Unchecked(MessageOf(judges.status()));
-    receivers = Receivers(*judges);
+    receivers = Addressees(*judges);
     const std::lock_guard lock(mutex_);
     logged_.left_out = LeftOutJudges(*setup->roster, *judges);
   } else if (!options_.judge_members.empty() || !options_.judge_models.empty()) {

@@ -39,7 +39,7 @@ bool LacksMoneyOrTime(const Abstain& abstain) {
 class ReviewSession {
  public:
   ReviewSession(const Context& context, const Options& options, const OnlineSetup& setup, Step step,
-                Receivers receivers, const Division& division, Result& result)
+                Addressees receivers, const Division& division, Result& result)
       : context_(context),
         options_(options),
         setup_(setup),
@@ -280,7 +280,7 @@ class ReviewSession {
   const Division& division_;
   Result& result_;
   Step step_;  // has the members and the committee of all parts
-  const Receivers receivers_;
+  const Addressees receivers_;
   const EarlierRounds earlier_;
   std::vector<Task> tasks_;
   std::vector<CancelMark> finished_;  // of the rounds that this call has asked
@@ -288,18 +288,18 @@ class ReviewSession {
 };
 
 // Limits the request to the clone's receivers, unless the user adds others.
-std::variant<Receivers, ExitCode> AdmitForClone(const Context& context, const Options& options,
-                                                const OnlineSetup& setup, const Git* clone,
-                                                InquiryRequest& request) {
-  if (clone == nullptr) return Receivers::OfNewText();
+std::variant<Addressees, ExitCode> AdmitForClone(const Context& context, const Options& options,
+                                                 const OnlineSetup& setup, const Git* clone,
+                                                 InquiryRequest& request) {
+  if (clone == nullptr) return Addressees::OfNewText();
   const absl::StatusOr<std::optional<Audience>> known = LoadReceivers(*clone, setup);
   if (!known.ok()) return FailOfCouncil(known.status(), context);
   const bool may_ask = options.interactive && !options.in_hook && !options.quiet && !options.json &&
                        !options.estimate;
-  const absl::StatusOr<Admission> admitted =
+  const absl::StatusOr<AdmittedAudience> admitted =
       AdmitReceivers(context, *setup.roster, {"the code of this clone", *known, may_ask}, request);
   if (!admitted.ok()) return context.Fail(ExitCode::kUsage, admitted.status());
-  return Receivers(admitted->audience);
+  return Addressees(admitted->audience);
 }
 
 }  // namespace
@@ -338,7 +338,7 @@ std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, con
   PutSilentNodesLast(*setup);
   const auto admitted = AdmitForClone(context, options, *setup, clone, request);
   if (const auto* code = std::get_if<ExitCode>(&admitted)) return *code;
-  const auto& receivers = std::get<Receivers>(admitted);
+  const auto& receivers = std::get<Addressees>(admitted);
   Step step = Inquiry(std::move(request), roster).First();
   step.acted_on = !options.fail_on.empty();
   ReviewSession session(context, options, *setup, std::move(step), receivers, division, result);
