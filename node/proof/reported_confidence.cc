@@ -35,7 +35,7 @@ std::string SentenceOf(const Confidence& confidence, size_t answers) {
       return Concat("Unsure: after reading each other, ", answers, " of ", confidence.asked,
                     " members give another result.");
     case Basis::kUnchecked:
-      return "Not checked: too few judges can read. For better models, run 'decentctl models'.";
+      return "Not checked: too few judges can read. See 'decentctl models' for better ones.";
     case Basis::kPlurality:
     case Basis::kAgreement:
       return agree + " on the result.";

@@ -35,7 +35,7 @@ const BASES = {
   weak_scores: ['low', () => 'Unsure: too few judges find this answer good.'],
   overturned: ['low', ({ asked }, answers) =>
     `Unsure: after reading each other, ${answers} of ${asked} members give another result.`],
-  unchecked: ['low', () => 'Not checked: too few judges can read. For better models, run \'decentctl models\'.'],
+  unchecked: ['low', () => 'Not checked: too few judges can read. See \'decentctl models\' for better ones.'],
   plurality: ['medium', (counts) => `${agree(counts)} on the result.`],
   few_models: ['medium', (counts) => `${agree(counts)}, but they have too few different models.`],
   objection: ['medium', (counts) => `${agree(counts)}, but a judge objects.`],
