@@ -34,6 +34,7 @@ class CoversTest : public ::testing::Test {
     const auto query = std::make_shared<Query>();
     query->messages = {{"user", "Why?"}};
     query->sampling.max_tokens = max_tokens;
+    query->offer.tools = tools_;
     call_.conversation = call_.asked = query;
     call_.meter = *spending_.Reserve({{"a", "a"}, true}, {*query, true});
     attempts_.emplace(call_, options_, FindFormat, memory_);
@@ -53,6 +54,7 @@ class CoversTest : public ::testing::Test {
   spending::MemoryLedger ledger_;
   spending::Spending spending_{ledger_, {.node = "a", .now_unix_ms = [] { return 0; }}};
   OpenAiBackend options_;
+  decltype(ToolOffer::tools) tools_;
   ModelMemory memory_;
   ModelCall call_;
   std::optional<Attempts> attempts_;
@@ -148,6 +150,52 @@ TEST_F(CoversTest, ABrokenStreamKeepsItsCoverAlthoughItsStartHasCounts) {
   attempts_->ReadBroken({200, {}, Concat(start, "\n\n")}, true);
   EXPECT_EQ(Booked().reported, spending::Amount());
   EXPECT_GT(Booked().estimated.tokens, 8'192);
+}
+
+TEST_F(CoversTest, AStreamThatFailsAfterItsFirstWordsKeepsItsCover) {
+  const struct {
+    const char *format, *words;
+  } rows[] = {
+      {"openai", R"(data: {"choices": [{"delta": {"content": "Half"}}]})"},
+      {"ollama", R"({"message": {"content": "Half"}, "done": false})"},
+      {"anthropic",
+       R"(data: {"type": "message_start", "message": {"content": [], )"
+       R"("usage": {"input_tokens": 10, "output_tokens": 1}}})"
+       "\n\n"
+       R"(data: {"type": "content_block_start", "index": 0, )"
+       R"("content_block": {"type": "text", "text": "Half"}})"}};
+  for (const auto& row : rows) {
+    const int64_t before = Spent().tokens;
+    options_.format = row.format;
+    memory_.knows_abilities = true;
+    Ask(100'000);
+    const char* error = R"(data: {"type": "error", "error": {"message": "Overloaded"}})";
+    attempts_->Read({200, {}, Concat(row.words, "\n\n", error, "\n\n")});
+    EXPECT_GT(Spent().tokens - before, 8'192) << row.format;
+  }
+}
+
+TEST_F(CoversTest, NoRequestLeavesWithoutItsLimit) {
+  options_.format = "responses";
+  Ask(100'000);
+  ASSERT_TRUE(AsksAgainAfter(Rejection(400, "Unsupported parameter: max_output_tokens")));
+  EXPECT_TRUE(std::holds_alternative<CallFailure>(attempts_->Next()));
+  EXPECT_EQ(Spent().tokens, 0);
+}
+
+TEST_F(CoversTest, AShortRequestHasOneReplyToo) {
+  options_.extra_body = R"({"best_of": 4})";
+  EXPECT_FALSE(Ask(100'000, 100).contains("best_of"));
+}
+
+TEST_F(CoversTest, CallsThatTheBudgetHasCutAreNoAnswer) {
+  tools_ = {{"list", "", R"({"type": "object"})"}};
+  Ask(40'000);
+  const json call = {{"type", "function"}, {"function", {{"name", "list"}, {"arguments", "{}"}}}};
+  const json choice = {{"message", {{"tool_calls", {call}}}}, {"finish_reason", "length"}};
+  EXPECT_TRUE(
+      AsksAgainAfter({200, {}, json{{"choices", {choice}}, {"usage", Counts(8'192)}}.dump()}));
+  EXPECT_GT(Next()["max_tokens"], 8'192);
 }
 
 TEST_F(CoversTest, AnErrorIsFreeUnlessTheModelCanStillBeRunning) {

@@ -147,9 +147,16 @@ Attempts::Step Attempts::Next() {
   }
   Request request = *std::exchange(uncovered_, std::nullopt);
   const std::optional<uint64_t> limit = metered_.token_limit();
-  if (limit && !likelihood_ && limit != sent_.own_limit) {
+  if (limit && !likelihood_) {
     cap_ = *limit;
     request = Render(sent_, cap_);
+  }
+  if (cap_ > 0 && sent_.token_limit == 0) {
+    Withdraw();
+    Spend(Unbilled());
+    return FailureOf({ProblemKind::kPermanent,
+                      "the model server accepts no token limit, so 'spending' cannot bound its "
+                      "bill; use another server, or remove the limit"});
   }
   format_ = request.format;
   fingerprint_ = Fingerprint(request, sent_);
@@ -344,7 +351,9 @@ bool Attempts::IsCutByCap(const std::variant<Completion, ReplyProblem>& cleaned,
     return problem->kind == ProblemKind::kTokenLimit || problem->kind == ProblemKind::kWrongCall;
   }
   const bool ended_early = tokens.completion > 0U && tokens.completion < cap_ / 2;
-  return std::get<Completion>(cleaned).finish_reason == "length" && !ended_early;
+  // The cut can have removed further calls.
+  const auto& completion = std::get<Completion>(cleaned);
+  return (completion.finish_reason == "length" || !completion.tool_calls.empty()) && !ended_early;
 }
 
 void Attempts::LearnAboutDrafts(const TokenCounts& tokens) {

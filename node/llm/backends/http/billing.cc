@@ -63,6 +63,7 @@ void SettleRequest(const OpenAiBackend& options, const WireFormat& format, const
                                   raw->ending == Ending::kCut);
   // The start of a stream has counts too, and some gateways report 0 tokens for each reply.
   if (raw && raw->ending == Ending::kBroken) return request.EndBroken(TokensInReply(*raw, body));
+  if (FailedAfterOutput(body)) return request.EndBroken(0);
   if (tokens.prompt > 0U && tokens.completion && (tokens.completion > 0U || !has_output)) {
     return request.End(BilledUsage(options, tokens));
   }

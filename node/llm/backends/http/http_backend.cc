@@ -216,7 +216,14 @@ class HttpBackend final : public Backend {
       Queue::Call& call = *next++;
       if (call.work.post == nullptr) StartRequest(call);
     }
-    while (Queue::Call* call = calls_.StartNext()) StartRequest(*call);
+    // With a slow ledger, a call that awaits money is always due again. Transfers must still run.
+    const Clock::time_point until = Clock::now() + kMoneyPoll;
+    while (Queue::Call* call = calls_.StartNext()) {
+      StartRequest(*call);
+      if (Clock::now() < until) continue;
+      curl_multi_wakeup(multi_.get());
+      break;
+    }
     Queue::Calls& late = calls_.late();
     while (late.size() > PlacesForLateRequests()) late.pop_front();
   }

@@ -25,6 +25,9 @@ void CompactStream(const WireFormat& format, std::string& body);
 // Whether these lines of a stream report an error, or have the last event of their format.
 bool HasLastEvent(const WireFormat& format, std::string_view lines);
 
+// Whether an error without counts has ended a stream in which the model had already written.
+bool FailedAfterOutput(const nlohmann::json& body);
+
 // The object that describes an error, or null. Some errors have the status 200.
 const nlohmann::json* ReportedError(const nlohmann::json& body);
 

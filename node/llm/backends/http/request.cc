@@ -104,8 +104,7 @@ uint32_t FittedLimit(uint64_t tokens, const Requirements& needs) {
 
 // A power of two, because the server loads the model again for each new length.
 uint64_t ContextFor(const Prompt& prompt) {
-  constexpr uint64_t kBytesPerToken = 3, kImageTokens = spending::kPictureTokens,
-                     kReplyTokens = 4'096;
+  constexpr uint64_t kBytesPerToken = 3, kImageTokens = 1'024, kReplyTokens = 4'096;
   uint64_t bytes = 0;
   for (const PromptTool& tool : prompt.tools)
     bytes += tool.description.size() + tool.schema.dump().size();
