@@ -242,6 +242,15 @@ class Decisions(unittest.TestCase):
         self.assertEqual((export(2, "c", "a"), self.column("decision")), (1, [None, "1.10"]))
         self.assertEqual((export(3, "b", "a"), self.column("decision")), (0, ["1.10"] * 2))
 
+    def test_a_changed_twin_is_counted(self):
+        def export(*statuses):
+            save(self.file, [{"text": "Row 0", "status": one} for one in statuses])
+            return self.batch()["decisions"]["without_row"]
+
+        export("open", "open")
+        self.decide("bug", "bug")
+        self.assertEqual((export("open", "closed"), self.column("decision")), (1, ["bug", None]))
+
     def test_an_id_separates_equal_prompts(self):
         self.write("ab", status="open")
         self.batch()

@@ -292,6 +292,30 @@ class DecisionMerge {
     KeepUnplaced(placed);
   }
 
+  // Equal rows share one key. If one of them changes, the others keep the decision.
+  size_t CountChangedTwins() const {
+    std::map<Digest, size_t> missing;
+    for (const auto& [key, equal] : groups_) {
+      if (equal.lines.size() > 1 && earlier_.decisions.contains(key))
+        missing[key] = equal.lines.size();
+    }
+    if (missing.empty()) return 0;
+    std::map<Digest, uint64_t> prompts;  // of the twins that remain
+    std::set<uint64_t> of_new_rows;
+    for (size_t i = 0; i < matches_.size(); ++i) {
+      const Digest& key = matches_[i];
+      if (!earlier_keys_.contains(key)) of_new_rows.insert(TraitsOfInput(i).read);
+      if (!missing.contains(key)) continue;
+      missing[key] -= std::min<size_t>(missing[key], 1);
+      prompts[key] = TraitsOfInput(i).read;
+    }
+    size_t count = 0;
+    for (const auto& [key, prompt] : prompts) {
+      if (of_new_rows.contains(prompt)) count += missing[key];
+    }
+    return count;
+  }
+
   void KeepUnplaced(const std::set<Digest>& placed) {
     OutputRecord& record = out_.record;
     std::set<Digest> waiting;
@@ -300,7 +324,7 @@ class DecisionMerge {
       waiting.insert(key);
       if (FirstKeyOf(key) != key) record.first_keys[key] = FirstKeyOf(key);
     }
-    out_.without_row = waiting.size();
+    out_.without_row = waiting.size() + CountChangedTwins();
     for (const auto* rows : {&earlier_rows_.shown, &earlier_rows_.absent}) {
       for (const RowTraits& row : *rows) {
         if (waiting.contains(row.key)) record.absent.emplace(row.key, row);
