@@ -113,8 +113,10 @@ Basis BasisOf(const Roster& roster, std::span<const Answer* const> answers,
   if (unread && asked > 1 && answer.form == AggregateAnswer::Form::kText && !leads) {
     return Basis::kUnchecked;
   }
-  // A member that claims to rank must not lift an answer that another judge refuses.
-  const bool needs_approvals = !input.sheets.empty() && (!unread || approvals.refused > 0);
+  // A member that claims to rank must gain no more than it would with full marks.
+  const bool could_approve = std::ssize(input.sheets) >= approvals.decisive;
+  const bool waived = unread && could_approve && approvals.refused == 0;
+  const bool needs_approvals = !input.sheets.empty() && !waived;
   if (needs_approvals && approvals.given < approvals.decisive) return Basis::kFewApprovals;
   if (asked == 1) return Basis::kOneMember;
   // Of three or four members, these are all. A faulty one cannot replace an honest one.

@@ -48,7 +48,7 @@ std::string LowConfidenceError(const RoundReport& report, const MemberLabel& lab
     return Concat(error, " It is ", QuotedWords(change->result), ".");
   }
   std::vector<HeldResult> results = ResultsOf(report);
-  if (results.size() < 2) return error;
+  if (results.size() < 2 || report.unread) return error;
   std::vector<std::string> quoted;
   for (HeldResult& result : results) {
     const std::string& words = result.claim.empty() ? result.answer->text : result.claim;

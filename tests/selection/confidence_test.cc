@@ -111,6 +111,7 @@ TEST(Confidence, AJudgeThatOnlyRanksStatesNothing) {
                                  {"aaab", {8, 8, 8, 8}, "rrrr", kPlurality},
                                  {"aaaa", {8, 8, 8, 8}, "rrrr", kAgreement},
                                  {"aaaa", {20, 20, 20, 0}, "rrr-", kFewApprovals},
+                                 {"aaaaaaa", {20, 20, -1, -1, -1, -1, -1}, "r------", kFewApprovals},
                                  {"aaaa", {8, 8, 18, 18}, "rr--", kAgreement},
                                  {"aaaa", {20, 20, 3, 3}, "rr--", kJudgesReject},
                                  {"aabb", {8, 8, 18, 18}, "rr--", kDisagreement},

@@ -8,6 +8,7 @@ import {
 } from './explanation.js';
 import { points, tieInWords, yesOrNo } from './format.js';
 import { namesInReports } from './names.js';
+import { ranksOnly } from './proof/input.js';
 import { reasonsSection } from './reasons.js';
 import { plainTable } from './table.js';
 
@@ -46,11 +47,12 @@ export function accountView(decent, why) {
 }
 
 // The node's `dissent` also lists the judges that prefer another answer with the same result.
-const judgesOf = ({ agents, dissent, support }) => agents.filter(({ sheet }) => sheet?.status === 'usable')
+const judgesOf = ({ agents, dissent, support, assurance }) => agents.filter(({ sheet }) => sheet?.status === 'usable')
   .map(({ agent, sheet }) => ({
     ...sheet,
     name: agent,
-    dissents: dissent.agents.includes(agent) && !sheet.prefers.some((name) => support.agents.includes(name)),
+    dissents: dissent.agents.includes(agent) && (Boolean(assurance) || !ranksOnly(sheet)) &&
+      !sheet.prefers.some((name) => support.agents.includes(name)),
   }));
 
 const rankedNames = ({ agents, candidates }) =>

@@ -11,6 +11,14 @@ import { addressed } from './receivers.js';
 import { requestOf } from './request.js';
 import { change, onChange, read } from './store.js';
 
+// As lacksReaders, for the node's report. Its `results` then only list the different texts.
+function isUnread({ agents, assurance, confidence, tolerated }) {
+  const sheets = agents.map(({ sheet }) => sheet).filter((sheet) => sheet?.status === 'usable');
+  const readers = sheets.filter((sheet) => !ranksOnly(sheet)).length;
+  const lacksReaders = readers < sheets.length && readers <= Math.max(tolerated.judges, 1);
+  return confidence.basis === 'unchecked' || (lacksReaders && !assurance && confidence.basis !== 'disagreement');
+}
+
 // The node recognises a repeated request for 30 minutes.
 const MAX_REPEAT_MS = 25 * 60_000;
 const PAUSES_MS = [500, 2000, 5000];
@@ -272,7 +280,7 @@ class Asking {
         winner, assurance, answers: decent.answers.received, confidence: decent.confidence,
         model: decent.agents.find(({ agent }) => agent === winner)?.answer?.model,
         agents: decent.agents.map(({ agent, answer }) => ({ agent, answer: { model: answer?.model } })),
-        results: (decent.agents.some(({ sheet }) => sheet && ranksOnly(sheet)) ? [] : decent.results ?? []).map(({ agents, claim, lost_by: loss, remarks }) =>
+        results: (isUnread(decent) ? [] : decent.results ?? []).map(({ agents, claim, lost_by: loss, remarks }) =>
           ({ members: agents, claim, loss, remarks: remarks.map((one) => ({ ...one, judge: one.agent })) })),
       },
       bill: {

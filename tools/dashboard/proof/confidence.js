@@ -118,7 +118,7 @@ function basisOf(round) {
   const unread = answers[winner].calls.length === 0 && lacksReaders(round);
   const isMajority = support.length >= 2 && 2 * support.length > answers.length;
   if (unread && asked > 1 && answers[winner].form === 'text' && !isMajority) return 'unchecked';
-  const needsApprovals = sheets.length > 0 && (!unread || refused > 0);
+  const needsApprovals = sheets.length > 0 && !(unread && sheets.length >= decisive && refused === 0);
   if (needsApprovals && scores.length - refused < decisive) return 'few_approvals';
   if (asked === 1) return 'one_member';
   if (4 * support.length > 3 * asked) {

@@ -129,7 +129,7 @@ AddedCells Labelling::CellsOf(const InquiryResult& result) const {
     return cells;
   }
   if (const auto level = result.confidence.level) cells.confidence = Concat(ConfidenceName(*level));
-  cells.other_results = OtherResults(options_.form, report, shown);
+  if (!report.unread) cells.other_results = OtherResults(options_.form, report, shown);
   return cells;
 }
 
