@@ -395,6 +395,13 @@ TEST(HookMasking, HidesNoCommandBesideASecret) {
   }
 }
 
+TEST(HookMasking, HidesNoProgramWithAnOddName) {
+  for (const char* text : {"DB_PASSWORD=\"$(/opt/homebrew/opt/node@18/bin/genpw)\"",
+                           "DB_PASSWORD=\"$(fetchS3Creds)\"", "DB_PASSWORD=$(fetchS3Creds)"}) {
+    EXPECT_EQ(Masker("key").Masked(text), text);
+  }
+}
+
 TEST(HookMatcher, MustBeAbleToMatch) {
   for (const char* good : {"Bash", "Edit|Write", "*", "mcp__.*", "mcp__a__b", ".*github.*"}) {
     for (const Agent agent : {Agent::kClaudeCode, Agent::kCodex}) {

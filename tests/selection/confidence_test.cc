@@ -102,23 +102,24 @@ TEST(Confidence, AJudgeThatOnlyRanksStatesNothing) {
     Basis basis;
   };
   using enum Basis;
-  const std::vector<Row> rows = {{"abcd", {8, 8, 8, 8}, "rrrr", kUnchecked},
-                                 {"....", {18, 18, 18, 18}, "rrrr", kUnchecked},
-                                 {"aabb", {18, 18, 18, 18}, "rrrr", kUnchecked},
-                                 {"aabc", {18, 18, 18, 18}, "rrrr", kUnchecked},
-                                 {"abcd", {8, 8, 8, 20}, "rrr-", kUnchecked},
-                                 {"abcd", {8, 8, 8, 0}, "rrr-", kUnchecked},
-                                 {"aaab", {8, 8, 8, 8}, "rrrr", kPlurality},
-                                 {"aaaa", {8, 8, 8, 8}, "rrrr", kAgreement},
-                                 {"aaaa", {20, 20, 20, 0}, "rrr-", kFewApprovals},
-                                 {"aaaaaaa", {20, 20, -1, -1, -1, -1, -1}, "r------", kFewApprovals},
-                                 {"aaaa", {8, 8, 18, 18}, "rr--", kAgreement},
-                                 {"aaaa", {20, 20, 3, 3}, "rr--", kJudgesReject},
-                                 {"aabb", {8, 8, 18, 18}, "rr--", kDisagreement},
-                                 {"....", {8, 8, 18, 18}, "rr--", kGoodScores},
-                                 {"....", {20, 20, 12, 18}, "rr--", kWeakScores},
-                                 {"!!!", {8, 8, 8}, "rrr", kJudgesReject},
-                                 {"a", {8}, "r", kOneMember}};
+  const std::vector<Row> rows = {
+      {"abcd", {8, 8, 8, 8}, "rrrr", kUnchecked},
+      {"....", {18, 18, 18, 18}, "rrrr", kUnchecked},
+      {"aabb", {18, 18, 18, 18}, "rrrr", kUnchecked},
+      {"aabc", {18, 18, 18, 18}, "rrrr", kUnchecked},
+      {"abcd", {8, 8, 8, 20}, "rrr-", kUnchecked},
+      {"abcd", {8, 8, 8, 0}, "rrr-", kUnchecked},
+      {"aaab", {8, 8, 8, 8}, "rrrr", kPlurality},
+      {"aaaa", {8, 8, 8, 8}, "rrrr", kAgreement},
+      {"aaaa", {20, 20, 20, 0}, "rrr-", kFewApprovals},
+      {"aaaaaaa", {20, 20, -1, -1, -1, -1, -1}, "r------", kFewApprovals},
+      {"aaaa", {8, 8, 18, 18}, "rr--", kAgreement},
+      {"aaaa", {20, 20, 3, 3}, "rr--", kJudgesReject},
+      {"aabb", {8, 8, 18, 18}, "rr--", kDisagreement},
+      {"....", {8, 8, 18, 18}, "rr--", kGoodScores},
+      {"....", {20, 20, 12, 18}, "rr--", kWeakScores},
+      {"!!!", {8, 8, 8}, "rrr", kJudgesReject},
+      {"a", {8}, "r", kOneMember}};
   for (const Row& row : rows) {
     const NoisyCouncil council = Ranked(row.results, row.points, row.methods);
     EXPECT_EQ(BasisName(ConfidenceIn(council).basis), BasisName(row.basis)) << &row - rows.data();

@@ -155,15 +155,13 @@ TEST_F(CoversTest, ABrokenStreamKeepsItsCoverAlthoughItsStartHasCounts) {
 TEST_F(CoversTest, AStreamThatFailsAfterItsFirstWordsKeepsItsCover) {
   const struct {
     const char *format, *words;
-  } rows[] = {
-      {"openai", R"(data: {"choices": [{"delta": {"content": "Half"}}]})"},
-      {"ollama", R"({"message": {"content": "Half"}, "done": false})"},
-      {"anthropic",
-       R"(data: {"type": "message_start", "message": {"content": [], )"
-       R"("usage": {"input_tokens": 10, "output_tokens": 1}}})"
-       "\n\n"
-       R"(data: {"type": "content_block_start", "index": 0, )"
-       R"("content_block": {"type": "text", "text": "Half"}})"}};
+  } rows[] = {{"openai", R"(data: {"choices": [{"delta": {"content": "Half"}}]})"},
+              {"ollama", R"({"message": {"content": "Half"}, "done": false})"},
+              {"anthropic", R"(data: {"type": "message_start", "message": {"content": [], )"
+                            R"("usage": {"input_tokens": 10, "output_tokens": 1}}})"
+                            "\n\n"
+                            R"(data: {"type": "content_block_start", "index": 0, )"
+                            R"("content_block": {"type": "text", "text": "Half"}})"}};
   for (const auto& row : rows) {
     const int64_t before = Spent().tokens;
     options_.format = row.format;

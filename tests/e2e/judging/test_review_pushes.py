@@ -72,6 +72,15 @@ class Pushes(unittest.TestCase):
         user.commit({"d.py": None})
         self.assertIn(merge[:12], user.push(passes=False))
 
+    def test_a_removed_key_blocks_in_utf16_too(self):
+        user = self.user
+        user.install_hook()
+        user.push()
+        (user.clone / "deploy.ps1").write_text(f'$API_KEY = "{KEY}"\n', encoding="utf-16")
+        commit = user.commit({})
+        user.commit({"deploy.ps1": None, "b.py": "2\n"})
+        self.assertIn(commit[:12], user.push(passes=False))
+
     def test_a_gap_names_its_remedies(self):
         user = self.user
         user.add_hosted_model()

@@ -146,6 +146,16 @@ class Repeated(ReviewCase):
         self.assertEqual(self.gate_after({}, "--again", expect=0), [])
         self.assertEqual(self.gate_after({"a.py": "more()\n"}, expect=0), [])
 
+    def test_a_dismissed_finding_in_other_words_closes_no_other(self):
+        for dismissed in range(2):
+            self.write({"a.py": "1\n", "db.py": f"run({dismissed})\n"})
+            self.report(finding("one: a", line=1), finding("two: a", line=1))
+            found = self.review("--fail-on=major", expect=FINDINGS)["findings"]
+            self.ctl("review", "--dismiss", found[dismissed]["id"])
+            self.write({"a.py": "2\n"})
+            self.report(finding("three: other words", line=1))
+            self.review("--fail-on=major", expect=FINDINGS)
+
     def test_an_open_finding_outlives_its_proof_and_its_record(self):
         self.write({"a.py": "one()\n", "b.py": "two()\n"})
         self.report(finding("two: private words", file="b.py", line=1))

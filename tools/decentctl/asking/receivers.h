@@ -57,9 +57,6 @@ struct AdmittedAudience {
 absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
                                                 const RepeatedJob& job, Query& query);
 
-using Receivers = Addressees;
-using Admission = AdmittedAudience;
-
 // The stored form. No value if it is damaged.
 Json AudienceAsJson(const Audience& audience);
 std::optional<Audience> AudienceOfJson(const Json& json);

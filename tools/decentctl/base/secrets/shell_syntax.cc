@@ -53,7 +53,8 @@ bool CanNameProgram(std::string_view word) {
   static const RE2 has_arguments(R"(IFS|\$[{']|\{.*,.*\})", RE2::Latin1);
   static const RE2 odd_character(R"((?:^|[^$\[])[!@#%^,:])", RE2::Latin1);
   if (word.empty()) return false;
-  if (Contains(word, has_arguments)) return true;
+  static const RE2 path(R"(^(?:~|\.{0,2})/[\w.-]+/)", RE2::Latin1);
+  if (Contains(word, has_arguments) || Contains(word, path)) return true;
   if (Contains(word, odd_character)) return false;
   if (ContainsAny(word, {"/"})) return true;
   std::string name(word.substr(0, word.find('$')));  // a variable can be empty
@@ -145,6 +146,10 @@ bool IsQuoted(std::string_view text, std::string_view value) {
 }
 
 std::vector<std::string_view> InertParts(std::string_view text, std::string_view value) {
+  // A function can have any name, and a generator hardly ever writes this form.
+  static const RE2 one_command(R"(^(?:\$\([^()]*\)|`[\w./~@+:-]+`)$)", RE2::Latin1);
+  const std::string_view before = LineBefore(text, value);
+  if (Contains(value, one_command) && (before.ends_with('"') || before.ends_with('='))) return {};
   const bool in_shell_word = ContinuesShellWord(text, value);
   const bool is_phrase = IsQuoted(text, value) && !ContainsAny(value, {"$", "`"});
   const size_t end =

@@ -2,6 +2,7 @@
 // commits for keys, without a model.
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <utility>
@@ -76,8 +77,25 @@ class CommitSearch {
   }
 
  private:
+  // The whole file as added lines, if it is text that git takes for binary.
+  std::optional<DiffFile> AsText(const std::string& commit, const std::string& path) const {
+    const auto text = TextInBinary(git_.Run({"cat-file", "blob", Concat(commit, ":", path)}));
+    return text ? std::optional(AddedFile(path, *text, /*document=*/false)) : std::nullopt;
+  }
+
+  // git's patches and searches do not show the keys of such a file.
+  void RemoveKeysOfBinary(const Words& commits, const std::string& path,
+                          std::set<std::string>& keys) const {
+    for (const std::string& commit : commits) {
+      for (const std::string& key : AddedKeys(AsText(commit, path).value_or(DiffFile())))
+        keys.erase(key);
+    }
+  }
+
   void Check(const PushedCommit& commit) {
-    for (const ChangedFile& file : commit.files) {
+    for (const ChangedFile& changed : commit.files) {
+      const auto decoded = changed.binary ? AsText(commit.id, changed.path) : std::nullopt;
+      const DiffFile& file = decoded ? *decoded : changed;
       const std::string reason = WhyLeftOut(file);
       // Such a file passes the gate with any content.
       if (reason == "generated" || generated_.contains(file.path)) continue;
@@ -91,6 +109,7 @@ class CommitSearch {
       // A merge or a move adds nothing that the history lacks.
       const size_t first = is_code ? 0 : std::min<size_t>(1, commit.parents.size());
       RemoveKeysOf(Words(commit.parents.begin() + first, commit.parents.end()), keys);
+      if (decoded) RemoveKeysOfBinary(commit.parents, changed.old_path, keys);
       if (!keys.empty()) Report(commit, file.path);
     }
   }

@@ -152,6 +152,12 @@ Finding Identify(ListedFinding listed, const Part& part, const RoundId& round) {
   return finding;
 }
 
+bool Dismissals::Fold(const Finding& finding) const {
+  return std::ranges::any_of(dismissed_.Names(), [&](const std::string& id) {
+    return Covers(id, dismissed_.Read(id), finding);
+  });
+}
+
 void Dismissals::Apply(std::vector<Finding>& findings) const {
   if (findings.empty()) return;
   shown_.RemoveOld();

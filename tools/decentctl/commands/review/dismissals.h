@@ -45,6 +45,9 @@ class Dismissals {
   // Makes the ids distinct, and folds the dismissed findings. Dismiss then knows all of them.
   void Apply(std::vector<Finding>& findings) const;
 
+  // Whether Apply would fold the finding.
+  bool Fold(const Finding& finding) const;
+
   // NOT_FOUND for an unknown id.
   absl::Status Dismiss(const std::string& id) const;
   absl::Status Undo(const std::string& id) const;

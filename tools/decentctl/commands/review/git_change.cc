@@ -25,20 +25,6 @@ constexpr char kWholeFiles[] = "--unified=30000";  // more lines fit into no par
 
 using Files = std::vector<ChangedFile>;
 
-// For git, UTF-16, one NUL in a comment or a new attribute makes a program binary.
-std::optional<std::string> TextInBinary(const absl::StatusOr<std::string>& bytes) {
-  if (!bytes.ok()) return std::nullopt;
-  absl::StatusOr<std::string> text = ToUtf8(*bytes);
-  if (text.ok() && IsValidUtf8(*text) && !LooksBinary(*text)) return *text;
-  // Without a mark, only the right order of bytes gives words of ASCII and no control characters.
-  static const RE2 code(R"([\PC\s\p{Cf}]*[ -~]{4}[\PC\s\p{Cf}]*)");
-  for (const char* mark : {"\xFF\xFE", "\xFE\xFF"}) {
-    text = ToUtf8(mark + *bytes);
-    if (text.ok() && RE2::FullMatch(*text, code)) return *text;
-  }
-  return std::nullopt;
-}
-
 // The shell creates such a file before the command starts.
 bool ReceivesOutput(const std::string& path) {
   struct stat file = {}, stream = {};
@@ -358,6 +344,19 @@ class ComparisonReader {
 };
 
 }  // namespace
+
+std::optional<std::string> TextInBinary(const absl::StatusOr<std::string>& bytes) {
+  if (!bytes.ok()) return std::nullopt;
+  absl::StatusOr<std::string> text = ToUtf8(*bytes);
+  if (text.ok() && IsValidUtf8(*text) && !LooksBinary(*text)) return *text;
+  // Without a mark, only the right order of bytes gives words of ASCII and no control characters.
+  static const RE2 code(R"([\PC\s\p{Cf}]*[ -~]{4}[\PC\s\p{Cf}]*)");
+  for (const char* mark : {"\xFF\xFE", "\xFE\xFF"}) {
+    text = ToUtf8(mark + *bytes);
+    if (text.ok() && RE2::FullMatch(*text, code)) return *text;
+  }
+  return std::nullopt;
+}
 
 absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selection& selection) {
   const auto comparisons = ComparisonsOf(context, git, selection);

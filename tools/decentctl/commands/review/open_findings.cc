@@ -69,7 +69,9 @@ bool StandsFor(const Finding& shown, const Finding& earlier) {
 }
 
 // One round can list two faults in a line, so a finding stands for at most one of each round.
-void AppendUnshown(std::vector<Finding> earlier, std::vector<Finding>& findings) {
+// A dismissed finding must not close an open one.
+void AppendUnshown(std::vector<Finding> earlier, const Dismissals& dismissals,
+                   std::vector<Finding>& findings) {
   const auto rank = [&](const Finding& one) {
     return std::pair(one.severity, std::ranges::count(findings, one.wording, &Finding::wording));
   };
@@ -78,7 +80,9 @@ void AppendUnshown(std::vector<Finding> earlier, std::vector<Finding>& findings)
   for (Finding& one : earlier) {
     bool is_shown = false;
     for (size_t i = 0; i < findings.size() && !is_shown; ++i) {
-      is_shown = StandsFor(findings[i], one) && used.emplace(i, one.round.Hex()).second;
+      is_shown = StandsFor(findings[i], one) &&
+                 dismissals.Fold(findings[i]) == dismissals.Fold(one) &&
+                 used.emplace(i, one.round.Hex()).second;
     }
     if (!is_shown) findings.push_back(std::move(one));
   }
@@ -189,7 +193,7 @@ Finding OpenFindings::Restore(const std::vector<Entry>& entries, const SharedPro
 }
 
 void OpenFindings::AddEarlier(const std::function<SharedProof(const RoundId&)>& fetch,
-                              std::vector<Finding>& findings) const {
+                              const Dismissals& dismissals, std::vector<Finding>& findings) const {
   std::map<std::string, std::vector<Entry>> by_key;
   for (Entry& entry : Entries()) {
     const bool has_blocked = ValueAt(entry.record, {"has_blocked"}) == true;
@@ -209,7 +213,7 @@ void OpenFindings::AddEarlier(const std::function<SharedProof(const RoundId&)>& 
       records_.Write(entry.name, entry.record).IgnoreError();  // the older record is enough
     }
   }
-  AppendUnshown(std::move(earlier), findings);
+  AppendUnshown(std::move(earlier), dismissals, findings);
 }
 
 }  // namespace decentd::review

@@ -30,7 +30,7 @@ class OpenFindings {
   // Appends the open findings that the list lacks, if they block this review or, without a gate,
   // have blocked one. `fetch` can return null.
   void AddEarlier(const std::function<SharedProof(const RoundId&)>& fetch,
-                  std::vector<Finding>& findings) const;
+                  const Dismissals& dismissals, std::vector<Finding>& findings) const;
 
  private:
   // The record of one finding in one of the change's files.

@@ -133,7 +133,7 @@ void UpdateOpenFindings(const Context& context, const Options& options,
     PutSilentNodesLast(*setup);
     return FetchReview(*setup, round);
   };
-  open.AddEarlier(fetch, result.findings);
+  open.AddEarlier(fetch, Dismissals(repository), result.findings);
 }
 
 }  // namespace

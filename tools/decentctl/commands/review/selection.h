@@ -36,6 +36,9 @@ struct Comparison {
 absl::StatusOr<std::vector<Comparison>> ComparisonsOf(const Context& context, Git& git,
                                                       const Selection& selection);
 
+// For git, UTF-16, one NUL in a comment or a new attribute makes a program binary.
+std::optional<std::string> TextInBinary(const absl::StatusOr<std::string>& bytes);
+
 // Finds the keys that the remote would receive in the history, although no member reports them:
 // those in files that members never read, and those that the change no longer has. Adds them to
 // `committed_keys`. `pathspecs` begins with "--".
