@@ -152,7 +152,7 @@ class Asking {
           (staysOpen || isLost(error) || (this.accepted && error.status >= 429));
       const message = withModels(error.message, this.turn.members ?? this.turn.receivers ?? []);
       await this.update((turn) => ({
-        drafts: draftsOf(turn),
+        drafts: error.code === 'low_confidence' ? [] : draftsOf(turn),  // a minimum withholds them too
         consent: error.consent,
         state: canResume ? 'stopped' : 'failed',
         error: { message, advice: canResume ? null : ADVICE.get(error.code) ?? error.advice },
@@ -250,7 +250,8 @@ class Asking {
     } catch (error) {
       if (error.code !== 'response_not_found' || confidence.level === 'high') throw error;
       const why = [confidence.text, ...objectionsOf(confidence).map(objectionInWords)].join(' ');
-      throw failure(`the answer is withheld: it is below the min_confidence of this node or API key. ${why}`);
+      const message = `the answer is withheld: it is below the min_confidence of this node or API key. ${why}`;
+      throw Object.assign(failure(message), { code: 'low_confidence' });
     }
   }
 
