@@ -68,7 +68,7 @@ int64_t PayableTokens(const Pot& pot, const Need& need, int64_t room) {
 absl::Status BeyondPot(const Pot& pot, std::string_view cause) {
   const std::string message =
       Concat("over its daily budget", pot.payer ? " for questions of " + *pot.payer : "", " (",
-             pot.setting, "); ", cause);
+             pot.setting, ")", pot.limit > 0 ? Concat("; ", cause) : "");
   return pot.payer ? absl::ResourceExhaustedError(message) : absl::OutOfRangeError(message);
 }
 

@@ -173,9 +173,12 @@ std::string Spending::SpentLimit(const std::vector<Payer>& payers) const {
 }
 
 absl::Status Spending::WithRemedy(const absl::Status& refusal) const {
+  // `up --budget` leaves the limits by name as they are.
+  const bool of_up =
+      options_.shares_ledger && !ContainsAny(MessageOf(refusal), {"spending.members."});
   return {refusal.code(),
           Concat(MessageOf(refusal), "; its operator can raise the limit in node.yaml",
-                 options_.shares_ledger ? ", or with 'decentctl up --budget USD'" : "")};
+                 of_up ? ", or with 'decentctl up --budget USD'" : "")};
 }
 
 std::shared_ptr<Reservation> Spending::ForTests() {

@@ -320,6 +320,16 @@ class Commands(unittest.TestCase):
         home.up("--budget", "none", "--no-test")
         self.assertGreater(ask(nodes[0]), spent[-1])
 
+    def test_a_budget_holds_for_a_node_that_has_started_without_prices(self):
+        home = self.home
+        home.up("openai/fake-0", "--no-test")
+        config = home.council / "nodes/node1/node.yaml"
+        prices = r"\g<0>    prices: {prompt: 10, completion: 30}\n"
+        config.write_text(re.sub(r"(?m)^    model: .*\n", prices, config.read_text()))
+        home.up("--budget", "0", "--no-test")
+        home.run("ask", "Why?", expect=FAILED)
+        self.assertEqual(home.servers[0].requests, [])
+
     def test_up_keeps_edited_limits_and_a_new_node_gets_the_strictest(self):
         home = self.home
 

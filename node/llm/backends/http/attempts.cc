@@ -141,9 +141,13 @@ Attempts::Step Attempts::Next() {
     if (std::holds_alternative<AwaitsMoney>(coverage)) return AwaitsMoney{};
     if (auto* refusal = std::get_if<CallFailure>(&coverage)) {
       if (cut_at_ > 0) Append(refusal->abstain.detail, "; a reply was cut at ", cut_at_, " tokens");
+      if (cut_at_ == 0 && covered_requests_ > 0) {
+        Append(refusal->abstain.detail, "; failed requests of this call: ", covered_requests_);
+      }
       Spend(Unbilled());
       return std::move(*refusal);
     }
+    ++covered_requests_;
   }
   Request request = *std::exchange(uncovered_, std::nullopt);
   const std::optional<uint64_t> limit = metered_.token_limit();

@@ -107,7 +107,8 @@ class Attempts {
   uint32_t failed_replies_ = 0, rejections_ = 0;
   uint32_t errors_ = 0;  // unusable replies, and errors that are not temporary
   std::optional<Usage> spent_;
-  uint64_t cut_at_ = 0;               // as in spending::ReplyRange
+  uint64_t cut_at_ = 0;  // as in spending::ReplyRange
+  int covered_requests_ = 0;
   std::optional<Request> uncovered_;  // the next request, while it waits for money
 
   // Of the last request:

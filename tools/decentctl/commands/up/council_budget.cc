@@ -85,16 +85,20 @@ absl::StatusOr<bool> PlanBudget(const Site& site, const std::optional<std::strin
   return moves_ledger;
 }
 
-absl::Status ReloadBudget(const Plan& plan, const Processes& processes) {
+absl::StatusOr<std::vector<size_t>> ReloadBudget(const Plan& plan, const Processes& processes) {
   absl::Status status;
+  std::vector<size_t> outdated;
   for (size_t i = 0; i < plan.nodes.size(); ++i) {
+    std::vector<std::string> unapplied;
     if (const auto socket = OperatorClient::For(plan.nodes[i].config.data_directory); socket.ok()) {
-      status.Update(socket->Reload());
+      status.Update(socket->Reload(&unapplied));
     } else if (const std::optional<pid_t> pid = processes.Node(i).Pid()) {
       kill(*pid, SIGHUP);
     }
+    if (ContainsAny(Join(unapplied, " "), {"prices", "spending"})) outdated.push_back(i);
   }
-  return status;
+  if (!status.ok()) return status;
+  return outdated;
 }
 
 std::string DescribeBudget(const Plan& plan) {

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "tools/decentctl/commands/up/processes.h"
 
@@ -15,7 +16,8 @@ absl::StatusOr<bool> PlanBudget(const Site& site, const std::optional<std::strin
                                 Plan& plan);
 
 // Makes the running nodes read their limits again. Unlike a restart, this needs no provider's key.
-absl::Status ReloadBudget(const Plan& plan, const Processes& processes);
+// Returns the nodes whose limits apply only after a restart, because they run with other prices.
+absl::StatusOr<std::vector<size_t>> ReloadBudget(const Plan& plan, const Processes& processes);
 
 // A line for the summary of `up`. Empty without a budget.
 std::string DescribeBudget(const Plan& plan);

@@ -87,7 +87,7 @@ class Starter {
     }
     // Also without a change, because an interrupted command or an edit can have left other limits.
     if (!restarts_all_ && (arguments_.budget || !DescribeBudget(*plan).empty())) {
-      status = ReloadBudget(*plan, processes_);
+      status = ApplyBudget(*plan, *daemon);
       if (!status.ok()) return context_.Fail(status);
     }
     Print(*plan, is_default);
@@ -114,6 +114,23 @@ class Starter {
     const absl::StatusOr<bool> moves_ledger = PlanBudget(site_, arguments_.budget, plan);
     restarts_all_ = has_other_changes || moves_ledger.value_or(false);
     return moves_ledger.status();
+  }
+
+  absl::Status ApplyBudget(const Plan& plan, const std::string& daemon) const {
+    const absl::StatusOr<std::vector<size_t>> outdated = ReloadBudget(plan, processes_);
+    if (!outdated.ok() || outdated->empty()) return outdated.status();
+    for (const size_t i : *outdated) {
+      const NodeConfig& config = plan.nodes[i].config;
+      if (!processes_.HasOtherKeys(i, config) && CheckModelKeys({config}).ok()) continue;
+      return absl::FailedPreconditionError(
+          Concat("the budget does not yet hold for ", config.name,
+                 ", whose new prices need a restart with its API key; set the key, run ", Down(),
+                 ", and repeat this command"));
+    }
+    for (const size_t i : *outdated) {
+      if (absl::Status stopped = StopProcesses({processes_.Node(i)}); !stopped.ok()) return stopped;
+    }
+    return processes_.Start(plan, site_, daemon);
   }
 
   // Also completes the change of an interrupted command.
