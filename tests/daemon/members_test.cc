@@ -92,10 +92,17 @@ TEST(MembersTally, EqualAnswersAllWinUnderEachRuleAndLot) {
 
 TEST(MembersTally, TheOnlyAuthorOfTheWinnerChangesTheResult) {
   const TestCluster cluster = CouncilOf(4);
-  const Counted round(cluster, Plan(cluster, "abbb", {19, 3, 3, 3}));
+  const Counted round(cluster, Plan(cluster, "abbc", {19, 3, 3, 3}));
   EXPECT_EQ(round[kWon], "1000");
   EXPECT_EQ(round[kWonAlone], "1000");
   EXPECT_EQ(round[kChanged], "1000");
+}
+
+TEST(MembersTally, EachAuthorOfAFinalResultChangesIt) {
+  const TestCluster cluster = CouncilOf(4);
+  const Counted round(cluster, Plan(cluster, "abbb", {19, 3, 3, 3}));
+  EXPECT_EQ(round[kWon], "0111");
+  EXPECT_EQ(round[kChanged], "0111");
 }
 
 TEST(MembersTally, ASheetAloneCanChangeTheResult) {
