@@ -206,9 +206,9 @@ TEST_F(CoversTest, AnErrorIsFreeUnlessTheModelCanStillBeRunning) {
 }
 
 TEST_F(CoversTest, AGatewaysSpentBudgetEndsTheCall) {
-  for (HttpReply reply : {Rejection(429, "Ask the AI team.", "budget_exceeded"),
-                          Rejection(429, "No deployments available - crossed budget"),
-                          Rejection(429, "ExceededBudget: End User=dana over budget")}) {
+  for (const HttpReply& reply : {Rejection(429, "Ask the AI team.", "budget_exceeded"),
+                                 Rejection(429, "No deployments available - crossed budget"),
+                                 Rejection(429, "ExceededBudget: End User=dana over budget")}) {
     Ask(100'000);
     EXPECT_TRUE(std::holds_alternative<CallResult>(attempts_->Read(reply))) << reply.body;
   }
