@@ -66,7 +66,7 @@ set_tests_properties(sim_short_swarm_test sim_swarm_test PROPERTIES LABELS sim T
 
 add_test(NAME sim_choice_test COMMAND simulate --focus choice --seeds 100)
 add_test(NAME sim_cancel_test COMMAND simulate --focus cancel --seeds 100)
-add_test(NAME sim_money_test COMMAND simulate --focus money --nodes 4 --seeds 60)
+add_test(NAME sim_money_test COMMAND simulate --focus money --nodes 4 --seeds 160)
 set_tests_properties(sim_choice_test sim_cancel_test sim_money_test PROPERTIES LABELS sim TIMEOUT 600)
 
 add_test(NAME sim_history_test COMMAND simulate --focus history --seeds 40)

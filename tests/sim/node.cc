@@ -95,11 +95,11 @@ absl::Status Node::Start() {
 void Node::Crash() {
   if (syncing_) disk_.Crash();
   replica_ = nullptr;
-  if (paid_) paid_->Crash();
   mailbox_.clear();
   held_.clear();
   held_urgent_ = false;
   writing_ = {};
+  if (paid_) paid_->Crash();  // after the outputs, which hold its reservations
   syncing_ = false;
   wake_ms_.reset();
 }
