@@ -79,8 +79,6 @@ def start(options, socket_name):
     params.n_parallel = options.parallel
     params.n_ctx = options.parallel * options.context  # it is divided among the requests
     params.cache_ram_mib = 0
-    # On a processor, this kind of attention takes half of the time of a judge's sheet.
-    params.flash_attn_type = xllamacpp.llama_flash_attn_type.LLAMA_FLASH_ATTN_TYPE_DISABLED
     params.cpuparams.n_threads = options.threads
     params.cpuparams_batch.n_threads = options.threads
     try:
