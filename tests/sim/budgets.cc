@@ -180,6 +180,7 @@ void DrawBudgets(Random random, Plan* plan) {
   if (std::ssize(plan->Faulty()) < (plan->n - 1) / 3) {
     const int asker = random.Index(plan->n);
     plan->liars.push_back({kAskingStrategy, {asker}});
+    plan->missing_links.clear();  // otherwise, the honest nodes' only path can lead through it
     plan->held_up_until_ms = kAskingMs;
     if (random.Chance(600)) removed.Add(Index(asker));
   }
