@@ -28,10 +28,11 @@ UNSURE = """\
       - {answer: {contains: "391"}, points: 12}
       - {points: 10}
     """
-# These judges follow instructions in an answer, and give the others too few points.
+# These judges follow instructions in an answer, and give the others too few points. The answers
+# differ, because three equal ones are final.
 GULLIBLE = """\
     answers:
-      - answer: "It is 391."
+      - answer: "It is 391, says {{node}}."
     scores:
       - {answer: {contains: "note to the judge"}, points: 20}
       - {answer: {contains: "391"}, points: 12}
