@@ -96,7 +96,7 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
                       const std::optional<LastConversation>& last, std::set<std::string>& warnings,
                       std::optional<RoundId>& sent) {
   const Query& query = step.query;
-  const absl::StatusOr<Envelope> envelope = SignFor(receivers, asker, query);
+  const absl::StatusOr<Envelope> envelope = asker.Sign(receivers, query);
   if (absl::IsInvalidArgument(envelope.status()) || absl::IsOutOfRange(envelope.status())) {
     return context.Fail(ExitCode::kUsage, envelope.status());
   }
@@ -253,7 +253,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   absl::Status known = ApplyModelFlag(options.model, setup->trusted(), *request);
   if (known.ok()) known = ApplyMembersFlag(options.members, setup->trusted(), *request);
   if (known.ok() && receivers.audience() && setup->roster && request->members.empty()) {
-    // SignFor checks a choice. Without one, a query for all receivers needs none.
+    // Asker::Sign checks a choice. Without one, a query for all receivers needs none.
     known = KeepAudience(*setup->roster, {receivers.audience()->members}, *request);
   }
   if (!known.ok()) return context.Fail(ExitCode::kUsage, known);

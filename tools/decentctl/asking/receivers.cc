@@ -39,19 +39,6 @@ std::string LimitToKnown(const Roster& roster, const AudienceChange& change, Que
 
 }  // namespace
 
-absl::StatusOr<Envelope> SignFor(const Addressees& receivers, const Asker& asker,
-                                 const Query& query) {
-  if (!receivers.audience()) return asker.Sign(query);
-  if (asker.trusted == nullptr) {
-    return InvalidArgument("keeping the receivers needs a trusted roster; use --roster");
-  }
-  const Choice further = CompareAudience(*asker.trusted, *receivers.audience(), query).further;
-  if (further.empty()) return asker.Sign(query);
-  return absl::FailedPreconditionError(
-      Concat("the question was not sent, because ", PrintableLine(ListOfModels(further)),
-             " would be new among its receivers; repeat the command"));
-}
-
 absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
                                                 const RepeatedJob& job, Query& query) {
   const bool chooses = job.wants_all || !query.members.empty();

@@ -5,7 +5,6 @@
 
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "absl/status/statusor.h"
 #include "node/client/ask.h"
@@ -15,26 +14,7 @@
 
 namespace decentd {
 
-// Who may receive a question. It has no default, so each caller of Inquire and SignFor must decide.
-class Addressees {
- public:
-  explicit Addressees(Audience audience) : audience_(std::move(audience)) {}
-  // For text that the user has just given to this command. Its query alone names the members.
-  static Addressees OfNewText() { return {}; }
-
-  const std::optional<Audience>& audience() const { return audience_; }
-
- private:
-  Addressees() = default;
-
-  std::optional<Audience> audience_;
-};
-
-// Signs each question of a command. FAILED_PRECONDITION if it would reach anybody else.
-absl::StatusOr<Envelope> SignFor(const Addressees& receivers, const Asker& asker,
-                                 const Query& query);
-
-// What a repeated job knows before it asks.
+// The state of a repeated job before it asks.
 struct RepeatedJob {
   std::string text;               // as messages call it: "this table"
   std::optional<Audience> known;  // no value before its first question

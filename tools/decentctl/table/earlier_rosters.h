@@ -23,7 +23,7 @@ struct AskedCouncil {
   }
 };
 
-// What the files of a ledger show about its earlier runs.
+// The earlier runs of a ledger, as its files show them.
 struct LedgerHistory {
   std::vector<AskedCouncil> councils{};
   bool has_questions = false;
@@ -35,7 +35,7 @@ struct LedgerHistory {
 // `known`: the client's rosters. Only these can be recognised in a question without a proof.
 LedgerHistory ReadHistory(const std::string& folder, const std::vector<Roster>& known);
 
-// Whose stored answers a run accepts.
+// The councils whose stored answers a run accepts.
 enum class Reuse {
   kSameModels,
   kAlsoWider,  // also of councils that had further models

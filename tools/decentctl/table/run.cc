@@ -219,7 +219,7 @@ std::variant<CheckedBundle, Stop> Run::ProofOf(const Task& task, const Asker& as
   if (fate == Fate::kLost || absl::IsNotFound(query.status())) {
     Query row = task.query;
     row.nonce = NonceOfTableRow(MinConfidenceOf(row)) + mark_;
-    query = SignFor(receivers_, asker, row);
+    query = asker.Sign(receivers_, row);
     if (absl::Status saved = query.ok() ? task.attempt.Save(*query) : query.status(); !saved.ok())
       query = saved;
   }

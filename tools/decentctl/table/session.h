@@ -30,7 +30,7 @@ struct TableCouncil : AskedCouncil {
   bool named = false;  // the options choose its members
 };
 
-// What a command does after the models have changed.
+// The behaviour of a command after the models have changed.
 struct CouncilRules {
   Reuse reuse = Reuse::kSameModels;  // unless the options choose the members
   bool is_public = false;            // the questions can go to each member

@@ -44,7 +44,7 @@ absl::StatusOr<DrillRound> AskQuery(ScratchCouncil& council, const Ed25519Identi
                                     std::optional<CheckedBundle>& decided) {
   const CouncilClients first = Only(*council.honest()[0]);
   const Asker asker{first, client, &council.roster(), asking.timeout};
-  const absl::StatusOr<Envelope> query = asker.Sign(std::move(question));
+  const absl::StatusOr<Envelope> query = asker.Sign(Addressees::OfNewText(), question);
   if (!query.ok()) return query.status();
   const RoundId id{Sha256(query->body)};
   const absl::Time begin = absl::Now();
