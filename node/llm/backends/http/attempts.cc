@@ -5,33 +5,13 @@
 #include <utility>
 
 #include "node/json/json_text.h"
-#include "node/json/members.h"
-#include "node/llm/backends/http/billing.h"
-#include "node/llm/backends/http/reply_body.h"
-#include "node/llm/backends/http/urls.h"
-#include "node/llm/output/cut_prompt.h"
-#include "node/llm/output/draft_text.h"
-#include "node/llm/output/thought_tags.h"
 #include "node/llm/usage.h"
 #include "node/text/text.h"
-#include "re2/re2.h"
 
 namespace decentd::llm {
 namespace {
 
-using Json = nlohmann::json;
-
-constexpr uint32_t kMaxRejections = 32;
-// Without a limit, some servers cut a list of findings early, and others let a model repeat it
-// indefinitely. The second limit is for long thoughts.
-constexpr uint32_t kListTokens = 16'000, kLongListTokens = 64'000;
-constexpr size_t kAnswersOfSmallSchema = 8;
 constexpr WireRoute kTokenizeRoute{"/tokenize", true};
-
-std::string ReportedModel(const OpenAiBackend& options, const Json& body) {
-  const std::string model = TextAt(body, {"model"});
-  return model.empty() ? options.model : model;
-}
 
 bool NeedsAbilities(const Conversation& conversation) {
   return !conversation.offer.tools.empty() || !conversation.sampling.reasoning_effort.empty() ||
@@ -40,24 +20,11 @@ bool NeedsAbilities(const Conversation& conversation) {
          });
 }
 
-// Also an error without a remedy, because servers reject a stream with any status and any words.
-bool MayRejectStream(const ServerError& error) {
-  static const re2::RE2 stream("(?i)\\bstream");
-  const ProblemKind kind = error.problem.kind;
-  return kind == ProblemKind::kRefused || (kind == ProblemKind::kPermanent && !error.about_key) ||
-         (!IsPassing(kind) && re2::RE2::PartialMatch(error.words, stream));
-}
-
 ModelCall WithTokenLimit(ModelCall call, uint32_t tokens) {
   const auto limited = std::make_shared<Conversation>(*call.conversation);
   limited->sampling.max_tokens = tokens;
   call.conversation = limited;
   return call;
-}
-
-// A judge's schema grows with the answers or findings, so its size can cause a rejection.
-bool MayHaveLargeSchema(const ModelCall& call) {
-  return call.judge && (call.asked->review || call.judge->answers.size() > kAnswersOfSmallSchema);
 }
 
 }  // namespace
@@ -99,7 +66,7 @@ Attempts::Request Attempts::Render(SentRequest& sent, uint64_t cap) const {
   sent = std::move(request.sent);
   if (likelihood_) request.body = likelihood_->Request(std::move(request.body));
   return {format, likelihood_ && likelihood_->asks_tokenizer() ? kTokenizeRoute : format->route,
-          request.body.dump(-1, ' ', false, Json::error_handler_t::replace)};
+          request.body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
 }
 
 // A server's minimum changes a capped request only through its next cover.
@@ -172,327 +139,6 @@ void Attempts::Withdraw() { metered_.End(Unbilled()); }
 void Attempts::Spend(const Usage& usage) {
   if (spent_) spent_ = Discarded(*spent_);
   AddUsage(usage, spent_);
-}
-
-bool Attempts::StatesError(const HttpReply& part) const {
-  Json body;
-  ReadReplyBody(*format_, part.body, body).IgnoreError();
-  return part.status >= 400 || ReportedError(body) != nullptr;
-}
-
-void Attempts::ReadBroken(const HttpReply& part, bool by_server) {
-  if (by_server && !GiveUpDrafts() && IsBlank(part.body)) stream_ = stream_.value_or(true);
-  Json body;
-  ReadReplyBody(*format_, part.body, body).IgnoreError();
-  if (const TokenCounts tokens = format_->count(body); tokens.prompt && tokens.completion) {
-    Spend(BilledUsage(options_, tokens));
-  }
-  SettleRequest(options_, *format_, sent_, part, body, metered_);
-}
-
-void Attempts::ReadLate(const HttpReply& reply) {
-  Json body;
-  ReadReplyBody(*format_, reply.body, body).IgnoreError();
-  SettleRequest(options_, *format_, sent_, reply, body, metered_);
-}
-
-Attempts::Outcome Attempts::Read(const HttpReply& reply) {
-  Json body;
-  const absl::Status read = ReadReplyBody(*format_, reply.body, body);
-  std::optional<RawReply> raw;
-  if (reply.status == 200 && read.ok() && ReportedError(body) == nullptr) raw = format_->read(body);
-  const bool has_output = raw && raw->ending != Ending::kBroken &&
-                          (!raw->text.empty() || !raw->calls.empty() || raw->has_thoughts ||
-                           raw->ending != Ending::kWhole);
-  TokenCounts tokens = format_->count(body);
-  // Some gateways report 0 tokens for each reply. A signed cost of 0 would pass each key's budget.
-  if (has_output && tokens.prompt == 0U && tokens.completion == 0U)
-    tokens = {.cost_usd = tokens.cost_usd};
-  const Usage usage = BilledUsage(options_, tokens);
-  const bool billed = (tokens.prompt && tokens.completion) || has_output;
-  Spend(billed ? usage : Unbilled());
-  SettleRequest(options_, *format_, sent_, reply, body, metered_);
-
-  if (asks_abilities_) return ReadAbilities(reply, body);
-  if (likelihood_) return ReadLikelihood(reply, body);
-  if (raw) {
-    raw->model = ReportedModel(options_, body);
-    raw->usage = usage;
-    raw->token_limit = sent_.token_limit;
-    const bool at_limit = sent_.token_limit > 0 && tokens.completion >= sent_.token_limit;
-    if (raw->reason == kClosedStream && at_limit) raw->ending = Ending::kCut;
-    // Some servers name no cut. One that ignores the limit rarely ends exactly there.
-    const bool at_cap = cap_ > 0 && tokens.completion == cap_;
-    if (at_cap && raw->ending != Ending::kFiltered) raw->ending = Ending::kCut;
-    return Clean(*std::move(raw), tokens);
-  }
-  if (reply.status >= 300 && reply.status < 400) {
-    return FailureOf({ProblemKind::kPermanent,
-                      Concat("HTTP ", reply.status, " from the model server: it redirects to ",
-                             reply.redirect.empty() ? "no address" : OneLine(reply.redirect, 200),
-                             "; set url to the address of the model's API")});
-  }
-  if (reply.status == 200 && !read.ok() && !IsBlank(reply.body) && !ReportedError(body)) {
-    const bool page = Trim(reply.body).starts_with('<');
-    return AfterProblem(
-        {{page ? ProblemKind::kPermanent : ProblemKind::kFailedReply,
-          Concat("the model server's reply is not usable JSON (", OneLine(MessageOf(read), 80),
-                 "): ", ShownWords(reply.body), page ? VersionHint(options_.url) : "")}});
-  }
-  return ReadError(reply, body);
-}
-
-// Ollama downloads no model by itself. Behind another provider's name, its words identify it.
-static bool OllamaLacksModel(const OpenAiBackend& options, const WireFormat& format,
-                             const ServerError& error) {
-  const bool ollama = options.provider == "ollama" || format.route.at_root ||
-                      ContainsAny(error.words, {"try pulling"});
-  return ollama && error.status == 404 && error.words.starts_with("model ");
-}
-
-Attempts::Outcome Attempts::ReadAbilities(const HttpReply& reply, const Json& body) {
-  if (reply.status == 200) {
-    memory_.knows_abilities = true;
-    memory_.learnt.Add(format_->read_abilities(body), "the model lacks this ability");
-  } else if (ServerError error = ReadServerError(reply, body, {});
-             IsPassing(error.problem.kind) || OllamaLacksModel(options_, *format_, error)) {
-    return AfterProblem(std::move(error));
-  }
-  asks_abilities_ = false;
-  return Again{};
-}
-
-Attempts::Outcome Attempts::ReadLikelihood(const HttpReply& reply, const Json& body) {
-  std::string why;
-  if (reply.status != 200) {
-    ServerError error = ReadServerError(reply, body, sent_, call_.conversation->messages);
-    const ProblemKind kind = error.problem.kind;
-    const bool unknown_form = kind == ProblemKind::kRejected || kind == ProblemKind::kRefused ||
-                              kind == ProblemKind::kPermanent;
-    if (!unknown_form) return AfterProblem(std::move(error));
-    if (!likelihood_->asks_tokenizer() && Adapt(error.remedy, error.words)) return Again{};
-    why = Concat(": ", error.problem.detail);
-  }
-  if (auto values = likelihood_->Read(body)) {
-    memory_.learnt.Merge(trial_);
-    return Completion{
-        *call_.likelihood_of, ReportedModel(options_, body), "stop", {}, *std::move(values)};
-  }
-  if (!likelihood_->ended()) return Again{};
-  return CallFailure{
-      {AbstainReason::kModelFailed,
-       "the model server does not report the likelihood of a given text; llama.cpp and vLLM do" +
-           why},
-      FailureKind::kNoLikelihood};
-}
-
-Attempts::Outcome Attempts::ReadError(const HttpReply& reply, const Json& body) {
-  // Groq returns an error if it cannot read a tool call, together with the text of the model.
-  auto cleaned = CleanReply(
-      call_, {.text = TextAt(body, {"error", "failed_generation"}), .model = options_.model});
-  if (auto* found = std::get_if<Completion>(&cleaned); found && !found->tool_calls.empty()) {
-    Spend(BilledUsage(options_, {}));  // the error has no usage
-    return std::move(*found);
-  }
-  ServerError error = ReadServerError(reply, body, sent_, call_.conversation->messages);
-  const bool wrong_path = reply.status == 404 || reply.status == 405 || reply.status == 200;
-  if (error.problem.kind == ProblemKind::kPermanent && wrong_path && !format_->route.at_root) {
-    error.problem.detail += VersionHint(options_.url);
-  }
-  if (MayRejectStream(error) && GiveUpDrafts()) return Again{};
-  // Gateways end a request that is silent while the model thinks. A stream is not silent.
-  if (reply.status == 504 || reply.status == 524) stream_ = stream_.value_or(true);
-  if (stream_ == true && error.problem.kind == ProblemKind::kRefused) {
-    stream_ = false;
-    return Again{};
-  }
-  const bool rejected =
-      error.problem.kind == ProblemKind::kRefused || error.problem.kind == ProblemKind::kRejected;
-  if (rejected && (error.status == 400 || error.status == 422) &&
-      (Adapt(std::exchange(error.remedy, {}), error.words) || HonourOtherwise(error.words))) {
-    return Again{};
-  }
-  return AfterProblem(std::move(error));
-}
-
-Attempts::Outcome Attempts::Clean(RawReply reply, const TokenCounts& tokens) {
-  const uint64_t read = tokens.prompt.value_or(0);
-  if (IsCutPrompt(call_.conversation->messages, read, tokens.cuts_silently)) {
-    return AfterProblem(
-        {{ProblemKind::kPromptTooLong,
-          Concat("the model server read only ", read,
-                 " tokens of a longer prompt; raise the server's context length")}});
-  }
-  const bool context_is_full = read + tokens.completion.value_or(0) + 1 >= sent_.context_tokens;
-  if (reply.ending == Ending::kCut && context_is_full && RaiseContext()) return Again{};
-  if (!IsJudgement(call_)) memory_.begins_in_thought = BeginsInThought(reply.text);
-  const bool thinks = reply.has_thoughts || FindThoughtTag(reply.text, 0);
-  const bool cut = reply.ending == Ending::kCut;
-  auto cleaned = CleanReply(call_, std::move(reply));
-  if (cut && IsCutByCap(cleaned, tokens)) {
-    cut_at_ = cap_;
-    return Again{};
-  }
-  if (auto* problem = std::get_if<ReplyProblem>(&cleaned)) {
-    // Otherwise, each later call would pay for this attempt too.
-    if (thinks && problem->kind == ProblemKind::kNoText &&
-        !call_.conversation->sampling.stop.empty())
-      trial_.Add({{Quirk::kNoStop}}, "the server stopped within the thoughts");
-    return AfterProblem({std::move(*problem)});
-  }
-  memory_.learnt.Merge(trial_);
-  memory_.learnt.Add({.context_tokens = sent_.context_tokens}, "");
-  if (stream_ == true) memory_.learnt.Add({{Quirk::kStream}}, "the server ended a silent request");
-  LearnAboutDrafts(tokens);
-  return std::get<Completion>(std::move(cleaned));
-}
-
-// Far below the cap, the model's context or another limit has ended the reply.
-bool Attempts::IsCutByCap(const std::variant<Completion, ReplyProblem>& cleaned,
-                          const TokenCounts& tokens) const {
-  if (cap_ == 0 || std::cmp_greater_equal(cap_, sent_.range.max)) return false;
-  if (const auto* problem = std::get_if<ReplyProblem>(&cleaned)) {
-    return problem->kind == ProblemKind::kTokenLimit || problem->kind == ProblemKind::kWrongCall;
-  }
-  const bool ended_early = tokens.completion > 0U && tokens.completion < cap_ / 2;
-  // The cut can have removed further calls.
-  const auto& completion = std::get<Completion>(cleaned);
-  return (completion.finish_reason == "length" || !completion.tool_calls.empty()) && !ended_early;
-}
-
-void Attempts::LearnAboutDrafts(const TokenCounts& tokens) {
-  const bool lacks_usage = !tokens.prompt || !tokens.completion;
-  if (sent_.Has(Trait::kUnstreamed)) {
-    memory_.reply_lacks_usage = lacks_usage;
-  } else if (drafts_ == Drafts::kStreamed) {
-    memory_.stream_lacks_usage = lacks_usage;
-  }
-  if (drafts_ == Drafts::kStreamed) memory_.failed_streams = 0;
-  if (drafts_ == Drafts::kGivenUp) ++memory_.failed_streams;
-}
-
-Attempts::Outcome Attempts::AfterProblem(ServerError error) {
-  const ProblemKind kind = error.problem.kind;
-  if (error.about_key) error.problem.detail += key_advice_;
-  if (OllamaLacksModel(options_, *format_, error)) {
-    Append(error.problem.detail, "; run 'ollama pull ", options_.model, "'");
-  }
-  CallFailure failure = FailureOf(std::move(error.problem));
-  if (IsPassing(kind)) {
-    Setback setback{SetbackOfStatus(error.status), std::move(failure), error.delay};
-    if (setback.temporary()) return setback;
-    if (kind == ProblemKind::kLoading) setback.kind = Setback::Kind::kLoading;
-    if (kind == ProblemKind::kRepeatable) GiveUpDrafts();
-    // One failure of a server is mostly an accident.
-    if (kind == ProblemKind::kRepeatable && errors_ > 0) OmitSettings(kind);
-    if (++errors_ < kMaxEqualRequests) return setback;
-    Append(setback.failure.abstain.detail, " (", errors_, " attempts)");
-    if (call_.max_failures > 0) setback.failure.kind = FailureKind::kFailing;
-    return std::move(setback.failure);
-  }
-  if (kind == ProblemKind::kRejected && Adapt(error.remedy, error.words)) return Again{};
-  if (kind == ProblemKind::kPromptTooLong && sent_.context_tokens > 0) {
-    if (RaiseContext()) return Again{};
-    Append(failure.abstain.detail, " (max_context_tokens: ", options_.max_context_tokens, ")");
-  }
-  if (LowerCap(kind, error.words) || ChangeListLimit(kind)) return Again{};
-  const bool bad_reply = failure.kind == FailureKind::kNoReply || kind == ProblemKind::kNoText;
-  if (!bad_reply || ++failed_replies_ >= call_.max_replies || ++errors_ >= kMaxEqualRequests)
-    return failure;
-
-  GiveUpDrafts();
-  OmitSettings(kind);
-  return Again{};
-}
-
-// After an unusable reply, the server loses the settings that can have caused it. The prompt
-// describes them instead, and the node enforces them. A judge changes its requests itself.
-void Attempts::OmitSettings(ProblemKind kind) {
-  using enum Quirk;
-  if (IsJudgement(call_)) return;
-  own_.Add({{kNoStop}}, "");
-  if (kind == ProblemKind::kWrongJson) {
-    own_.Add({{kNoSchema}}, "");
-  } else if (kind != ProblemKind::kWrongCall) {
-    own_.Add({{kNoForm, kNoForcedCall}}, "");
-  } else if (failed_replies_ > 1 || call_.conversation->offer.use != ToolUse::kAuto) {
-    own_.Add({{kNoTools}}, "");
-  }
-}
-
-bool Attempts::Adapt(const Remedy& remedy, const std::string& words) {
-  if (remedy.steps.empty() || ++rejections_ > kMaxRejections) return false;
-  rejected_ = words;
-  for (const Requirements& step : remedy.steps) {
-    bool lasting = remedy.lasting;
-    if (step.Has(Quirk::kNoSchemaBounds) || step.Has(Quirk::kNoSchema) ||
-        step.Has(Quirk::kNoForm)) {
-      // A client's form says nothing about the next client's.
-      lasting = call_.conversation->sampling.response_format.empty();
-      if (lasting && options_.structured_output == StructuredOutput::kJsonSchema) continue;
-      lasting &= !MayHaveLargeSchema(call_);
-    }
-    // One client's schema or conversation must not cost the others their native tools.
-    if (step.Has(Quirk::kNoTools) &&
-        (remedy.steps.size() > 1 || sent_.Has(Trait::kCalls) || sent_.Has(Trait::kForm))) {
-      lasting = false;
-    }
-    Adaptations& changes = lasting ? trial_ : own_;
-    Adaptations before = changes;
-    changes.Add(step, words);
-    SentRequest next;
-    const Request request = Render(next, cap_);
-    if (Fingerprint(request, next) != fingerprint_) return true;
-    changes = std::move(before);
-  }
-  return false;
-}
-
-// The last resort after a rejection, whatever its words are. The node enforces these settings
-// itself, and a lower token limit keeps within the client's.
-bool Attempts::HonourOtherwise(const std::string& words) {
-  constexpr uint64_t kUsualTokenLimit = 4'096;
-  Remedy remedy{{Requirements{{Quirk::kNoStop}}, Requirements{{Quirk::kNoForcedCall}},
-                 Requirements{{Quirk::kNoForm}}}};
-  // A judge's limit includes its thoughts.
-  if (!IsJudgement(call_) && call_.conversation->sampling.max_tokens > kUsualTokenLimit)
-    remedy.steps.push_back({.max_tokens = kUsualTokenLimit});
-  return Adapt(remedy, words);
-}
-
-bool Attempts::GiveUpDrafts() {
-  if (drafts_ != Drafts::kStreamed) return false;
-  drafts_ = Drafts::kGivenUp;
-  SentRequest next;
-  Render(next, cap_);
-  return next.Has(Trait::kUnstreamed);  // some servers only stream
-}
-
-// The request might have had no limit without the budget, so its limit can be the cause of a
-// rejection, whatever the words are.
-bool Attempts::LowerCap(ProblemKind kind, const std::string& words) {
-  constexpr uint64_t kMinLoweredCap = 1'024;
-  const bool rejected = kind == ProblemKind::kPromptTooLong || kind == ProblemKind::kRefused ||
-                        kind == ProblemKind::kRejected;
-  if (!rejected || sent_.own_limit > 0 || cap_ / 2 < kMinLoweredCap) return false;
-  return Adapt({{Requirements{.max_tokens = cap_ / 2}}}, words);
-}
-
-bool Attempts::ChangeListLimit(ProblemKind kind) {
-  if (list_tokens_ != kListTokens) return false;
-  if (kind == ProblemKind::kTokenLimit && sent_.token_limit == kListTokens) {
-    list_tokens_ = kLongListTokens;
-    cut_at_ = kListTokens;
-  } else if (kind == ProblemKind::kPromptTooLong || kind == ProblemKind::kRefused ||
-             kind == ProblemKind::kRejected) {
-    list_tokens_ = 0;  // the limit can be the cause
-  }
-  return list_tokens_ != kListTokens;
-}
-
-bool Attempts::RaiseContext() {
-  return sent_.context_tokens > 0 &&
-         Adapt({{Requirements{.context_tokens = 2 * sent_.context_tokens}}}, "");
 }
 
 }  // namespace decentd::llm

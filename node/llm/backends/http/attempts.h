@@ -65,12 +65,17 @@ class Attempts {
   const std::optional<Usage>& spent() const { return spent_; }
 
  private:
+  // Without a limit, some servers cut a list of findings early, and others let a model repeat it
+  // indefinitely. The second limit is for long thoughts.
+  static constexpr uint32_t kListTokens = 16'000, kLongListTokens = 64'000;
+
   Requirements Learnt() const;
   Request Render(SentRequest& sent, uint64_t cap) const;
   size_t Fingerprint(const Request& request, const SentRequest& sent) const;
   spending::Request RequestToCover() const;
   void Spend(const Usage& usage);
 
+  // attempts_replies.cc
   Outcome ReadAbilities(const HttpReply& reply, const nlohmann::json& body);
   Outcome ReadLikelihood(const HttpReply& reply, const nlohmann::json& body);
   Outcome ReadError(const HttpReply& reply, const nlohmann::json& body);
@@ -78,9 +83,10 @@ class Attempts {
   bool IsCutByCap(const std::variant<Completion, ReplyProblem>& cleaned,
                   const TokenCounts& tokens) const;
   Outcome AfterProblem(ServerError error);
-  void OmitSettings(ProblemKind kind);
   void LearnAboutDrafts(const TokenCounts& tokens);
 
+  // attempts_repairs.cc
+  void OmitSettings(ProblemKind kind);
   // These functions return whether the next request differs from the last one.
   bool Adapt(const Remedy& remedy, const std::string& words);
   bool RaiseContext();

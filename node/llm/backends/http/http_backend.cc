@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
 #include <mutex>
 #include <optional>
 #include <random>
-#include <string_view>
 #include <thread>
 #include <utility>
 #include <variant>
@@ -17,12 +15,9 @@
 #include "node/json/reader.h"
 #include "node/llm/backends/call_queue.h"
 #include "node/llm/backends/http/api_key.h"
-#include "node/llm/backends/http/attempts.h"
-#include "node/llm/backends/http/http_post.h"
-#include "node/llm/backends/http/streamed_draft.h"
+#include "node/llm/backends/http/http_call.h"
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/output/without_keys.h"
-#include "node/llm/usage.h"
 #include "node/text/text.h"
 
 namespace decentd::llm {
@@ -33,46 +28,7 @@ using CurlMulti = std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)>;
 
 constexpr milliseconds kIdlePoll{60'000};  // the maximum; events end the wait earlier
 constexpr std::chrono::seconds kMinShownWait{10};
-constexpr int kMaxRedirects = 5;  // of one call
 constexpr size_t kMaxLateRequests = 64;
-
-// Wrong certificates and addresses are permanent errors.
-bool IsTemporary(CURLcode code) {
-  switch (code) {
-    case CURLE_COULDNT_RESOLVE_HOST:
-    case CURLE_COULDNT_RESOLVE_PROXY:
-    case CURLE_COULDNT_CONNECT:
-    case CURLE_OPERATION_TIMEDOUT:
-    case CURLE_SSL_CONNECT_ERROR:
-    case CURLE_SEND_ERROR:
-    case CURLE_RECV_ERROR:
-    case CURLE_GOT_NOTHING:
-    case CURLE_PARTIAL_FILE:
-    case CURLE_HTTP2:
-    case CURLE_HTTP2_STREAM:
-      return true;
-    default:
-      return false;
-  }
-}
-
-HttpPost::Options PostOptions(const OpenAiBackend& options, const WireFormat& format,
-                              const std::string& api_key) {
-  HttpPost::Options post;
-  if (!api_key.empty()) {
-    post.headers.push_back(options.api_key_header.empty()
-                               ? Concat(format.key_header, api_key)
-                               : Concat(options.api_key_header, ": ", api_key));
-  }
-  if (!format.other_header.empty()) post.headers.emplace_back(format.other_header);
-  for (const ModelHeader& header : options.headers)
-    post.headers.push_back(Concat(header.name, ": ", header.value));
-  post.format = &format;
-  post.ca_file = options.tls_authority;
-  post.max_reply_bytes = kMaxModelReplyBytes;
-  post.timeout = milliseconds(options.timeout_ms);
-  return post;
-}
 
 // With the time of day, because `status` shows the error until the next request.
 std::string WaitInWords(milliseconds named, Clock::duration pause) {
@@ -90,10 +46,10 @@ class HttpBackend final : public Backend {
       : answers_(answers),
         judgements_(judgements),
         account_(account),
-        formats_(formats),
         answer_retries_(account.retry_delay, milliseconds(answers.retry_time_ms)),
         judge_retries_(account.retry_delay, milliseconds(judgements.retry_time_ms)),
         multi_(curl_multi_init(), curl_multi_cleanup),
+        server_{account_, formats, multi_.get()},
         calls_(
             {std::max(answers.concurrency, judgements.concurrency), account.max_waiting_calls},
             [this] { curl_multi_wakeup(multi_.get()); }, AwaitsReport),
@@ -125,15 +81,12 @@ class HttpBackend final : public Backend {
 
  private:
   struct Work {
-    std::unique_ptr<Attempts> attempts;
-    std::unique_ptr<StreamedDraft> draft;  // of the last request, if somebody watches
-    std::unique_ptr<HttpPost> post;        // null between requests
-    WireRoute route;                       // of the last request
-    const WireFormat* format = nullptr;    // of the last request
+    std::unique_ptr<HttpCall> http;  // null before the call's first start
     Retries::Call retries;
-    int redirects = 0;
-    bool decompress = true;
     bool is_late = false;  // its call is in Queue::late
+
+    HttpPost* post() const { return http ? http->post() : nullptr; }
+    StreamedDraft* draft() const { return http ? http->draft() : nullptr; }
   };
   using Queue = CallQueue<Work>;
 
@@ -144,10 +97,9 @@ class HttpBackend final : public Backend {
   // The provider probably bills a late request anyway, and only its report can replace its cover.
   static bool AwaitsReport(Queue::Call& call) {
     Work& work = call.work;
-    if (work.post == nullptr || !work.attempts->is_covered() || call.call.meter->cancelled()) {
+    if (work.post() == nullptr || !work.http->Abandon() || call.call.meter->cancelled()) {
       return false;
     }
-    work.draft = nullptr;
     work.is_late = true;
     call.call.meter = nullptr;  // frees the money of the round's sheet
     return true;
@@ -181,9 +133,9 @@ class HttpBackend final : public Backend {
     const auto now = Clock::now();
     milliseconds wait = kIdlePoll;
     for (Queue::Call& call : calls_.running()) {
-      if (call.work.draft == nullptr) continue;
-      call.work.draft->Show(now);
-      if (const auto due = call.work.draft->due()) {
+      if (call.work.draft() == nullptr) continue;
+      call.work.draft()->Show(now);
+      if (const auto due = call.work.draft()->due()) {
         wait = std::min(wait, std::chrono::ceil<milliseconds>(*due - now));
       }
     }
@@ -195,7 +147,7 @@ class HttpBackend final : public Backend {
     const bool long_pause = paused_until_ > Clock::now() + kMinShownWait;
     calls_.EndIf(
         [&](const Queue::Call& call) {
-          return call.limits_retries && call.work.post == nullptr &&
+          return call.limits_retries && call.work.post() == nullptr &&
                  (call.work.retries.setbacks > 1 || long_pause);
         },
         [&](const Queue::Call& call) { return call.at_deadline.value_or(pause_reason_); });
@@ -206,15 +158,15 @@ class HttpBackend final : public Backend {
       // These calls have no time left after the wait, or must not wait for a server that is down.
       calls_.EndIf(
           [&](const Queue::Call& call) {
-            return call.work.post == nullptr && (call.call.deadline <= named_until_ ||
-                                                 (!call.started && RetriesOf(call).in_outage()));
+            return call.work.post() == nullptr && (call.call.deadline <= named_until_ ||
+                                                   (!call.started && RetriesOf(call).in_outage()));
           },
           [&](const Queue::Call&) { return pause_reason_; });
       return;
     }
     for (auto next = calls_.running().begin(); next != calls_.running().end();) {
       Queue::Call& call = *next++;
-      if (call.work.post == nullptr) StartRequest(call);
+      if (call.work.post() == nullptr) StartRequest(call);
     }
     // With a slow ledger, a call that awaits money is always due again. Transfers must still run.
     const Clock::time_point until = Clock::now() + kMoneyPoll;
@@ -237,44 +189,15 @@ class HttpBackend final : public Backend {
   }
 
   void StartRequest(Queue::Call& call) {
-    const OpenAiBackend& options = OptionsOf(call);
-    Work& work = call.work;
-    if (work.attempts == nullptr) {
-      work.attempts =
-          std::make_unique<Attempts>(call.call, options, formats_, models_[options.model],
-                                     KeyAdvice(options, account_.api_key));
-    }
-    Attempts::Step next = work.attempts->Next();
-    if (std::holds_alternative<AwaitsMoney>(next)) return calls_.AwaitMoney(call);
+    std::unique_ptr<HttpCall>& http = call.work.http;
+    if (http == nullptr) http = std::make_unique<HttpCall>(call.call, OptionsOf(call), server_);
+    Coverage coverage = http->Start(&call, [&call] { call.heard = Clock::now(); });
+    if (std::holds_alternative<AwaitsMoney>(coverage)) return calls_.AwaitMoney(call);
     call.has_paid = true;
-    call.spent = work.attempts->spent();
-    if (auto* failure = std::get_if<CallFailure>(&next))
+    call.spent = http->spent();
+    if (auto* failure = std::get_if<CallFailure>(&coverage))
       return calls_.End(call, std::move(*failure));
-    call.spent = IfBilled(call.spent);
-    auto& request = std::get<Attempts::Request>(next);
-    work.route = request.route;
-    work.format = request.format;
-    HttpPost::Options post = PostOptions(options, *request.format, account_.api_key);
-    post.url = UrlOf(work.route);
-    post.decompress = work.decompress;
-    if (call.call.on_text) {
-      if (work.draft != nullptr) work.draft->Withdraw();
-      work.draft = std::make_unique<StreamedDraft>(*work.format, call.call.on_text,
-                                                   UniqueKey(account_.api_key),
-                                                   models_[options.model].begins_in_thought);
-    }
     call.heard = call.sent = Clock::now();
-    post.on_data = [&call, &work](std::string_view data) {
-      call.heard = Clock::now();
-      if (work.draft != nullptr) work.draft->Add(data);
-    };
-    work.post = std::make_unique<HttpPost>(multi_.get(), post, std::move(request.body), &call);
-  }
-
-  std::string UrlOf(WireRoute route) const {
-    const auto moved = redirects_.find(route.path);
-    return moved != redirects_.end() ? moved->second
-                                     : RouteUrl(answers_.url, *formats_(answers_.format), route);
   }
 
   // True if a transfer ended, so that the next one can start immediately.
@@ -291,7 +214,7 @@ class HttpBackend final : public Backend {
     }
     for (Queue::Calls* calls : {&calls_.running(), &calls_.late()}) {
       for (Queue::Call& call : *calls) {
-        if (call.work.post == nullptr || !call.work.post->IsLeftOpen(Clock::now())) continue;
+        if (call.work.post() == nullptr || !call.work.post()->IsLeftOpen(Clock::now())) continue;
         EndRequest(call, CURLE_OK);
         return true;  // the list has changed
       }
@@ -305,7 +228,8 @@ class HttpBackend final : public Backend {
         now < paused_until_ ? std::min(paused_until_, now + kIdlePoll) : now + kIdlePoll;
     for (const Queue::Calls* calls : {&calls_.running(), &calls_.late()}) {
       for (const Queue::Call& call : *calls) {
-        if (call.work.post != nullptr) no_later = std::min(no_later, call.work.post->next_check());
+        if (call.work.post() != nullptr)
+          no_later = std::min(no_later, call.work.post()->next_check());
       }
     }
     const auto next = calls_.NextTurn(no_later, paused_until_);
@@ -313,35 +237,14 @@ class HttpBackend final : public Backend {
   }
 
   void EndLateRequest(Queue::Call& call) {
-    HttpPost& post = *call.work.post;
-    if (!post.connected()) call.work.attempts->Withdraw();
-    if (post.FitReply()) call.work.attempts->ReadLate(post.TakeReply());
+    call.work.http->EndAbandoned();
     calls_.late().remove_if([&](const Queue::Call& other) { return &other == &call; });
   }
 
   void EndRequest(Queue::Call& call, CURLcode code) {
     if (call.work.is_late) return EndLateRequest(call);
-    const std::unique_ptr<HttpPost> post = std::move(call.work.post);
-    if (!post->FitReply()) {
-      return calls_.End(call, Failure(AbstainReason::kReplyUnusable,
-                                      Concat("the model server's reply is longer than ",
-                                             post->max_reply_bytes(), " bytes")));
-    }
-    if (code == CURLE_BAD_CONTENT_ENCODING && std::exchange(call.work.decompress, false)) return;
-    HttpReply reply = post->TakeReply();
-    if (code != CURLE_OK && !call.work.attempts->StatesError(reply))
-      return EndBrokenTransfer(call, *post, reply, code);
-    HideKey(account_.api_key, *call.work.format, reply);
-    HideHeaders(answers_.headers, *call.work.format, reply);
-    const WireRoute route = call.work.route;
-    if (!reply.redirect.empty() && IsSameApi(UrlOf(route), reply.redirect, route) &&
-        ++call.work.redirects <= kMaxRedirects) {
-      redirects_[route.path] = reply.redirect;
-      call.work.attempts->Withdraw();
-      return;
-    }
-    Attempts::Outcome outcome = call.work.attempts->Read(reply);
-    call.spent = call.work.attempts->spent();
+    Attempts::Outcome outcome = call.work.http->End(code);
+    call.spent = call.work.http->spent();
     PublishAdaptations();
     if (auto* setback = std::get_if<Setback>(&outcome)) return Repeat(call, std::move(*setback));
     auto* result = std::get_if<CallResult>(&outcome);
@@ -351,42 +254,14 @@ class HttpBackend final : public Backend {
   }
 
   void PublishAdaptations() {
-    std::vector<std::string> lines;
-    for (const auto& [model, memory] : models_) {
-      for (const std::string& line : memory.learnt.Lines())
-        lines.push_back(Concat(model, ": ", line));
-      if (!memory.CanStreamDrafts()) lines.push_back(Concat(model, ": stream: off for drafts"));
-    }
-    for (const auto& [path, url] : redirects_) lines.push_back(Concat("url: redirected to ", url));
+    std::vector<std::string> lines = server_.AdaptationLines();
     const std::lock_guard lock(mutex_);
     adaptations_ = std::move(lines);
   }
 
-  void EndBrokenTransfer(Queue::Call& call, HttpPost& post, const HttpReply& part, CURLcode code) {
-    using enum Setback::Kind;
-    const bool connected = post.connected();
-    if (!connected) call.work.attempts->Withdraw();
-    call.work.attempts->ReadBroken(part, connected && code != CURLE_OPERATION_TIMEDOUT);
-    const std::optional<Usage> spent = call.work.attempts->spent();
-    call.spent = connected ? IfBilled(spent) : spent.value_or(Unbilled());
-    if (connected && code == CURLE_OPERATION_TIMEDOUT) {
-      return Repeat(call,
-                    {kTimedOut, Failure(AbstainReason::kModelTimedOut,
-                                        Concat("the model server did not reply within ",
-                                               OptionsOf(call).timeout_ms, " ms (timeout)"))});
-    }
-    CallFailure failure = Failure(AbstainReason::kModelFailed,
-                                  Concat(connected ? "the connection to the model server broke: "
-                                                   : "cannot reach the model server: ",
-                                         post.Error(code)));
-    if (!IsTemporary(code) || (!connected && !account_.waits_for_server))
-      return calls_.End(call, std::move(failure));
-    Repeat(call, {connected ? kInterrupted : kUnreachable, std::move(failure)});
-  }
-
   void Repeat(Queue::Call& call, Setback setback) {
     call.heard.reset();
-    if (call.work.draft != nullptr) call.work.draft->Withdraw();
+    if (call.work.draft() != nullptr) call.work.draft()->Withdraw();
     const auto now = Clock::now();
     const auto next = RetriesOf(call).After(setback, call.call, call.work.retries, now, random_());
     CallFailure& failure = setback.failure;
@@ -418,20 +293,18 @@ class HttpBackend final : public Backend {
 
   const OpenAiBackend answers_, judgements_;
   const ServerAccount account_;
-  const FormatFinder formats_;
 
   mutable std::mutex mutex_;
   std::vector<std::string> adaptations_;  // guarded by mutex_
 
   // Only for the thread, except for wake-ups.
-  std::map<std::string, ModelMemory> models_;
-  std::map<std::string_view, std::string> redirects_;  // by the route's path
   Clock::time_point paused_until_ = Clock::time_point::min();
   Clock::time_point named_until_ = Clock::time_point::min();  // without kMaxPause
   CallFailure pause_reason_;
   Retries answer_retries_, judge_retries_;
   std::mt19937_64 random_{std::random_device{}()};
   const CurlMulti multi_;
+  ServerState server_;
   Queue calls_;
   std::thread thread_;
 };

@@ -1,0 +1,109 @@
+// Changes a call's next request after a rejection or an unusable reply.
+#include <utility>
+
+#include "node/llm/backends/http/attempts.h"
+
+namespace decentd::llm {
+namespace {
+
+constexpr uint32_t kMaxRejections = 32;
+constexpr size_t kAnswersOfSmallSchema = 8;
+
+// A judge's schema grows with the answers or findings, so its size can cause a rejection.
+bool MayHaveLargeSchema(const ModelCall& call) {
+  return call.judge && (call.asked->review || call.judge->answers.size() > kAnswersOfSmallSchema);
+}
+
+}  // namespace
+
+// After an unusable reply, the server loses the settings that can have caused it. The prompt
+// describes them instead, and the node enforces them. A judge changes its requests itself.
+void Attempts::OmitSettings(ProblemKind kind) {
+  using enum Quirk;
+  if (IsJudgement(call_)) return;
+  own_.Add({{kNoStop}}, "");
+  if (kind == ProblemKind::kWrongJson) {
+    own_.Add({{kNoSchema}}, "");
+  } else if (kind != ProblemKind::kWrongCall) {
+    own_.Add({{kNoForm, kNoForcedCall}}, "");
+  } else if (failed_replies_ > 1 || call_.conversation->offer.use != ToolUse::kAuto) {
+    own_.Add({{kNoTools}}, "");
+  }
+}
+
+bool Attempts::Adapt(const Remedy& remedy, const std::string& words) {
+  if (remedy.steps.empty() || ++rejections_ > kMaxRejections) return false;
+  rejected_ = words;
+  for (const Requirements& step : remedy.steps) {
+    bool lasting = remedy.lasting;
+    if (step.Has(Quirk::kNoSchemaBounds) || step.Has(Quirk::kNoSchema) ||
+        step.Has(Quirk::kNoForm)) {
+      // A client's form says nothing about the next client's.
+      lasting = call_.conversation->sampling.response_format.empty();
+      if (lasting && options_.structured_output == StructuredOutput::kJsonSchema) continue;
+      lasting &= !MayHaveLargeSchema(call_);
+    }
+    // One client's schema or conversation must not cost the others their native tools.
+    if (step.Has(Quirk::kNoTools) &&
+        (remedy.steps.size() > 1 || sent_.Has(Trait::kCalls) || sent_.Has(Trait::kForm))) {
+      lasting = false;
+    }
+    Adaptations& changes = lasting ? trial_ : own_;
+    Adaptations before = changes;
+    changes.Add(step, words);
+    SentRequest next;
+    const Request request = Render(next, cap_);
+    if (Fingerprint(request, next) != fingerprint_) return true;
+    changes = std::move(before);
+  }
+  return false;
+}
+
+// The last resort after a rejection, whatever its words are. The node enforces these settings
+// itself, and a lower token limit keeps within the client's.
+bool Attempts::HonourOtherwise(const std::string& words) {
+  constexpr uint64_t kUsualTokenLimit = 4'096;
+  Remedy remedy{{Requirements{{Quirk::kNoStop}}, Requirements{{Quirk::kNoForcedCall}},
+                 Requirements{{Quirk::kNoForm}}}};
+  // A judge's limit includes its thoughts.
+  if (!IsJudgement(call_) && call_.conversation->sampling.max_tokens > kUsualTokenLimit)
+    remedy.steps.push_back({.max_tokens = kUsualTokenLimit});
+  return Adapt(remedy, words);
+}
+
+bool Attempts::GiveUpDrafts() {
+  if (drafts_ != Drafts::kStreamed) return false;
+  drafts_ = Drafts::kGivenUp;
+  SentRequest next;
+  Render(next, cap_);
+  return next.Has(Trait::kUnstreamed);  // some servers only stream
+}
+
+// The request might have had no limit without the budget, so its limit can be the cause of a
+// rejection, whatever the words are.
+bool Attempts::LowerCap(ProblemKind kind, const std::string& words) {
+  constexpr uint64_t kMinLoweredCap = 1'024;
+  const bool rejected = kind == ProblemKind::kPromptTooLong || kind == ProblemKind::kRefused ||
+                        kind == ProblemKind::kRejected;
+  if (!rejected || sent_.own_limit > 0 || cap_ / 2 < kMinLoweredCap) return false;
+  return Adapt({{Requirements{.max_tokens = cap_ / 2}}}, words);
+}
+
+bool Attempts::ChangeListLimit(ProblemKind kind) {
+  if (list_tokens_ != kListTokens) return false;
+  if (kind == ProblemKind::kTokenLimit && sent_.token_limit == kListTokens) {
+    list_tokens_ = kLongListTokens;
+    cut_at_ = kListTokens;
+  } else if (kind == ProblemKind::kPromptTooLong || kind == ProblemKind::kRefused ||
+             kind == ProblemKind::kRejected) {
+    list_tokens_ = 0;  // the limit can be the cause
+  }
+  return list_tokens_ != kListTokens;
+}
+
+bool Attempts::RaiseContext() {
+  return sent_.context_tokens > 0 &&
+         Adapt({{Requirements{.context_tokens = 2 * sent_.context_tokens}}}, "");
+}
+
+}  // namespace decentd::llm

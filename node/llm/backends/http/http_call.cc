@@ -1,0 +1,162 @@
+#include "node/llm/backends/http/http_call.h"
+
+#include <utility>
+#include <variant>
+
+#include "node/llm/backends/http/api_key.h"
+#include "node/llm/backends/http/urls.h"
+#include "node/llm/output/without_keys.h"
+#include "node/llm/usage.h"
+#include "node/text/text.h"
+
+namespace decentd::llm {
+namespace {
+
+constexpr int kMaxRedirects = 5;  // of one call
+
+// Wrong certificates and addresses are permanent errors.
+bool IsTemporary(CURLcode code) {
+  switch (code) {
+    case CURLE_COULDNT_RESOLVE_HOST:
+    case CURLE_COULDNT_RESOLVE_PROXY:
+    case CURLE_COULDNT_CONNECT:
+    case CURLE_OPERATION_TIMEDOUT:
+    case CURLE_SSL_CONNECT_ERROR:
+    case CURLE_SEND_ERROR:
+    case CURLE_RECV_ERROR:
+    case CURLE_GOT_NOTHING:
+    case CURLE_PARTIAL_FILE:
+    case CURLE_HTTP2:
+    case CURLE_HTTP2_STREAM:
+      return true;
+    default:
+      return false;
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> ServerState::AdaptationLines() const {
+  std::vector<std::string> lines;
+  for (const auto& [model, memory] : models) {
+    for (const std::string& line : memory.learnt.Lines())
+      lines.push_back(Concat(model, ": ", line));
+    if (!memory.CanStreamDrafts()) lines.push_back(Concat(model, ": stream: off for drafts"));
+  }
+  for (const auto& [path, url] : redirects) lines.push_back(Concat("url: redirected to ", url));
+  return lines;
+}
+
+HttpPost::Options PostOptions(const OpenAiBackend& options, const WireFormat& format,
+                              const std::string& api_key) {
+  HttpPost::Options post;
+  if (!api_key.empty()) {
+    post.headers.push_back(options.api_key_header.empty()
+                               ? Concat(format.key_header, api_key)
+                               : Concat(options.api_key_header, ": ", api_key));
+  }
+  if (!format.other_header.empty()) post.headers.emplace_back(format.other_header);
+  for (const ModelHeader& header : options.headers)
+    post.headers.push_back(Concat(header.name, ": ", header.value));
+  post.format = &format;
+  post.ca_file = options.tls_authority;
+  post.max_reply_bytes = kMaxModelReplyBytes;
+  post.timeout = std::chrono::milliseconds(options.timeout_ms);
+  return post;
+}
+
+HttpCall::HttpCall(const ModelCall& call, const OpenAiBackend& options, ServerState& server)
+    : call_(call),
+      options_(options),
+      server_(server),
+      attempts_(call, options, server.formats, server.models[options.model],
+                KeyAdvice(options, server.account.api_key)) {}
+
+Coverage HttpCall::Start(void* owner, const std::function<void()>& on_data) {
+  Attempts::Step next = attempts_.Next();
+  if (std::holds_alternative<AwaitsMoney>(next)) return AwaitsMoney{};
+  spent_ = attempts_.spent();
+  if (auto* failure = std::get_if<CallFailure>(&next)) return std::move(*failure);
+  spent_ = IfBilled(spent_);
+  auto& request = std::get<Attempts::Request>(next);
+  route_ = request.route;
+  format_ = request.format;
+  if (draft_ != nullptr) draft_->Withdraw();
+  if (call_.on_text) {
+    draft_ =
+        std::make_unique<StreamedDraft>(*format_, call_.on_text, UniqueKey(server_.account.api_key),
+                                        server_.models[options_.model].begins_in_thought);
+  }
+  HttpPost::Options post = PostOptions(options_, *format_, server_.account.api_key);
+  post.url = Url();
+  post.decompress = decompress_;
+  post.on_data = [this, on_data](std::string_view data) {
+    on_data();
+    if (draft_ != nullptr) draft_->Add(data);
+  };
+  post_ = std::make_unique<HttpPost>(server_.multi, post, std::move(request.body), owner);
+  return Covered{};
+}
+
+std::string HttpCall::Url() const {
+  const auto moved = server_.redirects.find(route_.path);
+  if (moved != server_.redirects.end()) return moved->second;
+  return RouteUrl(options_.url, *server_.formats(options_.format), route_);
+}
+
+Attempts::Outcome HttpCall::End(CURLcode code) {
+  const std::unique_ptr<HttpPost> post = std::move(post_);
+  if (!post->FitReply()) {
+    return Failure(AbstainReason::kReplyUnusable, Concat("the model server's reply is longer than ",
+                                                         post->max_reply_bytes(), " bytes"));
+  }
+  if (code == CURLE_BAD_CONTENT_ENCODING && std::exchange(decompress_, false))
+    return Attempts::Again{};
+  HttpReply reply = post->TakeReply();
+  if (code != CURLE_OK && !attempts_.StatesError(reply)) return EndBroken(*post, reply, code);
+  HideKey(server_.account.api_key, *format_, reply);
+  HideHeaders(options_.headers, *format_, reply);
+  if (FollowRedirect(reply)) return Attempts::Again{};
+  Attempts::Outcome outcome = attempts_.Read(reply);
+  spent_ = attempts_.spent();
+  return outcome;
+}
+
+bool HttpCall::FollowRedirect(const HttpReply& reply) {
+  if (reply.redirect.empty() || !IsSameApi(Url(), reply.redirect, route_)) return false;
+  if (++redirects_ > kMaxRedirects) return false;
+  server_.redirects[route_.path] = reply.redirect;
+  attempts_.Withdraw();
+  return true;
+}
+
+Attempts::Outcome HttpCall::EndBroken(const HttpPost& post, const HttpReply& part, CURLcode code) {
+  using enum Setback::Kind;
+  const bool connected = post.connected();
+  if (!connected) attempts_.Withdraw();
+  attempts_.ReadBroken(part, connected && code != CURLE_OPERATION_TIMEDOUT);
+  spent_ = connected ? IfBilled(attempts_.spent()) : attempts_.spent().value_or(Unbilled());
+  if (connected && code == CURLE_OPERATION_TIMEDOUT) {
+    return Setback{kTimedOut, Failure(AbstainReason::kModelTimedOut,
+                                      Concat("the model server did not reply within ",
+                                             options_.timeout_ms, " ms (timeout)"))};
+  }
+  CallFailure failure = Failure(AbstainReason::kModelFailed,
+                                Concat(connected ? "the connection to the model server broke: "
+                                                 : "cannot reach the model server: ",
+                                       post.Error(code)));
+  if (!IsTemporary(code) || (!connected && !server_.account.waits_for_server)) return failure;
+  return Setback{connected ? kInterrupted : kUnreachable, std::move(failure)};
+}
+
+bool HttpCall::Abandon() {
+  draft_ = nullptr;
+  return attempts_.is_covered();
+}
+
+void HttpCall::EndAbandoned() {
+  if (!post_->connected()) attempts_.Withdraw();
+  if (post_->FitReply()) attempts_.ReadLate(post_->TakeReply());
+}
+
+}  // namespace decentd::llm
