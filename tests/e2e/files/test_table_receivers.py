@@ -73,8 +73,9 @@ class TableReceivers(unittest.TestCase):
         self.up(2)
         self.assertIn(f"--members {self.everybody}", self.home.run(*BATCH, expect=USAGE).stderr)
         self.assertEqual(self.home.json(*BATCH, "--offline")["counts"]["not_asked"], 0)
+        self.home.run(*BATCH, "-m", "decent", expect=USAGE)
         self.check_asked()
-        self.home.run(*BATCH, "-m", "decent")
+        self.home.run(*BATCH, "--members", self.everybody)
         self.check_asked([2], [0, 1, 2])
 
     def test_evaluate_names_the_models_that_it_leaves_out(self):

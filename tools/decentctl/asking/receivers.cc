@@ -41,7 +41,7 @@ std::string LimitToKnown(const Roster& roster, const AudienceChange& change, Que
 
 absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
                                                 const RepeatedJob& job, Query& query) {
-  const bool chooses = job.wants_all || !query.members.empty();
+  const bool chooses = job.is_public || !query.members.empty();
   // Such a choice is only consent, and a guard would reject it.
   if (ChoosesAll(roster, query) && !CheckChoice(roster, query).ok()) query.members.clear();
   if (!job.known) {

@@ -19,7 +19,7 @@ struct RepeatedJob {
   std::string text;               // as messages call it: "this table"
   std::optional<Audience> known;  // no value before its first question
   bool may_ask = false;           // a person at the terminal can be asked for consent
-  bool wants_all = false;         // the user has named the whole council
+  bool is_public = false;         // its text can go to each member
   std::string effect{};           // of consent, as a sentence before the question
 };
 

@@ -238,17 +238,17 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
   if (options.state.empty()) options.state = options.file + ".evaluation";
   rosters.push_back(roster);
   const LedgerHistory history = ReadHistory(options.state, rosters);
-  const bool named = !options.base.members.empty(), wants_all = options.model == kModelName;
+  const bool named = !options.base.members.empty();
   RepeatedJob job{
       .text = "this table",
       .known = StoredReceivers(options.state),
       .may_ask = !options.quiet && !options.json && !options.estimate && !options.offline,
-      .wants_all = wants_all || rules.is_public,
+      .is_public = rules.is_public,
       .effect = "All rows would be asked and paid again."};
   if (!job.known) job.known = history.Receivers();
   const absl::StatusOr<AdmittedAudience> admission =
       AdmitReceivers(context, roster, job, options.base);
-  Reuse reuse = named || wants_all ? Reuse::kSameModels : rules.reuse;
+  Reuse reuse = named ? Reuse::kSameModels : rules.reuse;
   if (!admission.ok()) {
     if (reuse != Reuse::kAlsoWider) return context.Fail(ExitCode::kUsage, admission.status());
     if (!options.offline) {
