@@ -243,6 +243,7 @@ class HttpBackend final : public Backend {
 
   void EndRequest(Queue::Call& call, CURLcode code) {
     if (call.work.is_late) return EndLateRequest(call);
+    call.work.retries.is_covered = call.work.http->is_covered();
     Attempts::Outcome outcome = call.work.http->End(code);
     call.spent = call.work.http->spent();
     PublishAdaptations();

@@ -90,6 +90,7 @@ Coverage HttpCall::Start(void* owner, const std::function<void()>& on_data) {
   HttpPost::Options post = PostOptions(options_, *format_, server_.account.api_key);
   post.url = Url();
   post.decompress = decompress_;
+  post.sends_once = attempts_.is_covered();
   post.on_data = [this, on_data](std::string_view data) {
     on_data();
     if (draft_ != nullptr) draft_->Add(data);
@@ -151,11 +152,11 @@ Attempts::Outcome HttpCall::EndBroken(const HttpPost& post, const HttpReply& par
 
 bool HttpCall::Abandon() {
   draft_ = nullptr;
+  if (!post_->connected()) attempts_.Withdraw();
   return attempts_.is_covered();
 }
 
 void HttpCall::EndAbandoned() {
-  if (!post_->connected()) attempts_.Withdraw();
   if (post_->FitReply()) attempts_.ReadLate(post_->TakeReply());
 }
 

@@ -49,6 +49,7 @@ class HttpCall {
 
   HttpPost* post() const { return post_.get(); }         // null between requests
   StreamedDraft* draft() const { return draft_.get(); }  // null unless a client watches
+  bool is_covered() const { return attempts_.is_covered(); }
   // The usage of the call if it ended now.
   const std::optional<Usage>& spent() const { return spent_; }
 

@@ -98,6 +98,8 @@ HttpPost::HttpPost(CURLM* multi, const Options& options, std::string body, void*
   curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 2L);
   TrustAuthorities(easy, options.ca_file);
   curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, kConnectTimeoutMs);
+  curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, static_cast<long>(options.sends_once));
+  curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, static_cast<long>(options.sends_once));
   // Routers forget a connection that is idle while the model thinks.
   curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
   curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error_);

@@ -33,6 +33,9 @@ class HttpPost {
     size_t max_reply_bytes = 0;
     std::chrono::milliseconds timeout{};  // of the whole exchange
     bool decompress = true;  // false for proxies that announce a wrong encoding
+    // If a reused connection ends without a reply, libcurl silently sends the request again. An own
+    // connection prevents this.
+    bool sends_once = false;
     std::function<void(std::string_view)> on_data{};  // also receives the body, in pieces
   };
 
@@ -48,12 +51,13 @@ class HttpPost {
   std::chrono::steady_clock::time_point next_check() const { return next_check_; }
   bool IsLeftOpen(std::chrono::steady_clock::time_point now);
 
+  bool connected() const;  // whether the server was reached so far
+
   // For use after the end of the transfer:
   HttpReply TakeReply();
   // Whether the reply has at most max_reply_bytes(). Joins the chunks of a longer stream first.
   bool FitReply();
   size_t max_reply_bytes() const { return max_reply_bytes_; }
-  bool connected() const;                  // whether the server was reached
   std::string Error(CURLcode code) const;  // no secrets
 
  private:

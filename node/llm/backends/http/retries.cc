@@ -17,7 +17,10 @@ std::optional<Clock::time_point> Retries::After(Setback& setback, const ModelCal
                                                 Call& state, Clock::time_point now,
                                                 uint64_t random) {
   using enum Setback::Kind;
-  if (state.setbacks == 0) state = {.ends = now + retry_time_, .began_in_outage = in_outage()};
+  if (state.setbacks == 0) {
+    state.ends = now + retry_time_;
+    state.began_in_outage = in_outage();
+  }
   Clock::time_point next = now + Delay(setback, state, random);
   if (++state.setbacks > 1)
     Append(setback.failure.abstain.detail, " (", state.setbacks, " attempts)");
@@ -35,7 +38,10 @@ std::optional<Clock::time_point> Retries::After(Setback& setback, const ModelCal
   } else if (in_outage()) {
     return std::nullopt;
   }
-  const bool over = !setback.named_wait && now >= state.ends;
+  if (state.is_covered && (setback.kind == kInterrupted || setback.kind == kTimedOut))
+    ++state.kept_covers;
+  const bool over =
+      (!setback.named_wait && now >= state.ends) || state.kept_covers >= kMaxKeptCovers;
   if (call.max_failures > 0 && !setback.pauses_server() && setback.kind != kUnreachable) {
     state.failures += setback.kind == kTimedOut ? 2 : 1;  // a timeout takes so long
     if (over || state.failures >= call.max_failures) {

@@ -11,6 +11,9 @@
 namespace decentd::llm {
 
 inline constexpr uint32_t kMaxEqualRequests = 3;  // after errors that are not temporary
+// An interrupted request keeps its cover, so the repetitions of one call could spend a whole
+// budget.
+inline constexpr uint32_t kMaxKeptCovers = 3;
 inline constexpr std::chrono::milliseconds kMaxPause{300'000};
 
 // A failure after which an equal request can succeed.
@@ -46,6 +49,8 @@ class Retries {
     uint32_t failures = 0;  // for ModelCall::max_failures
     Clock::time_point ends{};
     bool began_in_outage = false;
+    bool is_covered = false;  // a budget counts the latest request; the backend sets it
+    uint32_t kept_covers = 0;
   };
 
   Retries(std::chrono::milliseconds first_delay, std::chrono::milliseconds retry_time)
