@@ -173,9 +173,9 @@ std::string Spending::SpentLimit(const std::vector<Payer>& payers) const {
 }
 
 absl::Status Spending::WithRemedy(const absl::Status& refusal) const {
-  // `up --budget` leaves the limits by name as they are.
-  const bool of_up =
-      options_.shares_ledger && !ContainsAny(MessageOf(refusal), {"spending.members."});
+  // `up --budget` leaves the limits by name and in tokens as they are.
+  const bool of_up = options_.shares_ledger &&
+                     !ContainsAny(MessageOf(refusal), {"spending.members.", "max_tokens_per_day"});
   return {refusal.code(),
           Concat(MessageOf(refusal), "; its operator can raise the limit in node.yaml",
                  of_up ? ", or with 'decentctl up --budget USD'" : "")};
@@ -260,7 +260,11 @@ absl::StatusOr<std::unique_ptr<Cover>> Spending::Begin(Reservation& round, const
   }
   if (!charge.ok()) return charge.status();
   const bool binds = *charge != nullptr && (*charge)->binds();
-  if (binds && !(written && Works(ledger_.Sync(page)))) return CannotCount();
+  if (binds && !written) return CannotCount();
+  if (binds && !Works(ledger_.Sync(page))) {
+    (*charge)->End({0, 0, 0, std::nullopt}, 0);  // the request does not leave
+    return CannotCount();
+  }
   return std::unique_ptr<Cover>(*std::move(charge));
 }
 

@@ -142,6 +142,12 @@ TEST_F(CoversTest, AReplyWithoutCountsCountsByItsText) {
   EXPECT_EQ(Booked().reported, spending::Amount());
 }
 
+TEST_F(CoversTest, APartialReportCountsItsThoughts) {
+  Ask(100'000);
+  attempts_->Read(ChatReply("Yes", "stop", {{"completion_tokens", 5'000}}));
+  EXPECT_GT(Spent().tokens, 5'000);
+}
+
 TEST_F(CoversTest, ABrokenStreamKeepsItsCoverAlthoughItsStartHasCounts) {
   options_.format = "anthropic";
   Ask(100'000);
@@ -212,6 +218,33 @@ TEST_F(CoversTest, AGatewaysSpentBudgetEndsTheCall) {
     Ask(100'000);
     EXPECT_TRUE(std::holds_alternative<CallResult>(attempts_->Read(reply))) << reply.body;
   }
+}
+
+class LedgerWithoutSync final : public spending::Ledger {
+ public:
+  absl::Status Update(const spending::Page&,
+                      const std::function<void(spending::Rows&)>& change) override {
+    change(rows_);
+    return absl::OkStatus();
+  }
+  absl::Status Sync(const spending::Page&) override { return absl::DataLossError("no sync"); }
+  absl::StatusOr<spending::Rows> Read(const spending::Page&) override { return rows_; }
+  absl::StatusOr<std::vector<int64_t>> Days(spending::Book) override {
+    return std::vector<int64_t>{0};
+  }
+
+ private:
+  spending::Rows rows_;
+};
+
+TEST(FailedSync, TheUnsentRequestKeepsNoCover) {
+  LedgerWithoutSync ledger;
+  spending::Spending node(ledger, {.node = "a", .now_unix_ms = [] { return 0; }});
+  node.SetLimits({.total = {.tokens = 100'000}});
+  const auto round = *node.Reserve({{"a", "a"}, true}, {Query(), true});
+  EXPECT_TRUE(absl::IsUnavailable(round->Begin({Phase::kAnswer, 10}).status()));
+  node.Flush();
+  EXPECT_EQ(node.ReadToday()->front().spent(), spending::Amount());
 }
 
 TEST(PaddedAnswers, OnlyTheyMayStayUnreadForLackOfMoney) {

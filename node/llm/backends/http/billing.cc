@@ -6,6 +6,7 @@
 #include "node/json/members.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/llm/usage.h"
+#include "node/spending/tariff.h"
 #include "node/text/text.h"
 
 namespace decentd::llm {
@@ -73,7 +74,8 @@ void SettleRequest(const OpenAiBackend& options, const WireFormat& format, const
   if (const auto limit = static_cast<int64_t>(sent.token_limit); limit > 0) {
     written = raw->ending == Ending::kCut ? limit : std::min(written, limit);
   }
-  request.End({}, written);
+  // A partial report can still show hidden thoughts.
+  request.End({}, std::max(written, spending::Countable(tokens.completion.value_or(0))));
 }
 
 }  // namespace decentd::llm

@@ -1,4 +1,4 @@
-// What one reply of a model server costs. Pure.
+// The cost of one reply of a model server. Pure.
 #pragma once
 
 #include <cstdint>
