@@ -105,7 +105,7 @@ struct MemberPace {
   // The member's own words, on one line. Empty without such a problem.
   std::string not_voting_because{};
   std::string answer_error{}, judge_error{};  // until the model's next success
-  std::string over_budget{};                  // the limit that has refused its latest call
+  std::string over_budget{};                  // a daily limit that is spent
 };
 
 // How messages travel between this node and another reachable member.

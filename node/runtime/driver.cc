@@ -152,7 +152,6 @@ void Driver::Step(std::unique_lock<std::mutex>& lock) {
   now.confirmed_unix_ms = confirmed_unix_ms_;
   Output output = replica_->Process(std::move(batch), now);
   for (ModelCall& call : output.model_calls) Call(call);
-  SendHealth(replica_->OwnHealth(Clock()));
   stepped_ = SteadyClock::now();
   if (!output.writes.empty() || !output.actions.empty()) {
     if (held_.empty()) held_since_ = stepped_;
@@ -160,6 +159,7 @@ void Driver::Step(std::unique_lock<std::mutex>& lock) {
     held_.push_back(std::move(output));
   }
   if (held_.empty()) PublishSnapshot();  // otherwise Commit publishes it
+  SendHealth(replica_->OwnHealth(Clock()));
   lock.lock();
   RewardAssembly(replica_->large_query_bytes() - query_bytes);
 }
@@ -197,6 +197,8 @@ void Driver::PublishSnapshot() {
 void Driver::SendHealth(Health health) {
   const auto now = SteadyClock::now();
   health.errors = models_.errors();
+  const auto latest = snapshot();
+  health.over_budget = latest->status.members[latest->status.index.value].over_budget;
   if (health == sent_health_ && (health == Health{} || now < health_due_)) return;
   links_->Broadcast(std::make_shared<peer::v1::Frame>(HealthFrame(health)));
   sent_health_ = std::move(health);

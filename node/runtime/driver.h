@@ -109,7 +109,7 @@ class Driver final : public LinkReceiver, public Council {
   void Step(std::unique_lock<std::mutex>& lock);
   void Commit();
   void PublishSnapshot();
-  void SendHealth(Health health);  // adds the errors of the models
+  void SendHealth(Health health);  // adds the errors of the models, and a spent limit
   bool WriteUntilDurable(const WriteBatch& writes);
   bool WaitForDisk(bool may_recover);
   void SetDiskProblem(std::string problem);  // empty: none

@@ -5,7 +5,6 @@
 
 #include "node/core/limits.h"
 #include "node/runtime/sync/reachability.h"
-#include "node/spending/ledger.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -20,7 +19,8 @@ std::string HealthLine(const std::string& text) {
 Health ReadHealth(const peer::v1::Health& proto) {
   Health health{proto.silent_until_unix_ms(),
                 HealthLine(proto.not_voting_because()),
-                {HealthLine(proto.answer_error()), HealthLine(proto.judge_error())}};
+                {HealthLine(proto.answer_error()), HealthLine(proto.judge_error())},
+                HealthLine(proto.over_budget())};
   // A member that makes itself absent must also appear so.
   if (health.not_voting_because.empty()) health.silent_until_unix_ms = 0;
   return health;
@@ -34,6 +34,7 @@ peer::v1::Frame HealthFrame(const Health& health) {
   proto.set_not_voting_because(HealthLine(health.not_voting_because));
   proto.set_answer_error(HealthLine(health.errors.answer));
   proto.set_judge_error(HealthLine(health.errors.judge));
+  proto.set_over_budget(HealthLine(health.over_budget));
   return frame;
 }
 
@@ -42,19 +43,13 @@ void MemberHealth::OnReport(NodeIndex member, Health health, int64_t now_ms) {
   reports_[member] = {std::move(health), now_ms};
 }
 
-void MemberHealth::OnNotice(const Round& round, const Notice& notice, int64_t now_unix_ms) {
+void MemberHealth::OnNotice(const Round& round, const Notice& notice) {
   const bool answer = notice.type == Notice::Type::kAnswerReceived;
   if (!answer && notice.type != Notice::Type::kSheetReceived) return;
   const Verified<Propose>* propose =
       round.set(answer ? Phase::kAnswer : Phase::kSheet).broadcast(*notice.node)->first();
   if (propose == nullptr) return;
   const auto* abstain = std::get_if<Abstain>(&(*propose)->payload);
-  if (abstain == nullptr) over_budget_.erase(*notice.node);
-  // A full queue has the same reason.
-  if (abstain != nullptr && abstain->reason == AbstainReason::kOverBudget &&
-      ContainsAny(abstain->detail, {"budget"})) {
-    over_budget_[*notice.node] = {HealthLine(abstain->detail), now_unix_ms / spending::kDayMs};
-  }
   if (abstain != nullptr && !IsModelError(*abstain)) return;
   ModelErrors& errors = abstained_[*notice.node];
   (answer ? errors.answer : errors.judge) = abstain == nullptr ? "" : HealthLine(abstain->detail);
@@ -80,13 +75,6 @@ NodeSet MemberHealth::SilentIn(const Query& query) const {
     if (query.expiry_unix_ms <= until) silent.Add(member);
   }
   return silent;
-}
-
-std::string MemberHealth::OverBudget(NodeIndex member, int64_t now_unix_ms) const {
-  const auto refusal = over_budget_.find(member);
-  const bool of_today =
-      refusal != over_budget_.end() && refusal->second.day == now_unix_ms / spending::kDayMs;
-  return of_today ? refusal->second.words : "";
 }
 
 Health MemberHealth::Of(NodeIndex member) const {

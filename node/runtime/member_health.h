@@ -16,6 +16,7 @@ struct Health {
   int64_t silent_until_unix_ms = 0;  // it does not vote in rounds whose Query expires until then
   std::string not_voting_because{};
   ModelErrors errors{};
+  std::string over_budget{};
   friend bool operator==(const Health&, const Health&) = default;
 };
 
@@ -27,21 +28,16 @@ class MemberHealth {
  public:
   void OnReport(NodeIndex member, Health health, int64_t now_ms);
   // A new link can belong to a restarted node with other settings.
-  void OnLinkUp(NodeIndex member) {
-    abstained_.erase(member);
-    over_budget_.erase(member);
-  }
+  void OnLinkUp(NodeIndex member) { abstained_.erase(member); }
   // Abstentions are the only source for members of older releases, and for those without a direct
   // link.
-  void OnNotice(const Round& round, const Notice& notice, int64_t now_unix_ms);
+  void OnNotice(const Round& round, const Notice& notice);
 
   // Lets reports expire. True if the results of SilentIn have changed. Rounds journal each change,
   // so this happens at most once in a second.
   bool Advance(int64_t now_ms);
   NodeSet SilentIn(const Query& query) const;
   Health Of(NodeIndex member) const;
-  // The member's words, if a limit has refused its latest call, and has not renewed since.
-  std::string OverBudget(NodeIndex member, int64_t now_unix_ms) const;
 
  private:
   struct Report {
@@ -49,13 +45,7 @@ class MemberHealth {
     int64_t received_ms = 0;
   };
 
-  struct Refusal {
-    std::string words;
-    int64_t day = 0;
-  };
-
   std::map<NodeIndex, Report> reports_;
-  std::map<NodeIndex, Refusal> over_budget_;
   std::map<NodeIndex, ModelErrors> abstained_;
   std::map<NodeIndex, int64_t> silent_until_unix_ms_;
   int64_t next_change_ms_ = 0;

@@ -142,7 +142,7 @@ void Replica::Apply(OpenRound& open, Effects effects) {
     }
     if (notice.type == Notice::Type::kCertified) notice.detail = CausesOfFailure(open.round);
     AddEvent(open, notice);
-    if (!replaying_) health_.OnNotice(open.round, notice, now_.unix_ms);
+    if (!replaying_) health_.OnNotice(open.round, notice);
   }
   if (!replaying_) {
     StartModels(open, effects);

@@ -74,7 +74,7 @@ void Replica::FillStatus(Now now, NodeStatus* status) const {
     member.not_voting_because = health.not_voting_because;
     member.answer_error = health.errors.answer;
     member.judge_error = health.errors.judge;
-    member.over_budget = node == self_ ? SpentLimit() : health_.OverBudget(node, now.unix_ms);
+    member.over_budget = node == self_ ? SpentLimit() : health.over_budget;
   }
   const auto names = [this](const NodeSet& nodes) {
     std::vector<std::string> all;

@@ -21,7 +21,7 @@ std::vector<std::string> ReportedProblems(const MemberPace& member) {
   add("it does not vote: ", member.not_voting_because);
   add("its model fails: ", member.answer_error);
   add("its judge fails: ", member.judge_error);
-  add("it was last seen ", member.over_budget);
+  add("it is ", member.over_budget);
   return problems;
 }
 

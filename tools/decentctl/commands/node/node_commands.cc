@@ -190,18 +190,6 @@ void WarnOfMembers(const Context& context, const NodeStatus& s, const MemberName
   }
 }
 
-// Peers know only a member's latest abstention, and its limit can have been raised since.
-void PreferOwnBudgets(std::vector<NodeStatus>& nodes) {
-  for (const NodeStatus& own : nodes) {
-    if (own.index.value >= own.members.size()) continue;
-    const MemberPace self = own.members[own.index.value];
-    for (NodeStatus& other : nodes) {
-      const auto member = std::ranges::find(other.members, self.name, &MemberPace::name);
-      if (member != other.members.end()) member->over_budget = self.over_budget;
-    }
-  }
-}
-
 struct StatusOptions : OnlineOptions {
   bool details = false;
 };
@@ -260,7 +248,6 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
     if (note.empty() || !noted.insert(note).second) continue;
     absl::StrAppend(&notes, names.WithName(status->name), " reports:\n", note);
   }
-  PreferOwnBudgets(reached);
   if (one_table && !reached.empty()) {
     context.out << DescribeInOneTable(reached.front(), reached, first_url,
                                    setup.TrustedFor(reached.front().cluster_id))
