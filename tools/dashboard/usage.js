@@ -54,10 +54,11 @@ function limitInWords({ max_cost_usd_per_day: usd, max_tokens_per_day: tokens })
 
 function report(usage, models) {
   const total = limitInWords(usage.limits), share = limitInWords(usage.limits_per_member);
+  const named = (usage.limits_by_name ?? []).map(one => ` For ${one.name}: ${limitInWords(one.limits)}.`);
   const whose = usage.shared_ledger ? 'your nodes’' : 'this node’s';
   return [
     h('p', {}, `Today: ${USD.format(usage.today.cost_usd)} and ${count(usage.today.tokens)} tokens. `,
-      `Daily limit: ${total}.`, share === total ? null : ` For each other member: ${share}.`),
+      `Daily limit: ${total}.`, ...named, share === total ? null : ` For each other member: ${share}.`),
     models,
     accounts('asking member', `Calls of ${whose} models. Models without prices count as $0.`, usage.members),
     accounts('API key', 'Calls of all members for your clients, as the members report them.', usage.keys),

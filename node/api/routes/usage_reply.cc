@@ -63,6 +63,11 @@ absl::StatusOr<std::string> LedgerJson(const spending::Spending& node, Budgets& 
   spending::Amount spent_today;
   for (const spending::Row& row : *today) spent_today += row.spent();
   const spending::Payer other{.account = {.id = "any"}, .roster_nodes = roster_nodes};
+  Json by_name = Json::array();
+  for (const auto& [name, limit] : limits.members) {
+    const spending::Payer member{{"any", name}, name == node.node(), roster_nodes};
+    by_name.push_back({{"name", name}, {"limits", DailyLimitJson(ShareOf(limits, member))}});
+  }
   const Json json = {{"object", "usage"},
                      {"since_unix_ms", since / kDayMs * kDayMs},
                      {"shared_ledger", node.shares_ledger()},
@@ -70,7 +75,8 @@ absl::StatusOr<std::string> LedgerJson(const spending::Spending& node, Budgets& 
                      {"keys", LedgerRowsJson(*keys)},
                      {"today", LedgerAmountJson(spent_today)},
                      {"limits", DailyLimitJson(limits.total)},
-                     {"limits_per_member", DailyLimitJson(ShareOf(limits, other))}};
+                     {"limits_per_member", DailyLimitJson(ShareOf(limits, other))},
+                     {"limits_by_name", std::move(by_name)}};
   return Dump(json) + "\n";
 }
 

@@ -9,6 +9,7 @@
 #include "tools/decentctl/commands/rounds/since_option.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/members_view.h"
+#include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
 namespace decentd {
@@ -78,6 +79,10 @@ std::string Text(const Json& reply, const std::string& by_model, size_t width) {
   // The sums are common, but each node compares them with its own limits.
   if (shared) Append(text, " of the node at ", TextAt(reply, {"node"}));
   Append(text, ": ", total, ".");
+  for (const Json& member : ItemsAt(reply, {"limits_by_name"})) {
+    Append(text, " For ", PrintableLine(TextAt(member, {"name"})), ": ",
+           LimitInWords(ValueAt(member, {"limits"})), ".");
+  }
   if (share != total) Append(text, " For each other member: ", share, ".");
   return text + "\n";
 }
