@@ -271,7 +271,7 @@ class Checker {
 }  // namespace
 
 std::vector<std::string> PriceWarnings(const NodeConfig& config) {
-  std::vector<std::string> warnings;
+  std::vector<std::string> warnings = UncountedChargeWarnings(config);
   if (config.answer_model) CheckPriceUnits("models.answer", *config.answer_model, warnings);
   if (config.judge_model) CheckPriceUnits("models.judge", config.judge_model->backend, warnings);
   return warnings;

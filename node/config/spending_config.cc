@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "node/config/list_prices.h"
+#include "node/json/members.h"
+#include "node/json/reader.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -66,6 +68,52 @@ std::vector<ModelInSection> ModelsInSections(const NodeConfig& node) {
 bool IsPaidServer(const OpenAiBackend& server) {
   if (const std::optional<Prices> prices = server.PricesFor(0)) return *prices != Prices{};
   return !server.api_key_env.empty() || !server.api_key_file.empty();
+}
+
+// These fields add fees, other models, or tokens that the request's limit does not bound.
+constexpr const char* kFieldsWithFees[] = {"audio",
+                                           "compaction",
+                                           "container",
+                                           "context_management",
+                                           "conversation",
+                                           "fallbacks",
+                                           "mcp_servers",
+                                           "models",
+                                           "plugins",
+                                           "prediction",
+                                           "previous_response_id",
+                                           "tools",
+                                           "web_search_options"};
+
+std::vector<std::string> FieldsWithFees(const nlohmann::json& extra) {
+  std::vector<std::string> fields;
+  for (const char* name : kFieldsWithFees) {
+    if (!ValueAt(extra, {name}).is_null()) fields.emplace_back(name);
+  }
+  return fields;
+}
+
+// The prices that the operator must set, because their defaults are too low for these settings.
+std::vector<std::string> UnderstatedPrices(const OpenAiBackend& server,
+                                           const nlohmann::json& extra) {
+  const auto differs = [&](JsonPath path, std::initializer_list<std::string_view> usual) {
+    const std::string value = TextAt(extra, path);
+    return !value.empty() && std::ranges::count(usual, value) == 0;
+  };
+  const bool dearer_tier =
+      differs({"service_tier"}, {"auto", "default", "flex", "on_demand", "standard_only"}) ||
+      differs({"speed"}, {"standard"}) || differs({"inference_geo"}, {"global"});
+  const bool longer_cache = differs({"cache_control", "ttl"}, {"5m"}) ||
+                            differs({"prompt_cache_options", "ttl"}, {"30m"});
+  // The operator's price of the prompt is also the default for the cache.
+  const Prices listed = server.list_prices.empty() ? Prices{} : server.list_prices.front();
+  const bool hides_surcharge = server.prompt_price && listed.cache_write > listed.prompt;
+  std::vector<std::string> names;
+  if (dearer_tier && !server.prompt_price) names.emplace_back("prompt");
+  if (dearer_tier && !server.completion_price) names.emplace_back("completion");
+  if ((longer_cache || hides_surcharge) && !server.cache_write_price)
+    names.emplace_back("cache_write");
+  return names;
 }
 
 }  // namespace
@@ -130,6 +178,28 @@ absl::Status CheckSpendingPrices(const spending::Limits& limits, const NodeConfi
     }
   }
   return absl::OkStatus();
+}
+
+std::vector<std::string> UncountedChargeWarnings(const NodeConfig& node) {
+  if (!LimitsDollars(node.spending.limits)) return {};
+  std::vector<std::string> warnings;
+  for (const auto& [section, backend] : ModelsInSections(node)) {
+    const auto* server = std::get_if<OpenAiBackend>(backend);
+    if (server == nullptr || !IsPaidServer(*server)) continue;
+    const auto extra = ParseJson<nlohmann::json>(server->extra_body);
+    for (const std::string& field : FieldsWithFees(extra)) {
+      warnings.push_back(Concat(
+          section, ".extra_body.", field,
+          " can add charges beyond the budget; remove it, or also set a limit at the provider"));
+    }
+    for (const std::string& price : UnderstatedPrices(*server, extra)) {
+      warnings.push_back(
+          Concat("with this model's tier or cache, the provider can charge more than the budget "
+                 "counts; set ",
+                 section, ".prices.", price));
+    }
+  }
+  return warnings;
 }
 
 std::optional<std::string> UnknownMembersWarning(const spending::Limits& limits,

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "node/config/node_config.h"
 #include "node/core/roster.h"
@@ -21,6 +22,9 @@ std::string FormatMicroUsd(int64_t micro_usd);
 
 // INVALID_ARGUMENT if a limit in dollars would not count a model of `node`.
 absl::Status CheckSpendingPrices(const spending::Limits& limits, const NodeConfig& node);
+
+// Warnings of settings with which a provider charges more than a limit in dollars counts.
+std::vector<std::string> UncountedChargeWarnings(const NodeConfig& node);
 
 // No error, because a node must still start after a named member has left.
 std::optional<std::string> UnknownMembersWarning(const spending::Limits& limits,
