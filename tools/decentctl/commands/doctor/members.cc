@@ -111,7 +111,7 @@ Findings CheckMembers(const NodeStatus& status, const Invocation& invocation,
                            std::max(no_answer, no_scores) * 100,
                            path.empty() ? "" : "; the cause may also be its path " + path),
            test + "; if one is too slow, reduce its reasoning effort, or raise patience_factor in "
-                  "the roster");
+                  "the roster; 'decentctl usage' counts the calls that a budget has refused");
       continue;
     }
     const double time = member.answer_ms.value_or(0) + member.sheet_ms.value_or(0);
