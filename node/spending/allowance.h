@@ -45,7 +45,7 @@ struct Pot {
   int64_t unspent() const { return limit - spent; }
 };
 
-// What one payer may still spend.
+// The remaining budget of one payer.
 class Allowance {
  public:
   Allowance(const Limits& limits, const Rows& today, const Payer& payer, int64_t now_unix_ms);

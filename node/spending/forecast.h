@@ -1,4 +1,4 @@
-// What a question will probably cost (ADR 18). Estimates, the limits of a question and the budgets
+// The probable cost of a question (ADR 18). Estimates, the limits of a question and the budgets
 // of API keys all ask here. A forecast is no bound: that is the cover of each request. Pure.
 //
 // A call begins as the usual one for its question, at list prices. A member's recent reports then

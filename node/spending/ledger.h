@@ -36,8 +36,8 @@ struct Account {
   friend auto operator<=>(const Account&, const Account&) = default;
 };
 
-// What a node's process has in hand. Others believe it only for some seconds, because the process
-// can have died.
+// The amounts that a node's process holds. They expire after some seconds, because the process can
+// have died.
 struct Pending {
   Amount reserved{};  // for the sheets of open rounds
   Amount running{};   // the part of the row's estimates that reports will replace

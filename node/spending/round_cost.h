@@ -1,4 +1,4 @@
-// What an ended round counts for the API key that has asked. Pure.
+// The cost of an ended round for the API key that has asked. Pure.
 #pragma once
 
 #include "node/proof/verify.h"

@@ -2,8 +2,7 @@
 //
 // 1. Before a round's first call, the replica checks that a short answer and a sheet fit.
 // 2. Before each request, the backend calls Begin. The ledger then holds a cover: the prompt and
-// the
-//    request's token limit. The round's first answer also reserves the forecast of its sheet.
+//    the request's token limit. The round's first answer also reserves the forecast of its sheet.
 // 3. The provider's report replaces the cover. After a crash or a cancellation, the cover remains.
 //
 // The thread that votes must not wait for a file. Its functions therefore read a copy of today's

@@ -35,7 +35,7 @@ class PaidCalls {
   void Call(const RoundId& round, Phase phase, const CallSchedule& schedule,
             std::optional<Reply> reply);
   void Cancel(const RoundId& round);
-  // What the replica has left to the clerk is written some time later.
+  // The clerk writes the replica's changes some time later.
   void WakeClerk();
 
  private:
