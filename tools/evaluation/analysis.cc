@@ -165,8 +165,9 @@ Analysis Analyse(const Roster& roster, const std::vector<Trial>& trials) {
   AddMembers(roster, trials, compare, out);
   for (NodeIndex member{0}; member.value < roster.n(); ++member.value) {
     const RosterNode& node = roster.node(member);
-    if (!node.worker && !node.evaluator) continue;
-    if (node.evaluator) out.judges.push_back(QualityOf(node.name, member, trials));
+    const bool judges = roster.panel(Phase::kSheet).Has(member);
+    if (!judges && !roster.panel(Phase::kAnswer).Has(member)) continue;
+    if (judges) out.judges.push_back(QualityOf(node.name, member, trials));
     out.without.push_back(compare.OnJudged(node.name, [&](const Trial& trial) {
       const Trial rest = Without(roster, trial, member);
       return rest.decided ? std::optional<double>(IsRightByOwnRule(roster, rest)) : std::nullopt;

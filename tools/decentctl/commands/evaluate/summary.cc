@@ -182,13 +182,14 @@ void ConcludeOnAttendance(Results& results) {
 // Circumstances that change the meaning of the figures.
 void ConcludeOnRounds(Results& results) {
   size_t failed = 0, unjudged = 0, shared = 0, reused = 0, unread = 0, cut = 0, unpriced = 0;
-  size_t earlier = 0;
+  size_t earlier = 0, untimed = 0;
   for (const GradedRound* round : results.rounds) {
     failed += !round->failure.empty();
     unjudged += round->trial.decided && round->trial.input.sheets.empty();
     shared += round->judges_share_model;
     reused += round->question->other_instruction;
     earlier += round->trial.earlier != nullptr;
+    untimed += results.efforts.front().median_seconds && !round->seconds;
     unpriced += results.spent.any_cost && !round->bill.cost_known;
     for (const Grade& grade : round->trial.grades) unread += !grade.right && grade.result.empty();
     for (const Answer& answer : round->answers) cut += answer.finish_reason == "length";
@@ -213,6 +214,8 @@ void ConcludeOnRounds(Results& results) {
       "To ask them again, name a new --state.");
   add(earlier, "earlier_roster", "Stored rounds of an earlier roster",
       "They count with that roster's rule. To ask them again, name a new --state.");
+  add(untimed, "untimed_rounds", "Rounds without a duration, such as those of batch",
+      "The council's latency leaves them out.");
   add(unread, "unreadable_answers", "Answers without a recognised result", "They count as wrong.");
   add(cut, "cut_answers", "Answers that reached the token limit", "They are graded as they are.");
   add(unpriced, "incomplete_costs", "Rounds with an unreported cost",
