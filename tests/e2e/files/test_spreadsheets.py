@@ -326,8 +326,11 @@ class Spreadsheets(unittest.TestCase):
 
     def test_the_estimate_knows_when_equal_answers_need_judges(self):
         self.file.write_text("text\nRow 1")
-        for model in "alice", "alice,bob", "decent-2", "decent-3", "decent":
-            options = *LABELS, "--json", "--model", model, "--state", f"{self.file}.{model}"
+        # Each run keeps the receivers of the one before, so the first committee has two members.
+        everybody = "alice,bob,carol,dave"
+        models = "alice", "alice,bob", "decent-3", everybody, "decent-2", "decent-3", "decent"
+        for number, model in enumerate(models):
+            options = *LABELS, "--json", "--model", model, "--state", f"{self.file}.{number}"
             low = json.loads(self.batch(*options, "--estimate").stdout)["low"]["total_tokens"]
             self.models.requests.clear()
             self.batch(*options)

@@ -113,7 +113,8 @@ struct Estimator {
 
   bool may_skip_judges() const {
     const auto committee = static_cast<int>(options.base.committee);
-    const int asked = committee > 0 ? committee : roster.panel_size(Phase::kAnswer);
+    const int all = roster.panel_size(Phase::kAnswer);
+    const int asked = committee > 0 ? std::min(committee, all) : all;
     return options.base.judges_optional && asked >= roster.min_equal_answers();
   }
 
