@@ -140,7 +140,7 @@ class Decisions(unittest.TestCase):
         save(self.file, [{"id": i, "text": DOUBTFUL if i == "d" else "Row 0", **more} for i in ids])
 
     def command(self):
-        files = [self.file, "--out", self.out, "--state", self.state]
+        files = [self.file, "--out", self.out, *["--state", self.state] * bool(self.state)]
         return ["batch", *files, "--prompt", self.prompt, *self.form, "--json", "-q"]
 
     def batch(self, *options, **how):
@@ -190,6 +190,7 @@ class Decisions(unittest.TestCase):
         lot = random.Random(seed)
         export, last_sample = Export(lot), None
         self.form += ["--sample", "3"]
+        self.state = None
         save(self.file, export.rows())
         self.batch()
         changes = [export.add] * 4 + [export.delete] * 2 + [export.update, export.reshape] * 3
@@ -198,6 +199,7 @@ class Decisions(unittest.TestCase):
         for step in [*steps, export.update, "run", export.complete, "run", export.reshape, "run"]:
             if callable(step):
                 step()
+                self.file = self.file.with_stem(f"in{lot.randrange(4)}")
                 save(self.file, export.rows())
             elif step == "decide":
                 with self.editing() as rows:

@@ -1,6 +1,7 @@
 """A table that is repeated after a change of models stays with its receivers."""
 
 import json
+import shutil
 import unittest
 
 from exit_statuses import USAGE
@@ -18,9 +19,9 @@ class TableReceivers(unittest.TestCase):
         self.models = self.home.servers[0]
         self.write(2)
 
-    def write(self, count):
+    def write(self, count, name="rows.csv"):
         rows = "".join(f"Row {row},bug\n" for row in range(count))
-        (self.home.path / "rows.csv").write_text("text,answer\n" + rows)
+        (self.home.path / name).write_text("text,answer\n" + rows)
 
     def up(self, *providers):
         entries = [f"fake-{one}@{self.models.url_of(one)}" for one in providers]
@@ -77,6 +78,48 @@ class TableReceivers(unittest.TestCase):
         self.check_asked()
         self.home.run(*BATCH, "--members", self.everybody)
         self.check_asked([2], [0, 1, 2])
+
+    def export(self, name, count, *options):
+        self.write(count, name)
+        return self.home.json("batch", name, *BATCH[2:], *options)
+
+    def test_an_export_with_a_new_name_keeps_the_receivers_and_the_answers(self):
+        self.up(0)
+        self.export("monday.csv", 3)
+        self.check_asked([0], [0, 1, 2])
+        self.up(0, 1)
+        shutil.rmtree(next(self.home.path.glob("**/decentd/tables")))  # as on another machine
+        self.export("tuesday.csv", 3, "--limit", 1)
+        self.assertEqual(self.export("tuesday.csv", 4, "--estimate")["remaining"], 1)
+        self.export("tuesday.csv", 4)
+        self.check_asked([0], [3])
+        self.export("rows.csv", 4, "--offline")
+        for day in "monday", "tuesday":
+            shutil.rmtree(self.home.path / f"{day}.csv.evaluation")
+        self.home.run("evaluate", *QUESTION)
+        self.check_asked()
+        self.export("rows.csv", 2, "--state", "again")
+        self.check_asked([0], [0, 1])
+
+    def test_a_table_keeps_its_own_receivers_if_another_one_shares_its_output(self):
+        self.up(0, 1)
+        self.export("private.csv", 1, "--members", "alice")
+        self.export("public.csv", 1, "--members", self.everybody)
+        self.models.asked.clear()
+        self.export("private.csv", 2)
+        self.export("next.csv", 3)
+        self.check_asked([0], [1, 2])
+
+    def test_evaluate_reports_only_the_members_and_durations_that_it_has_measured(self):
+        self.up(0, 1)
+        self.home.run(*BATCH)
+        self.up(0, 1, 2)
+        self.write(3)
+        report = self.home.json("evaluate", *QUESTION)
+        for table in "members", "judges", "without", "faulty", "faulty_plurality":
+            with self.subTest(table):
+                self.assertEqual([one["name"] for one in report[table]], ["alice", "bob"])
+        self.assertIn("untimed_rounds", [one["code"] for one in report["findings"]])
 
     def test_evaluate_names_the_models_that_it_leaves_out(self):
         self.up(0, 1)

@@ -240,9 +240,10 @@ class User:
     def repeat_table(self):
         consents, earlier = self.lot.random() < 0.25, len(self.server.received)
         marker, receivers = self.extend(self.table, consents)
-        (self.home.path / "table.csv").write_text("\n".join(["text", *self.table.markers]))
-        options = ["--members", self.everybody] * consents
-        command = "batch", "table.csv", "--prompt", "{text}", "--out", "labelled.csv", *options
+        name = f"table{len(self.table.markers) // 2}.csv"
+        (self.home.path / name).write_text("\n".join(["text", *self.table.markers]))
+        options = ["--members", self.everybody] if consents else ["-m", "decent"]
+        command = "batch", name, "--prompt", "{text}", "--out", "labelled.csv", *options
         done = self.home.run(*command, expect=None)
         self.check_arrival(marker, receivers)
         assert (done.returncode == 0) == bool(receivers), (self.steps, done)

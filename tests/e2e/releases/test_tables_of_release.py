@@ -8,7 +8,7 @@ from programs import program
 from releases import WITH_BUDGETS
 from up_home import Home
 
-BATCH = "batch", "in.csv", "--prompt", "{text}", "--labels", "bug,other", "--out", "out.csv"
+BATCH = "batch", "--prompt", "{text}", "--labels", "bug,other", "--out", "out.csv"
 
 
 def save(path, rows):
@@ -19,10 +19,10 @@ def save(path, rows):
 
 
 class TablesOfRelease(unittest.TestCase):
-    def batch(self, ids, status):
+    def batch(self, ids, status, name="in.csv"):
         rows = [{"id": i, "text": f"Row {i % 8}", "status": status} for i in ids]
-        save(self.home.path / "in.csv", rows)
-        totals = self.home.json(*BATCH, "--sample", 5)
+        save(self.home.path / name, rows)
+        totals = self.home.json(*BATCH, name, "--sample", 5)
         with (self.home.path / "out.csv").open(newline="") as file:
             return list(csv.DictReader(file)), totals["decisions"]
 
@@ -40,7 +40,7 @@ class TablesOfRelease(unittest.TestCase):
         home.decentctl = program("decentctl")
         home.up(*entries, "--no-test")
         models.requests.clear()
-        after, check = self.batch(range(20), "closed")
+        after, check = self.batch(range(20), "closed", "next.csv")
         self.assertEqual(after, [row | {"status": "closed"} for row in before])
         self.assertEqual((check["decided"], check["without_row"]), (10, 1))
         returned, check = self.batch(range(21), "open")

@@ -51,10 +51,7 @@ std::string RosterOfQuestion(std::filesystem::path file, const Envelope& questio
   return "";
 }
 
-}  // namespace
-
-std::optional<Audience> LedgerHistory::Receivers() const {
-  if (!has_questions) return std::nullopt;
+Audience ReceiversOfCouncils(const std::vector<AskedCouncil>& councils) {
   Audience all;
   for (const AskedCouncil& council : councils) {
     Query query;
@@ -64,14 +61,26 @@ std::optional<Audience> LedgerHistory::Receivers() const {
   return all;
 }
 
+}  // namespace
+
+void LedgerHistory::Inherit(const LedgerHistory& predecessor) {
+  if (!receivers) receivers = predecessor.receivers;
+  for (const AskedCouncil& other : predecessor.councils) {
+    const auto is_same = [&](const auto& own) { return own.IsSame(other.roster, other.members); };
+    if (std::ranges::none_of(councils, is_same)) councils.push_back(other);
+  }
+}
+
 LedgerHistory ReadHistory(const std::string& folder, const std::vector<Roster>& known) {
-  LedgerHistory history;
+  if (folder.empty()) return {};
+  LedgerHistory history{.receivers = StoredReceivers(folder)};
+  bool has_questions = false;
   std::set<std::pair<std::string, std::vector<std::string>>> asked;
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
     const std::filesystem::path& file = entry.path();
     if (file.extension() != ".query") continue;
-    history.has_questions = true;
+    has_questions = true;
     const absl::StatusOr<Envelope> question = ReadSignedQuery(file);
     if (!question.ok()) continue;
     const Query query = DecodeQuery(question->body).value();
@@ -81,6 +90,9 @@ LedgerHistory ReadHistory(const std::string& folder, const std::vector<Roster>& 
     if (std::optional<Roster> roster = Roster::FromCanonicalBytes(bytes)) {
       history.councils.push_back({*std::move(roster), members});
     }
+  }
+  if (has_questions && !history.receivers) {
+    history.receivers = ReceiversOfCouncils(history.councils);
   }
   return history;
 }

@@ -26,10 +26,11 @@ struct AskedCouncil {
 // The earlier runs of a ledger, as its files show them.
 struct LedgerHistory {
   std::vector<AskedCouncil> councils{};
-  bool has_questions = false;
+  std::optional<Audience> receivers{};  // no value for a new ledger
 
-  // All who have received a question. No value for a new ledger.
-  std::optional<Audience> Receivers() const;
+  // Adds the other ledger's councils. Only a new ledger gets its receivers, because two tables with
+  // different receivers can share an output.
+  void Inherit(const LedgerHistory& predecessor);
 };
 
 // `known`: the client's rosters. Only these can be recognised in a question without a proof.

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -21,17 +22,39 @@
 #include "tools/decentctl/base/table_states.h"
 
 namespace decentd::evaluation {
+namespace {
 
-absl::StatusOr<Descriptor> LockLedger(const std::string& folder) {
-  const bool exists = mkdir(folder.c_str(), 0700) == 0 || errno == EEXIST;
-  Descriptor lock(exists ? open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1);
-  if (lock.open() && flock(lock.get(), LOCK_EX | LOCK_NB) == 0) {
-    NoteTableState(folder);
-    return lock;
-  }
-  const char* cause = errno == EWOULDBLOCK ? "another run uses it" : std::strerror(errno);
+constexpr size_t kLedgerKeyLength = 32;
+
+absl::Status UnusableLedger(const std::string& folder, const char* cause) {
   return absl::UnavailableError(
       Concat("cannot use ", folder, ": ", cause, "; --state names another folder"));
+}
+
+// A ledger replaces its files and never edits them, so two ledgers can share one.
+absl::Status LinkOrCopy(const std::filesystem::path& file, const std::string& folder) {
+  const std::string copy = folder / file.filename();
+  if (link(file.c_str(), copy.c_str()) == 0 || errno == EEXIST) return absl::OkStatus();
+  const auto bytes = ReadFileBytes(file, limits::kMaxBundleBytes);
+  return bytes.ok() ? CreateFile(copy, *bytes) : bytes.status();
+}
+
+}  // namespace
+
+absl::Status CreateLedger(const std::string& folder) {
+  if (mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) {
+    return UnusableLedger(folder, std::strerror(errno));
+  }
+  NoteTableState(folder);
+  return absl::OkStatus();
+}
+
+absl::StatusOr<Descriptor> LockLedger(const std::string& folder) {
+  if (absl::Status created = CreateLedger(folder); !created.ok()) return created;
+  Descriptor lock(open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (lock.open() && flock(lock.get(), LOCK_EX | LOCK_NB) == 0) return lock;
+  return UnusableLedger(folder,
+                        errno == EWOULDBLOCK ? "another run uses it" : std::strerror(errno));
 }
 
 bool HasProofs(const std::string& folder) {
@@ -72,10 +95,34 @@ absl::Status KeepChosenModels(const std::string& folder, const Roster& roster, c
   return absl::OkStatus();
 }
 
+std::string LedgerKey(const Roster& roster, const Query& query) {
+  return Sha256(roster.cluster_id().Hex() + EncodeBody(query)).Hex().substr(0, kLedgerKeyLength);
+}
+
+absl::Status CopyAttempts(const std::string& from, const std::string& to,
+                          std::set<std::string> keys) {
+  std::error_code error;
+  std::erase_if(keys, [&](const std::string& key) {
+    return std::filesystem::exists(Concat(to, "/", key, "-1.query"), error) ||
+           !std::filesystem::exists(Concat(from, "/", key, "-1.bundle"), error) ||
+           !ReadSignedQuery(Concat(from, "/", key, "-1.query")).ok();
+  });
+  std::vector<std::string> files;
+  for (const auto& entry : std::filesystem::directory_iterator(from, error)) {
+    const std::string name = entry.path().filename(), key = name.substr(0, kLedgerKeyLength);
+    const bool is_wanted = keys.contains(key) || name.ends_with(".model");
+    if (is_wanted && name != key + "-1.query") files.push_back(entry.path());
+  }
+  // These come last, so that the next run completes an interrupted copy.
+  for (const std::string& key : keys) files.push_back(Concat(from, "/", key, "-1.query"));
+  for (const std::string& file : files) {
+    if (absl::Status copied = LinkOrCopy(file, to); !copied.ok()) return copied;
+  }
+  return absl::OkStatus();
+}
+
 Attempt::Attempt(const std::string& folder, const Roster& roster, const Query& query, int number)
-    : stem_(Concat(folder, "/",
-                   Sha256(roster.cluster_id().Hex() + EncodeBody(query)).Hex().substr(0, 32))),
-      number_(number) {}
+    : stem_(Concat(folder, "/", LedgerKey(roster, query))), number_(number) {}
 
 Attempt Attempt::After(const RoundId& round) const {
   Attempt later = *this;

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,9 @@
 #include "node/proof/verify.h"
 
 namespace decentd::evaluation {
+
+// The folder can exist already.
+absl::Status CreateLedger(const std::string& folder);
 
 // Creates the folder, and excludes other processes while the result exists.
 absl::StatusOr<Descriptor> LockLedger(const std::string& folder);
@@ -37,6 +41,14 @@ absl::StatusOr<Envelope> ReadSignedQuery(const std::string& path);
 // A repeated command continues its run, so it keeps its choice as a conversation does. Stores each
 // chosen member's model in NAME.model, and fails if this file has another one.
 absl::Status KeepChosenModels(const std::string& folder, const Roster& roster, const Query& query);
+
+// The KEY in the names of a question's files.
+std::string LedgerKey(const Roster& roster, const Query& query);
+
+// Copies the files of each of these questions that has a proof in `from`, and is new in `to`. Also
+// copies the chosen models. It replaces no file, so it needs no lock.
+absl::Status CopyAttempts(const std::string& from, const std::string& to,
+                          std::set<std::string> keys);
 
 class Attempt {
  public:

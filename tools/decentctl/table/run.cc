@@ -95,6 +95,20 @@ std::unique_ptr<Run::Task> Run::FirstTask(const Turn& turn, const AskedCouncil& 
       Task{item.line, &council, std::move(inquiry), std::move(query), attempt});
 }
 
+std::set<std::string> Run::Keys() const {
+  std::set<std::string> keys;
+  const auto add = [&](const AskedCouncil& council, Query query) {
+    FitToCouncil(council, query);
+    keys.insert(LedgerKey(council.roster, query));
+  };
+  for (size_t item = 0; item < job_.size(); ++item) {
+    const Job::Item question = job_.At(item);
+    add(council_, question.request);
+    for (const AskedCouncil& council : options_.earlier) add(council, question.request);
+  }
+  return keys;
+}
+
 absl::Status Run::Load() {
   for (size_t item = 0; item < job_.size(); ++item) {
     if (absl::Status loaded = Load(item); !loaded.ok()) return loaded;

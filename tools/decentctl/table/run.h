@@ -54,6 +54,9 @@ class Run {
         invocation_(invocation),
         budget_(options.limits) {}
 
+  // Each LedgerKey under which Load searches.
+  std::set<std::string> Keys() const;
+
   // Verifies the stored proofs, and passes their results to the job.
   absl::Status Load();
 

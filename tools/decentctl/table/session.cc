@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -162,6 +163,26 @@ void AddRequestOptions(CLI::App* command, SessionOptions& options) {
                     "Continue without slow members, as for other questions");
 }
 
+// The last other state that has written the output, such as that of yesterday's export, or empty.
+std::string PredecessorOf(const std::string& state, const Texts& states_of_output) {
+  for (const std::string& other : states_of_output) {
+    if (std::error_code error; !std::filesystem::equivalent(state, other, error)) return other;
+  }
+  return "";
+}
+
+// A run that asks nothing can write the output too, and the next export continues from its state.
+// The receivers come first, because the inherited proofs can show fewer of them.
+absl::Status InheritLedger(const SessionOptions& options, const TableCouncil& council,
+                           const Run& run) {
+  if (options.predecessor.empty() || !council.known) return absl::OkStatus();
+  absl::Status stored = CreateLedger(options.state);
+  if (stored.ok() && !StoredReceivers(options.state)) {
+    stored = StoreReceivers(options.state, *council.known);
+  }
+  return stored.ok() ? CopyAttempts(options.predecessor, options.state, run.Keys()) : stored;
+}
+
 }  // namespace
 
 void AddSessionOptions(CLI::App* command, SessionOptions& options) {
@@ -218,7 +239,7 @@ absl::Status ReadRequestFlags(SessionOptions& options) {
 }
 
 std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, SessionOptions& options,
-                                                   CouncilRules rules) {
+                                                   const CouncilRules& rules) {
   std::vector<Roster> rosters;
   const auto trusted = LoadTrustedRoster(options, [&](const Roster& earlier) {
     rosters.push_back(earlier);
@@ -235,17 +256,21 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
   if (known.ok()) known = ApplyMembersFlag(options.members, &roster, options.base);
   if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
   options.max_query_bytes = roster.max_query_bytes();
-  if (options.state.empty()) options.state = options.file + ".evaluation";
+  const bool names_state = !options.state.empty();
+  if (!names_state) options.state = options.file + ".evaluation";
+  const std::string predecessor = PredecessorOf(options.state, rules.states_of_output);
+  // A user names a new state to ask again.
+  if (!names_state) options.predecessor = predecessor;
   rosters.push_back(roster);
-  const LedgerHistory history = ReadHistory(options.state, rosters);
+  LedgerHistory history = ReadHistory(options.state, rosters);
+  history.Inherit(ReadHistory(predecessor, rosters));
   const bool named = !options.base.members.empty();
-  RepeatedJob job{
+  const RepeatedJob job{
       .text = "this table",
-      .known = StoredReceivers(options.state),
+      .known = history.receivers,
       .may_ask = !options.quiet && !options.json && !options.estimate && !options.offline,
       .is_public = rules.is_public,
       .effect = "All rows would be asked and paid again."};
-  if (!job.known) job.known = history.Receivers();
   const absl::StatusOr<AdmittedAudience> admission =
       AdmitReceivers(context, roster, job, options.base);
   Reuse reuse = named ? Reuse::kSameModels : rules.reuse;
@@ -258,7 +283,7 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
     reuse = Reuse::kAll;
   }
   const TableCouncil council{
-      {roster, options.base.members}, admission.value_or(AdmittedAudience()), named};
+      {roster, options.base.members}, admission.value_or(AdmittedAudience()), named, job.known};
   options.earlier = ReusableCouncils(history, council, rosters, reuse);
   return council;
 }
@@ -282,6 +307,10 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
   // Otherwise, the next run would ask for the declined consent again.
   if (lock->open() && !admission.left_out.empty()) {
     StoreReceivers(options.state, admission.audience).IgnoreError();
+  }
+  if (absl::Status inherited = InheritLedger(options, council, run); !inherited.ok()) {
+    if (lock->open()) return context.Fail(ExitCode::kError, inherited);
+    context.Warn(MessageOf(inherited));  // a run that only reads needs no writable folder
   }
   const bool has_proofs = HasProofs(options.state);
   if (has_proofs && !options.quiet && Screen::Of(STDERR_FILENO).terminal) {

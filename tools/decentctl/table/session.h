@@ -14,6 +14,7 @@ namespace decentd::evaluation {
 
 struct SessionOptions : OnlineOptions, QuestionOptions, RunOptions {
   std::string file, labels_file, model, timeout = "30m";
+  std::string predecessor;  // a state whose proofs the run reuses, or empty
   Texts labels, members;
   bool multiple = false;
   bool estimate = false, offline = false, no_wait = false, retry_failed = false, quiet = false;
@@ -27,19 +28,21 @@ absl::Status ReadRequestFlags(SessionOptions& options);
 // The council that a run asks.
 struct TableCouncil : AskedCouncil {
   AdmittedAudience admission{};
-  bool named = false;  // the options choose its members
+  bool named = false;               // the options choose its members
+  std::optional<Audience> known{};  // the receivers before this run
 };
 
-// The behaviour of a command after the models have changed.
+// The behaviour of a command after the models or the input's name have changed.
 struct CouncilRules {
   Reuse reuse = Reuse::kSameModels;  // unless the options choose the members
   bool is_public = false;            // the questions can go to each member
+  Texts states_of_output{};          // that have written it, the last one first
 };
 
 // Loads the trusted roster, keeps the state's receivers, and completes the options that depend on
 // both. It can ask the person for consent.
 std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, SessionOptions& options,
-                                                   CouncilRules rules);
+                                                   const CouncilRules& rules);
 
 // The first lines, printable, each after the name of their file.
 std::string ListOfFile(const std::string& file, Texts lines);

@@ -117,7 +117,9 @@ ExitCode RunBatch(const Context& context, BatchOptions options) {
   if (absl::Status valid = ReadBatchFlags(options); !valid.ok()) {
     return context.Fail(ExitCode::kUsage, valid);
   }
-  const auto chosen = ChooseCouncil(context, options, {.reuse = Reuse::kAlsoWider});
+  const CouncilRules rules{.reuse = Reuse::kAlsoWider,
+                           .states_of_output = StatesOfOutput(options.out, options.file)};
+  const auto chosen = ChooseCouncil(context, options, rules);
   if (const auto* code = std::get_if<ExitCode>(&chosen)) return *code;
   const auto& council = std::get<TableCouncil>(chosen);
   const Roster asked = RosterOf(council.roster, RoundId{}, options.base);

@@ -7,13 +7,16 @@
 #include <fstream>
 #include <iterator>
 #include <random>
+#include <set>
 #include <utility>
+#include <vector>
 #include "node/config/client_config.h"
 #include "node/config/files.h"
 #include "node/documents/office/office.h"
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "tools/cluster/locked_folder.h"
+#include "tools/decentctl/base/table_states.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -70,16 +73,66 @@ Digest KeyIn(const Json& entry, size_t index) {
   return Digest::FromHex(entry.at(index).get<std::string>()).value_or(Digest());
 }
 
-}  // namespace
-
 // The relative path survives a move of the folder that has both.
-OutputStore::OutputStore(std::string state, std::string out)
-    : state_(std::move(state)), out_(std::move(out)) {
+std::string StemOfOutput(const std::string& state, const std::string& out) {
   std::error_code error;
   const std::string path =
-      std::filesystem::relative(std::filesystem::absolute(TargetOf(out_), error),
-                                std::filesystem::absolute(state_, error), error);
-  stem_ = Concat(state_, "/out-", Sha256(error ? out_ : path).Hex().substr(0, 16));
+      std::filesystem::relative(std::filesystem::absolute(TargetOf(out), error),
+                                std::filesystem::absolute(state, error), error);
+  return Concat(state, "/out-", Sha256(error ? out : path).Hex().substr(0, 16));
+}
+
+// Release 0.6 has stored none.
+uint64_t SerialOfOutput(const std::string& stem) {
+  uint64_t serial = 0;
+  return ParseNumber(ReadTextFile(stem + ".serial").value_or(""), serial) ? serial : 0;
+}
+
+std::set<std::string> FoldersBeside(const std::string& path) {
+  std::error_code error;
+  const std::filesystem::path parent = std::filesystem::absolute(path, error).parent_path();
+  std::set<std::string> folders;
+  for (const auto& entry : std::filesystem::directory_iterator(parent, error)) {
+    if (entry.is_directory(error)) folders.insert(entry.path());
+  }
+  return folders;
+}
+
+// A copy of a folder has new times, so they decide only between equal serials.
+struct StateOfOutput {
+  uint64_t serial;
+  std::filesystem::file_time_type time;
+  std::string folder;
+
+  friend auto operator<=>(const StateOfOutput&, const StateOfOutput&) = default;
+};
+
+}  // namespace
+
+Texts StatesOfOutput(const std::string& out, const std::string& neighbour) {
+  if (out.empty()) return {};
+  std::set<std::string> candidates = NotedTableStates();
+  candidates.merge(FoldersBeside(neighbour));
+  candidates.merge(FoldersBeside(out));
+  candidates.insert(neighbour);
+  std::set<StateOfOutput, std::greater<>> states;
+  for (const std::string& folder : candidates) {
+    const std::string stem = StemOfOutput(folder, out);
+    std::error_code error;
+    const auto time = std::filesystem::last_write_time(stem + ".json", error);
+    if (!error) states.insert({SerialOfOutput(stem), time, folder});
+  }
+  Texts folders;
+  for (const StateOfOutput& state : states) folders.push_back(state.folder);
+  return folders;
+}
+
+OutputStore::OutputStore(std::string state, std::string out)
+    : state_(std::move(state)), out_(std::move(out)), stem_(StemOfOutput(state_, out_)) {
+  const Texts states = StatesOfOutput(out_, state_);
+  last_state_ = states.empty() ? state_ : states.front();
+  last_stem_ = StemOfOutput(last_state_, out_);
+  std::error_code error;
   saved_at_ = std::filesystem::last_write_time(out_, error);
 }
 
@@ -97,8 +150,8 @@ std::optional<bool> OutputStore::WasEdited() const {
 }
 
 std::optional<OutputRecord> OutputStore::Record() const try {
-  const auto json = ParseJson<Json>(ReadFileBytes(stem_ + ".json", kMaxTableBytes).value_or(""),
-                                    {.max_values = SIZE_MAX});
+  const auto json = ParseJson<Json>(
+      ReadFileBytes(last_stem_ + ".json", kMaxTableBytes).value_or(""), {.max_values = SIZE_MAX});
   OutputRecord record{json.at("columns").get<ColumnSet>(),
                       json.at("decision_column").get<std::string>()};
   for (const Json& entry : json.at("decisions")) {
@@ -122,7 +175,8 @@ std::optional<OutputRecord> OutputStore::Record() const try {
 std::string OutputStore::Seed() const {
   const std::string path = state_ + "/sample.seed";
   std::random_device random;
-  CreateFile(path, Concat(random(), "-", random(), "\n")).IgnoreError();
+  const std::string fresh = Concat(random(), "-", random(), "\n");
+  CreateFile(path, ReadTextFile(last_state_ + "/sample.seed").value_or(fresh)).IgnoreError();
   return ReadTextFile(path).value_or("");
 }
 
@@ -176,8 +230,10 @@ absl::Status OutputStore::Remember(const OutputRecord& record) const {
   if (!note.empty() && MakeFolders(note.parent_path()).ok()) {
     ReplaceFile(note, DigestOfOutput(out_)).IgnoreError();
   }
-  const absl::Status saved = ReplaceFile(stem_ + ".json", Dump(json));
-  return saved.ok() ? CopyDurably(out_, written()) : saved;
+  absl::Status saved = ReplaceFile(stem_ + ".json", Dump(json));
+  if (saved.ok()) saved = CopyDurably(out_, stem_ + ".written");
+  if (!saved.ok()) return saved;
+  return ReplaceFile(stem_ + ".serial", Concat(SerialOfOutput(last_stem_) + 1));
 }
 
 }  // namespace decentd::evaluation

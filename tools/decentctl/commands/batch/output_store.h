@@ -2,11 +2,13 @@
 //
 //   out-ID.written   the output as `batch` last wrote it, which shows a person's edits
 //   out-ID.json      its OutputRecord
+//   out-ID.serial    counts the runs of all states that have written the output
 //   NAME.edited-N.*  each saved workbook whose cells have no other edit than decisions
 //   sample.seed      the random bytes from which the sample follows
 //
 // ID depends on the output's path, because two outputs can answer different questions. Two states
-// can also write one output, so the user's own state folder has the digest of each last output.
+// can also write one output. A run then reads the last one's files, and writes its own. That state
+// can be deleted, so the user's own state folder has the digest of each last output.
 #pragma once
 
 #include <filesystem>
@@ -40,19 +42,23 @@ struct OutputCopy {
   std::string path{};
 };
 
+// The states that have written `out`, the last one first. Searches the user's noted states, and the
+// folders beside `neighbour` and `out`, because the user can have moved them all.
+Texts StatesOfOutput(const std::string& out, const std::string& neighbour);
+
 class OutputStore {
  public:
   OutputStore(std::string state, std::string out);
 
   const std::string& out() const { return out_; }
-  std::string written() const { return stem_ + ".written"; }
+  std::string written() const { return last_stem_ + ".written"; }
   bool HasOutput() const;
   bool IsUntouched() const;  // it equals written()
   // Since a run with any state wrote it. No value if this user has no note of such a run.
   std::optional<bool> WasEdited() const;
   // No value if it is missing or damaged. The output itself has the decisions of its rows.
   std::optional<OutputRecord> Record() const;
-  // The first call creates it.
+  // The first call creates it, or copies that of the output's last state.
   std::string Seed() const;
 
   // An output that was saved after this object's creation is always copied beside itself. An output
@@ -66,6 +72,7 @@ class OutputStore {
   absl::StatusOr<OutputCopy> CopyOutput(CopyPlace place) const;
 
   std::string state_, out_, stem_;
+  std::string last_state_, last_stem_;  // of the run that has written the output last
   std::filesystem::file_time_type saved_at_;
 };
 
