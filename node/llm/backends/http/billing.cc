@@ -6,7 +6,6 @@
 #include "node/json/members.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/llm/usage.h"
-#include "node/spending/tariff.h"
 #include "node/text/text.h"
 
 namespace decentd::llm {
@@ -75,7 +74,8 @@ void SettleRequest(const OpenAiBackend& options, const WireFormat& format, const
     written = raw->ending == Ending::kCut ? limit : std::min(written, limit);
   }
   // A partial report can still show hidden thoughts.
-  request.End({}, std::max(written, spending::Countable(tokens.completion.value_or(0))));
+  const uint64_t counted = std::min<uint64_t>(tokens.completion.value_or(0), INT32_MAX);
+  request.End({}, std::max(written, static_cast<int64_t>(counted)));
 }
 
 }  // namespace decentd::llm
