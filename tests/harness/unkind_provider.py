@@ -1,7 +1,8 @@
 """A provider that obeys a request's token limit, and is unkind in each other way.
 
 Words in a question steer the model of node 0, in its answer and with `judge-` in its score sheet:
-think-N (hidden tokens), words-N (the answer's length), wait-MS, break (once) and silent (no usage).
+think-N (hidden tokens), words-N (the answer's length), wait-MS, break (once), silent (no usage),
+keep (the connection stays open) and drop (the connection ends without a reply).
 """
 
 import collections
@@ -84,8 +85,11 @@ class UnkindProvider(FakeModel):
         breaks = steered("break") and str(question) not in self.broken
         if breaks:
             self.broken.add(str(question))
+        handler.close_connection = not steered("keep")
+        handler.protocol_version = "HTTP/1.1" if steered("keep") else "HTTP/1.0"
         with contextlib.suppress(OSError):  # the node has hung up
-            self._send(handler, reply, breaks)
+            if not steered("drop"):
+                self._send(handler, reply, breaks)
         with self._counting:
             self.open -= 1
 

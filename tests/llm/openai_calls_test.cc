@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "node/llm/answering.h"
+#include "node/llm/backends/metering.h"
 #include "node/llm/compose/make_models.h"
 #include "node/text/text.h"
 #include "tests/llm/openai_testing.h"
@@ -83,6 +84,33 @@ TEST_F(OpenAiTest, AStoppedServerCostsTheRetryTimeOnce) {
   EXPECT_GT(call.deadline - Clock::now(), milliseconds(10'000));
   const Abstain next = AbstainOf(CompleteNow(*backend, call, 2));
   EXPECT_EQ(next.detail.find("attempts"), std::string::npos) << next.detail;
+}
+
+// Never has money, and needs longer for this result than the pause between two checks.
+class SlowMeter final : public spending::Meter {
+ public:
+  absl::StatusOr<std::unique_ptr<spending::Cover>> Begin(const spending::Request&) override {
+    std::this_thread::sleep_for(2 * kMoneyPoll);
+    if (Clock::now() > ends_) return absl::AbortedError("a livelock must not block the test");
+    return nullptr;
+  }
+  bool cancelled() const override { return false; }
+
+ private:
+  const Clock::time_point ends_ = Clock::now() + milliseconds(15'000);
+};
+
+TEST_F(OpenAiTest, CallsThatAwaitASlowLedgerBlockNoTransfer) {
+  Serve([](const auto&, int) { return Response{200, ReplyBody("ok"), "", false}; });
+  options_.concurrency = 4;
+  auto backend = Make();
+  for (const CallId id : {1, 2}) {
+    ModelCall waiting = CallFor("?");
+    waiting.sponsor = Concat("member ", id);
+    waiting.meter = std::make_shared<SlowMeter>();
+    backend->Complete(id, std::move(waiting), [](const CallResult&) {});
+  }
+  EXPECT_EQ(TextOf(CompleteNow(*backend, CallFor("?", milliseconds(10'000)), 3)), "ok");
 }
 
 TEST_F(OpenAiTest, ASuccessEndsAnOutage) {

@@ -1,11 +1,15 @@
 """A budget bounds the bill of an unkind provider, and stays usable.
 
-DECENTD_SPENDING_SEEDS=20 runs more sequences."""
+DECENTD_SPENDING_SEEDS=20 runs more sequences. DECENTD_FULL_BILL=1 runs the other cases at the
+scale of a day's budget, of an hour's outage, and of a ledger that is locked for a minute."""
 
 import fcntl
 import json
+import os
 import random
+import re
 import signal
+import socket
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -21,6 +25,13 @@ from unkind_provider import PRICES, WRITTEN_USD, UnkindProvider
 from up_home import Home
 
 FORMATS = "anthropic", "openai", "responses", "ollama"
+FULL = os.environ.get("DECENTD_FULL_BILL") == "1"
+LONG_QUESTIONS = 25 if FULL else 6
+# A call sends three requests in about a second, so these equal an hour of continuous calls.
+FAILED_REQUESTS = 3 * 3600 if FULL else 12
+LOCKED_SECONDS = 60 if FULL else 1
+SHORT_REPLY_TOKENS = 250 if FULL else 1500
+FIRST_COVER_USD = 8192 * WRITTEN_USD
 
 
 def setUpModule():
@@ -28,7 +39,7 @@ def setUpModule():
 
 
 class Council(unittest.TestCase):
-    def start(self, budget, backend="openai", **options):
+    def start(self, budget, backend="openai", url=None, **options):
         """Only alice has a budget and prices."""
         self.models = self.enterContext(UnkindProvider())
         self.cluster = self.enterContext(HttpCluster(self.models, **options))
@@ -37,11 +48,12 @@ class Council(unittest.TestCase):
         set_concurrency(self.cluster, 16)
         config = self.alice.directory / "node.yaml"
         priced = f"backend: {backend}\n    prices: {PRICES}\n"
-        config.write_text(config.read_text().replace("backend: openai\n", priced))
+        settings = config.read_text().replace("backend: openai\n", priced)
+        config.write_text(settings.replace(self.models.url_of(0), url or self.models.url_of(0)))
         if budget is not None:
             self.alice.configure(spending={"max_cost_usd_per_day": budget})
         if options.get("keys"):
-            self.cluster.require_keys(self.alice, {KEY: "", "poor": "max_cost_usd_per_day=0.1"})
+            self.cluster.require_keys(self.alice, {KEY: "", "poor": "max_cost_usd_per_day=0.03"})
         self.cluster.start()
 
     def reload(self, **spending):
@@ -65,6 +77,14 @@ class Council(unittest.TestCase):
             summary = self.cluster.round(report["round_id"], self.alice)
             self.assertEqual((summary["answers"], summary["sheets"]), (4, 4), report["causes"])
 
+    def cancel_when(self, condition, text):
+        client = HttpClient(self.dave)
+        round_id = client.begin(text, wait_for_all=True)["id"]
+        wait_until(condition, "a request")
+        time.sleep(0.1)
+        client.call("POST", f"/v1/rounds/{round_id}/cancel")
+        self.cluster.wait_decided(round_id)
+
     def usage(self):
         return self.alice.read("/v1/usage")["today"]["cost_usd"]
 
@@ -82,19 +102,29 @@ class Bound(Council):
 
     def test_cancelled_questions(self):
         self.start(1)
-        client = HttpClient(self.dave)
-        for i in range(6):
-            round_id = client.begin(f"{i} think-5000 wait-3000", wait_for_all=True)["id"]
-            wait_until(lambda: self.models.bills, "a request")
-            time.sleep(0.1)
-            client.call("POST", f"/v1/rounds/{round_id}/cancel")
-            self.cluster.wait_decided(round_id)
+        for i in range(LONG_QUESTIONS):
+            self.cancel_when(lambda: self.models.bills, f"{i} think-5000 wait-3000")
         self.assertLessEqual(self.models.usd(), self.usage())
         self.assertLessEqual(self.usage(), 0.25)
 
+    def test_a_late_model_stays_within_a_share(self):
+        self.start(1, deadlines={"soft": "1s", "hard": "15m"})
+        texts = [f"{i} think-2500 wait-3000 judge-wait-3000" for i in range(LONG_QUESTIONS)]
+        for text in texts:
+            self.ask(self.dave, text, wait_for_all=False)
+        self.assertTrue(0 < self.models.usd() <= 0.25, self.models.usd())
+        wait_until(lambda: abs(self.usage() / self.models.usd() - 1) < 0.1, "the late reports")
+
+    def test_each_dropped_request_has_a_cover_and_a_call_keeps_three(self):
+        self.start(5)
+        self.ask(self.alice, "First keep judge-keep", members=["alice"])
+        self.cluster.chat("Then drop think-9000", members=["alice"])
+        self.assertLessEqual(self.models.usd(), self.usage())
+        self.assertAlmostEqual(self.usage(), 3 * FIRST_COVER_USD, delta=0.01)
+
     def test_a_server_that_omits_usage(self):
         self.start(1)
-        for i in range(6):
+        for i in range(LONG_QUESTIONS):
             self.ask(self.dave, f"{i} silent judge-silent words-1500")
         self.assertGreater(self.models.usd(), 0.05)
         self.assertLessEqual(self.models.usd(), min(0.25, self.usage()))
@@ -103,7 +133,7 @@ class Bound(Council):
         self.start(None, keys=True)
         body = question("Why? silent judge-silent", members=["alice"])
         codes = []
-        while len(codes) < 40 and "insufficient_quota" not in codes:
+        while len(codes) < 12 and "insufficient_quota" not in codes:
             codes.append(error_code(self.cluster.call("POST", CHAT, body, **authorized("poor"))[2]))
         self.assertEqual((codes[0], codes[-1]), (None, "insufficient_quota"))
         self.assertEqual({bill.limit for bill in self.models.bills if bill.kind == ANSWER}, {None})
@@ -171,19 +201,30 @@ class Bound(Council):
 
 
 class Usable(Council):
-    def test_short_questions_use_most_of_a_budget(self):
-        self.start(5)
-        self.assert_alice_took_part([self.ask(self.dave, "Long think-12000")])
-        self.assert_alice_took_part(self.ask_all(self.dave, [f"{i} wait-200" for i in range(16)]))
-        self.assertLess(self.models.usd(), 1.25 * 0.75)
-        for i in range(40):
-            before = len(self.models.bills)
-            report = self.ask(self.dave, f"{i} think-1500")
+    def ask_until_refused(self, node):
+        """A round that has paid for an answer must also pay for its sheet."""
+        for i in range(1000):
+            report = self.ask(node, f"{i} think-{SHORT_REPLY_TOKENS}")
             if report["answers"]["received"] < 4:
-                break
+                return
             self.assert_alice_took_part([report])
-        self.assertLessEqual(len(self.models.bills), before + 2)
-        self.assertTrue(0.8 * 1.25 < self.models.usd() <= 1.25, self.models.usd())
+
+    def test_short_questions_use_most_of_a_share_and_of_a_budget(self):
+        self.start(5)
+        for node, limit in [(self.dave, 1.25), (self.alice, 5)][: 2 if FULL else 1]:
+            self.ask_until_refused(node)
+            print(f"short questions have used ${self.models.usd():.3f} of ${limit}")
+            self.assertTrue(0.8 * limit < self.models.usd() <= limit, self.models.usd())
+
+    def test_sixteen_questions_pass_while_half_of_a_share_is_gone(self):
+        self.start(5)
+        self.cancel_when(lambda: self.models.bills, "Stop wait-3000")
+        self.assert_alice_took_part([self.ask(self.dave, "Long think-8000 judge-think-100")])
+        self.assert_alice_took_part([self.ask(self.dave, "Long think-3500")])
+        self.assertAlmostEqual(self.usage(), 1.25 / 2, delta=0.03)
+        began = time.monotonic()
+        self.assert_alice_took_part(self.ask_all(self.dave, [f"{i} wait-200" for i in range(16)]))
+        self.assertLess(time.monotonic() - began, 30, "before the first deadline")
 
     def test_a_long_reply_arrives_whole(self):
         self.start(5)
@@ -194,7 +235,7 @@ class Usable(Council):
 
     def test_a_model_that_is_always_late(self):
         self.start(5, deadlines={"soft": "1s", "hard": "15m"})
-        for i in range(3):
+        for i in range(LONG_QUESTIONS if FULL else 3):
             text = f"{i} think-2000 wait-5000 judge-wait-5000"
             report = self.ask(self.alice, text, wait_for_all=False)
             self.assertEqual(report["answers"]["received"], 3)
@@ -205,9 +246,21 @@ class Usable(Council):
         self.start(5)
         for kind in ANSWER, JUDGE:
             self.models.fail(0, kind, status=500)
-        self.ask_all(self.dave, ["Why?", "How?"])
-        self.assertGreater(self.models.requests.count((0, ANSWER)), 2)
+        while (sent := sum(node == 0 for node, _ in self.models.requests)) < FAILED_REQUESTS:
+            self.ask_all(self.dave, [f"Why {sent} {i}?" for i in range(16 if FULL else 2)])
         self.assertEqual(self.usage(), 0)
+        self.models.recover()
+        self.assert_alice_took_part([self.ask(self.dave, "How?")])
+
+    def test_a_request_that_reaches_no_server_keeps_no_cover(self):
+        server = self.enterContext(socket.socket())
+        server.bind(("127.0.0.1", 0))
+        self.start(5, url=f"https://127.0.0.1:{server.getsockname()[1]}/v1")
+        self.cancel_when(lambda: self.alice.status()["members"][0]["answer_error"], "Refused")
+        wait_until(lambda: self.usage() == 0, "the cover of a refused connection returns")
+        server.listen()  # the handshake of TLS never ends
+        self.cancel_when(lambda: self.usage() > 0, "Stalled")
+        wait_until(lambda: self.usage() == 0, "the cover of an unsent request returns")
 
     def test_a_node_with_a_locked_ledger_votes(self):
         self.start(5)
@@ -217,7 +270,9 @@ class Usable(Council):
         with page.open() as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             HttpClient(self.dave).begin("This call waits for the lock.")
-            for _ in range(3):
+            ends = time.monotonic() + LOCKED_SECONDS
+            while time.monotonic() < ends:
+                time.sleep(0.2)
                 began = time.monotonic()
                 self.ask(self.dave, "How?", members=["bob", "dave"])
                 self.assertLess(time.monotonic() - began, 4, "a wait for the lock takes 5 s")
@@ -247,13 +302,44 @@ class Operators(Council):
             wait_until(lambda node=node: node.status()["members"][0]["over_budget"], "the status")
             self.assertIn(setting, node.status()["members"][0]["over_budget"])
         self.assertRegex(self.shown("status"), rf"(?s)alice +no budget.*{setting}")
+        (named,) = self.alice.read("/v1/usage")["limits_by_name"]
+        self.assertEqual((named["name"], named["limits"]["max_cost_usd_per_day"]), ("dave", 0))
+        self.assertRegex(self.shown("usage"), r"dave: \$0\.00")
         doctor = decentctl_json("doctor", "--dir", self.alice.directory, expect=None)
         self.assertRegex(json.dumps(doctor), rf"{setting}.*DecentdOverBudget")
 
         self.reload(members="{dave: {max_cost_usd_per_day: 1}}")
         self.assert_alice_took_part([self.ask(self.dave, "When?")])
-        for node in self.alice, self.bob:
-            self.assertIsNone(node.status()["members"][0]["over_budget"])
+
+    def test_peers_see_a_raised_limit_without_a_question(self):
+        self.start(0)
+        self.ask(self.dave, "Why?")
+        wait_until(lambda: self.bob.status()["members"][0]["over_budget"], "the spent limit")
+        self.reload(max_cost_usd_per_day=5)
+        wait_until(lambda: not self.bob.status()["members"][0]["over_budget"], "the raised limit")
+
+    def test_a_limit_without_prices_removes_no_member(self):
+        self.start(None)
+        report = self.ask(self.dave, "Why?", max_cost_usd=1)
+        self.assertEqual(report["committee"], 0)
+        self.assertEqual([one["code"] for one in report["warnings"]], ["cost_limit_without_prices"])
+
+    def test_doctor_names_charges_that_a_budget_misses(self):
+        home = Home(self, models=test_spending.Providers)
+        home.up("anthropic/claude-sonnet-4-5", "--budget", "1", "--no-test")
+        config = home.council / "nodes/node1/node.yaml"
+        plain = config.read_text()
+        for setting, named in {
+            "extra_body: {service_tier: auto}": set(),
+            "extra_body: {speed: fast}": {"prices.prompt", "prices.completion"},
+            "extra_body: {cache_control: {ttl: 1h}}": {"prices.cache_write"},
+            "extra_body: {fallbacks: default}": {"extra_body.fallbacks"},
+            "prices: {prompt: 3}": {"prices.cache_write"},
+            "prices: {prompt: 3, cache_write: 4}": set(),
+        }.items():
+            config.write_text(plain.replace("  answer:\n", f"  answer:\n    {setting}\n"))
+            findings = home.run("doctor", "--json", expect=None).stdout
+            self.assertEqual(set(re.findall(r"models\.answer\.(\w+\.\w+)", findings)), named)
 
     def test_a_new_council_of_up_estimates_and_names_its_budget(self):
         home = Home(self, models=test_spending.Providers)
