@@ -9,32 +9,39 @@ import argparse
 import re
 import sys
 
-from batch import new_council
+from batch import Council, new_council
 
 MIN_RATIO = 0.9
+# `up` gives a hosted model this concurrency.
+HOSTED = r"\1concurrency: 8\n\1prices: {prompt: 3, completion: 15}"
+
+
+def rate(council: Council, budget: str, rows: int) -> float:
+    council.run("up", "--no-test", "--budget", budget)
+    council.out = council.home / f"budget-{budget}.csv"
+    council.models.requests.clear()
+    seconds, _ = council.batch([f" with the budget {budget}"] * rows, "--quiet")
+    if ("max_tokens" in council.models.last_question) != (budget != "none"):
+        raise RuntimeError(f"the requests do not follow --budget {budget}")
+    calls = len(council.models.requests)
+    print(f"budget {budget}: {rows / seconds:.2f} rows in a second, {calls} calls", flush=True)
+    return rows / seconds
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rows", type=int, default=240)
-    parser.add_argument("--concurrency", type=int, default=8)
     parser.add_argument("--call-seconds", type=float, default=0.5)
     arguments = parser.parse_args()
-    seconds = {}
     with new_council(call_seconds=arguments.call_seconds) as council:
+        # The judges score each fifth row, because its labels differ.
+        council.models.reply = lambda node, row: "B" if node == 0 and row % 5 == 0 else "A"
         council.run("down")
         for config in council.home.rglob("node.yaml"):
-            settings = (
-                rf"\1concurrency: {arguments.concurrency}\n\1prices: {{prompt: 3, completion: 15}}"
-            )
-            config.write_text(re.sub(r"( +)concurrency: .*", settings, config.read_text()))
-        for budget in "none", "5":
-            council.run("up", "--no-test", "--budget", budget)
-            texts = [f" with the budget {budget}"] * arguments.rows
-            seconds[budget], _ = council.batch(texts, "--concurrency", arguments.concurrency)
-    for budget, taken in seconds.items():
-        print(f"budget {budget}: {arguments.rows / taken:.2f} rows in a second")
-    ratio = seconds["none"] / seconds["5"]
+            config.write_text(re.sub(r"( +)concurrency: .*", HOSTED, config.read_text()))
+        # The budget comes first, because the ledger also counts a run without a limit.
+        limited = rate(council, "5", arguments.rows)
+        ratio = limited / rate(council, "none", arguments.rows)
     print(f"ratio: {ratio:.2f} (minimum {MIN_RATIO})")
     return int(ratio < MIN_RATIO)
 
