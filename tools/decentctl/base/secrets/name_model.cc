@@ -21,8 +21,8 @@ CharacterKind KindOfCharacter(char c) {
 }
 
 double ChanceInWord(char before, char letter) {
-  // For a to z: the letters that follow it in 90 % of the cases, in the distinct words of Python's
-  // library. TokenKeys depends on this table, so it must not be regenerated.
+  // For a to z: the letters that follow it in 90 % of the cases, as tools/selection/letter_pairs.py
+  // prints them. Another table would change TokenKeys, and so end some stored dismissals.
   static constexpr std::array<std::string_view, 26> kFollowers = {
       "bcdgilmnprst",   "abceijlorstuy", "acehiklortu",   "abdeilorstu",    "acdeflmnprstx",
       "aefilorstu",     "aeghilmnorsu",  "aeilmortuy",    "acdeglmnorstvz", "aeikopsu",
