@@ -54,13 +54,8 @@ class ReviewSession {
     ChooseTasks(extent());
     if (options_.estimate) return PrintEstimate();
     // Less context costs a review less than fewer members do.
-    std::ostringstream unshown;
-    Step trial = step_;
-    if (Afford({unshown, unshown, context_.in, context_.invocation}, trial) ||
-        trial.query.committee != committee()) {
-      ChooseTasks(Extent::kFunctions);
-    }
-    return Afford(context_, step_);
+    if (extent() == Extent::kFiles && ExceedsCostLimits()) ChooseTasks(Extent::kFunctions);
+    return Afford(context_);
   }
 
   std::vector<Task> Ask(absl::Duration timeout) && {
@@ -131,24 +126,48 @@ class ReviewSession {
     if (read < BytesOf({task.part, extent()})) NoteSmallerExtent();
   }
 
-  std::optional<ExitCode> Afford(const Context& context, Step& step) const {
-    if (!options_.estimate && !options_.cost_limits.any()) return std::nullopt;
+  // The bytes of each question that needs a new round. The last one becomes that of the query.
+  std::vector<size_t> SizesOfNewQuestions(Query& query) const {
     std::vector<size_t> sizes;
     for (const Task& task : tasks_) {
       if (!task.rounds.empty()) continue;
-      step.query.messages = division_.Question(task.part, task.extent);
-      sizes.push_back(QuestionBytes(step.query, EncodeBody(step.query)));
+      query.messages = division_.Question(task.part, task.extent);
+      sizes.push_back(QuestionBytes(query, EncodeBody(query)));
     }
+    return sizes;
+  }
+
+  // With all wanted members. False without an estimate, because Afford reports that error.
+  bool ExceedsCostLimits() const {
+    if (!options_.cost_limits.any()) return false;
+    Query query = step_.query;
+    double tokens = 0, usd = 0;
+    for (const size_t bytes : SizesOfNewQuestions(query)) {
+      const auto estimates =
+          AskInTurn<std::vector<CostEstimate>>(setup_.clients, [&](const CouncilClient& client) {
+            return client.GetEstimates(bytes, /*only_judge=*/false, query.members);
+          });
+      if (!estimates.ok()) return false;
+      const Cost cost = LargestWithin(*estimates, committee(), CostLimits()).cost;
+      tokens += cost.total_tokens.value_or(0);
+      usd += cost.usd.value_or(0);
+    }
+    return !options_.cost_limits.Allow({tokens, usd});
+  }
+
+  std::optional<ExitCode> Afford(const Context& context) {
+    if (!options_.estimate && !options_.cost_limits.any()) return std::nullopt;
+    std::vector<size_t> sizes = SizesOfNewQuestions(step_.query);
     if (sizes.empty()) return std::nullopt;
     sizes.pop_back();  // the step's own
-    return ApplyCostOptions(context, options_, setup_, step, sizes);
+    return ApplyCostOptions(context, options_, setup_, step_, sizes);
   }
 
   ExitCode PrintEstimate() {
     context_.err << "This assumes replies as long as in recent rounds. Many findings cost more.\n";
     std::ostringstream estimate;
-    const auto ended = Afford(
-        {estimate, context_.err, context_.in, context_.invocation, {}, context_.screen}, step_);
+    const auto ended =
+        Afford({estimate, context_.err, context_.in, context_.invocation, {}, context_.screen});
     if (ended && *ended != ExitCode::kOk) return *ended;
     if (!ended) {
       estimate << (options_.json ? Dump(Json::array({ToJson(CostEstimate{0, {0.0, 0.0}})}))
