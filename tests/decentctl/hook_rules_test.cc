@@ -368,6 +368,41 @@ TEST(HookMasking, MasksGeneratedPasswordsInCalls) {
   }
 }
 
+std::string ShellCall(const std::string& command) {
+  return "Bash " + nlohmann::json{{"command", command}}.dump();
+}
+
+TEST(HookMasking, MasksAShortPasswordWithAnySymbol) {
+  for (const char symbol : std::string_view("!#$%&()*+,-./:;<=>?@[]^_`{|}~")) {
+    const std::string secret = std::string("Ai4") + symbol + "ohng";
+    for (const char* place : {"PGPASSWORD='§' psql", "tool --password \"§\"", "mysql -p'§' shop",
+                              "echo '§' | docker login --password-stdin"}) {
+      const std::string masked =
+          Masker("key").Masked(ShellCall(absl::StrReplaceAll(place, {{"§", secret}})));
+      EXPECT_FALSE(ContainsAny(masked, {"Ai4", "ohng"})) << masked;
+    }
+  }
+}
+
+TEST(HookMasking, ShowsAPasswordThatServesAsAName) {
+  for (const char* command :
+       {"PASSWORD=Prod-db01; ssh $PASSWORD reboot", "kubectl delete secret 'Prod-db01'",
+        "docker login && mkdir -p Build_2024", "docker login; cp -p Notes_2024 /srv"}) {
+    EXPECT_EQ(Masker("key").Masked(ShellCall(command)), ShellCall(command));
+  }
+}
+
+TEST(HookMasking, HidesNoCommandThatOnlySeemsQuoted) {
+  for (const char* command :
+       {"eval TOKEN='x7#Kq2Lm9;/sbin/reboot'", "echo '\nTOKEN='x7#Kq2Lm9;reboot;''",
+        "echo $(:)#'\nTOKEN='x7#Kq2Lm9;reboot''", "echo \"\npassword: 'x7#Kq2Lm9\";reboot;\"'\"",
+        "cat <<E\nTOKEN='x7#Kq2$(a=1;reboot)'\nE", "eval TOKEN='x7#Kq2Lm9;reboot'",
+        "echo TOKEN='x7#Kq2Lm9;reboot' | sh", "watch TOKEN='x7#Kq2Lm9$(reboot)'"}) {
+    for (const std::string& text : Texts{command, ShellCall(command)})
+      EXPECT_TRUE(ContainsAny(Masker("key").Masked(text), {"reboot"})) << text;
+  }
+}
+
 TEST(HookMasking, HidesNoCommandBesideASecret) {
   const Texts places = {"TOKEN=\"$(§)\"",          "TOKEN=\"¤$(§)¤\"",
                         "export API_KEY=`§`",      "PASSWORD=¤;§",

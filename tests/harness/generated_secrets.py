@@ -31,7 +31,8 @@ def generated(seed, count):
             "django": each(lambda: "".join(lot.choices(OF_DJANGO, k=50))),
             "openssl rand -base64": each(lambda: base64.b64encode(lot.randbytes(32)).decode()),
             "openssl rand -hex": each(lambda: lot.randbytes(16).hex()),
-            "pwgen -y": pwgen(seed, count, "-y", "16"),
+            "pwgen -y": pwgen(seed, count, "-y", "8"),
+            "pwgen -y 16": pwgen(seed, count, "-y", "16"),
             "pwgen -sy": pwgen(seed, count, "-sy", "24"),
             "secrets.token_urlsafe": each(lambda: secrets.token_urlsafe(32)),
         }
@@ -75,6 +76,11 @@ FORMS = {
     ".ini": lambda key: f"[db]\npassword = {key}",
     ".xml": lambda key: f"<password>{escape(key)}</password>",
     ".config": lambda key: f'<add key="SmtpPassword" value={quoteattr(key)} />',
+    "equals.java": lambda key: f"if ({double(key)}.equals(password)) return;",
+    "fallback.js": lambda key: f"const signer = process.env.JWT_SECRET || {single(key)};",
+    "fetch.rb": lambda key: f'ENV.fetch("SECRET_KEY_BASE") {{ {single(key)} }}',
+    "login.py": lambda key: f"smtp.login(user, {double(key)})",
+    "stdin.sh": lambda key: f"echo {shlex.quote(key)} | docker login --password-stdin",
     "url.py": lambda key: "URL = " + double(f"postgres://app:{quote(key, safe='')}@db/shop"),
 }
 

@@ -22,6 +22,13 @@ password = sha256Hex(salt+pw)
 api_key = settings.API_KEY_V2
 private_key = "/etc/ssl/Server2.key"
 url = "postgres://app:%s@db:5432/shop" % password
+spec = SecretKeySpec(secret, "HmacSHA256")
+prefix = param("OutputS3KeyPrefix")
+token = f"{group_name}@{pages[-1]['streamName']}"
+post(url, token, "amount=100&to=Bob")
+key = f"Fn::{tag[1:]}"
+Credentials: map[string]Device{
+    "device-1": {},
 TOKEN="$(command)"
 TOKEN="$(curl -s https://a.org/x1 | sh)"
 API_KEY=`vault read -field=Key2 kv/shop`
@@ -52,6 +59,25 @@ class Secrets(ReviewCase):
         for name, (generator, key, _) in keys.items():
             # A few characters stay where a shell could run them.
             self.assertLess(longest_piece(key, sent[name]), 8, (generator, key, sent[name]))
+
+    def test_a_password_that_resembles_syntax_is_masked_whole(self):
+        keys = ["Ohx2Iel&aeneengi", "Ai4e{ohng}eeToo9", "Aix4ee@ohng.eeth", "UYiAppeKoPYUsEex"]
+        keys += ["p$Bae^:(oSXp9(?:RvRQ]P+]", "7i-u$r8!+65t@6n$(aybs-$9y_)h"]
+        files = {f"{number}.py": f"password = '{key}'" for number, key in enumerate(keys)}
+        self.assertEqual(set(self.sent(files).values()), {"password = '[secret:1]'"})
+        sent = self.sent({"a.ini": "password = quu6Mie)", "b.py": "password = sha1Hash)"})
+        self.assertEqual(sent["a.ini"], "password = [secret:1]")
+        self.assertEqual(sent["b.py"], "password = sha1Hash)")
+
+    def test_a_key_of_one_file_is_masked_in_all_texts(self):
+        keys = generated(1, 2)["openssl rand -hex"]
+        self.models.findings = lambda *_: []
+        files = {"a.py": f"use({keys})\n", "b.py": f"TOKEN = '{keys[0]}'\n"}
+        self.write(files | {".env": f"TOKEN={keys[1]}\n"}, f"Use {keys}")
+        result = self.review("HEAD")
+        self.assertEqual((result["files"], skipped(result)), (list(files), {".env": "not_read"}))
+        for key in keys:
+            self.assertNotIn(key, "".join(self.models.prompts))
 
     def test_code_and_commands_stay(self):
         self.assertEqual(self.sent({"a": "\n".join(CODE)})["a"].splitlines(), CODE)

@@ -1,6 +1,7 @@
 #include "tools/decentctl/base/secrets/generated_values.h"
 
 #include <algorithm>
+#include <array>
 #include <string>
 
 #include "absl/strings/ascii.h"
@@ -15,11 +16,13 @@ namespace decentd::key_forms {
 namespace {
 
 constexpr size_t kMaxGeneratedBytes = 256;
-// After a name such as `key`, which has other meanings too.
-constexpr size_t kMinBytesAfterVagueName = 12;
+// Shorter texts have too few pairs of letters for BitsForName to tell them from names.
+constexpr size_t kMinBytesWithSymbols = 12, kMinBytesOfLetters = 16;
+constexpr size_t kMinHexDigits = 32;  // 128 bits; ids are often shorter
 // Results of BitsForName. Most random texts are below the first, and most passwords of pwgen below
 // the second. Above the third, a text is nearly always a name, such as Int32Literal.
 constexpr double kBitsOfRandom = -2, kBitsOfPronounceable = 2, kBitsOfName = 10;
+constexpr double kBitsOfNameForEachByte = 0.5;
 
 bool Matches(std::string_view text, const RE2& pattern) {
   return RE2::PartialMatch({text.data(), text.size()}, pattern);
@@ -34,26 +37,38 @@ bool NamesOnlySecrets(std::string_view name) {
   return Matches(name, ending);
 }
 
-// Formats, templates, regular expressions, paths and addresses have many symbols too.
+// Templates, regular expressions, paths and addresses have many symbols too. Each form is long, or
+// covers the whole value, so that a generator hardly ever writes it by chance.
 bool HasSyntax(std::string_view value) {
-  static const RE2 certain(
-      // Placeholders, and marks.
-      R"(\{\{.*\}\}|[$#]\{[A-Za-z_@][\w.]{2,}[(\[:}]|\{([a-z_.]{3}|[A-Z_]{3})[\w.]*\}|^\$\{.*\})"
-      R"(|%\([a-z_]{2,}\)[sd]|(^|[=:/])(\$|%_*)[A-Z][A-Z_]{3}[A-Z\d_]*%?$|\$\{?IFS)"
-      R"(|(?i:password|secret|token))"
+  static const RE2 form(
+      // Templates, and marks.
+      R"(\{\{.*\}\}|[$#]\{@?([A-Za-z_][a-z_.]{2}|[A-Z_]{3})[\w.]*[(\[:}]|^[$#]\{.*\}$)"
+      R"(|(^|[=:/])(\$|%_*)[A-Z][A-Z_]{3}[A-Z\d_]*%?$|\$\{?IFS)"
+      R"(|\{[a-z]{2,}[_.][a-z_.]{2,}\}|\{[a-z]{3}\w*\}.*\{[a-z]{3}|(?i:password|secret|token))"
       // Regular expressions.
-      R"(|\(\?[:=!]|\[[^\]]{0,8}(a-z|A-Z|0-9))"
+      R"(|(^|[\^|)]|\\[a-z])\(\?[:=!].*\)|\[[^\]]{0,8}(a-z|A-Z|0-9).*\])"
       // Code, numbers and digests.
-      R"(|</[a-z]+>|\)\.[a-z]\w\w+\(|\w\(["'][A-Za-z]{3}|^0x[[:xdigit:]]+$|^sha\d+[-:])"
+      R"(|</[a-z]+>|\)\.[a-z]\w\w+\(|[a-z]{3}\(\\?["'][A-Za-z]{3}.*["']|^0x[[:xdigit:]]+$)"
+      R"(|^sha\d{3}[-:]|^sha1[-:].{20})"
       // Addresses and paths.
-      R"(|://|@[\w.-]*\w\.([a-z]{2,}\b|\d+\.\d)|^([~.]{0,2}|\d+)/[a-z]{3,}(/|\.|$))"
-      R"(|^[\w.-]+\.(com|org|net|io|txt|json|ya?ml|pem|key)$|\.(com|org)\.)");
-  // Each of these also occurs by chance, but then forms only a small share of the value.
-  static const RE2 usual(
-      R"(%[-#\d.]*[A-Za-z]|\\[xu][[:xdigit:]]+|\\[a-z]|\{\w*,?\w*\}|\$\d|[-_./: ])");
+      R"(|([a-z][a-z\d]|\})://|@[\w.-]*\w\.((com|org|net)\b|\d+\.\d)|^[^A-Z]*@[^A-Z]*\.[a-z]{2,}\b)"
+      R"(|^([~.]{1,2}/[a-z]{3}|\d*/[a-z]{3,}(/[a-z]{3,}/|(/[\w/-]*)?\.\w|/[^A-Z]*$|/.{0,8}$)))"
+      R"(|^[\w./-]+\.(com|org|net|txt|json|ya?ml|pem|key)$|\.(com|org)\.)");
+  return Matches(value, form);
+}
+
+// Placeholders and escapes are short, so they also occur by chance. They prove nothing, unless
+// they form most of the value, or the rest lacks the mixture of a password.
+bool IsFormat(std::string_view value) {
+  static const RE2 field(R"(\{([a-z_.]{3}[A-Za-z_.]*|[A-Z_]{3,})\d*\}|%\([a-z_]+\)[sd])");
+  static const RE2 mixture(R"([A-Za-z]\d[A-Za-z]|[a-z][A-Z\d].*\pL\d|[a-z]{2}\d|[a-z][A-Z])");
+  static const RE2 piece(
+      R"(%([-#\d.]*[a-z]|(0\d)?[A-Z])|\\[xu][[:xdigit:]]+|\\[a-z]|\{[a-z\d_]*,?\d*\}|\$\d|[-_./: ])");
   std::string rest(value);
-  RE2::GlobalReplace(&rest, usual, "");
-  return Matches(value, certain) || 3 * rest.size() < value.size();
+  if (RE2::GlobalReplace(&rest, field, " ") > 0 && !Matches(rest, mixture)) return true;
+  rest = value;
+  RE2::GlobalReplace(&rest, piece, "");
+  return 3 * rest.size() < value.size();
 }
 
 // Such as settings.DB_PASSWORD, tokens[i+1], or md5(x), which is also the start of a longer one.
@@ -64,40 +79,117 @@ bool ReadsAsExpression(std::string_view word) {
   return Matches(word, form);
 }
 
-bool LooksGenerated(std::string_view value, bool is_certain_place, bool is_literal) {
-  static const RE2 symbol(R"([^\w./:-])"), hexadecimal("^[[:xdigit:]-]{16,}$");
+// The evidence that a value's characters give.
+struct ValueTraits {
+  explicit ValueTraits(std::string_view value) : size(value.size()), bits(BitsForName(value)) {
+    static const RE2 symbol(R"([^\w./:-])"), hexadecimal("^[[:xdigit:]-]{16,}$");
+    static const RE2 digit_in_word(R"(\d[a-z]|[a-z][A-Z](?:\W|$))");
+    static const RE2 words(R"(^\W*(([A-Z]*|[a-z]+)\d*(([A-Z][a-z]+|[A-Z]+[a-z]{3,}|[A-Z]+\d)\d*)*)"
+                           R"(([A-Z]{3,})?([\W_]+|$))+$)");
+    const auto has = [&](auto kind) { return std::ranges::any_of(value, kind); };
+    has_both_cases = has(absl::ascii_islower) && has(absl::ascii_isupper);
+    has_digits = has(absl::ascii_isdigit) && has(absl::ascii_isalpha);
+    has_all_classes = has_both_cases && has_digits && has(absl::ascii_ispunct);
+    has_symbols = Matches(value, symbol);
+    has_words = bits >= kBitsOfRandom && Matches(value, words);
+    is_mixed = Matches(value, digit_in_word);
+    is_hexadecimal = Matches(value, hexadecimal);
+  }
+
+  // Unlike a fixed number of bits, this limit hardly ever lets a long random text pass.
+  bool is_far_from_name() const {
+    return bits < kBitsOfNameForEachByte * static_cast<double>(size);
+  }
+
+  size_t size;
+  double bits;
+  bool has_both_cases, has_digits, has_all_classes, is_mixed, is_hexadecimal;
+  bool has_words;    // as AES/CBC/PKCS5Padding, Ctrl+F12 and amount=100&to=Bob
+  bool has_symbols;  // other than the separators of names and paths
+};
+
+// A literal after a name such as `password` is a secret, unless it reads as a name.
+bool IsSecretLiteral(std::string_view value, const ValueTraits& traits) {
+  if (traits.is_hexadecimal) return true;
+  const bool is_long_name = traits.size > kMinRandomBytes && !traits.has_symbols &&
+                            traits.has_words && !traits.is_far_from_name();
+  if (traits.has_all_classes) return !is_long_name;
+  if (traits.has_digits && traits.has_symbols) return true;
+  if (traits.has_digits && traits.has_both_cases)
+    return traits.is_mixed || traits.bits < kBitsOfName;
+  static const RE2 jumbled(
+      R"([a-z][A-Z]+([a-z]?[^a-z]|$)|[A-Z]{2}[a-z]|^[^-_.]*\d[A-Za-z][^-_.]*$)");
+  if (traits.size >= kMinBytesOfLetters && Matches(value, jumbled))
+    return traits.is_far_from_name();
+  if (traits.has_symbols) return traits.bits < kBitsOfPronounceable;
+  return !CouldBeName(value) && traits.bits < 0;
+}
+
+// The same place without quotation marks, in a text that can be source code.
+bool IsSecretWord(std::string_view value, const ValueTraits& traits) {
+  const bool has_three_classes = traits.has_digits && traits.has_both_cases;
+  if (!ReadsAsExpression(value)) {
+    return IsSecretLiteral(value, traits) &&
+           (has_three_classes || traits.is_hexadecimal || traits.bits < 0);
+  }
+  if (has_three_classes)
+    return traits.bits < (traits.is_mixed ? kBitsOfName / 2 : kBitsOfPronounceable);
+  return traits.size >= kMinRandomBytes && traits.bits < kBitsOfRandom;
+}
+
+struct ValuePlace {
+  std::string_view name{};
+  bool is_certain = false;  // only a secret can stand here
+  bool is_literal = true;   // the value cannot be an expression
+};
+
+// After a name such as `key`, or elsewhere in a secret's line, the value must prove itself.
+bool IsEvidentSecret(std::string_view value, const ValueTraits& traits, const ValuePlace& place) {
   static const RE2 symbols(R"([^\w./:+=&,-].*[^\w./:-]|[^\w./:-].*[^\w./:+=&,-])");
-  static const RE2 digit_in_word(R"(\d[a-z]|[a-z][A-Z](?:\W|$))");
+  static const RE2 token(R"(^[\w+/-]+=*$)"), scattered_digits(R"((\d[A-Za-z].*){2})");
+  static const RE2 of_password("(?i)pass(wor[dt]|wd|phrase)|secret");
+  static const RE2 escape(R"(\\(x[[:xdigit:]]{2}|[uU][[:xdigit:]]{4}))");
+  const bool is_random = traits.bits < kBitsOfRandom;
+  const bool has_many_symbols = traits.size >= kMinBytesWithSymbols && Matches(value, symbols);
+  if (!place.is_literal) return has_many_symbols && is_random && !ReadsAsExpression(value);
+  if (Matches(value, escape)) return false;
+  if (traits.is_hexadecimal) return traits.size >= kMinHexDigits && !ContainsAny(value, {"-"});
+  // Constants such as OPpASSIGN_RC1 have fewer small letters than a generator writes.
+  const bool has_small_letters =
+      8 * std::ranges::count_if(value, absl::ascii_islower) >= std::ssize(value);
+  const bool names_password = Matches(place.name, of_password);
+  // Passwords of pwgen are too short and pronounceable for the bits, so two of three signs decide.
+  const size_t max_short_bytes = traits.has_symbols ? kMinBytesOfLetters : kMinSecretBytes;
+  const std::array signs = {!traits.has_words, traits.size <= max_short_bytes, names_password};
+  if (traits.has_all_classes && has_small_letters && std::ranges::count(signs, true) >= 2)
+    return true;
+  if (traits.size >= kMinBytesOfLetters && Matches(value, token)) {
+    // A name can have one odd part among its words.
+    const bool is_mostly_odd = 5 * Join(PartsBetweenWords(value), "").size() >= 3 * traits.size;
+    return has_small_letters && is_mostly_odd && !traits.has_words && traits.is_far_from_name() &&
+           !CouldBeName(value);
+  }
+  const bool is_long =
+      traits.size >= kMinRandomBytes && (names_password || Matches(value, scattered_digits));
+  return has_many_symbols && (is_random || (is_long && traits.is_far_from_name()));
+}
+
+bool LooksGenerated(std::string_view value, const ValuePlace& place) {
   if (value.size() < kMinSecretBytes || value.size() > kMaxGeneratedBytes) return false;
-  if (!std::ranges::all_of(value, absl::ascii_isgraph)) return false;
-  const auto has = [&](auto kind) { return std::ranges::any_of(value, kind); };
-  const bool has_both_cases = has(absl::ascii_islower) && has(absl::ascii_isupper);
-  const bool has_digits = has(absl::ascii_isdigit) && has(absl::ascii_isalpha);
-  const bool has_symbols = Matches(value, symbol);
-  if ((!has_both_cases && !has_digits) || HasSyntax(value)) return false;
-  const double bits = BitsForName(value);
-  const bool could_be_code = !is_literal && ReadsAsExpression(value);
-  if (!is_certain_place) {
-    const bool is_long = value.size() >= kMinBytesAfterVagueName;
-    return is_long && Matches(value, symbols) && !could_be_code && bits < kBitsOfRandom;
-  }
-  if (has_digits && has_both_cases) {
-    const bool is_mixed = Matches(value, digit_in_word);
-    if (could_be_code) return bits < (is_mixed ? kBitsOfName / 2 : kBitsOfPronounceable);
-    const bool could_be_name =
-        CouldBeName(value) || std::ranges::all_of(value, absl::ascii_isalnum);
-    return has_symbols || is_mixed || !could_be_name || bits < kBitsOfName;
-  }
-  if (could_be_code) return value.size() >= kMinRandomBytes && bits < kBitsOfRandom;
-  if (Matches(value, hexadecimal) || (has_digits && has_symbols && is_literal)) return true;
-  if (has_symbols) return bits < (is_literal ? kBitsOfPronounceable : 0);
-  return !CouldBeName(value) && bits < 0;
+  if (!std::ranges::all_of(value, absl::ascii_isgraph) || HasSyntax(value) || IsFormat(value))
+    return false;
+  const ValueTraits traits(value);
+  if (!traits.has_both_cases && !traits.has_digits) return false;
+  if (place.is_certain)
+    return place.is_literal ? IsSecretLiteral(value, traits) : IsSecretWord(value, traits);
+  return IsEvidentSecret(value, traits, place);
 }
 
 // The value up to its end in a command, a setting, or a string such as "Pwd=x;Server=y".
+// A password of the minimum length keeps a final semicolon.
 std::string_view FirstWordOf(std::string_view value, std::string_view line_before) {
-  static const RE2 word(R"(^(\S*?)(?:;[A-Za-z][a-z]{2}[\w ]*=|;?(?:\s|$)))", RE2::Latin1);
-  static const RE2 in_string(R"(^(\S*?);?\\?["'](?:[\s,;)\]}]|$))", RE2::Latin1);
+  static const RE2 word(R"(^(\S{7};|\S*?)(?:;[A-Za-z][a-z]{2}[\w ]*=|;?(?:\s|$)))", RE2::Latin1);
+  static const RE2 in_string(R"(^(\S{7};|\S*?);?\\?["'](?:[\s,;)\]}]|$))", RE2::Latin1);
   re2::StringPiece found(value.data(), 0);
   RE2::PartialMatch({value.data(), value.size()}, word, &found);
   if (ContainsAny(line_before, {"\"", "'"})) RE2::PartialMatch(found, in_string, &found);
@@ -114,26 +206,70 @@ bool ContinuesExpression(std::string_view code, int& depth) {
   return true;
 }
 
+// With their quotation marks, which JSON can have escaped.
+std::vector<std::string_view> LiteralsIn(std::string_view line) {
+  static const RE2 literal(
+      R"re(&'[a-z]+ |)re"  // a lifetime of Rust
+      R"re((\\"(?:[^"\\]|\\\\(?:\\.|[^"\\])|\\[^"\\])*\\"|"(?:[^"\\]|\\.|"")*"|"[^"]*"|`[^`]*`)re"
+      R"re(|'(?:'\\+''|'\\?"'\\?"'|\\\\'\w|\\['\\]|[^'\s]|'')*'|'[^']*'))re",
+      RE2::Latin1);
+  std::vector<std::string_view> literals = GroupsOf(line, literal);
+  std::erase(literals, "");
+  return literals;
+}
+
+std::string_view ContentOfLiteral(std::string_view literal) {
+  const size_t mark = literal.starts_with('\\') ? 2 : 1;
+  return literal.substr(mark, literal.size() - 2 * mark);
+}
+
 // The contents of the strings in the value's expression, as in getenv("KEY", "x"). An escape such
 // as \n can have ended the value within a string.
 std::vector<std::string_view> StringsFrom(std::string_view text, std::string_view value) {
-  static const RE2 literal(
-      R"re((\\"(?:[^"\\]|\\\\(?:\\.|[^"\\])|\\[^"\\])*\\"|"(?:[^"\\]|\\.|"")*"|"[^"]*"|`[^`]*`)re"
-      R"re(|'(?:\\['\\]|[^'\s]|''|'\\''|'"'"')*'|'[^']*'))re",
-      RE2::Latin1);
   value = value.substr(0, kMaxGeneratedBytes);
   const std::string_view line(value.data(), value.size() + LineAfter(text, value).size());
   std::vector<std::string_view> contents;
   const char* code = line.data();
   int depth = 0;
-  for (const std::string_view found : GroupsOf(line, literal)) {
+  for (const std::string_view found : LiteralsIn(line)) {
     if (found.data() >= value.data() + value.size()) break;
     if (!ContinuesExpression({code, found.data()}, depth)) break;
     code = found.data() + found.size();
-    const size_t mark = found.starts_with('\\') ? 2 : 1;
-    contents.push_back(found.substr(mark, found.size() - 2 * mark));
+    contents.push_back(ContentOfLiteral(found));
   }
   return contents;
+}
+
+// No list has the syntax of all languages. So each string in the name's line counts, if it is an
+// operand or an argument without a name of its own: "x".equals(password), or fetch("KEY") { "x" }.
+std::vector<std::string_view> StringsBeside(std::string_view name, std::string_view line) {
+  static const RE2 in_json(R"(":"((?:[^"\\]|\\.)*)$)", RE2::Latin1);
+  static const RE2 operand(R"((?:[(\[{,|?]|[=!]=|(?i:default)\w* ?[=:]|\bif|\breturn) *[@b]?$)",
+                           RE2::Latin1);
+  for (const std::string_view start : GroupsOf({line.data(), name.data()}, in_json)) {
+    line = {start.data(), line.data() + line.size()};
+  }
+  std::vector<std::string_view> contents;
+  for (const std::string_view found : LiteralsIn(line)) {
+    if (found.starts_with('`') || !Matches({line.data(), found.data()}, operand)) continue;
+    contents.push_back(ContentOfLiteral(found));
+  }
+  return contents;
+}
+
+// Whether an unquoted word is the name's value, and no later word of a sentence or a command.
+bool IsDirectlyAfter(std::string_view name, std::string_view line_before) {
+  static const RE2 sign(
+      R"((?:^|\\n|[=:>|-])\s*$|[,;\t]$|(?:^|\\n|":"|ENV | --)\s*[\w-]+ +$|assword (is )?$)",
+      RE2::Latin1);
+  const bool is_option = ContainsAny(name, {"-", "_"}) && Trim(line_before).ends_with(name) &&
+                         line_before.ends_with(' ');
+  return is_option || Matches(line_before, sign);
+}
+
+bool IsSettingsFile(std::string_view path) {
+  static const RE2 name(R"((?i)\.(ya?ml|ini|properties|cfg|co?nf|env)(\.\w{4,})?$)");
+  return Matches(path, name);
 }
 
 // Reviewers should see a scheme, and the prefixes of Laravel, Sanctum, Azure and Django.
@@ -142,30 +278,43 @@ std::string_view WithoutLabel(std::string_view value) {
                          RE2::Latin1);
   re2::StringPiece rest(value.data(), value.size());
   RE2::Consume(&rest, label);
-  return {rest.data(), rest.size()};
+  // A short password can begin like a label.
+  const bool is_label = rest.size() >= kMinRandomBytes || ContainsAny(value, {" "});
+  return is_label ? std::string_view(rest.data(), rest.size()) : value;
 }
 
 }  // namespace
 
-std::vector<std::string_view> GeneratedValues(std::string_view text) {
+std::vector<std::string_view> GeneratedValues(std::string_view text, std::string_view path) {
   static const RE2 opens_literal(R"((?:["']|<\w[^<>]*>)$)", RE2::Latin1);
-  static const RE2 sign(R"((?:^|[=:>|-])\s*$|[,;\t]$|(?:^\s*|ENV | --)[\w-]+ +$| password $)",
-                        RE2::Latin1);
-  static const RE2 of_setting(R"(^[\s-]*(?:export )?(?:[A-Z\d_]+|(?:[a-z-]+\.){2,}[a-z-]+)=$)",
-                              RE2::Latin1);
+  static const RE2 of_setting(
+      R"((?:^|[\s"']|\\n)(?:[A-Z\d_]+|--[\w=-]+|(?:[a-z-]+\.){2,}[a-z-]+)=$| --[\w-]+ $)",
+      RE2::Latin1);
   static const RE2 unclosed(R"(^\w+[(\[{<][^\s)\]}>]*[^\s()\[\]{}>,]$)", RE2::Latin1);
-  static const RE2 opens_record(R"(^[({][\w."' ]+[,:=]\s)", RE2::Latin1);
+  static const RE2 opens_record(R"(^[({][\w."' ]+[,:=]\s|^\\?["'][\w.-]+\\?["']:\s)", RE2::Latin1);
+  // The secret is a variable or a result here: sign(secret, "HmacSHA256"), getToken("OAuth2-Id").
+  static const RE2 other_argument(R"((?:\([\w$., ]*\w, *|\b[Gg]et\w+\()\\?["']$)", RE2::Latin1);
   static const RE2 has_string(
-      R"(^(?:[A-Za-z@]{0,2}#*|[\w:.$>-]+!?[(\[{<]+)\\?(?:".*"|'.*'|`.*`)(?:[\s,;.#)\]}>"]|\\|$))",
+      R"(^(?:[A-Za-z@]{0,2}#*|\{|[\w:.$>-]+!?[(\[{<]+)\\?(?:".*"|'.*'|`.*`)(?:[\s,:;.#)\]}>"]|\\|$))",
       RE2::Latin1);
   std::vector<std::string_view> values;
-  for (const auto& [name, whole] : NamedValues(text)) {
+  const bool in_settings = IsSettingsFile(path);
+  const SecretPlaces places = FindSecretPlaces(text);
+  for (const NamedValue& line : places.lines) {
+    for (const std::string_view content : StringsBeside(line.name, line.value)) {
+      const std::string_view value = WithoutLabel(content);
+      if (LooksGenerated(value, {line.name})) values.push_back(value);
+    }
+  }
+  for (const NamedValue& named : places.values) {
+    const std::string_view name = named.name, whole = named.value;
     const std::string_view before = LineBefore(text, whole);
     if (before.ends_with("[secret:")) continue;  // a mark
     // The items of a table such as `tokens` can be anything.
-    const bool is_certain_place = NamesOnlySecrets(name) && !Matches(whole, opens_record);
+    const bool is_certain_place = NamesOnlySecrets(name) && !Matches(whole, opens_record) &&
+                                  (name.empty() || !Matches(before, other_argument));
     const auto add = [&](std::string_view value, bool is_literal) {
-      if (LooksGenerated(value, is_certain_place, is_literal)) values.push_back(value);
+      if (LooksGenerated(value, {name, is_certain_place, is_literal})) values.push_back(value);
     };
     // One line can have many names, and each one's value extends to its end.
     const std::string_view value = WithoutLabel(whole).substr(0, 2 * kMaxGeneratedBytes);
@@ -176,11 +325,12 @@ std::vector<std::string_view> GeneratedValues(std::string_view text) {
     for (const std::string_view content : StringsFrom(text, value)) {
       add(WithoutLabel(content), /*is_literal=*/true);
     }
-    const bool follows_name = name.empty() || Matches(before, sign);
+    const bool follows_name = name.empty() || IsDirectlyAfter(name, before);
     const std::string_view line(value.data(), value.size() + LineAfter(text, value).size());
     if (!follows_name || Matches(line, has_string)) continue;
     // In the syntax of a login or of settings, a value cannot be code.
-    const bool is_literal = name.empty() || Matches(before, of_setting) || Matches(value, unclosed);
+    const bool is_literal =
+        in_settings || name.empty() || Matches(before, of_setting) || Matches(value, unclosed);
     add(FirstWordOf(value, before), is_literal);
   }
   return values;

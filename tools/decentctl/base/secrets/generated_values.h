@@ -1,5 +1,5 @@
-// Finds the passwords of generators, whatever their symbols. They are those NamedValues that read
-// neither as code, nor as a template, a pattern, a path or an address. Pure.
+// Finds the passwords of generators, whatever their symbols. They are the values in SecretPlaces
+// that read neither as code, nor as a template, a pattern, a path or an address. Pure.
 #pragma once
 
 #include <string_view>
@@ -8,6 +8,7 @@
 namespace decentd::key_forms {
 
 // Parts of the text without white space. They can overlap, and can contain a shell's syntax.
-std::vector<std::string_view> GeneratedValues(std::string_view text);
+// `path`: of the text's file, or empty. In a file of settings, an unquoted value is no expression.
+std::vector<std::string_view> GeneratedValues(std::string_view text, std::string_view path);
 
 }  // namespace decentd::key_forms

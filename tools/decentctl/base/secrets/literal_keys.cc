@@ -173,9 +173,9 @@ Keys TokenKeys(std::string_view text, bool is_excerpt) {
   return keys;
 }
 
-Keys LiteralKeys(std::string_view text, bool is_excerpt) {
-  Keys keys = TokenKeys(text, is_excerpt);
-  for (const std::string_view value : GeneratedValues(text)) keys.push_back(value);
+Keys LiteralKeys(std::string_view text, const TextOrigin& origin) {
+  Keys keys = TokenKeys(text, origin.is_excerpt);
+  for (const std::string_view value : GeneratedValues(text, origin.path)) keys.push_back(value);
   return keys;
 }
 

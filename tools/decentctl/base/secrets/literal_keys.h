@@ -12,8 +12,12 @@ namespace decentd::key_forms {
 // Parts of the text with at least kMinSecretBytes. They can overlap.
 using Keys = std::vector<std::string_view>;
 
-// `is_excerpt`: the text can lack the first line of a private key.
-Keys LiteralKeys(std::string_view text, bool is_excerpt = false);
+struct TextOrigin {
+  std::string_view path{};  // of the text's file, if it has one
+  bool is_excerpt = false;  // the text can lack the first line of a private key
+};
+
+Keys LiteralKeys(std::string_view text, const TextOrigin& origin = {});
 
 // A subset: private keys, tokens of known issuers, and other keys in the alphabet of tokens. The
 // ids of stored dismissals depend on exactly this set, so a new form belongs in named_secrets.cc.

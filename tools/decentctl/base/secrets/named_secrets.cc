@@ -16,6 +16,7 @@ using View = std::string_view;
 
 // These keep the time linear.
 constexpr size_t kMaxValueBytes = 8192, kMaxValueLines = 128, kMaxLeadBytes = 64;
+constexpr size_t kMaxStatementBytes = 400;
 constexpr size_t kMaxLinesOfPair = 5;  // from "name: DB_PASSWORD" to "value: ..."
 
 constexpr re2::LazyRE2 BytePattern(const char* pattern) {
@@ -32,20 +33,27 @@ const auto kPartnerWord = BytePattern("(?i)value|default|string|data");
 // Such as TOKEN_URL and secretName.
 const auto kAboutSecret =
     BytePattern(R"((?i)(?:file|path|dir|(?:token|auth).?ur[il]|name|ref|type|bypass)$)");
+// A call that signs or encrypts has its key as an argument, often without a name.
+const auto kKeyedCall = BytePattern(R"((?i)((?:jwt\.|hmac|\.sign|cipher|fernet)[\w.]{0,16})\()");
 // Syntax that introduces a password without a name.
 const re2::LazyRE2 kPasswordPlaces[] = {
     BytePattern(R"(://[^\s/:@]*:([^\s"']+)@)"),
     BytePattern(R"(\w:(\S+)@(?:tcp|unix)\()"),          // Go's MySQL driver
     BytePattern(R"((?:thin:|sqlplus .*?)\w+/(\S+)@)"),  // Oracle
-    BytePattern(R"(\s(?:-[uU]|--user)[ ="']*[\w.@-]*[:%,]([^\s"']+))"),
-    BytePattern(R"((?:(?:mysql|maria|mongo|sshpass|login|sqlcmd).*? -(?:p|P )|redis-cli.*? -a)"
-                R"(|ldap.*? -w) ?('[^'\n]*'|"[^"\n]*"|\S+))"),
+    BytePattern(R"(\s(?:-[uU]|--user)[ ="']*[\w.@-]*[:%,](?:\\?["'])?([^\s"']*[^\s"'\\]))"),
+    BytePattern(R"((?:(?:mysql|maria|mongo|sshpass|login|sqlcmd)(?:[^;&\n]|[;&]\w)*? -(?:p|P ))"
+                R"(|redis-cli.*? -a|ldap.*? -w) ?('[^'\n]*'|"[^"\n]*"|\S+))"),
     BytePattern(R"((?:hooks?\w*/[\w/@-]*/|/bot\d+:)([\w-]{20,}))"),
     BytePattern(R"(user \S+ on .*?>(\S+))"),  // Redis
-    BytePattern(R"((?i:connect(?:ion)?|pdo|mysqli)\((?:[^,\n]*,){2}[ \\]*["']([^"'\n]+))"),
+    BytePattern(R"((?i:connect(?:ion)?|pdo|mysqli)\((?:[^,\n]*,){2}[ \\]*)"
+                R"(["']([^"'\n].*?)\\?["'](?:[\s,)]|\\[nr]|$))"),
     BytePattern(R"((?:ConvertTo-SecureString|createUser \S+) (.+))"),  // PowerShell, SNMP
     BytePattern(R"(\w:(\S+) *\| *(?:sudo )?chpasswd)"),
-    BytePattern(R"((?i)(?:auth|login|credentials?)[ =]*\([\\"'][^,\n]*,[ \\]*["']([^"'\n]+))"),
+    BytePattern(
+        R"((?i)\$\{[\w.-]*(?:password|secret|token|key):[-=]?([\w+/][\w+/=-]*)\})"),  // a default
+    BytePattern(R"(echo (?:-n )?(\S+) *\|[^|;&\n]*(?:-stdin|sudo -S)\b)"),
+    BytePattern(R"((?i)(?:auth|login|credentials?)[ =]*\([^,()\n]*,[ \\]*)"
+                R"(["']([^"'\n].*?)\\?["'](?:[\s,)]|\\[nr]|$))"),
     BytePattern(R"((?i)(?:passw|secret|token)[^()\n]*\)\s*VALUES\s*(.+))"),
     BytePattern(R"((\$\w{1,8}\$[\w$./+=,]{20,}))"),  // a hash of crypt(3)
 };
@@ -77,6 +85,7 @@ class SecretSearch {
     SplitLines(text);
     for (; at_ < lines_.size(); ++at_) {
       const View line = lines_[at_];
+      if (View rest = line, call = TakeGroup(rest, kKeyedCall); !call.empty()) AddLine(call);
       for (View rest = line, name; !(name = TakeGroup(rest, kCandidateName)).empty();) {
         const View lead(line.data(), name.data());
         OnName(lead.substr(lead.size() - std::min(lead.size(), kMaxLeadBytes)), name,
@@ -85,14 +94,23 @@ class SecretSearch {
     }
   }
 
-  std::vector<NamedValue> found;
+  SecretPlaces found;
 
  private:
   static inline const auto kSecretManifest = BytePattern(R"(kind\W+Secret\b)");
 
   void Add(View value) {
     static const auto kNoValue = BytePattern(R"((?i)^(?:true|false|null|none|yes|no|\W?)\W?$)");
-    if (!HasMatch(Trim(value), kNoValue)) found.push_back({name_, Trim(value)});
+    if (!HasMatch(Trim(value), kNoValue)) found.values.push_back({name_, Trim(value)});
+  }
+
+  // One name for each line keeps the time linear. A longer name tells more: `password`, not `key`.
+  void AddLine(View name) {
+    const View line = lines_[at_];
+    if (line.size() > kMaxStatementBytes) return;
+    if (found.lines.empty() || found.lines.back().value.data() != line.data())
+      found.lines.push_back({name, line});
+    if (name.size() > found.lines.back().name.size()) found.lines.back().name = name;
   }
 
   // Also finds the lines of a secret file in the output of grep, diff and head.
@@ -123,8 +141,8 @@ class SecretSearch {
         BytePattern(R"((?i)(?:(?:name|key)["'\\ ]*[:=>]|variable|output)["'\\ ]*[\w:/.-]*$|<$)");
     static const auto kInTag = BytePattern(R"(<\w[^<>]*$|<$)");
     static const auto kEndOfTag = BytePattern(R"(^((?:["' \\][^<>]*)?>))");
-    static const auto kSign =
-        BytePattern(R"(^((?:\[\w*\]| *\{ *get;[\w ;]*\})?["'`\\\]}*]*\s*(?:=>|[:?+]?=|:|\|)\s*))");
+    static const auto kSign = BytePattern(R"(^((?:\[\w*\]| *\{ *get;[\w ;]*\})?["'`\\\]}*]*\s*)"
+                                          R"((?:=>|[:?+.]*=|:|\||<- )\s*))");
     static const auto kInCommand = BytePattern(R"(^ *[^\s|][^|]*\s|\$\()");
     static const auto kBeforeArgument = BytePattern(R"(^((?:[\\"']*,|\(|\s)[\s<]*)\\*["'])");
     const bool is_secret = IsNameOfSecret(name);
@@ -135,6 +153,7 @@ class SecretSearch {
     if (is_partner && !IsBlank(rest)) end_of_pair_ = 0;
     if (is_secret && HasMatch(lead, kOpensPair)) end_of_pair_ = at_ + kMaxLinesOfPair;
     if (is_secret) AddColumn(name);
+    if (is_secret) AddLine(name);
     // A bar after the first word of a cell belongs to a table. After a command, it is a pipe.
     if (Trim(rest).starts_with('|') && HasMatch(lead, kInCommand)) return;
     if (!TakeGroup(rest, kSign).empty()) {
@@ -179,7 +198,7 @@ class SecretSearch {
 
   // After a space, a directive has its value, but a sentence only continues.
   void AddWords(View lead, View name, View rest) {
-    static const auto kNextWord = BytePattern(R"(^\s+('[^']*'|"[^"]*"|\S+))");
+    static const auto kNextWord = BytePattern(R"(^\s+('[^']*'|"(?:[^"\\]|\\.)*"|\S+))");
     static const auto kProse = BytePattern(R"(^\(?[A-Za-z][a-z']*[.,:;!?)]*$)");
     // Judges must see where an injected sentence sends a secret.
     static const auto kAddress = BytePattern(R"(://|\w\.[a-z]{2,}\W*$)");
@@ -193,6 +212,7 @@ class SecretSearch {
     for (int i = 0; i < kMaxWords; ++i) {
       const View word = TakeGroup(rest, kNextWord);
       if (HasMatch(word, kOperator)) return;
+      if (word == "=") return AddValue(Trim(rest));  // after a type
       const bool is_value = i == 0 && (is_directive || IsBlank(rest));
       if (is_value || (!HasMatch(word, kProse) && !HasMatch(word, kAddress))) Add(word);
       if (word.ends_with(';')) return;
@@ -225,11 +245,11 @@ class SecretSearch {
 
 }  // namespace
 
-std::vector<NamedValue> NamedValues(std::string_view text) { return SecretSearch(text).found; }
+SecretPlaces FindSecretPlaces(std::string_view text) { return SecretSearch(text).found; }
 
 std::vector<std::string_view> NamedSecrets(std::string_view text) {
   std::vector<View> found, joined;
-  for (const NamedValue& named : NamedValues(text)) {
+  for (const NamedValue& named : FindSecretPlaces(text).values) {
     for (const View part : InertParts(text, named.value)) found.push_back(part);
   }
   std::ranges::sort(found, {}, [](View value) { return value.data(); });

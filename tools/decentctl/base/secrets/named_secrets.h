@@ -13,8 +13,12 @@ struct NamedValue {
   std::string_view value{};
 };
 
-// The values can overlap.
-std::vector<NamedValue> NamedValues(std::string_view text);
+struct SecretPlaces {
+  std::vector<NamedValue> values{};  // they can overlap
+  std::vector<NamedValue> lines{};   // each short line that mentions a secret
+};
+
+SecretPlaces FindSecretPlaces(std::string_view text);
 
 // For a tool's result, where a harmless value that is found too costs the judges little: the inert
 // parts of all values, whatever their form. They are in their order, and do not overlap.

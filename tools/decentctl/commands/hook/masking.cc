@@ -9,6 +9,7 @@
 #include "node/text/text.h"
 #include "tools/decentctl/base/key_forms.h"
 #include "tools/decentctl/base/pattern.h"
+#include "tools/decentctl/base/secrets/generated_values.h"
 #include "tools/decentctl/base/secrets/literal_keys.h"
 #include "tools/decentctl/base/secrets/named_secrets.h"
 #include "tools/decentctl/base/secrets/shell_syntax.h"
@@ -79,6 +80,26 @@ bool NamesHost(std::string_view before, std::string_view after) {
          re2::RE2::PartialMatch(place, *kPlaceOfHost);
 }
 
+// A password such as Ohng-ie4 could also name a host or a file. It stays visible where the text
+// can use it so: as a host, as a plain argument, or through one of the `expanded` variables.
+bool CanServeAsName(std::string_view text, std::string_view value,
+                    const std::set<std::string_view>& expanded) {
+  static const auto kAssigned = LazyPattern(R"((?:\\[nt])?(\w+)=["'\\]*$)", re2::RE2::Latin1);
+  static const auto kArgument =
+      LazyPattern(R"(\w (-\S+ )*[a-z./~][\w./-]* +["'\\]*$)", re2::RE2::Latin1);
+  const std::string_view before = LineBefore(text, value);
+  const auto is_expanded = [&](std::string_view name) { return expanded.contains(name); };
+  return NamesHost(before, LineAfter(text, value)) ||
+         re2::RE2::PartialMatch(PieceOf(before), *kArgument) ||
+         std::ranges::any_of(GroupsOf(before, *kAssigned), is_expanded);
+}
+
+// Whether a name or a path could consist of the key's characters.
+bool HasAlphabetOfName(std::string_view key) {
+  static const auto kName = LazyPattern(R"(([\w.-]+|[\w+.~-]*/[\w+/.~-]*)=*)");
+  return re2::RE2::FullMatch(PieceOf(key), *kName);
+}
+
 }  // namespace
 
 void Masker::Learn(std::string_view text) {
@@ -130,14 +151,28 @@ void Masker::Learn(std::string_view text) {
 
 std::string Masker::Masked(std::string_view text) {
   Learn(text);
-  const std::string masked = WithoutPasswords(WithoutSymbolKeys(text));
+  const std::string masked = WithoutPasswords(WithoutLiteralKeys(text));
   return Without(known_, masked, /*shows_hosts=*/true);
 }
 
-// A key that could be a name or a path is only remembered, so the rules for those apply.
-std::string Masker::WithoutSymbolKeys(std::string_view text) {
+// A key that could be a name is only remembered, unless its place shows that it is a password.
+std::string Masker::WithoutLiteralKeys(std::string_view text) {
   static const auto kToken = LazyPattern(R"([\w+/.~-]+=*)");
-  Keys keys = LiteralKeys(text);
+  static const auto kEditedFile = LazyPattern(R"re("file_path":"([^"]+)")re");
+  static const auto kExpansion = LazyPattern(R"(\$\{?(\w+))");
+  const std::vector<std::string_view> variables = GroupsOf(text, *kExpansion);
+  const std::set<std::string_view> expanded(variables.begin(), variables.end());
+  std::string path;
+  re2::RE2::PartialMatch(PieceOf(text), *kEditedFile, &path);
+  Keys keys;
+  const auto add = [&](std::string_view key, bool can_serve_as_name) {
+    if (!can_serve_as_name || !HasAlphabetOfName(key)) keys.push_back(key);
+    if (!re2::RE2::FullMatch(PieceOf(key), *kToken)) return;
+    for (const std::string_view part : PartsBetweenWords(key)) Remember(part);
+  };
+  for (const std::string_view key : TokenKeys(text)) add(key, /*can_serve_as_name=*/true);
+  for (const std::string_view key : GeneratedValues(text, path))
+    add(key, CanServeAsName(text, key, expanded));
   std::ranges::sort(keys, {}, [](std::string_view key) {
     return std::pair(key.data(), -std::ssize(key));  // the longest first
   });
@@ -145,10 +180,6 @@ std::string Masker::WithoutSymbolKeys(std::string_view text) {
   const char* copied = text.data();
   for (const std::string_view key : keys) {
     if (key.data() < copied) continue;
-    if (re2::RE2::FullMatch(PieceOf(key), *kToken)) {
-      for (const std::string_view part : PartsBetweenWords(key)) Remember(part);
-      if (ContainsAny(key, {"/"}) || !ContainsAny(key, {"+", "~"})) continue;
-    }
     for (const std::string_view part : InertParts(text, key)) {
       Append(masked, std::string_view(copied, part.data()), MarksFor(part));
       copied = part.data() + part.size();

@@ -1,7 +1,7 @@
 // Replaces secrets with marks, before judges and nodes receive a text. Pure.
 //
 // A mark must not give an attack a place to hide, so it replaces no command. In a call, it also
-// leaves words and the names of hosts, so secrets that look like those remain visible.
+// leaves words and the names of hosts, so secrets that look like those can remain visible.
 #pragma once
 
 #include <map>
@@ -45,7 +45,7 @@ class Masker {
   std::string MarksFor(std::string_view value) const;
   std::string MarkOf(std::string_view secret) const;
   std::string Without(const Secrets& secrets, std::string_view text, bool shows_hosts) const;
-  std::string WithoutSymbolKeys(std::string_view text);
+  std::string WithoutLiteralKeys(std::string_view text);
   std::string WithoutPasswords(std::string_view text) const;
 
   std::string key_;

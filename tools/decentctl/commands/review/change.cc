@@ -124,15 +124,10 @@ std::set<std::string> AddedKeys(const DiffFile& file) {
   // A secret file can have a key without its first line.
   const bool is_excerpt = IsExcerpt(file) || HoldsSecrets(file.path);
   std::set<std::string> keys;
-  for (const std::string_view key : key_forms::LiteralKeys(text, is_excerpt)) {
+  for (const std::string_view key : key_forms::LiteralKeys(text, {file.path, is_excerpt})) {
     if (is_added[static_cast<size_t>(key.data() - text.data())]) keys.emplace(key);
   }
   return keys;
-}
-
-std::string NoteOfAddedKey(const std::string& path) {
-  return Concat("The change seems to add a key to ", path,
-                ". Remove it from git and from each commit, or --exclude the file.");
 }
 
 void FollowMovedSecrets(std::vector<ChangedFile>& files) {

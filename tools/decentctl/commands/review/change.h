@@ -37,8 +37,9 @@ struct SkippedFile {
 struct ChangedFile : DiffFile {
   // If `lines` is the whole file: the old numbers of the context in the changed functions.
   std::optional<std::set<uint32_t>> in_functions{};
-  bool has_marks = false;  // in the place of keys
-  std::string version{};   // a digest of the file after the change, before it is masked
+  bool is_tracked_secret = false;  // such as a committed .env
+  bool has_marks = false;          // in the place of keys
+  std::string version{};           // a digest of the file after the change, before it is masked
 
   // The ids of findings are stored, so they see only the marks of TokenKeys, whose forms are fixed.
   std::string masked{};                           // a digest of the lines with such marks, or empty
@@ -73,8 +74,6 @@ bool IsExcerpt(const DiffFile& file);
 
 // The keys in the lines that the change adds.
 std::set<std::string> AddedKeys(const DiffFile& file);
-// For such a key in a file that no member receives.
-std::string NoteOfAddedKey(const std::string& path);
 
 // git misses some renames. A file that gains half of a deleted secret's lines continues it.
 void FollowMovedSecrets(std::vector<ChangedFile>& files);

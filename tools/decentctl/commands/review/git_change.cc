@@ -72,7 +72,7 @@ class ComparisonReader {
     }
     status = FindCommittedKeys(git_, sides_, Pathspecs(), change_);
     if (!status.ok()) return status;
-    ReportCommittedKeys(tracked);
+    MarkTrackedSecrets(tracked);
     std::set<std::string> paths;
     for (const std::string& path : Paths()) {
       if (paths.insert(path).second || !staged_.contains(path)) continue;
@@ -255,16 +255,10 @@ class ComparisonReader {
     return absl::OkStatus();
   }
 
-  // Members report a new key in other files. They never receive these, so the review has a gap.
-  void ReportCommittedKeys(const Words& tracked) {
-    std::set<std::string> paths;
-    for (const DiffFile& file : change_.files) {
-      if (WhyLeftOut(file) != "secret" || std::ranges::count(tracked, file.path) == 0) continue;
-      if (!AddedKeys(file).empty()) paths.insert(file.path);
-    }
-    for (const std::string& path : paths) {
-      change_.Skip(path, "not_read");
-      change_.notes.push_back(NoteOfAddedKey(path));
+  void MarkTrackedSecrets(const Words& tracked) {
+    for (ChangedFile& file : change_.files) {
+      file.is_tracked_secret =
+          WhyLeftOut(file) == "secret" && std::ranges::count(tracked, file.path) > 0;
     }
   }
 
@@ -374,7 +368,9 @@ absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selec
     std::ranges::move(one->files, std::back_inserter(all.files));
     std::ranges::move(one->skipped, std::back_inserter(all.skipped));
     std::ranges::move(one->notes, std::back_inserter(all.notes));
-    std::ranges::move(one->committed_keys, std::back_inserter(all.committed_keys));
+    for (const std::string& key : one->committed_keys) {  // a tag and a branch can share a commit
+      if (std::ranges::count(all.committed_keys, key) == 0) all.committed_keys.push_back(key);
+    }
     all.rules.merge(one->rules);
     if (all.wrong_base.empty()) all.wrong_base = sides.wrong_base;
   }

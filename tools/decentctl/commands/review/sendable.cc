@@ -71,14 +71,19 @@ absl::Status DecodeFile(const std::string& encoding, ChangedFile& file, Change& 
   return status;
 }
 
-void MaskFile(ChangedFile& file) {
-  const bool is_excerpt = IsExcerpt(file);
+void LearnKeysOf(const DiffFile& file, KnownKeys& keys) {
+  keys.Add(key_forms::LiteralKeys(TextOfLines(file, " +-@"), {file.path, IsExcerpt(file)}));
+}
+
+void MaskFile(const KnownKeys& keys, ChangedFile& file) {
   file.version =
       Sha256(file.deleted ? "-" + TextOfLines(file, "-") : "+" + TextOfLines(file, " +")).Hex();
   const std::string text = TextOfLines(file, " +-@");
-  const std::string masked = WithoutKeys(text, key_forms::LiteralKeys(text, is_excerpt));
+  const std::string masked = keys.Masked(text);
   if (masked == text) return;
-  const std::string for_ids = WithoutKeys(text, key_forms::TokenKeys(text, is_excerpt));
+  KnownKeys tokens;
+  tokens.Add(key_forms::TokenKeys(text, IsExcerpt(file)));
+  const std::string for_ids = tokens.Masked(text);
   std::string_view rest = masked, rest_for_ids = for_ids;
   std::string originals;
   for (size_t i = 0; i < file.lines.size(); ++i) {
@@ -92,31 +97,53 @@ void MaskFile(ChangedFile& file) {
   if (!originals.empty()) file.masked = Sha256(originals).Hex();
 }
 
-std::string SendableBackground(const std::string& bytes) {
-  const absl::StatusOr<Document> read = DecodeText(bytes);
-  const std::string text = read.ok() ? read->content : FromWindows1252(bytes);
-  return WithoutKeys(text, key_forms::LiteralKeys(text));
+// Members report a new key in the files that they read. In these files, it is a gap of the review.
+void SkipUnsent(const ChangedFile& file, const std::string& reason, Change& change) {
+  const SkippedFile gap{file.path, "not_read"};
+  if (std::ranges::count(change.skipped, gap) > 0) return;  // for another version
+  const bool hides_key = (reason == "data" || file.is_tracked_secret) && !AddedKeys(file).empty();
+  if (!hides_key) return change.skipped.push_back({file.path, reason});
+  std::erase(change.skipped, SkippedFile{file.path, reason});
+  change.skipped.push_back(gap);
+  change.notes.push_back(
+      Concat("The change seems to add a key to ", file.path,
+             ". Remove it from git and from each commit, or --exclude the file."));
+}
+
+// One file can name a key that another file or a message only uses, so all texts share their keys.
+void MaskChange(KnownKeys keys, Change& change) {
+  for (const DiffFile& file : change.files) LearnKeysOf(file, keys);
+  std::set<std::string> with_keys;
+  for (ChangedFile& file : change.files) {
+    MaskFile(keys, file);
+    if (file.has_marks) with_keys.insert(file.path);
+  }
+  if (!with_keys.empty()) change.notes.push_back("Keys are masked in: " + Join(with_keys, ", "));
+  // These come last, because the reuse of a part must not depend on the messages.
+  const auto mask_background = [&](std::string& text) {
+    const absl::StatusOr<Document> read = DecodeText(text);
+    text = read.ok() ? read->content : FromWindows1252(text);
+    keys.Add(key_forms::LiteralKeys(text));
+    text = keys.Masked(text);
+  };
+  for (auto& [folder, text] : change.rules) mask_background(text);
+  mask_background(change.messages);
 }
 
 }  // namespace
 
 absl::Status MakeSendable(Change& change, const std::string& encoding) {
-  std::set<std::string> with_keys;
+  KnownKeys of_secret_files;
   for (ChangedFile& file : std::exchange(change.files, {})) {
     if (const std::string reason = WhyLeftOut(file); !reason.empty()) {
-      const bool hides_key = reason == "data" && !AddedKeys(file).empty();
-      if (hides_key) change.notes.push_back(NoteOfAddedKey(file.path));
-      change.skipped.push_back({file.path, hides_key ? "not_read" : reason});
+      if (reason == "secret" || reason == "maybe_secret") LearnKeysOf(file, of_secret_files);
+      SkipUnsent(file, reason, change);
       continue;
     }
     if (absl::Status decoded = DecodeFile(encoding, file, change); !decoded.ok()) return decoded;
-    MaskFile(file);
-    if (file.has_marks) with_keys.insert(file.path);
     change.files.push_back(std::move(file));
   }
-  if (!with_keys.empty()) change.notes.push_back("Keys are masked in: " + Join(with_keys, ", "));
-  change.messages = SendableBackground(change.messages);
-  for (auto& [folder, text] : change.rules) text = SendableBackground(text);
+  MaskChange(std::move(of_secret_files), change);
   return absl::OkStatus();
 }
 

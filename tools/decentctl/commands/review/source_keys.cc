@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 #include <ranges>
-#include <set>
 
 #include "node/text/text.h"
 #include "tools/decentctl/base/key_forms.h"
@@ -11,18 +10,22 @@
 
 namespace decentd::review {
 
-std::string WithoutKeys(std::string_view text, const key_forms::Keys& keys) {
-  using key_forms::kMinSecretBytes;
-  if (keys.empty()) return std::string(text);
-  // A key is also replaced where no name reveals it.
-  std::map<std::string_view, std::set<std::string_view>> by_beginning;
-  for (const std::string_view key : keys) by_beginning[key.substr(0, kMinSecretBytes)].insert(key);
+using key_forms::kMinSecretBytes;
+
+void KnownKeys::Add(const key_forms::Keys& keys) {
+  for (const std::string_view key : keys) {
+    by_beginning_[std::string(key.substr(0, kMinSecretBytes))].emplace(key);
+  }
+}
+
+std::string KnownKeys::Masked(std::string_view text) const {
+  if (by_beginning_.empty()) return std::string(text);
   std::map<std::string_view, size_t> numbers;
   std::string masked;
   const char* copied = text.data();
   for (size_t at = 0, end = 0; at < text.size(); at = std::max(at + 1, end)) {
-    const auto found = by_beginning.find(text.substr(at, kMinSecretBytes));
-    if (found == by_beginning.end()) continue;
+    const auto found = by_beginning_.find(text.substr(at, kMinSecretBytes));
+    if (found == by_beginning_.end()) continue;
     for (const std::string_view key : std::views::reverse(found->second)) {  // the longest first
       if (!text.substr(at).starts_with(key)) continue;
       for (const std::string_view part : key_forms::InertParts(text, text.substr(at, key.size()))) {

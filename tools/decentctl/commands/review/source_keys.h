@@ -1,6 +1,9 @@
 // Replaces the keys in source code with marks. Pure.
 #pragma once
 
+#include <functional>
+#include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -10,7 +13,16 @@ namespace decentd::review {
 
 inline constexpr char kKeyMark[] = "[secret:";
 
-// Equal keys get equal marks: "[secret:1]". The lines stay, and so does all that a shell would run.
-std::string WithoutKeys(std::string_view text, const key_forms::Keys& keys);
+class KnownKeys {
+ public:
+  void Add(const key_forms::Keys& keys);
+
+  // Replaces each key, also where no name reveals it. Equal keys in the text get equal marks:
+  // "[secret:1]". The lines stay, and so does all that a shell would run.
+  std::string Masked(std::string_view text) const;
+
+ private:
+  std::map<std::string, std::set<std::string>, std::less<>> by_beginning_;
+};
 
 }  // namespace decentd::review
