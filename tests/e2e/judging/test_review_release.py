@@ -1,4 +1,4 @@
-"""A clone that release 0.6 has reviewed keeps its dismissals and its receivers."""
+"""A clone that release 0.6 has reviewed keeps its dismissals, findings and receivers."""
 
 import json
 import unittest
@@ -42,3 +42,19 @@ class Release(unittest.TestCase):
         # The dismissal of a key does not cover another key in its place.
         user.commit({"new.py": FILES["new.py"].replace("z6hy", "k2qw")})
         user.sh("decentctl review HEAD --fail-on minor", expect=FINDINGS)
+
+    def test_a_finding_stays_open_in_an_unchanged_file(self):
+        user = Pusher(self, WITH_BUDGETS.program("decentctl"))
+        user.local.findings = one_in_each_line
+        user.commit({"plain.py": "a = 1\nb = 2\n", "new.py": "c = 3\nd = 4\n"})
+        gate = "decentctl review HEAD --fail-on major --json 2>/dev/null"
+        rounds = json.loads(user.sh(gate, expect=FINDINGS))["rounds"]
+        user.sh("decentctl down && echo repaired > new.py && git commit -qa --amend --no-edit")
+
+        user.use(program("decentctl"))
+        user.home.run("up", "--no-test")
+        user.local.findings = lambda *_: []
+        result = json.loads(user.sh(gate, expect=FINDINGS))
+        self.assertNotEqual(result["rounds"], rounds)
+        self.assertEqual([one["file"] for one in result["findings"]], ["plain.py"] * 2)
+        user.sh(f"decentctl review HEAD --again && {gate}")

@@ -48,7 +48,7 @@ Likeness LikenessTo(const Git& git, const CheckedBundle& proof) {
 // question.
 absl::StatusOr<std::optional<Audience>> ReceiversInProofs(const Git& git,
                                                           const OnlineSetup& setup) {
-  std::vector<RoundId> rounds = RoundsWithoutReceivers();
+  std::vector<RecordedRound> rounds = RoundsOfRelease06();
   std::optional<Audience> of_code, of_path;
   if (rounds.empty()) return of_code;
   // Without a node, the clone would count as new.
@@ -56,9 +56,9 @@ absl::StatusOr<std::optional<Audience>> ReceiversInProofs(const Git& git,
   if (!status.ok()) return status.status();
   rounds.resize(std::min(rounds.size(), kMaxSearchedRounds));
   const absl::Time end = absl::Now() + kMaxSearchTime;
-  for (const RoundId& round : rounds) {
+  for (const RecordedRound& round : rounds) {
     if (absl::Now() > end) break;
-    const SharedProof proof = FetchReview(setup, round);
+    const SharedProof proof = FetchReview(setup, round.id);
     if (!proof) continue;
     const Audience receivers{AudienceOf(proof->roster, proof->query).members};
     const Likeness likeness = LikenessTo(git, *proof);

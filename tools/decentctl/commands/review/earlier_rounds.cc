@@ -44,18 +44,19 @@ SharedProof FetchReview(const OnlineSetup& setup, const RoundId& round) {
   return std::make_shared<CheckedBundle>(std::move(found->bundle));
 }
 
-std::vector<RoundId> RoundsWithoutReceivers() {
-  std::multimap<std::filesystem::file_time_type, RoundId, std::greater<>> by_time;
+std::vector<RecordedRound> RoundsOfRelease06() {
+  std::multimap<std::filesystem::file_time_type, RecordedRound, std::greater<>> by_time;
   for (const Records& records : Records::OfAllOwners(kRoundRecords)) {
     for (const std::string& name : records.Names()) {
       const Json record = records.Read(name);
       const std::vector<std::string> rounds = TextsIn(record, "rounds");
       if (rounds.empty() || record.contains(kReceiversAreStored)) continue;
-      if (const auto id = Digest::FromHex(rounds.front()))
-        by_time.emplace(records.TimeOf(name), RoundId{*id});
+      if (const auto id = Digest::FromHex(rounds.back()))
+        by_time.emplace(records.TimeOf(name),
+                        RecordedRound{RoundId{*id}, TextsIn(record, "pieces")});
     }
   }
-  std::vector<RoundId> rounds;
+  std::vector<RecordedRound> rounds;
   for (const auto& [time, round] : by_time) rounds.push_back(round);
   return rounds;
 }

@@ -30,8 +30,14 @@ struct Task {
 // Null unless a node has a valid proof of a trusted roster.
 SharedProof FetchReview(const OnlineSetup& setup, const RoundId& round);
 
-// The rounds that release 0.6 has recorded, for any clone. The newest come first.
-std::vector<RoundId> RoundsWithoutReceivers();
+struct RecordedRound {
+  RoundId id{};
+  std::vector<std::string> pieces{};  // their ids
+};
+
+// The rounds that release 0.6 has recorded, for any clone. It has stored neither their receivers
+// nor their open findings. The newest come first.
+std::vector<RecordedRound> RoundsOfRelease06();
 
 // No review reuses these rounds any longer. The ids are hexadecimal.
 void ForgetRounds(const std::set<std::string>& rounds);

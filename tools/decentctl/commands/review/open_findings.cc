@@ -7,6 +7,7 @@
 #include "node/json/members.h"
 #include "node/report/review_report.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/review/earlier_rounds.h"
 
 namespace decentd::review {
 namespace {
@@ -89,6 +90,23 @@ void AppendUnshown(std::vector<Finding> earlier, const Dismissals& dismissals,
 }
 
 }  // namespace
+
+std::vector<Finding> FindingsOfRelease06(const Division& division, const ProofSource& fetch) {
+  std::vector<Finding> findings;
+  for (const RecordedRound& round : RoundsOfRelease06()) {
+    Part unchanged;
+    for (const Piece& piece : division.pieces()) {
+      if (std::ranges::count(round.pieces, piece.id) > 0) unchanged.push_back(&piece);
+    }
+    const SharedProof proof = unchanged.empty() ? nullptr : fetch(round.id);
+    if (!proof) continue;
+    for (const ListedFinding& listed : FindingsOf(*proof).findings) {
+      Finding finding = Identify(listed, unchanged, round.id);
+      if (listed.place.line == 0 || !finding.places.empty()) findings.push_back(std::move(finding));
+    }
+  }
+  return findings;
+}
 
 OpenFindings::OpenFindings(const std::string& repository, const Change& change,
                            std::optional<Severity> gate)
@@ -192,8 +210,8 @@ Finding OpenFindings::Restore(const std::vector<Entry>& entries, const SharedPro
   return finding;
 }
 
-void OpenFindings::AddEarlier(const std::function<SharedProof(const RoundId&)>& fetch,
-                              const Dismissals& dismissals, std::vector<Finding>& findings) const {
+void OpenFindings::AddEarlier(const ProofSource& fetch, const Dismissals& dismissals,
+                              std::vector<Finding>& findings) const {
   std::map<std::string, std::vector<Entry>> by_key;
   for (Entry& entry : Entries()) {
     const bool has_blocked = ValueAt(entry.record, {"has_blocked"}) == true;

@@ -15,6 +15,12 @@
 
 namespace decentd::review {
 
+// Returns null if no node has the proof.
+using ProofSource = std::function<SharedProof(const RoundId&)>;
+
+// The findings that release 0.6 has reported in pieces which the change still has.
+std::vector<Finding> FindingsOfRelease06(const Division& division, const ProofSource& fetch);
+
 class OpenFindings {
  public:
   // `gate`: the severity from which a finding blocks this review. `change` must outlive the object.
@@ -28,9 +34,9 @@ class OpenFindings {
   absl::Status Keep(const std::vector<Finding>& findings, bool has_focus) const;
 
   // Appends the open findings that the list lacks, if they block this review or, without a gate,
-  // have blocked one. `fetch` can return null.
-  void AddEarlier(const std::function<SharedProof(const RoundId&)>& fetch,
-                  const Dismissals& dismissals, std::vector<Finding>& findings) const;
+  // have blocked one.
+  void AddEarlier(const ProofSource& fetch, const Dismissals& dismissals,
+                  std::vector<Finding>& findings) const;
 
  private:
   // The record of one finding in one of the change's files.

@@ -117,22 +117,23 @@ std::string RepositoryOrFolder(const absl::StatusOr<Git>& git) {
 }
 
 void UpdateOpenFindings(const Context& context, const Options& options,
-                        const std::string& repository, Result& result) {
+                        const std::string& repository, const Division& division, Result& result) {
   const OpenFindings open(repository, result.change, options.gate());
-  // An interrupted review, or one that lacks a member, is no second opinion.
-  if (options.again && result.failure == ExitCode::kOk &&
-      std::ranges::none_of(result.members, &Reviewer::missing)) {
-    // A push compares other versions, and would otherwise reuse the round with the finding.
-    ForgetRounds(open.Close(result.read));
-  }
-  const absl::Status kept = open.Keep(result.findings, /*has_focus=*/!options.system.empty());
-  if (!kept.ok()) context.Warn("the next review can miss these findings: " + MessageOf(kept));
   const auto fetch = [&](const RoundId& round) {
     absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
     if (!setup.ok()) return SharedProof();
     PutSilentNodesLast(*setup);
     return FetchReview(*setup, round);
   };
+  absl::Status kept = open.Keep(FindingsOfRelease06(division, fetch), /*has_focus=*/false);
+  // An interrupted review, or one that lacks a member, is no second opinion.
+  if (options.again && result.failure == ExitCode::kOk &&
+      std::ranges::none_of(result.members, &Reviewer::missing)) {
+    // A push compares other versions, and would otherwise reuse the round with the finding.
+    ForgetRounds(open.Close(result.read));
+  }
+  kept.Update(open.Keep(result.findings, /*has_focus=*/!options.system.empty()));
+  if (!kept.ok()) context.Warn("the next review can miss these findings: " + MessageOf(kept));
   open.AddEarlier(fetch, Dismissals(repository), result.findings);
 }
 
@@ -173,7 +174,7 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
   AddTasks(std::get<std::vector<Task>>(asked), is_text ? context.screen : Screen(), result);
   if (result.rounds.empty()) return result.failure;
   SortByStanding(result.findings);  // decides which of two findings in a line gets the plain id
-  UpdateOpenFindings(context, options, RepositoryOrFolder(git), result);
+  UpdateOpenFindings(context, options, RepositoryOrFolder(git), division, result);
   DismissalsIn(git).Apply(result.findings);
   SortByStanding(result.findings);
   return result;
