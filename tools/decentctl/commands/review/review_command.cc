@@ -176,9 +176,10 @@ ExitCode ChangeDismissals(const Context& context, const Arguments& given) {
       return context.Fail(absl::IsNotFound(done) ? ExitCode::kNotFound : ExitCode::kError,
                           PrintableLine(MessageOf(done)));
     }
-    context.err << id
-                << (undoes ? " counts again.\n"
-                           : " is dismissed until its code changes, or its severity rises.\n");
+    context.err
+        << id
+        << (undoes ? " counts again.\n"
+                   : " is dismissed until its code changes or moves, or its severity rises.\n");
   }
   return ExitCode::kOk;
 }
