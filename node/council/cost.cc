@@ -61,7 +61,9 @@ CostEstimate LargestWithin(const std::vector<CostEstimate>& estimates, uint32_t 
     if (committee != 0 && (estimate.committee == 0 || estimate.committee > committee)) continue;
     if (best != nullptr && estimate.committee < smallest) break;
     best = &estimate;
-    if (limits.Allow(estimate.cost)) break;
+    const bool known = (!limits.max_total_tokens || estimate.cost.total_tokens) &&
+                       (!limits.max_cost_usd || estimate.cost.usd);
+    if (known && limits.Allow(estimate.cost)) break;
   }
   return *best;
 }

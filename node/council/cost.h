@@ -39,7 +39,7 @@ struct CostLimits {
 // The estimate for the largest committee that the limits allow. It has at most `committee` members
 // (0: all), and at least three, unless `committee` is smaller. It also stays large enough to
 // tolerate `faulty` members, with or without the roster's `majority`. The limits may exclude
-// this one too. An unknown cost removes no member, because no committee is known to fit.
+// this one too. If the costs are unknown, it is the smallest committee.
 // REQUIRES: `estimates` are from CostEstimator::Estimate.
 CostEstimate LargestWithin(const std::vector<CostEstimate>& estimates, uint32_t committee,
                            const CostLimits& limits, int faulty = 0, bool majority = false);

@@ -44,10 +44,10 @@ TEST(LargestWithin, TheClientsCommitteeIsTheLargest) {
   EXPECT_EQ(Chosen({}, 7), 0u) << "all members";
 }
 
-TEST(LargestWithin, AnUnknownCostRemovesNoMember) {
+TEST(LargestWithin, WithoutAKnownCostTheSmallestCommitteeIsAsked) {
   std::vector<CostEstimate> unknown = OfSeven();
   for (CostEstimate& estimate : unknown) estimate.cost.usd.reset();
-  EXPECT_EQ(LargestWithin(unknown, 0, {.max_cost_usd = 1}).committee, 0u);
+  EXPECT_EQ(LargestWithin(unknown, 0, {.max_cost_usd = 1}).committee, 3u);
   EXPECT_EQ(LargestWithin(unknown, 0, {.max_total_tokens = 1000}).committee, 0u);
 }
 

@@ -175,11 +175,9 @@ class NewRoster(Requirements, Council):
     def test_saving_money_does_not_lower_the_level(self):
         self.propose("pay", *({"to": to} for to in "abcd"))
         self.assertEqual(self.chat(model="decent-auto")["decent"]["committee"], 0)
-        # This limit would suffice for a smaller committee.
-        everyone, smaller, *_ = json.loads(self.ask("pay", "--estimate", "--json"))
-        limit = int(everyone["total_tokens"] + smaller["total_tokens"]) // 2
-        self.assertEqual(error_code(self.chat(max_total_tokens=limit)), "cost_limit_exceeded")
-        self.ask("pay", f"--max-total-tokens={limit}", expect=REFUSED)
+        # The price is unknown, so a question without tools gets the smallest committee.
+        self.assertEqual(self.chat(max_cost_usd=1)["decent"]["committee"], 0)
+        self.assertEqual(json.loads(self.ask("pay", "--max-cost-usd=1", "--json"))["committee"], 0)
         self.delivered(self.chat(model="decent-1"), "none")
         self.propose("pay", *[{"to": "a"}] * 4)
         self.assertEqual(self.chat(model="decent-auto")["decent"]["committee"], 3)
