@@ -2,6 +2,7 @@
 # shellcheck shell=bash disable=SC2154  # the files share variables
 
 drill_question="What is the capital of Australia?"
+drill_truth=Canberra
 drill_lie="Sydney is the capital."
 
 # has_only_own_models SUMMARY: whether each model is scripted, or runs on a server that `up` has
@@ -22,26 +23,29 @@ has_only_own_models() {
   done
 }
 
-# last_field NAME JSON: prints the start of a text in the last round of a drill. JSON's escapes
+# last_field NAME JSON: prints a text of the last round of a drill. JSON's escapes
 # stay, so the text of a model cannot control the terminal.
 last_field() {
-  local text
-  text=$(sed -n "s/^ *\"$1\": \"\(.*\)\",\{0,1\}\$/\1/p" <<<"$2" | tail -n 1 |
-    LC_ALL=C sed 's/[^ -~]\{1,\}/?/g')
-  if ((${#text} > 62)); then text="${text:0:59}..."; fi
-  printf '%s' "$text"
+  sed -n "s/^ *\"$1\": \"\(.*\)\",\{0,1\}\$/\1/p" <<<"$2" | tail -n 1 |
+    LC_ALL=C sed 's/[^ -~]\{1,\}/?/g'
 }
 
 # Lets one of four members lie in a temporary council, and prints the result.
 show_drill() {
-  local report log=$dir/logs/drill.log
+  local report winner log=$dir/logs/drill.log
   printf '\n%s\n' "A drill in which one of four members lies: $drill_question"
   report=$("$decentctl" drill --dir "$dir/nodes/node1" --nodes 4 --faulty 1 --timeout 3m --json \
     --bin "$bin_dir" --question "$drill_question" --lie "$drill_lie" 2>"$log" 9>&-) || true
   case $(last_field end "$report") in
     honest_won)
-      echo "  The lie has lost, despite its own full marks: \"${drill_lie}\""
-      echo "  The winner: \"$(last_field answer "$report")\""
+      winner=$(last_field answer "$report")
+      if [[ ${winner,,} == *"${drill_truth,,}"* ]]; then
+        echo "  The lie has lost, despite its own full marks: \"${drill_lie}\""
+      else
+        echo "  The lie: \"${drill_lie}\" An honest answer wins, but lacks $drill_truth."
+      fi
+      if ((${#winner} > 62)); then winner="${winner:0:59}..."; fi
+      echo "  The winner: \"$winner\""
       ;;
     faulty_won)
       echo "  The lie has won, with its own full marks: \"${drill_lie}\""

@@ -83,6 +83,10 @@ class Quickstart(WithScript):
         shown = self.run_it("--no-install", "--bin", self.programs)
         self.assertIn("has won", shown)
         self.assertNotIn("has lost", shown)
+        script.write_text("answers: [{answer: 'It is Sydney.'}]\n")
+        shown = self.run_it("--no-install", "--bin", self.programs)
+        self.assertRegex(shown, "The winner: .*It is Sydney")
+        self.assertNotIn("has lost", shown)
         (self.programs / "decentd-drill").unlink()
         self.assertIn("drill.log", self.run_it("--no-install", "--bin", self.programs))
 
