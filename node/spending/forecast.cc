@@ -13,7 +13,7 @@ namespace decentd::spending {
 namespace {
 
 // The built-in prompt of a judge, the frame of each answer in it, and its scores with a reason.
-constexpr double kJudgePromptTokens = 600, kAnswerFrameTokens = 25, kScoreTokens = 40;
+constexpr double kJudgePromptTokens = 950, kAnswerFrameTokens = 25, kScoreTokens = 40;
 // The price of a written token, in tokens of the prompt. List prices lie between 1 and 10.
 constexpr double kUsualPriceRatio = 5, kMinPriceRatio = 1, kMaxPriceRatio = 10;
 

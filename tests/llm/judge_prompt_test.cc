@@ -46,6 +46,14 @@ TEST(JudgeLabels, ThePromptsOfARoundBeginWithTheSameQuestion) {
   EXPECT_NE(one, two);
 }
 
+TEST(JudgePrompt, TheCriteriaCanBeCachedAndAReminderFollowsTheAnswers) {
+  for (const JudgeRequest& request : {JudgeOf({"a"}), JudgeOf({"a", "b"})}) {
+    const std::string text = PromptOf(request).conversation->messages[1].content;
+    EXPECT_LT(text.rfind(request.criteria.back()), text.find("<<<BEGIN"));
+    EXPECT_NE(text.find("20", text.rfind("<<<END")), std::string::npos);
+  }
+}
+
 TEST(JudgePrompt, NamesTheFormatThatTheClientRequests) {
   JudgeRequest request = JudgeOf({"a"});
   Edit(request).sampling.response_format = R"({"type":"json_object"})";
