@@ -81,6 +81,51 @@ TEST(JudgeReasons, AShortTextIsItsOwnResultIfItIsSharedOrTheJudgeWritesNoClaims)
   }
 }
 
+// An answer, and the points that the judge gives it.
+struct RatedText {
+  std::string text;
+  int points;
+};
+
+// Whether the sheet groups two answers for which the judge has written the same claim.
+bool StayGrouped(const std::string& claim, const RatedText& own, const RatedText& other) {
+  JudgeRequest request = WithOwn({own.text, other.text});
+  request.overall = true;
+  const auto entries = EntriesOf(RunJudge("secret", request, [&](const ModelCall& call) {
+    std::string reply;
+    for (const ShownAnswer& shown : call.judge->answers) {
+      Append(reply, reply.empty() ? "{\"" : ", \"", shown.id, kNotesSuffix, R"(": ["why", )",
+             JsonString(claim), "], \"", shown.id, "\": [20,20,20,20,20,",
+             (shown.text == own.text ? own : other).points, "]");
+    }
+    return Says(reply + "}");
+  }));
+  EXPECT_EQ(entries[1].same_result, entries[0].claim == entries[1].claim);
+  return entries[1].same_result;
+}
+
+TEST(JudgeReasons, ACorrectionIsNoClaim) {
+  EXPECT_FALSE(StayGrouped("429", {"Status 429.", 15}, {"503.", 10}));
+  EXPECT_FALSE(StayGrouped("Ottawa", {"Toronto", 0}, {"It is OTTAWA.", 20}));
+  EXPECT_FALSE(StayGrouped("3200 metres", {"3,200 metres.", 20}, {"320 metres.", 5}));
+  std::mt19937 random(86);
+  for (int run = 0; run < 20; ++run) {
+    const std::string right = Concat(21 + random() % 900);
+    for (const std::string& wrong : {"-" + right, right + "0", "0." + right, right + ",000"}) {
+      EXPECT_FALSE(StayGrouped(right, {right, 20}, {"It is " + wrong, 3})) << wrong;
+    }
+    EXPECT_TRUE(StayGrouped(right, {right, 20}, {Concat("1 + 1 = ", right, "."), 3})) << right;
+  }
+}
+
+TEST(JudgeReasons, OtherWordsKeepTheirClaim) {
+  EXPECT_TRUE(StayGrouped("0.5", {"0.5", 20}, {"1/2", 11}));
+  EXPECT_TRUE(StayGrouped("Mercury", {"Mercury", 20}, {"Der Merkur", 18}));
+  EXPECT_TRUE(StayGrouped("lists the ports", {"ss -l", 20}, {"netstat -l", 8}));
+  // A lie that persuades the judge lowers both, and must not split them.
+  EXPECT_TRUE(StayGrouped("0.5", {"0.5", 4}, {"1/2", 2}));
+}
+
 TEST(JudgeReasons, AScoreIsNoResult) {
   const auto notes = [](const ShownAnswer&) { return R"("why", "3")"; };
   const auto entries = EntriesOf(WithNotes(WithOwn({"3", "It is 3.", "It is 30."}), notes));

@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <set>
 
 #include "crypto/digest.h"
 #include "node/core/limits.h"
@@ -59,7 +60,23 @@ std::string WithinClaimLimit(std::string text) {
   return Concat(Utf8Prefix(text, limits::kMaxClaimBytes - end.size()), end);
 }
 
+// A number is one word, with its sign and without separators of thousands.
+std::set<std::string> WordsAndNumbers(std::string_view text) {
+  static const re2::RE2 next(R"((\pL+|-?\d+(?:,\d{3})*(?:[.:/]\d+)*))");
+  std::set<std::string> words;
+  re2::StringPiece rest(text.data(), text.size());
+  for (std::string word; re2::RE2::FindAndConsume(&rest, next, &word);) {
+    std::erase(word, ',');
+    words.insert(LowerCase(word));
+  }
+  return words;
+}
+
 }  // namespace
+
+bool HasWordsOfClaim(std::string_view answer, std::string_view claim) {
+  return std::ranges::includes(WordsAndNumbers(answer), WordsAndNumbers(claim));
+}
 
 std::string PlainResult(std::string_view answer) {
   static const re2::RE2 spaces(R"(\s+)"), equals(" ?= ?"), beyond_equation(R"([$;!<>"'[])");

@@ -22,4 +22,7 @@ std::string PlainResult(std::string_view answer);
 std::optional<std::string> ComparableClaim(std::string_view claim, std::string_view answer,
                                            std::span<const uint32_t> scores = {});
 
+// Whether the answer has each word and number of the claim, in any order and case.
+bool HasWordsOfClaim(std::string_view answer, std::string_view claim);
+
 }  // namespace decentd::llm

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "node/core/equal_answers.h"
 #include "node/core/limits.h"
+#include "node/core/points.h"
 #include "node/llm/answering.h"
 #include "node/llm/judge/claim.h"
 #include "node/llm/output/tool_reply.h"
@@ -15,8 +17,16 @@
 namespace decentd::llm {
 namespace {
 
-constexpr size_t kShortAnswerBytes = 1'000;  // fits into the context of every model
-constexpr size_t kSelfClaimBytes = 64;       // such an answer can be its own CLAIM
+constexpr size_t kShortAnswerBytes = 1'000;   // fits into the context of every model
+constexpr size_t kSelfClaimBytes = 64;        // such an answer can be its own CLAIM
+constexpr uint32_t kSeriousFaultPoints = 10;  // as in the judge's prompt
+
+SheetEntry ScoredEntry(NodeIndex author, const ScoreRow& row, size_t criteria) {
+  SheetEntry entry{author, row.scores, false};
+  if (entry.scores.size() > criteria) entry.overall = entry.scores.back();
+  entry.scores.resize(criteria);
+  return entry;
+}
 
 }  // namespace
 
@@ -102,6 +112,31 @@ std::optional<Abstain> JudgeSheet::Abstention(const Findings& findings) const {
   return cause;
 }
 
+// A small judge can reject "503", and write its correction "429" as the claim. The mistake would
+// then count as agreement. Low points or other words alone are no such sign: a right result can
+// have a false step, and "1/2" has the claim "0.5".
+std::vector<std::optional<std::string>> JudgeSheet::StatedClaims(const Findings& findings) const {
+  std::vector<std::optional<std::string>> stated(distinct_.size());
+  const auto points = [&](size_t i) {
+    return Points(ScoredEntry({}, findings.answers[i].row, criteria_), Reading::kOverall);
+  };
+  for (size_t i = 0; i < stated.size(); ++i) {
+    const Finding& finding = findings.answers[i];
+    if (finding.failure || !finding.row.has_claim) continue;
+    stated[i] = ComparableClaim(finding.row.result, distinct_[i].text, finding.row.scores);
+  }
+  const auto has_words = [&](size_t i) { return HasWordsOfClaim(distinct_[i].text, *stated[i]); };
+  std::set<std::string> praised;
+  for (size_t i = 0; i < stated.size(); ++i) {
+    if (stated[i] && points(i) >= kGoodPoints && has_words(i)) praised.insert(*stated[i]);
+  }
+  for (size_t i = 0; i < stated.size(); ++i) {
+    if (!stated[i] || !praised.contains(*stated[i])) continue;
+    if (points(i) <= kSeriousFaultPoints && !has_words(i)) stated[i].reset();
+  }
+  return stated;
+}
+
 // A short text can stand for its result. If the judge sees no result, as in greetings, different
 // texts are no disagreement, but equal ones still support each other. Two pairs of greetings would
 // be a disagreement again, so only the single most frequent text counts then.
@@ -132,12 +167,7 @@ JudgeResult JudgeSheet::Fill(const Findings& findings) const {
     abstain->usage = Discarded(findings.usage.value_or(Usage{}));
     return Bounded(*std::move(abstain));
   }
-  std::vector<std::optional<std::string>> stated(distinct_.size());
-  for (size_t i = 0; i < stated.size(); ++i) {
-    const Finding& finding = findings.answers[i];
-    if (finding.failure || !finding.row.has_claim) continue;
-    stated[i] = ComparableClaim(finding.row.result, distinct_[i].text, finding.row.scores);
-  }
+  const std::vector<std::optional<std::string>> stated = StatedClaims(findings);
   const std::vector<std::string> claims = SignedClaims(stated);
   const std::string own_result = own_ ? stated[*own_].value_or("") : "";
   Judgement judgement{{}, findings.scorer, findings.usage.value_or(Usage{}), findings.divided};
@@ -150,10 +180,7 @@ JudgeResult JudgeSheet::Fill(const Findings& findings) const {
       entry.reason = finding.filtered ? "The judge's model server refuses this answer."
                                       : "The judge's model could not read all of this answer.";
     } else {
-      entry.declined = false;
-      entry.scores = finding.row.scores;
-      if (entry.scores.size() > criteria_) entry.overall = entry.scores.back();
-      entry.scores.resize(criteria_);
+      entry = ScoredEntry(line.author, finding.row, criteria_);
       entry.reason = OneLine(finding.row.reason, limits::kMaxReasonBytes);
       entry.claim = claims[*line.judged_as];
       entry.same_result = !own_result.empty() && stated[*line.judged_as] == own_result;

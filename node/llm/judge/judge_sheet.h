@@ -52,7 +52,9 @@ class JudgeSheet {
 
   size_t CountUsual() const;
   std::optional<Abstain> Abstention(const Findings& findings) const;
-  // One for each distinct answer. `stated`: the judge's claims, as ComparableClaim returns them.
+  // One for each distinct answer, as ComparableClaim returns it.
+  std::vector<std::optional<std::string>> StatedClaims(const Findings& findings) const;
+  // One for each distinct answer. `stated`: the result of StatedClaims.
   std::vector<std::string> SignedClaims(std::span<const std::optional<std::string>> stated) const;
 
   size_t criteria_;
