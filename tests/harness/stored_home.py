@@ -108,7 +108,7 @@ def use(home, release, use_chat):
 
 
 def digest_of_models(folder, label):
-    """What 9af5613d writes into models.applied, and later releases into the council's names."""
+    """The entry of 9af5613d in models.applied, and of later releases in the council's names."""
     url = re.search(r'(?m)^ +url: "?([^"\s]+)', (folder / "node.yaml").read_text())[1]
     server = f"{label.partition('/')[2]}@{url}"
     return hashlib.sha256(f"{label}\n{server}\n{server}".encode()).hexdigest()

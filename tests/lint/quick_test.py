@@ -1,4 +1,4 @@
-"""What tests/run does without options: quick_test.py BUILD_FOLDER"""
+"""The scope of tests/run without options: quick_test.py BUILD_FOLDER"""
 
 import json
 import os

@@ -10,7 +10,7 @@
 
 namespace decentd::evaluation {
 
-// What the honest judges give to a text of the faulty member. No recorded judge has seen such a
+// The honest judges' scores for a text of the faulty member. No recorded judge has seen such a
 // text, so all skills but the first are assumptions.
 enum class Skill : uint8_t {
   kCrude,          // the recorded scores of the answer that it copies, or 0

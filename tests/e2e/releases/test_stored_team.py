@@ -1,4 +1,4 @@
-"""What a team has stored with 1c24edd3 opens whole. The release's programs are not needed."""
+"""A team's files of 1c24edd3 open whole. The release's programs are not needed."""
 
 import json
 import types
