@@ -111,6 +111,21 @@ class Pushes(unittest.TestCase):
         self.assertNotIn("warning", user.push())
         self.assertNotEqual(user.hosted.requests, [])
 
+    def test_a_moved_clone_keeps_its_receivers_and_findings(self):
+        user = self.user
+        user.install_hook()
+        user.commit({"db.py": FAULT + "\n"})
+        finding = re.search(r"id (\w{8})", user.push(passes=False))[1]
+        user.add_hosted_model()
+        user.local.findings = user.hosted.findings = lambda *_: []
+        user.clone = user.clone.rename(user.clone.with_name("moved"))
+        user.commit({"a.py": "2\n"})
+        user.push(passes=False)
+        user.sh(f"decentctl review --dismiss {finding}")
+        user.clone = user.clone.rename(user.clone.with_name("again"))
+        user.push()
+        self.assertEqual(user.hosted.requests, [])
+
     def test_the_hooks_advice_also_works_after_the_push(self):
         user = self.user
         user.install_hook()

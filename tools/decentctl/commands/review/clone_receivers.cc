@@ -72,20 +72,21 @@ absl::StatusOr<std::optional<Audience>> ReceiversInProofs(const Git& git,
 }  // namespace
 
 absl::StatusOr<std::optional<Audience>> LoadReceivers(const Git& git, const OnlineSetup& setup) {
-  const Records records(kReceiverRecords, git.common());
+  const Records records(kReceiverRecords, OwnerOfClone(git.common()));
   if (!records.Has(kAudienceRecord)) return ReceiversInProofs(git, setup);
   return std::optional(AudienceOfJson(records.Read(kAudienceRecord)).value_or(Audience()));
 }
 
 absl::Status StoreReceivers(const Git& git, const Audience& audience) {
-  const Records records(kReceiverRecords, git.common());
+  const Records records(kReceiverRecords, OwnerOfClone(git.common()));
   const Json record = AudienceAsJson(audience);
   if (records.Read(kAudienceRecord) == record) return absl::OkStatus();
   return records.Write(kAudienceRecord, record);
 }
 
 void AddChosenReceivers(const Git& git, const AskOptions& options) {
-  const auto known = AudienceOfJson(Records(kReceiverRecords, git.common()).Read(kAudienceRecord));
+  const auto known =
+      AudienceOfJson(Records(kReceiverRecords, OwnerOfClone(git.common())).Read(kAudienceRecord));
   if (options.members.empty() || !known) return;
   const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
   Query query;

@@ -1,10 +1,13 @@
 #include "tools/decentctl/commands/review/memory.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 
 #include <chrono>
 
+#include "absl/strings/escaping.h"
 #include "absl/time/clock.h"
 #include "crypto/digest.h"
 #include "node/config/client_config.h"
@@ -89,6 +92,24 @@ std::shared_ptr<void> Records::Lock() const {
     absl::SleepFor(absl::Milliseconds(20));
   }
   return {folder, [](DIR* held) { closedir(held); }};
+}
+
+std::string OwnerOfClone(const std::string& git_folder) {
+  // A later folder can get the same inode, and a device's number can change at a restart.
+  constexpr unsigned kIdentity = STATX_INO | STATX_BTIME;
+  struct statx folder = {};
+  if (statx(AT_FDCWD, git_folder.c_str(), 0, kIdentity, &folder) != 0 ||
+      (folder.stx_mask & kIdentity) != kIdentity) {
+    return git_folder;
+  }
+  const std::string name =
+      Concat(folder.stx_ino, "-", folder.stx_btime.tv_sec, "-", folder.stx_btime.tv_nsec);
+  const Records clones("clones");
+  // JSON has only UTF-8, but a path can have any bytes.
+  const std::string stored(TextAt(clones.Read(name), {"path"}));
+  if (std::string path; !stored.empty() && absl::CUnescape(stored, &path)) return path;
+  clones.Write(name, {{"path", absl::CEscape(git_folder)}}).IgnoreError();
+  return git_folder;
 }
 
 std::vector<std::string> TextsIn(const Json& record, const char* list) {

@@ -36,6 +36,10 @@ class Records {
   std::filesystem::path folder_;
 };
 
+// The owner of a clone's records: the path that its .git had at the first call, also after a move
+// within the file system.
+std::string OwnerOfClone(const std::string& git_folder);
+
 // The texts in a list of a record. Empty if the list is missing.
 std::vector<std::string> TextsIn(const Json& record, const char* list);
 

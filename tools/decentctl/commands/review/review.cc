@@ -113,7 +113,7 @@ void SortByStanding(std::vector<Finding>& findings) {
 // The owner of dismissals and open findings.
 std::string RepositoryOrFolder(const absl::StatusOr<Git>& git) {
   std::error_code error;
-  return git.ok() ? git->common() : std::filesystem::current_path(error).string();
+  return git.ok() ? OwnerOfClone(git->common()) : std::filesystem::current_path(error).string();
 }
 
 void UpdateOpenFindings(const Context& context, const Options& options,
