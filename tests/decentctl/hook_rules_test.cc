@@ -384,6 +384,22 @@ TEST(HookMasking, MasksAShortPasswordWithAnySymbol) {
   }
 }
 
+TEST(HookMasking, ReadsAFileWithoutTheEscapesOfItsCall) {
+  const std::vector<Texts> cases = {{"password = ", "ubu7Uqu\"", ""},
+                                    {"password = ", "AiK6Xoi'", ""},
+                                    {"password = ", "Ee4\\nooquaiG", ""},
+                                    {"secret = given || '", "9dcvUY9/I26j\\'~6qX{D", "';"}};
+  for (const Texts& parts : cases) {
+    const auto call = [&](const std::string& value) {
+      const std::string content = Concat(parts[0], value, parts[2], "\n");
+      return "Write " + nlohmann::json{{"content", content}, {"file_path", "/p/a.ini"}}.dump();
+    };
+    Masker masker("key");
+    const std::string masked = masker.Masked(call(parts[1]));
+    EXPECT_EQ(masked, call(masker.MarksIn(masked)));
+  }
+}
+
 TEST(HookMasking, ShowsAPasswordThatServesAsAName) {
   for (const char* command :
        {"PASSWORD=Prod-db01; ssh $PASSWORD reboot", "kubectl delete secret 'Prod-db01'",

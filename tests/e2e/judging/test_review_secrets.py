@@ -25,6 +25,10 @@ url = "postgres://app:%s@db:5432/shop" % password
 spec = SecretKeySpec(secret, "HmacSHA256")
 prefix = param("OutputS3KeyPrefix")
 token = f"{group_name}@{pages[-1]['streamName']}"
+login(page, "/Admin/v2/users")
+init(secretKey, "AES/CBC/PKCS5Padding")
+save NS1_Key "$NS1_Key"
+hotkey = "Ctrl+F12"
 post(url, token, "amount=100&to=Bob")
 key = f"Fn::{tag[1:]}"
 Credentials: map[string]Device{
@@ -68,6 +72,33 @@ class Secrets(ReviewCase):
         sent = self.sent({"a.ini": "password = quu6Mie)", "b.py": "password = sha1Hash)"})
         self.assertEqual(sent["a.ini"], "password = [secret:1]")
         self.assertEqual(sent["b.py"], "password = sha1Hash)")
+
+    def test_a_password_is_masked_up_to_its_real_ends(self):
+        cases = {
+            "a.ini": ("password = §", r"Ee4\nooquaiG"),
+            "b.ini": ("password = §", r"\nEe5ohquaiG"),
+            "a.sh": ("curl -u 'admin:§' a.org", "ha'\"'\"'a7Pie&xo"),
+            "a.py": ('smtp.login(user, "§")', "'NU/93uS[Ls/mGu!b"),
+            "a.cc": ('const std::string kPassword{"§"};', "vais4Unodai:wie9"),
+            "a.go": ('var jwtKey = []byte("§")', r"La\"Thah2"),
+            "a.sql": ("CREATE USER app IDENTIFIED BY '§';", "n?l9|N0j?,D{8?fF8QU.xf"),
+            "a.rb": ("ENV.fetch('SECRET_KEY_BASE') { '§' }", "Weri3IXLZvjetGT5"),
+            "a.ts": ("apiKey = '§'", "rxj!p(hy^fj@k&u+%v*$p)yk&zazw$j@-iuzluf*jo$zd^hl#a"),
+            "b.py": ("SECRET_KEY = 'django-insecure-§'", "lucq-@z3)v)t51a=p0e2n5jvptj7k7l"),
+        }
+        sent = self.sent({name: form.replace("§", key) for name, (form, key) in cases.items()})
+        for name, (form, _) in cases.items():
+            with self.subTest(name):
+                self.assertEqual(sent[name], form.replace("§", "[secret:1]"))
+
+    def test_a_programs_string_shows_only_a_plain_command(self):
+        odd = '"x7#Kq2%L$(n7t)m9;z4"'
+        files = {"a.py": f"token = {odd}", "b.py": f'run("""\nTOKEN={odd}\n""")'}
+        sent = self.sent(files | {"a.sh": f"TOKEN={odd}", "c.py": 'token = "x7#Kq2%L$(id)"'})
+        self.assertEqual(sent["a.py"], 'token = "[secret:1]"')
+        self.assertEqual(sent["a.sh"], 'TOKEN="[secret:1]$(n7t)[secret:2]"')
+        self.assertIn("$(n7t)", sent["b.py"])
+        self.assertIn("$(id)", sent["c.py"])
 
     def test_a_key_of_one_file_is_masked_in_all_texts(self):
         keys = generated(1, 2)["openssl rand -hex"]

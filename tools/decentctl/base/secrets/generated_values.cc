@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <string>
 
 #include "absl/strings/ascii.h"
@@ -86,12 +87,18 @@ struct ValueTraits {
     static const RE2 digit_in_word(R"(\d[a-z]|[a-z][A-Z](?:\W|$))");
     static const RE2 words(R"(^\W*(([A-Z]*|[a-z]+)\d*(([A-Z][a-z]+|[A-Z]+[a-z]{3,}|[A-Z]+\d)\d*)*)"
                            R"(([A-Z]{3,})?([\W_]+|$))+$)");
+    // The shortest passwords have the form of `words` by chance.
+    static const RE2 plain_words(R"(^\$?(([A-Z][a-z]*|[A-Z]+|[a-z]+)?\d*([_./:+-]|\[\]|$))+$)");
     const auto has = [&](auto kind) { return std::ranges::any_of(value, kind); };
     has_both_cases = has(absl::ascii_islower) && has(absl::ascii_isupper);
     has_digits = has(absl::ascii_isdigit) && has(absl::ascii_isalpha);
     has_all_classes = has_both_cases && has_digits && has(absl::ascii_ispunct);
     has_symbols = Matches(value, symbol);
-    has_words = bits >= kBitsOfRandom && Matches(value, words);
+    // The other symbols are frequent in patterns and templates too.
+    const auto occurs = [&](char c) { return value.find(c) != value.npos; };
+    has_varied_symbols = std::ranges::count_if(std::string_view("!#$%&+=@^~"), occurs) >= 4;
+    has_words = !has_varied_symbols && bits >= kBitsOfRandom && Matches(value, words) &&
+                (size > kMinSecretBytes || Matches(value, plain_words));
     is_mixed = Matches(value, digit_in_word);
     is_hexadecimal = Matches(value, hexadecimal);
   }
@@ -103,7 +110,7 @@ struct ValueTraits {
 
   size_t size;
   double bits;
-  bool has_both_cases, has_digits, has_all_classes, is_mixed, is_hexadecimal;
+  bool has_both_cases, has_digits, has_all_classes, has_varied_symbols, is_mixed, is_hexadecimal;
   bool has_words;    // as AES/CBC/PKCS5Padding, Ctrl+F12 and amount=100&to=Bob
   bool has_symbols;  // other than the separators of names and paths
 };
@@ -119,7 +126,7 @@ bool IsSecretLiteral(std::string_view value, const ValueTraits& traits) {
     return traits.is_mixed || traits.bits < kBitsOfName;
   static const RE2 jumbled(
       R"([a-z][A-Z]+([a-z]?[^a-z]|$)|[A-Z]{2}[a-z]|^[^-_.]*\d[A-Za-z][^-_.]*$)");
-  if (traits.size >= kMinBytesOfLetters && Matches(value, jumbled))
+  if (traits.size >= kMinBytesOfLetters && (traits.has_varied_symbols || Matches(value, jumbled)))
     return traits.is_far_from_name();
   if (traits.has_symbols) return traits.bits < kBitsOfPronounceable;
   return !CouldBeName(value) && traits.bits < 0;
@@ -154,10 +161,10 @@ bool IsEvidentSecret(std::string_view value, const ValueTraits& traits, const Va
   if (!place.is_literal) return has_many_symbols && is_random && !ReadsAsExpression(value);
   if (Matches(value, escape)) return false;
   if (traits.is_hexadecimal) return traits.size >= kMinHexDigits && !ContainsAny(value, {"-"});
+  const bool names_password = Matches(place.name, of_password);
   // Constants such as OPpASSIGN_RC1 have fewer small letters than a generator writes.
   const bool has_small_letters =
-      8 * std::ranges::count_if(value, absl::ascii_islower) >= std::ssize(value);
-  const bool names_password = Matches(place.name, of_password);
+      names_password || 8 * std::ranges::count_if(value, absl::ascii_islower) >= std::ssize(value);
   // Passwords of pwgen are too short and pronounceable for the bits, so two of three signs decide.
   const size_t max_short_bytes = traits.has_symbols ? kMinBytesOfLetters : kMinSecretBytes;
   const std::array signs = {!traits.has_words, traits.size <= max_short_bytes, names_password};
@@ -170,7 +177,8 @@ bool IsEvidentSecret(std::string_view value, const ValueTraits& traits, const Va
            !CouldBeName(value);
   }
   const bool is_long =
-      traits.size >= kMinRandomBytes && (names_password || Matches(value, scattered_digits));
+      traits.size >= kMinRandomBytes &&
+      (names_password || traits.has_varied_symbols || Matches(value, scattered_digits));
   return has_many_symbols && (is_random || (is_long && traits.is_far_from_name()));
 }
 
@@ -178,8 +186,16 @@ bool LooksGenerated(std::string_view value, const ValuePlace& place) {
   if (value.size() < kMinSecretBytes || value.size() > kMaxGeneratedBytes) return false;
   if (!std::ranges::all_of(value, absl::ascii_isgraph) || HasSyntax(value) || IsFormat(value))
     return false;
-  const ValueTraits traits(value);
-  if (!traits.has_both_cases && !traits.has_digits) return false;
+  if (IsPathOfWords(value)) return false;
+  static const RE2 escaped(R"(\\([\\"'$]))");
+  std::string plain(value);
+  RE2::GlobalReplace(&plain, escaped, R"(\1)");
+  const ValueTraits traits(plain);
+  // A long key of Django has one case, and can lack digits.
+  const bool is_long_mixture =
+      traits.has_varied_symbols && traits.size >= kMinHexDigits &&
+      2 * std::ranges::count_if(value, absl::ascii_isalpha) >= std::ssize(value);
+  if (!traits.has_both_cases && !traits.has_digits && !is_long_mixture) return false;
   if (place.is_certain)
     return place.is_literal ? IsSecretLiteral(value, traits) : IsSecretWord(value, traits);
   return IsEvidentSecret(value, traits, place);
@@ -223,11 +239,15 @@ std::string_view ContentOfLiteral(std::string_view literal) {
   return literal.substr(mark, literal.size() - 2 * mark);
 }
 
-// The contents of the strings in the value's expression, as in getenv("KEY", "x"). An escape such
-// as \n can have ended the value within a string.
+// SecretPlaces end at an escape such as \n, which can also be a part of a password.
+std::string_view ToEndOfLine(std::string_view text, std::string_view part) {
+  return {part.data(), part.size() + LineAfter(text, part).size()};
+}
+
+// The contents of the strings in the value's expression, as in getenv("KEY", "x").
 std::vector<std::string_view> StringsFrom(std::string_view text, std::string_view value) {
   value = value.substr(0, kMaxGeneratedBytes);
-  const std::string_view line(value.data(), value.size() + LineAfter(text, value).size());
+  const std::string_view line = ToEndOfLine(text, value);
   std::vector<std::string_view> contents;
   const char* code = line.data();
   int depth = 0;
@@ -242,15 +262,12 @@ std::vector<std::string_view> StringsFrom(std::string_view text, std::string_vie
 
 // No list has the syntax of all languages. So each string in the name's line counts, if it is an
 // operand or an argument without a name of its own: "x".equals(password), or fetch("KEY") { "x" }.
-std::vector<std::string_view> StringsBeside(std::string_view name, std::string_view line) {
-  static const RE2 in_json(R"(":"((?:[^"\\]|\\.)*)$)", RE2::Latin1);
+std::vector<std::string_view> StringsBeside(std::string_view text, std::string_view line) {
   static const RE2 operand(R"((?:[(\[{,|?]|[=!]=|(?i:default)\w* ?[=:]|\bif|\breturn) *[@b]?$)",
                            RE2::Latin1);
-  for (const std::string_view start : GroupsOf({line.data(), name.data()}, in_json)) {
-    line = {start.data(), line.data() + line.size()};
-  }
   std::vector<std::string_view> contents;
-  for (const std::string_view found : LiteralsIn(line)) {
+  for (const std::string_view found : LiteralsIn(ToEndOfLine(text, line))) {
+    if (found.data() >= line.data() + line.size()) break;
     if (found.starts_with('`') || !Matches({line.data(), found.data()}, operand)) continue;
     contents.push_back(ContentOfLiteral(found));
   }
@@ -274,7 +291,7 @@ bool IsSettingsFile(std::string_view path) {
 
 // Reviewers should see a scheme, and the prefixes of Laravel, Sanctum, Azure and Django.
 std::string_view WithoutLabel(std::string_view value) {
-  static const RE2 label(R"((?i:bearer|basic|token) |base64:|\d+\||\w{3}\dQ~|(?:[a-z]{4,}-){2,})",
+  static const RE2 label(R"((?i:bearer|basic|token) |base64:|\d+\||\w{3}\dQ~|(?:[a-z]{4,}-){2})",
                          RE2::Latin1);
   re2::StringPiece rest(value.data(), value.size());
   RE2::Consume(&rest, label);
@@ -283,13 +300,13 @@ std::string_view WithoutLabel(std::string_view value) {
   return is_label ? std::string_view(rest.data(), rest.size()) : value;
 }
 
-}  // namespace
-
-std::vector<std::string_view> GeneratedValues(std::string_view text, std::string_view path) {
-  static const RE2 opens_literal(R"((?:["']|<\w[^<>]*>)$)", RE2::Latin1);
+std::vector<std::string_view> ValuesInPlaces(std::string_view text, std::string_view path) {
+  static const RE2 opens_literal(R"((?:["']|<\w[^<>]*>|(?:-[uU]|--user)[ =]*["'][\w.@-]*:)$)",
+                                 RE2::Latin1);
   static const RE2 of_setting(
       R"((?:^|[\s"']|\\n)(?:[A-Z\d_]+|--[\w=-]+|(?:[a-z-]+\.){2,}[a-z-]+)=$| --[\w-]+ $)",
       RE2::Latin1);
+  static const RE2 only_name(R"(^[\w\s.-]+(?:=|: )\s*$)", RE2::Latin1);
   static const RE2 unclosed(R"(^\w+[(\[{<][^\s)\]}>]*[^\s()\[\]{}>,]$)", RE2::Latin1);
   static const RE2 opens_record(R"(^[({][\w."' ]+[,:=]\s|^\\?["'][\w.-]+\\?["']:\s)", RE2::Latin1);
   // The secret is a variable or a result here: sign(secret, "HmacSHA256"), getToken("OAuth2-Id").
@@ -301,7 +318,7 @@ std::vector<std::string_view> GeneratedValues(std::string_view text, std::string
   const bool in_settings = IsSettingsFile(path);
   const SecretPlaces places = FindSecretPlaces(text);
   for (const NamedValue& line : places.lines) {
-    for (const std::string_view content : StringsBeside(line.name, line.value)) {
+    for (const std::string_view content : StringsBeside(text, line.value)) {
       const std::string_view value = WithoutLabel(content);
       if (LooksGenerated(value, {line.name})) values.push_back(value);
     }
@@ -326,12 +343,59 @@ std::vector<std::string_view> GeneratedValues(std::string_view text, std::string
       add(WithoutLabel(content), /*is_literal=*/true);
     }
     const bool follows_name = name.empty() || IsDirectlyAfter(name, before);
-    const std::string_view line(value.data(), value.size() + LineAfter(text, value).size());
+    const std::string_view line = ToEndOfLine(text, value);
     if (!follows_name || Matches(line, has_string)) continue;
     // In the syntax of a login or of settings, a value cannot be code.
     const bool is_literal =
         in_settings || name.empty() || Matches(before, of_setting) || Matches(value, unclosed);
-    add(FirstWordOf(value, before), is_literal);
+    const bool is_whole_setting = is_literal && Matches(before, only_name);
+    add(FirstWordOf(is_whole_setting ? line : value, before), is_literal);
+  }
+  return values;
+}
+
+// Searches a string of JSON without its escapes, and returns the values with their escapes.
+std::vector<std::string_view> ValuesInJsonString(std::string_view content, std::string_view path) {
+  constexpr std::string_view kEscaped = "\"\\nrt", kPlain = "\"\\\n\r\t";
+  std::string plain;
+  std::vector<const char*> sources;  // of each byte, and of the end
+  for (std::string_view rest = content; !rest.empty();) {
+    const size_t escape = rest.size() > 1 && rest[0] == '\\' ? kEscaped.find(rest[1]) : rest.npos;
+    sources.push_back(rest.data());
+    plain += escape == rest.npos ? rest[0] : kPlain[escape];
+    rest.remove_prefix(escape == rest.npos ? 1 : 2);
+  }
+  sources.push_back(content.data() + content.size());
+  std::vector<std::string_view> values;
+  for (const std::string_view value : ValuesInPlaces(plain, path)) {
+    const auto start = static_cast<size_t>(value.data() - plain.data());
+    values.emplace_back(sources[start], sources[start + value.size()]);
+  }
+  return values;
+}
+
+}  // namespace
+
+bool IsPathOfWords(std::string_view value) {
+  static const RE2 path(R"(^[\w.-]*(/[\w.-]+){2,}/?$)");
+  if (!Matches(value, path)) return false;
+  const ValueTraits traits(value);
+  return traits.has_words && !traits.is_far_from_name();
+}
+
+std::vector<std::string_view> GeneratedValues(std::string_view text, std::string_view path) {
+  // An agent's call has its command or its file in such a string.
+  static const RE2 member(R"re(":"((?:[^"\\\n]|\\.)*))re", RE2::Latin1);
+  std::vector<std::string_view> values;
+  std::map<const char*, const char*> decoded;  // the starts of strings, by their ends
+  for (const std::string_view content : GroupsOf(text, member)) {
+    const std::vector<std::string_view> found = ValuesInJsonString(content, path);
+    if (!found.empty()) decoded[content.data() + content.size()] = content.data();
+    values.insert(values.end(), found.begin(), found.end());
+  }
+  for (const std::string_view value : ValuesInPlaces(text, path)) {
+    const auto next = decoded.upper_bound(value.data());
+    if (next == decoded.end() || value.data() <= next->second) values.push_back(value);
   }
   return values;
 }

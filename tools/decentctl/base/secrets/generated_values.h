@@ -11,4 +11,7 @@ namespace decentd::key_forms {
 // `path`: of the text's file, or empty. In a file of settings, an unquoted value is no expression.
 std::vector<std::string_view> GeneratedValues(std::string_view text, std::string_view path);
 
+// Such as /Admin/v2/users and AES/CBC/PKCS5Padding, which have the alphabet of base64.
+bool IsPathOfWords(std::string_view value);
+
 }  // namespace decentd::key_forms

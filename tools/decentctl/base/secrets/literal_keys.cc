@@ -175,6 +175,7 @@ Keys TokenKeys(std::string_view text, bool is_excerpt) {
 
 Keys LiteralKeys(std::string_view text, const TextOrigin& origin) {
   Keys keys = TokenKeys(text, origin.is_excerpt);
+  std::erase_if(keys, IsPathOfWords);
   for (const std::string_view value : GeneratedValues(text, origin.path)) keys.push_back(value);
   return keys;
 }

@@ -19,7 +19,7 @@ struct TextOrigin {
 
 Keys LiteralKeys(std::string_view text, const TextOrigin& origin = {});
 
-// A subset: private keys, tokens of known issuers, and other keys in the alphabet of tokens. The
+// Private keys, tokens of known issuers, and other keys in the alphabet of tokens. The
 // ids of stored dismissals depend on exactly this set, so a new form belongs in named_secrets.cc.
 Keys TokenKeys(std::string_view text, bool is_excerpt = false);
 

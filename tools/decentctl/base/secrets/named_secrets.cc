@@ -41,19 +41,21 @@ const re2::LazyRE2 kPasswordPlaces[] = {
     BytePattern(R"(\w:(\S+)@(?:tcp|unix)\()"),          // Go's MySQL driver
     BytePattern(R"((?:thin:|sqlplus .*?)\w+/(\S+)@)"),  // Oracle
     BytePattern(R"(\s(?:-[uU]|--user)[ ="']*[\w.@-]*[:%,](?:\\?["'])?([^\s"']*[^\s"'\\]))"),
+    BytePattern(R"(\s(?:-[uU]|--user)[ =]*'[\w.@-]*:((?:'"'"'|'\\''|[^\s'])+)')"),
+    BytePattern(R"re(\s(?:-[uU]|--user)[ =]*"[\w.@-]*:((?:\\.|[^\s"\\])+)")re"),
     BytePattern(R"((?:(?:mysql|maria|mongo|sshpass|login|sqlcmd)(?:[^;&\n]|[;&]\w)*? -(?:p|P ))"
                 R"(|redis-cli.*? -a|ldap.*? -w) ?('[^'\n]*'|"[^"\n]*"|\S+))"),
     BytePattern(R"((?:hooks?\w*/[\w/@-]*/|/bot\d+:)([\w-]{20,}))"),
     BytePattern(R"(user \S+ on .*?>(\S+))"),  // Redis
     BytePattern(R"((?i:connect(?:ion)?|pdo|mysqli)\((?:[^,\n]*,){2}[ \\]*)"
-                R"(["']([^"'\n].*?)\\?["'](?:[\s,)]|\\[nr]|$))"),
+                R"(["']((?:[^"'\n]|["'][^\s,)]).*?)\\?["'](?:[\s,)]|\\[nr]|$))"),
     BytePattern(R"((?:ConvertTo-SecureString|createUser \S+) (.+))"),  // PowerShell, SNMP
     BytePattern(R"(\w:(\S+) *\| *(?:sudo )?chpasswd)"),
     BytePattern(
         R"((?i)\$\{[\w.-]*(?:password|secret|token|key):[-=]?([\w+/][\w+/=-]*)\})"),  // a default
     BytePattern(R"(echo (?:-n )?(\S+) *\|[^|;&\n]*(?:-stdin|sudo -S)\b)"),
     BytePattern(R"((?i)(?:auth|login|credentials?)[ =]*\([^,()\n]*,[ \\]*)"
-                R"(["']([^"'\n].*?)\\?["'](?:[\s,)]|\\[nr]|$))"),
+                R"(["']((?:[^"'\n]|["'][^\s,)]).*?)\\?["'](?:[\s,)]|\\[nr]|$))"),
     BytePattern(R"((?i)(?:passw|secret|token)[^()\n]*\)\s*VALUES\s*(.+))"),
     BytePattern(R"((\$\w{1,8}\$[\w$./+=,]{20,}))"),  // a hash of crypt(3)
 };
@@ -144,7 +146,10 @@ class SecretSearch {
     static const auto kSign = BytePattern(R"(^((?:\[\w*\]| *\{ *get;[\w ;]*\})?["'`\\\]}*]*\s*)"
                                           R"((?:=>|[:?+.]*=|:|\||<- )\s*))");
     static const auto kInCommand = BytePattern(R"(^ *[^\s|][^|]*\s|\$\()");
-    static const auto kBeforeArgument = BytePattern(R"(^((?:[\\"']*,|\(|\s)[\s<]*)\\*["'])");
+    static const auto kBeforeArgument =
+        BytePattern(R"(^((?:[\\"']*,|[({\s])"
+                    R"(|\\?["'][)\]] *(?:[|?:]{2}|or|\{))"  // before a default
+                    R"()[\s<]*)\\*["'])");
     const bool is_secret = IsNameOfSecret(name);
     const bool is_partner = (at_ < end_of_pair_ && HasMatch(name, kValueName)) ||
                             (is_manifest_ && (name == "data" || name == "stringData"));
@@ -157,6 +162,8 @@ class SecretSearch {
     // A bar after the first word of a cell belongs to a table. After a command, it is a pipe.
     if (Trim(rest).starts_with('|') && HasMatch(lead, kInCommand)) return;
     if (!TakeGroup(rest, kSign).empty()) {
+      // A setting's value can seem empty because it continues with \n.
+      if (rest.size() <= 2) found.values.push_back({name_, rest.substr(0, 0)});
       const bool in_url = lead.ends_with('?') || lead.ends_with('&');
       AddValue(in_url ? rest.substr(0, rest.find_first_of("& ")) : rest);
     } else if (HasMatch(lead, kInTag) && !TakeGroup(rest, kEndOfTag).empty()) {
@@ -201,7 +208,7 @@ class SecretSearch {
     static const auto kNextWord = BytePattern(R"(^\s+('[^']*'|"(?:[^"\\]|\\.)*"|\S+))");
     static const auto kProse = BytePattern(R"(^\(?[A-Za-z][a-z']*[.,:;!?)]*$)");
     // Judges must see where an injected sentence sends a secret.
-    static const auto kAddress = BytePattern(R"(://|\w\.[a-z]{2,}\W*$)");
+    static const auto kAddress = BytePattern(R"(://|(?:^\W*|[@/\\=:(])[\w.-]*\w\.[a-z]{2,}\W*$)");
     static const auto kInSubstitution = BytePattern(R"(\$\([^)]*$|="?`[^`]*$)");
     static const auto kOperator = BytePattern(R"(^(?:[&|;]+|\d?>>?)$)");
     if (!name.starts_with('-') && HasMatch(lead, kInSubstitution)) return;
@@ -250,6 +257,7 @@ SecretPlaces FindSecretPlaces(std::string_view text) { return SecretSearch(text)
 std::vector<std::string_view> NamedSecrets(std::string_view text) {
   std::vector<View> found, joined;
   for (const NamedValue& named : FindSecretPlaces(text).values) {
+    if (named.value.empty()) continue;
     for (const View part : InertParts(text, named.value)) found.push_back(part);
   }
   std::ranges::sort(found, {}, [](View value) { return value.data(); });

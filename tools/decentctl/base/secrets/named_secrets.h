@@ -14,7 +14,7 @@ struct NamedValue {
 };
 
 struct SecretPlaces {
-  std::vector<NamedValue> values{};  // they can overlap
+  std::vector<NamedValue> values{};  // they can overlap, or be empty
   std::vector<NamedValue> lines{};   // each short line that mentions a secret
 };
 

@@ -86,33 +86,63 @@ std::string_view OpenStringOf(std::string_view script) {
   return RE2::FullMatch(rest, open) ? std::string_view(rest.data(), rest.size()) : "";
 }
 
-enum class Quoting : uint8_t { kUncertain, kDouble, kSingle };
+// Whether the value is a whole string of a language other than the shell's. Such a file can contain
+// a script too, so the string must follow syntax that is unusual in a command.
+bool IsStringOfProgram(std::string_view text, std::string_view value, std::string_view path) {
+  static const RE2 language(
+      R"(\.(?:py|[cm]?[jt]sx?|go|java|kts?|scala|swift|dart|cs|rs|rb|php|[ch](?:pp)?|cc|sql|xml)$)");
+  static const RE2 start(R"(^(?:[^"'`]|"[^"]*"|'[^']*')*)"
+                         R"((?:(?: :?=>?|[:(,{]|\|\||[(,] ?\w+=|^#define \w+) *[@b]?(["'])|<\w+>))"
+                         R"((?:[\w:-]+[:-])?$)",
+                         RE2::Latin1);
+  static const RE2 escape(R"(\\.|""|'')", RE2::Latin1);
+  std::string mark, content(value);
+  if (!Contains(path, language)) return false;
+  if (!RE2::PartialMatch(std::string(LineBefore(text, value)), start, &mark)) return false;
+  RE2::GlobalReplace(&content, escape, "");
+  return content.find_first_of(mark) == content.npos;
+}
+
+// Whether a part of the value lies outside the shell's string in which it begins.
+bool LeavesString(const std::string& value, bool is_double) {
+  static const RE2 in_double(R"((?s)(?:[^"\\]|\\.)*)", RE2::Latin1);
+  static const RE2 in_single(R"((?:[^']|'"'"'|'\\'')*)", RE2::Latin1);
+  return !RE2::FullMatch(value, is_double ? in_double : in_single);
+}
+
+std::string WithoutEscapes(std::string_view text) {
+  return absl::StrReplaceAll(std::string(text),
+                             {{"\\\\", "\\"}, {"\\\"", "\""}, {"\\n", "\n"}, {"\\t", "\t"}});
+}
+
+enum class Quoting : uint8_t { kUncertain, kDouble, kSingle, kOfProgram };
 
 // Reads the text from its start, because a mark that seems to open the value can end an earlier
 // string. A string around the value's own can be a script too, so its content is read in turn.
-Quoting QuotingOf(std::string_view text, std::string_view value) {
+Quoting QuotingOf(std::string_view text, std::string_view value, std::string_view path) {
   constexpr int kMaxDepth = 3;
   static const RE2 reads_twice(R"(\b(?:eval|exec|system|ssh|(?:ba|da|k|z)?sh)[\s("])", RE2::Latin1);
-  static const RE2 own_string(R"(^.(?:[\w-]+[:-]|\w+ )?$)", RE2::Latin1);  // can have a label
+  static const RE2 own_string(R"(^.(?:[\w:-]+[:-]|\w+ )?$)", RE2::Latin1);  // can have a label
   static const RE2 call_in_json(R"(^\w+ \{")", RE2::Latin1);
   if (value.find_first_of(kShellOperators) == value.npos) return Quoting::kUncertain;  // is quicker
-  if (static_cast<size_t>(value.data() - text.data()) > kMaxLexedBytes ||
-      Contains(Concat(LineBefore(text, value), LineAfter(text, value), " "), reads_twice)) {
+  if (Contains(Concat(LineBefore(text, value), LineAfter(text, value), " "), reads_twice)) {
     return Quoting::kUncertain;
   }
-  std::string script(text.data(), value.data());
+  if (IsStringOfProgram(text, value, path)) return Quoting::kOfProgram;
+  if (static_cast<size_t>(value.data() - text.data()) > kMaxLexedBytes) return Quoting::kUncertain;
+  std::string script(text.data(), value.data()), content(value);
   bool expands = false;
   for (int depth = 0; depth < kMaxDepth; ++depth) {
     const std::string_view open = OpenStringOf(script);
     if (open.empty()) break;
     const bool is_double = open.front() == '"';
-    if (ContainsAny(value, {open.substr(0, 1)})) break;  // the string can end in the value
+    if (LeavesString(content, is_double)) break;
     if (Contains(open, own_string))
       return expands || is_double ? Quoting::kDouble : Quoting::kSingle;
     if (!is_double) break;
     expands |= depth > 0 || !Contains(text, call_in_json);
-    script = absl::StrReplaceAll(std::string(open.substr(1)),
-                                 {{"\\\\", "\\"}, {"\\\"", "\""}, {"\\n", "\n"}, {"\\t", "\t"}});
+    script = WithoutEscapes(open.substr(1));
+    content = WithoutEscapes(content);
   }
   return Quoting::kUncertain;
 }
@@ -120,14 +150,14 @@ Quoting QuotingOf(std::string_view text, std::string_view value) {
 // Decides for each operator in a value whether the word after it must stay visible.
 class OperatorReader {
  public:
-  OperatorReader(std::string_view text, std::string_view value, bool in_shell_word)
+  OperatorReader(std::string_view text, std::string_view value, bool in_shell_word, Quoting quoting)
       : value_(value),
         after_(LineAfter(text, value)),
         in_shell_word_(in_shell_word),
-        quoting_(QuotingOf(text, value)) {
+        quoting_(quoting) {
     // A shell rejects the whole line for such a parenthesis.
     static const RE2 stray(R"([^$<>;&|()`]\()", RE2::Latin1);
-    in_commands_ = in_shell_word && !Contains(value, stray);
+    in_commands_ = in_shell_word && quoting == Quoting::kUncertain && !Contains(value, stray);
     // In Markdown, Go and JavaScript, such a pair quotes the value.
     static const RE2 of_setting(R"([:=] +`?$)", RE2::Latin1);
     has_quoting_backticks_ =
@@ -137,11 +167,14 @@ class OperatorReader {
   // Call it for each operator, in their order.
   bool ShowsWordAfter(size_t at, std::string_view word) {
     const char sign = value_[at], previous = at == 0 ? ';' : value_[at - 1];
+    if (at == end_of_substitution_) in_commands_ = false;
     if (sign == ')') return false;
     if (OpensSubstitution(at)) {
       // Programs such as `watch` pass their argument to another shell.
       static const RE2 plain_command(R"(^[a-z_-]*\d?$|^[\w.~-]*/|IFS|\{.*,.*\})", RE2::Latin1);
       if (quoting_ == Quoting::kSingle && !Contains(word, plain_command)) return false;
+      if (quoting_ == Quoting::kOfProgram && !IsPlainSubstitution(at)) return false;
+      if (!in_commands_ && quoting_ != Quoting::kUncertain) end_of_substitution_ = EndOf(at);
       in_commands_ = true;
       return CanNameProgram(word);
     }
@@ -152,6 +185,21 @@ class OperatorReader {
   }
 
  private:
+  // The end of the substitution that opens here, or npos if other syntax can move it.
+  size_t EndOf(size_t at) const {
+    const size_t end = value_.find_first_of("`()'\"\\#{[<", at + 1);
+    const char closer = value_[at] == '`' ? '`' : ')';
+    return end != value_.npos && value_[end] == closer ? end : value_.npos;
+  }
+
+  // A program can pass its string to a shell, so a command that a person would write stays.
+  bool IsPlainSubstitution(size_t at) const {
+    static const RE2 command(
+        R"(^.(?:[a-z]+(?:[-_;&|]+[a-z]+)*\d?[)`]|(?:[a-z]*|\.\.?|~)/\w)|IFS|\{[a-z]+,.*\})",
+        RE2::Latin1);
+    return Contains(value_.substr(at), command);
+  }
+
   bool Follows(char closer, size_t at) const {
     // Within a substitution, the mark that seems to end the value opens another string.
     const size_t unquoted = closer == ')' && after_.starts_with('"') ? after_.find('"', 1) : 0;
@@ -172,6 +220,7 @@ class OperatorReader {
   const std::string_view value_, after_;
   const bool in_shell_word_;
   const Quoting quoting_;
+  size_t end_of_substitution_ = std::string_view::npos;
   bool in_commands_ = false, in_backticks_ = false, has_quoting_backticks_ = false;
 };
 
@@ -204,7 +253,8 @@ bool IsQuoted(std::string_view text, std::string_view value) {
   return marks % 2 == 1;
 }
 
-std::vector<std::string_view> InertParts(std::string_view text, std::string_view value) {
+std::vector<std::string_view> InertParts(std::string_view text, std::string_view value,
+                                         std::string_view path) {
   // A function can have any name, and a generator hardly ever writes this form.
   static const RE2 one_command(R"(^(?:\$\([^()]*\)|`[\w./~@+:-]+`)$)", RE2::Latin1);
   const std::string_view before = LineBefore(text, value);
@@ -220,7 +270,7 @@ std::vector<std::string_view> InertParts(std::string_view text, std::string_view
     const bool is_whole = part.size() == value.size();
     if (is_whole || std::ranges::any_of(part, absl::ascii_isalnum)) parts.push_back(part);
   };
-  OperatorReader reader(text, value, in_shell_word);
+  OperatorReader reader(text, value, in_shell_word, QuotingOf(text, value, path));
   for (size_t at = value.find_first_of(kShellOperators), next = 0; at < end; at = next) {
     next = std::min(value.find_first_of(kShellOperators, at + 1), end);
     if (!reader.ShowsWordAfter(at, value.substr(at + 1, next - at - 1))) continue;

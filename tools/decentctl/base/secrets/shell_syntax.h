@@ -12,8 +12,9 @@
 namespace decentd::key_forms {
 
 // The parts of a secret's value that a mark may replace, in their order. REQUIRES: `value` lies in
-// `text`.
-std::vector<std::string_view> InertParts(std::string_view text, std::string_view value);
+// `text`. `path`: of the text's file, or empty if a shell can read the text whatever its name.
+std::vector<std::string_view> InertParts(std::string_view text, std::string_view value,
+                                         std::string_view path = "");
 
 // The nearest bytes of the line before and after `part`. REQUIRES: it lies in `text`.
 std::string_view LineBefore(std::string_view text, std::string_view part);

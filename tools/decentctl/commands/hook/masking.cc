@@ -170,7 +170,9 @@ std::string Masker::WithoutLiteralKeys(std::string_view text) {
     if (!re2::RE2::FullMatch(PieceOf(key), *kToken)) return;
     for (const std::string_view part : PartsBetweenWords(key)) Remember(part);
   };
-  for (const std::string_view key : TokenKeys(text)) add(key, /*can_serve_as_name=*/true);
+  for (const std::string_view key : TokenKeys(text)) {
+    if (!IsPathOfWords(key)) add(key, /*can_serve_as_name=*/true);
+  }
   for (const std::string_view key : GeneratedValues(text, path))
     add(key, CanServeAsName(text, key, expanded));
   std::ranges::sort(keys, {}, [](std::string_view key) {

@@ -79,11 +79,11 @@ void MaskFile(const KnownKeys& keys, ChangedFile& file) {
   file.version =
       Sha256(file.deleted ? "-" + TextOfLines(file, "-") : "+" + TextOfLines(file, " +")).Hex();
   const std::string text = TextOfLines(file, " +-@");
-  const std::string masked = keys.Masked(text);
-  if (masked == text) return;
+  const std::string masked = keys.Masked(text, file.path);
   KnownKeys tokens;
   tokens.Add(key_forms::TokenKeys(text, IsExcerpt(file)));
   const std::string for_ids = tokens.Masked(text);
+  if (masked == text && for_ids == text) return;
   std::string_view rest = masked, rest_for_ids = for_ids;
   std::string originals;
   for (size_t i = 0; i < file.lines.size(); ++i) {
@@ -93,7 +93,7 @@ void MaskFile(const KnownKeys& keys, ChangedFile& file) {
     if (for_id != sent) file.lines_for_ids[i] = for_id;
     line = sent;
   }
-  file.has_marks = true;
+  file.has_marks = masked != text;
   if (!originals.empty()) file.masked = Sha256(originals).Hex();
 }
 

@@ -18,7 +18,7 @@ void KnownKeys::Add(const key_forms::Keys& keys) {
   }
 }
 
-std::string KnownKeys::Masked(std::string_view text) const {
+std::string KnownKeys::Masked(std::string_view text, std::string_view path) const {
   if (by_beginning_.empty()) return std::string(text);
   std::map<std::string_view, size_t> numbers;
   std::string masked;
@@ -28,7 +28,8 @@ std::string KnownKeys::Masked(std::string_view text) const {
     if (found == by_beginning_.end()) continue;
     for (const std::string_view key : std::views::reverse(found->second)) {  // the longest first
       if (!text.substr(at).starts_with(key)) continue;
-      for (const std::string_view part : key_forms::InertParts(text, text.substr(at, key.size()))) {
+      for (const std::string_view part :
+           key_forms::InertParts(text, text.substr(at, key.size()), path)) {
         const size_t number = numbers.emplace(part, numbers.size() + 1).first->second;
         Append(masked, std::string_view(copied, part.data()), kKeyMark, number, "]");
         copied = part.data() + part.size();

@@ -19,7 +19,7 @@ class KnownKeys {
 
   // Replaces each key, also where no name reveals it. Equal keys in the text get equal marks:
   // "[secret:1]". The lines stay, and so does all that a shell would run.
-  std::string Masked(std::string_view text) const;
+  std::string Masked(std::string_view text, std::string_view path = "") const;
 
  private:
   std::map<std::string, std::set<std::string>, std::less<>> by_beginning_;
