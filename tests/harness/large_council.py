@@ -1,4 +1,4 @@
-"""A council of up to 64 real daemons with scripted models, and the counters of their work."""
+"""A council of up to 128 real daemons with scripted models, and the counters of their work."""
 
 import dataclasses
 import json
@@ -29,10 +29,10 @@ class Work:
 class LargeCouncil(Cluster):
     """`delays_ms`: for each node, the time of its answer and of its score sheet."""
 
-    def __init__(self, n, delays_ms=None):
+    def __init__(self, n, delays_ms=None, version=None):
         names = [f"node{index:02}" for index in range(n)]
         with mock.patch("cluster.NAMES", names), mock.patch("node.NAMES", names):
-            super().__init__(["backend: scripted", "file: script.yaml"], n=n)
+            super().__init__(["backend: scripted", "file: script.yaml"], n=n, version=version)
         self.let_clients_ask()
         for node, delay_ms in zip(self.nodes, delays_ms or [0] * n, strict=True):
             (node.directory / "script.yaml").write_text(

@@ -31,6 +31,8 @@ MEASURES = [*BY_SIZE, "spread", "small"]
 SPREAD_DELAYS_MS = [1000 + 19_000 * index // 15 for index in range(16)]
 SETTLE_SECONDS = 10  # after a start, the nodes cosign each other's history
 SMALL_TURNS, CLIENTS = 60, 16
+OLD_ROSTER_VERSION = 6
+WORK = ["question: KiB of a node", "question: CPU of a node, s"]
 
 Figures = dict[str, float]
 
@@ -40,22 +42,23 @@ class Programs:
     """One build, and its figures by the number of nodes."""
 
     daemon: pathlib.Path
+    roster_version: int | None = None  # by default, the newest
     figures: dict[int, Figures] = dataclasses.field(default_factory=dict)
 
     def of(self, nodes: int) -> Figures:
         return self.figures.setdefault(nodes, {})
 
     def council(self, nodes: int, delays_ms: list[int] | None = None) -> Any:
-        council = large_council.LargeCouncil(nodes, delays_ms)
+        council = large_council.LargeCouncil(nodes, delays_ms, self.roster_version)
         for node in council.nodes:
             node.daemon = str(self.daemon)
         return council
 
 
-def programs_in(folder: str) -> Programs:
+def programs_in(folder: str, roster_version: int | None = None) -> Programs:
     for place in ("decentd", "bin/decentd", "node/decentd"):
         if (daemon := pathlib.Path(folder, place)).is_file():
-            return Programs(daemon.resolve())
+            return Programs(daemon.resolve(), roster_version)
     raise SystemExit(f"{folder} has no decentd")
 
 
@@ -157,7 +160,11 @@ def aims(new: Programs, old: Programs | None) -> Iterator[tuple[str, float, floa
     ]:
         if name in new.of(16) and name in new.of(32):
             yield f"{name}, 32 against 16 nodes", new.of(32)[name] / new.of(16)[name], maximum
+    for name in WORK:
+        if name in new.of(32) and name in new.of(64):
+            yield f"{name}, 64 against 32 nodes", new.of(64)[name] / new.of(32)[name], 4.5
     for nodes, name, limit in [
+        (64, "lost links", 0),
         (32, "missing answers", 0),
         (32, "lost links", 0),
         (32, "warnings", 0),
@@ -167,12 +174,11 @@ def aims(new: Programs, old: Programs | None) -> Iterator[tuple[str, float, floa
         if name in new.of(nodes):
             yield f"{name}, {nodes} nodes", new.of(nodes)[name], limit
     for nodes, name, limit in [
-        (16, "spread: KiB of a node", 1 / 3),
-        (16, "spread: CPU of a node, s", 1 / 2),
+        *((32, name, 1.03) for name in [*WORK, "question: median, s"]),
         (4, "small: latency, ms", 1.03),
         (4, "small: ms per round under load", 1.03),
     ]:
-        if old and name in old.of(nodes):
+        if old and name in old.of(nodes) and name in new.of(nodes):
             yield f"{name}, new against old", new.of(nodes)[name] / old.of(nodes)[name], limit
 
 
@@ -181,7 +187,7 @@ def parse_options() -> argparse.Namespace:
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("new", help="folder of decentd and decentctl, such as build/release")
-    parser.add_argument("old", nargs="?", help="folder of another decentd, such as release 0.5")
+    parser.add_argument("old", nargs="?", help="folder of the decentd of release 0.6")
     parser.add_argument("--measures", nargs="+", choices=MEASURES, default=MEASURES)
     parser.add_argument("--sizes", nargs="+", type=int, default=[16, 32], help="default: 16 32")
     parser.add_argument("--old-sizes", nargs="*", type=int, help="default: the same; can be empty")
@@ -190,8 +196,8 @@ def parse_options() -> argparse.Namespace:
     options = parser.parse_args()
     if options.old_sizes is None:
         options.old_sizes = options.sizes
-    if not all(2 <= nodes <= 64 for nodes in options.sizes + options.old_sizes):
-        parser.error("a size must be between 2 and 64")
+    if not all(2 <= nodes <= 128 for nodes in options.sizes + options.old_sizes):
+        parser.error("a size must be between 2 and 128")
     if options.questions < 1 or options.pause < 0:
         parser.error("expected at least one question, and a pause of at least 0")
     return options
@@ -201,7 +207,7 @@ def main() -> int:
     options = parse_options()
     os.environ["DECENTD_BIN"] = os.path.abspath(options.new)
     new = programs_in(options.new)
-    old = programs_in(options.old) if options.old else None
+    old = programs_in(options.old, OLD_ROSTER_VERSION) if options.old else None
     builds = [programs for programs in (new, old) if programs]
     try:
         if "small" in options.measures:
