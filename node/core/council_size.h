@@ -2,6 +2,7 @@
 // affect cost and latency, but not what a node may sign.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 
 namespace decentd {
@@ -13,5 +14,12 @@ constexpr bool IsLargeCouncil(int nodes) { return nodes >= 8; }
 // nodes share one core: 64 ms for 16 nodes, and 256 ms for 32. Work that causes waves faster would
 // pile up. The result is 0 for a small council.
 constexpr int64_t WaveMs(int nodes) { return IsLargeCouncil(nodes) ? nodes * nodes / 4 : 0; }
+
+// The intervals of repeated work suit up to 32 nodes. Beyond them, they grow with the wave, to four
+// times at 64 nodes. Still longer ones would hide a failure for minutes.
+constexpr int64_t StretchedMs(int64_t ms, int nodes) {
+  constexpr int kPlainNodes = 32, kMaxStretchedNodes = 64;
+  return ms * WaveMs(std::clamp(nodes, kPlainNodes, kMaxStretchedNodes)) / WaveMs(kPlainNodes);
+}
 
 }  // namespace decentd

@@ -44,7 +44,8 @@ enum class Feature : uint8_t {
   kReview,
   kCancellation,
   kLoneMember,
-  kFinalResult,  // node/core/aggregate/members_first.h
+  kFinalResult,     // node/core/aggregate/members_first.h
+  kRareHeartbeats,  // above 32 nodes
 };
 
 // The treatment of a question or a roster that uses a feature which its version lacks.
@@ -90,6 +91,7 @@ inline constexpr FeatureRow kFeatures[] = {
     {Feature::kCancellation, 6, IfMissing::kReject, "a cancellation"},
     {Feature::kLoneMember, 6, IfMissing::kDrop, "one chosen member without its judge"},
     {Feature::kFinalResult, 7, IfMissing::kDrop, "a final result"},
+    {Feature::kRareHeartbeats, 7, IfMissing::kDrop, "a longer interval of heartbeats"},
 };
 
 constexpr const FeatureRow& RowOf(Feature feature) {

@@ -7,6 +7,7 @@
 #include "node/daemon/clock_offset.h"
 #include "node/daemon/model_config.h"
 #include "node/log/log.h"
+#include "node/runtime/sync/reachability.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -137,6 +138,11 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
   link_options.judge_provider = ProviderOfPhase(config, Phase::kSheet);
   link_options.log = environment.logger;
   link_options.proxy = config.peers_proxy;
+  // Otherwise, pings would fill the pauses between the heartbeats.
+  LinkTimes& times = link_options.times;
+  for (auto* time : {&times.ping_every, &times.measure_every, &times.dead_after}) {
+    *time = LinkTimes::Milliseconds(Reachability::PacedMs(roster, time->count()));
+  }
   if (environment.wrap_receiver) seat->receiver_ = environment.wrap_receiver(seat->driver_);
   link_options.receiver = seat->receiver_ ? seat->receiver_.get() : &seat->driver_;
   if (NoticeBoard* board = environment.notices) {

@@ -145,5 +145,29 @@ TEST_F(CouncilOf16, LinksThatComeUpTogetherShareAHeartbeat) {
   EXPECT_EQ(times, (std::vector{0, 512, 2'512, 4'512}));
 }
 
+// The heartbeats of a busy node in two minutes. Its peer must reach it all the time.
+int HeartbeatsInCouncil(int nodes, int version) {
+  const TestCluster cluster(nodes, 1, [=](auto&, RosterParameters& all) { all.version = version; });
+  Reachability sender(cluster.roster(), At(0), 0), peer(cluster.roster(), At(1), 0);
+  int count = 0;
+  for (int64_t ms = 0; ms < 120'000; ++ms) {
+    sender.OnOpenRound(ms);
+    if (!sender.TakeTick(ms) || !sender.TakeHeartbeat(ms)) continue;
+    EXPECT_TRUE(count == 0 || peer.Reachable(ms + 2'000).Has(At(0))) << nodes;
+    peer.OnLinkUp(At(0), ms);  // counts like a heartbeat
+    ++count;
+  }
+  return count;
+}
+
+TEST(LongRound, HeartbeatsAreRarerOnlyIfTheRosterExcludesOlderReleases) {
+  const int version = RowOf(Feature::kRareHeartbeats).since;
+  EXPECT_EQ(HeartbeatsInCouncil(32, version), 40);
+  EXPECT_EQ(HeartbeatsInCouncil(47, version), 19);
+  EXPECT_EQ(HeartbeatsInCouncil(64, version), 10);
+  EXPECT_EQ(HeartbeatsInCouncil(128, version), 10);
+  EXPECT_EQ(HeartbeatsInCouncil(64, version - 1), 40);
+}
+
 }  // namespace
 }  // namespace decentd::testing

@@ -11,9 +11,9 @@ namespace decentd::sim {
 namespace {
 
 // A step can leave some messages for the next one.
-constexpr int64_t kLongestWindowMs = Reachability::kWindowMs + 500;
+constexpr int64_t kWindowLongerMs = 500;
 // Repeated messages can arrive late.
-constexpr int64_t kShortestWindowMs = Reachability::kWindowMs - 2'000;
+constexpr int64_t kWindowShorterMs = 2'000;
 
 }  // namespace
 
@@ -27,11 +27,15 @@ void PhaseClock::OnSign(NodeIndex peer, bool certain) {
   if (certain) certain_.arrived.Add(peer);
 }
 
-void PhaseClock::OnStepped(int others, int64_t now_ms) {
-  const int64_t end_ms = std::min(now_ms, possible_.EndMs(others, kLongestWindowMs));
+void PhaseClock::OnStepped(const Roster& roster, int64_t now_ms) {
+  const int others = roster.n() - roster.f() - 1;
+  const int64_t window_ms = Reachability::PacedMs(roster, Reachability::kWindowMs);
+  const int64_t end_ms = std::min(now_ms, possible_.EndMs(others, window_ms + kWindowLongerMs));
   max_ms_ += std::max<int64_t>(0, end_ms - stepped_ms_);
   previous_min_ms_ = min_ms_;
-  if (certain_.EndMs(others, kShortestWindowMs) >= now_ms) min_ms_ += now_ms - stepped_ms_;
+  if (certain_.EndMs(others, window_ms - kWindowShorterMs) >= now_ms) {
+    min_ms_ += now_ms - stepped_ms_;
+  }
   stepped_ms_ = now_ms;
   possible_.Process(now_ms);
   certain_.Process(now_ms);
@@ -69,7 +73,7 @@ void ClockChecker::OnDelivered(const Node& node, NodeIndex from, const peer::v1:
 }
 
 void ClockChecker::OnStepped(const Node& node) {
-  clocks_[node.self()].OnStepped(world_.roster().n() - world_.roster().f() - 1, world_.now_ms());
+  clocks_[node.self()].OnStepped(world_.roster(), world_.now_ms());
 }
 
 }  // namespace decentd::sim

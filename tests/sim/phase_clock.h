@@ -22,8 +22,7 @@ class PhaseClock {
   // `certain`: the node counts the sender as reachable. Otherwise, the message could be old or
   // forged.
   void OnSign(NodeIndex peer, bool certain);
-  // `others`: how many other nodes the clock needs.
-  void OnStepped(int others, int64_t now_ms);
+  void OnStepped(const Roster& roster, int64_t now_ms);
 
  private:
   // By node: when the node processed the latest sign of life. The next step processes `arrived`.

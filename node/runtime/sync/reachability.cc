@@ -14,10 +14,15 @@ constexpr int64_t kWavesBetweenTicks = 8;
 constexpr int kHeartbeatsPerSecond = 8;
 }  // namespace
 
+int64_t Reachability::PacedMs(const Roster& roster, int64_t ms) {
+  return roster.Allows(Feature::kRareHeartbeats) ? StretchedMs(ms, roster.n()) : ms;
+}
+
 Reachability::Reachability(const Roster& roster, NodeIndex self, int64_t now_ms, bool gossips)
     : roster_(roster),
       self_(self),
       gossips_(gossips),
+      window_ms_(PacedMs(roster, kWindowMs)),
       heard_ms_(roster.n(), kNever),
       unlinked_ms_(roster.n(), now_ms) {}
 
@@ -59,7 +64,7 @@ bool Reachability::OnHeartbeat(NodeIndex from, const Verified<Heartbeat>& heartb
 NodeSet Reachability::Reachable(int64_t now_ms) const {
   NodeSet nodes;
   for (uint16_t i = 0; i < roster_.n(); ++i) {
-    if (NodeIndex{i} == self_ || now_ms - heard_ms_[i] <= kWindowMs) nodes.Add(NodeIndex{i});
+    if (NodeIndex{i} == self_ || now_ms - heard_ms_[i] <= window_ms_) nodes.Add(NodeIndex{i});
   }
   return nodes;
 }
@@ -78,7 +83,7 @@ bool Reachability::HasQuorum(int64_t now_ms) const {
 
 std::optional<NodeIndex> Reachability::RelayOf(NodeIndex node, int64_t now_ms) const {
   const auto relay = relays_.find(node);
-  if (relay == relays_.end() || now_ms - heard_ms_[node.value] > kWindowMs) return std::nullopt;
+  if (relay == relays_.end() || now_ms - heard_ms_[node.value] > window_ms_) return std::nullopt;
   return relay->second;
 }
 
@@ -102,14 +107,14 @@ std::optional<int64_t> Reachability::NextChangeMs(int64_t now_ms) const {
     if (!linked_.Has(NodeIndex{i})) {
       consider(unlinked_ms_[i] + roster_.parameters().absent_after_ms);
     }
-    if (heard_ms_[i] != kNever) consider(heard_ms_[i] + kWindowMs + 1);
+    if (heard_ms_[i] != kNever) consider(heard_ms_[i] + window_ms_ + 1);
   }
   return next;
 }
 
 bool Reachability::TakeTick(int64_t now_ms) {
   if (now_ms < next_tick_ms_) return false;
-  next_tick_ms_ = now_ms + kHeartbeatMs;
+  next_tick_ms_ = now_ms + PacedMs(roster_, kHeartbeatMs);
   earliest_tick_ms_ = now_ms + kWavesBetweenTicks * WaveMs(roster_.n());
   return true;
 }
@@ -118,7 +123,9 @@ std::optional<uint64_t> Reachability::TakeHeartbeat(int64_t now_ms) {
   const bool idle = gossips_ && now_ms >= busy_until_ms_;
   const int64_t busy_ms = kHeartbeatMs * (roster_.n() / kHeartbeatsPerSecond);
   const int64_t interval_ms = idle ? kIdleHeartbeatMs : std::min(busy_ms, kIdleHeartbeatMs);
-  if (heartbeat_ms_ && now_ms - *heartbeat_ms_ < interval_ms) return std::nullopt;
+  // In whole ticks, so that rounding cannot postpone a heartbeat to the next one.
+  const int64_t paced_ms = interval_ms / kHeartbeatMs * PacedMs(roster_, kHeartbeatMs);
+  if (heartbeat_ms_ && now_ms - *heartbeat_ms_ < paced_ms) return std::nullopt;
   heartbeat_ms_ = now_ms;
   return ++heartbeats_;
 }

@@ -21,6 +21,10 @@ class Reachability {
   static constexpr int64_t kIdleHeartbeatMs = 3000, kIdleAfterMs = 10'000;
   static constexpr int64_t kWindowMs = 5000;     // a node without a newer heartbeat is unreachable
 
+  // An interval or a timeout for signs of life, as it applies in this council. Each heartbeat is a
+  // wave. The roster decides, because a peer with a shorter window would miss rare heartbeats.
+  static int64_t PacedMs(const Roster& roster, int64_t ms);
+
   // The report of a peer with its heartbeats.
   struct Report {
     NodeSet linked{};
@@ -69,6 +73,7 @@ class Reachability {
   const Roster& roster_;
   const NodeIndex self_;
   const bool gossips_;
+  const int64_t window_ms_;
   NodeSet linked_;
   std::map<NodeIndex, Report> reports_;
   std::map<NodeIndex, NodeIndex> relays_;  // by node without a link

@@ -19,16 +19,10 @@ constexpr size_t kFrameBytes = 1u << 20;  // a frame is sent when it has reached
 constexpr size_t kReplyOverhead = 512;    // the memory of a frame beyond its encoding
 
 // In large councils. While messages keep arriving, the missing ones are probably on their way.
+// A comparison during a wave would request them, and so lengthen the wave.
 constexpr int64_t kQuietMs = 500, kMaxPostponedMs = 3000;
 constexpr int64_t kLargeAnswerAgainMs = 3000;
 constexpr int kCertificatesBesideVotes = 2;
-
-// The times above suit up to 32 nodes. Beyond them, a Have and a wave grow. A comparison during a
-// wave requests messages that are on their way, and so lengthens the wave.
-int64_t StretchedMs(int64_t ms, int nodes) {
-  constexpr int kPlainNodes = 32, kMaxStretchedNodes = 64;
-  return ms * WaveMs(std::clamp(nodes, kPlainNodes, kMaxStretchedNodes)) / WaveMs(kPlainNodes);
-}
 
 // A certificate repeats q Votes, and the requested Votes usually complete it. A few requests stay,
 // because a faulty author can keep Votes missing.
