@@ -318,10 +318,10 @@ class Operators(Council):
         self.reload(max_cost_usd_per_day=5)
         wait_until(lambda: not self.bob.status()["members"][0]["over_budget"], "the raised limit")
 
-    def test_a_limit_without_prices_removes_no_member(self):
+    def test_a_limit_without_prices_asks_the_smallest_committee_and_warns(self):
         self.start(None)
         report = self.ask(self.dave, "Why?", max_cost_usd=1)
-        self.assertEqual(report["committee"], 0)
+        self.assertEqual(report["committee"], 3)
         self.assertEqual([one["code"] for one in report["warnings"]], ["cost_limit_without_prices"])
 
     def test_doctor_names_charges_that_a_budget_misses(self):
