@@ -12,8 +12,9 @@ constexpr uint32_t kMinCommittee = 3;
 // As bytes of text.
 constexpr auto kPictureAsText = static_cast<size_t>(spending::kPictureTokens / kTokensPerByte) + 1;
 constexpr size_t kFrameAsText = 16;
-// What a node adds to each call of a review: its instructions, and a number before each line.
-constexpr size_t kReviewAsText = 1'000, kLineNumberAsText = 6;
+// A call of a review has a number before each line, and other instructions. The reviewer's are
+// longer than usual and the judge's shorter, so this is their mean difference.
+constexpr size_t kReviewAsText = 750, kLineNumberAsText = 6;
 
 bool Exceeds(const std::optional<double>& value, const std::optional<double>& limit) {
   return limit && value && *value > *limit;
