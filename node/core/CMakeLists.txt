@@ -13,6 +13,8 @@ decentd_library(aggregate
     aggregate/score_table.cc
     aggregate/support.cc
   DEPS crypto)
+# GCC then vectorises the loops over all judges, which the members' record runs n^3 times in a round.
+target_compile_options(aggregate PRIVATE $<$<CONFIG:Release>:-O3>)
 
 decentd_library(core
   SOURCES

@@ -123,7 +123,7 @@ bool MembersFirst::HaveSameResult(size_t a, size_t b, int more_sheets) const {
   int sheets = 0;
   for (size_t e = 0; e < judges; ++e) {
     const uint32_t claim = claims_[chosen_[a] * judges + e];
-    sheets += claim != 0 && claim == claims_[chosen_[b] * judges + e];
+    sheets += (claim != 0) & (claim == claims_[chosen_[b] * judges + e]);
   }
   return sheets + more_sheets >= min_judges_;
 }

@@ -1,5 +1,6 @@
 #include "node/core/aggregate/score_table.h"
 
+#include <algorithm>
 #include <numeric>
 
 #include "node/core/bytes.h"
@@ -63,18 +64,22 @@ ScoreTable::ScoreTable(const Roster& roster, const AggregateInput& input)
       criteria_(roster.parameters().criteria.size()),
       faulty_(static_cast<size_t>(roster.panel_faulty(Phase::kSheet))) {
   RequireValid(roster, input);
-  marks_.reserve(judges_ * answers_ * criteria_);
-  totals_.reserve(judges_ * answers_);
-  for (const AggregateSheet& sheet : input.sheets) {
+  static_assert(int64_t{limits::kMaxScore} * limits::kMaxCriteria <= INT32_MAX);
+  marks_.resize(judges_ * answers_ * criteria_);
+  totals_.resize(judges_ * answers_);
+  ties_.resize(judges_ * answers_);
+  for (size_t e = 0; e < judges_; ++e) {
+    const AggregateSheet& sheet = input.sheets[e];
     judge_lots_.push_back(LotOfJudge(sheet.author, input.sheets_digest));
-    for (const SheetEntry& entry : sheet.entries) {
-      int64_t total = 0;
-      for (uint32_t score : entry.scores) {
-        marks_.push_back(score);
-        total += score;
+    for (size_t i = 0; i < answers_; ++i) {
+      const SheetEntry& entry = sheet.entries[i];
+      const size_t cell = Cell(e, i);
+      for (size_t c = 0; c < criteria_; ++c) {
+        const auto mark = static_cast<int32_t>(entry.scores[c]);
+        marks_[cell * criteria_ + c] = mark;
+        totals_[cell] += mark;
       }
-      totals_.push_back(total);
-      ties_.push_back(TieBetween(roster, sheet.author, entry.author));
+      ties_[cell] = TieBetween(roster, sheet.author, entry.author);
     }
   }
   for (size_t i = 0; i < answers_; ++i) counted_.push_back(CountJudgesOf(i));
@@ -113,14 +118,14 @@ std::vector<size_t> ScoreTable::CountedForPair(size_t a, size_t b, size_t missin
 
 ScoreTable::Preferences ScoreTable::Compare(size_t a, size_t b) const {
   const auto count = [&](bool with_ties) {
-    Preferences counted;
-    for (size_t e = 0; e < judges_; ++e) {
-      if (!with_ties && (TieOf(e, a) != Tie::kNone || TieOf(e, b) != Tie::kNone)) continue;
-      ++counted.judges;
-      counted.for_a += Total(e, a) > Total(e, b);
-      counted.for_b += Total(e, a) < Total(e, b);
+    uint32_t judges = 0, for_a = 0, for_b = 0;
+    for (size_t e = 0; e < judges_; ++e) {  // without branches, so that it can be vectorised
+      const bool counts = with_ties | (std::max(TieOf(e, a), TieOf(e, b)) == Tie::kNone);
+      judges += counts;
+      for_a += counts & (Total(e, a) > Total(e, b));
+      for_b += counts & (Total(e, a) < Total(e, b));
     }
-    return counted;
+    return Preferences{judges, for_a, for_b};
   };
   const Preferences untied = count(false);
   return untied.judges >= 2 * faulty_ + 1 ? untied : count(true);

@@ -27,9 +27,9 @@ class ScoreTable {
 
   // A score for one criterion, and the sum over all criteria, in milli-points.
   int64_t Mark(size_t judge, size_t answer, size_t criterion) const {
-    return marks_[(judge * answers_ + answer) * criteria_ + criterion];
+    return marks_[Cell(judge, answer) * criteria_ + criterion];
   }
-  int64_t Total(size_t judge, size_t answer) const { return totals_[judge * answers_ + answer]; }
+  int64_t Total(size_t judge, size_t answer) const { return totals_[Cell(judge, answer)]; }
 
   // The judges whose scores for this answer count, ascending. The author of the answer is dropped
   // first, then judges with the author's owner, then judges with the author's model family. The
@@ -53,11 +53,13 @@ class ScoreTable {
   const Digest& JudgeLot(size_t judge) const { return judge_lots_[judge]; }
 
  private:
-  Tie TieOf(size_t judge, size_t answer) const { return ties_[judge * answers_ + answer]; }
+  // The judges of one answer are adjacent, because each duel reads them all.
+  size_t Cell(size_t judge, size_t answer) const { return answer * judges_ + judge; }
+  Tie TieOf(size_t judge, size_t answer) const { return ties_[Cell(judge, answer)]; }
   std::vector<size_t> CountJudgesOf(size_t answer) const;
 
   size_t judges_, answers_, criteria_, faulty_;
-  std::vector<int64_t> marks_, totals_;
+  std::vector<int32_t> marks_, totals_;
   std::vector<Tie> ties_;
   std::vector<std::vector<size_t>> counted_;
   std::vector<Digest> judge_lots_;
