@@ -80,6 +80,21 @@ bool ReadsAsExpression(std::string_view word) {
   return Matches(word, form);
 }
 
+// Passwords of pwgen read as names by their pairs of letters. Unlike names, they have a vowel after
+// each consonant, also across a symbol. Only a single digit interrupts these syllables.
+bool ConsistsOfSyllables(std::string value) {
+  static const std::string consonant = R"((?:[CGPSTcgpst]h|[Nn]g|[Qq]u|[^\dAEIOUaeiou]))";
+  static const std::string vowel = "(?:[aeiou]{0,2}(?:[aeiou]|[ao]h))";
+  static const std::string run =
+      Concat("(?:[AO]h|[AEIOU])?", vowel, "?(?:", consonant, vowel, ")*", consonant, "?");
+  static const RE2 runs(Concat("^", run, R"((?:\d)", run, ")*$"));
+  // Two letters follow the start or a digit, and one follows a symbol. Device-1 is thus a name.
+  static const RE2 too_few_letters(R"((?:^|\d)\pL?\PL|[[:punct:]]\PL)");
+  if (Matches(value, too_few_letters)) return false;
+  std::erase_if(value, absl::ascii_ispunct);
+  return Matches(value, runs);
+}
+
 // The evidence that a value's characters give.
 struct ValueTraits {
   explicit ValueTraits(std::string_view value) : size(value.size()), bits(BitsForName(value)) {
@@ -165,7 +180,7 @@ bool IsEvidentSecret(std::string_view value, const ValueTraits& traits, const Va
   // Constants such as OPpASSIGN_RC1 have fewer small letters than a generator writes.
   const bool has_small_letters =
       names_password || 8 * std::ranges::count_if(value, absl::ascii_islower) >= std::ssize(value);
-  // Passwords of pwgen are too short and pronounceable for the bits, so two of three signs decide.
+  // Short passwords have too few letters for the bits, so two of three signs decide.
   const size_t max_short_bytes = traits.has_symbols ? kMinBytesOfLetters : kMinSecretBytes;
   const std::array signs = {!traits.has_words, traits.size <= max_short_bytes, names_password};
   if (traits.has_all_classes && has_small_letters && std::ranges::count(signs, true) >= 2)
@@ -184,13 +199,13 @@ bool IsEvidentSecret(std::string_view value, const ValueTraits& traits, const Va
 
 bool LooksGenerated(std::string_view value, const ValuePlace& place) {
   if (value.size() < kMinSecretBytes || value.size() > kMaxGeneratedBytes) return false;
-  if (!std::ranges::all_of(value, absl::ascii_isgraph) || HasSyntax(value) || IsFormat(value))
-    return false;
-  if (IsPathOfWords(value)) return false;
+  if (!std::ranges::all_of(value, absl::ascii_isgraph)) return false;
   static const RE2 escaped(R"(\\([\\"'$]))");
   std::string plain(value);
   RE2::GlobalReplace(&plain, escaped, R"(\1)");
   const ValueTraits traits(plain);
+  if (place.is_literal && traits.has_all_classes && ConsistsOfSyllables(plain)) return true;
+  if (HasSyntax(value) || IsFormat(value) || IsPathOfWords(value)) return false;
   // A long key of Django has one case, and can lack digits.
   const bool is_long_mixture =
       traits.has_varied_symbols && traits.size >= kMinHexDigits &&
@@ -304,7 +319,8 @@ std::vector<std::string_view> ValuesInPlaces(std::string_view text, std::string_
   static const RE2 opens_literal(R"((?:["']|<\w[^<>]*>|(?:-[uU]|--user)[ =]*["'][\w.@-]*:)$)",
                                  RE2::Latin1);
   static const RE2 of_setting(
-      R"((?:^|[\s"']|\\n)(?:[A-Z\d_]+|--[\w=-]+|(?:[a-z-]+\.){2,}[a-z-]+)=$| --[\w-]+ $)",
+      R"((?:^|[\s"']|\\n)(?:[A-Z\d_]+|--[\w=-]+|(?:[a-z-]+\.){2,}[a-z-]+)=$| --[\w-]+ $)"
+      R"(|"\w[\w ]*=[^"]*;\w+=$)",  // a connection string
       RE2::Latin1);
   static const RE2 only_name(R"(^[\w\s.-]+(?:=|: )\s*$)", RE2::Latin1);
   static const RE2 unclosed(R"(^\w+[(\[{<][^\s)\]}>]*[^\s()\[\]{}>,]$)", RE2::Latin1);

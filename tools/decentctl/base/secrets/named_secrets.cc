@@ -35,6 +35,10 @@ const auto kAboutSecret =
     BytePattern(R"((?i)(?:file|path|dir|(?:token|auth).?ur[il]|name|ref|type|bypass)$)");
 // A call that signs or encrypts has its key as an argument, often without a name.
 const auto kKeyedCall = BytePattern(R"((?i)((?:jwt\.|hmac|\.sign|cipher|fernet)[\w.]{0,16})\()");
+// Up to the quotation mark of the argument after the user's name.
+const auto kLoginCall =
+    BytePattern(R"((?i)(?:(?:connect(?:ion)?|pdo|mysqli)\((?:[^,\n]*,){2})"
+                R"(|(?:auth|login|credentials?)[ =]*\([^,()\n]*,)[ \\]*?(\\?["']))");
 // Syntax that introduces a password without a name.
 const re2::LazyRE2 kPasswordPlaces[] = {
     BytePattern(R"(://[^\s/:@]*:([^\s"']+)@)"),
@@ -46,16 +50,12 @@ const re2::LazyRE2 kPasswordPlaces[] = {
     BytePattern(R"((?:(?:mysql|maria|mongo|sshpass|login|sqlcmd)(?:[^;&\n]|[;&]\w)*? -(?:p|P ))"
                 R"(|redis-cli.*? -a|ldap.*? -w) ?('[^'\n]*'|"[^"\n]*"|\S+))"),
     BytePattern(R"((?:hooks?\w*/[\w/@-]*/|/bot\d+:)([\w-]{20,}))"),
-    BytePattern(R"(user \S+ on .*?>(\S+))"),  // Redis
-    BytePattern(R"((?i:connect(?:ion)?|pdo|mysqli)\((?:[^,\n]*,){2}[ \\]*)"
-                R"(["']((?:[^"'\n]|["'][^\s,)]).*?)\\?["'](?:[\s,)]|\\[nr]|$))"),
+    BytePattern(R"(user \S+ on .*?>(\S+))"),                           // Redis
     BytePattern(R"((?:ConvertTo-SecureString|createUser \S+) (.+))"),  // PowerShell, SNMP
     BytePattern(R"(\w:(\S+) *\| *(?:sudo )?chpasswd)"),
     BytePattern(
         R"((?i)\$\{[\w.-]*(?:password|secret|token|key):[-=]?([\w+/][\w+/=-]*)\})"),  // a default
     BytePattern(R"(echo (?:-n )?(\S+) *\|[^|;&\n]*(?:-stdin|sudo -S)\b)"),
-    BytePattern(R"((?i)(?:auth|login|credentials?)[ =]*\([^,()\n]*,[ \\]*)"
-                R"(["']((?:[^"'\n]|["'][^\s,)]).*?)\\?["'](?:[\s,)]|\\[nr]|$))"),
     BytePattern(R"((?i)(?:passw|secret|token)[^()\n]*\)\s*VALUES\s*(.+))"),
     BytePattern(R"((\$\w{1,8}\$[\w$./+=,]{20,}))"),  // a hash of crypt(3)
 };
@@ -83,6 +83,10 @@ class SecretSearch {
   explicit SecretSearch(View text) : is_manifest_(HasMatch(text, kSecretManifest)) {
     for (const re2::LazyRE2& place : kPasswordPlaces) {
       for (View rest = text, value; !(value = TakeGroup(rest, place)).empty();) Add(value);
+    }
+    for (View rest = text, mark; !(mark = TakeGroup(rest, kLoginCall)).empty();) {
+      const View argument = View(mark.begin(), text.end()).substr(0, kMaxValueBytes);
+      AddQuoted(argument.substr(0, argument.find('\n')));
     }
     SplitLines(text);
     for (; at_ < lines_.size(); ++at_) {
@@ -177,18 +181,24 @@ class SecretSearch {
     }
   }
 
-  // Up to the closing quotation mark, or else the rest of the line and the lines that continue it.
-  void AddValue(View rest) {
+  // False unless the text begins with a whole string.
+  bool AddQuoted(View text) {
     static const auto kQuoted =
         BytePattern(R"(^("(?:[^"\\]|\\.)*"|'(?:\\+'|\\\\|[^']|'')*')"
                     R"(|\\"(?:[^"\\]|\\\\(?:\\.|[^"\\])|\\[^"\\])*\\")"  // within JSON
                     R"(|\\"(?:[^"]|\\\\")*?\\")(?:[^\w"'\\]|\\r|$))");
+    const View quoted = TakeGroup(text, kQuoted);
+    if (quoted.empty()) return false;
+    const size_t quote = quoted.starts_with('\\') ? 2 : 1;
+    Add(quoted.substr(quote, quoted.size() - 2 * quote));
+    return true;
+  }
+
+  // Up to the closing quotation mark, or else the rest of the line and the lines that continue it.
+  void AddValue(View rest) {
     static const auto kOpening = BytePattern(R"(^(?:<<[-~"']*|\\)?("|'|\b[A-Z]+))");
     static const auto kOpensBlock = BytePattern(R"((?:^|[\[{(\\]|[|>][-+]?| =)\s*$)");
-    if (const View quoted = TakeGroup(rest, kQuoted); !quoted.empty()) {
-      const size_t quote = quoted.starts_with('\\') ? 2 : 1;
-      return Add(quoted.substr(quote, quoted.size() - 2 * quote));
-    }
+    if (AddQuoted(rest)) return;
     Add(rest);
     if (ContainsAny(rest, {"$("})) return;  // the next lines can continue the command
     const View end = rest.find_first_of("<\"'\\") == 0 ? TakeGroup(rest, kOpening) : View();

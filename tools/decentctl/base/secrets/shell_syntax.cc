@@ -40,6 +40,25 @@ bool ContinuesShellWord(std::string_view text, std::string_view value) {
   return Contains(before, start) || before.ends_with('"') || before.ends_with('\'');
 }
 
+// Whether NAME= before the value is the syntax of the file's own format. A script can load a file
+// of properties, and a list in YAML can be a script, so the format alone is insufficient.
+bool IsSettingOfFormat(std::string_view text, std::string_view value, std::string_view path) {
+  struct Format {
+    RE2 path;
+    RE2 lead;
+  };
+  static const Format formats[] = {
+      {R"(\.(?:properties|ini)$)", R"((?:^|\n)\w+[.-][\w.-]+=$)"},
+      {R"(\.ya?ml$)", R"((?:^|\n) *environment:\r?\n(?: *- \w+(?:=.*)?\r?\n)* *- ["']?\w+=$)"},
+      {R"(\.service$)", R"((?:^|\n)Environment=.*=$)"},
+      {R"((?:settings[\w.]*\.json|\.config)$)", R"("[A-Z][a-z][\w ]*=[^"\n]*;[A-Z][a-z]+=$)"}};
+  std::string_view lines(text.data(), value.data());
+  lines.remove_prefix(lines.size() - std::min(lines.size(), kMaxLexedBytes));
+  return std::ranges::any_of(formats, [&](const Format& format) {
+    return Contains(path, format.path) && Contains(lines, format.lead);
+  });
+}
+
 // The start of the value's rest that consists of commands with their arguments, or npos.
 size_t StartOfCommands(std::string_view value, bool in_shell_word) {
   static const RE2 substitution(R"((?:\$\(|\$\{[ |]|[<>]\().*\s|`[^`]*\s.*`|\$\($)", RE2::Latin1);
@@ -92,7 +111,8 @@ bool IsStringOfProgram(std::string_view text, std::string_view value, std::strin
   static const RE2 language(
       R"(\.(?:py|[cm]?[jt]sx?|go|java|kts?|scala|swift|dart|cs|rs|rb|php|[ch](?:pp)?|cc|sql|xml)$)");
   static const RE2 start(R"(^(?:[^"'`]|"[^"]*"|'[^']*')*)"
-                         R"((?:(?: :?=>?|[:(,{]|\|\||[(,] ?\w+=|^#define \w+) *[@b]?(["'])|<\w+>))"
+                         R"((?:(?: :?=>?|[:(,{]|\|\||[(,] ?\w+=|^#define \w+) *[@b]?(["']))"
+                         R"(|<\w+(?: \w+="[^"]*")*>))"
                          R"((?:[\w:-]+[:-])?$)",
                          RE2::Latin1);
   static const RE2 escape(R"(\\.|""|'')", RE2::Latin1);
@@ -259,7 +279,8 @@ std::vector<std::string_view> InertParts(std::string_view text, std::string_view
   static const RE2 one_command(R"(^(?:\$\([^()]*\)|`[\w./~@+:-]+`)$)", RE2::Latin1);
   const std::string_view before = LineBefore(text, value);
   if (Contains(value, one_command) && (before.ends_with('"') || before.ends_with('='))) return {};
-  const bool in_shell_word = ContinuesShellWord(text, value);
+  const bool in_shell_word =
+      ContinuesShellWord(text, value) && !IsSettingOfFormat(text, value, path);
   const bool is_phrase = IsQuoted(text, value) && !ContainsAny(value, {"$", "`"});
   const size_t end =
       std::min(value.size(), is_phrase ? value.npos : StartOfCommands(value, in_shell_word));

@@ -1,0 +1,81 @@
+#include "tools/decentctl/commands/review/source_keys.h"
+
+#include <string>
+
+#include "absl/strings/str_replace.h"
+#include "gtest/gtest.h"
+
+namespace decentd::review::source_keys_test {
+namespace {
+
+struct Form {
+  std::string With(const std::string& value) const {
+    return absl::StrReplaceAll(text, {{"§", value}});
+  }
+
+  std::string MaskedWith(const std::string& value) const {
+    const std::string content = With(value);
+    KnownKeys keys;
+    keys.Add(key_forms::LiteralKeys(content, {path}));
+    return keys.Masked(content, path);
+  }
+
+  const char* path;
+  const char* text;  // § stands for the value
+};
+
+void ExpectMasked(const Form& form, const std::string& secret) {
+  EXPECT_EQ(form.MaskedWith(secret), form.With("[secret:1]"));
+}
+
+constexpr Form kWeakName{"a.go", R"(var jwtKey = []byte("§"))"};
+constexpr Form kConnection{"appsettings.json", R"("Db": "Server=db;Password=§;Encrypt=true")"};
+
+TEST(SourceKeys, MasksSyllablesAfterAWeakName) {
+  for (const char* secret :
+       {"Tha-Tho2", "Ieghe.i2", "zoNaLeSh1Chexah:", "Mu{e9he}", R"(Io\\xee8z)", R"(jie7Ohngie\"l)"})
+    ExpectMasked(kWeakName, secret);
+}
+
+TEST(SourceKeys, ShowsNamesAndPatternsAfterAWeakName) {
+  for (const char* code :
+       {"Device-1", "Machine_2", "Ctrl+F12", "Base64.Data", "0[oO][0-7]+", "{$left64}.{$right64}"})
+    EXPECT_EQ(kWeakName.MaskedWith(code), kWeakName.With(code));
+}
+
+TEST(SourceKeys, AConnectionStringHasNoExpressions) {
+  ExpectMasked(kConnection, "e1db911579c820018c814a036428ccab");
+  ExpectMasked(kConnection, "pi_mieP2");
+}
+
+TEST(SourceKeys, ALoginsArgumentEndsAtItsOwnQuotationMark) {
+  ExpectMasked({"a.java", R"(getConnection(url, "root", "§");)"}, "k$',<ScusW!9`cPO8/<^fye4");
+  ExpectMasked({"a.py", "get(url, auth=('user', '§'))"}, R"(M!Uk?p9-qn_*W#",[y)");
+}
+
+TEST(SourceKeys, AnElementCanHaveAttributes) {
+  ExpectMasked({"a.xml", R"(<property name="password">§</property>)"}, "=`uP,lV$9tB*!+UWf`&lt;cwV");
+}
+
+TEST(SourceKeys, ASettingOfAFormatShowsOnlyAPlainCommand) {
+  for (const Form& form : {kConnection, Form{"a.properties", "ssl.key-store-password=§"},
+                           Form{"compose.yaml", "  environment:\n    - A=1\n    - DB_PASSWORD=§"},
+                           Form{"a.service", R"(Environment="API_SECRET=§")"}}) {
+    ExpectMasked(form, "uTh&a3la");
+    EXPECT_EQ(form.MaskedWith("x7#Kq2%Lm9&reboot"), form.With("[secret:1]&reboot"));
+    EXPECT_EQ(form.MaskedWith("x7#Kq2%Lm9$(id)"), form.With("[secret:1]$(id)"));
+  }
+}
+
+TEST(SourceKeys, AScriptInAFileOfSettingsShowsEachCommand) {
+  for (const Form& form : {Form{"a.properties", "PASSWORD=§"},
+                           Form{"ci.yml", "environment:\n- A=1\nscript:\n- PASSWORD=§"},
+                           Form{"a.service", R"(ExecStart=su -c "PASSWORD=§")"},
+                           Form{"package.json", R"("start": "Mode=1;Password=§")"},
+                           Form{"a.sh", "environment:\n- PASSWORD=§"}}) {
+    EXPECT_EQ(form.MaskedWith("x7#Kq2%Lm9|sh"), form.With("[secret:1]|sh"));
+  }
+}
+
+}  // namespace
+}  // namespace decentd::review::source_keys_test
