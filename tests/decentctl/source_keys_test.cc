@@ -57,6 +57,10 @@ TEST(SourceKeys, AnElementCanHaveAttributes) {
   ExpectMasked({"a.xml", R"(<property name="password">§</property>)"}, "=`uP,lV$9tB*!+UWf`&lt;cwV");
 }
 
+TEST(SourceKeys, AnElementHasNoEscapes) {
+  ExpectMasked({"a.xml", "<password>§</password>"}, R"(Ae\ngie2Zu4aet?u)");
+}
+
 TEST(SourceKeys, ASettingOfAFormatShowsOnlyAPlainCommand) {
   for (const Form& form : {kConnection, Form{"a.properties", "ssl.key-store-password=§"},
                            Form{"compose.yaml", "  environment:\n    - A=1\n    - DB_PASSWORD=§"},

@@ -351,15 +351,17 @@ std::vector<std::string_view> ValuesInPlaces(std::string_view text, std::string_
     };
     // One line can have many names, and each one's value extends to its end.
     const std::string_view value = WithoutLabel(whole).substr(0, 2 * kMaxGeneratedBytes);
+    const std::string_view line = ToEndOfLine(text, value);
     if (Matches(before, opens_literal) || LineAfter(text, whole).starts_with('@')) {
+      const bool in_element = before.ends_with('>') && ContainsAny(line, {"</"});
       add(value, /*is_literal=*/true);
+      if (in_element) add(line.substr(0, line.find("</")), /*is_literal=*/true);
       continue;
     }
     for (const std::string_view content : StringsFrom(text, value)) {
       add(WithoutLabel(content), /*is_literal=*/true);
     }
     const bool follows_name = name.empty() || IsDirectlyAfter(name, before);
-    const std::string_view line = ToEndOfLine(text, value);
     if (!follows_name || Matches(line, has_string)) continue;
     // In the syntax of a login or of settings, a value cannot be code.
     const bool is_literal =
