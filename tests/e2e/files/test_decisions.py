@@ -25,6 +25,7 @@ from workbooks import cells_of, first_sheet, hidden_columns, openpyxl
 LABELS = ["bug", "Food, drink", "1.10"]
 FORMATS = [".xlsx", ".csv", ".jsonl"]
 DOUBTFUL = "Row 1"
+SEEDS = range(int(os.environ.get("DECENTD_SEEDS", "3")))
 
 
 def read(path):
@@ -114,6 +115,35 @@ class Export:
         return self.lost + sum(self.decided[name][0] is not None for name in absent)
 
 
+class Tickets:
+    """Exports in which only the id separates equal texts. Each one exchanges the statuses, numbers
+    its rows anew, replaces rows, and can lack any unread column."""
+
+    def __init__(self, lot):
+        self.lot, self.ids = lot, []
+        self.id_column = lot.choice(["id", "Ticket ID"])
+
+    @staticmethod
+    def text(ticket):
+        return f"Row 0 ({ticket // 10})"
+
+    def export(self, time, has_id):
+        lot, statuses = self.lot, {}
+        for first in range(100, 220, 10):
+            group = lot.sample(range(first, first + 3), lot.choice([0, 1, 1, 2, 3]))
+            statuses |= zip(group, "abc", strict=False)
+        self.ids = sorted(statuses)
+        dropped = lot.sample(["n", "status", "now"], lot.randint(0, 2))
+        dropped += [] if has_id else [self.id_column]
+        for n, ticket in enumerate(self.ids, 1):
+            row = {"n": n, self.id_column: ticket, "text": self.text(ticket)}
+            row |= {"status": statuses[ticket], "now": time}
+            yield {column: row[column] for column in row if column not in dropped}
+
+    def is_alone(self, ticket):
+        return list(map(self.text, self.ids)).count(self.text(ticket)) == 1
+
+
 class Decisions(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -181,7 +211,7 @@ class Decisions(unittest.TestCase):
                 self.models.release()
 
     def test_no_sequence_loses_or_moves_a_decision(self):
-        for seed in range(int(os.environ.get("DECENTD_SEEDS", "3"))):
+        for seed in SEEDS:
             with self.subTest(seed=seed):
                 self.use(FORMATS[(seed + seed // 3) % 3], FORMATS[seed % 3], seed)
                 self.play(seed)
@@ -231,6 +261,74 @@ class Decisions(unittest.TestCase):
             self.assertEqual((row["decision"], row["final"]), (decision, decision or "bug"))
         return rows
 
+    def test_no_export_moves_a_decision_to_an_equal_prompt(self):
+        for seed in SEEDS:
+            with self.subTest(seed=seed):
+                self.use(".csv", FORMATS[seed % 3], seed)
+                self.play_tickets(random.Random(seed))
+
+    def play_tickets(self, lot):
+        self.form = ["--decisions"]  # a free text can name the row on which it was decided
+        tickets, decided = Tickets(lot), set()
+        for time, has_id in enumerate([True, *lot.sample([True, False] * 4, 8), True]):
+            save(self.file, list(tickets.export(time, has_id)))
+            self.check_tickets(tickets, decided, has_id)
+            if not has_id:
+                continue
+            with self.editing() as rows:
+                for ticket, row in lot.sample(list(zip(tickets.ids, rows, strict=True)), 5):
+                    row["decision"] = lot.choice([f"#{ticket}"] * 3 + [None])
+                    (decided.add if row["decision"] else decided.discard)(ticket)
+
+    def check_tickets(self, tickets, decided, has_id):
+        """A decision is on its row, or on the only row with its text, or else it is counted."""
+        waiting = self.batch()["decisions"]["without_row"]
+        shown = dict(zip(tickets.ids, self.column("decision"), strict=True))
+        owners = {ticket: int(text[1:]) for ticket, text in shown.items() if text}
+        for ticket, owner in owners.items():
+            stands_in = tickets.is_alone(ticket) and tickets.text(ticket) == tickets.text(owner)
+            self.assertTrue(owner == ticket or stands_in, f"{owner} has moved to {ticket}")
+        if has_id:
+            for ticket in decided & shown.keys():
+                self.assertEqual(owners.get(ticket), ticket)
+        self.assertLessEqual(set(owners.values()), decided)
+        self.assertEqual(len(owners) + waiting, len(decided))
+
+    def test_a_decision_returns_to_the_row_on_which_it_was_made(self):
+        # Each export has a header, rows, and their decisions. The person decides the first.
+        stories = {
+            "replaced": ["id,text 3,d b", "id,text 4,d b", "id,text 3,d 4,d b-", "id,text 4,d -"],
+            "exchanged": [
+                "id,text,st 3,d,x 4,d,y b-",
+                "text,st d,y d,x --",
+                "id,text,st 3,d,y 4,d,x b-",
+            ],
+            "returned": ["id,text,st 3,d,x 4,d,y bb", "text d d --", "id,text,st 3,d,z 4,d,z bb"],
+            "renumbered": ["n,text 1,a 2,d 3,d 4,e -b-b", *["n,text 1,d 2,d 3,e --b"] * 2],
+            "closed": ["text,st a,x d,x -b", "text,st a,x d,y -b", "text,st d,y d,x --"],
+            "identified": ["text d b", "case,text 3,d b", "case,text,st 4,d,x 3,d,x -b"],
+        }
+        for name, exports in stories.items():
+            with self.subTest(name):
+                self.use(".csv", ".csv", name)
+                self.prompt = "Row 0 {text}"
+                for number, export in enumerate(exports):
+                    *lines, marks = export.split()
+                    decisions = [{"b": "bug"}.get(mark) for mark in marks]
+                    self.file.write_text("\n".join(lines))
+                    self.batch()
+                    if number == 0:
+                        self.decide(*decisions)
+                    self.assertEqual(self.column("decision"), decisions, export)
+
+    def test_a_correction_replaces_the_decision_of_a_changed_row(self):
+        for time, decision in enumerate([None, "bug", "1.10"]):
+            if decision:
+                self.decide(decision)
+            save(self.file, [{"text": "Row 0", "updated": f"day {time}"}])
+            waiting = self.batch()["decisions"]["without_row"]
+            self.assertEqual((waiting, self.column("decision")), (0, [decision]))
+
     def test_only_what_the_prompt_inserts_belongs_to_a_decision(self):
         self.use(".jsonl", ".jsonl")
         self.prompt = "{mail.body}"
@@ -268,7 +366,7 @@ class Decisions(unittest.TestCase):
 
         export("ab")
         self.decide("1.10", "1.10")
-        self.assertEqual((export("bc"), self.column("decision")), (2, [None, None]))
+        self.assertEqual((export("bc"), self.column("decision")), (1, ["1.10", None]))
 
     def test_headers_match_as_in_an_input(self):
         for ending in FORMATS:
@@ -463,13 +561,16 @@ class Decisions(unittest.TestCase):
             self.assertCountEqual(self.folder.iterdir(), [self.file, self.out])
 
     def test_decisions_survive_a_deleted_column_unless_it_identified_their_rows(self):
-        save(self.file, [{"id": i, "text": "Row 0", "n": n} for n, i in enumerate("abb")])
+        self.write("ab", city="Bonn")
         self.batch()
-        self.decide("1.10", "1.10")
-        self.write("bab")
+        self.decide("1.10")
+        self.write("ba")
+        self.batch()
+        self.assertEqual(self.column("decision"), [None, "1.10"])
+        save(self.file, [{"text": "Row 0"}] * 2)
         for _ in range(2):
-            self.batch()
-            self.assertEqual(self.column("decision"), [None, "1.10", None])
+            waiting = self.batch()["decisions"]["without_row"]
+            self.assertEqual((waiting, self.column("decision")), (1, [None, None]))
 
     def test_a_new_column_spreads_no_decision(self):
         self.write("ab")
@@ -478,7 +579,7 @@ class Decisions(unittest.TestCase):
         save(self.file, [{"id": i, "text": "Row 0", "n": n} for n, i in enumerate("abb")])
         self.batch()
         self.assertEqual(self.column("decision"), ["1.10", None, None])
-        self.assertRegex(self.done.stderr, "3 .* 4")
+        self.assertIn("row 3:", self.done.stderr)
 
     def test_a_run_with_another_state_withdraws_no_decision(self):
         self.write("ab")

@@ -129,7 +129,8 @@ void PrintTotals(const Context& context, const BatchOptions& options, LabelTotal
   out << "Cost: " << (spent.usd() || spent.total_tokens() > 0 ? DescribeBill(spent) : "unknown")
       << "\n";
   if (saved.copy.place == CopyPlace::kInState && writer.format().workbook) {
-    out << "Backup with your formats and comments: " << PrintableLine(saved.copy.path) << "\n";
+    out << "Backup of the earlier workbook, with any formats and comments: "
+        << PrintableLine(saved.copy.path) << "\n";
   } else if (saved.copy.place == CopyPlace::kInState && context.screen.terminal) {
     out << "Backup of the earlier output: " << PrintableLine(saved.copy.path) << "\n";
   }

@@ -1,7 +1,6 @@
 #include "tools/decentctl/commands/batch/decisions.h"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -16,6 +15,7 @@ namespace {
 struct EqualRows {
   std::vector<size_t> lines{};
   std::vector<const OutputRow*> decided{};
+  size_t written = 0;  // their number before the person's edits
 
   std::string Name() const {
     constexpr size_t kMaxNamed = 10;
@@ -37,6 +37,13 @@ PersonsDecision ReadDecision(const AnswerForm& form, const std::string& text) {
   return {text, is_json ? value : Json(text)};
 }
 
+// An output and a spreadsheet can each spell a label in their own way.
+bool IsSameDecision(const AnswerForm& form, const std::string& a, const std::string& b) {
+  if (a == b) return true;
+  const Json value = ReadDecision(form, a).value;
+  return !value.is_null() && value == ReadDecision(form, b).value;
+}
+
 // The state of one call of CarryDecisions.
 class DecisionMerge {
  public:
@@ -55,14 +62,22 @@ class DecisionMerge {
     const auto answers = static_cast<size_t>(std::ranges::count(next.answered, true));
     const bool lacks_answers = !next.answered.empty() && answers < writer_.rows().size();
     if (store_.HasOutput()) ReadEdits(/*needs_rows=*/next.wants_decisions || lacks_answers);
-    const bool has_decisions = next.wants_decisions || !earlier_.decisions.empty();
-    if (has_decisions || (lacks_answers && !present_.rows.empty())) IdentifyRows();
-    if (lacks_answers && !present_.rows.empty()) CountLostAnswers(next.answered);
-    if (has_decisions) Place();
+    const bool can_lose_answers = lacks_answers && !present_.rows.empty();
+    if (next.wants_decisions || HasDecisions() || can_lose_answers) IdentifyRows();
+    if (can_lose_answers) CountLostAnswers(next.answered);
+    UpdateAnchors();
+    for (const auto& [key, equal] : groups_) ApplyEdit(key, equal);
+    if (next.wants_decisions || HasDecisions()) Place();
     return std::move(out_);
   }
 
  private:
+  bool IsOutputUndecided() const {
+    return std::ranges::all_of(present_.rows, &std::string::empty, &OutputRow::decision);
+  }
+
+  bool HasDecisions() const { return !earlier_.decisions.empty() || !IsOutputUndecided(); }
+
   std::vector<OutputRow> RowsOfInput() const {
     std::vector<OutputRow> rows;
     for (size_t i = 0; i < writer_.rows().size(); ++i) {
@@ -96,7 +111,6 @@ class DecisionMerge {
       out_.copy = PlaceOfCopy(*written, edited.has_value());
       if (has_written_) NameEdits(*written);
     }
-    present_.wider_keys = std::move(written->wider_keys);
     if (has_written_) {
       for (const OutputRow& row : written->rows) earlier_keys_.insert(row.key);
     }
@@ -105,10 +119,8 @@ class DecisionMerge {
 
   CopyPlace PlaceOfCopy(const ScannedOutput& written, bool is_edited) const {
     if (!has_written_) {
-      const bool is_undecided =
-          std::ranges::all_of(present_.rows, &std::string::empty, &OutputRow::decision);
       // A nightly job with a new state and a new home folder must not fill the output's folder.
-      return is_undecided && !is_edited ? CopyPlace::kInState : CopyPlace::kBesideOutput;
+      return IsOutputUndecided() && !is_edited ? CopyPlace::kInState : CopyPlace::kBesideOutput;
     }
     if (written.content != present_.content || written.frame != present_.frame) {
       return CopyPlace::kBesideOutput;
@@ -137,16 +149,13 @@ class DecisionMerge {
       equal.lines.push_back(row.line);
       if (!row.decision.empty()) equal.decided.push_back(&row);
     }
-    for (const auto& [key, equal] : groups_) {
-      // An empty cell withdraws its decision, unless a run with another state has added the row.
-      if (counts[key] > 0) earlier_.decisions.erase(key);
-      if (equal.decided.empty()) continue;
-      earlier_.decisions[key] = equal.decided[0]->decision;
-      CheckDuplicates(equal, counts[key]);
+    for (auto& [key, equal] : groups_) {
+      equal.written = counts[key];
+      if (!equal.decided.empty()) CheckDuplicates(equal);
     }
   }
 
-  void CheckDuplicates(const EqualRows& equal, size_t written) {
+  void CheckDuplicates(const EqualRows& equal) {
     const auto differ = [&](const OutputRow* a, const OutputRow* b) {
       return ReadDecision(writer_.form(), a->decision).value !=
              ReadDecision(writer_.form(), b->decision).value;
@@ -154,7 +163,7 @@ class DecisionMerge {
     const bool has_blank = equal.decided.size() < equal.lines.size();
     if (std::ranges::adjacent_find(equal.decided, differ) != equal.decided.end()) {
       out_.problems.push_back(equal.Name() + ": equal input cells have different decisions");
-    } else if (has_blank && equal.lines.size() > written) {
+    } else if (has_blank && equal.lines.size() > equal.written) {
       out_.problems.push_back(
           equal.Name() + ": the input cells have become equal, so their decision is ambiguous");
     } else if (has_blank) {
@@ -163,60 +172,17 @@ class DecisionMerge {
     }
   }
 
-  // By row of the input: its key before the input gained or lost columns.
-  std::vector<Digest> KeysWithEarlierColumns() {
-    std::vector<Digest> keys = keys_;
-    for (Digest& key : keys) {
-      if (present_.wider_keys.contains(key)) key = present_.wider_keys.at(key).value_or(key);
-    }
-    if (std::ranges::includes(earlier_.columns, own_columns_)) return keys;
-    const std::set<Digest> present_keys(keys.begin(), keys.end());
-    std::map<Digest, std::vector<size_t>> successors;
-    for (size_t i = 0; i < keys.size(); ++i) {
-      if (earlier_.decisions.contains(keys[i])) continue;
-      const Digest key = RowKey(writer_.OwnCells(i), earlier_.columns);
-      // If that row still exists, this one is new.
-      if (earlier_.decisions.contains(key) && !present_keys.contains(key))
-        successors[key].push_back(i);
-    }
-    for (const auto& [key, rows] : successors) {
-      const size_t before = groups_.contains(key) ? groups_.at(key).lines.size() : 1;
-      if (rows.size() > before) {
-        out_.warnings.push_back(Concat(
-            "lines ", writer_.rows().At(rows[0]).line, " and ", writer_.rows().At(rows[1]).line,
-            " of the input match the same earlier row, so its decision is ambiguous"));
-        continue;
-      }
-      for (const size_t row : rows) keys[row] = key;
-    }
-    return keys;
-  }
-
   // A spreadsheet can have changed the cells of the present output, so the written ones count.
-  EarlierRows TraitsOfEarlierRows() const {
-    std::map<Digest, RowTraits> others = earlier_.absent;
-    for (RowTraits& row :
-         has_written_ ? scanner_.TraitsIn(store_.written()) : std::vector<RowTraits>()) {
-      others[row.key] = std::move(row);
-    }
-    std::vector<RowTraits> present = scanner_.TraitsIn(store_.out());
+  void ReadEarlierRows() {
+    earlier_table_ = scanner_.TraitsIn(has_written_ ? store_.written() : store_.out());
+    earlier_rows_ = AnchorsOf(earlier_table_);
+    const auto is_known = [&](const OutputRow& row) { return earlier_rows_.contains(row.key); };
+    if (std::ranges::all_of(present_.rows, is_known)) return;
+    TableTraits present = scanner_.TraitsIn(store_.out());
     // The person can have saved again. OutputStore then keeps a copy.
-    if (present.size() != present_.rows.size()) present.clear();
-    EarlierRows rows;
-    for (size_t i = 0; i < present.size(); ++i) {
-      present[i].key = present_.rows[i].key;
-      const auto written = others.find(present[i].key);
-      rows.shown.push_back(written == others.end() ? std::move(present[i]) : written->second);
-    }
-    // Earlier releases have stored only the key of an absent row.
-    for (const Digest& key : earlier_keys_) others.emplace(key, RowTraits{key});
-    for (const RowTraits& row : rows.shown) others.erase(row.key);
-    for (auto& [key, row] : others) rows.absent.push_back(std::move(row));
-    return rows;
-  }
-
-  RowTraits TraitsOfInput(size_t row) const {
-    return scanner_.TraitsOf(writer_.OwnCells(row), own_columns_);
+    if (present.rows.size() != present_.rows.size()) return;
+    for (size_t i = 0; i < present.rows.size(); ++i) present.rows[i].key = present_.rows[i].key;
+    earlier_rows_.merge(AnchorsOf(present));
   }
 
   // Finds the earlier row for each row of the input.
@@ -229,18 +195,57 @@ class DecisionMerge {
     };
     keys_ = keys_of(writer_);
     shown_keys_ = &shown_ == &writer_ ? keys_ : keys_of(shown_);
-    matches_ = KeysWithEarlierColumns();
+    matches_ = keys_;
     for (const OutputRow& row : present_.rows) earlier_keys_.insert(row.key);
-    for (const auto& [key, text] : earlier_.decisions) earlier_keys_.insert(key);
-    const std::set<Digest> matched(matches_.begin(), matches_.end());
-    if (std::ranges::includes(matched, earlier_keys_)) return;
-    earlier_rows_ = TraitsOfEarlierRows();
-    std::vector<RowTraits> input;
-    for (size_t i = 0; i < keys_.size(); ++i) input.push_back(TraitsOfInput(i));
-    ColumnSet common;
-    std::ranges::set_intersection(earlier_.columns, own_columns_,
-                                  std::inserter(common, common.end()));
-    MatchByPrompt(earlier_rows_, input, common, matches_);
+    const bool has_all_rows =
+        std::ranges::includes(std::set<Digest>(keys_.begin(), keys_.end()), earlier_keys_);
+    if (has_all_rows && !HasDecisions()) return;
+    input_ = scanner_.TraitsOfInput();
+    if (has_all_rows) {
+      // The input also shows the equal prompts that --limit has left out.
+      earlier_rows_ = AnchorsOf(input_);
+      return;
+    }
+    ReadEarlierRows();
+    const FoundAnchors found = FindAnchors(earlier_rows_, input_);
+    for (size_t i = 0; i < found.size(); ++i) {
+      matches_[i] = found[i].value_or(keys_[i]);
+      // The prompt can insert a column that the output lacks.
+      if (found[i]) earlier_rows_.at(matches_[i]).read = input_.rows[i].read;
+    }
+  }
+
+  // The prompt can insert other columns than at the time of a decision.
+  void UpdateAnchors() {
+    for (const auto& [key, decided] : earlier_.placed) {
+      if (!earlier_rows_.contains(key) || !earlier_.decisions.contains(decided)) continue;
+      const RowAnchor& row = earlier_rows_.at(key);
+      RowAnchor& anchor = earlier_.decisions.at(decided).anchor;
+      if (anchor.read == 0) anchor = row;  // release 0.6
+      anchor.read = row.read;
+      anchor.is_alone &= row.is_alone;
+    }
+  }
+
+  // Only a cell that the person has changed anchors a decision to its row.
+  void ApplyEdit(const Digest& key, const EqualRows& equal) {
+    const bool is_decided = !equal.decided.empty();
+    // An empty cell withdraws its decision, unless a run with another state has added the row.
+    if (!is_decided && equal.written == 0) return;
+    const RowAnchor row = earlier_rows_.contains(key) ? earlier_rows_.at(key) : RowAnchor();
+    if (earlier_.placed.contains(key) && earlier_.decisions.contains(earlier_.placed.at(key))) {
+      StoredDecision& shown = earlier_.decisions.at(earlier_.placed.at(key));
+      if (is_decided && IsSameDecision(writer_.form(), shown.text, equal.decided[0]->decision)) {
+        shown.text = equal.decided[0]->decision;
+        return;
+      }
+      // If the row has shown the decision of another id, that decision now waits for its own row.
+      shown.anchor.is_alone = false;
+      if (!HaveDifferentIds(shown.anchor, row)) earlier_.decisions.erase(earlier_.placed.at(key));
+    }
+    if (!is_decided) return;
+    earlier_.decisions[key] = {equal.decided[0]->decision, FirstKeyOf(key), row};
+    earlier_.placed[key] = key;
   }
 
   // A run with a new prompt can stop early. A row that has left the input is no loss.
@@ -254,13 +259,13 @@ class DecisionMerge {
     }
     std::set<uint64_t> prompts;  // of answered rows that have no certain successor
     const std::set<Digest> matched(matches_.begin(), matches_.end());
-    for (const RowTraits& row : earlier_rows_.shown) {
-      if (before.contains(row.key) && !matched.contains(row.key)) prompts.insert(row.read);
+    for (const auto& [key, row] : earlier_rows_) {
+      if (before.contains(key) && !matched.contains(key)) prompts.insert(row.read);
     }
     for (size_t i = 0; i < keys_.size(); ++i) {
       if (after.contains(keys_[i])) continue;
       out_.lost_answers += before.contains(matches_[i]) ||
-                           (!prompts.empty() && prompts.contains(TraitsOfInput(i).read));
+                           (!prompts.empty() && prompts.contains(input_.rows[i].read));
     }
     if (out_.lost_answers > 0) out_.copy = CopyPlace::kBesideOutput;
   }
@@ -269,45 +274,80 @@ class DecisionMerge {
     return earlier_.first_keys.contains(key) ? earlier_.first_keys.at(key) : key;
   }
 
+  FoundAnchors FindDecidedRows() {
+    if (earlier_.decisions.empty()) return FoundAnchors(keys_.size());
+    RowAnchors anchors;
+    for (const auto& [key, decision] : earlier_.decisions) anchors[key] = decision.anchor;
+    WeakenAnchors(earlier_table_, input_, anchors);
+    for (auto& [key, decision] : earlier_.decisions) decision.anchor = anchors.at(key);
+    return FindAnchors(anchors, input_);
+  }
+
   void Place() {
     OutputRecord& record = out_.record;
     record.decision_column = writer_.NameOf("decision");
-    const std::set<Digest> shown(shown_keys_.begin(), shown_keys_.end());
+    const FoundAnchors found = FindDecidedRows();
     std::set<Digest> placed;
     for (size_t i = 0; i < keys_.size(); ++i) {
-      const Digest& key = matches_[i];
-      if (FirstKeyOf(key) != keys_[i]) record.first_keys[keys_[i]] = FirstKeyOf(key);
-      if (!earlier_.decisions.contains(key)) continue;
-      const std::string& text = record.decisions[keys_[i]] = earlier_.decisions.at(key);
-      if (!shown.contains(keys_[i])) record.absent[keys_[i]] = TraitsOfInput(i);
-      if (placed.insert(key).second && ReadDecision(writer_.form(), text).value.is_null())
-        NameUnknownLabel(key, i);
-    }
-    for (const Digest& key : shown_keys_) {
-      CheckedRow& row = out_.rows.emplace_back();
-      if (record.decisions.contains(key))
-        row.decision = ReadDecision(writer_.form(), record.decisions.at(key));
-      out_.first_keys.push_back(record.first_keys.contains(key) ? record.first_keys.at(key) : key);
+      const std::optional<Digest>& key = found[i];
+      if (!key) continue;
+      PlaceDecision(*key, input_.rows[i]);
+      if (placed.insert(*key).second) CheckLabel(earlier_.decisions.at(*key).text, i);
     }
     KeepUnplaced(placed);
+    KeepFirstKeys();
+    for (const Digest& key : shown_keys_) {
+      CheckedRow& row = out_.rows.emplace_back();
+      if (record.placed.contains(key))
+        row.decision =
+            ReadDecision(writer_.form(), record.decisions.at(record.placed.at(key)).text);
+      out_.first_keys.push_back(record.first_keys.contains(key) ? record.first_keys.at(key) : key);
+    }
+  }
+
+  // An unchanged row that gains columns can gain its first id, so it becomes the anchor.
+  void PlaceDecision(Digest key, const RowTraits& row) {
+    StoredDecision decision = earlier_.decisions.at(key);
+    const bool has_own_id =
+        decision.anchor.evidence == RowEvidence::kId && decision.anchor.copies == 1;
+    if (!has_own_id && row.narrow_key == key && row.key != key) {
+      if (input_rows_.empty()) input_rows_ = AnchorsOf(input_);
+      key = row.key;
+      decision.anchor = input_rows_.at(key);
+    }
+    out_.record.decisions[key] = std::move(decision);
+    out_.record.placed[row.key] = key;
+  }
+
+  // A place in the sample follows its decision.
+  void KeepFirstKeys() {
+    OutputRecord& record = out_.record;
+    std::set<Digest> decided;
+    for (const auto& [key, decision] : record.decisions) decided.insert(decision.first_key);
+    for (size_t i = 0; i < keys_.size(); ++i) {
+      const Digest& key = keys_[i];
+      Digest first = FirstKeyOf(matches_[i]);
+      if (decided.contains(first)) first = key;
+      if (record.placed.contains(key)) first = record.decisions.at(record.placed.at(key)).first_key;
+      if (first != key) record.first_keys[key] = first;
+    }
   }
 
   // Equal rows share one key. If one of them changes, the others keep the decision.
   size_t CountChangedTwins() const {
     std::map<Digest, size_t> missing;
     for (const auto& [key, equal] : groups_) {
-      if (equal.lines.size() > 1 && earlier_.decisions.contains(key))
-        missing[key] = equal.lines.size();
+      if (equal.lines.size() > 1 && !equal.decided.empty()) missing[key] = equal.lines.size();
     }
     if (missing.empty()) return 0;
     std::map<Digest, uint64_t> prompts;  // of the twins that remain
     std::set<uint64_t> of_new_rows;
     for (size_t i = 0; i < matches_.size(); ++i) {
       const Digest& key = matches_[i];
-      if (!earlier_keys_.contains(key)) of_new_rows.insert(TraitsOfInput(i).read);
+      if (!earlier_keys_.contains(key)) of_new_rows.insert(input_.rows[i].read);
       if (!missing.contains(key)) continue;
       missing[key] -= std::min<size_t>(missing[key], 1);
-      prompts[key] = TraitsOfInput(i).read;
+      prompts[key] = input_.rows[i].read;
     }
     size_t count = 0;
     for (const auto& [key, prompt] : prompts) {
@@ -317,21 +357,12 @@ class DecisionMerge {
   }
 
   void KeepUnplaced(const std::set<Digest>& placed) {
-    OutputRecord& record = out_.record;
-    std::set<Digest> waiting;
-    for (const auto& [key, text] : earlier_.decisions) {
-      if (placed.contains(key) || !record.decisions.emplace(key, text).second) continue;
-      waiting.insert(key);
-      if (FirstKeyOf(key) != key) record.first_keys[key] = FirstKeyOf(key);
-    }
-    out_.without_row = waiting.size() + CountChangedTwins();
-    for (const auto* rows : {&earlier_rows_.shown, &earlier_rows_.absent}) {
-      for (const RowTraits& row : *rows) {
-        if (waiting.contains(row.key)) record.absent.emplace(row.key, row);
-      }
+    out_.without_row = earlier_.decisions.size() - placed.size() + CountChangedTwins();
+    for (const auto& [key, decision] : earlier_.decisions) {
+      if (!placed.contains(key)) out_.record.decisions.emplace(key, decision);
     }
     for (const OutputRow& row : present_.rows) {
-      if (row.decision.empty() || placed.contains(row.key)) continue;
+      if (row.decision.empty() || placed.contains(earlier_.placed.at(row.key))) continue;
       out_.copy = CopyPlace::kBesideOutput;
       out_.warnings.push_back(
           Concat("row ", row.line, ": no row of the input is certainly this one, so the decision '",
@@ -340,10 +371,12 @@ class DecisionMerge {
   }
 
   // The decision of a row that returns is not yet in a file in which the person could correct it.
-  void NameUnknownLabel(const Digest& key, size_t row) {
-    const std::string problem = Concat(": the decision '", OneLine(earlier_.decisions.at(key), 60),
-                                       "' is not among the labels");
-    if (groups_.contains(key)) {
+  void CheckLabel(const std::string& text, size_t row) {
+    if (!ReadDecision(writer_.form(), text).value.is_null()) return;
+    const std::string problem =
+        Concat(": the decision '", OneLine(text, 60), "' is not among the labels");
+    const Digest& key = matches_[row];
+    if (groups_.contains(key) && !groups_.at(key).decided.empty()) {
       out_.problems.push_back(groups_.at(key).Name() + problem);
     } else {
       out_.warnings.push_back(
@@ -356,12 +389,14 @@ class DecisionMerge {
   const ColumnSet own_columns_;
   const bool has_record_;
   OutputScanner scanner_;
-  OutputRecord earlier_;  // ReadDecisions adds the person's changes
+  OutputRecord earlier_;  // ApplyEdit adds the person's changes
   ScannedOutput present_;
   bool has_written_ = false;            // the state has an output that differs from the present one
   std::map<Digest, EqualRows> groups_;  // by the key that the rows had when they were written
   std::set<Digest> earlier_keys_;
-  EarlierRows earlier_rows_;  // empty if the input has them all
+  // Each stays empty until it is needed.
+  TableTraits earlier_table_, input_;
+  RowAnchors earlier_rows_, input_rows_;
   std::vector<Digest> keys_, shown_keys_;
   std::vector<Digest> matches_;  // by row of the input: the key of its earlier row, or else its own
   CarriedDecisions out_;

@@ -1,6 +1,9 @@
 // Carries a person's decisions from the present output into the next one. This is a three-way merge
 // of the output as it was written, the output as it is now, and the input. Each decision either
 // reaches its row, or it is counted and stays in a copy. Writes no file.
+//
+// A decision stays anchored to the row as the person saw it. Each run searches for that row anew,
+// so a match with little evidence does not carry over to the next export.
 #pragma once
 
 #include <vector>

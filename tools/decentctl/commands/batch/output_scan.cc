@@ -88,8 +88,6 @@ OutputRow OutputScanner::RowOf(size_t line, const NamedCells& cells) const {
 absl::StatusOr<ScannedOutput> OutputScanner::Scan(const std::string& path) {
   ScannedOutput output;
   output.rows.reserve(writer_.rows().size());
-  const bool lost_columns =
-      input_columns_ != own_columns_ && std::ranges::includes(input_columns_, own_columns_);
   const auto add = [&](size_t line, const NamedCells& named) {
     const NamedCells cells = WithUsualNames(named);
     const NamedCell* decision = DecisionIn(cells);
@@ -103,10 +101,6 @@ absl::StatusOr<ScannedOutput> OutputScanner::Scan(const std::string& path) {
       if (!IsBlank(cell.text)) output.filled_columns.insert(cell.column);
     }
     output.content += std::hash<std::string_view>()(RowKey(cells, output.columns).View());
-    if (lost_columns) {
-      auto& only = output.wider_keys.emplace(RowKey(cells, own_columns_), row.key).first->second;
-      if (only != row.key) only.reset();
-    }
   };
   absl::StatusOr<Texts> frame = ReadOutput(path, writer_, add);
   if (!frame.ok()) return frame.status();
@@ -114,11 +108,7 @@ absl::StatusOr<ScannedOutput> OutputScanner::Scan(const std::string& path) {
   return output;
 }
 
-RowTraits OutputScanner::TraitsOf(const NamedCells& cells, const ColumnSet& columns) const {
-  Json row = Json::object();
-  for (const auto& [column, text] : cells) {
-    if (columns.contains(column)) row[writer_.NameInInput(column)] = WithPlainLines(text);
-  }
+uint64_t OutputScanner::HashOfInserted(const Json& row) const {
   const Texts inserted = prompt_.Inserted(row);
   std::set<std::string> parts;
   for (size_t i = 0; i < inserted.size(); ++i) {
@@ -126,17 +116,52 @@ RowTraits OutputScanner::TraitsOf(const NamedCells& cells, const ColumnSet& colu
     parts.insert(Concat(name.size(), ":", name, inserted[i].size(), ":", inserted[i]));
   }
   const bool is_blank = std::ranges::all_of(inserted, &std::string::empty);
-  return {RowKey(cells, columns), is_blank ? 0 : StableHash(Join(parts, "")),
-          CellHashes(cells, columns)};
+  return is_blank ? 0 : StableHash(Join(parts, ""));
 }
 
-std::vector<RowTraits> OutputScanner::TraitsIn(const std::string& path) const {
-  std::vector<RowTraits> rows;
+// Appends a new column, because each row of JSON can have its own.
+size_t OutputScanner::PlaceOfColumn(const std::string& column, TableTraits& table) const {
+  const auto found = std::ranges::find(table.columns, column);
+  if (found != table.columns.end()) return static_cast<size_t>(found - table.columns.begin());
+  for (const std::string& read : prompt_.columns()) {
+    if (ColumnKey(read) == ColumnKey(writer_.NameInInput(column)))
+      table.read_columns.insert(column);
+  }
+  table.columns.push_back(column);
+  return table.columns.size() - 1;
+}
+
+void OutputScanner::AddTraits(const NamedCells& cells, const ColumnSet& columns,
+                              TableTraits& table) const {
+  RowTraits& row = table.rows.emplace_back();
+  row.key = RowKey(cells, columns);
+  row.narrow_key = columns == input_columns_ ? row.key : RowKey(cells, input_columns_);
+  Json values = Json::object();
+  for (const auto& [column, cell] : cells) {
+    if (!columns.contains(column)) continue;
+    const std::string text = WithPlainLines(cell);
+    values[writer_.NameInInput(column)] = text;
+    const size_t place = PlaceOfColumn(column, table);
+    row.cells.resize(table.columns.size());
+    row.cells[place] = StableHash(text);
+  }
+  row.read = HashOfInserted(values);
+}
+
+TableTraits OutputScanner::TraitsIn(const std::string& path) const {
+  TableTraits table;
   const auto add = [&](size_t /*line*/, const NamedCells& cells) {
-    rows.push_back(TraitsOf(WithUsualNames(cells), input_columns_));
+    AddTraits(WithUsualNames(cells), input_columns_, table);
   };
-  if (!ReadOutput(path, writer_, add).ok()) rows.clear();
-  return rows;
+  if (!ReadOutput(path, writer_, add).ok()) return {};
+  return table;
+}
+
+TableTraits OutputScanner::TraitsOfInput() const {
+  TableTraits table;
+  for (size_t i = 0; i < writer_.rows().size(); ++i)
+    AddTraits(writer_.OwnCells(i), own_columns_, table);
+  return table;
 }
 
 Texts OutputScanner::EditsOfAddedCells(const ScannedOutput& written,

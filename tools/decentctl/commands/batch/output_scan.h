@@ -14,13 +14,8 @@
 
 namespace decentd::evaluation {
 
-// If the input has lost columns: the key that each row had, by the key of its remaining cells. No
-// value if only the lost cells distinguished two rows.
-using WiderKeys = std::map<Digest, std::optional<Digest>>;
-
 struct ScannedOutput {
   std::vector<OutputRow> rows{};
-  WiderKeys wider_keys{};
   Texts frame{};       // of ReadOutput
   size_t content = 0;  // sums the hashes of the rows without their decisions, in any order
   ColumnSet columns{}, filled_columns{};
@@ -38,8 +33,8 @@ class OutputScanner {
 
   absl::StatusOr<ScannedOutput> Scan(const std::string& path);
   // In the order of Scan. Empty if the file cannot be read.
-  std::vector<RowTraits> TraitsIn(const std::string& path) const;
-  RowTraits TraitsOf(const NamedCells& cells, const ColumnSet& columns) const;
+  TableTraits TraitsIn(const std::string& path) const;
+  TableTraits TraitsOfInput() const;
 
   // One line for each cell that `batch` has added and the person has changed, except decisions.
   Texts EditsOfAddedCells(const ScannedOutput& written, const ScannedOutput& present) const;
@@ -49,6 +44,9 @@ class OutputScanner {
   const NamedCell* DecisionIn(const NamedCells& cells) const;
   void LearnColumns(const NamedCells& cells, const NamedCell* decision);
   OutputRow RowOf(size_t line, const NamedCells& cells) const;
+  uint64_t HashOfInserted(const Json& row) const;
+  size_t PlaceOfColumn(const std::string& column, TableTraits& table) const;
+  void AddTraits(const NamedCells& cells, const ColumnSet& columns, TableTraits& table) const;
 
   const TableWriter& writer_;
   const RowPrompt& prompt_;

@@ -73,6 +73,20 @@ Digest KeyIn(const Json& entry, size_t index) {
   return Digest::FromHex(entry.at(index).get<std::string>()).value_or(Digest());
 }
 
+Json AnchorAsJson(const RowAnchor& anchor) {
+  return Json::array({anchor.read, anchor.copies, anchor.is_alone,
+                      static_cast<int>(anchor.evidence), anchor.columns, anchor.cells});
+}
+
+RowAnchor AnchorIn(const Json& json) {
+  return {.read = json.at(0).get<uint64_t>(),
+          .copies = json.at(1).get<size_t>(),
+          .is_alone = json.at(2).get<bool>(),
+          .evidence = static_cast<RowEvidence>(json.at(3).get<int>()),
+          .columns = json.at(4).get<Texts>(),
+          .cells = json.at(5).get<std::vector<uint64_t>>()};
+}
+
 // The relative path survives a move of the folder that has both.
 std::string StemOfOutput(const std::string& state, const std::string& out) {
   std::error_code error;
@@ -156,14 +170,17 @@ std::optional<OutputRecord> OutputStore::Record() const try {
                       json.at("decision_column").get<std::string>()};
   for (const Json& entry : json.at("decisions")) {
     const std::optional<Digest> key = Digest::FromHex(entry.at(0).get<std::string>());
-    if (key) record.decisions[*key] = entry.at(1).get<std::string>();
+    if (!key) continue;
+    const auto text = entry.at(1).get<std::string>();
+    if (entry.size() > 2) {
+      record.decisions[*key] = {text, KeyIn(entry, 2), AnchorIn(entry.at(3))};
+    } else {  // release 0.6
+      record.decisions[*key] = {text, *key};
+      record.placed[*key] = *key;
+    }
   }
-  for (const Json& entry : ItemsAt(json, {"absent"})) {
-    RowTraits row{KeyIn(entry, 0), entry.at(1).get<uint64_t>()};
-    for (const Json& cell : entry.at(2))
-      row.cells.push_back({cell.at(0).get<uint64_t>(), cell.at(1).get<uint64_t>()});
-    record.absent[row.key] = row;
-  }
+  for (const Json& entry : ItemsAt(json, {"placed"}))
+    record.placed[KeyIn(entry, 0)] = KeyIn(entry, 1);
   for (const Json& entry : ItemsAt(json, {"first_keys"}))
     record.first_keys[KeyIn(entry, 0)] = KeyIn(entry, 1);
   return record;
@@ -216,13 +233,12 @@ absl::Status OutputStore::Remember(const OutputRecord& record) const {
   Json json = {{"columns", record.columns},
                {"decision_column", record.decision_column},
                {"decisions", Json::array()}};
-  for (const auto& [key, text] : record.decisions)
-    json["decisions"].push_back(Json::array({key.Hex(), text}));
-  for (const auto& [key, row] : record.absent) {
-    Json cells = Json::array();
-    for (const CellHash& cell : row.cells) cells.push_back(Json::array({cell.column, cell.text}));
-    json["absent"].push_back(Json::array({key.Hex(), row.read, cells}));
+  for (const auto& [key, one] : record.decisions) {
+    json["decisions"].push_back(
+        Json::array({key.Hex(), one.text, one.first_key.Hex(), AnchorAsJson(one.anchor)}));
   }
+  for (const auto& [key, decided] : record.placed)
+    json["placed"].push_back(Json::array({key.Hex(), decided.Hex()}));
   for (const auto& [key, first] : record.first_keys)
     json["first_keys"].push_back(Json::array({key.Hex(), first.Hex()}));
   // A table needs no home folder.

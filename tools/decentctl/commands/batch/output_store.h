@@ -22,12 +22,18 @@
 
 namespace decentd::evaluation {
 
+struct StoredDecision {
+  std::string text{};
+  Digest first_key{};  // as in OutputRecord
+  RowAnchor anchor{};  // release 0.6 has stored none
+};
+
 struct OutputRecord {
   ColumnSet columns{};            // those of the input
   std::string decision_column{};  // empty without one
-  // By RowKey, also of rows that have left the input and can return.
-  std::map<Digest, std::string> decisions{};
-  std::map<Digest, RowTraits> absent{};  // of the decided rows that the output lacks
+  // By the RowKey that the row had when the person decided it. It can leave the input, and return.
+  std::map<Digest, StoredDecision> decisions{};
+  std::map<Digest, Digest> placed{};  // by the RowKey of a present row: the key of its decision
   // By RowKey, for rows whose cells have changed. The sample follows from a row's first key.
   std::map<Digest, Digest> first_keys{};
 };

@@ -1,173 +1,256 @@
 #include "tools/decentctl/commands/batch/row_traits.h"
 
 #include <algorithm>
-#include <iterator>
 #include <set>
 #include <utility>
-
-#include "node/core/check.h"
 
 namespace decentd::evaluation {
 namespace {
 
-using HashedColumns = std::set<uint64_t>;
-using TraitsList = std::vector<const RowTraits*>;
+using RowNumbers = std::vector<size_t>;
+using CellHashes = std::vector<uint64_t>;
 
-// The prompt's cells, and those of some further columns.
-using Likeness = std::pair<uint64_t, std::vector<CellHash>>;
-
-Likeness LikenessOf(const RowTraits& row, const HashedColumns& columns) {
-  Likeness likeness{row.read, {}};
-  std::ranges::copy_if(row.cells, std::back_inserter(likeness.second),
-                       [&](const CellHash& cell) { return columns.contains(cell.column); });
-  return likeness;
-}
-
-// Null if rows with different keys are alike.
-std::map<Likeness, const RowTraits*> OnlyRows(const TraitsList& rows,
-                                              const HashedColumns& columns) {
-  std::map<Likeness, const RowTraits*> only;
-  for (const RowTraits* row : rows) {
-    if (row->read == 0) continue;
-    const RowTraits*& first = only.emplace(LikenessOf(*row, columns), row).first->second;
-    if (first != nullptr && first->key != row->key) first = nullptr;
+// Shorter than `columns` if the table lacks one.
+CellHashes CellsIn(const TableTraits& table, const RowTraits& row, const Texts& columns) {
+  CellHashes cells;
+  for (const std::string& name : columns) {
+    const auto found = std::ranges::find(table.columns, name);
+    if (found == table.columns.end()) break;
+    cells.push_back(row.Cell(static_cast<size_t>(found - table.columns.begin())));
   }
-  return only;
+  return cells;
 }
 
-TraitsList ListOfTraits(const std::vector<RowTraits>& rows) {
-  TraitsList list;
-  for (const RowTraits& row : rows) list.push_back(&row);
-  return list;
+template <class Trait>
+std::map<Trait, RowNumbers> RowsByTrait(const TableTraits& table, Trait RowTraits::*trait) {
+  std::map<Trait, RowNumbers> rows;
+  for (size_t i = 0; i < table.rows.size(); ++i) rows[table.rows[i].*trait].push_back(i);
+  return rows;
 }
 
-// The columns in which no two rows have the same value, such as a ticket's number.
-HashedColumns IdentifyingColumns(const std::vector<RowTraits>& rows, HashedColumns columns) {
-  std::map<CellHash, Digest> owners;
-  for (const RowTraits& row : rows) {
-    for (const CellHash& cell : row.cells) {
-      if (!columns.contains(cell.column)) continue;
-      if (owners.emplace(cell, row.key).first->second != row.key) columns.erase(cell.column);
+bool HaveOneKey(const TableTraits& table, const RowNumbers& rows) {
+  return std::ranges::all_of(
+      rows, [&](size_t row) { return table.rows[row].key == table.rows[rows[0]].key; });
+}
+
+// Programs number their rows from 0, from 1, or below a header from 2.
+bool IsRowCounter(const TableTraits& table, size_t column) {
+  for (size_t first = 0; first <= 2; ++first) {
+    size_t number = first;
+    const auto is_next = [&](const RowTraits& row) {
+      return row.Cell(column) == StableHash(Concat(number++));
+    };
+    if (std::ranges::all_of(table.rows, is_next)) return true;
+  }
+  return false;
+}
+
+bool IsNamedAsId(const std::string& column) { return LowerCase(column).ends_with("id"); }
+
+enum class IdRank { kUnfit, kCounter, kDistinct, kNamed };
+
+IdRank RankAsId(const TableTraits& table, size_t column) {
+  std::map<uint64_t, Digest> owners;
+  size_t filled = 0;
+  for (const RowTraits& row : table.rows) {
+    if (row.Cell(column) == 0) continue;
+    if (owners.emplace(row.Cell(column), row.key).first->second != row.key) return IdRank::kUnfit;
+    ++filled;
+  }
+  const std::string name = LowerCase(table.columns[column]);
+  if (name == "id" && filled > 0) return IdRank::kNamed;
+  if (2 * filled <= table.rows.size()) return IdRank::kUnfit;
+  if (!IsNamedAsId(name) && IsRowCounter(table, column)) return IdRank::kCounter;
+  return IdRank::kDistinct;
+}
+
+struct EvidenceColumns {
+  Texts id{};  // at most one: the leftmost of the best rank
+  Texts varying{};
+};
+
+EvidenceColumns EvidenceColumnsOf(const TableTraits& table) {
+  EvidenceColumns columns;
+  IdRank best = IdRank::kUnfit;
+  for (size_t i = 0; i < table.columns.size(); ++i) {
+    const std::string& name = table.columns[i];
+    if (table.read_columns.contains(name)) continue;
+    const auto differs = [&](const RowTraits& row) { return row.Cell(i) != table.rows[0].Cell(i); };
+    if (std::ranges::any_of(table.rows, differs)) columns.varying.push_back(name);
+    if (const IdRank rank = RankAsId(table, i); rank > best) {
+      best = rank;
+      columns.id = {name};
     }
   }
   return columns;
 }
 
-// The state of one call of MatchByPrompt.
-class PromptMatch {
+// The counters in which a row with a prompt of its own has received another row's number.
+ColumnSet RenumberedColumns(const TableTraits& before, const TableTraits& now) {
+  ColumnSet renumbered;
+  for (size_t i = 0; i < now.columns.size(); ++i) {
+    if (!IsRowCounter(now, i)) continue;
+    const Texts column{now.columns[i]};
+    std::set<CellHashes> used;
+    for (const RowTraits& row : before.rows) used.insert(CellsIn(before, row, column));
+    auto earlier = RowsByTrait(before, &RowTraits::read);
+    for (const auto& [read, rows] : RowsByTrait(now, &RowTraits::read)) {
+      if (rows.size() != 1 || earlier[read].size() != 1) continue;
+      const CellHashes number = CellsIn(now, now.rows[rows[0]], column);
+      if (used.contains(number) && number != CellsIn(before, before.rows[earlier[read][0]], column))
+        renumbered.insert(now.columns[i]);
+    }
+  }
+  return renumbered;
+}
+
+// The state of one call of FindAnchors. Each step pairs only what the earlier ones have left.
+class AnchorSearch {
  public:
-  PromptMatch(const TraitsList& earlier, const std::vector<RowTraits>& input,
-              const std::vector<Digest>& keys)
-      : input_(ListOfTraits(input)) {
-    for (const RowTraits* row : earlier) free_.insert(row->key);
-    for (size_t i = 0; i < input.size(); ++i) {
-      const bool is_matched = keys[i] != input[i].key || free_.contains(keys[i]);
-      if (is_matched) matched_[input[i].key] = keys[i];
-    }
-    for (const Digest& key : keys) free_.erase(key);
-  }
+  AnchorSearch(const RowAnchors& anchors, const TableTraits& table)
+      : anchors_(anchors), table_(table), found_(table.rows.size()) {}
 
-  // Pairs the rows that are alike in all these columns. Returns the other ones in which they
-  // differ.
-  HashedColumns PairByAll(const TraitsList& earlier, const HashedColumns& columns) {
-    HashedColumns changed;
-    for (const AlikeRows& rows : AlikeIn(earlier, columns)) {
-      if (!Pair(rows)) continue;
-      std::vector<CellHash> different;
-      std::ranges::set_symmetric_difference(rows.before->cells, rows.now->cells,
-                                            std::back_inserter(different));
-      for (const CellHash& cell : different) changed.insert(cell.column);
-    }
-    return changed;
-  }
-
-  // Pairs the rows that share a value of one column, unless another column names a rival.
-  void PairByAny(const TraitsList& earlier, const HashedColumns& columns) {
-    std::vector<AlikeRows> candidates;
-    std::map<Digest, std::set<Digest>> predecessors, successors;
-    for (const uint64_t column : columns) {
-      for (const AlikeRows& rows : AlikeIn(earlier, {column})) {
-        if (std::ranges::count(rows.now->cells, column, &CellHash::column) == 0) continue;
-        candidates.push_back(rows);
-        predecessors[rows.now->key].insert(rows.before->key);
-        successors[rows.before->key].insert(rows.now->key);
-      }
-    }
-    for (const AlikeRows& rows : candidates) {
-      if (predecessors[rows.now->key].size() == 1 && successors[rows.before->key].size() == 1) {
-        Pair(rows);
-      }
-    }
-  }
-
-  Digest EarlierKey(const Digest& key) const {
-    return matched_.contains(key) ? matched_.at(key) : key;
+  FoundAnchors Find() {
+    PairByKey();
+    PairByEvidence(RowEvidence::kId);
+    PairByNarrowKey();
+    PairByEvidence(RowEvidence::kCells);
+    PairByPrompt();
+    return std::move(found_);
   }
 
  private:
-  // Each is the only row of its table with their likeness.
-  struct AlikeRows {
-    const RowTraits *before, *now;
+  struct Likeness {
+    uint64_t read;
+    CellHashes cells;
+
+    bool operator<(const Likeness& other) const {
+      return read != other.read ? read < other.read : cells < other.cells;
+    }
   };
 
-  std::vector<AlikeRows> AlikeIn(const TraitsList& earlier, const HashedColumns& columns) const {
-    std::vector<AlikeRows> alike;
-    const auto before = OnlyRows(earlier, columns);
-    for (const auto& [likeness, row] : OnlyRows(input_, columns)) {
-      const auto found = before.find(likeness);
-      if (row == nullptr || found == before.end() || found->second == nullptr) continue;
-      alike.push_back({found->second, row});
+  bool TrustsKey(const Digest& key) const {
+    return anchors_.contains(key) && anchors_.at(key).evidence != RowEvidence::kNone;
+  }
+
+  void PairByKey() {
+    for (const auto& [key, rows] : RowsByTrait(table_, &RowTraits::key)) {
+      if (TrustsKey(key)) Claim(key, rows);
     }
-    return alike;
+    GrantSoleClaims();
   }
 
-  // False if one of them has its partner already.
-  bool Pair(const AlikeRows& rows) {
-    if (matched_.contains(rows.now->key) || free_.erase(rows.before->key) == 0) return false;
-    matched_[rows.now->key] = rows.before->key;
-    return true;
+  void PairByNarrowKey() {
+    for (const auto& [key, rows] : RowsByTrait(table_, &RowTraits::narrow_key)) {
+      if (TrustsKey(key) && rows.size() <= anchors_.at(key).copies) Claim(key, rows);
+    }
+    GrantSoleClaims();
   }
 
-  const TraitsList input_;
-  std::set<Digest> free_;             // earlier keys without a row of the input
-  std::map<Digest, Digest> matched_;  // the earlier keys by those of the input
+  void PairByEvidence(RowEvidence evidence) {
+    std::map<Texts, std::vector<Digest>> by_columns;
+    for (const auto& [key, anchor] : anchors_) {
+      if (anchor.evidence == evidence && !anchor.columns.empty() && !paired_.contains(key))
+        by_columns[anchor.columns].push_back(key);
+    }
+    for (const auto& [columns, keys] : by_columns) {
+      std::map<Likeness, RowNumbers> alike;
+      for (size_t i = 0; i < table_.rows.size(); ++i)
+        alike[{table_.rows[i].read, CellsIn(table_, table_.rows[i], columns)}].push_back(i);
+      for (const Digest& key : keys)
+        ClaimIfOneRow(key, alike[{anchors_.at(key).read, anchors_.at(key).cells}]);
+    }
+    GrantSoleClaims();
+  }
+
+  void PairByPrompt() {
+    std::map<uint64_t, size_t> counts;
+    for (const auto& [key, anchor] : anchors_) ++counts[anchor.read];
+    auto rows = RowsByTrait(table_, &RowTraits::read);
+    for (const auto& [key, anchor] : anchors_) {
+      if (anchor.is_alone && counts[anchor.read] == 1) ClaimIfOneRow(key, rows[anchor.read]);
+    }
+    GrantSoleClaims();
+  }
+
+  // Different rows become equal when an export lacks their id, so their number counts too.
+  void ClaimIfOneRow(const Digest& key, const RowNumbers& rows) {
+    if (rows.size() <= anchors_.at(key).copies && HaveOneKey(table_, rows)) Claim(key, rows);
+  }
+
+  void Claim(const Digest& key, const RowNumbers& rows) {
+    if (paired_.contains(key)) return;
+    for (const size_t row : rows) claims_[row].push_back(key);
+  }
+
+  void GrantSoleClaims() {
+    for (const auto& [row, keys] : claims_) {
+      if (found_[row] || keys.size() > 1) continue;
+      found_[row] = keys[0];
+      paired_.insert(keys[0]);
+    }
+    claims_.clear();
+  }
+
+  const RowAnchors& anchors_;
+  const TableTraits& table_;
+  std::map<size_t, std::vector<Digest>> claims_;  // by row, in the present step
+  std::set<Digest> paired_;
+  FoundAnchors found_;
 };
 
 }  // namespace
 
 uint64_t StableHash(std::string_view text) {
+  if (text.empty()) return 0;
   const Digest digest = Sha256(text);
   uint64_t hash = 0;
   for (size_t i = 0; i < sizeof(hash); ++i) hash = hash << 8 | digest.bytes[i];
   return hash;
 }
 
-std::vector<CellHash> CellHashes(const NamedCells& cells, const ColumnSet& columns) {
-  std::vector<CellHash> hashes;
-  for (const auto& [column, text] : cells) {
-    if (!columns.contains(column) || IsBlank(text)) continue;
-    hashes.push_back({StableHash(column), StableHash(WithPlainLines(text))});
+RowAnchors AnchorsOf(const TableTraits& table) {
+  const EvidenceColumns columns = EvidenceColumnsOf(table);
+  const auto prompts = RowsByTrait(table, &RowTraits::read);
+  RowAnchors anchors;
+  for (const auto& [key, copies] : RowsByTrait(table, &RowTraits::key)) {
+    const RowTraits& row = table.rows[copies[0]];
+    const bool has_id = !columns.id.empty() && CellsIn(table, row, columns.id).at(0) != 0;
+    const Texts& names = has_id ? columns.id : columns.varying;
+    anchors[key] = {.read = row.read,
+                    .copies = copies.size(),
+                    .is_alone = row.read != 0 && prompts.at(row.read).size() == copies.size(),
+                    .evidence = has_id ? RowEvidence::kId : RowEvidence::kCells,
+                    .columns = names,
+                    .cells = CellsIn(table, row, names)};
   }
-  std::ranges::sort(hashes);
-  return hashes;
+  return anchors;
 }
 
-void MatchByPrompt(const EarlierRows& earlier, const std::vector<RowTraits>& input,
-                   const ColumnSet& common, std::vector<Digest>& keys) {
-  Require(keys.size() == input.size(), "each row of the input has a key");
-  const TraitsList shown = ListOfTraits(earlier.shown), absent = ListOfTraits(earlier.absent);
-  TraitsList all = shown;
-  all.insert(all.end(), absent.begin(), absent.end());
-  PromptMatch match(all, input, keys);
-  HashedColumns steady;
-  for (const std::string& column : common) steady.insert(StableHash(column));
-  for (const uint64_t changed : match.PairByAll(all, {})) steady.erase(changed);
-  // The shown rows come first, because an absent one can be an older version of them.
-  for (const TraitsList* rows : {&shown, &absent}) match.PairByAll(*rows, steady);
-  // A column can also have changed only in rows that share their prompt.
-  const HashedColumns identifying = IdentifyingColumns(input, steady);
-  for (const TraitsList* rows : {&shown, &absent}) match.PairByAny(*rows, identifying);
-  for (size_t i = 0; i < keys.size(); ++i) keys[i] = match.EarlierKey(input[i].key);
+bool HaveDifferentIds(const RowAnchor& a, const RowAnchor& b) {
+  return a.evidence == RowEvidence::kId && std::ranges::any_of(a.columns, IsNamedAsId) &&
+         a.columns == b.columns && a.cells != b.cells;
+}
+
+FoundAnchors FindAnchors(const RowAnchors& anchors, const TableTraits& table) {
+  return AnchorSearch(anchors, table).Find();
+}
+
+void WeakenAnchors(const TableTraits& before, const TableTraits& now, RowAnchors& anchors) {
+  const ColumnSet renumbered = RenumberedColumns(before, now);
+  const auto is_renumbered = [&](const std::string& name) { return renumbered.contains(name); };
+  auto prompts = RowsByTrait(now, &RowTraits::read);
+  for (auto& [key, anchor] : anchors) {
+    const RowNumbers& rows = prompts[anchor.read];
+    if (rows.size() > anchor.copies || !HaveOneKey(now, rows)) anchor.is_alone = false;
+    if (std::ranges::any_of(anchor.columns, is_renumbered)) anchor.evidence = RowEvidence::kNone;
+    if (anchor.evidence != RowEvidence::kCells || !anchor.is_alone || rows.empty()) continue;
+    // A later row with this prompt can have the status that this one had.
+    const RowTraits& row = now.rows[rows[0]];
+    if (row.key == key || row.narrow_key == key) continue;
+    if (anchor.columns.empty() || CellsIn(now, row, anchor.columns) != anchor.cells)
+      anchor.evidence = RowEvidence::kNone;
+  }
 }
 
 }  // namespace decentd::evaluation
