@@ -135,8 +135,9 @@ std::string DescribeChange(const Roster& before, const Roster& after, const Scre
     text += screen.Entry(
         "Added       ",
         PrintableLine(ListOfModels(change.further)) +
-            ". New questions go there too. Earlier conversations, tables and "
-            "reviewed clones need your consent, and hooks need 'decentctl hook install'.");
+            ". New questions go there too. Conversations, tables and reviewed clones need your "
+            "consent for a model that is new to them, and agents' hooks need 'decentctl hook "
+            "install'.");
   }
   for (const WantedMember& member : change.further) {
     if (WithoutServerMark(*member.model) == *member.model) continue;
