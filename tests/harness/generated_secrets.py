@@ -85,6 +85,10 @@ FORMS = {
 }
 
 
+def issued_token(lot):
+    return "ghp_" + "".join(lot.choices(string.ascii_letters + string.digits, k=36))
+
+
 def longest_piece(key, text):
     """The length of the longest part of the key that the text shows."""
     length = 0

@@ -15,8 +15,11 @@ from unittest import mock
 
 from exit_statuses import FINDINGS, INCOMPLETE, USAGE
 from finders import finding
+from generated_secrets import issued_token
 from programs import capped, environment
 from review_case import ReviewCase, skipped
+
+TOKEN_FILES = ["client.py", "dist/a.min.js", "package-lock.json"]
 
 
 def planted_faults(_node, prompt):
@@ -163,7 +166,18 @@ class CarelessTeam(Team):
         self.git("rm", path)
         self.test.write({}, "no key", self.ours)
 
+    def add_token(self):
+        """No reviewer reports it. It stays in its file until the next squash."""
+        token = issued_token(self.lot)
+        self.keys.append(token)
+        path = self.lot.choice([*TOKEN_FILES, None])
+        if path:
+            self.test.write({path: f'TOKEN = "{token}"\n'}, "token", self.ours)
+        else:
+            self.git("commit", "--allow-empty", "-m", f"Use {token}")
+
     def squash(self):
+        self.git("rm", "--ignore-unmatch", *TOKEN_FILES)
         self.git("reset", "--soft", self.pushed)
         self.git("commit", "--allow-empty", "-m", "squashed")
 
@@ -182,7 +196,8 @@ class CarelessTeam(Team):
     def push(self):
         """Returns the blocking findings."""
         status = self.git("push", self.remote, "HEAD:refs/heads/topic", check=False).returncode
-        found = [one for one in json.loads(self.report.read_text())["findings"] if one["unfolded"]]
+        result = json.loads(self.report.read_text())
+        found = [one for one in result["findings"] if one["unfolded"]]
         names = faults({"findings": found})
         still_open = {name for name, *file in self.blocking if self.is_unchanged(*file)}
         self.test.assertLessEqual(still_open - self.dismissed, names)
@@ -190,6 +205,7 @@ class CarelessTeam(Team):
         history = self.git("log", "--patch", f"{self.pushed}..HEAD").stdout
         has_key = any(key in history for key in self.keys)
         self.test.assertEqual(status != 0, bool(found) or has_key)
+        self.test.assertEqual(result["complete"], not has_key)
         for one in found:
             name, text = one["text"].split(":")[0], (self.folder / one["file"]).read_text()
             self.test.assertEqual(text.splitlines()[one["line"] - 1], f"{name}()")
@@ -201,10 +217,11 @@ class CarelessTeam(Team):
 
     def work(self):
         steps = [self.commit, self.repair, self.repair, self.dismiss, self.again, self.squash]
-        for step in [self.add_and_remove_key, self.squash, self.commit, self.repair, self.repair]:
+        leaks = [self.add_token, self.add_and_remove_key]
+        for step in [*leaks, self.squash, self.commit, self.repair, self.repair]:
             step()
             self.push()
-        for step in self.lot.choices([*steps, self.add_and_remove_key], k=6):
+        for step in self.lot.choices([*steps, *leaks], k=6):
             step()
             self.push()
 

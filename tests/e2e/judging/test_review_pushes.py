@@ -7,6 +7,7 @@ import unittest
 from exit_statuses import INCOMPLETE, USAGE
 from fake_github import FAULT
 from fake_model import ANSWER
+from finders import finding
 from pushing import Pusher, recipe
 from terminal import Terminal
 
@@ -111,17 +112,45 @@ class Pushes(unittest.TestCase):
         self.assertNotIn("warning", user.push())
         self.assertNotEqual(user.hosted.requests, [])
 
+    def test_a_file_follows_the_receivers_of_its_clone(self):
+        user = self.user
+        user.sh("decentctl review HEAD && git init ../other && echo 2 > ../other/b.py")
+        user.add_hosted_model()
+        user.sh("decentctl review --file ../other/b.py")
+        self.assertNotEqual(user.hosted.requests, [])
+        user.sh("cd ../other && decentctl review")
+        user.hosted.requests.clear()
+        self.assertRegex(user.sh("decentctl review --file a.py"), "warning: .*hosted")
+        user.sh("cd .. && ln -s shop/a.py link.py && decentctl review --file link.py")
+        user.sh("cd ../other && decentctl review --file b.py --file ../shop/a.py")
+        self.assertEqual(user.hosted.requests, [])
+        user.sh("decentctl review --again --file ../other/b.py")
+        self.assertNotEqual(user.hosted.requests, [])
+
+    def test_the_unchanged_line_of_an_earlier_finding_causes_a_warning(self):
+        user = self.user
+        user.install_hook()
+        user.local.findings = lambda *_: [finding(f"injection: {n}: a", line=n) for n in (1, 2)]
+        user.commit({"db.py": "one()\ntwo()\n"})
+        self.assertNotIn("warning", user.push(passes=False))
+        user.local.findings = lambda *_: []
+        user.commit({"db.py": "\n\none()\nrepaired()\n"})
+        [warning] = re.findall("warning: .*", user.push())
+        self.assertEqual(re.findall(r"db\.py:\d", warning), ["db.py:3"])
+        user.commit({"db.py": "\n\none()\nmore()\n"})
+        self.assertNotIn("warning", user.push())
+
     def test_a_moved_clone_keeps_its_receivers_and_findings(self):
         user = self.user
         user.install_hook()
         user.commit({"db.py": FAULT + "\n"})
-        finding = re.search(r"id (\w{8})", user.push(passes=False))[1]
+        finding_id = re.search(r"id (\w{8})", user.push(passes=False))[1]
         user.add_hosted_model()
         user.local.findings = user.hosted.findings = lambda *_: []
         user.clone = user.clone.rename(user.clone.with_name("moved"))
         user.commit({"a.py": "2\n"})
         user.push(passes=False)
-        user.sh(f"decentctl review --dismiss {finding}")
+        user.sh(f"decentctl review --dismiss {finding_id}")
         user.clone = user.clone.rename(user.clone.with_name("again"))
         user.push()
         self.assertEqual(user.hosted.requests, [])

@@ -10,7 +10,7 @@ from pushing import Pusher
 from releases import WITH_BUDGETS
 
 # Release 0.6 masks the first key, but not the second one.
-TOKEN = 'API_KEY = "9fceb02d0ae598e95dc970b74767f193"\n'
+TOKEN = 'API_KEY = "ghp_9fceb02d0ae598e95dc970b74767f193"\n'
 PASSWORD = "SECRET_KEY = '7n=)*d_+$@07@b)h(+=z6hy6z28gu-jm&s=y4'\n"
 FILES = {"plain.py": "a = 1\nb = 2\n", "new.py": "a = 1\n" + PASSWORD, "both.py": TOKEN + PASSWORD}
 
@@ -38,6 +38,10 @@ class Release(unittest.TestCase):
         for one in ids:
             self.assertIn(f"id {one}, dismissed", shown)
         self.assertEqual(user.hosted.requests, [])
+
+        user.local.findings = lambda *_: []
+        user.sh("decentctl review HEAD --again --fail-on minor")
+        user.local.findings = one_in_each_line
 
         # The dismissal of a key does not cover another key in its place.
         user.commit({"new.py": FILES["new.py"].replace("z6hy", "k2qw")})

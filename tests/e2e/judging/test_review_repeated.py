@@ -156,6 +156,19 @@ class Repeated(ReviewCase):
             self.report(finding("three: other words", line=1))
             self.review("--fail-on=major", expect=FINDINGS)
 
+    def test_an_open_finding_keeps_its_id_beside_a_milder_one(self):
+        self.write({"a.py": "1\n", "db.py": "run(x)\n"})
+        self.report(finding("bug: a", line=1))
+        [first] = self.review("--fail-on=major", expect=FINDINGS)["findings"]
+        for words in "bug: a", "bug: other words":
+            self.write({"a.py": words})
+            self.report(finding(words, "minor", line=1))
+            found = self.review("--fail-on=major", expect=FINDINGS)["findings"]
+            ids = {one["severity"]: one["id"] for one in found}
+            self.assertEqual(ids, {"major": first["id"], "minor": first["id"] + "-2"})
+        self.ctl("review", "--dismiss", first["id"])
+        self.review("--fail-on=major")
+
     def test_an_open_finding_outlives_its_proof_and_its_record(self):
         self.write({"a.py": "one()\n", "b.py": "two()\n"})
         self.report(finding("two: private words", file="b.py", line=1))

@@ -1,9 +1,13 @@
 """Generated secrets reach no model, and masks hide neither code nor commands."""
 
+import base64
+import random
 import re
+import uuid
 
-from exit_statuses import INCOMPLETE
-from generated_secrets import FORMS, generated, longest_piece
+from exit_statuses import FINDINGS, INCOMPLETE
+from finders import finding
+from generated_secrets import FORMS, generated, issued_token, longest_piece
 from review_case import ReviewCase, skipped
 
 CODE = r"""
@@ -131,3 +135,86 @@ class Secrets(ReviewCase):
         self.write({"more.csv": f"{rows}2,ghp_{key}\n"})
         result = self.review("--fail-on=major", expect=INCOMPLETE)
         self.assertEqual(skipped(result), {"more.csv": "not_read"})
+
+
+class PushedKeys(ReviewCase):
+    members = 1
+
+    def setUp(self):
+        super().setUp()
+        self.lot, self.remote_tip = random.Random(1), "0" * 40
+
+    def token(self):
+        return f'TOKEN = "{issued_token(self.lot)}"\n'
+
+    def private_key(self):
+        body = base64.encodebytes(self.lot.randbytes(600)).decode()
+        return f"-----BEGIN PRIVATE KEY-----\n{body}-----END PRIVATE KEY-----\n"
+
+    def tip(self):
+        return self.git("rev-parse", "HEAD").stdout.strip()
+
+    def gate(self, expect, *words, found=()):
+        self.models.findings = lambda *_: list(found)
+        refs = f"HEAD {self.tip()} refs/heads/main {self.remote_tip}\n"
+        result = self.review("--fail-on=major", "--pre-push", *words, input=refs, expect=expect)
+        self.assertEqual(result["complete"], expect != INCOMPLETE)
+        return result
+
+    def dismiss_key(self):
+        [key_id] = re.findall(r"--dismiss (\w+)", "\n".join(self.gate(INCOMPLETE)["notes"]))
+        self.ctl("review", "--dismiss", key_id)
+        self.gate(0)
+        return key_id
+
+    def test_a_certain_key_blocks_in_each_file_also_after_its_removal(self):
+        self.write({".gitattributes": "api.js linguist-generated\nb.min.js -diff\n"}, "first")
+        for name in "k.py", "dist/a.min.js", "b.min.js", "package-lock.json", "api.js":
+            with self.subTest(name):
+                self.remote_tip = self.tip()
+                self.write({name: self.token()}, "token")
+                self.gate(0, "--exclude", name)
+                self.dismiss_key()
+                self.write({name: self.private_key()}, "another key")
+                self.git("rm", name)
+                self.write({}, "no key")
+                self.gate(INCOMPLETE)
+
+    def test_a_key_in_a_message_blocks_unless_it_is_dismissed(self):
+        self.write({"a.py": "1\n"}, "first")
+        self.git("commit", "--allow-empty", "-m", "Deploy\n\n" + self.token())
+        self.ctl("review", "--undismiss", self.dismiss_key())
+        self.assertIn(self.tip()[:12], "".join(self.gate(INCOMPLETE)["notes"]))
+
+    def test_a_finding_at_a_key_decides_only_if_it_blocks_or_is_dismissed(self):
+        for make in self.token, self.private_key:
+            code = "a = 1\n" + make()
+            self.write({"db.py": code}, "key")
+            found = [finding("beside: a", line=1), finding("key: a", line=2)]
+            ids = {one["line"]: one["id"] for one in self.gate(FINDINGS, found=found)["findings"]}
+            self.ctl("review", "--dismiss", ids[1])
+            self.write({"db.py": code + "b = 2\n"}, "edit")
+            self.gate(INCOMPLETE)
+            self.gate(INCOMPLETE, "--again", found=[finding("style: a", "minor", line=2)])
+            self.ctl("review", "--dismiss", ids[2])
+            self.gate(0, "--again")
+            self.write({"db.py": "a = 1\n" + make()}, "another key")
+            self.assertIn(self.tip()[:12], "".join(self.gate(INCOMPLETE, "--again")["notes"]))
+            self.write({"db.py": ""}, "no key")
+            self.remote_tip = self.tip()
+
+    def test_doubtful_values_and_pushed_keys_pass(self):
+        pushed, data = self.token(), issued_token(self.lot)[4:]
+        self.write({"old.py": pushed}, "first")
+        self.remote_tip = self.tip()
+        lines = [
+            f'API_KEY = "{data}"',
+            f'"integrity": "sha512-{data}+AIza{data}=="',
+            f"eyJ{data}.eyJ{data}.{data}",
+            f"#sk-{uuid.UUID(bytes=self.lot.randbytes(16))} .sk-toggleable__label-arrow",
+            "AKIAIOSFODNN7EXAMPLE sk-ecdsa-sha2-nistp256 ghp_" + "x" * 36,
+            pushed,
+        ]
+        text = "\n".join(lines)
+        self.write({"fixture.py": text, "package-lock.json": text}, text)
+        self.gate(0)

@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
@@ -146,6 +147,11 @@ void FindNamedKeys(std::string_view text, Keys& keys) {
   }
 }
 
+bool IsRandomToken(std::string_view value) {
+  static const RE2 of_aws("^A[KS]IA[A-Z0-9]{16}$");  // too short for statistics
+  return !RandomParts(value).empty() || IsMostlyGibberish(value) || Occurs(of_aws, value);
+}
+
 void FindTokensAndLogins(std::string_view text, Keys& keys) {
   // Other URLs in source code are links, with the ids of pages and downloads.
   static const RE2 of_service(R"((?i)/v\d+/|hook|rpc|/bot\d|token|secret|key\b)");
@@ -156,13 +162,35 @@ void FindTokensAndLogins(std::string_view text, Keys& keys) {
       if (Occurs(of_service, line)) values.push_back(value);
     }
   }
-  static const RE2 of_aws("^A[KS]IA[A-Z0-9]{16}$");  // too short for statistics
-  std::ranges::copy_if(values, std::back_inserter(keys), [](std::string_view value) {
-    return !RandomParts(value).empty() || IsMostlyGibberish(value) || Occurs(of_aws, value);
-  });
+  std::ranges::copy_if(values, std::back_inserter(keys), IsRandomToken);
+}
+
+// A hash or a picture in base64 can contain an issuer's prefix by chance. `token` lies in `text`.
+bool IsWithinEncodedData(std::string_view text, std::string_view token) {
+  constexpr size_t kMinBytesAround = 32;
+  const auto is_encoded = [](char c) {
+    return absl::ascii_isalnum(c) || c == '+' || c == '/' || c == '-' || c == '_';
+  };
+  size_t first = static_cast<size_t>(token.data() - text.data()), end = first + token.size();
+  const size_t enough = token.size() + kMinBytesAround;
+  while (end - first < enough && first > 0 && is_encoded(text[first - 1])) --first;
+  while (end - first < enough && end < text.size() && is_encoded(text[end])) ++end;
+  return end - first == enough;
 }
 
 }  // namespace
+
+Keys CertainKeys(std::string_view text) {
+  // Any test can issue a JSON Web Token. Manuals have examples, and "sk-" also begins other ids.
+  static const RE2 doubtful("^eyJ|EXAMPLE|^sk-([[:xdigit:]]{8}-|ecdsa-|ssh-)");
+  Keys keys;
+  FindPrivateKeys(text, /*is_excerpt=*/false, keys);
+  FindWrappedKeys(text, keys);
+  std::ranges::copy_if(IssuedTokens(text), std::back_inserter(keys), [&](std::string_view token) {
+    return IsRandomToken(token) && !Occurs(doubtful, token) && !IsWithinEncodedData(text, token);
+  });
+  return keys;
+}
 
 Keys TokenKeys(std::string_view text, bool is_excerpt) {
   Keys keys;

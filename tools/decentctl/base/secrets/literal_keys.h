@@ -19,6 +19,9 @@ struct TextOrigin {
 
 Keys LiteralKeys(std::string_view text, const TextOrigin& origin = {});
 
+// Only private keys and tokens of known issuers, whose form needs no name and no judgement.
+Keys CertainKeys(std::string_view text);
+
 // Private keys, tokens of known issuers, and other keys in the alphabet of tokens. The
 // ids of stored dismissals depend on exactly this set, so a new form belongs in named_secrets.cc.
 Keys TokenKeys(std::string_view text, bool is_excerpt = false);

@@ -9,6 +9,7 @@
 #include "node/documents/document.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
+#include "tools/decentctl/base/key_forms.h"
 #include "tools/decentctl/base/secret_files.h"
 #include "tools/decentctl/base/secrets/literal_keys.h"
 
@@ -65,6 +66,46 @@ std::string NameOfDocument(const std::string& path) {
   return inside.starts_with("..") ? given.filename().string() : inside;
 }
 
+// The added lines with their context, because a name or the first line of a private key can be
+// unchanged.
+class NewSide {
+ public:
+  explicit NewSide(const DiffFile& file) : file_(file) {
+    if (std::ranges::count(file.lines, '+', &DiffLine::mark) == 0) return;
+    for (const DiffLine& line : file.lines) {
+      if (line.mark == '+' || line.mark == ' ') Append(text_, line.text, "\n");
+      ends_.push_back(text_.size());
+    }
+  }
+
+  const std::string& text() const { return text_; }
+
+  // The keys in added lines, by the indexes of these. REQUIRES: all keys lie in text().
+  std::multimap<size_t, std::string_view> Added(const key_forms::Keys& keys) const {
+    std::multimap<size_t, std::string_view> added;
+    for (const std::string_view key : keys) {
+      const auto at = static_cast<size_t>(key.data() - text_.data());
+      const auto index = static_cast<size_t>(std::ranges::upper_bound(ends_, at) - ends_.begin());
+      if (file_.lines[index].mark == '+') added.emplace(index, key);
+    }
+    return added;
+  }
+
+ private:
+  const DiffFile& file_;
+  std::string text_;
+  std::vector<size_t> ends_;  // of each line in text_
+};
+
+// The line with BEGIN above the data at `index`, or else `index`.
+size_t BeginningOfPrivateKey(const DiffFile& file, size_t index) {
+  constexpr size_t kMaxHeaderLines = 5;
+  for (size_t above = 0; above <= std::min(index, kMaxHeaderLines); ++above) {
+    if (ContainsAny(file.lines[index - above].text, {"BEGIN "})) return index - above;
+  }
+  return index;
+}
+
 }  // namespace
 
 void Change::Skip(const std::string& path, const std::string& reason) {
@@ -112,22 +153,36 @@ bool IsExcerpt(const DiffFile& file) {
 }
 
 std::set<std::string> AddedKeys(const DiffFile& file) {
-  if (std::ranges::count(file.lines, '+', &DiffLine::mark) == 0) return {};
-  // With the context, because a name or the first line of a private key can be unchanged.
-  std::string text;
-  std::vector<bool> is_added;  // for each byte
-  for (const DiffLine& line : file.lines) {
-    if (line.mark != '+' && line.mark != ' ') continue;
-    Append(text, line.text, "\n");
-    is_added.resize(text.size(), line.mark == '+');
-  }
+  const NewSide side(file);
   // A secret file can have a key without its first line.
-  const bool is_excerpt = IsExcerpt(file) || HoldsSecrets(file.path);
+  const key_forms::TextOrigin origin{file.path, IsExcerpt(file) || HoldsSecrets(file.path)};
   std::set<std::string> keys;
-  for (const std::string_view key : key_forms::LiteralKeys(text, {file.path, is_excerpt})) {
-    if (is_added[static_cast<size_t>(key.data() - text.data())]) keys.emplace(key);
-  }
+  for (const auto& [index, key] : side.Added(key_forms::LiteralKeys(side.text(), origin)))
+    keys.emplace(key);
   return keys;
+}
+
+std::set<std::string> AddedCertainKeys(const DiffFile& file) {
+  std::set<std::string> keys;
+  for (KeyPlace& place : PlacesOfCertainKeys(file)) keys.merge(place.keys);
+  return keys;
+}
+
+std::vector<KeyPlace> PlacesOfCertainKeys(const DiffFile& file) {
+  const NewSide side(file);
+  std::vector<KeyPlace> places;
+  bool in_private_key = false;
+  for (const auto& [index, key] : side.Added(key_forms::CertainKeys(side.text()))) {
+    const bool is_private = key_forms::IssuedTokens(key).empty();
+    const size_t first = is_private ? BeginningOfPrivateKey(file, index) : index;
+    const bool continues = is_private && in_private_key && index <= places.back().last + 1 &&
+                           !ContainsAny(file.lines[index].text, {"BEGIN "});
+    if (!continues) places.push_back({first});
+    places.back().last = index;
+    places.back().keys.emplace(key);
+    in_private_key = is_private;
+  }
+  return places;
 }
 
 void FollowMovedSecrets(std::vector<ChangedFile>& files) {

@@ -33,13 +33,30 @@ struct SkippedFile {
   friend bool operator==(const SkippedFile&, const SkippedFile&) = default;
 };
 
+// The lines at which a member would report a token or a private key.
+struct KeyPlace {
+  size_t first = 0, last = 0;    // indexes of the file's lines
+  std::set<std::string> keys{};  // a private key has one for each line
+};
+
+// The new keys in one file of a commit, or in its message.
+struct CommittedKeys {
+  std::string id{};  // for --dismiss; independent of the commit, so that it survives a rebase
+  std::string commit{};
+  bool is_root = false;
+  std::string path{};  // empty for the message
+  std::set<std::string> keys{};
+  bool needs_exclusion = false;  // in a secret file or large data, where no dismissal counts
+};
+
 // One version of a changed file, with all its known lines.
 struct ChangedFile : DiffFile {
   // If `lines` is the whole file: the old numbers of the context in the changed functions.
   std::optional<std::set<uint32_t>> in_functions{};
-  bool is_tracked_secret = false;  // such as a committed .env
-  bool has_marks = false;          // in the place of keys
-  std::string version{};           // a digest of the file after the change, before it is masked
+  bool is_tracked_secret = false;      // such as a committed .env
+  bool has_marks = false;              // in the place of keys
+  std::string version{};               // a digest of the file after the change, before it is masked
+  std::vector<KeyPlace> key_places{};  // of the added keys whose form is certain
 
   // The ids of findings are stored, so they see only the marks of TokenKeys, whose forms are fixed.
   std::string masked{};                           // a digest of the lines with such marks, or empty
@@ -53,7 +70,7 @@ struct Change {
   std::vector<std::string> notes{};  // for the user
   bool from_git = false;
   std::string wrong_base{};  // if the true base is missing: the consequence and the remedy
-  std::vector<std::string> committed_keys{};   // for each: the commit, the file and the remedy
+  std::vector<CommittedKeys> committed_keys{};
   std::string messages{};                      // of the commits
   std::map<std::string, std::string> rules{};  // AGENTS.md by its folder: "" or "src/"
 
@@ -74,6 +91,9 @@ bool IsExcerpt(const DiffFile& file);
 
 // The keys in the lines that the change adds.
 std::set<std::string> AddedKeys(const DiffFile& file);
+// Of these, the private keys and the tokens of known issuers.
+std::set<std::string> AddedCertainKeys(const DiffFile& file);
+std::vector<KeyPlace> PlacesOfCertainKeys(const DiffFile& file);
 
 // git misses some renames. A file that gains half of a deleted secret's lines continues it.
 void FollowMovedSecrets(std::vector<ChangedFile>& files);

@@ -7,14 +7,15 @@
 #include <span>
 #include <utility>
 
+#include "crypto/digest.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/review/dismissals.h"
 #include "tools/decentctl/commands/review/selection.h"
 
 namespace decentd::review {
 namespace {
 
 constexpr size_t kCommitsOfOneCall = 200;  // keeps git's output below its limit
-constexpr size_t kMaxReportedKeys = 20;    // files; the search ends after so many
 
 // A commit, and its changes against its first parent.
 struct PushedCommit {
@@ -39,8 +40,6 @@ class CommitSearch {
       }
     }
   }
-
-  bool is_full() const { return reported_.size() >= kMaxReportedKeys; }
 
   // `commits`: lines of `rev-list --parents`, the oldest first.
   absl::Status Search(std::span<const std::string> commits) {
@@ -73,10 +72,27 @@ class CommitSearch {
       if (!files.ok()) return files.status();
       Check({id, parents.at(id), *std::move(files)});
     }
-    return absl::OkStatus();
+    return SearchMessages(parents);
   }
 
  private:
+  // `parents`: by their commits.
+  absl::Status SearchMessages(const std::map<std::string, Words>& parents) {
+    Words log = {"log", "--no-walk",      "--no-show-signature", "--encoding=UTF-8",
+                 "-z",  "--format=%H%n%B"};
+    for (const auto& [id, unused] : parents) log.push_back(id);
+    const absl::StatusOr<Words> entries = git_.List(Joined(log, {"--"}));
+    if (!entries.ok()) return entries.status();
+    for (std::string_view message : *entries) {
+      const auto commit = parents.find(std::string(TakeLine(message)));
+      if (commit == parents.end()) return InvalidArgument("git: cannot read a commit's message");
+      std::set<std::string> keys = AddedCertainKeys(AddedFile("", message, /*document=*/true));
+      RemoveKeysOf(commit->second, keys);
+      Report({commit->first, commit->second}, {.keys = std::move(keys)});
+    }
+    return absl::OkStatus();
+  }
+
   // The whole file as added lines, if it is text that git takes for binary.
   std::optional<DiffFile> AsText(const std::string& commit, const std::string& path) const {
     const auto text = TextInBinary(git_.Run({"cat-file", "blob", Concat(commit, ":", path)}));
@@ -86,9 +102,11 @@ class CommitSearch {
   // git's patches and searches do not show the keys of such a file.
   void RemoveKeysOfBinary(const Words& commits, const std::string& path,
                           std::set<std::string>& keys) const {
+    if (keys.empty()) return;
     for (const std::string& commit : commits) {
-      for (const std::string& key : AddedKeys(AsText(commit, path).value_or(DiffFile())))
-        keys.erase(key);
+      const DiffFile file = AsText(commit, path).value_or(DiffFile());
+      for (const std::string& key : AddedKeys(file)) keys.erase(key);
+      for (const std::string& key : AddedCertainKeys(file)) keys.erase(key);
     }
   }
 
@@ -96,21 +114,21 @@ class CommitSearch {
     for (const ChangedFile& changed : commit.files) {
       const auto decoded = changed.binary ? AsText(commit.id, changed.path) : std::nullopt;
       const DiffFile& file = decoded ? *decoded : changed;
-      const std::string reason = WhyLeftOut(file);
-      // Such a file passes the gate with any content.
-      if (reason == "generated" || generated_.contains(file.path)) continue;
-      if (reported_.contains(file.path) || is_full()) continue;
-      std::set<std::string> keys = AddedKeys(file);
-      // A key in a file such as .env blocks wherever else it stands.
-      const bool is_code = reason.empty();
-      if (is_code) {
+      const std::string reason = generated_.contains(file.path) ? "generated" : WhyLeftOut(file);
+      // Generated files are full of random values, and members judge those that they read.
+      std::set<std::string> keys;
+      if (reason != "generated") keys = AddedKeys(file);
+      if (reason.empty()) {
         std::erase_if(keys, [&](const std::string& key) { return ContainsAny(reviewed_, {key}); });
       }
-      // A merge or a move adds nothing that the history lacks.
+      keys.merge(AddedCertainKeys(file));
+      // A merge or a move adds nothing that the history lacks. But a key in a file such as .env
+      // blocks wherever else it stands.
+      const bool is_code = reason.empty() || reason == "generated";
       const size_t first = is_code ? 0 : std::min<size_t>(1, commit.parents.size());
       RemoveKeysOf(Words(commit.parents.begin() + first, commit.parents.end()), keys);
       if (decoded) RemoveKeysOfBinary(commit.parents, changed.old_path, keys);
-      if (!keys.empty()) Report(commit, file.path);
+      Report(commit, {.path = file.path, .keys = std::move(keys), .needs_exclusion = !is_code});
     }
   }
 
@@ -123,21 +141,19 @@ class CommitSearch {
     std::erase_if(keys, [&](const std::string& key) { return ContainsAny(found, {key}); });
   }
 
-  void Report(const PushedCommit& commit, const std::string& path) {
-    reported_.insert(path);
-    const std::string id = commit.id.substr(0, 12);
-    change_.committed_keys.push_back(Concat(
-        "Commit ", id, " seems to add a key to ", path,
-        ", and a push would send it even after its removal. To edit that commit, run: git rebase "
-        "-i --rebase-merges ",
-        commit.parents.empty() ? "--root" : id + "^", ". If it is no secret, --exclude the file."));
+  void Report(const PushedCommit& commit, CommittedKeys found) {
+    if (found.keys.empty()) return;
+    found.id = Sha256(Concat(found.path, "\n", Join(found.keys, "\n"))).Hex().substr(0, kIdDigits);
+    found.commit = commit.id;
+    found.is_root = commit.parents.empty();
+    change_.committed_keys.push_back(std::move(found));
   }
 
   const Git& git_;
   const Words& pathspecs_;
   Change& change_;
-  std::string reviewed_;                        // the added lines that the members read
-  std::set<std::string> generated_, reported_;  // paths
+  std::string reviewed_;             // the added lines that the members read
+  std::set<std::string> generated_;  // paths
 };
 
 }  // namespace
@@ -155,7 +171,7 @@ absl::Status FindCommittedKeys(const Git& git, const Comparison& sides, const Wo
   if (!commits.ok()) return commits.status();
   if (commits->empty()) return absl::OkStatus();
   CommitSearch search(git, pathspecs, change);
-  for (size_t at = 0; at < commits->size() && !search.is_full(); at += kCommitsOfOneCall) {
+  for (size_t at = 0; at < commits->size(); at += kCommitsOfOneCall) {
     const size_t count = std::min(kCommitsOfOneCall, commits->size() - at);
     if (absl::Status done = search.Search(std::span(*commits).subspan(at, count)); !done.ok())
       return done;

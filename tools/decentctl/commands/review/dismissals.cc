@@ -14,7 +14,6 @@
 namespace decentd::review {
 namespace {
 
-constexpr size_t kIdDigits = 8;
 constexpr uint32_t kLinesOfOnePlace = 3;  // members name different lines of one statement
 
 size_t ColumnAfter(std::string_view text) {
@@ -62,6 +61,11 @@ std::string OccurrenceOf(const DiffLine& wanted, const ChangedFile& file) {
   return Concat(own_blocks, number, " of ", copies[own_blocks]);
 }
 
+// The dismissal of a key for tests must not hold for a real key in its place.
+std::string IdInFile(const ChangedFile& file, const std::string& place) {
+  return Sha256(Concat(file.path, "\n", file.masked, place)).Hex();
+}
+
 CodePlace InCode(const FindingPlace& place, const ChangedFile& file) {
   const DiffLine* found = nullptr;
   const std::string quote = Squeezed(place.quote);
@@ -81,11 +85,7 @@ CodePlace InCode(const FindingPlace& place, const ChangedFile& file) {
     out.start_column = ColumnAfter(found->text.substr(0, indent));
     out.end_column = ColumnAfter(found->text.substr(0, indent + out.code.size()));
   }
-  const std::string occurrence = found == nullptr ? "" : OccurrenceOf(*found, file);
-  const std::string_view code = found == nullptr ? out.code : Trim(TextForId(*found, file));
-  // The dismissal of a key for tests must not hold for a real key in its place.
-  out.id = Sha256(Concat(file.path, "\n", file.masked, removed ? "-" : "+", occurrence, "\n", code))
-               .Hex();
+  out.id = found == nullptr ? IdInFile(file, "+\n" + out.code) : PlaceId(*found, file);
   return out;
 }
 
@@ -127,7 +127,44 @@ bool IsFindingId(const std::string& id) {
   return id.find_first_not_of("0123456789abcdef-") == id.npos;
 }
 
+// Findings at one line have the ids ID, ID-2 and so on. The user can still have an earlier list, so
+// a finding keeps the id that was shown with its words, or else with its severity.
+void MakeIdsDistinct(const Records& shown, std::vector<Finding>& findings) {
+  std::vector<std::string> known = shown.Names();
+  std::ranges::sort(known);
+  std::set<std::string> taken;
+  std::vector<Finding*> waiting;
+  for (Finding& finding : findings) waiting.push_back(&finding);
+  const auto reclaim = [&](Finding& finding, bool needs_words) {
+    for (const std::string& id : known) {
+      if (!id.starts_with(finding.id) || taken.contains(id)) continue;
+      const Json record = shown.Read(id);
+      if (CountAt(record, {"severity"}) != static_cast<uint64_t>(finding.severity)) continue;
+      if (needs_words && TextAt(record, {"wording"}) != finding.wording) continue;
+      finding.id = id;
+      taken.insert(id);
+      return true;
+    }
+    return false;
+  };
+  for (const bool needs_words : {true, false}) {
+    for (Finding* finding : std::exchange(waiting, {})) {
+      if (!reclaim(*finding, needs_words)) waiting.push_back(finding);
+    }
+  }
+  for (Finding* finding : waiting) {
+    const std::string plain = finding->id;
+    for (int use = 2; !taken.insert(finding->id).second; ++use)
+      finding->id = Concat(plain, "-", use);
+  }
+}
+
 }  // namespace
+
+std::string PlaceId(const DiffLine& line, const ChangedFile& file) {
+  return IdInFile(file, Concat(line.mark == '-' ? "-" : "+", OccurrenceOf(line, file), "\n",
+                               Trim(TextForId(line, file))));
+}
 
 Finding Identify(ListedFinding listed, const Part& part, const RoundId& round) {
   Finding finding{std::move(listed)};
@@ -163,9 +200,8 @@ void Dismissals::Apply(std::vector<Finding>& findings) const {
   shown_.RemoveOld();
   std::map<std::string, Json> dismissals;
   for (const std::string& id : dismissed_.Names()) dismissals[id] = dismissed_.Read(id);
-  std::map<std::string, int> uses;
+  MakeIdsDistinct(shown_, findings);
   for (Finding& finding : findings) {
-    if (const int use = ++uses[finding.id]; use > 1) Append(finding.id, "-", use);
     Json record = RecordOf(finding, findings);
     bool has_same_words = false;
     for (const auto& [id, dismissal] : dismissals) {
@@ -178,6 +214,24 @@ void Dismissals::Apply(std::vector<Finding>& findings) const {
     finding.unfolded &= !finding.dismissed;
     if (shown_.Read(finding.id) != record) shown_.Write(finding.id, record).IgnoreError();
   }
+}
+
+void Dismissals::Apply(std::vector<CommittedKeys>& keys) const {
+  std::erase_if(keys, [&](const CommittedKeys& one) {
+    return !one.needs_exclusion && dismissed_.Has(one.id);
+  });
+  // A record without a severity covers no finding.
+  for (const CommittedKeys& one : keys) {
+    if (!one.needs_exclusion) shown_.Write(one.id, Json::object()).IgnoreError();
+  }
+}
+
+std::set<std::string> Dismissals::Places() const {
+  std::set<std::string> places;
+  for (const std::string& id : dismissed_.Names()) {
+    for (const std::string& place : TextsIn(dismissed_.Read(id), "places")) places.insert(place);
+  }
+  return places;
 }
 
 absl::Status Dismissals::Dismiss(const std::string& id) const {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,8 @@
 #include "tools/decentctl/commands/review/parts.h"
 
 namespace decentd::review {
+
+inline constexpr size_t kIdDigits = 8;
 
 struct CodePlace : FindingPlace {
   std::string code{};  // the whole line
@@ -34,6 +37,9 @@ struct Finding : ListedFinding {
   std::map<std::string, std::string> versions{};
 };
 
+// The id of a CodePlace at this line. REQUIRES: the line is one of the file's.
+std::string PlaceId(const DiffLine& line, const ChangedFile& file);
+
 // `part`: the material of the finding's round.
 Finding Identify(ListedFinding listed, const Part& part, const RoundId& round);
 
@@ -44,6 +50,12 @@ class Dismissals {
 
   // Makes the ids distinct, and folds the dismissed findings. Dismiss then knows all of them.
   void Apply(std::vector<Finding>& findings) const;
+
+  // Removes the keys that are dismissed by their id. Dismiss then knows the others.
+  void Apply(std::vector<CommittedKeys>& keys) const;
+
+  // The ids of the places of all dismissed findings.
+  std::set<std::string> Places() const;
 
   // Whether Apply would fold the finding.
   bool Fold(const Finding& finding) const;

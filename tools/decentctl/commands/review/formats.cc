@@ -69,7 +69,7 @@ std::string LabelOf(const Finding& one) {
 std::string WhyIncomplete(const Result& result) {
   const std::string missing = NamesOf(result, &Reviewer::missing);
   if (result.cancelled) return "it was cancelled.";
-  if (!result.change.committed_keys.empty()) return "a commit has a key that no member reads.";
+  if (!result.change.committed_keys.empty()) return "a commit seems to add a key.";
   if (!missing.empty()) return "findings or scores of " + missing + " are missing.";
   return result.change.wrong_base.empty() ? "some files were not read." : result.change.wrong_base;
 }
@@ -94,10 +94,27 @@ void AddEarlierFindings(const Result& result, std::vector<std::string>& notes) {
                          "; after a repair elsewhere, run the review with --again"));
 }
 
+std::vector<std::string> NotesOfKeys(const Change& change) {
+  constexpr size_t kMaxNotes = 20;
+  std::vector<std::string> notes;
+  for (const CommittedKeys& one : change.committed_keys) {
+    if (notes.size() == kMaxNotes) break;
+    const std::string commit = one.commit.substr(0, 12);
+    const std::string remedy =
+        one.needs_exclusion ? "--exclude the file." : "run: decentctl review --dismiss " + one.id;
+    notes.push_back(Concat(
+        "Commit ", commit, " seems to add a key to ", one.path.empty() ? "its message" : one.path,
+        ", and a push would send it even after its removal in a later commit. To edit the commit, "
+        "run: git rebase -i --rebase-merges ",
+        one.is_root ? "--root" : commit + "^", ". If it is no secret, ", remedy));
+  }
+  return notes;
+}
+
 // The notes that are known before the first round.
 std::vector<std::string> NotesOfChange(const Result& result) {
   constexpr size_t kMaxUnselected = 20;  // the user knows the others
-  std::vector<std::string> notes = Joined(result.change.committed_keys, result.change.notes);
+  std::vector<std::string> notes = Joined(NotesOfKeys(result.change), result.change.notes);
   std::map<std::string, std::vector<std::string>> skipped;
   for (SkippedFile file : result.change.skipped) {
     std::ranges::replace(file.reason, '_', ' ');

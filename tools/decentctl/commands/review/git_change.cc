@@ -368,8 +368,10 @@ absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selec
     std::ranges::move(one->files, std::back_inserter(all.files));
     std::ranges::move(one->skipped, std::back_inserter(all.skipped));
     std::ranges::move(one->notes, std::back_inserter(all.notes));
-    for (const std::string& key : one->committed_keys) {  // a tag and a branch can share a commit
-      if (std::ranges::count(all.committed_keys, key) == 0) all.committed_keys.push_back(key);
+    for (const CommittedKeys& keys : one->committed_keys) {
+      // A tag and a branch can share a commit.
+      if (std::ranges::count(all.committed_keys, keys.id, &CommittedKeys::id) > 0) continue;
+      all.committed_keys.push_back(keys);
     }
     all.rules.merge(one->rules);
     if (all.wrong_base.empty()) all.wrong_base = sides.wrong_base;

@@ -41,14 +41,22 @@ bool AddsAnyOf(const Json& lines, const ChangedFile& file) {
   });
 }
 
+// Finds the few lines whose PlaceId is worth computing, which reads the whole file.
+std::string DigestOfCode(std::string_view code) { return Sha256(Trim(code)).Hex().substr(0, 4); }
+
 Json OpenRecordOf(const Finding& finding, const ChangedFile& file) {
   const std::string& path = file.path;
-  Json lines = Json::array();
+  Json lines = Json::array(), places = Json::array(), codes = Json::array();
   for (const CodePlace& place : finding.places) {
-    if (place.file == path) lines.push_back(place.line);
+    if (place.file != path) continue;
+    lines.push_back(place.line);
+    places.push_back(place.id);
+    codes.push_back(DigestOfCode(place.code));
   }
   return {{"path", path},
           {"lines", lines},
+          {"places", places},
+          {"codes", codes},
           {"added", AddsAnyOf(lines, file)},
           {"round", finding.round.Hex()},
           {"id", finding.id},
@@ -232,6 +240,27 @@ void OpenFindings::AddEarlier(const ProofSource& fetch, const Dismissals& dismis
     }
   }
   AppendUnshown(std::move(earlier), dismissals, findings);
+}
+
+std::set<std::string> OpenFindings::RemainingLines(const std::set<std::string>& settled) const {
+  std::set<std::string> paths, places, codes, remaining;
+  for (const std::string& name : records_.Names()) {
+    const Json record = records_.Read(name);
+    if (ValueAt(record, {"has_blocked"}) != true || !Blocks(SeverityInRecord(record))) continue;
+    paths.insert(TextAt(record, {"path"}));
+    for (const std::string& place : TextsIn(record, "places")) places.insert(place);
+    for (const std::string& code : TextsIn(record, "codes")) codes.insert(code);
+  }
+  for (const std::string& place : settled) places.erase(place);
+  for (const ChangedFile& file : change_.files) {
+    if (!paths.contains(file.path)) continue;
+    for (const DiffLine& line : file.lines) {
+      if (line.mark != '+' || !codes.contains(DigestOfCode(line.text))) continue;
+      if (places.contains(PlaceId(line, file)))
+        remaining.insert(Concat(file.path, ":", line.number));
+    }
+  }
+  return remaining;
 }
 
 }  // namespace decentd::review

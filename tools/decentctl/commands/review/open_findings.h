@@ -38,6 +38,10 @@ class OpenFindings {
   void AddEarlier(const ProofSource& fetch, const Dismissals& dismissals,
                   std::vector<Finding>& findings) const;
 
+  // "a.py:1" for each added line whose finding has blocked another version of its file. Leaves out
+  // the places with an id in `settled`.
+  std::set<std::string> RemainingLines(const std::set<std::string>& settled) const;
+
  private:
   // The record of one finding in one of the change's files.
   struct Entry {

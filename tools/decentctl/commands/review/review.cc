@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <span>
 #include <sstream>
 #include <utility>
 
@@ -116,9 +117,61 @@ std::string RepositoryOrFolder(const absl::StatusOr<Git>& git) {
   return git.ok() ? OwnerOfClone(git->common()) : std::filesystem::current_path(error).string();
 }
 
-void UpdateOpenFindings(const Context& context, const Options& options,
-                        const std::string& repository, const Division& division, Result& result) {
-  const OpenFindings open(repository, result.change, options.gate());
+// The ids of the places at which the user has dismissed a finding, or must still deal with one.
+std::set<std::string> SettledPlaces(const Options& options, const Dismissals& dismissals,
+                                    const std::vector<Finding>& findings) {
+  std::set<std::string> places = dismissals.Places();
+  for (const Finding& one : findings) {
+    const bool blocks = one.unfolded && one.severity >= options.gate().value_or(one.severity);
+    if (!blocks && !one.dismissed) continue;
+    for (const CodePlace& place : one.places) places.insert(place.id);
+  }
+  return places;
+}
+
+// At these places, a finding decides about the key.
+void DropKeysAt(const std::set<std::string>& places, Change& change) {
+  if (places.empty() || change.committed_keys.empty()) return;
+  std::set<std::string> keys;
+  for (const ChangedFile& file : change.files) {
+    const auto is_named = [&](const DiffLine& line) {
+      return places.contains(PlaceId(line, file));
+    };
+    for (const KeyPlace& place : file.key_places) {
+      const auto lines = std::span(file.lines).subspan(place.first, place.last - place.first + 1);
+      if (std::ranges::any_of(lines, is_named)) keys.insert(place.keys.begin(), place.keys.end());
+    }
+  }
+  std::erase_if(change.committed_keys, [&](const CommittedKeys& one) {
+    return !one.needs_exclusion && std::ranges::includes(keys, one.keys);
+  });
+}
+
+// The repair can be elsewhere in the file, so these lines do not block.
+void WarnOfRemainingLines(const Context& context, const std::set<std::string>& lines) {
+  if (lines.empty()) return;
+  context.Warn(
+      PrintableLine(Concat("an earlier finding no longer blocks, but its line is unchanged; check ",
+                           Join(lines, ", "))));
+}
+
+// Those that contain the reviewed text. A piped diff belongs to the current one.
+std::vector<Git> ClonesOf(const Options& options, const absl::StatusOr<Git>& current) {
+  if (options.files.empty() && current.ok()) return {*current};
+  std::vector<Git> clones;
+  for (const std::string& path : options.files) {
+    std::error_code error;
+    const std::filesystem::path real = std::filesystem::canonical(path, error);
+    if (error) continue;  // a pipe
+    const absl::StatusOr<Git> git = Git::Open(real.parent_path());
+    if (git.ok() && std::ranges::count(clones, git->common(), &Git::common) == 0)
+      clones.push_back(*git);
+  }
+  return clones;
+}
+
+void UpdateOpenFindings(const Context& context, const Options& options, const OpenFindings& open,
+                        const Dismissals& dismissals, const Division& division, Result& result) {
   const auto fetch = [&](const RoundId& round) {
     absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
     if (!setup.ok()) return SharedProof();
@@ -134,7 +187,7 @@ void UpdateOpenFindings(const Context& context, const Options& options,
   }
   kept.Update(open.Keep(result.findings, /*has_focus=*/!options.system.empty()));
   if (!kept.ok()) context.Warn("the next review can miss these findings: " + MessageOf(kept));
-  open.AddEarlier(fetch, Dismissals(repository), result.findings);
+  open.AddEarlier(fetch, dismissals, result.findings);
 }
 
 }  // namespace
@@ -161,21 +214,26 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
   const absl::Status read = change.ok() ? MakeSendable(*change, options.encoding) : change.status();
   if (!read.ok()) return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(read)));
   Result result{*std::move(change)};
+  const Dismissals dismissals = DismissalsIn(git);
+  dismissals.Apply(result.change.committed_keys);
+  DropKeysAt(dismissals.Places(), result.change);
   const Division division(result.change, options.part_bytes, options.system);
-  // The user names a document each time, so it is no part of the clone.
-  const Git* clone = git.ok() && options.files.empty() ? &*git : nullptr;
   if (division.pieces().empty()) {
-    if (clone != nullptr && !options.estimate) AddChosenReceivers(*clone, options);
+    if (git.ok() && options.files.empty() && !options.estimate) AddChosenReceivers(*git, options);
     return result;
   }
-  const auto asked = AskCouncil(context, options, clone, division, result);
+  const auto asked = AskCouncil(context, options, ClonesOf(options, git), division, result);
   if (const auto* code = std::get_if<ExitCode>(&asked)) return *code;
   const bool is_text = options.format == "text" && !options.json;
   AddTasks(std::get<std::vector<Task>>(asked), is_text ? context.screen : Screen(), result);
   if (result.rounds.empty()) return result.failure;
   SortByStanding(result.findings);  // decides which of two findings in a line gets the plain id
-  UpdateOpenFindings(context, options, RepositoryOrFolder(git), division, result);
-  DismissalsIn(git).Apply(result.findings);
+  const OpenFindings open(RepositoryOrFolder(git), result.change, options.gate());
+  UpdateOpenFindings(context, options, open, dismissals, division, result);
+  dismissals.Apply(result.findings);
+  const std::set<std::string> settled = SettledPlaces(options, dismissals, result.findings);
+  DropKeysAt(settled, result.change);
+  WarnOfRemainingLines(context, open.RemainingLines(settled));
   SortByStanding(result.findings);
   return result;
 }

@@ -39,9 +39,9 @@ absl::StatusOr<std::vector<Comparison>> ComparisonsOf(const Context& context, Gi
 // For git, UTF-16, one NUL in a comment or a new attribute makes a program binary.
 std::optional<std::string> TextInBinary(const absl::StatusOr<std::string>& bytes);
 
-// Finds the keys that the remote would receive in the history, although no member reports them:
-// those in files that members never read, and those that the change no longer has. Adds them to
-// `committed_keys`. `pathspecs` begins with "--".
+// Adds the new keys that the remote would receive to `committed_keys`: those whose form is certain,
+// and other ones that members cannot read, because their file is secret or the change no longer has
+// them. `pathspecs` begins with "--".
 absl::Status FindCommittedKeys(const Git& git, const Comparison& sides, const Words& pathspecs,
                                Change& change);
 

@@ -141,6 +141,7 @@ absl::Status MakeSendable(Change& change, const std::string& encoding) {
       continue;
     }
     if (absl::Status decoded = DecodeFile(encoding, file, change); !decoded.ok()) return decoded;
+    file.key_places = PlacesOfCertainKeys(file);
     change.files.push_back(std::move(file));
   }
   MaskChange(std::move(of_secret_files), change);

@@ -306,17 +306,39 @@ class ReviewSession {
   bool has_noted_extent_ = false;
 };
 
-// Limits the request to the clone's receivers, unless the user adds others.
-std::variant<Addressees, ExitCode> AdmitForClone(const Context& context, const Options& options,
-                                                 const OnlineSetup& setup, const Git* clone,
-                                                 InquiryRequest& request) {
-  if (clone == nullptr) return Addressees::OfNewText();
-  const absl::StatusOr<std::optional<Audience>> known = LoadReceivers(*clone, setup);
-  if (!known.ok()) return FailOfCouncil(known.status(), context);
+struct CloneAudience {
+  const Git* clone;
+  std::optional<Audience> known;  // no value before its first review
+};
+
+// A document follows the audience of its clone, but does not begin one.
+absl::StatusOr<std::vector<CloneAudience>> LoadAudiences(const Options& options,
+                                                         const OnlineSetup& setup,
+                                                         const std::vector<Git>& clones) {
+  std::vector<CloneAudience> audiences;
+  for (const Git& clone : clones) {
+    const absl::StatusOr<std::optional<Audience>> known = LoadReceivers(clone, setup);
+    if (!known.ok()) return known.status();
+    if (known->has_value() || options.files.empty()) audiences.push_back({&clone, *known});
+  }
+  return audiences;
+}
+
+// Limits the request to the receivers that all clones share, unless the user adds others.
+std::variant<Addressees, ExitCode> AdmitForClones(const Context& context, const Options& options,
+                                                  const OnlineSetup& setup,
+                                                  const std::vector<CloneAudience>& audiences,
+                                                  InquiryRequest& request) {
+  if (audiences.empty()) return Addressees::OfNewText();
+  std::optional<Audience> shared;
+  for (const CloneAudience& one : audiences) {
+    if (one.known) shared = CommonAudience(shared.value_or(*one.known), *one.known);
+  }
+  const char* text = audiences.size() == 1 ? "the code of this clone" : "the code of these clones";
   const bool may_ask = options.interactive && !options.in_hook && !options.quiet && !options.json &&
                        !options.estimate;
   const absl::StatusOr<AdmittedAudience> admitted =
-      AdmitReceivers(context, *setup.roster, {"the code of this clone", *known, may_ask}, request);
+      AdmitReceivers(context, *setup.roster, {text, shared, may_ask}, request);
   if (!admitted.ok()) return context.Fail(ExitCode::kUsage, admitted.status());
   return Addressees(admitted->audience);
 }
@@ -335,8 +357,8 @@ bool ExceedsContext(const CheckedBundle& proof) {
 }
 
 std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, const Options& options,
-                                                     const Git* clone, const Division& division,
-                                                     Result& result) {
+                                                     const std::vector<Git>& clones,
+                                                     const Division& division, Result& result) {
   const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
   if (!timeout.ok())
     return context.Fail(ExitCode::kUsage, "--timeout: " + MessageOf(timeout.status()));
@@ -355,15 +377,18 @@ std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, con
     return context.Fail(ExitCode::kUsage, known);
   }
   PutSilentNodesLast(*setup);
-  const auto admitted = AdmitForClone(context, options, *setup, clone, request);
+  const auto audiences = LoadAudiences(options, *setup, clones);
+  if (!audiences.ok()) return FailOfCouncil(audiences.status(), context);
+  const auto admitted = AdmitForClones(context, options, *setup, *audiences, request);
   if (const auto* code = std::get_if<ExitCode>(&admitted)) return *code;
   const auto& receivers = std::get<Addressees>(admitted);
   Step step = Inquiry(std::move(request), roster).First();
   step.acted_on = !options.fail_on.empty();
   ReviewSession session(context, options, *setup, std::move(step), receivers, division, result);
   if (const std::optional<ExitCode> ended = session.Plan()) return *ended;
-  if (clone != nullptr) {
-    const absl::Status stored = StoreReceivers(*clone, receivers.audience().value());
+  for (const auto& [clone, known] : *audiences) {
+    const absl::Status stored = StoreReceivers(
+        *clone, JoinedAudience(receivers.audience().value(), known.value_or(Audience())));
     if (!stored.ok()) context.Warn("later reviews will also ask new members: " + MessageOf(stored));
   }
   return std::move(session).Ask(*timeout);

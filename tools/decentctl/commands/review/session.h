@@ -14,9 +14,9 @@ bool ExceedsContext(const CheckedBundle& proof);
 
 // Each piece is in one task. After a failure, some tasks have no proof. Sets the result's bill,
 // failure and numbers of parts. An exit status: after --estimate, or an error before the first
-// part. `clone`: the one whose receivers count, or null.
+// part. `clones`: those whose receivers count.
 std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, const Options& options,
-                                                     const Git* clone, const Division& division,
-                                                     Result& result);
+                                                     const std::vector<Git>& clones,
+                                                     const Division& division, Result& result);
 
 }  // namespace decentd::review
