@@ -84,9 +84,10 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
     builder.AddChannelArgument(GRPC_ARG_MAX_CONNECTION_IDLE_MS, 30'000);
     builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS, 10'000);
     // Closes the connections of peers that disappeared. Live streams use their own pings, so no
-    // side rejects the other for too many keepalive pings.
+    // side rejects the other for too many keepalive pings. The timeout is far above each
+    // `dead_after`, because gRPC also counts the time in which this node is too busy to read.
     builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, 20'000);
-    builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 10'000);
+    builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 100'000);
     server_ = builder.BuildAndStart();
     port_ = listener_.Listen(options_.listen_address);
     if (!server_ || port_ == 0) {
