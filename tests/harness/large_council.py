@@ -84,6 +84,10 @@ class LargeCouncil(Cluster):
     def links(self):
         return [link for node in self.nodes for link in self.peers(node).values()]
 
+    def bytes_sent(self):
+        """The mean of all nodes, since their start."""
+        return sum(link["bytes_sent"] for link in self.links()) / len(self.nodes)
+
     def lost_links(self):
         """Counts a loss at both ends."""
         return sum(link["losses"] for link in self.links())

@@ -15,6 +15,7 @@ import concurrent.futures
 import contextlib
 import dataclasses
 import importlib
+import itertools
 import os
 import pathlib
 import statistics
@@ -32,7 +33,9 @@ SPREAD_DELAYS_MS = [1000 + 19_000 * index // 15 for index in range(16)]
 SETTLE_SECONDS = 10  # after a start, the nodes cosign each other's history
 SMALL_TURNS, CLIENTS = 60, 16
 OLD_ROSTER_VERSION = 6
-WORK = ["question: KiB of a node", "question: CPU of a node, s"]
+# The history's bulletins follow the clock, and outweigh a question. Some questions meet none.
+LEAST_BYTES = "question: KiB of a node, least"
+WORK = [LEAST_BYTES, "question: CPU of a node, s"]
 
 Figures = dict[str, float]
 
@@ -85,8 +88,12 @@ def ask_in_turn(council: Any, figures: Figures, questions: int) -> None:
         counted.append(council.question(number)["answers"]["received"])
 
     time.sleep(SETTLE_SECONDS)
+    times, sent = [], [council.bytes_sent()]
     with count_work(council, figures, "question", questions):
-        times = [seconds_of(ask, number) for number in range(questions)]
+        for number in range(questions):
+            times.append(seconds_of(ask, number))
+            sent.append(council.bytes_sent())
+    figures[LEAST_BYTES] = min(after - before for before, after in itertools.pairwise(sent)) / 1024
     figures["question: median, s"] = statistics.median(times)
     figures["question: slowest, s"] = max(times)
     figures["missing answers"] = questions * len(council.nodes) - sum(counted)
