@@ -100,8 +100,9 @@ std::vector<std::string> NotesOfKeys(const Change& change) {
   for (const CommittedKeys& one : change.committed_keys) {
     if (notes.size() == kMaxNotes) break;
     const std::string commit = one.commit.substr(0, 12);
-    const std::string remedy =
-        one.needs_exclusion ? "--exclude the file." : "run: decentctl review --dismiss " + one.id;
+    const std::string remedy = one.needs_exclusion
+                                   ? "--exclude the file in the review's command or hook."
+                                   : "run: decentctl review --dismiss " + one.id;
     notes.push_back(Concat(
         "Commit ", commit, " seems to add a key to ", one.path.empty() ? "its message" : one.path,
         ", and a push would send it even after its removal in a later commit. To edit the commit, "
