@@ -306,6 +306,8 @@ class Decisions(unittest.TestCase):
             "returned": ["id,text,st 3,d,x 4,d,y bb", "text d d --", "id,text,st 3,d,z 4,d,z bb"],
             "renumbered": ["n,text 1,a 2,d 3,d 4,e -b-b", *["n,text 1,d 2,d 3,e --b"] * 2],
             "closed": ["text,st a,x d,x -b", "text,st a,x d,y -b", "text,st d,y d,x --"],
+            "updated": ["at,case,text 9:01,7,d 9:02,8,d b-", "at,case,text 9:02,7,d 9:01,8,d b-"],
+            "disputed": ["st,case,text x,7,d y,8,d b-", "st,case,text y,7,d x,8,d --"],
             "identified": ["text d b", "case,text 3,d b", "case,text,st 4,d,x 3,d,x -b"],
         }
         for name, exports in stories.items():
@@ -320,6 +322,18 @@ class Decisions(unittest.TestCase):
                     if number == 0:
                         self.decide(*decisions)
                     self.assertEqual(self.column("decision"), decisions, export)
+
+    def test_a_decision_of_equal_rows_waits_if_one_of_them_has_its_own(self):
+        self.write("ab")
+        self.batch()
+        self.decide("1.10")
+        save(self.file, [{"text": "Row 0"}] * 2)
+        self.batch()
+        self.decide("bug")
+        self.batch()
+        self.write("ab")
+        waiting = self.batch()["decisions"]["without_row"]
+        self.assertEqual((waiting, self.column("decision")), (1, ["1.10", None]))
 
     def test_a_correction_replaces_the_decision_of_a_changed_row(self):
         for time, decision in enumerate([None, "bug", "1.10"]):

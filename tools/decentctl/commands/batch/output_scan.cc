@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "re2/re2.h"
 #include "tools/decentctl/commands/batch/output_reader.h"
 
 namespace decentd::evaluation {
@@ -133,6 +134,7 @@ size_t OutputScanner::PlaceOfColumn(const std::string& column, TableTraits& tabl
 
 void OutputScanner::AddTraits(const NamedCells& cells, const ColumnSet& columns,
                               TableTraits& table) const {
+  static const RE2 measure(R"(\d:\d\d|^\d{1,4}[-./]\d\d?[-./]\d{1,4}$|^-?\d+[.,]\d+$)");
   RowTraits& row = table.rows.emplace_back();
   row.key = RowKey(cells, columns);
   row.narrow_key = columns == input_columns_ ? row.key : RowKey(cells, input_columns_);
@@ -144,6 +146,7 @@ void OutputScanner::AddTraits(const NamedCells& cells, const ColumnSet& columns,
     const size_t place = PlaceOfColumn(column, table);
     row.cells.resize(table.columns.size());
     row.cells[place] = StableHash(text);
+    if (RE2::PartialMatch(text, measure)) table.measured_columns.insert(column);
   }
   row.read = HashOfInserted(values);
 }

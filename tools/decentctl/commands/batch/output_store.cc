@@ -75,7 +75,8 @@ Digest KeyIn(const Json& entry, size_t index) {
 
 Json AnchorAsJson(const RowAnchor& anchor) {
   return Json::array({anchor.read, anchor.copies, anchor.is_alone,
-                      static_cast<int>(anchor.evidence), anchor.columns, anchor.cells});
+                      static_cast<int>(anchor.evidence), anchor.columns, anchor.cells,
+                      anchor.other_ids});
 }
 
 RowAnchor AnchorIn(const Json& json) {
@@ -84,7 +85,8 @@ RowAnchor AnchorIn(const Json& json) {
           .is_alone = json.at(2).get<bool>(),
           .evidence = static_cast<RowEvidence>(json.at(3).get<int>()),
           .columns = json.at(4).get<Texts>(),
-          .cells = json.at(5).get<std::vector<uint64_t>>()};
+          .cells = json.at(5).get<std::vector<uint64_t>>(),
+          .other_ids = json.at(6).get<std::map<std::string, uint64_t>>()};
 }
 
 // The relative path survives a move of the folder that has both.

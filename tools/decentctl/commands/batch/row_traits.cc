@@ -47,7 +47,7 @@ bool IsRowCounter(const TableTraits& table, size_t column) {
 
 bool IsNamedAsId(const std::string& column) { return LowerCase(column).ends_with("id"); }
 
-enum class IdRank { kUnfit, kCounter, kDistinct, kNamed };
+enum class IdRank { kUnfit, kCounter, kMeasured, kDistinct, kNamed };
 
 IdRank RankAsId(const TableTraits& table, size_t column) {
   std::map<uint64_t, Digest> owners;
@@ -61,11 +61,13 @@ IdRank RankAsId(const TableTraits& table, size_t column) {
   if (name == "id" && filled > 0) return IdRank::kNamed;
   if (2 * filled <= table.rows.size()) return IdRank::kUnfit;
   if (!IsNamedAsId(name) && IsRowCounter(table, column)) return IdRank::kCounter;
+  if (table.measured_columns.contains(table.columns[column])) return IdRank::kMeasured;
   return IdRank::kDistinct;
 }
 
 struct EvidenceColumns {
-  Texts id{};  // at most one: the leftmost of the best rank
+  Texts id{};         // at most one: the leftmost of the best rank
+  Texts other_ids{};  // of the same rank
   Texts varying{};
 };
 
@@ -80,6 +82,9 @@ EvidenceColumns EvidenceColumnsOf(const TableTraits& table) {
     if (const IdRank rank = RankAsId(table, i); rank > best) {
       best = rank;
       columns.id = {name};
+      columns.other_ids.clear();
+    } else if (rank == best && rank != IdRank::kUnfit && !IsNamedAsId(columns.id[0])) {
+      columns.other_ids.push_back(name);
     }
   }
   return columns;
@@ -147,18 +152,28 @@ class AnchorSearch {
     GrantSoleClaims();
   }
 
-  void PairByEvidence(RowEvidence evidence) {
-    std::map<Texts, std::vector<Digest>> by_columns;
-    for (const auto& [key, anchor] : anchors_) {
-      if (anchor.evidence == evidence && !anchor.columns.empty() && !paired_.contains(key))
-        by_columns[anchor.columns].push_back(key);
-    }
-    for (const auto& [columns, keys] : by_columns) {
-      std::map<Likeness, RowNumbers> alike;
+  const RowNumbers& RowsLike(const Texts& columns, const Likeness& likeness) {
+    std::map<Likeness, RowNumbers>& rows = indexes_[columns];
+    if (rows.empty()) {
       for (size_t i = 0; i < table_.rows.size(); ++i)
-        alike[{table_.rows[i].read, CellsIn(table_, table_.rows[i], columns)}].push_back(i);
-      for (const Digest& key : keys)
-        ClaimIfOneRow(key, alike[{anchors_.at(key).read, anchors_.at(key).cells}]);
+        rows[{table_.rows[i].read, CellsIn(table_, table_.rows[i], columns)}].push_back(i);
+    }
+    return rows[likeness];
+  }
+
+  // Whether another column that can be the id names other rows.
+  bool IsDisputed(const RowAnchor& anchor, const RowNumbers& rows) {
+    return std::ranges::any_of(anchor.other_ids, [&](const auto& id) {
+      const RowNumbers& named = RowsLike({id.first}, {anchor.read, {id.second}});
+      return !named.empty() && !std::ranges::includes(named, rows);
+    });
+  }
+
+  void PairByEvidence(RowEvidence evidence) {
+    for (const auto& [key, anchor] : anchors_) {
+      if (anchor.evidence != evidence || anchor.columns.empty() || paired_.contains(key)) continue;
+      const RowNumbers& rows = RowsLike(anchor.columns, {anchor.read, anchor.cells});
+      if (!IsDisputed(anchor, rows)) ClaimIfOneRow(key, rows);
     }
     GrantSoleClaims();
   }
@@ -178,14 +193,16 @@ class AnchorSearch {
     if (rows.size() <= anchors_.at(key).copies && HaveOneKey(table_, rows)) Claim(key, rows);
   }
 
+  // All rows or none, because the person can have meant just the one that is taken.
   void Claim(const Digest& key, const RowNumbers& rows) {
-    if (paired_.contains(key)) return;
+    const auto is_taken = [&](size_t row) { return found_[row].has_value(); };
+    if (paired_.contains(key) || std::ranges::any_of(rows, is_taken)) return;
     for (const size_t row : rows) claims_[row].push_back(key);
   }
 
   void GrantSoleClaims() {
     for (const auto& [row, keys] : claims_) {
-      if (found_[row] || keys.size() > 1) continue;
+      if (keys.size() > 1) continue;
       found_[row] = keys[0];
       paired_.insert(keys[0]);
     }
@@ -194,7 +211,8 @@ class AnchorSearch {
 
   const RowAnchors& anchors_;
   const TableTraits& table_;
-  std::map<size_t, std::vector<Digest>> claims_;  // by row, in the present step
+  std::map<size_t, std::vector<Digest>> claims_;             // by row, in the present step
+  std::map<Texts, std::map<Likeness, RowNumbers>> indexes_;  // by their columns
   std::set<Digest> paired_;
   FoundAnchors found_;
 };
@@ -223,6 +241,10 @@ RowAnchors AnchorsOf(const TableTraits& table) {
                     .evidence = has_id ? RowEvidence::kId : RowEvidence::kCells,
                     .columns = names,
                     .cells = CellsIn(table, row, names)};
+    for (const std::string& name : columns.other_ids) {
+      const uint64_t cell = CellsIn(table, row, {name}).at(0);
+      if (cell != 0) anchors[key].other_ids[name] = cell;
+    }
   }
   return anchors;
 }

@@ -28,6 +28,7 @@ struct RowTraits {
 struct TableTraits {
   Texts columns{};  // from left to right
   ColumnSet read_columns{};
+  ColumnSet measured_columns{};  // with a date, a time or a fraction, which an export can update
   std::vector<RowTraits> rows{};
 };
 
@@ -46,6 +47,7 @@ struct RowAnchor {
   RowEvidence evidence = RowEvidence::kCells;
   Texts columns{};  // of the evidence
   std::vector<uint64_t> cells{};
+  std::map<std::string, uint64_t> other_ids{};  // by column, if the table's id is a guess
 };
 using RowAnchors = std::map<Digest, RowAnchor>;  // by RowKey
 
