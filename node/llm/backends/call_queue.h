@@ -38,6 +38,9 @@
 
 namespace decentd::llm {
 
+// Not time_point::min(), whose distance from the present overflows.
+inline constexpr Clock::time_point kLongAgo{};
+
 // Calls with lower values go first. The clocks of nodes differ by some milliseconds, so concurrent
 // rounds count as equally old, and their ids decide.
 inline auto QueueOrder(const ModelCall& call) {
@@ -60,7 +63,7 @@ class CallQueue {
     CallDone done;
     Work work{};
     Clock::time_point submitted = Clock::now();
-    Clock::time_point not_before = Clock::time_point::min();  // for waiting calls
+    Clock::time_point not_before = kLongAgo;  // for waiting calls
     // The result if the deadline passes. Without it, the call has never run.
     std::optional<CallFailure> at_deadline{};
     bool started = false;
@@ -209,7 +212,7 @@ class CallQueue {
     }
     running_.erase(found);
     for (Call& other : waiting_) {
-      if (other.awaits_money) other.not_before = Clock::time_point::min();
+      if (other.awaits_money) other.not_before = kLongAgo;
     }
     done(std::move(result));
   }
@@ -242,7 +245,7 @@ class CallQueue {
   // The time of the next turn, at most `no_later`. Assumes that no call starts before
   // `first_start`.
   Clock::time_point NextTurn(Clock::time_point no_later,
-                             Clock::time_point first_start = Clock::time_point::min()) const {
+                             Clock::time_point first_start = kLongAgo) const {
     for (const Calls* calls : {&waiting_, &running_}) {
       for (const Call& call : *calls) no_later = std::min(no_later, call.call.deadline);
     }

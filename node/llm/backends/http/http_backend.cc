@@ -299,8 +299,8 @@ class HttpBackend final : public Backend {
   std::vector<std::string> adaptations_;  // guarded by mutex_
 
   // Only for the thread, except for wake-ups.
-  Clock::time_point paused_until_ = Clock::time_point::min();
-  Clock::time_point named_until_ = Clock::time_point::min();  // without kMaxPause
+  Clock::time_point paused_until_ = kLongAgo;
+  Clock::time_point named_until_ = kLongAgo;  // without kMaxPause
   CallFailure pause_reason_;
   Retries answer_retries_, judge_retries_;
   std::mt19937_64 random_{std::random_device{}()};
