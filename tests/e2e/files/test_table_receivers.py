@@ -101,6 +101,29 @@ class TableReceivers(unittest.TestCase):
         self.export("rows.csv", 2, "--state", "again")
         self.check_asked([0], [0, 1])
 
+    def test_an_output_keeps_its_receivers_after_the_states_are_archived(self):
+        self.up(0)
+        self.export("monday.csv", 1)
+        self.up(0, 1)
+        (archive := self.home.path / "archive").mkdir()
+        for old, new in ("monday", "tuesday"), ("tuesday", "rows"):
+            shutil.move(self.home.path / f"{old}.csv.evaluation", archive)
+            self.models.asked.clear()
+            self.export(f"{new}.csv", 2)
+            self.check_asked([0], [0, 1])
+
+    def test_a_trial_with_a_new_model_is_no_consent_for_the_table(self):
+        self.up(0)
+        self.home.run(*BATCH)
+        self.up(0, 1)
+        for command, members in ("batch", "bob"), ("evaluate", self.everybody):
+            self.models.asked.clear()
+            self.home.run(command, *QUESTION, "--members", members, "--limit", 1)
+            self.assertIn(1, {one for one, _ in self.models.asked})
+            self.models.asked.clear()
+            self.assertIn("fake-1", self.home.run(*BATCH).stderr)
+            self.check_asked()
+
     def test_a_table_keeps_its_own_receivers_if_another_one_shares_its_output(self):
         self.up(0, 1)
         self.export("private.csv", 1, "--members", "alice")

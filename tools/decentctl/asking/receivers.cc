@@ -71,7 +71,7 @@ absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Ro
   }
   context.Warn(PrintableLine(Concat("leaving out ", ListOfModels(change.further), ", where ",
                                     job.text, " has not gone before; to ask all members, add ",
-                                    FlagForAllMembers(roster), " once")));
+                                    FlagForAllMembers(roster), job.is_trial ? "" : " once")));
   return AdmittedAudience{audience, {}, change.further};
 }
 

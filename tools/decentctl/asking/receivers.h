@@ -20,6 +20,7 @@ struct RepeatedJob {
   std::optional<Audience> known;  // no value before its first question
   bool may_ask = false;           // a person at the terminal can be asked for consent
   bool is_public = false;         // its text can go to each member
+  bool is_trial = false;          // of a part of its text, so a choice holds only for this run
   std::string effect{};           // of consent, as a sentence before the question
 };
 

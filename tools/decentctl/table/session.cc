@@ -264,12 +264,14 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
   rosters.push_back(roster);
   LedgerHistory history = ReadHistory(options.state, rosters);
   history.Inherit(ReadHistory(predecessor, rosters));
+  if (!history.receivers) history.receivers = rules.receivers_of_output;
   const bool named = !options.base.members.empty();
   const RepeatedJob job{
       .text = "this table",
       .known = history.receivers,
       .may_ask = !options.quiet && !options.json && !options.estimate && !options.offline,
       .is_public = rules.is_public,
+      .is_trial = rules.is_trial,
       .effect = "All rows would be asked and paid again."};
   const absl::StatusOr<AdmittedAudience> admission =
       AdmitReceivers(context, roster, job, options.base);
@@ -282,8 +284,9 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
     }
     reuse = Reuse::kAll;
   }
-  const TableCouncil council{
-      {roster, options.base.members}, admission.value_or(AdmittedAudience()), named, job.known};
+  const AdmittedAudience admitted = admission.value_or(AdmittedAudience());
+  const Audience lasting = job.is_trial && named && job.known ? *job.known : admitted.audience;
+  const TableCouncil council{{roster, options.base.members}, admitted, named, job.known, lasting};
   options.earlier = ReusableCouncils(history, council, rosters, reuse);
   return council;
 }
@@ -306,7 +309,7 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
   if (!lock.ok()) return context.Fail(lock.status());
   // Otherwise, the next run would ask for the declined consent again.
   if (lock->open() && !admission.left_out.empty()) {
-    StoreReceivers(options.state, admission.audience).IgnoreError();
+    StoreReceivers(options.state, council.lasting).IgnoreError();
   }
   if (absl::Status inherited = InheritLedger(options, council, run); !inherited.ok()) {
     if (lock->open()) return context.Fail(ExitCode::kError, inherited);
@@ -344,7 +347,7 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
   }
   const auto key = LoadClientKey(options, *setup);
   if (!key.ok()) return context.Fail(key.status());
-  if (absl::Status stored = StoreReceivers(options.state, admission.audience); !stored.ok()) {
+  if (absl::Status stored = StoreReceivers(options.state, council.lasting); !stored.ok()) {
     return context.Fail(ExitCode::kError, stored);
   }
   const Asker asker{setup->clients, **key, &roster, *ParseTimeout(options.timeout)};

@@ -118,7 +118,9 @@ ExitCode RunBatch(const Context& context, BatchOptions options) {
     return context.Fail(ExitCode::kUsage, valid);
   }
   const CouncilRules rules{.reuse = Reuse::kAlsoWider,
-                           .states_of_output = StatesOfOutput(options.out, options.file)};
+                           .is_trial = options.limit > 0,
+                           .states_of_output = StatesOfOutput(options.out, options.file),
+                           .receivers_of_output = ReceiversOfOutput(options.out)};
   const auto chosen = ChooseCouncil(context, options, rules);
   if (const auto* code = std::get_if<ExitCode>(&chosen)) return *code;
   const auto& council = std::get<TableCouncil>(chosen);

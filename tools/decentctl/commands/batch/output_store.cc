@@ -16,10 +16,14 @@
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "tools/cluster/locked_folder.h"
+#include "tools/decentctl/asking/receivers.h"
 #include "tools/decentctl/base/table_states.h"
+#include "tools/decentctl/table/ledger.h"
 
 namespace decentd::evaluation {
 namespace {
+
+constexpr char kReceiversEnding[] = ".receivers";  // after the name of an output's note
 
 bool HaveSameBytes(const std::string& a, const std::string& b) {
   using Bytes = std::istreambuf_iterator<char>;
@@ -55,7 +59,7 @@ std::string FreeNameForCopy(const std::filesystem::path& file) {
   }
 }
 
-// Empty without a home folder.
+// Empty without a home folder, or without the output.
 std::filesystem::path NoteOfOutput(const std::string& out) {
   const std::filesystem::path state =
       UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
@@ -141,6 +145,12 @@ Texts StatesOfOutput(const std::string& out, const std::string& neighbour) {
   Texts folders;
   for (const StateOfOutput& state : states) folders.push_back(state.folder);
   return folders;
+}
+
+std::optional<Audience> ReceiversOfOutput(const std::string& out) {
+  const std::string note = NoteOfOutput(out);
+  if (note.empty()) return std::nullopt;
+  return AudienceOfJson(ParseJson<Json>(ReadTextFile(note + kReceiversEnding).value_or("")));
 }
 
 OutputStore::OutputStore(std::string state, std::string out)
@@ -247,6 +257,9 @@ absl::Status OutputStore::Remember(const OutputRecord& record) const {
   const std::filesystem::path note = NoteOfOutput(out_);
   if (!note.empty() && MakeFolders(note.parent_path()).ok()) {
     ReplaceFile(note, DigestOfOutput(out_)).IgnoreError();
+    if (const std::optional<Audience> receivers = StoredReceivers(state_)) {
+      ReplaceFile(note.string() + kReceiversEnding, Dump(AudienceAsJson(*receivers))).IgnoreError();
+    }
   }
   absl::Status saved = ReplaceFile(stem_ + ".json", Dump(json));
   if (saved.ok()) saved = CopyDurably(out_, stem_ + ".written");

@@ -8,7 +8,8 @@
 //
 // ID depends on the output's path, because two outputs can answer different questions. Two states
 // can also write one output. A run then reads the last one's files, and writes its own. That state
-// can be deleted, so the user's own state folder has the digest of each last output.
+// can be moved or deleted, so the user's own state folder has the digest and the receivers of each
+// last output.
 #pragma once
 
 #include <filesystem>
@@ -18,6 +19,7 @@
 #include <ostream>
 #include <string>
 #include "absl/status/statusor.h"
+#include "node/council/audience.h"
 #include "tools/decentctl/commands/batch/row_traits.h"
 
 namespace decentd::evaluation {
@@ -51,6 +53,8 @@ struct OutputCopy {
 // The states that have written `out`, the last one first. Searches the user's noted states, and the
 // folders beside `neighbour` and `out`, because the user can have moved them all.
 Texts StatesOfOutput(const std::string& out, const std::string& neighbour);
+// Those of the last run that has written it.
+std::optional<Audience> ReceiversOfOutput(const std::string& out);
 
 class OutputStore {
  public:

@@ -173,7 +173,8 @@ ExitCode Evaluate(const Context& context, EvaluateOptions options) {
   }
   if (options.check) return PrintQuestions(context, options);
   if (options.state.empty() && options.file.empty()) options.state = BuiltInState();
-  const auto chosen = ChooseCouncil(context, options, {.is_public = options.file.empty()});
+  const CouncilRules rules{.is_public = options.file.empty(), .is_trial = options.limit > 0};
+  const auto chosen = ChooseCouncil(context, options, rules);
   if (const auto* code = std::get_if<ExitCode>(&chosen)) return *code;
   const auto& council = std::get<TableCouncil>(chosen);
   std::erase_if(options.earlier, [&](const AskedCouncil& earlier) {
