@@ -81,5 +81,27 @@ TEST(SourceKeys, AScriptInAFileOfSettingsShowsEachCommand) {
   }
 }
 
+TEST(SourceKeys, AFunctionOfAShellCanHaveAnyName) {
+  for (const char* line : {R"x(KEY="${KEY:-$(getS3Key)}")x", R"(TOKEN="${TOKEN:-`Get-Token2`}")"})
+    EXPECT_EQ((Form{"ci.yml", line}.MaskedWith("")), line);
+  for (const Form& form :
+       {Form{"Dockerfile", R"x(RUN TOKEN="§$(nc9Xk2)")x"}, Form{"", "SECRET=§<(VBoxManage)"},
+        Form{"a.sh", "SECRET=§;wipeAll2"}, Form{"a.bash", "SECRET=§|Log::send"}}) {
+    ExpectMasked(form, "Zk39xPq4Lm");
+  }
+}
+
+TEST(SourceKeys, ShowsTheNamesOfMembersAndCalls) {
+  for (const char* code :
+       {"if (accessToken['x5t#S256']) fail('x5t#S256');", "token = cookies[0][\"__Host-Id2\"]",
+        "cnf = { 'x5t#S256': a }; check(token, 'x5t#S256')",
+        "credential_id: 'org.iso.18013.5.1.mDL',",
+        "the code->token exchange (aka. `authWithOAuth2Code()`)"}) {
+    EXPECT_EQ((Form{"a.js", code}.MaskedWith("")), code);
+  }
+  ExpectMasked({"a.py", "passwords = ['§']"}, "x5t#S256");
+  ExpectMasked({"a.py", "tokens['§'] = user"}, "9fceb02d0ae598e95dc970b74767f193");
+}
+
 }  // namespace
 }  // namespace decentd::review::source_keys_test

@@ -1,6 +1,7 @@
 """Generated secrets reach no model, and masks hide neither code nor commands."""
 
 import base64
+import itertools
 import random
 import re
 import uuid
@@ -114,6 +115,11 @@ class Secrets(ReviewCase):
         for key in keys:
             self.assertNotIn(key, "".join(self.models.prompts))
 
+    def test_the_key_of_a_secret_file_is_masked_in_code(self):
+        [key] = generated(1, 1)["openssl rand -hex"]
+        sent = self.sent({"master.key": key + "\n", "a.py": f"use('{key}')\n"})
+        self.assertEqual(sent, {"a.py": "use('[secret:1]')"})
+
     def test_code_and_commands_stay(self):
         self.assertEqual(self.sent({"a": "\n".join(CODE)})["a"].splitlines(), CODE)
         lines = ['TOKEN="§$(reboot)"', "PASSWORD=§;./wipe", "PASSWORD=§ make deploy"]
@@ -179,6 +185,27 @@ class PushedKeys(ReviewCase):
                 self.git("rm", name)
                 self.write({}, "no key")
                 self.gate(INCOMPLETE)
+
+    def test_a_key_in_a_secret_file_needs_no_name(self):
+        self.write({"a.py": "1\n"}, "first")
+        forms = {"config/master.key": "§", "secrets/stripe.txt": "§\n", ".pgpass": "db:5:a:b:§\n"}
+        for (generator, [key]), (name, form) in zip(
+            generated(1, 1).items(), itertools.cycle(forms.items())
+        ):
+            with self.subTest(generator):
+                self.remote_tip = self.tip()
+                self.write({name: form.replace("§", key)}, "key")
+                self.gate(INCOMPLETE)
+                self.git("rm", name)
+                self.write({}, "no key")
+                self.gate(INCOMPLETE)
+                self.gate(0, "--exclude", name)
+
+    def test_a_secret_file_without_a_key_passes(self):
+        certificate = self.private_key().replace("PRIVATE KEY", "CERTIFICATE")
+        example = "# Copy it.\nDB_HOST=Db1.internal:5432\nS3_KEY=\n[Section2]\nchangeme\n"
+        self.write({"ca.pem": certificate, ".env.example": example}, "first")
+        self.gate(0)
 
     def test_a_key_in_a_message_blocks_unless_it_is_dismissed(self):
         self.write({"a.py": "1\n"}, "first")

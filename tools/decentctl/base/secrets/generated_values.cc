@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 #include <string>
 
 #include "absl/strings/ascii.h"
@@ -51,6 +52,8 @@ bool HasSyntax(std::string_view value) {
       // Code, numbers and digests.
       R"(|</[a-z]+>|\)\.[a-z]\w\w+\(|[a-z]{3}\(\\?["'][A-Za-z]{3}.*["']|^0x[[:xdigit:]]+$)"
       R"(|^sha\d{3}[-:]|^sha1[-:].{20})"
+      // Calls, and names with many levels.
+      R"(|^[\w.]+\(\)$|^[a-z]+(\.\w{1,16}){3,}$)"
       // Addresses and paths.
       R"(|([a-z][a-z\d]|\})://|@[\w.-]*\w\.((com|org|net)\b|\d+\.\d)|^[^A-Z]*@[^A-Z]*\.[a-z]{2,}\b)"
       R"(|^([~.]{1,2}/[a-z]{3}|\d*/[a-z]{3,}(/[a-z]{3,}/|(/[\w/-]*)?\.\w|/[^A-Z]*$|/.{0,8}$)))"
@@ -392,6 +395,18 @@ std::vector<std::string_view> ValuesInJsonString(std::string_view content, std::
   return values;
 }
 
+// The short strings with which the text selects or defines a member, as in claims['x5t#S256'].
+// Longer ones can be the tokens in a table of users.
+std::set<std::string_view> NamesOfMembers(std::string_view text) {
+  static const RE2 subscript(R"([\w)\]]\[["']([^\s"']{8,15})["']\])", RE2::Latin1);
+  static const RE2 definition(R"((?m)(?:^|[{,])[ \t]*["']([^\s"']{8,15})["']: )", RE2::Latin1);
+  std::set<std::string_view> names;
+  for (const RE2* form : {&subscript, &definition}) {
+    for (const std::string_view name : GroupsOf(text, *form)) names.insert(name);
+  }
+  return names;
+}
+
 }  // namespace
 
 bool IsPathOfWords(std::string_view value) {
@@ -414,6 +429,25 @@ std::vector<std::string_view> GeneratedValues(std::string_view text, std::string
   for (const std::string_view value : ValuesInPlaces(text, path)) {
     const auto next = decoded.upper_bound(value.data());
     if (next == decoded.end() || value.data() <= next->second) values.push_back(value);
+  }
+  const std::set<std::string_view> names = NamesOfMembers(text);
+  std::erase_if(values, [&](std::string_view value) { return names.contains(value); });
+  return values;
+}
+
+std::vector<std::string_view> LoneValues(std::string_view text, std::string_view path) {
+  static const RE2 setting(R"(^[A-Z][A-Z\d_]+=[^=]|^[A-Z_]+=$)", RE2::Latin1);
+  std::vector<std::string_view> values;
+  if (ContainsAny(text, {"CERTIFICATE-", "PUBLIC KEY-"})) return values;
+  for (const std::string_view line : Split(text, '\n')) {
+    std::string_view rest = Trim(line);
+    if (rest.size() > kMaxGeneratedBytes || ContainsAny(rest, {" "}) || Matches(rest, setting))
+      continue;
+    // The last field of "host:port:user:password" can have a colon too.
+    for (size_t colon = 0; colon != rest.npos; rest.remove_prefix(colon + 1)) {
+      if (LooksGenerated(rest, {path})) values.push_back(rest);
+      colon = rest.find(':');
+    }
   }
   return values;
 }

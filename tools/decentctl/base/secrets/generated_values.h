@@ -11,6 +11,9 @@ namespace decentd::key_forms {
 // `path`: of the text's file, or empty. In a file of settings, an unquoted value is no expression.
 std::vector<std::string_view> GeneratedValues(std::string_view text, std::string_view path);
 
+// For a file such as master.key or .pgpass, whose own name is the only name of its secrets.
+std::vector<std::string_view> LoneValues(std::string_view text, std::string_view path);
+
 // Such as /Admin/v2/users and AES/CBC/PKCS5Padding, which have the alphabet of base64.
 bool IsPathOfWords(std::string_view value);
 

@@ -202,9 +202,11 @@ Keys TokenKeys(std::string_view text, bool is_excerpt) {
 }
 
 Keys LiteralKeys(std::string_view text, const TextOrigin& origin) {
-  Keys keys = TokenKeys(text, origin.is_excerpt);
+  Keys keys = TokenKeys(text, origin.is_excerpt || origin.is_secret_file);
   std::erase_if(keys, IsPathOfWords);
   for (const std::string_view value : GeneratedValues(text, origin.path)) keys.push_back(value);
+  if (!origin.is_secret_file) return keys;
+  for (const std::string_view value : LoneValues(text, origin.path)) keys.push_back(value);
   return keys;
 }
 

@@ -13,8 +13,9 @@ namespace decentd::key_forms {
 using Keys = std::vector<std::string_view>;
 
 struct TextOrigin {
-  std::string_view path{};  // of the text's file, if it has one
-  bool is_excerpt = false;  // the text can lack the first line of a private key
+  std::string_view path{};      // of the text's file, if it has one
+  bool is_excerpt = false;      // the text can lack the first line of a private key
+  bool is_secret_file = false;  // a key needs neither that line nor a name
 };
 
 Keys LiteralKeys(std::string_view text, const TextOrigin& origin = {});

@@ -167,17 +167,24 @@ Quoting QuotingOf(std::string_view text, std::string_view value, std::string_vie
   return Quoting::kUncertain;
 }
 
+bool IsShellScript(std::string_view path) {
+  static const RE2 name(R"(\.(?:ba|k|z)?sh$)");
+  return Contains(path, name);
+}
+
 // Decides for each operator in a value whether the word after it must stay visible.
 class OperatorReader {
  public:
-  OperatorReader(std::string_view text, std::string_view value, bool in_shell_word, Quoting quoting)
+  OperatorReader(std::string_view text, std::string_view value, std::string_view path,
+                 bool in_shell_word)
       : value_(value),
         after_(LineAfter(text, value)),
         in_shell_word_(in_shell_word),
-        quoting_(quoting) {
+        in_script_(IsShellScript(path)),
+        quoting_(QuotingOf(text, value, path)) {
     // A shell rejects the whole line for such a parenthesis.
     static const RE2 stray(R"([^$<>;&|()`]\()", RE2::Latin1);
-    in_commands_ = in_shell_word && quoting == Quoting::kUncertain && !Contains(value, stray);
+    in_commands_ = in_shell_word && quoting_ == Quoting::kUncertain && !Contains(value, stray);
     // In Markdown, Go and JavaScript, such a pair quotes the value.
     static const RE2 of_setting(R"([:=] +`?$)", RE2::Latin1);
     has_quoting_backticks_ =
@@ -196,15 +203,21 @@ class OperatorReader {
       if (quoting_ == Quoting::kOfProgram && !IsPlainSubstitution(at)) return false;
       if (!in_commands_ && quoting_ != Quoting::kUncertain) end_of_substitution_ = EndOf(at);
       in_commands_ = true;
-      return CanNameProgram(word);
+      static const RE2 of_function(R"(^[\w.+-]+$)", RE2::Latin1);
+      return Contains(word, of_function) || CanRun(word);
     }
     const bool separates =
         sign == '(' ? kShellOperators.find(previous) != kShellOperators.npos : sign != '`';
-    if (in_commands_) return separates ? CanNameProgram(word) : ReadsAsProgram(word);
+    if (in_commands_) return separates ? CanRun(word) : ReadsAsProgram(word);
     return separates && quoting_ == Quoting::kUncertain && ReadsAsProgram(word);
   }
 
  private:
+  // A working script has quoted its passwords, so each word after an operator is meant to run.
+  bool CanRun(std::string_view word) const {
+    return in_script_ ? !word.empty() : CanNameProgram(word);
+  }
+
   // The end of the substitution that opens here, or npos if other syntax can move it.
   size_t EndOf(size_t at) const {
     const size_t end = value_.find_first_of("`()'\"\\#{[<", at + 1);
@@ -238,7 +251,7 @@ class OperatorReader {
   }
 
   const std::string_view value_, after_;
-  const bool in_shell_word_;
+  const bool in_shell_word_, in_script_;
   const Quoting quoting_;
   size_t end_of_substitution_ = std::string_view::npos;
   bool in_commands_ = false, in_backticks_ = false, has_quoting_backticks_ = false;
@@ -291,7 +304,7 @@ std::vector<std::string_view> InertParts(std::string_view text, std::string_view
     const bool is_whole = part.size() == value.size();
     if (is_whole || std::ranges::any_of(part, absl::ascii_isalnum)) parts.push_back(part);
   };
-  OperatorReader reader(text, value, in_shell_word, QuotingOf(text, value, path));
+  OperatorReader reader(text, value, path, in_shell_word);
   for (size_t at = value.find_first_of(kShellOperators), next = 0; at < end; at = next) {
     next = std::min(value.find_first_of(kShellOperators, at + 1), end);
     if (!reader.ShowsWordAfter(at, value.substr(at + 1, next - at - 1))) continue;

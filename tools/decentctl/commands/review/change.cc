@@ -152,12 +152,14 @@ bool IsExcerpt(const DiffFile& file) {
       file.lines, [](const DiffLine& line) { return line.mark == '@' && line.number > 1; });
 }
 
+key_forms::TextOrigin OriginOf(const DiffFile& file) {
+  return {file.path, IsExcerpt(file), HoldsSecrets(file.path)};
+}
+
 std::set<std::string> AddedKeys(const DiffFile& file) {
   const NewSide side(file);
-  // A secret file can have a key without its first line.
-  const key_forms::TextOrigin origin{file.path, IsExcerpt(file) || HoldsSecrets(file.path)};
   std::set<std::string> keys;
-  for (const auto& [index, key] : side.Added(key_forms::LiteralKeys(side.text(), origin)))
+  for (const auto& [index, key] : side.Added(key_forms::LiteralKeys(side.text(), OriginOf(file))))
     keys.emplace(key);
   return keys;
 }

@@ -13,6 +13,7 @@
 #include "absl/status/statusor.h"
 #include "node/text/diff.h"
 #include "tools/decentctl/base/context.h"
+#include "tools/decentctl/base/secrets/literal_keys.h"
 
 namespace decentd::review {
 
@@ -88,6 +89,7 @@ bool IsLargeData(const std::string& path, size_t changed_bytes);
 
 // Whether the lines lack the beginning of the file, or a part within it.
 bool IsExcerpt(const DiffFile& file);
+key_forms::TextOrigin OriginOf(const DiffFile& file);
 
 // The keys in the lines that the change adds.
 std::set<std::string> AddedKeys(const DiffFile& file);

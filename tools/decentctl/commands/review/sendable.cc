@@ -72,7 +72,7 @@ absl::Status DecodeFile(const std::string& encoding, ChangedFile& file, Change& 
 }
 
 void LearnKeysOf(const DiffFile& file, KnownKeys& keys) {
-  keys.Add(key_forms::LiteralKeys(TextOfLines(file, " +-@"), {file.path, IsExcerpt(file)}));
+  keys.Add(key_forms::LiteralKeys(TextOfLines(file, " +-@"), OriginOf(file)));
 }
 
 void MaskFile(const KnownKeys& keys, ChangedFile& file) {
