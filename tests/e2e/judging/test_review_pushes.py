@@ -1,6 +1,7 @@
 """The manual's hook, with real git, Git LFS and a council of `up`."""
 
 import json
+import random
 import re
 import unittest
 
@@ -8,6 +9,7 @@ from exit_statuses import INCOMPLETE, USAGE
 from fake_github import FAULT
 from fake_model import ANSWER
 from finders import finding
+from generated_secrets import issued_token
 from pushing import Pusher, recipe
 from terminal import Terminal
 
@@ -82,6 +84,45 @@ class Pushes(unittest.TestCase):
         user.commit({"deploy.ps1": None, "b.py": "2\n"})
         self.assertIn(commit[:12], user.push(passes=False))
 
+    def commit_and_remove_token(self):
+        commit = self.user.commit({"k.txt": issued_token(random.Random(1))})
+        self.user.commit({"k.txt": None, "b.py": "2\n"})
+        return commit[:12]
+
+    def test_a_shared_key_blocks_for_each_remote_that_lacks_it(self):
+        user = self.user
+        user.commit({"test.py": f'API_KEY = "{KEY}"\n'})
+        user.push()
+        user.install_hook()
+        user.sh("git init --bare ../public && git remote add public ../public")
+        user.sh("git push public main")
+        commit = self.commit_and_remove_token()
+        user.sh("git push --no-verify origin main && git push origin main:copy")
+        user.sh("git init --bare ../new")
+        for push in "public main", "../public main", "public main:other":
+            self.assertIn(commit, user.sh(f"git push {push}", expect=1), push)
+        user.sh("git remote set-url origin ../new")
+        self.assertIn(commit, user.push(passes=False))
+        self.assertEqual(user.local.requests, [])
+
+    def test_a_branch_that_was_deleted_for_its_key_does_not_return(self):
+        user = self.user
+        user.push()
+        user.sh("git checkout -b topic")
+        commit = self.commit_and_remove_token()
+        user.sh("git push origin topic && git pull --ff-only origin topic")
+        user.sh("git -C ../remote branch -D topic")
+        user.install_hook()
+        self.assertIn(commit, user.push(passes=False))
+
+    def test_a_replaced_commit_hides_no_key(self):
+        user = self.user
+        user.push()
+        user.install_hook()
+        commit = self.commit_and_remove_token()
+        user.sh("git replace --graft HEAD origin/main")
+        self.assertIn(commit, user.push(passes=False))
+
     def test_a_gap_names_its_remedies(self):
         user = self.user
         user.add_hosted_model()
@@ -126,6 +167,14 @@ class Pushes(unittest.TestCase):
         self.assertEqual(user.hosted.requests, [])
         user.sh("decentctl review --again --file ../other/b.py")
         self.assertNotEqual(user.hosted.requests, [])
+
+    def test_the_review_of_a_file_begins_the_receivers_of_its_clone(self):
+        user = self.user
+        user.sh("decentctl review --file a.py")
+        user.add_hosted_model()
+        user.install_hook()
+        self.assertRegex(user.push(), "warning: .*hosted")
+        self.assertEqual(user.hosted.requests, [])
 
     def test_the_unchanged_line_of_an_earlier_finding_causes_a_warning(self):
         user = self.user

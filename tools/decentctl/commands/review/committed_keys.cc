@@ -26,8 +26,9 @@ struct PushedCommit {
 
 class CommitSearch {
  public:
-  CommitSearch(const Git& git, const Words& pathspecs, Change& change)
-      : git_(git), pathspecs_(pathspecs), change_(change) {
+  // `own`: the ids of the commits that are not yet shared.
+  CommitSearch(const Git& git, const Words& pathspecs, const Words& own, Change& change)
+      : git_(git), pathspecs_(pathspecs), own_(own.begin(), own.end()), change_(change) {
     for (const SkippedFile& file : change.skipped) {
       if (file.reason == "generated") generated_.insert(file.path);
     }
@@ -115,16 +116,17 @@ class CommitSearch {
       const auto decoded = changed.binary ? AsText(commit.id, changed.path) : std::nullopt;
       const DiffFile& file = decoded ? *decoded : changed;
       const std::string reason = generated_.contains(file.path) ? "generated" : WhyLeftOut(file);
-      // Generated files are full of random values, and members judge those that they read.
+      // Generated files are full of random values, and members judge those that they read. The
+      // code of a shared commit has passed its own review.
+      const bool is_code = reason.empty() || reason == "generated";
       std::set<std::string> keys;
-      if (reason != "generated") keys = AddedKeys(file);
+      if (!is_code || (reason.empty() && own_.contains(commit.id))) keys = AddedKeys(file);
       if (reason.empty()) {
         std::erase_if(keys, [&](const std::string& key) { return ContainsAny(reviewed_, {key}); });
       }
       keys.merge(AddedCertainKeys(file));
       // A merge or a move adds nothing that the history lacks. But a key in a file such as .env
       // blocks wherever else it stands.
-      const bool is_code = reason.empty() || reason == "generated";
       const size_t first = is_code ? 0 : std::min<size_t>(1, commit.parents.size());
       RemoveKeysOf(Words(commit.parents.begin() + first, commit.parents.end()), keys);
       if (decoded) RemoveKeysOfBinary(commit.parents, changed.old_path, keys);
@@ -151,6 +153,7 @@ class CommitSearch {
 
   const Git& git_;
   const Words& pathspecs_;
+  const std::set<std::string> own_;
   Change& change_;
   std::string reviewed_;             // the added lines that the members read
   std::set<std::string> generated_;  // paths
@@ -163,14 +166,18 @@ absl::Status FindCommittedKeys(const Git& git, const Comparison& sides, const Wo
   const absl::StatusOr<std::string> tip = git.Commit(sides.tip);
   if (!tip.ok()) return absl::OkStatus();  // before the first commit
   // Other reviews predict the push. A key that a remote already has can no longer be held back.
-  const Words known = sides.known_to_remote.value_or(Words{sides.base, "--remotes"});
-  const auto commits = git.List(
-      Joined(Joined({"rev-list", "--parents", "--topo-order", "--reverse", *tip, "--not"}, known),
-             {"--"}),
-      '\n');
+  const Words pushed = {sides.base, "--remotes"};
+  const PushedHistory history = sides.push.value_or(PushedHistory{pushed, pushed});
+  const auto list_beyond = [&](const Words& command, const Words& known) {
+    return git.List(Joined(Joined(command, {*tip, "--not"}), Joined(known, {"--"})), '\n');
+  };
+  const auto commits =
+      list_beyond({"rev-list", "--parents", "--topo-order", "--reverse"}, history.at_remote);
   if (!commits.ok()) return commits.status();
   if (commits->empty()) return absl::OkStatus();
-  CommitSearch search(git, pathspecs, change);
+  const absl::StatusOr<Words> own = list_beyond({"rev-list"}, history.shared);
+  if (!own.ok()) return own.status();
+  CommitSearch search(git, pathspecs, *own, change);
   for (size_t at = 0; at < commits->size(); at += kCommitsOfOneCall) {
     const size_t count = std::min(kCommitsOfOneCall, commits->size() - at);
     if (absl::Status done = search.Search(std::span(*commits).subspan(at, count)); !done.ok())

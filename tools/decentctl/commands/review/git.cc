@@ -44,7 +44,9 @@ absl::StatusOr<Git> Git::Open(const std::string& folder) {
 }
 
 absl::StatusOr<std::string> Git::Run(const Words& words, std::string input) const {
-  Words command = Joined({"git", "-C", folder_, "-c", "core.fsmonitor=false"}, words);
+  // A push sends the real commits, whatever `git replace` shows.
+  Words command =
+      Joined({"git", "-C", folder_, "--no-replace-objects", "-c", "core.fsmonitor=false"}, words);
   if (!environment_.empty()) command = Joined(Joined({"env"}, environment_), command);
   absl::StatusOr<ProgramResult> result =
       RunProgram(command, std::move(input), {std::chrono::minutes(5), kMaxGitOutputBytes});

@@ -26,6 +26,8 @@ std::string BranchName(std::string ref) {
   return ref;
 }
 
+bool IsNoCommit(const std::string& id) { return id.find_first_not_of('0') == id.npos; }
+
 // The latest fetch from this remote. A single-branch clone has no other record of a pulled trunk.
 Words FetchedCommits(const Git& git, const std::string& remote) {
   static const RE2 login(R"(^(\w+://)?[^/@]*@)"), ending(R"((\.git)?/*$)");  // git omits both
@@ -81,7 +83,7 @@ class BaseSearch {
   // githooks(5), "pre-push"
   absl::StatusOr<std::vector<Comparison>> OfPush(const std::string& remote) {
     static const RE2 form(R"(.+ ([0-9a-f]{40,64}) (\S+) ([0-9a-f]{40,64})\s*)");
-    Words known = KnownTo(remote);
+    Words reported, absent;                   // by git: commits and branches of the remote
     std::map<std::string, std::string> tips;  // with their names at the remote
     bool has_input = false;
     for (std::string line; std::getline(context_.in, line);) {
@@ -92,37 +94,50 @@ class BaseSearch {
         return InvalidArgument("--pre-push expects the lines that git gives to this hook, not '",
                                OneLine(line, 80), "'");
       }
-      if (const auto id = git_.Commit(theirs); id.ok()) known.push_back(*id);
-      if (ours.find_first_not_of('0') == ours.npos) continue;  // a deletion
+      if (const auto id = git_.Commit(theirs); id.ok()) reported.push_back(*id);
+      if (IsNoCommit(theirs)) absent.push_back(ShortRef(name));
+      if (IsNoCommit(ours)) continue;  // a deletion
       if (const auto id = git_.Commit(ours); id.ok()) {
         tips.emplace(*id, ShortRef(name));
       } else if (!git_.Run({"cat-file", "-e", ours}).ok()) {  // otherwise, the tag of a file
         return InvalidArgument("--pre-push: this repository lacks the pushed commit ", ours);
       }
     }
+    const PushedHistory history{Joined(KnownTo(remote), reported),
+                                Joined(HeldBy(remote, absent), reported)};
+    const Words& known = history.shared;
     if (!has_input) WarnOfUnpushed(known);
     std::vector<Comparison> all;
     for (const auto& [tip, name] : tips) {
       const auto commits =
           git_.List(Joined(Joined({"rev-list", "--boundary", tip, "--not"}, known), {"--"}), '\n');
       if (!commits.ok()) return commits.status();
-      if (commits->empty()) continue;
+      if (commits->empty()) {
+        if (!HasCommitsBeyond(tip, history.at_remote)) continue;
+        all.push_back({Concat("the shared commits for ", name), tip, tip});
+        all.back().push = history;
+        continue;
+      }
       Words boundary;
       for (const std::string& id : *commits) {
         if (id.starts_with('-')) boundary.push_back(id.substr(1));
       }
       Comparison whole{"the new commits for " + name, git_.EmptyTree(), tip};
-      whole.known_to_remote = known;
+      whole.push = history;
       all.push_back(boundary.empty() ? whole : Since(boundary, tip, whole));
     }
     return all;
   }
 
  private:
+  bool HasCommitsBeyond(const std::string& tip, const Words& known) const {
+    const Words newest = Joined({"rev-list", "--max-count=1", tip, "--not"}, known);
+    return !git_.Output(Joined(newest, {"--"})).empty();
+  }
+
   // The input is also empty if the push has nothing new, so this is no error.
   void WarnOfUnpushed(const Words& known) const {
-    const Words newest = Joined({"rev-list", "--max-count=1", "HEAD", "--not"}, known);
-    if (git_.Output(Joined(newest, {"--"})).empty()) return;
+    if (!HasCommitsBeyond("HEAD", known)) return;
     context_.Warn(
         "--pre-push received no input, so the unpushed commits of this branch were not reviewed. "
         "If another command of the hook reads git's input first, put the review before it, as "
@@ -213,6 +228,23 @@ class BaseSearch {
     const std::string trunk = TrunkIn(Concat(kRemotes, MainRemotes().front(), "/"));
     known.push_back(trunk.empty() ? "--remotes=upstream" : trunk);
     return known;
+  }
+
+  // Arguments of rev-list for the commits that this very remote has. The clone's record of them is
+  // stale if git reports one of its branches as absent, as after a deletion or a new URL.
+  Words HeldBy(const std::string& remote, const Words& absent) const {
+    if (remote.empty()) return KnownTo(remote);
+    const std::string folder = Concat(kRemotes, remote, "/"), trunk = TrunkIn(folder);
+    Words held = git_.ShallowCommits();
+    if (std::ranges::count(remotes_, remote) == 0) return held;  // a URL
+    Words stale;
+    for (const std::string& branch : absent) {
+      if (folder + branch == trunk) return held;
+      if (branches_.contains(folder + branch))
+        stale.push_back(Concat("--exclude=", remote, "/", branch));
+    }
+    if (stale.empty()) held = Joined(held, FetchedCommits(git_, remote));
+    return Joined(Joined(held, stale), {"--remotes=" + remote});
   }
 
   // Sets the base to all that `tip` shares with the known commits. Otherwise, their later commits

@@ -21,6 +21,12 @@ struct Selection {
   std::string folder{};  // reads only this one; if empty, the whole current repository
 };
 
+// The commits that a push need not check, as arguments of rev-list.
+struct PushedHistory {
+  Words shared{};     // with some remote or the team, so members do not read them
+  Words at_remote{};  // only these are no news to the remote, so all others are searched for keys
+};
+
 struct Comparison {
   std::string title{};
   std::string base{};   // a commit, or the empty tree
@@ -29,7 +35,7 @@ struct Comparison {
   bool lacks_trunk = false;
   std::string wrong_base{};  // as in Change
   Words notes{};
-  std::optional<Words> known_to_remote{};  // of a push: arguments of rev-list
+  std::optional<PushedHistory> push{};
 };
 
 // One, or one for each pushed reference with new commits.

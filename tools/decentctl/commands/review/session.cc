@@ -311,15 +311,13 @@ struct CloneAudience {
   std::optional<Audience> known;  // no value before its first review
 };
 
-// A document follows the audience of its clone, but does not begin one.
-absl::StatusOr<std::vector<CloneAudience>> LoadAudiences(const Options& options,
-                                                         const OnlineSetup& setup,
+absl::StatusOr<std::vector<CloneAudience>> LoadAudiences(const OnlineSetup& setup,
                                                          const std::vector<Git>& clones) {
   std::vector<CloneAudience> audiences;
   for (const Git& clone : clones) {
     const absl::StatusOr<std::optional<Audience>> known = LoadReceivers(clone, setup);
     if (!known.ok()) return known.status();
-    if (known->has_value() || options.files.empty()) audiences.push_back({&clone, *known});
+    audiences.push_back({&clone, *known});
   }
   return audiences;
 }
@@ -377,7 +375,7 @@ std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, con
     return context.Fail(ExitCode::kUsage, known);
   }
   PutSilentNodesLast(*setup);
-  const auto audiences = LoadAudiences(options, *setup, clones);
+  const auto audiences = LoadAudiences(*setup, clones);
   if (!audiences.ok()) return FailOfCouncil(audiences.status(), context);
   const auto admitted = AdmitForClones(context, options, *setup, *audiences, request);
   if (const auto* code = std::get_if<ExitCode>(&admitted)) return *code;
