@@ -6,7 +6,7 @@ from exit_statuses import LOW_CONFIDENCE
 from http_cluster import HttpCluster
 from programs import decentctl, decentctl_json, environment, program
 from ranking_models import RIGHT, RankingModels, rank_only
-from terminal import on_terminal
+from terminal import Terminal, on_terminal
 
 QUESTION = "What is the capital of France?"
 ACCUSATIONS = r"(?im)^!|reject|object|another result|Disagreement|Doubt|^Results|only \d+ of 20"
@@ -57,6 +57,14 @@ class AllRank(Council):
         self.assertEqual(self.standing(report), ("medium", "plurality", []))
         self.assert_calm_screens(report["round_id"])
         self.assertEqual(self.standing(self.ask([RIGHT[0]] * 4)), ("high", "agreement", []))
+
+    def test_the_line_below_a_long_shared_result_fits_the_terminal(self):
+        self.models.texts = ["The capital of France is Paris, on the Seine."] * 3 + [RIGHT[1]]
+        command = [program("decentctl"), "ask", QUESTION, "--wait-for-all", *self.cluster.at()]
+        with Terminal(command, environment(), "/", columns=60) as terminal:
+            shown = terminal.finish()
+        self.assertIn("3 of 4", shown.text)
+        self.assertLess(shown.width, 60, shown.text)
 
     def test_a_minimum_withholds_an_unchecked_answer(self):
         self.models.texts = RIGHT

@@ -155,7 +155,8 @@ class ShortForm {
     for (size_t i = 1; i < parts.size(); ++i) {
       const size_t columns = DisplayWidth(line.substr(line.rfind('\n') + 1) + parts[i]) + 3;
       const bool fits = screen_.width == 0 || columns < screen_.width;
-      Append(line, fits ? Symbol(" · ", " | ") : "\n   ", parts[i]);
+      line += fits ? Concat(Symbol(" · ", " | "), parts[i]) : "\n" + screen_.Indented(parts[i], 3);
+      if (line.ends_with('\n')) line.pop_back();
     }
     const bool calm = !report_.confidence.warns() || report_.confidence.basis == Basis::kUnchecked;
     const bool usual = report_.winner != nullptr && !held() && report_.proof.authenticated && calm;
