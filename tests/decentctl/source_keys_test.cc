@@ -99,7 +99,7 @@ TEST(SourceKeys, ShowsTheNamesOfMembersAndCalls) {
         "the code->token exchange (aka. `authWithOAuth2Code()`)"}) {
     EXPECT_EQ((Form{"a.js", code}.MaskedWith("")), code);
   }
-  ExpectMasked({"a.py", "passwords = ['§']"}, "x5t#S256");
+  ExpectMasked({"a.py", "passwords = ['§', 'a']"}, "x5t#S256");
   ExpectMasked({"a.py", "tokens['§'] = user"}, "9fceb02d0ae598e95dc970b74767f193");
 }
 

@@ -105,6 +105,17 @@ class Pushes(unittest.TestCase):
         self.assertIn(commit, user.push(passes=False))
         self.assertEqual(user.local.requests, [])
 
+    def test_the_key_of_a_shared_commit_can_be_dismissed_in_any_file(self):
+        user = self.user
+        user.commit({".env.test": f"API_KEY={KEY}\n"})
+        user.push()
+        user.install_hook()
+        user.sh("git init --bare ../fork && git remote add fork ../fork")
+        shown = user.sh("git push fork main", expect=1)
+        self.assertNotIn("git rebase", shown)
+        user.sh("decentctl review " + re.search(r"--dismiss\s+\w+", shown)[0])
+        user.sh("git push fork main")
+
     def test_a_branch_that_was_deleted_for_its_key_does_not_return(self):
         user = self.user
         user.push()

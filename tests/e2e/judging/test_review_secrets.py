@@ -14,6 +14,7 @@ from review_case import ReviewCase, skipped
 CODE = r"""
 password_pattern = "^(?=.*[A-Z])(?=.*\d).{8,}$"
 TOKEN = re.compile(r"[A-Za-z_]\w*|\d+")
+COOKIE_KEY = /\A[!#$%&'*+\-.^_`|~\dA-Fa-f]+\z/
 cache_key = f"user:{user_id}:v2"
 date_key = "%Y-%m-%dT%H:%M"
 password: ${{ secrets.DB_PASSWORD2 }}
@@ -204,7 +205,9 @@ class PushedKeys(ReviewCase):
     def test_a_secret_file_without_a_key_passes(self):
         certificate = self.private_key().replace("PRIVATE KEY", "CERTIFICATE")
         example = "# Copy it.\nDB_HOST=Db1.internal:5432\nS3_KEY=\n[Section2]\nchangeme\n"
-        self.write({"ca.pem": certificate, ".env.example": example}, "first")
+        example += "AWS_SECRET_ACCESS_KEY=wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY\n"
+        subnets = 'subnets = [\n  "subnet-0bb1c79de3a4f5e61",\n]\n'
+        self.write({"ca.pem": certificate, ".env.example": example, "a.tfvars": subnets}, "first")
         self.gate(0)
 
     def test_a_key_in_a_message_blocks_unless_it_is_dismissed(self):

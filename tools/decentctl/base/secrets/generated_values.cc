@@ -48,7 +48,7 @@ bool HasSyntax(std::string_view value) {
       R"(|(^|[=:/])(\$|%_*)[A-Z][A-Z_]{3}[A-Z\d_]*%?$|\$\{?IFS)"
       R"(|\{[a-z]{2,}[_.][a-z_.]{2,}\}|\{[a-z]{3}\w*\}.*\{[a-z]{3}|(?i:password|secret|token))"
       // Regular expressions.
-      R"(|(^|[\^|)]|\\[a-z])\(\?[:=!].*\)|\[[^\]]{0,8}(a-z|A-Z|0-9).*\])"
+      R"(|(^|[\^|)]|\\[a-z])\(\?[:=!].*\)|\[[^\]]{0,8}(a-z|A-Z|0-9).*\]|^/(\\A|\^).*(\\z|\$)/)"
       // Code, numbers and digests.
       R"(|</[a-z]+>|\)\.[a-z]\w\w+\(|[a-z]{3}\(\\?["'][A-Za-z]{3}.*["']|^0x[[:xdigit:]]+$)"
       R"(|^sha\d{3}[-:]|^sha1[-:].{20})"
@@ -436,12 +436,13 @@ std::vector<std::string_view> GeneratedValues(std::string_view text, std::string
 }
 
 std::vector<std::string_view> LoneValues(std::string_view text, std::string_view path) {
-  static const RE2 setting(R"(^[A-Z][A-Z\d_]+=[^=]|^[A-Z_]+=$)", RE2::Latin1);
+  // A setting and the item of a list have a name of their own.
+  static const RE2 named(R"(^[A-Z][A-Z\d_]+=[^=]|^[A-Z_]+=$|^[\s"'])", RE2::Latin1);
   std::vector<std::string_view> values;
   if (ContainsAny(text, {"CERTIFICATE-", "PUBLIC KEY-"})) return values;
   for (const std::string_view line : Split(text, '\n')) {
     std::string_view rest = Trim(line);
-    if (rest.size() > kMaxGeneratedBytes || ContainsAny(rest, {" "}) || Matches(rest, setting))
+    if (rest.size() > kMaxGeneratedBytes || ContainsAny(rest, {" "}) || Matches(line, named))
       continue;
     // The last field of "host:port:user:password" can have a colon too.
     for (size_t colon = 0; colon != rest.npos; rest.remove_prefix(colon + 1)) {

@@ -161,6 +161,8 @@ std::set<std::string> AddedKeys(const DiffFile& file) {
   std::set<std::string> keys;
   for (const auto& [index, key] : side.Added(key_forms::LiteralKeys(side.text(), OriginOf(file))))
     keys.emplace(key);
+  // AWS marks the keys of its manuals, which templates such as .env.example copy.
+  std::erase_if(keys, [](const std::string& key) { return ContainsAny(key, {"EXAMPLE"}); });
   return keys;
 }
 

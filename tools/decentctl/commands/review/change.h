@@ -45,7 +45,8 @@ struct CommittedKeys {
   std::string id{};  // for --dismiss; independent of the commit, so that it survives a rebase
   std::string commit{};
   bool is_root = false;
-  std::string path{};  // empty for the message
+  bool is_shared = false;  // another remote or branch has it, so the user cannot rewrite it
+  std::string path{};      // empty for the message
   std::set<std::string> keys{};
   bool needs_exclusion = false;  // in a secret file or large data, where no dismissal counts
 };

@@ -148,6 +148,8 @@ class CommitSearch {
     found.id = Sha256(Concat(found.path, "\n", Join(found.keys, "\n"))).Hex().substr(0, kIdDigits);
     found.commit = commit.id;
     found.is_root = commit.parents.empty();
+    found.is_shared = !own_.contains(commit.id);
+    if (found.is_shared) found.needs_exclusion = false;
     change_.committed_keys.push_back(std::move(found));
   }
 

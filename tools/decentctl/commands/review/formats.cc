@@ -94,20 +94,31 @@ void AddEarlierFindings(const Result& result, std::vector<std::string>& notes) {
                          "; after a repair elsewhere, run the review with --again"));
 }
 
+constexpr size_t kCommitDigits = 12;
+
+std::string AdviceOnCommit(const CommittedKeys& keys) {
+  if (keys.is_shared) {
+    return ". The commit is already shared, but this remote seems to lack it. If the remote has "
+           "it, run: git fetch";
+  }
+  return Concat(
+      ", and a push would send it even after its removal in a later commit. To edit the commit, "
+      "run: git rebase -i --rebase-merges ",
+      keys.is_root ? "--root" : keys.commit.substr(0, kCommitDigits) + "^");
+}
+
 std::vector<std::string> NotesOfKeys(const Change& change) {
   constexpr size_t kMaxNotes = 20;
   std::vector<std::string> notes;
   for (const CommittedKeys& one : change.committed_keys) {
     if (notes.size() == kMaxNotes) break;
-    const std::string commit = one.commit.substr(0, 12);
+    const std::string commit = one.commit.substr(0, kCommitDigits);
     const std::string remedy = one.needs_exclusion
                                    ? "--exclude the file in the review's command or hook."
                                    : "run: decentctl review --dismiss " + one.id;
-    notes.push_back(Concat(
-        "Commit ", commit, " seems to add a key to ", one.path.empty() ? "its message" : one.path,
-        ", and a push would send it even after its removal in a later commit. To edit the commit, "
-        "run: git rebase -i --rebase-merges ",
-        one.is_root ? "--root" : commit + "^", ". If it is no secret, ", remedy));
+    notes.push_back(Concat("Commit ", commit, " seems to add a key to ",
+                           one.path.empty() ? "its message" : one.path, AdviceOnCommit(one),
+                           ". If it is no secret, ", remedy));
   }
   return notes;
 }
