@@ -84,8 +84,12 @@ def time_sheet(release: Release, model: pathlib.Path) -> float:
         for question, *answers in SHEETS:
             given = [word for answer in answers for word in ("--answer", answer)]
             started = time.monotonic()
-            programs.decentctl("judge", question, *given, *PATIENCE, *council.at(), timeout=900)
-        return time.monotonic() - started
+            words = ["judge", question, *given, *PATIENCE, *council.at()]
+            report = programs.decentctl_json(*words, timeout=900)
+        seconds = time.monotonic() - started
+    read = report["usage"]["prompt_tokens"] - report["cached_tokens"]
+    print(f"  {read} new tokens read, and {report['usage']['completion_tokens']} written")
+    return seconds
 
 
 def main() -> None:
