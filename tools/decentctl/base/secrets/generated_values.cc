@@ -331,7 +331,8 @@ std::vector<std::string_view> ValuesInPlaces(std::string_view text, std::string_
   // The secret is a variable or a result here: sign(secret, "HmacSHA256"), getToken("OAuth2-Id").
   static const RE2 other_argument(R"((?:\([\w$., ]*\w, *|\b[Gg]et\w+\()\\?["']$)", RE2::Latin1);
   static const RE2 has_string(
-      R"(^(?:[A-Za-z@]{0,2}#*|\{|[\w:.$>-]+!?[(\[{<]+)\\?(?:".*"|'.*'|`.*`)(?:[\s,:;.#)\]}>"]|\\|$))",
+      R"(^(?:[A-Za-z@]{0,2}#*|[(\[{]|[\w:.$>-]+!?[(\[{<]+)\\?(?:".*"|'.*'|`.*`))"
+      R"((?:[\s,:;.#)\]}>"]|\\|$))",
       RE2::Latin1);
   std::vector<std::string_view> values;
   const bool in_settings = IsSettingsFile(path);
