@@ -91,6 +91,10 @@ TEST(SourceKeys, AFunctionOfAShellCanHaveAnyName) {
   }
 }
 
+TEST(SourceKeys, AScriptsQuotedLoginHasNoFunctions) {
+  ExpectMasked({"a.sh", "cat <<END\nEND\ncurl -u 'admin:§' a.org"}, "ohK&oo2Aigh3qui5");
+}
+
 TEST(SourceKeys, ShowsTheNamesOfMembersAndCalls) {
   for (const char* code :
        {"if (accessToken['x5t#S256']) fail('x5t#S256');", "token = cookies[0][\"__Host-Id2\"]",

@@ -180,7 +180,8 @@ class OperatorReader {
       : value_(value),
         after_(LineAfter(text, value)),
         in_shell_word_(in_shell_word),
-        in_script_(IsShellScript(path)),
+        is_bare_in_script_(IsShellScript(path) &&
+                           !ContainsAny(LineBefore(text, value), {"'", "\""})),
         quoting_(QuotingOf(text, value, path)) {
     // A shell rejects the whole line for such a parenthesis.
     static const RE2 stray(R"([^$<>;&|()`]\()", RE2::Latin1);
@@ -215,7 +216,7 @@ class OperatorReader {
  private:
   // A working script has quoted its passwords, so each word after an operator is meant to run.
   bool CanRun(std::string_view word) const {
-    return in_script_ ? !word.empty() : CanNameProgram(word);
+    return is_bare_in_script_ ? !word.empty() : CanNameProgram(word);
   }
 
   // The end of the substitution that opens here, or npos if other syntax can move it.
@@ -251,7 +252,7 @@ class OperatorReader {
   }
 
   const std::string_view value_, after_;
-  const bool in_shell_word_, in_script_;
+  const bool in_shell_word_, is_bare_in_script_;
   const Quoting quoting_;
   size_t end_of_substitution_ = std::string_view::npos;
   bool in_commands_ = false, in_backticks_ = false, has_quoting_backticks_ = false;
