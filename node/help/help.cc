@@ -162,6 +162,7 @@ void AddHelp(CLI::App& app, std::span<const Group> groups) {
   };
   app.add_option_function<std::string>("--manual", print)
       ->check(CLI::IsMember({"man", "markdown"}))
+      ->trigger_on_parse()  // newer versions of CLI11 demand the command before other callbacks
       ->group("");
 }
 
