@@ -18,6 +18,7 @@ decentd_test(config_test
     units_test.cc
     yaml_document_test.cc
   DEPS config)
+target_link_libraries(config_test PRIVATE Iconv::Iconv)
 
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 add_test(NAME update_table_test
