@@ -386,8 +386,11 @@ TEST_F(RocksDbFiles, ATableWithAnUnknownCompressionIsNotRepaired) {
   store_.reset();
   rocksdb::BlockBasedTableOptions unchecked;
   unchecked.checksum = rocksdb::kNoChecksum;
+  // The table must declare a compression, or RocksDB 11 reads its block with a null decompressor.
+  // This format declares it although the block is too short to be compressed.
+  unchecked.format_version = 5;
   rocksdb::Options options;
-  options.compression = rocksdb::kNoCompression;
+  options.compression = rocksdb::kLZ4Compression;
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(unchecked));
   const std::string file = path_ + "/000099.sst";
   rocksdb::SstFileWriter writer({}, options);
