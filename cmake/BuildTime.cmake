@@ -47,7 +47,7 @@ endfunction()
 # decentd_compile_together(host guest ...): compiles the sources of the guests in the host's unit.
 # A guest becomes an empty library that links the host.
 function(decentd_compile_together host)
-  if(NOT CMAKE_UNITY_BUILD OR NOT CMAKE_BUILD_TYPE STREQUAL "Release")
+  if(NOT CMAKE_UNITY_BUILD OR NOT CMAKE_BUILD_TYPE MATCHES "^(Release|None)$")
     return()
   endif()
   set(empty ${PROJECT_BINARY_DIR}/empty.cc)

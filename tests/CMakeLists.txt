@@ -4,7 +4,7 @@ if(MOLD_PROGRAM)
 endif()
 
 # Only in a unity build, because the other kind must find missing includes.
-if(CMAKE_UNITY_BUILD AND CMAKE_BUILD_TYPE STREQUAL "Release")
+if(CMAKE_UNITY_BUILD AND CMAKE_BUILD_TYPE MATCHES "^(Release|None)$")
   decentd_precompile(test_headers <gmock/gmock.h> <gtest/gtest.h>)
   target_link_libraries(test_headers PRIVATE GTest::gmock)
   decentd_do_not_optimise(test_headers)
