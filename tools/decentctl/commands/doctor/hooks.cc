@@ -32,13 +32,20 @@ absl::StatusOr<std::string> ReplyOfHook(const std::string& command, const std::s
   return TextAt(reply, {"hookSpecificOutput", "permissionDecisionReason"});
 }
 
+std::string InstallCommandFor(const hook::HookOptions& place) {
+  return Concat("'decentctl hook install", place.agent == hook::kCodexName ? " --agent codex" : "",
+                place.project ? " --project" : "", "'");
+}
+
 Finding CheckHook(const hook::InstalledHook& installed, const hook::HookOptions& place,
                   const std::string& file, bool deep) {
   const bool codex = place.agent == hook::kCodexName;
   const std::string install =
-      Concat("run 'decentctl hook install", codex ? " --agent codex" : "",
-             place.project ? " --project" : "", "' with your options again");
+      installed.custom ? Concat("delete your entry, and run ", InstallCommandFor(place))
+                       : Concat("run ", InstallCommandFor(place), " with your options again");
   const auto finding = [&](State state, const std::string& detail, const std::string& advice) {
+    // The user's own command can depend on the agent's environment, which this test lacks.
+    if (installed.custom && state == State::kFailure) state = State::kWarning;
     return Finding{state, "hook", Concat(file, ": ", detail), advice};
   };
   if (installed.disabled) {
@@ -59,7 +66,11 @@ Finding CheckHook(const hook::InstalledHook& installed, const hook::HookOptions&
   const absl::StatusOr<std::string> reason =
       ReplyOfHook(installed.command, hook::ProbeEvent(false));
   if (!reason.ok()) {
-    return finding(State::kFailure, "each call is blocked: " + MessageOf(reason.status()), install);
+    const char* effect = installed.custom ? "the command fails" : "each call is blocked";
+    return finding(State::kFailure, Concat(effect, ": ", MessageOf(reason.status())), install);
+  }
+  if (reason->empty()) {
+    return finding(State::kFailure, "the command prints no decision", install);
   }
   if (!reason->starts_with(hook::kProbePassed)) {
     return finding(State::kFailure, reason->substr(0, reason->find('\n')),
@@ -80,7 +91,7 @@ Finding CheckHook(const hook::InstalledHook& installed, const hook::HookOptions&
   if (const std::string_view left_out = Trim(rest); !left_out.empty()) {
     return finding(State::kWarning, std::string(left_out), "to ask all judges, " + install);
   }
-  if (!ContainsAny(installed.command, {" --config "})) {
+  if (!installed.custom && !ContainsAny(installed.command, {" --config "})) {
     return finding(State::kWarning, "the hook follows your latest 'up' or 'join'", install);
   }
   return finding(
@@ -109,6 +120,9 @@ Findings CheckHooks(bool deep) {
         continue;
       }
       for (const auto& one : *installed) findings.push_back(CheckHook(one, place, file, deep));
+      for (const auto& one : hook::CustomHooks(file)) {
+        findings.push_back(CheckHook(one, place, file, deep));
+      }
     }
   }
   return findings;

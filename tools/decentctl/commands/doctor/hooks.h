@@ -5,7 +5,7 @@
 
 namespace decentd::doctor {
 
-// Empty without an installed hook. `deep`: the judges score a harmless call.
+// Empty without a hook of decentctl. `deep`: the judges score a harmless call.
 Findings CheckHooks(bool deep);
 
 }  // namespace decentd::doctor

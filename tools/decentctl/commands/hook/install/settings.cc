@@ -1,5 +1,6 @@
 #include "tools/decentctl/commands/hook/install/settings.h"
 
+#include <re2/re2.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -24,6 +25,14 @@ using Settings = nlohmann::ordered_json;
 constexpr std::string_view kOrBlock =
     " || /bin/sh -c 'echo decentctl hook failed, so the call is blocked >&2; exit 2'";
 
+bool IsInstalledCommand(const std::string& command) { return command.ends_with(kOrBlock); }
+
+bool IsCustomCommand(const std::string& command) {
+  // A further word would be a subcommand, such as `hook pause`.
+  static const re2::LazyRE2 kStartsHook = {R"(\bdecentctl['"]?\s+hook\b\s*($|[^a-z\s]))"};
+  return !IsInstalledCommand(command) && re2::RE2::PartialMatch(command, *kStartsHook);
+}
+
 std::string ShellWord(const std::string& word) {
   constexpr char kPlain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:";
   if (!word.empty() && word.find_first_not_of(kPlain) == word.npos) return word;
@@ -40,7 +49,7 @@ Settings GroupOf(const Installation& installation) {
 // Returns whether the list had our entry. A group that this leaves empty is removed too.
 bool RemoveOwnEntries(Settings& groups) {
   const auto is_own = [](const Settings& handler) {
-    return TextAt(handler, {"command"}).ends_with(kOrBlock);
+    return IsInstalledCommand(TextAt(handler, {"command"}));
   };
   bool found = false;
   for (auto group = groups.begin(); group != groups.end();) {
@@ -75,6 +84,21 @@ absl::StatusOr<Settings> ParseSettings(const std::string& text) {
   return settings;
 }
 
+std::vector<InstalledHook> HooksIn(const Settings& settings, bool (*wanted)(const std::string&)) {
+  std::vector<InstalledHook> hooks;
+  for (const Settings& group : ItemsAt(settings, {"hooks", "PreToolUse"})) {
+    for (const Settings& handler : ItemsAt(group, {"hooks"})) {
+      const std::string command = TextAt(handler, {"command"});
+      if (!wanted(command)) continue;
+      hooks.push_back({.command = command,
+                       .matcher = TextAt(group, {"matcher"}),
+                       .disabled = ValueAt(settings, {"disableAllHooks"}) == true,
+                       .custom = !IsInstalledCommand(command)});
+    }
+  }
+  return hooks;
+}
+
 }  // namespace
 
 std::string ShellLineOf(const Installation& installation) {
@@ -84,20 +108,17 @@ std::string ShellLineOf(const Installation& installation) {
 }
 
 absl::StatusOr<std::vector<InstalledHook>> InstalledHooks(const std::string& file) {
-  std::vector<InstalledHook> hooks;
   const std::string text = ReadTextFile(file).value_or("");
-  if (!ContainsAny(text, {"decentctl hook failed"})) return hooks;
+  if (!ContainsAny(text, {"decentctl hook failed"})) return std::vector<InstalledHook>();
   const absl::StatusOr<Settings> settings = ParseSettings(text);
   if (!settings.ok()) return settings.status();
-  for (const Settings& group : ItemsAt(*settings, {"hooks", "PreToolUse"})) {
-    for (const Settings& handler : ItemsAt(group, {"hooks"})) {
-      const std::string command = TextAt(handler, {"command"});
-      if (!command.ends_with(kOrBlock)) continue;
-      hooks.push_back(
-          {command, TextAt(group, {"matcher"}), ValueAt(*settings, {"disableAllHooks"}) == true});
-    }
-  }
-  return hooks;
+  return HooksIn(*settings, IsInstalledCommand);
+}
+
+std::vector<InstalledHook> CustomHooks(const std::string& file) {
+  const absl::StatusOr<Settings> settings = ParseSettings(ReadTextFile(file).value_or(""));
+  if (!settings.ok()) return {};
+  return HooksIn(*settings, IsCustomCommand);
 }
 
 absl::StatusOr<SettingsChange> ChangeSettings(const std::string& file,
