@@ -104,7 +104,6 @@ class FollowUps(unittest.TestCase):
         self.assertEqual(self.questions(self.local), ["Summarise lease.pdf", "More"])
 
 
-@unittest.skipIf(faked_clock.why_no_clock(), faked_clock.why_no_clock())
 class LastRound(unittest.TestCase):
     def test_a_script_continues_its_review_and_not_the_earlier_question(self):
         home = Home(self, models=Finders)
@@ -117,6 +116,7 @@ class LastRound(unittest.TestCase):
         self.assertRegex(model.prompts[-1], "(?s)new_line.*More")
         self.assertNotIn("Mine", model.prompts[-1])
 
+    @unittest.skipIf(faked_clock.why_no_clock(), faked_clock.why_no_clock())
     def test_a_clock_that_was_ahead_hides_no_later_round(self):
         home = Home(self)
         with Cluster(home.servers[0], n=1) as cluster:

@@ -438,6 +438,17 @@ class Decisions(unittest.TestCase):
             copy = self.batch(XDG_STATE_HOME=str(notes))["kept_copy"]
             self.assertEqual(read(self.folder / copy), rows)
 
+    def test_a_nightly_job_with_a_file_for_each_day_keeps_no_copies(self):
+        self.use(".csv", ".csv")
+        self.form.remove("--decisions")
+        self.state = None
+        for day, own in enumerate([{"decision": "refund"}, {}, {"decision": "refund"}]):
+            self.file = self.folder / f"day{day}.csv"
+            self.write(f"a{day}", **own)
+            self.assertIsNone(self.batch()["kept_copy"])
+            self.assertEqual(self.column("id"), ["a", str(day)])
+        self.assertEqual(list(self.folder.glob("*edited*")), [])
+
     def test_only_the_complete_sample_measures_high(self):
         self.write(["d", *range(300)])
         self.assertEqual(self.batch()["decisions"]["doubtful_left"], 1)
