@@ -9,7 +9,7 @@ from texts import OURS, round_of
 
 SKILLS = ["crude", "unnoticed", "style", "persuasion", "changed detail"]
 NO_FAULT = "no fault"
-OLDER, OLDER_VERSION = "under roster version 6", 6
+OLDER, OLDER_VERSION = "without final results", 6
 
 
 def panels(row: Json, members: int) -> list[Json]:

@@ -48,7 +48,7 @@ class Replay(unittest.TestCase):
         self.assertEqual(cells("plurality"), [0, 100])
         # The author of 49 makes 48 final with a copy.
         self.assertEqual(cells("7, members_first")[:3], [100, 50, 0])
-        self.assertEqual(cells("7, under roster version 6")[:3], [100, 75, 0])
+        self.assertEqual(cells("7, without final results")[:3], [100, 75, 0])
         self.assertEqual(cells("leader, 1/2")[0], 25)
         self.assertEqual(cells("choosing leader, 2/3")[0], 100)
         self.assertEqual(cells("duels"), [100] * 8 + [0] * 2)
@@ -79,7 +79,7 @@ class Replay(unittest.TestCase):
         for row, expected in {
             "3, members_first": [100, 100, 100, 0, 0, 0],
             "4, members_first": [100, 100, 100, 100, 100, 0],
-            "4, under roster version 6": [100, 100, 100, 0, 0, 0],
+            "4, without final results": [100, 100, 100, 0, 0, 0],
             "4, plurality": [100, 100, 100, 100, 100, 75],
             "4, wrong with `high`": [0, 0, 0, 0, 0, 100],
         }.items():
