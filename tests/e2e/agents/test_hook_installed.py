@@ -346,7 +346,7 @@ class Installed(unittest.TestCase):
         judges = home.servers[0]
         home.up(*(f"judge{i}@{judges.url_of(i)}" for i in range(2)), "--no-test")
         config = (home.path / ".config/decentd/local-council").resolve()
-        command = f"'{self.hook.program}' hook --config={config}"
+        command = f"'{self.hook.program}' hook --config='{config}'"
         self.write_own_hook(self.home, command)
         self.assertEqual([one["state"] for one in self.findings()], ["ok"])
         self.write_own_hook(self.home, f"{command} --judge-model judge1")

@@ -4,6 +4,7 @@
 #include <csignal>
 #include <filesystem>
 #include <set>
+#include <vector>
 
 #include "node/json/members.h"
 #include "node/json/reader.h"
@@ -33,6 +34,7 @@ absl::StatusOr<std::string> ReplyOfHook(const std::string& command, const std::s
 }
 
 std::string InstallCommandFor(const hook::HookOptions& place) {
+  if (!place.settings.empty()) return "'decentctl hook install --settings " + place.settings + "'";
   return Concat("'decentctl hook install", place.agent == hook::kCodexName ? " --agent codex" : "",
                 place.project ? " --project" : "", "'");
 }
@@ -99,30 +101,42 @@ Finding CheckHook(const hook::InstalledHook& installed, const hook::HookOptions&
       Concat("starts, and reaches its council", codex ? "; Codex must also trust it" : ""), "");
 }
 
+// The settings that the agents read in this folder. The user's own come first.
+std::vector<hook::HookOptions> PlacesOfHooks() {
+  std::vector<hook::HookOptions> places;
+  for (const char* agent : {hook::kClaudeCodeName, hook::kCodexName}) {
+    for (const bool project : {false, true}) {
+      hook::HookOptions& place = places.emplace_back();
+      place.agent = agent;
+      place.project = project;
+    }
+  }
+  hook::HookOptions& of_team = places.emplace_back();
+  of_team.agent = hook::kClaudeCodeName;
+  of_team.project = true;
+  of_team.settings = ".claude/settings.json";
+  return places;
+}
+
 }  // namespace
 
 Findings CheckHooks(bool deep) {
   Findings findings;
   std::set<std::filesystem::path> seen;  // the home folder can be the project
-  for (const char* agent : {hook::kClaudeCodeName, hook::kCodexName}) {
-    for (const bool project : {false, true}) {
-      hook::HookOptions place;
-      place.agent = agent;
-      place.project = project;
-      const std::string file = hook::SettingsFile(place).value_or("");
-      std::error_code missing;
-      if (!seen.insert(std::filesystem::canonical(file, missing)).second || missing) continue;
-      const auto installed = hook::InstalledHooks(file);
-      if (!installed.ok()) {
-        findings.push_back({State::kFailure, "hook",
-                            Concat(file, ": ", MessageOf(installed.status())),
-                            "the agent ignores the hook until you repair this file"});
-        continue;
-      }
-      for (const auto& one : *installed) findings.push_back(CheckHook(one, place, file, deep));
-      for (const auto& one : hook::CustomHooks(file)) {
-        findings.push_back(CheckHook(one, place, file, deep));
-      }
+  for (const hook::HookOptions& place : PlacesOfHooks()) {
+    const std::string file = hook::SettingsFile(place).value_or("");
+    std::error_code missing;
+    if (!seen.insert(std::filesystem::canonical(file, missing)).second || missing) continue;
+    const auto installed = hook::InstalledHooks(file);
+    if (!installed.ok()) {
+      findings.push_back({State::kFailure, "hook",
+                          Concat(file, ": ", MessageOf(installed.status())),
+                          "the agent ignores the hook until you repair this file"});
+      continue;
+    }
+    for (const auto& one : *installed) findings.push_back(CheckHook(one, place, file, deep));
+    for (const auto& one : hook::CustomHooks(file)) {
+      findings.push_back(CheckHook(one, place, file, deep));
     }
   }
   return findings;
