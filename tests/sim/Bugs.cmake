@@ -8,6 +8,8 @@ function(add_objects_for_bugs module directory)
   add_library(${module}_for_bugs OBJECT EXCLUDE_FROM_ALL ${sources})
   target_link_libraries(${module}_for_bugs PRIVATE ${module})
   decentd_optimise_less(${module}_for_bugs)
+  # The module's own build reports warnings. At this level, GCC 12 has false ones for std::variant.
+  target_compile_options(${module}_for_bugs PRIVATE -w)
 endfunction()
 
 find_program(PATCH_PROGRAM patch REQUIRED)
