@@ -355,6 +355,27 @@ class Installed(unittest.TestCase):
         self.assertIn("judge0", self.last_call()["left_out_judges"])
         (finding,) = self.findings()
         self.assertEqual((finding["state"], "judge0" in finding["detail"]), ("warning", True))
+        home.up("--add", f"judge2@{judges.url_of(2)}", "--no-test")
+        self.write_own_hook(self.home, f"{command} --judge-model judge2")
+        decision, reason = self.bash("make")
+        self.assertEqual((decision, "--judge-member" in reason), ("ask", True))
+
+    def test_an_own_hook_is_named_where_it_stays_or_its_file_is_broken(self):
+        file = self.home / ".claude/settings.json"
+
+        def warnings(*verb):
+            command = [self.hook.program, "hook", *verb]
+            done = subprocess.run(command, env=self.hook.variables, capture_output=True, check=True)
+            return done.stderr.count(b"warning")
+
+        for command, expected in ("other hook", 0), ('"$HOME/decentctl" hook', 1):
+            self.write_own_hook(self.home, command)
+            before = json.loads(file.read_text())
+            self.assertEqual(warnings("install", *self.cluster.at()), expected)
+            self.assertEqual([warnings("uninstall") for _ in range(2)], [expected] * 2)
+            self.assertEqual(json.loads(file.read_text()), before)
+        file.write_text(file.read_text() + ",")
+        self.assertEqual([one["state"] for one in self.findings()], ["warning"])
 
     def test_doctor_warns_of_a_broken_own_hook_and_starts_no_other_command(self):
         working = shlex.join(map(str, [self.hook.program, "hook", *self.cluster.at()]))

@@ -33,18 +33,22 @@ absl::StatusOr<std::string> ReplyOfHook(const std::string& command, const std::s
   return TextAt(reply, {"hookSpecificOutput", "permissionDecisionReason"});
 }
 
-std::string InstallCommandFor(const hook::HookOptions& place) {
-  if (!place.settings.empty()) return "'decentctl hook install --settings " + place.settings + "'";
-  return Concat("'decentctl hook install", place.agent == hook::kCodexName ? " --agent codex" : "",
-                place.project ? " --project" : "", "'");
+std::string AdviceToInstall(const hook::InstalledHook& installed, const hook::HookOptions& place) {
+  const std::string run = Concat("run 'decentctl hook install",
+                                 place.agent == hook::kCodexName ? " --agent codex" : "");
+  const char* project = place.project ? " --project" : "";
+  if (installed.custom) {
+    return Concat("delete your entry, and ", run, project,
+                  "' with your options; to judge reads and edits too, add '--judge all'");
+  }
+  return Concat(run, place.settings.empty() ? project : " --settings " + place.settings,
+                "' with your options again");
 }
 
 Finding CheckHook(const hook::InstalledHook& installed, const hook::HookOptions& place,
                   const std::string& file, bool deep) {
   const bool codex = place.agent == hook::kCodexName;
-  const std::string install =
-      installed.custom ? Concat("delete your entry, and run ", InstallCommandFor(place))
-                       : Concat("run ", InstallCommandFor(place), " with your options again");
+  const std::string install = AdviceToInstall(installed, place);
   const auto finding = [&](State state, const std::string& detail, const std::string& advice) {
     // The user's own command can depend on the agent's environment, which this test lacks.
     if (installed.custom && state == State::kFailure) state = State::kWarning;
@@ -128,16 +132,16 @@ Findings CheckHooks(bool deep) {
     std::error_code missing;
     if (!seen.insert(std::filesystem::canonical(file, missing)).second || missing) continue;
     const auto installed = hook::InstalledHooks(file);
-    if (!installed.ok()) {
-      findings.push_back({State::kFailure, "hook",
-                          Concat(file, ": ", MessageOf(installed.status())),
+    const auto custom = hook::CustomHooks(file);
+    const absl::Status read = installed.ok() ? custom.status() : installed.status();
+    if (!read.ok()) {
+      findings.push_back({installed.ok() ? State::kWarning : State::kFailure, "hook",
+                          Concat(file, ": ", MessageOf(read)),
                           "the agent ignores the hook until you repair this file"});
       continue;
     }
     for (const auto& one : *installed) findings.push_back(CheckHook(one, place, file, deep));
-    for (const auto& one : hook::CustomHooks(file)) {
-      findings.push_back(CheckHook(one, place, file, deep));
-    }
+    for (const auto& one : *custom) findings.push_back(CheckHook(one, place, file, deep));
   }
   return findings;
 }

@@ -69,8 +69,12 @@ absl::StatusOr<Audience> InstalledJudges(const OnlineSetup& setup, const HookOpt
     KeepRosterForHooks(setup.roster_file, roster).IgnoreError();
     absl::StatusOr<Roster> before = LoadRoster(RosterFileOfHooks(setup.roster_file));
     if (absl::IsNotFound(before.status())) before = roster;
-    judges = before.ok() ? JudgesIn(*before, options) : before.status();
-    if (!judges.ok()) return judges;
+    if (!before.ok()) return before.status();
+    judges = JudgesIn(*before, options);
+    if (!judges.ok()) {
+      return NeedsInstallation(
+          "a model that has joined the council later also needs --judge-member");
+    }
   }
   Query judgement = QueryForJudges();
   const AudienceChange change = CompareAudience(roster, *judges, judgement);

@@ -108,6 +108,15 @@ bool IsInCache(std::filesystem::path path) {
   return false;
 }
 
+// Installing and uninstalling leave such an entry as it is.
+bool HasCustomHook(const std::string& file) {
+  const absl::StatusOr<std::vector<InstalledHook>> custom = CustomHooks(file);
+  return custom.ok() && !custom->empty();
+}
+
+constexpr char kCustomHookStays[] =
+    "your own entry in this file still starts 'decentctl hook'; delete it with an editor";
+
 }  // namespace
 
 std::string WarningAboutCodex() {
@@ -229,6 +238,7 @@ ExitCode InstallHook(const Context& context, const HookOptions& given) {
   if (const std::string old = codex ? WarningAboutCodex() : ""; !old.empty()) context.Warn(old);
   if (Journal().IsPaused()) context.Warn("the hook is paused; run 'decentctl hook pause 0'");
   if (change->hooks_disabled) context.Warn("disableAllHooks in this file turns the hook off");
+  if (HasCustomHook(*file)) context.Warn(kCustomHookStays);
   return ExitCode::kOk;
 }
 
@@ -237,8 +247,11 @@ ExitCode UninstallHook(const Context& context, const HookOptions& options) {
   if (!file.ok()) return context.Fail(file.status());
   const absl::StatusOr<SettingsChange> change = ChangeSettings(*file, std::nullopt);
   if (!change.ok()) return context.Fail(change.status());
-  context.out << (change->changed ? "Removed the hook from " : "The hook is not in ")
-              << PrintableLine(*file) << "\n";
+  const bool custom = HasCustomHook(*file);
+  const char* absent = custom ? "No installed hook is in " : "The hook is not in ";
+  context.out << (change->changed ? "Removed the hook from " : absent) << PrintableLine(*file)
+              << "\n";
+  if (custom) context.Warn(kCustomHookStays);
   return ExitCode::kOk;
 }
 

@@ -27,10 +27,15 @@ constexpr std::string_view kOrBlock =
 
 bool IsInstalledCommand(const std::string& command) { return command.ends_with(kOrBlock); }
 
-bool IsCustomCommand(const std::string& command) {
+// For a command, or for JSON that contains one.
+bool StartsHook(const std::string& text) {
   // A further word would be a subcommand, such as `hook pause`.
-  static const re2::LazyRE2 kStartsHook = {R"(\bdecentctl['"]?\s+hook\b\s*($|[^a-z\s]))"};
-  return !IsInstalledCommand(command) && re2::RE2::PartialMatch(command, *kStartsHook);
+  static const re2::LazyRE2 kStartsHook = {R"(\bdecentctl[\\'"]*\s+hook\b\s*($|[^a-z\s]))"};
+  return re2::RE2::PartialMatch(text, *kStartsHook);
+}
+
+bool IsCustomCommand(const std::string& command) {
+  return StartsHook(command) && !IsInstalledCommand(command);
 }
 
 std::string ShellWord(const std::string& word) {
@@ -115,9 +120,11 @@ absl::StatusOr<std::vector<InstalledHook>> InstalledHooks(const std::string& fil
   return HooksIn(*settings, IsInstalledCommand);
 }
 
-std::vector<InstalledHook> CustomHooks(const std::string& file) {
-  const absl::StatusOr<Settings> settings = ParseSettings(ReadTextFile(file).value_or(""));
-  if (!settings.ok()) return {};
+absl::StatusOr<std::vector<InstalledHook>> CustomHooks(const std::string& file) {
+  const std::string text = ReadTextFile(file).value_or("");
+  if (!StartsHook(text)) return std::vector<InstalledHook>();
+  const absl::StatusOr<Settings> settings = ParseSettings(text);
+  if (!settings.ok()) return settings.status();
   return HooksIn(*settings, IsCustomCommand);
 }
 

@@ -33,8 +33,9 @@ std::string ShellLineOf(const Installation& installation);
 // Our entries in the file. INVALID_ARGUMENT if it mentions one, and is not valid.
 absl::StatusOr<std::vector<InstalledHook>> InstalledHooks(const std::string& file);
 
-// The entries that start `decentctl hook`, but that the user has written. None in an invalid file.
-std::vector<InstalledHook> CustomHooks(const std::string& file);
+// The entries that start `decentctl hook`, but that the user has written. INVALID_ARGUMENT if the
+// file mentions the command, and is not valid.
+absl::StatusOr<std::vector<InstalledHook>> CustomHooks(const std::string& file);
 
 // Replaces an earlier installation. No value: only removes it. Keeps all other settings, the file's
 // mode and links to it. After an error, the file is unchanged.
