@@ -100,7 +100,9 @@ void PaidCalls::Request(uint64_t id) {
   }
   if (*cover == nullptr) return scheduler_.In(kMoneyPollMs, [this, id] { Request(id); });
   call.cover = *std::move(cover);
-  const int64_t written = std::min(call.needed_tokens, call.cover->reply_tokens());
+  // As in the real backend, only a binding cover gives the request a token limit.
+  const int64_t limit = call.cover->binds() ? call.cover->reply_tokens() : call.range.max;
+  const int64_t written = std::min(call.needed_tokens, limit);
   callbacks_.billed(call.round, kPromptTokens + written);
   if (call.reply)
     scheduler_.In(call.reply->after_ms, [this, id, written] { Receive(id, written); });
