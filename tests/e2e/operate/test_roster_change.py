@@ -30,8 +30,16 @@ class Change:
             decentctl("roster", "adopt", self.next, "--dir", node.directory)
 
     def retire(self, nodes, *options):
+        """Waits while a node reaches too few peers. When a link ends, the thread sanitizer stops
+        the node to look up a suppression, which can take seconds on a busy machine."""
+        def retired(node):
+            done = decentctl("roster", "retire", "--dir", node.directory, *options, expect=None)
+            assert done.returncode == OK or "--anyway" in done.stderr, done.stderr
+            return done.returncode == OK
+
         for node in nodes:
-            decentctl("roster", "retire", "--dir", node.directory, *options)
+            wait_until(lambda: retired(node), f"{node.name} retires its roster",
+                       explain=node.last_log)
 
     def distribute(self):
         """Replaces the old file of the clients and the nodes."""
