@@ -108,8 +108,9 @@ void HttpServer::Serve(int socket) {
       ++hang_ups_;
       changed_.notify_all();
     } else if (response.status != 0) {
+      const bool needs_length = !response.stays_open && ContentLength(response.headers) == 0;
       const std::string length =
-          response.stays_open ? "" : "Content-Length: " + std::to_string(response.body.size()) + "\r\n";
+          needs_length ? "Content-Length: " + std::to_string(response.body.size()) + "\r\n" : "";
       const std::string bytes = "HTTP/1.1 " + std::to_string(response.status) +
                                 " X\r\nConnection: close\r\n" + length + response.headers + "\r\n" +
                                 response.body;
