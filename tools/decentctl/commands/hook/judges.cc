@@ -16,7 +16,7 @@ absl::Status NeedsInstallation(const std::string& cause) {
 }
 
 absl::Status LostJudge(const std::string& judge) {
-  return NeedsInstallation("the council has lost its judge " + judge);
+  return NeedsInstallation("the council has lost its judge " + judge + ", or never had it");
 }
 
 Query QueryForJudges() {
