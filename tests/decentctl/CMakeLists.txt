@@ -33,7 +33,7 @@ decentd_test(decentctl_online_test
 decentd_test(decentctl_drafts_test SOURCES drafts_test.cc markdown_table_test.cc DEPS decentctl_online)
 
 decentd_test(decentctl_hook_test
-  SOURCES hook_rules_test.cc hook_test.cc source_keys_test.cc
+  SOURCES hook_rules_test.cc hook_settings_test.cc hook_test.cc source_keys_test.cc
   DEPS decentctl_online)
 target_compile_definitions(decentctl_hook_test PRIVATE
   HOOK_COMMANDS="${CMAKE_CURRENT_SOURCE_DIR}/hook_commands.txt")

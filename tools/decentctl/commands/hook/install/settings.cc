@@ -122,10 +122,10 @@ absl::StatusOr<std::vector<InstalledHook>> InstalledHooks(const std::string& fil
 
 absl::StatusOr<std::vector<InstalledHook>> CustomHooks(const std::string& file) {
   const std::string text = ReadTextFile(file).value_or("");
-  if (!StartsHook(text)) return std::vector<InstalledHook>();
   const absl::StatusOr<Settings> settings = ParseSettings(text);
-  if (!settings.ok()) return settings.status();
-  return HooksIn(*settings, IsCustomCommand);
+  if (settings.ok()) return HooksIn(*settings, IsCustomCommand);
+  if (StartsHook(text)) return settings.status();
+  return std::vector<InstalledHook>();
 }
 
 absl::StatusOr<SettingsChange> ChangeSettings(const std::string& file,
