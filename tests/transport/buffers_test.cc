@@ -17,6 +17,7 @@
 #include "node/core/limits.h"
 #include "tests/transport/nodes.h"
 #include "tests/transport/raw_stream.h"
+#include "tests/transport/tcp_path.h"
 
 namespace decentd::testing {
 namespace {
@@ -36,6 +37,7 @@ class Writer final : public grpc::CallbackGenericService, public grpc::ServerGen
   }
   ~Writer() override { server_->Shutdown(); }
 
+  int port() const { return port_; }
   std::string address() const { return "127.0.0.1:" + std::to_string(port_); }
   bool WroteAll() { return wrote_all_.get_future().get(); }
 
@@ -103,10 +105,16 @@ TEST_F(Buffers, ADialledPeerThatCompressesIsNotInflated) {
 TEST_F(Buffers, AnEndlessMessageEndsOnlyItsOwnConnection) {
   RawStream carol(roster_, alice_->address(), carol_);
   ASSERT_TRUE(alice_->recorder.WaitUp(kCarol));
-  RawStream bob(roster_, alice_->address(), bob_);
+  TcpPath path(alice_->server->port());
+  RawStream bob(roster_, path.address(), bob_);
   bob.Write(Zeros(256));
-  EXPECT_EQ(bob.End().error_code(), grpc::StatusCode::UNAVAILABLE);
-  EXPECT_TRUE(alice_->log.WaitFor("message too long"));
+  const grpc::StatusCode end = bob.End().error_code();
+  EXPECT_LT(path.mebibytes(), 80U);  // the quota of all callers would end it later
+  // A newer gRPC itself rejects the message at its header (grpc/grpc#43012).
+  if (end != grpc::StatusCode::RESOURCE_EXHAUSTED) {
+    EXPECT_EQ(end, grpc::StatusCode::UNAVAILABLE);
+    EXPECT_TRUE(alice_->log.WaitFor("message too long"));
+  }
   const FramePtr largest = EnvelopeFrame(std::string(limits::kMaxFrameBytes - 100, 'x'));
   for (int i = 0; i < 12; ++i) carol.Write(*largest);
   EXPECT_TRUE(carol.End().ok());
@@ -119,11 +127,11 @@ TEST_F(Buffers, AnEndlessMessageOfADialledPeerIsNotReadToItsEnd) {
   // A write that fails in its course can report success. The next one cannot.
   messages.push_back(Zeros(1));
   Writer bob(bob_, messages, GRPC_COMPRESS_NONE);
-  alice_->links->SetAddresses(kBob, {bob.address()});
+  TcpPath path(bob.port());
+  alice_->links->SetAddresses(kBob, {path.address()});
   ASSERT_TRUE(alice_->recorder.WaitDown(kBob));
   EXPECT_FALSE(bob.WroteAll());
-  // gRPC's check of a complete message would name its size.
-  EXPECT_EQ(alice_->log.Text().find(std::to_string(256 << 20)), std::string::npos);
+  EXPECT_LT(path.mebibytes(), 128U);
 }
 
 TEST_F(Buffers, AFrameHasALimitOfFields) {
