@@ -1,7 +1,7 @@
-// Closes accepted connections that make gRPC buffer too much. An older gRPC checks the size of a
-// message or of a header only when all of it has arrived, so either could fill the memory. Its own
-// quota would cancel the calls of honest peers too. This class instead compares the bytes that the
-// system has received on each socket with the progress of its streams. Thread-safe.
+// Closes accepted connections that make gRPC buffer too much. gRPC may check the size of a message
+// or of a header only when all of it has arrived, so either could fill the memory. Its own quota
+// would cancel the calls of honest peers too. This class instead compares the bytes that the system
+// has received on each socket with the progress of its streams. Thread-safe.
 #pragma once
 
 #include <sys/types.h>

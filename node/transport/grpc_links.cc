@@ -24,7 +24,7 @@ namespace {
 
 using std::chrono::steady_clock;
 
-// Of one dialled stream. gRPC checks the size of a message only when all of it has arrived.
+// Of one dialled stream. gRPC may check a message's size only when all of it has arrived.
 constexpr size_t kMaxChannelBufferBytes = size_t{32} << 20;
 
 // If the upkeep is so much later than planned, the process was paused or had no processor.
