@@ -67,6 +67,10 @@ class TcpPath {
   void Serve(int port) {
     std::array ends = {pollfd{accept(listener_, nullptr, nullptr), POLLIN, 0},
                        pollfd{socket(AF_INET, SOCK_STREAM, 0), POLLIN, 0}};
+    const timeval limit{60, 0};  // a receiver that stops reading must not hang the test
+    for (const pollfd& end : ends) {
+      setsockopt(end.fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
+    }
     sockaddr_in target = Loopback(port);
     bool open = connect(ends[1].fd, reinterpret_cast<sockaddr*>(&target), sizeof(target)) == 0;
     while (open && !ended_) {
