@@ -116,7 +116,12 @@ class AgentRun {
     column_["sent_mb"] = static_cast<double>(counters->bytes_sent) / 1e6;
     const auto node = OperatorClient::For(loop_.council.directory + "/node0/data");
     if (!node.ok()) return node.status();
-    const auto compacted = node->Compact();
+    // A write in the background makes RocksDB reserve a MiB of memory, which counts as disk space.
+    // A compaction that leaves the size unchanged has met no such write.
+    auto compacted = node->Compact();
+    for (int i = 0; i < 20 && compacted.ok() && compacted->first != compacted->second; ++i) {
+      compacted = node->Compact();
+    }
     if (compacted.ok()) column_["disk_mb"] = static_cast<double>(compacted->second) / 1e6;
     return compacted.status();
   }
