@@ -1,4 +1,4 @@
-#include "tools/decentctl/commands/review/source_keys.h"
+#include "tools/decentctl/secrets/source_keys.h"
 
 #include <string>
 

@@ -1,6 +1,8 @@
 # All commands are in a library, so that tests can call them.
 file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
 list(REMOVE_ITEM sources main.cc)
+list(FILTER sources EXCLUDE REGEX "^secrets/")
+add_subdirectory(secrets)
 # Tables can have many rows, so their code is always optimised. It comes first in the program, because
 # the linker keeps the first copy of each template.
 set(of_tables ${sources})
@@ -11,7 +13,7 @@ target_link_libraries(decentctl_tables PRIVATE api client evaluation CLI11::CLI1
 decentd_library(decentctl_online SOURCES ${sources} $<TARGET_OBJECTS:decentctl_tables>)
 target_compile_definitions(decentctl_online PRIVATE DECENTD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(decentctl_online PUBLIC
-  api client codec config core crypto daemon_models documents evaluation help_pages history llm process proof runtime storage tool_cluster
+  api client codec config core crypto daemon_models documents evaluation help_pages history llm process proof runtime secrets storage tool_cluster
   CLI11::CLI11 OpenSSL::Crypto PkgConfig::utf8proc nlohmann_json::nlohmann_json
   absl::cleanup absl::status absl::statusor absl::strings absl::str_format absl::time)
 # A few units, so that an edit compiles only a part of the program. Other sources are in "shared".
@@ -25,10 +27,6 @@ foreach(unit asking hook setup)
   list(FILTER members INCLUDE REGEX "^(${unit_${unit}})/")
   set_source_files_properties(${members} PROPERTIES UNITY_GROUP ${unit})
 endforeach()
-# The rest is not optimised, but the masking reads megabytes before each call of an agent.
-set_source_files_properties(commands/hook/masking.cc base/key_forms.cc
-                            PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
-                            COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)
 if(md4c_FOUND)
   target_link_libraries(decentctl_online PUBLIC PkgConfig::md4c)
 endif()

@@ -60,6 +60,7 @@ MAY_INCLUDE = {
     "node/daemon/": ANYTHING,
     "node/": ANYTHING,         # main.cc
     "tools/cluster/": (*SHARED, "node/client/", "node/config/", "node/process/"),
+    "tools/decentctl/secrets/": ("node/text/", "crypto/digest.h"),
     "tools/decentctl/": (*REPORT, "node/client/", "node/config/", "node/process/", "node/version.h",
                          "node/api/parse_tools.h", "node/api/held_calls.h", "tools/cluster/",
                          "tools/evaluation/", "node/documents/", "node/history/",
@@ -83,7 +84,7 @@ LAYERS = {
     "node/api/": {"routes/": ANYTHING},
     "tools/decentctl/": {
         "command_line.cc": ANYTHING,
-        "": ("base/", "view/", "compat/"),
+        "": ("base/", "view/", "compat/", "secrets/"),
         "table/": ("asking/",),
         "commands/": ("asking/",),
         "commands/batch/": ("table/",),

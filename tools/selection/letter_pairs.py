@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints the table kFollowers of tools/decentctl/base/secrets/name_model.cc.
+"""Prints the table kFollowers of tools/decentctl/secrets/name_model.cc.
 
     letter_pairs.py FOLDER    lib/python3.11 of CPython 3.11.7; other builds change a few letters
 """

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "node/text/pattern.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/pattern.h"
-#include "tools/decentctl/base/secret_files.h"
+#include "tools/decentctl/secrets/secret_files.h"
 
 namespace decentd::hook {
 namespace {

@@ -1,5 +1,5 @@
+#include "node/text/pattern.h"
 #include "tools/decentctl/commands/hook/shell_words.h"
-#include "tools/decentctl/base/pattern.h"
 
 namespace decentd::hook {
 namespace {

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "node/json/members.h"
+#include "node/text/pattern.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/pattern.h"
 #include "tools/decentctl/commands/hook/shell_words.h"
 
 namespace decentd::hook {

@@ -9,9 +9,9 @@
 #include "node/documents/document.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
-#include "tools/decentctl/base/key_forms.h"
-#include "tools/decentctl/base/secret_files.h"
-#include "tools/decentctl/base/secrets/literal_keys.h"
+#include "tools/decentctl/secrets/key_forms.h"
+#include "tools/decentctl/secrets/literal_keys.h"
+#include "tools/decentctl/secrets/secret_files.h"
 
 namespace decentd::review {
 namespace {

@@ -13,7 +13,7 @@
 #include "absl/status/statusor.h"
 #include "node/text/diff.h"
 #include "tools/decentctl/base/context.h"
-#include "tools/decentctl/base/secrets/literal_keys.h"
+#include "tools/decentctl/secrets/literal_keys.h"
 
 namespace decentd::review {
 

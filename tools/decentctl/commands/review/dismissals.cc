@@ -9,7 +9,7 @@
 #include "node/json/members.h"
 #include "node/text/squeezed.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/review/source_keys.h"
+#include "tools/decentctl/secrets/source_keys.h"
 
 namespace decentd::review {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "crypto/digest.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/review/source_keys.h"
+#include "tools/decentctl/secrets/source_keys.h"
 
 namespace decentd::review {
 namespace {

@@ -7,7 +7,7 @@
 #include "node/text/encoding.h"
 #include "node/text/text.h"
 #include "tools/decentctl/commands/review/change.h"
-#include "tools/decentctl/commands/review/source_keys.h"
+#include "tools/decentctl/secrets/source_keys.h"
 
 namespace decentd::review {
 namespace {

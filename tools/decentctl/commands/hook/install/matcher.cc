@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "node/text/pattern.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/pattern.h"
 
 namespace decentd::hook {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "node/text/pattern.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/pattern.h"
 #include "tools/decentctl/commands/hook/transcript/excerpt.h"
 
 namespace decentd::hook {

@@ -8,7 +8,7 @@
 
 #include "node/core/message.h"
 #include "tools/decentctl/commands/hook/event.h"
-#include "tools/decentctl/commands/hook/masking.h"
+#include "tools/decentctl/secrets/masking.h"
 
 namespace decentd::hook {
 

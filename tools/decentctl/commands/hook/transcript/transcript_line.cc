@@ -11,8 +11,8 @@
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/secret_files.h"
 #include "tools/decentctl/commands/hook/decisions.h"
+#include "tools/decentctl/secrets/secret_files.h"
 
 namespace decentd::hook {
 namespace {

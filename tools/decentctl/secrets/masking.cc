@@ -1,4 +1,4 @@
-#include "tools/decentctl/commands/hook/masking.h"
+#include "tools/decentctl/secrets/masking.h"
 
 #include <algorithm>
 #include <ranges>
@@ -6,13 +6,13 @@
 
 #include "absl/strings/ascii.h"
 #include "crypto/digest.h"
+#include "node/text/pattern.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/key_forms.h"
-#include "tools/decentctl/base/pattern.h"
-#include "tools/decentctl/base/secrets/generated_values.h"
-#include "tools/decentctl/base/secrets/literal_keys.h"
-#include "tools/decentctl/base/secrets/named_secrets.h"
-#include "tools/decentctl/base/secrets/shell_syntax.h"
+#include "tools/decentctl/secrets/generated_values.h"
+#include "tools/decentctl/secrets/key_forms.h"
+#include "tools/decentctl/secrets/literal_keys.h"
+#include "tools/decentctl/secrets/named_secrets.h"
+#include "tools/decentctl/secrets/shell_syntax.h"
 
 namespace decentd::hook {
 namespace {

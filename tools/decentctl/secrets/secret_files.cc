@@ -1,4 +1,4 @@
-#include "tools/decentctl/base/secret_files.h"
+#include "tools/decentctl/secrets/secret_files.h"
 
 #include <re2/re2.h>
 

@@ -1,13 +1,13 @@
-#include "tools/decentctl/base/secrets/named_secrets.h"
+#include "tools/decentctl/secrets/named_secrets.h"
 
 #include <algorithm>
 #include <span>
 #include <string>
 
+#include "node/text/pattern.h"
 #include "node/text/text.h"
-#include "tools/decentctl/base/pattern.h"
-#include "tools/decentctl/base/secret_files.h"
-#include "tools/decentctl/base/secrets/shell_syntax.h"
+#include "tools/decentctl/secrets/secret_files.h"
+#include "tools/decentctl/secrets/shell_syntax.h"
 
 namespace decentd::key_forms {
 namespace {

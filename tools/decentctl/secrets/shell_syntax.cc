@@ -1,4 +1,4 @@
-#include "tools/decentctl/base/secrets/shell_syntax.h"
+#include "tools/decentctl/secrets/shell_syntax.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -8,7 +8,7 @@
 #include "absl/strings/str_replace.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
-#include "tools/decentctl/base/key_forms.h"
+#include "tools/decentctl/secrets/key_forms.h"
 
 namespace decentd::key_forms {
 namespace {

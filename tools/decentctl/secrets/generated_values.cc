@@ -1,4 +1,4 @@
-#include "tools/decentctl/base/secrets/generated_values.h"
+#include "tools/decentctl/secrets/generated_values.h"
 
 #include <algorithm>
 #include <array>
@@ -9,10 +9,10 @@
 #include "absl/strings/ascii.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
-#include "tools/decentctl/base/key_forms.h"
-#include "tools/decentctl/base/secrets/name_model.h"
-#include "tools/decentctl/base/secrets/named_secrets.h"
-#include "tools/decentctl/base/secrets/shell_syntax.h"
+#include "tools/decentctl/secrets/key_forms.h"
+#include "tools/decentctl/secrets/name_model.h"
+#include "tools/decentctl/secrets/named_secrets.h"
+#include "tools/decentctl/secrets/shell_syntax.h"
 
 namespace decentd::key_forms {
 namespace {

@@ -1,12 +1,12 @@
-#include "tools/decentctl/commands/review/source_keys.h"
+#include "tools/decentctl/secrets/source_keys.h"
 
 #include <algorithm>
 #include <map>
 #include <ranges>
 
 #include "node/text/text.h"
-#include "tools/decentctl/base/key_forms.h"
-#include "tools/decentctl/base/secrets/shell_syntax.h"
+#include "tools/decentctl/secrets/key_forms.h"
+#include "tools/decentctl/secrets/shell_syntax.h"
 
 namespace decentd::review {
 

@@ -1,4 +1,4 @@
-#include "tools/decentctl/base/secrets/name_model.h"
+#include "tools/decentctl/secrets/name_model.h"
 
 #include <algorithm>
 #include <array>
@@ -7,7 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "re2/re2.h"
-#include "tools/decentctl/base/key_forms.h"
+#include "tools/decentctl/secrets/key_forms.h"
 
 namespace decentd::key_forms {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/decentctl/base/secrets/literal_keys.h"
+#include "tools/decentctl/secrets/literal_keys.h"
 
 #include <algorithm>
 #include <set>
@@ -8,9 +8,9 @@
 #include "absl/strings/escaping.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
-#include "tools/decentctl/base/key_forms.h"
-#include "tools/decentctl/base/secrets/generated_values.h"
-#include "tools/decentctl/base/secrets/name_model.h"
+#include "tools/decentctl/secrets/generated_values.h"
+#include "tools/decentctl/secrets/key_forms.h"
+#include "tools/decentctl/secrets/name_model.h"
 
 namespace decentd::key_forms {
 namespace {

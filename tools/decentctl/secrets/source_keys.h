@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "tools/decentctl/base/secrets/literal_keys.h"
+#include "tools/decentctl/secrets/literal_keys.h"
 
 namespace decentd::review {
 

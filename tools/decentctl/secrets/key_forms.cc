@@ -1,4 +1,4 @@
-#include "tools/decentctl/base/key_forms.h"
+#include "tools/decentctl/secrets/key_forms.h"
 
 #include <re2/re2.h>
 
