@@ -10,8 +10,8 @@
 #include "absl/strings/str_replace.h"
 #include "gtest/gtest.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/hook/install/matcher.h"
-#include "tools/decentctl/commands/hook/skipping.h"
+#include "tools/decentctl/hook/install/matcher.h"
+#include "tools/decentctl/hook/skipping.h"
 #include "tools/decentctl/secrets/masking.h"
 #include "tools/decentctl/secrets/secret_files.h"
 

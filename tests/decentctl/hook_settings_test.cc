@@ -9,7 +9,7 @@
 #include "gtest/gtest.h"
 #include "nlohmann/json.hpp"
 #include "tests/config/temporary_folder.h"
-#include "tools/decentctl/commands/hook/install/settings.h"
+#include "tools/decentctl/hook/install/settings.h"
 
 namespace decentd::hook {
 namespace {

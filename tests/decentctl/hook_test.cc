@@ -8,9 +8,9 @@
 #include "nlohmann/json.hpp"
 #include "node/codec/peer_codec.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/hook/event.h"
-#include "tools/decentctl/commands/hook/transcript/conversation.h"
-#include "tools/decentctl/commands/hook/transcript/excerpt.h"
+#include "tools/decentctl/hook/event.h"
+#include "tools/decentctl/hook/transcript/conversation.h"
+#include "tools/decentctl/hook/transcript/excerpt.h"
 
 namespace decentd::hook {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/decentctl/commands/hook/ruling.h"
+#include "tools/decentctl/hook/ruling.h"
 
 #include <set>
 #include <vector>

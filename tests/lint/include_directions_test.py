@@ -94,10 +94,13 @@ class IncludeDirections(unittest.TestCase):
 
     def test_decentctl_has_layers(self):
         line = '#include "tools/decentctl/{}/b.h"'.format
-        for upper, lower in (("commands/batch", "table"), ("table", "asking"), ("asking", "base")):
+        for upper, lower in (("commands/batch", "batch"), ("batch", "table"), ("table", "asking"),
+                             ("commands/review", "review"), ("commands/hook", "hook"),
+                             ("review", "secrets"), ("asking", "base"), ("base", "secrets")):
             self.assert_allowed(f"tools/decentctl/{upper}/a.cc", line(lower))
             self.assert_caught(f"tools/decentctl/{lower}/a.cc", line(upper))
         self.assert_caught("tools/decentctl/commands/batch/a.cc", line("commands/evaluate"))
+        self.assert_caught("tools/decentctl/review/a.cc", line("hook"))
 
     def test_a_new_module_must_say_what_it_may_include(self):
         self.assert_caught("node/attic/a.cc", '#include "node/core/ids.h"')

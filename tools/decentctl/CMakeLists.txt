@@ -6,7 +6,7 @@ add_subdirectory(secrets)
 # Tables can have many rows, so their code is always optimised. It comes first in the program, because
 # the linker keeps the first copy of each template.
 set(of_tables ${sources})
-list(FILTER of_tables INCLUDE REGEX "^(table|commands/(batch|evaluate))/")
+list(FILTER of_tables INCLUDE REGEX "^(table|batch|commands/(batch|evaluate))/")
 list(REMOVE_ITEM sources ${of_tables})
 add_library(decentctl_tables OBJECT ${of_tables})
 target_link_libraries(decentctl_tables PRIVATE api client evaluation CLI11::CLI11)
@@ -17,8 +17,8 @@ target_link_libraries(decentctl_online PUBLIC
   CLI11::CLI11 OpenSSL::Crypto PkgConfig::utf8proc nlohmann_json::nlohmann_json
   absl::cleanup absl::status absl::statusor absl::strings absl::str_format absl::time)
 # A few units, so that an edit compiles only a part of the program. Other sources are in "shared".
-set(unit_asking "asking|commands/(ask|review|rounds)")
-set(unit_hook "commands/(hook|doctor|drill)")
+set(unit_asking "asking|review|commands/(ask|review|rounds)")
+set(unit_hook "hook|commands/(hook|doctor|drill)")
 set(unit_setup "commands/(node|roster|up)")
 set_target_properties(decentctl_online PROPERTIES UNITY_BUILD_MODE GROUP)
 set_source_files_properties(${sources} PROPERTIES UNITY_GROUP shared)

@@ -12,7 +12,7 @@
 #include "tools/decentctl/asking/question_files.h"
 #include "tools/decentctl/asking/question_input.h"
 #include "tools/decentctl/asking/stored_round.h"
-#include "tools/decentctl/commands/review/review.h"
+#include "tools/decentctl/review/review.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/mcp_summary.h"
 

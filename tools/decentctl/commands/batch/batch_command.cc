@@ -7,8 +7,8 @@
 #include "node/core/candidates.h"
 #include "node/documents/office/office.h"
 #include "tools/decentctl/base/output_file.h"
+#include "tools/decentctl/batch/decisions.h"
 #include "tools/decentctl/commands/batch/batch_report.h"
-#include "tools/decentctl/commands/batch/decisions.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/terminal_text.h"
 

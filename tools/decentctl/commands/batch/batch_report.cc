@@ -5,7 +5,7 @@
 #include <sstream>
 #include <utility>
 #include "absl/strings/str_format.h"
-#include "tools/decentctl/commands/batch/spot_check.h"
+#include "tools/decentctl/batch/spot_check.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/terminal_text.h"
 

@@ -3,8 +3,8 @@
 
 #include <optional>
 #include <string>
-#include "tools/decentctl/commands/batch/decisions.h"
-#include "tools/decentctl/commands/batch/labelling.h"
+#include "tools/decentctl/batch/decisions.h"
+#include "tools/decentctl/batch/labelling.h"
 
 namespace decentd::evaluation {
 

@@ -10,10 +10,10 @@
 #include "node/json/reader.h"
 #include "node/process/run_program.h"
 #include "node/text/text.h"
-#include "tools/decentctl/commands/hook/hook.h"
-#include "tools/decentctl/commands/hook/install/matcher.h"
-#include "tools/decentctl/commands/hook/install/settings.h"
-#include "tools/decentctl/commands/hook/journal.h"
+#include "tools/decentctl/hook/hook.h"
+#include "tools/decentctl/hook/install/matcher.h"
+#include "tools/decentctl/hook/install/settings.h"
+#include "tools/decentctl/hook/journal.h"
 
 namespace decentd::doctor {
 namespace {

@@ -8,8 +8,8 @@
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/follow_up.h"
 #include "tools/decentctl/asking/terminal_id.h"
-#include "tools/decentctl/commands/review/review.h"
 #include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/review/review.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {

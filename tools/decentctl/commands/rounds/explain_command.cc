@@ -4,7 +4,7 @@
 #include "node/text/text.h"
 #include "tools/decentctl/asking/stored_round.h"
 #include "tools/decentctl/base/online_setup.h"
-#include "tools/decentctl/commands/hook/call_report.h"
+#include "tools/decentctl/hook/call_report.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/short_report.h"

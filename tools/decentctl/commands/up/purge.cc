@@ -10,13 +10,13 @@
 #include "tools/decentctl/asking/last_conversation.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/table_states.h"
-#include "tools/decentctl/commands/hook/hook.h"
-#include "tools/decentctl/commands/hook/install/settings.h"
-#include "tools/decentctl/commands/hook/journal.h"
 #include "tools/decentctl/commands/up/autostart.h"
 #include "tools/decentctl/commands/up/name_record.h"
 #include "tools/decentctl/commands/up/own_files.h"
 #include "tools/decentctl/commands/up/processes.h"
+#include "tools/decentctl/hook/hook.h"
+#include "tools/decentctl/hook/install/settings.h"
+#include "tools/decentctl/hook/journal.h"
 
 namespace decentd::up {
 namespace {

@@ -1,0 +1,129 @@
+#include "tools/decentctl/review/git.h"
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <utility>
+
+#include "absl/strings/escaping.h"
+#include "node/process/run_program.h"
+#include "node/text/text.h"
+
+namespace decentd::review {
+
+Words Joined(Words first, const Words& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return first;
+}
+
+absl::StatusOr<Git> Git::Open(const std::string& folder) {
+  Git git;
+  git.folder_ = folder.empty() ? "." : folder;
+  // Hooks can receive GIT_DIR, with which git takes any current folder for the root.
+  const char* tree = std::getenv("GIT_WORK_TREE");
+  if (std::getenv("GIT_DIR") != nullptr && (tree == nullptr || *tree != '/')) {
+    const Words own_folder = {"rev-parse", "--absolute-git-dir"};
+    const std::string named = git.Output(own_folder);
+    git.environment_ = {"-u", "GIT_DIR", "-u", "GIT_WORK_TREE"};
+    if (!named.empty() && git.Output(own_folder) != named) git.environment_.clear();
+  }
+  const auto places =
+      git.Run({"rev-parse", "--show-toplevel", "--git-common-dir", "--show-prefix"});
+  if (!places.ok()) {
+    return InvalidArgument(places.status().message(),
+                           "; outside a repository, use --file, or '-' for a diff in a pipe");
+  }
+  std::string_view rest = *places;
+  std::error_code error;
+  git.root_ = TakeLine(rest);
+  git.common_ =
+      std::filesystem::canonical(std::filesystem::path(git.folder_) / TakeLine(rest), error);
+  git.prefix_ = TakeLine(rest);
+  return git;
+}
+
+absl::StatusOr<std::string> Git::Run(const Words& words, std::string input) const {
+  // A push sends the real commits, whatever `git replace` shows.
+  Words command =
+      Joined({"git", "-C", folder_, "--no-replace-objects", "-c", "core.fsmonitor=false"}, words);
+  if (!environment_.empty()) command = Joined(Joined({"env"}, environment_), command);
+  absl::StatusOr<ProgramResult> result =
+      RunProgram(command, std::move(input), {std::chrono::minutes(5), kMaxGitOutputBytes});
+  if (!result.ok()) return InvalidArgument("git: ", result.status().message());
+  const bool has_conflicts =
+      (words.front() == "merge-tree" || words.front() == "merge-recursive") &&
+      result->failure == "exit status 1";
+  if (result->failure.empty() || has_conflicts) return std::move(result->output);
+  return InvalidArgument("git: ", Trim(result->errors));
+}
+
+absl::StatusOr<Words> Git::List(const Words& words, char end) const {
+  const absl::StatusOr<std::string> output = Run(words);
+  if (!output.ok()) return output.status();
+  Words items;
+  for (const std::string_view item : Split(*output, end)) {
+    if (!item.empty()) items.emplace_back(item);
+  }
+  return items;
+}
+
+std::string Git::Output(const Words& words) const {
+  return std::string(Trim(Run(words).value_or("")));
+}
+
+absl::StatusOr<std::string> Git::Commit(const std::string& name) const {
+  const std::string id = Output(
+      {"rev-parse", "--verify", "--end-of-options", (name.empty() ? "HEAD" : name) + "^{commit}"});
+  if (!id.empty() && !id.starts_with('^')) return id;
+  return InvalidArgument("'", name, "' is no commit of this clone; expected a commit or a range ",
+                         "such as main..HEAD, '--' before a path, or --file before a document");
+}
+
+Words Git::ShallowCommits() const {
+  std::ifstream file(common_ + "/shallow");
+  return {std::istream_iterator<std::string>(file), std::istream_iterator<std::string>()};
+}
+
+std::string Git::Merged(const std::string& first, const std::string& second) {
+  if (!objects_) {
+    auto made = ScratchDirectory::Make("", "decentctl-review-", /*keep=*/false);
+    if (!made.ok()) return "";
+    objects_ = *std::move(made);
+    environment_.push_back("GIT_OBJECT_DIRECTORY=" + objects_->path());
+    environment_.push_back(
+        Concat("GIT_ALTERNATE_OBJECT_DIRECTORIES=\"", absl::CEscape(common_), "/objects\""));
+  }
+  const Words merged =
+      Lines({"merge-tree", "--write-tree", "--allow-unrelated-histories", first, second});
+  const std::string tree =
+      merged.empty() ? MergeInScratchRepository(first, second) : merged.front();
+  if (tree.empty()) return "";
+  return Output({"-c", "user.name=decentctl", "-c", "user.email=decentctl@localhost", "commit-tree",
+                 "-m", "merge", "-p", first, "-p", second, tree});
+}
+
+std::string Git::MergeInScratchRepository(const std::string& first,
+                                          const std::string& second) const {
+  const auto folder = ScratchDirectory::Make("", "decentctl-merge-", /*keep=*/false);
+  const char* programs = std::getenv("PATH");
+  if (!folder.ok() || programs == nullptr) return "";
+  Git scratch;
+  scratch.folder_ = (*folder)->path();
+  // Without the user's variables and settings, git touches no other index and runs no filter.
+  scratch.environment_ = Joined({"-i"}, environment_);
+  scratch.environment_ = Joined(
+      scratch.environment_, {Concat("PATH=", programs), "GIT_CONFIG_NOSYSTEM=1",
+                             "GIT_DEFAULT_HASH=" + Output({"rev-parse", "--show-object-format"})});
+  if (!scratch.Run({"init", "--template="}).ok()) return "";
+  std::error_code absent;
+  std::filesystem::copy_file(common_ + "/shallow", scratch.folder_ + "/.git/shallow", absent);
+  if (!scratch.Run({"read-tree", first}).ok()) return "";
+  if (!scratch.Run({"merge-recursive", "--", first, second}).ok()) return "";
+  const auto conflicts = scratch.Run({"diff-files", "--name-only", "-z", "--diff-filter=U"});
+  if (!conflicts.ok()) return "";
+  const Words add = {"update-index", "--add", "--remove", "--replace", "-z", "--stdin"};
+  return scratch.Run(add, *conflicts).ok() ? scratch.Output({"write-tree"}) : "";
+}
+
+}  // namespace decentd::review

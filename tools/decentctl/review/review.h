@@ -1,0 +1,75 @@
+// A review of a change or of documents, in as many rounds as their size needs. `decentctl review`
+// and MCP share it.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "node/report/review_report.h"
+#include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/asking/interruption.h"
+#include "tools/decentctl/review/dismissals.h"
+#include "tools/decentctl/review/selection.h"
+
+namespace decentd::review {
+
+// `files` are documents, and `system` is the user's focus.
+struct Options : AskOptions {
+  Selection selection{};  // the range "-" is a diff in the input
+  std::string format = "text";
+  std::string fail_on{};
+  std::string context = "functions";  // or "files"
+  bool all = false, again = false;
+  bool in_hook = false;         // git has started the command
+  size_t part_bytes = 100'000;  // about 30,000 tokens
+
+  // The severity of `fail_on`.
+  std::optional<Severity> gate() const;
+};
+
+struct Result {
+  Change change{};
+  std::vector<Finding> findings{};  // of all rounds
+  std::vector<Reviewer> members{};
+  std::set<std::string> read{};
+  std::vector<SharedProof> rounds{};
+  std::vector<std::string> causes{};  // of missing lists and sheets
+  size_t parts = 0, reused_parts = 0;
+  Bill bill{};                       // without the reused parts
+  ExitCode failure = ExitCode::kOk;  // of the last part that has failed
+  bool cancelled = false;
+  // The findings are paid for, so Ctrl-C ends the program only after the caller has used them.
+  std::shared_ptr<Interruption> interruption{};
+
+  bool complete() const;
+};
+
+// An exit status if no round has ended: after an error, which goes to the context, or --estimate.
+std::variant<Result, ExitCode> Run(const Context& context, const Options& options);
+
+// Those of the repository in this folder, or else of the folder itself.
+Dismissals DismissalsIn(const absl::StatusOr<Git>& git);
+
+// If this user's review had several parts: the round and the files of each other one.
+Json OtherParts(const RoundId& round);
+
+std::string AsText(const Result& result, const Options& options, const Screen& screen,
+                   const Invocation& invocation);
+std::string AsMarkdown(const Result& result, const Options& options);
+std::string FailureAsMarkdown(const std::string& errors);
+Json AsJson(const Result& result, bool with_texts);
+Json FindingAsJson(const Finding& finding, bool with_texts);
+Json AsSarif(const Result& result, const Options& options);
+
+// Sentences about all that the list lacks, and about who read what. They can contain any text.
+std::vector<std::string> NotesOf(const Result& result);
+
+// Adds the files that would be sent to the `estimate`, which is text or JSON.
+std::string WithFiles(const std::string& estimate, const Result& result, bool json);
+
+}  // namespace decentd::review

@@ -1,0 +1,395 @@
+#include "tools/decentctl/review/session.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <sstream>
+#include <utility>
+
+#include "absl/time/clock.h"
+#include "node/codec/peer_codec.h"
+#include "node/council/cost.h"
+#include "node/council/council_models.h"
+#include "node/text/text.h"
+#include "tools/decentctl/asking/ask_cost.h"
+#include "tools/decentctl/asking/cancel_mark.h"
+#include "tools/decentctl/asking/receivers.h"
+#include "tools/decentctl/review/clone_receivers.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd::review {
+namespace {
+
+template <class Predicate>
+bool HasAbstention(const CheckedBundle& proof, Predicate matches) {
+  const auto is_match = [&](const auto& slot) {
+    const auto* abstain = std::get_if<Abstain>(&slot.second.payload);
+    return abstain != nullptr && matches(*abstain);
+  };
+  return std::ranges::any_of(proof.answers, is_match) ||
+         std::ranges::any_of(proof.sheets, is_match);
+}
+
+bool LacksMoneyOrTime(const Abstain& abstain) {
+  return abstain.reason == AbstainReason::kOverBudget ||
+         abstain.reason == AbstainReason::kModelTimedOut;
+}
+
+// Call Plan, and then Ask.
+class ReviewSession {
+ public:
+  ReviewSession(const Context& context, const Options& options, const OnlineSetup& setup, Step step,
+                Addressees receivers, const Division& division, Result& result)
+      : context_(context),
+        options_(options),
+        setup_(setup),
+        division_(division),
+        result_(result),
+        step_(std::move(step)),
+        receivers_(std::move(receivers)),
+        earlier_(setup, step_.query, division) {}
+
+  // The estimate and the limits apply to all new parts together, before the first one costs money.
+  std::optional<ExitCode> Plan() {
+    ChooseTasks(extent());
+    if (options_.estimate) return PrintEstimate();
+    // Less context costs a review less than fewer members do.
+    if (extent() == Extent::kFiles && ExceedsCostLimits()) ChooseTasks(Extent::kFunctions);
+    return Afford(context_);
+  }
+
+  std::vector<Task> Ask(absl::Duration timeout) && {
+    if (options_.again) {
+      earlier_.SetTooManyBytes(std::nullopt);
+      for (const Task& task : earlier_.Candidates(extent())) earlier_.Forget(task);
+    }
+    for (Task& task : tasks_) {
+      // After a failure, the further parts would probably fail too, and cost money.
+      if (result_.failure != ExitCode::kOk) break;
+      if (!task.rounds.empty() && !task.is_running()) continue;
+      ExitCode ended = Obtain(task, timeout);
+      if (ended == ExitCode::kOk && !task.proofs.back()->aggregate)
+        ended = ExitCode::kFailedAsAgreed;
+      result_.cancelled = ended != ExitCode::kOk && IsCancelled(task);
+      result_.failure = result_.cancelled ? ExitCode::kFailedAsAgreed : ended;
+    }
+    RememberParts(tasks_);
+    return std::move(tasks_);
+  }
+
+ private:
+  Extent extent() const {
+    return options_.context == "files" ? Extent::kFiles : Extent::kFunctions;
+  }
+  uint32_t committee() const { return step_.query.committee; }
+  size_t BytesOf(const Task& task) const {
+    return division_.Material(task.part, task.extent).size();
+  }
+  bool HasSmallerExtent(const Task& task) const {
+    return BytesOf({task.part, Extent::kFunctions}) < BytesOf(task);
+  }
+
+  void NoteSmallerExtent() {
+    if (std::exchange(has_noted_extent_, true)) return;
+    result_.change.notes.emplace_back(
+        "Whole files exceed a limit of cost, time or context, so the members read the changed "
+        "functions.");
+  }
+
+  // Keeps the tasks that have a round.
+  void ChooseTasks(Extent wanted) {
+    std::erase_if(tasks_, [](const Task& task) { return task.rounds.empty(); });
+    std::set<const Piece*> open;  // in the order of the change
+    for (const Piece& piece : division_.pieces()) open.insert(&piece);
+    for (const Task& task : tasks_) {
+      for (const Piece* piece : task.part) open.erase(piece);
+    }
+    const auto is_open = [&](const Piece* piece) { return open.contains(piece); };
+    for (Task& task : earlier_.Candidates(wanted)) {
+      if (options_.again || !std::ranges::all_of(task.part, is_open)) continue;
+      if (!earlier_.Recall(task, committee())) continue;
+      for (const Piece* piece : task.part) open.erase(piece);
+      if (!task.is_running()) CountReused(task);
+      tasks_.push_back(std::move(task));
+    }
+    for (const Part& part : division_.Pack({open.begin(), open.end()})) {
+      if (wanted != extent() && HasSmallerExtent({part, extent()})) NoteSmallerExtent();
+      tasks_.push_back({part, wanted});
+    }
+    std::ranges::sort(tasks_, {}, [](const Task& task) { return task.part.front(); });
+    result_.parts = tasks_.size();
+  }
+
+  void CountReused(const Task& task) {
+    ++result_.reused_parts;
+    const size_t read = task.proofs.back()->query.messages.back().content.size();
+    if (read < BytesOf({task.part, extent()})) NoteSmallerExtent();
+  }
+
+  // The bytes of each question that needs a new round. The last one becomes that of the query.
+  std::vector<size_t> SizesOfNewQuestions(Query& query) const {
+    std::vector<size_t> sizes;
+    for (const Task& task : tasks_) {
+      if (!task.rounds.empty()) continue;
+      query.messages = division_.Question(task.part, task.extent);
+      sizes.push_back(QuestionBytes(query, EncodeBody(query)));
+    }
+    return sizes;
+  }
+
+  // With all wanted members. False without an estimate, because Afford reports that error.
+  bool ExceedsCostLimits() const {
+    if (!options_.cost_limits.any()) return false;
+    Query query = step_.query;
+    double tokens = 0, usd = 0;
+    for (const size_t bytes : SizesOfNewQuestions(query)) {
+      const auto estimates =
+          AskInTurn<std::vector<CostEstimate>>(setup_.clients, [&](const CouncilClient& client) {
+            return client.GetEstimates(bytes, /*only_judge=*/false, query.members);
+          });
+      if (!estimates.ok()) return false;
+      const Cost cost = LargestWithin(*estimates, committee(), CostLimits()).cost;
+      tokens += cost.total_tokens.value_or(0);
+      usd += cost.usd.value_or(0);
+    }
+    return !options_.cost_limits.Allow({tokens, usd});
+  }
+
+  std::optional<ExitCode> Afford(const Context& context) {
+    if (!options_.estimate && !options_.cost_limits.any()) return std::nullopt;
+    std::vector<size_t> sizes = SizesOfNewQuestions(step_.query);
+    if (sizes.empty()) return std::nullopt;
+    sizes.pop_back();  // the step's own
+    return ApplyCostOptions(context, options_, setup_, step_, sizes);
+  }
+
+  ExitCode PrintEstimate() {
+    context_.err << "This assumes replies as long as in recent rounds. Many findings cost more.\n";
+    std::ostringstream estimate;
+    const auto ended =
+        Afford({estimate, context_.err, context_.in, context_.invocation, {}, context_.screen});
+    if (ended && *ended != ExitCode::kOk) return *ended;
+    if (!ended) {
+      estimate << (options_.json ? Dump(Json::array({ToJson(CostEstimate{0, {0.0, 0.0}})}))
+                                 : "MEMBERS  TOKENS       USD\nall           0  0.000000\n");
+    }
+    for (const Task& task : tasks_) result_.read.merge(PathsOf(task.part));
+    context_.out << WithFiles(estimate.str(), result_, options_.json);
+    return ExitCode::kOk;
+  }
+
+  bool Cancels() const {
+    return options_.cancels() || std::ranges::any_of(finished_, &CancelMark::IsSet);
+  }
+
+  bool IsCancelled(const Task& task) const {
+    return Cancels() || Interruption::ByPerson() ||
+           (!task.proofs.empty() && task.proofs.back()->verdict.outcome == Outcome::kCancelled);
+  }
+
+  // After kOk, the task has a proof.
+  ExitCode Obtain(Task& task, absl::Duration timeout) {
+    if (!options_.quiet) {
+      const auto number = &task - tasks_.data() + 1;
+      context_.err << "Reviewing " << PrintableLine(result_.change.title)
+                   << (tasks_.size() > 1 ? Concat(", part ", number, " of ", tasks_.size()) : "")
+                   << ": " << FormatCount(PathsOf(task.part).size(), "file") << "\n";
+    }
+    const absl::Time deadline = absl::Now() + timeout;
+    while (true) {
+      task = {task.part, task.extent};
+      std::shared_ptr<void> lock = earlier_.Lock();
+      if (options_.again || !earlier_.Recall(task, committee())) return AskAnew(task, lock);
+      if (!task.is_running()) break;
+      lock.reset();
+      if (const ExitCode ended = Await(task.rounds.back(), deadline); ended != ExitCode::kOk)
+        return ended;
+      // Also an incomplete round is the result of this call, unless less context can help.
+      const SharedProof proof = earlier_.Fetch(task.rounds.back(), task, committee());
+      if (!proof || (ExceedsContext(*proof) && HasSmallerExtent(task))) continue;
+      task.proofs.push_back(proof);
+      break;
+    }
+    CountReused(task);
+    return ExitCode::kOk;
+  }
+
+  // Another call has started the round, so this one does not cancel it.
+  ExitCode Await(const RoundId& round, absl::Time deadline) const {
+    options_.on_round(round);
+    while (earlier_.IsRunning(round)) {
+      if (Cancels() || Interruption::Count() > 0) return ExitCode::kFailedAsAgreed;
+      if (absl::Now() >= deadline) {
+        return context_.Fail(
+            ExitCode::kTimedOut,
+            Concat("no decision within --timeout ", options_.timeout,
+                   "; repeat the review to wait for the same round, or add --again"));
+      }
+      absl::SleepFor(absl::Milliseconds(200));
+    }
+    return ExitCode::kOk;
+  }
+
+  ExitCode AskAnew(Task& task, std::shared_ptr<void>& lock) {
+    if (!HasSmallerExtent(task)) return AskRound(task, task.extent, lock);
+    if (BytesOf(task) < earlier_.TooManyBytes().value_or(UINT64_MAX)) {
+      const ExitCode ended = AskRound(task, task.extent, lock);
+      if (IsCancelled(task)) return ended;
+      const bool too_long =
+          ended == ExitCode::kOk ? ExceedsContext(*task.proofs.back()) : StopsAtContext(task);
+      const bool too_dear = ended == ExitCode::kOk
+                                ? HasAbstention(*task.proofs.back(), LacksMoneyOrTime)
+                                : ended == ExitCode::kRefused;
+      if (!too_long && !too_dear) return ended;
+      // With a margin, or each slightly smaller part would be paid for twice too.
+      if (too_long) earlier_.SetTooManyBytes(BytesOf(task) * 3 / 4);
+      context_.Warn("asking again with only the changed functions, as --context functions does");
+      task.rounds.resize(task.proofs.size());
+    }
+    NoteSmallerExtent();
+    return AskRound(task, Extent::kFunctions, lock);
+  }
+
+  // Nodes report a certain failure before the round has a proof.
+  bool StopsAtContext(const Task& task) const {
+    if (task.rounds.empty()) return false;
+    const auto state = AskInTurn<RoundSummary>(setup_.clients, [&](const CouncilClient& client) {
+      return client.GetRound(task.rounds.back());
+    });
+    return state.ok() && state->obstacle.code == "context_length_exceeded";
+  }
+
+  ExitCode AskRound(Task& task, Extent asked_extent, std::shared_ptr<void>& lock) {
+    const Cost spent{static_cast<double>(result_.bill.total_tokens()), result_.bill.usd()};
+    if (!options_.cost_limits.Allow(spent)) {
+      return context_.Fail(ExitCode::kRefused, "the review has reached its cost limit");
+    }
+    AskOptions each = options_;
+    each.model = kReviewModelName;
+    each.committee = committee();
+    each.cost_limits = {};
+    each.conversation = division_.Question(task.part, asked_extent);
+    each.cancels = [&] { return Cancels(); };
+    absl::Status recorded;
+    each.on_round = [&](const RoundId& round) {
+      task.rounds.push_back(round);
+      recorded = earlier_.Record(task);
+      lock.reset();
+      RememberParts(tasks_);
+      options_.on_round(round);
+    };
+    const auto asked = Inquire(context_, each, "", receivers_);
+    const auto* answered = std::get_if<Answered>(&asked);
+    if (answered == nullptr) return std::get<ExitCode>(asked);
+    if (finished_.empty()) {
+      if (options_.interactive) result_.interruption = std::make_shared<Interruption>();
+      if (!recorded.ok())
+        context_.Warn("the next review cannot reuse this one: " + MessageOf(recorded));
+      WarnOfUnpriced(context_, options_, *answered);
+    }
+    finished_.emplace_back(answered->proof->round);
+    task.proofs.push_back(answered->proof);
+    result_.bill += answered->bill;
+    return ExitCode::kOk;
+  }
+
+  const Context& context_;
+  const Options& options_;
+  const OnlineSetup& setup_;
+  const Division& division_;
+  Result& result_;
+  Step step_;  // has the members and the committee of all parts
+  const Addressees receivers_;
+  const EarlierRounds earlier_;
+  std::vector<Task> tasks_;
+  std::vector<CancelMark> finished_;  // of the rounds that this call has asked
+  bool has_noted_extent_ = false;
+};
+
+struct CloneAudience {
+  const Git* clone;
+  std::optional<Audience> known;  // no value before its first review
+};
+
+absl::StatusOr<std::vector<CloneAudience>> LoadAudiences(const OnlineSetup& setup,
+                                                         const std::vector<Git>& clones) {
+  std::vector<CloneAudience> audiences;
+  for (const Git& clone : clones) {
+    const absl::StatusOr<std::optional<Audience>> known = LoadReceivers(clone, setup);
+    if (!known.ok()) return known.status();
+    audiences.push_back({&clone, *known});
+  }
+  return audiences;
+}
+
+// Limits the request to the receivers that all clones share, unless the user adds others.
+std::variant<Addressees, ExitCode> AdmitForClones(const Context& context, const Options& options,
+                                                  const OnlineSetup& setup,
+                                                  const std::vector<CloneAudience>& audiences,
+                                                  InquiryRequest& request) {
+  if (audiences.empty()) return Addressees::OfNewText();
+  std::optional<Audience> shared;
+  for (const CloneAudience& one : audiences) {
+    if (one.known) shared = CommonAudience(shared.value_or(*one.known), *one.known);
+  }
+  const char* text = audiences.size() == 1 ? "the code of this clone" : "the code of these clones";
+  const bool may_ask = options.interactive && !options.in_hook && !options.quiet && !options.json &&
+                       !options.estimate;
+  const absl::StatusOr<AdmittedAudience> admitted =
+      AdmitReceivers(context, *setup.roster, {text, shared, may_ask}, request);
+  if (!admitted.ok()) return context.Fail(ExitCode::kUsage, admitted.status());
+  return Addressees(admitted->audience);
+}
+
+}  // namespace
+
+bool ExceedsContext(const CheckedBundle& proof) {
+  const auto is_too_long = [](const Abstain& one) {
+    return CauseOf(one) == AbstainCause::kContextLength;
+  };
+  const auto is_partial = [](const auto& slot) {
+    const auto* sheet = std::get_if<Sheet>(&slot.second.payload);
+    return sheet != nullptr && std::ranges::any_of(sheet->entries, &SheetEntry::partial);
+  };
+  return HasAbstention(proof, is_too_long) || std::ranges::any_of(proof.sheets, is_partial);
+}
+
+std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, const Options& options,
+                                                     const std::vector<Git>& clones,
+                                                     const Division& division, Result& result) {
+  const absl::StatusOr<absl::Duration> timeout = ParseTimeout(options.timeout);
+  if (!timeout.ok())
+    return context.Fail(ExitCode::kUsage, "--timeout: " + MessageOf(timeout.status()));
+  absl::StatusOr<OnlineSetup> setup = SetUpOnline(options, context.invocation);
+  if (!setup.ok()) return context.Fail(setup.status());
+  const Roster* roster = setup->trusted();
+  if (roster == nullptr)
+    return context.Fail(ExitCode::kUsage, "a review needs a trusted roster; use --roster");
+  if (!roster->Allows(Feature::kReview))
+    return context.Fail(ExitCode::kUsage, NeedsNewerRoster(Feature::kReview));
+  InquiryRequest request;
+  request.policy = kReviewModelName;
+  request.cost_limits = options.cost_limits;
+  request.messages = division.Question({&division.pieces().front()}, Extent::kFunctions);
+  if (absl::Status known = ApplyMembersFlag(options.members, roster, request); !known.ok()) {
+    return context.Fail(ExitCode::kUsage, known);
+  }
+  PutSilentNodesLast(*setup);
+  const auto audiences = LoadAudiences(*setup, clones);
+  if (!audiences.ok()) return FailOfCouncil(audiences.status(), context);
+  const auto admitted = AdmitForClones(context, options, *setup, *audiences, request);
+  if (const auto* code = std::get_if<ExitCode>(&admitted)) return *code;
+  const auto& receivers = std::get<Addressees>(admitted);
+  Step step = Inquiry(std::move(request), roster).First();
+  step.acted_on = !options.fail_on.empty();
+  ReviewSession session(context, options, *setup, std::move(step), receivers, division, result);
+  if (const std::optional<ExitCode> ended = session.Plan()) return *ended;
+  for (const auto& [clone, known] : *audiences) {
+    const absl::Status stored = StoreReceivers(
+        *clone, JoinedAudience(receivers.audience().value(), known.value_or(Audience())));
+    if (!stored.ok()) context.Warn("later reviews will also ask new members: " + MessageOf(stored));
+  }
+  return std::move(session).Ask(*timeout);
+}
+
+}  // namespace decentd::review
