@@ -149,8 +149,7 @@ const PriceTable& ListPrices() {
     {"gemini", "gemini-1.5-pro", {2.5, 10, 2.5, 2.5, 128000, 0}},
     {"gemini", "gemini-2.5-flash", {0.3, 2.5, 0.03, 0.3}},
     {"gemini", "gemini-2.5-flash-lite", {0.1, 0.4, 0.01, 0.1}},
-    {"gemini", "gemini-2.5-pro", {0.75, 3.75, 0.075, 0.75}, /*redirected=*/true},
-    {"gemini", "gemini-2.5-pro", {1.5, 7.5, 0.15, 1.5, 0, 20270101}, /*redirected=*/true},
+    {"gemini", "gemini-2.5-pro", {1.5, 7.5, 0.15, 1.5}, /*redirected=*/true},
     {"gemini", "gemini-3-flash-preview", {0.5, 3, 0.05, 0.5}},
     {"gemini", "gemini-3.1-flash-lite", {0.25, 1.5, 0.025, 0.25}},
     {"gemini", "gemini-3.1-flash-lite-preview", {0.25, 1.5, 0.025, 0.25}},
@@ -160,12 +159,9 @@ const PriceTable& ListPrices() {
     {"gemini", "gemini-3.1-pro-preview-customtools", {4, 18, 0.4, 4, 200000, 0}},
     {"gemini", "gemini-3.5-flash", {1.5, 9, 0.15, 1.5}},
     {"gemini", "gemini-3.5-flash-lite", {0.3, 2.5, 0.03, 0.3}},
-    {"gemini", "gemini-3.6-flash", {0.75, 3.75, 0.075, 0.75}},
-    {"gemini", "gemini-3.6-flash", {1.5, 7.5, 0.15, 1.5, 0, 20270101}},
-    {"gemini", "gemini-3.7-flash", {0.75, 3.75, 0.075, 0.75}},
-    {"gemini", "gemini-3.7-flash", {1.5, 7.5, 0.15, 1.5, 0, 20270101}},
-    {"gemini", "gemini-3.8-flash", {0.75, 3.75, 0.075, 0.75}},
-    {"gemini", "gemini-3.8-flash", {1.5, 7.5, 0.15, 1.5, 0, 20270101}},
+    {"gemini", "gemini-3.6-flash", {1.5, 7.5, 0.15, 1.5}},
+    {"gemini", "gemini-3.7-flash", {1.5, 7.5, 0.15, 1.5}},
+    {"gemini", "gemini-3.8-flash", {1.5, 7.5, 0.15, 1.5}},
     {"gemini", "gemini-4-argon", {4, 20, 0.2, 4}},
     {"gemini", "gemini-4-carbon", {4, 20, 0.2, 4}},
     {"gemini", "gemini-4-hydrogen", {1.5, 7.5, 0.075, 1.5}},
@@ -175,8 +171,7 @@ const PriceTable& ListPrices() {
     {"gemini", "gemini-flash-1.5", {0.15, 0.6, 0.0375, 0.15, 128000, 0}},
     {"gemini", "gemini-flash-1.5-8b", {0.0375, 0.15, 0.01, 0.0375}},
     {"gemini", "gemini-flash-1.5-8b", {0.075, 0.3, 0.02, 0.075, 128000, 0}},
-    {"gemini", "gemini-flash-latest", {0.75, 3.75, 0.075, 0.75}},
-    {"gemini", "gemini-flash-latest", {1.5, 7.5, 0.15, 1.5, 0, 20270101}},
+    {"gemini", "gemini-flash-latest", {1.5, 7.5, 0.15, 1.5}},
     {"gemini", "gemini-flash-lite-latest", {0.3, 2.5, 0.03, 0.3}},
     {"gemini", "gemini-helium", {1.5, 7.5, 0.075, 1.5}},
     {"gemini", "gemini-pro", {0.125, 0.375, 0.125, 0.125}},
@@ -321,7 +316,7 @@ const PriceTable& ListPrices() {
     {"xai", "grok-build-latest", {4, 12, 0.6, 4, 200000, 0}},
   };
   // clang-format on
-  static constexpr PriceTable kTable{"2026-12-31", "genai-prices 0.4.2 and litellm 1.115.1", kRows};
+  static constexpr PriceTable kTable{"2027-01-01", "genai-prices 0.4.2 and litellm 1.115.1", kRows};
   return kTable;
 }
 

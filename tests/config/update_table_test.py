@@ -44,6 +44,13 @@ class UpdateTable(unittest.TestCase):
                    "audio": entry(1), "sold": entry(1, litellm_provider="q")}
         self.assertEqual(table(litellm, near=1, far=1, output=1, audio=1), {"near": (1, False)})
 
+    def test_litellm_may_lack_only_a_recent_change(self):
+        def doubled(days_ago):
+            return lambda time: 1 + ((GENERATOR.TODAY - time.date()).days <= days_ago)
+
+        found = table({"today": entry(1), "old": entry(1)}, today=doubled(0), old=doubled(40))
+        self.assertEqual(found, {"today": (2, False)})
+
     def test_a_model_of_one_table_gets_its_price(self):
         found = table({"first": entry(2)}, model("second", 3, aliases=["2nd"]))
         self.assertEqual(found, {"first": (2, False), "second": (3, False), "2nd": (3, False)})

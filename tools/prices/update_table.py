@@ -32,6 +32,8 @@ FIELDS = {"input_mtok": "input_cost_per_token", "output_mtok": "output_cost_per_
           "cache_read_mtok": "cache_read_input_token_cost",
           "cache_write_mtok": "cache_creation_input_token_cost"}
 TODAY = datetime.datetime.now(datetime.UTC).date()
+# LiteLLM's prices have no dates, so it can lack a change that has just taken effect.
+MAX_LAG = datetime.timedelta(days=30)
 
 
 class Rate(NamedTuple):
@@ -116,6 +118,11 @@ def agree(first: tuple[float, ...], second: tuple[float, ...]) -> bool:
     return all(math.isclose(a, b, rel_tol=0.05) for a, b in zip(first, second, strict=True))
 
 
+def confirms(listed: tuple[float, ...], model: Any) -> bool:
+    """Whether LiteLLM lists the model's price of today, or that before a recent change."""
+    return any(agree(listed, rates_on(model, day)[0].prices) for day in (TODAY, TODAY - MAX_LAG))
+
+
 def is_alias(alias: str, model: str, disputed: bool) -> bool:
     """Whether the names differ only in their versions. Only -latest excuses another price."""
     if alias.endswith("-latest") and model.startswith(alias.removesuffix("latest")):
@@ -130,7 +137,7 @@ def table_of(name: str, provider: Any, litellm: dict[str, Any]) -> dict[str, lis
     listed = {model: rates_in_litellm(entry)[0].prices for model, entry in entries.items()}
     others = {model: rates_of(other) for model in listed if (other := provider.find_model(model))}
     confirmed = {model: rates for model, rates in sorted(others.items())
-                 if agree(listed[model], rates[0].prices)}
+                 if confirms(listed[model], provider.find_model(model))}
     table = dict(confirmed)
     for model in sorted(listed.keys() - confirmed.keys()):
         # An alias moves between models. It gets the rates of a confirmed one with LiteLLM's price.
