@@ -39,7 +39,7 @@ runs:
       run: '"$GITHUB_ACTION_PATH/deploy/action/programs" key >>"$GITHUB_OUTPUT"'
 
     - id: cache
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: ${{ runner.temp }}/decentd-programs
         key: ${{ steps.sources.outputs.key }}
@@ -49,7 +49,7 @@ runs:
 
     # A separate step, because actions/cache saves nothing after a review that fails the job.
     - if: ${{ steps.cache.outputs.cache-hit != 'true' }}
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ${{ runner.temp }}/decentd-programs
         key: ${{ steps.sources.outputs.key }}

@@ -16,11 +16,11 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 350
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0  # tests build earlier releases from the history
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .github/on_debian env CI=true tests/run --release
 
   planted-bugs:
@@ -31,7 +31,7 @@ jobs:
       matrix:
         part: [approvals, simulator]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: .github/on_debian tests/planted_bugs ${{ matrix.part }}
@@ -44,11 +44,11 @@ jobs:
       matrix:
         system: [Debian12, Debian13, CondaForge, Release]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0  # git cannot push a shallow clone to the other system
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # Further containers mount the client and the cache, so the runner needs them at the same paths.
       - run: sudo install "$MAMBA_EXE" /usr/local/bin/micromamba
       - run: .github/on_debian env XDG_CACHE_HOME=/tmp/cache tests/package/systems ${{ matrix.system }}
@@ -58,7 +58,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 350
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: |

@@ -18,13 +18,13 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: The tag names the version of the sources
         run: head -n 1 debian/changelog | grep -F "(${GITHUB_REF_NAME#v})"
       - run: .github/on_debian deploy/release --out build/files
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: decentd-${{ github.ref_name }}
           path: build/files
