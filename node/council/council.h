@@ -106,6 +106,7 @@ struct MemberPace {
   std::string not_voting_because{};
   std::string answer_error{}, judge_error{};  // until the model's next success
   std::string over_budget{};                  // a daily limit that is spent
+  std::string budget_notice{};  // how a daily limit has cut, delayed or refused its latest call
 };
 
 // How messages travel between this node and another reachable member.
@@ -146,6 +147,10 @@ struct NodeStatus {
   // The rounds for which a closing roster waits: open ones, and those that ended since the start.
   uint64_t awaited_open = 0, awaited_ended = 0;
   int64_t awaited_phases_ms = 0;  // the largest sum of both hard deadlines among the open ones
+  // For metrics. The rounds that have failed because of members, since the last decided one.
+  uint64_t consecutive_failures = 0;
+  // The latest rounds that have continued without a reply of this node's models.
+  uint64_t consecutive_missed_answers = 0, consecutive_missed_sheets = 0;
 };
 
 struct StoredEvidence {
