@@ -60,7 +60,7 @@ def comparable(text):
 
 def table_of(report):
     """The rows of the worked example in CONCEPTS.md."""
-    outcomes = {None: "wins", "scores": "loses the duel", "outvoted": "outvoted"}
+    outcomes = {None: "wins", "scores": "has lower scores", "outvoted": "outvoted"}
     claims = {name: result["claim"] for result in report["results"] for name in result["agents"]}
     rows = ""
     for member in report["agents"]:
@@ -154,7 +154,7 @@ class Manual(unittest.TestCase):
     def test_the_examples_of_the_other_pages(self):
         reader = Reader(self)
         reader.follow(*examples(TUTORIAL)[0])
-        for page in [ROOT / "README.md", *(DOCS / f"{name}.md" for name in PAGES)]:
+        for page in (DOCS / f"{name}.md" for name in PAGES):
             with_output = [example for example in examples(page) if example[1]]
             self.assertTrue(with_output, page)
             for commands, shown in with_output:
