@@ -66,7 +66,7 @@ def record_team(release):
     cleanups = unittest.TestCase()
     try:
         home = stored_team.new_home(cleanups, release.program("decentctl"))
-        (home.path / "team.json").write_text(json.dumps(stored_team.leave(home)))
+        (home.path / "team.json").write_text(json.dumps(stored_team.leave(home, release)))
         (home.path / "places.json").write_text(json.dumps(stored_home.places(home)))
         home.run("down")
         save(home.path, stored_team.archive_of(release))

@@ -1,7 +1,8 @@
 """The home folder of a team since 1c24edd3. Its council admits only clients with an API key.
 
 It has a budget, a ledger, a dismissal, a workbook with decisions, and a conversation that began
-before the third model joined.
+before the third model joined. Since b97075aa, it also has a limit for one member, and a table and a
+clone with an open finding from before the third model.
 """
 
 import hashlib
@@ -12,7 +13,7 @@ from exit_statuses import FINDINGS
 from finders import finding
 from labellers import Labellers
 from programs import wait_until
-from releases import PREVIOUS
+from releases import BEFORE_RECEIVERS, PREVIOUS, edit
 from stored_reviews import as_finders
 from up_home import Home
 from workbooks import openpyxl
@@ -27,6 +28,8 @@ KEYS = {
     "gone": (),
 }
 BATCH = ("batch", "tickets.csv", "--prompt", "{text}", "--labels", "bug,other", "--out", "out.xlsx")
+EARLY_BATCH = ("batch", "early.csv", *BATCH[2:-1], "early-out.csv")
+GATE = ("--fail-on=major", "--json")
 # By id. Row 0 has left the input, and no run has read the decision of row 2.
 DECISIONS = {"a0": "other", "a1": "bug", "a2": "other", "a3": None}
 
@@ -43,9 +46,9 @@ def key(name):
     return "--api-key-file", f"{name}.key"
 
 
-def write_tickets(home, numbers):
+def write_tickets(home, numbers, file="tickets.csv"):
     rows = "".join(f"a{number},Row {number}\n" for number in numbers)
-    (home.path / "tickets.csv").write_text("id,text\n" + rows)
+    (home.path / file).write_text("id,text\n" + rows)
 
 
 def decide(home, *ids):
@@ -58,21 +61,25 @@ def decide(home, *ids):
     book.save(home.path / "out.xlsx")
 
 
-def review(home, *options, words="first words", expect=0):
-    """Each member reports one fault in the repository."""
+def review(home, *options, words="first words", clone="project", expect=0):
+    """Each member reports one fault in the repository, or none without `words`."""
     with as_finders(home.servers):
         for server in home.servers:
-            server.findings = lambda *_: [finding(f"bug: {words}", line=1)]
-        inside = "env", "-C", home.path / "project"
+            server.findings = lambda *_: [finding(f"bug: {words}", line=1)] if words else []
+        inside = "env", "-C", home.path / clone
         return home.run("review", *options, before=inside, expect=expect).stdout
 
 
+def leave_finding(home, clone):
+    subprocess.run(["git", "init", "-q", "--template=", home.path / clone], check=True)
+    (home.path / clone / "db.py").write_text("run(x)\n")
+    return json.loads(review(home, *GATE, clone=clone, expect=FINDINGS))
+
+
 def leave_dismissal(home):
-    subprocess.run(["git", "init", "-q", "--template=", home.path / "project"], check=True)
-    (home.path / "project/db.py").write_text("run(x)\n")
-    (found,) = json.loads(review(home, "--fail-on=major", "--json", expect=FINDINGS))["findings"]
+    (found,) = leave_finding(home, "project")["findings"]
     review(home, "--dismiss", found["id"])
-    return json.loads(review(home, "--fail-on=major", "--json"))
+    return json.loads(review(home, *GATE))
 
 
 def leave_decisions(home):
@@ -83,6 +90,20 @@ def leave_decisions(home):
     totals = home.json(*BATCH)
     decide(home, "a2")
     return totals
+
+
+def leave_receivers(home):
+    write_tickets(home, range(10, 12), "early.csv")
+    return {"early batch": home.json(*EARLY_BATCH), "open finding": leave_finding(home, "gated")}
+
+
+def leave_limit_of_member(home):
+    """The first node's model does not work for the questions of the last node."""
+    limit = "spending:\n  members:\n    dave: {max_tokens_per_day: 0}\n"
+    edit(home.council / "nodes/node1/node.yaml", "spending:\n", limit)
+    home.run("down")
+    last = home.json("up", "--no-test")["nodes"][-1]
+    return {"ask beyond a limit": home.ask("--no-history", "--wait-for-all", "--node", last["url"])}
 
 
 def leave_keys(home):
@@ -105,13 +126,16 @@ def settled_usage(home):
     return wait_until(read, "the ledger has each bill")
 
 
-def leave(home):
+def leave(home, release):
     """Starts the council, and returns the outputs of the commands."""
     home.up(*MODELS[:2], "--budget=5")
+    outputs = {} if release in BEFORE_RECEIVERS else leave_receivers(home)
     reviewed = leave_dismissal(home)  # a review also begins a conversation
     home.run("ask", QUESTIONS[0], "--wait-for-all")
     home.up("--add", MODELS[2])
-    outputs = {
+    if release not in BEFORE_RECEIVERS:
+        outputs |= leave_limit_of_member(home)
+    outputs |= {
         "ask --continue": home.json("ask", QUESTIONS[1], "--continue", "--wait-for-all"),
         "review with a dismissal": reviewed,
         "batch with decisions": leave_decisions(home),
@@ -123,9 +147,10 @@ def leave(home):
 
 def move(home, stored_path):
     """The folders of a repository's records are named after its path."""
-    old, new = (
-        hashlib.sha256(f"{path}/project/.git".encode()).hexdigest()[:32]
-        for path in (stored_path, home.path)
-    )
-    for folder in list(home.path.glob(f".local/state/decentd/reviews/*/{old}")):
-        folder.rename(folder.with_name(new))
+    for clone in "project", "gated":
+        old, new = (
+            hashlib.sha256(f"{path}/{clone}/.git".encode()).hexdigest()[:32]
+            for path in (stored_path, home.path)
+        )
+        for folder in list(home.path.glob(f".local/state/decentd/reviews/*/{old}")):
+            folder.rename(folder.with_name(new))

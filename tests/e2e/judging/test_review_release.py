@@ -1,4 +1,4 @@
-"""A clone that release 0.6 has reviewed keeps its dismissals, findings and receivers."""
+"""A clone that the last release has reviewed keeps its dismissals, findings and receivers."""
 
 import json
 import unittest
@@ -7,7 +7,7 @@ from exit_statuses import FINDINGS
 from finders import finding
 from programs import program
 from pushing import Pusher
-from releases import WITH_BUDGETS
+from releases import NEWEST
 
 # Release 0.6 masks the first key, but not the second one.
 TOKEN = 'API_KEY = "ghp_9fceb02d0ae598e95dc970b74767f193"\n'
@@ -21,14 +21,16 @@ def one_in_each_line(_node, prompt):
 
 
 class Release(unittest.TestCase):
+    release, masks_password = NEWEST, True
+
     def test_dismissals_and_receivers_stay(self):
-        user = Pusher(self, WITH_BUDGETS.program("decentctl"))
+        user = Pusher(self, self.release.program("decentctl"))
         user.local.findings = one_in_each_line
         user.commit(FILES)
         found = json.loads(user.sh("decentctl review HEAD --json --quiet"))["findings"]
         ids = [one["id"] for one in found if one["unfolded"]]
         self.assertEqual(len(ids), 6)
-        self.assertIn("z6hy6z28gu", user.local.prompts[-1])
+        self.assertEqual("z6hy6z28gu" not in user.local.prompts[-1], self.masks_password)
         user.sh(f"decentctl review --dismiss {','.join(ids)} && decentctl down")
 
         user.use(program("decentctl"))
@@ -48,7 +50,7 @@ class Release(unittest.TestCase):
         user.sh("decentctl review HEAD --fail-on minor", expect=FINDINGS)
 
     def test_a_finding_stays_open_in_an_unchanged_file(self):
-        user = Pusher(self, WITH_BUDGETS.program("decentctl"))
+        user = Pusher(self, self.release.program("decentctl"))
         user.local.findings = one_in_each_line
         user.commit({"plain.py": "a = 1\nb = 2\n", "new.py": "c = 3\nd = 4\n"})
         gate = "decentctl review HEAD --fail-on major --json 2>/dev/null"

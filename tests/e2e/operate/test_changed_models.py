@@ -11,7 +11,7 @@ from hook_events import decision_in, event
 from http_client import get
 from http_cluster import question
 from programs import ROOT
-from releases import WITH_BUDGETS, WITH_GUARD, WITH_HISTORY, WITH_REVIEWS, WITH_UP
+from releases import BEFORE_UP, RELEASES, WITH_GUARD, WITH_UP
 from up_home import THREE, Home
 
 
@@ -139,7 +139,7 @@ class EarlierReleases(unittest.TestCase):
         self.assertNotIn(7, dict(server.last_bodies.keys()))
 
     def test_members_and_receivers_stay(self):
-        for release in WITH_UP, WITH_GUARD, WITH_HISTORY, WITH_REVIEWS, WITH_BUDGETS:
+        for release in RELEASES[len(BEFORE_UP) :]:
             with self.subTest(release.name):
                 self.check(release)
             self.doCleanups()

@@ -5,8 +5,10 @@ import unittest
 import quickstart_script
 import test_old_clients
 import test_previous_version
+import test_review_release
 import test_roster_versions
 import test_spending_beside_release
+import test_tables_of_release
 from audits import audit, check_clean, logged_rounds
 from exit_statuses import CONFIGURATION
 from fake_model import ANSWER, FakeModel
@@ -15,6 +17,7 @@ from programs import decentctl, wait_until
 from releases import (
     OLDER,
     PRESENT,
+    WITH_BUDGETS,
     WITH_GRPC,
     WITH_GUARD,
     WITH_HISTORY,
@@ -140,7 +143,23 @@ class WithoutBudgets(test_spending_beside_release.MixedCouncil):
 
 
 class WithoutCollectedVotes(test_previous_version.EightNodes):
-    release = WITH_REVIEWS
+    release, version = WITH_REVIEWS, 6
+
+
+class SameProtocolWithBudgets(test_previous_version.SameProtocol):
+    release, roster_versions = WITH_BUDGETS, (1, 2, 3, 4, 5, 6)
+
+
+class RosterVersionsWithBudgets(test_roster_versions.RosterVersions):
+    release, version = WITH_BUDGETS, 6
+
+
+class TablesWithoutReceivers(test_tables_of_release.TablesOfRelease):
+    release = WITH_BUDGETS
+
+
+class ClonesWithoutReceivers(test_review_release.Release):
+    release, masks_password = WITH_BUDGETS, False
 
 
 class WithoutHistory(unittest.TestCase):

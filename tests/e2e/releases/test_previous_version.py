@@ -24,6 +24,8 @@ def set_version(cluster, version):
     """Changes the roster of the earlier release, before the start."""
     for roster in cluster.directory.rglob("roster.yaml"):
         text = roster.read_text()
+        if version < 7:
+            text = re.sub(r"(?m)^version: 7$", "version: 6", text)
         if version < 6:
             text = re.sub(r"(?m)^version: 6$", "version: 5", text)
         if version < 5:
@@ -49,7 +51,7 @@ def serves_only(node, epoch):
 
 
 class SameProtocol(unittest.TestCase):
-    release, roster_versions = NEWEST, (1, 2, 3, 4, 5, 6)
+    release, roster_versions = NEWEST, (1, 2, 3, 4, 5, 6, 7)
 
     def test_old_and_new_nodes_decide_together(self):
         for version in self.roster_versions:
@@ -152,12 +154,13 @@ class History(unittest.TestCase):
 class EightNodes(unittest.TestCase):
     """Nodes of larger councils can collect their votes."""
 
-    release = NEWEST
+    release, version = NEWEST, 7
 
     def test_old_and_new_nodes_decide_together(self):
         with LargeCouncil(8, [300 * index for index in range(8)]) as council:
             for roster in council.directory.rglob("roster.yaml"):
-                roster.write_text(re.sub(r"(?m)^version: \d+$", "version: 6", roster.read_text()))
+                roster.write_text(
+                    re.sub(r"(?m)^version: \d+$", f"version: {self.version}", roster.read_text()))
             for node in council.nodes[::2]:
                 node.daemon = str(self.release.program("decentd"))
             council.start_all()

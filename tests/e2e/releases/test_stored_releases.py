@@ -25,6 +25,7 @@ from releases import (
     WITH_GUARD,
     WITH_HISTORY,
     WITH_HTTP,
+    WITH_RECEIVERS,
     WITH_REVIEWS,
     WITH_UP,
     StoredCouncil,
@@ -100,6 +101,9 @@ class StoredReleases(unittest.TestCase):
     def test_1c24edd3(self):
         self.check(WITH_BUDGETS)
 
+    def test_b97075aa(self):
+        self.check(WITH_RECEIVERS)
+
     def test_the_home_folder_of_37bc397(self):
         self.check_home(WITH_UP)
 
@@ -114,6 +118,9 @@ class StoredReleases(unittest.TestCase):
 
     def test_the_home_folder_of_1c24edd3(self):
         self.check_reviews(*self.check_home(WITH_BUDGETS, OPENAI_API_KEY=""))
+
+    def test_the_home_folder_of_b97075aa(self):
+        self.check_reviews(*self.check_home(WITH_RECEIVERS, OPENAI_API_KEY=""))
 
     def check_reviews(self, home, council):
         stored = json.loads((home.path / "reviews.json").read_text())

@@ -1,4 +1,4 @@
-"""A team's files of 1c24edd3 open whole. The release's programs are not needed."""
+"""A team's files of earlier releases open whole. The releases' programs are not needed."""
 
 import json
 import types
@@ -10,8 +10,8 @@ from exit_statuses import FINDINGS, REFUSED
 from fake_model import text_of
 from http_cluster import CHAT, question
 from interface import fields
-from releases import WITH_BUDGETS
-from stored_team import key, review
+from releases import WITH_BUDGETS, WITH_RECEIVERS
+from stored_team import GATE, key, review
 from team_keys import KeyClient
 from workbooks import first_sheet
 
@@ -27,10 +27,11 @@ def restricted(new, old):
 
 class StoredTeam(unittest.TestCase):
     maxDiff = None
+    release = WITH_BUDGETS
 
     def setUp(self):
         self.home = home = stored_team.new_home(self)
-        archive = stored_team.archive_of(WITH_BUDGETS)
+        archive = stored_team.archive_of(self.release)
         stored_team.move(home, stored_home.extract(archive, home, stored_team.MODELS))
         self.stored = json.loads((home.path / "team.json").read_text())
         settings = home.settings()
@@ -80,12 +81,11 @@ class StoredTeam(unittest.TestCase):
 
     def test_a_dismissal_holds_in_a_new_review_until_it_is_undone(self):
         (old,) = self.stored["review with a dismissal"]["findings"]
-        gate = "--fail-on=major", "--json"
-        self.check_output("review with a dismissal", json.loads(review(self.home, *gate)))
-        (new,) = json.loads(review(self.home, *gate, "--again", words="other words"))["findings"]
+        self.check_output("review with a dismissal", json.loads(review(self.home, *GATE)))
+        (new,) = json.loads(review(self.home, *GATE, "--again", words="other words"))["findings"]
         self.assertEqual((new["id"], new["dismissed"]), (old["id"], True))
         review(self.home, "--undismiss", old["id"])
-        review(self.home, *gate, expect=FINDINGS)
+        review(self.home, *GATE, expect=FINDINGS)
 
     def test_a_workbook_keeps_its_decisions_and_its_paid_answers(self):
         self.check_output("batch with decisions", self.home.json(*stored_team.BATCH))
@@ -106,6 +106,37 @@ class StoredTeam(unittest.TestCase):
             heard = list(map(text_of, server.last_question["messages"]))
             self.assertEqual(heard[::2], [*stored_team.QUESTIONS, "And then?"])
         self.assertEqual(later.requests, [])
+
+
+class WithReceivers(StoredTeam):
+    release = WITH_RECEIVERS
+
+    def called(self):
+        return [bool(server.requests) for server in self.home.servers]
+
+    def test_a_member_keeps_its_limit(self):
+        asked = self.home.ask("--wait-for-all", "--node", self.nodes[-1]["url"])
+        self.check_output("ask beyond a limit", asked)
+        self.assertEqual(self.called(), [False, True, True])
+        self.home.ask("--wait-for-all", "--node", self.nodes[1]["url"])
+        self.assertEqual(self.called(), [True] * 3)
+
+    def test_a_table_stays_with_its_receivers(self):
+        stored_team.write_tickets(self.home, range(10, 13), "early.csv")
+        self.check_output("early batch", self.home.json(*stored_team.EARLY_BATCH))
+        self.assertEqual(self.called(), [True, True, False])
+        self.assertEqual(self.home.servers[0].asked, {(0, 12): 1})
+
+    def test_a_clone_keeps_its_receivers_and_its_open_finding(self):
+        clone = self.home.path / "gated"
+        (clone / "other.py").write_text("y = 1\n")
+        now = json.loads(review(self.home, *GATE, words="", clone=clone, expect=FINDINGS))
+        (old,), (new,) = self.stored["open finding"]["findings"], now["findings"]
+        self.assertEqual((new["id"], new["text"]), (old["id"], old["text"]))
+        self.assertEqual(self.called(), [True, True, False])
+        (clone / "db.py").write_text("run(checked(x))\n")
+        review(self.home, *GATE, words="", clone=clone)
+        self.assertEqual(self.called(), [True, True, False])
 
 
 if __name__ == "__main__":

@@ -1,11 +1,11 @@
-"""The state of a table that release 0.6 has written keeps its decisions, sample and receivers."""
+"""The state of a table of the last release keeps its decisions, sample and receivers."""
 
 import csv
 import unittest
 
 from labellers import Labellers
 from programs import program
-from releases import WITH_BUDGETS
+from releases import NEWEST
 from up_home import Home
 
 BATCH = "batch", "--prompt", "{text}", "--labels", "bug,other", "--out", "out.csv"
@@ -19,6 +19,8 @@ def save(path, rows):
 
 
 class TablesOfRelease(unittest.TestCase):
+    release = NEWEST
+
     def batch(self, ids, status, name="in.csv"):
         rows = [{"id": i, "text": f"Row {i % 8}", "status": status} for i in ids]
         save(self.home.path / name, rows)
@@ -27,7 +29,7 @@ class TablesOfRelease(unittest.TestCase):
             return list(csv.DictReader(file)), totals["decisions"]
 
     def test_a_new_model_and_a_new_export_change_nothing(self):
-        home = self.home = Home(self, WITH_BUDGETS.program("decentctl"), Labellers)
+        home = self.home = Home(self, self.release.program("decentctl"), Labellers)
         models = home.servers[0]
         entries = [f"fake-{i}@{models.url_of(i)}" for i in range(4)]
         home.up(*entries[:3], "--no-test")
