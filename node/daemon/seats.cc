@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/config/earlier_rosters.h"
 #include "node/daemon/handover.h"
+#include "node/runtime/database/binding.h"
 #include "node/runtime/database/keys.h"
 
 namespace decentd {
@@ -17,9 +18,12 @@ namespace {
 absl::StatusOr<WriteBatch> Inherited(Store& store, const SeatRecord& record) {
   const auto keyspaces = seat_table::Keyspaces(store);
   if (!keyspaces.ok()) return keyspaces.status();
+  const auto after_loss = WatermarkAfterLoss(store, record.roster.parameters().longest_lifetime_ms);
+  if (!after_loss.ok()) return after_loss.status();
   WriteBatch inherited;
   for (const std::string_view key : {keys::kWatermark, keys::kHalted}) {
     std::string max;  // watermarks are big-endian
+    if (key == keys::kWatermark && *after_loss > 0) max = keys::BigEndian(*after_loss);
     for (const std::string& keyspace : *keyspaces) {
       const absl::StatusOr<std::string> value = Keyspace(store, keyspace).Get(key);
       if (value.ok()) max = std::max(max, *value);
@@ -66,7 +70,8 @@ std::optional<NodeSet> RemovedAtStart(const SeatRecord& record, const Roster& co
                                       const std::vector<SeatRecord>& stored) {
   if (configured.epoch() > record.roster.epoch()) return RemovedMembers(record.roster, configured);
   if (record.state != SeatRecord::State::kClosing) return std::nullopt;
-  return RemovedMembers(record.roster, stored.back().roster);
+  const auto newest = std::find_if(stored.rbegin(), stored.rend(), std::mem_fn(&SeatRecord::live));
+  return RemovedMembers(record.roster, newest->roster);
 }
 
 }  // namespace
@@ -224,6 +229,7 @@ absl::StatusOr<Seats::AdoptedPtr> Seats::TakeNew(const Roster& roster,
 void Seats::Add(AdoptedPtr adopted) {
   std::lock_guard lock(mutex_);
   adopted_.push_back(std::move(adopted));
+  std::ranges::stable_sort(adopted_, {}, [](const auto& one) { return one->record.roster.epoch(); });
 }
 
 absl::Status Seats::Save(const SeatRecord& record) {

@@ -183,7 +183,7 @@ absl::StatusOr<uint64_t> Bind(Store& store, const std::string& file) {
 }
 
 absl::StatusOr<uint64_t> AcceptLostDatabase(Store& store, const std::string& file,
-                                            int64_t watermark_unix_ms) {
+                                            int64_t watermark_unix_ms, int64_t lost_until_unix_ms) {
   const auto keyspaces = seat_table::Keyspaces(store);
   if (!keyspaces.ok()) return keyspaces.status();
   WriteBatch writes;
@@ -193,11 +193,23 @@ absl::StatusOr<uint64_t> AcceptLostDatabase(Store& store, const std::string& fil
     writes.Append(*std::move(given_up));
   }
   writes.Delete(std::string(keys::kNotANodes));
-  // The counter must not restart, because peers ignore heartbeats of earlier starts.
+  const absl::StatusOr<int64_t> earlier_loss = WatermarkAfterLoss(store, 0);
+  if (!earlier_loss.ok()) return earlier_loss.status();
+  const auto lost_until = static_cast<uint64_t>(std::max(lost_until_unix_ms, *earlier_loss));
+  if (lost_until > 0) writes.Put(std::string(keys::kLostUntil), keys::BigEndian(lost_until));
+  // The counter must not restart, because peers ignore heartbeats of earlier starts. Both stored
+  // counters can come from a backup, so the clock continues them.
   std::optional<Tie> of_store;
   if (absl::Status read = ReadStore(store, &of_store); !read.ok()) return read;
-  const uint64_t starts = std::max(of_store ? of_store->starts : 0, StartsOf(file)) + 1;
+  const uint64_t starts = std::max({of_store ? of_store->starts : 0, StartsOf(file), lost_until}) + 1;
   return WriteBoth(store, file, {RandomId(), starts}, std::move(writes));
+}
+
+absl::StatusOr<int64_t> WatermarkAfterLoss(const Store& store, uint64_t longest_lifetime_ms) {
+  const absl::StatusOr<std::string> lost_until = store.Get(keys::kLostUntil);
+  if (absl::IsNotFound(lost_until.status())) return 0;
+  if (!lost_until.ok()) return lost_until.status();
+  return static_cast<int64_t>(keys::FromBigEndian(*lost_until) + longest_lifetime_ms);
 }
 
 }  // namespace decentd

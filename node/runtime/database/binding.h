@@ -24,7 +24,13 @@ absl::StatusOr<uint64_t> Bind(Store& store, const std::string& file);
 
 // The operator accepts that the database is new, old or repaired. Creates a new binding, gives up
 // the open rounds of all rosters and raises their watermarks. Returns the start counter.
+// `lost_until_unix_ms`: by each node's clock, all forgotten votes and starts precede this time.
 absl::StatusOr<uint64_t> AcceptLostDatabase(Store& store, const std::string& file,
-                                            int64_t watermark_unix_ms);
+                                            int64_t watermark_unix_ms,
+                                            int64_t lost_until_unix_ms = 0);
+
+// The watermark that a lost database requires in a roster with this longest_lifetime, or 0. A node
+// that returns from an old backup can have voted under a roster that it adopts only later.
+absl::StatusOr<int64_t> WatermarkAfterLoss(const Store& store, uint64_t longest_lifetime_ms);
 
 }  // namespace decentd

@@ -52,6 +52,7 @@ inline constexpr std::string_view kLastRound = "L";   // the round that began la
 // once in the database.
 inline constexpr std::string_view kBinding = "i";     // binds the database to the key's directory
 inline constexpr std::string_view kNotANodes = "k";   // mark of a copy or a repair (binding.h)
+inline constexpr std::string_view kLostUntil = "W";   // time of the last lost database (binding.h)
 inline constexpr std::string_view kSeat = "s/";       // keyspace -> Seat
 inline constexpr std::string_view kKeyspace = "n/";   // prefix of the keyspaces of later rosters
 inline constexpr std::string_view kBudget = "u/";     // client of the HTTP API -> its open rounds

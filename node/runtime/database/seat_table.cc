@@ -64,6 +64,8 @@ absl::StatusOr<std::vector<SeatRecord>> Read(const Store& store) {
       });
   if (!status.ok()) return status;
   if (!damage.ok()) return damage;
+  // A roster whose rounds were recovered is stored after its successors.
+  std::ranges::stable_sort(records, {}, [](const SeatRecord& one) { return one.roster.epoch(); });
   return records;
 }
 
@@ -91,10 +93,9 @@ void Remove(const SeatRecord& record, WriteBatch* writes) {
 absl::StatusOr<std::vector<std::string>> Keyspaces(const Store& store) {
   const absl::StatusOr<std::vector<SeatRecord>> records = Read(store);
   if (!records.ok()) return records.status();
-  std::vector<std::string> keyspaces{""};
-  for (const SeatRecord& record : *records) {
-    if (!record.keyspace.empty()) keyspaces.push_back(record.keyspace);
-  }
+  std::vector<std::string> keyspaces;
+  for (const SeatRecord& record : *records) keyspaces.push_back(record.keyspace);
+  if (std::ranges::count(keyspaces, std::string()) == 0) keyspaces.emplace(keyspaces.begin());
   return keyspaces;
 }
 

@@ -33,7 +33,7 @@ std::string_view SeatStateName(SeatRecord::State state);
 
 namespace seat_table {
 
-// In the order of adoption. Returns DATA_LOSS if a record does not decode.
+// By epoch, and then in the order of adoption. Returns DATA_LOSS if a record does not decode.
 absl::StatusOr<std::vector<SeatRecord>> Read(const Store& store);
 
 // The keyspace of the next roster, if the table has `adopted` records.
@@ -43,8 +43,8 @@ void Put(const SeatRecord& record, WriteBatch* writes);
 // REQUIRES: it is the latest roster, and this node signed nothing under it.
 void Remove(const SeatRecord& record, WriteBatch* writes);
 
-// All keyspaces that may contain rounds. Includes the first one even if the table is empty, as in
-// databases of older versions.
+// All keyspaces that may contain rounds, in the order of Read. Includes the first one even if the
+// table is empty, as in databases of older versions.
 absl::StatusOr<std::vector<std::string>> Keyspaces(const Store& store);
 
 }  // namespace seat_table
