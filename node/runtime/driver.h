@@ -68,6 +68,8 @@ class Driver final : public LinkReceiver, public Council {
   void Halt(std::string reason);
   // New questions use the next roster, which lacks these members.
   void Switch(const NodeSet& removed) { Push(std::nullopt, {input::Switched{removed}}, 0); }
+  // Stores the rounds of this roster that the node lacks. Calls `done` when they are durable.
+  void Import(std::vector<CheckedBundle> proofs, const std::function<void(const absl::Status&)>& done);
 
   // LinkReceiver
   void OnLinkUp(NodeIndex peer) override;

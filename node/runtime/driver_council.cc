@@ -33,6 +33,13 @@ void Driver::Submit(Verified<Query> query, std::function<void(absl::StatusOr<Rou
   if (ticket != 0) Push(std::nullopt, {input::Submit{std::move(query), ticket}}, 0);
 }
 
+void Driver::Import(std::vector<CheckedBundle> proofs,
+                    const std::function<void(const absl::Status&)>& done) {
+  const uint64_t ticket = TicketFor([done](const auto& result) { done(result.status()); });
+  const auto shared = std::make_shared<const std::vector<CheckedBundle>>(std::move(proofs));
+  if (ticket != 0) Push(std::nullopt, {input::Import{shared, ticket}}, 0);
+}
+
 void Driver::Cancel(const Digest& /*cluster_id*/, const RoundId& round, const std::string& signature,
                     const std::function<void(absl::StatusOr<RoundId>)>& done) {
   const uint64_t ticket = TicketFor(done);

@@ -25,6 +25,7 @@
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/evidence_log.h"
 #include "node/runtime/database/receivers.h"
+#include "node/runtime/finished_round.h"
 #include "node/runtime/funding.h"
 #include "node/runtime/now.h"
 #include "node/runtime/output_builder.h"
@@ -106,6 +107,7 @@ class Replica {
     Funding funding;
     int64_t held_until_ms = 0;  // no model call starts earlier
     NodeSet listed_by;          // the peers that have listed the round as open while it was held
+    NodeSet relinked;           // the peers whose link came up after the round began
 
     // When ResumeModels is due.
     int64_t ResumeAtMs() const {
@@ -222,10 +224,13 @@ class Replica {
   void CloseFinished();
   void CloseCertified(const RoundId& id);
   void TakeOver(const input::Record& record);
-  void Close(OpenRounds::iterator it, const Verdict& verdict, const SlotSet& answers,
-             Bundle bundle);
-  // Leaves the round undecided, and stores a tombstone. Returns the next round.
+  void On(input::Import& in);
+  LocalFacts StoreMissed(const CheckedBundle& proof);  // REQUIRES: the round is not open
+  // `was_away`: the round can have ended long before its proof arrived.
+  void CloseWithProof(OpenRounds::iterator it, const CheckedBundle& proof, bool was_away);
+  void Close(OpenRounds::iterator it, CertifiedRound round, int64_t finished_unix_ms);
   void QueueLeaf(const OpenRound& open, std::string verdict);
+  // Leaves the round undecided, and stores a tombstone. Returns the next round.
   OpenRounds::iterator GiveUp(OpenRounds::iterator it, const std::string& why);
   // Removes the round and its journal. Returns the next round.
   OpenRounds::iterator Remove(OpenRounds::iterator it);

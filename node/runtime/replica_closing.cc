@@ -6,11 +6,8 @@
 #include "node/core/query_weight.h"
 #include "node/history/leaf.h"
 #include "node/proof/bundle.h"
-#include "node/proof/causes.h"
 #include "node/runtime/database/keys.h"
-#include "node/runtime/database/split_record.h"
 #include "node/runtime/replica.h"
-#include "node/runtime/round_event.h"
 #include "node/runtime/database/texts.h"
 
 namespace decentd {
@@ -33,6 +30,15 @@ Bundle MakeBundle(const Roster& roster, const Round& round) {
     bundle.decisions.push_back(decision.envelope());
   }
   return bundle;
+}
+
+std::optional<int64_t> TimeOfOwnDecision(const std::vector<RoundEvent>& events) {
+  for (const RoundEvent& event : events) {
+    if (event.type == RoundEvent::Type::kDecided || event.type == RoundEvent::Type::kFailed) {
+      return event.unix_ms;
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -58,79 +64,80 @@ void Replica::CloseCertified(const RoundId& id) {
   const auto it = rounds_.find(id);
   if (it == rounds_.end()) return;
   const Round& round = it->second.round;
-  Close(it, *round.outcome(), round.agreed_answers(), MakeBundle(roster_, round));
+  Close(it,
+        {id, roster_.cluster_id(), *round.query(), *round.outcome(), round.agreed_answers(),
+         MakeBundle(roster_, round)},
+        now_.unix_ms);
 }
 
 void Replica::TakeOver(const input::Record& record) {
   const CheckedBundle& proof = *record.bundle;
   const RoundId& id = proof.round;
-  const auto [it, unknown] = rounds_.try_emplace(id, roster_, self_, record.query);
-  OpenRound& open = it->second;
-  if (unknown) {
-    open.started_unix_ms = now_.unix_ms;
-    out_.writes().Put(std::string(keys::kLastRound), id.Hex());
-    open.round.Silence();
-    if (!IsAwaited(open)) ++awaited_ended_;  // the node catches up, and a record names no sponsor
-    admission_.Forget(id);
-    EndQueryFetch(id);
-    StoreParts(open);
+  const action::Report report{
+      false, "round taken over",
+      ShortName(id) + " taken over decided from " + roster_.node(record.from).name, id, record.from};
+  if (const auto it = rounds_.find(id); it != rounds_.end()) {
+    CloseWithProof(it, proof, /*was_away=*/it->second.relinked.Has(record.from));
+    return out_.Then(report);
   }
-  const Outcome outcome = proof.verdict.outcome;
-  const bool decided = outcome == Outcome::kDecided;
-  if (!open.round.outcome()) {
-    AddEvent(open, {.type = decided ? Notice::Type::kDecided : Notice::Type::kFailed,
-                    .detail = decided ? "" : std::string(OutcomeName(outcome))});
-  }
-  Notice certified{.type = Notice::Type::kCertified};
-  if (!decided) {
-    const Phase failed = FailedPhase(outcome);
-    certified.detail = DescribeCauses(CausesOf(proof, failed), proof.roster, failed);
-  }
-  AddEvent(open, certified);
-  out_.Then(action::Report{false, "round taken over",
-                           ShortName(id) + " taken over decided from " +
-                               roster_.node(record.from).name,
-                           id, record.from});
-  SlotSet answers;
-  if (proof.input) {
-    for (const auto& one : proof.input->answers) answers.emplace_back(one.author, one.digest);
-  }
-  Close(it, proof.verdict, answers, *DecodeBundle(proof.bytes));
+  const LocalFacts local = StoreMissed(proof);
+  if (local.root) large_query_bytes_ += record.query.envelope()->body.size();
+  for (const RoundEvent& event : local.events) out_.Then(action::Publish{id, event});
+  out_.Then(report);
+  NameToDependants(Round(roster_, self_, record.query), *DecodeBundle(proof.bytes));
 }
 
-void Replica::Close(OpenRounds::iterator it, const Verdict& verdict, const SlotSet& answers,
-                    Bundle bundle) {
-  const auto& [id, open] = *it;
-  if (IsAwaited(open)) ++awaited_ended_;
-  NameToDependants(open.round, bundle);
-  store::v1::RoundSummary summary;
-  summary.set_round_id(std::string(id.digest.View()));
-  summary.set_started_unix_ms(open.started_unix_ms);
-  summary.set_finished_unix_ms(now_.unix_ms);
-  summary.set_question(QuestionForLists(*open.round.query()));
-  summary.set_sponsor(SponsorName(open));
-  summary.set_outcome(static_cast<uint32_t>(verdict.outcome));
-  summary.set_answers(verdict.answer_count);
-  summary.set_sheets(verdict.sheet_count);
-  std::string record;
-  if (open.root) {
-    summary.set_bytes_in_parts(bundle.query->body.size());
-    record = split_record::Encode(std::move(bundle), *open.root);
-    summary.set_bundle_bytes(split_record::BundleBytes(record) + summary.bytes_in_parts());
-  } else {
-    record = EncodeBundle(bundle);
-    summary.set_bundle_bytes(record.size());
-  }
-  summary.set_expiry_unix_ms(open.round.query()->expiry_unix_ms);
-  if (verdict.outcome == Outcome::kDecided) {
-    for (const auto& [author, digest] : answers) {
-      if (digest == verdict.winner) summary.set_winner(author.value);
+// The rounds can be months old, so metrics and logs receive no events of them.
+void Replica::On(input::Import& in) {
+  for (const CheckedBundle& proof : *in.proofs) {
+    if (!archive_.Lacks(proof.round)) continue;
+    if (const auto it = rounds_.find(proof.round); it != rounds_.end()) {
+      CloseWithProof(it, proof, /*was_away=*/true);
+    } else {
+      StoreMissed(proof);
     }
   }
-  for (const RoundEvent& event : open.events) *summary.add_events() = ToStored(event);
-  archive_.AddRecord(id, summary, open.round.query()->expiry_unix_ms, std::move(record),
-                     &out_.writes());
-  QueueLeaf(open, verdict.Encode());
+  archive_.DiscardRecords(options_.retention, now_.ForDeletions(), &out_.writes());
+  out_.Then(action::Submitted{in.ticket, RoundId{}});
+}
+
+LocalFacts Replica::StoreMissed(const CheckedBundle& proof) {
+  const RoundId& id = proof.round;
+  ++awaited_ended_;  // the node catches up, and a record names no sponsor
+  admission_.Forget(id);
+  EndQueryFetch(id);
+  if (record_fetch_.Forget(id)) out_.Then(action::DropRecord{id});
+  LocalFacts local = StoreMissedRound(proof, now_.unix_ms, archive_, out_.writes());
+  const auto began_later = [&](const auto& entry) {
+    return entry.second.started_unix_ms > local.started_unix_ms;
+  };
+  if (archive_.IsNewest(id) && std::ranges::none_of(rounds_, began_later)) {
+    out_.writes().Put(std::string(keys::kLastRound), id.Hex());
+  }
+  // If the round outlived a newer one, an audit would take that one for deleted. The limit of bytes
+  // waits for Maintain, because a small old round could take the room of a large newer one.
+  Retention by_order = options_.retention;
+  by_order.bytes = 0;
+  archive_.DiscardRecords(by_order, now_.ForDeletions(), &out_.writes());
+  return local;
+}
+
+void Replica::CloseWithProof(OpenRounds::iterator it, const CheckedBundle& proof, bool was_away) {
+  OpenRound& open = it->second;
+  const int64_t finished =
+      was_away ? TimeOfOwnDecision(open.events).value_or(open.started_unix_ms) : now_.unix_ms;
+  if (!open.round.outcome()) AddEvent(open, OutcomeNotice(proof));
+  AddEvent(open, CertifiedNotice(proof));
+  Close(it, CertifiedRound::Of(proof), finished);
+}
+
+void Replica::Close(OpenRounds::iterator it, CertifiedRound round, int64_t finished_unix_ms) {
+  const auto& [id, open] = *it;
+  if (IsAwaited(open)) ++awaited_ended_;
+  NameToDependants(open.round, round.bundle);
+  const LocalFacts local{open.started_unix_ms, finished_unix_ms, SponsorName(open), open.events,
+                         open.root};
+  StoreFinishedRound(std::move(round), local, archive_, out_.writes());
   if (record_fetch_.Forget(id)) out_.Then(action::DropRecord{id});
   Remove(it);
 }

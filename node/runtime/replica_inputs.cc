@@ -143,6 +143,7 @@ void Replica::On(input::LinkUp& in) {
   members_linking_until_ms_ = std::max(members_linking_until_ms_, linking_until_ms_);
   AbandonUnsent();
   MarkAllSent();
+  for (auto& [id, open] : rounds_) open.relinked.Add(in.peer);
   // Before the list of rounds, after which a restarted peer calls its models.
   for (const auto& [id, open] : rounds_) {
     if (open.round.cancellation()) out_.Send(in.peer, exchange::CancellationOf(open.round));

@@ -111,12 +111,17 @@ struct GiveUp {
 struct Switched {
   NodeSet removed;  // the members that the next roster lacks
 };
+// Finished rounds of this roster, which the operator has recovered.
+struct Import {
+  std::shared_ptr<const std::vector<CheckedBundle>> proofs;
+  uint64_t ticket;  // returned in action::Submitted
+};
 }  // namespace input
 using Input = std::variant<input::Message, input::Certificate, input::Have, input::Want,
                            input::PeerLinks, input::Record, input::RecordPart, input::LinkUp,
                            input::LinkDown, input::Fault, input::ModelFinished, input::Submit, input::Halt,
                            input::GiveUp, input::QueryOffered, input::Receiving, input::PeerHealth,
-                           input::Cancel, input::PeerCancellation, input::Switched>;
+                           input::Cancel, input::PeerCancellation, input::Switched, input::Import>;
 
 namespace action {
 using FramePtr = std::shared_ptr<const peer::v1::Frame>;

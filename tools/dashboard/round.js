@@ -143,7 +143,7 @@ function roundHead(round) {
     h('div', { class: 'row' }, statusBadge(round), withheldBadge(round.decent?.assurance),
       h('span', { class: 'hint' }, 'asked ', fullMoment(round.started_unix_ms),
         round.sponsor ? ` through ${visible(round.sponsor)}` : null,
-        round.finished_unix_ms
+        round.finished_unix_ms > round.started_unix_ms
           ? `, took ${duration(round.finished_unix_ms - round.started_unix_ms)}`
           : null)),
     round.decent ? h('p', { class: 'asked-line', dir: 'auto' }, visible(round.question))

@@ -67,8 +67,9 @@ const COLUMNS = [
 ];
 
 function took(round) {
-  return round.finished_unix_ms ? Math.max(0, round.finished_unix_ms - round.started_unix_ms)
-                                : null;
+  // The times are equal if the node has missed the round's end.
+  const milliseconds = round.finished_unix_ms - round.started_unix_ms;
+  return milliseconds > 0 ? milliseconds : null;
 }
 
 const dash = (why) => [h('span', { 'aria-hidden': 'true', class: 'faint' }, '–'),

@@ -123,10 +123,17 @@ void Archive::RaiseWatermark(int64_t to_unix_ms, WriteBatch* writes) {
 }
 
 void Archive::Retain(const Retention& retention, int64_t now_unix_ms, WriteBatch* writes) {
+  DiscardRecords(retention, now_unix_ms, writes);
+  DiscardTombstones(retention.tombstones, now_unix_ms, writes);
+}
+
+void Archive::DiscardRecords(const Retention& retention, int64_t now_unix_ms, WriteBatch* writes) {
+  // Older rounds that must stay do not count. Otherwise, a late expiry would displace a newer round.
+  size_t remaining = by_time_.size();
   // The tombstone still shows that this node voted in the round, and that it had the record.
-  for (auto it = by_time_.begin(); it != by_time_.end();) {
+  for (auto it = by_time_.begin(); it != by_time_.end(); --remaining) {
     const auto [finished, round] = *it;
-    const bool too_many = retention.rounds != 0 && by_time_.size() > retention.rounds;
+    const bool too_many = retention.rounds != 0 && remaining > retention.rounds;
     const bool too_old = retention.age_ms != 0 && finished < now_unix_ms - retention.age_ms;
     const bool too_large = retention.bytes != 0 && record_bytes_ + parts_.bytes() > retention.bytes;
     if (!too_many && !too_old && !too_large) break;
@@ -148,7 +155,6 @@ void Archive::Retain(const Retention& retention, int64_t now_unix_ms, WriteBatch
     records_.erase(round);
     it = by_time_.erase(it);
   }
-  DiscardTombstones(retention.tombstones, now_unix_ms, writes);
 }
 
 // Discards the earliest expiry first, which raises the watermark as little as possible.

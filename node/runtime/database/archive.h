@@ -52,6 +52,7 @@ class Archive {
   int64_t watermark() const { return watermark_; }
   // The newest records, at most `limit`.
   std::vector<RoundId> Newest(size_t limit) const;
+  bool IsNewest(const RoundId& round) const { return Newest(1) == std::vector{round}; }
 
   // The parts of a round stay until the round gets a tombstone.
   PartStore& parts() { return parts_; }
@@ -64,6 +65,8 @@ class Archive {
   // Discards what exceeds the retention. A discarded record leaves a tombstone. A discarded
   // tombstone raises the watermark.
   void Retain(const Retention& retention, int64_t now_unix_ms, WriteBatch* writes);
+  // The quick part of Retain, which keeps all tombstones.
+  void DiscardRecords(const Retention& retention, int64_t now_unix_ms, WriteBatch* writes);
 
  private:
   explicit Archive(PartStore parts) : parts_(std::move(parts)) {}

@@ -58,7 +58,7 @@ std::optional<double> SecondsOf(const CouncilClients& nodes, const RoundId& id) 
   const auto round =
       AskInTurn<RoundSummary>(nodes, [&](const CouncilClient& node) { return node.GetRound(id); });
   if (!round.ok() || round->started_unix_ms <= 0 ||
-      round->finished_unix_ms < round->started_unix_ms)
+      round->finished_unix_ms <= round->started_unix_ms)
     return std::nullopt;
   return static_cast<double>(round->finished_unix_ms - round->started_unix_ms) / 1000;
 }
