@@ -156,7 +156,8 @@ absl::StatusOr<Roster> RosterChanges::Lookup(const std::string& id_or_line,
   }
   return absl::NotFoundError(
       "this node has no proposal with this id; 'decentctl status' lists the proposals. If the node "
-      "has missed it, run 'decentctl join' with the line of another member's 'decentctl roster "
+      "has no link to the proposer, run 'decentctl join' with the line that 'roster propose' has "
+      "printed. If the others have already switched, use the line of their 'decentctl roster "
       "line'");
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "absl/time/clock.h"
@@ -110,6 +111,21 @@ void ShowEffects(const RosterProposal& proposal, const Context& context) {
   }
 }
 
+// A member that does not vote, as after a lost database, can still approve.
+bool ReachesTooFewToApprove(const OperatorClient& node, const RosterProposal& proposal) {
+  const absl::StatusOr<NodeStatus> status = node.GetStatus();
+  if (!status.ok() || status->epoch >= proposal.epoch) return false;
+  std::set<std::string> possible(proposal.approvals.begin(), proposal.approvals.end());
+  for (const RosterStatus& roster : status->rosters) {
+    if (roster.cluster_id != status->cluster_id) continue;
+    possible.insert(roster.reached.begin(), roster.reached.end());
+  }
+  for (const MemberPace& member : status->members) {
+    if (!member.not_voting_because.empty()) possible.insert(member.name);
+  }
+  return std::cmp_less(possible.size(), proposal.approvals_needed);
+}
+
 ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config,
                     const OperatorClient& node, const Context& context) {
   if (arguments.withdraw) {
@@ -126,6 +142,12 @@ ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config
     context.Warn(Concat("the proposal ", other.id,
                         " has the same epoch, and each member can approve ",
                         "only one. To make both changes, propose yours again after that one"));
+  }
+  if (ReachesTooFewToApprove(node, *sent)) {
+    context.Warn(
+        "the proposal reaches too few members for a quorum. A member without a link approves it "
+        "with:");
+    context.err << "  decentctl join '" << sent->line << "'\n";
   }
   if (arguments.json) {
     context.out << DumpJson(ProposalWithEffects(*sent));
@@ -160,6 +182,13 @@ ExitCode RunApprove(const ProposalArguments& arguments, const NodeConfig&,
   } else {
     context.out << DescribeProposals({*approved}, context.screen, context.invocation);
     if (!context.screen.terminal) ShowEffects(*approved, context);
+  }
+  if (!approved->removes_this_node && ReachesTooFewToApprove(node, *approved)) {
+    context.Warn(Concat(
+        "this node reaches too few members for a quorum of approvals. If the others are gone for "
+        "good, each remaining operator approves, and then runs '",
+        context.invocation.Advised("roster retire"),
+        "'. Ask their operators first: if they are only cut off, the council can split into two"));
   }
   return ExitCode::kOk;
 }
