@@ -157,6 +157,18 @@ absl::StatusOr<std::pair<uint64_t, uint64_t>> OperatorClient::Compact() const {
                    reply->value("bytes_after", uint64_t{0}));
 }
 
+absl::StatusOr<RecoveryStep> OperatorClient::RecoverRounds(const std::string& peer,
+                                                           const std::string& cursor) const {
+  const auto reply = CallNode(address_, "POST", "/admin/rounds/recover",
+                              {{"peer", peer}, {"cursor", cursor}}, absl::InfiniteDuration());
+  if (absl::IsNotFound(reply.status())) {
+    return absl::NotFoundError("the running node's release cannot recover rounds; restart the node");
+  }
+  if (!reply.ok()) return reply.status();
+  return RecoveryStep{CountAt(*reply, {"recovered"}).value_or(0), CountAt(*reply, {"rejected"}).value_or(0),
+                      TextAt(*reply, {"rejection"}), TextAt(*reply, {"cursor"})};
+}
+
 absl::StatusOr<RosterStatus> OperatorClient::AdoptRoster(const std::string& text) const {
   if (absl::Status status = CheckRuns(); !status.ok()) return status;
   const auto reply =

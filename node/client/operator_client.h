@@ -7,6 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/council/council.h"
+#include "node/council/recovery_step.h"
 #include "node/client/council_client.h"
 
 namespace decentd {
@@ -45,6 +46,7 @@ class OperatorClient {
   absl::StatusOr<RosterProposal> ApproveRoster(const std::string& id_or_line) const;
   absl::Status SetAddresses(const std::vector<std::string>& addresses) const;
   absl::Status Reload(std::vector<std::string>* needs_restart = nullptr) const;
+  absl::StatusOr<RecoveryStep> RecoverRounds(const std::string& peer, const std::string& cursor) const;
 
  private:
   OperatorClient(std::string data_directory, const std::string& socket);

@@ -17,7 +17,9 @@ namespace {
 
 std::string EarlierFolder(const std::string& file) { return TargetOf(file) + ".earlier"; }
 
-absl::Status KeepEarlier(const std::string& file, const Roster& roster) {
+}  // namespace
+
+absl::Status KeepEarlierRoster(const std::string& file, const Roster& roster) {
   const std::string folder = EarlierFolder(file);
   // Clients of other users read it, whatever the daemon's umask is.
   if (mkdir(folder.c_str(), 0755) == 0 ? chmod(folder.c_str(), 0755) != 0 : errno != EEXIST) {
@@ -28,8 +30,6 @@ absl::Status KeepEarlier(const std::string& file, const Roster& roster) {
       Concat(folder, "/", roster.epoch(), "-", roster.cluster_id().Hex().substr(0, 12), ".yaml"),
       RenderRoster(roster));
 }
-
-}  // namespace
 
 std::vector<std::string> EarlierRosterFiles(const std::string& file) {
   std::vector<std::string> paths;
@@ -54,7 +54,7 @@ absl::Status KeepRosterForHooks(const std::string& file, const Roster& roster) {
 }
 
 absl::Status AdvanceRosterFile(const std::string& file, const Roster& old, const Roster& next) {
-  if (absl::Status status = KeepEarlier(file, old); !status.ok()) return status;
+  if (absl::Status status = KeepEarlierRoster(file, old); !status.ok()) return status;
   const std::string target = TargetOf(file);
   if (const absl::StatusOr<std::string> text = ReadTextFile(target); text.ok()) {
     const absl::StatusOr<Roster> found = ParseRoster(*text, target);

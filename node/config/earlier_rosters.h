@@ -12,6 +12,8 @@ namespace decentd {
 
 // The paths of the earlier rosters of this file, sorted by name.
 std::vector<std::string> EarlierRosterFiles(const std::string& file);
+// Adds one to them.
+absl::Status KeepEarlierRoster(const std::string& file, const Roster& roster);
 
 // Hooks of releases before 0.6 do not name their judges. They ask those of the roster in this file.
 std::string RosterFileOfHooks(const std::string& file);

@@ -9,18 +9,21 @@
 
 #include "absl/status/statusor.h"
 #include "node/council/council.h"
+#include "node/council/recovery_step.h"
 #include "node/council/roster_proposal.h"
 
 namespace decentd {
 
 // The reason in the reply of GET /readyz after SIGTERM.
 inline constexpr char kStoppingReason[] = "the node stops";
+// The file in a backup that lists its files, and the secrets that it lacks.
+inline constexpr char kBackupManifest[] = "backup.json";
 
 // Called on any thread. They may take minutes.
 struct OperatorActions {
   // To debug, info, warn or error. Returns the previous level.
   std::function<absl::StatusOr<std::string>(const std::string& level)> set_log_level;
-  // Copies the database into a new directory. Returns the bytes of the copy.
+  // Copies the database and the node's files into a new directory. Returns the database's bytes.
   std::function<absl::StatusOr<uint64_t>(const std::string& directory)> backup;
   // Returns the bytes before and after.
   std::function<absl::StatusOr<std::pair<uint64_t, uint64_t>>()> compact;
@@ -40,6 +43,9 @@ struct OperatorActions {
   // Reads the keys and limits again. After an error, the previous ones apply. Returns the changed
   // settings that need a restart.
   std::function<absl::StatusOr<std::vector<std::string>>()> reload{};
+  // Fetches some of the finished rounds that the node lacks. FAILED_PRECONDITION if the peer fails.
+  std::function<absl::StatusOr<RecoveryStep>(const std::string& peer, const std::string& cursor)>
+      recover_rounds{};
 };
 
 // The operator's socket in this data directory. INVALID_ARGUMENT if its path is too long for a

@@ -3,6 +3,8 @@ decentd_library(daemon_models SOURCES model_config.cc spending_setup.cc DEPS con
 
 decentd_library(daemon
   SOURCES
+    archive_exchange.cc
+    backup_files.cc
     clock_offset.cc
     daemon.cc
     draft_relay.cc
@@ -18,11 +20,13 @@ decentd_library(daemon
     reload.cc
     roster_changes.cc
     round_cache.cc
+    round_recovery.cc
     round_search.cc
     search_words.cc
     seat.cc
     seats.cc
     seats_council.cc
+    seats_import.cc
     seats_upkeep.cc
     service_manager.cc
     signals.cc

@@ -17,6 +17,7 @@
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
 #include "node/config/spending_config.h"
+#include "node/daemon/backup_files.h"
 #include "node/daemon/operator_actions.h"
 #include "node/daemon/file_limit.h"
 #include "node/daemon/logging.h"
@@ -54,10 +55,6 @@ absl::StatusOr<std::unique_ptr<Ed25519Identity>> LoadKey(const NodeConfig& confi
   return LoadKeyFile(config.identity_key, std::move(passphrase));
 }
 
-std::string BindingFile(const NodeConfig& config) {
-  return (std::filesystem::path(config.identity_key).parent_path() / "identity.binding").string();
-}
-
 absl::StatusOr<uint64_t> BindDatabase(const DaemonOptions& options, const Roster& roster,
                                       Store& store) {
   const std::string file = BindingFile(options.config);
@@ -68,9 +65,8 @@ absl::StatusOr<uint64_t> BindDatabase(const DaemonOptions& options, const Roster
   for (const SeatRecord& record : *adopted) {
     lifetime = std::max(lifetime, record.roster.parameters().longest_lifetime_ms);
   }
-  const int64_t watermark =
-      absl::ToUnixMillis(absl::Now()) + kWatermarkMarginMs + static_cast<int64_t>(lifetime);
-  return AcceptLostDatabase(store, file, watermark);
+  const int64_t lost_until = absl::ToUnixMillis(absl::Now()) + kWatermarkMarginMs;
+  return AcceptLostDatabase(store, file, lost_until + static_cast<int64_t>(lifetime), lost_until);
 }
 
 // Signs the questions of clients that do not sign them. Other nodes do not know this key, so a new
@@ -92,12 +88,12 @@ absl::StatusOr<std::shared_ptr<const Signer>> ApiSigner(const NodeConfig& config
 }
 
 absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seats& seats,
-                                                  RosterChanges& changes, members::Record& record,
+                                                  OperatorActions actions, members::Record& record,
                                                   HistoryKeeper& keeper, DiskStore& store, Store& budgets,
                                                   spending::Spending& spending,
                                                   Metrics& metrics, OldListeners& old_listeners,
                                                   const std::shared_ptr<DraftBoard>& drafts,
-                                                  Store& owners, Reloader& reloader,
+                                                  Store& owners,
                                                   const std::shared_ptr<WaitingClients>& waiting,
                                                   const std::shared_ptr<spdlog::logger>& logger) {
   absl::StatusOr<ApiKeys> api_keys = ReadApiKeys(config.http, ProcessEnvironment());
@@ -114,7 +110,7 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
               .spending = spending,
               .peers = [&seats] { return seats.Peers(); },
               .metrics = [&metrics] { return metrics.Text(); },
-              .actions = MakeOperatorActions(seats, changes, store, spending.ledger(), reloader, logger),
+              .actions = std::move(actions),
               .answered =
                   [&metrics, logger](const std::string& method, const std::string& route,
                                      int status) {
@@ -245,6 +241,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
         LogAbstention(*logger, model, why);
       });
   NoticeBoard notices;
+  ArchiveExchange archives(**store);
   const RetentionConfig& kept = config.retention;
   HistoryKeeper keeper(**store, **identity, {kept.rounds, kept.age_ms, kept.bytes, kept.leaves},
                        logger);
@@ -263,12 +260,14 @@ absl::Status RunDaemon(const DaemonOptions& options) {
                                     &notices,
                                     &keeper,
                                     std::make_shared<DraftBoard>(),
-                                    &spending};
+                                    &spending,
+                                    &archives};
   absl::StatusOr<std::unique_ptr<Seats>> opened = Seats::Open(environment, *roster);
   if (!opened.ok()) return opened.status();
   Seats& seats = **opened;
   RosterChanges changes(environment, seats, *roster);
   const std::jthread keeper_thread = keeper.Start(seats);
+  std::jthread archives_thread = archives.Start(std::bind_front(&Seats::SendArchiveNotice, &seats));
 
   metrics.Watch([&seats] { return seats.Status(); }, [&seats] { return seats.Peers(); });
   metrics.Watch(spending);
@@ -280,9 +279,11 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   Reloader reloader(options.config_file, {config, options.settings}, logger);
   const auto waiting = std::make_shared<WaitingClients>();
   OldListeners old_listeners;
+  const OperatorActions actions =
+      MakeOperatorActions(environment, options.config_file, seats, changes, **store, reloader);
   absl::StatusOr<std::unique_ptr<HttpApi>> api =
-      StartApi(config, seats, changes, record, keeper, **store, budgets, spending, metrics,
-               old_listeners, environment.drafts, owners, reloader, waiting, logger);
+      StartApi(config, seats, actions, record, keeper, **store, budgets, spending, metrics,
+               old_listeners, environment.drafts, owners, waiting, logger);
   if (!api.ok()) return api.status();
   const auto check_budgets = [&](const spending::Limits& limits) {
     if (const auto warning = UnknownMembersWarning(limits, seats.present())) logger->warn("{}", *warning);
@@ -319,6 +320,7 @@ absl::Status RunDaemon(const DaemonOptions& options) {
   };
   ServeUntilStopped({seats, *waiting, reloader, maintain, *logger});
   reloader.SetApply(nullptr);
+  archives_thread.request_stop();  // the API waits for a running recovery
   api->reset();
   old_listeners.Stop();
   seats.Stop();

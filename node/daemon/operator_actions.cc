@@ -6,32 +6,38 @@
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
 #include "node/config/roster_file.h"
+#include "node/daemon/backup_files.h"
 #include "node/daemon/logging.h"
+#include "node/daemon/round_recovery.h"
 #include "node/daemon/spending_setup.h"
 #include "node/runtime/database/binding.h"
 #include "node/spending/folder_ledger.h"
+#include "node/spending/spending.h"
 #include "node/text/text.h"
 
 namespace decentd {
 namespace {
 
 // The ledger comes second, so it has the estimate of each open round in the copied database.
-absl::StatusOr<uint64_t> WriteBackup(DiskStore& store, spending::Ledger& ledger,
-                                     const std::string& directory) {
+// Likewise, the files then have the roster of each copied round.
+absl::StatusOr<uint64_t> WriteBackup(DiskStore& store, const SeatEnvironment& environment,
+                                     const std::string& config_file, const std::string& directory) {
   absl::StatusOr<uint64_t> bytes = store.CopyTo(directory, CopyMark(absl::ToUnixMillis(absl::Now())));
   if (!bytes.ok()) return bytes;
   spending::FolderLedger copy(LedgerFolderIn(directory));
-  const absl::Status copied = MergeLedger(ledger, copy);
+  absl::Status copied = MergeLedger(environment.spending->ledger(), copy);
+  if (copied.ok()) copied = BackUpNodeFiles(config_file, environment.config, directory);
   if (copied.ok()) return bytes;
-  return absl::InternalError(
-      Concat(directory, " has the database, but not the whole ledger: ", MessageOf(copied)));
+  return absl::InternalError(Concat(
+      directory, " has the database, but not the whole ledger and all files: ", MessageOf(copied)));
 }
 
 }  // namespace
 
-OperatorActions MakeOperatorActions(Seats& seats, RosterChanges& changes, DiskStore& store,
-                                    spending::Ledger& ledger, Reloader& reloader,
-                                    std::shared_ptr<spdlog::logger> logger) {
+OperatorActions MakeOperatorActions(const SeatEnvironment& environment,
+                                    const std::string& config_file, Seats& seats,
+                                    RosterChanges& changes, DiskStore& store, Reloader& reloader) {
+  const std::shared_ptr<spdlog::logger> logger = environment.logger;
   OperatorActions actions;
   actions.set_log_level = [logger](const std::string& level) -> absl::StatusOr<std::string> {
     const std::string before = LevelOf(*logger);
@@ -39,8 +45,8 @@ OperatorActions MakeOperatorActions(Seats& seats, RosterChanges& changes, DiskSt
     logger->info("log level changed from {} to {}", before, level);
     return before;
   };
-  actions.backup = [&store, &ledger, logger](const std::string& directory) {
-    const absl::StatusOr<uint64_t> bytes = WriteBackup(store, ledger, directory);
+  actions.backup = [&store, &environment, config_file, logger](const std::string& directory) {
+    const absl::StatusOr<uint64_t> bytes = WriteBackup(store, environment, config_file, directory);
     if (bytes.ok()) {
       logger->info("copied the database to {} ({} bytes)", directory, *bytes);
     } else {
@@ -67,6 +73,7 @@ OperatorActions MakeOperatorActions(Seats& seats, RosterChanges& changes, DiskSt
   actions.set_addresses = std::bind_front(&RosterChanges::SetAddresses, &changes);
   actions.proposals = std::bind_front(&RosterChanges::Proposals, &changes);
   actions.reload = std::bind_front(&Reloader::Reload, &reloader);
+  actions.recover_rounds = std::bind_front(&RecoverRounds, std::cref(environment), std::ref(seats));
   return actions;
 }
 

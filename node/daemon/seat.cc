@@ -151,10 +151,13 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
       board->OnLink(roster, peer);
       keeper->OnLink(roster, peer);
     };
-    link_options.on_notice = [board, keeper, seat = seat.get()](NodeIndex peer, std::string bytes) {
+    link_options.on_notice = [board, keeper, archives = environment.archives,
+                              seat = seat.get()](NodeIndex peer, std::string bytes) {
       bool valid = false;
       if (bytes.starts_with(DraftRelay::kStart)) {
         valid = seat->relay_->Receive(peer, bytes);
+      } else if (archives != nullptr && bytes.starts_with(ArchiveExchange::kStart)) {
+        valid = archives->Receive(seat->roster_.node(peer).key, bytes);
       } else if (bytes.starts_with(history::Bulletin::kStart)) {
         valid = keeper->Receive(seat->roster_, std::move(bytes));
       } else {
@@ -218,6 +221,10 @@ void Seat::SetAddresses(const Roster& moved) {
 
 bool Seat::SendNotice(NodeIndex peer, const std::string& bytes) {
   return peer != self_ && links_->SendNotice(peer, bytes);
+}
+
+bool Seat::SendArchiveNotice(NodeIndex peer, const std::string& bytes) {
+  return peer != self_ && links_->SendNotice(peer, bytes, NoticeFeature::kArchive);
 }
 
 void Seat::Stop() {

@@ -19,6 +19,7 @@
 #include "node/council/peer_info.h"
 #include "node/codec/verifier.h"
 #include "node/config/node_config.h"
+#include "node/daemon/archive_exchange.h"
 #include "node/daemon/daemon.h"
 #include "node/daemon/draft_relay.h"
 #include "node/daemon/history_keeper.h"
@@ -52,6 +53,7 @@ struct SeatEnvironment {
   HistoryKeeper* history = nullptr;  // set if `notices` is
   std::shared_ptr<DraftBoard> drafts = std::make_shared<DraftBoard>();
   spending::Spending* spending = nullptr;
+  ArchiveExchange* archives = nullptr;  // null: its notices count as faults
   LiveSetting<uint32_t> max_open_rounds = config.limits.max_open_rounds;
 };
 
@@ -79,6 +81,7 @@ class Seat {
   void SetAddresses(const Roster& moved);
   // Returns false if the peer has no link or a full queue, or does not accept notices.
   bool SendNotice(NodeIndex peer, const std::string& bytes);
+  bool SendArchiveNotice(NodeIndex peer, const std::string& bytes);
 
   // Stops until the next start. Open rounds stay in the journal. Idempotent.
   void Stop();

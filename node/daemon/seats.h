@@ -55,6 +55,12 @@ class Seats final : public Council {
   // Stops all seats until the next start. Idempotent.
   void Stop();
 
+  // Stores the rounds that the node lacks, within its retention. An unknown roster is added as a
+  // retired one. REQUIRES: the caller trusts the roster, and the proofs belong to it.
+  absl::Status Import(const Roster& roster, std::vector<CheckedBundle> proofs);
+  // As ArchiveExchange::Send. A removed member receives none, also while its roster is closing.
+  bool SendArchiveNotice(const PublicKey& member, const std::string& notice) const;
+
   struct Served {
     Roster roster;  // with its newest addresses
     std::shared_ptr<Seat> seat;
@@ -106,6 +112,7 @@ class Seats final : public Council {
   absl::StatusOr<AdoptedPtr> TakeNew(const Roster& roster, const std::vector<AdoptedPtr>& replaced);
   absl::StatusOr<AdoptedPtr> TakeStored(const SeatRecord& record,
                                         const std::optional<NodeSet>& removed = std::nullopt);
+  absl::StatusOr<AdoptedPtr> FindOrAddRetired(const Roster& roster);
   absl::Status Save(const SeatRecord& record);
   void Add(AdoptedPtr adopted);
   // Changes the stored state, then the state in memory.
@@ -130,7 +137,7 @@ class Seats final : public Council {
   const SeatEnvironment& environment_;
   std::mutex changing_;  // held during a change of the rosters
   mutable std::mutex mutex_;
-  std::vector<AdoptedPtr> adopted_;  // in the order of adoption
+  std::vector<AdoptedPtr> adopted_;  // in the order of seat_table::Read
   absl::Status rejection_;
   std::atomic<uint32_t> switched_epoch_ = 0;
   int64_t confirmed_unix_ms_ = 0;  // as in Now

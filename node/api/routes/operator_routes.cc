@@ -108,6 +108,15 @@ std::vector<Route> OperatorRoutes(const OperatorActions& actions, Workers& worke
         if (!bytes.ok()) return bytes.status();
         return Json{{"bytes_before", bytes->first}, {"bytes_after", bytes->second}};
       }),
+      route("POST", "/admin/rounds/recover", [&actions](const Json& body) -> absl::StatusOr<Json> {
+        const absl::StatusOr<RecoveryStep> step =
+            actions.recover_rounds(body.at("peer").get<std::string>(), body.value("cursor", ""));
+        if (!step.ok()) return step.status();
+        return Json{{"recovered", step->recovered},
+                    {"rejected", step->rejected},
+                    {"rejection", step->rejection},
+                    {"cursor", step->cursor}};
+      }),
       route("POST", "/admin/roster/adopt", [&actions](const Json& body) {
         return RosterJson(actions.adopt_roster(body.at("roster").get<std::string>()));
       }),

@@ -3,8 +3,14 @@
 #include <string>
 
 #include "node/client/operator_client.h"
+#include "node/config/files.h"
+#include "node/council/operator_actions.h"
+#include "node/json/members.h"
+#include "node/json/reader.h"
+#include "node/report/json.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd {
 namespace {
@@ -15,19 +21,41 @@ struct OperatorArguments : NodeFiles {
   bool json = false;
 };
 
+std::string LeftOutOfBackup(const Json& manifest) {
+  if (!manifest.is_object()) {  // the running node has a release before 0.8
+    return "Back up the folder of node.yaml separately, with identity.key, identity.binding and "
+           "roster.yaml.earlier.\n";
+  }
+  std::string text = "The backup also has the node's files. Keep these separately:\n";
+  for (const auto& [list, label] : {std::pair("secret_files", "secret file      "),
+                                    std::pair("secret_variables", "secret variable  "),
+                                    std::pair("programs", "program          ")}) {
+    for (const Json& item : ItemsAt(manifest, {list})) {
+      Append(text, "  ", label, PrintableLine(TextAt(item, {})), "\n");
+    }
+  }
+  return text;
+}
+
 ExitCode RunBackup(const OperatorArguments& arguments, const Context& context) {
   const auto node = ConnectToNode(arguments);
   if (!node.ok()) return FailOfNode(node.status(), context);
   context.err << "Copying the database to " << arguments.out << " ...\n";
   const absl::StatusOr<uint64_t> bytes = node->Backup(arguments.out);
   if (!bytes.ok()) return FailOfNode(bytes.status(), context);
+  const Json manifest =
+      ParseJson<Json>(ReadTextFile(Concat(arguments.out, "/", kBackupManifest)).value_or("null"));
+  for (const Json& file : ItemsAt(manifest, {"unreadable_files"})) {
+    context.Warn("the node cannot read " + PrintableLine(TextAt(file, {})) + ", so the backup lacks it");
+  }
   if (arguments.json) {
-    context.out << DumpJson({{"directory", arguments.out}, {"bytes", *bytes}});
+    Json json = {{"directory", arguments.out}, {"bytes", *bytes}};
+    if (manifest.is_object()) json.update(manifest);
+    context.out << DumpJson(json);
     return ExitCode::kOk;
   }
   context.out
-      << "Copied " << *bytes << " bytes. Back up identity.key, node.yaml, roster.yaml and any "
-      << "access.keys separately.\n"
+      << "Copied " << *bytes << " bytes. " << LeftOutOfBackup(manifest)
       << "After a restore, start the node once with --accept-lost-database. It does not vote "
       << "until all rounds that were open have expired.\n";
   return ExitCode::kOk;
@@ -47,7 +75,7 @@ ExitCode RunLogLevel(const OperatorArguments& arguments, const Context& context)
 
 void AddOperatorCommands(CLI::App& app, Context& context) {
   const auto arguments = std::make_shared<OperatorArguments>();
-  CLI::App* backup = app.add_subcommand("backup", "Copy the database of a running node");
+  CLI::App* backup = app.add_subcommand("backup", "Copy the database and files of a running node");
   AddNodeFiles(backup, *arguments);
   backup->add_option("--out", arguments->out, "New directory for the copy")->type_name("DIR")->required();
   AddJsonFlag(backup, arguments->json);

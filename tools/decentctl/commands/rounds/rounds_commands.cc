@@ -17,6 +17,7 @@
 #include "tools/decentctl/base/site.h"
 #include "tools/decentctl/commands/rounds/cancel_command.h"
 #include "tools/decentctl/commands/rounds/explain_command.h"
+#include "tools/decentctl/commands/rounds/recover_command.h"
 #include "tools/decentctl/commands/rounds/since_option.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/hook/call_report.h"
@@ -71,7 +72,8 @@ Json ToJson(const RoundSummary& round, const Roster* roster) {
 }
 
 std::string DurationOf(const RoundSummary& round) {
-  if (round.finished_unix_ms == 0) return "-";
+  // The round is open, or the node has missed its end.
+  if (round.finished_unix_ms <= round.started_unix_ms) return "-";
   return DurationText(absl::Milliseconds(round.finished_unix_ms - round.started_unix_ms));
 }
 
@@ -409,6 +411,7 @@ void AddRoundsCommands(CLI::App& app, Context& context) {
     SetExamples(save, {"decentctl rounds export 1f3a9c --out round.bundle"});
   }
   AddCancelCommand(*rounds, context);
+  AddRecoverCommand(*rounds, context);
   AddExplainCommand(app, context);
 }
 

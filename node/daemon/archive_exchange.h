@@ -1,0 +1,82 @@
+// Lets a member read a peer's finished rounds over their link (SPEC.md, "Recovery of rounds").
+//
+// The replicas name only their newest rounds, and a retired roster has no replica. The HTTP API is
+// no substitute: it is often unreachable, and its keys would open all rounds to a newer member.
+// A link proves the member's key, so a peer serves exactly the rosters that contain this key.
+#pragma once
+
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "crypto/signer.h"
+#include "node/core/ids.h"
+#include "storage/store.h"
+
+namespace decentd {
+
+// Thread-safe.
+class ArchiveExchange {
+ public:
+  static constexpr std::string_view kStart = "archive\n";  // of its notices
+  static constexpr size_t kMaxListed = 1024;
+  static constexpr size_t kPartBytes = 128 << 10;
+  // Returns false if the member cannot receive the notice.
+  using Send = std::function<bool(const PublicKey& member, const std::string& notice)>;
+
+  // The store of all seats outlives this object.
+  explicit ArchiveExchange(Store& store);
+
+  // Call it once, before List and Fetch. When the thread stops, their calls end with an error.
+  std::jthread Start(Send send);
+  // Does not wait. Returns false for a malformed notice.
+  bool Receive(const PublicKey& member, std::string_view notice);
+
+  // Both wait for the peer, and do not verify its reply. UNAVAILABLE if they cannot send to it.
+  // Positions as in round_cache.h, oldest first. Fewer than kMaxListed end the list.
+  absl::StatusOr<std::vector<std::string>> List(const PublicKey& peer, const std::string& after);
+  // NOT_FOUND if the peer does not serve the round.
+  absl::StatusOr<std::string> Fetch(const PublicKey& peer, const RoundId& round, size_t max_bytes);
+
+ private:
+  enum class Type : uint8_t { kList = 1, kPart = 2, kReply = 3, kError = 4 };
+  struct Message {
+    Type type = Type::kError;
+    uint64_t number = 0;  // a reply repeats that of its request
+    std::string body{};
+
+    std::string Encode() const;
+  };
+  // A proof whose parts a member is reading.
+  struct OpenProof {
+    PublicKey member;
+    RoundId round;
+    std::string bytes;
+  };
+
+  absl::StatusOr<std::string> Call(const PublicKey& peer, Type type, std::string body);
+  void Serve(const std::stop_token& stop);
+  Message ReplyTo(const PublicKey& member, const Message& request);
+  absl::StatusOr<std::string> ReadPart(const PublicKey& member, std::string_view request);
+
+  Store& store_;
+  Send send_;
+  std::stop_token stop_;
+  std::optional<OpenProof> open_;  // only the serving thread uses it
+
+  std::mutex mutex_;  // guards the fields below
+  std::condition_variable_any changed_;
+  std::map<PublicKey, Message> requests_;  // the latest one of each member
+  std::map<std::pair<PublicKey, uint64_t>, std::optional<Message>> replies_;  // of waiting calls
+  uint64_t next_number_;
+};
+
+}  // namespace decentd

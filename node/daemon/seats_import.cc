@@ -1,0 +1,79 @@
+// The part of Seats that serves the recovery of rounds (round_recovery.h).
+#include <algorithm>
+#include <chrono>
+#include <future>
+#include <utility>
+
+#include "node/core/check.h"
+#include "node/daemon/seats.h"
+#include "node/runtime/database/keys.h"
+#include "node/runtime/finished_round.h"
+
+namespace decentd {
+namespace {
+
+// A driver waits indefinitely for a full disk.
+constexpr std::chrono::seconds kImportStoredWithin{30};
+
+absl::Status ImportThrough(Driver& driver, std::vector<CheckedBundle> proofs) {
+  const auto stored = std::make_shared<std::promise<absl::Status>>();
+  std::future<absl::Status> result = stored->get_future();
+  driver.Import(std::move(proofs),
+                [stored](const absl::Status& status) { stored->set_value(status); });
+  if (result.wait_for(kImportStoredWithin) == std::future_status::ready) return result.get();
+  return absl::UnavailableError("the node has not stored the rounds in time; check its disk");
+}
+
+}  // namespace
+
+bool Seats::SendArchiveNotice(const PublicKey& member, const std::string& notice) const {
+  if (!Present()->record.roster.FindKey(member)) return false;
+  return std::ranges::any_of(served(), [&](const AdoptedPtr& one) {
+    const std::optional<NodeIndex> peer = one->record.roster.FindKey(member);
+    return peer && one->seat->SendArchiveNotice(*peer, notice);
+  });
+}
+
+absl::StatusOr<Seats::AdoptedPtr> Seats::FindOrAddRetired(const Roster& roster) {
+  for (const AdoptedPtr& one : all()) {
+    if (one->record.roster.cluster_id() == roster.cluster_id()) return one;
+  }
+  const SeatRecord record{roster, seat_table::KeyspaceOf(all().size()), SeatRecord::State::kRetired,
+                          Driver::Clock().unix_ms};
+  if (absl::Status status = Save(record); !status.ok()) return status;
+  auto added = std::make_shared<Adopted>(environment_, record, nullptr);
+  Add(added);
+  return added;
+}
+
+absl::Status Seats::Import(const Roster& roster, std::vector<CheckedBundle> proofs) {
+  for (const CheckedBundle& proof : proofs) {
+    Require(proof.roster.cluster_id() == roster.cluster_id(), "a proof of another roster");
+  }
+  std::unique_lock changing(changing_);
+  const absl::StatusOr<AdoptedPtr> found = FindOrAddRetired(roster);
+  if (!found.ok()) return found.status();
+  Adopted& adopted = **found;
+  if (adopted.seat) {
+    changing.unlock();
+    return ImportThrough(adopted.seat->council(), std::move(proofs));
+  }
+
+  absl::StatusOr<Archive> archive = Archive::Open(adopted.store);
+  if (!archive.ok()) return archive.status();
+  Now now = Driver::Clock();
+  now.confirmed_unix_ms = confirmed_unix_ms_;
+  WriteBatch writes;
+  for (const CheckedBundle& proof : proofs) {
+    if (!archive->Lacks(proof.round)) continue;
+    StoreMissedRound(proof, now.unix_ms, *archive, writes);
+    if (archive->IsNewest(proof.round))
+      writes.Put(std::string(keys::kLastRound), proof.round.Hex());
+  }
+  archive->Retain(RetentionOf(environment_.config, roster), now.ForDeletions(), &writes);
+  absl::Status status = adopted.store.WriteSynced(writes);
+  if (status.ok()) adopted.kept_rounds = archive->size();
+  return status;
+}
+
+}  // namespace decentd

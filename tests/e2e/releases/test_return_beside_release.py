@@ -1,0 +1,42 @@
+"""Nodes of release 0.7 decide and catch up beside new ones, and both read each other's backups."""
+
+import shutil
+import unittest
+
+from audits import audit
+from fake_model import FakeModel
+from programs import decentctl_json
+from releases import PRESENT, OldCouncil, Release
+
+
+class MixedCouncil(unittest.TestCase):
+    release = Release("b97075aa")
+
+    def test_each_release_catches_up_and_restores_the_backup_of_the_other(self):
+        with FakeModel() as models, OldCouncil(self.release, models) as cluster:
+            alice, bob, carol, dave = cluster.nodes
+            alice.daemon = bob.daemon = "decentd"
+            cluster.start()
+            rounds = []
+            for node, client in (bob, self.release), (dave, PRESENT):
+                backup = cluster.directory / f"{node.name}.backup"
+                client.run("backup", "--dir", node.directory, "--out", backup)
+                node.kill()
+                rounds.append(cluster.ask("Why?")["round_id"])
+                cluster.start([node])
+                cluster.agreed(rounds)
+
+            bob.daemon, dave.daemon = dave.daemon, bob.daemon
+            for node in bob, dave:
+                node.kill()
+                shutil.rmtree(node.data)
+                shutil.copytree(cluster.directory / f"{node.name}.backup", node.data)
+                node.start("--accept-lost-database")
+            cluster.wait_linked(cluster.nodes)
+            report = decentctl_json("rounds", "recover", "--dir", dave.directory)
+            self.assertEqual([one["name"] for one in report["peers"] if one["complete"]], ["alice"])
+            self.assertFalse(report["complete"])
+            cluster.agreed(rounds)
+            self.assertFalse(cluster.peers(carol)["dave"]["faults"])
+            self.assertEqual(audit(cluster)["rounds"], 2)
+            self.assertEqual(self.release.json("audit", *cluster.at(*cluster.nodes))["rounds"], 2)
