@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include "node/codec/peer_codec.h"
 #include "node/core/bytes.h"
 #include "node/core/nonce_marks.h"
+#include "node/proof/bundle.h"
+#include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
 
 namespace decentd {
@@ -13,6 +16,7 @@ absl::Status Receivers::Open(const Store& store, const Options& options,
   const absl::StatusOr<std::string> stored = store.Get(keys::kReceivers);
   if (!stored.ok() && !absl::IsNotFound(stored.status())) return stored.status();
   const std::string before = stored.value_or("");
+  store_ = &store;
   options_ = options;
   longest_lifetime_ms_ = longest_lifetime_ms;
   ByteReader in(before);
@@ -41,7 +45,18 @@ void Receivers::OnMissed(const RoundId& round) {
   // Only a faulty peer names so many, and that peer could pass on the texts itself.
   constexpr size_t kMaxMissed = 65'536;
   if (missed_.size() == kMaxMissed) missed_.clear();
-  if (changed_unix_ms_[0] != 0 || changed_unix_ms_[1] != 0) missed_.insert(round);
+  if (has_changed()) missed_.insert(round);
+}
+
+int64_t Receivers::SigningMsOfParent(const RoundId& parent) const {
+  const auto recent = std::ranges::find(recent_, parent, &Recent::round);
+  if (recent != recent_.end()) return recent->signed_unix_ms;
+  const absl::StatusOr<Bundle> proof =
+      DecodeBundle(archive::ReadBundle(*store_, parent).value_or(""));
+  const std::optional<Query> query = proof.ok() ? DecodeQuery(proof->query->body) : std::nullopt;
+  if (!query) return 0;
+  return SigningMs(*query, longest_lifetime_ms_)
+      .value_or(query->expiry_unix_ms - longest_lifetime_ms_);
 }
 
 void Receivers::Record(const RoundId& round, const Query& query, int64_t now_unix_ms,
@@ -50,7 +65,13 @@ void Receivers::Record(const RoundId& round, const Query& query, int64_t now_uni
   const bool is_doubtful = missed_.erase(round) > 0 || !query.members.empty();
   const int64_t assumed_ms =
       is_doubtful ? query.expiry_unix_ms - longest_lifetime_ms_ : now_unix_ms;
-  const int64_t signed_ms = SigningMs(query, longest_lifetime_ms_).value_or(assumed_ms);
+  int64_t signed_ms = SigningMs(query, longest_lifetime_ms_).value_or(assumed_ms);
+  if (query.parent && has_changed()) {
+    signed_ms = std::min(signed_ms, SigningMsOfParent(query.parent->round));
+  }
+  constexpr size_t kMaxRecent = 1'024;
+  if (recent_.size() == kMaxRecent) recent_.pop_back();
+  recent_.push_front({round, signed_ms});
   for (size_t i = 0; i < changed_unix_ms_.size(); ++i) {
     int64_t& change = changed_unix_ms_[i];
     change = std::min(change, now_unix_ms);  // the clock can have been ahead

@@ -1,10 +1,11 @@
 // A node sends a query only to the models and servers that it had when the query was signed
-// (SPEC.md, section 11). The author may have chosen the member because its model was local. Not
-// thread-safe.
+// (SPEC.md, section 11). The author may have chosen the member because its model was local. A
+// second pass repeats the text of its first round, so that round's time counts. Not thread-safe.
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <deque>
 #include <set>
 #include <string>
 
@@ -27,6 +28,7 @@ class Receivers {
     bool answer = true, judge = true;
   };
 
+  // The store must outlive this object.
   absl::Status Open(const Store& store, const Options& options, int64_t longest_lifetime_ms,
                     int64_t now_unix_ms, WriteBatch& writes);
   // A peer lists an open round that this node has missed, so the round can be older than a change.
@@ -37,6 +39,17 @@ class Receivers {
   Allowed AllowedBy(const store::v1::JournalRecord& first) const;
 
  private:
+  // A round that this node has joined. Its second pass can arrive before its proof is stored.
+  struct Recent {
+    RoundId round;
+    int64_t signed_unix_ms = 0;
+  };
+
+  bool has_changed() const { return changed_unix_ms_[0] != 0 || changed_unix_ms_[1] != 0; }
+  int64_t SigningMsOfParent(const RoundId& parent) const;  // 0 if this node lacks the round
+
+  const Store* store_ = nullptr;
+  std::deque<Recent> recent_;
   Options options_;
   int64_t longest_lifetime_ms_ = 0;
   std::array<int64_t, 2> changed_unix_ms_{};  // 0 without a change
