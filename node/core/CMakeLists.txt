@@ -38,6 +38,7 @@ decentd_library(core
     round_holds.cc
     second_pass.cc
     set_agreement.cc
+    shared_fields.cc
     verdict.cc
   DEPS aggregate crypto)
 target_link_libraries(aggregate PUBLIC core)  # for the roster

@@ -25,6 +25,21 @@ class ArgumentsReader {
   }
   bool repeated() const { return repeated_; }
 
+  std::optional<JsonMembers> Members() {
+    if (!Token("{")) return std::nullopt;
+    JsonMembers members;
+    for (; Token("\""); Token(",")) {
+      std::string name = String();
+      Token(":");
+      const std::string_view value = rest_;
+      Value(1);
+      members.emplace(std::move(name), value.substr(0, value.size() - rest_.size()));
+    }
+    return members;
+  }
+
+  size_t TextBytes() { return Token("\"") ? String().size() : 0; }
+
   std::string Respell() {
     std::string out;
     for (Span(kSpace); !rest_.empty(); Span(kSpace)) {
@@ -217,5 +232,11 @@ bool HasRepeatedName(std::string_view json) {
 }
 
 std::string NormalSpelling(std::string_view json) { return ArgumentsReader(json).Respell(); }
+
+std::optional<JsonMembers> MembersOfObject(std::string_view json) {
+  return ArgumentsReader(json).Members();
+}
+
+size_t TextBytesOf(std::string_view json) { return ArgumentsReader(json).TextBytes(); }
 
 }  // namespace decentd

@@ -3,6 +3,8 @@
 // different texts, and they round numbers. Pure.
 #pragma once
 
+#include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -26,5 +28,13 @@ bool HasRepeatedName(std::string_view json);
 // The same value without white space and needless escapes, with plain numbers such as 4410 for
 // 4.41e3. Members keep their order. REQUIRES: the text has a canonical value.
 std::string NormalSpelling(std::string_view json);
+
+// The values of an object's members as they are written, by name. No value for other texts.
+// REQUIRES: the text has a canonical value, or is empty.
+using JsonMembers = std::map<std::string, std::string_view>;
+std::optional<JsonMembers> MembersOfObject(std::string_view json);
+
+// The length of a string without its escapes, and 0 for other values.
+size_t TextBytesOf(std::string_view json);
 
 }  // namespace decentd
