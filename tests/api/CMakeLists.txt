@@ -7,3 +7,8 @@ decentd_test(api_test
           node_replies_test.cc proofs_test.cc repeated_requests_test.cc round_replies_test.cc round_report_test.cc
           round_owners_test.cc router_test.cc workers_test.cc
   DEPS api codec core crypto proof storage)
+
+decentd_test(markdown_text_test SOURCES markdown_text_test.cc DEPS api)
+if(md4c_FOUND)
+  target_link_libraries(markdown_text_test PRIVATE PkgConfig::md4c)
+endif()
