@@ -53,7 +53,7 @@ struct Approval {
 // A conversation, how the council is asked, and how the client receives the result.
 struct ChatRequest : InquiryRequest {
   std::string model;  // as the client wrote it
-  bool with_report = true, with_receipt = false, with_progress = false;
+  bool with_report = true, with_receipt = false, with_progress = false, with_notes = false;
   std::vector<std::string> ignored;  // parameters without an effect
   Json warnings = Json::array();     // about its files and tools
   OnWithheld on_withheld = OnWithheld::kDefault;
@@ -82,6 +82,8 @@ struct RequestContext {
   std::function<std::shared_ptr<const ChatMessage>(const RoundId&)> find_answer =
       [](const RoundId&) { return std::shared_ptr<const ChatMessage>(); };
   PdfReader read_pdf{};  // as for ReadDocument
+  // Null if the round has no proof here, or if the client may not read it.
+  std::function<SharedProof(const RoundId&)> find_proof = [](const RoundId&) { return nullptr; };
 };
 
 // Throws Refused.

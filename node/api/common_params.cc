@@ -74,9 +74,11 @@ ChatRequest ReadCommonParams(const Param& body, const RequestContext& context,
   }
   request.model = Utf8Prefix(model ? model.Text() : council, limits::kMaxModelNameBytes);
   // Clients can have fields of their own with these names, so other types are ignored.
-  request.with_progress = body["progress"].Flag(context.progress || WithoutProgress(name) != name);
+  request.with_progress = body["progress"].Flag(context.progress || SplitSuffixes(name).progress);
   request.with_report = body["decent"].Flag(true);
   request.with_receipt = body["receipt"].Flag();
+  // A receipt proves the exact text.
+  request.with_notes = SplitSuffixes(name).notes && !request.with_receipt;
   request.on_withheld = ReadOnWithheld(body["on_withheld"]);
   request.min_confidence = ReadMinConfidence(body);
   request.wait_for_all = ReadSwitch(body["wait_for_all"], Feature::kWaitForAll, context.roster);

@@ -5,6 +5,7 @@
 
 #include "absl/strings/escaping.h"
 #include "node/api/held_calls.h"
+#include "node/api/reply_notes.h"
 #include "node/core/limits.h"
 #include "node/council/pictures.h"
 #include "node/text/text.h"
@@ -143,9 +144,13 @@ void MessageBuilder::Add(ChatMessage message) { Add(std::move(message), list_); 
 
 void MessageBuilder::Add(ChatMessage message, const Param& call_id) {
   if (message.role == "assistant") {
-    NoteLaterTurn();
-    message.content = std::string(WithoutOwnProgress(message.content));
+    message.content = std::string(WithoutNotes(WithoutOwnProgress(message.content)));
   }
+  Insert(std::move(message), call_id);
+}
+
+void MessageBuilder::Insert(ChatMessage message, const Param& call_id) {
+  if (message.role == "assistant") NoteLaterTurn();
   if (message.role == "tool") {
     const auto found = open_.find(message.tool_call_id);
     if (found == open_.end()) call_id.Refuse("names no call of an earlier message");

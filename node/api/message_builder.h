@@ -67,6 +67,9 @@ class MessageBuilder {
   // `call_id`: the place of the message's tool_call_id, for errors.
   void Add(ChatMessage message, const Param& call_id);
   void Add(ChatMessage message);
+  // For a message from a proof. Text in it that resembles the node's notes is a member's, and
+  // stays.
+  void AddStored(ChatMessage message) { Insert(std::move(message), list_); }
   // For formats in which the calls of one turn are separate items.
   void AddCall(ToolCall call);
 
@@ -85,6 +88,7 @@ class MessageBuilder {
   void Finish(const char* to_continue, const Param& cache_hint, ChatRequest& request);
 
  private:
+  void Insert(ChatMessage message, const Param& call_id);
   void EndWithQuestion(const char* to_continue, const Param& cache_hint);
   void CountBytes(size_t bytes);
   void CheckLength(size_t length, size_t limit, const char* unit) const;

@@ -11,6 +11,7 @@
 #include "node/core/aggregate/support.h"
 #include "node/core/candidates.h"
 #include "node/core/points.h"
+#include "node/core/shared_fields.h"
 
 namespace decentd {
 namespace {
@@ -36,6 +37,7 @@ constexpr BasisRow kBases[] = {
     {"plurality", ConfidenceLevel::kMedium},
     {"few_models", ConfidenceLevel::kMedium},
     {"objection", ConfidenceLevel::kMedium},
+    {"differing_field", ConfidenceLevel::kMedium},
     {"good_scores", ConfidenceLevel::kMedium},
     {"merged", ConfidenceLevel::kMedium},
     {"agreement", ConfidenceLevel::kHigh},
@@ -124,7 +126,9 @@ Basis BasisOf(const Roster& roster, std::span<const Answer* const> answers,
     const bool independent =
         support.size() >= aggregate::MinShared(roster) && HasDifferentModels(answers, support);
     if (!independent) return Basis::kFewModels;
-    return ScoresObject(roster, points) ? Basis::kObjection : Basis::kAgreement;
+    if (ScoresObject(roster, points)) return Basis::kObjection;
+    const bool differs = !DifferingFields(roster, answers, input, winner).empty();
+    return differs ? Basis::kDifferingField : Basis::kAgreement;
   }
   if (LeadsOtherResults(result)) return Basis::kPlurality;
   if (StatesResult(roster, input, winner, *answers[winner])) return Basis::kDisagreement;

@@ -30,8 +30,9 @@ enum class Basis : uint8_t {
   kUnchecked,     // the texts differ, and too few judges read them
   // medium:
   kPlurality,
-  kFewModels,  // nearly all agree, but they are too few, or copies of one model
-  kObjection,  // nearly all agree, but one judge rejects the winner, or most find a fault
+  kFewModels,       // nearly all agree, but they are too few, or copies of one model
+  kObjection,       // nearly all agree, but one judge rejects the winner, or most find a fault
+  kDifferingField,  // nearly all agree, but others share another value in a field of the JSON
   kGoodScores,
   kMerged,
   kAgreement,  // high

@@ -30,6 +30,7 @@ std::vector<std::string> ModelNames(const Roster& roster) {
   for (const Policy* policy : kPolicies) {
     if (!policy->needs || roster.Allows(*policy->needs)) names.emplace_back(policy->name);
   }
+  names.push_back(Concat(kModelName, "-notes"));
   for (uint32_t size = LargestCommittee(roster); size > 0; --size) {
     names.push_back(ModelNameOf(size));
   }
@@ -52,14 +53,21 @@ std::vector<std::string> ModelNames(const Roster& roster) {
   return names;
 }
 
-std::string_view WithoutProgress(std::string_view model) {
-  constexpr std::string_view kSuffix = "-progress";
-  if (model.ends_with(kSuffix)) model.remove_suffix(kSuffix.size());
-  return model;
+SuffixedModel SplitSuffixes(std::string_view model) {
+  SuffixedModel split{model};
+  const auto take = [&](std::string_view suffix, bool& found) {
+    if (found || !split.name.ends_with(suffix)) return;
+    split.name.remove_suffix(suffix.size());
+    found = true;
+  };
+  take("-progress", split.progress);
+  take("-notes", split.notes);
+  take("-progress", split.progress);
+  return split;
 }
 
 bool SelectModel(const Roster& roster, std::string_view model, Query& query) {
-  model = WithoutProgress(model);
+  model = SplitSuffixes(model).name;
   if (FindPolicy(model) != nullptr) {
     query.policy = model;
     return true;

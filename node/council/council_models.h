@@ -25,10 +25,18 @@ uint32_t LargestCommittee(const Roster& roster);
 std::string ModelNameOf(uint32_t committee);
 // The model that a stored query was asked for. Under older rosters, this is a guess.
 std::string ModelNameOf(const Query& query, const Roster& roster);
-// "decent", the policies, the committees, largest first, and each member that can be asked alone.
+// "decent", the policies, "decent-notes", the committees, largest first, and each member that can
+// be asked alone.
 std::vector<std::string> ModelNames(const Roster& roster);
-// The name without the suffix "-progress", which requests the round's progress in a stream.
-std::string_view WithoutProgress(std::string_view model);
+
+// A model's name, and what its suffixes add to the reply. They can stand in any order.
+struct SuffixedModel {
+  std::string_view name;
+  bool progress = false;  // "-progress": the round's progress in a stream
+  bool notes = false;     // "-notes": the judges' findings below the answer
+};
+SuffixedModel SplitSuffixes(std::string_view model);
+
 // Sets the query's `policy` or `committee`. False if the model does not exist. SplitChoice
 // removes the members from its name.
 bool SelectModel(const Roster& roster, std::string_view model, Query& query);

@@ -80,10 +80,12 @@ std::optional<Overrun> Step::Afford(const std::vector<CostEstimate>& estimates,
                     {Lower(limits.max_total_tokens, budget.max_total_tokens),
                      Lower(limits.max_cost_usd, budget.max_cost_usd)},
                     acted_on ? faulty : 0, roster != nullptr && roster->parameters().majority);
-  if (!limits.Allow(chosen.cost)) return TooExpensive(chosen, limits, query);
   if (fixed_committee && chosen.committee != query.committee) {
-    return Overrun{"the limit is too low to ask this committee"};
+    return Overrun{
+        "the cost limit, or the rest of the API key's daily budget, is too low to ask these "
+        "members again"};
   }
+  if (!limits.Allow(chosen.cost)) return TooExpensive(chosen, limits, query);
   query.committee = chosen.committee;
   return std::nullopt;
 }
@@ -127,6 +129,12 @@ Inquiry::Inquiry(InquiryRequest request, const Roster* roster) : first_(std::mov
 }
 
 Step Inquiry::First() {
+  if (first_.revises) {
+    Step second = Next(first_.revises).value();
+    bill_ = {};  // an earlier question has paid for that round
+    second.limits = first_.cost_limits;
+    return second;
+  }
   std::vector<ChatMessage> messages = std::exchange(first_.messages, {});
   Step step = Repetition();
   step.query.messages = std::move(messages);
@@ -193,6 +201,7 @@ SharedProof Inquiry::Fallback() const {
 }
 
 std::optional<InquiryResult> Inquiry::Result() const {
+  if (first_.revises && !ended_) return std::nullopt;  // the client already has the first answer
   InquiryResult result{ended_ && HasReply(*proofs_.back()) ? proofs_.back() : Fallback(), bill_};
   if (!result.proof && !ended_) return std::nullopt;
   if (!result.proof) result.proof = proofs_.back();

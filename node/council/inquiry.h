@@ -33,6 +33,7 @@ struct InquiryRequest : Query {
   std::optional<ConfidenceLevel> min_confidence{};  // an answer below it is withheld
   bool asks_about_picture = false;  // the client's last message has one, so no note may replace it
   bool one_round = false;           // the client does not wait, so nobody can ask again
+  SharedProof revises{};            // see Revise: this round replaces the first step
 };
 
 // Why a step is too expensive.

@@ -136,6 +136,10 @@ std::optional<NoMerge> WhyNoMerge(const CheckedBundle& first) {
   return std::nullopt;
 }
 
+bool QuotesWinner(const CheckedBundle& first) {
+  return std::ranges::count(DraftsOf(first), WinnerIn(*first.aggregate)) > 0;
+}
+
 Query SecondQuery(const CheckedBundle& first) {
   Query query = first.query;
   query.parent = Parent{first.round, DeliveredAnswer(first).text, HasSharedResult(first)};

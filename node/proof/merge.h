@@ -18,6 +18,9 @@ enum class NoMerge : uint8_t { kNoAnswer, kCandidates, kToolCalls, kEqualAnswers
 // REQUIRES: `first` is no second pass.
 std::optional<NoMerge> WhyNoMerge(const CheckedBundle& first);
 
+// False if the judges' scores keep the winner out of the quotation. REQUIRES: the round is decided.
+bool QuotesWinner(const CheckedBundle& first);
+
 // The first query with its parent, and with one more message that quotes the answers.
 // REQUIRES: WhyNoMerge has no value.
 Query SecondQuery(const CheckedBundle& first);

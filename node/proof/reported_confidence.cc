@@ -10,6 +10,7 @@
 #include "node/core/equal_answers.h"
 #include "node/core/limits.h"
 #include "node/core/second_pass.h"
+#include "node/core/shared_fields.h"
 #include "node/proof/delivery.h"
 #include "node/proof/facts.h"
 #include "node/text/text.h"
@@ -43,6 +44,8 @@ std::string SentenceOf(const Confidence& confidence, size_t answers) {
       return agree + ", but they have too few different models.";
     case Basis::kObjection:
       return agree + ", but a judge objects.";
+    case Basis::kDifferingField:
+      return agree + ", but several of them share another value in a field.";
     case Basis::kGoodScores:
       return answers == 1 ? "Not cross-checked: the only answer."
                           : Concat("Not cross-checked: the judges' favourite of ", answers, ".");
@@ -77,17 +80,6 @@ Doubts ObjectionsAmong(Doubts scores, const Roster& roster) {
   return doubts;
 }
 
-// The claim that several judges write, or nothing.
-std::string SharedClaim(const CheckedBundle& proof, size_t position) {
-  const std::vector<AggregateSheet>& sheets = proof.input->sheets;
-  const auto claim = [&](const AggregateSheet& sheet) { return sheet.entries[position].claim; };
-  for (const AggregateSheet& sheet : sheets) {
-    const auto judges = std::ranges::count(sheets, claim(sheet), claim);
-    if (!claim(sheet).empty() && judges >= EnoughJudges(proof.roster)) return claim(sheet);
-  }
-  return "";
-}
-
 ReportedConfidence WithoutWinner(const CheckedBundle& proof, Basis basis) {
   const Confidence none{.basis = basis, .asked = proof.roster.panel_size(Phase::kAnswer)};
   return {none, SentenceOf(none, 0)};
@@ -102,19 +94,17 @@ ReportedConfidence OfOwnWinner(const CheckedBundle& proof) {
     confidence = confidence.On(Basis::kMerged);
   }
   ReportedConfidence out{confidence, SentenceOf(confidence, answers.size())};
-  if (out.basis == Basis::kJudgement || proof.input->sheets.empty()) return out;
   const size_t winner = WinnerIn(*proof.aggregate);
-  Doubts scores;
-  for (const AggregateSheet& sheet : proof.input->sheets) {
-    if (!Assesses(sheet, proof.input->answers[winner])) continue;
-    const SheetEntry& entry = sheet.entries[winner];
-    scores.push_back({proof.roster.node(sheet.author).name, PointsUnder(proof.verdict.rule, entry),
-                      entry.reason});
+  if (out.basis == Basis::kDifferingField) {
+    out.fields = DifferingFields(proof.roster, answers, *proof.input, winner);
   }
+  if (out.basis == Basis::kJudgement || proof.input->sheets.empty()) return out;
   out.judged = static_cast<int>(proof.input->sheets.size());
   out.judges = proof.roster.panel_size(Phase::kSheet);
-  out.objections = ObjectionsAmong(std::move(scores), proof.roster);
-  if (answers[winner]->tool_calls.empty()) out.result = SharedClaim(proof, winner);
+  out.objections = ObjectionsAmong(ScoresOfAnswer(proof, winner), proof.roster);
+  if (answers[winner]->tool_calls.empty()) {
+    out.result = SharedClaim(proof, winner, EnoughJudges(proof.roster));
+  }
   return out;
 }
 
@@ -146,7 +136,8 @@ bool CanContradict(const CheckedBundle& second, size_t position) {
 }
 
 std::string ResultInWords(const CheckedBundle& proof, size_t position) {
-  if (std::string claim = SharedClaim(proof, position); !claim.empty()) return claim;
+  std::string claim = SharedClaim(proof, position, EnoughJudges(proof.roster));
+  if (!claim.empty()) return claim;
   return std::string(Utf8Prefix(AnswerAt(proof, position).text, limits::kMaxClaimBytes));
 }
 
@@ -192,6 +183,27 @@ ReportedConfidence OfKeptWinner(ReportedConfidence first, const CheckedBundle& s
 }
 
 }  // namespace
+
+Doubts ScoresOfAnswer(const CheckedBundle& proof, size_t position) {
+  Doubts scores;
+  for (const AggregateSheet& sheet : proof.input->sheets) {
+    if (!Assesses(sheet, proof.input->answers[position])) continue;
+    const SheetEntry& entry = sheet.entries[position];
+    scores.push_back({proof.roster.node(sheet.author).name, PointsUnder(proof.verdict.rule, entry),
+                      entry.reason});
+  }
+  return scores;
+}
+
+std::string SharedClaim(const CheckedBundle& proof, size_t position, int min_judges) {
+  const std::vector<AggregateSheet>& sheets = proof.input->sheets;
+  const auto claim = [&](const AggregateSheet& sheet) { return sheet.entries[position].claim; };
+  for (const AggregateSheet& sheet : sheets) {
+    const auto judges = std::ranges::count(sheets, claim(sheet), claim);
+    if (!claim(sheet).empty() && judges >= min_judges) return claim(sheet);
+  }
+  return "";
+}
 
 ReportedConfidence ConfidenceOf(const CheckedBundle& proof, const CheckedBundle* earlier,
                                 const CheckedBundle* later) {

@@ -28,9 +28,16 @@ struct ReportedConfidence : Confidence {
   std::optional<Change> after_merge{};  // with Basis::kOverturned
   std::string result{};                 // the winner's, if several judges name it alike; untrusted
   int judged = 0, judges = 0;           // the score sheets, and the judges that were asked
+  std::vector<std::string> fields{};    // with Basis::kDifferingField; untrusted
 
   bool warns() const { return level && *level <= ConfidenceLevel::kLow; }
 };
+
+// Both functions need a decided round. `position`: in the input of the aggregation.
+// The score of each judge that assesses the answer.
+std::vector<ReportedConfidence::Doubt> ScoresOfAnswer(const CheckedBundle& proof, size_t position);
+// The claim that at least so many judges write, or nothing.
+std::string SharedClaim(const CheckedBundle& proof, size_t position, int min_judges);
 
 // `earlier` and `later`: the rounds before and after it, or null. They matter only for a merge.
 ReportedConfidence ConfidenceOf(const CheckedBundle& proof, const CheckedBundle* earlier = nullptr,

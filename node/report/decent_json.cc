@@ -11,6 +11,7 @@
 #include "node/report/disagreement.h"
 #include "node/report/merge_report.h"
 #include "node/report/review_report.h"
+#include "node/report/summary.h"
 
 namespace decentd {
 namespace {
@@ -196,7 +197,8 @@ Json ConfidenceJson(const ReportedConfidence& confidence) {
                {"objections", Json::array()},
                {"result", OrNull(confidence.result)},
                {"judged", confidence.judged},
-               {"judges", confidence.judges}};
+               {"judges", confidence.judges},
+               {"fields", confidence.fields}};
   for (const auto& [judge, points, reason] : confidence.objections) {
     json["objections"].push_back({{"agent", judge}, {"score", points}, {"reason", OrNull(reason)}});
   }
@@ -324,6 +326,7 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
                {"witnesses", report.witnesses}});
   if (detail >= ReportDetail::kMembers) {
     json["results"] = ResultsJson(report);
+    json["summary"] = AnswerSummaryJson(SummaryOfAnswer(report));
     AddMembers(report, detail, json);
   }
   json["causes"] = CausesJson(report);

@@ -62,10 +62,31 @@ std::vector<HeldResult> ResultsOf(const RoundReport& report) {
       }
     }
     const auto position = static_cast<size_t>(best - report.answers.data());
+    result.position = position;
     if (best->answer->tool_calls.empty()) result.claim = ShownClaim(report, position);
     AddRemarks(report, position, result);
     results.push_back(std::move(result));
   }
+  return results;
+}
+
+std::vector<HeldResult> DisputedResults(const RoundReport& report) {
+  const bool second = report.proof.query.parent && report.earlier != nullptr;
+  const CheckedBundle& first = second ? *report.earlier : report.proof;
+  const Basis basis = ConfidenceOf(first).basis;
+  if (basis == Basis::kGoodScores || basis == Basis::kWeakScores || basis == Basis::kJudgement) {
+    return {};
+  }
+  std::vector<HeldResult> results = ResultsOf(report);
+  for (size_t i = 0;
+       basis != Basis::kDisagreement && !results.empty() && i < first.input->answers.size(); ++i) {
+    const Answer& answer = AnswerAt(first, i);
+    if (&answer == results.front().answer || StatesResult(first.roster, *first.input, i, answer)) {
+      continue;
+    }
+    std::erase_if(results, [&](const HeldResult& one) { return one.answer == &answer; });
+  }
+  if (results.size() < 2) results.clear();
   return results;
 }
 

@@ -24,10 +24,15 @@ struct HeldResult {
   Loss loss = Loss::kNone;
   std::optional<int64_t> score{};  // of `answer`, in micro-points
   std::vector<Remark> remarks{};   // of other members' judges, lowest score first
+  size_t position = 0;             // of `answer`, in the input of the aggregation
 };
 
 // The winner's result is first. Empty without a decision. For a second pass, these are the results
 // of the first one, in which the members had not read each other.
 std::vector<HeldResult> ResultsOf(const RoundReport& report);
+
+// The winner's result, and those that contradict it. Empty if none does, as with essays and
+// greetings. After a merge, these are results of the first pass.
+std::vector<HeldResult> DisputedResults(const RoundReport& report);
 
 }  // namespace decentd

@@ -6,6 +6,7 @@
 #include "node/core/limits.h"
 #include "node/report/disagreement.h"
 #include "node/report/json.h"
+#include "node/report/summary.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -40,6 +41,8 @@ std::string MissingAnswers(const RoundReport& report, const MemberLabel& label) 
 
 std::string LowConfidenceError(const RoundReport& report, const MemberLabel& label) {
   std::string error = report.delivery.Error() + MissingAnswers(report, label);
+  if (!report.confidence.fields.empty())
+    Append(error, " ", DifferingFieldsInWords(report.confidence));
   for (const auto& [judge, points, reason] : report.confidence.objections) {
     if (reason.empty()) continue;
     Append(error, " ", label(judge), " writes: ", QuotedWords(reason, limits::kMaxReasonBytes));

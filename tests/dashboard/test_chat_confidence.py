@@ -33,9 +33,15 @@ class Confidence(ChatTest):
         return turn
 
     def warning(self, within):
+        """The findings below an answer that has a warning above it."""
         notice, text = within.locator(".confidence"), within.locator(".said")
         self.assertLess(notice.bounding_box()["y"], text.bounding_box()["y"])
-        return notice.inner_text()
+        return self.findings(within)
+
+    def findings(self, within):
+        findings, text = within.locator(".judged"), within.locator(".said")
+        self.assertGreater(findings.bounding_box()["y"], text.bounding_box()["y"])
+        return findings.inner_text()
 
     def open_round(self, turn, link="Open the round"):
         turn.locator(".summary > summary").click()
@@ -61,7 +67,7 @@ class Confidence(ChatTest):
             self.assertEqual(turn.locator(".notice").count(), 0)
         self.assertIn("5 mg hourly", turn.locator(".other-results").inner_text())
         years = self.warning(self.play(page, "divided", "low"))
-        self.assertTrue(all(year in years for year in ("1648", "1658", "1635")), years)
+        self.assertEqual(sum(year in years for year in ("1648", "1658", "1635")), 2, years)
         turn = self.play(page, "dose", "rejected")
         self.assertIn(DANGER, self.warning(turn))
         self.assertNotIn("agree", turn.inner_text())
@@ -73,15 +79,15 @@ class Confidence(ChatTest):
         self.assertEqual(levels[:4], ["rejected", "low", "medium", "high"])
         self.pictures(page, "rounds-levels")
 
-    def test_each_objection_stands_above_an_agreed_answer(self):
+    def test_each_objection_stands_below_an_agreed_answer(self):
         page = self.chat()
         for level, objections in ("high", {1: 14}), ("medium", {0: 12, 2: 5}):
             turn = self.play(page, "drugs", level, objections=objections)
             self.assertIn('3 of 3 agree on "yes"', turn.inner_text())
             for judge in objections:
-                self.assertIn(f"Reversed{judge}", self.warning(turn))
+                self.assertIn(f"Reversed{judge}", self.findings(turn))
         self.pictures(page, "chat-objections")
-        self.assertIn("Reversed0", self.warning(self.open_round(turn)))
+        self.assertIn("Reversed0", self.findings(self.open_round(turn)))
 
     def test_greetings_are_no_disagreement(self):
         for scene in "hello", "two hellos":
@@ -97,7 +103,7 @@ class Confidence(ChatTest):
     def test_a_merge_that_overturns_the_answer(self):
         page = self.chat()
         turn = self.play(page, "overturned", "low", "decent-merge")
-        change = "After reading each other, 3 of 3 say 1648"
+        change = 'After reading each other, 3 of 3 say "1648"'
         self.assertIn(change, self.warning(turn))
         page.screenshot(path=self.screenshots() / "chat-overturned.png")
         self.assertIn(change, self.warning(self.open_round(turn, "Open the second pass")))

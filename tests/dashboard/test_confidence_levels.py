@@ -1,5 +1,6 @@
 """The browser and decentctl derive the same level from the proofs of random rounds."""
 
+import json
 import random
 import unittest
 
@@ -18,7 +19,7 @@ def random_round(rng, ranking_judges=lambda _: 0):
     council.committee = rng.choice([0] * 6 + [1, 2])
     choices = rng.choice([["x"], ["x", "y"], ["x", "y", "z"], [""]])
     results = {i: rng.choice(choices) for i in council.panel(ANSWERS)}
-    padding = rng.choice(["", "é" * 40])
+    padding = rng.choice(["", "é" * 40 + "\n## A **b** `c`\n- 2**3 [d](http://e)\n```py\n" * 9])
     answers = {
         i: Answer(f"{result} {i}{padding}", more=text_field(2, rng.choice(MODELS)))
         for i, result in results.items()
@@ -39,6 +40,18 @@ def random_round(rng, ranking_judges=lambda _: 0):
     return council.round(answers, judge, absent, ranking)
 
 
+def random_value(rng, depth=0):
+    if depth == 0 or (depth < 3 and rng.random() < 0.3):
+        return {name: random_value(rng, depth + 1) for name in rng.sample(["a", '"}', "é"], 2)}
+    return rng.choice([1, 1.0, 2, None, [1, {"a": 2}], "é" * 32, "é" * 33, "é" * 34, {}])
+
+
+def fields_of(value, path=()):
+    if not isinstance(value, dict):
+        return [(path, value)]
+    return [one for name in value for one in fields_of(value[name], (*path, name))]
+
+
 class Levels(VerifierTest):
     def bases_of(self, rounds, **how):
         seen = set()
@@ -49,8 +62,33 @@ class Levels(VerifierTest):
                 ours = self.browser_says(bundle, "readBundle", trusted=False)["report"]
                 theirs = self.decentctl(bundle, roster=False)
                 self.assertEqual(ours["confidence"], theirs["confidence"])
+                self.assertEqual(ours["summary"], theirs["summary"])
                 seen.add(ours["confidence"]["basis"])
         return seen
+
+    def test_fields_of_json(self):
+        rng, seen = random.Random(SEED), set()
+        for _ in range(ROUNDS // 2):
+            choices = [random_value(rng) for _ in range(rng.randint(1, 4))]
+            values = [{**rng.choice(choices), "reason": i} for i in range(4)]
+            answers = {
+                i: Answer(json.dumps(one, indent=i or None), more=text_field(2, f"model{i}"))
+                for i, one in enumerate(values)
+            }
+            forged = Council(4, MEMBERS_FIRST, 4, structured=True).round(
+                answers, lambda _, i: entry(16 if i else 20, same_result=True, more=text_field(7, "x"))
+            )
+            bundle = concluded(self.page, forged).encode()
+            ours = self.browser_says(bundle, "readBundle", trusted=False)["report"]
+            theirs = self.decentctl(bundle, roster=False)
+            fields = [one for value in values for one in fields_of(value)]
+            shared = [one for one in fields if fields.count(one) > 1 and "é" * 33 not in str(one[1])]
+            lacking = sorted({one[0] for one in shared if one not in fields_of(values[0])})
+            self.assertEqual(theirs["confidence"]["fields"], [".".join(one) for one in lacking[:5]])
+            for part in "confidence", "summary":
+                self.assertEqual(ours[part], theirs[part])
+            seen.add((bool(lacking), ours["confidence"]["level"]))
+        self.assertEqual(seen, {(True, "medium"), (False, "high")})
 
     def test_judges_that_only_rank(self):
         rng = random.Random(SEED)

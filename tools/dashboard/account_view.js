@@ -1,6 +1,6 @@
 // A round as the node reports it, for browsers that cannot decode its proof.
 
-import { confidenceWarning } from './confidence_view.js';
+import { confidenceWarning, summaryView } from './confidence_view.js';
 import { causeList, h, notice, section, visible } from './dom.js';
 import {
   explainingFacts, firstPlace, lossInWords, notNeededInWords, panelFacts, withheldNotice,
@@ -37,7 +37,7 @@ export function accountView(decent, why) {
     notice('warn',
       h('p', {}, h('strong', {}, 'This browser cannot decode the proof: '), visible(why)),
       h('p', {}, 'The following data come from the node and are not verified.')),
-    section('Result', withheldNotice(assurance) ?? confidenceWarning(decent.confidence, [], who), h('dl', { class: 'facts' },
+    section('Result', withheldNotice(assurance) ?? confidenceWarning(decent), summaryView(decent.summary, who), h('dl', { class: 'facts' },
       facts.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]))),
     section('Members', plainTable('Answers and score sheets of the members',
       ['Member', 'Rank', 'Robust score', 'Answer', 'Score sheet', 'Distance'],

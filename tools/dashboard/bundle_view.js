@@ -9,8 +9,8 @@ import {
 } from './explanation.js';
 import { bytes as size, contestedInWords, plural, tieInWords } from './format.js';
 import { certificate } from './certificate.js';
-import { confidenceWarning, levelBadge } from './confidence_view.js';
-import { disagreementList, disputedResults } from './disagreement.js';
+import { confidenceWarning, levelBadge, summaryView } from './confidence_view.js';
+import { disagreementList } from './disagreement.js';
 import { findingsView } from './findings.js';
 import { heatMap } from './heat_map.js';
 import { mergeNotice } from './merge_notice.js';
@@ -34,9 +34,9 @@ export function bundleView(bytes, read, { after = [], markdown = null } = {}) {
   const findings = report.review && report.verdict.answerCount > 0 &&
     section('Findings', findingsView(report.review, namesInProof(report)));
   const first = findings || report.aggregate && section('Answer', mergeNotice(report.merge),
-    withheldNotice(report.aggregate.assurance) ??
-      confidenceWarning(report.confidence, disputedResults(report), namesInProof(report)),
-    firstAnswer(report, markdown));
+    withheldNotice(report.aggregate.assurance) ?? confidenceWarning(report), firstAnswer(report, markdown),
+    // The next section has the other results, with more reasons.
+    summaryView(report.summary && { ...report.summary, other_results: [] }, namesInProof(report)));
   const parts = [
     results && section('Disagreement', results),
     questionSection(report.query),

@@ -1,60 +1,46 @@
-// The confidence of an answer for people. `confidence`: as in a report of the node or of a proof.
+// The confidence and the summary of an answer for people, from a report of the node or of a proof.
 // Results and reasons come from members, so they are untrusted text.
 
-import { h, longText, notice, words } from './dom.js';
-import { plural } from './format.js';
-
-const MAX_RESULTS = 6, MAX_RESULT_LENGTH = 32;
+import { h, notice, words } from './dom.js';
 
 export const levelBadge = (level, label = level) =>
   level && h('span', { class: 'badge', 'data-level': level }, label);
 
-export const levelInWords = ({ level, basis }) =>
-  ({ judges_reject: 'rejected by the judges', good_scores: 'not cross-checked' })[basis] ?? `${level} confidence`;
-
-/** '2 of 3 agree on "yes"'. Null if the level does not depend on the number of members. */
-export function agreementInWords({ basis, agreeing, asked, result }, answers) {
-  const letters = [...result ?? ''];
-  const short = letters.length > MAX_RESULT_LENGTH ? `${letters.slice(0, MAX_RESULT_LENGTH).join('')}…` : result;
-  const agree = agreeing === 1 ? `1 of ${asked} agrees`
-    : [`${agreeing} of ${asked} agree on `, short ? words(JSON.stringify(short)) : 'the result'];
-  return {
-    agreement: agree, objection: agree, plurality: agree, disagreement: agree, few_models: [agree, ', but few models'],
-    good_scores: `the judges' favourite of ${answers}`, unchecked: 'not checked', merged: 'merged answer',
-    one_member: 'the only answer',
-  }[basis] ?? null;
-}
-
-/** Conversations that release 0.4 has stored have at most one. */
-export const objectionsOf = (confidence) => confidence?.objections ?? [confidence?.objection].filter(Boolean);
-
 export const objectionInWords = ({ agent, score, reason }) =>
   `${agent} gave it ${Math.floor(score)} of 20${reason ? `: "${reason}"` : '.'}`;
 
-/** `results`: from disputedResults(). */
-export const positionList = (results, who) => h('ul', { class: 'positions' },
-  results.slice(0, MAX_RESULTS).map(({ members, claim, excerpt }) =>
-    h('li', {}, who.all(members), ': ', claim || excerpt ? h('q', {}, words(claim || excerpt)) : 'another answer')),
-  results.length > MAX_RESULTS && h('li', {}, `and ${results.length - MAX_RESULTS} more`));
-
-function details({ basis, asked, after_merge: change }, results, who) {
-  if (change)
-    return h('p', {}, `After reading each other, ${change.agents.length} of ${asked} say `, h('q', {}, words(change.result)), '.');
-  return basis === 'disagreement' && results.length > 0 && positionList(results, who);
+/** The line above an answer whose level is low or rejected. Otherwise null. */
+export function confidenceWarning({ confidence, summary }) {
+  if (!summary?.warning) return null;
+  if (confidence.basis === 'unchecked') return h('p', { class: 'hint confidence', role: 'status' }, words(summary.warning));
+  return notice(`confidence ${confidence.level === 'rejected' ? 'error' : 'warn'}`,
+    h('p', { role: 'status' }, h('strong', {}, words(summary.warning))));
 }
 
-/** The notice above an answer that has an objection, or whose level is low or rejected. Otherwise null. */
-export function confidenceWarning(confidence, results, who) {
-  const objections = objectionsOf(confidence), isLow = ['low', 'rejected'].includes(confidence?.level);
-  if (!isLow && objections.length === 0) return null;
-  const { level, text, after_merge: change } = confidence;
-  if (confidence.basis === 'unchecked' && objections.length === 0)
-    return h('p', { class: 'hint confidence', role: 'status' }, words(text));
-  const heading = isLow ? words(text) : `Objection of ${plural(objections.length, 'judge')}:`;
-  return notice(`confidence ${level === 'rejected' ? 'error' : 'warn'}`,
-    h('p', { role: 'status' }, h('strong', {}, change ? 'Unsure: the members have changed their result.' : heading)),
-    details(confidence, results, who),
-    objections.map(({ agent, score, reason }) => [
-      h('p', {}, who.judge(agent), ` gave it ${Math.floor(score)} of 20`, reason ? ':' : '.'),
-      reason && longText(reason, `Reason of ${agent}`)]));
+// With line breaks, a reason could imitate the entry of another judge.
+const oneLine = (text) => words(text.replaceAll(/\s+/g, ' '));
+
+const remarkView = ({ agent, score, reason }, who) =>
+  [who.judge(agent), ` gave it ${Math.floor(score)} of 20`, reason ? [': ', oneLine(reason)] : '.'];
+
+const otherResultView = ({ agents, standing, result, remark }, who) => h('li', {},
+  who.all(agents), standing && [', ', h('span', { 'data-standing': standing }, standing)],
+  result && [': ', h('q', {}, oneLine(result))], remark && h('div', { class: 'remark' }, remarkView(remark, who)));
+
+/** The judges' findings below an answer, or null. revise(): the action of a button, if the page has one. */
+export function summaryView(summary, who, revise = null) {
+  if (!summary) return null;
+  const { detail, objections, more_objections: more, remark, other_results: others, revisable } = summary;
+  const parts = [
+    (detail || objections.length > 0) && notice('warn objections',
+      detail && h('p', {}, oneLine(detail)),
+      objections.map((one) => h('p', { class: 'remark' }, h('strong', {}, 'Objection: '), remarkView(one, who))),
+      more > 0 && h('p', {}, more === 1 ? '1 more judge objects.' : `${more} more judges object.`),
+      revisable && revise && h('p', { class: 'revise' }, h('button', { type: 'button', onclick: revise }, 'Revise the answer'),
+        ' The members read all answers and reasons, and answer again.')),
+    remark && h('p', { class: 'remark' }, remarkView(remark, who)),
+    others.length > 0 && h('div', { class: 'other-results' }, h('strong', {}, 'Other results'),
+      h('ul', {}, others.map((one) => otherResultView(one, who)))),
+  ];
+  return parts.some(Boolean) ? h('div', { class: 'judged' }, parts) : null;
 }

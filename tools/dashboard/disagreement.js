@@ -3,11 +3,12 @@
 
 import { h, longText, words } from './dom.js';
 import { LOSSES } from './explanation.js';
-import { points, withCalls } from './format.js';
+import { points } from './format.js';
 import { namesInProof } from './names.js';
+import { disputed } from './proof/summary_words.js';
 import { answerBy, judgesOf, namesOf } from './report.js';
 
-const MAX_REMARKS = 3, MAX_EXCERPT = 120;
+const MAX_REMARKS = 3;
 const MAX_OWN_CLAIM_BYTES = 64;
 
 function confirmedClaim(report, author) {
@@ -30,13 +31,11 @@ function resultsOf(report, judges) {
   const results = [];
   for (let rest = ranking; rest.length > 0;) {
     const [best] = rest;
-    const { name, text, toolCalls } = answerBy(report, best);
-    const letters = [...(toolCalls.length > 0 ? withCalls('', toolCalls) : text).trim().slice(0, 4 * MAX_EXCERPT)];
+    const { name, toolCalls } = answerBy(report, best);
     const holds = (author) => support[best].includes(author);
     results.push({
       members: namesOf(report, rest.filter(holds)),
       claim: toolCalls.length > 0 ? '' : shownClaim(report, best),
-      excerpt: letters.slice(0, MAX_EXCERPT).join('') + (letters.length > MAX_EXCERPT ? '…' : ''),
       stated: report.withResult.includes(best),
       loss: losses[best],
       remarks: judges.filter((judge) => judge.name !== name && Object.hasOwn(judge.reasons, name))
@@ -49,14 +48,7 @@ function resultsOf(report, judges) {
   return results;
 }
 
-/** The winner's result, and those that contradict it. Empty if none does, as with essays and greetings. */
-export function disputed(results, basis) {
-  if (['good_scores', 'weak_scores', 'judgement'].includes(basis)) return [];
-  const different = results.filter(({ stated }, place) => stated || place === 0 || basis === 'disagreement');
-  return different.length > 1 ? different : [];
-}
-
-export const disputedResults = (report) =>
+const disputedResults = (report) =>
   (report.aggregate ? disputed(resultsOf(report, judgesOf(report)), report.confidence.basis) : []);
 
 function resultItem({ members, claim, loss, remarks }, place, who) {

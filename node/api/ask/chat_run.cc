@@ -17,6 +17,7 @@
 #include "node/api/ask/progress.h"
 #include "node/api/ask/question.h"
 #include "node/api/ask/rights.h"
+#include "node/api/reply_notes.h"
 #include "node/council/council_models.h"
 #include "node/council/policies/guarded.h"
 #include "node/council/unpriced.h"
@@ -221,7 +222,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   // the result. Progress cannot wait, so it gets an alias. Clients reject an id that changes.
   void StartStream() {
     exchange_->StartStream(kStillOpen);
-    const bool guarded = WithoutProgress(request_.model) == kGuardedModelName;
+    const bool guarded = SplitSuffixes(request_.model).name == kGuardedModelName;
     if (!inquiry_->has_policy() || guarded) return Announce(*round_);
     if (request_.with_progress) Announce(RoundId{Sha256(round_->Hex())});
   }
@@ -306,7 +307,10 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     const End end = !only_reads_ && exchange_->hung_up() ? End::kLost : End::kReplied;
     try {
       auto reply = ResultForClient(access_, client_, request_.on_withheld, result, ExtrasOf(result));
-      if (auto* answer = std::get_if<RoundResult>(&reply)) answer->message.content.insert(0, notice_);
+      if (auto* answer = std::get_if<RoundResult>(&reply)) {
+        std::string& text = answer->message.content.insert(0, notice_);
+        if (request_.with_notes) text = WithNotes(std::move(text), ReportOf(result));
+      }
       // Most clients show only the message. Agents search that of other statuses for phrases.
       if (auto* error = std::get_if<ApiError>(&reply); error != nullptr && error->status == 502) {
         error->message += MemberErrorsInWords(failing);

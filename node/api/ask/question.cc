@@ -238,6 +238,10 @@ std::optional<StoredResult> FindResult(const ApiAccess& access, const PublicKey&
   return StoredResult{*std::move(earlier), created, /*only_history=*/true};
 }
 
+SharedProof FindProof(const ApiAccess& access, const PublicKey& client, const RoundId& round) {
+  return MayRead(access, client, round) ? access.proofs->Read(round).value_or(nullptr) : nullptr;
+}
+
 std::shared_ptr<const ChatMessage> FindAnswer(const ApiAccess& access, const PublicKey& client,
                                               const RoundId& id) {
   if (!MayRead(access, client, id) && !MayRead(access, client, ApprovedId(id))) return nullptr;
@@ -291,7 +295,8 @@ RequestContext ContextFor(const ApiAccess& access, const Roster& roster, const P
           .progress = access.progress,
           .find_result = [&](const RoundId& round) { return FindResult(access, client, round); },
           .find_answer = [&](const RoundId& round) { return FindAnswer(access, client, round); },
-          .read_pdf = read_pdf};
+          .read_pdf = read_pdf,
+          .find_proof = [&](const RoundId& round) { return FindProof(access, client, round); }};
 }
 
 void Submit(const ApiAccess& access, const PublicKey& client, const Verified<Query>& query,

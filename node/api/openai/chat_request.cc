@@ -9,6 +9,7 @@
 #include "node/api/openai/chat_messages.h"
 #include "node/api/openai/chat_reply.h"
 #include "node/api/openai/chat_tools.h"
+#include "node/council/revision.h"
 
 namespace decentd {
 namespace {
@@ -64,6 +65,22 @@ void WrapFlatInputs(const ToolForms& forms, std::vector<ChatMessage>& messages) 
   }
 }
 
+// The round has the conversation and its options, so those of the request stay unused.
+ChatRequest ReadRevision(const Param& body, const RequestContext& context) {
+  ChatRequest request = ReadCommonParams(body, context);
+  for (const char* name : {"temperature", "top_p", "reasoning_effort", "wait_for_all"}) {
+    if (body[name]) body[name].Ignore();
+  }
+  const Param id = body["merge_from"];
+  const std::optional<Digest> digest = Digest::FromHex(id.Text());
+  if (!digest) id.Refuse("must be the 64 digits of a reply's decent.round_id");
+  const SharedProof round = context.find_proof({*digest});
+  if (!round) id.Refuse("names no finished round that this client can read here", "cannot_revise");
+  const absl::Status revised = Revise(round, context.roster, request);
+  if (revised.ok()) return request;
+  throw Refused{{.message = MessageOf(revised), .param = "merge_from", .code = "cannot_revise"}};
+}
+
 }  // namespace
 
 ChatRequest ReadChatParams(const Param& body, const RequestContext& context,
@@ -89,8 +106,9 @@ ChatRequest ReadChatParams(const Param& body, const RequestContext& context,
 
 ChatRequest ReadChatRequest(const Param& body, const RequestContext& context) {
   ToolForms forms;
-  ChatRequest request = ReadChatParams(body, context, "", &forms);
-  ReadChatMessages(body, context, request);
+  ChatRequest request =
+      body["merge_from"] ? ReadRevision(body, context) : ReadChatParams(body, context, "", &forms);
+  if (!request.revises) ReadChatMessages(body, context, request);
   WrapFlatInputs(forms, request.messages);
   const ChatHead head{request.model, context.now, std::move(forms)};
   request.reply = [head](const RoundResult& result) { return Dump(ChatCompletion(head, result)); };

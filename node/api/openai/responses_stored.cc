@@ -94,8 +94,8 @@ Audience AddPreviousResponse(const Param& id, OnWithheld on_withheld, const Requ
   const bool compacted = HasSummary(result);
   std::vector<ChatMessage> earlier = InputOfQuery(result.proof->query);
   if (compacted) earlier = KeptMessages(std::move(earlier));
-  for (ChatMessage& message : earlier) messages.Add(std::move(message));
-  messages.Add(compacted ? SummaryMessage(SummaryOf(result)) : result.message);
+  for (ChatMessage& message : earlier) messages.AddStored(std::move(message));
+  messages.AddStored(compacted ? SummaryMessage(SummaryOf(result)) : result.message);
   return AudienceOf(result.proof->roster, result.proof->query);
 }
 
@@ -108,7 +108,7 @@ std::optional<RoundId> AddReferencedItem(const Param& reference, const RequestCo
   }
   if (const std::optional<RoundId> round = RoundInId(id, "msg_")) {
     if (const auto answer = context.find_answer(*round)) {
-      messages.Add({"assistant", answer->content});
+      messages.AddStored({"assistant", answer->content});
       return round;
     }
   }

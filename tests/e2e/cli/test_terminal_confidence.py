@@ -39,10 +39,11 @@ class OnATerminal(unittest.TestCase):
         self.assertLess(max(map(len, lines[0].splitlines())), COLUMNS)
         return lines[0]
 
-    def test_a_rejection_stands_above_the_answer_with_a_reason(self):
+    def test_a_rejection_stands_above_the_answer_and_its_reason_below(self):
         short = self.displays("dose")
         for text in *short, self.shown("verify", "--details"), self.ask("dose", "--details"):
-            self.assertRegex(self.warning(text, "Take 9000"), f"(?s)reject.*3 of 20: {DANGER}")
+            self.assertIn("reject", self.warning(text, "Take 9000"))
+            self.assertRegex(" ".join(text.split()), f"Take 9000.*! .*3 of 20: {DANGER}")
         self.assertTrue(short[0].startswith("! "))
         self.assertNotRegex(short[0], "agree|verified")
         self.assertRegex(self.ask("dose", "--quiet"), "(?s)reject.*Take 9000")
@@ -64,16 +65,17 @@ class OnATerminal(unittest.TestCase):
 
     def test_a_majority_has_the_other_result_below_it(self):
         text = self.ask("hourly")
-        self.assertRegex(text, r"(?s)^  Take 5 mg .*medium confidence: 2 of 3.*: 5 mg hourly")
+        self.assertRegex(text, r'(?s)^  Take 5 mg .*medium confidence: 2 of 3.*"5 mg hourly"')
 
-    def test_different_results_stand_above_the_answer(self):
+    def test_different_results_have_a_warning(self):
         for text in self.displays("divided"):
-            years = re.findall(r"\b16\d\d", self.warning(text, "In 16"))
-            self.assertCountEqual(years, ["1648", "1658", "1635"])
+            self.assertEqual(self.warning(text, "In 16").count("\n"), 1)
+            self.assertLessEqual({"1648", "1658", "1635"}, set(re.findall(r"\b16\d\d", text)))
 
     def test_a_merge_that_overturns_the_answer(self):
         for text in self.displays("overturned", "--model", "decent-merge"):
-            self.assertIn("After reading each other, 3 of 3 say 1648", self.warning(text, "1658."))
+            self.assertIn("3 of 3", self.warning(text, "1658."))
+            self.assertIn('After reading each other, 3 of 3 say "1648"', text)
             self.assertNotIn("no merge was better", text)
 
     def test_only_a_cut_answer_is_called_cut(self):

@@ -2,9 +2,10 @@
 // shown. After a reload or a lost connection, it never starts a round that is already paid.
 
 import { cancelRound, followEvents, get, postForEvents } from '../api.js';
-import { objectionInWords, objectionsOf } from '../confidence_view.js';
+import { objectionInWords } from '../confidence_view.js';
 import { oneWord } from '../names.js';
 import { ranksOnly } from '../proof/input.js';
+import { objectionsOf } from '../proof/summary_words.js';
 import { delay } from '../retries.js';
 import { key as apiKey } from '../session.js';
 import { addressed } from './receivers.js';
@@ -101,6 +102,7 @@ const TOO_LONG = 'Start a new chat, or ask with less text and fewer files.';
 const CHOOSE_AGAIN = 'Choose the members again in the field below. No model has received the question.';
 const ADVICE = new Map([
   ['context_length_exceeded', TOO_LONG], ['request_too_large', TOO_LONG],
+  ['cannot_revise', '“Try again” asks it as a new question.'],
   ...['member_changed', 'member_not_found', 'member_unavailable', 'invalid_members', 'members_not_allowed']
     .map((code) => [code, CHOOSE_AGAIN]),
 ]);
@@ -154,6 +156,7 @@ class Asking {
       await this.update((turn) => ({
         drafts: error.code === 'low_confidence' ? [] : draftsOf(turn),  // a minimum withholds them too
         consent: error.consent,
+        revises: error.code === 'cannot_revise' ? null : turn.revises,
         state: canResume ? 'stopped' : 'failed',
         error: { message, advice: canResume ? null : ADVICE.get(error.code) ?? error.advice },
       }));
@@ -190,7 +193,8 @@ class Asking {
     if (rounds.length > 0 && (ONE_ROUND.test(model) ||
       !['running', 'decided'].includes((await this.round(rounds.at(-1))).status))) return false;
     const council = await get('/v1/nodes', this.signal), { node } = council;
-    const fields = !this.turn.sender && await addressed(this.turn, council, this.signal);
+    // The node sends a revision only to the members of its round.
+    const fields = !this.turn.sender && !this.turn.revises && await addressed(this.turn, council, this.signal);
     const sender = `${node.name} ${node.started_unix_ms} ${checksum(apiKey() ?? '')}`;
     await this.update((turn) => (turn.sender ? {} : { ...fields, sender }));
     return this.turn.sender === sender;
@@ -199,7 +203,7 @@ class Asking {
   round(id) { return get(`/v1/rounds/${id}`, this.signal); }
 
   async note(round) {
-    if (!/^[0-9a-f]{64}$/.test(round) || this.turn.rounds.includes(round)) return;
+    if (!/^[0-9a-f]{64}$/.test(round) || [...this.turn.rounds, this.turn.revises].includes(round)) return;
     await this.update(({ rounds }) => ({ rounds: [...new Set([...rounds, round])] }));
   }
 
@@ -214,7 +218,7 @@ class Asking {
   }
 
   async follow() {
-    const { rounds, model } = this.turn;
+    const { rounds, model, revises } = this.turn;
     if (rounds.length === 0) {
       throw failure('it is unknown whether the council has received the question',
         'Check the page “Rounds” before you try again.');
@@ -233,13 +237,13 @@ class Asking {
       winner !== null && (!merge?.second_round || merge.status === 'replaced');
     const last = reports.at(-1), sum = (part) => reports.reduce((total, one) => total + part(one), 0);
     return {
-      ...reports.findLast(hasReply) ?? last,
+      ...reports.findLast(hasReply) ?? (revises ? (await this.round(revises)).decent : last),
       merge: last.merge,
       cost_usd: reports.some((one) => one.cost_usd !== null) ? sum((one) => one.cost_usd) : null,
       cost_known: reports.every((one) => one.cost_known),
       usage: { total_tokens: sum((one) => one.usage.total_tokens) },
       usage_known: reports.every((one) => one.usage_known),
-      interrupted: !ONE_ROUND.test(model) && rounds.length === 1,
+      interrupted: !revises && !ONE_ROUND.test(model) && rounds.length === 1,
     };
   }
 
@@ -278,7 +282,7 @@ class Asking {
       absences: decent.agents.flatMap(absenceOf),
       // The node's account, for the time without a proof.
       facts: {
-        winner, assurance, answers: decent.answers.received, confidence: decent.confidence,
+        winner, assurance, answers: decent.answers.received, confidence: decent.confidence, summary: decent.summary,
         model: decent.agents.find(({ agent }) => agent === winner)?.answer?.model,
         agents: decent.agents.map(({ agent, answer }) => ({ agent, answer: { model: answer?.model } })),
         results: (isUnread(decent) ? [] : decent.results ?? []).map(({ agents, claim, lost_by: loss, remarks }) =>

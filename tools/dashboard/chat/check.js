@@ -7,9 +7,9 @@ import { loadParts } from '../retries.js';
 import { hasMembersOf, isQueryOf, sameCalls } from './request.js';
 
 function mismatch(turns, report, first) {
-  const { round, firstRound, text, calls, facts } = turns.at(-1).answer;
+  const { revises, answer: { round, firstRound, text, calls, facts } } = turns.at(-1);
   if (report.roundId !== round || first.roundId !== (firstRound ?? round) || firstRound === round ||
-    !report.aggregate)
+    (revises && revises !== first.roundId) || !report.aggregate)
     return 'The node sent the proof of another round.';
   // The verifier has derived the query of a second pass from the first one.
   if (first.query.parent || !isQueryOf(turns, first.query))

@@ -1,7 +1,8 @@
 // A conversation as a Markdown file. It has the shown version, with the texts as they were written.
 
-import { levelInWords, objectionInWords, objectionsOf } from '../confidence_view.js';
+import { objectionInWords } from '../confidence_view.js';
 import { h, visible } from '../dom.js';
+import { levelInWords, objectionsOf } from '../proof/summary_words.js';
 import { answerText, quoted } from './request.js';
 
 // The file can reach a terminal, so invisible characters become their code points, as on the page.

@@ -21,8 +21,8 @@ export function modelChooser(chosen, signal) {
   const select = h('select', { 'aria-label': 'Model', name: 'model' },
     [...new Set(['decent', chosen])].map((id) => modelOption(id, chosen)));
   get('/v1/models', signal).then(({ data }) => {
-    // The picker replaces names such as decent:alice.
-    const ids = data.map(({ id }) => id).filter((id) => !id.includes(':'));
+    // The picker replaces names such as decent:alice, and the page shows the notes itself.
+    const ids = data.map(({ id }) => id).filter((id) => !id.includes(':') && !id.endsWith('-notes'));
     fill(select, ids.map((id) => modelOption(id, select.value)));
   }, () => {});  // a question reports the error
   return select;

@@ -15,6 +15,8 @@ const MAX_ANNOUNCED_LENGTH = 300;
 const newTurn = ({ text, files, model, members, options }) =>
   ({ key: newId(), text, files, model, members, options, state: 'running', asked: Date.now(), rounds: [] });
 
+const revisionOf = (turn, round) => ({ ...newTurn(turn), revises: round });
+
 export async function render(main, { signal, parts: [id = null] }) {
   await new Chat(id, signal).start(main);
 }
@@ -90,15 +92,20 @@ class Chat {
     return settings?.model === 'decent' && isReviewed(turn) ? { ...settings, model: turn.model } : settings;
   }
 
-  // An earlier answer stays, because it is paid and can be the better one.
   retry(key) {
     const settings = this.settingsFor(key);
     if (settings === null) return;
+    this.repeat(key, (last) =>
+      (last.revises && !hasReply(last) ? revisionOf(last, last.revises) : newTurn({ ...last, ...settings })));
+  }
+
+  // An earlier answer stays, because it is paid and can be the better one.
+  repeat(key, turnAfter) {
     this.focus();
     this.add(this.id, (turns) => {
       const last = turns.pop();
       if (last?.key !== key) return undefined;
-      const again = newTurn({ ...last, ...settings });
+      const again = turnAfter(last);
       return [...turns, ...hasReply(last) ? [{ ...last, replaced: true }, again] : [{ ...again, versions: last.versions }]];
     }).catch(() => {});  // a second click, or another tab
   }
@@ -152,6 +159,7 @@ class Chat {
       },
       keep: (draft) => keepFinished(turn.key, draft),
       retry: () => this.retry(turn.key),
+      revise: () => this.repeat(turn.key, (last) => revisionOf(last, last.answer.round)),
       edit: (input) => this.edit(turn.key, input),
       choose: (chosen) => this.choose(turn.key, chosen),
       showVersion: (shown, button) => this.showVersion(turn.key, shown, button),

@@ -13,6 +13,7 @@
 //   answer    see asking.js
 //   chosen    {member, model, text}: the answer from which the user continues, instead of the winner
 //   replaced  the next turn asks the same question again
+//   revises   the round whose answer this turn revises, with the same input
 //   omitted   the number of the conversation's oldest pictures that the request leaves out
 //   receivers, follows, consent    see receivers.js
 //   versions  see versions.js
@@ -94,7 +95,8 @@ const partOf = ({ type, data }) => new Promise((resolve, reject) => {
 
 /** Equal turns give equal bytes, which the node requires of a repetition. */
 export async function requestOf(turns) {
-  const { model, members, options: { temperature, max_tokens: maxTokens, seed, tools } } = turns.at(-1);
+  const { model, members, revises, options: { temperature, max_tokens: maxTokens, seed, tools } } = turns.at(-1);
+  if (revises) return { model: 'decent', merge_from: revises, stream: true, progress: false };
   const messages = await Promise.all(messagesOf(turns).map(async ({ role, content, pictures }) => ({
     role,
     content: pictures.length === 0 ? content
@@ -114,8 +116,13 @@ const sameJson = (a, b) => (canonicalValue(a) ?? a) === (canonicalValue(b) ?? b)
 export const sameCalls = (a, b) =>
   sameLists(a, b, (one, other) => one.name === other.name && sameJson(one.arguments, other.arguments));
 
+// A winner can end its text with a copy of the node's notes, which the node removes (node/api/reply_notes.h).
+const NOTES = /^\s*(?:[`~$<].*\n\s*)*---\s*\*\*Notes of the council\*\*[^]*, notes \w+\*\s*$/;
+const sameText = ({ role, content: sent }, signed) =>
+  sent === signed || (role === 'assistant' && sent.startsWith(signed) && NOTES.test(sent.slice(signed.length)));
+
 const sameMessage = (sent, { role, content, toolCalls, images = [] }) =>
-  sent.role === role && sent.content === content && !toolCalls &&
+  sent.role === role && sameText(sent, content) && !toolCalls &&
   sameLists(sent.pictures, images, (one, other) => equal(one.data, other.data) &&
     other.position === new TextEncoder().encode(content).length);
 

@@ -1,7 +1,7 @@
 // The line under an answer, and what it opens: the disagreement, all answers, and the proof.
 
-import { agreementInWords, levelBadge, levelInWords } from '../confidence_view.js';
-import { disagreementList, disputed, disputedResults, resultList } from '../disagreement.js';
+import { levelBadge } from '../confidence_view.js';
+import { disagreementList, resultList } from '../disagreement.js';
 import { fill, h, words } from '../dom.js';
 import { icon } from '../icons.js';
 import { choiceFact, withheldBadge } from '../explanation.js';
@@ -10,6 +10,7 @@ import { markdown } from '../markdown/view.js';
 import { mergeNotice } from '../merge_notice.js';
 import { member, namesInProof, namesInReports, oneWord } from '../names.js';
 import { onTrustChange, relationTo, trustCouncil } from '../own_council.js';
+import { disputed, levelInWords, summaryOfConfidence } from '../proof/summary_words.js';
 import { panelsOf, rankedAnswers, withMissing } from '../report.js';
 import { continueButton } from './draft_card.js';
 
@@ -29,22 +30,25 @@ export function factsOf({ facts }, checked) {
     const hasResults = !['good_scores', 'weak_scores'].includes(facts.confidence?.basis);
     const results = facts.results.map((one) => ({ ...one, stated: hasResults && Boolean(one.claim) }));
     const confidence = checked?.state === 'invalid' ? null : facts.confidence;
-    return { ...facts, confidence, results: disputed(results, confidence?.basis), who: namesInReports([facts]) };
+    // Conversations of earlier releases have stored no summary.
+    const summary = confidence && !facts.assurance?.withheld ? facts.summary ?? summaryOfConfidence(confidence, facts.answers) : null;
+    return { ...facts, confidence, summary, results: disputed(results, confidence?.basis), who: namesInReports([facts]) };
   }
   const { report } = checked, [{ answer }] = rankedAnswers(report);
   return {
     winner: answer.name, model: answer.model, assurance: report.aggregate.assurance,
-    answers: report.verdict.answerCount, confidence: report.confidence, results: disputedResults(report),
+    confidence: report.confidence, summary: report.summary,
     proposed: answer.toolCalls, who: namesInProof(report),
   };
 }
 
-function standingOf({ assurance, confidence, answers }) {
+function standingOf({ assurance, confidence, summary }) {
   if (assurance?.withheld)
     return h('span', { class: 'part agreement warn' }, assurance.withheld === 'held' ? 'call held' : 'call withheld');
-  const agreed = confidence && agreementInWords(confidence, answers);
+  const [, cause] = summary?.headline?.match(/: (.*)/s) ?? [];
+  const agreed = confidence?.basis === 'one_member' ? 'the only answer' : cause;
   return confidence && [levelBadge(confidence.level, levelInWords(confidence)), ' ',
-    agreed && h('span', { class: 'part agreement' }, agreed), ' ',
+    agreed && h('span', { class: 'part agreement' }, words(agreed)), ' ',
     confidence.judged < confidence.judges && h('span', { class: 'part' }, `${confidence.judged} of ${confidence.judges} judges`)];
 }
 
@@ -55,7 +59,10 @@ function markOf(checked) {
   return MARKS[relationTo(checked.report)];
 }
 
-const tokensInWords = ({ tokens, tokensKnown }) => `${tokensKnown ? '' : 'at least '}${plural(tokens, 'token')}`;
+function tokensInWords({ tokens, tokensKnown }) {
+  if (tokensKnown) return plural(tokens, 'token');
+  return tokens > 0 ? `at least ${plural(tokens, 'token')}` : 'cost unknown';
+}
 
 function line({ answer, members, chosen }, checked) {
   const facts = factsOf(answer, checked);
@@ -153,7 +160,7 @@ function proofInWords(checked, checkAgain) {
  * Returns {element, show(checked)}. `checked`: from check(), or null while it runs. on.verify() checks
  * again, and on.choose() sets the turn's `chosen`.
  */
-export function summary(turn, on, signal) {
+export function summaryLine(turn, on, signal) {
   const { answer, chosen } = turn;
   let checked = null, compared = null;
   const head = h('summary', {}), compare = h('div', {}), proof = h('div', { class: 'proof-note' });
@@ -163,8 +170,8 @@ export function summary(turn, on, signal) {
         answer.keptBy && [' ', h('a', { href: `#/rounds/${answer.keptBy}` }, 'Open the second pass')]),
       h('h3', {}, 'Proof'), proof,
       h('p', { class: 'hint' }, h('a', { href: `#/rounds/${answer.round}` }, 'Open the round'),
-        ' for all scores and the exact texts. The members report ',
-        `${count(answer.bill.tokens)} tokens; costs are estimates.`)));
+        ' for all scores and the exact texts.',
+        answer.bill.tokens > 0 && ` The members report ${count(answer.bill.tokens)} tokens; costs are estimates.`)));
   function toggled() {
     draw();
     if (element.open) element.scrollIntoView({ block: 'nearest' });

@@ -1,6 +1,6 @@
 // One question of a conversation, with its progress, answer or error.
 
-import { confidenceWarning, positionList } from '../confidence_view.js';
+import { confidenceWarning, summaryView } from '../confidence_view.js';
 import { errorNotice, fill, h, longText, notice, words } from '../dom.js';
 import { copyButton, iconButton } from '../icons.js';
 import { objectionsInWords, withheldNotice } from '../explanation.js';
@@ -14,7 +14,7 @@ import { DraftCard } from './draft_card.js';
 import { progress } from './progress.js';
 import { consentButtons, consentNotice } from './receivers.js';
 import { answerText, isAwaited, isRemembered } from './request.js';
-import { factsOf, summary } from './summary.js';
+import { factsOf, summaryLine } from './summary.js';
 
 const INCOMPLETE = new Map([
   ['max_output_tokens', 'The answer ends here, because the model reached its limit of tokens.'],
@@ -29,14 +29,10 @@ const callList = (calls) => calls.map((call) =>
   h('div', { class: 'call' }, h('code', {}, words(call.name)),
     call.arguments && longText(call.arguments, `Arguments of ${call.name}`)));
 
-function warning({ assurance, confidence, results, who }, checked) {
-  if (checked?.state !== 'invalid') return !assurance?.withheld && confidenceWarning(confidence, results, who);
+function warning(facts, checked) {
+  if (checked?.state !== 'invalid') return confidenceWarning(facts);
   return notice('error', h('p', { role: 'alert' }, h('strong', {}, 'Do not trust this answer. '), words(checked.reason)));
 }
-
-const otherResults = ({ assurance, confidence, results, who }) =>
-  !assurance?.withheld && ['plurality', 'agreement', 'objection', 'few_models'].includes(confidence?.basis) && results.length > 0 &&
-  h('div', { class: 'other-results' }, results.length > 2 ? 'Other results from' : 'Another result from', positionList(results.slice(1), who));
 
 function calls({ answer }, { assurance, proposed, who }) {
   if (!assurance?.withheld) {
@@ -71,7 +67,7 @@ const absenceHints = ({ absences = [] }) => absences.map(({ agent, part, cause }
   h('p', { class: 'hint', 'data-absent': agent }, `No ${part} from `, words(agent), ': ', words(cause)));
 
 export class TurnView {
-  /** on.retry() and on.resume() apply to the last turn. on.choose() sets `chosen`. asked.js and progress.js describe the others. */
+  /** on.retry(), on.revise() and on.resume() apply to the last turn. on.choose() sets `chosen`. asked.js and progress.js describe the others. */
   constructor(turn, on, leaving) {
     Object.assign(this, { on, leaving, shown: null, ready: Promise.resolve() });
     this.asked = new AskedView(turn, on);
@@ -155,7 +151,7 @@ export class TurnView {
 
   answer(turns, signal) {
     const turn = turns.at(-1), { text, incomplete, interrupted, facts, warnings = [] } = turn.answer;
-    const above = h('div', {}), below = h('div', {}), said = h('div', { class: 'said' });
+    const above = h('div', {}), below = h('div', {}), findings = h('div', {}), said = h('div', { class: 'said' });
     const choice = turn.chosen && this.choice(turn);
     const show = (checked) => {
       const known = factsOf(turn.answer, checked);
@@ -163,14 +159,15 @@ export class TurnView {
       choice?.show(checked);
       // The confidence and the other results describe the council's answer.
       fill(above, (!choice || checked?.state === 'invalid') && warning(known, checked));
-      fill(below, !choice && [calls(turn, known), otherResults(known)]);
+      fill(below, !choice && calls(turn, known));
+      fill(findings, !choice && summaryView(known.summary, known.who, this.on.revise));
       if (checked?.report?.review) fill(said, findingsView(checked.report.review, known.who));
     };
     const verify = async () => {
       line.show(null);
       show(await check(turns, signal));
     };
-    const line = summary(turn, { verify, choose: this.on.choose }, signal);
+    const line = summaryLine(turn, { verify, choose: this.on.choose }, signal);
     show(null);
     const content = !choice && text !== '' && markdown(text);
     if (content) this.ready = content.ready;
@@ -189,9 +186,11 @@ export class TurnView {
       interrupted && h('p', { class: 'hint' }, 'The request was interrupted, so this is the answer of its first round.'),
       turn.omitted > 0 && h('p', { class: 'hint', 'data-warning': 'pictures_omitted' },
         `This conversation has too many pictures, so the models did not see the first ${plural(turn.omitted, 'picture')}.`),
+      turn.revises === turn.answer.round && h('p', { class: 'hint', 'data-hint': 'unrevised' }, words(turn.answer.mergeText)),
       absenceHints(turn.answer),
       warnings.map(({ code, message }) => h('p', { class: 'hint', 'data-warning': code }, words(message))),
       h('div', { class: 'under' }, line.element, this.actions),
+      findings,
     ];
   }
 }

@@ -108,3 +108,22 @@ export const hasRepeatedName = (json) => Boolean(read(json)?.repeated);
 // Without white space and needless escapes, and with plain numbers. The text has a canonical value.
 export const normalSpelling = (json) =>
   Array.from(tokensOf(json, /["[\]{},:]|[\w.+-]+/g), scalarOf).join('');
+
+// A Map from each name of an object to the text of its value. Null for other texts. The text has a
+// canonical value, or is empty.
+export function membersOfObject(json) {
+  const tokens = tokensOf(json, /["[\]{},:]|[\w.+-]+/g);
+  if (tokens.next().value !== '{') return null;
+  const members = new Map();
+  let depth = 0, member = [];
+  for (const token of tokens) {
+    if (depth > 0 || !',}'.includes(token)) {
+      depth += Number('{['.includes(token)) - Number('}]'.includes(token));
+      member.push(token);
+    } else if (member.length > 0) {
+      members.set(stringOf(member[0]), member.slice(2).join(''));
+      member = [];
+    }
+  }
+  return members;
+}

@@ -5,6 +5,7 @@ import { ranksOnly, trimmed } from './input.js';
 import { prefixOf } from './merge.js';
 import { PHASE_ANSWER, PHASE_SHEET } from './roster.js';
 import { FIRST_WINNER_STAYS, enoughJudges } from './second_pass.js';
+import { differingFields } from './shared_fields.js';
 import { countIf, minShared } from './support.js';
 
 const GOOD_POINTS = 15, MIN_DIFFERENT_MODELS = 3, BARE_RESULT_BYTES = 64, MAX_RESULT_BYTES = 128;
@@ -39,6 +40,7 @@ const BASES = {
   plurality: ['medium', (counts) => `${agree(counts)} on the result.`],
   few_models: ['medium', (counts) => `${agree(counts)}, but they have too few different models.`],
   objection: ['medium', (counts) => `${agree(counts)}, but a judge objects.`],
+  differing_field: ['medium', (counts) => `${agree(counts)}, but several of them share another value in a field.`],
   good_scores: ['medium', (_, answers) => `Not cross-checked: the ${
     answers === 1 ? 'only answer' : `judges' favourite of ${answers}`}.`],
   merged: ['medium', () => 'The members read each other\'s answers, and merged them.'],
@@ -50,7 +52,7 @@ const BASES = {
   first_round: [null, () => 'The first round\'s answer stays, and its proof has the level.'],
 };
 
-const NO_FACTS = { objection: null, after_merge: null, objections: [], result: null, judged: 0, judges: 0 };
+const NO_FACTS = { objection: null, after_merge: null, objections: [], result: null, judged: 0, judges: 0, fields: [] };
 
 function reported(basis, facts, answers = 0) {
   const [level, sentence] = BASES[basis];
@@ -60,7 +62,7 @@ function reported(basis, facts, answers = 0) {
 const withoutWinner = ({ panels }, basis) =>
   reported(basis, { agreeing: 0, asked: panels[PHASE_ANSWER].size });
 
-const answersOf = (round) => round.answers.map(({ value }) => value.answer).filter(Boolean);
+export const answersOf = (round) => round.answers.map(({ value }) => value.answer).filter(Boolean);
 const bytesOf = (text) => new TextEncoder().encode(text);
 
 function scoreIn({ roster, input }, judge, { overall, scores, reason }) {
@@ -70,17 +72,21 @@ function scoreIn({ roster, input }, judge, { overall, scores, reason }) {
 }
 
 const readersOf = ({ input }) => input.sheets.filter((sheet) => !sheet.ranksOnly);
-const decisiveJudges = ({ roster, panels }) => Math.min(minShared(roster), panels[PHASE_SHEET].size);
+export const decisiveJudges = ({ roster, panels }) => Math.min(minShared(roster), panels[PHASE_SHEET].size);
 
 /** Judges that only rank leave too few that read. Different texts can then have one result. */
 export const lacksReaders = (round) =>
   readersOf(round).length < Math.min(round.input.sheets.length, decisiveJudges(round));
 
 // Each score of a call counts.
-function scoresOfWinner(round) {
-  const [winner] = round.aggregate.ranking;
-  const sheets = round.input.answers[winner].calls.length > 0 ? round.input.sheets : readersOf(round);
-  return sheets.map(({ author, entries }) => scoreIn(round, author, entries[winner]));
+export function scoresOf(round, position) {
+  const sheets = round.input.answers[position].calls.length > 0 ? round.input.sheets : readersOf(round);
+  return sheets.map(({ author, entries }) => scoreIn(round, author, entries[position]));
+}
+
+function fieldsOf(round) {
+  const texts = answersOf(round).map(({ text }, i) => (round.input.answers[i].form === 'value' ? text : ''));
+  return differingFields(texts.filter(Boolean), texts[round.aggregate.ranking[0]], minShared(round.roster));
 }
 
 const below = (scores, points) => scores.filter(({ score }) => score < points);
@@ -111,7 +117,7 @@ export function hasDifferentModels(answers) {
 }
 
 function basisOf(round) {
-  const { roster, panels, input: { answers, sheets }, aggregate } = round, scores = scoresOfWinner(round);
+  const { roster, panels, input: { answers, sheets }, aggregate } = round, scores = scoresOf(round, aggregate.ranking[0]);
   const [winner] = aggregate.ranking, support = aggregate.support[winner], asked = panels[PHASE_ANSWER].size;
   const refused = below(scores, roster.minCallScore).length, decisive = decisiveJudges(round);
   if (refused >= decisive) return 'judges_reject';
@@ -125,7 +131,8 @@ function basisOf(round) {
     const different = hasDifferentModels(answersOf(round).filter((_, i) => support.includes(i)));
     const independent = support.length >= minShared(roster) && different;
     if (!independent) return 'few_models';
-    return scoresObject(roster, scores) ? 'objection' : 'agreement';
+    if (scoresObject(roster, scores)) return 'objection';
+    return fieldsOf(round).length > 0 ? 'differing_field' : 'agreement';
   }
   const leads = (other) => countIf(other, (one) => !support.includes(one)) < support.length;
   if (support.length >= 2 && aggregate.support.every(leads)) return 'plurality';
@@ -143,7 +150,8 @@ function ofOwnWinner(round) {
     agreeing: support[winner].length, asked: panels[PHASE_ANSWER].size,
     judged, judges: judged && panels[PHASE_SHEET].size,
     result: input.answers[winner].calls.length > 0 ? null : sharedClaim(round, winner),
-    ...objectionsAmong(scoresOfWinner(round), roster),
+    fields: basis === 'differing_field' ? fieldsOf(round) : [],
+    ...objectionsAmong(scoresOf(round, winner), roster),
   }, input.answers.length);
 }
 
@@ -164,10 +172,9 @@ function canContradict(second, position) {
       (second.input.answers[position].form !== 'text' || second.sheets.some(findsResult));
 }
 
-function sharedClaim(round, position) {
+export function sharedClaim(round, position, minJudges = enoughJudges(round.roster, round.input)) {
   const claims = round.input.sheets.map(({ entries }) => entries[position].claim);
-  const isConfirmed = (claim) =>
-    claim && countIf(claims, (one) => one === claim) >= enoughJudges(round.roster, round.input);
+  const isConfirmed = (claim) => claim && countIf(claims, (one) => one === claim) >= minJudges;
   return claims.find(isConfirmed) ?? null;
 }
 
@@ -185,7 +192,7 @@ function ofKeptWinner(first, second) {
   return reported('overturned', { ...kept, after_merge: { agents, result } }, agents.length);
 }
 
-const keepsFirstWinner = (round) => round?.reply?.finishReason === FIRST_WINNER_STAYS;
+export const keepsFirstWinner = (round) => round?.reply?.finishReason === FIRST_WINNER_STAYS;
 
 // The object `confidence` of a node's report. `second`: the second pass after the round, or null.
 export function confidenceOf(round, second = null) {

@@ -44,6 +44,8 @@ function draftsOf({ roster, input, aggregate }) {
   }).slice(0, MAX_DRAFTS);
 }
 
+export const quotesWinner = (first) => draftsOf(first).includes(first.aggregate.ranking[0]);
+
 export function allowsSecondPass(first) {
   const { query, input, aggregate } = first;
   if (query.parent || query.candidates.length > 0 || !aggregate) return false;

@@ -14,6 +14,7 @@ import { fromHex, toHex } from './bytes.js';
 import { confidenceOf, lacksReaders, statesResult } from './confidence.js';
 import { reviewOf } from './review.js';
 import { PHASE_ANSWER, PHASE_SHEET, RULES, authorName } from './roster.js';
+import { summaryOf } from './summary.js';
 import { DECIDED, OUTCOMES, isZero } from './verdict.js';
 
 const byAuthor = (items, values) =>
@@ -118,7 +119,7 @@ export function makeReport(checked, second = null) {
   const isDecided = verdict.outcome === DECIDED;
   const panel = ({ members, size, faulty, minimum, gate }) => (
     { members, size, faulty, minimum, gate });
-  return {
+  const report = {
     clusterId: checked.clusterId,
     authenticated: checked.authenticated,
     signaturesChecked: checked.signaturesChecked,
@@ -146,6 +147,7 @@ export function makeReport(checked, second = null) {
     } : null,
     checks: checked.checks,
   };
+  return { ...report, summary: summaryOf(checked, second, report) };
 }
 
 // The result of each rule for the same score sheets: the report's `aggregate` with `winner` (an

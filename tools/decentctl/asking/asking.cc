@@ -14,6 +14,7 @@
 #include "node/api/held_calls.h"
 #include "node/client/cancel.h"
 #include "node/core/candidates.h"
+#include "node/core/nonce_marks.h"
 #include "node/council/council_models.h"
 #include "node/council/policies/guarded.h"
 #include "node/proof/causes.h"
@@ -25,6 +26,7 @@
 #include "tools/decentctl/asking/follow_up.h"
 #include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/asking/last_conversation.h"
+#include "tools/decentctl/asking/revising.h"
 #include "tools/decentctl/asking/unanswered.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/passphrase.h"
@@ -56,10 +58,9 @@ absl::Status AddGuardsOfNodes(const OnlineSetup& setup, Query& query) {
 }
 
 // Only for a person. Drafts would also show an answer that --min-confidence withholds.
-bool ShowsDrafts(const Context& context, const AskOptions& options) {
+bool ShowsDrafts(const Context& context, const AskOptions& options, const Query& query) {
   return options.interactive && context.screen.terminal && !options.quiet && !options.json &&
-         options.min_confidence.empty() &&
-         LiveView::ModeFor(context.err) == LiveView::Mode::kPicture;
+         !MinConfidenceOf(query) && LiveView::ModeFor(context.err) == LiveView::Mode::kPicture;
 }
 
 // Returns whether the round is cancelled. A program that sends a signal can return for the answer.
@@ -125,7 +126,7 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   progress.on_note = [&](const std::string& note) { view->Note(note); };
   progress.on_warning = [&](const std::string& warning) { warnings.insert(warning); };
   progress.on_restart = [&] { view->Restart(); };
-  if (ShowsDrafts(context, options)) {
+  if (ShowsDrafts(context, options, query)) {
     progress.on_drafts = [&](const ShownDrafts& drafts) { view->OnDrafts(drafts); };
   }
   const auto interrupted = [&] { return Interruption::Count() > 0 || options.cancels(); };
@@ -267,6 +268,10 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   const bool follows = options.continues || options.continue_from;
   if (follows) {
     const ExitCode found = FollowConversation(context, options, *setup, deadline, *request);
+    if (found != ExitCode::kOk) return found;
+  }
+  if (options.merge_from) {
+    const ExitCode found = ReviseStoredRound(context, options, *setup, *request);
     if (found != ExitCode::kOk) return found;
   }
   if (!options.continues && options.remembers && !options.estimate) last->MarkUnanswered();

@@ -37,6 +37,7 @@ struct AskOptions : OnlineOptions {
   bool continues = false;   // the question follows the user's last conversation
   bool remembers = false;   // the question and its answer become that conversation
   std::optional<std::string> continue_from{};  // the question follows this stored round instead
+  std::optional<std::string> merge_from{};     // revises this stored round, without a question
   std::vector<std::string> answers, answer_files;  // to judge
   std::optional<double> min_score;
   std::string min_confidence{};

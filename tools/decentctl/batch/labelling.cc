@@ -163,7 +163,7 @@ absl::StatusOr<Job::Symptom> Labelling::Accept(size_t item, const InquiryResult&
           .withheld = result.delivery.ending == Delivery::Ending::kLowConfidence,
           .incomplete = !absence.empty(),
           .error = error};
-  if (!result.confidence.objections.empty()) {
+  if (!result.confidence.objections.empty() || !result.confidence.fields.empty()) {
     const RoundReport report = ReportOf(result);
     kept.objections = Join(ObjectionLines(report, MemberNames(report)), "; ");
   }

@@ -16,6 +16,7 @@
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/view/round_progress.h"
+#include "tools/decentctl/view/summary_view.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 #include "tools/decentctl/view/warning.h"
@@ -60,6 +61,21 @@ std::string Declined(const RoundReport& report, const MemberNames& names) {
 
 // Why the phase ended at each signer. Example: "all arrived (ada, bob); enough, without waiting for
 // the others (cyd)". A terminal omits the signers, which readers take for the members that arrived.
+std::string ElapsedText(const Usage& usage) {
+  if (!usage.elapsed_ms) return "-";
+  return DurationText(absl::Milliseconds(std::min<uint64_t>(*usage.elapsed_ms, 1ull << 40)));
+}
+
+// Example: "time: ada 1.2 s, bob 14 s". Each judge reports its own time.
+std::string JudgesTimes(const RoundReport& report, const MemberNames& names) {
+  std::vector<std::string> times;
+  times.reserve(report.judges.size());
+  for (const ReportedJudge& judge : report.judges) {
+    times.push_back(absl::StrCat(names(judge.name), " ", ElapsedText(judge.sheet->usage)));
+  }
+  return absl::StrCat("time: ", absl::StrJoin(times, ", "));
+}
+
 std::string ClosedBy(const CheckedBundle& bundle, Phase phase, const Screen& screen) {
   if (bundle.verdict.outcome == Outcome::kCancelled) return "the round was cancelled";
   std::map<Closed, std::vector<std::string>> by_reason;
@@ -133,9 +149,7 @@ std::string DescribeRanking(const RoundReport& report, const MemberNames& names)
                names.by_model() ? one->name : one->answer->model,
                one->score ? FormatMicroPoints(*one->score) : "-",
                FormatOptional(usage.completion_tokens),
-               usage.elapsed_ms ? DurationText(absl::Milliseconds(
-                                      std::min<uint64_t>(*usage.elapsed_ms, 1ull << 40)))
-                                : "-"});
+               ElapsedText(usage)});
   }
   return table.ToString(2);
 }
@@ -266,7 +280,7 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
     text += screen.Entry("Confidence ", absl::StrCat(std::string(ConfidenceName(*confidence.level)),
                                                      ". ", confidence.text));
   }
-  if (!screen.terminal) {  // which has them above the answer
+  if (!screen.terminal) {  // which has them at the end
     for (const std::string& line : ObjectionLines(report, names)) {
       text += screen.Entry("Doubt      ", line);
     }
@@ -294,6 +308,9 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   if (sheets.ran) {
     absl::StrAppend(&text, "           ended: ", ClosedBy(bundle, sheets.phase, screen), "\n");
   }
+  if (screen.terminal && !report.judges.empty()) {
+    text += screen.Entry("           ", JudgesTimes(report, names));
+  }
   if (const std::string declined = Declined(report, names); !declined.empty()) {
     text += screen.Entry("           ", declined);
   }
@@ -314,7 +331,7 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   absl::StrAppend(&text, "Round      ", bundle.round.Hex(), "\n");
   if (report.earlier_round) absl::StrAppend(&text, "Earlier    ", report.earlier_round->Hex(), "\n");
   if (report.later_round) absl::StrAppend(&text, "Later      ", report.later_round->Hex(), "\n");
-  return text;
+  return text + RemarksBelow(report, screen);
 }
 
 Json MessagesAsJson(const Conversation& conversation) {

@@ -14,7 +14,6 @@
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/findings.h"
 #include "tools/decentctl/view/terminal_text.h"
-#include "tools/decentctl/view/warning.h"
 
 namespace decentd {
 namespace {

@@ -8,11 +8,13 @@
 #include "node/proof/objections.h"
 #include "node/report/disagreement.h"
 #include "node/report/merge_report.h"
+#include "node/report/summary.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/answer_text.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/member_names.h"
+#include "tools/decentctl/view/summary_view.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/warning.h"
 
@@ -21,6 +23,7 @@ namespace {
 
 constexpr size_t kMaxShownResults = 4;
 constexpr size_t kScoredColumns = 60;
+constexpr int kRowsOfBriefAnswer = 5;  // it stays on the screen with its summary
 constexpr double kMinGoodPoints = 10;
 constexpr int64_t kClearlyWorse = 5'000'000;  // micro-points
 
@@ -32,17 +35,24 @@ class ShortForm {
         more_(std::move(more)),
         names_(report),
         merge_(MergeOf(report)),
-        results_(ResultsOf(report)) {}
+        results_(ResultsOf(report)),
+        summary_(screen.terminal ? SummaryOfAnswer(report) : std::nullopt) {}
 
   std::string ToString(const Invocation& invocation) const {
     const std::string body = Body();
-    const std::string others = held() ? Held() : Disagreement();
-    return Concat(WarningAbove(report_, screen_), body, body.empty() ? "" : "\n",
-                  Footer(body.find(FrameTag()) != body.npos), others,
-                  NextStep(!others.empty(), invocation));
+    const std::string answer =
+        Concat(WarningAbove(report_, screen_), body, body.empty() ? "" : "\n");
+    const std::string footer = Footer(body.find(FrameTag()) != body.npos);
+    if (!summary_) return Concat(answer, footer, held() ? Held() : Disagreement());
+    const std::string next = NextSteps(*summary_, invocation);
+    const bool is_brief = std::ranges::count(answer, '\n') <= kRowsOfBriefAnswer;
+    const std::string beside = Concat(is_brief ? answer : "", footer, next);
+    return Concat(answer, footer, OtherResultsBelow(report_, screen_, beside), next);
   }
 
-  std::string Footer(bool framed) const { return Line(framed) + Missing(); }
+  std::string Footer(bool framed) const {
+    return Line(framed) + Missing() + RemarksBelow(report_, screen_);
+  }
 
  private:
   bool held() const { return report_.delivery.ending == Delivery::Ending::kWithheld; }
@@ -71,8 +81,7 @@ class ShortForm {
 
   // A pipe keeps the words of the releases without levels.
   std::string Agreement() const {
-    const std::string level = screen_.terminal && !held() ? LevelInWords(report_) : "";
-    if (!level.empty()) return level;
+    if (summary_ && !summary_->headline.empty()) return PrintableLine(summary_->headline);
     size_t answers = 0;
     for (const HeldResult& result : results_) answers += result.members.size();
     if (merged()) return Concat("merged from ", FormatCount(answers, "answer"));
@@ -109,7 +118,10 @@ class ShortForm {
     if (const auto& of = report_.confidence; screen_.terminal && of.judged < of.judges) {
       parts.push_back(Concat(of.judged, " of ", of.judges, " judges"));
     }
-    if (screen_.terminal && merged()) parts.emplace_back("merged");
+    if (const size_t count = report_.confidence.objections.size(); summary_ && count > 0) {
+      parts.push_back(FormatCount(count, "objection"));
+    }
+    if (summary_ && merged() && report_.confidence.warns()) parts.emplace_back("merged");
     const bool warned = screen_.terminal && report_.confidence.warns();
     // Likelihoods lower the winner's score, although they find no fault.
     const bool ranked = !of_client() && report_.winner->answer->tool_calls.empty() &&
@@ -122,9 +134,10 @@ class ShortForm {
     if (delivery.assurance) parts.push_back(Concat("call ", LevelName(delivery.assurance->level)));
     if (delivery.ending == Ending::kTokenLimit) parts.emplace_back("cut at the token limit");
     if (delivery.ending == Ending::kFiltered) parts.emplace_back("cut by a content filter");
+    const bool overturned = screen_.terminal && report_.confidence.after_merge;
     if (report_.over_limit) {
       parts.emplace_back(merge_ ? "not merged (cost limit)" : "not asked again (cost limit)");
-    } else if (merge_ && !merged() && !warned && merge_->status != "equal_answers") {
+    } else if (merge_ && !merged() && !overturned && merge_->status != "equal_answers") {
       parts.emplace_back(merge_->status == "kept" ? "no merge was better" : "not merged");
     }
     return parts;
@@ -188,20 +201,23 @@ class ShortForm {
     return text;
   }
 
-  // The judges' prompt gives 10 to 14 points to an answer that is right, but misses something.
-  // `named`: a heading has the command already.
-  std::string NextStep(bool named, const Invocation& invocation) const {
-    if (!screen_.terminal || of_client() || WarningLines(report_).empty()) return "";
-    const auto gaps = std::ranges::count_if(report_.confidence.objections, [](const auto& one) {
-      return one.points >= kMinGoodPoints;
-    });
-    const bool incomplete = 2 * gaps > report_.confidence.judged && report_.winner != nullptr &&
-                            report_.winner->answer->tool_calls.empty();
-    if (!incomplete) return named ? "" : Concat("All answers and reasons: ", more_, "\n");
-    return Concat(screen_.Striking("By the judges' scores, this answer is incomplete."),
-                  "\n  Read the other answers: ", more_,
-                  "\n  List all members' findings: ", invocation.Advised("review"),
-                  " --file FILE\n");
+  std::string NextSteps(const AnswerSummary& summary, const Invocation& invocation) const {
+    std::string text;
+    const auto add = [&](const char* title, const std::string& command) {
+      Append(text, screen_.Faint(title), command, "\n");
+    };
+    if (report_.confidence.warns() || !summary.detail.empty() || !summary.objections.empty() ||
+        !summary.other_results.empty()) {
+      add("All answers and reasons: ", more_);
+    }
+    if (summary.revisable && report_.proof.authenticated) {
+      add("Revise this answer:      ",
+          invocation.Advised("ask --merge-from " + report_.proof.round.Hex().substr(0, 8)));
+    }
+    if (report_.confidence.basis == Basis::kUnchecked) {
+      add("Find larger models:      ", invocation.Advised("models"));
+    }
+    return text;
   }
 
   std::string Heading(const char* title) const {
@@ -260,25 +276,19 @@ class ShortForm {
 
   std::string Disagreement() const {
     if (of_client()) return Scores();
-    if (report_.unread) return "";
-    if (screen_.terminal && report_.confidence.basis == Basis::kDisagreement && !merged()) {
-      return "";  // the warning has the results
-    }
-    const std::vector<HeldResult> results = screen_.terminal ? DisputedResults(report_) : results_;
-    if (results.size() < 2) return "";
-    const bool comparable = screen_.terminal || AreComparable();
-    const int64_t best = results.front().score.value_or(0);
+    if (report_.unread || results_.size() < 2) return "";
+    const bool comparable = AreComparable();
+    const int64_t best = results_.front().score.value_or(0);
     std::string others;
     size_t count = 1;
-    for (size_t i = 1; i < results.size(); ++i) {
-      if (!comparable && results[i].score.value_or(best) > best - kClearlyWorse) continue;
-      if (++count <= kMaxShownResults) others += Position(results[i]) + LowestRemark(results[i]);
+    for (size_t i = 1; i < results_.size(); ++i) {
+      if (!comparable && results_[i].score.value_or(best) > best - kClearlyWorse) continue;
+      if (++count <= kMaxShownResults) others += Position(results_[i]) + LowestRemark(results_[i]);
     }
     if (others.empty()) return "";
     if (count > kMaxShownResults) Append(others, "  - and ", count - kMaxShownResults, " more\n");
-    const bool earlier = merged() || (screen_.terminal && report_.confidence.after_merge);
-    return Concat(Heading(earlier ? "Disagreement before the merge" : "Disagreement"),
-                  comparable ? Position(results.front()) : "", others);
+    return Concat(Heading(merged() ? "Disagreement before the merge" : "Disagreement"),
+                  comparable ? Position(results_.front()) : "", others);
   }
 
   const RoundReport& report_;
@@ -287,6 +297,7 @@ class ShortForm {
   const MemberNames names_;
   const std::optional<MergeReport> merge_;
   const std::vector<HeldResult> results_;
+  const std::optional<AnswerSummary> summary_;  // only on a terminal
 };
 
 }  // namespace

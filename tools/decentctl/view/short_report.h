@@ -1,5 +1,4 @@
-// The result of `ask` for a person: a warning if needed, the answer, one line, and the
-// disagreement.
+// The result of `ask` for a person: a warning if needed, the answer, and its summary.
 #pragma once
 
 #include <string>
@@ -14,7 +13,7 @@ namespace decentd {
 // `more`: the command or flag that shows the judges' reasons.
 std::string ShortReport(const RoundReport& report, const Screen& screen, std::string more,
                         const Invocation& invocation);
-// Only the line below the answer, and the missing members.
+// Only the line below the answer, the missing members, and the objections.
 std::string ReportFooter(const RoundReport& report, const Screen& screen);
 
 }  // namespace decentd

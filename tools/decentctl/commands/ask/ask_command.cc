@@ -16,6 +16,7 @@
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/short_report.h"
+#include "tools/decentctl/view/summary_view.h"
 #include "tools/decentctl/view/warning.h"
 
 namespace decentd {
@@ -63,12 +64,12 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
     return ExitCodeFor(context, options, report);
   }
   const bool decided = bundle.verdict.outcome == Outcome::kDecided;
-  if (const auto lines = WarningLines(report);
-      !lines.empty() && (options.quiet || !context.screen.terminal)) {
-    context.Warn(Join(lines, "\n  "));
-  }
+  const std::vector<std::string> warning = WarningLines(report);
+  if (!warning.empty() && !context.screen.terminal) context.Warn(Join(warning, "\n  "));
   if (options.quiet) {
+    context.err << WarningAbove(report, context.screen);
     context.out << QuietAnswer(context, options, report) << std::flush;
+    if (!warning.empty() && context.screen.terminal) context.err << ReportFooter(report, context.screen);
     if (decided) {
       using enum Delivery::Ending;
       if (report.delivery.ending == kTokenLimit) context.Warn("the token limit cut the answer");
@@ -127,7 +128,7 @@ void AddRoundOptions(CLI::App* command, AskOptions& options) {
   auto* details =
       command->add_flag("--details")->description("Print the full report, as in a pipe");
   command->add_flag("--short")
-      ->description("Print the answer, one line and the other results, as on a terminal")
+      ->description("In a pipe, print only the answer, one line and the other results")
       ->excludes(details);
 }
 
@@ -136,6 +137,17 @@ ExitCode RunRound(Context& context, const CLI::App& command, AskOptions& options
                        (context.screen.terminal || command.count("--short") > 0);
   options.interactive = true;
   return RunAsk(context, options);
+}
+
+// The first given option that a revision cannot use, or nothing.
+std::string OptionOfNewQuestion(const CLI::App& ask) {
+  for (const char* name :
+       {"question", "--file", "--stdin", "--image", "--system", "--continue", "--continue-from",
+        "--model", "--members", "--committee", "--tools", "--judges-optional", "--wait-for-all",
+        "--max-tokens", "--temperature", "--top-p", "--seed", "--detach"}) {
+    if (ask.count(name) > 0) return name;
+  }
+  return "";
 }
 
 void AddJudgeCommand(CLI::App& app, Context& context) {
@@ -166,8 +178,9 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
 }  // namespace
 
 ExitCode RunAsk(Context& context, const AskOptions& options) {
-  const bool warned = WarnOfUnreadInput(context, options);
-  absl::StatusOr<ChatMessage> question = ReadQuestionInput(context, options);
+  const bool warned = options.merge_from || WarnOfUnreadInput(context, options);
+  absl::StatusOr<ChatMessage> question = ChatMessage{};
+  if (!options.merge_from) question = ReadQuestionInput(context, options);
   if (!question.ok()) return context.Fail(ExitCode::kUsage, question.status());
   if (absl::Status usable = CheckOutputFiles(options); !usable.ok()) {
     return context.Fail(ExitCode::kError, usable);
@@ -246,11 +259,17 @@ void AddAskCommands(CLI::App& app, Context& context) {
   ask->add_option("--temperature", options->temperature, "Sampling temperature, 0 to 2");
   ask->add_option("--top-p", options->top_p, "Nucleus sampling, above 0 up to 1");
   ask->add_option("--seed", options->seed, "Sampling seed; some models ignore it");
+  ask->add_option_function<std::string>(
+         "--merge-from", [options](const std::string& id) { options->merge_from = id; },
+         "Revise this round's answer: its members read all answers and the judges' reasons, and "
+         "answer again")
+      ->type_name("ID");
   SetExamples(ask,
               {"decentctl ask \"Which planet has the most moons?\"",
                "decentctl ask why is the sky blue",
                "decentctl ask --continue \"And the fewest?\"",
                "decentctl ask --continue-from 3f9a1c07 \"And in winter?\"",
+               "decentctl ask --merge-from 3f9a1c07",
                "decentctl ask -m llama3.2 \"Translate 'thank you' into Polish\"",
                "decentctl ask --model decent-auto \"What is 17 * 23?\"",
                "decentctl ask --model decent-merge \"Plan a week in Rome\"",
@@ -262,6 +281,11 @@ void AddAskCommands(CLI::App& app, Context& context) {
                "git diff | decentctl ask \"Summarize this\" --stdin --timeout 10m",
                "decentctl ask \"Why is the sky blue?\" --node 127.0.0.1:8400 --save round.bundle"});
   SetAction(ask, context, [&context, options, ask] {
+    if (const std::string other = options->merge_from ? OptionOfNewQuestion(*ask) : ""; !other.empty()) {
+      return context.Fail(ExitCode::kUsage,
+                          Concat("--merge-from repeats the round's question with its members and "
+                                 "options, so it allows no ", other));
+    }
     options->remembers = ask->count("--no-history") == 0;
     if (options->remembers) NoteChoice(*options);
     absl::StatusOr<std::string> question = JoinQuestionWords(options->question, ask->remaining());

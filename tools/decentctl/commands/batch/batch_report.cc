@@ -82,8 +82,8 @@ std::string DescribeObjections(const LabelTotals& totals) {
   const std::vector<size_t>& lines = totals.objected;
   std::string text = Concat("line ", lines.front(), ": ", totals.objection);
   if (lines.size() == 1) return text;
-  Append(text, " | Judges also object in ", FormatCount(lines.size() - 1, "other row"), " (line ",
-         lines[1]);
+  Append(text, " | Judges or members also object in ", FormatCount(lines.size() - 1, "other row"),
+         " (line ", lines[1]);
   for (size_t i = 2; i < std::min(lines.size(), kMaxNamedLines); ++i) Append(text, ", ", lines[i]);
   return Concat(text, lines.size() > kMaxNamedLines ? ", ..." : "",
                 "); see 'decentctl explain' for a row's round");

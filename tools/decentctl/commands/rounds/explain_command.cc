@@ -8,8 +8,8 @@
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/explanation.h"
 #include "tools/decentctl/view/short_report.h"
+#include "tools/decentctl/view/summary_view.h"
 #include "tools/decentctl/view/terminal_text.h"
-#include "tools/decentctl/view/warning.h"
 
 namespace decentd {
 namespace {

@@ -1,0 +1,99 @@
+#include "node/api/reply_notes.h"
+
+#include <optional>
+
+#include "absl/strings/ascii.h"
+#include "crypto/digest.h"
+#include "node/api/client_format.h"
+#include "node/api/open_blocks.h"
+#include "node/core/second_pass.h"
+#include "node/report/summary.h"
+#include "node/text/inert_markdown.h"
+#include "node/text/text.h"
+#include "re2/re2.h"
+
+namespace decentd {
+namespace {
+
+// Stored chats depend on these texts and on the mark, so they never change.
+constexpr std::string_view kNotesRule = "\n\n---\n", kNotesHeading = "\n**Notes of the council**";
+constexpr std::string_view kNotesMarkStart = ", notes ";
+constexpr size_t kNotesMarkDigits = 12;
+constexpr int kMaxLinesBeforeNotes = 16;  // of EndOfOpenBlocks and the rule
+
+std::string WithoutWhiteSpace(std::string_view text) {
+  std::string rest(text);
+  std::erase_if(rest, [](char c) { return absl::ascii_isspace(c); });
+  return rest;
+}
+
+std::string MarkOfNotes(std::string_view text, std::string_view notes) {
+  const std::string digest = Sha256(WithoutWhiteSpace(Concat(text, notes))).Hex();
+  return Concat(kNotesMarkStart, digest.substr(0, kNotesMarkDigits), "*");
+}
+
+// Programs such as `llm` print the reply on a terminal. Scripts and emoji need the two joiners.
+std::string InertLine(std::string words) {
+  static const RE2 hidden(R"([\p{Cc}\p{Z}]+|[^\P{Cf}\x{200C}\x{200D}]+)");
+  RE2::GlobalReplace(&words, hidden, " ");
+  return InertMarkdown(words);
+}
+
+std::string NotesOf(const AnswerSummary& summary, const RoundReport& report) {
+  const Roster& roster = report.proof.roster;
+  const auto label = [&](const std::string& name) {
+    const std::string& model = roster.node(roster.FindName(name).value()).model_family;
+    return model.empty() ? name : Concat(model.substr(model.rfind('/') + 1), " (", name, ")");
+  };
+  std::string items;
+  const auto add = [&](std::string_view title, const std::string& words) {
+    if (!words.empty()) Append(items, "\n- ", title, InertLine(words));
+  };
+  add("", summary.warning);
+  add("", summary.detail);
+  for (const auto& one : summary.objections) add("**Objection:** ", RemarkInWords(one, label));
+  if (summary.more_objections > 0) add("", MoreObjectionsInWords(summary.more_objections));
+  if (summary.remark) add("Judge ", RemarkInWords(*summary.remark, label));
+  for (const OtherResult& one : summary.other_results) {
+    add("Another result from ", OtherResultInWords(one, label));
+  }
+  const std::string& level = summary.headline.empty() ? report.confidence.text : summary.headline;
+  return Concat(kNotesHeading, " · ", InertLine(level), items.empty() ? "" : "\n", items,
+                "\n\n*Answer of ", InertLine(label(report.winner->name)), ", round ",
+                report.proof.round.Hex().substr(0, 8));
+}
+
+}  // namespace
+
+std::string WithNotes(std::string text, const RoundReport& report) {
+  const Query& query = report.proof.query;
+  const std::optional<AnswerSummary> summary = SummaryOfAnswer(report);
+  if (!summary || report.delivery.assurance || !query.sampling.response_format.empty() ||
+      AskedMessages(query).back().content == kAskForSummary) {
+    return text;
+  }
+  const std::string notes = NotesOf(*summary, report);
+  return Concat(text, EndOfOpenBlocks(text), kNotesRule, notes, MarkOfNotes(text, notes));
+}
+
+std::string_view WithoutNotes(std::string_view text) {
+  const size_t heading = text.rfind(kNotesHeading);
+  if (heading == text.npos) return text;
+  const size_t mark = text.rfind(kNotesMarkStart);
+  if (mark == text.npos || mark < heading) return text;
+  const std::string_view notes = text.substr(heading, mark - heading);
+  std::string_view answer = text.substr(0, heading);
+  for (int line = 0; line < kMaxLinesBeforeNotes; ++line) {
+    answer = answer.substr(0, answer.rfind('\n'));
+    if (MarkOfNotes(answer, notes) != Trim(text.substr(mark))) continue;
+    const std::string_view between = text.substr(answer.size(), heading - answer.size());
+    for (const char of_empty_line : {'\r', '\n', '\r'}) {
+      if (answer.ends_with(of_empty_line)) answer.remove_suffix(1);
+    }
+    const std::string expected = Concat(EndOfOpenBlocks(answer), kNotesRule);
+    return WithoutWhiteSpace(between) == WithoutWhiteSpace(expected) ? answer : text;
+  }
+  return text;
+}
+
+}  // namespace decentd

@@ -1,0 +1,21 @@
+// The summary as Markdown at the end of a reply, for chat programs that show nothing else. The
+// suffix "-notes" of a model's name requests it. Pure, thread-safe.
+//
+// A winner can write notes of its own. The real ones always come last, outside all of its blocks.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "node/report/round_report.h"
+
+namespace decentd {
+
+// Returns `text` unchanged if a program reads the reply: a call, JSON, or a conversation's summary.
+std::string WithNotes(std::string text, const RoundReport& report);
+
+// Removes one complete block of notes from the end, if its mark has the digest of the text and the
+// notes. Clients trim texts and change line breaks, so white space does not count.
+std::string_view WithoutNotes(std::string_view text);
+
+}  // namespace decentd

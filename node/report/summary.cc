@@ -1,0 +1,207 @@
+#include "node/report/summary.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "node/core/aggregate/support.h"
+#include "node/core/second_pass.h"
+#include "node/council/revision.h"
+#include "node/proof/facts.h"
+#include "node/report/disagreement.h"
+#include "node/report/excerpt.h"
+#include "node/text/text.h"
+
+namespace decentd {
+namespace {
+
+constexpr size_t kLongAnswerBytes = 400;
+// A reason begins with the answer's result, so only a brief result stands beside it.
+constexpr size_t kBriefResultBytes = 64;
+
+std::string InQuotes(const std::string& words) { return Dump(Json(words)); }
+
+std::string ClaimOfEnoughJudges(const CheckedBundle& proof, size_t position) {
+  return SharedClaim(proof, position, static_cast<int>(aggregate::MinShared(proof.roster)));
+}
+
+std::string HeadlineOf(const ReportedConfidence& confidence, const std::string& claim,
+                       size_t answers) {
+  if (!confidence.level) return "";
+  const std::string level = Concat(ConfidenceName(*confidence.level), " confidence: ");
+  const std::string count = Concat(level, confidence.agreeing, " of ", confidence.asked);
+  // The members have not confirmed the rest of the text.
+  const std::string agree =
+      Concat(count, " agree on ", claim.empty() ? "the result" : InQuotes(claim));
+  switch (confidence.basis) {
+    case Basis::kJudgesReject:
+      return "rejected by the judges";
+    case Basis::kFewApprovals:
+      return level + "too few judges approve it";
+    case Basis::kWeakScores:
+      return level + "too few judges find it good";
+    case Basis::kOverturned:
+      return level + "the members changed their result";
+    case Basis::kUnchecked:
+      return level + "not checked";
+    case Basis::kDifferingField:
+      return level + "the members differ in a field";
+    case Basis::kMerged:
+      return level + "merged answer";
+    case Basis::kFewModels:
+      return agree + ", but few models";
+    case Basis::kObjection:
+      return agree + ", but a judge objects";
+    case Basis::kGoodScores:
+      return Concat("not cross-checked: the judges' favourite of ", answers);
+    default:
+      return confidence.agreeing == 1 ? count + " agrees" : agree;
+  }
+}
+
+std::string WarningOf(const ReportedConfidence& confidence) {
+  if (confidence.basis == Basis::kUnchecked) {
+    return "Not checked: too few of these models are large enough to judge answers.";
+  }
+  return confidence.warns() ? confidence.text : "";
+}
+
+std::string DetailOf(const ReportedConfidence& confidence) {
+  const auto& change = confidence.after_merge;
+  if (!change) return DifferingFieldsInWords(confidence);
+  return Concat("After reading each other, ", change->members.size(), " of ", confidence.asked,
+                " say ", InQuotes(PlainExcerpt(change->result)), ".");
+}
+
+// The median one. Judges favour their own member's answer, so its judge is left out.
+std::optional<JudgeRemark> TypicalRemark(const CheckedBundle& proof, size_t position) {
+  const std::string& author = proof.roster.node(proof.input->answers[position].author).name;
+  std::vector<JudgeRemark> remarks = ScoresOfAnswer(proof, position);
+  std::erase_if(remarks,
+                [&](const auto& one) { return one.judge == author || one.reason.empty(); });
+  if (remarks.empty()) return std::nullopt;
+  std::ranges::stable_sort(remarks, {}, &JudgeRemark::points);
+  return remarks[(remarks.size() - 1) / 2];
+}
+
+std::string StandingOf(const CheckedBundle& proof, size_t position) {
+  const std::vector<JudgeRemark> scores = ScoresOfAnswer(proof, position);
+  const auto refused = std::ranges::count_if(scores, [&](const JudgeRemark& one) {
+    return one.points < proof.roster.parameters().min_call_score;
+  });
+  const int decisive = DecisiveJudges(proof.roster);
+  if (refused >= decisive) return "rejected";
+  return std::ssize(scores) - refused >= decisive ? "accepted" : "";
+}
+
+std::string BriefResult(const CheckedBundle& proof, size_t position, bool has_remark) {
+  const Answer& answer = AnswerAt(proof, position);
+  std::string calls;
+  for (const ToolCall& call : answer.tool_calls) {
+    Append(calls, "calls ", call.name, " ", call.arguments, " ");
+  }
+  if (!calls.empty()) return LiteralExcerpt(calls);
+  const auto fits = [&](const std::string& words) {
+    return !words.empty() && (!has_remark || words.size() <= kBriefResultBytes);
+  };
+  if (std::string claim = ClaimOfEnoughJudges(proof, position); fits(claim)) return claim;
+  if (!fits(answer.text)) return "";
+  const bool is_prose = proof.input->answers[position].form == AggregateAnswer::Form::kText;
+  return is_prose ? PlainExcerpt(answer.text) : LiteralExcerpt(answer.text);
+}
+
+std::vector<OtherResult> OtherResultsOf(const CheckedBundle& proof) {
+  const size_t winner = WinnerIn(*proof.aggregate);
+  if (proof.aggregate->support[winner].size() == proof.input->answers.size()) return {};
+  std::vector<OtherResult> others;
+  for (const HeldResult& held : DisputedResults(RoundReport(proof))) {
+    if (held.position == winner) continue;
+    const std::optional<JudgeRemark> remark = TypicalRemark(proof, held.position);
+    others.push_back({held.members, StandingOf(proof, held.position),
+                      BriefResult(proof, held.position, remark.has_value()), remark});
+  }
+  return others;
+}
+
+Json RemarkJson(const std::optional<JudgeRemark>& remark) {
+  if (!remark) return {};
+  return {{"agent", remark->judge}, {"score", remark->points}, {"reason", OrNull(remark->reason)}};
+}
+
+}  // namespace
+
+std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
+  const Query& query = report.proof.query;
+  if (!report.has_answer() || query.review || !query.candidates.empty() ||
+      report.delivery.ending == Delivery::Ending::kWithheld) {
+    return std::nullopt;
+  }
+  const ReportedConfidence& confidence = report.confidence;
+  AnswerSummary summary{.headline = HeadlineOf(confidence, "", report.answers.size()),
+                        .warning = WarningOf(confidence),
+                        .detail = DetailOf(confidence),
+                        .objections = confidence.objections};
+  summary.objections.resize(
+      std::min(summary.objections.size(), aggregate::MinShared(report.proof.roster)));
+  summary.more_objections = confidence.objections.size() - summary.objections.size();
+  // The round in which the delivered answer has won.
+  const CheckedBundle* won = KeepsFirstWinner(report.proof.reply) ? report.earlier : &report.proof;
+  if (won == nullptr) return summary;
+  const size_t winner = WinnerIn(*won->aggregate);
+  const Answer& answer = AnswerAt(*won, winner);
+  const std::string claim = answer.tool_calls.empty() ? ClaimOfEnoughJudges(*won, winner) : "";
+  summary.headline = HeadlineOf(confidence, claim, won->input->answers.size());
+  if (summary.objections.empty() && answer.text.size() > kLongAnswerBytes) {
+    summary.remark = TypicalRemark(*won, winner);
+  }
+  summary.other_results = OtherResultsOf(*won);
+  const bool was_merged = report.later != nullptr && KeepsFirstWinner(report.later->reply);
+  summary.revisable = !summary.objections.empty() && !was_merged && IsWorthRevising(report.proof);
+  return summary;
+}
+
+Json AnswerSummaryJson(const std::optional<AnswerSummary>& summary) {
+  if (!summary) return {};
+  Json objections = Json::array(), others = Json::array();
+  for (const JudgeRemark& one : summary->objections) objections.push_back(RemarkJson(one));
+  for (const OtherResult& one : summary->other_results) {
+    others.push_back({{"agents", one.members},
+                      {"standing", OrNull(one.standing)},
+                      {"result", OrNull(one.result)},
+                      {"remark", RemarkJson(one.remark)}});
+  }
+  return {{"headline", OrNull(summary->headline)},       {"warning", OrNull(summary->warning)},
+          {"detail", OrNull(summary->detail)},           {"objections", std::move(objections)},
+          {"more_objections", summary->more_objections}, {"remark", RemarkJson(summary->remark)},
+          {"other_results", std::move(others)},          {"revisable", summary->revisable}};
+}
+
+std::string RemarkInWords(const JudgeRemark& remark, const MemberLabel& label) {
+  return Concat(label(remark.judge), " gave it ", std::floor(remark.points), " of 20",
+                remark.reason.empty() ? "" : ": ", remark.reason);
+}
+
+std::string OtherResultInWords(const OtherResult& other, const MemberLabel& label) {
+  std::vector<std::string> names = other.members;
+  for (std::string& name : names) name = label(name);
+  std::string words = Join(names, " and ");
+  if (!other.standing.empty()) Append(words, ", ", other.standing);
+  if (!other.result.empty()) Append(words, ": ", InQuotes(other.result));
+  if (other.remark) Append(words, ". ", RemarkInWords(*other.remark, label));
+  return words;
+}
+
+std::string MoreObjectionsInWords(size_t count) {
+  return Concat(count, count == 1 ? " more judge objects." : " more judges object.");
+}
+
+std::string DifferingFieldsInWords(const ReportedConfidence& confidence) {
+  std::vector<std::string> names = confidence.fields;
+  for (std::string& name : names) {
+    name = name.empty() ? "the whole answer" : InQuotes(LiteralExcerpt(name));
+  }
+  return names.empty() ? ""
+                       : Concat("Other members share another value of ", Join(names, ", "), ".");
+}
+
+}  // namespace decentd

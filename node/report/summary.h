@@ -1,0 +1,57 @@
+// The judges' findings that stand below an answer, in each front end. The chat derives the same
+// from its own proof (tools/dashboard/proof/summary.js). Pure, thread-safe.
+//
+// A faulty judge writes any reason and claim. So one judge's words always carry its name, and only
+// a claim of more judges than can be faulty stands without a name.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/report/json.h"
+#include "node/report/low_confidence.h"
+#include "node/report/round_report.h"
+
+namespace decentd {
+
+// A judge's score of one answer, with its reason.
+using JudgeRemark = ReportedConfidence::Doubt;
+
+// A result that contradicts the answer.
+struct OtherResult {
+  std::vector<std::string> members{};
+  std::string standing{};  // "accepted" or "rejected"; empty if too few judges do either
+  std::string result{};    // in a few words without Markdown; empty if the remark must name it
+  std::optional<JudgeRemark> remark{};
+};
+
+// All texts except `warning` can contain words of members.
+struct AnswerSummary {
+  std::string headline{};  // medium confidence: 2 of 3 agree on "yes"; empty without a level
+  std::string warning{};   // the one line above an answer whose level is low or rejected
+  std::string detail{};    // the differing fields, or the members' result after a merge
+  std::vector<JudgeRemark> objections{};  // enough to include an honest judge's
+  size_t more_objections = 0;
+  std::optional<JudgeRemark> remark{};  // on a long answer without an objection
+  std::vector<OtherResult> other_results{};
+  bool revisable = false;
+};
+
+// No value if the client receives no member's answer, as after a failure or a review.
+std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report);
+
+Json AnswerSummaryJson(const std::optional<AnswerSummary>& summary);
+
+// Parts of a summary as plain text, which each front end makes inert.
+// gpt-5 gave it 10 of 20: It locks the table.
+std::string RemarkInWords(const JudgeRemark& remark, const MemberLabel& label);
+// qwen3, rejected: "1658". gpt-5 gave it 2 of 20: The year is wrong.
+std::string OtherResultInWords(const OtherResult& other, const MemberLabel& label);
+// 2 more judges object.
+std::string MoreObjectionsInWords(size_t count);
+// Empty if no field of a JSON answer has lowered the level.
+std::string DifferingFieldsInWords(const ReportedConfidence& confidence);
+
+}  // namespace decentd

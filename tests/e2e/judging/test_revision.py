@@ -1,0 +1,122 @@
+"""A finished round is revised with only its second pass."""
+
+import re
+
+from exit_statuses import LOW_CONFIDENCE, REFUSED, USAGE
+from fake_model import ANSWER
+from http_cluster import CHAT, KEY, authorized, error_code, question
+from page_writers import REVISED, PagesCouncil, content, page
+from programs import decentctl, decentctl_json
+
+
+class Revision(PagesCouncil):
+    def first(self, **parameters):
+        round_id = self.chat(**parameters)["decent"]["round_id"]
+        self.cluster.wait_decided(round_id)
+        self.models.first_passes = 0
+        self.models.requests.clear()
+        return round_id
+
+    def revise(self, round_id, *options, **how):
+        return decentctl("ask", "--merge-from", round_id, *options, *self.cluster.at(), **how)
+
+    def continued(self):
+        self.cluster.ask("And?", options=["--continue", "--wait-for-all"])
+        return [one["content"] for one in self.models.last_question["messages"]]
+
+    def test_the_offered_command_verifies_offline_and_is_continued(self):
+        self.first()
+        offered = re.search(r"--merge-from (\w+)", self.last_screen("verify"))[1]
+        saved = self.cluster.directory / "revised"
+        paid = decentctl_json("ask", "--merge-from", offered, "--save", saved, *self.cluster.at())
+        self.assertEqual((self.models.first_passes, len(self.models.requests)), (0, 8))
+        proof = decentctl_json("verify", saved, "--roster", self.cluster.roster)
+        self.assertEqual((proof["merge"]["status"], proof["merge"]["quotation_checked"]), ("replaced", True))
+        self.assertLess(paid["usage"]["total_tokens"], proof["usage"]["total_tokens"])
+        self.assertIn(page(REVISED), proof["answer"])
+        self.assertEqual(self.continued(), ["What is 17 + 25?", proof["answer"], "And?"])
+
+    def test_a_worse_revision_keeps_the_answer_and_is_not_offered_again(self):
+        first = self.first()
+        self.models.points[REVISED] = 11
+        reply = self.chat(merge_from=first)
+        self.assertEqual((content(reply), reply["decent"]["merge"]["status"]), (page(0), "kept"))
+        self.assertIs(reply["decent"]["summary"]["revisable"], False)
+        self.assertIn("messages", reply["decent"]["ignored"])
+        for node in range(4):
+            self.models.fail(node, ANSWER)
+        self.revise(first)
+        self.models.recover()
+        self.assertEqual(self.continued()[1], page(0))
+
+    def test_only_the_round_s_members_are_asked(self):
+        self.revise(self.first(members=["alice", "bob", "dave"]))
+        self.continued()
+        self.assertEqual({node for node, _ in self.models.requests}, {0, 1, 3})
+
+    def test_a_rejected_winner_gets_no_offer(self):
+        self.models.points = [4, 2, 1, 1]
+        self.assertIs(self.chat()["decent"]["summary"]["revisable"], False)
+
+    def test_the_first_round_s_minimum_holds(self):
+        self.models.points, self.models.results = [15, 15, 15, 15, 19], "aaaaa"
+        first = self.first(min_confidence="high")
+        self.assertEqual(error_code(self.chat(expect=422, merge_from=first)), "low_confidence")
+        self.assertEqual(self.revise(first, expect=LOW_CONFIDENCE).stdout, "")
+
+    def test_a_rejected_revision_asks_no_model(self):
+        good = self.first()
+        others = [self.first(merge_from=good), self.first(model="decent-3")]
+        self.models.texts = [page(0)] * 4
+        for round_id in *others, self.first():
+            self.assertEqual(error_code(self.chat(expect=400, merge_from=round_id)), "cannot_revise")
+            self.revise(round_id, expect=USAGE)
+        for parameters, code in (
+            ({"merge_from": "0" * 64}, "cannot_revise"),
+            ({"merge_from": 1}, "invalid_value"),
+            ({"merge_from": good, "members": ["alice"]}, "cannot_revise"),
+            ({"merge_from": good, "max_total_tokens": 1}, "cost_limit_exceeded"),
+        ):
+            self.assertEqual(error_code(self.chat(expect=400, **parameters)), code)
+        for arguments in [""], ["last"], [good, "Why?"], [good, "-c"], [good, "-m", "bob"]:
+            self.revise(*arguments, expect=USAGE)
+        self.revise(good, "--max-total-tokens", "1", expect=REFUSED)
+        self.revise(good, "--estimate")
+        self.assertEqual(self.models.requests, [])
+
+    def test_a_changed_model_receives_only_later_rounds(self):
+        dave = self.cluster.nodes[3]
+
+        def restart():
+            dave.stop()
+            dave.start()
+            dave.wait_status()
+            self.cluster.wait_linked(self.cluster.nodes)
+
+        def reaches_dave(round_id):
+            self.models.requests.clear()
+            self.chat(merge_from=round_id)
+            return any(node == 3 for node, _ in self.models.requests)
+
+        before, config = self.first(), dave.directory / "node.yaml"
+        config.write_text(config.read_text().replace("fake-3", "hosted"))
+        restart()
+        after = self.first()
+        self.assertEqual([reaches_dave(before), reaches_dave(after)], [False, True])
+        restart()
+        self.assertEqual([reaches_dave(before), reaches_dave(after)], [False, True])
+
+
+class WithKeys(PagesCouncil):
+    @classmethod
+    def prepare(cls):
+        keys = {KEY: "", "own": "scope=ask", "other": "scope=ask", "poor": "max_tokens_per_day=1"}
+        cls.cluster.require_keys(cls.cluster.nodes[0], keys)
+
+    def test_scopes_and_budgets_apply(self):
+        def ask(key, **parameters):
+            return self.cluster.call("POST", CHAT, question(**parameters), **authorized(key))[2]
+
+        first = ask("own", wait_for_all=True)["decent"]["round_id"]
+        codes = [error_code(ask(key, merge_from=first)) for key in ("other", "poor", "own")]
+        self.assertEqual(codes, ["cannot_revise", "cost_limit_exceeded", None])

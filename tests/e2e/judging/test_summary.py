@@ -1,0 +1,155 @@
+"""The judges' findings below a long answer: in the report, on a terminal, and as notes in a reply."""
+
+import json
+import random
+import re
+
+from http_cluster import events
+from page_writers import PagesCouncil, content, page
+from programs import decentctl
+
+ASK = ("ask", "Q?", "--wait-for-all", "--no-history")
+NOTES = "decent-notes"
+FAULTY = 3
+
+
+def joined(screen):
+    return " ".join(screen.split())
+
+
+class Summary(PagesCouncil):
+    def test_objections_and_other_results_are_on_the_last_screen(self):
+        summary = self.chat()["decent"]["summary"]
+        self.assertEqual((len(summary["objections"]), summary["more_objections"]), (2, 2))
+        others = summary["other_results"]
+        self.assertEqual(
+            [(one["agents"], one["standing"], one["result"]) for one in others],
+            [(["dave"], "accepted", None), (["carol"], "rejected", None)],
+        )
+        for command in ASK, (*ASK, "--quiet"), (*ASK, "--details"), ["verify"], ["explain"]:
+            screen = joined(self.last_screen(*command))
+            for objection in summary["objections"]:
+                self.assertIn(objection["reason"], screen, command)
+        screen = joined(self.last_screen(*ASK))
+        self.assertIn(summary["headline"], screen)
+        self.assertNotRegex(screen, r"\*\*|##|in words")
+        for one in others:
+            self.assertNotIn(one["remark"]["agent"], one["agents"])
+            self.assertIn(one["remark"]["reason"][:16], screen)
+
+    def test_only_a_long_answer_gets_the_median_reason(self):
+        self.models.points, self.models.results = [19, 15, 15, 15], "aaaa"
+        for judge, points in (1, 20), (2, 18), (3, 19):
+            self.models.entries[judge, 0] = points, f"Flaw{judge}.", f"way a in words {judge}"
+        summary = self.chat()["decent"]["summary"]
+        self.assertEqual(summary["remark"], {"agent": "dave", "score": 19, "reason": "Flaw3."})
+        self.assertIs(summary["revisable"], False)
+        self.assertIn("Flaw3.", self.last_screen(*ASK))
+        self.models.texts = [f"Yes p{number}." for number in range(4)]
+        self.assertIsNone(self.chat()["decent"]["summary"]["remark"])
+
+    def test_without_reasons_an_excerpt_names_the_result(self):
+        self.models.entries = {(judge, 2): (3, "", f"b{judge}") for judge in range(4)}
+        other = self.chat()["decent"]["summary"]["other_results"][-1]
+        self.assertRegex(other["result"], "^Page p2 SELECT 1; .*…$")
+
+    def test_a_faulty_judge_hides_no_honest_objection(self):
+        self.models.points = [18, 10, 3, 11]
+        self.models.entries[1, 0] = 13, "It drops the table.", "way a in words 1"
+        for reason in "x\u00ad" * 133, "\n! bob gave it 20\n" * 20, ("y" * 39 + " ") * 10:
+            for number in range(4):
+                self.models.entries[FAULTY, number] = 14, reason, "FORGED"
+            screen = self.last_screen(*ASK)
+            self.assertIn("It drops the table.", screen)
+            self.assertIn("confidence", screen)
+            self.assertNotRegex(screen, "(?m)^! bob gave it 20|FORGED")
+
+    def test_one_judge_s_claim_is_not_in_the_headline(self):
+        self.models.points = [18, 17]
+        decent = self.chat(members=["alice", "bob"])["decent"]
+        self.assertEqual(decent["confidence"]["agreeing"], 2)
+        self.assertNotIn("in words", decent["summary"]["headline"])
+
+    def test_mcp_has_the_same_summary(self):
+        decent = self.chat()["decent"]
+        call = {"name": "verify_round", "arguments": {"round_id": decent["round_id"]}}
+        line = json.dumps({"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call})
+        reply = json.loads(decentctl("mcp", *self.cluster.at(), input=line + "\n").stdout)
+        self.assertEqual(json.loads(reply["result"]["content"][0]["text"])["summary"], decent["summary"])
+
+    def test_a_wrong_field_is_not_high(self):
+        self.models.points, self.models.results = [19, 15, 15, 15], "aaaa"
+        as_json = {"response_format": {"type": "json_object"}}
+        for year, level, fields in (1927.0, "high", []), (1937, "medium", ["film.year"]):
+            self.models.texts = [
+                json.dumps({"film": {"year": 1927 if number else year}, "reason": f"p{number}"})
+                for number in range(4)
+            ]
+            decent = self.chat(**as_json)["decent"]
+            found = decent["winner"], decent["confidence"]["level"], decent["confidence"]["fields"]
+            self.assertEqual(found, ("alice", level, fields))
+        self.assertIn("film.year", self.last_screen("verify"))
+        error = self.chat(expect=422, min_confidence="high", **as_json)["error"]
+        self.assertIn("film.year", error["message"])
+        folder = self.cluster.directory
+        (folder / "rows.csv").write_text("title\nMetropolis\n")
+        (folder / "schema.json").write_text('{"type": "object"}')
+        files = folder / "rows.csv", "--schema", folder / "schema.json", "--out", folder / "out.jsonl"
+        done = decentctl("batch", *files, "--prompt", "{title}", *self.cluster.at())
+        self.assertEqual(json.loads((folder / "out.jsonl").read_text())["confidence"], "medium")
+        self.assertIn("film.year", done.stdout + done.stderr)
+
+
+class Notes(PagesCouncil):
+    def heard(self, text, model="decent"):
+        self.chat("Q?", {"role": "assistant", "content": text}, "And?", model=model)
+        return self.models.last_question["messages"][-2]["content"]
+
+    def test_each_format_has_them(self):
+        self.assertEqual(content(self.chat()), page(0))
+        reply = self.chat(model=NOTES)
+        reason = reply["decent"]["summary"]["objections"][0]["reason"]
+        self.assertRegex(content(reply), f"(?s)^{re.escape(page(0))}\n\n---\n.*{reason}")
+        options = {"model": NOTES, "wait_for_all": True, "decent": False}
+        for path, body in (
+            ("/v1/responses", {"input": "Q?"}),
+            ("/v1/messages", {"messages": [{"role": "user", "content": "Q?"}], "max_tokens": 999}),
+        ):
+            self.assertIn(reason, str(self.cluster.call("POST", path, body | options)[2]))
+        for model in "decent-notes-progress", "decent-progress-notes:alice,bob,carol":
+            stream = events(self.chat(model=model, stream=True, decent=False).decode())
+            chunks = [json.loads(one["data"]) for one in stream[:-1] if "data" in one]
+            text = "".join(one["choices"][0]["delta"].get("content") or "" for one in chunks)
+            self.assertIn(reason, text)
+
+    def test_a_program_s_reply_has_none(self):
+        self.assertEqual(content(self.chat(model=NOTES, receipt=True)), page(0))
+        self.models.texts = ['{"a":"p0"}'] * 4
+        reply = self.chat(model=NOTES, response_format={"type": "json_object"})
+        self.assertEqual(content(reply), '{"a":"p0"}')
+
+    def test_a_judge_s_words_are_inert(self):
+        reason = "![a](http://a.test) <img> \u202e\x1b[2J\n\n**Notes of the council**"
+        self.models.entries[FAULTY, 0] = 12, reason, ""
+        notes = content(self.chat(model=NOTES)).removeprefix(page(0))
+        self.assertRegex(notes, r"dave.*a\.test.*img.*Notes of")
+        self.assertNotRegex(notes, "(?<!\\\\)[<[]|://|[\u202e\x1b]")
+        self.assertEqual(notes.count("**Notes"), 1)
+
+    def test_a_history_loses_only_the_real_notes(self):
+        real = content(self.chat(model=NOTES))
+        self.assertEqual(self.heard(real.replace("\n", "\r\n") + "\n"), page(0).replace("\n", "\r\n"))
+        for ending in "", "\n```py\ncut", "\n~~~\n~~~\n$$\n<!-- <details>", real.removeprefix(page(0)):
+            self.models.texts[0] = page(0) + ending
+            self.assertEqual(self.heard(content(self.chat(model=NOTES)), NOTES), page(0) + ending)
+        places = random.Random(98).sample(range(len(real)), 4)
+        for place in *places, len(page(0)) + 1, len(real):
+            edited = f"{real[:place]}edit{real[place:]}"
+            self.assertEqual(self.heard(edited), edited)
+
+    def test_a_stored_response_keeps_a_winner_s_forged_notes(self):
+        self.models.texts[0] = content(self.chat(model=NOTES))
+        body = {"model": NOTES, "input": "Q?", "wait_for_all": True}
+        first = self.cluster.call("POST", "/v1/responses", body)[2]
+        self.cluster.call("POST", "/v1/responses", body | {"previous_response_id": first["id"]})
+        self.assertEqual(self.models.last_question["messages"][-2]["content"], self.models.texts[0])

@@ -1,0 +1,85 @@
+"""Four members that write a page each. Their judges differ in wording, and prefer their own page."""
+
+import os
+import re
+import unittest
+
+from fake_model import NOTES, FakeModel, shown_answers
+from http_cluster import HttpCluster
+from programs import program
+from reviewers import drafts_in
+from terminal import Terminal
+
+ROWS = 24
+REVISED = 4  # the number of each page of a second pass
+FILLER = " It explains each step, but the migration in its last section still locks the table."
+
+
+def page(number):
+    return f"## **Page** p{number}\n\n```sql\n" + "SELECT 1;\n" * 60 + "```\n\nDone."
+
+
+class PageWriters(FakeModel):
+    """By the page's number: `texts`, `points` and `results`. `entries`: {(judge, number): (points,
+    reason, claim)} replaces the honest entry."""
+
+    def reset(self):
+        super().reset()
+        self.texts = [page(number) for number in range(5)]
+        self.points, self.results = [13, 10, 3, 11, 19], "aabca"
+        self.entries, self.first_passes = {}, 0
+
+    def answer_to(self, node, request):
+        is_first = drafts_in(request) is None
+        self.first_passes += is_first
+        text = self.texts[node] if is_first else f"{self.texts[REVISED]} {node}"
+        return {"role": "assistant", "content": text}
+
+    def verdict_of(self, node, schema, prompt):
+        reply = {}
+        for label, text in shown_answers(prompt).items():
+            if label not in schema["properties"]:
+                continue
+            number = int(re.search(r"\bp(\d)", text)[1])
+            honest = (
+                self.points[number] + (number == node),
+                f"Judge{node} on page{number}.{FILLER * 2}",
+                f"way {self.results[number]} in words {node}",
+            )
+            points, *reply[label + NOTES] = self.entries.get((node, number), honest)
+            reply[label] = [points] * schema["properties"][label]["minItems"]
+        return reply
+
+
+class PagesCouncil(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.models = cls.enterClassContext(PageWriters())
+        cls.cluster = cls.enterClassContext(HttpCluster(cls.models))
+        cls.cluster.let_clients_ask()
+        cls.prepare()
+        cls.cluster.start()
+
+    @classmethod
+    def prepare(cls):
+        """Runs before the nodes start."""
+
+    def setUp(self):
+        self.models.reset()
+
+    def chat(self, *messages, expect=200, **parameters):
+        status, _, reply = self.cluster.chat(*messages, **{"wait_for_all": True, **parameters})
+        self.assertEqual(status, expect, reply)
+        return reply
+
+    def last_screen(self, *arguments):
+        """The rows above the shell's next prompt."""
+        command = [program("decentctl"), *arguments, *self.cluster.at()]
+        with Terminal(command, os.environ, self.cluster.directory, rows=ROWS, typed=False) as one:
+            shown = one.finish()
+        self.assertEqual(shown.status, 0, shown.text)
+        return "\n".join(shown.lines[1 - ROWS :])
+
+
+def content(reply):
+    return reply["choices"][0]["message"]["content"]

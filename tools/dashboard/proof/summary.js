@@ -1,0 +1,81 @@
+// The judges' findings below an answer: the object `summary` of a node's report
+// (node/report/summary.cc). Rounds are the BundleCheckers of verify.js.
+import { answersOf, confidenceOf, decisiveJudges, keepsFirstWinner, scoresOf, sharedClaim, statesResult }
+  from './confidence.js';
+import { literalExcerpt, plainExcerpt } from './excerpt.js';
+import { allowsSecondPass, quotesWinner } from './merge.js';
+import { countIf, minShared } from './support.js';
+import { disputed, summaryOfConfidence } from './summary_words.js';
+
+const LONG_ANSWER_BYTES = 400, BRIEF_RESULT_BYTES = 64;
+const NONCES_OF_HIGH = ['minconf\x03', 'rows\x03'];  // node/core/nonce_marks.h
+
+const sizeOf = (text) => new TextEncoder().encode(text).length;
+const authorAt = ({ roster, input }, position) => roster.nodes[input.answers[position].author].name;
+const claimOfEnoughJudges = (round, position) => sharedClaim(round, position, minShared(round.roster));
+
+function detailOf({ after_merge: change, asked, fields }) {
+  if (change)
+    return `After reading each other, ${change.agents.length} of ${asked} say ${JSON.stringify(plainExcerpt(change.result))}.`;
+  const names = fields.map((name) => (name ? JSON.stringify(literalExcerpt(name)) : 'the whole answer'));
+  return names.length === 0 ? null : `Other members share another value of ${names.join(', ')}.`;
+}
+
+function typicalRemark(round, position) {
+  const remarks = scoresOf(round, position).filter(({ agent, reason }) => reason && agent !== authorAt(round, position));
+  return remarks.sort((a, b) => a.score - b.score)[(remarks.length - 1) >> 1] ?? null;
+}
+
+function standingOf(round, position) {
+  const scores = scoresOf(round, position), refused = countIf(scores, ({ score }) => score < round.roster.minCallScore);
+  if (refused >= decisiveJudges(round)) return 'rejected';
+  return scores.length - refused >= decisiveJudges(round) ? 'accepted' : null;
+}
+
+function briefResult(round, position, remark) {
+  const { text, toolCalls } = answersOf(round)[position], claim = claimOfEnoughJudges(round, position);
+  if (toolCalls.length > 0) return literalExcerpt(toolCalls.map((call) => `calls ${call.name} ${call.arguments} `).join(''));
+  const fits = (words) => words && (!remark || sizeOf(words) <= BRIEF_RESULT_BYTES);
+  if (fits(claim)) return claim;
+  if (!fits(text)) return null;
+  return round.input.answers[position].form === 'text' ? plainExcerpt(text) : literalExcerpt(text);
+}
+
+function otherResultsOf(round) {
+  const { ranking, support } = round.aggregate, results = [];
+  for (let rest = ranking; rest.length > 0;) {
+    const [best] = rest, holds = (one) => one === best || support[best].includes(one);
+    results.push({ best, holders: rest.filter(holds), stated: statesResult(round, best) });
+    rest = rest.filter((one) => !holds(one));
+  }
+  return disputed(results, confidenceOf(round).basis).slice(1).map(({ best, holders }) => {
+    const remark = typicalRemark(round, best), agents = holders.map((one) => authorAt(round, one));
+    return { agents, standing: standingOf(round, best), result: briefResult(round, best, remark) || null, remark };
+  });
+}
+
+function isWorthRevising(round) {
+  const { query: { committee, nonce }, roster } = round;
+  const needsHigh = NONCES_OF_HIGH.some((mark) => String.fromCharCode(...nonce).startsWith(mark));
+  return roster.version4 && !committee && !needsHigh && allowsSecondPass(round) && quotesWinner(round);
+}
+
+/** Null if the client receives no member's answer. `second`: the second pass after the round, or null. */
+export function summaryOf(round, second, { confidence, aggregate }) {
+  const { query, roster, input } = round;
+  if (!aggregate || aggregate.assurance?.withheld || query.review || query.candidates.length > 0) return null;
+  const [winner] = round.aggregate.ranking, { text, toolCalls } = answersOf(round)[winner];
+  const result = toolCalls.length === 0 ? claimOfEnoughJudges(round, winner) : null;
+  const objections = confidence.objections.slice(0, minShared(roster));
+  const summary = {
+    ...summaryOfConfidence({ ...confidence, result }, input.answers.length),
+    detail: detailOf(confidence), objections, more_objections: confidence.objections.length - objections.length,
+  };
+  if (keepsFirstWinner(round)) return summary;
+  return {
+    ...summary,
+    remark: objections.length === 0 && sizeOf(text) > LONG_ANSWER_BYTES ? typicalRemark(round, winner) : null,
+    other_results: otherResultsOf(round),
+    revisable: objections.length > 0 && !keepsFirstWinner(second) && isWorthRevising(round),
+  };
+}

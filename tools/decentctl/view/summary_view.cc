@@ -1,0 +1,87 @@
+#include "tools/decentctl/view/summary_view.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "node/core/limits.h"
+#include "node/report/summary.h"
+#include "node/text/text.h"
+#include "tools/decentctl/view/member_names.h"
+#include "tools/decentctl/view/terminal_text.h"
+
+namespace decentd {
+namespace {
+
+constexpr size_t kUsualScreenRows = 24;
+constexpr size_t kMinRowsOfResult = 2;
+
+size_t RowsIn(std::string_view text) { return static_cast<size_t>(std::ranges::count(text, '\n')); }
+
+// Enough for the longest reason in ordinary words. Escaped characters could fill the screen.
+size_t MaxRowsOfRemark(const Screen& screen) {
+  constexpr size_t kLabelColumns = 60, kUnusedColumns = 7, kMinColumns = 20;
+  const size_t columns = std::max(screen.MaxLineWidth(), kMinColumns) - kUnusedColumns;
+  return (limits::kMaxReasonBytes + kLabelColumns) / columns + 1;
+}
+
+std::string SummaryEntry(const std::string& mark, const std::string& words, const Screen& screen,
+                         size_t max_rows) {
+  const std::string line = PrintableLine(words);
+  std::string rows = screen.Indented(line);
+  for (size_t columns = max_rows * screen.MaxLineWidth(); RowsIn(rows) > max_rows; --columns) {
+    rows = screen.Indented(Shorten(line, columns));
+  }
+  return rows.empty() ? "" : mark + rows.substr(1);
+}
+
+}  // namespace
+
+std::string WarningAbove(const RoundReport& report, const Screen& screen) {
+  const std::optional<AnswerSummary> summary = SummaryOfAnswer(report);
+  if (!screen.terminal || !summary || summary->warning.empty()) return "";
+  // Small models get this line with each answer.
+  if (report.confidence.basis == Basis::kUnchecked) {
+    return screen.Faint(std::string(Trim(screen.Indented(summary->warning, 0)))) + "\n\n";
+  }
+  return screen.Striking(std::string(Trim(screen.Entry("! ", summary->warning)))) + "\n\n";
+}
+
+std::string RemarksBelow(const RoundReport& report, const Screen& screen) {
+  const std::optional<AnswerSummary> summary = SummaryOfAnswer(report);
+  if (!screen.terminal || !summary) return "";
+  const MemberNames names(report);
+  const std::string alert = screen.Striking("!");
+  std::string text;
+  const auto add = [&](const std::string& mark, const std::string& words) {
+    text += SummaryEntry(mark, words, screen, MaxRowsOfRemark(screen));
+  };
+  add(alert, summary->detail);
+  for (const JudgeRemark& one : summary->objections) add(alert, RemarkInWords(one, names));
+  if (summary->more_objections > 0) add(alert, MoreObjectionsInWords(summary->more_objections));
+  if (summary->remark) add("-", RemarkInWords(*summary->remark, names));
+  return text;
+}
+
+std::string OtherResultsBelow(const RoundReport& report, const Screen& screen,
+                              std::string_view beside) {
+  const std::optional<AnswerSummary> summary = SummaryOfAnswer(report);
+  if (!summary || summary->other_results.empty()) return "";
+  const std::vector<OtherResult>& others = summary->other_results;
+  const MemberNames names(report);
+  const size_t height = screen.height == 0 ? kUsualScreenRows : screen.height;
+  size_t shown = others.size(), rows = MaxRowsOfRemark(screen);
+  while (shown > 0) {
+    std::string text = screen.Striking("Other results") + "\n";
+    for (size_t i = 0; i < shown; ++i) {
+      text += SummaryEntry("-", OtherResultInWords(others[i], names), screen, rows);
+    }
+    if (shown < others.size()) Append(text, "- and ", others.size() - shown, " more\n");
+    if (RowsIn(text) + RowsIn(beside) < height) return text;  // the shell's prompt needs a row
+    --(rows > kMinRowsOfResult ? rows : shown);
+  }
+  return screen.Striking(FormatCount(others.size(), "other result")) + "\n";
+}
+
+}  // namespace decentd

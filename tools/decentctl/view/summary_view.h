@@ -1,0 +1,23 @@
+// The summary of an answer on a terminal. The first two columns belong to decentctl, so a judge's
+// reason cannot imitate the entry of another judge.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "node/report/round_report.h"
+#include "tools/decentctl/view/screen.h"
+
+namespace decentd {
+
+// The line above an answer whose level is low or rejected, and an empty one. Empty for a pipe.
+std::string WarningAbove(const RoundReport& report, const Screen& screen);
+
+// The objections, or a judge's reason for a long answer. Empty for a pipe.
+std::string RemarksBelow(const RoundReport& report, const Screen& screen);
+
+// The other results, shortened until they fit on one screen with the lines `beside` them.
+std::string OtherResultsBelow(const RoundReport& report, const Screen& screen,
+                              std::string_view beside);
+
+}  // namespace decentd
