@@ -16,9 +16,9 @@
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/exit_codes.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/commands/hook/commands.h"
 #include "tools/decentctl/compat/flags.h"
 #include "tools/decentctl/help_layout.h"
-#include "tools/decentctl/hook/hook.h"
 #include "tools/decentctl/online_commands.h"
 
 namespace decentd {

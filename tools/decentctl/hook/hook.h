@@ -1,8 +1,6 @@
-// The command `hook` and its subcommands.
+// The options of the agents' hook, and its installation.
 #pragma once
 
-#include <cstdint>
-#include <limits>
 #include <string>
 #include <vector>
 
@@ -31,18 +29,6 @@ struct HookOptions : OnlineOptions {
   bool project = false;
 };
 
-struct LogOptions {
-  uint32_t limit = std::numeric_limits<uint32_t>::max();
-  bool json = false;
-};
-
-struct AllowOptions {
-  std::string id{};
-  bool always = false, revoke = false;
-};
-
-void AddHookCommands(CLI::App& app, Context& context);
-
 // Prepares the options for a run in the agent's folder: paths become absolute.
 HookOptions WithAbsolutePaths(HookOptions options);
 
@@ -55,13 +41,7 @@ absl::StatusOr<std::string> SettingsFile(const HookOptions& options);
 // A warning if the Codex on the PATH is too old for the hook. Otherwise empty.
 std::string WarningAboutCodex();
 
-// Reads the event, and prints the decision. After the timeout, it ends the process.
-ExitCode RunHook(const Context& context, const HookOptions& options);
-
 ExitCode InstallHook(const Context& context, const HookOptions& options);
 ExitCode UninstallHook(const Context& context, const HookOptions& options);
-ExitCode ShowLog(const Context& context, const LogOptions& options);
-ExitCode AllowCall(const Context& context, const AllowOptions& options);
-ExitCode PauseHook(const Context& context, const std::string& duration);
 
 }  // namespace decentd::hook

@@ -2,7 +2,7 @@
 #include <memory>
 
 #include "node/text/text.h"
-#include "tools/decentctl/hook/hook.h"
+#include "tools/decentctl/commands/hook/commands.h"
 
 namespace decentd::hook {
 namespace {

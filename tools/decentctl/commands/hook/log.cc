@@ -5,7 +5,7 @@
 
 #include "absl/time/clock.h"
 #include "node/text/text.h"
-#include "tools/decentctl/hook/hook.h"
+#include "tools/decentctl/commands/hook/commands.h"
 #include "tools/decentctl/hook/journal.h"
 #include "tools/decentctl/view/bundle_report.h"
 #include "tools/decentctl/view/terminal_text.h"

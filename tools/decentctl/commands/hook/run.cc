@@ -10,8 +10,8 @@
 
 #include "absl/time/time.h"
 #include "node/text/text.h"
+#include "tools/decentctl/commands/hook/commands.h"
 #include "tools/decentctl/hook/event.h"
-#include "tools/decentctl/hook/hook.h"
 #include "tools/decentctl/hook/review.h"
 #include "tools/decentctl/view/terminal_text.h"
 

@@ -1,0 +1,31 @@
+// The command `hook` and its subcommands.
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <string>
+
+#include "tools/decentctl/hook/hook.h"
+
+namespace decentd::hook {
+
+struct LogOptions {
+  uint32_t limit = std::numeric_limits<uint32_t>::max();
+  bool json = false;
+};
+
+struct AllowOptions {
+  std::string id{};
+  bool always = false, revoke = false;
+};
+
+void AddHookCommands(CLI::App& app, Context& context);
+
+// Reads the event, and prints the decision. After the timeout, it ends the process.
+ExitCode RunHook(const Context& context, const HookOptions& options);
+
+ExitCode ShowLog(const Context& context, const LogOptions& options);
+ExitCode AllowCall(const Context& context, const AllowOptions& options);
+ExitCode PauseHook(const Context& context, const std::string& duration);
+
+}  // namespace decentd::hook
