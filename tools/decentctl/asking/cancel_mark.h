@@ -7,17 +7,17 @@
 #include <fstream>
 #include <string>
 
-#include "node/config/client_config.h"
 #include "node/core/ids.h"
 #include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/base/site.h"
+#include "tools/decentctl/base/state_folder.h"
 
 namespace decentd {
 
 class CancelMark {
  public:
   explicit CancelMark(const RoundId& round) {
-    const std::string state = UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
+    const std::string state = UserStateFolder();
     if (!state.empty()) path_ = state + "/cancelled/" + round.Hex();
   }
 

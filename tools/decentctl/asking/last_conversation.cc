@@ -11,6 +11,7 @@
 #include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/base/site.h"
+#include "tools/decentctl/base/state_folder.h"
 
 namespace decentd {
 namespace {
@@ -50,7 +51,7 @@ fs::path OldConversation(const fs::path& all, const PublicKey& client, const Onl
 
 LastConversation::LastConversation(const OnlineSetup& setup, Places places)
     : places_{kLatestPlace} {
-  const fs::path state = UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
+  const fs::path state = UserStateFolder();
   if (state.empty() || !setup.config) return;
   const bool of_git = places == Places::kTerminalOfGit;
   const std::string terminal = of_git ? TerminalIdOfGit() : TerminalId();

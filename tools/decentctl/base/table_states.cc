@@ -3,17 +3,16 @@
 #include <filesystem>
 
 #include "crypto/digest.h"
-#include "node/config/client_config.h"
 #include "node/config/files.h"
 #include "tools/cluster/locked_folder.h"
+#include "tools/decentctl/base/state_folder.h"
 
 namespace decentd {
 namespace {
 
 // It has one file for each state, so concurrent runs need no lock. Empty without a home folder.
 std::filesystem::path FolderOfTableNotes() {
-  const std::filesystem::path state =
-      UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
+  const std::filesystem::path state = UserStateFolder();
   return state.empty() ? state : state / "tables";
 }
 

@@ -10,13 +10,13 @@
 #include <set>
 #include <utility>
 #include <vector>
-#include "node/config/client_config.h"
 #include "node/config/files.h"
 #include "node/documents/office/office.h"
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/asking/receivers.h"
+#include "tools/decentctl/base/state_folder.h"
 #include "tools/decentctl/base/table_states.h"
 #include "tools/decentctl/table/ledger.h"
 
@@ -61,8 +61,7 @@ std::string FreeNameForCopy(const std::filesystem::path& file) {
 
 // Empty without a home folder, or without the output.
 std::filesystem::path NoteOfOutput(const std::string& out) {
-  const std::filesystem::path state =
-      UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
+  const std::filesystem::path state = UserStateFolder();
   std::error_code error;
   const std::string path = std::filesystem::canonical(out, error);
   return state.empty() || error ? "" : state / "outputs" / Sha256(path).Hex();

@@ -15,13 +15,13 @@
 
 #include "absl/time/clock.h"
 #include "crypto/digest.h"
-#include "node/config/client_config.h"
 #include "node/config/files.h"
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/process/child_process.h"
 #include "node/text/text.h"
 #include "tools/cluster/locked_folder.h"
+#include "tools/decentctl/base/state_folder.h"
 
 namespace decentd::hook {
 namespace {
@@ -133,7 +133,7 @@ JudgedCall CallOfLine(const JournalLine& line) {
 }  // namespace
 
 Journal::Journal() {
-  const std::string state = UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
+  const std::string state = UserStateFolder();
   if (state.starts_with('/')) folder_ = state + "/hook";
 }
 

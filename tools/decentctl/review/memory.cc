@@ -10,18 +10,18 @@
 #include "absl/strings/escaping.h"
 #include "absl/time/clock.h"
 #include "crypto/digest.h"
-#include "node/config/client_config.h"
 #include "node/config/files.h"
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/process/write_file.h"
 #include "node/text/text.h"
 #include "tools/cluster/locked_folder.h"
+#include "tools/decentctl/base/state_folder.h"
 
 namespace decentd::review {
 
 Records::Records(const std::string& kind, const std::string& owner) {
-  const std::string state = UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
+  const std::string state = UserStateFolder();
   if (state.empty()) return;
   folder_ = Concat(state, "/reviews/", kind);
   if (!owner.empty()) folder_ /= Sha256(owner).Hex().substr(0, 32);

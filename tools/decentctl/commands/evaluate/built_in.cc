@@ -3,8 +3,8 @@
 #include <filesystem>
 #include <vector>
 
-#include "node/config/client_config.h"
 #include "node/text/embedded_file.h"
+#include "tools/decentctl/base/state_folder.h"
 
 namespace decentd {
 const std::vector<EmbeddedFile>& SampleQuestions();  // by cmake/Embed.cmake
@@ -15,8 +15,7 @@ namespace decentd::evaluation {
 std::string_view BuiltInQuestions() { return SampleQuestions()[0].content; }
 
 std::string BuiltInState() {
-  const std::filesystem::path folder =
-      UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
+  const std::filesystem::path folder = UserStateFolder();
   std::error_code error;
   std::filesystem::create_directories(folder, error);
   return (error ? std::filesystem::path() : folder) / "sample.evaluation";

@@ -9,6 +9,7 @@
 #include "node/config/stored_keys.h"
 #include "tools/decentctl/asking/last_conversation.h"
 #include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/state_folder.h"
 #include "tools/decentctl/base/table_states.h"
 #include "tools/decentctl/commands/up/autostart.h"
 #include "tools/decentctl/commands/up/name_record.h"
@@ -56,7 +57,7 @@ std::string TextElsewhere(const fs::path& folder) {
   if (const hook::Journal journal; Exists(journal.folder())) {
     text += PlaceLine("the hook's log", ShellWord(journal.folder()));
   }
-  const fs::path state = UserDirectory(ProcessEnvironment(), "XDG_STATE_HOME", ".local/state");
+  const fs::path state = UserStateFolder();
   if (!state.empty() && Exists(state / "reviews")) {
     text += PlaceLine("reviews' notes", ShellWord(state / "reviews"));
   }
