@@ -251,18 +251,14 @@ class Pushes(unittest.TestCase):
         user.sh(f"decentctl review HEAD {choice}")
         self.assertEqual(json.loads(user.sh("decentctl review HEAD --json"))["reused_parts"], 1)
 
-    def test_the_hooks_review_belongs_to_the_terminal_that_pushed(self):
+    def test_a_push_leaves_the_conversation_of_its_terminal(self):
         user = self.user
+        user.add_hosted_model()
         user.install_hook()
         user.commit({"a.py": "pushed_code()\n"})
-        lines = "decentctl ask 'An older question' && git push origin HEAD && decentctl ask -c Why"
-        user.sh("decentctl ask 'A private question'")
-        pushing = self.terminal("sh", "-c", "git push origin HEAD:refs/heads/other; true")
-        self.assertEqual(pushing.finish().status, 0)
-        user.commit({"a.py": "pushed_code(2)\n"})
-        user.sh("git push origin HEAD:refs/heads/other")
-        self.terminal("sh", "-c", "decentctl ask -c And; true").finish()
-        self.assertRegex(user.local.prompts[-1], r"(?s)^A private question.*And$")
-        user.commit({"a.py": "pushed_code(3)\n"})
-        self.terminal("sh", "-c", lines + "; true").finish()
-        self.assertRegex(user.local.prompts[-1], r"(?s)pushed_code\(3\).*Why$")
+        lines = "decentctl ask -m local Private && git push origin HEAD && decentctl ask -c Dose"
+        shown = self.terminal("sh", "-c", lines + "; true").finish().text
+        self.assertRegex(user.local.prompts[-1], r"(?s)^Private.*Dose$")
+        self.assertNotIn("Dose", "".join(user.hosted.prompts))
+        user.sh(re.search(r"decentctl ask --continue-from \w+", shown)[0] + " Why")
+        self.assertRegex(user.hosted.prompts[-1], r"(?s)pushed_code.*Why$")

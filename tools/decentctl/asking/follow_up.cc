@@ -152,15 +152,14 @@ ExitCode FollowConversation(const Context& context, const AskOptions& options, O
 }
 
 void RememberReview(const Context& context, const AskOptions& options,
-                    std::vector<ChatMessage> messages, const std::vector<SharedProof>& rounds,
-                    LastConversation::Places places) {
+                    std::vector<ChatMessage> messages, const std::vector<SharedProof>& rounds) {
   const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
   if (!setup.ok() || rounds.empty() || messages.empty()) return;
   Audience audience = AudienceOf(rounds.front()->roster, rounds.front()->query);
   for (const SharedProof& round : rounds) {
     audience = CommonAudience(audience, AudienceOf(round->roster, round->query));
   }
-  const LastConversation last(*setup, places);
+  const LastConversation last(*setup);
   const absl::Status saved = last.Save(EncodeConversation({std::move(messages), audience}));
   if (saved.ok() || !last.Exists()) return;
   context.Warn(Concat("--continue will not know this review: ", MessageOf(saved)));

@@ -17,7 +17,6 @@ ExitCode FollowConversation(const Context& context, const AskOptions& options, O
 // Makes a review the last conversation. `messages`: the material, and the findings as the
 // assistant's reply. Its receivers are those that all `rounds` have.
 void RememberReview(const Context& context, const AskOptions& options,
-                    std::vector<ChatMessage> messages, const std::vector<SharedProof>& rounds,
-                    LastConversation::Places places);
+                    std::vector<ChatMessage> messages, const std::vector<SharedProof>& rounds);
 
 }  // namespace decentd

@@ -49,14 +49,10 @@ fs::path OldConversation(const fs::path& all, const PublicKey& client, const Onl
 
 }  // namespace
 
-LastConversation::LastConversation(const OnlineSetup& setup, Places places)
-    : places_{kLatestPlace} {
+LastConversation::LastConversation(const OnlineSetup& setup) : places_{kLatestPlace} {
   const fs::path state = UserStateFolder();
   if (state.empty() || !setup.config) return;
-  const bool of_git = places == Places::kTerminalOfGit;
-  const std::string terminal = of_git ? TerminalIdOfGit() : TerminalId();
-  if (of_git && terminal.empty()) return;
-  if (of_git) places_.clear();
+  const std::string terminal = TerminalId();
   if (!terminal.empty()) places_.insert(places_.begin(), Concat(kTerminalPlace, terminal));
   const PublicKey client = ReadKeyFileInfo(setup.config->key).value_or(KeyFileInfo{}).public_key;
   std::error_code ignored;

@@ -3,7 +3,6 @@
 // has anything, and otherwise the latest one.
 #pragma once
 
-#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -18,12 +17,9 @@ namespace decentd {
 // Several processes can use the same conversation. The last answer replaces the others.
 class LastConversation {
  public:
-  // kTerminalOfGit is only for changes. Without a terminal, they have no effect.
-  enum class Places : uint8_t { kTerminalAndLatest, kTerminalOfGit };
-
   // The client's key and the way from it to the roster identify a council. They outlive its
   // upgrades, and a move of the home folder.
-  explicit LastConversation(const OnlineSetup& setup, Places places = Places::kTerminalAndLatest);
+  explicit LastConversation(const OnlineSetup& setup);
 
   // Has only this council's files. Empty without a home folder or a client.yaml.
   const std::filesystem::path& folder() const { return folder_; }

@@ -57,20 +57,21 @@ std::string SpaceOfProcesses() {
   return Sha256(ReadFromProc("sys/kernel/random/boot_id") + space).Hex().substr(0, 8);
 }
 
-// The outermost one, because an alias starts a second git. An editor that git has started can open
-// terminals of its own, so the search ends there.
-ProcessFacts GitAbove() {
+}  // namespace
+
+// An editor that git has started can open terminals of its own, so the search ends there.
+bool IsStartedByGit() {
   const ProcessFacts self = FactsOfProcess("self");
-  ProcessFacts git;
   for (ProcessFacts above = FactsOfProcess(self.parent);
        !above.pid.empty() && above.terminal == self.terminal;
        above = FactsOfProcess(above.parent)) {
-    if (ReadFromProc(above.pid + "/comm") == "git\n") git = above;
+    if (ReadFromProc(above.pid + "/comm") == "git\n") return true;
   }
-  return git;
+  return false;
 }
 
-std::string TerminalOfProcess(const ProcessFacts& self) {
+std::string TerminalId() {
+  const ProcessFacts self = FactsOfProcess("self");
   const ProcessFacts shell = ShellOf(self);
   if (shell.pid.empty()) return "";
   std::string id = Concat(SpaceOfProcesses(), "-", shell.pid, "-", shell.start);
@@ -82,17 +83,6 @@ std::string TerminalOfProcess(const ProcessFacts& self) {
     return Concat(id, "-", device.st_rdev, "-", device.st_ctim.tv_sec, device.st_ctim.tv_nsec);
   }
   return shell.terminal == self.terminal && self.terminal != "0" ? id : "";
-}
-
-}  // namespace
-
-std::string TerminalId() { return TerminalOfProcess(FactsOfProcess("self")); }
-
-bool IsStartedByGit() { return !GitAbove().pid.empty(); }
-
-std::string TerminalIdOfGit() {
-  const ProcessFacts git = GitAbove();
-  return git.pid.empty() ? TerminalId() : TerminalOfProcess(git);
 }
 
 TerminalState StateOfTerminal(std::string_view id) {

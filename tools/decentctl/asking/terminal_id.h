@@ -12,8 +12,6 @@ std::string TerminalId();
 
 // Whether this process descends from git, as the commands of a hook do.
 bool IsStartedByGit();
-// The TerminalId of a command that is typed in place of that git. Without one, TerminalId().
-std::string TerminalIdOfGit();
 
 // kElsewhere: on another machine with the same home folder, or before a reboot.
 enum class TerminalState { kOpen, kClosed, kElsewhere };

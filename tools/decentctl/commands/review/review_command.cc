@@ -104,18 +104,18 @@ std::variant<Result, ExitCode> RunForComment(const Context& context, const Optio
   return ran;
 }
 
-// The user has typed a command of git, and does not expect its review in another terminal.
-LastConversation::Places PlacesOfReview(const Options& options) {
-  using enum LastConversation::Places;
-  return options.in_hook ? kTerminalOfGit : kTerminalAndLatest;
-}
-
 // All parts together would exceed a model's context, so those with findings come first.
 void RememberForFollowUp(const Context& context, const Options& options, const Result& result) {
   if (result.read.empty() || result.cancelled) return;
   std::vector<SharedProof> rounds = result.rounds;
   std::ranges::stable_partition(
       rounds, [](const SharedProof& one) { return !FindingsOf(*one).findings.empty(); });
+  // The user has typed a command of git. The next `ask -c` can still mean a private question.
+  if (options.in_hook) {
+    const std::string ask = "ask --continue-from " + rounds.front()->round.Hex().substr(0, 12);
+    context.err << "To ask about this review, run: " << context.invocation.Advised(ask) << "\n";
+    return;
+  }
   std::string material;
   for (const SharedProof& round : rounds) {
     const std::string& more = round->query.messages.back().content;
@@ -125,7 +125,7 @@ void RememberForFollowUp(const Context& context, const Options& options, const R
   const std::string request =
       Concat("Review ", OneLine(result.change.title, 200), ". ", options.system, "\n\n", material);
   RememberReview(context, options, {{"user", request}, {"assistant", AsMarkdown(result, options)}},
-                 result.rounds, PlacesOfReview(options));
+                 result.rounds);
 }
 
 ExitCode ReviewAndReport(const Context& context, const Options& options) {
@@ -142,23 +142,12 @@ ExitCode ReviewAndReport(const Context& context, const Options& options) {
   return Gate(context, options, result);
 }
 
-// As NoteChoice, for the terminal of git.
-void NoteChoiceOfHook(const Options& options) {
-  const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
-  if (!setup.ok() || options.members.empty() || options.estimate) return;
-  LastConversation(*setup, PlacesOfReview(options)).MarkChoice(Join(options.members, ","));
-}
-
 ExitCode RunCommand(const Context& context, Options options) {
   const bool is_push = options.selection.pushed_to.has_value();
   options.json |= options.format == "json";
   options.interactive = options.short_form = true;
   options.in_hook = is_push || IsStartedByGit();
-  if (options.in_hook) {
-    NoteChoiceOfHook(options);
-  } else {
-    NoteChoice(options);
-  }
+  if (!options.in_hook) NoteChoice(options);
   const ExitCode code = ReviewAndReport(context, options);
   if (is_push && code != ExitCode::kOk && code != ExitCode::kFindings) {
     context.err << "Options for each push belong in its hook. To push without this check, run: git "
