@@ -3,6 +3,7 @@
 // then asks.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 
@@ -11,35 +12,63 @@
 #include "node/council/audience.h"
 #include "node/report/json.h"
 #include "tools/decentctl/base/context.h"
+#include "tools/decentctl/base/online_setup.h"
 
 namespace decentd {
 
+// The receivers of a job, as it stores them. It is `chosen` after the person has declined further
+// members. Release 0.7 has stored only the Audience.
+struct JobAudience : Audience {
+  // A first choice of members has left them out. It can have been a trial, so the person has yet
+  // to accept or decline them.
+  Choice omitted{};
+  Choice declined{};
+  // The councils that the job has asked, by CouncilPlace::id. Each has the further members that
+  // receive the text only in a run that names this folder.
+  std::map<std::string, Choice> folders{};
+
+  void Decline(const Choice& further);
+  bool HasDeclined(const Choice& further) const;  // each of them
+};
+
+// The folder through which a run finds its council.
+struct CouncilPlace {
+  std::string id{};        // a digest of its path; empty without a client.yaml
+  bool is_chosen = false;  // by --dir or --config, outside a hook
+};
+CouncilPlace PlaceOfCouncil(const TrustOptions& options, bool in_hook);
+
 // The state of a repeated job before it asks.
 struct RepeatedJob {
-  std::string text;               // as messages call it: "this table"
-  std::optional<Audience> known;  // no value before its first question
-  bool may_ask = false;           // a person at the terminal can be asked for consent
-  bool is_public = false;         // its text can go to each member
-  bool is_trial = false;          // of a part of its text, so a choice holds only for this run
-  std::string effect{};           // of consent, as a sentence before the question
+  std::string text;                  // as messages call it: "this table"
+  std::optional<JobAudience> known;  // no value before its first question
+  CouncilPlace place{};
+  bool may_ask = false;    // a person at the terminal can be asked for consent
+  bool is_public = false;  // its text can go to each member
+  bool is_trial = false;   // of a part of its text, so a choice holds only for this run
+  std::string effect{};    // of consent, as a sentence before the question
 };
 
 struct AdmittedAudience {
-  // To store: the known receivers, also absent ones, and those of the query. It is `chosen` after
-  // the person has declined further members.
-  Audience audience;
-  Choice added{};     // of these, the ones that this run adds
-  Choice left_out{};  // present members that the query no longer addresses
+  Audience audience{};    // of this run, also with absent members
+  JobAudience lasting{};  // to store
+  Choice left_out{};      // present members that the query no longer addresses
+  Choice omitted{};       // of these, the ones that await the person's decision
 };
 
-// A query with a choice of members stays as it is, since the choice is consent. Another one reaches
-// new members only if the person agrees. Otherwise, this warns, and limits it to the known members.
+// A query with a choice of members stays as it is, since the choice is consent. So does one for
+// a chosen folder that is new to the job. Another one reaches new members only if the person agrees.
+// Otherwise, this warns, and limits it to the known members.
 // If none of them is left, the error is printable, and names --members.
 absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
                                                 const RepeatedJob& job, Query& query);
 
+// "alice,bob", as --members reads it.
+std::string NamesForFlag(const Choice& members);
+Json ChoiceAsJson(const Choice& members);
+
 // The stored form. No value if it is damaged.
-Json AudienceAsJson(const Audience& audience);
-std::optional<Audience> AudienceOfJson(const Json& json);
+Json AudienceAsJson(const JobAudience& audience);
+std::optional<JobAudience> AudienceOfJson(const Json& json);
 
 }  // namespace decentd

@@ -146,7 +146,7 @@ Texts StatesOfOutput(const std::string& out, const std::string& neighbour) {
   return folders;
 }
 
-std::optional<Audience> ReceiversOfOutput(const std::string& out) {
+std::optional<JobAudience> ReceiversOfOutput(const std::string& out) {
   const std::string note = NoteOfOutput(out);
   if (note.empty()) return std::nullopt;
   return AudienceOfJson(ParseJson<Json>(ReadTextFile(note + kReceiversEnding).value_or("")));
@@ -256,7 +256,7 @@ absl::Status OutputStore::Remember(const OutputRecord& record) const {
   const std::filesystem::path note = NoteOfOutput(out_);
   if (!note.empty() && MakeFolders(note.parent_path()).ok()) {
     ReplaceFile(note, DigestOfOutput(out_)).IgnoreError();
-    if (const std::optional<Audience> receivers = StoredReceivers(state_)) {
+    if (const std::optional<JobAudience> receivers = StoredReceivers(state_)) {
       ReplaceFile(note.string() + kReceiversEnding, Dump(AudienceAsJson(*receivers))).IgnoreError();
     }
   }

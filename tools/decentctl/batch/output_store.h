@@ -19,7 +19,7 @@
 #include <ostream>
 #include <string>
 #include "absl/status/statusor.h"
-#include "node/council/audience.h"
+#include "tools/decentctl/asking/receivers.h"
 #include "tools/decentctl/batch/row_traits.h"
 
 namespace decentd::evaluation {
@@ -54,7 +54,7 @@ struct OutputCopy {
 // folders beside `neighbour` and `out`, because the user can have moved them all.
 Texts StatesOfOutput(const std::string& out, const std::string& neighbour);
 // Those of the last run that has written it.
-std::optional<Audience> ReceiversOfOutput(const std::string& out);
+std::optional<JobAudience> ReceiversOfOutput(const std::string& out);
 
 class OutputStore {
  public:

@@ -46,10 +46,10 @@ Likeness LikenessTo(const Git& git, const CheckedBundle& proof) {
 // Release 0.6 has recorded its rounds without their clone, so their code must tell. If no code is
 // left, the newest round with one of the clone's paths counts: a wrong guess only causes a
 // question.
-absl::StatusOr<std::optional<Audience>> ReceiversInProofs(const Git& git,
+absl::StatusOr<std::optional<JobAudience>> ReceiversInProofs(const Git& git,
                                                           const OnlineSetup& setup) {
   std::vector<RecordedRound> rounds = RoundsOfRelease06();
-  std::optional<Audience> of_code, of_path;
+  std::optional<JobAudience> of_code, of_path;
   if (rounds.empty()) return of_code;
   // Without a node, the clone would count as new.
   const auto status = AskInTurn<NodeStatus>(setup.clients, &CouncilClient::GetStatus);
@@ -63,37 +63,48 @@ absl::StatusOr<std::optional<Audience>> ReceiversInProofs(const Git& git,
     const Audience receivers{AudienceOf(proof->roster, proof->query).members};
     const Likeness likeness = LikenessTo(git, *proof);
     if (likeness == Likeness::kCode)
-      of_code = JoinedAudience(of_code.value_or(Audience()), receivers);
-    if (likeness == Likeness::kPath && !of_path) of_path = receivers;
+      of_code = JobAudience{JoinedAudience(of_code.value_or(JobAudience()), receivers)};
+    if (likeness == Likeness::kPath && !of_path) of_path = JobAudience{receivers};
   }
   return of_code ? of_code : of_path;
 }
 
 }  // namespace
 
-absl::StatusOr<std::optional<Audience>> LoadReceivers(const Git& git, const OnlineSetup& setup) {
+absl::StatusOr<std::optional<JobAudience>> LoadReceivers(const Git& git, const OnlineSetup& setup) {
   const Records records(kReceiverRecords, OwnerOfClone(git.common()));
   if (!records.Has(kAudienceRecord)) return ReceiversInProofs(git, setup);
-  return std::optional(AudienceOfJson(records.Read(kAudienceRecord)).value_or(Audience()));
+  return std::optional(AudienceOfJson(records.Read(kAudienceRecord)).value_or(JobAudience()));
 }
 
-absl::Status StoreReceivers(const Git& git, const Audience& audience) {
+absl::Status StoreReceivers(const Git& git, const JobAudience& audience) {
   const Records records(kReceiverRecords, OwnerOfClone(git.common()));
   const Json record = AudienceAsJson(audience);
   if (records.Read(kAudienceRecord) == record) return absl::OkStatus();
   return records.Write(kAudienceRecord, record);
 }
 
-void AddChosenReceivers(const Git& git, const AskOptions& options) {
+absl::Status ChooseReceivers(const Git& git, const AskOptions& options, OtherMembers others) {
   const auto known =
       AudienceOfJson(Records(kReceiverRecords, OwnerOfClone(git.common())).Read(kAudienceRecord));
-  if (options.members.empty() || !known) return;
+  if (options.members.empty() || (!known && others == OtherMembers::kStay)) return absl::OkStatus();
   const absl::StatusOr<OnlineSetup> setup = SetUpWithoutNodes(options);
+  if (!setup.ok()) return setup.status();
   Query query;
-  if (!setup.ok() || !setup->roster) return;
-  if (!ApplyMembersFlag(options.members, setup->trusted(), query).ok()) return;
-  // After a failure, the hook repeats its advice.
-  StoreReceivers(git, JoinedAudience(*known, AudienceOf(*setup->roster, query))).IgnoreError();
+  absl::Status valid = ApplyMembersFlag(options.members, setup->trusted(), query);
+  if (valid.ok()) valid = CheckChoice(*setup->roster, query);
+  if (!valid.ok()) return valid;
+  const Audience chosen = AudienceOf(*setup->roster, query);
+  JobAudience audience = known.value_or(JobAudience());
+  const std::string folder = PlaceOfCouncil(options, /*in_hook=*/false).id;
+  if (!audience.folders.empty()) audience.folders.try_emplace(folder);
+  if (others == OtherMembers::kDeclined) {
+    audience.members.clear();
+    for (auto& [id, members] : audience.folders) members.clear();
+    audience.Decline(CompareAudience(*setup->roster, chosen, {}).further);
+  }
+  audience.members = JoinedAudience(audience, chosen).members;
+  return StoreReceivers(git, audience);
 }
 
 }  // namespace decentd::review

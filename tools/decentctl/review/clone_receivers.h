@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "absl/status/statusor.h"
-#include "node/council/audience.h"
 #include "tools/decentctl/asking/query_options.h"
+#include "tools/decentctl/asking/receivers.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/review/git.h"
 
@@ -13,11 +13,12 @@ namespace decentd::review {
 
 // No value before the clone's first review. A damaged record has no members. An error of the
 // council, if only its proofs can tell.
-absl::StatusOr<std::optional<Audience>> LoadReceivers(const Git& git, const OnlineSetup& setup);
+absl::StatusOr<std::optional<JobAudience>> LoadReceivers(const Git& git, const OnlineSetup& setup);
 
-absl::Status StoreReceivers(const Git& git, const Audience& audience);
+absl::Status StoreReceivers(const Git& git, const JobAudience& audience);
 
-// For a review without a change. The user can run it only to follow the hook's advice on --members.
-void AddChosenReceivers(const Git& git, const AskOptions& options);
+// Makes the members of the options receivers of the clone, without a review.
+enum class OtherMembers { kStay, kDeclined };
+absl::Status ChooseReceivers(const Git& git, const AskOptions& options, OtherMembers others);
 
 }  // namespace decentd::review

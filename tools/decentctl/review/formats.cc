@@ -29,6 +29,7 @@ std::string NamesOf(const Result& result, bool Reviewer::*property) {
 
 std::string WhoReadWhat(const Result& result) {
   const size_t files = result.read.size() + result.change.skipped.size();
+  if (result.refused) return "No member was asked, because the review could not pass.";
   if (result.rounds.empty()) {
     return Concat("Nothing to review in ", result.change.title,
                   files == 0 ? ": the change is empty." : ": all files are skipped.");
@@ -70,6 +71,8 @@ std::string WhyIncomplete(const Result& result) {
   const std::string missing = NamesOf(result, &Reviewer::missing);
   if (result.cancelled) return "it was cancelled.";
   if (!result.change.committed_keys.empty()) return "a commit seems to add a key.";
+  if (!result.omitted.empty())
+    return "an earlier --members has left out " + ListOfModels(result.omitted) + ".";
   if (!missing.empty()) return "findings or scores of " + missing + " are missing.";
   return result.change.wrong_base.empty() ? "some files were not read." : result.change.wrong_base;
 }
@@ -274,7 +277,8 @@ Json AsJson(const Result& result, bool with_texts) {
   for (const SharedProof& proof : result.rounds) rounds.push_back(proof->round.Hex());
   Json json = {{"complete", result.complete()},
                {"findings", findings},
-               {"members", ReviewersJson({{}, result.members})}};
+               {"members", ReviewersJson({{}, result.members})},
+{"omitted_members", ChoiceAsJson(result.omitted)}};
   json.update(ChangeAsJson(result));
   json.update({{"notes", NotesOf(result)},
                {"rounds", rounds},

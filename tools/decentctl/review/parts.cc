@@ -82,6 +82,7 @@ Division::Division(Change& change, size_t part_bytes, std::string focus)
       context_line_bytes_(std::min(kMaxContextLineBytes, part_bytes / 4)),
       focus_(std::move(focus)) {
   size_t total = 0;
+  bool is_full = false;
   std::set<std::string> ids;
   for (const ChangedFile& file : change.files) {
     std::vector<Piece> pieces = PiecesOf(file);
@@ -93,6 +94,7 @@ Division::Division(Change& change, size_t part_bytes, std::string focus)
     }
     if (pieces.empty() || total + bytes > kMaxChangeBytes) {
       change.skipped.push_back({file.path, "too_large"});
+      is_full |= !pieces.empty();
       continue;
     }
     total += bytes;
@@ -100,6 +102,9 @@ Division::Division(Change& change, size_t part_bytes, std::string focus)
       if (ids.insert(piece.id).second) pieces_.push_back(std::move(piece));
     }
   }
+  if (!is_full) return;
+  change.notes.push_back(Concat("One review reads at most ", kMaxChangeBytes >> 20,
+                                " MiB. Review or push fewer commits at a time, or --exclude folders."));
 }
 
 size_t Division::BytesOf(const DiffLine& line) const {

@@ -200,7 +200,7 @@ std::optional<Severity> Options::gate() const {
 
 bool Result::complete() const {
   return failure == ExitCode::kOk && change.wrong_base.empty() && change.committed_keys.empty() &&
-         std::ranges::none_of(members, &Reviewer::missing) &&
+         omitted.empty() &&         std::ranges::none_of(members, &Reviewer::missing) &&
          std::ranges::none_of(change.skipped, &SkippedFile::is_gap);
 }
 
@@ -219,11 +219,14 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
   DropKeysAt(dismissals.Places(), result.change);
   const Division division(result.change, options.part_bytes, options.system);
   if (division.pieces().empty()) {
-    if (git.ok() && options.files.empty() && !options.estimate) AddChosenReceivers(*git, options);
+    // The user can follow the hook's advice on --members after the push.
+    if (git.ok() && options.files.empty() && !options.estimate)
+      ChooseReceivers(*git, options, OtherMembers::kStay).IgnoreError();
     return result;
   }
   const auto asked = AskCouncil(context, options, ClonesOf(options, git), division, result);
   if (const auto* code = std::get_if<ExitCode>(&asked)) return *code;
+  if (result.refused) return result;
   const bool is_text = options.format == "text" && !options.json;
   AddTasks(std::get<std::vector<Task>>(asked), is_text ? context.screen : Screen(), result);
   if (result.rounds.empty()) return result.failure;

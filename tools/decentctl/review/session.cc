@@ -6,6 +6,7 @@
 #include <sstream>
 #include <utility>
 
+#include "absl/strings/str_format.h"
 #include "absl/time/clock.h"
 #include "node/codec/peer_codec.h"
 #include "node/council/cost.h"
@@ -55,7 +56,9 @@ class ReviewSession {
     if (options_.estimate) return PrintEstimate();
     // Less context costs a review less than fewer members do.
     if (extent() == Extent::kFiles && ExceedsCostLimits()) ChooseTasks(Extent::kFunctions);
-    return Afford(context_);
+    const std::optional<ExitCode> ended = Afford(context_);
+    if (!ended && options_.in_hook) AnnounceLongReview();
+    return ended;
   }
 
   std::vector<Task> Ask(absl::Duration timeout) && {
@@ -137,9 +140,8 @@ class ReviewSession {
     return sizes;
   }
 
-  // With all wanted members. False without an estimate, because Afford reports that error.
-  bool ExceedsCostLimits() const {
-    if (!options_.cost_limits.any()) return false;
+  // Of all new rounds. Unknown amounts are 0, also after an error, which Afford reports.
+  Cost ExpectedCost() const {
     Query query = step_.query;
     double tokens = 0, usd = 0;
     for (const size_t bytes : SizesOfNewQuestions(query)) {
@@ -147,12 +149,29 @@ class ReviewSession {
           AskInTurn<std::vector<CostEstimate>>(setup_.clients, [&](const CouncilClient& client) {
             return client.GetEstimates(bytes, /*only_judge=*/false, query.members);
           });
-      if (!estimates.ok()) return false;
+      if (!estimates.ok()) return {0.0, 0.0};
       const Cost cost = LargestWithin(*estimates, committee(), CostLimits()).cost;
       tokens += cost.total_tokens.value_or(0);
       usd += cost.usd.value_or(0);
     }
-    return !options_.cost_limits.Allow({tokens, usd});
+    return {tokens, usd};
+  }
+
+  bool ExceedsCostLimits() const {
+    return options_.cost_limits.any() && !options_.cost_limits.Allow(ExpectedCost());
+  }
+
+  // The user cannot add --estimate to a command of git.
+  void AnnounceLongReview() const {
+    constexpr int kRoundsOfLongReview = 3;
+    const auto rounds =
+        std::ranges::count_if(tasks_, [](const Task& task) { return task.rounds.empty(); });
+    if (rounds < kRoundsOfLongReview) return;
+    const Cost cost = ExpectedCost();
+    context_.err << "Estimate: " << rounds << " rounds"
+                 << (cost.total_tokens > 0 ? absl::StrFormat(", %.0f tokens", *cost.total_tokens) : "")
+                 << (cost.usd > 0 ? absl::StrFormat(", %.4f USD", *cost.usd) : "")
+                 << ". Ctrl-C stops the review.\n";
   }
 
   std::optional<ExitCode> Afford(const Context& context) {
@@ -306,39 +325,50 @@ class ReviewSession {
   bool has_noted_extent_ = false;
 };
 
-struct CloneAudience {
-  const Git* clone;
-  std::optional<Audience> known;  // no value before its first review
+// The receivers of a review, and those that each of its clones stores.
+struct AdmittedClones {
+  std::optional<Audience> shared{};  // no value without a clone
+  std::vector<JobAudience> lasting{};
 };
 
-absl::StatusOr<std::vector<CloneAudience>> LoadAudiences(const OnlineSetup& setup,
-                                                         const std::vector<Git>& clones) {
-  std::vector<CloneAudience> audiences;
-  for (const Git& clone : clones) {
-    const absl::StatusOr<std::optional<Audience>> known = LoadReceivers(clone, setup);
-    if (!known.ok()) return known.status();
-    audiences.push_back({&clone, *known});
-  }
-  return audiences;
+std::string AdviseOnOmitted(const Context& context, const Roster& roster, const Query& query,
+                            const Choice& omitted) {
+  const auto command = [&](const Audience& audience) {
+    return context.invocation.Advised("review --set-members " + NamesForFlag(audience.members));
+  };
+  const Audience asked = AudienceOf(roster, query);
+  return Concat("\n  To send the clone's code to ", PrintableLine(ListOfModels(omitted)),
+                " too, run: ", command(JoinedAudience(asked, {omitted})),
+                "\n  To decline, run: ", command(asked));
 }
 
 // Limits the request to the receivers that all clones share, unless the user adds others.
-std::variant<Addressees, ExitCode> AdmitForClones(const Context& context, const Options& options,
-                                                  const OnlineSetup& setup,
-                                                  const std::vector<CloneAudience>& audiences,
-                                                  InquiryRequest& request) {
-  if (audiences.empty()) return Addressees::OfNewText();
-  std::optional<Audience> shared;
-  for (const CloneAudience& one : audiences) {
-    if (one.known) shared = CommonAudience(shared.value_or(*one.known), *one.known);
-  }
-  const char* text = audiences.size() == 1 ? "the code of this clone" : "the code of these clones";
+std::variant<AdmittedClones, ExitCode> AdmitForClones(const Context& context, const Options& options,
+                                                      const OnlineSetup& setup,
+                                                      const std::vector<Git>& clones,
+                                                      InquiryRequest& request, Result& result) {
   const bool may_ask = options.interactive && !options.in_hook && !options.quiet && !options.json &&
                        !options.estimate;
-  const absl::StatusOr<AdmittedAudience> admitted =
-      AdmitReceivers(context, *setup.roster, {text, shared, may_ask}, request);
-  if (!admitted.ok()) return context.Fail(ExitCode::kUsage, admitted.status());
-  return Addressees(admitted->audience);
+  AdmittedClones all;
+  for (const Git& clone : clones) {
+    const absl::StatusOr<std::optional<JobAudience>> known = LoadReceivers(clone, setup);
+    if (!known.ok()) return FailOfCouncil(known.status(), context);
+    const std::string name = clones.size() == 1 ? "this clone" : PrintableLine(clone.root());
+    const RepeatedJob job{"the code of " + name, *known, PlaceOfCouncil(options, options.in_hook),
+                          may_ask};
+    Query query = request;
+    const absl::StatusOr<AdmittedAudience> one = AdmitReceivers(context, *setup.roster, job, query);
+    if (!one.ok()) return context.Fail(ExitCode::kUsage, one.status());
+    all.shared = CommonAudience(all.shared.value_or(one->audience), one->audience);
+    all.lasting.push_back(one->lasting);
+    if (one->omitted.empty()) continue;
+    result.omitted = one->omitted;
+    result.about_omitted = AdviseOnOmitted(context, *setup.roster, query, one->omitted);
+  }
+  if (!all.shared || !request.members.empty()) return all;
+  if (KeepAudience(*setup.roster, {all.shared->members}, request).ok()) return all;
+  return context.Fail(ExitCode::kUsage,
+                      "the code of these clones has no receiver in common; add --members");
 }
 
 }  // namespace
@@ -375,18 +405,19 @@ std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, con
     return context.Fail(ExitCode::kUsage, known);
   }
   PutSilentNodesLast(*setup);
-  const auto audiences = LoadAudiences(*setup, clones);
-  if (!audiences.ok()) return FailOfCouncil(audiences.status(), context);
-  const auto admitted = AdmitForClones(context, options, *setup, *audiences, request);
-  if (const auto* code = std::get_if<ExitCode>(&admitted)) return *code;
-  const auto& receivers = std::get<Addressees>(admitted);
+  const auto admission = AdmitForClones(context, options, *setup, clones, request, result);
+  if (const auto* code = std::get_if<ExitCode>(&admission)) return *code;
+  const auto& admitted = std::get<AdmittedClones>(admission);
+  // A job in CI posts its findings also after such a failure, but a person waits for a hook.
+  result.refused = options.in_hook && options.gate() && !options.estimate && !result.complete();
+  if (result.refused) return std::vector<Task>();
+  const auto receivers = admitted.shared ? Addressees(*admitted.shared) : Addressees::OfNewText();
   Step step = Inquiry(std::move(request), roster).First();
   step.acted_on = !options.fail_on.empty();
   ReviewSession session(context, options, *setup, std::move(step), receivers, division, result);
   if (const std::optional<ExitCode> ended = session.Plan()) return *ended;
-  for (const auto& [clone, known] : *audiences) {
-    const absl::Status stored = StoreReceivers(
-        *clone, JoinedAudience(receivers.audience().value(), known.value_or(Audience())));
+  for (size_t i = 0; i < clones.size(); ++i) {
+    const absl::Status stored = StoreReceivers(clones[i], admitted.lasting[i]);
     if (!stored.ok()) context.Warn("later reviews will also ask new members: " + MessageOf(stored));
   }
   return std::move(session).Ask(*timeout);

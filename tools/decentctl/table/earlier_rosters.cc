@@ -92,7 +92,7 @@ LedgerHistory ReadHistory(const std::string& folder, const std::vector<Roster>& 
     }
   }
   if (has_questions && !history.receivers) {
-    history.receivers = ReceiversOfCouncils(history.councils);
+    history.receivers = JobAudience{ReceiversOfCouncils(history.councils)};
   }
   return history;
 }

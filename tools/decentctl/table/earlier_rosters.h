@@ -7,7 +7,7 @@
 #include <vector>
 #include "node/core/message.h"
 #include "node/core/roster.h"
-#include "node/council/audience.h"
+#include "tools/decentctl/asking/receivers.h"
 
 namespace decentd::evaluation {
 
@@ -26,7 +26,7 @@ struct AskedCouncil {
 // The earlier runs of a ledger, as its files show them.
 struct LedgerHistory {
   std::vector<AskedCouncil> councils{};
-  std::optional<Audience> receivers{};  // no value for a new ledger
+  std::optional<JobAudience> receivers{};  // no value for a new ledger
 
   // Adds the other ledger's councils. Only a new ledger gets its receivers, because two tables with
   // different receivers can share an output.

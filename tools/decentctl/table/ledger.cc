@@ -63,11 +63,11 @@ bool HasProofs(const std::string& folder) {
                              [](const auto& file) { return file.path().extension() == ".bundle"; });
 }
 
-std::optional<Audience> StoredReceivers(const std::string& folder) {
+std::optional<JobAudience> StoredReceivers(const std::string& folder) {
   return AudienceOfJson(ParseJson<Json>(ReadTextFile(folder + "/receivers.json").value_or("")));
 }
 
-absl::Status StoreReceivers(const std::string& folder, const Audience& audience) {
+absl::Status StoreReceivers(const std::string& folder, const JobAudience& audience) {
   return ReplaceFile(folder + "/receivers.json", Dump(AudienceAsJson(audience)) + "\n");
 }
 

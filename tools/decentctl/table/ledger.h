@@ -17,9 +17,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/council/audience.h"
 #include "node/process/child_process.h"
 #include "node/proof/verify.h"
+#include "tools/decentctl/asking/receivers.h"
 
 namespace decentd::evaluation {
 
@@ -32,8 +32,8 @@ absl::StatusOr<Descriptor> LockLedger(const std::string& folder);
 bool HasProofs(const std::string& folder);
 
 // No value if the file is missing or damaged. The ledger's questions also show their receivers.
-std::optional<Audience> StoredReceivers(const std::string& folder);
-absl::Status StoreReceivers(const std::string& folder, const Audience& audience);
+std::optional<JobAudience> StoredReceivers(const std::string& folder);
+absl::Status StoreReceivers(const std::string& folder, const JobAudience& audience);
 
 // NOT_FOUND if the file does not exist, and DATA_LOSS if it is damaged.
 absl::StatusOr<Envelope> ReadSignedQuery(const std::string& path);

@@ -11,6 +11,7 @@
 #include "node/council/council_models.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
+#include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/table/estimate.h"
 #include "tools/decentctl/table/label_list.h"
 #include "tools/decentctl/table/progress_bar.h"
@@ -269,6 +270,7 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
   const RepeatedJob job{
       .text = "this table",
       .known = history.receivers,
+      .place = PlaceOfCouncil(options, IsStartedByGit()),
       .may_ask = !options.quiet && !options.json && !options.estimate && !options.offline,
       .is_public = rules.is_public,
       .is_trial = rules.is_trial,
@@ -285,8 +287,7 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
     reuse = Reuse::kAll;
   }
   const AdmittedAudience admitted = admission.value_or(AdmittedAudience());
-  const Audience lasting = job.is_trial && named && job.known ? *job.known : admitted.audience;
-  const TableCouncil council{{roster, options.base.members}, admitted, named, job.known, lasting};
+  const TableCouncil council{{roster, options.base.members}, admitted, named, job.known};
   options.earlier = ReusableCouncils(history, council, rosters, reuse);
   return council;
 }
@@ -309,7 +310,7 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
   if (!lock.ok()) return context.Fail(lock.status());
   // Otherwise, the next run would ask for the declined consent again.
   if (lock->open() && !admission.left_out.empty()) {
-    StoreReceivers(options.state, council.lasting).IgnoreError();
+    StoreReceivers(options.state, admission.lasting).IgnoreError();
   }
   if (absl::Status inherited = InheritLedger(options, council, run); !inherited.ok()) {
     if (lock->open()) return context.Fail(ExitCode::kError, inherited);
@@ -347,7 +348,7 @@ std::variant<std::optional<Stop>, ExitCode> CompleteRun(
   }
   const auto key = LoadClientKey(options, *setup);
   if (!key.ok()) return context.Fail(key.status());
-  if (absl::Status stored = StoreReceivers(options.state, council.lasting); !stored.ok()) {
+  if (absl::Status stored = StoreReceivers(options.state, admission.lasting); !stored.ok()) {
     return context.Fail(ExitCode::kError, stored);
   }
   const Asker asker{setup->clients, **key, &roster, *ParseTimeout(options.timeout)};

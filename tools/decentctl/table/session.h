@@ -29,8 +29,7 @@ absl::Status ReadRequestFlags(SessionOptions& options);
 struct TableCouncil : AskedCouncil {
   AdmittedAudience admission{};
   bool named = false;               // the options choose its members
-  std::optional<Audience> known{};  // the receivers before this run
-  Audience lasting{};               // those after it
+  std::optional<JobAudience> known{};  // the receivers before this run
 };
 
 // The behaviour of a command after the models or the input's name have changed.
@@ -39,7 +38,7 @@ struct CouncilRules {
   bool is_public = false;                         // the questions can go to each member
   bool is_trial = false;                          // only some rows are asked
   Texts states_of_output{};                       // that have written it, the last one first
-  std::optional<Audience> receivers_of_output{};  // count if these states are gone
+  std::optional<JobAudience> receivers_of_output{};  // count if these states are gone
 };
 
 // Loads the trusted roster, keeps the state's receivers, and completes the options that depend on

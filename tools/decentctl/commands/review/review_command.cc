@@ -9,6 +9,7 @@
 #include "tools/decentctl/asking/follow_up.h"
 #include "tools/decentctl/asking/terminal_id.h"
 #include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/review/clone_receivers.h"
 #include "tools/decentctl/review/review.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -18,7 +19,7 @@ namespace {
 
 // The command line, before it becomes Options.
 struct Arguments : Options {
-  Words dismiss{}, undismiss{};
+  Words dismiss{}, undismiss{}, set_members{};
   bool pre_push = false;
   size_t before_mark = 0;  // if there is a "--": the words before it that are no option
 };
@@ -58,7 +59,7 @@ std::string RemediesForGaps(const Result& result) {
   if (result.failure == ExitCode::kOk && std::ranges::any_of(skipped, &SkippedFile::is_gap)) {
     Append(remedies, "; to accept an unread file, add --exclude FILE");
   }
-  return PrintableLine(remedies);
+  return PrintableLine(remedies) + result.about_omitted;
 }
 
 // Each unfolded finding counts, so more members never weaken the gate. --all changes only the
@@ -170,6 +171,16 @@ ExitCode ChangeDismissals(const Context& context, const Arguments& given) {
         << (undoes ? " counts again.\n"
                    : " is dismissed until its code changes or moves, or its severity rises.\n");
   }
+  return ExitCode::kOk;
+}
+
+ExitCode SetMembers(const Context& context, Arguments given) {
+  given.members = given.set_members;
+  const absl::StatusOr<Git> git = Git::Open("");
+  const absl::Status set =
+      git.ok() ? ChooseReceivers(*git, given, OtherMembers::kDeclined) : git.status();
+  if (!set.ok()) return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(set)));
+  context.err << "Reviews of this clone now ask " << PrintableLine(Join(given.members, ",")) << ".\n";
   return ExitCode::kOk;
 }
 
@@ -297,6 +308,12 @@ void AddReviewCommand(CLI::App& app, Context& context) {
       ->check(CLI::IsMember({"minor", "major", "critical"}));
   review::AddMemoryOptions(command, *options);
   AddMembersOption(command, options->members);
+  command
+      ->add_option("--set-members", options->set_members,
+                   "Ask exactly these members in later reviews of this clone, and review nothing now")
+      ->type_name("NAME,NAME")
+      ->allow_extra_args(false)
+      ->excludes("--members", "--fail-on", "--dismiss", "--undismiss");
   AddCostOptions(command, *options);
   command
       ->add_option(
@@ -315,6 +332,7 @@ void AddReviewCommand(CLI::App& app, Context& context) {
   SetAction(command, context, [&context, options, command] {
     const absl::Status valid = review::CompleteSelection(*command, *options);
     if (!valid.ok()) return context.Fail(ExitCode::kUsage, valid);
+    if (!options->set_members.empty()) return review::SetMembers(context, *options);
     if (!options->dismiss.empty() || !options->undismiss.empty()) {
       return review::ChangeDismissals(context, *options);
     }
