@@ -31,18 +31,33 @@ bool IsGenerated(const DiffFile& file) {
          });
 }
 
-// Code handles secrets, whatever its folder is called. Its keys are masked.
-bool HoldsSecrets(const std::string& path) {
+// git takes a file for text if its first 8,000 bytes have no zero. These formats begin with long
+// texts. Their content alone is insufficient, because a script can imitate it.
+bool IsBinaryAfterText(const DiffFile& file) {
+  static const RE2 name(R"((?i)\.(pdf|ait?|e?ps|pfb|p[bgnp]m|hdr|fits|ply|pcd|vt[kpu]|nrrd|warc)$)");
+  const auto shows_format = [](const DiffLine& line) {
+    return line.text.starts_with("%PDF-") || line.text.starts_with("%!PS-Adobe") ||
+           line.text.find('\0') != line.text.npos;
+  };
+  return !file.document && RE2::PartialMatch(file.path, name) && std::ranges::any_of(file.lines, shows_format);
+}
+
+bool HasNameOfCode(const std::string& path) {
   static const RE2 code(
       R"((?i)(\.([ch](pp|xx)?|cc|hh|cs|fs|vb|go|rs|zig|java|kts?|scala|groovy|clj[sc]?|swift|mm?|dart)"
       R"(|[cm]?[jt]sx?|vue|svelte|astro|html?|s?css|less|pyi?|e?rb|php|p[lm]|lua|r|jl|exs?|[eh]rl)"
       R"(|hs|mli?|proto|graphql|tf|mdx?|rst|cmake|bazel)|/((docker|container)file[^/]*|makefile)"
       R"(|cmakelists\.txt))$)");
+  return RE2::PartialMatch(path, code);
+}
+
+// Code handles secrets, whatever its folder is called. Its keys are masked.
+bool HoldsSecrets(const std::string& path) {
   static const RE2 workflow(R"(^\.(github|gitea|forgejo)/(workflows|actions)/.*\.ya?ml$)");
   // Projects keep their images' files in this folder. Docker keeps its logins there as JSON.
   const bool of_images = ContainsAny("/" + path, {"/.docker/"}) && !ContainsAny(path, {".json"});
   if (RE2::PartialMatch(path, workflow)) return false;
-  if (RE2::PartialMatch(path, code)) return IsSecretFile(path.substr(path.rfind('/') + 1));
+  if (HasNameOfCode(path)) return IsSecretFile(path.substr(path.rfind('/') + 1));
   return IsSecretFile(of_images ? absl::StrReplaceAll(path, {{".docker/", ""}}) : path);
 }
 
@@ -121,7 +136,7 @@ std::string WhyLeftOut(const DiffFile& file) {
     const bool by_name = IsSecretFile(file.path.substr(file.path.rfind('/') + 1));
     return by_name || file.deleted ? "secret" : "maybe_secret";
   }
-  if (file.binary) return "binary";
+  if (file.binary || IsBinaryAfterText(file)) return "binary";
   static const RE2 submodule("Subproject commit [0-9a-f]+(-dirty)?\n");
   static const RE2 pointer(R"(version https://git-lfs\S+\noid sha256:[0-9a-f]+\nsize \d+\n)");
   if (ConsistsOf(file, submodule)) {
@@ -134,6 +149,16 @@ std::string WhyLeftOut(const DiffFile& file) {
   for (const DiffLine& line : file.lines)
     changed_bytes += IsChange(line) ? line.text.size() + 1 : 0;
   return IsLargeData(file.path, changed_bytes) ? "data" : "";
+}
+
+bool IsSourceCode(const std::string& path) {
+  static const RE2 script(R"((?i)\.((ba|k|z)?sh|ps1|bat|sql|feature)$)");
+  return HasNameOfCode("/" + path) || RE2::PartialMatch(path, script);
+}
+
+bool IsSettingsAsCode(const std::string& path) {
+  static const RE2 name(R"((?i)((^|/)((local_)?settings(/\w+)?\.py|(docker|container)file[^/]*)|\.tf)$)");
+  return RE2::PartialMatch(path, name);
 }
 
 bool IsLargeData(const std::string& path, size_t changed_bytes) {

@@ -48,7 +48,8 @@ struct CommittedKeys {
   bool is_shared = false;  // another remote or branch has it, so the user cannot rewrite it
   std::string path{};      // empty for the message
   std::set<std::string> keys{};
-  bool needs_exclusion = false;  // in a secret file or large data, where no dismissal counts
+  uint32_t line = 0;       // of one of them
+  bool is_unread = false;  // in a secret file or large data, so no finding decides about them
 };
 
 // One version of a changed file, with all its known lines.
@@ -73,6 +74,9 @@ struct Change {
   bool from_git = false;
   std::string wrong_base{};  // if the true base is missing: the consequence and the remedy
   std::vector<CommittedKeys> committed_keys{};
+  std::map<std::string, std::set<std::string>> dismissed_keys{};  // by their path
+  std::set<std::string> doubtful_keys{};  // their places, for a warning
+  std::string doubt_about_remote{};       // as in PushedHistory
   std::string messages{};                      // of the commits
   std::map<std::string, std::string> rules{};  // AGENTS.md by its folder: "" or "src/"
 
@@ -84,6 +88,11 @@ inline bool IsChange(const DiffLine& line) { return line.mark == '+' || line.mar
 
 // The reason for which no member receives the file, or empty.
 std::string WhyLeftOut(const DiffFile& file);
+
+// By its name: a program, a script or their documentation.
+bool IsSourceCode(const std::string& path);
+// Settings in the syntax of a program.
+bool IsSettingsAsCode(const std::string& path);
 
 // Whether a change of this size can make the file one that WhyLeftOut calls "data".
 bool IsLargeData(const std::string& path, size_t changed_bytes);

@@ -24,6 +24,13 @@ struct PushedCommit {
   std::vector<ChangedFile> files{};
 };
 
+uint32_t LineOfKey(const DiffFile& file, const std::string& key) {
+  for (const DiffLine& line : file.lines) {
+    if (line.mark == '+' && ContainsAny(line.text, {key})) return line.number;
+  }
+  return 0;
+}
+
 class CommitSearch {
  public:
   // `own`: the ids of the commits that are not yet shared.
@@ -96,7 +103,7 @@ class CommitSearch {
 
   // The whole file as added lines, if it is text that git takes for binary.
   std::optional<DiffFile> AsText(const std::string& commit, const std::string& path) const {
-    const auto text = TextInBinary(git_.Run({"cat-file", "blob", Concat(commit, ":", path)}));
+    const auto text = TextInBinary(path, git_.Run({"cat-file", "blob", Concat(commit, ":", path)}));
     return text ? std::optional(AddedFile(path, *text, /*document=*/false)) : std::nullopt;
   }
 
@@ -118,19 +125,30 @@ class CommitSearch {
       const std::string reason = generated_.contains(file.path) ? "generated" : WhyLeftOut(file);
       // Generated files are full of random values, and members judge those that they read. The
       // code of a shared commit has passed its own review.
-      const bool is_code = reason.empty() || reason == "generated";
+      const bool is_code = reason.empty() || reason == "generated" || reason == "binary";
       std::set<std::string> keys;
       if (!is_code || (reason.empty() && own_.contains(commit.id))) keys = AddedKeys(file);
       if (reason.empty()) {
         std::erase_if(keys, [&](const std::string& key) { return ContainsAny(reviewed_, {key}); });
       }
-      keys.merge(AddedCertainKeys(file));
+      const std::set<std::string> certain = AddedCertainKeys(file);
+      keys.insert(certain.begin(), certain.end());
       // A merge or a move adds nothing that the history lacks. But a key in a file such as .env
       // blocks wherever else it stands.
       const size_t first = is_code ? 0 : std::min<size_t>(1, commit.parents.size());
       RemoveKeysOf(Words(commit.parents.begin() + first, commit.parents.end()), keys);
       if (decoded) RemoveKeysOfBinary(commit.parents, changed.old_path, keys);
-      Report(commit, {.path = file.path, .keys = std::move(keys), .needs_exclusion = !is_code});
+      // Most such values are the passwords of tests.
+      const auto is_certain = [&](const std::string& key) { return certain.contains(key); };
+      if (is_code && IsSourceCode(file.path) && !IsSettingsAsCode(file.path) && std::ranges::none_of(keys, is_certain)) {
+        for (const std::string& key : keys) {
+          change_.doubtful_keys.insert(Concat(file.path, ":", LineOfKey(file, key), " in ", commit.id.substr(0, kCommitDigits)));
+        }
+      } else if (!keys.empty()) {
+        const auto cause = std::ranges::find_if(keys, is_certain);
+        const uint32_t line = LineOfKey(file, cause == keys.end() ? *keys.begin() : *cause);
+        Report(commit, {.path = file.path, .keys = std::move(keys), .line = line, .is_unread = !is_code});
+      }
     }
   }
 
@@ -149,7 +167,7 @@ class CommitSearch {
     found.commit = commit.id;
     found.is_root = commit.parents.empty();
     found.is_shared = !own_.contains(commit.id);
-    if (found.is_shared) found.needs_exclusion = false;
+    if (found.is_shared) found.is_unread = false;
     change_.committed_keys.push_back(std::move(found));
   }
 
@@ -170,14 +188,10 @@ absl::Status FindCommittedKeys(const Git& git, const Comparison& sides, const Wo
   // Other reviews predict the push. A key that a remote already has can no longer be held back.
   const Words pushed = {sides.base, "--remotes"};
   const PushedHistory history = sides.push.value_or(PushedHistory{pushed, pushed});
-  const auto list_beyond = [&](const Words& command, const Words& known) {
-    return git.List(Joined(Joined(command, {*tip, "--not"}), Joined(known, {"--"})), '\n');
-  };
-  const auto commits =
-      list_beyond({"rev-list", "--parents", "--topo-order", "--reverse"}, history.at_remote);
+  const auto commits = git.List(Beyond({"rev-list", "--parents", "--topo-order", "--reverse", *tip}, history.at_remote), '\n');
   if (!commits.ok()) return commits.status();
   if (commits->empty()) return absl::OkStatus();
-  const absl::StatusOr<Words> own = list_beyond({"rev-list"}, history.shared);
+  const absl::StatusOr<Words> own = git.List(Beyond({"rev-list", *tip}, history.shared), '\n');
   if (!own.ok()) return own.status();
   CommitSearch search(git, pathspecs, *own, change);
   for (size_t at = 0; at < commits->size(); at += kCommitsOfOneCall) {

@@ -216,13 +216,14 @@ void Dismissals::Apply(std::vector<Finding>& findings) const {
   }
 }
 
-void Dismissals::Apply(std::vector<CommittedKeys>& keys) const {
-  std::erase_if(keys, [&](const CommittedKeys& one) {
-    return !one.needs_exclusion && dismissed_.Has(one.id);
-  });
-  // A record without a severity covers no finding.
-  for (const CommittedKeys& one : keys) {
-    if (!one.needs_exclusion) shown_.Write(one.id, Json::object()).IgnoreError();
+void Dismissals::Apply(Change& change) const {
+  for (CommittedKeys& one : std::exchange(change.committed_keys, {})) {
+    if (dismissed_.Has(one.id)) {
+      change.dismissed_keys[one.path].merge(one.keys);
+      continue;
+    }
+    shown_.Write(one.id, Json::object()).IgnoreError();  // without a severity, it covers no finding
+    change.committed_keys.push_back(std::move(one));
   }
 }
 

@@ -15,7 +15,7 @@
 
 namespace decentd::review {
 
-inline constexpr size_t kIdDigits = 8;
+inline constexpr size_t kIdDigits = 8, kCommitDigits = 12;
 
 struct CodePlace : FindingPlace {
   std::string code{};  // the whole line
@@ -51,8 +51,8 @@ class Dismissals {
   // Makes the ids distinct, and folds the dismissed findings. Dismiss then knows all of them.
   void Apply(std::vector<Finding>& findings) const;
 
-  // Removes the keys that are dismissed by their id. Dismiss then knows the others.
-  void Apply(std::vector<CommittedKeys>& keys) const;
+  // Moves the keys that are dismissed by their id to `dismissed_keys`. Dismiss then knows the others.
+  void Apply(Change& change) const;
 
   // The ids of the places of all dismissed findings.
   std::set<std::string> Places() const;

@@ -97,12 +97,9 @@ void AddEarlierFindings(const Result& result, std::vector<std::string>& notes) {
                          "; after a repair elsewhere, run the review with --again"));
 }
 
-constexpr size_t kCommitDigits = 12;
-
-std::string AdviceOnCommit(const CommittedKeys& keys) {
+std::string AdviceOnCommit(const CommittedKeys& keys, const std::string& doubt) {
   if (keys.is_shared) {
-    return ". The commit is already shared, but this remote seems to lack it. If the remote has "
-           "it, run: git fetch";
+    return Concat(". The commit is already shared", doubt.empty() ? ", but this remote lacks it" : ". ", doubt);
   }
   return Concat(
       ", and a push would send it even after its removal in a later commit. To edit the commit, "
@@ -112,17 +109,19 @@ std::string AdviceOnCommit(const CommittedKeys& keys) {
 
 std::vector<std::string> NotesOfKeys(const Change& change) {
   constexpr size_t kMaxNotes = 20;
-  std::vector<std::string> notes;
+  std::vector<std::string> notes, further;
   for (const CommittedKeys& one : change.committed_keys) {
-    if (notes.size() == kMaxNotes) break;
-    const std::string commit = one.commit.substr(0, kCommitDigits);
-    const std::string remedy = one.needs_exclusion
-                                   ? "--exclude the file in the review's command or hook."
-                                   : "run: decentctl review --dismiss " + one.id;
-    notes.push_back(Concat("Commit ", commit, " seems to add a key to ",
-                           one.path.empty() ? "its message" : one.path, AdviceOnCommit(one),
-                           ". If it is no secret, ", remedy));
+    const std::string place = one.path.empty() ? "its message" : Concat(one.path, " (line ", one.line, ")");
+    if (notes.size() == kMaxNotes) {
+      further.push_back(place);
+      continue;
+    }
+    notes.push_back(Concat("Commit ", one.commit.substr(0, kCommitDigits), " seems to add a key to ", place,
+                           AdviceOnCommit(one, change.doubt_about_remote),
+                           ". If it is no secret, run: decentctl review --dismiss ", one.id));
   }
+  if (further.empty()) return notes;
+  notes.push_back(Concat("Keys seem to be in ", change.committed_keys.size(), " places. In the others, a commit adds one to: ", Join(further, ", ")));
   return notes;
 }
 

@@ -17,6 +17,10 @@ Words Joined(Words first, const Words& second) {
   return first;
 }
 
+Words Beyond(const Words& command, const Words& known) {
+  return Joined(Joined(command, {"--not"}), Joined(known, {"--"}));
+}
+
 absl::StatusOr<Git> Git::Open(const std::string& folder) {
   Git git;
   git.folder_ = folder.empty() ? "." : folder;
@@ -49,7 +53,7 @@ absl::StatusOr<std::string> Git::Run(const Words& words, std::string input) cons
       Joined({"git", "-C", folder_, "--no-replace-objects", "-c", "core.fsmonitor=false"}, words);
   if (!environment_.empty()) command = Joined(Joined({"env"}, environment_), command);
   absl::StatusOr<ProgramResult> result =
-      RunProgram(command, std::move(input), {std::chrono::minutes(5), kMaxGitOutputBytes});
+      RunProgram(command, std::move(input), {time_limit_, kMaxGitOutputBytes});
   if (!result.ok()) return InvalidArgument("git: ", result.status().message());
   const bool has_conflicts =
       (words.front() == "merge-tree" || words.front() == "merge-recursive") &&
@@ -85,15 +89,46 @@ Words Git::ShallowCommits() const {
   return {std::istream_iterator<std::string>(file), std::istream_iterator<std::string>()};
 }
 
+// A child process cannot read the terminal, so a prompt would only wait for the time limit.
+Git Git::ForNetwork() const {
+  Git git = *this;
+  git.time_limit_ = std::chrono::seconds(30);
+  git.environment_ = Joined(environment_, {"GIT_TERMINAL_PROMPT=0", "GCM_INTERACTIVE=never",
+                                           "SSH_ASKPASS=false", "SSH_ASKPASS_REQUIRE=force"});
+  return git;
+}
+
+absl::StatusOr<Words> Git::RefsAt(const std::string& url) const {
+  auto refs = ForNetwork().List({"ls-remote", "--heads", "--tags", "--refs", "--", url}, '\n');
+  if (!refs.ok()) return refs;
+  for (std::string& line : *refs) line = line.substr(0, line.find_first_not_of("0123456789abcdef"));
+  return refs;
+}
+
+bool Git::Borrow(const std::string& url, const Words& ids) {
+  const Words fetch = {"fetch", "--stdin", "--no-tags", "--no-prune", "--no-write-fetch-head", "--no-auto-gc",
+                       "--no-write-commit-graph", "--no-recurse-submodules", "--", url};
+  return ids.empty() || (UseScratchObjects() && ForNetwork().Run(fetch, Join(ids, "\n")).ok());
+}
+
+Words Git::PresentCommits(const Words& ids) const {
+  // With --missing, a partial clone downloads nothing.
+  return Lines(Joined({"rev-list", "--no-walk", "--ignore-missing", "--missing=allow-any"}, Joined(ids, {"--"})));
+}
+
+bool Git::UseScratchObjects() {
+  if (objects_) return true;
+  auto made = ScratchDirectory::Make("", "decentctl-review-", /*keep=*/false);
+  if (!made.ok()) return false;
+  objects_ = *std::move(made);
+  environment_.push_back("GIT_OBJECT_DIRECTORY=" + objects_->path());
+  environment_.push_back(
+      Concat("GIT_ALTERNATE_OBJECT_DIRECTORIES=\"", absl::CEscape(common_), "/objects\""));
+  return true;
+}
+
 std::string Git::Merged(const std::string& first, const std::string& second) {
-  if (!objects_) {
-    auto made = ScratchDirectory::Make("", "decentctl-review-", /*keep=*/false);
-    if (!made.ok()) return "";
-    objects_ = *std::move(made);
-    environment_.push_back("GIT_OBJECT_DIRECTORY=" + objects_->path());
-    environment_.push_back(
-        Concat("GIT_ALTERNATE_OBJECT_DIRECTORIES=\"", absl::CEscape(common_), "/objects\""));
-  }
+  if (!UseScratchObjects()) return "";
   const Words merged =
       Lines({"merge-tree", "--write-tree", "--allow-unrelated-histories", first, second});
   const std::string tree =

@@ -1,6 +1,7 @@
 // Runs git in a repository, and writes nothing to it.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <string>
@@ -15,6 +16,8 @@ inline constexpr size_t kMaxGitOutputBytes = 256 << 20;
 
 using Words = std::vector<std::string>;
 Words Joined(Words first, const Words& second);
+// Limits a command such as rev-list to the commits that are not in the history of `known`.
+Words Beyond(const Words& command, const Words& known);
 
 class Git {
  public:
@@ -42,12 +45,22 @@ class Git {
   // git fails.
   std::string Merged(const std::string& first, const std::string& second);
 
+  // The ids of the branches and tags that the repository at `url` has now. Asks for no password.
+  absl::StatusOr<Words> RefsAt(const std::string& url) const;
+  // Downloads those that this clone lacks. They exist only for this object.
+  bool Borrow(const std::string& url, const Words& ids);
+  // The commits among these ids, or behind their tags, that this clone has.
+  Words PresentCommits(const Words& ids) const;
+
  private:
+  Git ForNetwork() const;
+  bool UseScratchObjects();
   // The tree of that merge, or empty. Before git 2.38, a merge needs an index and a working tree.
   std::string MergeInScratchRepository(const std::string& first, const std::string& second) const;
 
   std::string folder_, root_, prefix_, common_;
   Words environment_;  // arguments of env(1)
+  std::chrono::seconds time_limit_ = std::chrono::minutes(5);
   std::shared_ptr<ScratchDirectory> objects_;
 };
 

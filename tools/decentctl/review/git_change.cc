@@ -112,7 +112,7 @@ class ComparisonReader {
     Files whole = Patch(sides, {kWholeFiles, "--"}).value_or(Files());
     for (size_t i = 0; i < files->size(); ++i) {
       ChangedFile& file = (*files)[i];
-      if (WhyLeftOut(file) == "binary") {
+      if (file.binary && WhyLeftOut(file) == "binary") {
         ReadIfText(sides, file);
       } else if (i < whole.size() && whole[i].header == file.header) {
         file.in_functions.emplace();
@@ -126,7 +126,7 @@ class ComparisonReader {
   void ReadIfText(const Comparison& sides, ChangedFile& file) const {
     if (file.deleted) return;
     const auto text =
-        TextInBinary(sides.tip.empty() && !sides.staged
+        TextInBinary(file.path, sides.tip.empty() && !sides.staged
                          ? ReadFileBytes(Concat(git_.root(), "/", file.path), kMaxGitOutputBytes)
                          : git_.Run({"cat-file", "blob", Concat(sides.tip, ":", file.path)}));
     if (!text) return;
@@ -278,9 +278,10 @@ class ComparisonReader {
     std::string start(kBinaryProbeBytes, ' ');
     std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
     if (start.find('\0') != start.npos) {
-      const auto text = TextInBinary(ReadFileBytes(path, kMaxGitOutputBytes));
+      const auto text = TextInBinary(name, ReadFileBytes(path, kMaxGitOutputBytes));
       return text ? add(*text) : skip("binary");
     }
+    if (WhyLeftOut(AddedFile(name, start, /*document=*/false)) == "binary") return skip("binary");
     const size_t size = fs::file_size(path, error);
     const size_t limit = IsLargeData(name, size) ? kMaxSearchedBytes : kMaxChangeBytes;
     if (size > limit) return skip("too_large");
@@ -339,7 +340,7 @@ class ComparisonReader {
 
 }  // namespace
 
-std::optional<std::string> TextInBinary(const absl::StatusOr<std::string>& bytes) {
+std::optional<std::string> TextInBinary(const std::string& path, const absl::StatusOr<std::string>& bytes) {
   if (!bytes.ok()) return std::nullopt;
   absl::StatusOr<std::string> text = ToUtf8(*bytes);
   if (text.ok() && IsValidUtf8(*text) && !LooksBinary(*text)) return *text;
@@ -349,7 +350,13 @@ std::optional<std::string> TextInBinary(const absl::StatusOr<std::string>& bytes
     text = ToUtf8(mark + *bytes);
     if (text.ok() && RE2::FullMatch(*text, code)) return *text;
   }
-  return std::nullopt;
+  // Zeros hide no code, whatever their number and its encoding. But a video can be called a.ts too.
+  if (!IsSourceCode(path) && !bytes->starts_with("#!")) return std::nullopt;
+  std::string rest = *bytes;
+  std::erase(rest, '\0');
+  const auto controls = std::ranges::count_if(rest, [](unsigned char byte) { return byte < '\t'; });
+  if (100 * controls > std::ssize(rest)) return std::nullopt;
+  return IsValidUtf8(rest) ? rest : FromWindows1252(rest);
 }
 
 absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selection& selection) {
@@ -373,6 +380,8 @@ absl::StatusOr<Change> ReadFromGit(const Context& context, Git& git, const Selec
       if (std::ranges::count(all.committed_keys, keys.id, &CommittedKeys::id) > 0) continue;
       all.committed_keys.push_back(keys);
     }
+    all.doubtful_keys.merge(one->doubtful_keys);
+    if (sides.push) all.doubt_about_remote = sides.push->doubt;
     all.rules.merge(one->rules);
     if (all.wrong_base.empty()) all.wrong_base = sides.wrong_base;
   }

@@ -143,7 +143,7 @@ void DropKeysAt(const std::set<std::string>& places, Change& change) {
     }
   }
   std::erase_if(change.committed_keys, [&](const CommittedKeys& one) {
-    return !one.needs_exclusion && std::ranges::includes(keys, one.keys);
+    return !one.is_unread && std::ranges::includes(keys, one.keys);
   });
 }
 
@@ -211,11 +211,14 @@ Dismissals DismissalsIn(const absl::StatusOr<Git>& git) {
 std::variant<Result, ExitCode> Run(const Context& context, const Options& options) {
   absl::StatusOr<Git> git = Git::Open(options.selection.folder);
   absl::StatusOr<Change> change = ReadChange(context, options, git);
+  const Dismissals dismissals = DismissalsIn(git);
+  if (change.ok()) dismissals.Apply(*change);
   const absl::Status read = change.ok() ? MakeSendable(*change, options.encoding) : change.status();
   if (!read.ok()) return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(read)));
   Result result{*std::move(change)};
-  const Dismissals dismissals = DismissalsIn(git);
-  dismissals.Apply(result.change.committed_keys);
+  if (!result.change.doubtful_keys.empty()) {
+    context.Warn(PrintableLine("a commit seems to add a password, and a push sends it even after its removal; check " + Join(result.change.doubtful_keys, ", ")));
+  }
   DropKeysAt(dismissals.Places(), result.change);
   const Division division(result.change, options.part_bytes, options.system);
   if (division.pieces().empty()) {

@@ -7,6 +7,7 @@
 
 #include "node/text/text.h"
 #include "re2/re2.h"
+#include "tools/decentctl/base/folder.h"
 
 namespace decentd::review {
 namespace {
@@ -25,6 +26,8 @@ std::string BranchName(std::string ref) {
   RE2::Replace(&ref, folder, "");
   return ref;
 }
+
+bool IsTag(const std::string& ref) { return ref.starts_with("refs/tags/"); }
 
 bool IsNoCommit(const std::string& id) { return id.find_first_not_of('0') == id.npos; }
 
@@ -81,7 +84,7 @@ class BaseSearch {
   }
 
   // githooks(5), "pre-push"
-  absl::StatusOr<std::vector<Comparison>> OfPush(const std::string& remote) {
+  absl::StatusOr<std::vector<Comparison>> OfPush(const std::string& remote, const std::string& url) {
     static const RE2 form(R"(.+ ([0-9a-f]{40,64}) (\S+) ([0-9a-f]{40,64})\s*)");
     Words reported, absent;                   // by git: commits and branches of the remote
     std::map<std::string, std::string> tips;  // with their names at the remote
@@ -98,41 +101,89 @@ class BaseSearch {
       if (IsNoCommit(theirs)) absent.push_back(ShortRef(name));
       if (IsNoCommit(ours)) continue;  // a deletion
       if (const auto id = git_.Commit(ours); id.ok()) {
-        tips.emplace(*id, ShortRef(name));
+        if (!tips.contains(*id) || IsTag(tips[*id])) tips[*id] = name;
       } else if (!git_.Run({"cat-file", "-e", ours}).ok()) {  // otherwise, the tag of a file
         return InvalidArgument("--pre-push: this repository lacks the pushed commit ", ours);
       }
     }
-    const PushedHistory history{Joined(KnownTo(remote), reported),
-                                Joined(HeldBy(remote, absent), reported)};
-    const Words& known = history.shared;
-    if (!has_input) WarnOfUnpushed(known);
+    PushedHistory history{Joined(KnownTo(remote), reported), Joined(git_.ShallowCommits(), reported)};
+    if (!has_input) WarnOfUnpushed(history.shared);
     std::vector<Comparison> all;
+    if (tips.empty()) return all;
+    Words ids;
+    for (const auto& [tip, name] : tips) ids.push_back(tip);
+    if (!AddRealRefs(remote, url, ids, history)) {
+      history.at_remote = Joined(history.at_remote, HeldBy(remote, absent));
+      history.doubt = AdviseOnRemote(remote);
+    }
+    // A tag within another reference's history is only one of its commits.
+    const auto newest = git_.List(Joined({"merge-base", "--independent"}, ids), '\n');
+    if (!newest.ok()) return newest.status();
+    std::erase_if(tips, [&](const auto& one) {
+      return IsTag(one.second) && std::ranges::count(*newest, one.first) == 0;
+    });
     for (const auto& [tip, name] : tips) {
-      const auto commits =
-          git_.List(Joined(Joined({"rev-list", "--boundary", tip, "--not"}, known), {"--"}), '\n');
-      if (!commits.ok()) return commits.status();
-      if (commits->empty()) {
-        if (!HasCommitsBeyond(tip, history.at_remote)) continue;
-        all.push_back({Concat("the shared commits for ", name), tip, tip});
-        all.back().push = history;
-        continue;
+      // A branch that continues another pushed one begins at its tip.
+      PushedHistory own = history;
+      for (const std::string& id : git_.Lines(Beyond({"rev-list", tip}, history.at_remote))) {
+        if (id == tip || !tips.contains(id)) continue;
+        own.shared.push_back(id);
+        own.at_remote.push_back(id);
       }
-      Words boundary;
-      for (const std::string& id : *commits) {
-        if (id.starts_with('-')) boundary.push_back(id.substr(1));
-      }
-      Comparison whole{"the new commits for " + name, git_.EmptyTree(), tip};
-      whole.push = history;
-      all.push_back(boundary.empty() ? whole : Since(boundary, tip, whole));
+      if (absl::Status added = AddTip(tip, ShortRef(name), own, all); !added.ok()) return added;
     }
     return all;
   }
 
  private:
+  absl::Status AddTip(const std::string& tip, const std::string& name, const PushedHistory& history,
+                      std::vector<Comparison>& all) {
+    const auto commits = git_.List(Beyond({"rev-list", "--boundary", tip}, history.shared), '\n');
+    if (!commits.ok()) return commits.status();
+    Words boundary;
+    for (const std::string& id : *commits) {
+      if (id.starts_with('-')) boundary.push_back(id.substr(1));
+    }
+    if (!commits->empty()) {
+      const Comparison whole{.title = "the new commits for " + name, .base = git_.EmptyTree(), .tip = tip, .push = history};
+      all.push_back(boundary.empty() ? whole : Since(boundary, tip, whole));
+    } else if (HasCommitsBeyond(tip, history.at_remote)) {
+      all.push_back({.title = "the shared commits for " + name, .base = tip, .tip = tip, .push = history});
+    }
+    return absl::OkStatus();
+  }
+
+  // Asks the remote what it has, because a new fork has no tracking branches, and those of another
+  // remote can be stale. False if the answer is missing or partial.
+  bool AddRealRefs(const std::string& remote, std::string url, const Words& tips, PushedHistory& history) {
+    if (remote.empty()) return false;
+    if (url.empty()) url = git_.Output({"remote", "get-url", "--push", "--", remote});
+    if (url.empty()) url = remote;
+    const absl::StatusOr<Words> refs = git_.RefsAt(url);
+    if (!refs.ok()) return false;
+    Words held = git_.PresentCommits(*refs);
+    // The remote can be ahead of this clone. That matters only if it seems to lack shared commits.
+    const Words count = Joined({"rev-list", "--count"}, tips);
+    bool is_whole = git_.Output(Beyond(count, Joined(history.at_remote, held))) ==
+                    git_.Output(Beyond(count, Joined(history.shared, held)));
+    if (!is_whole && git_.Borrow(url, *refs)) {
+      held = git_.PresentCommits(*refs);
+      is_whole = true;
+    }
+    history.shared = Joined(history.shared, held);
+    history.at_remote = Joined(history.at_remote, held);
+    return is_whole;
+  }
+
+  // A URL can have a password, so the advice omits it.
+  std::string AdviseOnRemote(const std::string& remote) const {
+    const bool has_name = std::ranges::count(remotes_, remote) > 0;
+    return Concat("The remote's branches could not be read. If it has the commit, ",
+                  has_name ? "run: git fetch " + up::ShellWord(remote) : "add it with 'git remote add -f'");
+  }
+
   bool HasCommitsBeyond(const std::string& tip, const Words& known) const {
-    const Words newest = Joined({"rev-list", "--max-count=1", tip, "--not"}, known);
-    return !git_.Output(Joined(newest, {"--"})).empty();
+    return !git_.Output(Beyond({"rev-list", "--max-count=1", tip}, known)).empty();
   }
 
   // The input is also empty if the push has nothing new, so this is no error.
@@ -320,7 +371,7 @@ class BaseSearch {
 absl::StatusOr<std::vector<Comparison>> ComparisonsOf(const Context& context, Git& git,
                                                       const Selection& selection) {
   BaseSearch search(context, git);
-  if (selection.pushed_to) return search.OfPush(*selection.pushed_to);
+  if (selection.pushed_to) return search.OfPush(*selection.pushed_to, selection.push_url);
   absl::StatusOr<Comparison> one = search.Of(selection);
   if (!one.ok()) return one.status();
   return std::vector{*std::move(one)};

@@ -75,8 +75,12 @@ ExitCode Gate(const Context& context, const Options& options, const Result& resu
                "; for a false one, run: decentctl review --dismiss ID"));
   }
   if (result.complete()) return ExitCode::kOk;
-  if (!result.change.committed_keys.empty()) {
-    return context.Fail(ExitCode::kReviewIncomplete, "a commit with a key cannot pass --fail-on");
+  Words ids;
+  for (const CommittedKeys& one : result.change.committed_keys) ids.push_back(one.id);
+  if (!ids.empty()) {
+    return context.Fail(ExitCode::kReviewIncomplete,
+                        Concat("a commit with a key cannot pass --fail-on\n  To accept the keys in ",
+                               FormatCount(ids.size(), "place"), ", run: decentctl review --dismiss ", Join(ids, ",")));
   }
   return context.Fail(ExitCode::kReviewIncomplete,
                       "an incomplete review cannot pass --fail-on" + RemediesForGaps(result));
@@ -216,6 +220,7 @@ absl::Status CompleteSelection(const CLI::App& command, Arguments& given) {
   }
   if (given.pre_push) {
     selection.pushed_to = words.empty() ? "" : words.front();
+    if (words.size() == 2) selection.push_url = words.back();
   } else if (!words.empty()) {
     selection.range = words.front();
   }
