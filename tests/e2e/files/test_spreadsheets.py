@@ -100,13 +100,16 @@ class Spreadsheets(unittest.TestCase):
         for text in "bibliothèque", "memòria", "referència", "lêer", "svæði", "për një ditë":
             self.assertEqual(self.check(f"text\n{text}".encode("cp1252")), [text])
 
-    def test_each_cell_of_several_lines_is_read_and_named(self):
+    def test_a_cell_of_several_lines_is_named_only_if_they_look_like_rows(self):
         for start in "id,text\n1,", "text\n":
-            for cell in "a\n2\n3\n4,b", "a\n2,b\n3", "a\n2":
+            for cell in "a\n2", "Hello,\nit fails, again.\nRegards,\nA", "a\nthanks, B":
                 self.assertEqual(self.check(f'{start}"{cell}"\n'.encode()), [cell])
-                self.assertRegex(self.done.stderr, "line 2 .*--no-quotes")
+                self.assertNotIn("--no-quotes", self.done.stderr)
+        for cell in "a\n2\n3\n4,b", "a\n2,b\n3":
+            self.assertEqual(self.check(f'id,text\n1,"{cell}"\n'.encode()), [cell])
+            self.assertRegex(self.done.stderr, "line 2 .*--no-quotes")
         self.check(b'text,"id\na,1"\n"Hello\nyou",2\n"b,3\nc",4\n')
-        for line in 1, 3, 5:
+        for line in 1, 5:
             self.assertRegex(self.done.stderr, f"line {line} .*--no-quotes")
         self.check(b'id,text\n1,"a, b"\n\n')
         self.assertNotIn("--no-quotes", self.done.stderr)

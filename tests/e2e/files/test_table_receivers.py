@@ -40,6 +40,7 @@ class TableReceivers(unittest.TestCase):
                 terminal.reply("[y/N]", reply + "\n")
             shown = terminal.finish()
         self.assertEqual((shown.status, "[y/N]" in shown.raw), (0, bool(reply)), shown.text)
+        return shown.text
 
     def test_a_person_is_asked_once_and_only_about_a_new_receiver(self):
         self.up(0)
@@ -52,7 +53,8 @@ class TableReceivers(unittest.TestCase):
         self.on_terminal("n")
         self.check_asked()
         self.write(3)
-        self.on_terminal()
+        self.assertNotIn("fake-2", self.on_terminal())
+        self.assertIn("fake-2", self.home.run(*BATCH).stderr)
         self.check_asked([0, 1], [2])
         self.home.run(*BATCH, "--members", self.everybody)
         self.check_asked([0, 1, 2], [0, 1, 2])
@@ -123,6 +125,54 @@ class TableReceivers(unittest.TestCase):
             self.models.asked.clear()
             self.assertIn("fake-1", self.home.run(*BATCH).stderr)
             self.check_asked()
+
+    def test_a_table_names_the_models_that_its_first_trial_has_omitted(self):
+        self.up(0, 1)
+        self.home.run(*BATCH, "--limit", 1, "--members", "alice")
+        self.assertEqual([one["name"] for one in self.home.json(*BATCH)["omitted_members"]], ["bob"])
+        self.assertIn("fake-1", self.home.run(*BATCH).stdout)
+        self.assertIn("fake-1", self.home.run("evaluate", *QUESTION).stdout)
+        self.on_terminal("n")
+        self.assertEqual(self.home.json(*BATCH)["omitted_members"], [])
+        self.check_asked([0], [0, 1])
+
+    def test_the_folder_of_a_second_council_is_a_choice_for_one_run(self):
+        self.up(0)
+        self.home.run("evaluate", *QUESTION)
+        self.check_asked([0], [0, 1])
+        self.home.run("down")
+        second = "--dir", "second"
+        self.addCleanup(self.home.run, "down", *second)
+        self.home.up(f"fake-1@{self.models.url_of(1)}", "--no-test", *second)
+        self.home.run("evaluate", *QUESTION, *second)
+        self.check_asked([1], [0, 1])
+        self.home.run("evaluate", *QUESTION, expect=USAGE)
+        self.home.up("--add", f"fake-2@{self.models.url_of(2)}", "--no-test", *second)
+        self.write(3)
+        self.home.run("evaluate", *QUESTION, *second)
+        self.check_asked([1], [2])
+        # Release 0.7 has stored no folders.
+        record = self.home.path / "rows.csv.evaluation/receivers.json"
+        stored = json.loads(record.read_text())
+        record.write_text(json.dumps({name: stored[name] for name in ("members", "chosen")}))
+        self.home.run("evaluate", *QUESTION, *second, expect=USAGE)
+
+    def test_no_row_is_paid_again_after_filtered_exports(self):
+        self.up(0)
+        for day, count in ("monday", 4), ("tuesday", 2), ("wednesday", 1):
+            self.export(f"{day}.csv", count)
+        self.write(4)
+        self.assertIn("Cost: $0\n", self.home.run(*BATCH).stdout)
+        self.check_asked([0], range(4))
+
+    def test_a_script_learns_of_the_copy_of_an_unknown_output(self):
+        self.up(0)
+        edited = "text,answer\nRow 0,edited\n"
+        (self.home.path / "out.csv").write_text(edited)
+        done = self.home.run(*BATCH, "--json")
+        copy = json.loads(done.stdout)["backup"]
+        self.assertIn(copy, done.stderr)
+        self.assertEqual((self.home.path / copy).read_text(), edited)
 
     def test_a_table_keeps_its_own_receivers_if_another_one_shares_its_output(self):
         self.up(0, 1)

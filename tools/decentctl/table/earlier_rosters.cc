@@ -63,36 +63,28 @@ Audience ReceiversOfCouncils(const std::vector<AskedCouncil>& councils) {
 
 }  // namespace
 
-void LedgerHistory::Inherit(const LedgerHistory& predecessor) {
-  if (!receivers) receivers = predecessor.receivers;
-  for (const AskedCouncil& other : predecessor.councils) {
-    const auto is_same = [&](const auto& own) { return own.IsSame(other.roster, other.members); };
-    if (std::ranges::none_of(councils, is_same)) councils.push_back(other);
-  }
-}
-
-LedgerHistory ReadHistory(const std::string& folder, const std::vector<Roster>& known) {
-  if (folder.empty()) return {};
-  LedgerHistory history{.receivers = StoredReceivers(folder)};
-  bool has_questions = false;
+LedgerHistory ReadHistory(const std::vector<std::string>& folders, const std::vector<Roster>& known) {
+  LedgerHistory history;
+  std::set<std::string> names;  // exports share most of their files
   std::set<std::pair<std::string, std::vector<std::string>>> asked;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
-    const std::filesystem::path& file = entry.path();
-    if (file.extension() != ".query") continue;
-    has_questions = true;
-    const absl::StatusOr<Envelope> question = ReadSignedQuery(file);
-    if (!question.ok()) continue;
-    const Query query = DecodeQuery(question->body).value();
-    asked.emplace(RosterOfQuestion(file, *question, query.client_key, known), query.members);
-  }
-  for (const auto& [bytes, members] : asked) {
-    if (std::optional<Roster> roster = Roster::FromCanonicalBytes(bytes)) {
-      history.councils.push_back({*std::move(roster), members});
+  for (const std::string& folder : folders) {
+    std::error_code error;
+    for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
+      const std::filesystem::path& file = entry.path();
+      if (file.extension() != ".query" || !names.insert(file.filename()).second) continue;
+      const absl::StatusOr<Envelope> question = ReadSignedQuery(file);
+      if (!question.ok()) continue;
+      const Query query = DecodeQuery(question->body).value();
+      const std::string bytes = RosterOfQuestion(file, *question, query.client_key, known);
+      if (!asked.emplace(bytes, query.members).second) continue;
+      if (std::optional<Roster> roster = Roster::FromCanonicalBytes(bytes)) {
+        history.councils.push_back({*std::move(roster), query.members});
+      }
     }
-  }
-  if (has_questions && !history.receivers) {
-    history.receivers = JobAudience{ReceiversOfCouncils(history.councils)};
+    if (!history.receivers) history.receivers = StoredReceivers(folder);
+    if (!history.receivers && !names.empty()) {
+      history.receivers = JobAudience{ReceiversOfCouncils(history.councils)};
+    }
   }
   return history;
 }
@@ -113,7 +105,7 @@ std::vector<AskedCouncil> ReusableCouncils(const LedgerHistory& history,
     if (std::ranges::includes(roles, wanted)) reusable.push_back(std::move(council));
   }
   std::ranges::stable_sort(reusable, {}, [](const AskedCouncil& council) {
-    return std::pair(!council.wider, council.roster.epoch());
+    return std::tuple(!council.wider, council.roster.epoch(), council.members);
   });
   return reusable;
 }

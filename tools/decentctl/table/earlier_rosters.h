@@ -27,14 +27,12 @@ struct AskedCouncil {
 struct LedgerHistory {
   std::vector<AskedCouncil> councils{};
   std::optional<JobAudience> receivers{};  // no value for a new ledger
-
-  // Adds the other ledger's councils. Only a new ledger gets its receivers, because two tables with
-  // different receivers can share an output.
-  void Inherit(const LedgerHistory& predecessor);
 };
 
+// Has the councils of all ledgers. The receivers are those of the first one that is not new, because
+// two tables with different receivers can share an output.
 // `known`: the client's rosters. Only these can be recognised in a question without a proof.
-LedgerHistory ReadHistory(const std::string& folder, const std::vector<Roster>& known);
+LedgerHistory ReadHistory(const std::vector<std::string>& folders, const std::vector<Roster>& known);
 
 // The councils whose stored answers a run accepts.
 enum class Reuse {

@@ -99,22 +99,28 @@ std::string LedgerKey(const Roster& roster, const Query& query) {
   return Sha256(roster.cluster_id().Hex() + EncodeBody(query)).Hex().substr(0, kLedgerKeyLength);
 }
 
-absl::Status CopyAttempts(const std::string& from, const std::string& to,
+absl::Status CopyAttempts(const std::vector<std::string>& from, const std::string& to,
                           std::set<std::string> keys) {
   std::error_code error;
   std::erase_if(keys, [&](const std::string& key) {
-    return std::filesystem::exists(Concat(to, "/", key, "-1.query"), error) ||
-           !std::filesystem::exists(Concat(from, "/", key, "-1.bundle"), error) ||
-           !ReadSignedQuery(Concat(from, "/", key, "-1.query")).ok();
+    return std::filesystem::exists(Concat(to, "/", key, "-1.query"), error);
   });
   std::vector<std::string> files;
-  for (const auto& entry : std::filesystem::directory_iterator(from, error)) {
-    const std::string name = entry.path().filename(), key = name.substr(0, kLedgerKeyLength);
-    const bool is_wanted = keys.contains(key) || name.ends_with(".model");
-    if (is_wanted && name != key + "-1.query") files.push_back(entry.path());
+  for (const std::string& folder : from) {
+    std::set<std::string> found;
+    for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
+      const std::string name = entry.path().filename(), key = name.substr(0, kLedgerKeyLength);
+      const std::string first = Concat(folder, "/", key, "-1");
+      if (keys.contains(key) && std::filesystem::exists(first + ".bundle", error) &&
+          ReadSignedQuery(first + ".query").ok()) {
+        found.insert(keys.extract(key));
+      }
+      const bool is_model = name.ends_with(".model") && folder == from.front();
+      if (is_model || (found.contains(key) && name != key + "-1.query")) files.push_back(entry.path());
+    }
+    // These come last, so that the next run completes an interrupted copy.
+    for (const std::string& key : found) files.push_back(Concat(folder, "/", key, "-1.query"));
   }
-  // These come last, so that the next run completes an interrupted copy.
-  for (const std::string& key : keys) files.push_back(Concat(from, "/", key, "-1.query"));
   for (const std::string& file : files) {
     if (absl::Status copied = LinkOrCopy(file, to); !copied.ok()) return copied;
   }

@@ -45,9 +45,9 @@ absl::Status KeepChosenModels(const std::string& folder, const Roster& roster, c
 // The KEY in the names of a question's files.
 std::string LedgerKey(const Roster& roster, const Query& query);
 
-// Copies the files of each of these questions that has a proof in `from`, and is new in `to`. Also
-// copies the chosen models. It replaces no file, so it needs no lock.
-absl::Status CopyAttempts(const std::string& from, const std::string& to,
+// Copies the files of each of these questions that is new in `to`, from the first ledger with its
+// proof. Also copies the chosen models of the first ledger. It replaces no file, so it needs no lock.
+absl::Status CopyAttempts(const std::vector<std::string>& from, const std::string& to,
                           std::set<std::string> keys);
 
 class Attempt {

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <utility>
+#include "absl/strings/str_replace.h"
 #include "node/text/text.h"
 #include "tools/decentctl/table/rows.h"
 
@@ -69,18 +70,20 @@ char SeparatorOfOneColumn(std::string_view text, bool quotes) {
   return ',';
 }
 
-// Two stray quotation marks make one cell of all rows between them. Rows can be short, so each cell
-// of several lines gets a notice. A likely mistake gets its own, or real cells would hide its line.
-const char* NoticeOfJoinedLines(std::string_view record, char separator, size_t columns) {
+constexpr char kJoinedRows[] = "begins a cell whose lines look like rows; --no-quotes reads them as rows";
+
+// Two stray quotation marks make one cell of all rows between them. In the prose of a real cell, a
+// space or the line's end follows each comma.
+bool LooksLikeRows(std::string_view record, char separator, size_t columns) {
   if (record.ends_with('\n')) record.remove_suffix(1);
-  const auto lines = Split(record, '\n');
+  if (columns < 2 || !ContainsAny(record, {"\n"})) return false;
+  const std::string text = absl::StrReplaceAll(std::string(record), {{", ", ""}, {"; ", ""}, {",\n", "\n"}, {";\n", "\n"}});
+  const auto lines = Split(text, '\n');
   const auto is_row = [&](std::string_view line) {
     return Split(line, separator).size() >= columns;
   };
-  const bool likely = (is_row(lines.front()) && is_row(lines.back())) ||
-                      2 * std::ranges::count_if(lines, is_row) > std::ssize(lines);
-  return likely ? "begins a cell whose lines look like rows; --no-quotes reads them as rows"
-                : "begins a cell of several lines; if they are rows, use --no-quotes";
+  return (is_row(lines.front()) && is_row(lines.back())) ||
+         2 * std::ranges::count_if(lines, is_row) > std::ssize(lines);
 }
 
 }  // namespace
@@ -152,10 +155,8 @@ void Rows::UseHeader(TextCursor start, const HeaderTest& is_header) {
   padded_ = !of_sheet() && CsvRecord(again, {separator_, quotes_, /*trim=*/false}) != header_;
   const size_t columns =
       CsvRecord(in, {.separator = separator_, .quotes = quotes_, .empty_end = true})->size();
-  if (!of_sheet() && in.line > start.line + 1) {
-    const std::string_view record(start.rest.data(), in.rest.data());
-    warnings_.push_back(
-        Concat("line ", start.line, " ", NoticeOfJoinedLines(record, separator_, columns)));
+  if (!of_sheet() && LooksLikeRows({start.rest.data(), in.rest.data()}, separator_, columns)) {
+    warnings_.push_back(Concat("line ", start.line, " ", kJoinedRows));
   }
   if (columns == 1 && !of_sheet()) separator_ = SeparatorOfOneColumn(start.rest, quotes_);
   FindCsvRows(in, of_sheet() ? SIZE_MAX : columns);
@@ -178,8 +179,8 @@ void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
       lines["has text in a column without a name, which the models do not read"].push_back(line);
       columns = std::max(columns, cells->size());
     }
-    if (cells && !of_sheet() && ContainsAny(Trim(record), {"\n"})) {
-      lines[NoticeOfJoinedLines(record, separator_, header_.size())].push_back(line);
+    if (cells && !of_sheet() && LooksLikeRows(record, separator_, header_.size())) {
+      lines[kJoinedRows].push_back(line);
     }
     places_.push_back({line, static_cast<size_t>(start - text_.data()), record.size()});
   }

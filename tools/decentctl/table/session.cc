@@ -164,24 +164,16 @@ void AddRequestOptions(CLI::App* command, SessionOptions& options) {
                     "Continue without slow members, as for other questions");
 }
 
-// The last other state that has written the output, such as that of yesterday's export, or empty.
-std::string PredecessorOf(const std::string& state, const Texts& states_of_output) {
-  for (const std::string& other : states_of_output) {
-    if (std::error_code error; !std::filesystem::equivalent(state, other, error)) return other;
-  }
-  return "";
-}
-
 // A run that asks nothing can write the output too, and the next export continues from its state.
 // The receivers come first, because the inherited proofs can show fewer of them.
 absl::Status InheritLedger(const SessionOptions& options, const TableCouncil& council,
                            const Run& run) {
-  if (options.predecessor.empty() || !council.known) return absl::OkStatus();
+  if (options.predecessors.empty() || !council.known) return absl::OkStatus();
   absl::Status stored = CreateLedger(options.state);
   if (stored.ok() && !StoredReceivers(options.state)) {
     stored = StoreReceivers(options.state, *council.known);
   }
-  return stored.ok() ? CopyAttempts(options.predecessor, options.state, run.Keys()) : stored;
+  return stored.ok() ? CopyAttempts(options.predecessors, options.state, run.Keys()) : stored;
 }
 
 }  // namespace
@@ -259,12 +251,17 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
   options.max_query_bytes = roster.max_query_bytes();
   const bool names_state = !options.state.empty();
   if (!names_state) options.state = options.file + ".evaluation";
-  const std::string predecessor = PredecessorOf(options.state, rules.states_of_output);
+  // The last export can be a filtered one, so earlier ones count too.
+  Texts predecessors = rules.states_of_output;
+  std::erase_if(predecessors, [&](const std::string& other) {
+    std::error_code error;
+    return std::filesystem::equivalent(options.state, other, error);
+  });
   // A user names a new state to ask again.
-  if (!names_state) options.predecessor = predecessor;
+  if (!names_state) options.predecessors = predecessors;
   rosters.push_back(roster);
-  LedgerHistory history = ReadHistory(options.state, rosters);
-  history.Inherit(ReadHistory(predecessor, rosters));
+  predecessors.insert(predecessors.begin(), options.state);
+  LedgerHistory history = ReadHistory(predecessors, rosters);
   if (!history.receivers) history.receivers = rules.receivers_of_output;
   const bool named = !options.base.members.empty();
   const RepeatedJob job{

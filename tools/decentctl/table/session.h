@@ -14,7 +14,7 @@ namespace decentd::evaluation {
 
 struct SessionOptions : OnlineOptions, QuestionOptions, RunOptions {
   std::string file, labels_file, model, timeout = "30m";
-  std::string predecessor;  // a state whose proofs the run reuses, or empty
+  Texts predecessors;  // the states whose proofs the run reuses, the newest first
   Texts labels, members;
   bool multiple = false;
   bool estimate = false, offline = false, no_wait = false, retry_failed = false, quiet = false;

@@ -94,10 +94,10 @@ ExitCode LabelRows(const Context& context, BatchOptions& options, const TableCou
   }
   if (!warnings.empty()) context.Warn(ListOfFile(options.file, warnings));
   Run run(council, Addressees(council.admission.audience), options, job, context.invocation);
-  bool asks = false;
+  BatchRun summary{.omitted = council.admission.omitted};
   absl::Status decisions;
   const auto ended = CompleteRun(context, options, council, run, [&](const Cost&) {
-    asks = true;
+    summary.earlier = run.budget().spent();
     // A mistake in the output is better found before a long run.
     if (!options.out.empty()) {
       decisions =
@@ -107,9 +107,8 @@ ExitCode LabelRows(const Context& context, BatchOptions& options, const TableCou
   });
   if (!decisions.ok()) return ExitCode::kConfiguration;
   if (const auto* code = std::get_if<ExitCode>(&ended)) return *code;
-  if (!asks && context.screen.terminal)
-    context.err << "All results and costs are of earlier runs.\n";
-  return ReportLabels(context, options, job, input, run.budget().spent(),
+  summary.spent = run.budget().spent();
+  return ReportLabels(context, options, job, input, summary,
                       std::get<std::optional<Stop>>(ended));
 }
 

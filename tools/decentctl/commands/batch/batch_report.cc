@@ -69,6 +69,8 @@ std::variant<SavedTable, ExitCode> SaveTable(const Context& context, const Batch
             : "it can have edits that the new one lacks";
     context.Warn(
         PrintableLine(Concat("the earlier output is kept as ", copy->path, ", because ", reason)));
+  } else if (copy->place == CopyPlace::kInState && !writer.format().workbook) {
+    context.err << "Backup of the earlier output: " << PrintableLine(copy->path) << "\n";
   }
   if (!carried.warnings.empty())
     context.Warn(ListOfFile(copy->path.empty() ? options.out : copy->path, carried.warnings));
@@ -89,8 +91,22 @@ std::string DescribeObjections(const LabelTotals& totals) {
                 "); see 'decentctl explain' for a row's round");
 }
 
+std::string DescribeCostOfRun(const BatchRun& run) {
+  const auto describe = [](const Bill& bill) {
+    return bill.usd() || bill.total_tokens() > 0 ? DescribeBill(bill) : "unknown";
+  };
+  Bill own;
+  if (run.earlier) {
+    own = run.spent;
+    for (const auto amount : {&Bill::prompt_tokens, &Bill::completion_tokens, &Bill::cost_micro_usd})
+      own.*amount -= (*run.earlier).*amount;
+  }
+  const std::string now = describe(own), all = describe(run.spent);
+  return Concat("Cost: ", now, "\n", now == all ? "" : Concat("With earlier runs: ", all, "\n"));
+}
+
 void PrintTotals(const Context& context, const BatchOptions& options, LabelTotals totals,
-                 const TableWriter& writer, const Bill& spent, const SavedTable& saved) {
+                 const TableWriter& writer, const BatchRun& run, const SavedTable& saved) {
   const size_t rows = writer.rows().size();
   // A further column would break the readers of the table.
   if (!totals.objected.empty()) context.Warn(DescribeObjections(totals));
@@ -103,7 +119,7 @@ void PrintTotals(const Context& context, const BatchOptions& options, LabelTotal
   counts["failed"] = totals.failures.size();
   counts["not_asked"] = totals.not_asked;
   if (options.json) {
-    const std::optional<double> usd = spent.usd();
+    const std::optional<double> usd = run.spent.usd();
     context.out << DumpJson(
         {{"rows", rows},
          {"counts", counts},
@@ -112,8 +128,9 @@ void PrintTotals(const Context& context, const BatchOptions& options, LabelTotal
          {"decisions", saved.check ? SpotCheckAsJson(*saved.check) : Json()},
          {"kept_copy", saved.CopyAt(CopyPlace::kBesideOutput)},
          {"backup", saved.CopyAt(CopyPlace::kInState)},
+         {"omitted_members", ChoiceAsJson(run.omitted)},
          {"spent",
-          {{"total_tokens", spent.total_tokens()}, {"cost_usd", usd ? Json(*usd) : Json()}}}});
+          {{"total_tokens", run.spent.total_tokens()}, {"cost_usd", usd ? Json(*usd) : Json()}}}});
     return;
   }
   std::ostream& out = options.out.empty() ? context.err : context.out;
@@ -126,13 +143,13 @@ void PrintTotals(const Context& context, const BatchOptions& options, LabelTotal
     out << absl::StrFormat("  %-9s %7d %5.1f %%\n", count.key(), number, percent);
   }
   if (totals.withheld > 0) out << "Empty because of --min-confidence: " << totals.withheld << "\n";
-  out << "Cost: " << (spent.usd() || spent.total_tokens() > 0 ? DescribeBill(spent) : "unknown")
-      << "\n";
+  out << DescribeCostOfRun(run);
+  if (!run.omitted.empty()) {
+    out << "Not asked since an earlier --members: " << PrintableLine(ListOfModels(run.omitted)) << "\n";
+  }
   if (saved.copy.place == CopyPlace::kInState && writer.format().workbook) {
     out << "Backup of the earlier workbook, with any formats and comments: "
         << PrintableLine(saved.copy.path) << "\n";
-  } else if (saved.copy.place == CopyPlace::kInState && context.screen.terminal) {
-    out << "Backup of the earlier output: " << PrintableLine(saved.copy.path) << "\n";
   }
   if (saved.check) out << SpotCheckAsText(*saved.check);
 }
@@ -146,7 +163,7 @@ absl::Status CheckDecisions(const BatchOptions& options, Texts problems) {
 }
 
 ExitCode ReportLabels(const Context& context, const BatchOptions& options, const Labelling& job,
-                      const InputTable& input, const Bill& spent, const std::optional<Stop>& stop) {
+                      const InputTable& input, const BatchRun& run, const std::optional<Stop>& stop) {
   const TableWriter& writer = input.shown;
   const LabelTotals totals = job.Totals();
   // A run that stops before its first answer must not replace an earlier output.
@@ -155,7 +172,7 @@ ExitCode ReportLabels(const Context& context, const BatchOptions& options, const
   const auto saved = options.out.empty() ? PrintTable(context, job, writer)
                                          : SaveTable(context, options, job, input, finished);
   if (const auto* code = std::get_if<ExitCode>(&saved)) return *code;
-  PrintTotals(context, options, totals, writer, spent, std::get<SavedTable>(saved));
+  PrintTotals(context, options, totals, writer, run, std::get<SavedTable>(saved));
   if (totals.incomplete > 0) {
     context.Warn(Concat("a member's answer is missing in ", FormatCount(totals.incomplete, "row"),
                         " (", PrintableLine(totals.absence), "); --retry-failed asks them again"));

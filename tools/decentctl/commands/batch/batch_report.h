@@ -15,10 +15,17 @@ struct BatchOptions : SessionOptions {
   bool excel = false, details = false, decisions = false;
 };
 
+// The facts about a run that its summary needs beside the rows.
+struct BatchRun {
+  Bill spent{};                   // with the stored rounds, as the budget counts it
+  std::optional<Bill> earlier{};  // of those alone; no value if the run has asked nothing
+  Choice omitted{};               // as in AdmittedAudience
+};
+
 // For the `problems` of CarriedDecisions.
 absl::Status CheckDecisions(const BatchOptions& options, Texts problems);
 
 ExitCode ReportLabels(const Context& context, const BatchOptions& options, const Labelling& job,
-                      const InputTable& input, const Bill& spent, const std::optional<Stop>& stop);
+                      const InputTable& input, const BatchRun& run, const std::optional<Stop>& stop);
 
 }  // namespace decentd::evaluation
