@@ -239,10 +239,12 @@ class SecretSearch {
   // If the name is in the head of a table.
   void AddColumn(View name) {
     static const auto kHead = BytePattern(R"(^[\w "-]*([,;|\t])[\w ",;|\t\r-]*$)");
+    // One operand, the indented lines of a call or a declaration, and an import.
+    static const auto kCode = BytePattern(R"(^\s*[\w "-]*[,;|]?\s*$|^\s.*(?:\w, |[,;]\s*$)|\bimport )");
     const View head = lines_[at_].substr(0, kMaxValueBytes);
     View rest = head;
     const View separator = TakeGroup(rest, kHead);
-    if (separator.empty() || head.size() == kMaxValueBytes) return;
+    if (separator.empty() || head.size() == kMaxValueBytes || HasMatch(head, kCode)) return;
     const auto column = std::count(head.data(), name.data(), separator[0]);
     for (const View line : LaterLines()) {
       const std::vector<View> cells = Split(line, separator[0]);
