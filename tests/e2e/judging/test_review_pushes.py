@@ -71,15 +71,15 @@ class Pushes(unittest.TestCase):
         user.push()
         user.sh("git checkout -b side HEAD^ && git commit --allow-empty -m side")
         user.sh("git checkout main && git merge --no-commit --no-ff side")
-        merge = user.commit({"d.py": line.replace("9f", "e1")})
-        user.commit({"d.py": None})
+        merge = user.commit({"d.yaml": line.replace("9f", "e1")})
+        user.commit({"d.yaml": None})
         self.assertIn(merge[:12], user.push(passes=False))
 
     def test_a_removed_key_blocks_in_utf16_too(self):
         user = self.user
         user.install_hook()
         user.push()
-        (user.clone / "deploy.ps1").write_text(f'$API_KEY = "{KEY}"\n', encoding="utf-16")
+        (user.clone / "deploy.ps1").write_text(issued_token(random.Random(1)), encoding="utf-16")
         commit = user.commit({})
         user.commit({"deploy.ps1": None, "b.py": "2\n"})
         self.assertIn(commit[:12], user.push(passes=False))
@@ -141,8 +141,10 @@ class Pushes(unittest.TestCase):
         user.hosted.fail(0, ANSWER, status=402)
         user.commit({"fixture.py": "x" * 200_000})
         shown = user.push(passes=False)
-        for remedy in "--members alice", "--exclude", "--part-bytes", "--no-verify":
+        for remedy in "--exclude", "--part-bytes", "--no-verify":
             self.assertIn(remedy, shown)
+        user.commit({"fixture.py": None})
+        self.assertIn("--members alice", user.push(passes=False))
 
     def test_a_new_model_gets_the_code_only_by_consent(self):
         user = self.user

@@ -161,10 +161,11 @@ class PushedKeys(ReviewCase):
     def tip(self):
         return self.git("rev-parse", "HEAD").stdout.strip()
 
-    def gate(self, expect, *words, found=()):
+    def gate(self, expect, *words, found=(), in_hook=True):
         self.models.findings = lambda *_: list(found)
         refs = f"HEAD {self.tip()} refs/heads/main {self.remote_tip}\n"
-        result = self.review("--fail-on=major", "--pre-push", *words, input=refs, expect=expect)
+        change = "--pre-push" if in_hook else f"{self.remote_tip}..HEAD"
+        result = self.review("--fail-on=major", change, *words, input=refs, expect=expect)
         self.assertEqual(result["complete"], expect != INCOMPLETE)
         return result
 
@@ -217,15 +218,17 @@ class PushedKeys(ReviewCase):
         self.assertIn(self.tip()[:12], "".join(self.gate(INCOMPLETE)["notes"]))
 
     def test_a_finding_at_a_key_decides_only_if_it_blocks_or_is_dismissed(self):
+        self.write({"a.py": "1\n"}, "first")
+        self.remote_tip = self.tip()
         for make in self.token, self.private_key:
             code = "a = 1\n" + make()
             self.write({"db.py": code}, "key")
             found = [finding("beside: a", line=1), finding("key: a", line=2)]
-            ids = {one["line"]: one["id"] for one in self.gate(FINDINGS, found=found)["findings"]}
+            ids = {one["line"]: one["id"] for one in self.gate(FINDINGS, found=found, in_hook=False)["findings"]}
             self.ctl("review", "--dismiss", ids[1])
             self.write({"db.py": code + "b = 2\n"}, "edit")
             self.gate(INCOMPLETE)
-            self.gate(INCOMPLETE, "--again", found=[finding("style: a", "minor", line=2)])
+            self.gate(INCOMPLETE, "--again", found=[finding("style: a", "minor", line=2)], in_hook=False)
             self.ctl("review", "--dismiss", ids[2])
             self.gate(0, "--again")
             self.write({"db.py": "a = 1\n" + make()}, "another key")

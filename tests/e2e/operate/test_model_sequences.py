@@ -51,6 +51,7 @@ class Job:
 
     def __init__(self):
         self.markers, self.receivers = [], set()
+        self.omitted = set()  # by a first trial, and neither accepted nor declined
 
 
 class User:
@@ -67,11 +68,13 @@ class User:
 
     def play(self):
         self.up()
+        self.create_clone()
         self.do(self.install)
-        for step in self.ask, self.repeat_table, self.push:
+        trials = [one for one in (self.try_table, self.try_review) if self.lot.random() < 0.6]
+        for step in *trials, self.ask, self.repeat_table, self.push:
             self.do(step)
         changes = [self.add, self.add, self.remove, self.reorder, self.redirect, self.edit]
-        texts = [self.ask, self.install, self.review, self.batch]
+        texts = [self.ask, self.install, self.review, self.batch, self.try_table, self.try_review]
         texts += [self.ask_by_name, self.follow, self.follow_stored, self.hook] * 2
         for _ in range(CHANGES):
             if self.lot.random() < 0.3:
@@ -80,7 +83,8 @@ class User:
             for _ in range(TEXTS_PER_CHANGE):
                 self.do(self.lot.choice(texts))
             self.do(self.repeat_table)
-            self.do(self.push)
+            for step in self.ask_by_name, self.push, self.follow:
+                self.do(step)
 
     def do(self, step):
         self.steps.append(f"{step.__name__} {self.present}")
@@ -106,13 +110,13 @@ class User:
         uses_flags = self.lot.random() < 0.5 and flags and self.has_flags
         report = self.home.up(*flags if uses_flags else map(self.entry, self.present), "--no-test")
         self.server.release()
-        self.url, self.configs = report["base_url"], {}
+        self.url, self.configs, self.names = report["base_url"], {}, {}
         self.everybody = ",".join(node["name"] for node in report["nodes"] if node["model"])
         for number, node in enumerate(report["nodes"], 1):
             config = self.home.council / f"nodes/node{number}/node.yaml"
             if node["model"]:
                 provider = int(re.search(r"/node(\d)/v1", config.read_text())[1])
-                self.configs[provider] = config
+                self.configs[provider], self.names[provider] = config, node["name"]
                 self.meant.setdefault(node["name"], provider)
                 if [MODELS[one] for one in self.present].count(MODELS[provider]) == 1:
                     self.meant.setdefault(MODELS[provider], provider)
@@ -230,12 +234,39 @@ class User:
 
     def extend(self, job, consents):
         """Returns a new marker of the job, and the providers that must receive it."""
-        if consents or not job.markers:
+        if consents or not job.receivers:
             job.receivers |= set(self.present)
         job.markers.append(self.text([]))
         for marker in job.markers:
             self.allowed[marker] |= job.receivers
         return job.markers[-1], job.receivers & set(self.present)
+
+    def choose_for_trial(self, job):
+        provider = self.lot.choice(self.present)
+        if not job.receivers:
+            job.receivers, job.omitted = {provider}, set(self.present) - {provider}
+        return provider
+
+    def undecided(self, job):
+        return (job.omitted - job.receivers) & set(self.present)
+
+    def try_table(self):
+        provider = self.choose_for_trial(self.table)
+        marker = self.text([provider])
+        (self.home.path / f"{marker}.csv").write_text(f"text\n{marker} a\n{marker} b\n")
+        options = "--out", "labelled.csv", "--limit", 1, "--members", self.names[provider]
+        self.home.run("batch", f"{marker}.csv", "--prompt", "{text}", *options)
+        self.check_arrival(marker, [provider])
+
+    def try_review(self):
+        provider = self.choose_for_trial(self.clone)
+        self.clone.receivers.add(provider)
+        marker = self.text([provider])
+        (draft := self.home.path / "clone/draft.txt").write_text(marker)
+        self.home.run("review", "--file", draft, "--members", self.names[provider])
+        draft.unlink()
+        self.check_arrival(marker, [provider])
+        self.last = Conversation(marker, [provider])
 
     def repeat_table(self):
         consents, earlier = self.lot.random() < 0.25, len(self.server.received)
@@ -247,6 +278,8 @@ class User:
         done = self.home.run(*command, expect=None)
         self.check_arrival(marker, receivers)
         assert (done.returncode == 0) == bool(receivers), (self.steps, done)
+        for provider in self.undecided(self.table) if receivers else []:
+            assert self.names[provider] in done.stdout, (self.steps, done)
         # A row is paid again only for a provider that has not answered it together with the others.
         repeated = {one for one, _ in self.server.received[earlier:]} & set(self.answered)
         paid_twice = {one for one in repeated if any(receivers <= by for by in self.answered[one])}
@@ -271,16 +304,22 @@ class User:
 
     def push(self):
         consents = self.lot.random() < 0.25
-        if not self.clone.markers:
-            self.create_clone()
         marker, receivers = self.extend(self.clone, consents)
         (self.home.path / "clone/notes.txt").write_text(marker)
         self.git("-C", "clone", "add", ".")
         if consents:
             self.home.run("review", "--members", self.everybody, before=("env", "-C", "clone"))
+            self.last = None
         self.git("-C", "clone", "commit", "-m", "Write a note")
         done = self.git("-C", "clone", "push", "origin", "HEAD", check=False)
-        self.last = None
+        if receivers and self.undecided(self.clone):
+            assert done.returncode != 0, (self.steps, done)
+            self.check_arrival(marker, [])
+            decline = re.findall(r"run: decentctl (review .*)", done.stderr.decode())[-1]
+            self.home.run(*decline.split(), before=("env", "-C", "clone"))
+            self.clone.omitted -= set(self.present) - receivers
+            self.clone.receivers = set(receivers)
+            done = self.git("-C", "clone", "push", "origin", "HEAD", check=False)
         self.check_arrival(marker, receivers)
         assert (done.returncode == 0) == bool(receivers), (self.steps, done)
 
