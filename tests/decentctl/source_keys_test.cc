@@ -44,13 +44,16 @@ TEST(SourceKeys, ShowsNamesAndPatternsAfterAWeakName) {
 }
 
 TEST(SourceKeys, TheLinesOfACallAreNoTable) {
-  for (const char* text : {"    SECRET_KEY,\n    §,\n", "SECRET_KEY,\r\n§,\r\n", "\tsecret,\n\t§,\n",
-                           "    user, SECRET_KEY,\n    a,§,\n", "  String secret;\n  §;\n"}) {
+  for (const char* text :
+       {"    SECRET_KEY,\n    §,\n", "SECRET_KEY,\r\n§,\r\n", "\tsecret,\n\t§,\n",
+        "    user, SECRET_KEY,\n    a,§,\n", "  String secret;\n  §;\n"}) {
     const Form form{"a.py", text};
     EXPECT_EQ(form.MaskedWith(R"(algorithms=["HS256"])"), form.With(R"(algorithms=["HS256"])"));
   }
-  for (const char* text : {"user,password\na,§\n", "password;role;\n§;a;\n", "  user,password\n  a,§\n"})
-    EXPECT_EQ(Form({"a.csv", text}).MaskedWith("x7#Kq2%Lm9").find("Kq2"), std::string::npos) << text;
+  for (const char* text :
+       {"user,password\na,§\n", "password;role;\n§;a;\n", "  user,password\n  a,§\n"})
+    EXPECT_EQ(Form({"a.csv", text}).MaskedWith("x7#Kq2%Lm9").find("Kq2"), std::string::npos)
+        << text;
 }
 
 TEST(SourceKeys, AConnectionStringHasNoExpressions) {

@@ -57,9 +57,9 @@ struct AdmittedAudience {
 };
 
 // A query with a choice of members stays as it is, since the choice is consent. So does one for
-// a chosen folder that is new to the job. Another one reaches new members only if the person agrees.
-// Otherwise, this warns, and limits it to the known members.
-// If none of them is left, the error is printable, and names --members.
+// a chosen folder that is new to the job. Another one reaches new members only if the person
+// agrees. Otherwise, this warns, and limits it to the known members. If none of them is left, the
+// error is printable, and names --members.
 absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
                                                 const RepeatedJob& job, Query& query);
 

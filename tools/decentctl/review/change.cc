@@ -34,12 +34,14 @@ bool IsGenerated(const DiffFile& file) {
 // git takes a file for text if its first 8,000 bytes have no zero. These formats begin with long
 // texts. Their content alone is insufficient, because a script can imitate it.
 bool IsBinaryAfterText(const DiffFile& file) {
-  static const RE2 name(R"((?i)\.(pdf|ait?|e?ps|pfb|p[bgnp]m|hdr|fits|ply|pcd|vt[kpu]|nrrd|warc)$)");
+  static const RE2 name(
+      R"((?i)\.(pdf|ait?|e?ps|pfb|p[bgnp]m|hdr|fits|ply|pcd|vt[kpu]|nrrd|warc)$)");
   const auto shows_format = [](const DiffLine& line) {
     return line.text.starts_with("%PDF-") || line.text.starts_with("%!PS-Adobe") ||
            line.text.find('\0') != line.text.npos;
   };
-  return !file.document && RE2::PartialMatch(file.path, name) && std::ranges::any_of(file.lines, shows_format);
+  return !file.document && RE2::PartialMatch(file.path, name) &&
+         std::ranges::any_of(file.lines, shows_format);
 }
 
 bool HasNameOfCode(const std::string& path) {
@@ -157,7 +159,8 @@ bool IsSourceCode(const std::string& path) {
 }
 
 bool IsSettingsAsCode(const std::string& path) {
-  static const RE2 name(R"((?i)((^|/)((local_)?settings(/\w+)?\.py|(docker|container)file[^/]*)|\.tf)$)");
+  static const RE2 name(
+      R"((?i)((^|/)((local_)?settings(/\w+)?\.py|(docker|container)file[^/]*)|\.tf)$)");
   return RE2::PartialMatch(path, name);
 }
 

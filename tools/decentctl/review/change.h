@@ -75,9 +75,9 @@ struct Change {
   std::string wrong_base{};  // if the true base is missing: the consequence and the remedy
   std::vector<CommittedKeys> committed_keys{};
   std::map<std::string, std::set<std::string>> dismissed_keys{};  // by their path
-  std::set<std::string> doubtful_keys{};  // their places, for a warning
-  std::string doubt_about_remote{};       // as in PushedHistory
-  std::string messages{};                      // of the commits
+  std::set<std::string> doubtful_keys{};                          // their places, for a warning
+  std::string doubt_about_remote{};                               // as in PushedHistory
+  std::string messages{};                                         // of the commits
   std::map<std::string, std::string> rules{};  // AGENTS.md by its folder: "" or "src/"
 
   // Moves all versions of the file to `skipped`.

@@ -47,7 +47,7 @@ Likeness LikenessTo(const Git& git, const CheckedBundle& proof) {
 // left, the newest round with one of the clone's paths counts: a wrong guess only causes a
 // question.
 absl::StatusOr<std::optional<JobAudience>> ReceiversInProofs(const Git& git,
-                                                          const OnlineSetup& setup) {
+                                                             const OnlineSetup& setup) {
   std::vector<RecordedRound> rounds = RoundsOfRelease06();
   std::optional<JobAudience> of_code, of_path;
   if (rounds.empty()) return of_code;

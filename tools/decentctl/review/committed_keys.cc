@@ -140,14 +140,17 @@ class CommitSearch {
       if (decoded) RemoveKeysOfBinary(commit.parents, changed.old_path, keys);
       // Most such values are the passwords of tests.
       const auto is_certain = [&](const std::string& key) { return certain.contains(key); };
-      if (is_code && IsSourceCode(file.path) && !IsSettingsAsCode(file.path) && std::ranges::none_of(keys, is_certain)) {
+      if (is_code && IsSourceCode(file.path) && !IsSettingsAsCode(file.path) &&
+          std::ranges::none_of(keys, is_certain)) {
         for (const std::string& key : keys) {
-          change_.doubtful_keys.insert(Concat(file.path, ":", LineOfKey(file, key), " in ", commit.id.substr(0, kCommitDigits)));
+          change_.doubtful_keys.insert(Concat(file.path, ":", LineOfKey(file, key), " in ",
+                                              commit.id.substr(0, kCommitDigits)));
         }
       } else if (!keys.empty()) {
         const auto cause = std::ranges::find_if(keys, is_certain);
         const uint32_t line = LineOfKey(file, cause == keys.end() ? *keys.begin() : *cause);
-        Report(commit, {.path = file.path, .keys = std::move(keys), .line = line, .is_unread = !is_code});
+        Report(commit,
+               {.path = file.path, .keys = std::move(keys), .line = line, .is_unread = !is_code});
       }
     }
   }
@@ -188,7 +191,9 @@ absl::Status FindCommittedKeys(const Git& git, const Comparison& sides, const Wo
   // Other reviews predict the push. A key that a remote already has can no longer be held back.
   const Words pushed = {sides.base, "--remotes"};
   const PushedHistory history = sides.push.value_or(PushedHistory{pushed, pushed});
-  const auto commits = git.List(Beyond({"rev-list", "--parents", "--topo-order", "--reverse", *tip}, history.at_remote), '\n');
+  const auto commits = git.List(
+      Beyond({"rev-list", "--parents", "--topo-order", "--reverse", *tip}, history.at_remote),
+      '\n');
   if (!commits.ok()) return commits.status();
   if (commits->empty()) return absl::OkStatus();
   const absl::StatusOr<Words> own = git.List(Beyond({"rev-list", *tip}, history.shared), '\n');

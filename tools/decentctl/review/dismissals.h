@@ -51,7 +51,8 @@ class Dismissals {
   // Makes the ids distinct, and folds the dismissed findings. Dismiss then knows all of them.
   void Apply(std::vector<Finding>& findings) const;
 
-  // Moves the keys that are dismissed by their id to `dismissed_keys`. Dismiss then knows the others.
+  // Moves the keys that are dismissed by their id to `dismissed_keys`. Dismiss then knows the
+  // others.
   void Apply(Change& change) const;
 
   // The ids of the places of all dismissed findings.

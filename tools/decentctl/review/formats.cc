@@ -99,7 +99,8 @@ void AddEarlierFindings(const Result& result, std::vector<std::string>& notes) {
 
 std::string AdviceOnCommit(const CommittedKeys& keys, const std::string& doubt) {
   if (keys.is_shared) {
-    return Concat(". The commit is already shared", doubt.empty() ? ", but this remote lacks it" : ". ", doubt);
+    return Concat(". The commit is already shared",
+                  doubt.empty() ? ", but this remote lacks it" : ". ", doubt);
   }
   return Concat(
       ", and a push would send it even after its removal in a later commit. To edit the commit, "
@@ -111,17 +112,20 @@ std::vector<std::string> NotesOfKeys(const Change& change) {
   constexpr size_t kMaxNotes = 20;
   std::vector<std::string> notes, further;
   for (const CommittedKeys& one : change.committed_keys) {
-    const std::string place = one.path.empty() ? "its message" : Concat(one.path, " (line ", one.line, ")");
+    const std::string place =
+        one.path.empty() ? "its message" : Concat(one.path, " (line ", one.line, ")");
     if (notes.size() == kMaxNotes) {
       further.push_back(place);
       continue;
     }
-    notes.push_back(Concat("Commit ", one.commit.substr(0, kCommitDigits), " seems to add a key to ", place,
+    notes.push_back(Concat("Commit ", one.commit.substr(0, kCommitDigits),
+                           " seems to add a key to ", place,
                            AdviceOnCommit(one, change.doubt_about_remote),
                            ". If it is no secret, run: decentctl review --dismiss ", one.id));
   }
   if (further.empty()) return notes;
-  notes.push_back(Concat("Keys seem to be in ", change.committed_keys.size(), " places. In the others, a commit adds one to: ", Join(further, ", ")));
+  notes.push_back(Concat("Keys seem to be in ", change.committed_keys.size(),
+                         " places. In the others, a commit adds one to: ", Join(further, ", ")));
   return notes;
 }
 
@@ -277,7 +281,7 @@ Json AsJson(const Result& result, bool with_texts) {
   Json json = {{"complete", result.complete()},
                {"findings", findings},
                {"members", ReviewersJson({{}, result.members})},
-{"omitted_members", ChoiceAsJson(result.omitted)}};
+               {"omitted_members", ChoiceAsJson(result.omitted)}};
   json.update(ChangeAsJson(result));
   json.update({{"notes", NotesOf(result)},
                {"rounds", rounds},

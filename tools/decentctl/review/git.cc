@@ -106,14 +106,23 @@ absl::StatusOr<Words> Git::RefsAt(const std::string& url) const {
 }
 
 bool Git::Borrow(const std::string& url, const Words& ids) {
-  const Words fetch = {"fetch", "--stdin", "--no-tags", "--no-prune", "--no-write-fetch-head", "--no-auto-gc",
-                       "--no-write-commit-graph", "--no-recurse-submodules", "--", url};
+  const Words fetch = {"fetch",
+                       "--stdin",
+                       "--no-tags",
+                       "--no-prune",
+                       "--no-write-fetch-head",
+                       "--no-auto-gc",
+                       "--no-write-commit-graph",
+                       "--no-recurse-submodules",
+                       "--",
+                       url};
   return ids.empty() || (UseScratchObjects() && ForNetwork().Run(fetch, Join(ids, "\n")).ok());
 }
 
 Words Git::PresentCommits(const Words& ids) const {
   // With --missing, a partial clone downloads nothing.
-  return Lines(Joined({"rev-list", "--no-walk", "--ignore-missing", "--missing=allow-any"}, Joined(ids, {"--"})));
+  return Lines(Joined({"rev-list", "--no-walk", "--ignore-missing", "--missing=allow-any"},
+                      Joined(ids, {"--"})));
 }
 
 bool Git::UseScratchObjects() {

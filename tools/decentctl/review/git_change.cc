@@ -125,10 +125,10 @@ class ComparisonReader {
 
   void ReadIfText(const Comparison& sides, ChangedFile& file) const {
     if (file.deleted) return;
-    const auto text =
-        TextInBinary(file.path, sides.tip.empty() && !sides.staged
-                         ? ReadFileBytes(Concat(git_.root(), "/", file.path), kMaxGitOutputBytes)
-                         : git_.Run({"cat-file", "blob", Concat(sides.tip, ":", file.path)}));
+    const auto text = TextInBinary(
+        file.path, sides.tip.empty() && !sides.staged
+                       ? ReadFileBytes(Concat(git_.root(), "/", file.path), kMaxGitOutputBytes)
+                       : git_.Run({"cat-file", "blob", Concat(sides.tip, ":", file.path)}));
     if (!text) return;
     const std::string exact = ":(top,literal)";
     auto patch =
@@ -340,7 +340,8 @@ class ComparisonReader {
 
 }  // namespace
 
-std::optional<std::string> TextInBinary(const std::string& path, const absl::StatusOr<std::string>& bytes) {
+std::optional<std::string> TextInBinary(const std::string& path,
+                                        const absl::StatusOr<std::string>& bytes) {
   if (!bytes.ok()) return std::nullopt;
   absl::StatusOr<std::string> text = ToUtf8(*bytes);
   if (text.ok() && IsValidUtf8(*text) && !LooksBinary(*text)) return *text;

@@ -103,8 +103,9 @@ Division::Division(Change& change, size_t part_bytes, std::string focus)
     }
   }
   if (!is_full) return;
-  change.notes.push_back(Concat("One review reads at most ", kMaxChangeBytes >> 20,
-                                " MiB. Review or push fewer commits at a time, or --exclude folders."));
+  change.notes.push_back(
+      Concat("One review reads at most ", kMaxChangeBytes >> 20,
+             " MiB. Review or push fewer commits at a time, or --exclude folders."));
 }
 
 size_t Division::BytesOf(const DiffLine& line) const {

@@ -200,7 +200,7 @@ std::optional<Severity> Options::gate() const {
 
 bool Result::complete() const {
   return failure == ExitCode::kOk && change.wrong_base.empty() && change.committed_keys.empty() &&
-         omitted.empty() &&         std::ranges::none_of(members, &Reviewer::missing) &&
+         omitted.empty() && std::ranges::none_of(members, &Reviewer::missing) &&
          std::ranges::none_of(change.skipped, &SkippedFile::is_gap);
 }
 
@@ -217,7 +217,9 @@ std::variant<Result, ExitCode> Run(const Context& context, const Options& option
   if (!read.ok()) return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(read)));
   Result result{*std::move(change)};
   if (!result.change.doubtful_keys.empty()) {
-    context.Warn(PrintableLine("a commit seems to add a password, and a push sends it even after its removal; check " + Join(result.change.doubtful_keys, ", ")));
+    context.Warn(PrintableLine(
+        "a commit seems to add a password, and a push sends it even after its removal; check " +
+        Join(result.change.doubtful_keys, ", ")));
   }
   DropKeysAt(dismissals.Places(), result.change);
   const Division division(result.change, options.part_bytes, options.system);

@@ -43,8 +43,8 @@ struct Result {
   Bill bill{};                       // without the reused parts
   ExitCode failure = ExitCode::kOk;  // of the last part that has failed
   bool cancelled = false;
-  bool refused = false;  // no member was asked, because the hook would block anyway
-  Choice omitted{};      // as in AdmittedAudience
+  bool refused = false;         // no member was asked, because the hook would block anyway
+  Choice omitted{};             // as in AdmittedAudience
   std::string about_omitted{};  // the commands that accept and decline them
   // The findings are paid for, so Ctrl-C ends the program only after the caller has used them.
   std::shared_ptr<Interruption> interruption{};

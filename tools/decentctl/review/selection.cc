@@ -84,7 +84,8 @@ class BaseSearch {
   }
 
   // githooks(5), "pre-push"
-  absl::StatusOr<std::vector<Comparison>> OfPush(const std::string& remote, const std::string& url) {
+  absl::StatusOr<std::vector<Comparison>> OfPush(const std::string& remote,
+                                                 const std::string& url) {
     static const RE2 form(R"(.+ ([0-9a-f]{40,64}) (\S+) ([0-9a-f]{40,64})\s*)");
     Words reported, absent;                   // by git: commits and branches of the remote
     std::map<std::string, std::string> tips;  // with their names at the remote
@@ -106,7 +107,8 @@ class BaseSearch {
         return InvalidArgument("--pre-push: this repository lacks the pushed commit ", ours);
       }
     }
-    PushedHistory history{Joined(KnownTo(remote), reported), Joined(git_.ShallowCommits(), reported)};
+    PushedHistory history{Joined(KnownTo(remote), reported),
+                          Joined(git_.ShallowCommits(), reported)};
     if (!has_input) WarnOfUnpushed(history.shared);
     std::vector<Comparison> all;
     if (tips.empty()) return all;
@@ -145,17 +147,22 @@ class BaseSearch {
       if (id.starts_with('-')) boundary.push_back(id.substr(1));
     }
     if (!commits->empty()) {
-      const Comparison whole{.title = "the new commits for " + name, .base = git_.EmptyTree(), .tip = tip, .push = history};
+      const Comparison whole{.title = "the new commits for " + name,
+                             .base = git_.EmptyTree(),
+                             .tip = tip,
+                             .push = history};
       all.push_back(boundary.empty() ? whole : Since(boundary, tip, whole));
     } else if (HasCommitsBeyond(tip, history.at_remote)) {
-      all.push_back({.title = "the shared commits for " + name, .base = tip, .tip = tip, .push = history});
+      all.push_back(
+          {.title = "the shared commits for " + name, .base = tip, .tip = tip, .push = history});
     }
     return absl::OkStatus();
   }
 
   // Asks the remote what it has, because a new fork has no tracking branches, and those of another
   // remote can be stale. False if the answer is missing or partial.
-  bool AddRealRefs(const std::string& remote, std::string url, const Words& tips, PushedHistory& history) {
+  bool AddRealRefs(const std::string& remote, std::string url, const Words& tips,
+                   PushedHistory& history) {
     if (remote.empty()) return false;
     if (url.empty()) url = git_.Output({"remote", "get-url", "--push", "--", remote});
     if (url.empty()) url = remote;
@@ -178,8 +185,9 @@ class BaseSearch {
   // A URL can have a password, so the advice omits it.
   std::string AdviseOnRemote(const std::string& remote) const {
     const bool has_name = std::ranges::count(remotes_, remote) > 0;
-    return Concat("The remote's branches could not be read. If it has the commit, ",
-                  has_name ? "run: git fetch " + up::ShellWord(remote) : "add it with 'git remote add -f'");
+    return Concat(
+        "The remote's branches could not be read. If it has the commit, ",
+        has_name ? "run: git fetch " + up::ShellWord(remote) : "add it with 'git remote add -f'");
   }
 
   bool HasCommitsBeyond(const std::string& tip, const Words& known) const {

@@ -17,15 +17,15 @@ struct Selection {
   std::string base{};   // in place of the trunk
   bool staged = false, uncommitted = false;
   std::optional<std::string> pushed_to{};  // the remote, or empty; the input has git's lines
-  std::string push_url{};  // of that remote, if git has given it
+  std::string push_url{};                  // of that remote, if git has given it
   Words paths{}, excluded{};               // git's pathspecs
   std::string folder{};  // reads only this one; if empty, the whole current repository
 };
 
 // The commits that a push need not check, as arguments of rev-list.
 struct PushedHistory {
-  Words shared{};     // with some remote or the team, so members do not read them
-  Words at_remote{};  // only these are no news to the remote, so all others are searched for keys
+  Words shared{};       // with some remote or the team, so members do not read them
+  Words at_remote{};    // only these are no news to the remote, so all others are searched for keys
   std::string doubt{};  // advice, if the remote's references could not be read
 };
 
@@ -45,7 +45,8 @@ absl::StatusOr<std::vector<Comparison>> ComparisonsOf(const Context& context, Gi
                                                       const Selection& selection);
 
 // For git, UTF-16, one NUL in a comment or a new attribute makes a program binary.
-std::optional<std::string> TextInBinary(const std::string& path, const absl::StatusOr<std::string>& bytes);
+std::optional<std::string> TextInBinary(const std::string& path,
+                                        const absl::StatusOr<std::string>& bytes);
 
 // Adds the new keys that the remote would receive to `committed_keys`: those whose form is certain,
 // and other ones that members cannot read, because their file is secret or the change no longer has

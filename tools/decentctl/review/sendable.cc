@@ -101,7 +101,8 @@ void MaskFile(const KnownKeys& keys, ChangedFile& file) {
 void SkipUnsent(const ChangedFile& file, const std::string& reason, Change& change) {
   const SkippedFile gap{file.path, "not_read"};
   if (std::ranges::count(change.skipped, gap) > 0) return;  // for another version
-  const bool hides_key = (reason == "data" || file.is_tracked_secret) && !std::ranges::includes(change.dismissed_keys[file.path], AddedKeys(file));
+  const bool hides_key = (reason == "data" || file.is_tracked_secret) &&
+                         !std::ranges::includes(change.dismissed_keys[file.path], AddedKeys(file));
   if (!hides_key) return change.skipped.push_back({file.path, reason});
   std::erase(change.skipped, SkippedFile{file.path, reason});
   change.skipped.push_back(gap);

@@ -169,7 +169,8 @@ class ReviewSession {
     if (rounds < kRoundsOfLongReview) return;
     const Cost cost = ExpectedCost();
     context_.err << "Estimate: " << rounds << " rounds"
-                 << (cost.total_tokens > 0 ? absl::StrFormat(", %.0f tokens", *cost.total_tokens) : "")
+                 << (cost.total_tokens > 0 ? absl::StrFormat(", %.0f tokens", *cost.total_tokens)
+                                           : "")
                  << (cost.usd > 0 ? absl::StrFormat(", %.4f USD", *cost.usd) : "")
                  << ". Ctrl-C stops the review.\n";
   }
@@ -343,7 +344,8 @@ std::string AdviseOnOmitted(const Context& context, const Roster& roster, const 
 }
 
 // Limits the request to the receivers that all clones share, unless the user adds others.
-std::variant<AdmittedClones, ExitCode> AdmitForClones(const Context& context, const Options& options,
+std::variant<AdmittedClones, ExitCode> AdmitForClones(const Context& context,
+                                                      const Options& options,
                                                       const OnlineSetup& setup,
                                                       const std::vector<Git>& clones,
                                                       InquiryRequest& request, Result& result) {

@@ -240,7 +240,8 @@ class SecretSearch {
   void AddColumn(View name) {
     static const auto kHead = BytePattern(R"(^[\w "-]*([,;|\t])[\w ",;|\t\r-]*$)");
     // One operand, the indented lines of a call or a declaration, and an import.
-    static const auto kCode = BytePattern(R"(^\s*[\w "-]*[,;|]?\s*$|^\s.*(?:\w, |[,;]\s*$)|\bimport )");
+    static const auto kCode =
+        BytePattern(R"(^\s*[\w "-]*[,;|]?\s*$|^\s.*(?:\w, |[,;]\s*$)|\bimport )");
     const View head = lines_[at_].substr(0, kMaxValueBytes);
     View rest = head;
     const View separator = TakeGroup(rest, kHead);

@@ -63,7 +63,8 @@ Audience ReceiversOfCouncils(const std::vector<AskedCouncil>& councils) {
 
 }  // namespace
 
-LedgerHistory ReadHistory(const std::vector<std::string>& folders, const std::vector<Roster>& known) {
+LedgerHistory ReadHistory(const std::vector<std::string>& folders,
+                          const std::vector<Roster>& known) {
   LedgerHistory history;
   std::set<std::string> names;  // exports share most of their files
   std::set<std::pair<std::string, std::vector<std::string>>> asked;

@@ -29,10 +29,11 @@ struct LedgerHistory {
   std::optional<JobAudience> receivers{};  // no value for a new ledger
 };
 
-// Has the councils of all ledgers. The receivers are those of the first one that is not new, because
-// two tables with different receivers can share an output.
-// `known`: the client's rosters. Only these can be recognised in a question without a proof.
-LedgerHistory ReadHistory(const std::vector<std::string>& folders, const std::vector<Roster>& known);
+// Has the councils of all ledgers. The receivers are those of the first one that is not new,
+// because two tables with different receivers can share an output. `known`: the client's rosters.
+// Only these can be recognised in a question without a proof.
+LedgerHistory ReadHistory(const std::vector<std::string>& folders,
+                          const std::vector<Roster>& known);
 
 // The councils whose stored answers a run accepts.
 enum class Reuse {

@@ -116,7 +116,8 @@ absl::Status CopyAttempts(const std::vector<std::string>& from, const std::strin
         found.insert(keys.extract(key));
       }
       const bool is_model = name.ends_with(".model") && folder == from.front();
-      if (is_model || (found.contains(key) && name != key + "-1.query")) files.push_back(entry.path());
+      if (is_model || (found.contains(key) && name != key + "-1.query"))
+        files.push_back(entry.path());
     }
     // These come last, so that the next run completes an interrupted copy.
     for (const std::string& key : found) files.push_back(Concat(folder, "/", key, "-1.query"));

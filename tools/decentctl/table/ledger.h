@@ -46,7 +46,8 @@ absl::Status KeepChosenModels(const std::string& folder, const Roster& roster, c
 std::string LedgerKey(const Roster& roster, const Query& query);
 
 // Copies the files of each of these questions that is new in `to`, from the first ledger with its
-// proof. Also copies the chosen models of the first ledger. It replaces no file, so it needs no lock.
+// proof. Also copies the chosen models of the first ledger. It replaces no file, so it needs no
+// lock.
 absl::Status CopyAttempts(const std::vector<std::string>& from, const std::string& to,
                           std::set<std::string> keys);
 

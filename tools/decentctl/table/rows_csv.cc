@@ -70,14 +70,16 @@ char SeparatorOfOneColumn(std::string_view text, bool quotes) {
   return ',';
 }
 
-constexpr char kJoinedRows[] = "begins a cell whose lines look like rows; --no-quotes reads them as rows";
+constexpr char kJoinedRows[] =
+    "begins a cell whose lines look like rows; --no-quotes reads them as rows";
 
 // Two stray quotation marks make one cell of all rows between them. In the prose of a real cell, a
 // space or the line's end follows each comma.
 bool LooksLikeRows(std::string_view record, char separator, size_t columns) {
   if (record.ends_with('\n')) record.remove_suffix(1);
   if (columns < 2 || !ContainsAny(record, {"\n"})) return false;
-  const std::string text = absl::StrReplaceAll(std::string(record), {{", ", ""}, {"; ", ""}, {",\n", "\n"}, {";\n", "\n"}});
+  const std::string text = absl::StrReplaceAll(
+      std::string(record), {{", ", ""}, {"; ", ""}, {",\n", "\n"}, {";\n", "\n"}});
   const auto lines = Split(text, '\n');
   const auto is_row = [&](std::string_view line) {
     return Split(line, separator).size() >= columns;

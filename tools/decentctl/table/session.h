@@ -28,16 +28,16 @@ absl::Status ReadRequestFlags(SessionOptions& options);
 // The council that a run asks.
 struct TableCouncil : AskedCouncil {
   AdmittedAudience admission{};
-  bool named = false;               // the options choose its members
+  bool named = false;                  // the options choose its members
   std::optional<JobAudience> known{};  // the receivers before this run
 };
 
 // The behaviour of a command after the models or the input's name have changed.
 struct CouncilRules {
-  Reuse reuse = Reuse::kSameModels;               // unless the options choose the members
-  bool is_public = false;                         // the questions can go to each member
-  bool is_trial = false;                          // only some rows are asked
-  Texts states_of_output{};                       // that have written it, the last one first
+  Reuse reuse = Reuse::kSameModels;                  // unless the options choose the members
+  bool is_public = false;                            // the questions can go to each member
+  bool is_trial = false;                             // only some rows are asked
+  Texts states_of_output{};                          // that have written it, the last one first
   std::optional<JobAudience> receivers_of_output{};  // count if these states are gone
 };
 

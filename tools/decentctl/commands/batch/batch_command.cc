@@ -108,8 +108,7 @@ ExitCode LabelRows(const Context& context, BatchOptions& options, const TableCou
   if (!decisions.ok()) return ExitCode::kConfiguration;
   if (const auto* code = std::get_if<ExitCode>(&ended)) return *code;
   summary.spent = run.budget().spent();
-  return ReportLabels(context, options, job, input, summary,
-                      std::get<std::optional<Stop>>(ended));
+  return ReportLabels(context, options, job, input, summary, std::get<std::optional<Stop>>(ended));
 }
 
 ExitCode RunBatch(const Context& context, BatchOptions options) {

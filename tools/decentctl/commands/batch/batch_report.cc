@@ -98,7 +98,8 @@ std::string DescribeCostOfRun(const BatchRun& run) {
   Bill own;
   if (run.earlier) {
     own = run.spent;
-    for (const auto amount : {&Bill::prompt_tokens, &Bill::completion_tokens, &Bill::cost_micro_usd})
+    for (const auto amount :
+         {&Bill::prompt_tokens, &Bill::completion_tokens, &Bill::cost_micro_usd})
       own.*amount -= (*run.earlier).*amount;
   }
   const std::string now = describe(own), all = describe(run.spent);
@@ -145,7 +146,8 @@ void PrintTotals(const Context& context, const BatchOptions& options, LabelTotal
   if (totals.withheld > 0) out << "Empty because of --min-confidence: " << totals.withheld << "\n";
   out << DescribeCostOfRun(run);
   if (!run.omitted.empty()) {
-    out << "Not asked since an earlier --members: " << PrintableLine(ListOfModels(run.omitted)) << "\n";
+    out << "Not asked since an earlier --members: " << PrintableLine(ListOfModels(run.omitted))
+        << "\n";
   }
   if (saved.copy.place == CopyPlace::kInState && writer.format().workbook) {
     out << "Backup of the earlier workbook, with any formats and comments: "
@@ -163,7 +165,8 @@ absl::Status CheckDecisions(const BatchOptions& options, Texts problems) {
 }
 
 ExitCode ReportLabels(const Context& context, const BatchOptions& options, const Labelling& job,
-                      const InputTable& input, const BatchRun& run, const std::optional<Stop>& stop) {
+                      const InputTable& input, const BatchRun& run,
+                      const std::optional<Stop>& stop) {
   const TableWriter& writer = input.shown;
   const LabelTotals totals = job.Totals();
   // A run that stops before its first answer must not replace an earlier output.

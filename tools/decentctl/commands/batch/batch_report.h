@@ -26,6 +26,7 @@ struct BatchRun {
 absl::Status CheckDecisions(const BatchOptions& options, Texts problems);
 
 ExitCode ReportLabels(const Context& context, const BatchOptions& options, const Labelling& job,
-                      const InputTable& input, const BatchRun& run, const std::optional<Stop>& stop);
+                      const InputTable& input, const BatchRun& run,
+                      const std::optional<Stop>& stop);
 
 }  // namespace decentd::evaluation

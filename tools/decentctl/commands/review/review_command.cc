@@ -78,9 +78,11 @@ ExitCode Gate(const Context& context, const Options& options, const Result& resu
   Words ids;
   for (const CommittedKeys& one : result.change.committed_keys) ids.push_back(one.id);
   if (!ids.empty()) {
-    return context.Fail(ExitCode::kReviewIncomplete,
-                        Concat("a commit with a key cannot pass --fail-on\n  To accept the keys in ",
-                               FormatCount(ids.size(), "place"), ", run: decentctl review --dismiss ", Join(ids, ",")));
+    return context.Fail(
+        ExitCode::kReviewIncomplete,
+        Concat("a commit with a key cannot pass --fail-on\n  To accept the keys in ",
+               FormatCount(ids.size(), "place"), ", run: decentctl review --dismiss ",
+               Join(ids, ",")));
   }
   return context.Fail(ExitCode::kReviewIncomplete,
                       "an incomplete review cannot pass --fail-on" + RemediesForGaps(result));
@@ -184,7 +186,8 @@ ExitCode SetMembers(const Context& context, Arguments given) {
   const absl::Status set =
       git.ok() ? ChooseReceivers(*git, given, OtherMembers::kDeclined) : git.status();
   if (!set.ok()) return context.Fail(ExitCode::kUsage, PrintableLine(MessageOf(set)));
-  context.err << "Reviews of this clone now ask " << PrintableLine(Join(given.members, ",")) << ".\n";
+  context.err << "Reviews of this clone now ask " << PrintableLine(Join(given.members, ","))
+              << ".\n";
   return ExitCode::kOk;
 }
 
@@ -314,8 +317,9 @@ void AddReviewCommand(CLI::App& app, Context& context) {
   review::AddMemoryOptions(command, *options);
   AddMembersOption(command, options->members);
   command
-      ->add_option("--set-members", options->set_members,
-                   "Ask exactly these members in later reviews of this clone, and review nothing now")
+      ->add_option(
+          "--set-members", options->set_members,
+          "Ask exactly these members in later reviews of this clone, and review nothing now")
       ->type_name("NAME,NAME")
       ->allow_extra_args(false)
       ->excludes("--members", "--fail-on", "--dismiss", "--undismiss");
