@@ -69,6 +69,16 @@ std::vector<std::string_view> GroupsOf(std::string_view text, const re2::RE2& pa
   return groups;
 }
 
+std::string_view LongestKeyAt(std::string_view text,
+                              const std::set<std::string, std::less<>>& keys) {
+  for (auto next = keys.upper_bound(text); next != keys.begin(); next = keys.upper_bound(text)) {
+    const std::string& key = *std::prev(next);
+    text = {text.begin(), std::ranges::mismatch(text, key).in1};
+    if (text.size() == key.size()) return text;
+  }
+  return {};
+}
+
 bool IsOrdinaryWord(std::string_view text) {
   static const re2::RE2 kShortName("[a-z]{2,5}");  // such as rm, ssh and https
   return re2::RE2::FullMatch(PieceOf(text), kShortName) ||

@@ -3,6 +3,9 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -22,6 +25,11 @@ std::vector<std::string_view> GroupsOf(std::string_view text, const re2::RE2& pa
 std::string_view TakeToken(std::string_view& text);
 // The parts of a token between its words and dots: "api03-x7Kq" of "sk-ant-api03-x7Kq".
 std::vector<std::string_view> PartsBetweenWords(std::string_view token);
+
+// The longest of the keys with which the text begins, or empty. Tokens of one issuer begin alike,
+// so trying each would take quadratic time.
+std::string_view LongestKeyAt(std::string_view text,
+                              const std::set<std::string, std::less<>>& keys);
 
 bool IsOrdinaryWord(std::string_view text);
 bool LooksRandom(std::string_view text);

@@ -158,9 +158,9 @@ void FindTokensAndLogins(std::string_view text, Keys& keys) {
   Keys values = IssuedTokens(text);
   for (const std::string_view line : Split(text, '\n')) {
     for (const std::string_view value : LoginValues(line)) values.push_back(value);
-    for (const std::string_view value : PathValues(line)) {
-      if (Occurs(of_service, line)) values.push_back(value);
-    }
+    const Keys in_paths = PathValues(line);
+    if (!in_paths.empty() && Occurs(of_service, line))
+      values.insert(values.end(), in_paths.begin(), in_paths.end());
   }
   std::ranges::copy_if(values, std::back_inserter(keys), IsRandomToken);
 }

@@ -1,7 +1,6 @@
 #include "tools/decentctl/secrets/masking.h"
 
 #include <algorithm>
-#include <ranges>
 #include <vector>
 
 #include "absl/strings/ascii.h"
@@ -253,13 +252,11 @@ std::string Masker::Without(const Secrets& secrets, std::string_view text, bool 
   for (size_t at = 0; !secrets.empty() && at < text.size(); at = std::max(at + 1, copied)) {
     const auto found = secrets.find(std::string(text.substr(at, kMinSecretBytes)));
     if (found == secrets.end()) continue;
-    for (const std::string& secret : std::views::reverse(found->second)) {  // the longest first
-      if (!text.substr(at).starts_with(secret)) continue;
-      if (shows_hosts && NamesHost(text.substr(0, at), text.substr(at + secret.size()))) break;
-      Append(masked, text.substr(copied, at - copied), MarkOf(secret));
-      copied = at + secret.size();
-      break;
-    }
+    const std::string_view secret = LongestKeyAt(text.substr(at), found->second);
+    if (secret.empty()) continue;
+    if (shows_hosts && NamesHost(text.substr(0, at), text.substr(at + secret.size()))) continue;
+    Append(masked, text.substr(copied, at - copied), MarkOf(secret));
+    copied = at + secret.size();
   }
   return masked.append(text.substr(copied));
 }

@@ -37,7 +37,8 @@ class Masker {
   std::string MarksShownBy(std::string_view call) const;
 
  private:
-  using Secrets = std::unordered_map<std::string, std::set<std::string>>;  // by their beginnings
+  // By their beginnings.
+  using Secrets = std::unordered_map<std::string, std::set<std::string, std::less<>>>;
 
   void Remember(std::string_view secret);
   void RememberValue(std::string_view value);

@@ -16,7 +16,7 @@ using View = std::string_view;
 
 // These keep the time linear.
 constexpr size_t kMaxValueBytes = 8192, kMaxValueLines = 128, kMaxLeadBytes = 64;
-constexpr size_t kMaxStatementBytes = 400;
+constexpr size_t kMaxStatementBytes = 400, kMaxBlocksOfLine = 16;
 constexpr size_t kMaxLinesOfPair = 5;  // from "name: DB_PASSWORD" to "value: ..."
 
 constexpr re2::LazyRE2 BytePattern(const char* pattern) {
@@ -47,8 +47,11 @@ const re2::LazyRE2 kPasswordPlaces[] = {
     BytePattern(R"(\s(?:-[uU]|--user)[ ="']*[\w.@-]*[:%,](?:\\?["'])?([^\s"']*[^\s"'\\]))"),
     BytePattern(R"(\s(?:-[uU]|--user)[ =]*'[\w.@-]*:((?:'"'"'|'\\''|[^\s'])+)')"),
     BytePattern(R"re(\s(?:-[uU]|--user)[ =]*"[\w.@-]*:((?:\\.|[^\s"\\])+)")re"),
-    BytePattern(R"((?:(?:mysql|maria|mongo|sshpass|login|sqlcmd)(?:[^;&\n]|[;&]\w)*? -(?:p|P ))"
-                R"(|redis-cli.*? -a|ldap.*? -w) ?('[^'\n]*'|"[^"\n]*"|\S+))"),
+    // In one pattern, a program without its option would be read to the line's end for each match.
+    BytePattern(R"((?:mysql|maria|mongo|sshpass|login|sqlcmd)(?:[^;&\n]|[;&]\w)*? -(?:p|P ))"
+                R"( ?('[^'\n]*'|"[^"\n]*"|\S+))"),
+    BytePattern(R"(redis-cli.*? -a ?('[^'\n]*'|"[^"\n]*"|\S+))"),
+    BytePattern(R"(ldap.*? -w ?('[^'\n]*'|"[^"\n]*"|\S+))"),
     BytePattern(R"((?:hooks?\w*/[\w/@-]*/|/bot\d+:)([\w-]{20,}))"),
     BytePattern(R"(user \S+ on .*?>(\S+))"),                           // Redis
     BytePattern(R"((?:ConvertTo-SecureString|createUser \S+) (.+))"),  // PowerShell, SNMP
@@ -91,6 +94,7 @@ class SecretSearch {
     SplitLines(text);
     for (; at_ < lines_.size(); ++at_) {
       const View line = lines_[at_];
+      blocks_of_line_ = 0;
       if (View rest = line, call = TakeGroup(rest, kKeyedCall); !call.empty()) AddLine(call);
       for (View rest = line, name; !(name = TakeGroup(rest, kCandidateName)).empty();) {
         const View lead(line.data(), name.data());
@@ -203,6 +207,7 @@ class SecretSearch {
     if (ContainsAny(rest, {"$("})) return;  // the next lines can continue the command
     const View end = rest.find_first_of("<\"'\\") == 0 ? TakeGroup(rest, kOpening) : View();
     if (end.empty() && !HasMatch(rest, kOpensBlock)) return;
+    if (++blocks_of_line_ > kMaxBlocksOfLine) return;
     const size_t depth = lines_[at_].find_first_not_of(" \t");
     const bool is_target = depth == 0 && Trim(lines_[at_]).ends_with(':');
     for (const View line : LaterLines()) {
@@ -244,8 +249,8 @@ class SecretSearch {
         BytePattern(R"(^\s*[\w "-]*[,;|]?\s*$|^\s.*(?:\w, |[,;]\s*$)|\bimport )");
     const View head = lines_[at_].substr(0, kMaxValueBytes);
     View rest = head;
-    const View separator = TakeGroup(rest, kHead);
-    if (separator.empty() || head.size() == kMaxValueBytes || HasMatch(head, kCode)) return;
+    const View separator = head.size() < kMaxValueBytes ? TakeGroup(rest, kHead) : View();
+    if (separator.empty() || HasMatch(head, kCode)) return;
     const auto column = std::count(head.data(), name.data(), separator[0]);
     for (const View line : LaterLines()) {
       const std::vector<View> cells = Split(line, separator[0]);
@@ -261,6 +266,7 @@ class SecretSearch {
   std::vector<View> lines_;
   View name_;                        // of the latest secret
   size_t at_ = 0, end_of_pair_ = 0;  // numbers of lines
+  size_t blocks_of_line_ = 0;        // values that continue in later lines
 };
 
 }  // namespace

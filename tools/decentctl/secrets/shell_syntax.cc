@@ -237,7 +237,8 @@ class OperatorReader {
   bool Follows(char closer, size_t at) const {
     // Within a substitution, the mark that seems to end the value opens another string.
     const size_t unquoted = closer == ')' && after_.starts_with('"') ? after_.find('"', 1) : 0;
-    return value_.find(closer, at + 1) != value_.npos ||
+    return (closer == ')' ? at + 1 < end_of_parentheses_
+                          : value_.find(closer, at + 1) != value_.npos) ||
            after_.find(closer, unquoted) != after_.npos;
   }
 
@@ -254,6 +255,7 @@ class OperatorReader {
   const std::string_view value_, after_;
   const bool in_shell_word_, is_bare_in_script_;
   const Quoting quoting_;
+  const size_t end_of_parentheses_ = value_.rfind(')') + 1;  // 0 without one
   size_t end_of_substitution_ = std::string_view::npos;
   bool in_commands_ = false, in_backticks_ = false, has_quoting_backticks_ = false;
 };

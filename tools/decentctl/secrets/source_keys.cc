@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <ranges>
 
 #include "node/text/text.h"
 #include "tools/decentctl/secrets/key_forms.h"
@@ -26,17 +25,14 @@ std::string KnownKeys::Masked(std::string_view text, std::string_view path) cons
   for (size_t at = 0, end = 0; at < text.size(); at = std::max(at + 1, end)) {
     const auto found = by_beginning_.find(text.substr(at, kMinSecretBytes));
     if (found == by_beginning_.end()) continue;
-    for (const std::string_view key : std::views::reverse(found->second)) {  // the longest first
-      if (!text.substr(at).starts_with(key)) continue;
-      for (const std::string_view part :
-           key_forms::InertParts(text, text.substr(at, key.size()), path)) {
-        const size_t number = numbers.emplace(part, numbers.size() + 1).first->second;
-        Append(masked, std::string_view(copied, part.data()), kKeyMark, number, "]");
-        copied = part.data() + part.size();
-      }
-      end = at + key.size();
-      break;
+    const std::string_view key = key_forms::LongestKeyAt(text.substr(at), found->second);
+    if (key.empty()) continue;
+    for (const std::string_view part : key_forms::InertParts(text, key, path)) {
+      const size_t number = numbers.emplace(part, numbers.size() + 1).first->second;
+      Append(masked, std::string_view(copied, part.data()), kKeyMark, number, "]");
+      copied = part.data() + part.size();
     }
+    end = at + key.size();
   }
   return masked.append(copied, text.data() + text.size());
 }

@@ -22,7 +22,7 @@ class KnownKeys {
   std::string Masked(std::string_view text, std::string_view path = "") const;
 
  private:
-  std::map<std::string, std::set<std::string>, std::less<>> by_beginning_;
+  std::map<std::string, std::set<std::string, std::less<>>, std::less<>> by_beginning_;
 };
 
 }  // namespace decentd::review
