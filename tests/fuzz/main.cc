@@ -20,7 +20,8 @@ extern "C" int LLVMFuzzerInitialize(int*, char***) {
       {"codec", Codec},         {"bundle", Bundles},
       {"requests", Requests},   {"output", ModelOutput},
       {"scores", Scores},       {"schema", Schemas},
-      {"documents", Documents}, {"configuration", Configuration}};
+      {"documents", Documents}, {"configuration", Configuration},
+      {"secrets", Secrets}};
   const char* name = std::getenv("DECENTD_FUZZ");
   if (name == nullptr || !targets.contains(name)) {
     std::cerr << "DECENTD_FUZZ names no target; see tests/fuzz/run --help\n";

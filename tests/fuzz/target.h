@@ -21,6 +21,7 @@ Target Scores();
 Target Schemas();
 Target Configuration();
 Target Documents();
+Target Secrets();
 
 // libFuzzer prints the caller, and keeps the input.
 inline void Require(bool property) {

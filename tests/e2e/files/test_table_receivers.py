@@ -129,7 +129,8 @@ class TableReceivers(unittest.TestCase):
     def test_a_table_names_the_models_that_its_first_trial_has_omitted(self):
         self.up(0, 1)
         self.home.run(*BATCH, "--limit", 1, "--members", "alice")
-        self.assertEqual([one["name"] for one in self.home.json(*BATCH)["omitted_members"]], ["bob"])
+        omitted = self.home.json(*BATCH)["omitted_members"]
+        self.assertEqual([one["name"] for one in omitted], ["bob"])
         self.assertIn("fake-1", self.home.run(*BATCH).stdout)
         self.assertIn("fake-1", self.home.run("evaluate", *QUESTION).stdout)
         self.on_terminal("n")

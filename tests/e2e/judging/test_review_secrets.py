@@ -224,11 +224,13 @@ class PushedKeys(ReviewCase):
             code = "a = 1\n" + make()
             self.write({"db.py": code}, "key")
             found = [finding("beside: a", line=1), finding("key: a", line=2)]
-            ids = {one["line"]: one["id"] for one in self.gate(FINDINGS, found=found, in_hook=False)["findings"]}
+            result = self.gate(FINDINGS, found=found, in_hook=False)
+            ids = {one["line"]: one["id"] for one in result["findings"]}
             self.ctl("review", "--dismiss", ids[1])
             self.write({"db.py": code + "b = 2\n"}, "edit")
             self.gate(INCOMPLETE)
-            self.gate(INCOMPLETE, "--again", found=[finding("style: a", "minor", line=2)], in_hook=False)
+            minor = finding("style: a", "minor", line=2)
+            self.gate(INCOMPLETE, "--again", found=[minor], in_hook=False)
             self.ctl("review", "--dismiss", ids[2])
             self.gate(0, "--again")
             self.write({"db.py": "a = 1\n" + make()}, "another key")
