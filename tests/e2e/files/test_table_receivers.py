@@ -168,7 +168,7 @@ class TableReceivers(unittest.TestCase):
 
     def test_a_script_learns_of_the_copy_of_an_unknown_output(self):
         self.up(0)
-        edited = "text,answer\nRow 0,edited\n"
+        edited = self.home.run("batch", *QUESTION).stdout.replace("bug", "other")
         (self.home.path / "out.csv").write_text(edited)
         done = self.home.run(*BATCH, "--json")
         copy = json.loads(done.stdout)["backup"]

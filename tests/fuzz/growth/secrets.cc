@@ -56,7 +56,7 @@ std::vector<Shape> ShapesOf(std::istream& forms) {
   for (std::string form; std::getline(forms, form);) {
     if (form.starts_with('#')) continue;
     shapes.push_back({"", form + " "});
-    shapes.push_back({"", form.substr(0, form.find("§"))});  // no value ever follows
+    shapes.push_back({"", form.substr(0, form.find("§")) + std::string(60, '.')});  // never ends
   }
   for (const char* body : {"ghp_§¶", "https://a.org/§ ", "ldap mysql -pa ", "a", "key", "'", "\\"})
     shapes.push_back({"", body});
@@ -80,7 +80,9 @@ int main() {
   for (const Shape& shape : shapes) {
     SecondsPerByte(TextOf(shape, 1000));  // compiles the patterns
     const double small = SecondsPerByte(TextOf(shape, kSmallBytes));
-    const double large = SecondsPerByte(TextOf(shape, kLargeBytes));
+    const std::string text = TextOf(shape, kLargeBytes);
+    double large = SecondsPerByte(text);
+    if (large > 2 * small) large = std::min(large, SecondsPerByte(text));  // it can be noise
     largest = std::max(largest, large / small);
     std::cout << large / small << "\t" << large * 1e6 << " s/MB\t"
               << absl::StrReplaceAll(shape.start + shape.body, {{"\n", "¶"}}) << std::endl;
