@@ -30,6 +30,7 @@ class FakeModel:
     def __init__(self, host="127.0.0.1", seen_as=None, seconds=0, concurrent=None, exact=False):
         self.exact = exact
         self.result_of = lambda text: ""  # the judges' claim for an answer
+        self.reported_model = lambda node: f"fake-{node}"
         self._seconds = seconds
         self._places = threading.Semaphore(concurrent or 1000)
         self._seen_as = seen_as or host
@@ -243,7 +244,7 @@ class FakeModel:
             finish_reason, tokens = self.end_of_answer(key[0], finish_reason, tokens)
         self._reply(handler, 200, {
             "id": "chatcmpl-test", "object": "chat.completion", "created": int(time.time()),
-            "model": f"fake-{key[0]}",
+            "model": self.reported_model(key[0]),
             "choices": [{"index": 0, "message": message, "finish_reason": finish_reason}],
             "usage": {"prompt_tokens": tokens[0], "completion_tokens": tokens[1],
                       "total_tokens": sum(tokens)}})
