@@ -11,6 +11,8 @@
 #include "node/client/operator_client.h"
 #include "node/config/node_check.h"
 #include "node/config/node_config.h"
+#include "node/config/roster_file.h"
+#include "node/config/spending_config.h"
 #include "node/daemon/daemon.h"
 #include "node/daemon/reload.h"
 #include "node/help/definitions.h"
@@ -74,6 +76,10 @@ int Reload(const decentd::NodeConfig& config) {
   }
   for (const std::string& setting : unapplied) Warn("the change of " + setting + " needs a restart");
   if (const auto warning = decentd::EnvironmentKeysWarning(config.http)) Warn(*warning);
+  if (const auto roster = decentd::LoadRoster(config.roster); roster.ok()) {
+    const auto unknown = decentd::UnknownMembersWarning(config.spending.limits, *roster);
+    if (unknown) Warn(*unknown);
+  }
   return 0;
 }
 

@@ -74,6 +74,7 @@ class Checker {
       Problem(MessageOf(roster.status()));
     } else {
       CheckMembership(*roster, key);
+      if (const auto unknown = UnknownMembersWarning(config_.spending.limits, *roster)) Warn(*unknown);
     }
     CheckServerFiles();
     if (key) CheckOwners();

@@ -70,6 +70,13 @@ bool IsPaidServer(const OpenAiBackend& server) {
   return !server.api_key_env.empty() || !server.api_key_file.empty();
 }
 
+// xAI's models, also behind a gateway.
+bool ThinksBeyondTokenLimit(const OpenAiBackend& server) {
+  const std::string model = LowerCase(server.model);
+  return (server.provider == "xai" || ContainsAny(model, {"grok"})) &&
+         !ContainsAny(model, {"non-reasoning"});
+}
+
 // These fields add fees, other models, or tokens that the request's limit does not bound.
 constexpr const char* kFieldsWithFees[] = {"audio",
                                            "compaction",
@@ -181,11 +188,17 @@ absl::Status CheckSpendingPrices(const spending::Limits& limits, const NodeConfi
 }
 
 std::vector<std::string> UncountedChargeWarnings(const NodeConfig& node) {
-  if (!LimitsDollars(node.spending.limits)) return {};
+  if (!node.spending.limits.any()) return {};
   std::vector<std::string> warnings;
   for (const auto& [section, backend] : ModelsInSections(node)) {
     const auto* server = std::get_if<OpenAiBackend>(backend);
     if (server == nullptr || !IsPaidServer(*server)) continue;
+    if (ThinksBeyondTokenLimit(*server)) {
+      warnings.push_back(Concat(section, ": the token limit of ", server->model,
+                                " excludes its thoughts, so they can exceed the budget; also set "
+                                "a limit at the provider"));
+    }
+    if (!LimitsDollars(node.spending.limits)) continue;
     const auto extra = ParseJson<nlohmann::json>(server->extra_body);
     for (const std::string& field : FieldsWithFees(extra)) {
       warnings.push_back(Concat(

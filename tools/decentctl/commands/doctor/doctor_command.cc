@@ -190,10 +190,6 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
   if (const auto warning = UnlimitedSpendingWarning(config); warning && has_others) {
     findings.push_back({State::kWarning, "spending", *warning, ""});
   }
-  if (roster.ok()) {
-    const auto warning = UnknownMembersWarning(config.spending.limits, *roster);
-    if (warning) findings.push_back({State::kWarning, "spending", *warning, ""});
-  }
   findings.push_back(doctor::CheckKey(config.identity_key));
   const auto node = OperatorClient::For(config.data_directory);
   const absl::StatusOr<NodeStatus> status = node.ok() ? node->GetStatus() : node.status();
