@@ -52,7 +52,7 @@ Tokens Repeated(Phase phase, const PastCall& past, const Question& question) {
   }
   const Tokens then = UsualCall(phase, past.texts), now = UsualCall(phase, question);
   return {now.prompt + question.habits * std::max(0.0, used.prompt - then.prompt),
-          now.reply + question.habits * std::max(0.0, used.reply - then.reply)};
+          now.reply + question.thoughts * std::max(0.0, used.reply - then.reply)};
 }
 
 std::optional<Tokens> MeasuredTokens(const MemberRecord& member, Phase phase,
@@ -125,7 +125,7 @@ Tokens UnmeasuredCall(const std::vector<MemberRecord>& panel, Phase phase, Quest
   }
   if (!question.answer_tokens) question.answer_tokens = MedianOf(texts);
   Tokens usual = UsualCall(phase, question);
-  usual.reply += question.habits * MedianOf(thoughts).value_or(0);
+  usual.reply += question.thoughts * MedianOf(thoughts).value_or(0);
   return usual;
 }
 

@@ -1,5 +1,5 @@
 // The probable cost of a question (ADR 18). Estimates, the limits of a question and the budgets
-// of API keys all ask here. A forecast is no bound: that is the cover of each request. Pure.
+// of API keys all ask here. A forecast is no bound: that is the ReservedCost of each request. Pure.
 //
 // A call begins as the usual one for its question, at list prices. A member's recent reports then
 // correct it. Medians apply, because a faulty member can report anything.
@@ -55,8 +55,8 @@ struct Question {
   int answers = 0;  // that each judge reads
   // If the form of the answers shows it. Otherwise, they are as long as recent ones.
   std::optional<double> answer_tokens{};
-  // Only with answer_tokens: the weight of a model's own prompt and thoughts, and of its scores.
-  double habits = 1, scores = 1;
+  // Only with answer_tokens: the weight of a model's own prompt, of its scores and its thoughts.
+  double habits = 1, scores = 1, thoughts = 1;
 };
 
 // Which members a phase asks, and how those without a known price count.

@@ -14,10 +14,10 @@ namespace {
 
 // One of the three courses that a table's questions can take.
 struct Scenario {
-  double tokens_per_byte;     // plain English needs few, and figures or other scripts many
-  double label, value, text;  // tokens of an answer in each form
-  double scores, habits;      // as in spending::Question
-  double judged;              // the share of the questions, if equal answers need no judges
+  double tokens_per_byte;           // plain English needs few, and figures or other scripts many
+  double label, value, text;        // tokens of an answer in each form
+  double scores, habits, thoughts;  // as in spending::Question
+  double judged;                    // the share of the questions, if equal answers need no judges
 };
 constexpr Scenario kLowCase{.tokens_per_byte = 0.17,
                             .label = 1,
@@ -25,6 +25,7 @@ constexpr Scenario kLowCase{.tokens_per_byte = 0.17,
                             .text = 1,
                             .scores = 0.25,
                             .habits = 0,
+                            .thoughts = 1,
                             .judged = 0};
 constexpr Scenario kUsualCase{.tokens_per_byte = 0.25,
                               .label = 8,
@@ -32,6 +33,7 @@ constexpr Scenario kUsualCase{.tokens_per_byte = 0.25,
                               .text = 150,
                               .scores = 1,
                               .habits = 1,
+                              .thoughts = 1,
                               .judged = 0.25};
 constexpr Scenario kHighCase{.tokens_per_byte = 0.4,
                              .label = 30,
@@ -39,6 +41,7 @@ constexpr Scenario kHighCase{.tokens_per_byte = 0.4,
                              .text = 700,
                              .scores = 2.5,
                              .habits = 1.5,
+                             .thoughts = 1.5,
                              .judged = 1};
 
 std::vector<spending::MemberRecord> RecordsOfPanel(const Roster& roster, Phase phase,
@@ -77,6 +80,7 @@ struct Estimator {
   const QuestionOptions& options;
   const std::vector<CheckedBundle>& recent;
   double question_bytes;
+  bool counts_thoughts = true;
 
   double AnswerTokens(const Scenario& scenario) const {
     double tokens = options.form.labels().empty() ? scenario.value : scenario.label;
@@ -105,8 +109,11 @@ struct Estimator {
     // The settings are no text, and some servers do not charge for the schema among them.
     const double bytes = question_bytes - (low ? static_cast<double>(EncodeBody(query).size()) : 0);
     const spending::Question question{scenario.tokens_per_byte * std::max(bytes, 0.0),
-                                      asked(Phase::kAnswer), AnswerTokens(scenario),
-                                      scenario.habits, scenario.scores};
+                                      asked(Phase::kAnswer),
+                                      AnswerTokens(scenario),
+                                      scenario.habits,
+                                      scenario.scores,
+                                      counts_thoughts ? scenario.thoughts : 0};
     return spending::Forecast(RecordsOfPanel(roster, phase, recent), phase, question,
                               {asked(phase), low ? kCheapest : kDearest});
   }
@@ -140,8 +147,10 @@ struct Estimator {
 CostRange EstimateQuestion(const Roster& roster, const QuestionOptions& options,
                            size_t question_bytes, const std::vector<CheckedBundle>& recent) {
   const Estimator estimator{roster, options, recent, static_cast<double>(question_bytes)};
+  Estimator only_reading = estimator;
+  only_reading.counts_thoughts = false;
   return {estimator.Of(kLowCase), estimator.Of(kUsualCase), estimator.Of(kHighCase),
-          estimator.OfPhase(kLowCase, Phase::kAnswer), estimator.may_skip_judges()};
+          only_reading.OfPhase(kLowCase, Phase::kAnswer), estimator.may_skip_judges()};
 }
 
 }  // namespace decentd::evaluation
