@@ -139,6 +139,15 @@ std::optional<Remedy> LowerLimit(const ErrorFacts& error, const SentRequest& sen
   return maximum > 0 ? LimitRemedy({.max_tokens = maximum}, sent, true) : HalveLimit(error, sent);
 }
 
+// For words that do not name the parameter. A small number is rather a position or a status.
+std::optional<Remedy> LowerToNamedLimit(const ErrorFacts& error, const SentRequest& sent) {
+  constexpr uint64_t kMinNamedLimit = 512;
+  const std::set<uint64_t> numbers = NumbersInError(error.words, error.status);
+  const auto named = numbers.lower_bound(kMinNamedLimit);
+  if (named == numbers.end() || *named >= sent.token_limit) return std::nullopt;
+  return LowerLimit(error, sent);
+}
+
 bool ConcernsLimitValue(const ErrorFacts& error, const SentRequest& sent) {
   const std::set<uint64_t> numbers = NumbersInError(error.words, error.status);
   const auto first = numbers.lower_bound(kSmallestTokenLimit);

@@ -32,6 +32,7 @@ bool ConcernsLimitValue(const ErrorFacts& error, const SentRequest& sent);
 // These functions return no change if the error's numbers or the sent limit contradict it.
 std::optional<Remedy> HalveLimit(const ErrorFacts& error, const SentRequest& sent);
 std::optional<Remedy> LowerLimit(const ErrorFacts& error, const SentRequest& sent);
+std::optional<Remedy> LowerToNamedLimit(const ErrorFacts& error, const SentRequest& sent);
 std::optional<Remedy> FitLimitToRate(const ErrorFacts& error, const SentRequest& sent);
 std::optional<Remedy> AffordableLimit(const ErrorFacts& error, const SentRequest& sent);
 std::optional<Remedy> RaiseAboveBudget(const ErrorFacts& error, const SentRequest& sent);
