@@ -30,6 +30,14 @@ bool ProofFollows(const CouncilClient& client, const RoundId& round, const Roste
   return present;
 }
 
+void ReportStatus(const NodeStatus& node, const AskProgress& progress) {
+  if (progress.on_status) progress.on_status(node);
+  for (const MemberPace& member : node.members) {
+    if (member.budget_notice.empty()) continue;
+    progress.on_warning(absl::StrCat(member.name, " reports that ", member.budget_notice));
+  }
+}
+
 // An obstacle has no proof, so it counts only if each node that knows the round reports one.
 std::optional<FetchFailure> CommonObstacle(const CouncilClients& clients, size_t first,
                                            const RoundId& round) {
@@ -114,16 +122,16 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
     constexpr absl::Duration kStatusInterval = absl::Seconds(2);
     absl::Time status_due = absl::Now() + kStatusInterval;
     const auto report_status = [&] {
-      if (!progress.on_status) return;
       const absl::StatusOr<NodeStatus> node = client.GetStatus();
-      if (node.ok()) progress.on_status(*node);
+      if (node.ok()) ReportStatus(*node, progress);
       status_due = node.ok() ? absl::Now() + kStatusInterval : absl::InfiniteFuture();
     };
     absl::Time obstacle_due = status_due;
     std::optional<FetchFailure> obstacle;
     const auto poll = [&] {
       if (obstacle || progress.cancelled()) return true;
-      if (absl::Now() >= status_due) report_status();
+      const bool may_ask = progress.on_status || absl::Now() + kCallTimeout < deadline;
+      if (may_ask && absl::Now() >= status_due) report_status();
       // A frozen node must not delay the end of the wait.
       if (const absl::Time now = absl::Now(); now >= obstacle_due && now + kCallTimeout < deadline) {
         obstacle = CommonObstacle(clients, current, round);
@@ -152,7 +160,7 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
     }
     if (last) failures = 0;
     if (status.ok() && last == RoundEvent::Type::kCertified) {
-      if (lacks_members) report_status();
+      if (lacks_members && progress.on_status) report_status();
       auto fetched = FetchChecked(clients, current, round, trusted, distrusted, note);
       if (std::holds_alternative<FetchedBundle>(fetched)) return fetched;
       note(absl::StrCat("no valid proof yet: ",

@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
-#include "node/spending/meter.h"
-
 namespace decentd {
 namespace {
 
 // A smaller committee could be a single model, whose answer nobody else checks.
 constexpr uint32_t kMinCommittee = 3;
+// Most providers scale a picture down to about so many tokens.
+constexpr double kUsualPictureTokens = 1'600;
 // As bytes of text.
-constexpr auto kPictureAsText = static_cast<size_t>(spending::kPictureTokens / kTokensPerByte) + 1;
+constexpr auto kPictureAsText = static_cast<size_t>(kUsualPictureTokens / kTokensPerByte) + 1;
 constexpr size_t kFrameAsText = 16;
 // A call of a review has a number before each line, and other instructions. The reviewer's are
 // longer than usual and the judge's shorter, so this is their mean difference.

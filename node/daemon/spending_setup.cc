@@ -23,6 +23,13 @@ spending::Tariff TariffOfModel(const ModelBackend& model) {
   });
 }
 
+// With a plan's agent, because "sonnet" alone names no maker.
+std::string NameOfBilledModel(const ModelBackend& model) {
+  if (const auto* server = std::get_if<OpenAiBackend>(&model)) return server->model;
+  const auto* program = std::get_if<ExecBackend>(&model);
+  return program == nullptr ? "" : program->agent + "/" + program->model;
+}
+
 }  // namespace
 
 std::string LedgerFolderIn(const std::string& data_directory) { return data_directory + "/ledger"; }
@@ -42,11 +49,16 @@ spending::Spending::Options SpendingOptions(const NodeConfig& config) {
   options.node = config.spending.only_tests ? spending::kTests : config.name;
   options.limits = config.spending.limits;
   options.shares_ledger = !config.spending.ledger.empty();
-  options.has_clerk = true;
+  options.has_flush_thread = true;
   options.now_unix_ms = [] { return absl::ToUnixMillis(absl::Now()); };
   auto& [answer, judge] = options.tariffs;
-  if (config.answer_model) answer = TariffOfModel(*config.answer_model);
+  auto& [answer_name, judge_name] = options.models;
+  if (config.answer_model) {
+    answer_name = NameOfBilledModel(*config.answer_model);
+    answer = TariffOfModel(*config.answer_model);
+  }
   if (config.judge_model) {
+    judge_name = NameOfBilledModel(config.judge_model->backend);
     judge = TariffOfModel(config.judge_model->backend);
     options.judges_separately = config.judge_model->method != JudgeMethod::kAllAtOnce;
   }

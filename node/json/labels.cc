@@ -244,6 +244,8 @@ std::string WithExactLabels(const nlohmann::json& schema, std::string_view json,
   return value == given ? std::string(json) : DumpExactJson(value);
 }
 
+bool IsLabelSchema(const nlohmann::json& schema) { return LabelRequestOf(schema).has_value(); }
+
 std::string LabelsAsJson(const nlohmann::json& schema, std::string_view reply, bool sets) {
   const std::optional<LabelRequest> request = LabelRequestOf(schema);
   if (!request || reply.size() > kMaxLabelReplyBytes) return "";

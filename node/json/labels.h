@@ -41,6 +41,9 @@ class Labels {
 // The JSON with each label in the schema's spelling. Without a change, the text stays as it is.
 std::string WithExactLabels(const nlohmann::json& schema, std::string_view json, bool sets);
 
+// Whether the schema requests only a label or a list of labels.
+bool IsLabelSchema(const nlohmann::json& schema);
+
 // If the schema requests only a label or a list of labels: the JSON for a reply that consists of
 // them in another form. Otherwise empty. Prose names no label, because any word can deny it.
 std::string LabelsAsJson(const nlohmann::json& schema, std::string_view reply, bool sets);

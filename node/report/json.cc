@@ -242,6 +242,7 @@ void Fields(Io& io, MemberPace& member) {
   io("answer_error", member.answer_error);
   io("judge_error", member.judge_error);
   io("over_budget", member.over_budget);
+  io("budget_notice", member.budget_notice);
 }
 
 template <class Io>

@@ -198,7 +198,9 @@ void Driver::SendHealth(Health health) {
   const auto now = SteadyClock::now();
   health.errors = models_.errors();
   const auto latest = snapshot();
-  health.over_budget = latest->status.members[latest->status.index.value].over_budget;
+  const MemberPace& self = latest->status.members[latest->status.index.value];
+  health.over_budget = self.over_budget;
+  health.budget_notice = self.budget_notice;
   if (health == sent_health_ && (health == Health{} || now < health_due_)) return;
   links_->Broadcast(std::make_shared<peer::v1::Frame>(HealthFrame(health)));
   sent_health_ = std::move(health);

@@ -10,7 +10,7 @@
 
 namespace decentd {
 namespace spending {
-class Reservation;
+class RoundBudget;
 class Spending;
 }  // namespace spending
 
@@ -18,7 +18,7 @@ struct Funding {
   std::vector<NodeIndex> sponsors;  // verified, in the order in which they are charged
   std::optional<NodeIndex> payer;   // the chosen one; it is in the journal
   bool granted = false;             // calls may start; false again after a restart
-  std::shared_ptr<spending::Reservation> reservation;
+  std::shared_ptr<spending::RoundBudget> reservation;
   std::optional<int64_t> resume_at_ms;   // set while a needed call has not started
   std::optional<int64_t> wait_until_ms;  // for further Sponsors; a round waits only once
 

@@ -20,7 +20,8 @@ Health ReadHealth(const peer::v1::Health& proto) {
   Health health{proto.silent_until_unix_ms(),
                 HealthLine(proto.not_voting_because()),
                 {HealthLine(proto.answer_error()), HealthLine(proto.judge_error())},
-                HealthLine(proto.over_budget())};
+                HealthLine(proto.over_budget()),
+                HealthLine(proto.budget_notice())};
   // A member that makes itself absent must also appear so.
   if (health.not_voting_because.empty()) health.silent_until_unix_ms = 0;
   return health;
@@ -35,6 +36,7 @@ peer::v1::Frame HealthFrame(const Health& health) {
   proto.set_answer_error(HealthLine(health.errors.answer));
   proto.set_judge_error(HealthLine(health.errors.judge));
   proto.set_over_budget(HealthLine(health.over_budget));
+  proto.set_budget_notice(HealthLine(health.budget_notice));
   return frame;
 }
 

@@ -16,7 +16,7 @@ struct Health {
   int64_t silent_until_unix_ms = 0;  // it does not vote in rounds whose Query expires until then
   std::string not_voting_because{};
   ModelErrors errors{};
-  std::string over_budget{};
+  std::string over_budget{}, budget_notice{};
   friend bool operator==(const Health&, const Health&) = default;
 };
 

@@ -27,6 +27,26 @@ spending::Payer PayerOf(const Roster& roster, NodeIndex self, std::optional<Node
   return payer;
 }
 
+// `present` includes this node.
+void AddOtherMembers(const Round& round, NodeIndex self, const NodeSet& present,
+                     spending::RoundCalls& calls) {
+  const Roster& roster = round.roster();
+  const bool is_answering = round.query()->candidates.empty() && !round.NeedsSheet();
+  int answers = 0, sheets = 0;
+  present.ForEach([&](NodeIndex node) {
+    spending::RoundMember member{roster.node(node).name,
+                                 is_answering && roster.panel(Phase::kAnswer).Has(node),
+                                 roster.panel(Phase::kSheet).Has(node)};
+    answers += member.answers;
+    sheets += member.judges;
+    if (node != self && (member.answers || member.judges))
+      calls.others.push_back(std::move(member));
+  });
+  int spare = sheets - roster.minimum(Phase::kSheet);
+  if (is_answering) spare = std::min(spare, answers - roster.minimum(Phase::kAnswer));
+  calls.spare_members = std::max(0, spare);
+}
+
 }  // namespace
 
 void Replica::AddSponsor(OpenRound& open, NodeIndex sponsor) {
@@ -54,12 +74,14 @@ absl::Status Replica::Charge(OpenRound& open, std::optional<NodeIndex> sponsor) 
   }
   if (options_.spending != nullptr) {
     const Round& round = open.round;
-    spending::Claim claim{*round.query(), round.NeedsAnswer() && open.allowed.answer};
+    spending::RoundCalls calls{*round.query(), round.NeedsAnswer() && open.allowed.answer};
     if (round.roster().panel(Phase::kSheet).Has(self_) && open.allowed.judge) {
-      claim.judged_answers = std::max(round.roster().panel_size(Phase::kAnswer),
-                                      static_cast<int>(claim.query.candidates.size()));
+      calls.judged_answers = std::max(round.roster().panel_size(Phase::kAnswer),
+                                      static_cast<int>(calls.query.candidates.size()));
     }
-    auto reserved = options_.spending->Reserve(PayerOf(roster_, self_, sponsor), claim);
+    calls.round = round.id();
+    if (options_.spending->shares_ledger()) AddOtherMembers(round, self_, Present(now_), calls);
+    auto reserved = options_.spending->Reserve(PayerOf(roster_, self_, sponsor), calls);
     if (!reserved.ok()) return reserved.status();
     funding.reservation = *std::move(reserved);
     for (const NodeIndex other : funding.sponsors) {

@@ -1,44 +1,23 @@
 #include "node/spending/allowance.h"
 
 #include <algorithm>
-#include <cmath>
+#include <span>
+#include <utility>
 
 #include "node/core/check.h"
-#include "node/text/text.h"
 
 namespace decentd::spending {
 namespace {
 
 constexpr int64_t kUnsponsoredPartsOfShare = 4;
 
-// An answer's first limit lets many calls run at once, and a cancelled one costs little. Its
-// minimum suffices for most answers. No model accepts much more than its maximum.
-constexpr int64_t kFirstPartsOfAllowance = 64;
-constexpr int64_t kMinFirstTokens = 8'192, kMaxFirstTokens = 128'000;
-// The cut replies before a whole one then cost about as much as the whole one, at most.
-constexpr int64_t kGrowthAfterCut = 8;
-// If the sheets of so many rounds block a new one, the node is ahead of the others, and waits for
-// them. With fewer, each node could wait for a round that the others cannot afford to begin.
-constexpr int64_t kRoundsWorthAWait = 8;
-
 // One of the two things that a limit counts.
 struct Measure {
   std::optional<int64_t> Limit::*limit;
   int64_t Amount::*amount;
-  const char* setting;
-  int64_t per_unit;  // of the setting
 };
-constexpr Measure kMeasures[] = {
-    {&Limit::micro_usd, &Amount::micro_usd, "max_cost_usd_per_day", 1'000'000},
-    {&Limit::tokens, &Amount::tokens, "max_tokens_per_day", 1}};
-
-// Without an exponent, as in "0.0005".
-std::string InUnits(int64_t value, int64_t per_unit) {
-  const std::string fraction = std::to_string(per_unit + value % per_unit).substr(1);
-  const size_t last = fraction.find_last_not_of('0');
-  if (last == fraction.npos) return std::to_string(value / per_unit);
-  return Concat(value / per_unit, ".", fraction.substr(0, last + 1));
-}
+constexpr Measure kMeasures[] = {{&Limit::micro_usd, &Amount::micro_usd},
+                                 {&Limit::tokens, &Amount::tokens}};
 
 // A new roster can give a member another name or another key.
 bool IsSameMember(const Account& a, const Account& b) { return a.id == b.id || a.name == b.name; }
@@ -48,44 +27,111 @@ Limit NamedLimit(const Limits& limits, const Payer& payer) {
   return named == limits.members.end() ? Limit() : named->second;
 }
 
-void AddToPot(const Row& row, int64_t now_unix_ms, Pot& pot) {
+void AddToBalance(const Row& row, int64_t now_unix_ms, LimitBalance& balance) {
   const Pending pending = now_unix_ms < row.pending.until_unix_ms ? row.pending : Pending();
-  const int64_t running = std::min(pending.running.*pot.measure, row.estimated.*pot.measure);
-  pot.spent += row.spent().*pot.measure - running;
-  pot.running += running;
-  pot.reserved += pending.reserved.*pot.measure;
+  const int64_t running = std::min(pending.running.*balance.unit, row.estimated.*balance.unit);
+  balance.spent += row.spent().*balance.unit - running;
+  balance.running += running;
+  balance.forecast += pending.forecast.*balance.unit;
 }
 
-// The longest reply that `room` pays together with its prompt. Negative if the prompt costs more.
-int64_t PayableTokens(const Pot& pot, const Need& need, int64_t room) {
-  room -= need.rates.Of(need.request.prompt_tokens, 0).*pot.measure;
+using MemberCosts = std::span<const MemberCost>;
+
+MemberCosts OnlyOwnCost(const PricedRequest& request) { return {request.members.data(), 1}; }
+
+// The calls and the sheets of these members.
+Amount CostOfMembers(MemberCosts members, const PricedRequest& request, int64_t reply_tokens) {
+  Amount sum;
+  for (const MemberCost& member : members) {
+    if (member.call) sum += member.call->Of(request.prompt_tokens, reply_tokens);
+    sum += member.sheet;
+  }
+  return sum;
+}
+
+Amount NeededBy(MemberCosts members, const PricedRequest& request) {
+  return CostOfMembers(members, request, request.wanted.min);
+}
+
+std::vector<MemberCost> CheapestFirst(const PricedRequest& request) {
+  std::vector<MemberCost> members = request.members;
+  std::ranges::sort(members, {}, [&](const MemberCost& member) {
+    return std::pair(NeededBy({&member, 1}, request).micro_usd, member.name);
+  });
+  return members;
+}
+
+size_t FewestMembers(const PricedRequest& request) {
+  return static_cast<size_t>(
+      std::max<int64_t>(1, std::ssize(request.members) - request.spare_members));
+}
+
+// The needed sum is that of the smallest group with this node that can finish the round.
+Refusal RefusalOfRound(const LimitBalance& balance, const PricedRequest& request) {
+  const std::vector<MemberCost> members = CheapestFirst(request);
+  const auto own = std::ranges::find(members, request.members.front().name, &MemberCost::name);
+  const auto up_to_own = static_cast<size_t>(own - members.begin()) + 1;
+  Amount needed = NeededBy({members.data(), FewestMembers(request)}, request);
+  if (needed.*balance.unit <= balance.unspent() - balance.forecast) {
+    needed = NeededBy({members.data(), std::max(up_to_own, FewestMembers(request))}, request);
+  }
+  const int64_t reply =
+      std::clamp(request.usual_reply, request.wanted.min, request.wanted.generous);
+  return {balance, needed, CostOfMembers(members, request, reply)};
+}
+
+// The longest reply that each of these members' calls can have, if `kept` must remain. Negative if
+// their prompts cost more.
+int64_t PayableTokens(const LimitBalance& balance, int64_t kept, MemberCosts members,
+                      int64_t prompt_tokens) {
+  int64_t room = balance.unspent() - kept;
+  double rate = 0;
+  for (const MemberCost& member : members) {
+    if (!member.call) continue;
+    room -= (member.call->Of(prompt_tokens, 0) + member.likely_cut).*balance.unit;
+    rate += balance.in_dollars() ? member.call->completion : 1;
+  }
   if (room < 0) return -1;
-  const double rate = pot.measure == &Amount::tokens ? 1 : need.rates.completion;
   const auto money = static_cast<double>(room);
   return money >= rate * INT32_MAX ? INT32_MAX : static_cast<int64_t>(money / rate);
 }
 
-absl::Status BeyondPot(const Pot& pot, std::string_view cause) {
-  const std::string message =
-      Concat("over its daily budget", pot.payer ? " for questions of " + *pot.payer : "", " (",
-             pot.setting, ")", pot.limit > 0 ? Concat("; ", cause) : "");
-  return pot.payer ? absl::ResourceExhaustedError(message) : absl::OutOfRangeError(message);
-}
+std::variant<int64_t, Wait, Refusal> GrantWithin(const LimitBalance& balance,
+                                                 const PricedRequest& request) {
+  const WantedTokens& wanted = request.wanted;
+  const MemberCost& own = request.members.front();
+  const auto alone = [&](int64_t kept) {
+    return PayableTokens(balance, kept, OnlyOwnCost(request), request.prompt_tokens);
+  };
+  Amount sheets;
+  for (const MemberCost& member : request.members) sheets += member.sheet;
+  const Refusal refusal{balance, sheets + own.call->Of(request.prompt_tokens, wanted.min)};
+  const int64_t of_round = sheets.*balance.unit;
+  if (alone(of_round) < wanted.min) return refusal;
 
-constexpr char kRenewsAtMidnight[] = "it renews at midnight UTC";
+  // Sheets go first, so they keep no money for others. The ledger's forecasts include those of the
+  // round's other members that have begun.
+  const int64_t of_all_rounds =
+      request.phase == Phase::kSheet
+          ? 0
+          : std::max(of_round, own.sheet.*balance.unit + balance.forecast);
+  const int64_t equal_part =
+      std::min(wanted.generous,
+               PayableTokens(balance, of_all_rounds, request.members, request.prompt_tokens));
+  if (equal_part >= wanted.useful) {
+    // The nodes' parts differ a little, and the last node must not wait for this difference.
+    const int64_t acceptable = std::clamp(equal_part * 3 / 4, wanted.useful, wanted.enough);
+    const int64_t now = alone(of_all_rounds + balance.running);
+    if (now < acceptable) return Wait{balance};
+    return std::min(equal_part, now);
+  }
 
-// The money that a request must leave to sheets. Sheets go first, so they leave none.
-struct Kept {
-  int64_t now = 0;
-  int64_t after_wait = 0;  // if the request waits for the rounds before it
-};
-
-Kept KeptForSheets(const Pot& pot, const Need& need, int64_t min_tokens) {
-  if (need.request.phase == Phase::kSheet) return {};
-  const int64_t own = need.sheet.*pot.measure;
-  const int64_t round = own + need.rates.Of(need.request.prompt_tokens, min_tokens).*pot.measure;
-  const bool waits = !need.begun && pot.reserved / kRoundsWorthAWait >= round;
-  return {own + pot.reserved, waits ? own : own + pot.reserved};
+  // The calls take turns. Other members can have paid for this round, so its first request may take
+  // the forecasts of other rounds.
+  if (balance.running > 0) return Wait{balance};
+  const int64_t rest = alone(request.follows_cut ? of_all_rounds : of_round);
+  if (rest < wanted.min) return refusal;
+  return std::min(wanted.generous, rest);
 }
 
 }  // namespace
@@ -105,77 +151,87 @@ Limit ShareOf(const Limits& limits, const Payer& payer) {
 
 Allowance::Allowance(const Limits& limits, const Rows& today, const Payer& payer,
                      int64_t now_unix_ms) {
-  const auto add = [&](const Measure& measure, std::optional<int64_t> limit,
-                       const std::optional<std::string>& of, const std::string& section) {
-    if (!limit) return;
-    Pot pot{measure.amount, *limit, of,
-            Concat(section, measure.setting, ": ", InUnits(*limit, measure.per_unit))};
-    for (const Row& row : today) {
-      if (!of || IsSameMember(row.account, payer.account)) AddToPot(row, now_unix_ms, pot);
-    }
-    pots_.push_back(std::move(pot));
-  };
-  for (const Measure& measure : kMeasures) {
-    add(measure, limits.total.*measure.limit, std::nullopt, "spending.");
-  }
-  const Limit share = ShareOf(limits, payer), named = NamedLimit(limits, payer);
+  using enum LimitBalance::Scope;
   const std::string who = payer.account.id.empty() ? "no sponsor" : payer.account.name;
+  const auto add = [&](const Measure& measure, const Limit& limit, LimitBalance::Scope scope) {
+    if (!(limit.*measure.limit)) return;
+    LimitBalance balance{scope, who, measure.amount, *(limit.*measure.limit)};
+    for (const Row& row : today) {
+      if (scope != kTotal && !IsSameMember(row.account, payer.account)) continue;
+      AddToBalance(row, now_unix_ms, balance);
+    }
+    balances_.push_back(std::move(balance));
+  };
+  for (const Measure& measure : kMeasures) add(measure, limits.total, kTotal);
+  const Limit share = ShareOf(limits, payer), named = NamedLimit(limits, payer);
   for (const Measure& measure : kMeasures) {
-    add(measure, share.*measure.limit, who,
-        named.*measure.limit ? Concat("spending.members.", who, ".") : "spending.per_member.");
+    add(measure, share, named.*measure.limit ? kByName : kPerMember);
   }
 }
 
 bool Allowance::Counts(const Amount& amount) const {
-  return std::ranges::any_of(pots_, [&](const Pot& pot) { return amount.*pot.measure > 0; });
+  return std::ranges::any_of(balances_,
+                             [&](const LimitBalance& one) { return amount.*one.unit > 0; });
 }
 
 Amount Allowance::WithinPart(Amount amount, int parts) const {
-  for (const Pot& pot : pots_) {
-    amount.*pot.measure = std::min(amount.*pot.measure, pot.limit / parts);
+  for (const LimitBalance& balance : balances_) {
+    amount.*balance.unit = std::min(amount.*balance.unit, balance.limit / parts);
   }
   return amount;
 }
 
-absl::Status Allowance::Check(const Amount& wanted) const {
-  for (const Pot& pot : pots_) {
-    const int64_t amount = wanted.*pot.measure;
-    if (amount > 0 && amount > pot.unspent()) return BeyondPot(pot, kRenewsAtMidnight);
+const LimitBalance* Allowance::Exceeded(const Amount& needed) const {
+  for (const LimitBalance& balance : balances_) {
+    const int64_t available = std::max<int64_t>(0, balance.unspent() - balance.forecast);
+    if (needed.*balance.unit > available) return &balance;
   }
-  return absl::OkStatus();
+  return nullptr;
 }
 
-int64_t Allowance::WantedTokens(const Need& need) const {
-  const ReplyRange& range = *need.request.reply;
-  if (range.cut_at > 0) return kGrowthAfterCut * range.cut_at;
-  if (need.request.phase == Phase::kSheet) return range.max;  // judges choose their limits
-  int64_t tokens = kMaxFirstTokens;
-  for (const Pot& pot : pots_) {
-    if (need.rates.Of(1, 1).*pot.measure == 0) continue;
-    tokens = std::min(tokens, PayableTokens(pot, need, pot.unspent() / kFirstPartsOfAllowance));
+std::optional<Refusal> Allowance::Check(const PricedRequest& first) const {
+  const Amount own = NeededBy(OnlyOwnCost(first), first);
+  for (const LimitBalance& balance : balances_) {
+    if (own.*balance.unit > std::max<int64_t>(0, balance.unspent())) {
+      return RefusalOfRound(balance, first);
+    }
   }
-  return std::max(tokens, range.thoughts + kMinFirstTokens);
+  return std::nullopt;
 }
 
-absl::StatusOr<std::optional<int64_t>> Allowance::Grant(const Need& need) const {
-  Require(need.request.reply.has_value(), "a covered request has a range of token limits");
-  const ReplyRange& range = *need.request.reply;
-  const int64_t min_tokens = std::min(range.max, std::max(range.min, range.cut_at + 1));
-  int64_t tokens = std::clamp(WantedTokens(need), min_tokens, range.max);
-  int64_t payable_now = tokens;
-  for (const Pot& pot : pots_) {
-    if (need.rates.Of(1, 1).*pot.measure == 0) continue;
-    const auto payable = [&](int64_t kept) {
-      return PayableTokens(pot, need, pot.unspent() - kept);
-    };
-    const Kept kept = KeptForSheets(pot, need, min_tokens);
-    if (payable(need.sheet.*pot.measure) < min_tokens) return BeyondPot(pot, kRenewsAtMidnight);
-    tokens = std::min(tokens, payable(kept.after_wait));
-    if (tokens < min_tokens) return BeyondPot(pot, "open rounds need the rest");
-    payable_now = std::min(payable_now, payable(kept.now + pot.running));
+std::variant<PayingMembers, Wait> Allowance::Admit(const PricedRequest& first) const {
+  std::vector<MemberCost> members = CheapestFirst(first);
+  const LimitBalance* obstacle = nullptr;
+  while (const LimitBalance* exceeded = Exceeded(NeededBy(members, first))) {
+    const bool only_forecasts = NeededBy(members, first).*exceeded->unit <= exceeded->unspent();
+    if (only_forecasts && exceeded->running > 0) return Wait{*exceeded};
+    obstacle = exceeded;
+    members.resize(members.size() > FewestMembers(first) ? members.size() - 1 : 0);
   }
-  if (payable_now < tokens) return std::optional<int64_t>();
-  return std::optional(tokens);
+  PayingMembers paying;
+  for (const MemberCost& member : members) paying.names.push_back(member.name);
+  if (std::ranges::count(paying.names, first.members.front().name) == 0) {
+    paying.refusal = RefusalOfRound(*obstacle, first);
+  }
+  return paying;
+}
+
+std::variant<int64_t, Wait, Refusal> Allowance::Grant(const PricedRequest& request) const {
+  int64_t tokens = request.wanted.generous;
+  std::optional<Wait> wait;
+  for (const LimitBalance& balance : balances_) {
+    if (request.members.front().call->Of(1, 1).*balance.unit == 0) continue;
+    const auto granted = GrantWithin(balance, request);
+    if (std::holds_alternative<Refusal>(granted)) return granted;
+    if (const auto* limit = std::get_if<int64_t>(&granted)) {
+      tokens = std::min(tokens, *limit);
+    } else if (!wait) {
+      wait = std::get<Wait>(granted);
+    }
+  }
+  if (!wait) return tokens;
+  Require(wait->balance.running > 0, "a request waits only for running calls");
+  return *wait;
 }
 
 }  // namespace decentd::spending

@@ -1,17 +1,23 @@
-// Decides which token limit a request can have within a node's daily limits (SPEC.md, section 3).
-// Pure.
+// Decides whether a round can begin within a node's daily limits, and which token limit a request
+// gets (SPEC.md, section 3). Pure.
+//
+// For example, three nodes share $1, and their models cost $10 for a million written tokens. The
+// sheets will need $0.10. Each answer then gets at most 30,000 tokens, so all three run at once.
+//
+// A request waits only while a call runs, because only such a call returns money on its own. The
+// forecast of a sheet can depend on the answer that would wait for it.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "node/spending/ledger.h"
 #include "node/spending/limits.h"
-#include "node/spending/meter.h"
-#include "node/spending/tariff.h"
+#include "node/spending/refusal.h"
+#include "node/spending/reply_history.h"
 
 namespace decentd::spending {
 
@@ -25,27 +31,36 @@ struct Payer {
 // The payer's own limit, which applies beside the total.
 Limit ShareOf(const Limits& limits, const Payer& payer);
 
-// A request with its prices.
-struct Need {
-  Request request;
-  Rates rates;
-  Amount sheet{};      // of an answer: must remain for the round's score sheet
-  bool begun = false;  // the round has already reserved its sheet once
+// The cost that one member of a round has yet to enter into the ledger.
+struct MemberCost {
+  std::string name{};
+  std::optional<Rates> call{};  // of its outstanding call in the present phase
+  Amount likely_cut{};          // its running request, if a limit has cut this node's
+  Amount sheet{};               // the forecast, during the answers
 };
 
-// One limit that applies to a payer, in tokens or in dollars, with its use today.
-struct Pot {
-  int64_t Amount::*measure;
-  int64_t limit;
-  std::optional<std::string> payer;  // whose share it is; no value for the total
-  std::string setting;
-  int64_t spent = 0;  // without the running calls
-  int64_t running = 0, reserved = 0;
-
-  int64_t unspent() const { return limit - spent; }
+// A request, and the other costs of its round.
+struct PricedRequest {
+  Phase phase = Phase::kAnswer;
+  int64_t prompt_tokens = 0, usual_reply = 0;
+  WantedTokens wanted{};
+  bool follows_cut = false;
+  std::vector<MemberCost> members{};  // this node first
+  int spare_members = 0;              // the round can succeed without so many
 };
 
-// The remaining budget of one payer.
+// Running calls hold the money of this limit, and their reports can return it.
+struct Wait {
+  LimitBalance balance{};
+};
+
+// The members that can pay for a new round.
+struct PayingMembers {
+  std::vector<std::string> names{};
+  std::optional<Refusal> refusal{};  // if this node is not among them
+};
+
+// The remaining budget of one payer. REQUIRES: the rows omit this node's forecast for the round.
 class Allowance {
  public:
   Allowance(const Limits& limits, const Rows& today, const Payer& payer, int64_t now_unix_ms);
@@ -55,19 +70,20 @@ class Allowance {
   // The amount, but at most this part of each limit.
   Amount WithinPart(Amount amount, int parts) const;
 
-  // The errors of both functions are OUT_OF_RANGE beyond the total, and RESOURCE_EXHAUSTED beyond
-  // the payer's share.
-
-  // Ignores running calls and reservations, because their money can return.
-  absl::Status Check(const Amount& wanted) const;
-  // The token limit of a request that can start, or no value if it has to wait. REQUIRES: the
-  // request has a range, and the rows omit the reservation of its own round.
-  absl::StatusOr<std::optional<int64_t>> Grant(const Need& need) const;
+  // Whether this node could pay its own part of a round. Ignores running calls and forecasts,
+  // because their money can return.
+  std::optional<Refusal> Check(const PricedRequest& first) const;
+  // For a round's first request. If the money does not suffice for short replies of all members
+  // beside the sheets of open rounds, the dearest ones stay out, or else all.
+  std::variant<PayingMembers, Wait> Admit(const PricedRequest& first) const;
+  // The token limit for a request of an admitted round.
+  std::variant<int64_t, Wait, Refusal> Grant(const PricedRequest& request) const;
 
  private:
-  int64_t WantedTokens(const Need& need) const;
+  // The first limit that cannot pay `needed` beside the open rounds, or null.
+  const LimitBalance* Exceeded(const Amount& needed) const;
 
-  std::vector<Pot> pots_;  // the total first
+  std::vector<LimitBalance> balances_;  // the total first
 };
 
 }  // namespace decentd::spending

@@ -9,11 +9,13 @@
 #include <array>
 #include <cerrno>
 #include <chrono>
+#include <cmath>
 #include <filesystem>
 #include <optional>
 #include <thread>
 #include <tuple>
 
+#include "absl/strings/str_format.h"
 #include "absl/time/civil_time.h"
 #include "node/core/check.h"
 #include "node/process/child_process.h"
@@ -36,10 +38,10 @@ const char* ExtensionOf(Book book) { return book == Book::kMembers ? ".members" 
 
 // In the order of the file.
 auto NumbersOf(auto& row) {
-  auto& [reserved, running, until_unix_ms] = row.pending;
+  auto& [forecast, running, until_unix_ms] = row.pending;
   return std::array{&row.reported.calls,  &row.reported.tokens,  &row.reported.micro_usd,
                     &row.estimated.calls, &row.estimated.tokens, &row.estimated.micro_usd,
-                    &reserved.tokens,     &reserved.micro_usd,   &row.refused,
+                    &forecast.tokens,     &forecast.micro_usd,   &row.refused,
                     &running.tokens,      &running.micro_usd,    &until_unix_ms};
 }
 
@@ -167,6 +169,35 @@ class LockedPage {
   Descriptor file_;
 };
 
+constexpr off_t kRecentLineBytes = 128 << 10;
+
+// One write, so the lines of concurrent processes do not mix.
+void AppendLines(const std::string& path, const std::string& lines) {
+  const Descriptor file(
+      open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
+  if (!file.open() || write(file.get(), lines.data(), lines.size()) != std::ssize(lines)) return;
+  // Older lines are obsolete. The hole frees their space, and keeps the other processes' offsets.
+  const off_t obsolete = lseek(file.get(), 0, SEEK_CUR) - 2 * kRecentLineBytes;
+  if (obsolete <= 0) return;
+  std::ignore = fallocate(file.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, obsolete);
+}
+
+// The end of the file, up to its last line break. Empty after an error.
+std::string RecentLines(const std::string& path) {
+  const Descriptor file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  if (!file.open()) return "";
+  const off_t end = lseek(file.get(), 0, SEEK_END);
+  const off_t size = std::clamp<off_t>(end, 0, kRecentLineBytes);
+  std::string lines(static_cast<size_t>(size), '\0');
+  if (pread(file.get(), lines.data(), lines.size(), end - size) != size) return "";
+  lines.resize(lines.rfind('\n') + 1);
+  return lines;
+}
+
+bool ParseRate(std::string_view text, double& rate) {
+  return ParseNumber(text, rate) && std::isfinite(rate) && rate >= 0;
+}
+
 }  // namespace
 
 std::string FolderLedger::PathOf(const Page& page) const {
@@ -205,22 +236,43 @@ absl::StatusOr<Rows> FolderLedger::Read(const Page& page) {
   return rows;
 }
 
-bool FolderLedger::ClaimBill(const Page& page, const std::string& bill, const std::string& node) {
-  constexpr off_t kMaxSearchedBytes = 128 << 10;
-  const std::string path = PathOf(page) + ".claims", line = Concat(bill, "\t", node, "\n");
-  const Descriptor file(open(path.c_str(), O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
-  if (!file.open() || write(file.get(), line.data(), line.size()) != std::ssize(line)) return true;
-  const off_t end = lseek(file.get(), 0, SEEK_CUR);
-  const off_t size = std::clamp<off_t>(end, 0, kMaxSearchedBytes);
-  std::string recent(static_cast<size_t>(size), '\0');
-  if (pread(file.get(), recent.data(), recent.size(), end - size) != size) return true;
-  // Older claims are obsolete. The hole frees their space, and keeps the other processes' offsets.
-  if (end > 2 * size) {
-    std::ignore =
-        fallocate(file.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, end - 2 * size);
+void FolderLedger::AddNotes(const Page& page, const std::string& subject, const Notes& notes) {
+  std::string lines;
+  for (const std::string& note : notes) Append(lines, subject, "\t", note, "\n");
+  if (!lines.empty()) AppendLines(PathOf(page) + ".claims", lines);
+}
+
+Notes FolderLedger::ReadNotes(const Page& page, const std::string& subject) {
+  const std::string lines = RecentLines(PathOf(page) + ".claims"), start = subject + "\t";
+  Notes notes;
+  for (size_t at = lines.find(start); at != lines.npos; at = lines.find(start, at)) {
+    at += start.size();
+    notes.push_back(lines.substr(at, lines.find('\n', at) - at));
   }
-  const size_t first = recent.find(bill + "\t");
-  return first == std::string::npos || std::string_view(recent).substr(first).starts_with(line);
+  return notes;
+}
+
+void FolderLedger::WriteRates(const std::string& node, const ModelRates& rates) {
+  if (!CreateLedgerFolder(folder_).ok()) return;
+  const auto& [answer, judge] = rates;
+  AppendLines(folder_ + "/rates",
+              absl::StrFormat("%s\t%.17g\t%.17g\t%.17g\t%.17g\n", node, answer.prompt,
+                              answer.completion, judge.prompt, judge.completion));
+}
+
+RatesByNode FolderLedger::ReadRates() {
+  const std::string lines = RecentLines(folder_ + "/rates");
+  RatesByNode by_node;
+  for (const std::string_view line : Split(lines, '\n')) {
+    const std::vector<std::string_view> fields = Split(line, '\t');
+    Rates answer, judge;
+    if (fields.size() >= 5 && ParseRate(fields[1], answer.prompt) &&
+        ParseRate(fields[2], answer.completion) && ParseRate(fields[3], judge.prompt) &&
+        ParseRate(fields[4], judge.completion)) {
+      by_node[std::string(fields[0])] = {answer, judge};
+    }
+  }
+  return by_node;
 }
 
 absl::StatusOr<std::vector<int64_t>> FolderLedger::Days(Book book) {

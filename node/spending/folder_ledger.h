@@ -23,8 +23,12 @@ class FolderLedger final : public Ledger {
   absl::Status Sync(const Page& page) override;
   absl::StatusOr<Rows> Read(const Page& page) override;
   absl::StatusOr<std::vector<int64_t>> Days(Book book) override;
-  // Appends a line to a file beside the page. The first line with this bill wins.
-  bool ClaimBill(const Page& page, const std::string& bill, const std::string& node) override;
+  // The notes are lines of a file beside the page, such as 2026-12-30.members.claims.
+  void AddNotes(const Page& page, const std::string& subject, const Notes& notes) override;
+  Notes ReadNotes(const Page& page, const std::string& subject) override;
+  // The rates are lines of the file `rates`. A node's last line applies.
+  void WriteRates(const std::string& node, const ModelRates& rates) override;
+  RatesByNode ReadRates() override;
 
  private:
   std::string PathOf(const Page& page) const;

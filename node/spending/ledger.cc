@@ -42,6 +42,12 @@ Amount& Amount::operator-=(const Amount& other) {
   return *this += {-other.calls, -other.tokens, -other.micro_usd};
 }
 
+bool Ledger::ClaimBill(const Page& page, const std::string& bill, const std::string& node) {
+  AddNotes(page, bill, {node});
+  const Notes claims = ReadNotes(page, bill);
+  return claims.empty() || claims.front() == node;
+}
+
 Row& RowOf(Rows& rows, const std::string& node, const Account& account) {
   for (Row& row : rows) {
     if (row.node == node && row.account == account) return row;

@@ -1,6 +1,7 @@
 // The sums of calls, tokens and money, by day (UTC) and by account. All daily limits read them.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -24,6 +25,20 @@ struct Amount {
   friend bool operator==(const Amount&, const Amount&) = default;
 };
 
+// Micro-dollars for one token, which are also dollars for a million.
+struct Rates {
+  double prompt = 0, completion = 0;
+
+  // The result counts no call.
+  Amount Of(int64_t prompt_tokens, int64_t completion_tokens) const;
+  friend bool operator==(const Rates&, const Rates&) = default;
+};
+using ModelRates = std::array<Rates, 2>;  // of a node's models, by phase
+using RatesByNode = std::map<std::string, ModelRates>;
+
+// Lines of text without tabs, the oldest first.
+using Notes = std::vector<std::string>;
+
 // The books overlap, so their sum has no meaning.
 enum class Book : uint8_t {
   kMembers,  // the requests to a node's own models, by sponsor
@@ -39,7 +54,7 @@ struct Account {
 // The amounts that a node's process holds. They expire after some seconds, because the process can
 // have died.
 struct Pending {
-  Amount reserved{};  // for the sheets of open rounds
+  Amount forecast{};  // for the sheets of open rounds
   Amount running{};   // the part of the row's estimates that reports will replace
   int64_t until_unix_ms = 0;
   friend bool operator==(const Pending&, const Pending&) = default;
@@ -77,11 +92,17 @@ class Ledger {
   virtual absl::Status Sync(const Page& page) = 0;
   virtual absl::StatusOr<Rows> Read(const Page& page) = 0;
   virtual absl::StatusOr<std::vector<int64_t>> Days(Book book) = 0;  // ascending
+
+  // Through these functions, the nodes that share a ledger inform each other. No bound depends on
+  // them: a note is lost after an error, or after a thousand later ones.
+  virtual void AddNotes(const Page&, const std::string& /*subject*/, const Notes&) {}
+  virtual Notes ReadNotes(const Page&, const std::string& /*subject*/) { return {}; }
+  virtual void WriteRates(const std::string& /*node*/, const ModelRates&) {}
+  virtual RatesByNode ReadRates() { return {}; }
+
   // Whether `node` is the first that claims this bill, which several nodes could enter. In doubt,
-  // as after an error or a thousand later claims, it is.
-  virtual bool ClaimBill(const Page&, const std::string& /*bill*/, const std::string& /*node*/) {
-    return true;
-  }
+  // it is.
+  bool ClaimBill(const Page& page, const std::string& bill, const std::string& node);
 };
 
 // Appends the row if it is missing, which invalidates references to the others.

@@ -22,7 +22,6 @@ int64_t PromptTokens(const Conversation& conversation) {
   int64_t tokens = PromptTokens(conversation.sampling.response_format);
   for (const ChatMessage& message : conversation.messages) {
     tokens += kFrameTokens + PromptTokens(message.content);
-    tokens += kPictureTokens * std::ssize(message.images);
     for (const ToolCall& call : message.tool_calls) {
       tokens += kFrameTokens + PromptTokens(call.name) + PromptTokens(call.arguments);
     }

@@ -4,9 +4,8 @@
 #include <chrono>
 
 #include "node/core/check.h"
-#include "node/spending/clerk.h"
-#include "node/spending/forecast.h"
-#include "node/text/text.h"
+#include "node/spending/flush_thread.h"
+#include "node/spending/picture_tokens.h"
 
 namespace decentd::spending {
 namespace {
@@ -14,23 +13,38 @@ namespace {
 constexpr std::chrono::seconds kFlushInterval{1};
 // Pending::until_unix_ms moves in steps, so that most updates leave an unchanged row unwritten.
 constexpr int64_t kLeaseStepMs = 5'000, kLeaseSteps = 3;
-// A sheet's forecast is the median of so many, so a few long ones do not change it.
-constexpr size_t kRecentSheets = 9;
-// A higher forecast could exclude all questions, and no later sheet would correct it.
-constexpr int kMinSheetsInLimit = 3;
+// A shorter wait is no news for the user. A notice lasts long enough for a run of `doctor`.
+constexpr int64_t kNoticedWaitMs = 1'000, kNoticeMs = 300'000;
+constexpr size_t kRoundIdDigits = 16;  // in notes
 
 // The cause names a path, so only the operator's log has it.
 absl::Status CannotCount() {
   return absl::UnavailableError("it cannot write its ledger, so it cannot keep to its budget");
 }
 
-SheetShape ShapeOfSheet(const Claim& claim, int64_t question_tokens, bool separately) {
-  if (claim.judged_answers == 0) return {};
-  const int requests = separately ? claim.judged_answers : 1;
+int64_t TokensOfPictures(const Query& query, const std::string& model) {
+  int64_t tokens = 0;
+  for (const ChatMessage& message : query.messages) {
+    for (const Image& picture : message.images) tokens += MaxPictureTokens(model, picture.bytes);
+  }
+  return tokens;
+}
+
+SheetShape ShapeOfSheet(const RoundCalls& calls, int64_t question_tokens, bool separately) {
+  if (calls.judged_answers == 0) return {};
+  const Query& query = calls.query;
+  const int requests = separately ? calls.judged_answers : 1;
   int64_t candidates = 0;
-  for (const Answer& candidate : claim.query.candidates) candidates += PromptTokens(candidate.text);
-  const int answers = claim.query.candidates.empty() ? claim.judged_answers / requests : 0;
-  return {requests, answers, question_tokens + candidates / requests};
+  for (const Answer& candidate : query.candidates) candidates += PromptTokens(candidate.text);
+  const int answers = query.candidates.empty() ? calls.judged_answers / requests : 0;
+  // Most rows of a table need no judge, so their forecasts would refuse rows that can be paid.
+  const bool likely_equal = !query.sampling.response_format.empty() || calls.judged_answers == 1;
+  return {query.judges_optional && likely_equal ? 0 : requests, answers,
+          question_tokens + candidates / requests};
+}
+
+int64_t WrittenTokens(const Usage& reported, int64_t estimate) {
+  return reported.completion_tokens ? Countable(*reported.completion_tokens) : estimate;
 }
 
 Amount LeastOfEach(const Amount& a, const Amount& b) {
@@ -39,31 +53,41 @@ Amount LeastOfEach(const Amount& a, const Amount& b) {
 
 }  // namespace
 
-// A request whose cover is in the ledger.
-class Spending::Charge final : public Cover {
+// A request whose cost is reserved in the ledger. It can outlive its round.
+class Spending::OpenRequest final : public ReservedCost {
  public:
   struct Terms {
     RowKey row;
     Request request;
-    bool binds;
+    bool binds, binds_dollars;
     int64_t reply_tokens;
     Amount amount;
+    std::string round;     // as in RoundShape
     int64_t known_tokens;  // as in SheetShape
   };
 
-  Charge(Spending& spending, Terms terms) : spending_(spending), terms_(std::move(terms)) {}
-  ~Charge() override {
+  OpenRequest(Spending& spending, Terms terms) : spending_(spending), terms_(std::move(terms)) {}
+  ~OpenRequest() override {
     if (!ended_ && terms_.binds) spending_.Settle(*this, {}, terms_.reply_tokens);
   }
 
   bool binds() const override { return terms_.binds; }
+  bool binds_dollars() const override { return terms_.binds_dollars; }
   int64_t reply_tokens() const override { return terms_.reply_tokens; }
   void End(const Usage& reported, int64_t reply_tokens) override {
     Require(!std::exchange(ended_, true), "a request ends once");
+    const Page& page = terms_.row.first;
+    const int64_t written = WrittenTokens(reported, reply_tokens);
+    if (terms_.binds && written > 0 && !terms_.round.empty()) {
+      const std::string note = NoteOfEnd(spending_.node(), terms_.request.phase, IsCutAt(written));
+      spending_.ledger_.AddNotes(page, terms_.round, {note});
+    }
     spending_.Settle(*this, reported, reply_tokens);
-    spending_.Update(terms_.row.first, [](Rows&) {});
+    spending_.WriteChanges(page);
   }
+
   const Terms& terms() const { return terms_; }
+  bool IsCutAt(int64_t written) const { return terms_.request.reply && written >= reply_tokens(); }
 
  private:
   Spending& spending_;
@@ -71,16 +95,25 @@ class Spending::Charge final : public Cover {
   bool ended_ = false;
 };
 
-Reservation::Reservation(Spending& spending, Payer payer, SheetShape sheet)
-    : spending_(spending), sheet_(sheet), payers_{std::move(payer)} {}
+struct Spending::Decision {
+  absl::StatusOr<std::unique_ptr<OpenRequest>> request;  // null: it waits
+  Notes notes{};
+};
 
-Reservation::~Reservation() { spending_.Release(*this); }
+RoundBudget::RoundBudget(Spending& spending, Payer payer, RoundShape shape)
+    : spending_(spending), shape_(std::move(shape)), payers_{std::move(payer)} {}
 
-absl::StatusOr<std::unique_ptr<Cover>> Reservation::Begin(const Request& request) {
+RoundBudget::~RoundBudget() { spending_.Release(*this); }
+
+absl::StatusOr<std::unique_ptr<ReservedCost>> RoundBudget::Begin(const Request& request) {
   return spending_.Begin(*this, request);
 }
 
-void Reservation::AddPayer(Payer payer) {
+int64_t RoundBudget::PictureTokens(Phase phase, const Image& picture) const {
+  return MaxPictureTokens(spending_.ModelOf(phase), picture.bytes);
+}
+
+void RoundBudget::AddPayer(Payer payer) {
   const std::lock_guard lock(spending_.mutex_);
   if (std::ranges::count(payers_, payer.account, &Payer::account) > 0) return;
   payers_.push_back(std::move(payer));
@@ -88,8 +121,10 @@ void Reservation::AddPayer(Payer payer) {
 
 Spending::Spending(Ledger& ledger, Options options)
     : ledger_(ledger), options_(std::move(options)) {
-  if (options_.limits.any()) Update(Today(), [](Rows&) {});
-  if (options_.has_clerk) clerk_ = std::make_unique<Clerk>(kFlushInterval, [this] { Flush(); });
+  if (options_.limits.any()) WriteChanges(Today());
+  ExchangeRates();
+  if (options_.has_flush_thread)
+    flush_thread_ = std::make_unique<FlushThread>(kFlushInterval, [this] { Flush(); });
 }
 
 Spending::~Spending() = default;
@@ -97,7 +132,8 @@ Spending::~Spending() = default;
 void Spending::SetLimits(const Limits& limits) {
   const std::lock_guard lock(mutex_);
   options_.limits = limits;
-  WakeClerk();
+  notice_.clear();
+  WakeFlushThread();
 }
 
 Limits Spending::limits() const {
@@ -117,43 +153,45 @@ Allowance Spending::KnownAllowance(const Payer& payer) const {
   return {options_.limits, known_.first == Today() ? known_.second : kNoRows, payer, 0};
 }
 
-Amount Spending::SheetForecast(const SheetShape& shape, const Payer& payer,
-                               const Allowance& allowance) const {
-  const auto recent = recent_sheets_.find(payer.account);
-  const auto median = [&](int64_t SheetTokens::*part, int64_t usual) {
-    std::vector<int64_t> values(kRecentSheets, usual);
-    if (recent != recent_sheets_.end())
-      std::ranges::transform(recent->second, values.begin(), part);
-    std::ranges::sort(values);
-    return values[kRecentSheets / 2];
-  };
-  const auto cost = [&](int64_t prompt, int64_t reply) {
-    Amount sum;
-    for (int i = 0; i < shape.requests; ++i) sum += TariffOf(Phase::kSheet).Of(prompt, reply);
-    return sum;
-  };
-  const Tokens usual = UsualSheet(shape.answers, kUsualAnswerTokens);
-  const int64_t added = median(&SheetTokens::prompt, std::llround(usual.prompt));
-  const int64_t reply = median(&SheetTokens::reply, std::llround(usual.reply));
-  // Half of the sheets exceed the median, so the forecast has a margin.
-  const Amount rest = cost(added + added / 4, reply + kShortReplyTokens);
-  return cost(shape.known_tokens, 0) + allowance.WithinPart(rest, kMinSheetsInLimit);
+ModelRates Spending::OwnRates(int64_t prompt_tokens) const {
+  return {TariffOf(Phase::kAnswer).RatesFor(prompt_tokens),
+          TariffOf(Phase::kSheet).RatesFor(prompt_tokens)};
 }
 
-absl::StatusOr<std::shared_ptr<Reservation>> Spending::Reserve(const Payer& payer,
-                                                               const Claim& claim) {
-  if (node() == kTests) return ForTests();
-  if (!limits().any()) return std::make_shared<Reservation>(*this, payer, SheetShape());
-  const int64_t question = PromptTokens(claim.query);
-  const SheetShape sheet = ShapeOfSheet(claim, question, options_.judges_separately);
-  const std::lock_guard lock(mutex_);
+RoundPlanner Spending::PlannerFor(const RoundShape& round, const Payer& payer,
+                                  const Allowance& allowance, int64_t prompt_tokens) const {
+  static const ReplyHistory kNoReplies;
+  const auto found = histories_.find(payer.account);
+  const ReplyHistory& history = found == histories_.end() ? kNoReplies : found->second;
+  return {node(), OwnRates(prompt_tokens), sharing_nodes_, round, allowance, history};
+}
+
+std::optional<Refusal> Spending::CheckOwnPart(const RoundShape& round, const Payer& payer,
+                                              const Request& answer, bool answers) const {
   const Allowance allowance = KnownAllowance(payer);
-  Amount wanted = SheetForecast(sheet, payer, allowance);
-  const int64_t reply =
-      std::min<int64_t>(claim.query.sampling.max_tokens.value_or(UINT32_MAX), kShortReplyTokens);
-  if (claim.answer) wanted += TariffOf(Phase::kAnswer).Of(question, reply);
-  if (const absl::Status fits = allowance.Check(wanted); !fits.ok()) return WithRemedy(fits);
-  return std::make_shared<Reservation>(*this, payer, sheet);
+  PricedRequest priced =
+      PlannerFor(round, payer, allowance, answer.prompt_tokens).Price(answer, {});
+  if (!answers) priced.members.front().call.reset();
+  return allowance.Check(priced);
+}
+
+absl::StatusOr<std::shared_ptr<RoundBudget>> Spending::Reserve(const Payer& payer,
+                                                               const RoundCalls& calls) {
+  if (node() == kTests) return ForTests();
+  if (!limits().any()) return std::make_shared<RoundBudget>(*this, payer, RoundShape());
+  const Query& query = calls.query;
+  const int64_t text = PromptTokens(query);
+  const auto question = [&](Phase phase) { return text + TokensOfPictures(query, ModelOf(phase)); };
+  RoundShape round{shares_ledger() ? calls.round.Hex().substr(0, kRoundIdDigits) : "",
+                   ShapeOfSheet(calls, question(Phase::kSheet), options_.judges_separately),
+                   calls.others, calls.spare_members};
+  const Request answer{Phase::kAnswer, question(Phase::kAnswer),
+                       ReplyRange{.max = query.sampling.max_tokens.value_or(INT32_MAX)}};
+  const std::lock_guard lock(mutex_);
+  if (const auto refusal = CheckOwnPart(round, payer, answer, calls.answer)) {
+    return StatusOf(*refusal, shares_ledger());
+  }
+  return std::make_shared<RoundBudget>(*this, payer, std::move(round));
 }
 
 std::string Spending::SpentLimit(const std::vector<Payer>& payers) const {
@@ -163,114 +201,137 @@ std::string Spending::SpentLimit(const std::vector<Payer>& payers) const {
       return row.refused > 0 && row.account == payer.account;
     });
     if (!payer.is_self && !was_refused) continue;
-    const Allowance allowance = KnownAllowance(payer);
-    const SheetShape sheet{.requests = 1, .answers = payer.roster_nodes};
-    const absl::Status fits = allowance.Check(TariffOf(Phase::kAnswer).Of(0, kShortReplyTokens) +
-                                              SheetForecast(sheet, payer, allowance));
-    if (!fits.ok()) return MessageOf(WithRemedy(fits));
+    const RoundShape round{.sheet = {.requests = 1, .answers = payer.roster_nodes}};
+    const auto refusal = CheckOwnPart(round, payer, {.reply = ReplyRange()}, /*answers=*/true);
+    if (refusal) return SpentLimitInWords(*refusal, shares_ledger());
   }
   return "";
 }
 
-absl::Status Spending::WithRemedy(const absl::Status& refusal) const {
-  // `up --budget` leaves the limits by name and in tokens as they are.
-  const bool of_up = options_.shares_ledger &&
-                     !ContainsAny(MessageOf(refusal), {"spending.members.", "max_tokens_per_day"});
-  return {refusal.code(),
-          Concat(MessageOf(refusal), "; its operator can raise the limit in node.yaml",
-                 of_up ? ", or with 'decentctl up --budget USD'" : "")};
+std::string Spending::Notice() const {
+  const std::lock_guard lock(mutex_);
+  return options_.now_unix_ms() < notice_until_ms_ ? notice_ : "";
 }
 
-std::shared_ptr<Reservation> Spending::ForTests() {
+void Spending::SetNotice(std::string notice) {
+  notice_ = std::move(notice);
+  notice_until_ms_ = options_.now_unix_ms() + kNoticeMs;
+}
+
+std::shared_ptr<RoundBudget> Spending::ForTests() {
   Require(node() == kTests, "a test does not overwrite the reservations of a running node");
-  return std::make_shared<Reservation>(*this, Payer{{kTests, kTests}, /*is_self=*/true},
-                                       SheetShape());
+  return std::make_shared<RoundBudget>(*this, Payer{{kTests, kTests}, /*is_self=*/true},
+                                       RoundShape());
 }
 
-// Null if the request has to wait.
-absl::StatusOr<std::unique_ptr<Spending::Charge>> Spending::ChargeTo(const Payer& payer,
-                                                                     Reservation& round,
-                                                                     const Request& request,
-                                                                     const Page& page, Rows& rows) {
+std::unique_ptr<Spending::OpenRequest> Spending::Open(RoundBudget& round, const Request& request,
+                                                      const RowKey& key, const Allowance& allowance,
+                                                      const Start* start, Rows& rows) {
   const Tariff& tariff = TariffOf(request.phase);
-  const Allowance allowance(options_.limits, rows, payer, options_.now_unix_ms());
-  Need need{request, tariff.RatesFor(request.prompt_tokens), {}, round.holder_.has_value()};
-  const bool binds = allowance.Counts(need.rates.Of(1, 1));
-  const bool is_answer = request.phase == Phase::kAnswer;
-  int64_t reply_tokens = tariff.usual_reply();
-  if (binds) {
-    if (is_answer)
-      need.sheet = need.begun ? round.held_ : SheetForecast(round.sheet_, payer, allowance);
-    if (!request.reply) need.request.reply = {.min = 1, .max = reply_tokens};
-    const auto granted = allowance.Grant(need);
-    if (!granted.ok()) return granted.status();
-    if (!*granted) return nullptr;
-    reply_tokens = **granted;
-  }
-  const Amount amount = Amount{.calls = 1} + need.rates.Of(request.prompt_tokens, reply_tokens);
-  const RowKey key{page, payer.account};
-  RowOf(rows, node(), payer.account).estimated += amount;
+  const bool binds = start != nullptr;
+  const int64_t reply_tokens = binds ? start->reply_tokens : tariff.usual_reply();
+  const Amount amount = Amount{.calls = 1} + tariff.Of(request.prompt_tokens, reply_tokens);
+  RowOf(rows, node(), key.second).estimated += amount;
   if (binds) running_[key] += amount;
-  if (!is_answer) {
-    round.held_ -= LeastOfEach(round.held_, amount);
-  } else if (binds && !need.begun) {
-    round.holder_ = payer.account;
-    round.held_ = need.sheet;
-    holders_.insert(&round);
+  if (request.phase == Phase::kSheet) round.held_ -= LeastOfEach(round.held_, amount);
+  const bool binds_dollars = allowance.Counts({.micro_usd = amount.micro_usd});
+  return std::make_unique<OpenRequest>(
+      *this, OpenRequest::Terms{key, request, binds, binds_dollars, reply_tokens, amount,
+                                round.shape_.id, round.shape_.sheet.known_tokens});
+}
+
+void Spending::OnStart(RoundBudget& round, const Request& request, const Account& payer,
+                       const Start& start) {
+  const bool has_waited = std::exchange(round.waits_since_ms_, std::nullopt).has_value();
+  if (request.reply && request.reply->cut_by_budget) {
+    SetNotice("the token limit of its daily budget has cut a reply, so the model was asked again");
   }
-  return std::make_unique<Charge>(
-      *this, Charge::Terms{key, request, binds, reply_tokens, amount, round.sheet_.known_tokens});
+  if (round.holder_) return;
+  if (!has_waited) notice_.clear();
+  round.holder_ = payer;
+  round.held_ = start.sheet;
+  holders_.insert(&round);
+}
+
+void Spending::OnWait(RoundBudget& round, const Wait& wait) {
+  const int64_t now_ms = options_.now_unix_ms();
+  if (!round.waits_since_ms_) round.waits_since_ms_ = now_ms;
+  if (now_ms - *round.waits_since_ms_ < kNoticedWaitMs) return;
+  SetNotice(DelayInWords(wait.balance, shares_ledger()));
 }
 
 // The first payer that can pay now does so.
-absl::StatusOr<std::unique_ptr<Spending::Charge>> Spending::Choose(Reservation& round,
-                                                                   const Request& request,
-                                                                   const Page& page, Rows& rows) {
+Spending::Decision Spending::Decide(RoundBudget& round, const Request& request, const Notes& notes,
+                                    const Page& page, Rows& rows) {
   WritePending(page, &round, rows);
-  absl::Status first_refusal;
-  bool can_wait = false;
+  const Tariff& tariff = TariffOf(request.phase);
+  Request ranged = request;
+  if (!ranged.reply) ranged.reply = {.min = 1, .max = tariff.usual_reply()};
+  std::optional<PlannedRequest> unpaid;  // a wait, or else the first refusal
   for (const Payer& payer : round.payers_) {
-    auto charge = ChargeTo(payer, round, request, page, rows);
-    if (charge.ok() && *charge != nullptr) return charge;
-    can_wait |= charge.ok();
-    first_refusal.Update(charge.status());
+    const RowKey key{page, payer.account};
+    const Allowance allowance(options_.limits, rows, payer, options_.now_unix_ms());
+    if (!allowance.Counts(tariff.RatesFor(request.prompt_tokens).Of(1, 1))) {
+      return {Open(round, request, key, allowance, nullptr, rows)};
+    }
+    PlannedRequest planned = PlannerFor(round.shape_, payer, allowance, request.prompt_tokens)
+                                 .Plan(ranged, notes, round.holder_.has_value());
+    if (const auto* start = std::get_if<Start>(&planned.outcome)) {
+      OnStart(round, request, payer.account, *start);
+      return {Open(round, request, key, allowance, start, rows), planned.notes};
+    }
+    if (!unpaid || std::holds_alternative<Wait>(planned.outcome)) unpaid = std::move(planned);
   }
-  if (can_wait) return nullptr;
+  if (const auto* wait = std::get_if<Wait>(&unpaid->outcome)) {
+    OnWait(round, *wait);
+    return {nullptr};
+  }
   ++RowOf(rows, node(), round.payers_.front().account).refused;
-  return WithRemedy(first_refusal);
+  notice_.clear();
+  return {StatusOf(std::get<Refusal>(unpaid->outcome), shares_ledger()), unpaid->notes};
 }
 
-absl::StatusOr<std::unique_ptr<Cover>> Spending::Begin(Reservation& round, const Request& request) {
+absl::StatusOr<std::unique_ptr<ReservedCost>> Spending::Begin(RoundBudget& round,
+                                                              const Request& request) {
   const Page page = Today();
-  absl::StatusOr<std::unique_ptr<Charge>> charge;
-  bool decided = false;
-  const bool written = Update(page, [&](Rows& rows) {
-    charge = Choose(round, request, page, rows);
-    decided = true;
-  });
-  if (!decided) {
-    // A request that no limit counts needs no ledger. Its cover is written later.
+  const std::string& id = round.shape_.id;
+  ExchangeRates();
+  std::optional<Decision> decision;
+  // The page's lock also covers the notes, so that only one node admits a round.
+  const bool written = Works(ledger_.Update(page, [&](Rows& rows) {
+    const Notes notes = id.empty() ? Notes() : ledger_.ReadNotes(page, id);
+    {
+      const std::lock_guard lock(mutex_);
+      ApplyChanges(page, rows);
+      decision = Decide(round, request, notes, page, rows);
+      FinishUpdate(page, rows);
+    }
+    if (!id.empty()) ledger_.AddNotes(page, id, decision->notes);
+  }));
+  if (!decision) {
+    // A request that no limit counts needs no ledger. Its estimate is written later.
     const std::lock_guard lock(mutex_);
-    const Payer& payer = round.payers_.front();
-    const Amount token = TariffOf(request.phase).Of(1, 1);
-    if (KnownAllowance(payer).Counts(token)) return CannotCount();
+    const RowKey key{page, round.payers_.front().account};
+    const Allowance allowance = KnownAllowance(round.payers_.front());
+    if (allowance.Counts(TariffOf(request.phase).Of(1, 1))) return CannotCount();
     Rows rows;
-    charge = ChargeTo(payer, round, request, page, rows);
-    unwritten_[{page, payer.account}].estimated += rows.front().estimated;
+    decision = Decision{Open(round, request, key, allowance, nullptr, rows)};
+    unwritten_[key].estimated += rows.front().estimated;
   }
-  if (!charge.ok()) return charge.status();
-  const bool binds = *charge != nullptr && (*charge)->binds();
+  if (!decision->request.ok()) return decision->request.status();
+  std::unique_ptr<ReservedCost> reserved = *std::move(decision->request);
+  const bool binds = reserved != nullptr && reserved->binds();
   if (binds && !written) return CannotCount();
   if (binds && !Works(ledger_.Sync(page))) {
-    (*charge)->End({0, 0, 0, std::nullopt}, 0);  // the request does not leave
+    reserved->End({0, 0, 0, std::nullopt}, 0);  // the request does not leave
     return CannotCount();
   }
-  return std::unique_ptr<Cover>(*std::move(charge));
+  return reserved;
 }
 
 // A request counts for the day on which it began.
-void Spending::Settle(const Charge& charge, const Usage& usage, int64_t reply_tokens) {
-  const Charge::Terms& terms = charge.terms();
+void Spending::Settle(const OpenRequest& open, const Usage& usage, int64_t reply_tokens) {
+  const OpenRequest::Terms& terms = open.terms();
   const Request& request = terms.request;
   const std::lock_guard lock(mutex_);
   Tariff& tariff = options_.tariffs[static_cast<size_t>(request.phase)];
@@ -285,28 +346,27 @@ void Spending::Settle(const Charge& charge, const Usage& usage, int64_t reply_to
     if (usage.cost_micro_usd) estimate.micro_usd = Countable(*usage.cost_micro_usd);
     change.estimated += estimate;
   }
-  if (!reported || reported->calls == 0 || !terms.binds || request.phase != Phase::kSheet) return;
-  std::deque<SheetTokens>& recent = recent_sheets_[terms.row.second];
-  recent.push_back({std::max<int64_t>(0, request.prompt_tokens - terms.known_tokens),
-                    Countable(*usage.completion_tokens)});
-  if (recent.size() > kRecentSheets) recent.pop_front();
+  const int64_t written = WrittenTokens(usage, reply_tokens);
+  if (!terms.binds || written == 0 || open.IsCutAt(written)) return;
+  histories_[terms.row.second].Add(request, terms.known_tokens, written);
 }
 
-void Spending::Release(const Reservation& round) {
+void Spending::Release(const RoundBudget& round) {
   const std::lock_guard lock(mutex_);
   if (holders_.erase(&round) == 0 || round.held_ == Amount()) return;
   unwritten_.try_emplace({Today(), *round.holder_});
-  WakeClerk();
+  WakeFlushThread();
 }
 
 void Spending::CountRefusal(const Account& account) {
   const std::lock_guard lock(mutex_);
   ++unwritten_[{Today(), account}].refused;
-  WakeClerk();
+  notice_.clear();
+  WakeFlushThread();
 }
 
-void Spending::WakeClerk() {
-  if (clerk_ != nullptr) clerk_->Wake();
+void Spending::WakeFlushThread() {
+  if (flush_thread_ != nullptr) flush_thread_->Wake();
 }
 
 void Spending::Flush() {
@@ -317,7 +377,8 @@ void Spending::Flush() {
     for (const auto& [key, change] : unwritten_) changed.insert(key.first);
     if (!running_.empty() || !holders_.empty()) changed.insert(today);  // renews the lease
   }
-  for (const Page& page : changed) Update(page, [](Rows&) {});
+  for (const Page& page : changed) WriteChanges(page);
+  ExchangeRates();
   if (changed.contains(today) || !limits().any()) return;
   absl::StatusOr<Rows> rows = ledger_.Read(today);
   if (!Works(rows.status())) return;
@@ -330,30 +391,49 @@ bool Spending::Works(const absl::Status& of_ledger) const {
   return of_ledger.ok();
 }
 
-// A change is dropped if its write fails, because a repetition could withdraw a cover twice.
-bool Spending::Update(const Page& page, const std::function<void(Rows&)>& change) {
-  return Works(ledger_.Update(page, [&](Rows& rows) {
+void Spending::ExchangeRates() {
+  if (!shares_ledger() || node() == kTests || !limits().any()) return;
+  const RatesByNode written = ledger_.ReadRates();
+  ModelRates own;
+  {
     const std::lock_guard lock(mutex_);
-    for (const auto& [key, delta] : unwritten_) {
-      if (key.first != page) continue;
-      Row& row = RowOf(rows, node(), key.second);
-      row.reported += delta.reported;
-      row.estimated += delta.estimated;
-      row.refused += delta.refused;
-      Amount& running = running_[key] -= delta.pending.running;
-      Require(running.calls > 0 || running == Amount(), "the running sum has only open covers");
-      if (running.calls == 0) running_.erase(key);
-    }
-    std::erase_if(unwritten_, [&](const auto& one) { return one.first.first == page; });
-    change(rows);
-    WritePending(page, nullptr, rows);
-    if (page == Today()) known_ = {page, rows};
+    sharing_nodes_ = written;
+    own = OwnRates(0);
+  }
+  if (!written.contains(node()) || written.at(node()) != own) ledger_.WriteRates(node(), own);
+}
+
+void Spending::WriteChanges(const Page& page) {
+  Works(ledger_.Update(page, [&](Rows& rows) {
+    const std::lock_guard lock(mutex_);
+    ApplyChanges(page, rows);
+    FinishUpdate(page, rows);
   }));
 }
 
-// Reservations and running calls live in memory. The ledger has a copy for the nodes that share it,
+// A change is dropped if its write fails, because a repetition could withdraw a cost twice.
+void Spending::ApplyChanges(const Page& page, Rows& rows) {
+  for (const auto& [key, delta] : unwritten_) {
+    if (key.first != page) continue;
+    Row& row = RowOf(rows, node(), key.second);
+    row.reported += delta.reported;
+    row.estimated += delta.estimated;
+    row.refused += delta.refused;
+    Amount& running = running_[key] -= delta.pending.running;
+    Require(running.calls > 0 || running == Amount(), "the running sum has only open requests");
+    if (running.calls == 0) running_.erase(key);
+  }
+  std::erase_if(unwritten_, [&](const auto& one) { return one.first.first == page; });
+}
+
+void Spending::FinishUpdate(const Page& page, Rows& rows) {
+  WritePending(page, nullptr, rows);
+  if (page == Today()) known_ = {page, rows};
+}
+
+// Forecasts and running calls live in memory. The ledger has a copy for the nodes that share it,
 // which each update renews. Neither midnight nor a failed write can therefore leave a wrong one.
-void Spending::WritePending(const Page& page, const Reservation* without, Rows& rows) const {
+void Spending::WritePending(const Page& page, const RoundBudget* without, Rows& rows) const {
   for (Row& row : rows) {
     if (row.node == node()) row.pending = {};
   }
@@ -366,9 +446,9 @@ void Spending::WritePending(const Page& page, const Reservation* without, Rows& 
   for (const auto& [key, amount] : running_) {
     if (key.first == page) pending_of(key.second).running = {0, amount.tokens, amount.micro_usd};
   }
-  for (const Reservation* round : holders_) {
+  for (const RoundBudget* round : holders_) {
     if (round == without || round->held_ == Amount()) continue;
-    pending_of(*round->holder_).reserved += round->held_;
+    pending_of(*round->holder_).forecast += round->held_;
   }
 }
 

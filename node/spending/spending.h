@@ -1,9 +1,9 @@
 // Counts and limits the requests to one node's models (ADR 25). Thread-safe.
 //
 // 1. Before a round's first call, the replica checks that a short answer and a sheet fit.
-// 2. Before each request, the backend calls Begin. The ledger then holds a cover: the prompt and
-//    the request's token limit. The round's first answer also reserves the forecast of its sheet.
-// 3. The provider's report replaces the cover. After a crash or a cancellation, the cover remains.
+// 2. Before each request, the backend calls Begin. The ledger then holds its highest cost: the
+//    prompt and the token limit. The round's first answer also enters the forecast of its sheet.
+// 3. The provider's report replaces the reserved cost. Without a report, this cost remains.
 //
 // The thread that votes must not wait for a file. Its functions therefore read a copy of today's
 // rows, and leave their writes to Flush. The copy can be old, but the bound depends only on Begin.
@@ -11,7 +11,6 @@
 
 #include <array>
 #include <atomic>
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -21,8 +20,8 @@
 #include <utility>
 #include <vector>
 
-#include "node/spending/allowance.h"
 #include "node/spending/meter.h"
+#include "node/spending/round_plan.h"
 #include "node/spending/tariff.h"
 
 namespace decentd::spending {
@@ -31,32 +30,29 @@ namespace decentd::spending {
 // their processes can share one row.
 inline constexpr char kTests[] = "(tests)";
 
-class Clerk;
+class FlushThread;
 class Spending;
 
-// The calls that a round still needs from this node.
-struct Claim {
+// The calls that a round still needs from this node, and from the other members.
+struct RoundCalls {
   const Query& query;
   bool answer = false;
   int judged_answers = 0;  // 0: no sheet
-};
-
-// The requests for one score sheet, as far as the question shows them.
-struct SheetShape {
-  int requests = 0;
-  int answers = 0;           // in each request, that models have yet to write
-  int64_t known_tokens = 0;  // in each request: the question, and the client's candidates
+  RoundId round{};
+  std::vector<RoundMember> others{};  // that are present
+  int spare_members = 0;              // the round can succeed without so many
 };
 
 // One round's part of the budget. It must end before its Spending. Only Begin waits for the disk.
-class Reservation final : public Meter {
+class RoundBudget final : public Meter {
  public:
-  Reservation(Spending& spending, Payer payer, SheetShape sheet);
-  Reservation(const Reservation&) = delete;
-  ~Reservation() override;
+  RoundBudget(Spending& spending, Payer payer, RoundShape shape);
+  RoundBudget(const RoundBudget&) = delete;
+  ~RoundBudget() override;
 
-  absl::StatusOr<std::unique_ptr<Cover>> Begin(const Request& request) override;
+  absl::StatusOr<std::unique_ptr<ReservedCost>> Begin(const Request& request) override;
   bool cancelled() const override { return cancelled_; }
+  int64_t PictureTokens(Phase phase, const Image& picture) const override;
   void Cancel() { cancelled_ = true; }
   // This sponsor pays for requests that the earlier ones cannot afford. Otherwise, a member could
   // sponsor another's question first, and then exhaust its own share.
@@ -65,12 +61,13 @@ class Reservation final : public Meter {
  private:
   friend class Spending;
   Spending& spending_;
-  const SheetShape sheet_;
+  const RoundShape shape_;
   std::atomic<bool> cancelled_ = false;
   // Guarded by the mutex of spending_.
   std::vector<Payer> payers_;
-  std::optional<Account> holder_;  // the payer of the first answer
+  std::optional<Account> holder_;  // the payer of the first request
   Amount held_;                    // for the sheet, in the holder's account
+  std::optional<int64_t> waits_since_ms_;
 };
 
 class Spending {
@@ -79,10 +76,11 @@ class Spending {
     std::string node{};
     Limits limits{};
     std::function<int64_t()> now_unix_ms{};
-    std::array<Tariff, 2> tariffs{};  // by phase
-    bool judges_separately = false;   // one request for each answer
-    bool shares_ledger = false;       // with other nodes; only for reports
-    bool has_clerk = false;           // a thread calls Flush; otherwise, the owner does
+    std::array<Tariff, 2> tariffs{};      // by phase
+    std::array<std::string, 2> models{};  // their names, by phase
+    bool judges_separately = false;       // one request for each answer
+    bool shares_ledger = false;           // with other nodes
+    bool has_flush_thread = false;        // a thread calls Flush; otherwise, the owner does
     std::function<void(const absl::Status&)> on_ledger_error = [](const absl::Status&) {};
   };
 
@@ -93,14 +91,16 @@ class Spending {
 
   // These functions never wait for the disk.
 
-  // The errors are those of Allowance::Check.
-  absl::StatusOr<std::shared_ptr<Reservation>> Reserve(const Payer& payer, const Claim& claim);
+  // The errors are those of a Refusal.
+  absl::StatusOr<std::shared_ptr<RoundBudget>> Reserve(const Payer& payer, const RoundCalls& calls);
   // Only the total limits these calls. REQUIRES: the node is kTests.
-  std::shared_ptr<Reservation> ForTests();
+  std::shared_ptr<RoundBudget> ForTests();
   void CountRefusal(const Account& account);
   // The first limit that leaves no room for a short round, in words. A share counts only if it has
   // refused a call today, because the operator can have set it to 0. Empty without such a limit.
   std::string SpentLimit(const std::vector<Payer>& payers) const;
+  // How a limit has cut or delayed a call of the latest round, in words. Otherwise empty.
+  std::string Notice() const;
   void SetLimits(const Limits& limits);  // also for the further requests of open rounds
   Limits limits() const;
   // Of the node's settings, for a short prompt.
@@ -117,45 +117,58 @@ class Spending {
   absl::StatusOr<Rows> ReadToday() const { return ledger_.Read(Today()); }
 
  private:
-  friend class Reservation;
-  class Charge;
+  friend class RoundBudget;
+  class OpenRequest;
   using RowKey = std::pair<Page, Account>;
-  // The tokens of one request for a sheet, beyond SheetShape::known_tokens.
-  struct SheetTokens {
-    int64_t prompt = 0, reply = 0;
-  };
+  // The result of Begin, before the ledger has it durably.
+  struct Decision;
 
-  absl::StatusOr<std::unique_ptr<Cover>> Begin(Reservation& round, const Request& request);
-  void Settle(const Charge& charge, const Usage& usage, int64_t reply_tokens);
-  void Release(const Reservation& round);
-  // `change` runs under mutex_, after the outstanding changes of the page.
-  bool Update(const Page& page, const std::function<void(Rows&)>& change);
+  absl::StatusOr<std::unique_ptr<ReservedCost>> Begin(RoundBudget& round, const Request& request);
+  void Settle(const OpenRequest& open, const Usage& usage, int64_t reply_tokens);
+  void Release(const RoundBudget& round);
+  void WriteChanges(const Page& page);
+  void ExchangeRates();
   bool Works(const absl::Status& of_ledger) const;
   Page Today() const { return {Book::kMembers, options_.now_unix_ms() / kDayMs}; }
-  absl::Status WithRemedy(const absl::Status& refusal) const;
-  void WakeClerk();
+  const std::string& ModelOf(Phase phase) const {
+    return options_.models[static_cast<size_t>(phase)];
+  }
+  void WakeFlushThread();
 
   // These functions require mutex_.
   const Tariff& TariffOf(Phase phase) const { return options_.tariffs[static_cast<size_t>(phase)]; }
   Allowance KnownAllowance(const Payer& payer) const;
-  Amount SheetForecast(const SheetShape& shape, const Payer& payer,
-                       const Allowance& allowance) const;
-  absl::StatusOr<std::unique_ptr<Charge>> Choose(Reservation& round, const Request& request,
-                                                 const Page& page, Rows& rows);
-  absl::StatusOr<std::unique_ptr<Charge>> ChargeTo(const Payer& payer, Reservation& round,
-                                                   const Request& request, const Page& page,
-                                                   Rows& rows);
-  void WritePending(const Page& page, const Reservation* without, Rows& rows) const;
+  ModelRates OwnRates(int64_t prompt_tokens) const;
+  RoundPlanner PlannerFor(const RoundShape& round, const Payer& payer, const Allowance& allowance,
+                          int64_t prompt_tokens) const;
+  std::optional<Refusal> CheckOwnPart(const RoundShape& round, const Payer& payer,
+                                      const Request& answer, bool answers) const;
+  Decision Decide(RoundBudget& round, const Request& request, const Notes& notes, const Page& page,
+                  Rows& rows);
+  // Without `start`, no limit counts the request.
+  std::unique_ptr<OpenRequest> Open(RoundBudget& round, const Request& request, const RowKey& key,
+                                    const Allowance& allowance, const Start* start, Rows& rows);
+  void OnStart(RoundBudget& round, const Request& request, const Account& payer,
+               const Start& start);
+  void OnWait(RoundBudget& round, const Wait& wait);
+  void SetNotice(std::string notice);
+  // Each update of the ledger begins and ends with these two.
+  void ApplyChanges(const Page& page, Rows& rows);
+  void FinishUpdate(const Page& page, Rows& rows);
+  void WritePending(const Page& page, const RoundBudget* without, Rows& rows) const;
 
   Ledger& ledger_;
   mutable std::mutex mutex_;  // never held while the ledger waits
   Options options_;           // mutex_ guards the limits and the tariffs
-  std::set<const Reservation*> holders_;
-  std::map<RowKey, Amount> running_;  // the covers that bind
-  std::map<RowKey, Row> unwritten_;   // changes; `pending.running` has the covers that have ended
-  std::map<Account, std::deque<SheetTokens>> recent_sheets_;  // by payer, the newest last
-  std::pair<Page, Rows> known_;                               // the latest rows that were read
-  std::unique_ptr<Clerk> clerk_;  // last, because its thread uses the other members
+  std::set<const RoundBudget*> holders_;
+  std::map<RowKey, Amount> running_;  // the reserved costs that bind
+  std::map<RowKey, Row> unwritten_;   // changes; `pending.running` has the requests that have ended
+  std::map<Account, ReplyHistory> histories_;  // by payer
+  RatesByNode sharing_nodes_;
+  std::string notice_;
+  int64_t notice_until_ms_ = 0;
+  std::pair<Page, Rows> known_;                // the latest rows that were read
+  std::unique_ptr<FlushThread> flush_thread_;  // last, because its thread uses the other members
 };
 
 }  // namespace decentd::spending

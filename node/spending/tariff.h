@@ -11,14 +11,6 @@
 
 namespace decentd::spending {
 
-// Micro-dollars for one token, which are also dollars for a million.
-struct Rates {
-  double prompt = 0, completion = 0;
-
-  // The result counts no call.
-  Amount Of(int64_t prompt_tokens, int64_t completion_tokens) const;
-};
-
 // Of a model that is probably paid, before any report. Large hosted models charge this.
 inline constexpr Rates kAssumedRates{5, 25};
 // Of an answer in free text, before any report.

@@ -18,6 +18,7 @@ from fake_streams import stream_of
 
 PROMPT_USD, WRITTEN_USD = 5e-6, 30e-6
 PRICES = "{prompt: 5, completion: 30}"
+PHOTO_TOKENS = 14_364  # of 12 megapixels, under OpenAI's rule
 Bill = collections.namedtuple("Bill", "kind prompt limit usd began")
 
 
@@ -68,6 +69,7 @@ class UnkindProvider(FakeModel):
         thoughts, limit = steered("think"), token_limit(handler.body)
         needed = thoughts + len(text) // 4
         read, written = len(prompt) // 4, min(needed, limit or needed)
+        read += PHOTO_TOKENS * json.dumps(handler.body).count("data:image/")
         usd = read * PROMPT_USD + written * WRITTEN_USD
         with self._counting:
             self.bills.append(Bill(kind, prompt, limit, usd, time.monotonic()))

@@ -89,12 +89,13 @@ TEST_F(OpenAiTest, AStoppedServerCostsTheRetryTimeOnce) {
 // Never has money, and needs longer for this result than the pause between two checks.
 class SlowMeter final : public spending::Meter {
  public:
-  absl::StatusOr<std::unique_ptr<spending::Cover>> Begin(const spending::Request&) override {
+  absl::StatusOr<std::unique_ptr<spending::ReservedCost>> Begin(const spending::Request&) override {
     std::this_thread::sleep_for(2 * kMoneyPoll);
     if (Clock::now() > ends_) return absl::AbortedError("a livelock must not block the test");
     return nullptr;
   }
   bool cancelled() const override { return false; }
+  int64_t PictureTokens(Phase, const Image&) const override { return 0; }
 
  private:
   const Clock::time_point ends_ = Clock::now() + milliseconds(15'000);

@@ -65,7 +65,7 @@ class PaidCalls {
     std::optional<Reply> reply;
     int64_t needed_tokens;  // with the thoughts
     spending::ReplyRange range{};
-    std::unique_ptr<spending::Cover> cover{};
+    std::unique_ptr<spending::ReservedCost> cover{};
   };
 
   void Request(uint64_t id);

@@ -220,6 +220,73 @@ TEST_F(CoversTest, AGatewaysSpentBudgetEndsTheCall) {
   }
 }
 
+std::string Repeated(const std::string& passage) {
+  std::string text;
+  while (text.size() < 20'000) text += passage;
+  return text;
+}
+
+TEST_F(CoversTest, ACutLoopGetsNoHigherLimit) {
+  const std::string loop = Repeated("The answer is right, because it is right. ");
+  for (const json& message : {json{{"content", loop}}, json{{"content", "<think>" + loop}},
+                              json{{"content", ""}, {"reasoning_content", loop}}}) {
+    Ask(100'000);
+    const json choice = {{"message", message}, {"finish_reason", "length"}};
+    EXPECT_FALSE(
+        AsksAgainAfter({200, {}, json{{"choices", {choice}}, {"usage", Counts(8'192)}}.dump()}));
+  }
+  std::string table;
+  for (int i = 0; i < 1'000; ++i) Append(table, "| row ", i, " | the same words again |\n");
+  for (const std::string& data : {table, Repeated("0, ")}) {
+    Ask(100'000);
+    EXPECT_TRUE(AsksAgainAfter(ChatReply(data, "length", Counts(8'192))));
+  }
+}
+
+TEST(LoopingJudge, OnlyACutReplyIsUnusable) {
+  ModelCall call;
+  call.judge.emplace();
+  for (const char* passage : {"It is right. ", "!", "这个答案是正确的。"}) {
+    const std::string text = "{\"A\": [\"" + Repeated(passage);
+    const auto cut = CleanReply(call, {.text = text, .ending = Ending::kCut});
+    EXPECT_EQ(std::get<ReplyProblem>(cut).kind, ProblemKind::kNoText) << "as for blanks";
+    EXPECT_TRUE(std::holds_alternative<Completion>(CleanReply(call, {.text = text})));
+  }
+}
+
+TEST_F(CoversTest, AJudgeLowersALimitThatTheServerRejects) {
+  for (const char* words :
+       {"the maximum tokens you requested exceeds 4096",
+        "The maximum tokens you requested exceeds the model limit of 4096. Try again.",
+        "Requested output tokens cannot be more than 4,096", "max_gen_len: must be <= 4096"}) {
+    Ask(100'000, 4'888);
+    call_.meter = nullptr;
+    call_.judge.emplace().schema = R"({"type": "object"})";
+    attempts_.emplace(call_, options_, FindFormat, memory_);
+    Next();
+    ASSERT_TRUE(AsksAgainAfter(Rejection(400, words))) << words;
+    EXPECT_EQ(Next()["max_tokens"], 4'096) << words;
+  }
+}
+
+TEST_F(CoversTest, APromptOfZeroTokensCostsItsEstimate) {
+  options_.prompt_price = 1'000;
+  options_.completion_price = 1;
+  Ask(100'000);
+  attempts_->Read(ChatReply("Yes", "stop", {{"prompt_tokens", 0}, {"completion_tokens", 3}}));
+  EXPECT_EQ(attempts_->spent()->cost_micro_usd,
+            static_cast<uint64_t>(1'000 * spending::PromptTokens(*call_.asked) + 3));
+}
+
+TEST_F(CoversTest, ModelsThatUnloadEachOtherHaveARemedy) {
+  for (const char* words : {"Model unloaded.", "Model has unloaded or crashed.",
+                            "Failed to load model \"qwen\". Error: Operation canceled."}) {
+    Ask(100'000);
+    const auto setback = std::get<Setback>(attempts_->Read(Rejection(400, words)));
+    EXPECT_TRUE(ContainsAny(setback.failure.abstain.detail, {"lms load"})) << words;
+  }
+}
+
 class LedgerWithoutSync final : public spending::Ledger {
  public:
   absl::Status Update(const spending::Page&,

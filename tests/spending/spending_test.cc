@@ -32,7 +32,7 @@ class SpendingTest : public ::testing::Test {
     return node.Reserve(Member(member), {query, true, judged});
   }
   // The request of a round that has been admitted.
-  static auto Begin(Reservation& round, int64_t prompt, ReplyRange range = {},
+  static auto Begin(RoundBudget& round, int64_t prompt, ReplyRange range = {},
                     Phase phase = Phase::kAnswer) {
     return round.Begin({phase, prompt, range});
   }
@@ -45,7 +45,7 @@ class SpendingTest : public ::testing::Test {
     for (const Row& row : ledger_->Read({Book::kMembers, now_ / kDayMs}).value_or(Rows())) {
       sum.reported += row.reported;
       sum.estimated += row.estimated;
-      sum.pending.reserved += row.pending.reserved;
+      sum.pending.forecast += row.pending.forecast;
       sum.pending.running += row.pending.running;
     }
     return sum;
@@ -88,7 +88,7 @@ TEST_F(SpendingTest, ALimitBeginsModestlyAndGrowsAfterACut) {
     (*cover)->End({0, 0, 0, {}}, 0);
     return (*cover)->reply_tokens();
   };
-  EXPECT_EQ(limit("self", {}), 20'000);
+  EXPECT_EQ(limit("self", {}), 8'192);
   EXPECT_EQ(limit("bob", {}), 8'192);
   EXPECT_EQ(limit("bob", {.max = 100}), 100);
   EXPECT_EQ(limit("bob", {.thoughts = 10'000}), 18'192);
@@ -129,18 +129,49 @@ TEST_F(SpendingTest, AnAnswerLeavesTheMoneyOfItsSheet) {
   EXPECT_NE(*Begin(*round, 4'700, {}, Phase::kSheet), nullptr);
 }
 
-TEST_F(SpendingTest, ANodeThatIsAheadWaitsForItsSheets) {
+TEST_F(SpendingTest, ANewRoundNeverWaitsForForecasts) {
   Spending node = Node("a", {.total = {.tokens = 400'000}});
-  std::vector<std::shared_ptr<Reservation>> rounds;
+  std::vector<std::shared_ptr<RoundBudget>> rounds;
   for (;;) {
-    const auto cover = Begin(*rounds.emplace_back(*Reserve(node, "bob", 10, 4)), 10);
-    ASSERT_TRUE(cover.ok()) << cover.status();
-    if (*cover == nullptr) break;
-    (*cover)->End(Report(10, 10), 0);
+    const auto reserved = Begin(*rounds.emplace_back(*Reserve(node, "bob", 10, 4)), 10);
+    if (!reserved.ok()) break;
+    ASSERT_NE(*reserved, nullptr);
+    (*reserved)->End(Report(10, 10), 0);
   }
   EXPECT_GT(rounds.size(), 16U);
   rounds.erase(rounds.begin());
   EXPECT_NE(*Begin(*rounds.back(), 10), nullptr);
+}
+
+TEST_F(SpendingTest, TheFirstLimitFollowsWholeRepliesOfItsPayerAndKind) {
+  Spending node = Node("a", {.total = {.tokens = 1'000'000'000}});
+  const auto limit = [&](const std::string& member, bool label, int64_t needed) {
+    const auto reserved =
+        *(*Reserve(node, member, 1))->Begin({Phase::kAnswer, 1, ReplyRange(), label});
+    reserved->End(Report(1, std::min(needed, reserved->reply_tokens())), 0);
+    return reserved->reply_tokens();
+  };
+  EXPECT_EQ(limit("bob", false, 1'000'000), 8'192);
+  EXPECT_EQ(limit("bob", false, 7'000), 8'192);
+  EXPECT_EQ(limit("bob", false, 100), 28'000);
+  EXPECT_EQ(limit("carol", false, 100), 8'192);
+  EXPECT_EQ(limit("bob", true, 900), 1'024);
+  EXPECT_EQ(limit("bob", true, 900), 3'600);
+  for (int i = 0; i < 15; ++i) EXPECT_GE(limit("bob", false, 100), 14'000);
+  EXPECT_EQ(limit("bob", false, 100), 8'192);
+}
+
+TEST_F(SpendingTest, NotesAndRatesSurviveDamagedLines) {
+  std::ofstream(folder_ + "/rates") << "a\tnan\t1\t1\t1\nb\t-1\t1\t1\t1\nc\t1\n";
+  const ModelRates rates{Rates{0.1, 1.0 / 3}, Rates{0, 1e-7}};
+  ledger_->WriteRates("d", {});
+  ledger_->WriteRates("d", rates);
+  EXPECT_EQ(ledger_->ReadRates(), (RatesByNode{{"d", rates}}));
+  ledger_->AddNotes({}, "round", {"first", "second"});
+  EXPECT_TRUE(ledger_->ClaimBill({}, "bill", "a"));
+  EXPECT_FALSE(ledger_->ClaimBill({}, "bill", "b"));
+  std::ofstream(folder_ + "/1970-01-01.members.claims", std::ios::app) << "round\tthi";
+  EXPECT_EQ(ledger_->ReadNotes({}, "round"), (Notes{"first", "second"}));
 }
 
 TEST_F(SpendingTest, OneLongReplyRefusesNoShortQuestion) {
@@ -148,7 +179,7 @@ TEST_F(SpendingTest, OneLongReplyRefusesNoShortQuestion) {
   const auto round = *Reserve(node, "bob", 10, 4);
   (*Begin(*round, 10))->End(Report(10, 8'000), 0);
   (*Begin(*round, 9'000, {.max = 40'000}, Phase::kSheet))->End(Report(9'000, 30'000), 0);
-  std::vector<std::shared_ptr<Reservation>> rounds;
+  std::vector<std::shared_ptr<RoundBudget>> rounds;
   for (int i = 0; i < 8; ++i) {
     EXPECT_TRUE(Begin(*rounds.emplace_back(*Reserve(node, "bob", 10, 4)), 10, {.max = 300}).ok());
   }
@@ -179,7 +210,7 @@ TEST_F(SpendingTest, ARestartFreesReservationsAndKeepsRunningCalls) {
   const auto round = *Reserve(killed, "self", 4'000, 4);
   const auto cover = *Begin(*round, 4'000);
   Node("b", limits_);
-  EXPECT_GT(Sum().pending.reserved.tokens, 4'000);
+  EXPECT_GT(Sum().pending.forecast.tokens, 4'000);
   Node("a", limits_);
   EXPECT_EQ(Sum().pending, Pending());
   EXPECT_EQ(Sum().estimated.tokens, 4'000 + 8'192);
@@ -216,9 +247,9 @@ TEST_F(SpendingTest, AnOlderCopyChangesNothingAndANewerOneReplacesIt) {
   std::mt19937 random(74);
   Spending node = Node("a", {});
   MemoryLedger copy;
-  std::array<std::unique_ptr<Cover>, 3> running;
+  std::array<std::unique_ptr<ReservedCost>, 3> running;
   for (int step = 0; step < 200; ++step) {
-    std::unique_ptr<Cover>& call = running[random() % running.size()];
+    std::unique_ptr<ReservedCost>& call = running[random() % running.size()];
     if (call) {
       std::exchange(call, nullptr)->End(Report(1 + random() % 500, random() % 500), 0);
     } else {
@@ -248,7 +279,7 @@ TEST_F(SpendingTest, NodesThatShareALedgerStayWithinItsLimit) {
   const auto run = [&](int seed) {
     std::mt19937 random(seed);
     Spending node = Node(std::to_string(seed), {.total = {.tokens = kLimit}});
-    std::array<std::shared_ptr<Reservation>, 3> rounds;
+    std::array<std::shared_ptr<RoundBudget>, 3> rounds;
     for (int step = 0; step < 150; ++step) {
       auto& round = rounds[random() % rounds.size()];
       const auto prompt = static_cast<int64_t>(1 + random() % 500);

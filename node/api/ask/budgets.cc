@@ -8,7 +8,7 @@
 #include "absl/time/clock.h"
 #include "node/api/ask/admission_control.h"
 #include "node/config/family_prices.h"
-#include "node/spending/clerk.h"
+#include "node/spending/flush_thread.h"
 #include "node/spending/spending.h"
 
 namespace decentd {
@@ -42,10 +42,10 @@ Budgets::Options OptionsOfBudgets(std::string node, Council& council, Proofs& pr
           [] { return absl::ToUnixMillis(absl::Now()); }};
 }
 
-std::shared_ptr<spending::Clerk> StartBookkeeper(Budgets& budgets) {
+std::shared_ptr<spending::FlushThread> StartBookkeeper(Budgets& budgets) {
   constexpr std::chrono::milliseconds kInterval{250};
   // The next question or `usage` reports a failing disk.
-  return std::make_shared<spending::Clerk>(kInterval,
+  return std::make_shared<spending::FlushThread>(kInterval,
                                            [&budgets] { budgets.EnterAll().IgnoreError(); });
 }
 

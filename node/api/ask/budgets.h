@@ -11,7 +11,7 @@
 
 namespace decentd {
 namespace spending {
-class Clerk;
+class FlushThread;
 class Spending;
 }  // namespace spending
 
@@ -24,7 +24,7 @@ CostLimits AsCostLimits(const spending::Limit& limit);
 // The arguments of these functions outlive their results.
 Budgets::Options OptionsOfBudgets(std::string node, Council& council, Proofs& proofs);
 // Keeps entering the bills of ended rounds.
-std::shared_ptr<spending::Clerk> StartBookkeeper(Budgets& budgets);
+std::shared_ptr<spending::FlushThread> StartBookkeeper(Budgets& budgets);
 // The node knows its own prices. For the others, the roster's model has to suffice.
 CostEstimator::PricesOf PricesBeforeBills(const spending::Spending& own);
 

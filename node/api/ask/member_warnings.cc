@@ -20,6 +20,14 @@ void AddMemberWarning(const MemberPace& member, Phase phase, Json& warnings) {
                                          answer ? "model" : "judge", " fails: ", error)}});
 }
 
+void AddBudgetWarning(const MemberPace& member, Json& warnings) {
+  if (member.budget_notice.empty()) return;
+  warnings.push_back({{"code", "slowed_by_budget"},
+                      {"param", "spending"},
+                      {"agents", Json::array({member.name})},
+                      {"message", Concat(member.name, " reports that ", member.budget_notice)}});
+}
+
 }  // namespace
 
 Json MemberWarnings(const NodeStatus& status, const CheckedBundle& proof) {
@@ -35,6 +43,11 @@ Json MemberWarnings(const NodeStatus& status, const CheckedBundle& proof) {
       }
     }
   }
+  const NodeSet asked = proof.roster.panel(Phase::kAnswer) | proof.roster.panel(Phase::kSheet);
+  for (const MemberPace& member : status.members) {
+    const auto node = proof.roster.FindName(member.name);
+    if (node && asked.Has(*node)) AddBudgetWarning(member, warnings);
+  }
   return warnings;
 }
 
@@ -45,6 +58,7 @@ Json MemberWarnings(const NodeStatus& status, const RoundSummary& round) {
     const NodeIndex node{static_cast<uint16_t>(i)};
     if (round.workers.Has(node)) AddMemberWarning(status.members[i], Phase::kAnswer, warnings);
     if (round.evaluators.Has(node)) AddMemberWarning(status.members[i], Phase::kSheet, warnings);
+    if ((round.workers | round.evaluators).Has(node)) AddBudgetWarning(status.members[i], warnings);
   }
   return warnings;
 }

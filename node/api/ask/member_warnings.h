@@ -11,7 +11,8 @@
 
 namespace decentd {
 
-// One entry for each member that the round has not waited for, and that reports an error.
+// One entry for each member that the round has not waited for, and that reports an error. Also one
+// for each asked member whose budget has cut or delayed its latest call.
 Json MemberWarnings(const NodeStatus& status, const CheckedBundle& proof);
 // The same for all members of a running round.
 Json MemberWarnings(const NodeStatus& status, const RoundSummary& round);

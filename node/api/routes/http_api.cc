@@ -369,7 +369,7 @@ struct HttpApi::Impl {
   Workers long_reads{1};       // nor must a sum over all rounds, a search, or an audit
   const std::shared_ptr<Proofs> proofs = std::make_shared<Proofs>(node.council, workers);
   const ApiAccess access;
-  const std::shared_ptr<spending::Clerk> bookkeeper = StartBookkeeper(*access.budgets);
+  const std::shared_ptr<spending::FlushThread> bookkeeper = StartBookkeeper(*access.budgets);
   RoundReplies rounds{access, node.find_rounds, long_reads};
   const Router router{MakeRoutes()};
   std::unique_ptr<HttpServer> server;

@@ -17,11 +17,15 @@ spending::Request UnlimitedRequest(const ModelCall& call) {
   if (call.meter == nullptr) return {};
   int64_t tokens = spending::PromptTokens(*call.conversation);
   tokens += spending::PromptTokens(call.system_prompt);
-  if (call.judge) {
-    tokens +=
-        spending::kPictureTokens * std::ranges::count_if(call.judge->blocks, &BlockEnd::image);
+  const Phase phase = PhaseOf(call);
+  for (const ChatMessage& message : call.conversation->messages) {
+    for (const Image& image : message.images) tokens += call.meter->PictureTokens(phase, image);
   }
-  return {IsJudgement(call) ? Phase::kSheet : Phase::kAnswer, tokens};
+  if (!call.judge) return {phase, tokens};
+  for (const BlockEnd& block : call.judge->blocks) {
+    if (block.image != nullptr) tokens += call.meter->PictureTokens(phase, *block.image);
+  }
+  return {phase, tokens};
 }
 
 int64_t WrittenTokens(std::string_view text, const std::vector<ToolCall>& calls) {
@@ -34,29 +38,30 @@ int64_t WrittenTokens(std::string_view text, const std::vector<ToolCall>& calls)
 }
 
 Coverage MeteredRequest::Begin(const ModelCall& call, const spending::Request& request) {
-  cover_ = nullptr;
+  reserved_ = nullptr;
   if (call.meter == nullptr) return Covered{};
   auto begun = call.meter->Begin(request);
   if (!begun.ok()) return Failure(AbstainReason::kOverBudget, MessageOf(begun.status()));
-  cover_ = *std::move(begun);
-  if (cover_ == nullptr) return AwaitsMoney{};
+  reserved_ = *std::move(begun);
+  if (reserved_ == nullptr) return AwaitsMoney{};
   return Covered{};
 }
 
 std::optional<uint64_t> MeteredRequest::token_limit() const {
-  if (cover_ == nullptr || !cover_->binds()) return std::nullopt;
-  return static_cast<uint64_t>(cover_->reply_tokens());
+  if (reserved_ == nullptr || !reserved_->binds()) return std::nullopt;
+  return static_cast<uint64_t>(reserved_->reply_tokens());
 }
 
 void MeteredRequest::End(const Usage& reported, std::optional<int64_t> written) {
-  if (cover_ == nullptr) return;
-  cover_->End(reported, written.value_or(cover_->reply_tokens()));
-  cover_ = nullptr;
+  if (reserved_ == nullptr) return;
+  reserved_->End(reported, written.value_or(reserved_->reply_tokens()));
+  reserved_ = nullptr;
 }
 
 void MeteredRequest::EndBroken(int64_t written) {
-  if (cover_ == nullptr) return;
-  End({}, cover_->binds() ? cover_->reply_tokens() : std::max(written, cover_->reply_tokens()));
+  if (reserved_ == nullptr) return;
+  End({}, reserved_->binds() ? reserved_->reply_tokens()
+                             : std::max(written, reserved_->reply_tokens()));
 }
 
 }  // namespace decentd::llm

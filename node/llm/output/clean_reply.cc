@@ -7,6 +7,7 @@
 
 #include "node/json/reader.h"
 #include "node/llm/output/finding_lists.h"
+#include "node/llm/output/loops.h"
 #include "node/llm/output/requested_json.h"
 #include "node/llm/output/thought_tags.h"
 #include "node/llm/output/thoughts.h"
@@ -156,6 +157,9 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
     }
     reply.ending = Ending::kWhole;
   }
+  // The form is the usual cause, so the judge asks again without it.
+  if (call.judge && IsCutLoop(call, reply))
+    return ReplyProblem{ProblemKind::kNoText, kRepeatedItself};
   if (reply.ending == Ending::kFiltered || (IsBlank(spoken.text) && !reply.refusal.empty())) {
     return ReplyProblem{ProblemKind::kContentFilter,
                         Concat("the model or its server refuses this content: ",

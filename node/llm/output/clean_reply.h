@@ -28,6 +28,7 @@ struct RawReply {
   Usage usage{};
   uint64_t token_limit = 0;  // of the request; 0: unknown
   std::vector<Citation> citations{};
+  bool thoughts_loop = false;  // those outside the text
 };
 
 enum class ProblemKind : uint8_t {

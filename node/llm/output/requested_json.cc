@@ -34,6 +34,12 @@ bool RequestsJson(const Sampling& sampling) {
   return type == "json_object" || type == "json_schema";
 }
 
+bool RequestsLabels(const Sampling& sampling) {
+  const Json format = BoundedObject(sampling.response_format);
+  const Json* schema = MemberAt(format, {"json_schema", "schema"});
+  return schema != nullptr && IsLabelSchema(*schema);
+}
+
 std::string TakeRequestedJson(const Sampling& sampling, std::string& answer, bool cut) {
   const Json format = BoundedObject(sampling.response_format);
   const Json* schema = MemberAt(format, {"json_schema", "schema"});

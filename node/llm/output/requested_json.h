@@ -8,6 +8,7 @@
 namespace decentd::llm {
 
 bool RequestsJson(const Sampling& sampling);
+bool RequestsLabels(const Sampling& sampling);
 
 // Removes the words around the requested JSON from the model's answer. Models write drafts,
 // examples and quotations beside it, so the last value that matches the schema counts. A value on

@@ -3,6 +3,7 @@
 DECENTD_SPENDING_SEEDS=20 runs more sequences. DECENTD_FULL_BILL=1 runs the other cases at the
 scale of a day's budget, of an hour's outage, and of a ledger that is locked for a minute."""
 
+import base64
 import fcntl
 import json
 import os
@@ -10,8 +11,10 @@ import random
 import re
 import signal
 import socket
+import struct
 import time
 import unittest
+import zlib
 from concurrent.futures import ThreadPoolExecutor
 
 import test_spending
@@ -38,8 +41,19 @@ def setUpModule():
     test_spending.setUpModule()
 
 
+def photo(width=4032, height=3024):
+    """A black PNG, as a part of a message."""
+    header = b"IHDR" + struct.pack(">IIB4x", width, height, 1)
+    pixels = b"IDAT" + zlib.compress(bytes((1 + width // 8) * height))
+    file = b"\x89PNG\r\n\x1a\n"
+    for chunk in header, pixels, b"IEND":
+        file += struct.pack(">I", len(chunk) - 4) + chunk + struct.pack(">I", zlib.crc32(chunk))
+    url = "data:image/png;base64," + base64.b64encode(file).decode()
+    return {"type": "image_url", "image_url": {"url": url}}
+
+
 class Council(unittest.TestCase):
-    def start(self, budget, backend="openai", url=None, **options):
+    def start(self, budget, backend="openai", url=None, model="fake-0", **options):
         """Only alice has a budget and prices."""
         self.models = self.enterContext(UnkindProvider())
         self.cluster = self.enterContext(HttpCluster(self.models, **options))
@@ -49,6 +63,7 @@ class Council(unittest.TestCase):
         config = self.alice.directory / "node.yaml"
         priced = f"backend: {backend}\n    prices: {PRICES}\n"
         settings = config.read_text().replace("backend: openai\n", priced)
+        settings = re.sub(r"(?m)^    model: .*", f"    model: {model}", settings)
         config.write_text(settings.replace(self.models.url_of(0), url or self.models.url_of(0)))
         if budget is not None:
             self.alice.configure(spending={"max_cost_usd_per_day": budget})
@@ -100,11 +115,21 @@ class Bound(Council):
             self.assertEqual({report["answers"]["received"] for report in reports}, {3})
             self.assert_alice_took_part([self.ask(self.bob, "Why?")])
 
+    def test_large_photos(self):
+        self.start(5, model="gpt-6-sol")
+        text = {"type": "text", "text": "Where? wait-1000"}
+        messages = [{"role": "user", "content": [text, *[photo()] * 4]}]
+        body = {**question("", max_tokens=300, wait_for_all=True), "messages": messages}
+        with ThreadPoolExecutor(8) as pool:
+            bodies = [{**body, "seed": seed} for seed in range(8)]
+            list(pool.map(lambda one: HttpClient(self.dave).call("POST", CHAT, one), bodies))
+        self.assertTrue(0.5 < self.models.usd() <= 1.25, self.models.usd())
+
     def test_cancelled_questions(self):
         self.start(1)
         for i in range(LONG_QUESTIONS):
             self.cancel_when(lambda: self.models.bills, f"{i} think-5000 wait-3000")
-        self.assertLessEqual(self.models.usd(), self.usage())
+        self.assertLessEqual(round(self.models.usd(), 6), self.usage())
         self.assertLessEqual(self.usage(), 0.25)
 
     def test_a_late_model_stays_within_a_share(self):
@@ -218,7 +243,7 @@ class Usable(Council):
 
     def test_sixteen_questions_pass_while_half_of_a_share_is_gone(self):
         self.start(5)
-        self.cancel_when(lambda: self.models.bills, "Stop wait-3000")
+        self.cancel_when(lambda: self.models.bills, "Stop think-8000 wait-3000")
         self.assert_alice_took_part([self.ask(self.dave, "Long think-8000 judge-think-100")])
         self.assert_alice_took_part([self.ask(self.dave, "Long think-3500")])
         self.assertAlmostEqual(self.usage(), 1.25 / 2, delta=0.03)

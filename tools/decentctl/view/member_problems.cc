@@ -22,6 +22,7 @@ std::vector<std::string> ReportedProblems(const MemberPace& member) {
   add("its model fails: ", member.answer_error);
   add("its judge fails: ", member.judge_error);
   add("it is ", member.over_budget);
+  add("", member.budget_notice);
   return problems;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/json/json_text.h"
+#include "node/llm/output/requested_json.h"
 #include "node/llm/usage.h"
 #include "node/text/text.h"
 
@@ -41,6 +42,7 @@ Attempts::Attempts(const ModelCall& call, const OpenAiBackend& options, FormatFi
   if (call.on_text && memory.CanStreamDrafts()) drafts_ = Drafts::kStreamed;
   const bool has_limit = call.conversation->sampling.max_tokens || options.max_tokens;
   if (call.conversation->review && !has_limit) list_tokens_ = kListTokens;
+  is_label_ = call.meter != nullptr && RequestsLabels(call.conversation->sampling);
   asks_abilities_ =
       format_->read_abilities != nullptr && !memory.knows_abilities && NeedsAbilities(*call.asked);
 }
@@ -69,15 +71,15 @@ Attempts::Request Attempts::Render(SentRequest& sent, uint64_t cap) const {
           request.body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
 }
 
-// A server's minimum changes a capped request only through its next cover.
+// A server's minimum changes a capped request only through its next reserved cost.
 size_t Attempts::Fingerprint(const Request& request, const SentRequest& sent) const {
   return std::hash<std::string>()(request.body) +
          (cap_ > 0 ? static_cast<size_t>(sent.range.min) : 0);
 }
 
 spending::Request Attempts::RequestToCover() const {
-  spending::Request request{IsJudgement(call_) ? Phase::kSheet : Phase::kAnswer,
-                            sent_.prompt_tokens, sent_.range};
+  spending::Request request{PhaseOf(call_), sent_.prompt_tokens, sent_.range, is_label_};
+  request.reply->cut_by_budget = cut_by_budget_;
   request.reply->cut_at = static_cast<int64_t>(cut_at_);
   if (call_.likelihood_of) {
     // The server reads the text, or is made to write it.

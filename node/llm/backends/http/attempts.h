@@ -58,6 +58,11 @@ class Attempts {
   void Withdraw();
   // Whether a limit of the budget counts the open request.
   bool is_covered() const { return metered_.token_limit().has_value(); }
+  // Whether the open request should continue for its report after a cancellation. Providers stop
+  // a stream when its client leaves, but many finish and bill other requests.
+  bool outlives_cancellation() const {
+    return metered_.binds_dollars() && sent_.Has(Trait::kUnstreamed);
+  }
   // Only counts a reply, or a part of it, that the call no longer needs.
   void ReadLate(const HttpReply& reply);
 
@@ -114,6 +119,8 @@ class Attempts {
   uint32_t errors_ = 0;  // unusable replies, and errors that are not temporary
   std::optional<Usage> spent_;
   uint64_t cut_at_ = 0;  // as in spending::ReplyRange
+  bool cut_by_budget_ = false;
+  bool is_label_ = false;
   int covered_requests_ = 0;
   std::optional<Request> uncovered_;  // the next request, while it waits for money
 

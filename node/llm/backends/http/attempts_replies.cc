@@ -8,6 +8,7 @@
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/output/cut_prompt.h"
 #include "node/llm/output/draft_text.h"
+#include "node/llm/output/loops.h"
 #include "node/llm/output/thought_tags.h"
 #include "node/llm/usage.h"
 #include "node/text/text.h"
@@ -75,7 +76,13 @@ Attempts::Outcome Attempts::Read(const HttpReply& reply) {
   // Some gateways report 0 tokens for each reply. A signed cost of 0 would pass each key's budget.
   if (has_output && tokens.prompt == 0U && tokens.completion == 0U)
     tokens = {.cost_usd = tokens.cost_usd};
-  const Usage usage = BilledUsage(options_, tokens);
+  Usage usage = BilledUsage(options_, tokens);
+  if (has_output && tokens.prompt == 0U) {
+    // The count stays the server's, so that readers of the proof see its gap.
+    TokenCounts estimated = tokens;
+    estimated.prompt = static_cast<uint64_t>(sent_.prompt_tokens);
+    usage.cost_micro_usd = BilledUsage(options_, estimated).cost_micro_usd;
+  }
   const bool billed = (tokens.prompt && tokens.completion) || has_output;
   Spend(billed ? usage : Unbilled());
   SettleRequest(options_, *format_, sent_, reply, body, metered_);
@@ -91,6 +98,7 @@ Attempts::Outcome Attempts::Read(const HttpReply& reply) {
     // Some servers name no cut. One that ignores the limit rarely ends exactly there.
     const bool at_cap = cap_ > 0 && tokens.completion == cap_;
     if (at_cap && raw->ending != Ending::kFiltered) raw->ending = Ending::kCut;
+    raw->thoughts_loop = raw->ending == Ending::kCut && HasLoopingThoughts(body);
     return Clean(*std::move(raw), tokens);
   }
   if (reply.status >= 300 && reply.status < 400) {
@@ -187,12 +195,18 @@ Attempts::Outcome Attempts::Clean(RawReply reply, const TokenCounts& tokens) {
   if (!IsJudgement(call_)) memory_.begins_in_thought = BeginsInThought(reply.text);
   const bool thinks = reply.has_thoughts || FindThoughtTag(reply.text, 0);
   const bool cut = reply.ending == Ending::kCut;
+  const bool loops = IsCutLoop(call_, reply);
   auto cleaned = CleanReply(call_, std::move(reply));
-  if (cut && IsCutByCap(cleaned, tokens)) {
+  if (cut && !loops && IsCutByCap(cleaned, tokens)) {
     cut_at_ = cap_;
+    cut_by_budget_ = true;
     return Again{};
   }
   if (auto* problem = std::get_if<ReplyProblem>(&cleaned)) {
+    if (loops && problem->kind == ProblemKind::kTokenLimit) {
+      if (problem->cause == AbstainCause::kOther) problem->detail = kRepeatedItself;
+      return FailureOf(std::move(*problem));
+    }
     // Otherwise, each later call would pay for this attempt too.
     if (thinks && problem->kind == ProblemKind::kNoText &&
         !call_.conversation->sampling.stop.empty())

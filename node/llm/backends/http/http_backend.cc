@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <random>
@@ -28,7 +29,7 @@ using CurlMulti = std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)>;
 
 constexpr milliseconds kIdlePoll{60'000};  // the maximum; events end the wait earlier
 constexpr std::chrono::seconds kMinShownWait{10};
-constexpr size_t kMaxLateRequests = 64;
+constexpr size_t kMaxLateRequests = 64, kMaxLateRequestsOfSponsor = 32;
 
 // With the time of day, because `status` shows the error until the next request.
 std::string WaitInWords(milliseconds named, Clock::duration pause) {
@@ -94,12 +95,12 @@ class HttpBackend final : public Backend {
     return IsJudgement(call.call) ? judgements_ : answers_;
   }
 
-  // The provider probably bills a late request anyway, and only its report can replace its cover.
+  // The provider probably bills a late or cancelled request anyway, and only its report can
+  // replace its reserved cost. The model's timeout still ends it.
   static bool AwaitsReport(Queue::Call& call) {
     Work& work = call.work;
-    if (work.post() == nullptr || !work.http->Abandon() || call.call.meter->cancelled()) {
-      return false;
-    }
+    const bool cancelled = call.call.meter != nullptr && call.call.meter->cancelled();
+    if (work.post() == nullptr || !work.http->Abandon(cancelled)) return false;
     work.is_late = true;
     call.call.meter = nullptr;  // frees the money of the round's sheet
     return true;
@@ -176,8 +177,22 @@ class HttpBackend final : public Backend {
       curl_multi_wakeup(multi_.get());
       break;
     }
+    EndSurplusLateRequests();
+  }
+
+  // An ended request counts in full, so the sponsor with the most loses its oldest one.
+  void EndSurplusLateRequests() {
     Queue::Calls& late = calls_.late();
-    while (late.size() > PlacesForLateRequests()) late.pop_front();
+    while (!late.empty()) {
+      std::map<std::string, size_t> counts;
+      for (const Queue::Call& call : late) ++counts[call.call.sponsor];
+      const auto of_sponsor = [&](const Queue::Call& call) { return counts[call.call.sponsor]; };
+      const auto oldest = std::ranges::max_element(late, {}, of_sponsor);
+      if (late.size() <= PlacesForLateRequests() &&
+          of_sponsor(*oldest) <= kMaxLateRequestsOfSponsor)
+        return;
+      late.erase(oldest);
+    }
   }
 
   // A server that costs nothing is the operator's own, where new requests would wait for late ones.

@@ -150,10 +150,10 @@ Attempts::Outcome HttpCall::EndBroken(const HttpPost& post, const HttpReply& par
   return Setback{connected ? kInterrupted : kUnreachable, std::move(failure)};
 }
 
-bool HttpCall::Abandon() {
+bool HttpCall::Abandon(bool cancelled) {
   draft_ = nullptr;
   if (!post_->connected()) attempts_.Withdraw();
-  return attempts_.is_covered();
+  return cancelled ? attempts_.outlives_cancellation() : attempts_.is_covered();
 }
 
 void HttpCall::EndAbandoned() {

@@ -43,8 +43,9 @@ class HttpCall {
   // These functions require an open request.
 
   Attempts::Outcome End(CURLcode code);
-  // The call no longer needs the reply. Returns whether the reply's report could replace a cover.
-  bool Abandon();
+  // The call no longer needs the reply. Returns whether the request should continue, so that its
+  // report replaces its reserved cost. `cancelled`: by the asker.
+  bool Abandon(bool cancelled);
   void EndAbandoned();
 
   HttpPost* post() const { return post_.get(); }         // null between requests

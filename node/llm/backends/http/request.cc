@@ -10,6 +10,7 @@
 #include "node/json/members.h"
 #include "node/json/reader.h"
 #include "node/llm/backends/http/token_limits.h"
+#include "node/llm/backends/metering.h"
 #include "node/text/text.h"
 
 namespace decentd::llm {
@@ -118,7 +119,7 @@ uint64_t ContextFor(const Prompt& prompt) {
 }
 
 // Providers put tools and forms into the prompt. `extra` can have further ones.
-int64_t TokensOfPrompt(const Prompt& prompt, const Ordered& extra) {
+int64_t TokensOfPrompt(const ModelCall& call, const Prompt& prompt, const Ordered& extra) {
   using spending::kFrameTokens, spending::PromptTokens;
   const auto of_json = [](const Ordered& json) {
     return json.empty()
@@ -132,7 +133,8 @@ int64_t TokensOfPrompt(const Prompt& prompt, const Ordered& extra) {
     for (const ToolCall& call : turn.calls)
       tokens += kFrameTokens + PromptTokens(call.name) + PromptTokens(call.arguments);
     for (const PromptBlock& block : turn.blocks)
-      tokens += block.image != nullptr ? spending::kPictureTokens : PromptTokens(block.text);
+      tokens += block.image != nullptr ? call.meter->PictureTokens(PhaseOf(call), *block.image)
+                                       : PromptTokens(block.text);
   }
   return tokens;
 }
@@ -241,7 +243,7 @@ ModelRequest MakeRequest(const WireFormat& format, const OpenAiBackend& options,
     sent.context_tokens = prompt.needs.context_tokens = std::min<uint64_t>(
         std::max(learnt.context_tokens, ContextFor(prompt)), options.max_context_tokens);
   }
-  if (call.meter != nullptr) sent.prompt_tokens = TokensOfPrompt(prompt, extra);
+  if (call.meter != nullptr) sent.prompt_tokens = TokensOfPrompt(call, prompt, extra);
   WireRequest wire = format.write(std::move(prompt));
   RenameFields(documented_names, wire.fields);
   wire.fields.merge_patch(extra);

@@ -35,7 +35,7 @@ struct SentRequest {
   std::set<Trait> traits{};
   uint64_t token_limit = 0, context_tokens = 0;  // 0: not set
   std::string effort{};
-  // For its cover:
+  // For its reserved cost:
   int64_t prompt_tokens = 0;  // only of a call with a meter
   spending::ReplyRange range{};
   uint64_t own_limit = 0;  // the highest token limit of the body without a cap; 0: none

@@ -11,8 +11,8 @@
 namespace decentd::llm {
 
 inline constexpr uint32_t kMaxEqualRequests = 3;  // after errors that are not temporary
-// An interrupted request keeps its cover, so the repetitions of one call could spend a whole
-// budget.
+// An interrupted request keeps its reserved cost, so the repetitions of one call could spend a
+// whole budget.
 inline constexpr uint32_t kMaxKeptCovers = 3;
 inline constexpr std::chrono::milliseconds kMaxPause{300'000};
 

@@ -14,6 +14,8 @@
 namespace decentd::doctor {
 namespace {
 
+constexpr char kSeeOverBudget[] = "see 'DecentdOverBudget' in docs/operate/OPERATIONS.md";
+
 // The time after which half of the members have answered and scored.
 double MedianPace(const std::vector<MemberPace>& members) {
   std::vector<double> times;
@@ -65,10 +67,15 @@ Findings CheckOldestRound(const NodeStatus& status, absl::Time now) {
   if (status.oldest_open_unix_ms == 0 || status.waiting_for.empty()) return {};
   const absl::Duration open = now - absl::FromUnixMillis(status.oldest_open_unix_ms);
   if (open < kLong) return {};
+  std::string advice = "ask the operators of the missing members to run 'decentctl doctor --deep'";
+  const auto is_slowed = [](const MemberPace& member) { return !member.budget_notice.empty(); };
+  if (std::ranges::any_of(status.members, is_slowed)) {
+    advice = absl::StrCat("a daily budget has cut or delayed calls; ", kSeeOverBudget);
+  }
   return {{State::kWarning, "open rounds",
            absl::StrCat("the oldest one began ", DurationText(open), " ago and waits for ",
                         PrintableLine(status.waiting_for)),
-           "ask the operators of the missing members to run 'decentctl doctor --deep'"}};
+           advice}};
 }
 
 Findings CheckMembers(const NodeStatus& status, const Invocation& invocation,
@@ -92,8 +99,8 @@ Findings CheckMembers(const NodeStatus& status, const Invocation& invocation,
     const std::vector<std::string> problems = ReportedProblems(member);
     for (const std::string& problem : problems) {
       std::string advice = test;
-      if (!member.over_budget.empty() && problem.ends_with(PrintableLine(member.over_budget))) {
-        advice = "see 'DecentdOverBudget' in docs/operate/OPERATIONS.md";
+      for (const std::string* budget : {&member.over_budget, &member.budget_notice}) {
+        if (!budget->empty() && problem.ends_with(PrintableLine(*budget))) advice = kSeeOverBudget;
       }
       if (!votes) advice = "see 'DecentdNotVoting' in docs/operate/OPERATIONS.md";
       warn(problem, advice);

@@ -10,10 +10,10 @@
 namespace decentd::spending {
 
 // Runs `work` after each Wake, and at least once in each interval. Thread-safe.
-class Clerk {
+class FlushThread {
  public:
-  Clerk(std::chrono::milliseconds interval, std::function<void()> work);
-  ~Clerk();  // runs the work a last time
+  FlushThread(std::chrono::milliseconds interval, std::function<void()> work);
+  ~FlushThread();  // runs the work a last time
 
   void Wake();
 

@@ -1,13 +1,13 @@
-#include "node/spending/clerk.h"
+#include "node/spending/flush_thread.h"
 
 #include <utility>
 
 namespace decentd::spending {
 
-Clerk::Clerk(std::chrono::milliseconds interval, std::function<void()> work)
+FlushThread::FlushThread(std::chrono::milliseconds interval, std::function<void()> work)
     : interval_(interval), work_(std::move(work)), thread_([this] { Run(); }) {}
 
-Clerk::~Clerk() {
+FlushThread::~FlushThread() {
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
@@ -16,13 +16,13 @@ Clerk::~Clerk() {
   thread_.join();
 }
 
-void Clerk::Wake() {
+void FlushThread::Wake() {
   const std::lock_guard lock(mutex_);
   woken_ = true;
   changed_.notify_one();
 }
 
-void Clerk::Run() {
+void FlushThread::Run() {
   for (bool last = false; !last;) {
     {
       std::unique_lock lock(mutex_);

@@ -1,0 +1,88 @@
+#include "node/spending/refusal.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "node/spending/limits.h"
+#include "node/text/text.h"
+
+namespace decentd::spending {
+namespace {
+
+// As in node.yaml, without an exponent: "0.0005".
+std::string ValueOfSetting(const LimitBalance& balance) {
+  const int64_t per_unit = balance.in_dollars() ? 1'000'000 : 1;
+  const std::string fraction = std::to_string(per_unit + balance.limit % per_unit).substr(1);
+  const size_t last = fraction.find_last_not_of('0');
+  if (last == fraction.npos) return std::to_string(balance.limit / per_unit);
+  return Concat(balance.limit / per_unit, ".", fraction.substr(0, last + 1));
+}
+
+std::string BudgetInWords(const LimitBalance& balance) {
+  using enum LimitBalance::Scope;
+  std::string words = "its daily budget";
+  if (balance.scope != kTotal) Append(words, " for questions of ", balance.payer);
+  words += " (spending.";
+  if (balance.scope == kPerMember) words += "per_member.";
+  if (balance.scope == kByName) Append(words, "members.", balance.payer, ".");
+  return Concat(words, balance.in_dollars() ? "max_cost_usd_per_day: " : "max_tokens_per_day: ",
+                ValueOfSetting(balance), ")");
+}
+
+// `up --budget` leaves the limits by name and in tokens as they are.
+std::string RemedyInWords(const LimitBalance& balance, bool shares_ledger) {
+  const bool of_up =
+      shares_ledger && balance.in_dollars() && balance.scope != LimitBalance::Scope::kByName;
+  return Concat("; its operator can raise the limit in node.yaml",
+                of_up ? ", or with 'decentctl up --budget USD'" : "");
+}
+
+std::string SumInWords(const LimitBalance& balance, int64_t sum) {
+  sum = std::max<int64_t>(0, sum);
+  if (!balance.in_dollars()) return Concat(sum, " tokens");
+  const double usd = static_cast<double>(sum) / kMicroUsdPerUsd;
+  return absl::StrFormat("$%.*f", usd < 0.1 ? 4 : 2, usd);
+}
+
+const char* CauseInWords(Refusal::Cause cause) {
+  if (cause == Refusal::Cause::kAboveLimit) return "; a whole day's budget is too small";
+  if (cause == Refusal::Cause::kOpenRounds) return "; open rounds need the rest";
+  return "; it renews at midnight UTC";
+}
+
+std::string RefusalInWords(const Refusal& refusal, const std::string& sums, bool shares_ledger) {
+  const LimitBalance& balance = refusal.balance;
+  return Concat("over ", BudgetInWords(balance),
+                balance.limit > 0 ? sums + CauseInWords(refusal.cause()) : "",
+                RemedyInWords(balance, shares_ledger));
+}
+
+}  // namespace
+
+Refusal::Cause Refusal::cause() const {
+  if (needed.*balance.unit > balance.limit) return Cause::kAboveLimit;
+  return needed.*balance.unit > balance.unspent() ? Cause::kSpent : Cause::kOpenRounds;
+}
+
+absl::Status StatusOf(const Refusal& refusal, bool shares_ledger) {
+  const LimitBalance& balance = refusal.balance;
+  std::string sums = Concat(": ", SumInWords(balance, refusal.needed.*balance.unit), " needed, ",
+                            SumInWords(balance, balance.unspent()), " left");
+  if (const int64_t estimated = refusal.estimated.*balance.unit; estimated > 0) {
+    Append(sums, ", ", SumInWords(balance, estimated), " estimated for all calls of the question");
+  }
+  const std::string message = RefusalInWords(refusal, sums, shares_ledger);
+  return balance.scope == LimitBalance::Scope::kTotal ? absl::OutOfRangeError(message)
+                                                      : absl::ResourceExhaustedError(message);
+}
+
+std::string SpentLimitInWords(const Refusal& refusal, bool shares_ledger) {
+  return RefusalInWords(refusal, "", shares_ledger);
+}
+
+std::string DelayInWords(const LimitBalance& balance, bool shares_ledger) {
+  return Concat(BudgetInWords(balance), " has delayed a call, because running calls held the rest",
+                RemedyInWords(balance, shares_ledger));
+}
+
+}  // namespace decentd::spending

@@ -1,0 +1,157 @@
+"""While enough money is left, the budget of `up` hardly changes an answer, its time or its price.
+
+DECENTD_SPENDING_SEEDS=20 runs more concurrent tables."""
+
+import json
+import random
+import re
+import subprocess
+import threading
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+import test_spending
+from exit_statuses import FAILED
+from fake_model import ANSWER
+from programs import PATIENCE_SECONDS, program, wait_until
+from thinkers import ThinkingCouncil
+from up_home import Home
+
+LONG_THOUGHT = "Why? think-12000 judge-think-2000"
+LONG_ROW = "letters " * 2000
+
+
+def setUpModule():
+    test_spending.setUpModule()
+
+
+def warned(reply):
+    return {warning["code"] for warning in reply["decent"].get("warnings", [])}
+
+
+class Council(unittest.TestCase):
+    def start(self, budget):
+        self.council = ThinkingCouncil(self, budget)
+        self.models = self.council.models
+        return self.council
+
+    def answers(self):
+        return [bill for bill in self.models.bills if bill.kind == ANSWER]
+
+
+class Questions(Council):
+    def test_long_thoughts_are_repeated_together_and_only_once(self):
+        council, together = self.start(1), threading.Barrier(3, timeout=PATIENCE_SECONDS / 2)
+        self.models.before_reply = lambda bill: bill.cut or together.wait()
+        first = council.chat(LONG_THOUGHT)
+        self.assertFalse(together.broken)
+        self.assertEqual(first["decent"]["answers"]["received"], 3)
+        self.assertEqual(warned(first), {"slowed_by_budget"})
+
+        council.leave(5)
+        self.assertEqual(warned(council.chat(LONG_THOUGHT)), set())
+        limited = self.models.usd()
+        council.up("--budget", "none", "--no-test")
+        council.chat(LONG_THOUGHT)
+        self.assertAlmostEqual(limited / (self.models.usd() - limited), 1, delta=0.01)
+
+    def test_a_stopped_question_counts_its_bill(self):
+        council = self.start(40)
+        for text in "Hi", LONG_THOUGHT, "word " * 80_000:
+            council.stop(text)
+            wait_until(lambda: abs(council.usage() - self.models.usd()) < 1e-4, "the reports")
+        self.assertEqual(len(self.models.bills), 9, "a stopped call is not repeated")
+        council.stop("Hi again", drafts=True)
+        wait_until(
+            lambda: 0.08 < council.usage() - self.models.usd() < 0.09, "the limit of one stream"
+        )
+
+    def test_a_document_is_paid_only_if_its_round_can_end(self):
+        council = self.start(1)
+        for tokens in 130_000, 100_000:
+            error = council.run("ask", "-", text="abc " * tokens, expect=FAILED).stderr
+            needed, left, estimated = map(float, re.findall(r"\$([\d.]*\d)", error)[:3])
+            self.assertTrue(left == 1 < needed < estimated, error)
+            self.assertNotIn("midnight", error)
+        self.assertEqual(self.models.bills, [])
+        self.assertEqual(council.chat("abc " * 70_000)["decent"]["answers"]["received"], 2)
+
+    def test_the_asker_and_doctor_read_of_a_delay(self):
+        council = self.start(0.3)
+        self.models.replies.clear()
+        council.client.begin("This question holds the money.")
+        wait_until(lambda: len(self.models.bills) == 3, "its requests")
+
+        def notices():
+            members = council.client.call("GET", "/v1/status")[2]["members"]
+            return [member["budget_notice"] for member in members]
+
+        with ThreadPoolExecutor() as pool:
+            self.models.seconds = [2.5, 0, 0]  # `ask` reads the status every two seconds
+            asked = pool.submit(council.run, "ask", "This one waits.", "--wait-for-all")
+            wait_until(lambda: all(notices()), "the notices of all members")
+            notice, doctor = notices()[0], council.run("doctor", "--json", expect=None).stdout
+            self.models.replies.set()
+        self.assertIn("spending.max_cost_usd_per_day", notice)
+        self.assertIn("spending.max_cost_usd_per_day", asked.result().stderr)
+        self.assertIn("DecentdOverBudget", doctor)
+        self.assertNotRegex(doctor, "missing members|test both models")
+
+
+class Tables(Council):
+    def test_a_table_that_needs_most_of_the_budget_has_all_members(self):
+        council = self.start(1)
+        self.models.seconds = [0, 0, 0.5]
+        rows, done = council.batch("long", [LONG_ROW] * 32)
+        self.assertEqual([row["answer"] for row in rows], ["A"] * 32, done.stderr)
+        self.assertEqual(len(self.answers()), 3 * 32)
+        self.assertTrue(0.75 < self.models.usd() < 0.8, self.models.usd())
+
+    def test_concurrent_tables_end_when_the_money_does(self):
+        council = self.start(0)
+        for seed in range(test_spending.SEEDS):
+            chance = random.Random(seed)
+            council.leave(budget := chance.uniform(0.2, 0.8))
+            self.models.seconds = chance.sample([0, 0.1, 0.5], 3)
+            self.models.label = lambda node, row: "AB"[node == row % 9]
+            names = f"first-{seed}", f"second-{seed}"
+            with ThreadPoolExecutor() as pool:
+                tables = list(pool.map(lambda name: council.batch(name, [LONG_ROW] * 16), names))
+            labels = [row for rows, _ in tables for row in rows if row["answer"]]
+            print(f"seed {seed}: {len(labels)} rows for ${self.models.usd():.2f} of ${budget:.2f}")
+            self.assertTrue(0.7 * budget < self.models.usd() <= budget, seed)
+            self.assertGreater(len(labels), budget / 0.07, seed)
+
+    def test_labels_have_low_limits_so_broken_connections_cost_little(self):
+        council = self.start(1)
+        self.models.dropped_below = 24
+        rows, done = council.batch("broken", ["word " * 800] * 24)
+        self.assertEqual([row["answer"] for row in rows], ["A"] * 24, done.stderr)
+        self.assertLessEqual(max(bill.limit for bill in self.answers()), 1024)
+        print(f"${council.usage():.2f} counted for ${self.models.usd():.2f}")
+        self.assertTrue(self.models.usd() < council.usage() < 0.55, council.usage())
+
+    def test_the_lowest_estimate_includes_known_thoughts(self):
+        council = self.start("none")
+        council.batch("first", ["think-2000"] * 2)
+        _, done = council.batch("second", ["think-2000"] * 8, "--estimate")
+        lowest = float(re.search(r"If all agree:.*?([\d.]+) USD", done.stdout + done.stderr)[1])
+        self.assertTrue(0.6 < lowest / (4 * self.models.usd()) <= 1, lowest)
+
+
+class Settings(unittest.TestCase):
+    def test_limits_that_cannot_work_are_named(self):
+        home = Home(self)
+        home.variables.update(XAI_API_KEY="secret", XAI_BASE_URL=home.servers[0].url_of(0))
+        self.assertNotIn("thoughts", home.run("up", "xai/grok-4.7", "--no-test").stderr)
+        self.assertIn("thoughts", home.run("up", "--budget", "1", "--no-test").stderr)
+        self.assertIn("thoughts", home.run("doctor", "--json", expect=None).stdout)
+
+        config = home.council / "nodes/node1/node.yaml"
+        misspelt = "\nspending:\n  members: {Node1: {max_tokens_per_day: 0}}\n"
+        config.write_text(config.read_text().replace("\nspending:\n", misspelt))
+        checked = home.json("config", "check", "--dir", config.parent)
+        self.assertIn("Node1", json.dumps(checked["warnings"]))
+        reload = program("decentd"), "--config", config, "--reload"
+        done = subprocess.run(reload, env=home.variables, capture_output=True, check=True)
+        self.assertIn(b"Node1", done.stderr)
