@@ -256,19 +256,20 @@ std::string LabelsAsJson(const nlohmann::json& schema, std::string_view reply, b
       nlohmann::json::object({{request->name, request->is_list ? list : list[0]}}));
 }
 
-bool LeavesLabelInDoubt(const nlohmann::json& schema, std::string_view reply) {
-  if (CheckJson(Trim(reply), {.unique_names = true}).ok()) return false;
+LabelDoubt DoubtAboutLabel(const nlohmann::json& schema, std::string_view reply) {
+  if (CheckJson(Trim(reply), {.unique_names = true}).ok()) return LabelDoubt::kNone;
   const std::optional<LabelRequest> request = LabelRequestOf(schema);
-  if (!request) return false;
+  if (!request) return LabelDoubt::kNone;
   const LooseJson loose = FindLooseJson(reply);
-  if (!loose.complete || loose.values.empty()) return true;
+  if (!loose.complete || loose.values.empty()) return LabelDoubt::kValue;
   const std::string_view value = loose.values[0].text;
   const auto differs = [&](const LooseValue& other) { return other.text != value; };
   if (std::ranges::any_of(loose.values, differs) || !IsUniqueObject(std::string(value)))
-    return true;
+    return LabelDoubt::kValue;
   const auto offset = static_cast<size_t>(value.data() - reply.data());
   // Earlier lines can weigh all labels, but each later one can correct the value.
-  return request->labels.HasRival(reply.substr(reply.rfind('\n', offset) + 1), value);
+  const std::string_view later = reply.substr(reply.rfind('\n', offset) + 1);
+  return request->labels.HasRival(later, value) ? LabelDoubt::kWord : LabelDoubt::kNone;
 }
 
 }  // namespace decentd::llm

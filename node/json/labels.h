@@ -48,8 +48,12 @@ bool IsLabelSchema(const nlohmann::json& schema);
 // them in another form. Otherwise empty. Prose names no label, because any word can deny it.
 std::string LabelsAsJson(const nlohmann::json& schema, std::string_view reply, bool sets);
 
-// Whether the schema requests only labels, and the JSON in the reply has a rival: another value, or
-// another label in its line or in a later one.
-bool LeavesLabelInDoubt(const nlohmann::json& schema, std::string_view reply);
+enum class LabelDoubt {
+  kNone,
+  kWord,   // another label is in the value's line or in a later one, perhaps as an ordinary word
+  kValue,  // the reply has another value
+};
+// Whether the JSON in the reply has a rival. kNone unless the schema requests only labels.
+LabelDoubt DoubtAboutLabel(const nlohmann::json& schema, std::string_view reply);
 
 }  // namespace decentd::llm

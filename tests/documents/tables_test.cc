@@ -209,14 +209,19 @@ TEST(Labels, AValueWithARivalIsInDoubt) {
   const nlohmann::json schema = SchemaOf(R"({"$ref": "#/$defs/l"})");
   const std::string value = R"({"answer": "bug"})";
   for (const char* rival : {R"({"answer": "C"})", "{answer: 'spam'}", "Ärger", R"({"ans)"}) {
-    EXPECT_TRUE(llm::LeavesLabelInDoubt(schema, Concat(rival, ", not ", value))) << rival;
-    EXPECT_TRUE(llm::LeavesLabelInDoubt(schema, Concat(value, ", not ", rival))) << rival;
-    EXPECT_TRUE(llm::LeavesLabelInDoubt(schema, Concat(value, "\n\nWait: ", rival))) << rival;
+    EXPECT_NE(llm::DoubtAboutLabel(schema, Concat(rival, ", not ", value)), llm::LabelDoubt::kNone)
+        << rival;
+    EXPECT_NE(llm::DoubtAboutLabel(schema, Concat(value, ", not ", rival)), llm::LabelDoubt::kNone)
+        << rival;
+    EXPECT_NE(llm::DoubtAboutLabel(schema, Concat(value, "\n\nWait: ", rival)),
+              llm::LabelDoubt::kNone)
+        << rival;
   }
-  EXPECT_TRUE(llm::LeavesLabelInDoubt(schema, R"({"answer": "C", "answer": "bug"})"));
+  EXPECT_NE(llm::DoubtAboutLabel(schema, R"({"answer": "C", "answer": "bug"})"),
+            llm::LabelDoubt::kNone);
   for (const std::string& reply :
        {value, "Sure: " + value, value + value, "No Ärger.\n" + value, value + "\nIt is a bug."}) {
-    EXPECT_FALSE(llm::LeavesLabelInDoubt(schema, reply)) << reply;
+    EXPECT_EQ(llm::DoubtAboutLabel(schema, reply), llm::LabelDoubt::kNone) << reply;
   }
 }
 

@@ -145,7 +145,8 @@ Ending ReadEnding(const std::string& reason, Ending unknown) {
   return unknown;
 }
 
-std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawReply reply) {
+std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawReply reply,
+                                                  std::string* doubted) {
   const Sampling& sampling = call.conversation->sampling;
   const bool wants_json = RequestsJson(sampling);
   SpokenText spoken = SpokenPart(call, reply.text);
@@ -194,7 +195,7 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
   if (!wants_json) return completion;
   const std::string wrong = call.conversation->review && !call.judge
                                 ? JoinFindingLists(completion.text, cut)
-                                : TakeRequestedJson(sampling, completion.text, cut);
+                                : TakeRequestedJson(sampling, completion.text, cut, doubted);
   if (wrong.empty()) return completion;
   return cut ? CutReply(sampling, reply, wrong) : ReplyProblem{ProblemKind::kWrongJson, wrong};
 }

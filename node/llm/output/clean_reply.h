@@ -58,7 +58,9 @@ struct ReplyProblem {
 
 // Removes thoughts, reads and checks tool calls, applies `stop`, and extracts the requested JSON. A
 // judgement keeps its thoughts, because the score parser can distinguish them from quotations.
-std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawReply reply);
+// `doubted`: as for TakeRequestedJson.
+std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawReply reply,
+                                                  std::string* doubted = nullptr);
 
 // The result of a call that ends with this problem.
 CallFailure FailureOf(ReplyProblem problem);

@@ -1,6 +1,7 @@
 #include "node/llm/output/requested_json.h"
 
 #include <string_view>
+#include <utility>
 
 #include "nlohmann/json.hpp"
 #include "node/json/reader.h"
@@ -27,6 +28,15 @@ bool HasOwnLines(std::string_view text, std::string_view part) {
   return (before == text.npos || text[before] == '\n') && (after == text.npos || text[after] == '\n');
 }
 
+// "No" is a label, and also an ordinary word in the reason for a "yes".
+bool StaysInDoubt(const Json& schema, std::string_view answer, const std::string& value,
+                  std::string* doubted) {
+  const LabelDoubt doubt = DoubtAboutLabel(schema, answer);
+  if (doubt != LabelDoubt::kWord || doubted == nullptr) return doubt != LabelDoubt::kNone;
+  const std::string earlier = std::exchange(*doubted, value);
+  return earlier.empty() || ParseJson<Json>(earlier) != ParseJson<Json>(value);
+}
+
 }  // namespace
 
 bool RequestsJson(const Sampling& sampling) {
@@ -40,7 +50,8 @@ bool RequestsLabels(const Sampling& sampling) {
   return schema != nullptr && IsLabelSchema(*schema);
 }
 
-std::string TakeRequestedJson(const Sampling& sampling, std::string& answer, bool cut) {
+std::string TakeRequestedJson(const Sampling& sampling, std::string& answer, bool cut,
+                              std::string* doubted) {
   const Json format = BoundedObject(sampling.response_format);
   const Json* schema = MemberAt(format, {"json_schema", "schema"});
   const bool sets = TextAt(format, {"json_schema", "name"}) == kLabelSetFormat;
@@ -64,7 +75,7 @@ std::string TakeRequestedJson(const Sampling& sampling, std::string& answer, boo
       has_own_lines = own;
     }
   }
-  if (!found.empty() && schema != nullptr && LeavesLabelInDoubt(*schema, answer)) {
+  if (!found.empty() && schema != nullptr && StaysInDoubt(*schema, answer, found, doubted)) {
     found.clear();
     violation = "the reply has more than one answer";
   }

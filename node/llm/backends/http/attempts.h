@@ -116,7 +116,8 @@ class Attempts {
   bool asks_abilities_ = false;
   uint32_t list_tokens_ = 0;  // the node's own limit for a reviewer's reply, or 0
   uint32_t failed_replies_ = 0, rejections_ = 0;
-  uint32_t errors_ = 0;  // unusable replies, and errors that are not temporary
+  std::string doubted_value_;  // of an earlier reply; see TakeRequestedJson
+  uint32_t errors_ = 0;        // unusable replies, and errors that are not temporary
   std::optional<Usage> spent_;
   uint64_t cut_at_ = 0;  // as in spending::ReplyRange
   bool cut_by_budget_ = false;

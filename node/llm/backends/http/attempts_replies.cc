@@ -196,7 +196,7 @@ Attempts::Outcome Attempts::Clean(RawReply reply, const TokenCounts& tokens) {
   const bool thinks = reply.has_thoughts || FindThoughtTag(reply.text, 0);
   const bool cut = reply.ending == Ending::kCut;
   const bool loops = IsCutLoop(call_, reply);
-  auto cleaned = CleanReply(call_, std::move(reply));
+  auto cleaned = CleanReply(call_, std::move(reply), &doubted_value_);
   if (cut && !loops && IsCutByCap(cleaned, tokens)) {
     cut_at_ = cap_;
     cut_by_budget_ = true;
