@@ -6,6 +6,15 @@ add_compile_options("$<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=400000>")
 # Ninja can then start a large unit early, so that no core idles at the end.
 set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
 
+# Ninja's default counts only processors. -DCMAKE_JOB_POOL_COMPILE= lifts this limit.
+execute_process(COMMAND bash -c ". deploy/lib/checks.sh && jobs_in_memory MemTotal"
+                WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+                OUTPUT_VARIABLE jobs_in_memory OUTPUT_STRIP_TRAILING_WHITESPACE)
+if(jobs_in_memory AND NOT DEFINED CMAKE_JOB_POOL_COMPILE)
+  set_property(GLOBAL APPEND PROPERTY JOB_POOLS memory=${jobs_in_memory} ${CMAKE_JOB_POOLS})
+  set(CMAKE_JOB_POOL_COMPILE memory)
+endif()
+
 # decentd_optimise_less(target ...): for code whose time goes into models and networks.
 function(decentd_optimise_less)
   foreach(target ${ARGN})

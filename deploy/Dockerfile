@@ -38,12 +38,14 @@ COPY storage storage
 COPY node node
 COPY tools tools
 COPY deploy/examples/questions.jsonl deploy/examples/
-# Compilations need up to 1.9 GB each; --build-arg JOBS=1 on a small machine.
+COPY deploy/lib/checks.sh deploy/lib/
+# The number of concurrent compilations; default: what the processors and the memory allow.
 ARG JOBS=
 ARG DECENTD_COMMIT
 RUN cmake --preset release -DDECENTD_BUILD_TESTS=OFF -DDECENTD_BUILD_BENCH=OFF \
         -DDECENTD_OPTIMISE_ALL=ON -DCMAKE_INSTALL_PREFIX=/usr/local \
-    && cmake --build --preset release -- -j "${JOBS:-$(nproc)}"
+    && cmake --build --preset release \
+        -- -j "${JOBS:-$(bash -c '. deploy/lib/checks.sh && build_jobs')}"
 # What is only installed comes late, so that a changed page compiles nothing.
 COPY LICENSE README.md ./
 COPY deploy/examples deploy/examples

@@ -51,12 +51,37 @@ need_port() {
     "Stop this process, or choose another port with $other."
 }
 
-# Prints the number of concurrent compilations. Each needs up to 1.9 GB of memory.
+# memory_mb FIELD [ROOT]: prints this field of /proc/meminfo, or a lower limit of this process's
+# control group or its parents. In a container, /proc/meminfo describes the whole machine.
+memory_mb() {
+  local mb controllers group folder file bytes
+  mb=$(awk -v field="$1:" '$1 == field { print int($2 / 1024) }' "${2-}/proc/meminfo")
+  while IFS=: read -r _ controllers group; do
+    [[ -z $controllers || ,$controllers, == *,memory,* ]] || continue
+    group=$group/
+    while [[ $group == */* ]]; do
+      group=${group%/*}
+      folder=${2-}/sys/fs/cgroup/$controllers$group
+      for file in memory.max memory.high memory.limit_in_bytes; do
+        bytes=$(cat "$folder/$file" 2>/dev/null) || continue
+        if [[ $bytes =~ ^[0-9]{1,18}$ ]] && ((bytes >> 20 < mb)); then mb=$((bytes >> 20)); fi
+      done
+    done
+  done < <(cat "${2-}/proc/self/cgroup" 2>/dev/null)
+  echo "$mb"
+}
+
+# jobs_in_memory FIELD [ROOT]: prints how many compilations fit. Each needs up to 1.9 GB.
+jobs_in_memory() {
+  local jobs
+  jobs=$(($(memory_mb "$@") / 1900))
+  echo $((jobs > 1 ? jobs : 1))
+}
+
+# Prints the number of concurrent compilations.
 build_jobs() {
-  local memory_mb jobs
-  memory_mb=$(awk '/^MemAvailable/ { print int($2 / 1024) }' /proc/meminfo)
-  jobs=$((memory_mb / 1900))
-  ((jobs >= 1)) || jobs=1
+  local jobs
+  jobs=$(jobs_in_memory MemAvailable)
   ((jobs <= $(nproc))) || jobs=$(nproc)
   echo "$jobs"
 }
