@@ -1,4 +1,4 @@
-# A council of up to four models. The machine needs only Docker (docs/start/INSTALL.md):
+# A council of up to four models. The machine needs only Docker (docs/operate/COMPOSE.md):
 #
 #   cp .env.example .env      # and enter your models and keys
 #   docker compose up -d
@@ -8,7 +8,8 @@ x-node: &node
   extends: {file: deploy/compose.base.yaml, service: node}
   pull_policy: never
   depends_on: {setup: {condition: service_completed_successfully}}
-  labels: {decentd.revision: "${DECENTD_MODELS}"}
+  labels:
+    decentd.revision: "${DECENTD_MODELS} ${DECENTD_BUDGET:-} ${DECENTD_ROSTER_VERSION:-}"
 
 services:
   # Tests the models, fills the nodes' volumes, and ends. Only this container receives all keys.
@@ -31,27 +32,36 @@ services:
       - node2:/nodes/node2
       - node3:/nodes/node3
       - node4:/nodes/node4
+      - ledger:/ledger
+      # The databases show which proposals the nodes have approved.
+      - node1-data:/data/node1:ro
+      - node2-data:/data/node2:ro
+      - node3-data:/data/node3:ro
+      - node4-data:/data/node4:ro
 
   alice:
     <<: *node
-    volumes: ["node1:/var/lib/decentd", "node1-data:/var/lib/decentd/data"]
+    volumes: ["node1:/var/lib/decentd", "node1-data:/var/lib/decentd/data", "ledger:/var/ledger"]
     # The HTTP API has no TLS here, so only this machine can connect.
     ports: ["127.0.0.1:${DECENTD_PORT:-8400}:8400"]
   bob:
     <<: *node
-    volumes: ["node2:/var/lib/decentd", "node2-data:/var/lib/decentd/data"]
+    volumes: ["node2:/var/lib/decentd", "node2-data:/var/lib/decentd/data", "ledger:/var/ledger"]
   carol:
     <<: *node
-    volumes: ["node3:/var/lib/decentd", "node3-data:/var/lib/decentd/data"]
+    volumes: ["node3:/var/lib/decentd", "node3-data:/var/lib/decentd/data", "ledger:/var/ledger"]
   dave:
     <<: *node
-    volumes: ["node4:/var/lib/decentd", "node4-data:/var/lib/decentd/data"]
+    volumes: ["node4:/var/lib/decentd", "node4-data:/var/lib/decentd/data", "ledger:/var/ledger"]
+    # Without this variable, Docker chooses a port, and the node does not listen there.
+    ports: ["127.0.0.1:${DECENTD_SPARE_PORT:-}:8400"]
 
 networks:
   council:
 
 volumes:
   common:
+  ledger:  # the nodes' spending under DECENTD_BUDGET
   node1:
   node1-data:
   node2:

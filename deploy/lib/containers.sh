@@ -191,6 +191,9 @@ set_up_council() {
   for ((i = 1; i <= count || i <= ${#models[@]}; i++)); do
     name=$(node_name "$i")
     run+=(--mount "src=${project}_$name,dst=/nodes/node$i,$label.project=$project,$label.volume=$name")
+    if docker volume inspect "${project}_$name-data" >/dev/null 2>&1; then
+      run+=(--mount "src=${project}_$name-data,dst=/data/node$i,readonly")
+    fi
   done
   for name in $(compgen -e); do
     case $name in
@@ -270,7 +273,7 @@ show_status() {
 remove_files() {
   if has_any complete unfinished secrets/alice_passphrase; then
     rm -rf "${dir:?}"/{secrets,client,roster.yaml,roster.applied,roster.hooks,names,complete,unfinished} \
-      "$dir"/rounds/*.bundle
+      "$dir/roster.yaml.earlier" "$dir"/rounds/*.bundle
   fi
   rm -f "$dir"/{compose.env,compose.more.yaml}
   remove_leftovers

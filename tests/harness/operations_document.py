@@ -3,7 +3,7 @@
 The mark after a block's language names the test that runs it: `council`
 (test_operations_document.py and test_byzantine.py), `members` (test_founding.py),
 `machine` and `source` (tests/package),
-`compose` (tests/containers), `kubernetes` (tests/kubernetes/run), or `elsewhere` (none).
+`compose` and `docker` (tests/containers), `kubernetes` (tests/kubernetes/run), or `elsewhere` (none).
 Blocks without a mark are for a council of
 `up` (test_quickstart.py, test_receipts.py and test_tutorial.py).
 """
@@ -16,8 +16,9 @@ import subprocess
 from programs import PATIENCE_SECONDS, ROOT, environment, program
 
 PAGES = ["start/INSTALL", "operate/SERVICE", "operate/ACCESS", "reference/CONFIGURATION",
-         "operate/OPERATIONS", "operate/SETUP", "operate/PROOFS", "operate/KUBERNETES"]
-PLACES = ["council", "members", "machine", "source", "compose", "kubernetes", "elsewhere"]
+         "operate/OPERATIONS", "operate/SETUP", "operate/PROOFS", "operate/KUBERNETES",
+         "operate/COMPOSE"]
+PLACES = ["council", "members", "machine", "source", "compose", "docker", "kubernetes", "elsewhere"]
 _FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$", re.MULTILINE)
 
 

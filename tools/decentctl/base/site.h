@@ -49,6 +49,8 @@ struct Site {
   fs::path Config(size_t node) const {
     return only_node.empty() ? Folder(node) / "node.yaml" : only_node;
   }
+  // Where the container of the setup can read a node's database.
+  static fs::path DataVolume(size_t node) { return Concat("/data/node", node + 1); }
   fs::path RosterFile() const { return common / "roster.yaml"; }
   // A copy from the last start. It reveals edits, and still verifies the earlier proofs.
   fs::path AppliedRosterFile() const { return common / "roster.applied"; }

@@ -11,10 +11,13 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "crypto/digest.h"
 #include "node/config/files.h"
 #include "tools/decentctl/commands.h"
+#include "tools/decentctl/commands/up/common_files.h"
+#include "tools/decentctl/commands/up/container_settings.h"
+#include "tools/decentctl/commands/up/council_budget.h"
 #include "tools/decentctl/commands/up/model_check.h"
+#include "tools/decentctl/commands/up/node_rosters.h"
 #include "tools/decentctl/commands/up/placement.h"
 #include "tools/decentctl/commands/up/pods.h"
 #include "tools/decentctl/commands/up/processes.h"
@@ -25,23 +28,13 @@ namespace {
 
 constexpr uid_t kNodeUser = 7400;  // as in deploy/Dockerfile
 constexpr const char* kNoKey = "none";
-constexpr size_t kMinCouncilKeyBytes = 16;
 
 struct ContainerArguments {
   std::vector<std::string> models;
-  bool secrets = false, no_test = false;
+  bool secrets = false, no_test = false, upgrade = false;
   int port = 8400;
   std::string pods{};
 };
-
-// Some readers of .env pass a comment on as the value, or as its end.
-absl::Status CheckNoComment(const std::string& variable) {
-  const std::string value = " " + ProcessEnvironment()(variable).value_or("");
-  if (!ContainsAny(value, {" #", "\t#"})) return absl::OkStatus();
-  return InvalidArgument("the value of ", variable,
-                         " contains a comment, which begins with '#'; "
-                         "in .env, move the comment to a line of its own");
-}
 
 // Adds the API keys of the models to the plan. Returns the members with a new model or key. Their
 // settings come from the arguments, because a compromised node can edit its own node.yaml.
@@ -61,6 +54,10 @@ absl::StatusOr<std::vector<NodeConfig>> PlanModelKeys(const Site& site,
       const absl::StatusOr<NodeConfig> config = ConfigWithOnly(members[i], i);
       if (!config.ok()) return config.status();
       changed.push_back(*config);
+      if (Exists(kLedgerVolume)) {  // the test requests count towards the budget
+        changed.back().spending.ledger = kLedgerVolume;
+        changed.back().roster = site.RosterFile();
+      }
     } else if (!stored.empty()) {
       continue;
     } else if (!site.secrets.empty()) {  // version 0.1 had one key for all members
@@ -69,16 +66,6 @@ absl::StatusOr<std::vector<NodeConfig>> PlanModelKeys(const Site& site,
     plan.files.push_back({file, key.empty() ? kNoKey : key, /*secret=*/true});
   }
   return changed;
-}
-
-absl::Status PlanCouncilKey(const Site& site, Plan& plan) {
-  const std::string key(Trim(ProcessEnvironment()("COUNCIL_API_KEY").value_or("")));
-  if (key.size() < kMinCouncilKeyBytes) {
-    return InvalidArgument("COUNCIL_API_KEY has ", key.size(), " characters (minimum ",
-                           kMinCouncilKeyBytes, "); set it in .env to a random text");
-  }
-  plan.files.push_back({site.SecretFile(0, "api_keys"), Sha256(key).Hex() + "\n"});
-  return absl::OkStatus();
 }
 
 // Follows no links.
@@ -95,16 +82,17 @@ absl::Status GiveAway(const fs::path& path, uid_t user, gid_t group) {
   return status;
 }
 
-absl::Status SetOwners(const Site& site, size_t nodes) {
+absl::Status SetOwners(const Site& site) {
   struct stat user {};
   absl::Status status = absl::ErrnoToStatus(stat(site.common.c_str(), &user) == 0 ? 0 : errno,
                                             "cannot read /council");
   for (const fs::path& path :
        {site.RosterFile(), site.AppliedRosterFile(), site.CompleteFile(), site.common / "client",
-        NamesFile(site), site.common / kRosterOfOldHooks}) {
+        NamesFile(site), site.common / kRosterOfOldHooks, site.common / "roster.yaml.earlier"}) {
     status.Update(GiveAway(path, user.st_uid, user.st_gid));
   }
-  for (size_t i = 0; i < nodes; ++i) {
+  status.Update(GiveAway(kLedgerVolume, kNodeUser, kNodeUser));
+  for (size_t i = 0; Exists(site.Folder(i)); ++i) {
     for (const fs::path& path :
          {site.Folder(i), site.SecretFile(i, kModelKeySecret), site.SecretFile(i, "passphrase")}) {
       status.Update(GiveAway(path, kNodeUser, kNodeUser));
@@ -128,6 +116,36 @@ absl::Status CheckServices(const Site& site, const std::vector<Member>& members)
   return absl::OkStatus();
 }
 
+// Stays valid if the models fail their test, because the nodes have already made these changes.
+absl::Status CatchUpWithNodes(const Site& site, const LockedFolder& folder,
+                              const Context& context) {
+  absl::Status status = folder.ApplyPending();
+  const bool was_complete = Exists(site.CompleteFile());
+  if (status.ok()) status = folder.Commit(FollowNodes(site));
+  if (status.ok()) status = folder.ApplyPending();
+  if (!status.ok() || !Exists(site.CompleteFile())) return status;
+  if (!was_complete) context.err << "Restored the volume 'common' from the nodes.\n";
+  return SetOwners(site);
+}
+
+void WarnOfContainers(const Site& site, const Plan& plan, const Context& context) {
+  for (const std::string& warning : plan.warnings) context.Warn(warning);
+  for (size_t i = 0; i < plan.nodes.size(); ++i) {
+    const bool has_voted = Exists(site.Folder(i) / "identity.binding");
+    if (has_voted && Exists(Site::DataVolume(i)) && AdoptedRosters(Site::DataVolume(i)).empty()) {
+      context.Warn(Concat(
+          "found no readable database of ", NameOfNode(i),
+          "; if this node does not start, follow 'A lost volume' in docs/operate/COMPOSE.md"));
+    }
+  }
+  const int version = plan.roster.parameters().version, newest = NewRosterParameters().version;
+  if (version == newest) return;
+  context.Warn(Concat("the council has roster version ", version, "; for the newest rule, ",
+                      site.secrets.empty()
+                          ? Concat("add the line DECENTD_ROSTER_VERSION=", newest, " to .env")
+                          : "run deploy/compose up --upgrade"));
+}
+
 absl::Status SetUpContainers(const ContainerArguments& arguments, const Context& context) {
   if (!arguments.pods.empty()) {
     return SetUpPods(arguments.pods, arguments.models, !arguments.no_test, context);
@@ -142,11 +160,12 @@ absl::Status SetUpContainers(const ContainerArguments& arguments, const Context&
                   .secrets = arguments.secrets ? "/council/secrets" : "",
                   .client_port = arguments.port};
   if (!Exists(site.common) || !Exists(site.Folder(0))) {
-    return InvalidArgument("found no volumes at /council and /nodes; see docs/start/INSTALL.md");
+    return InvalidArgument("found no volumes at /council and /nodes; see docs/operate/COMPOSE.md");
   }
   const auto lock = LockedFolder::Open(site.common, context.err);
-  absl::Status status = lock.ok() ? (*lock)->ApplyPending() : lock.status();
-  if (!status.ok()) return status;
+  absl::Status status = lock.ok() ? CatchUpWithNodes(site, **lock, context) : lock.status();
+  const absl::StatusOr<bool> upgrade = status.ok() ? WantsUpgrade(site) : status;
+  if (!upgrade.ok()) return upgrade.status();
   std::vector<std::string> models = arguments.models;
   if (models.empty()) {
     models = absl::StrSplit(ProcessEnvironment()("DECENTD_MODELS").value_or(""),
@@ -154,13 +173,15 @@ absl::Status SetUpContainers(const ContainerArguments& arguments, const Context&
   }
   const auto members = PlaceInCouncil(site, {models});
   status = members.ok() ? CheckServices(site, *members) : members.status();
-  absl::StatusOr<Plan> plan = status.ok() ? MakePlan(site, *members) : status;
+  absl::StatusOr<Plan> plan =
+      status.ok() ? MakePlan(site, *members, arguments.upgrade || *upgrade) : status;
   auto changed = plan.ok() ? PlanModelKeys(site, *members, *plan) : plan.status();
   if (!changed.ok()) return changed.status();
   std::erase_if(*changed, [&](const NodeConfig& node) { return UsesLocalModel(node, site); });
 
   status = CheckModelKeys(*changed);
-  if (status.ok() && !arguments.secrets) status = PlanCouncilKey(site, *plan);
+  if (status.ok() && !arguments.secrets) status = PlanContainerSettings(site, *plan);
+  if (status.ok() && !arguments.secrets) status = PlanCopiesOfNames(site, *plan);
   if (status.ok() && !arguments.no_test) status = TestModels(*changed, plan->roster, context);
   if (ContainsAny(MessageOf(status), {"host.docker.internal"})) {
     context.Warn(
@@ -168,10 +189,11 @@ absl::Status SetUpContainers(const ContainerArguments& arguments, const Context&
   }
   if (status.ok()) status = CommitPlan(*plan, **lock);
   if (status.ok()) status = (*lock)->ApplyPending();
-  if (status.ok()) status = SetOwners(site, plan->nodes.size());
+  if (status.ok()) status = SetOwners(site);
   if (!status.ok()) return status;
-  context.err << DescribeCouncil(*plan, context.screen);
+  context.err << DescribeCouncil(*plan, context.screen) << DescribeBudget(*plan);
   if (plan->before) context.err << DescribeChange(*plan->before, plan->roster, context.screen);
+  WarnOfContainers(site, *plan, context);
   if (!arguments.secrets) return status;
   // For deploy/compose.
   context.out << plan->nodes.size();
@@ -200,6 +222,9 @@ void AddContainersCommand(CLI::App& app, Context& context) {
       ->check(CLI::Range(1, 65535));
   command->add_option("--pods", arguments->pods, "Fill this folder of deploy/kubernetes/up instead")
       ->excludes("--secrets", "--port");
+  command
+      ->add_flag("--upgrade", arguments->upgrade, "Move the council to the newest roster version")
+      ->excludes("--pods");
   command->add_flag("--no-test", arguments->no_test, "Do not send test requests to the models");
   SetExamples(command, {"decentctl setup-containers openai/MODEL anthropic/MODEL ollama/MODEL"});
   SetAction(command, context, [arguments, &context] {

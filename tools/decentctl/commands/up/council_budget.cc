@@ -5,16 +5,17 @@
 #include <utility>
 
 #include "node/client/operator_client.h"
-#include "node/config/files.h"
 #include "node/config/spending_config.h"
 #include "node/text/text.h"
 #include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/commands/up/node_rosters.h"
 #include "tools/decentctl/commands/up/yaml_edit.h"
 
 namespace decentd::up {
 namespace {
 
-constexpr const char* kCouncilLedger = "../../ledger";  // from a node's folder, because homes move
+// From a node's folder, because homes move. compose.yaml mounts its volume at the same place.
+constexpr const char* kCouncilLedger = "../../ledger";
 
 void TightenLimits(spending::Limits& limits, const spending::Limits& other) {
   const auto tighten = [](std::optional<int64_t>& value, const std::optional<int64_t>& bound) {
@@ -37,14 +38,9 @@ bool ShareOneBudget(const spending::Config& a, const spending::Config& b) {
 
 absl::Status PlanSpendingSection(const fs::path& path, spending::Config config, Plan& plan) {
   if (!config.ledger.empty()) config.ledger = kCouncilLedger;
-  auto change = std::ranges::find(plan.files, path, &FileChange::path);
-  if (change == plan.files.end()) {
-    const absl::StatusOr<std::string> stored = ReadTextFile(path);
-    if (!stored.ok()) return stored.status();
-    change = plan.files.insert(plan.files.begin(), {path, *stored});
-  }
-  auto text = WithSection(change->content, path, "spending", RenderSpending(config));
-  if (text.ok()) change->content = *text;
+  absl::StatusOr<std::string> text = plan.TextOf(path);
+  if (text.ok()) text = WithSection(*text, path, "spending", RenderSpending(config));
+  if (text.ok()) plan.Set({path, *text});
   return text.status();
 }
 
@@ -57,7 +53,7 @@ absl::StatusOr<bool> PlanBudget(const Site& site, const std::optional<std::strin
       option || !plan.nodes.front().config.spending.ledger.empty() || !Exists(site.CompleteFile());
   const absl::StatusOr<std::optional<int64_t>> budget = ParseBudget(option.value_or("none"));
   if (!budget.ok()) return budget.status();
-  const size_t staying = plan.before ? plan.before->nodes().size() : 0;
+  const size_t staying = plan.before ? SeatingOf(site, *plan.before).nodes.size() : 0;
   spending::Limits strictest;
   bool moves_ledger = false;
   for (size_t i = 0; i < plan.nodes.size(); ++i) {

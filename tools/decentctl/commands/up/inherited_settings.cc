@@ -112,4 +112,9 @@ absl::StatusOr<std::string> WithInheritedSettings(const NodeYaml& joining,
   return text;
 }
 
+absl::StatusOr<std::string> WithHttpOf(const NodeYaml& source, const std::string& text,
+                                       const std::string& file) {
+  return WithSection(text, file, "http", RenderEntries("http", EntriesOfSection(source, "http")));
+}
+
 }  // namespace decentd::up

@@ -23,4 +23,8 @@ const NodeYaml* SourceOfApiKeys(const std::vector<NodeYaml>& staying);
 absl::StatusOr<std::string> WithInheritedSettings(const NodeYaml& joining,
                                                   const std::vector<NodeYaml>& staying);
 
+// `text` with the whole section `http` of `source`.
+absl::StatusOr<std::string> WithHttpOf(const NodeYaml& source, const std::string& text,
+                                       const std::string& file);
+
 }  // namespace decentd::up

@@ -5,6 +5,7 @@
 #include "node/config/roster_file.h"
 #include "node/core/check.h"
 #include "node/council/choice.h"
+#include "tools/decentctl/commands/up/node_rosters.h"
 #include "tools/decentctl/commands/up/plan.h"
 
 namespace decentd::up {
@@ -53,6 +54,9 @@ std::vector<Member> WithNewModels(const Site& site, const std::vector<PresentNod
   PlaceWhere(models, nodes, [&](const Unplaced& model, size_t node) {
     return node < present.size() && record.Gives(present[node].name, model.digest);
   });
+  PlaceWhere(models, nodes, [&](const Unplaced&, size_t node) {
+    return node >= present.size() || !present[node].removed;
+  });
   PlaceWhere(models, nodes, [](const Unplaced&, size_t) { return true; });
   Require(models.empty(), "each model has a node");
   return nodes;
@@ -67,10 +71,12 @@ struct StoredCouncil {
 absl::StatusOr<StoredCouncil> LoadStoredCouncil(Site site) {
   site.port_base = StoredPortBase(site);
   const absl::StatusOr<Roster> roster = LoadRoster(site.RosterFile());
-  const auto record = roster.ok() ? LoadNameRecord(site, roster->nodes()) : roster.status();
+  if (!roster.ok()) return roster.status();
+  const Seating seating = SeatingOf(site, *roster);
+  const auto record = LoadNameRecord(site, seating.nodes);
   if (!record.ok()) return record.status();
   StoredCouncil council{*roster, *record};
-  const std::vector<RosterNode>& members = roster->nodes();
+  const std::vector<RosterNode>& members = seating.nodes;
   for (size_t i = 0; i < members.size() || Exists(site.Config(i)); ++i) {
     const absl::StatusOr<LoadedNodeConfig> loaded = LoadNodeConfig(site.Config(i));
     const NodeConfig config = loaded.value_or(LoadedNodeConfig{}).config;
@@ -82,7 +88,8 @@ absl::StatusOr<StoredCouncil> LoadStoredCouncil(Site site) {
     if (!loaded.ok() && Exists(site.Config(i))) return loaded.status();
     council.nodes.push_back({members[i].name, ListedModel(site, config),
                              record->Gives(members[i].name, DigestOfModels(site, config)) &&
-                                 members[i].model_family.starts_with(ModelLabel(config))});
+                                 members[i].model_family.starts_with(ModelLabel(config)),
+                             seating.removed.contains(i)});
   }
   return council;
 }

@@ -17,6 +17,7 @@ struct PresentNode {
   // The council's own files have this model too. In a container, a faulty node could otherwise
   // claim another node's model, and receive its API key.
   bool confirmed = true;
+  bool removed = false;  // by a proposal, while its container remains
 };
 
 // Equal for a node and for the entry of the list that means it. Empty for a witness.

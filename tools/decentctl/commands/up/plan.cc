@@ -19,6 +19,7 @@
 #include "tools/cluster/find_program.h"
 #include "tools/decentctl/commands/up/inherited_settings.h"
 #include "tools/decentctl/commands/up/name_record.h"
+#include "tools/decentctl/commands/up/node_rosters.h"
 #include "tools/decentctl/commands/up/own_limits.h"
 #include "tools/decentctl/commands/up/yaml_edit.h"
 
@@ -111,7 +112,8 @@ class Planner {
       if (!applied.ok()) return applied.status();
       before_ = *applied;
       if (applied->cluster_id() != stored->cluster_id()) replaced_.push_back(*std::move(applied));
-      entries_ = stored->nodes();
+      seating_ = SeatingOf(site_, *stored);
+      entries_ = seating_.nodes;
       stored_ = *std::move(stored);
     } else if (Exists(site_.Config(0)) || Exists(site_.Folder(0) / "identity.binding")) {
       return absl::FailedPreconditionError(Concat(
@@ -130,7 +132,7 @@ class Planner {
       if (!status.ok()) return status;
     }
     RosterParameters parameters =
-        new_epoch_ || !stored_ ? NextParameters(stored_, entries_) : stored_->parameters();
+        new_epoch_ || !stored_ ? NextParameters(stored_, NextMembers()) : stored_->parameters();
     // An edit of node.yaml leaves the rules as they are.
     if (absl::Status status = PlanNames(); !status.ok()) return status;
     const RosterParameters newest = NewRosterParameters();
@@ -139,7 +141,31 @@ class Planner {
       parameters.version = newest.version;
       new_epoch_ = true;
     }
-    if (const std::string problem = Roster::Problem(entries_, parameters); !problem.empty()) {
+    const absl::StatusOr<Roster> next = NextRoster(parameters);
+    if (!next.ok()) return next.status();
+    const Roster& roster = *next;
+    if (absl::Status status = CheckSeating(roster); !status.ok()) return status;
+    if (!stored_ || !replaced_.empty() || moved_) PlanRosterFiles(roster);
+    Write(site_.AppliedRosterFile(), RenderRoster(roster));
+    if (absl::Status status = PlanClient(); !status.ok()) return status;
+    Write(site_.CompleteFile(), "");
+    return Plan{roster, std::move(nodes_), std::move(keys_), std::move(files_), before_, warnings_};
+  }
+
+ private:
+  std::vector<RosterNode> NextMembers() const {
+    if (stored_ && !new_epoch_ && !moved_) return stored_->nodes();
+    std::vector<RosterNode> members;
+    for (size_t i = 0; i < entries_.size(); ++i) {
+      if (!IsRemoved(i)) members.push_back(entries_[i]);
+    }
+    members.insert(members.end(), seating_.guests.begin(), seating_.guests.end());
+    return members;
+  }
+
+  absl::StatusOr<Roster> NextRoster(const RosterParameters& parameters) {
+    const std::vector<RosterNode> members = NextMembers();
+    if (const std::string problem = Roster::Problem(members, parameters); !problem.empty()) {
       return InvalidArgument(site_.RosterFile().string(), ": ", problem);
     }
     uint32_t epoch = stored_ ? stored_->epoch() : 1;
@@ -148,15 +174,43 @@ class Planner {
       replaced_.push_back(*stored_);
     }
     if (!replaced_.empty()) epoch = std::max(epoch, replaced_.back().epoch() + 1);
-    const Roster roster(epoch, entries_, parameters);
-    if (!stored_ || !replaced_.empty() || moved_) PlanRosterFiles(roster);
-    Write(site_.AppliedRosterFile(), RenderRoster(roster));
-    if (absl::Status status = PlanClient(); !status.ok()) return status;
-    Write(site_.CompleteFile(), "");
-    return Plan{roster, std::move(nodes_), std::move(keys_), std::move(files_), before_};
+    Roster roster(epoch, members, parameters);
+    if (!stored_ || (replaced_.empty() && !site_.containers)) return roster;
+    // A node that has approved a proposal does not start with a rival of the same epoch.
+    for (size_t i = 0; i < nodes_.size(); ++i) {
+      const fs::path data =
+          site_.containers ? Site::DataVolume(i) : fs::path(nodes_[i].config.data_directory);
+      if (!IsRemoved(i)) epoch = std::max(epoch, AcceptedEpoch(roster, AdoptedRosters(data)));
+    }
+    if (epoch == roster.epoch()) return roster;
+    warnings_.push_back(
+        Concat("the new roster replaces a proposal for epoch ", epoch - 1,
+               ", which a node has approved; if you still want that change, propose it again"));
+    if (replaced_.empty()) replaced_.push_back(*stored_);
+    return Roster(epoch, members, parameters);
   }
 
- private:
+  absl::Status CheckSeating(const Roster& roster) {
+    for (const size_t node : seating_.removed) {
+      warnings_.push_back(Concat("a proposal has removed the node of the container ",
+                                 NameOfNode(node), ", so it neither answers nor votes"));
+    }
+    if (replaced_.empty()) return absl::OkStatus();
+    if (std::ssize(seating_.guests) > roster.f()) {
+      return absl::FailedPreconditionError(
+          "this change needs a new roster, whose quorum would depend on members outside these "
+          "containers; undo the change, and use 'decentctl roster propose'");
+    }
+    for (const RosterNode& guest : seating_.guests) {
+      warnings_.push_back(Concat(guest.name,
+                                 " runs elsewhere, and needs the new roster; its operator runs "
+                                 "'decentctl join' with the line of 'decentctl roster line'"));
+    }
+    return absl::OkStatus();
+  }
+
+  bool IsRemoved(size_t node) const { return seating_.removed.contains(node); }
+
   void Write(const fs::path& path, const std::string& content) {
     const absl::StatusOr<std::string> present = ReadTextFile(path);
     if (!present.ok() || *present != content) files_.push_back({path, content});
@@ -169,7 +223,7 @@ class Planner {
   }
 
   // A node that left the council earlier returns with its key and its rounds.
-  bool Joins(size_t node) const { return !stored_ || node >= stored_->nodes().size(); }
+  bool Joins(size_t node) const { return node >= seating_.nodes.size(); }
 
   absl::Status PlanConfig(size_t node, const Member* member, bool upgrade) {
     const std::string path = site_.Config(node);
@@ -239,12 +293,25 @@ class Planner {
                        site_.secrets.empty() ? "" : site_.SecretFile(node, kPassphraseSecret)});
       key = keys_.back().identity->public_key();
     }
+    if (IsRemoved(node)) {
+      // The reason can be a leaked key, so the node returns only with a new one.
+      if (Exists(config.identity_key)) return CheckStaysRemoved(node, *member);
+      seating_.removed.erase(node);
+    }
     if (key == entry.key && !nodes_[node].new_model) return absl::OkStatus();
     new_epoch_ = true;
     entry.name = config.name;
     entry.key = key;
     entry.worker = entry.evaluator = member->kind != Member::Kind::kWitness;
     return absl::OkStatus();
+  }
+
+  absl::Status CheckStaysRemoved(size_t node, const Member& member) const {
+    if (!nodes_[node].new_model || member.kind == Member::Kind::kWitness) return absl::OkStatus();
+    return absl::FailedPreconditionError(
+        Concat(member.model, " needs the container ", NameOfNode(node),
+               ", whose node a proposal has removed; omit this model, or follow 'Replace a node' "
+               "in docs/operate/COMPOSE.md"));
   }
 
   // Also replaces the keys of a returning node, because they can have been revoked.
@@ -263,8 +330,9 @@ class Planner {
   absl::Status PlanNames() {
     Site before = site_;
     before.port_base = StoredPortBase(site_);
-    auto record = LoadNameRecord(before, stored_ ? stored_->nodes() : std::vector<RosterNode>());
+    auto record = LoadNameRecord(before, seating_.nodes);
     if (!record.ok()) return record.status();
+    for (const RosterNode& guest : seating_.guests) record->Retire({.member = guest.name});
     std::vector<NodeToName> names;
     for (size_t i = 0; i < nodes_.size(); ++i) {
       const NodeConfig& config = nodes_[i].config;
@@ -274,7 +342,8 @@ class Planner {
     record->Assign(names);
     for (size_t i = 0; i < nodes_.size(); ++i) {
       RosterNode& entry = entries_[i];
-      new_epoch_ |= entry.name != names[i].member || entry.model_family != names[i].family;
+      const bool differs = entry.name != names[i].member || entry.model_family != names[i].family;
+      new_epoch_ |= differs && !IsRemoved(i);
       entry.name = names[i].member;
       entry.model_family = names[i].family;
       absl::StatusOr<std::string> text = texts_[i];
@@ -295,7 +364,7 @@ class Planner {
     const std::string text = RenderRoster(roster);
     Write(site_.RosterFile(), text);
     for (size_t i = 0; i < nodes_.size(); ++i) {
-      if (nodes_[i].config.roster != site_.RosterFile())
+      if (!IsRemoved(i) && nodes_[i].config.roster != site_.RosterFile())
         Write(site_.Folder(i) / "roster.yaml", text);
     }
   }
@@ -340,6 +409,8 @@ class Planner {
   bool new_epoch_ = false;
   std::optional<Roster> stored_, before_;
   std::vector<Roster> replaced_;  // ascending by epoch
+  Seating seating_;               // of the stored roster
+  std::vector<std::string> warnings_;
   std::vector<RosterNode> entries_;
   std::vector<PlannedNode> nodes_;
   std::vector<std::string> texts_;  // each node.yaml, until it has its name
@@ -364,6 +435,21 @@ absl::StatusOr<std::string> PassphraseIn(const fs::path& file, const LockedFolde
 }
 
 }  // namespace
+
+absl::StatusOr<std::string> Plan::TextOf(const fs::path& path) const {
+  const auto change = std::ranges::find(files, path, &FileChange::path);
+  if (change != files.end()) return change->content;
+  return ReadTextFile(path);
+}
+
+void Plan::Set(FileChange change) {
+  const auto earlier = std::ranges::find(files, change.path, &FileChange::path);
+  if (earlier == files.end()) {
+    files.insert(files.begin(), std::move(change));
+  } else {
+    *earlier = std::move(change);
+  }
+}
 
 std::string ModelAndPlace(const NodeConfig& config) {
   const auto servers = ServersOf(config);

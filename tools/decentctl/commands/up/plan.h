@@ -35,6 +35,12 @@ struct Plan {
   std::vector<PlannedKey> keys;  // the missing ones
   std::vector<FileChange> files;
   std::optional<Roster> before{};  // of the last start
+  std::vector<std::string> warnings{};
+
+  // The file's content after the changes.
+  absl::StatusOr<std::string> TextOf(const fs::path& path) const;
+  // Replaces an earlier change of the same file.
+  void Set(FileChange change);
 };
 
 // A server's URL, or an agent's program, distinguishes models with the same name.

@@ -92,6 +92,7 @@ class Starter {
     }
     Print(*plan, is_default);
     if (plan->before) context_.err << DescribeChange(*plan->before, plan->roster, context_.screen);
+    for (const std::string& warning : plan->warnings) context_.Warn(warning);
     for (const std::string& warning : RuleWarnings(plan->roster)) context_.Warn(warning);
     for (const std::string& warning : NodesWithoutVote(*plan)) context_.Warn(warning);
     if (!arguments_.autostart) return ExitCode::kOk;

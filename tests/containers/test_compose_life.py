@@ -1,0 +1,126 @@
+"""A council of compose.yaml lives through changes and losses, in a seeded order."""
+
+import itertools
+import json
+import os
+import random
+import time
+import unittest
+
+from compose_user import APPLY, NODES, ComposeUser, block_with
+from container_cluster import build_image, docker, why_no_containers
+from exit_statuses import CONFIGURATION
+from fake_model import ANSWER
+from http_cluster import CHAT, question
+from releases import NEWEST, PRESENT
+
+SEED = int(os.environ.get("DECENTD_E2E_SEED", "1"))
+
+
+@unittest.skipIf(why_no_containers(), why_no_containers())
+class Life(unittest.TestCase):
+    def setUp(self):
+        build_image()
+        self.user = ComposeUser(self, NEWEST)
+        self.random, self.numbers = random.Random(SEED), itertools.count(3)
+        self.voters, self.rule = NODES, "patience_min: 30s"
+
+    def found_with_roster_version_6(self):
+        self.user.sh(f"docker compose build && {APPLY}")
+        self.user.in_volumes('sed -i "s/^version: 7/version: 6/" council/roster.* nodes/*/roster.*')
+        self.user.follow("up -d")
+
+    def upgrade(self):
+        self.user.check_out(PRESENT)
+        said = self.user.follow("compose build").stderr
+        self.assertIn(block_with("ROSTER_VERSION", "text").strip(), said)
+        self.assertIn("\nversion: 6", self.user.roster())
+
+    def upgrade_the_roster(self):
+        self.user.add_lines("ROSTER_VERSION")
+        self.user.follow(APPLY)
+        self.assertIn("\nversion: 7", self.user.roster())
+
+    def change_a_model(self):
+        number = next(self.numbers)
+        self.user.models[self.random.randrange(3)] = self.user.model(number)
+        self.user.follow(APPLY)
+        self.assertIn(f"fake-{number}", self.user.roster())
+
+    def mistype_a_model(self):
+        user, right = self.user, self.user.models
+        user.server.fail(99, ANSWER, "model not found", 404)
+        before = [user.container(node) for node in NODES], user.roster()
+        for wrong in user.model(99), "opnai/gpt-4o":
+            user.models = [wrong, *right[1:]]
+            user.follow(APPLY, expect=CONFIGURATION)
+        self.assertEqual(([user.container(node) for node in NODES], user.roster()), before)
+        user.models = right
+
+    def propose(self, nodes):
+        seconds = f"{30 + next(self.numbers)}s"
+        proposed = self.user.sh(block_with("roster propose").replace("1m", f"{seconds} --json"))
+        self.user.approve(json.loads(proposed.stdout)["id"], nodes)
+        return f"patience_min: {seconds}"
+
+    def approve_a_proposal(self):
+        self.rule = self.propose(NODES)
+        self.user.wait(lambda: all(self.rule in self.user.roster(one) for one in NODES), "switched")
+
+    def change_a_model_during_a_proposal(self):
+        self.propose(self.random.sample(NODES, 2))
+        self.change_a_model()
+
+    def lose_common(self):
+        before = self.user.roster()
+        self.user.lose("common")
+        self.user.follow(APPLY)
+        self.assertEqual(self.user.roster(), before)
+
+    def lose_the_database_of_alice(self):
+        user = self.user
+        key = docker("exec", user.container("alice"), "decentctl", "access", "add", "dana")
+        user.lose("node1-data")
+        self.assertIn("COMPOSE.md", user.follow(APPLY).stderr)
+        began, self.voters = time.monotonic(), NODES[1:]
+        user.add_lines("SPARE_PORT")
+        user.follow("--accept-lost-database")
+        user.wait_ready(self.voters)
+        self.assertEqual(user.get(CHAT, question(), key)[0], 200)
+        self.assertLess(time.monotonic() - began, 300)
+        self.assertEqual(user.get(CHAT, question(), key=None)[0], 401)
+        user.follow("rounds recover")
+        self.check_rounds(user.other_port)
+
+    def check_rounds(self, port):
+        for one in self.user.rounds:
+            status, shown = self.user.get(f"/v1/rounds/{one}", port=port)
+            self.assertEqual((status, shown.get("status")), (200, "decided"), shown)
+
+    def test_each_step_keeps_the_service_and_the_rounds(self):
+        user = self.user
+        steps = [
+            self.upgrade_the_roster,
+            self.change_a_model,
+            self.mistype_a_model,
+            self.approve_a_proposal,
+            self.change_a_model_during_a_proposal,
+            self.lose_common,
+            self.lose_the_database_of_alice,
+        ]
+        self.random.shuffle(steps)
+        for step in self.found_with_roster_version_6, self.approve_a_proposal, self.upgrade, *steps:
+            print(f"DECENTD_E2E_SEED={SEED}: {step.__name__}", flush=True)
+            step()
+            user.check_service(self.voters)
+            self.check_rounds(user.port)
+            self.assertIn(self.rule, user.roster())
+        self.assertEqual(user.get(CHAT, question(), port=user.other_port)[0], 503, "still absent")
+
+        user.settings |= {"DECENTD_PORT": user.port, "DECENTD_SPARE_PORT": ""}
+        user.follow("volume rm")
+        user.check_service()
+        self.assertIn("The answer of model", user.follow("decentctl ask").stdout)
+        listener = user.json("config", "show", node="dave")["http.listen"]["value"]
+        self.assertEqual(listener, "127.0.0.1:8400")
+        self.assertEqual(user.json("evidence", "ls")["evidence"], [])

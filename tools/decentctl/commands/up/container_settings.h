@@ -1,0 +1,24 @@
+// The settings of a council in Compose's .env, other than the models and their keys.
+#pragma once
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "tools/decentctl/commands/up/plan.h"
+
+namespace decentd::up {
+
+// Some readers of .env pass a comment on as the value, or as its end.
+absl::Status CheckNoComment(const std::string& variable);
+
+// Whether DECENTD_ROSTER_VERSION is newer than the stored roster. The line can thus stay in .env,
+// and does not undo a rule that the nodes approve later.
+absl::StatusOr<bool> WantsUpgrade(const Site& site);
+
+// Applies COUNCIL_API_KEY, DECENTD_BUDGET and DECENTD_SPARE_PORT.
+absl::Status PlanContainerSettings(const Site& site, Plan& plan);
+
+// Where setup sees the ledger that the nodes share under a budget.
+inline constexpr char kLedgerVolume[] = "/ledger";
+
+}  // namespace decentd::up
