@@ -14,6 +14,7 @@
 #include "crypto/tls_identity.h"
 #include "node/api/routes/http_api.h"
 #include "node/compat/listeners.h"
+#include "node/config/family_prices.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
 #include "node/config/spending_config.h"
@@ -67,6 +68,15 @@ absl::StatusOr<uint64_t> BindDatabase(const DaemonOptions& options, const Roster
   }
   const int64_t lost_until = absl::ToUnixMillis(absl::Now()) + kWatermarkMarginMs;
   return AcceptLostDatabase(store, file, lost_until + static_cast<int64_t>(lifetime), lost_until);
+}
+
+// The node knows its own prices. For the others, the roster's model has to suffice.
+CostEstimator::PricesOf OwnAndListPrices(const spending::Spending& own) {
+  return [&own](const RosterNode& member, Phase phase) {
+    const std::optional<spending::Rates> set =
+        member.name == own.node() ? own.PricesOf(phase) : std::nullopt;
+    return set ? set : ListRatesOfFamily(member.model_family);
+  };
 }
 
 // Signs the questions of clients that do not sign them. Other nodes do not know this key, so a new
@@ -131,7 +141,8 @@ absl::StatusOr<std::unique_ptr<HttpApi>> StartApi(const NodeConfig& config, Seat
                   },
               .drafts = drafts,
               .owners = std::make_shared<RoundOwners>(owners, seats),
-              .waiting = waiting});
+              .waiting = waiting,
+              .prices_before_bills = OwnAndListPrices(spending)});
 }
 
 std::string BackendName(const ModelBackend& backend) {

@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "crypto/signer.h"
+#include "node/api/ask/cost_estimator.h"
 #include "node/api/ask/round_owners.h"
 #include "node/api/waiting_clients.h"
 #include "node/council/council.h"
@@ -51,6 +52,7 @@ struct ApiNode {
   std::shared_ptr<DraftBoard> drafts = std::make_shared<DraftBoard>();
   std::shared_ptr<RoundOwners> owners{};  // only clients with an API key use it
   std::shared_ptr<WaitingClients> waiting = std::make_shared<WaitingClients>();
+  CostEstimator::PricesOf prices_before_bills = [](const RosterNode&, Phase) { return std::nullopt; };
   // Wraps the handler. If it is set, the caller decides whether other machines need API keys.
   std::function<HttpHandler(HttpHandler)> guard{};
 };
