@@ -14,6 +14,7 @@ import asyncio
 import contextlib
 import json
 import os
+import pathlib
 import secrets
 import signal
 import sys
@@ -30,6 +31,26 @@ os.environ.setdefault("OMP_WAIT_POLICY", "PASSIVE")
 CONTEXT_PER_SLOT = 4096
 
 
+def allowed_cores(processors: pathlib.Path = pathlib.Path("/sys/devices/system/cpu")) -> int:
+    """The physical cores that this process may use. Further threads would wait for each other."""
+    cores = set()
+    for number in os.sched_getaffinity(0):
+        try:
+            cores.add((processors / f"cpu{number}/topology/thread_siblings_list").read_text())
+        except OSError:  # a sandbox can hide the topology
+            cores.add(str(number))
+    return len(cores)
+
+
+def allowed_threads(group: pathlib.Path = pathlib.Path("/sys/fs/cgroup")) -> int:
+    """Also obeys a container's quota, as from `docker run --cpus`."""
+    try:
+        quota, period = map(int, (group / "cpu.max").read_text().split())
+    except (OSError, ValueError):  # "max" means no quota
+        return allowed_cores()
+    return max(1, min(allowed_cores(), quota // period))
+
+
 def arguments():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--model", required=True, metavar="PATH", help="the GGUF file")
@@ -38,7 +59,7 @@ def arguments():
     parser.add_argument("--alias", default="smollm2", help="name of the model (%(default)s)")
     parser.add_argument("--parallel", type=int, default=4, metavar="P",
                         help="requests answered at once (%(default)s)")
-    parser.add_argument("--threads", type=int, default=os.cpu_count() or 1, metavar="N",
+    parser.add_argument("--threads", type=int, default=allowed_threads(), metavar="N",
                         help="threads that compute (%(default)s)")
     parser.add_argument("--context", type=int, default=CONTEXT_PER_SLOT, metavar="TOKENS",
                         help="longest prompt and reply of one request (%(default)s)")
