@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <numeric>
 #include <string>
 #include <utility>
 #include <variant>
@@ -25,6 +26,20 @@ Phase PresentPhase(const Round& round) {
 bool NeedsEachMember(const Query& query) {
   return query.wait_for_all || query.review || query.judge_harm ||
          GuardOf(query.offer) != Guard::kNone || MinConfidenceOf(query) == ConfidenceLevel::kHigh;
+}
+
+// Only the judges see which answers agree, so this assumes that all do, and that each of the
+// `further` ones comes from another model.
+bool CouldBeHigh(const Roster& roster, std::vector<const Answer*> answers, size_t further) {
+  std::vector<Answer> unknown(further);
+  for (Answer& answer : unknown) {
+    answer.model = Concat("unknown", answers.size());
+    answers.push_back(&answer);
+  }
+  std::vector<size_t> all(answers.size());
+  std::iota(all.begin(), all.end(), size_t{0});
+  return 4 * std::ssize(answers) > 3 * roster.panel_size(Phase::kAnswer) &&
+         HasDifferentModels(answers, all);
 }
 
 std::shared_ptr<const RoundSoFar> HeldSoFar(const Round& round, Outcome outcome) {
@@ -56,6 +71,27 @@ bool OthersSuffice(const Round& round) {
   // If the few other judges disagree, one of them can be faulty.
   return phase == Phase::kAnswer || !roster.parameters().majority ||
          HasEnoughSheets(roster, round.MakeInput());
+}
+
+bool MinimumNeedsMoreAnswers(const Round& round) {
+  const Query& query = *round.query();
+  if (MinConfidenceOf(query) != ConfidenceLevel::kHigh) return false;
+  // The minimum does not apply to calls, and a second pass is never high.
+  if (!query.offer.tools.empty() || query.parent) return false;
+  // A policy asks all members next, who may not need the missing one.
+  if (query.committee != 0 && !query.policy.empty()) return false;
+  const SetAgreement& set = round.set(Phase::kAnswer);
+  std::vector<const Answer*> present;
+  size_t missing = 0;
+  set.panel().ForEach([&](NodeIndex member) {
+    const Verified<Propose>* propose = set.broadcast(member)->payload();
+    if (propose == nullptr) {
+      ++missing;
+    } else if (const auto* answer = std::get_if<Answer>(&(*propose)->payload)) {
+      present.push_back(answer);
+    }
+  });
+  return !CouldBeHigh(round.roster(), present, 0) && CouldBeHigh(round.roster(), present, missing);
 }
 
 Obstacle ShortfallOf(const Round& round, const NodeSet& absent) {

@@ -15,6 +15,10 @@ namespace decentd {
 // Whether this node's model is still working, and the present phase can do without it.
 bool OthersSuffice(const Round& round);
 
+// Whether the client demands the level high, which the present answers cannot reach, and the
+// missing ones still can.
+bool MinimumNeedsMoreAnswers(const Round& round);
+
 // Why the present phase cannot reach its minimum, unless an `absent` member returns.
 Obstacle ShortfallOf(const Round& round, const NodeSet& absent);
 

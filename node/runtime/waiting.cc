@@ -4,6 +4,7 @@
 
 #include "node/core/certain_winner.h"
 #include "node/core/equal_answers.h"
+#include "node/runtime/prospects.h"
 
 namespace decentd {
 namespace {
@@ -21,17 +22,29 @@ bool IsGuarded(const Round& round) {
          });
 }
 
+// A spent budget is no fault of a member's model.
+NodeSet WithinBudget(const SetAgreement& set) {
+  NodeSet members;
+  set.panel().ForEach([&](NodeIndex member) {
+    const Verified<Propose>* propose = set.broadcast(member)->first();
+    const Abstain* abstain = propose ? std::get_if<Abstain>(&(*propose)->payload) : nullptr;
+    if (abstain == nullptr || abstain->reason != AbstainReason::kOverBudget) members.Add(member);
+  });
+  return members;
+}
+
 }  // namespace
 
 PhaseProgress ProgressOf(const Round& round, Phase phase) {
   const SetAgreement& set = round.set(phase);
-  PhaseProgress progress{round.id(), phase, set.panel(), set.usable()};
+  PhaseProgress progress{round.id(), phase, WithinBudget(set), set.usable()};
   progress.wait_for_all = round.query()->wait_for_all;
   if (!set.entered() || set.closed() != Closed::kNone || !set.GateHolds()) return progress;
   progress.awaited = set.Missing();
   progress.others_gave_up = true;
   progress.awaited.ForEach(
       [&](NodeIndex one) { progress.others_gave_up &= set.OthersGaveUp(one); });
+  progress.demanded = phase == Phase::kAnswer && MinimumNeedsMoreAnswers(round);
   if (phase != Phase::kSheet) return progress;
   progress.guarded = IsGuarded(round);
   // Clients that send answers want the scores of all judges. In a second pass, the sheets also
@@ -59,6 +72,7 @@ void Waiting::OnGate(const PhaseProgress& progress, const Wait& answers, Wait& w
   wait.gate_ms = now_ms;
   wait.started_ms = wait.started_ms.value_or(now_ms);  // unknown after a restart
   wait.limits = LimitsOf(static_cast<double>(now_ms - *wait.started_ms), answers);
+  if (answers.demanded) wait.limits.left_ms = wait.limits.maximum_ms;
   auto elapsed_ms = static_cast<double>(now_ms - std::exchange(recovered_ms_, now_ms));
   if (limits_all_waits())
     elapsed_ms = std::min(elapsed_ms, kMaxRecoveryTime * wait.limits.phase_ms);
@@ -88,6 +102,8 @@ void Waiting::Update(const PhaseProgress& progress, int64_t now_ms) {
   auto& waits = waits_[progress.round];
   Wait& wait = waits[static_cast<size_t>(progress.phase)];
   if (!wait.gate_ms) OnGate(progress, waits.front(), wait, now_ms);
+  wait.demanded |= progress.demanded;
+  if (progress.demanded && !progress.others_gave_up) return;
   const bool changed = std::exchange(wait.checked_awaited, progress.awaited) != progress.awaited;
   const auto holds = [&](const std::function<bool()>& check) {
     return changed && !wait.before_high && check && check();
@@ -151,8 +167,9 @@ void Waiting::OnNotice(const PhaseProgress& progress, const Notice& notice, int6
   const int64_t gate_ms = wait.gate_ms.value_or(now_ms);
   Member& member = members_[notice.node->value];
   if (!wait.abstained.Has(*notice.node)) {
+    const WaitLimits so_far{.phase_ms = static_cast<double>(now_ms - *wait.started_ms)};
     member.patience.OnDelivery(progress.phase, static_cast<double>(now_ms - gate_ms),
-                               static_cast<double>(gate_ms - *wait.started_ms));
+                               wait.gate_ms ? wait.limits : so_far);
   } else if (const auto allowed = wait.allowed_ms.find(*notice.node);
              allowed != wait.allowed_ms.end()) {
     // A server that fails after some retries must not cost their time in each round.
@@ -173,13 +190,17 @@ void Waiting::OnEnded(const PhaseProgress& progress, Closed closed, Wait& wait, 
   if (wait.certain_winner) cut_at_ms = wait.limits.phase_ms + wait.waited_ms;
   progress.expected.ForEach([&](NodeIndex node) {
     auto& statistics = members_[node.value].statistics[static_cast<size_t>(progress.phase)];
-    statistics.AddRound(progress.usable.Has(node), cut_at_ms);
+    statistics.AddRound(progress.usable.Has(node), wait.received_ms.contains(node), cut_at_ms);
   });
   if (closed != Closed::kSoft) return;
   for (const auto& [node, allowed_ms] : wait.allowed_ms) {
     members_[node.value].patience.OnMissed(progress.phase, wait.limits, allowed_ms, wait.waited_ms,
                                            wait.certain_winner);
   }
+}
+
+uint64_t Waiting::SilentRounds(NodeIndex node, Phase phase) const {
+  return members_[node.value].statistics[static_cast<size_t>(phase)].silent_rounds();
 }
 
 MemberPace Waiting::PaceOf(NodeIndex node) const {

@@ -27,7 +27,8 @@ struct PhaseProgress {
   bool others_gave_up = false;  // for each awaited member
   // Only for score sheets. They run the aggregation, so they are called only after a change.
   std::function<bool()> is_winner_certain{}, has_enough_sheets{}, would_be_high{};
-  bool guarded = false;  // one objection counts, so each judge gets the maximum wait
+  bool guarded = false;   // one objection counts, so each judge gets the maximum wait
+  bool demanded = false;  // the client's minimum of confidence needs a missing answer
 };
 
 // The result refers to `round`.
@@ -47,6 +48,8 @@ class Waiting {
   void Forget(const RoundId& round);
 
   MemberPace PaceOf(NodeIndex node) const;
+  // The latest rounds whose phase has ended with neither a reply nor an abstention of the member.
+  uint64_t SilentRounds(NodeIndex node, Phase phase) const;
 
  private:
   struct Member {
@@ -57,6 +60,7 @@ class Waiting {
     std::optional<int64_t> started_ms, gate_ms;
     WaitLimits limits;
     double waited_ms = 0;
+    bool demanded = false;                     // as in PhaseProgress, at any time
     std::map<NodeIndex, double> allowed_ms;    // after the gate, for members without a delivery
     std::map<NodeIndex, int64_t> received_ms;  // the certificate can follow seconds later
     NodeSet abstained;

@@ -8,7 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "node/core/nonce_marks.h"
 #include "node/proof/delivery.h"
+#include "node/proof/reported_confidence.h"
 #include "tests/runtime/world.h"
 
 namespace decentd::testing {
@@ -188,6 +190,12 @@ class Waits : public ::testing::TestWithParam<int> {
   void AllPay() {
     for (Model& model : models_) model.answer = Pay("{}");
   }
+  void DemandHighOfAgreeingModels() {
+    query_.offer = {};
+    query_.nonce = NonceWithMinimum(ConfidenceLevel::kHigh);
+    for (size_t i = 0; i < models_.size(); ++i)
+      models_[i].answer = {"42", "model" + std::to_string(i), "", {}};
+  }
   Model& last() { return models_[static_cast<size_t>(GetParam()) - 1]; }
 
   static void Parameters(RosterParameters& p) {
@@ -227,6 +235,53 @@ TEST_P(Waits, AMemberIsIncludedAgainAfterAnOutage) {
   last() = slower;
   MeanMs(10);
   EXPECT_EQ(Ask().verdict.answer_count, GetParam());
+}
+
+TEST_P(Waits, AThinkerIsBackWithinThreeQuestions) {
+  for (const int64_t judge_ms : {kUsualMs, int64_t{15'000}}) {
+    last().judge_ms = judge_ms;
+    last().answer_ms = 15'000;
+    MeanMs(2);
+    last().answer_ms = 120'000;
+    MeanMs(2);
+    last().answer_ms = 15'000;
+    Ask();
+    for (int i = 0; i < 6; ++i) EXPECT_EQ(Ask().verdict.answer_count, GetParam()) << i;
+  }
+}
+
+TEST_P(Waits, ADemandForHighWaitsForALateAnswerAndItsJudge) {
+  DemandHighOfAgreeingModels();
+  last().answer_ms = 50'000;
+  last().judge_ms = 20'000;
+  for (int i = 0; i < 3; ++i) {
+    const CheckedBundle proof = Ask();
+    EXPECT_EQ(ConfidenceOf(proof).level, ConfidenceLevel::kHigh);
+    EXPECT_EQ(proof.verdict.sheet_count, GetParam());
+  }
+}
+
+TEST_P(Waits, ADemandForHighWaitsUntilTheSoftDeadlineButNotForAStoppedNode) {
+  DemandHighOfAgreeingModels();
+  last().answer_ms = kNever;
+  Ask();
+  EXPECT_NEAR(duration_ms_, world_.roster().parameters().answer.soft_ms + kUsualMs, 10'000);
+  world_.Crash(GetParam() - 1);
+  EXPECT_LE(MeanMs(1, 10'000), 2 * kUsualMs + kProtocolMs);
+}
+
+TEST_P(Waits, AMinimumDoesNotWaitForAnAnswerThatItCannotUse) {
+  const ToolOffer tools = query_.offer;
+  last().answer_ms = 50'000;
+  DemandHighOfAgreeingModels();
+  query_.offer = tools;
+  EXPECT_EQ(Ask().verdict.answer_count, GetParam() - 1);
+  DemandHighOfAgreeingModels();
+  for (Model& model : models_) model.answer.model = "copy";
+  EXPECT_EQ(Ask().verdict.answer_count, GetParam() - 1);
+  DemandHighOfAgreeingModels();
+  query_.nonce = NonceWithMinimum(ConfidenceLevel::kMedium);
+  EXPECT_EQ(Ask().verdict.answer_count, GetParam() - 1);
 }
 
 TEST_P(Waits, ARejectedWinnerCostsAFurtherMinuteOnlyWithTwoSheets) {

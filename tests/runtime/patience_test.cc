@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <random>
 
 #include "tests/codec/test_cluster.h"
 #include "tests/runtime/scripted_waiting.h"
@@ -172,6 +173,51 @@ TEST_F(PatienceTest, AfterAnOutageAMemberGetsItsUsualTime) {
   for (int i = 0; i < 2; ++i) Ask(Always(std::nullopt));
   Ask(Always(3'500));
   EXPECT_TRUE(included_);
+}
+
+TEST_F(PatienceTest, AThinkerMissesFewerOrdinaryQuestionsThanHardOnes) {
+  for (int hard = 1; hard <= 20; ++hard) {
+    for (int i = 0; i < 1 + hard % 7; ++i) Ask(Always(15'000));
+    for (int i = 0; i < hard; ++i) Ask(Always(120'000));
+    int missed = 0;
+    for (int i = 0; i < 30; ++i) {
+      Ask(Always(15'000));
+      missed += !included_;
+    }
+    EXPECT_LT(missed, hard);
+  }
+}
+
+TEST_F(PatienceTest, AThinkerWithVaryingTimesKeepsItsPlace) {
+  std::mt19937 random(1);
+  int ordinary = 0, missed = 0;
+  for (int i = 0; i < 2'000; ++i) {
+    const bool hard = i > 0 && random() % 5 == 0;
+    const int64_t answer_ms = hard ? 120'000 : static_cast<int64_t>(2'000 + random() % 23'000);
+    Ask([&](int, Phase phase) { return phase == Phase::kAnswer ? answer_ms : 3'000; });
+    ordinary += !hard;
+    missed += !hard && !included_;
+  }
+  EXPECT_LE(missed, ordinary / 10);
+}
+
+TEST_F(PatienceTest, AHungThinkerIsRetriedMoreAndMoreRarely) {
+  Ask(Always(15'000));
+  int64_t waited = 0;
+  for (int i = 0; i < 100; ++i) waited += Ask(Always(std::nullopt));
+  RecordProperty("waited_ms", static_cast<int>(waited));
+  EXPECT_LE(waited, 8 * 30'000);
+}
+
+TEST(RetriesTest, ConcurrentMissesCountOnceAndDeliveriesBeyondTheMaximumNotAtAll) {
+  const WaitLimits limits{3'000, 30'000, 30'000};
+  Patience patience;
+  patience.OnDelivery(Phase::kAnswer, 12'000, limits);
+  for (int i = 0; i < 16; ++i) patience.OnMissed(Phase::kAnswer, limits, 30'000, 30'000, false);
+  patience.OnDelivery(Phase::kAnswer, 31'000, limits);
+  EXPECT_EQ(patience.AllowedMs(Phase::kAnswer, limits), 0);
+  patience.OnMissed(Phase::kAnswer, limits, 0, 0, false);
+  EXPECT_EQ(patience.AllowedMs(Phase::kAnswer, limits), 24'000);
 }
 
 TEST_F(PatienceTest, ALongWaitForAnAnswerLeavesTimeForFastScores) {

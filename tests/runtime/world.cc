@@ -112,7 +112,8 @@ RoundId World::Submit(int i, const std::string& question, int64_t lifetime_ms, b
 
 RoundId World::Submit(int i, Query query, int64_t lifetime_ms) {
   query.expiry_unix_ms = now().unix_ms + lifetime_ms;
-  query.nonce = std::string(15, 'n') + static_cast<char>('a' + nonce_++ % 26);
+  query.nonce.resize(15, 'n');
+  query.nonce += static_cast<char>('a' + nonce_++ % 26);
   Envelope envelope = SignQuery(cluster_.client(), roster().cluster_id(), query);
   const RoundId id{Sha256(envelope.body)};
   auto verified = node(i).verifier->Verify(std::move(envelope));
