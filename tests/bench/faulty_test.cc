@@ -8,7 +8,7 @@ namespace {
 constexpr UsualTimes kUsual{.call_ms = 1'000, .timeout_ms = 30'000};
 
 std::optional<int64_t> AnswerMs(const char* behaviour, int question) {
-  return CallMs(*ParseFaulty(behaviour), 0, question, /*scores=*/false, kUsual);
+  return CallMs(*ParseFaulty(behaviour), question, kUsual);
 }
 
 TEST(Faulty, DefinesTheDurationOfCalls) {

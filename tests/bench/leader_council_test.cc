@@ -49,6 +49,14 @@ TEST(LeaderCouncil, DoesNotWaitForSlowMembers) {
   EXPECT_LE(AskLeader(MakeMembers(4, 1, "slow:9")), 2 * kMaxCallMs + kLinksMs);
 }
 
+TEST(SimulatedCouncil, ALateMemberDelaysBothPhases) {
+  const Members members = MakeMembers(4, 1, "late");
+  SimulatedCouncil council(members);
+  for (int question = 0; question < 5; ++question) {
+    EXPECT_GE(council.Ask(question).latency_ms, 2 * (kMinCallMs + *members.HoldMs(0, question)));
+  }
+}
+
 TEST(SimulatedCouncil, DecidesWithTheTimesOfItsMembers) {
   const Members members = MakeMembers(4, 0, "silent");
   SimulatedCouncil council(members);

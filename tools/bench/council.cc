@@ -12,16 +12,17 @@ namespace decentd::bench {
 namespace {
 
 constexpr char kAnswer[] = "answer: \"{{node}} says: forty-two.\"";
+constexpr char kEqualAnswer[] = "answer: Forty-two.";
 
 // Rules for the calls of the faulty nodes that answer or score. The last digit of a question tells
 // whether its number is even. `reply` belongs to each call that ends.
-std::string FaultyRules(const CouncilOptions& options, bool scores, const std::string& reply) {
+std::string FaultyRules(const CouncilOptions& options, const std::string& reply) {
   const UsualTimes usual{static_cast<int64_t>(options.delay.constant_ms.value_or(0)),
                          RosterParameters{}.patience_min_ms};
   std::string rules;
   for (int i = 0; i < options.faulty; ++i) {
     for (const int question : {0, 1}) {
-      const auto call_ms = CallMs(options.behaviour, i, question, scores, usual);
+      const auto call_ms = CallMs(options.behaviour, question, usual);
       absl::StrAppend(&rules, "  - {nodes: node", i, ", question: {regex: '[",
                       question == 0 ? "02468" : "13579", "][?]$'}, ",
                       call_ms ? absl::StrCat("delay_ms: ", *call_ms, reply) : "fail: timeout",
@@ -31,12 +32,15 @@ std::string FaultyRules(const CouncilOptions& options, bool scores, const std::s
   return rules;
 }
 
-// The scores come from hashes, so that score sheets differ.
+// Unless all agree, the scores come from hashes, so that score sheets differ.
 std::string Script(const CouncilOptions& options) {
-  const std::string answers = FaultyRules(options, /*scores=*/false, absl::StrCat(", ", kAnswer));
-  const std::string judging = FaultyRules(options, /*scores=*/true, "");
+  const bool agree = AllAgree(options.behaviour);
+  const char* answer = agree ? kEqualAnswer : kAnswer;
+  const std::string answers = FaultyRules(options, absl::StrCat(", ", answer));
+  const std::string judging = FaultyRules(options, "");
   return absl::StrCat("seed: 1\ndelay_ms: ", options.delay.script, "\nanswers:\n", answers, "  - {",
-                      kAnswer, "}\njudging:\n", judging, "  - {}\nscores:\n  - points: hash\n");
+                      answer, "}\njudging:\n", judging, "  - {}\nscores:\n  - points: ",
+                      agree ? "18" : "hash", "\n");
 }
 
 }  // namespace

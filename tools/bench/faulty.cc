@@ -37,18 +37,17 @@ bool IsSilent(const Faulty& faulty, int question) {
          (faulty.kind == Faulty::Kind::kFlapping && question % 2 == 1);
 }
 
+bool AllAgree(const Faulty& faulty) { return faulty.kind == Faulty::Kind::kLate; }
+
 int64_t HoldMs(const Faulty& faulty, const UsualTimes& usual) {
   if (faulty.kind != Faulty::Kind::kLate) return 0;
   return static_cast<int64_t>(kLateShare * static_cast<double>(usual.timeout_ms));
 }
 
-std::optional<int64_t> CallMs(const Faulty& faulty, int member, int question, bool scores,
-                              const UsualTimes& usual) {
+std::optional<int64_t> CallMs(const Faulty& faulty, int question, const UsualTimes& usual) {
   if (IsSilent(faulty, question)) return std::nullopt;
-  // A question waits for a member only once, so late members share the two phases.
-  const bool holds = (member % 2 == 1) == scores;
   return static_cast<int64_t>(faulty.factor * static_cast<double>(usual.call_ms)) +
-         (holds ? HoldMs(faulty, usual) : 0);
+         HoldMs(faulty, usual);
 }
 
 }  // namespace decentd::bench

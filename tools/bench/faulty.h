@@ -32,12 +32,15 @@ struct UsualTimes {
 
 bool IsSilent(const Faulty& faulty, int question);
 
+// Whether all members give the same good answer. This is the worst case with a late member: before
+// the level high, each phase has its own maximum wait.
+bool AllAgree(const Faulty& faulty);
+
 // How long a late member holds back a reply. 0 for other members.
 int64_t HoldMs(const Faulty& faulty, const UsualTimes& usual);
 
 // The duration of a faulty member's model call, which answers or scores. Nothing: the model never
 // replies.
-std::optional<int64_t> CallMs(const Faulty& faulty, int member, int question, bool scores,
-                              const UsualTimes& usual);
+std::optional<int64_t> CallMs(const Faulty& faulty, int question, const UsualTimes& usual);
 
 }  // namespace decentd::bench

@@ -42,8 +42,7 @@ std::optional<int64_t> Members::CallMs(int member, int question, int call) const
                               .Fork(static_cast<uint64_t>(member * 1000 + call))
                               .Between(-tenth, tenth);
   if (member >= options_.faulty) return usual_ms;
-  return bench::CallMs(options_.behaviour, member, question, /*scores=*/call % 2 == 1,
-                       {usual_ms, TimeoutMs()});
+  return bench::CallMs(options_.behaviour, question, {usual_ms, TimeoutMs()});
 }
 
 std::optional<int64_t> Members::HoldMs(int leader, int question) const {

@@ -26,6 +26,7 @@ class Members {
 
   int n() const { return options_.n; }
   int faulty() const { return options_.faulty; }
+  bool all_agree() const { return AllAgree(options_.behaviour); }
   // The member that the client asks: an honest one, another for each question.
   int Asked(int question) const { return faulty() + question % (n() - faulty()); }
   // How many replies any protocol can wait for: n - f.

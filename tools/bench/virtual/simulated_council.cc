@@ -10,23 +10,24 @@ namespace decentd::bench {
 namespace {
 
 // The scores are random, so each missing score sheet can change the winner. This is the worst case:
-// nodes wait for a missing sheet only if it matters.
+// nodes wait for a missing sheet only if it matters. See AllAgree for the exception.
 class TimedModels final : public sim::SimModels {
  public:
   TimedModels(const Members& members, int self)
       : members_(members), self_(self), random_(static_cast<uint64_t>(self)) {}
 
   std::optional<sim::Reply> Answer(const AnswerRequest& request) override {
-    return After(
-        request.conversation->messages, 0,
-        decentd::Answer{"answer of member " + std::to_string(self_), "simulated", "stop", {}});
+    const std::string name = "member " + std::to_string(self_);
+    const std::string text = members_.all_agree() ? "the answer" : "answer of " + name;
+    return After(request.conversation->messages, 0, decentd::Answer{text, name, "stop", {}});
   }
   std::optional<sim::Reply> Judge(const JudgeRequest& request) override {
+    const int64_t lowest = members_.all_agree() ? limits::kMaxScore * 9 / 10 : 0;
     Sheet sheet{{}, {}, "simulated", {}};
     for (const CandidateAnswer& candidate : request.answers) {
       SheetEntry& entry = sheet.entries.emplace_back(SheetEntry{candidate.author, {}});
       for (size_t i = 0; i < request.criteria.size(); ++i) {
-        entry.scores.push_back(static_cast<uint32_t>(random_.Between(0, limits::kMaxScore)));
+        entry.scores.push_back(static_cast<uint32_t>(random_.Between(lowest, limits::kMaxScore)));
       }
     }
     return After(request.conversation->messages, 1, std::move(sheet));
