@@ -16,6 +16,7 @@
 #include "tools/decentctl/base/cards.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/roster/live_roster.h"
+#include "tools/decentctl/commands/roster/releases.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
 #include "tools/decentctl/base/online_setup.h"
@@ -46,16 +47,6 @@ constexpr std::string_view kNextAfterChange =
     "1. Give this file to all operators. Each runs 'decentctl roster adopt'.\n"
     "2. When 'decentctl roster status' shows enough nodes, give the file to all clients.\n"
     "3. Each operator runs 'decentctl roster retire'.\n";
-
-// The first release that reads a version of the roster.
-struct RosterRelease {
-  int version;
-  std::string_view release;
-};
-
-constexpr RosterRelease kRosterReleases[] = {{7, "0.7"}, {6, "0.5"}, {5, "0.4"},
-                                             {4, "0.3"}, {3, "0.2"}, {1, "0.1"}};
-static_assert(kRosterReleases[0].version == kNewestRosterVersion);
 
 Rule ChosenRule(const RosterArguments& arguments) {
   if (!arguments.rule.empty()) return *RuleFromName(arguments.rule);

@@ -16,6 +16,7 @@
 #include "tools/decentctl/base/cards.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
+#include "tools/decentctl/commands/roster/releases.h"
 #include "tools/decentctl/view/roster_effects.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -137,6 +138,7 @@ ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config
   }
   const absl::StatusOr<RosterProposal> sent = SendProposal(arguments, node, config.roster);
   if (!sent.ok()) return FailOfNode(sent.status(), context);
+  WarnOfOldPeers(*sent, config.roster, node, context);
   for (const RosterProposal& other : node.ListProposals().value_or(std::vector<RosterProposal>())) {
     if (other.id == sent->id || other.epoch != sent->epoch) continue;
     context.Warn(Concat("the proposal ", other.id,
@@ -171,10 +173,11 @@ ExitCode RunPropose(const ProposalArguments& arguments, const NodeConfig& config
   return ExitCode::kOk;
 }
 
-ExitCode RunApprove(const ProposalArguments& arguments, const NodeConfig&,
+ExitCode RunApprove(const ProposalArguments& arguments, const NodeConfig& config,
                     const OperatorClient& node, const Context& context) {
   const absl::StatusOr<RosterProposal> approved = ApproveWhenFree(node, arguments.id, context);
   if (!approved.ok()) return FailOfNode(approved.status(), context);
+  WarnOfOldPeers(*approved, config.roster, node, context);
   if (arguments.json) {
     context.out << DumpJson(ProposalWithEffects(*approved));
   } else if (approved->approvals_needed == 0) {
