@@ -1,11 +1,12 @@
 # Prometheus' alert rules for decentd. Each link leads to the paragraph that says what it means, how to
 # see more and what to do; replace its beginning where your copy of docs/operate/OPERATIONS.md lies elsewhere.
 # "page" wants somebody now, "ticket" within days. The job's name in prometheus.yaml is decentd.
+# A target with the label sleeps="true", such as a laptop, may be offline without a page.
 groups:
   - name: decentd
     rules:
       - alert: DecentdDown
-        expr: up{job="decentd"} == 0
+        expr: up{job="decentd", sleeps!="true"} == 0
         for: 2m
         labels: {severity: page}
         annotations:
@@ -29,12 +30,20 @@ groups:
           runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdnotvoting
 
       - alert: DecentdQuorumLost
-        expr: decentd_nodes_reachable < decentd_nodes_needed
+        expr: decentd_nodes_reachable{sleeps!="true"} < decentd_nodes_needed
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }} reaches {{ $value }} nodes, fewer than rounds need: all of them wait"
           runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdquorumlost
+
+      - alert: DecentdQuestionsFailing
+        expr: decentd_consecutive_failed_rounds > 3  # a client's library tries one question three times
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }}: the last {{ $value }} questions have failed, because too few members work"
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdquestionsfailing
 
       - alert: DecentdQuorumAtRisk
         expr: decentd_nodes_reachable == decentd_nodes_needed and decentd_nodes > decentd_nodes_needed
@@ -60,12 +69,22 @@ groups:
           runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdpeerunstable
 
       - alert: DecentdClockOff
-        expr: abs(quantile by (instance, job) (0.5, decentd_peer_clock_offset_seconds)) > 10
+        expr: abs(decentd_clock_offset_seconds) > 10
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }}: the peers' clocks differ from this one's by {{ $value }} s in the middle"
           runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdclockoff
+
+      - alert: DecentdPeerClockOff
+        expr: >-
+          max by (instance, job, peer) (abs(decentd_peer_clock_offset_seconds)) > 10
+          and on (instance, job) abs(decentd_clock_offset_seconds) < 5
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The clock of {{ $labels.peer }} differs by {{ $value }} s from that of {{ $labels.instance }}"
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdpeerclockoff
 
       - alert: DecentdEvidence
         expr: delta(decentd_evidence[1h]) > 0
@@ -110,6 +129,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: more than a fifth of the {{ $labels.model }} model's calls ({{ $labels.backend }}) fail"
           runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdmodelfailing
+
+      - alert: DecentdModelSilent
+        expr: decentd_model_consecutive_missed_rounds >= 5
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }}: the {{ $labels.model }} model has not replied in time for {{ $value }} rounds"
+          runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdmodelsilent
 
       - alert: DecentdOverBudget
         expr: decentd_spending_today_refusals > 0

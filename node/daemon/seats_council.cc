@@ -31,6 +31,8 @@ constexpr size_t kMaxRetiredChecks = 4;
 
 // The maximum difference between the clocks of honest nodes (SPEC.md, section 3).
 constexpr double kMaxClockOffsetMs = 5 * 60'000;
+// A seat begins later, if the roster has changed.
+const int64_t kProcessStartUnixMs = Driver::Clock().unix_ms;
 
 bool IsSignedFor(const Verifier& verifier, const Envelope& query) {
   return std::holds_alternative<AnyVerified>(verifier.Verify(query));
@@ -218,6 +220,7 @@ NodeStatus Seats::Status() {
     }
   }
   whole.rosters = std::move(rosters);
+  whole.started_unix_ms = kProcessStartUnixMs;
   whole.clock_offset_ms = ClockOffsetMs();
   whole.answer_provider = ProviderOfPhase(environment_.config, Phase::kAnswer);
   whole.judge_provider = ProviderOfPhase(environment_.config, Phase::kSheet);

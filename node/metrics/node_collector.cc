@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "node/metrics/process_usage.h"
 #include "prometheus/metric_family.h"
 
 namespace decentd {
@@ -24,9 +25,10 @@ class Families {
     metric.gauge.value = *value;
     Add(name, help, MetricType::Gauge, std::move(metric), std::move(labels));
   }
-  void Counter(const char* name, const char* help, uint64_t value, Labels labels = {}) {
+  void Counter(const char* name, const char* help, std::optional<double> value, Labels labels = {}) {
+    if (!value) return;
     ClientMetric metric;
-    metric.counter.value = static_cast<double>(value);
+    metric.counter.value = *value;
     Add(name, help, MetricType::Counter, std::move(metric), std::move(labels));
   }
   std::vector<MetricFamily> Take() { return std::move(families_); }
@@ -80,6 +82,20 @@ void Describe(const NodeStatus& status, Families& out) {
               "How long this node would now wait for the member after the others.",
               member.patience_ms / 1000, labels);
   }
+  out.Gauge("decentd_consecutive_failed_rounds",
+            "Rounds that lacked working members, since the last decided one. Also open ones.",
+            status.consecutive_failures);
+  for (const auto& [model, rounds] : {std::pair("answer", status.consecutive_missed_answers),
+                                      std::pair("judge", status.consecutive_missed_sheets)}) {
+    out.Gauge("decentd_model_consecutive_missed_rounds",
+              "Rounds that continued without this node's model, since its last reply or error.",
+              rounds, {{"model", model}});
+  }
+  if (status.clock_offset_ms) {
+    out.Gauge("decentd_clock_offset_seconds",
+              "The peers' clocks minus this node's clock, if more than f peers report theirs.",
+              *status.clock_offset_ms / 1000);
+  }
   out.Gauge("decentd_rounds_open", "Open rounds.",
             static_cast<double>(status.rounds_open));
   out.Gauge("decentd_rounds_stored", "Finished rounds in the database.",
@@ -91,6 +107,8 @@ void Describe(const NodeStatus& status, Families& out) {
   out.Gauge("decentd_evidence", "Stored evidence of contradicting statements.",
             static_cast<double>(status.evidence));
   out.Gauge("decentd_start_time_seconds", "Start time of the process as Unix time.",
+            static_cast<double>(status.started_unix_ms) / 1000);
+  out.Gauge("process_start_time_seconds", "Start time of the process as Unix time.",
             static_cast<double>(status.started_unix_ms) / 1000);
   out.Counter("decentd_signatures_verified_total", "Verified signatures.",
               status.signatures_verified);
@@ -123,6 +141,16 @@ void Describe(const PeerInfo& peer, Families& out) {
     out.Counter("decentd_peer_faults_total", "Invalid messages of the peer, by kind.",
                 count, {{"peer", peer.name}, {"roster_epoch", epoch}, {"kind", kind}});
   }
+}
+
+// With the names that Prometheus' own libraries use.
+void Describe(const ProcessUsage& usage, Families& out) {
+  out.Counter("process_cpu_seconds_total", "User and system time.", usage.cpu_seconds);
+  out.Gauge("process_resident_memory_bytes", "Resident memory.", usage.resident_bytes);
+  out.Gauge("process_virtual_memory_bytes", "Virtual memory.", usage.virtual_bytes);
+  out.Gauge("process_threads", "Threads.", usage.threads);
+  out.Gauge("process_open_fds", "Open file descriptors.", usage.open_files);
+  out.Gauge("process_max_fds", "Limit of open file descriptors.", usage.max_files);
 }
 
 // Gauges, because they begin again at midnight UTC.
@@ -187,6 +215,7 @@ std::vector<MetricFamily> NodeCollector::Collect() const {
               static_cast<double>(waiting_proposals_()));
   }
   if (spending_ != nullptr) Describe(*spending_, out);
+  Describe(ReadProcessUsage(), out);
   return out.Take();
 }
 

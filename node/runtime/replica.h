@@ -29,6 +29,7 @@
 #include "node/runtime/funding.h"
 #include "node/runtime/now.h"
 #include "node/runtime/output_builder.h"
+#include "node/runtime/round_endings.h"
 #include "node/runtime/sync/forwarding.h"
 #include "node/runtime/sync/reachability.h"
 #include "node/runtime/sync/record_fetch.h"
@@ -246,6 +247,8 @@ class Replica {
   // replica_status.cc: status for people
   std::string NotVotingBecause(Now now) const;  // empty if this node votes
   NodeSet Present(Now now) const;               // the reachable nodes that vote
+  void ReportEnd(const OpenRound& open);
+  void ReportSilentModel(Phase phase);
 
   const Roster& roster_;
   const Options options_;
@@ -261,6 +264,8 @@ class Replica {
   Waiting waiting_;
   Reachability reachability_;
   MemberHealth health_;
+  FailureStreak failures_;
+  std::array<bool, 2> reported_silent_{};  // by phase
   Forwarding forwarding_;
   RoundExchange exchange_;
   RecordFetch record_fetch_, query_fetch_;

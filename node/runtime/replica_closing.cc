@@ -169,7 +169,7 @@ Replica::OpenRounds::iterator Replica::Remove(OpenRounds::iterator it) {
     admission_.EndSponsored(*open.sponsor, QueryWeight(open.round.query()));
     budget_freed_ = true;
   }
-  ReportSponsor(open);
+  ReportEnd(open);
   timers_.CancelRound(id);
   waiting_.Forget(id);
   exchange_.Remove(id);

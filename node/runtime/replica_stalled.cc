@@ -39,15 +39,19 @@ void Replica::InspectRounds() {
       ++stranded;
       stranded_bytes += QueryWeight(query);
     }
+    const NodeSet absent = *unlinked_ | health_.SilentIn(*query);
     // A round that has begun is paid, and survives an outage. A table watches the quorum itself.
     Obstacle obstacle = !began && !no_quorum.empty() && !IsTableRow(*query)
                             ? Obstacle{kNoQuorum, no_quorum}
-                            : ShortfallOf(open.round, *unlinked_ | health_.SilentIn(*query));
+                            : ShortfallOf(open.round, absent);
     const int64_t since_ms = open.blocked_since_ms.value_or(now_.monotonic_ms);
     open.blocked_since_ms = obstacle.code.empty() ? std::nullopt : std::optional(since_ms);
-    open.obstacle = {};
+    const bool reported = !std::exchange(open.obstacle, {}).code.empty();
     if (obstacle.code.empty() || now_.monotonic_ms - since_ms < kLastingObstacleMs) continue;
+    if (obstacle.code != kNoQuorum) failures_.OnBlocked(open.round, open.started_unix_ms, absent);
     Append(obstacle.message, "; ", ShortName(id), " stays open");
+    if (!reported)
+      out_.Then(action::Report{true, "round blocked", obstacle.message, id, std::nullopt});
     open.obstacle = std::move(obstacle);
   }
 }

@@ -6,6 +6,7 @@
 #include "node/runtime/replica.h"
 #include "node/runtime/database/texts.h"
 #include "node/runtime/sync/paths.h"
+#include "node/text/text.h"
 
 namespace decentd {
 
@@ -56,6 +57,9 @@ void Replica::FillStatus(Now now, NodeStatus* status) const {
     status->awaited_phases_ms = std::max(status->awaited_phases_ms, phases_ms);
   }
   status->awaited_ended = awaited_ended_;
+  status->consecutive_failures = failures_.rounds();
+  status->consecutive_missed_answers = waiting_.SilentRounds(self_, Phase::kAnswer);
+  status->consecutive_missed_sheets = waiting_.SilentRounds(self_, Phase::kSheet);
   status->rounds_stored = archive_.size();
   status->signatures_verified = verifier_.signatures_verified();
   status->evidence = evidence_.size();
@@ -91,6 +95,42 @@ void Replica::FillStatus(Now now, NodeStatus* status) const {
   if (oldest == rounds_.end()) return;
   status->oldest_open_unix_ms = oldest->second.started_unix_ms;
   status->waiting_for = OpenSummary(oldest->first, now)->waiting_for;
+}
+
+void Replica::ReportEnd(const OpenRound& open) {
+  const Round& round = open.round;
+  const std::string outcome = OutcomeOfEvents(open.events);
+  const bool decided = outcome == OutcomeName(Outcome::kDecided);
+  const bool cancelled = outcome == OutcomeName(Outcome::kCancelled);
+  failures_.OnEnded(round, open.started_unix_ms, decided);
+  if (options_.spending == nullptr) return;  // the simulator's nodes have no operator
+  const std::optional<NodeIndex> sponsor = open.funding.named();
+  std::string line = Concat(ShortName(round.id()), " has ended, ",
+                            sponsor ? "sponsor " + SponsorName(open) : "no known sponsor", ": ",
+                            outcome);
+  // Otherwise, the node has not seen the round's end, but fetched its proof or given up.
+  if (round.outcome()) {
+    const int64_t tenths = std::max<int64_t>(0, now_.unix_ms - open.started_unix_ms) / 100;
+    Append(line, " after ", tenths / 10, ".", tenths % 10, " s");
+  }
+  if (!cancelled) line += DescribeMissingMembers(round);
+  // Without a cause, the log omits no line.
+  out_.Then(action::Report{!decided && !cancelled, "", std::move(line), round.id(), sponsor});
+  ReportSilentModel(Phase::kAnswer);
+  ReportSilentModel(Phase::kSheet);
+}
+
+// The end of each round cancels the call of such a model, so the call has no error.
+void Replica::ReportSilentModel(Phase phase) {
+  constexpr uint64_t kSilentRounds = 5;  // as in the alert DecentdModelSilent
+  const uint64_t rounds = waiting_.SilentRounds(self_, phase);
+  const bool silent = rounds >= kSilentRounds;
+  if (std::exchange(reported_silent_[static_cast<size_t>(phase)], silent) || !silent) return;
+  const char* model = phase == Phase::kAnswer ? "answer" : "judge";
+  out_.Then(action::Report{true, Concat(model, " model silent"),
+                           Concat("the ", model, " model has not replied in time for ", rounds,
+                                  " rounds; test it with 'decentctl doctor --deep'"),
+                           std::nullopt, std::nullopt});
 }
 
 std::optional<RoundSummary> Replica::OpenSummary(const RoundId& id, Now now) const {

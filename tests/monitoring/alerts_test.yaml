@@ -8,6 +8,12 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="decentd", instance="alice"}', values: 1x600}
+      - {series: 'up{job="decentd", instance="laptop", sleeps="true"}', values: 0x600}
+      - {series: 'decentd_nodes_reachable{instance="offline", sleeps="true"}', values: 1x600}
+      - {series: 'decentd_nodes_needed{instance="offline", sleeps="true"}', values: 3x600}
+      - {series: 'decentd_consecutive_failed_rounds{instance="alice"}', values: 3x591 20x3 0x4}
+      - {series: 'decentd_model_consecutive_missed_rounds{instance="alice", model="answer"}', values: 4x600}
+      - {series: 'decentd_clock_offset_seconds{instance="alice"}', values: 0.2x600}
       - {series: 'decentd_responding{instance="alice"}', values: 1x600}
       - {series: 'decentd_voting{instance="alice"}', values: 1x600}
       - {series: 'decentd_nodes{instance="alice"}', values: 4x600}
@@ -19,7 +25,7 @@ tests:
       - {series: 'decentd_peer_losses_total{instance="alice", peer="bob"}', values: 3x290 5x310}
       - {series: 'decentd_peer_clock_offset_seconds{instance="alice", peer="bob"}', values: 0.2x600}
       - {series: 'decentd_peer_clock_offset_seconds{instance="alice", peer="carol"}', values: -0.1x600}
-      - {series: 'decentd_peer_clock_offset_seconds{instance="alice", peer="dave"}', values: 9999x600}
+      - {series: 'decentd_peer_clock_offset_seconds{instance="laptop", peer="hub"}', values: 9999x600}
       - {series: 'decentd_evidence{instance="alice"}', values: 0x600}
       - {series: 'decentd_roster_proposals_waiting{instance="alice"}', values: 0x294 1x10 0x294}
       - {series: 'decentd_peer_faults_total{instance="alice", peer="bob", kind="too_large"}', values: 7x600}
@@ -44,6 +50,9 @@ tests:
       - {eval_time: 595m, alertname: DecentdPeerUnlinked}
       - {eval_time: 595m, alertname: DecentdPeerUnstable}
       - {eval_time: 595m, alertname: DecentdClockOff}
+      - {eval_time: 595m, alertname: DecentdPeerClockOff}
+      - {eval_time: 595m, alertname: DecentdQuestionsFailing}
+      - {eval_time: 595m, alertname: DecentdModelSilent}
       - {eval_time: 595m, alertname: DecentdEvidence}
       - {eval_time: 595m, alertname: DecentdPeerFaults}
       - {eval_time: 595m, alertname: DecentdRoundsUndecided}
@@ -61,6 +70,11 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="decentd", instance="dave"}', values: 0x600}
+      - {series: 'decentd_consecutive_failed_rounds{instance="alice"}', values: 0x290 8x310}
+      - {series: 'decentd_model_consecutive_missed_rounds{instance="alice", model="answer"}', values: 40x600}
+      - {series: 'decentd_clock_offset_seconds{instance="alice"}', values: -40x600}
+      - {series: 'decentd_clock_offset_seconds{instance="bob"}', values: 0x600}
+      - {series: 'decentd_peer_clock_offset_seconds{instance="bob", peer="alice"}', values: 40x600}
       - {series: 'decentd_responding{instance="alice"}', values: 0x600}
       - {series: 'decentd_voting{instance="alice"}', values: 0x600}
       - {series: 'decentd_nodes{instance="alice"}', values: 4x600}
@@ -121,6 +135,18 @@ tests:
         alertname: DecentdClockOff
         exp_alerts:
           - exp_labels: {instance: alice, severity: ticket}
+      - eval_time: 300m
+        alertname: DecentdPeerClockOff
+        exp_alerts:
+          - exp_labels: {instance: bob, peer: alice, severity: ticket}
+      - eval_time: 300m
+        alertname: DecentdQuestionsFailing
+        exp_alerts:
+          - exp_labels: {instance: alice, severity: page}
+      - eval_time: 300m
+        alertname: DecentdModelSilent
+        exp_alerts:
+          - exp_labels: {instance: alice, model: answer, severity: ticket}
       - eval_time: 300m
         alertname: DecentdEvidence
         exp_alerts:

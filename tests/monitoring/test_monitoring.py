@@ -20,7 +20,7 @@ CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / "
 PROMTOOL = (os.environ.get("DECENTD_PROMTOOL") or shutil.which("promtool")
             or shutil.which("promtool", path=CACHE))
 # Prometheus itself adds these.
-FOREIGN_METRICS, FOREIGN_LABELS = {"up"}, {"instance", "job", "le"}
+FOREIGN_METRICS, FOREIGN_LABELS = {"up"}, {"instance", "job", "le", "sleeps"}
 
 
 def sources():
@@ -62,7 +62,7 @@ class MonitoringTest(unittest.TestCase):
         known, known_labels = exported() | FOREIGN_METRICS, labels()
         self.assertGreater(len(known), 20)
         for expression in expressions:
-            names = set(re.findall(r"\bdecentd_\w+", expression))
+            names = set(re.findall(r"\b(?:decentd|process)_\w+", expression))
             self.assertLessEqual(names, known, expression)
             self.assertLessEqual(used_labels(expression), known_labels, expression)
 
@@ -78,7 +78,7 @@ class Dashboard(MonitoringTest):
         self.check_names([self.dashboard["templating"]["list"][1]["definition"]])
 
     def test_it_shows_every_metric(self):
-        shown = set(re.findall(r"\bdecentd_\w+", json.dumps(self.dashboard)))
+        shown = set(re.findall(r"\b(?:decentd|process)_\w+", json.dumps(self.dashboard)))
         families = {re.sub(r"_(bucket|count|sum)$", "", name) for name in exported()}
         self.assertEqual({re.sub(r"_(bucket|count|sum)$", "", name) for name in shown}, families)
 
