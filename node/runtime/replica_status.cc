@@ -6,6 +6,7 @@
 #include "node/runtime/replica.h"
 #include "node/runtime/database/texts.h"
 #include "node/runtime/sync/paths.h"
+#include "node/spending/spending.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -79,6 +80,8 @@ void Replica::FillStatus(Now now, NodeStatus* status) const {
     member.answer_error = health.errors.answer;
     member.judge_error = health.errors.judge;
     member.over_budget = node == self_ ? SpentLimit() : health.over_budget;
+    const bool is_own_budget = node == self_ && options_.spending != nullptr;
+    member.budget_notice = is_own_budget ? options_.spending->Notice() : health.budget_notice;
   }
   const auto names = [this](const NodeSet& nodes) {
     std::vector<std::string> all;
