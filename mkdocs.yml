@@ -30,6 +30,7 @@ nav:
   - Operate:
       - operate/SETUP.md
       - operate/ACCESS.md
+      - operate/COMPOSE.md
       - operate/SERVICE.md
       - operate/KUBERNETES.md
       - operate/OPERATIONS.md
