@@ -294,7 +294,7 @@ TEST(HistoryAudit, TellsMissingProofsFromRetention) {
       {"retention skips a round that has not expired",
        [](C& c) {
          c.Decide({.number = 4, .lifetime_ms = 60'000}), c.Decide({5}), c.Decide({6});
-         c.Settle(), c.Retain(2);
+         c.Settle(), c.Retain(1);
        },
        "rounds=6 discarded=4"},
       {"deleted behind such a round",

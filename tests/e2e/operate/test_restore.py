@@ -44,7 +44,8 @@ class Backup:
         self.folder = Member(test, "disk").home / "backup"
         made = member.json("backup", "--out", self.folder)
         test.assertEqual(made["unreadable_files"], [])
-        self.secrets = {path.name: path.read_bytes() for path in map(pathlib.Path, made["secret_files"])}
+        named = map(pathlib.Path, made["secret_files"])
+        self.secrets = {path.name: path.read_bytes() for path in named}
         test.assertEqual(set(self.secrets), {"identity.key", "client.key"})
         for file in filter(pathlib.Path.is_file, self.folder.rglob("*")):
             test.assertNotIn(file.read_bytes(), self.secrets.values())
@@ -117,7 +118,8 @@ class SharedCouncil(unittest.TestCase):
         self.alice.wait(lambda: self.alice.status()["reachable"] == 1, "the hub is gone")
         self.alice.run("rounds", "recover", "--wait", 0, expect=UNREACHABLE)
         proposed = self.alice.run("roster", "propose", "--replace", hub.card, "--json")
-        refused = self.bob.run("roster", "approve", json.loads(proposed.stdout)["id"], expect=CONFIGURATION)
+        proposal = json.loads(proposed.stdout)
+        refused = self.bob.run("roster", "approve", proposal["id"], expect=CONFIGURATION)
         self.assertRegex(refused.stderr, "join.*roster propose")
         self.members[0] = hub
         for member in self.members:
@@ -234,9 +236,10 @@ class OneNode(unittest.TestCase):
         check_clean(audit(cluster, "--since", saved, "--proofs"), 8, cluster.nodes)
 
         # The same for a roster that the node no longer serves.
+        following = cluster.roster.read_text().replace("epoch: 1", "epoch: 2")
         for node in cluster.nodes:
             node.kill()
-            (node.directory / "roster.yaml").write_text(cluster.roster.read_text().replace("epoch: 1", "epoch: 2"))
+            (node.directory / "roster.yaml").write_text(following)
         shutil.rmtree(dave.data)
         dave.start(ACCEPT)
         cluster.start(self.others)
