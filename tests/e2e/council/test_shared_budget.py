@@ -83,8 +83,8 @@ class Questions(Council):
         wait_until(lambda: len(self.models.bills) == 3, "its requests")
 
         def notices():
-            members = council.client.call("GET", "/v1/status")[2]["members"]
-            return [member["budget_notice"] for member in members]
+            members = council.client.call("GET", "/v1/nodes")[2]["node"]["members"]
+            return [member["budget_notice"] for member in members[:3]]  # the fourth only votes
 
         with ThreadPoolExecutor() as pool:
             self.models.seconds = [2.5, 0, 0]  # `ask` reads the status every two seconds
