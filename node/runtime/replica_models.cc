@@ -166,13 +166,4 @@ std::string Replica::SpentLimit() const {
   return options_.spending->SpentLimit(payers);
 }
 
-// Without a cause, the log omits no line. The simulator's nodes have no operator to read it.
-void Replica::ReportSponsor(const OpenRound& open) {
-  if (options_.spending == nullptr) return;
-  const RoundId& id = open.round.id();
-  const std::optional<NodeIndex> sponsor = open.funding.named();
-  const std::string who = sponsor ? "sponsor " + SponsorName(open) : "no known sponsor";
-  out_.Then(action::Report{false, "", Concat(ShortName(id), " has ended, ", who), id, sponsor});
-}
-
 }  // namespace decentd

@@ -7,9 +7,7 @@
 
 #include "absl/time/clock.h"
 #include "node/api/ask/admission_control.h"
-#include "node/config/family_prices.h"
 #include "node/spending/flush_thread.h"
-#include "node/spending/spending.h"
 
 namespace decentd {
 
@@ -47,14 +45,6 @@ std::shared_ptr<spending::FlushThread> StartBookkeeper(Budgets& budgets) {
   // The next question or `usage` reports a failing disk.
   return std::make_shared<spending::FlushThread>(kInterval,
                                            [&budgets] { budgets.EnterAll().IgnoreError(); });
-}
-
-CostEstimator::PricesOf PricesBeforeBills(const spending::Spending& own) {
-  return [&own](const RosterNode& member, Phase phase) {
-    const std::optional<spending::Rates> set =
-        member.name == own.node() ? own.PricesOf(phase) : std::nullopt;
-    return set ? set : ListRatesOfFamily(member.model_family);
-  };
 }
 
 }  // namespace decentd

@@ -12,7 +12,6 @@
 namespace decentd {
 namespace spending {
 class FlushThread;
-class Spending;
 }  // namespace spending
 
 using spending::Budgets;
@@ -25,7 +24,5 @@ CostLimits AsCostLimits(const spending::Limit& limit);
 Budgets::Options OptionsOfBudgets(std::string node, Council& council, Proofs& proofs);
 // Keeps entering the bills of ended rounds.
 std::shared_ptr<spending::FlushThread> StartBookkeeper(Budgets& budgets);
-// The node knows its own prices. For the others, the roster's model has to suffice.
-CostEstimator::PricesOf PricesBeforeBills(const spending::Spending& own);
 
 }  // namespace decentd

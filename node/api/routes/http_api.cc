@@ -111,7 +111,7 @@ struct HttpApi::Impl {
                                                   StillPromising(node.council)),
                proofs,
                std::make_shared<CostEstimator>(node.council, *proofs,
-                                               PricesBeforeBills(node.spending)),
+                                               node.prices_before_bills),
                std::make_shared<Budgets>(
                    node.budgets, node.spending.ledger(),
                    OptionsOfBudgets(node.spending.node(), node.council, *proofs)),
