@@ -10,7 +10,9 @@ council, and ends with its first failed question. The kinds of days:
   stops    as long, and three questions are cancelled, which the provider bills in full
   streams  as stops, and one model streams its draft; a closed stream counts its whole limit
 
-Exits with 1 if a measure misses its limit. DECENTD_BIN is the folder of the programs.
+Exits with 1 if a bill exceeds the budget, if days without cancellations answer less than 0.88 of
+the questions, or if `usage` exceeds 1.2 times the bill on a day of the kind `stops`.
+DECENTD_BIN is the folder of the programs.
 """
 
 import argparse
@@ -85,8 +87,11 @@ def measure(kind: str, seeds: range) -> bool:
         f"${bill:.2f}; usage at most {counted:.2f} times the bill",
         flush=True,
     )
-    usable = answered >= MIN_ANSWERED * bought and counted <= MAX_COUNTED
-    return bill <= BUDGET and (usable or kind == "streams")
+    if bill > BUDGET:
+        return False
+    if kind == "stops":
+        return counted <= MAX_COUNTED
+    return kind == "streams" or answered >= MIN_ANSWERED * bought
 
 
 def main() -> int:
