@@ -3,6 +3,7 @@
 
 #include <list>
 #include <random>
+#include <utility>
 
 #include "node/spending/spending.h"
 
@@ -173,7 +174,7 @@ class SharingCouncil {
       usable += *call.succeeded;
     }
     if (usable < 2) return true;
-    round.complete &= usable == kNodes;
+    round.complete &= std::cmp_equal(usable, kNodes);
     if (round.phase == Phase::kSheet || (round.is_row && round.prompt % 4 != 0)) {
       ++result_.decided;
       result_.complete += round.complete;
