@@ -243,6 +243,21 @@ class Spreadsheets(unittest.TestCase):
         report = json.loads(decentctl("evaluate", self.file, *options, *self.cluster.at()).stdout)
         self.assertEqual(report["confidence"][0]["accuracy"]["value"], 1)
 
+    def test_a_repeated_value_counts_beside_the_word_of_another_label(self):
+        self.file.write_text("text\nRow 1\n")
+        bug, billing = '{"answer":"bug"}', '{"answer":"billing"}'
+        reason = "\nNo other customer has it."
+        replies = [
+            [bug + reason] * 2,
+            [bug + reason, '{ "answer": "Bug" } and no billing'],
+            [billing + reason, bug + reason, bug + reason],
+            [f"{bug}, not {billing}"] * 2 + [bug],
+        ]
+        self.models.reply = lambda node, row: replies[node][self.models.asked[node, row] - 1]
+        self.batch(*LABELS, "--details")
+        self.assertEqual(list(self.rows()[0]["votes"].values()), ["bug"] * 4)
+        self.assertEqual([self.models.asked[node, 1] for node in range(4)], [2, 2, 3, 3])
+
     def test_prose_and_rival_values_are_asked_again(self):
         self.file.write_text("text\nRow 1\n")
         first = [
