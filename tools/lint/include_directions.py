@@ -43,7 +43,7 @@ MAY_INCLUDE = {
     "node/spending/": (*SHARED, "node/process/", "node/council/cost.h", "storage/store.h"),
     "node/llm/": (*SHARED, "node/process/", "node/spending/meter.h", "node/http/authorities.h"),
     "node/http/": ("node/text/",),
-    "node/council/": (*SHARED, "node/spending/meter.h"),  # the tokens of a picture
+    "node/council/": SHARED,
     "node/report/": (*SHARED, "node/council/"),
     "node/api/": (*REPORT, "node/http/", "storage/store.h", "node/core/canonical_arguments.h",
                   "node/documents/", "node/spending/", "node/config/family_prices.h"),
