@@ -104,7 +104,7 @@ std::string AdviceOnCommit(const CommittedKeys& keys, const std::string& doubt) 
   }
   return Concat(
       ", and a push would send it even after its removal in a later commit. To edit the commit, "
-      "run: git rebase -i --rebase-merges ",
+      "check out its branch, and run: git rebase -i --rebase-merges ",
       keys.is_root ? "--root" : keys.commit.substr(0, kCommitDigits) + "^");
 }
 

@@ -120,7 +120,8 @@ void RememberForFollowUp(const Context& context, const Options& options, const R
   // The user has typed a command of git. The next `ask -c` can still mean a private question.
   if (options.in_hook) {
     const std::string ask = "ask --continue-from " + rounds.front()->round.Hex().substr(0, 12);
-    context.err << "To ask about this review, run: " << context.invocation.Advised(ask) << "\n";
+    context.err << "To ask about this review, run: " << context.invocation.Advised(ask)
+                << " QUESTION\n";
     return;
   }
   std::string material;
