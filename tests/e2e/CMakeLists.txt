@@ -55,8 +55,8 @@ if(TARGET decentd AND TARGET decentctl)
   list(TRANSFORM slow PREPEND e2e_)
   decentd_slow_tests(${slow})
   # The longest scenes: they wait for minutes, flood a node, or run a real model.
-  set(longest busy_models damaged_database drill failing_machine flood founding full_disk http_bounds
-              http_description kill_loop members_first paper paths pause real_servers sdk_fields
+  set(longest alerts busy_models damaged_database drill failing_machine flood founding full_disk http_bounds
+              http_description kill_loop members_first paper paths pause real_servers restore sdk_fields
               small_model thinking two_organisations waiting)
   list(TRANSFORM longest PREPEND e2e_)
   decentd_release_tests(e2e_kubernetes ${longest})
@@ -67,5 +67,6 @@ if(TARGET decentd AND TARGET decentctl)
   include(ApprovalBugs.cmake)
   include(Scenes.cmake)
   set_tests_properties(e2e_previous_version e2e_roster_versions e2e_spending_beside_release
-                       e2e_review_release e2e_tables_of_release PROPERTIES LABELS previous)
+                       e2e_return_beside_release e2e_review_release
+                       e2e_tables_of_release PROPERTIES LABELS previous)
 endif()
