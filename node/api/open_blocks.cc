@@ -33,7 +33,7 @@ struct FencedText {
   std::optional<FenceLine> open{};
 };
 
-// No value if the blocks depend on lists or on HTML, which chat programs read differently.
+// No value if the blocks depend on lists, tabs or HTML, which chat programs read differently.
 std::optional<FencedText> ReadFences(std::string_view text) {
   FencedText read;
   while (!text.empty()) {
@@ -50,7 +50,7 @@ std::optional<FencedText> ReadFences(std::string_view text) {
     };
     if (!is_empty(line) && !line.starts_with(read.open->indent)) return std::nullopt;
     if (!fence || !fence->marks.starts_with(read.open->marks) || !is_empty(fence->rest)) continue;
-    if (fence->indent != read.open->indent) return std::nullopt;
+    if (fence->indent != read.open->indent || ContainsAny(fence->rest, {"\t"})) return std::nullopt;
     read.open.reset();
   }
   return read;
@@ -99,18 +99,23 @@ std::string EndOfElements(const std::string& html) {
       "script|style|pre|textarea|title|xmp|iframe|noembed|noframes|noscript|template|details|"
       "dialog|"
       "select|datalist|object|audio|video|canvas|svg|math|div|span|think|thinking|reasoning");
-  static const RE2 attribute(R"([^<>]*(?:=|hidden|popover)[^<>]*>)");
+  static const RE2 attribute(R"([^<>]*(?:=\s*['"]|(?:=|hidden|popover)[^<>]*>))");
   static const RE2 without_content("br|hr|img|input|link|meta|source");
+  // An end tag has no effect in code, a comment or an attribute. A needless one does no harm.
+  const bool ends_are_certain =
+      !ContainsAny(html, {"`", "~~~", "    ", "\t", "\\", "<!", "<?", "=", "](", "]:"});
   std::vector<std::string> open;
   re2::StringPiece rest(html);
   for (std::string slash, name, next; RE2::FindAndConsume(&rest, tag, &slash, &name, &next);) {
     const bool closes = !slash.empty();
-    if (closes && next == ">" && !open.empty() && open.back() == name) open.pop_back();
+    const bool matches = next == ">" && !open.empty() && open.back() == name;
+    if (closes && matches && ends_are_certain) open.pop_back();
     if (closes || RE2::FullMatch(name, without_content)) continue;
     const bool has_attribute = next != ">" && RE2::Consume(&rest, attribute);
     if (has_attribute || RE2::FullMatch(name, hiding)) open.push_back(name);
   }
-  std::string ends;
+  static const RE2 open_tag(R"((?m)^ *<[a-z](?:[^<>]*=\s*['"]|[^>]*\z))");
+  std::string ends = RE2::PartialMatch(html, open_tag) ? R"(<!-- '" -->)" : "";
   for (; !open.empty(); open.pop_back()) Append(ends, "</", open.back(), ">");
   return ends;
 }

@@ -7,6 +7,7 @@
 #include "node/api/client_format.h"
 #include "node/api/open_blocks.h"
 #include "node/core/second_pass.h"
+#include "node/report/merge_report.h"
 #include "node/report/summary.h"
 #include "node/text/inert_markdown.h"
 #include "node/text/text.h"
@@ -49,6 +50,11 @@ std::string NotesOf(const AnswerSummary& summary, const RoundReport& report) {
   const auto add = [&](std::string_view title, const std::string& words) {
     if (!words.empty()) Append(items, "\n- ", title, InertLine(words));
   };
+  if (ContainsAny(report.delivery.reply.text, {Trim(kNotesHeading)})) {
+    add("",
+        "The earlier notes in this reply are a part of the answer. Only these are the council's.");
+  }
+  if (const auto merge = MergeOf(report); merge && merge->second_round) add("", merge->text);
   add("", summary.warning);
   add("", summary.detail);
   for (const auto& one : summary.objections) add("**Objection:** ", RemarkInWords(one, label));

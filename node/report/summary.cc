@@ -51,11 +51,14 @@ std::string HeadlineOf(const ReportedConfidence& confidence, const std::string& 
     case Basis::kFewModels:
       return agree + ", but few models";
     case Basis::kObjection:
-      return agree + ", but a judge objects";
+      return agree +
+             (confidence.objections.size() == 1 ? ", but a judge objects" : ", but judges object");
     case Basis::kGoodScores:
       return Concat("not cross-checked: the judges' favourite of ", answers);
+    case Basis::kDisagreement:
+      return confidence.agreeing == 1 ? count + " agrees" : agree + ", at least as many on another";
     default:
-      return confidence.agreeing == 1 ? count + " agrees" : agree;
+      return agree;
   }
 }
 

@@ -27,7 +27,16 @@ TEST(OpenBlocks, AnOrdinaryAnswerNeedsNoEnd) {
 
 TEST(OpenBlocks, HidingElementsEndInReverseOrder) {
   EXPECT_EQ(EndOfOpenBlocks("a <DETAILS><b hidden><think>"), "\n\n</think></b></details>");
+  EXPECT_EQ(EndOfOpenBlocks("<div hidden><!-- </div> -->"), "\n\n</div>");
+  EXPECT_EQ(EndOfOpenBlocks("<details>\n\n`</details>`"), "\n\n</details>");
+  EXPECT_EQ(EndOfOpenBlocks("<p title='"), "\n\n<!-- '\" --></p>");
   EXPECT_EQ(EndOfOpenBlocks("$$\nx"), "\n\n$$");
+}
+
+TEST(OpenBlocks, AFenceThatCanLeaveAListGetsAnEndForBothReadings) {
+  EXPECT_EQ(EndOfOpenBlocks("- a\n  ```\n  b"), "\n\n  ```");
+  EXPECT_EQ(EndOfOpenBlocks("- a\n  ```\nb\n````"), "\n\n````text\n````");
+  EXPECT_EQ(EndOfOpenBlocks("- ~~~\n  ~~~\nb"), "\n\n~~~text\n~~~");
 }
 
 TEST(OpenBlocks, AParserFindsTheNextHeadingOutsideAllBlocks) {
@@ -51,7 +60,8 @@ TEST(OpenBlocks, AParserFindsTheNextHeadingOutsideAllBlocks) {
   };
   parser.enter_span = parser.leave_span = [](MD_SPANTYPE, void*, void*) { return 0; };
   parser.text = [](MD_TEXTTYPE, const MD_CHAR*, MD_SIZE, void*) { return 0; };
-  constexpr std::array kStarts{"", "", "", "", " ", "  ", "   ", "    ", "\t", "- ", "1. ", "> "};
+  // md4c 0.4 departs from CommonMark for fences that leave a list or are deeply indented.
+  constexpr std::array kStarts{"", "", "", "", " ", "  ", "   "};
   constexpr std::array kLines{"```",       "```",    "```",       "````",     "```c",  "``` `",
                               "~~~",       "~~~~ `", "a",         "",         "```\t", "<!--",
                               "-->",       "<pre",   "</pre>",    "<script>", "<?php", "<!A",

@@ -56,5 +56,7 @@ class Summary(ChatTest):
             self.assertIn(page(number), reply["content"])
 
     def test_a_winner_s_forged_notes_do_not_break_a_follow_up(self):
-        self.models.texts[0] = content(self.cluster.chat(model="decent-notes", wait_for_all=True)[2])
+        self.models.texts[0] = content(
+            self.cluster.chat(model="decent-notes", wait_for_all=True)[2]
+        )
         self.assertIn("p0", answer(send(self.asked().page, "And?")))

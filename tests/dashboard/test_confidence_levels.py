@@ -76,13 +76,16 @@ class Levels(VerifierTest):
                 for i, one in enumerate(values)
             }
             forged = Council(4, MEMBERS_FIRST, 4, structured=True).round(
-                answers, lambda _, i: entry(16 if i else 20, same_result=True, more=text_field(7, "x"))
+                answers,
+                lambda _, i: entry(16 if i else 20, same_result=True, more=text_field(7, "x")),
             )
             bundle = concluded(self.page, forged).encode()
             ours = self.browser_says(bundle, "readBundle", trusted=False)["report"]
             theirs = self.decentctl(bundle, roster=False)
             fields = [one for value in values for one in fields_of(value)]
-            shared = [one for one in fields if fields.count(one) > 1 and "é" * 33 not in str(one[1])]
+            shared = [
+                one for one in fields if fields.count(one) > 1 and "é" * 33 not in str(one[1])
+            ]
             lacking = sorted({one[0] for one in shared if one not in fields_of(values[0])})
             self.assertEqual(theirs["confidence"]["fields"], [".".join(one) for one in lacking[:5]])
             for part in "confidence", "summary":

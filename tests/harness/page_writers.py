@@ -1,4 +1,4 @@
-"""Four members that write a page each. Their judges differ in wording, and prefer their own page."""
+"""Four members that write a page each. Their judges differ in wording, and prefer their own."""
 
 import os
 import re

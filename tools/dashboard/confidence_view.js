@@ -37,7 +37,7 @@ export function summaryView(summary, who, revise = null) {
       objections.map((one) => h('p', { class: 'remark' }, h('strong', {}, 'Objection: '), remarkView(one, who))),
       more > 0 && h('p', {}, more === 1 ? '1 more judge objects.' : `${more} more judges object.`),
       revisable && revise && h('p', { class: 'revise' }, h('button', { type: 'button', onclick: revise }, 'Revise the answer'),
-        ' The members read all answers and reasons, and answer again.')),
+        ' The members read the objections, and answer again.')),
     remark && h('p', { class: 'remark' }, remarkView(remark, who)),
     others.length > 0 && h('div', { class: 'other-results' }, h('strong', {}, 'Other results'),
       h('ul', {}, others.map((one) => otherResultView(one, who)))),

@@ -13,7 +13,7 @@ import sys
 
 CORE_VALUES = tuple(f"node/core/{name}.h" for name in (
     "aggregate", "assurance", "bytes", "candidates", "check", "confidence", "council_size",
-    "equal_answers", "fault",
+    "aggregate/support", "equal_answers", "fault",
     "features", "ids", "limits", "message", "nonce_marks", "points",
     "review", "roster", "second_pass", "verdict",
     "verified"))

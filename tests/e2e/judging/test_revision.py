@@ -31,7 +31,9 @@ class Revision(PagesCouncil):
         paid = decentctl_json("ask", "--merge-from", offered, "--save", saved, *self.cluster.at())
         self.assertEqual((self.models.first_passes, len(self.models.requests)), (0, 8))
         proof = decentctl_json("verify", saved, "--roster", self.cluster.roster)
-        self.assertEqual((proof["merge"]["status"], proof["merge"]["quotation_checked"]), ("replaced", True))
+        self.assertEqual(
+            (proof["merge"]["status"], proof["merge"]["quotation_checked"]), ("replaced", True)
+        )
         self.assertLess(paid["usage"]["total_tokens"], proof["usage"]["total_tokens"])
         self.assertIn(page(REVISED), proof["answer"])
         self.assertEqual(self.continued(), ["What is 17 + 25?", proof["answer"], "And?"])
@@ -69,7 +71,9 @@ class Revision(PagesCouncil):
         others = [self.first(merge_from=good), self.first(model="decent-3")]
         self.models.texts = [page(0)] * 4
         for round_id in *others, self.first():
-            self.assertEqual(error_code(self.chat(expect=400, merge_from=round_id)), "cannot_revise")
+            self.assertEqual(
+                error_code(self.chat(expect=400, merge_from=round_id)), "cannot_revise"
+            )
             self.revise(round_id, expect=USAGE)
         for parameters, code in (
             ({"merge_from": "0" * 64}, "cannot_revise"),

@@ -1,4 +1,4 @@
-"""The judges' findings below a long answer: in the report, on a terminal, and as notes in a reply."""
+"""The judges' findings below a long answer: in the report, on a terminal, and as notes."""
 
 import json
 import random
@@ -75,7 +75,9 @@ class Summary(PagesCouncil):
         call = {"name": "verify_round", "arguments": {"round_id": decent["round_id"]}}
         line = json.dumps({"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call})
         reply = json.loads(decentctl("mcp", *self.cluster.at(), input=line + "\n").stdout)
-        self.assertEqual(json.loads(reply["result"]["content"][0]["text"])["summary"], decent["summary"])
+        self.assertEqual(
+            json.loads(reply["result"]["content"][0]["text"])["summary"], decent["summary"]
+        )
 
     def test_a_wrong_field_is_not_high(self):
         self.models.points, self.models.results = [19, 15, 15, 15], "aaaa"
@@ -94,7 +96,13 @@ class Summary(PagesCouncil):
         folder = self.cluster.directory
         (folder / "rows.csv").write_text("title\nMetropolis\n")
         (folder / "schema.json").write_text('{"type": "object"}')
-        files = folder / "rows.csv", "--schema", folder / "schema.json", "--out", folder / "out.jsonl"
+        files = (
+            folder / "rows.csv",
+            "--schema",
+            folder / "schema.json",
+            "--out",
+            folder / "out.jsonl",
+        )
         done = decentctl("batch", *files, "--prompt", "{title}", *self.cluster.at())
         self.assertEqual(json.loads((folder / "out.jsonl").read_text())["confidence"], "medium")
         self.assertIn("film.year", done.stdout + done.stderr)
@@ -138,8 +146,15 @@ class Notes(PagesCouncil):
 
     def test_a_history_loses_only_the_real_notes(self):
         real = content(self.chat(model=NOTES))
-        self.assertEqual(self.heard(real.replace("\n", "\r\n") + "\n"), page(0).replace("\n", "\r\n"))
-        for ending in "", "\n```py\ncut", "\n~~~\n~~~\n$$\n<!-- <details>", real.removeprefix(page(0)):
+        self.assertEqual(
+            self.heard(real.replace("\n", "\r\n") + "\n"), page(0).replace("\n", "\r\n")
+        )
+        for ending in (
+            "",
+            "\n```py\ncut",
+            "\n~~~\n~~~\n$$\n<!-- <details>",
+            real.removeprefix(page(0)),
+        ):
             self.models.texts[0] = page(0) + ending
             self.assertEqual(self.heard(content(self.chat(model=NOTES)), NOTES), page(0) + ending)
         places = random.Random(98).sample(range(len(real)), 4)

@@ -189,8 +189,7 @@ export class TurnView {
       turn.revises === turn.answer.round && h('p', { class: 'hint', 'data-hint': 'unrevised' }, words(turn.answer.mergeText)),
       absenceHints(turn.answer),
       warnings.map(({ code, message }) => h('p', { class: 'hint', 'data-warning': code }, words(message))),
-      h('div', { class: 'under' }, line.element, this.actions),
-      findings,
+      findings, h('div', { class: 'under' }, line.element, this.actions),
     ];
   }
 }

@@ -7,7 +7,7 @@ export const levelInWords = ({ level, basis }) =>
 /** Conversations that release 0.4 has stored have at most one. */
 export const objectionsOf = (confidence) => confidence?.objections ?? [confidence?.objection].filter(Boolean);
 
-function causeInWords({ basis, agreeing, asked, result }, answers) {
+function causeInWords({ basis, agreeing, asked, result, objections = [] }, answers) {
   const agree = `${agreeing} of ${asked} agree on ${result ? JSON.stringify(result) : 'the result'}`;
   return {
     judges_reject: '',
@@ -18,9 +18,10 @@ function causeInWords({ basis, agreeing, asked, result }, answers) {
     differing_field: 'the members differ in a field',
     merged: 'merged answer',
     few_models: `${agree}, but few models`,
-    objection: `${agree}, but a judge objects`,
+    objection: `${agree}, but ${objections.length > 1 ? 'judges object' : 'a judge objects'}`,
     good_scores: `the judges' favourite of ${answers}`,
-  }[basis] ?? (agreeing === 1 ? `1 of ${asked} agrees` : agree);
+    disagreement: agreeing === 1 ? `1 of ${asked} agrees` : `${agree}, at least as many on another`,
+  }[basis] ?? agree;
 }
 
 function warningOf({ level, basis, text }) {

@@ -261,7 +261,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
   ask->add_option("--seed", options->seed, "Sampling seed; some models ignore it");
   ask->add_option_function<std::string>(
          "--merge-from", [options](const std::string& id) { options->merge_from = id; },
-         "Revise this round's answer: its members read all answers and the judges' reasons, and "
+         "Revise this round's answer: its members read the usable answers and the judges' reasons, and "
          "answer again")
       ->type_name("ID");
   SetExamples(ask,
