@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "node/council/signed_query.h"
+#include "node/proof/bill.h"
 
 namespace decentd {
 namespace {
@@ -162,7 +163,11 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
     if (status.ok() && last == RoundEvent::Type::kCertified) {
       if (lacks_members && progress.on_status) report_status();
       auto fetched = FetchChecked(clients, current, round, trusted, distrusted, note);
-      if (std::holds_alternative<FetchedBundle>(fetched)) return fetched;
+      if (const auto* proof = std::get_if<FetchedBundle>(&fetched)) {
+        // A budget can have cut a reply since the last status.
+        if (BillOf(proof->bundle).discarded_tokens > 0) report_status();
+        return fetched;
+      }
       note(absl::StrCat("no valid proof yet: ",
                         std::string(std::get<FetchFailure>(fetched).status.message())));
     } else if (absl::Now() >= deadline) {

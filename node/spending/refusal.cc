@@ -66,8 +66,8 @@ Refusal::Cause Refusal::cause() const {
 
 absl::Status StatusOf(const Refusal& refusal, bool shares_ledger) {
   const LimitBalance& balance = refusal.balance;
-  std::string sums = Concat(": ", SumInWords(balance, refusal.needed.*balance.unit), " needed, ",
-                            SumInWords(balance, balance.unspent()), " left");
+  std::string sums = Concat(": at least ", SumInWords(balance, refusal.needed.*balance.unit),
+                            " needed, ", SumInWords(balance, balance.unspent()), " left");
   if (const int64_t estimated = refusal.estimated.*balance.unit; estimated > 0) {
     Append(sums, ", ", SumInWords(balance, estimated), " estimated for all calls of the question");
   }

@@ -11,8 +11,9 @@ namespace {
 constexpr size_t kRecentAnswers = 16, kRecentSheets = 9;
 // The minimums suffice for most replies. No model accepts much more than the maximum.
 constexpr int64_t kMinLabelLimit = 1'024, kMinAnswerLimit = 8'192, kMaxFirstLimit = 128'000;
-// While few replies are known, the median gives the higher limit.
-constexpr int64_t kTimesMedianReply = 4, kTimesLongestReply = 2;
+// While few replies are known, the median gives the higher limit. Beyond its maximum, this margin
+// would let one question hold most of a budget.
+constexpr int64_t kTimesMedianReply = 4, kMaxByMedian = 32'768, kTimesLongestReply = 2;
 // The cut replies before a whole one then cost about as much as the whole one, at most.
 constexpr int64_t kGrowthAfterCut = 8;
 
@@ -59,7 +60,7 @@ WantedTokens ReplyHistory::LimitsFor(const Request& request) const {
   }
   // A judge learns its limit itself, as without a budget.
   if (request.phase == Phase::kSheet) return {min, min, range.max, range.max};
-  int64_t learned = kTimesMedianReply * UsualReply(request);
+  int64_t learned = std::min(kTimesMedianReply * UsualReply(request), kMaxByMedian);
   for (const int64_t reply : RepliesLike(request)) {
     learned = std::max(learned, kTimesLongestReply * reply);
   }

@@ -247,7 +247,7 @@ void Spending::OnStart(RoundBudget& round, const Request& request, const Account
     SetNotice("the token limit of its daily budget has cut a reply, so the model was asked again");
   }
   if (round.holder_) return;
-  if (!has_waited) notice_.clear();
+  if (!has_waited && holders_.empty()) notice_.clear();  // a table has several open rounds
   round.holder_ = payer;
   round.held_ = start.sheet;
   holders_.insert(&round);

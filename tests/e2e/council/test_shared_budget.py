@@ -131,10 +131,14 @@ class Tables(Council):
         print(f"${council.usage():.2f} counted for ${self.models.usd():.2f}")
         self.assertTrue(self.models.usd() < council.usage() < 0.55, council.usage())
 
-    def test_the_lowest_estimate_includes_known_thoughts(self):
-        council = self.start("none")
-        council.batch("first", ["think-2000"] * 2)
-        _, done = council.batch("second", ["think-2000"] * 8, "--estimate")
+    def test_limits_and_the_lowest_estimate_learn_the_thoughts_of_labels(self):
+        council = self.start(5)
+        _, cut = council.batch("first", ["think-2000"] * 2)
+        self.assertIn("daily budget", cut.stderr)
+        self.models.bills.clear()
+        council.batch("learned", ["think-2000"] * 3)
+        self.assertEqual([bill.cut for bill in self.answers()], [False] * 9)
+        _, done = council.batch("second", ["think-2000"] * 12, "--estimate")
         lowest = float(re.search(r"If all agree:.*?([\d.]+) USD", done.stdout + done.stderr)[1])
         self.assertTrue(0.6 < lowest / (4 * self.models.usd()) <= 1, lowest)
 

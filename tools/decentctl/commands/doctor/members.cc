@@ -93,8 +93,9 @@ Findings CheckMembers(const NodeStatus& status, const Invocation& invocation,
         owner.empty() || owns_all ? invocation.Advised("doctor --deep") : "decentctl doctor --deep",
         "'");
     const auto warn = [&](std::string problem, const std::string& advice) {
+      const bool is_own_budget = owns_all && advice == kSeeOverBudget;
       findings.push_back({State::kWarning, absl::StrCat("member ", names.WithName(member.name)),
-                          std::move(problem), absl::StrCat(owner, advice)});
+                          std::move(problem), is_own_budget ? advice : owner + advice});
     };
     const std::vector<std::string> problems = ReportedProblems(member);
     for (const std::string& problem : problems) {
