@@ -264,8 +264,9 @@ TEST_P(Waits, ADemandForHighWaitsForALateAnswerAndItsJudge) {
 TEST_P(Waits, ADemandForHighWaitsUntilTheSoftDeadlineButNotForAStoppedNode) {
   DemandHighOfAgreeingModels();
   last().answer_ms = kNever;
+  query_.answer_soft_ms = 70'000;
   Ask();
-  EXPECT_NEAR(duration_ms_, world_.roster().parameters().answer.soft_ms + kUsualMs, 10'000);
+  EXPECT_NEAR(duration_ms_, 70'000 + kUsualMs, kProtocolMs);
   world_.Crash(GetParam() - 1);
   EXPECT_LE(MeanMs(1, 10'000), 2 * kUsualMs + kProtocolMs);
 }
