@@ -211,7 +211,6 @@ class Replica {
   void AddSponsor(OpenRound& open, NodeIndex sponsor);
   bool IsRemoved(NodeIndex member) const { return removed_ && removed_->Has(member); }
   std::string SponsorName(const OpenRound& open) const;  // empty without one
-  void ReportSponsor(const OpenRound& open);
   std::string SpentLimit() const;  // the first one of this node, in words; empty without one
 
   // replica_forwarding.cc: for peers without a link to the author; `from` has the data already
