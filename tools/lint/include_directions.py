@@ -46,7 +46,7 @@ MAY_INCLUDE = {
     "node/council/": SHARED,
     "node/report/": (*SHARED, "node/council/"),
     "node/api/": (*REPORT, "node/http/", "storage/store.h", "node/core/canonical_arguments.h",
-                  "node/documents/", "node/spending/", "node/config/family_prices.h"),
+                  "node/documents/", "node/spending/"),
     "node/client/": (*REPORT, "node/http/"),
     "node/config/": (*SHARED, "node/api/http_options.h", "node/llm/model_options.h",
                      "node/compat/settings.h", "node/process/", "node/spending/limits.h",
