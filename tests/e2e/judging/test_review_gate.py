@@ -3,9 +3,11 @@
 import json
 import random
 import re
+import threading
 import unittest
+from http.server import BaseHTTPRequestHandler, HTTPServer
 
-from exit_statuses import INCOMPLETE, USAGE
+from exit_statuses import FINDINGS, INCOMPLETE, USAGE
 from fake_github import FAULT
 from generated_secrets import issued_token
 from pushing import Pusher
@@ -31,7 +33,9 @@ class Gate(unittest.TestCase):
         user.commit({"db.py": FAULT + "\n"})
         for _ in range(2):
             self.assertTrue(self.review("--members alice --fail-on major")["complete"])
-        accept, decline = re.findall(r"run: (decentctl review .*)", user.push(passes=False))
+        shown = user.push(passes=False)
+        self.assertNotIn("--members alice", shown)
+        accept, decline = re.findall(r"run: (decentctl review .*)", shown)
         result = self.review("--fail-on major", expect=INCOMPLETE)
         self.assertEqual([one["name"] for one in result["omitted_members"]], ["bob"])
         for wrong in "''", "nobody":
@@ -78,6 +82,32 @@ class Gate(unittest.TestCase):
         user.hook().write_text(user.hook().read_text().replace('"$@"', '"$1" ../missing'))
         user.sh(re.search(r"git fetch \w*", user.sh("git push fork topic", expect=1))[0])
         user.sh("git push fork topic")
+
+    def test_the_hook_asks_for_no_password(self):
+        user, requests = self.user, []
+
+        class Login(BaseHTTPRequestHandler):
+            def do_GET(self):
+                requests.append(self.path)
+                self.send_response_only(401)
+                self.send_header("WWW-Authenticate", 'Basic realm="git"')
+                self.end_headers()
+
+        server = HTTPServer(("127.0.0.1", 0), Login)
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        url = f"http://127.0.0.1:{server.server_port}/"
+        user.hook().write_text(user.hook().read_text().replace('"$@"', f'"$1" {url}'))
+        user.commit({"a.py": "2\n"})
+        (user.clone / "dialog").write_text("#!/bin/sh\ntouch asked\n")
+        user.sh("chmod +x dialog && no_proxy=127.0.0.1 GIT_ASKPASS=./dialog git push origin HEAD")
+        self.assertTrue(requests)
+        self.assertFalse((user.clone / "asked").exists())
+
+    def test_a_program_that_git_starts_gets_the_findings_beside_a_key(self):
+        self.user.commit({"db.py": FAULT + "\n", "k.key": self.token()})
+        self.user.sh("git -c 'alias.check=!decentctl review --fail-on major' check", FINDINGS)
 
     def test_a_replaced_password_warns_in_code_and_blocks_in_settings(self):
         user = self.user

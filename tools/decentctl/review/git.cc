@@ -93,8 +93,9 @@ Words Git::ShallowCommits() const {
 Git Git::ForNetwork() const {
   Git git = *this;
   git.time_limit_ = std::chrono::seconds(30);
-  git.environment_ = Joined(environment_, {"GIT_TERMINAL_PROMPT=0", "GCM_INTERACTIVE=never",
-                                           "SSH_ASKPASS=false", "SSH_ASKPASS_REQUIRE=force"});
+  git.environment_ =
+      Joined(environment_, {"GIT_TERMINAL_PROMPT=0", "GCM_INTERACTIVE=never", "GIT_ASKPASS=false",
+                            "SSH_ASKPASS=false", "SSH_ASKPASS_REQUIRE=force"});
   return git;
 }
 

@@ -343,6 +343,13 @@ std::string AdviseOnOmitted(const Context& context, const Roster& roster, const 
                 "\n  To decline, run: ", command(asked));
 }
 
+// Whether a review that cannot pass asks nobody. A person waits for a push, but a program needs the
+// findings and their status, also if git has started it.
+bool RefusesEarly(const Options& options) {
+  return options.selection.pushed_to && options.gate() && !options.estimate && !options.json &&
+         options.format == "text";
+}
+
 // Limits the request to the receivers that all clones share, unless the user adds others.
 std::variant<AdmittedClones, ExitCode> AdmitForClones(const Context& context,
                                                       const Options& options,
@@ -359,8 +366,13 @@ std::variant<AdmittedClones, ExitCode> AdmitForClones(const Context& context,
     const RepeatedJob job{"the code of " + name, *known, PlaceOfCouncil(options, options.in_hook),
                           may_ask};
     Query query = request;
-    const absl::StatusOr<AdmittedAudience> one = AdmitReceivers(context, *setup.roster, job, query);
+    std::ostringstream warning;
+    const Context held{context.out, warning, context.in, context.invocation, {}, context.screen};
+    const absl::StatusOr<AdmittedAudience> one =
+        AdmitReceivers(RefusesEarly(options) ? held : context, *setup.roster, job, query);
     if (!one.ok()) return context.Fail(ExitCode::kUsage, one.status());
+    // The refusal names the omitted members, with its own commands.
+    if (one->left_out != one->omitted) context.err << warning.str();
     all.shared = CommonAudience(all.shared.value_or(one->audience), one->audience);
     all.lasting.push_back(one->lasting);
     if (one->omitted.empty()) continue;
@@ -410,8 +422,7 @@ std::variant<std::vector<Task>, ExitCode> AskCouncil(const Context& context, con
   const auto admission = AdmitForClones(context, options, *setup, clones, request, result);
   if (const auto* code = std::get_if<ExitCode>(&admission)) return *code;
   const auto& admitted = std::get<AdmittedClones>(admission);
-  // A job in CI posts its findings also after such a failure, but a person waits for a hook.
-  result.refused = options.in_hook && options.gate() && !options.estimate && !result.complete();
+  result.refused = RefusesEarly(options) && !result.complete();
   if (result.refused) return std::vector<Task>();
   const auto receivers = admitted.shared ? Addressees(*admitted.shared) : Addressees::OfNewText();
   Step step = Inquiry(std::move(request), roster).First();
