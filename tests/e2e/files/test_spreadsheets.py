@@ -100,11 +100,11 @@ class Spreadsheets(unittest.TestCase):
         for text in "bibliothèque", "memòria", "referència", "lêer", "svæði", "për një ditë":
             self.assertEqual(self.check(f"text\n{text}".encode("cp1252")), [text])
 
-    def test_a_cell_of_several_lines_is_named_only_if_they_look_like_rows(self):
+    def test_a_cell_of_several_lines_is_named_only_if_they_can_be_rows(self):
         for start in "id,text\n1,", "text\n":
             for cell in "a\n2", "Hello,\nit fails, again.\nRegards,\nA", "a\nthanks, B":
                 self.assertEqual(self.check(f'{start}"{cell}"\n'.encode()), [cell])
-                self.assertNotIn("--no-quotes", self.done.stderr)
+                self.assertEqual("--no-quotes" in self.done.stderr, start == "text\n")
         for cell in "a\n2\n3\n4,b", "a\n2,b\n3":
             self.assertEqual(self.check(f'id,text\n1,"{cell}"\n'.encode()), [cell])
             self.assertRegex(self.done.stderr, "line 2 .*--no-quotes")

@@ -166,6 +166,17 @@ class TableReceivers(unittest.TestCase):
         self.assertIn("Cost: $0\n", self.home.run(*BATCH).stdout)
         self.check_asked([0], range(4))
 
+    def test_lines_that_can_be_rows_are_named_once_for_each_version_of_a_file(self):
+        self.up(0)
+        for command, text in (
+            (BATCH, 'text\n"Row 0\nRow 1"\n'),
+            (BATCH, 'text\n"Row 0\nRow 1\nRow 2"\n'),
+            (("evaluate", *QUESTION), 'text, answer\n"Row 3, bug\nRow 4", bug\n'),
+        ):
+            (self.home.path / "rows.csv").write_text(text)
+            self.assertRegex(self.home.run(*command).stderr, "line 2 .*--no-quotes")
+            self.assertNotIn("--no-quotes", self.home.run(*command).stderr)
+
     def test_a_script_learns_of_the_copy_of_an_unknown_output(self):
         self.up(0)
         edited = self.home.run("batch", *QUESTION).stdout.replace("bug", "other")

@@ -5,6 +5,7 @@
 #include <utility>
 #include "absl/strings/str_replace.h"
 #include "node/text/text.h"
+#include "tools/decentctl/table/lines_notice.h"
 #include "tools/decentctl/table/rows.h"
 
 namespace decentd::evaluation {
@@ -159,6 +160,8 @@ void Rows::UseHeader(TextCursor start, const HeaderTest& is_header) {
       CsvRecord(in, {.separator = separator_, .quotes = quotes_, .empty_end = true})->size();
   if (!of_sheet() && LooksLikeRows({start.rest.data(), in.rest.data()}, separator_, columns)) {
     warnings_.push_back(Concat("line ", start.line, " ", kJoinedRows));
+  } else if (!of_sheet() && columns == 1 && in.line > start.line + 1) {
+    warnings_.push_back(Concat("line ", start.line, " ", kLinesNotice));
   }
   if (columns == 1 && !of_sheet()) separator_ = SeparatorOfOneColumn(start.rest, quotes_);
   FindCsvRows(in, of_sheet() ? SIZE_MAX : columns);
@@ -168,6 +171,7 @@ void Rows::UseHeader(TextCursor start, const HeaderTest& is_header) {
 void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
   std::map<std::string, std::vector<size_t>> lines;  // by warning
   size_t columns = header_.size();
+  const bool rows_resemble_prose = !of_sheet() && (columns == 1 || padded_);
   for (size_t line = LineOf(in); !in.rest.empty(); line = of_sheet() ? line + 1 : in.line) {
     const char* start = in.rest.data();
     const auto cells = CsvRecord(in, {separator_, quotes_});
@@ -183,6 +187,8 @@ void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
     }
     if (cells && !of_sheet() && LooksLikeRows(record, separator_, header_.size())) {
       lines[kJoinedRows].push_back(line);
+    } else if (cells && rows_resemble_prose && ContainsAny(Trim(record), {"\n"})) {
+      lines[kLinesNotice].push_back(line);
     }
     places_.push_back({line, static_cast<size_t>(start - text_.data()), record.size()});
   }

@@ -10,6 +10,7 @@
 #include "tools/decentctl/batch/decisions.h"
 #include "tools/decentctl/commands/batch/batch_report.h"
 #include "tools/decentctl/online_commands.h"
+#include "tools/decentctl/table/lines_notice.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::evaluation {
@@ -51,7 +52,8 @@ ExitCode FailOfInput(const Context& context, const BatchOptions& options, Texts 
 
 ExitCode LabelRows(const Context& context, BatchOptions& options, const TableCouncil& council,
                    Rows& rows) {
-  if (!rows.warnings().empty()) context.Warn(ListOfFile(options.file, rows.warnings()));
+  const Texts notices = WithoutRepeatedNotice(rows.warnings(), options.file, options.state);
+  if (!notices.empty()) context.Warn(ListOfFile(options.file, notices));
   const Texts columns = rows.ColumnNames();
   if (std::string problem = PromptProblem(options.prompt, rows, columns); !problem.empty()) {
     return FailOfInput(context, options, {problem});

@@ -17,6 +17,7 @@
 #include "tools/decentctl/commands/evaluate/summary.h"
 #include "tools/decentctl/online_commands.h"
 #include "tools/decentctl/table/earlier_rosters.h"
+#include "tools/decentctl/table/lines_notice.h"
 #include "tools/decentctl/table/session.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -39,6 +40,7 @@ absl::StatusOr<std::vector<Question>> LoadQuestions(const Context& context,
                                          : ReadFileBytes(options.file, kMaxTableBytes);
   if (!text.ok()) return text.status();
   Questions read = ReadQuestions(*std::move(text), options);
+  read.warnings = WithoutRepeatedNotice(std::move(read.warnings), options.file, options.state);
   if (!read.warnings.empty()) context.Warn(ListOfFile(options.source(), read.warnings));
   if (!read.problems.empty())
     return InvalidArgument(ListOfFile(options.source(), read.problems), "\nNo question was asked.");
