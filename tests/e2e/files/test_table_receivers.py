@@ -166,6 +166,15 @@ class TableReceivers(unittest.TestCase):
         self.assertIn("Cost: $0\n", self.home.run(*BATCH).stdout)
         self.check_asked([0], range(4))
 
+    def test_a_trial_in_another_state_displaces_no_answer_of_more_models(self):
+        self.up(0, 1, 2)
+        self.home.run(*BATCH)
+        table = (self.home.path / "out.csv").read_text()
+        self.up(0, 1)
+        self.home.run(*BATCH, "--state", "trial", "--limit", 1)
+        self.home.run(*BATCH)
+        self.assertEqual((self.home.path / "out.csv").read_text(), table)
+
     def test_lines_that_can_be_rows_are_named_once_for_each_version_of_a_file(self):
         self.up(0)
         for command, text in (

@@ -103,6 +103,14 @@ std::set<std::string> Run::Keys() const {
   };
   for (size_t item = 0; item < job_.size(); ++item) {
     const Job::Item question = job_.At(item);
+    // Another state's answer of fewer models would displace this one.
+    const auto has_wider_answer = [&](const AskedCouncil& council) {
+      if (!council.wider) return false;
+      Query query = question.request;
+      FitToCouncil(council, query);
+      return Attempt(options_.state, council.roster, query).Proof(council.roster).ok();
+    };
+    if (std::ranges::any_of(options_.earlier, has_wider_answer)) continue;
     add(council_, question.request);
     for (const AskedCouncil& council : options_.earlier) add(council, question.request);
   }
