@@ -6,6 +6,7 @@
 #include "node/core/check.h"
 #include "node/spending/flush_thread.h"
 #include "node/spending/picture_tokens.h"
+#include "node/spending/stored_replies.h"
 
 namespace decentd::spending {
 namespace {
@@ -82,6 +83,10 @@ class Spending::OpenRequest final : public ReservedCost {
       const std::string note = NoteOfEnd(spending_.node(), terms_.request.phase, IsCutAt(written));
       spending_.ledger_.AddNotes(page, terms_.round, {note});
     }
+    const bool is_free_answer = terms_.request.phase == Phase::kAnswer && !terms_.request.is_label;
+    if (terms_.binds && written > 0 && is_free_answer && !IsCutAt(written)) {
+      StoredReplies{spending_.ledger_, spending_.node()}.Add(page, terms_.row.second, written);
+    }
     spending_.Settle(*this, reported, reply_tokens);
     spending_.WriteChanges(page);
   }
@@ -122,6 +127,7 @@ void RoundBudget::AddPayer(Payer payer) {
 Spending::Spending(Ledger& ledger, Options options)
     : ledger_(ledger), options_(std::move(options)) {
   if (options_.limits.any()) WriteChanges(Today());
+  histories_ = StoredReplies{ledger_, node()}.Read(Today());
   ExchangeRates();
   if (options_.has_flush_thread)
     flush_thread_ = std::make_unique<FlushThread>(kFlushInterval, [this] { Flush(); });

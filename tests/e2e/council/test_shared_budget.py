@@ -55,6 +55,23 @@ class Questions(Council):
         council.chat(LONG_THOUGHT)
         self.assertAlmostEqual(limited / (self.models.usd() - limited), 1, delta=0.01)
 
+    def test_a_restart_keeps_the_limits_and_names_the_cost_of_running_calls(self):
+        council = self.start(5)
+        council.chat(LONG_THOUGHT)
+        self.assertNotIn("$", council.run("down").stderr)
+        council.up("--no-test")
+        self.models.bills.clear()
+        council.chat(LONG_THOUGHT)
+        self.assertEqual([bill.cut for bill in self.answers()], [False] * 3)
+        before = council.usage()
+        self.models.replies.clear()
+        self.addCleanup(self.models.replies.set)
+        council.client.begin("Hi")
+        wait_until(lambda: len(self.answers()) == 6, "its requests")
+        named = float(re.search(r"\$([\d.]+)", council.run("down").stderr)[1])
+        council.up("--no-test")
+        self.assertAlmostEqual(council.usage() - before, named, delta=0.01)
+
     def test_a_stopped_question_counts_its_bill(self):
         council = self.start(40)
         for text in "Hi", LONG_THOUGHT, "word " * 80_000:

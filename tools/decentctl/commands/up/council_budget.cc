@@ -4,8 +4,11 @@
 #include <csignal>
 #include <utility>
 
+#include "absl/strings/str_format.h"
+#include "absl/time/clock.h"
 #include "node/client/operator_client.h"
 #include "node/config/spending_config.h"
+#include "node/spending/folder_ledger.h"
 #include "node/text/text.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/commands/up/node_rosters.h"
@@ -115,6 +118,21 @@ std::string DescribeBudget(const Plan& plan) {
   });
   return Concat("Budget      $", FormatMicroUsd(*budget), " per day (UTC) for all models",
                 has_plan ? ", except those of your plan\n" : "\n");
+}
+
+void WarnOfRunningCalls(const fs::path& folder, const Context& context) {
+  const int64_t now_ms = absl::ToUnixMillis(absl::Now());
+  const auto rows = spending::FolderLedger(folder / fs::path(kCouncilLedger).filename())
+                        .Read({spending::Book::kMembers, now_ms / spending::kDayMs});
+  int64_t micro_usd = 0;
+  for (const spending::Row& row : rows.value_or(spending::Rows())) {
+    if (now_ms < row.pending.until_unix_ms) micro_usd += row.pending.running.micro_usd;
+  }
+  if (micro_usd == 0) return;
+  context.Warn(
+      absl::StrFormat("models are still answering. Providers can bill an interrupted call in full, "
+                      "so today's budget counts up to $%.2f for these calls",
+                      static_cast<double>(micro_usd) / spending::kMicroUsdPerUsd));
 }
 
 }  // namespace decentd::up

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/decentctl/base/context.h"
 #include "tools/decentctl/commands/up/processes.h"
 
 namespace decentd::up {
@@ -21,5 +22,8 @@ absl::StatusOr<std::vector<size_t>> ReloadBudget(const Plan& plan, const Process
 
 // A line for the summary of `up`. Empty without a budget.
 std::string DescribeBudget(const Plan& plan);
+
+// Call it before nodes stop. An interrupted call has no report, so it counts with its highest cost.
+void WarnOfRunningCalls(const std::filesystem::path& folder, const Context& context);
 
 }  // namespace decentd::up
