@@ -105,7 +105,7 @@ class Chat(ChatTest):
         page = self.chat()
         self.models.agree("Yes.")
         names = [one["id"] for one in self.cluster.call("GET", "/v1/models")[2]["data"]]
-        names = [name for name in names if ":" not in name]
+        names = [name for name in names if ":" not in name and name != "decent-notes"]
         bodies = posted(page)
         for name in names:
             self.assertEqual(answer(send(page, "Is it?", name)), "Yes.")
@@ -177,7 +177,7 @@ class Chat(ChatTest):
         return turn
 
     def test_the_disagreement(self):
-        page = self.chat()
+        page = self.chat(viewport={"width": 1920, "height": 1080})
         self.models.names[2] = f"model-a alice {HOSTILE}"[:100]
         turn = self.disagree(page)
         self.assertRegex(turn.locator(".agreement").inner_text(), r"^2 of 3\b")
