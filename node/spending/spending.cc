@@ -6,6 +6,7 @@
 #include "node/core/check.h"
 #include "node/spending/flush_thread.h"
 #include "node/spending/picture_tokens.h"
+#include "node/spending/queued_calls.h"
 #include "node/spending/stored_replies.h"
 
 namespace decentd::spending {
@@ -46,6 +47,19 @@ SheetShape ShapeOfSheet(const RoundCalls& calls, int64_t question_tokens, bool s
 
 int64_t WrittenTokens(const Usage& reported, int64_t estimate) {
   return reported.completion_tokens ? Countable(*reported.completion_tokens) : estimate;
+}
+
+// By the name of each other member that will answer. Each admission begins with a member's name.
+std::map<std::string, Amount> AdmittedPrompts(const RoundShape& round, const Notes& admissions,
+                                              const RatesByNode& rates, const Request& request) {
+  std::map<std::string, Amount> prompts;
+  if (request.phase != Phase::kAnswer) return prompts;
+  for (const RoundMember& member : round.others) {
+    const auto names = [&](const std::string& note) { return note.starts_with(member.name + " "); };
+    if (!member.answers || std::ranges::none_of(admissions, names)) continue;
+    prompts[member.name] = rates.at(member.name).front().Of(request.prompt_tokens, 0);
+  }
+  return prompts;
 }
 
 Amount LeastOfEach(const Amount& a, const Amount& b) {
@@ -306,13 +320,26 @@ absl::StatusOr<std::unique_ptr<ReservedCost>> Spending::Begin(RoundBudget& round
   // The page's lock also covers the notes, so that only one node admits a round.
   const bool written = Works(ledger_.Update(page, [&](Rows& rows) {
     const Notes notes = id.empty() ? Notes() : ledger_.ReadNotes(page, id);
+    const QueuedCalls queued{ledger_, page};
+    const bool admits = !id.empty() && notes.empty() && limits().any();
+    const auto stored_rows = std::ssize(rows);
+    if (admits) rows.push_back(queued.AsForecast(rows, options_.now_unix_ms()));
+    std::map<std::string, Amount> prompts;
     {
       const std::lock_guard lock(mutex_);
       ApplyChanges(page, rows);
       decision = Decide(round, request, notes, page, rows);
+      if (admits) {
+        rows.erase(rows.begin() + stored_rows);
+        prompts = AdmittedPrompts(round.shape_, decision->notes, sharing_nodes_, request);
+      }
       FinishUpdate(page, rows);
     }
-    if (!id.empty()) ledger_.AddNotes(page, id, decision->notes);
+    if (id.empty()) return;
+    ledger_.AddNotes(page, id, decision->notes);
+    for (const auto& [member, prompt] : prompts) queued.Add(id, member, prompt);
+    const bool waits = decision->request.ok() && *decision->request == nullptr;
+    if (!notes.empty() && !waits && request.phase == Phase::kAnswer) queued.Remove(id, node());
   }));
   if (!decision) {
     // A request that no limit counts needs no ledger. Its estimate is written later.
