@@ -68,7 +68,10 @@ ask_and_verify() {
   local round bundle status=0 form=()
   [[ ! -t 1 ]] || form=(--short) # in a container, decentctl does not see the terminal
   say "$1"
-  "${decentctl[@]}" ask --config "$client_config" --id-file "$dir/run/round" "${form[@]}" \
+  # Each advised command would repeat the flag, which the user's default council does not need.
+  [[ -t 1 && $client_config -ef ${XDG_CONFIG_HOME:-$HOME/.config}/decentd/local-council ]] ||
+    form+=(--config "$client_config")
+  DECENTD_CLIENT_CONFIG=$client_config "${decentctl[@]}" ask --id-file "$dir/run/round" "${form[@]}" \
     -- "$1" || status=$?
   # A failed round has a proof too.
   ((status == 0 || status == 2)) ||

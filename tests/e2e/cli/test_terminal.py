@@ -125,8 +125,8 @@ class WithCouncil(unittest.TestCase):
         self.answer(f"{ESSAY}So {RIGHT}.", f"{ESSAY}Do {RIGHT}.", f"{ESSAY}So {WRONG}.")
         shown = self.ask("Is n++ safe?")
         self.assertRegex(self.parts(shown)[1], r"\b2 of 3\b")
-        below = shown.text.partition(LINE)[2]
-        self.assertRegex(below, rf"fake-[01], fake-[01]: {RIGHT}\n.*fake-2: {WRONG}\n.*{REASON}")
+        below = " ".join(shown.text.partition(LINE)[2].split())
+        self.assertRegex(below, rf'"{RIGHT}".*fake-2, rejected: "{WRONG}". fake-[01] .*{REASON}')
         (dissent,) = (line for line in self.shown("explain").lines if line.startswith("Dissent"))
         self.assertIn("fake-2", dissent)
         self.assertNotRegex(dissent, "fake-[01]")
@@ -406,7 +406,7 @@ class WithCouncil(unittest.TestCase):
 
         def follow(*options, expect):
             shown = self.ask("Q?", "--dir", self.home.council, *options, expect=expect, **elsewhere)
-            (advice,) = re.findall(r"(?:more|run): decentctl ([^)\r]*)", shown.raw)
+            (advice,) = re.findall(r"(?:reasons|run): \S*decentctl ([^)\r]*)", shown.raw)
             return self.home.run(*shlex.split(advice), "--json", expect=None, **elsewhere).stdout
 
         self.answer(f"Yes, {RIGHT}.", f"Please {RIGHT}.", f"There is {WRONG}.")

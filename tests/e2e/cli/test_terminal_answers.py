@@ -70,8 +70,8 @@ class Answers(unittest.TestCase):
         self.assertIn(TABLE, self.home.run("rounds", "show", round_id).stdout)
 
     def test_an_incomplete_winner_leads_to_each_whole_answer(self):
-        explain, review = self.advice(self.ask(best=13))
-        self.assertEqual(review[0], "review")
+        explain, revise = self.advice(self.ask(best=13))
+        self.assertEqual(revise[:2], ["ask", "--merge-from"])
         shown = self.shown(*explain)
         self.assertRegex(shown.text, rf"(?s)Which database\?\n\n1\. fake-0.*SQLite.*{REASON}")
         self.assertNotRegex(shown.text, "measure|SELECT 29|cluster_id")

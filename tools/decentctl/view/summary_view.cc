@@ -8,6 +8,7 @@
 #include "node/core/limits.h"
 #include "node/report/summary.h"
 #include "node/text/text.h"
+#include "re2/re2.h"
 #include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -18,6 +19,18 @@ constexpr size_t kUsualScreenRows = 24;
 constexpr size_t kMinRowsOfResult = 2;
 
 size_t RowsIn(std::string_view text) { return static_cast<size_t>(std::ranges::count(text, '\n')); }
+
+// The terminal wraps an advised command with a long path.
+size_t RowsOnScreen(std::string_view text, const Screen& screen) {
+  static const RE2 style("\x1b\\[\\d+m");
+  size_t rows = 0;
+  while (!text.empty()) {
+    std::string line(TakeLine(text));
+    RE2::GlobalReplace(&line, style, "");
+    rows += 1 + DisplayWidth(line) / (screen.MaxLineWidth() + 1);
+  }
+  return rows;
+}
 
 // Enough for the longest reason in ordinary words. Escaped characters could fill the screen.
 size_t MaxRowsOfRemark(const Screen& screen) {
@@ -78,7 +91,8 @@ std::string OtherResultsBelow(const RoundReport& report, const Screen& screen,
       text += SummaryEntry("-", OtherResultInWords(others[i], names), screen, rows);
     }
     if (shown < others.size()) Append(text, "- and ", others.size() - shown, " more\n");
-    if (RowsIn(text) + RowsIn(beside) < height) return text;  // the shell's prompt needs a row
+    if (RowsIn(text) + RowsOnScreen(beside, screen) < height)
+      return text;  // the shell's prompt needs a row
     --(rows > kMinRowsOfResult ? rows : shown);
   }
   return screen.Striking(FormatCount(others.size(), "other result")) + "\n";
