@@ -80,7 +80,8 @@ class Http(SharedCluster):
         self.assertEqual(page(after + "&expand=decent")["data"][0]["decent"], one["decent"])
         self.assertEqual(page(after + "&expand=result")["data"][0]["result"],
                          {key: value for key, value in one["decent"].items()
-                          if key not in ("agents", "missing_agents", "signed_by", "results")})
+                          if key not in ("agents", "missing_agents", "signed_by", "results",
+                                         "summary")})
         bundle = self.cluster.directory / "fetched.bundle"
         bundle.write_bytes(self.cluster.call("GET", f"/v1/rounds/{first}/bundle")[2])
         self.cluster.verify(bundle)

@@ -200,13 +200,10 @@ class CarelessTeam(Team):
         found = [one for one in result["findings"] if one["unfolded"]]
         names = faults({"findings": found})
         still_open = {name for name, *file in self.blocking if self.is_unchanged(*file)}
+        self.test.assertLessEqual(still_open - self.dismissed, names)
         self.test.assertEqual(len(names), len(found))
         history = self.git("log", "--patch", f"{self.pushed}..HEAD").stdout
         has_key = any(key in history for key in self.keys)
-        if has_key:
-            self.test.assertEqual(result["rounds"], [])
-        else:
-            self.test.assertLessEqual(still_open - self.dismissed, names)
         self.test.assertEqual(status != 0, bool(found) or has_key)
         self.test.assertEqual(result["complete"], not has_key)
         for one in found:
