@@ -140,8 +140,10 @@ void RoundBudget::AddPayer(Payer payer) {
 
 Spending::Spending(Ledger& ledger, Options options)
     : ledger_(ledger), options_(std::move(options)) {
-  if (options_.limits.any()) WriteChanges(Today());
-  histories_ = StoredReplies{ledger_, node()}.Read(Today());
+  if (options_.limits.any()) {
+    WriteChanges(Today());
+    histories_ = StoredReplies{ledger_, node()}.Read(Today());
+  }
   ExchangeRates();
   if (options_.has_flush_thread)
     flush_thread_ = std::make_unique<FlushThread>(kFlushInterval, [this] { Flush(); });

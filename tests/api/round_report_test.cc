@@ -148,9 +148,9 @@ TEST_F(RoundReportTest, EachDetailOnlyAddsToTheJson) {
     }
     return paths;
   };
-  EXPECT_THAT(
-      added(ReportDetail::kResult, ReportDetail::kMembers),
-      ::testing::UnorderedElementsAre("/signed_by", "/results", "/agents", "/missing_agents"));
+  EXPECT_THAT(added(ReportDetail::kResult, ReportDetail::kMembers),
+              ::testing::UnorderedElementsAre("/signed_by", "/results", "/summary", "/agents",
+                                              "/missing_agents"));
   EXPECT_THAT(added(ReportDetail::kMembers, ReportDetail::kUnscored),
               ElementsAre("/unscored_answers"));
   EXPECT_THAT(added(ReportDetail::kUnscored, ReportDetail::kTexts),
