@@ -17,7 +17,7 @@
 
 namespace decentd {
 
-// What a quorum has signed. The references point into an open round or a checked proof.
+// A round that a quorum has signed. The references point into an open round or a checked proof.
 struct CertifiedRound {
   RoundId id;
   Digest cluster_id;
@@ -29,7 +29,7 @@ struct CertifiedRound {
   static CertifiedRound Of(const CheckedBundle& proof);
 };
 
-// What only this node knows about a round.
+// The facts of a round that only this node knows.
 struct LocalFacts {
   int64_t started_unix_ms = 0;
   int64_t finished_unix_ms = 0;  // equal to the start if the duration is unknown

@@ -1,4 +1,4 @@
-// What an operator learns from the ends of rounds: a line for the log, and the count behind the
+// Reports the ends of rounds to the operator: a line for each in the log, and the count behind the
 // alert DecentdQuestionsFailing. Pure, not thread-safe.
 #pragma once
 
