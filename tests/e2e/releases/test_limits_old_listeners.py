@@ -17,6 +17,7 @@ DATA, HEADERS, RESET, SETTINGS, PING, GO_AWAY, WINDOW = 0, 1, 3, 4, 6, 7, 8  # f
 END_STREAM = ACK = 1
 END_HEADERS = INITIAL_WINDOW = 4
 MAX_FRAME = 1 << 14
+STALLED_SECONDS = 20  # below the interval of the server's pings, which would renew a timeout
 
 
 class StalledClient:
@@ -110,8 +111,8 @@ class OldListeners(unittest.TestCase):
         self.models.release()
         self.assertEqual(self.cluster.chat()[0], 200)
 
-    def connect(self, port):
-        return self.enterContext(socket.create_connection(("127.0.0.1", port), PATIENCE_SECONDS))
+    def connect(self, port, timeout=PATIENCE_SECONDS):
+        return self.enterContext(socket.create_connection(("127.0.0.1", port), timeout))
 
     def test_concurrent_grpc_calls(self):
         self.models.hold(0, ANSWER)
@@ -138,12 +139,14 @@ class OldListeners(unittest.TestCase):
         self.assertTrue(client.call("GetBundle", round_id))
 
     def test_grpc_buffers(self):
-        clients, sent = [StalledClient(self.connect(self.grpc)) for _ in range(2)], 0
-        with contextlib.suppress(ConnectionError):
+        clients = [StalledClient(self.connect(self.grpc, STALLED_SECONDS)) for _ in range(2)]
+        sent = 0
+        # Near its limit, gRPC ends a call, or shrinks a connection's window below one frame.
+        with contextlib.suppress(ConnectionError, TimeoutError):
             while sent < 256 and not any(one.ended for one in clients):
                 clients[sent % 2].send_incomplete(512 << 10)
                 sent += 1
-        self.assertIn(sent // 2, range(16, 128), "MiB until the server ended a call")
+        self.assertIn(sent // 2, range(16, 128), "MiB until the server accepted no more")
 
     def test_connections_for_metrics(self):
         held = [self.connect(self.metrics) for _ in range(16)]
