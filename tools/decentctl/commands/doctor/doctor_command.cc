@@ -133,7 +133,7 @@ Findings CheckHistory(const absl::StatusOr<std::vector<std::string>>& rewritten,
   return {
       {State::kWarning, "history",
        rewritten.ok() ? "rewritten logs: " + Join(*rewritten, ", ") : MessageOf(rewritten.status()),
-       "run '" + invocation.Advised("audit") + "', and see 'Findings' in docs/operate/PROOFS.md"}};
+       "run '" + invocation.Advised("audit") + "', and see docs/operate/PROOFS.md"}};
 }
 
 Finding CheckRule(const Roster& roster, const Invocation& invocation) {
