@@ -107,7 +107,7 @@ class PeerLink final : public StreamOwner {
   void InspectProbe();        // REQUIRES: live_
   RemoteEnd LiveEnd() const;  // REQUIRES: live_
   milliseconds link_within() const { return slowness_ * times_.link_within; }
-  void SetState(std::string state, std::string detail);
+  void SetState(std::string state, std::string detail, bool expected = false);
   grpc::Status RefusalOfCalls(SteadyTime now) const;
   bool arbiter() const { return env_.options.self < peer_; }
   const std::string& name() const { return env_.options.roster->node(peer_).name; }

@@ -58,14 +58,14 @@ bool IsRefusal(grpc::StatusCode code) {
   }
 }
 
-void PeerLink::SetState(std::string state, std::string detail) {
+void PeerLink::SetState(std::string state, std::string detail, bool expected) {
   const bool was_linked = state_ == "linked";
   // The first failed attempt is logged. The reasons of the next ones often differ without meaning.
   const bool fails_again = state == "connecting" && state_ == state && !detail_.empty();
   state_ = std::move(state);
   detail_ = std::move(detail);
   if (stopping_ || fails_again) return;
-  const auto level = state_ == "connecting" ? spdlog::level::info : spdlog::level::warn;
+  const auto level = expected || state_ == "connecting" ? spdlog::level::info : spdlog::level::warn;
   Log(*env_.options.log, level, {state_, name(), "", /*lasting=*/!was_linked},
       absl::StrCat(name(), ": ", state_, detail_.empty() ? "" : ": ", detail_));
 }
@@ -263,7 +263,10 @@ void PeerLink::DescribeFailedDial(const grpc::Status& status, bool last_endpoint
   const std::string message = Printable(status.error_message(), 300);
   const bool replied_before = std::exchange(endpoint_replied_, true);
   if (IsRefusal(status.error_code())) {
-    return SetState("refused", absl::StrCat(name(), " replied: ", message));
+    // The peer has not approved the next roster yet, or has already retired the previous one.
+    const bool expected = status.error_code() == grpc::StatusCode::FAILED_PRECONDITION &&
+                          env_.options.server->HasSeveralRosters();
+    return SetState("refused", absl::StrCat(name(), " replied: ", message), expected);
   }
   switch (status.error_code()) {
     case grpc::StatusCode::ALREADY_EXISTS:  // the pair uses another stream

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <list>
 #include <mutex>
@@ -102,6 +103,7 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
   }
 
   int port() const { return port_; }
+  int doors() const { return doors_; }
 
   std::unique_ptr<Door> Open(const Roster& roster, NodeIndex self, Accept accept);
 
@@ -126,6 +128,7 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
     const auto opened = std::ranges::find_if(opened_, fits);
     grpc::StatusCode code = grpc::StatusCode::UNAUTHENTICATED;
     std::string reason;
+    auto level = spdlog::level::warn;
     if (opened_.empty() || absl::IsUnavailable(key.status())) {
       code = grpc::StatusCode::UNAVAILABLE;
       reason = "this node is starting or stopping";
@@ -135,6 +138,9 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
     } else if (opened == opened_.end()) {
       code = grpc::StatusCode::FAILED_PRECONDITION;
       reason = OtherRoster(wanted);
+      // Members change the roster one after another. The caller warns if it has no second roster.
+      const auto has_caller = [&](const Opened& one) { return one.roster.FindKey(*key).has_value(); };
+      if (std::ranges::any_of(opened_, has_caller)) level = spdlog::level::info;
     } else if (const auto peer = opened->roster.FindKey(*key); !peer) {
       reason = absl::StrCat("the caller's identity key is not in the roster: compare `decentctl "
                             "roster show` on ", Name(*opened), " and on the caller");
@@ -154,7 +160,7 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
     const std::string host = address.substr(0, address.rfind(':'));
     // Nodes that start together call each other too early, and call again.
     if (code == grpc::StatusCode::UNAVAILABLE) return new RefusedCall({code, reason});
-    Log(*options_.log, spdlog::level::warn, {"rejected a peer", host, "", /*lasting=*/true},
+    Log(*options_.log, level, {"rejected a peer", host, "", /*lasting=*/true},
         absl::StrCat("rejected a peer at ", host, ": ", reason));
     return new RefusedCall({code, reason});
   }
@@ -196,14 +202,15 @@ class PeerServer::Impl final : public RawService, public PeerKeys {
     }
     return absl::StrCat(Name(opened_.front()), " has roster ", absl::StrJoin(here, " and "),
                         ", not ", wanted ? wanted->Hex().substr(0, 12) : "that of the caller",
-                        ": compare `decentctl roster show` on both nodes, and adopt the new roster "
-                        "with `decentctl roster adopt`");
+                        ": compare `decentctl roster show` on both nodes, and check `decentctl "
+                        "status` for a proposal that needs approval");
   }
 
   const Options options_;
   int port_ = 0;
   mutable std::shared_mutex mutex_;
   std::list<Opened> opened_;  // the oldest first
+  std::atomic<int> doors_ = 0;  // its size, for links, whose locks come after mutex_
   std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
   std::unique_ptr<grpc::Server> server_;
   ConnectionWatch watch_;
@@ -217,6 +224,7 @@ class PeerServer::Impl::OpenDoor final : public Door {
   ~OpenDoor() override {
     std::unique_lock lock(server_.mutex_);
     server_.opened_.erase(position_);
+    --server_.doors_;
   }
 
  private:
@@ -228,6 +236,7 @@ std::unique_ptr<PeerServer::Door> PeerServer::Impl::Open(const Roster& roster, N
                                                          Accept accept) {
   std::unique_lock lock(mutex_);
   opened_.push_back({roster, self, std::move(accept)});
+  ++doors_;
   return std::make_unique<OpenDoor>(*this, std::prev(opened_.end()));
 }
 
@@ -243,6 +252,8 @@ absl::StatusOr<std::unique_ptr<PeerServer>> PeerServer::Start(Options options) {
 }
 
 int PeerServer::port() const { return impl_->port(); }
+
+bool PeerServer::HasSeveralRosters() const { return impl_->doors() > 1; }
 
 std::unique_ptr<PeerServer::Door> PeerServer::Open(const Roster& roster, NodeIndex self,
                                                    Accept accept) {

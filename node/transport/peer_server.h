@@ -35,6 +35,8 @@ class PeerServer {
   ~PeerServer();
 
   int port() const;
+  // True while the roster changes. Takes no lock.
+  bool HasSeveralRosters() const;
 
   // Accepts calls of the other nodes of a roster until it is destroyed. After that, `accept` is not
   // running and is never called again.
