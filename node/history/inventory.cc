@@ -51,6 +51,10 @@ void Inventory::Add(uint64_t index, const Leaf& leaf, int64_t state, Trace& trac
   if (matters) items_.push_back({index, leaf.unix_ms, state, shelf.rounds, before, &shelf, &trace});
 }
 
+void Inventory::AddUnlisted(const Digest& cluster_id, int64_t unix_ms) {
+  if (pruned_) shelves_[cluster_id].unlisted_ms.push_back(unix_ms);
+}
+
 bool Inventory::IsTooOld(const StatedRetention& retention, int64_t unix_ms) const {
   const int64_t now = options_.unix_ms() + kAuditorClockMarginMs;
   return retention.age_ms != 0 &&
@@ -60,9 +64,17 @@ bool Inventory::IsTooOld(const StatedRetention& retention, int64_t unix_ms) cons
 bool Inventory::Explains(const StatedRetention& retention, const Item& item,
                          uint64_t growth) const {
   const Shelf& shelf = *item.shelf;
-  const uint64_t others = item.held_before + (shelf.rounds - item.position) + growth;
+  // A missed round is logged late, so pruned leaves can belong to newer proofs.
+  auto hidden = static_cast<uint64_t>(shelf.unlisted_ms.end() -
+                                      std::ranges::upper_bound(shelf.unlisted_ms, item.unix_ms));
+  // The other logs can be too short to show all of these.
+  if (hidden > 0 && retention.leaves != 0 && retention.leaves <= retention.rounds) {
+    hidden = item.index;
+  }
+  const uint64_t others = item.held_before + hidden + (shelf.rounds - item.position) + growth;
   // The size of a deleted proof is unknown, and a node also counts summaries and open questions.
-  const uint64_t bytes = 2 * (shelf.bytes + limits::MaxBundleBytes(options_.rosters.front().n()));
+  const uint64_t largest = limits::MaxBundleBytes(options_.rosters.front().n());
+  const uint64_t bytes = 2 * (shelf.bytes + (1 + hidden) * largest);
   return IsTooOld(retention, item.unix_ms) ||
          (retention.rounds != 0 && others >= retention.rounds) ||
          (retention.bytes != 0 && (!shelf.measured || bytes > retention.bytes));
@@ -75,6 +87,7 @@ std::vector<Stock> Inventory::Conclude(AuditedLog& log, const std::function<uint
     const uint64_t explained = std::min(log.skipped, MayLackLeaves(stock, log.head.size + grown));
     log.lost_leaves = std::max(log.lost_leaves, log.skipped - explained);
   }
+  for (auto& [cluster_id, shelf] : shelves_) std::ranges::sort(shelf.unlisted_ms);
   const auto is_held = [](const Item& item) { return item.state > 0 && !item.trace->gone; };
   for (const Item& item : items_) {
     if (!is_held(item)) continue;

@@ -28,6 +28,8 @@ class Inventory {
 
   // In the order of the log. `state`: as in Page::Entry. `trace` outlives the inventory.
   void Add(uint64_t index, const Leaf& leaf, int64_t state, Trace& trace);
+  // A confirmed round that only other logs have. Call it after the last Add.
+  void AddUnlisted(const Digest& cluster_id, int64_t unix_ms);
   // Sets Trace::lost and the log's `lost_leaves`, and returns the stocks to save. `growth` returns
   // the number of leaves since the log's head, because retention continues during an audit.
   std::vector<Stock> Conclude(AuditedLog& log, const std::function<uint64_t()>& growth);
@@ -38,7 +40,8 @@ class Inventory {
     uint64_t rounds = 0, held = 0;
     int64_t hidden_until_ms = 0;  // the latest expiry of a proof that `held` can have missed
     uint64_t bytes = 0;
-    bool measured = true;  // `bytes` has all held proofs
+    bool measured = true;                // `bytes` has all held proofs
+    std::vector<int64_t> unlisted_ms{};  // of the rounds whose leaves the node can have pruned
   };
   struct Item {
     uint64_t index = 0;

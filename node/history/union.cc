@@ -25,6 +25,7 @@ void Union::Add(NodeIndex member, size_t source, const Origin& origin, const Pag
     Logged& logged = rounds_[{leaf->round, leaf->cluster_id, Sha256(leaf->verdict)}];
     if (!logged.logs.Add(member)) continue;
     inventory.Add(page.before.size + i, *leaf, entry.finished_unix_ms, logged);
+    logged.unix_ms = std::min(logged.unix_ms, leaf->unix_ms);
     logged.uncertified |= entry.finished_unix_ms == Page::kUncertified;
     if (entry.finished_unix_ms == Page::kUncertified) continue;
     const auto oldest = oldest_.find({member, leaf->cluster_id});
@@ -97,6 +98,10 @@ void Union::Conclude(AuditReport& report,
   for (auto& [member, inventory] : inventories_) {
     AuditedLog& log = report.logs[member.value];
     if (!log.read) continue;
+    for (const auto& [key, logged] : rounds_) {
+      if (!logged.confirmed || logged.logs.Has(member)) continue;
+      inventory.AddUnlisted(key.cluster_id, logged.unix_ms);
+    }
     std::ranges::move(inventory.Conclude(log, [&] { return growth(log); }),
                       std::back_inserter(report.stocks_to_save));
     report.lost_since_saved |= log.lost_leaves > 0;

@@ -42,9 +42,10 @@ class Union {
   enum class Proof { kNone, kClaimed, kWrong, kUnfetched, kValid };
   struct Logged : Trace {
     Proof proof = Proof::kNone;
-    NodeSet logs, holders;      // the holders claim to have the proof
-    bool uncertified = false;   // in one of the logs
-    std::vector<size_t> older;  // in olders_; at most one for each log
+    NodeSet logs, holders;        // the holders claim to have the proof
+    int64_t unix_ms = INT64_MAX;  // the earliest one of its leaves
+    bool uncertified = false;     // in one of the logs
+    std::vector<size_t> older;    // in olders_; at most one for each log
   };
 
   absl::StatusOr<std::string> Fetch(NodeIndex member, const RoundId& round);

@@ -31,7 +31,8 @@ struct RoundSpec {
   std::vector<int> nodes{0, 1, 2, 3};
   int64_t lifetime_ms = 1000, open_ms = 1;  // from the decision to the expiry, and to the record
   bool other_verdict = false, earlier_roster = false;
-  bool record = true;  // otherwise only the leaf
+  bool record = true;     // otherwise only the leaf
+  int64_t missed_ms = 0;  // the round is so old when these nodes store it
 };
 
 class AuditedCouncil {
@@ -68,11 +69,12 @@ class AuditedCouncil {
     const CheckedBundle proof = VerifyBundle(ProofOf(spec), nullptr).value();
     numbers_[proof.round] = spec.number;
     now_.unix_ms += 10;
-    const Leaf leaf{Leaf::Type::kRound, proof.roster.cluster_id(),       proof.round,
-                    now_.unix_ms,       now_.unix_ms + spec.lifetime_ms, proof.verdict.Encode()};
+    const int64_t decided = now_.unix_ms - spec.missed_ms;
+    const Leaf leaf{Leaf::Type::kRound,         proof.roster.cluster_id(), proof.round, decided,
+                    decided + spec.lifetime_ms, proof.verdict.Encode()};
     store::v1::RoundSummary summary;
-    summary.set_started_unix_ms(now_.unix_ms - 1);
-    summary.set_finished_unix_ms(now_.unix_ms + spec.open_ms);
+    summary.set_started_unix_ms(decided - 1);
+    summary.set_finished_unix_ms(decided + spec.open_ms);
     summary.set_expiry_unix_ms(leaf.expiry_unix_ms);
     const auto store = [&](Archive& archive, WriteBatch& writes) {
       writes.Put(keys::OfPart(keys::kQueued, leaf.Id()), leaf.Encode());

@@ -76,6 +76,24 @@ TEST_F(SavedStock, RetentionContinuesDuringTheAudit) {
   EXPECT_EQ(Audited(), "rounds=3 pruned=0123 discarded=1 saved=4");
 }
 
+TEST(SavedStockAfterAbsence, NewerProofsWithPrunedLeavesDisplaceRecoveredRounds) {
+  constexpr int64_t kDayMs = 86'400'000;
+  AuditedCouncil c;
+  c.kept = {.rounds = 2, .leaves = 3};
+  for (int node = 0; node < 4; ++node) c.Restart(node, c.kept.leaves);
+  c.Save();
+  for (const int missed : {4, 5, 6}) c.Decide({missed, {0, 1, 2}}), c.RetainAfter(kDayMs);
+  c.Decide({7}), c.Decide({.number = 8, .lifetime_ms = 3'600'000}), c.Settle();
+  for (const int missed : {4, 5, 6}) {
+    c.Decide({.number = missed, .nodes = {3}, .missed_ms = (7 - missed) * kDayMs});
+  }
+  c.RetainAfter(5000), c.Settle();
+  const AuditReport report = c.RunAudit();
+  EXPECT_TRUE(report.missing.empty() && !report.lost_since_saved) << c.Describe(report);
+  c.DeleteProof(7), c.DeleteProof(8);
+  EXPECT_EQ(c.RunAudit().missing.size(), 2u);
+}
+
 TEST_F(SavedStock, AnAcceptedResetExcusesNoRewrittenLog) {
   Save(), RestoreBackup(3);
   options.accepted_resets = NodesOf({3});
