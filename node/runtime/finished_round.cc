@@ -98,8 +98,10 @@ LocalFacts StoreMissedRound(const CheckedBundle& proof, int64_t arrival_unix_ms,
                             WriteBatch& writes) {
   Require(archive.Lacks(proof.round), "a stored or discarded round must not be stored again");
   const int64_t asked = TimeOfMissedRound(proof.query, proof.roster, arrival_unix_ms);
-  LocalFacts local{.started_unix_ms = asked,
-                   .finished_unix_ms = asked,
+  // A round that was given up can have a leaf. For an audit, its record must not be older.
+  const int64_t unix_ms = archive.DecidedAt(proof.round).value_or(asked);
+  LocalFacts local{.started_unix_ms = unix_ms,
+                   .finished_unix_ms = unix_ms,
                    .events = {ToRoundEvent(OutcomeNotice(proof), 1, arrival_unix_ms),
                               ToRoundEvent(CertifiedNotice(proof), 2, arrival_unix_ms)}};
   CertifiedRound round = CertifiedRound::Of(proof);

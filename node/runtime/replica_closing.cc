@@ -32,13 +32,15 @@ Bundle MakeBundle(const Roster& roster, const Round& round) {
   return bundle;
 }
 
-std::optional<int64_t> TimeOfOwnDecision(const std::vector<RoundEvent>& events) {
+// Not before the round's leaf, which the node writes when its last phase closes.
+std::optional<int64_t> TimeOfOwnDecision(const Round& round, const std::vector<RoundEvent>& events) {
+  using Type = RoundEvent::Type;
+  std::optional<int64_t> unix_ms;
   for (const RoundEvent& event : events) {
-    if (event.type == RoundEvent::Type::kDecided || event.type == RoundEvent::Type::kFailed) {
-      return event.unix_ms;
-    }
+    const bool is_outcome = event.type == Type::kDecided || event.type == Type::kFailed;
+    if (is_outcome || (event.type == Type::kPhaseClosed && round.verdict())) unix_ms = event.unix_ms;
   }
-  return std::nullopt;
+  return unix_ms;
 }
 
 }  // namespace
@@ -124,8 +126,8 @@ LocalFacts Replica::StoreMissed(const CheckedBundle& proof) {
 
 void Replica::CloseWithProof(OpenRounds::iterator it, const CheckedBundle& proof, bool was_away) {
   OpenRound& open = it->second;
-  const int64_t finished =
-      was_away ? TimeOfOwnDecision(open.events).value_or(open.started_unix_ms) : now_.unix_ms;
+  const std::optional<int64_t> decided = TimeOfOwnDecision(open.round, open.events);
+  const int64_t finished = was_away ? decided.value_or(open.started_unix_ms) : now_.unix_ms;
   if (!open.round.outcome()) AddEvent(open, OutcomeNotice(proof));
   AddEvent(open, CertifiedNotice(proof));
   Close(it, CertifiedRound::Of(proof), finished);
@@ -155,6 +157,9 @@ void Replica::QueueLeaf(const OpenRound& open, std::string verdict) {
 Replica::OpenRounds::iterator Replica::GiveUp(OpenRounds::iterator it, const std::string& why) {
   auto& [id, open] = *it;
   archive_.AddTombstone(id, open.round.query()->expiry_unix_ms, &out_.writes());
+  if (const std::optional<int64_t> decided = TimeOfOwnDecision(open.round, open.events)) {
+    archive_.NoteDecision(id, *decided, &out_.writes());
+  }
   AddEvent(open, {.type = Notice::Type::kGivenUp, .detail = why});
   out_.Then(action::Report{true, "round given up",
                            "gave up " + ShortName(id) + " undecided: " + why, id, std::nullopt});

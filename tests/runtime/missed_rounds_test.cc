@@ -5,6 +5,7 @@
 #include <random>
 
 #include "node/core/nonce_marks.h"
+#include "node/history/leaf.h"
 #include "node/runtime/database/keys.h"
 #include "node/runtime/finished_round.h"
 #include "tests/runtime/world.h"
@@ -50,6 +51,45 @@ TEST(MissedRounds, ARoundThatWasOpenAtTheCrashDoesNotEndAtTheReturn) {
   const auto summary = archive::ReadSummary(*world.node(3).store, round);
   EXPECT_EQ(summary->started_unix_ms(), joined);
   EXPECT_EQ(summary->finished_unix_ms(), joined);
+}
+
+// Otherwise, retention discards the proof earlier than an audit expects.
+TEST(MissedRounds, AFetchedRecordHasTheTimeOfTheNodesOwnLeaf) {
+  for (const bool abandons : {false, true}) {
+    SCOPED_TRACE(abandons);
+    World world({.configure = [](int, Replica::Options& options) {
+      options.retention.undecided_ms = 30'000;
+    }});
+    world.tamper = [](int, int to, peer::v1::Frame frame) -> std::optional<peer::v1::Frame> {
+      if (to != 3 || !frame.has_envelopes()) return frame;
+      auto& all = *frame.mutable_envelopes()->mutable_envelopes();
+      const auto is_decision = [](const auto& one) {
+        return one.kind() == types::v1::KIND_DECISION;
+      };
+      all.erase(std::remove_if(all.begin(), all.end(), is_decision), all.end());
+      return frame;
+    };
+    world.Run(2'000);
+    const RoundId round = world.Submit(0, "Why?", /*lifetime_ms=*/5'000);
+    const Store& store = *world.node(3).store;
+    std::optional<history::Leaf> leaf;
+    const auto read = [&](std::string_view, std::string_view value) {
+      leaf = history::Leaf::Decode(value);
+      return false;
+    };
+    ASSERT_TRUE(world.RunUntil([&] {
+      return store.Scan(keys::kQueued, PrefixEnd(keys::kQueued), false, read).ok() && leaf;
+    }));
+    for (const int peer : {0, 1, 2}) world.Cut(peer, 3);
+    world.Run(abandons ? 70'000 : 2'000);
+    ASSERT_EQ(*archive::ReadTombstone(store, round) == Tombstone::kGivenUp, abandons);
+    world.Crash(3);
+    world.Start(3);
+    for (const int peer : {0, 1, 2}) world.Heal(peer, 3);
+    ASSERT_TRUE(world.RunUntil([&] { return world.AllHaveRecord(round); }));
+    EXPECT_EQ(archive::ReadSummary(store, round)->finished_unix_ms(), leaf->unix_ms);
+    EXPECT_FALSE(Archive::Open(store)->DecidedAt(round));
+  }
 }
 
 TEST(MissedRounds, OnlyAPossibleTimeOfTheSignatureCounts) {

@@ -62,6 +62,13 @@ absl::StatusOr<Archive> Archive::Open(const Store& store) {
                       });
   if (!status.ok()) return status;
   if (!damage.ok()) return damage;
+  const auto note_decision = [&](std::string_view key, std::string_view value) {
+    const auto round = keys::RoundOf(key);
+    if (round) archive.decided_unix_ms_[*round] = static_cast<int64_t>(keys::FromBigEndian(value));
+    return true;
+  };
+  status = store.Scan(keys::kDecided, PrefixEnd(keys::kDecided), false, note_decision);
+  if (!status.ok()) return status;
   const absl::StatusOr<std::string> watermark = store.Get(keys::kWatermark);
   if (watermark.ok()) {
     archive.watermark_ = static_cast<int64_t>(keys::FromBigEndian(*watermark));
@@ -100,7 +107,7 @@ void Archive::AddRecord(const RoundId& round, const store::v1::RoundSummary& sum
   writes->Put(keys::ByTime(summary.finished_unix_ms(), round), "");
   Note(round, summary, expiry_unix_ms);
   ++added_;
-  if (tombstones_.erase(round) > 0) writes->Delete(keys::OfRound(keys::kTombstone, round));
+  EraseTombstone(round, writes);
 }
 
 void Archive::AddTombstone(const RoundId& round, int64_t expiry_unix_ms, WriteBatch* writes) {
@@ -114,6 +121,23 @@ void Archive::PutTombstone(const RoundId& round, const Mark& mark, WriteBatch* w
   std::string value = keys::BigEndian(static_cast<uint64_t>(mark.expiry));
   if (mark.tombstone == Tombstone::kDiscarded) value += kDiscarded;
   writes->Put(keys::OfRound(keys::kTombstone, round), std::move(value));
+}
+
+void Archive::EraseTombstone(const RoundId& round, WriteBatch* writes) {
+  if (tombstones_.erase(round) > 0) writes->Delete(keys::OfRound(keys::kTombstone, round));
+  if (decided_unix_ms_.erase(round) > 0) writes->Delete(keys::OfRound(keys::kDecided, round));
+}
+
+// In a key of its own, because earlier releases reject a longer tombstone.
+void Archive::NoteDecision(const RoundId& round, int64_t unix_ms, WriteBatch* writes) {
+  decided_unix_ms_[round] = unix_ms;
+  writes->Put(keys::OfRound(keys::kDecided, round), keys::BigEndian(static_cast<uint64_t>(unix_ms)));
+}
+
+std::optional<int64_t> Archive::DecidedAt(const RoundId& round) const {
+  const auto it = decided_unix_ms_.find(round);
+  if (it == decided_unix_ms_.end()) return std::nullopt;
+  return it->second;
 }
 
 void Archive::RaiseWatermark(int64_t to_unix_ms, WriteBatch* writes) {
@@ -169,8 +193,7 @@ void Archive::DiscardTombstones(uint64_t max_tombstones, int64_t now_unix_ms, Wr
   std::partial_sort(expired.begin(), end, expired.end());
   for (auto it = expired.begin(); it != end; ++it) {
     RaiseWatermark(it->first, writes);
-    writes->Delete(keys::OfRound(keys::kTombstone, it->second));
-    tombstones_.erase(it->second);
+    EraseTombstone(it->second, writes);
   }
 }
 

@@ -61,6 +61,9 @@ class Archive {
                  int64_t expiry_unix_ms, std::string bundle, WriteBatch* writes);
   // For a round that is given up undecided.
   void AddTombstone(const RoundId& round, int64_t expiry_unix_ms, WriteBatch* writes);
+  // The time of this node's decision in such a round. It stays as long as the tombstone.
+  void NoteDecision(const RoundId& round, int64_t unix_ms, WriteBatch* writes);
+  std::optional<int64_t> DecidedAt(const RoundId& round) const;
   void RaiseWatermark(int64_t to_unix_ms, WriteBatch* writes);
   // Discards what exceeds the retention. A discarded record leaves a tombstone. A discarded
   // tombstone raises the watermark.
@@ -86,9 +89,11 @@ class Archive {
     Tombstone tombstone = Tombstone::kGivenUp;
   };
   void PutTombstone(const RoundId& round, const Mark& mark, WriteBatch* writes);
+  void EraseTombstone(const RoundId& round, WriteBatch* writes);
   void DiscardTombstones(uint64_t max_tombstones, int64_t now_unix_ms, WriteBatch* writes);
 
   std::map<RoundId, Mark> tombstones_;
+  std::map<RoundId, int64_t> decided_unix_ms_;
   int64_t watermark_ = 0;
 };
 

@@ -37,6 +37,7 @@ inline constexpr std::string_view kTally = "y/";      // finished, round -> memb
 inline constexpr std::string_view kOrigin = "d/";     // finished, round -> see round_cache.h
 inline constexpr std::string_view kWords = "f/";      // the same
 inline constexpr std::string_view kTombstone = "x/";  // round -> expiry, why it has no record
+inline constexpr std::string_view kDecided = "D/";    // round that was given up -> when it decided
 inline constexpr std::string_view kEvidence = "e/";   // digest -> StoredEvidence
 inline constexpr std::string_view kRoot = "q/";       // round -> top part of its large Query
 inline constexpr std::string_view kPart = "p/";       // digest -> part
