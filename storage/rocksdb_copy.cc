@@ -131,7 +131,7 @@ absl::StatusOr<uint64_t> CopyDatabase(rocksdb::DB& database, const std::string& 
   if (!error) fs::permissions(beside, fs::perms::owner_all, error);
   if (error) {
     return absl::InternalError(
-        absl::StrCat("cannot create the directory ", beside.string(), ": ", error.message()));
+        absl::StrCat("cannot create the directory ", directory, ": ", error.message()));
   }
   const auto lock = DirectoryLock::Acquire(beside.string(), "decentd");
   if (!lock.ok()) return lock.status();

@@ -106,6 +106,7 @@ TEST_F(RocksDbCopy, OneThatFailsLeavesNothingBehind) {
   Put(*store_, "a", "1");
   const auto bytes = store_->CopyTo(directory_ / "missing/copy", Mark());
   EXPECT_FALSE(bytes.ok());
+  EXPECT_NE(bytes.status().ToString().find("missing/copy: "), std::string::npos) << bytes.status();
   EXPECT_FALSE(std::filesystem::exists(directory_ / "missing"));
   EXPECT_EQ(*store_->Get("a"), "1");
   Put(*store_, "a", "2");
