@@ -298,7 +298,9 @@ class Commands(unittest.TestCase):
     def test_up_has_one_budget_for_all_nodes(self):
         home, paid = self.home, self.home.servers[0]
         models, usd_per_token = ["openai/gpt-4o", "ollama/fake-2", "openai/gpt-4o"], 2.5 / 1e6
-        home.run("up", "openai/fake-0", "--budget", "1", "--no-test", expect=CONFIGURATION)
+        unpriced = "openai/fake-0", "openai/gpt-4o", "openai/fake-1"
+        refused = home.run("up", *unpriced, "--budget", "1", "--no-test", expect=CONFIGURATION)
+        self.assertEqual(refused.stderr.count("/node.yaml"), 2)
         self.assertFalse((home.council / "nodes").exists())
         home.up(*models[:2], "--budget", "0.08", "--no-test")
 

@@ -34,13 +34,19 @@ absl::Status PlanBudgetOfContainers(const Site& site, Plan& plan) {
         OneLine(value, 40), "'");
   }
   // A node does not start with a budget that it cannot count.
+  std::string problems;
+  std::vector<std::string> unpriced;
   for (size_t i = 0; i < plan.nodes.size(); ++i) {
     spending::Limits limits = plan.nodes[i].config.spending.limits;
     if (!value.empty()) limits.total.micro_usd = limits.per_member.micro_usd = *budget;
     const absl::Status priced = CheckSpendingPrices(limits, plan.nodes[i].config);
     if (priced.ok()) continue;
-    return InvalidArgument(MessageOf(priced),
-                           "\n  Apply DECENTD_BUDGET=none, edit the node.yaml of ", NameOfNode(i),
+    Append(problems, MessageOf(priced), "\n  ");
+    unpriced.push_back(NameOfNode(i));
+  }
+  if (!unpriced.empty()) {
+    return InvalidArgument(problems, "Apply DECENTD_BUDGET=none, edit the node.yaml of ",
+                           Join(unpriced, " and "),
                            ", and then set the budget (docs/operate/COMPOSE.md).");
   }
   if (value.empty()) return absl::OkStatus();

@@ -59,6 +59,8 @@ absl::StatusOr<bool> PlanBudget(const Site& site, const std::optional<std::strin
   const size_t staying = plan.before ? SeatingOf(site, *plan.before).nodes.size() : 0;
   spending::Limits strictest;
   bool moves_ledger = false;
+  std::string problems;
+  std::vector<std::string> unpriced;
   for (size_t i = 0; i < plan.nodes.size(); ++i) {
     NodeConfig& node = plan.nodes[i].config;
     spending::Config& config = node.spending;
@@ -74,14 +76,16 @@ absl::StatusOr<bool> PlanBudget(const Site& site, const std::optional<std::strin
       moves_ledger = true;
     }
     if (const absl::Status priced = CheckSpendingPrices(config.limits, node); !priced.ok()) {
-      return InvalidArgument(MessageOf(priced), "\n  Run this command with --budget none, edit ",
-                             fs::path(site.Config(i)).string(), ", and then set the budget.");
+      Append(problems, MessageOf(priced), "\n  ");
+      unpriced.push_back(site.Config(i));
     }
     if (RenderSpending(config) == before) continue;
     absl::Status status = PlanSpendingSection(site.Config(i), config, plan);
     if (!status.ok()) return status;
   }
-  return moves_ledger;
+  if (unpriced.empty()) return moves_ledger;
+  return InvalidArgument(problems, "Run this command with --budget none, edit ",
+                         Join(unpriced, " and "), ", and then set the budget.");
 }
 
 absl::StatusOr<std::vector<size_t>> ReloadBudget(const Plan& plan, const Processes& processes) {
