@@ -7,8 +7,11 @@
 
 #include "gtest/gtest.h"
 #include "node/council/model_names.h"
+#include "tests/codec/test_cluster.h"
 #include "tools/decentctl/commands/up/members.h"
 #include "tools/decentctl/commands/up/placement.h"
+#include "tools/decentctl/commands/up/plan.h"
+#include "tools/decentctl/commands/up/summary.h"
 #include "tools/decentctl/commands/up/yaml_edit.h"
 
 namespace decentd::up {
@@ -48,6 +51,27 @@ TEST(UpNames, NoNameEverMeansTwoModels) {
       }
     }
   }
+}
+
+TEST(UpParameters, ChosenRulesRemainWhileTheyAreValid) {
+  const std::vector<RosterNode> four = testing::TestCluster(4).roster().nodes();
+  std::vector<RosterNode> two = four;
+  for (const size_t witness : {2u, 3u}) two[witness].worker = two[witness].evaluator = false;
+  const Roster small(1, two, NextParameters(std::nullopt, two));
+  EXPECT_FALSE(small.parameters().majority);
+  RosterParameters chosen = NextParameters(small, four);
+  EXPECT_TRUE(chosen.majority);
+  EXPECT_FALSE(NextParameters(Roster(2, four, chosen), two).majority);
+
+  chosen.majority = false;
+  chosen.faulty_workers = 0;
+  chosen.faulty_evaluators = 1;
+  const Roster approved(3, four, chosen);
+  EXPECT_EQ(Roster(3, four, NextParameters(approved, four)).cluster_id(), approved.cluster_id());
+  const Roster shrunk(4, two, NextParameters(approved, two));
+  EXPECT_EQ(shrunk.parameters().faulty_workers, 0);
+  EXPECT_EQ(shrunk.parameters().faulty_evaluators, -1);
+  EXPECT_NE(DescribeChange(approved, shrunk, {}).find("faulty_evaluators"), std::string::npos);
 }
 
 TEST(UpPlacement, AContainerCannotClaimAnotherOnesModel) {

@@ -1,25 +1,20 @@
 #include "tools/decentctl/commands/up/plan.h"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
-#include <map>
 #include <optional>
 #include <utility>
 
-#include "absl/strings/escaping.h"
 #include "crypto/keyfile.h"
 #include "node/config/client_config.h"
 #include "node/config/files.h"
 #include "node/config/key_file.h"
 #include "node/config/node_template.h"
 #include "node/config/roster_file.h"
-#include "node/text/host_port.h"
 #include "tools/cluster/find_program.h"
 #include "tools/decentctl/commands/up/inherited_settings.h"
 #include "tools/decentctl/commands/up/name_record.h"
 #include "tools/decentctl/commands/up/node_rosters.h"
+#include "tools/decentctl/commands/up/node_text.h"
 #include "tools/decentctl/commands/up/own_limits.h"
 #include "tools/decentctl/commands/up/yaml_edit.h"
 
@@ -27,75 +22,9 @@ namespace decentd::up {
 namespace {
 
 constexpr const char* kEarlierRosters = "rosters";
-constexpr const char* kPassphraseSecret = "passphrase";
 
-int PortBaseOf(const NodeConfig& config, size_t node) {
-  return ParseHostPort(config.peers_listen, /*allow_any_port=*/true)->port - kPeerPorts -
-         static_cast<int>(node);
-}
-
-std::string ConfigWithoutModels(const Site& site, size_t node) {
-  NodeTemplate values{.name = NameOfNode(node), .worker = false, .evaluator = false};
-  if (!site.containers) {
-    values.peers_listen = site.PeerAddress(node);
-    values.http_listen = site.Address(kHttpPorts, node);
-    values.roster = "../roster.yaml";
-    return RenderNodeConfig(values);
-  }
-  std::string more;  // continues the section `http`
-  if (node == 0) {   // the engine connects from outside, and publishes the port only on loopback
-    values.http_listen = "0.0.0.0:8400";
-    more = Concat("  insecure: true\n  api_keys: ", site.SecretInNode("api_keys"), "\n");
-  }
-  if (!site.secrets.empty()) {
-    Append(more, "passphrase_file: ", site.SecretInNode(kPassphraseSecret), "\n");
-  }
-  return RenderNodeConfig(values) + more;
-}
-
-absl::StatusOr<std::string> WithPortsOf(const Site& site, const std::string& text,
-                                        const NodeConfig& config, size_t node) {
-  Site before = site;
-  before.port_base = PortBaseOf(config, node);
-  std::map<std::string, std::string> moves;
-  for (const int ports : {kPeerPorts, kGrpcPorts, kHttpPorts}) {
-    moves[before.Address(ports, node)] = site.Address(ports, node);
-  }
-  for (const OpenAiBackend* server : ServersOf(config)) {
-    if (const auto model = LocalModelOf(*server, before)) {
-      moves[server->url] = LocalUrl(*model, site);
-    }
-  }
-  return WithValues(text, site.Config(node), moves);
-}
-
-// A key file of the operator has priority. The operator's own variable remains if there is no
-// other.
-bool NeedsOtherKey(const Member& member, const NodeConfig& config) {
-  const auto servers = ServersOf(config);
-  if (servers.empty() || !servers.front()->api_key_file.empty()) return false;
-  const std::string& stored = servers.front()->api_key_env;
-  return stored != member.key_env && (!member.key_env.empty() || stored.starts_with(kSharedKey));
-}
-
-// A judge on another server, or with a key file, keeps its key.
-absl::StatusOr<std::string> WithKeyOf(const Member& member, const std::string& key_file,
-                                      absl::StatusOr<std::string> text, const std::string& path,
-                                      const NodeConfig& config) {
-  const auto servers = ServersOf(config);
-  const OpenAiBackend* answerer =
-      config.answer_model ? std::get_if<OpenAiBackend>(&*config.answer_model) : nullptr;
-  for (const OpenAiBackend* server : servers) {
-    if (server->url != servers.front()->url || !server->api_key_file.empty()) continue;
-    const auto set = [&](const char* key, const std::string& value) {
-      if (!text.ok()) return;
-      text = WithSetting(*text, path, {"models", server == answerer ? "answer" : "judge"}, key,
-                         value.empty() ? std::nullopt : std::optional(value));
-    };
-    set("api_key_env", key_file.empty() ? member.key_env : "");
-    set("api_key_file", member.key_env.empty() ? "" : key_file);
-  }
-  return text;
+bool HasMajorityByDefault(const std::vector<RosterNode>& nodes) {
+  return std::ranges::count(nodes, true, &RosterNode::worker) >= 3;
 }
 
 class Planner {
@@ -131,10 +60,11 @@ class Planner {
       if (status.ok()) status = PlanEntry(i, member);
       if (!status.ok()) return status;
     }
-    RosterParameters parameters =
-        new_epoch_ || !stored_ ? NextParameters(stored_, NextMembers()) : stored_->parameters();
-    // An edit of node.yaml leaves the rules as they are.
+    // An edit of node.yaml can change a name, but leaves the rules as they are.
+    const bool keeps_rules = stored_ && !new_epoch_;
     if (absl::Status status = PlanNames(); !status.ok()) return status;
+    RosterParameters parameters =
+        keeps_rules ? stored_->parameters() : NextParameters(stored_, NextMembers());
     const RosterParameters newest = NewRosterParameters();
     if (upgrade && (parameters.rule != newest.rule || parameters.version != newest.version)) {
       parameters.rule = newest.rule;
@@ -419,21 +349,6 @@ class Planner {
   std::vector<FileChange> files_;
 };
 
-// An existing passphrase remains, because a backup of an earlier key can need it.
-absl::StatusOr<std::string> PassphraseIn(const fs::path& file, const LockedFolder& folder) {
-  if (file.empty()) return "";
-  if (!Exists(file)) {
-    std::string random(32, '\0');
-    if (getentropy(random.data(), random.size()) != 0) {
-      return absl::ErrnoToStatus(errno, "cannot create a passphrase");
-    }
-    absl::Status status = folder.Commit({{file, absl::BytesToHexString(random), /*secret=*/true}});
-    if (status.ok()) status = folder.ApplyPending();
-    if (!status.ok()) return status;
-  }
-  return ReadSecretFile(file);
-}
-
 }  // namespace
 
 absl::StatusOr<std::string> Plan::TextOf(const fs::path& path) const {
@@ -467,8 +382,13 @@ RosterParameters NextParameters(const std::optional<Roster>& stored,
     parameters.rule = Rule::kGuardedDuels;
   }
   parameters.version = std::max(parameters.version, RowOf(Feature::kMajority).since);
-  parameters.majority = std::ranges::count(nodes, true, &RosterNode::worker) >= 3;
-  parameters.faulty_workers = parameters.faulty_evaluators = -1;
+  const bool chosen = stored && stored->Allows(Feature::kMajority) &&
+                      parameters.majority != HasMajorityByDefault(stored->nodes());
+  if (!chosen) parameters.majority = HasMajorityByDefault(nodes);
+  const int faulty_evaluators = std::exchange(parameters.faulty_evaluators, -1);
+  if (!Roster::Problem(nodes, parameters).empty()) parameters.faulty_workers = -1;
+  parameters.faulty_evaluators = faulty_evaluators;
+  if (!Roster::Problem(nodes, parameters).empty()) parameters.faulty_evaluators = -1;
   return parameters;
 }
 
@@ -479,17 +399,6 @@ int StoredPortBase(const Site& site) {
 
 absl::StatusOr<Plan> MakePlan(const Site& site, const std::vector<Member>& members, bool upgrade) {
   return Planner(site).Run(members, upgrade);
-}
-
-absl::Status CommitPlan(const Plan& plan, const LockedFolder& folder) {
-  for (const PlannedKey& key : plan.keys) {
-    absl::StatusOr<std::string> passphrase = PassphraseIn(key.passphrase_file, folder);
-    absl::Status status = passphrase.status();
-    if (status.ok()) status = MakeFolders(key.path.parent_path());
-    if (status.ok()) status = ReplaceKeyFile(key.path, *key.identity, *std::move(passphrase));
-    if (!status.ok()) return status;
-  }
-  return folder.Commit(plan.files);
 }
 
 }  // namespace decentd::up

@@ -153,6 +153,13 @@ std::string DescribeChange(const Roster& before, const Roster& after, const Scre
                              "their other members. A hook that has lost a judge holds each call "
                              "until you install it again.");
   }
+  for (const auto& [name, faulty] :
+       {std::pair("faulty_workers", &RosterParameters::faulty_workers),
+        std::pair("faulty_evaluators", &RosterParameters::faulty_evaluators)}) {
+    if (before.parameters().*faulty == -1 || after.parameters().*faulty != -1) continue;
+    text += screen.Entry("Reset       ", Concat(name, " was ", before.parameters().*faulty,
+                                                ", and has its default for these models again."));
+  }
   return text;
 }
 
