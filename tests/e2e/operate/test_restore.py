@@ -32,6 +32,10 @@ def change(members, *options):
     return proposal["line"]
 
 
+def roster_warnings(member):
+    return re.findall(r"(?i).*warn.* has roster .*", (member.home / "logs/node1.log").read_text())
+
+
 def url(member):
     return re.search(r"127.0.0.1:\d+", (member.home / "client.yaml").read_text())[0]
 
@@ -94,7 +98,10 @@ class SharedCouncil(unittest.TestCase):
             line = change(self.members, "--set", rule)
         late = Backup(self, self.carol)
         rounds.append(self.ask())
-        self.carol.kill()
+        for member in self.members:
+            self.assertEqual(roster_warnings(member), [])
+        self.assertNotIn("the council", self.carol.run("down", "--dir", ".").stdout)
+        self.assertNotIn(ACCEPT, self.carol.run("join", "--no-start").stdout)
 
         carol = late.on_empty_machine()
         accept_lost_database(carol)
@@ -103,13 +110,23 @@ class SharedCouncil(unittest.TestCase):
 
         # The backup lacks the second roster, and the node never adopts it.
         carol = early.on_empty_machine()
-        carol.run("join", "--no-start", line)
+        advice = carol.run("join", "--no-start", line).stdout
+        self.assertIn(ACCEPT, advice)
+        self.assertNotIn("decentctl ask", advice)
         accept_lost_database(carol)
         self.check_returns_whole(carol, rounds)
 
         shutil.rmtree(carol.home / "data")
+        self.assertIn(ACCEPT, carol.run("join", "--no-start").stdout)
         accept_lost_database(carol)
         self.check_returns_whole(carol, rounds)
+
+    def test_a_node_that_has_missed_a_change_warns(self):
+        self.carol.kill()
+        change(self.members[:3], "--set", "patience_min=31s")
+        self.hub.run("roster", "retire", "--now")
+        self.carol.run("join", "--wait", 0)
+        self.carol.wait(lambda: roster_warnings(self.carol), "it warns")
 
     def test_the_advice_replaces_the_only_hub_and_the_new_one_gets_no_old_round(self):
         self.ask()

@@ -18,6 +18,8 @@
 #include "node/config/roster_plan.h"
 #include "node/config/roster_words.h"
 #include "node/config/spending_config.h"
+#include "node/runtime/database/keys.h"
+#include "storage/rocksdb_peek.h"
 #include "tools/cluster/find_program.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
@@ -48,6 +50,16 @@ bool HasOtherRoster(const PeerInfo& peer) {
 // council was larger before.
 bool IsRisky(const Roster& before, const Roster& next) {
   return !(before.f() == 0 && next.f() == 0 ? RuleWarnings(next) : RosterWarnings(next)).empty();
+}
+
+// The database is a backup or was repaired, or a used key has none. False if it is unreadable.
+bool HasLostDatabase(const NodeConfig& config) {
+  std::error_code error;
+  if (!fs::exists(fs::path(config.data_directory) / "CURRENT", error)) {
+    return !error && up::Exists(RelativeTo(config.identity_key, "identity.binding"));
+  }
+  const absl::StatusOr<WriteBatch> mark = PeekRocksDb(config.data_directory, keys::kNotANodes);
+  return mark.ok() && !mark->empty();
 }
 
 class Joiner {
@@ -288,7 +300,14 @@ class Joiner {
     context_.out << table.ToString(2) << "\nWithstands  " << Join(faults, "\n            ")
                  << "\nCode        " << code
                  << "\n            Compare it with each member, over a channel that you trust."
-                 << "\nBase URL    " << Url() << "/v1\nAsk         decentctl ask"
+                 << "\nBase URL    " << Url() << "/v1\n";
+    if (!runs && HasLostDatabase(config_)) {
+      context_.out << "Start       decentd --config " << up::ShellWord(site_.Config(0))
+                   << " --accept-lost-database\n            Use this option only once. The node "
+                      "rejects questions until all rounds that were open have expired.\n";
+      return;
+    }
+    context_.out << "Ask         decentctl ask"
                  << (is_default ? "" : " --config " + up::ShellWord(site_.ClientFile()))
                  << " \"Why is the sky blue?\"\n";
     if (processes_.Node(0).Pid()) {

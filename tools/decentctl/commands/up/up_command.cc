@@ -274,6 +274,10 @@ class Starter {
   std::unique_ptr<LockedFolder> lock_;
 };
 
+bool IsFolderOfJoin(const fs::path& folder) {
+  return Exists(folder / "node.yaml") && Exists(folder / "run") && !Exists(folder / "nodes");
+}
+
 ExitCode RunUp(const UpArguments& arguments, const Context& context) {
   RestoreHomeVariable();
   const absl::StatusOr<fs::path> folder = CouncilFolder(arguments.directory);
@@ -283,7 +287,7 @@ ExitCode RunUp(const UpArguments& arguments, const Context& context) {
                                         CommandFor("up", council)));
   }
   // Both commands would record their processes in the same files.
-  if (Exists(*folder / "node.yaml") && Exists(*folder / "run") && !Exists(*folder / "nodes")) {
+  if (IsFolderOfJoin(*folder)) {
     return context.Fail(InvalidArgument("this folder has a node of 'join'; to start it, run ",
                                         CommandFor("join", *folder)));
   }
@@ -321,7 +325,8 @@ ExitCode RunDown(const UpArguments& arguments, const Context& context) {
   if (absl::Status status = StopProcesses(Processes{*folder}.All()); !status.ok()) {
     return context.Fail(ExitCode::kError, status);
   }
-  context.out << (ran ? "Stopped the council" : "No node was running") << ". All files remain in "
+  const char* stopped = IsFolderOfJoin(*folder) ? "Stopped the node" : "Stopped the council";
+  context.out << (ran ? stopped : "No node was running") << ". All files remain in "
               << ShellWord(*folder) << ".\n";
   context.out << DescribeStoredText(*folder);
   if (const Autostart service(*folder); service.installed()) context.err << service.Describe();
