@@ -38,8 +38,14 @@ groups:
           runbook_url: /usr/share/doc/decentd/operate/OPERATIONS.md#decentdquorumlost
 
       - alert: DecentdQuestionsFailing
-        expr: decentd_consecutive_failed_rounds > 3  # a client's library tries one question three times
-        for: 5m
+        # A client's library tries one question three times. An outage must last five minutes, but
+        # with a model that hangs, it began ten minutes before the first failure.
+        expr: >-
+          decentd_consecutive_failed_rounds > 3 and on (instance, job) (
+            min_over_time(decentd_consecutive_failed_rounds[4m]) > 3
+            or (min_over_time(decentd_rounds_open[10m]) > 0
+                unless on (instance, job) increase(decentd_rounds_total{outcome="decided"}[10m]) > 0))
+        for: 1m
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.instance }}: the last {{ $value }} questions have failed, because too few members work"

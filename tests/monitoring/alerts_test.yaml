@@ -66,6 +66,21 @@ tests:
       - {eval_time: 595m, alertname: DecentdMailboxFills}
       - {eval_time: 320m, alertname: DecentdRestarts}
 
+  - name: a model hangs from minute 20, with a question each minute; a busy council fails briefly
+    interval: 1m
+    input_series:
+      - {series: 'decentd_consecutive_failed_rounds{instance="hung"}', values: 0x29 1+1x9}
+      - {series: 'decentd_rounds_open{instance="hung"}', values: 0x19 1+1x19}
+      - {series: 'decentd_rounds_total{instance="hung", outcome="decided"}', values: 0+1x19 19x19}
+      - {series: 'decentd_consecutive_failed_rounds{instance="busy"}', values: 0x30 9x3 0x4}
+      - {series: 'decentd_rounds_open{instance="busy"}', values: 2x39}
+      - {series: 'decentd_rounds_total{instance="busy", outcome="decided"}', values: 0+1x30 30x3 31+1x4}
+    alert_rule_test:
+      - eval_time: 34m
+        alertname: DecentdQuestionsFailing
+        exp_alerts:
+          - exp_labels: {instance: hung, severity: page}
+
   - name: everything at once
     interval: 1m
     input_series:
