@@ -180,6 +180,9 @@ class TableReceivers(unittest.TestCase):
         for command, text in (
             (BATCH, 'text\n"Row 0\nRow 1"\n'),
             (BATCH, 'text\n"Row 0\nRow 1\nRow 2"\n'),
+            (BATCH, 'text,note\n"Row 0\nRow 1"\nRow 2,a\n'),
+            (BATCH, 'text,note\n"Row 0\nRow 1",a\nRow 2\n'),
+            (BATCH, 'id,text,note\n0,"Row 0\n1,Row 1",a\n'),
             (("evaluate", *QUESTION), 'text, answer\n"Row 3, bug\nRow 4", bug\n'),
         ):
             (self.home.path / "rows.csv").write_text(text)

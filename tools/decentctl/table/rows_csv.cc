@@ -74,13 +74,17 @@ char SeparatorOfOneColumn(std::string_view text, bool quotes) {
 constexpr char kJoinedRows[] =
     "begins a cell whose lines look like rows; --no-quotes reads them as rows";
 
-// Two stray quotation marks make one cell of all rows between them. In the prose of a real cell, a
-// space or the line's end follows each comma.
+// In the prose of a real cell, a space or the line's end follows each comma.
+std::string WithoutPunctuation(std::string_view text) {
+  return absl::StrReplaceAll(std::string(text),
+                             {{", ", ""}, {"; ", ""}, {",\n", "\n"}, {";\n", "\n"}});
+}
+
+// Two stray quotation marks make one cell of all rows between them.
 bool LooksLikeRows(std::string_view record, char separator, size_t columns) {
   if (record.ends_with('\n')) record.remove_suffix(1);
-  if (columns < 2 || !ContainsAny(record, {"\n"})) return false;
-  const std::string text = absl::StrReplaceAll(
-      std::string(record), {{", ", ""}, {"; ", ""}, {",\n", "\n"}, {";\n", "\n"}});
+  if (columns < 2) return false;
+  const std::string text = WithoutPunctuation(record);
   const auto lines = Split(text, '\n');
   const auto is_row = [&](std::string_view line) {
     return Split(line, separator).size() >= columns;
@@ -88,6 +92,33 @@ bool LooksLikeRows(std::string_view record, char separator, size_t columns) {
   return (is_row(lines.front()) && is_row(lines.back())) ||
          2 * std::ranges::count_if(lines, is_row) > std::ssize(lines);
 }
+
+bool HasShortRow(TextCursor in, char separator, size_t columns) {
+  while (!in.rest.empty()) {
+    const char* start = in.rest.data();
+    const auto cells = CsvRecord(in, {.separator = separator, .empty_end = true});
+    if (cells && cells->size() < columns && !IsBlank({start, in.rest.data()})) return true;
+  }
+  return false;
+}
+
+// Finds the cells of several lines that can be rows. Prose in a regular table gets no notice.
+struct JoinedLines {
+  char separator = ',';
+  size_t columns = 0;
+  bool rows_resemble_prose = false;  // they can lack separators, or have a space behind them
+
+  // Or null.
+  const char* NoticeOf(std::string_view record, const std::vector<std::string>& cells) const {
+    if (!ContainsAny(Trim(record), {"\n"})) return nullptr;
+    if (LooksLikeRows(record, separator, columns)) return kJoinedRows;
+    const bool hides_separator = std::ranges::any_of(cells, [&](const std::string& cell) {
+      return ContainsAny(cell, {"\n"}) &&
+             WithoutPunctuation(cell + "\n").find(separator) != cell.npos;
+    });
+    return rows_resemble_prose || hides_separator ? kLinesNotice : nullptr;
+  }
+};
 
 }  // namespace
 
@@ -158,11 +189,11 @@ void Rows::UseHeader(TextCursor start, const HeaderTest& is_header) {
   padded_ = !of_sheet() && CsvRecord(again, {separator_, quotes_, /*trim=*/false}) != header_;
   const size_t columns =
       CsvRecord(in, {.separator = separator_, .quotes = quotes_, .empty_end = true})->size();
-  if (!of_sheet() && LooksLikeRows({start.rest.data(), in.rest.data()}, separator_, columns)) {
-    warnings_.push_back(Concat("line ", start.line, " ", kJoinedRows));
-  } else if (!of_sheet() && columns == 1 && in.line > start.line + 1) {
-    warnings_.push_back(Concat("line ", start.line, " ", kLinesNotice));
-  }
+  const JoinedLines joined{separator_, columns,
+                           columns == 1 || HasShortRow(in, separator_, header_.size())};
+  const char* notice = joined.NoticeOf({start.rest.data(), in.rest.data()}, header_);
+  if (notice != nullptr && !of_sheet())
+    warnings_.push_back(Concat("line ", start.line, " ", notice));
   if (columns == 1 && !of_sheet()) separator_ = SeparatorOfOneColumn(start.rest, quotes_);
   FindCsvRows(in, of_sheet() ? SIZE_MAX : columns);
 }
@@ -171,7 +202,8 @@ void Rows::UseHeader(TextCursor start, const HeaderTest& is_header) {
 void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
   std::map<std::string, std::vector<size_t>> lines;  // by warning
   size_t columns = header_.size();
-  const bool rows_resemble_prose = !of_sheet() && (columns == 1 || padded_);
+  const JoinedLines joined{separator_, columns,
+                           columns == 1 || padded_ || HasShortRow(in, separator_, columns)};
   for (size_t line = LineOf(in); !in.rest.empty(); line = of_sheet() ? line + 1 : in.line) {
     const char* start = in.rest.data();
     const auto cells = CsvRecord(in, {separator_, quotes_});
@@ -185,11 +217,8 @@ void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
       lines["has text in a column without a name, which the models do not read"].push_back(line);
       columns = std::max(columns, cells->size());
     }
-    if (cells && !of_sheet() && LooksLikeRows(record, separator_, header_.size())) {
-      lines[kJoinedRows].push_back(line);
-    } else if (cells && rows_resemble_prose && ContainsAny(Trim(record), {"\n"})) {
-      lines[kLinesNotice].push_back(line);
-    }
+    const char* notice = cells && !of_sheet() ? joined.NoticeOf(record, *cells) : nullptr;
+    if (notice != nullptr) lines[notice].push_back(line);
     places_.push_back({line, static_cast<size_t>(start - text_.data()), record.size()});
   }
   header_.resize(columns);
