@@ -1,1 +1,1 @@
-decentd_library(council DEPS codec core crypto proof absl::statusor absl::strings absl::time)
+decentd_library(council DEPS codec core crypto proof text absl::statusor absl::strings absl::time)

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 
+#include "node/core/roster.h"
+#include "node/council/picture_tokens.h"
+
 namespace decentd {
 namespace {
 
 // A smaller committee could be a single model, whose answer nobody else checks.
 constexpr uint32_t kMinCommittee = 3;
 // Most providers scale a picture down to about so many tokens.
-constexpr double kUsualPictureTokens = 1'600;
+constexpr int64_t kUsualPictureTokens = 1'600;
 // As bytes of text.
 constexpr auto kPictureAsText = static_cast<size_t>(kUsualPictureTokens / kTokensPerByte) + 1;
 constexpr size_t kFrameAsText = 16;
@@ -18,6 +21,17 @@ constexpr size_t kReviewAsText = 750, kLineNumberAsText = 6;
 
 bool Exceeds(const std::optional<double>& value, const std::optional<double>& limit) {
   return limit && value && *value > *limit;
+}
+
+size_t PictureAsText(const Image& picture, const Roster* asked) {
+  if (asked == nullptr) return kPictureAsText;
+  int64_t tokens = 0;
+  asked->panel(Phase::kAnswer).ForEach([&](NodeIndex member) {
+    tokens += PublishedPictureTokens(asked->node(member).model_family, picture.bytes)
+                  .value_or(kUsualPictureTokens);
+  });
+  const double mean = static_cast<double>(tokens) / std::max(1, asked->panel_size(Phase::kAnswer));
+  return static_cast<size_t>(mean / kTokensPerByte) + 1;
 }
 
 }  // namespace
@@ -36,10 +50,12 @@ uint64_t EstimatedTokens(const Conversation& conversation) {
   return static_cast<uint64_t>(kTokensPerByte * static_cast<double>(bytes));
 }
 
-size_t QuestionBytes(const Query& query, std::string_view body) {
+size_t QuestionBytes(const Query& query, std::string_view body, const Roster* asked) {
   size_t bytes = body.size();
   for (const ChatMessage& message : query.messages) {
-    for (const Image& image : message.images) bytes = bytes - image.bytes.size() + kPictureAsText;
+    for (const Image& image : message.images) {
+      bytes = bytes - image.bytes.size() + PictureAsText(image, asked);
+    }
   }
   if (!query.review || query.messages.empty()) return bytes;
   const auto lines = static_cast<size_t>(std::ranges::count(query.messages.back().content, '\n'));

@@ -10,6 +10,8 @@
 
 namespace decentd {
 
+class Roster;
+
 // The answers and score sheets of one question together. Unknown values are absent.
 struct Cost {
   std::optional<double> total_tokens, usd;
@@ -21,7 +23,8 @@ inline constexpr double kTokensPerByte = 0.3;
 // Of the messages, the tools and the requested format. Each model counts differently.
 uint64_t EstimatedTokens(const Conversation& conversation);
 // The size of the query's `body`, in which each picture counts like a text of as many tokens.
-size_t QuestionBytes(const Query& query, std::string_view body);
+// With the roster of the asked members, these are the mean tokens for their models.
+size_t QuestionBytes(const Query& query, std::string_view body, const Roster* asked = nullptr);
 
 struct CostEstimate {
   uint32_t committee = 0;  // as in Query: 0 = all members

@@ -150,12 +150,14 @@ Limit ShareOf(const Limits& limits, const Payer& payer) {
 }
 
 Allowance::Allowance(const Limits& limits, const Rows& today, const Payer& payer,
-                     int64_t now_unix_ms) {
+                     int64_t now_unix_ms, const ComingCosts& coming)
+    : disputes_(coming.disputes) {
   using enum LimitBalance::Scope;
   const std::string who = payer.account.id.empty() ? "no sponsor" : payer.account.name;
   const auto add = [&](const Measure& measure, const Limit& limit, LimitBalance::Scope scope) {
     if (!(limit.*measure.limit)) return;
     LimitBalance balance{scope, who, measure.amount, *(limit.*measure.limit)};
+    if (scope == kTotal) balance.forecast = coming.queued_prompts.*measure.amount;
     for (const Row& row : today) {
       if (scope != kTotal && !IsSameMember(row.account, payer.account)) continue;
       AddToBalance(row, now_unix_ms, balance);
@@ -201,6 +203,10 @@ std::optional<Refusal> Allowance::Check(const PricedRequest& first) const {
 
 std::variant<PayingMembers, Wait> Allowance::Admit(const PricedRequest& first) const {
   std::vector<MemberCost> members = CheapestFirst(first);
+  if (first.dispute != Amount()) {
+    const LimitBalance* scarce = Exceeded(NeededBy(members, first) + first.dispute + disputes_);
+    if (scarce != nullptr && scarce->running > 0) return Wait{*scarce};
+  }
   const LimitBalance* obstacle = nullptr;
   while (const LimitBalance* exceeded = Exceeded(NeededBy(members, first))) {
     const bool only_forecasts = NeededBy(members, first).*exceeded->unit <= exceeded->unspent();

@@ -47,6 +47,7 @@ struct PricedRequest {
   bool follows_cut = false;
   std::vector<MemberCost> members{};  // this node first
   int spare_members = 0;              // the round can succeed without so many
+  Amount dispute{};                   // all sheets of a round that probably needs none
 };
 
 // Running calls hold the money of this limit, and their reports can return it.
@@ -60,10 +61,17 @@ struct PayingMembers {
   std::optional<Refusal> refusal{};  // if this node is not among them
 };
 
+// Further costs of the open rounds, which the ledger's rows lack.
+struct ComingCosts {
+  Amount queued_prompts{};  // of all payers; they count as forecasts
+  Amount disputes{};        // the sum of PricedRequest::dispute, for this payer
+};
+
 // The remaining budget of one payer. REQUIRES: the rows omit this node's forecast for the round.
 class Allowance {
  public:
-  Allowance(const Limits& limits, const Rows& today, const Payer& payer, int64_t now_unix_ms);
+  Allowance(const Limits& limits, const Rows& today, const Payer& payer, int64_t now_unix_ms,
+            const ComingCosts& coming = {});
 
   // Whether a limit counts the amount. A free model needs no dollars.
   bool Counts(const Amount& amount) const;
@@ -74,7 +82,8 @@ class Allowance {
   // because their money can return.
   std::optional<Refusal> Check(const PricedRequest& first) const;
   // For a round's first request. If the money does not suffice for short replies of all members
-  // beside the sheets of open rounds, the dearest ones stay out, or else all.
+  // beside the sheets of open rounds, the dearest ones stay out, or else all. A table's row
+  // waits for running calls if the money could not also settle a dispute in each open row.
   std::variant<PayingMembers, Wait> Admit(const PricedRequest& first) const;
   // The token limit for a request of an admitted round.
   std::variant<int64_t, Wait, Refusal> Grant(const PricedRequest& request) const;
@@ -84,6 +93,7 @@ class Allowance {
   const LimitBalance* Exceeded(const Amount& needed) const;
 
   std::vector<LimitBalance> balances_;  // the total first
+  Amount disputes_;
 };
 
 }  // namespace decentd::spending

@@ -24,7 +24,7 @@ void QueuedCalls::Remove(const std::string& round, const std::string& node) cons
   Add(round, node, {});
 }
 
-Row QueuedCalls::AsForecast(const Rows& rows, int64_t now_unix_ms) const {
+Amount QueuedCalls::SumOfPrompts(const Rows& rows, int64_t now_unix_ms) const {
   std::map<std::string, Amount> prompts;  // by node and round; the last note applies
   for (const std::string& note : ledger.ReadNotes(page, kQueuedSubject)) {
     const std::vector<std::string_view> words = Split(note, ' ');
@@ -38,9 +38,9 @@ Row QueuedCalls::AsForecast(const Rows& rows, int64_t now_unix_ms) const {
       prompts[Concat(words[0], " ", words[1])] = prompt;
     }
   }
-  Row row{.account = {"(queued)", "(queued)"}, .pending = {.until_unix_ms = INT64_MAX}};
-  for (const auto& [call, prompt] : prompts) row.pending.forecast += prompt;
-  return row;
+  Amount sum;
+  for (const auto& [call, prompt] : prompts) sum += prompt;
+  return sum;
 }
 
 }  // namespace decentd::spending

@@ -16,9 +16,8 @@ struct QueuedCalls {
 
   void Add(const std::string& round, const std::string& node, const Amount& prompt) const;
   void Remove(const std::string& round, const std::string& node) const;
-  // Their prompts as the forecast of a row without a node. A node that runs no call has no queue,
-  // so a call that was dropped counts only while that node is busy.
-  Row AsForecast(const Rows& rows, int64_t now_unix_ms) const;
+  // A node that runs no call has no queue, so a dropped call counts only while its node is busy.
+  Amount SumOfPrompts(const Rows& rows, int64_t now_unix_ms) const;
 };
 
 }  // namespace decentd::spending

@@ -63,6 +63,8 @@ PricedRequest RoundPlanner::Price(const Request& request, const Notes& notes) co
       cost.likely_cut = cost.call->Of(request.prompt_tokens, cut_at);
     }
   }
+  if (!round.sheet.only_in_dispute) return priced;
+  for (MemberCost& member : priced.members) priced.dispute += std::exchange(member.sheet, {});
   return priced;
 }
 
@@ -83,7 +85,8 @@ PlannedRequest RoundPlanner::Plan(const Request& request, const Notes& notes,
   const auto granted = allowance.Grant(priced);
   if (const auto* wait = std::get_if<Wait>(&granted)) return {*wait};
   if (const auto* refusal = std::get_if<Refusal>(&granted)) return {*refusal};
-  return {Start{std::get<int64_t>(granted), priced.members.front().sheet}, admissions};
+  return {Start{std::get<int64_t>(granted), priced.members.front().sheet, priced.dispute},
+          admissions};
 }
 
 }  // namespace decentd::spending

@@ -21,9 +21,11 @@ struct RoundMember {
 
 // The requests for one score sheet, as far as the question shows them.
 struct SheetShape {
-  int requests = 0;          // 0: the round probably needs no sheet
+  int requests = 0;          // 0: the round needs no sheet
   int answers = 0;           // in each request, that models have yet to write
   int64_t known_tokens = 0;  // in each request: the question, and the client's candidates
+  // Most rows of a table need no judge, so their forecasts would refuse rows that can be paid.
+  bool only_in_dispute = false;
 };
 
 struct RoundShape {
@@ -39,7 +41,8 @@ std::string NoteOfEnd(const std::string& node, Phase phase, bool cut);
 // A request can leave.
 struct Start {
   int64_t reply_tokens = 0;
-  Amount sheet{};  // the forecast for this node
+  Amount sheet{};    // the forecast for this node
+  Amount dispute{};  // as in PricedRequest
 };
 
 struct PlannedRequest {

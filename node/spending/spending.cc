@@ -4,8 +4,8 @@
 #include <chrono>
 
 #include "node/core/check.h"
+#include "node/council/picture_tokens.h"
 #include "node/spending/flush_thread.h"
-#include "node/spending/picture_tokens.h"
 #include "node/spending/stored_replies.h"
 
 namespace decentd::spending {
@@ -23,16 +23,14 @@ int64_t TokensOfPictures(const Query& query, const std::string& model) {
 }
 
 SheetShape ShapeOfSheet(const RoundCalls& calls, int64_t question_tokens, bool separately) {
-  if (calls.judged_answers == 0) return {};
   const Query& query = calls.query;
+  if (calls.judged_answers <= (query.judges_optional ? 1 : 0)) return {};
   const int requests = separately ? calls.judged_answers : 1;
   int64_t candidates = 0;
   for (const Answer& candidate : query.candidates) candidates += PromptTokens(candidate.text);
   const int answers = query.candidates.empty() ? calls.judged_answers / requests : 0;
-  // Most rows of a table need no judge, so their forecasts would refuse rows that can be paid.
-  const bool likely_equal = !query.sampling.response_format.empty() || calls.judged_answers == 1;
-  return {query.judges_optional && likely_equal ? 0 : requests, answers,
-          question_tokens + candidates / requests};
+  return {requests, answers, question_tokens + candidates / requests,
+          query.judges_optional && !query.sampling.response_format.empty()};
 }
 
 }  // namespace

@@ -67,6 +67,7 @@ class RoundBudget final : public Meter {
   std::vector<Payer> payers_;
   std::optional<Account> holder_;  // the payer of the first request
   Amount held_;                    // for the sheet, in the holder's account
+  Amount dispute_;                 // as in PricedRequest
   std::optional<int64_t> waits_since_ms_;
 };
 
@@ -143,8 +144,9 @@ class Spending {
                           int64_t prompt_tokens) const;
   std::optional<Refusal> CheckOwnPart(const RoundShape& round, const Payer& payer,
                                       const Request& answer, bool answers) const;
-  Decision Decide(RoundBudget& round, const Request& request, const Notes& notes, const Page& page,
-                  Rows& rows);
+  Amount OpenDisputesOf(const Account& payer) const;
+  Decision Decide(RoundBudget& round, const Request& request, const Notes& notes,
+                  const Amount& queued_prompts, const Page& page, Rows& rows);
   // Without `start`, no limit counts the request.
   std::unique_ptr<OpenRequest> Open(RoundBudget& round, const Request& request, const RowKey& key,
                                     const Allowance& allowance, const Start* start, Rows& rows);

@@ -122,6 +122,7 @@ void Spending::OnStart(RoundBudget& round, const Request& request, const Account
   if (!has_waited && holders_.empty()) notice_.clear();  // a table has several open rounds
   round.holder_ = payer;
   round.held_ = start.sheet;
+  round.dispute_ = start.dispute;
   holders_.insert(&round);
 }
 
@@ -132,9 +133,17 @@ void Spending::OnWait(RoundBudget& round, const Wait& wait) {
   SetNotice(DelayInWords(wait.balance, shares_ledger()));
 }
 
+Amount Spending::OpenDisputesOf(const Account& payer) const {
+  Amount sum;
+  for (const RoundBudget* round : holders_) {
+    if (round->holder_ == payer) sum += round->dispute_;
+  }
+  return sum;
+}
+
 // The first payer that can pay now does so.
 Spending::Decision Spending::Decide(RoundBudget& round, const Request& request, const Notes& notes,
-                                    const Page& page, Rows& rows) {
+                                    const Amount& queued_prompts, const Page& page, Rows& rows) {
   WritePending(page, &round, rows);
   const Tariff& tariff = TariffOf(request.phase);
   Request ranged = request;
@@ -142,7 +151,8 @@ Spending::Decision Spending::Decide(RoundBudget& round, const Request& request, 
   std::optional<PlannedRequest> unpaid;  // a wait, or else the first refusal
   for (const Payer& payer : round.payers_) {
     const RowKey key{page, payer.account};
-    const Allowance allowance(options_.limits, rows, payer, options_.now_unix_ms());
+    const Allowance allowance(options_.limits, rows, payer, options_.now_unix_ms(),
+                              {queued_prompts, OpenDisputesOf(payer.account)});
     if (!allowance.Counts(tariff.RatesFor(request.prompt_tokens).Of(1, 1))) {
       return {Open(round, request, key, allowance, nullptr, rows)};
     }
@@ -174,17 +184,13 @@ absl::StatusOr<std::unique_ptr<ReservedCost>> Spending::Begin(RoundBudget& round
     const Notes notes = id.empty() ? Notes() : ledger_.ReadNotes(page, id);
     const QueuedCalls queued{ledger_, page};
     const bool admits = !id.empty() && notes.empty() && limits().any();
-    const auto stored_rows = std::ssize(rows);
-    if (admits) rows.push_back(queued.AsForecast(rows, options_.now_unix_ms()));
+    const Amount in_queues = admits ? queued.SumOfPrompts(rows, options_.now_unix_ms()) : Amount();
     std::map<std::string, Amount> prompts;
     {
       const std::lock_guard lock(mutex_);
       ApplyChanges(page, rows);
-      decision = Decide(round, request, notes, page, rows);
-      if (admits) {
-        rows.erase(rows.begin() + stored_rows);
-        prompts = AdmittedPrompts(round.shape_, decision->notes, sharing_nodes_, request);
-      }
+      decision = Decide(round, request, notes, in_queues, page, rows);
+      if (admits) prompts = AdmittedPrompts(round.shape_, decision->notes, sharing_nodes_, request);
       FinishUpdate(page, rows);
     }
     if (id.empty()) return;

@@ -1,3 +1,2 @@
-decentd_test(spending_test SOURCES spending_test.cc picture_tokens_test.cc shared_ledger_test.cc
-             DEPS spending)
+decentd_test(spending_test SOURCES spending_test.cc shared_ledger_test.cc DEPS spending)
 decentd_test(covers_test SOURCES covers_test.cc DEPS llm)

@@ -43,7 +43,10 @@ class SharingCouncil {
     bool stalled = false;  // a call has waited while none ran
   };
 
-  SharingCouncil(unsigned seed, int64_t budget) : random_(seed) {
+  enum class Work : uint8_t { kMixed, kDisputedRows };
+
+  SharingCouncil(unsigned seed, int64_t budget, Work work = Work::kMixed)
+      : work_(work), random_(seed) {
     for (size_t i = 0; i < kNodes; ++i) {
       const auto price = static_cast<double>(Between(1, 5));
       Node& node = nodes_[i];
@@ -86,7 +89,7 @@ class SharingCouncil {
     std::optional<bool> succeeded{};
   };
   struct Round {
-    bool is_row = false, complete = true;
+    bool is_row = false, needs_judges = true, complete = true;
     Phase phase = Phase::kAnswer;
     int64_t prompt = 0, reply = 0;
     std::array<Call, kNodes> calls{};
@@ -98,8 +101,9 @@ class SharingCouncil {
 
   void Ask(int number) {
     Round& round = rounds_.emplace_back();
-    round.is_row = Between(0, 2) > 0;
+    round.is_row = Between(0, 2) > 0 || work_ == Work::kDisputedRows;
     round.prompt = Between(100, 3'000);
+    if (round.is_row && work_ == Work::kMixed) round.needs_judges = round.prompt % 4 == 0;
     round.reply = round.is_row ? 10 : Between(100, Between(100, 15'000));
     Query query;
     query.messages = {{"user", std::string(static_cast<size_t>(round.prompt) * 10 / 7, 'A')}};
@@ -166,7 +170,7 @@ class SharingCouncil {
     if (call.cut_at == round->reply) call.succeeded = true;
   }
 
-  // Whether the round has ended. Each fourth row needs judges.
+  // Whether the round has ended.
   bool Advance(Round& round) {
     int usable = 0;
     for (const Call& call : round.calls) {
@@ -175,7 +179,7 @@ class SharingCouncil {
     }
     if (usable < 2) return true;
     round.complete &= std::cmp_equal(usable, kNodes);
-    if (round.phase == Phase::kSheet || (round.is_row && round.prompt % 4 != 0)) {
+    if (round.phase == Phase::kSheet || !round.needs_judges) {
       ++result_.decided;
       result_.complete += round.complete;
       return true;
@@ -187,6 +191,7 @@ class SharingCouncil {
     return false;
   }
 
+  Work work_;
   std::mt19937 random_;
   NotingLedger ledger_;
   std::array<Node, kNodes> nodes_;
@@ -214,6 +219,19 @@ TEST(SharedLedger, NoCallWaitsWhileNoCallRuns) {
     } else {
       EXPECT_GT(decided, kQuestions * kSeeds * percent / 100 * 9 / 10) << percent << " %";
     }
+  }
+}
+
+TEST(SharedLedger, NewRowsLeaveTheMoneyForTheJudgesOfOpenOnes) {
+  constexpr int kRows = 32;
+  constexpr auto kWork = SharingCouncil::Work::kDisputedRows;
+  for (unsigned seed = 0; seed < 24; ++seed) {
+    const int64_t price = SharingCouncil(seed, INT32_MAX, kWork).Run(kRows, kRows).billed;
+    const int64_t budget = price * (2 + seed % 7) / 10;
+    const auto together = SharingCouncil(seed, budget, kWork).Run(kRows, kRows);
+    const auto in_turn = SharingCouncil(seed, budget, kWork).Run(kRows, 1);
+    EXPECT_FALSE(together.stalled) << seed;
+    EXPECT_GE(together.decided, in_turn.decided - 1) << seed;
   }
 }
 

@@ -26,7 +26,8 @@ CostEstimator::Round CostEstimator::ReadRound(const RoundId& id) {
   const absl::StatusOr<Proofs::Bundle> bundle = proofs_.Read(id);
   if (!bundle.ok()) return round;
   const CheckedBundle& proof = **bundle;
-  const double question = TokensOfBytes(QuestionBytes(proof.query, EncodeBody(proof.query)));
+  const double question =
+      TokensOfBytes(QuestionBytes(proof.query, EncodeBody(proof.query), &proof.roster));
   for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
     proof.roster.panel(phase).ForEach([&](NodeIndex member) {
       if (const auto call = spending::PastCallOf(proof, phase, member, question)) {
@@ -118,9 +119,10 @@ spending::Amount CostEstimator::ToReserve(const Roster& roster, const Query& que
                                           std::string_view body, std::chrono::seconds max_age) {
   const std::lock_guard lock(mutex_);
   if (!read_at_ || std::chrono::steady_clock::now() - *read_at_ >= max_age) ReadRecent();
+  const Roster asked = roster.Chosen(query.members);
   // A client can cancel each round before a paid model has shown its prices.
   const Cost cost =
-      Forecast(roster.Chosen(query.members), QuestionBytes(query, body), !query.candidates.empty(),
+      Forecast(asked, QuestionBytes(query, body, &asked), !query.candidates.empty(),
                {query.committee}, spending::Asked::Choice::kPaid)
           .front()
           .cost;

@@ -323,9 +323,9 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
   if (!allowed.ok()) return Reject(done, ChoiceError(allowed));
   const ClientLimits& limits = access.limits->LimitsOf(client);
   if (step.limits.any() || HasBudget(limits)) {
-    const std::vector<CostEstimate> estimates =
-        access.costs->Estimate(roster.Chosen(query.members),
-                               QuestionBytes(query, EncodeBody(query)), !query.candidates.empty());
+    const Roster asked = roster.Chosen(query.members);
+    const std::vector<CostEstimate> estimates = access.costs->Estimate(
+        asked, QuestionBytes(query, EncodeBody(query), &asked), !query.candidates.empty());
     const CostLimits left = AsCostLimits(access.budgets->Left(KeyOfClient(client, limits)));
     if (const auto overrun = step.Afford(estimates, &roster, left)) {
       return Reject(done, {.message = overrun->message,

@@ -2,6 +2,7 @@
 
 DECENTD_SPENDING_SEEDS=20 runs more concurrent tables."""
 
+import base64
 import json
 import random
 import re
@@ -14,7 +15,9 @@ import test_spending
 from exit_statuses import FAILED
 from fake_model import ANSWER
 from programs import PATIENCE_SECONDS, program, wait_until
-from thinkers import ThinkingCouncil
+from test_bill import photo
+from thinkers import WRITTEN_PRICES, ThinkingCouncil
+from unkind_provider import PHOTO_TOKENS
 from up_home import Home
 
 LONG_THOUGHT = "Why? think-12000 judge-think-2000"
@@ -83,6 +86,34 @@ class Questions(Council):
             lambda: 0.08 < council.usage() - self.models.usd() < 0.09, "the limit of one stream"
         )
 
+    def test_only_32_stopped_calls_of_a_sponsor_continue(self):
+        council = self.start(40)
+        self.models.replies.clear()
+        for number in range(1, 35):
+            round_id = council.client.begin(f"Why {number}?")["id"]
+            wait_until(lambda n=number: len(self.models.bills) == 3 * n, "its requests")
+            council.client.call("POST", f"/v1/rounds/{round_id}/cancel")
+            council.client.events_of(round_id)
+        council.client.begin("This one shows that all nodes have ended the others.")
+        wait_until(lambda: len(self.models.bills) == 3 * 35, "its requests")
+        self.models.replies.set()
+        two_limits = 2 * self.models.bills[0].limit * sum(WRITTEN_PRICES) / 1e6
+        wait_until(lambda: abs(council.usage() - self.models.usd() - two_limits) < 0.01, "reports")
+
+    def test_estimates_count_a_picture_by_its_size(self):
+        council, tokens = self.start(5), []
+        for part in photo(64, 64), photo():
+            file = council.path / "photo.png"
+            file.write_bytes(base64.b64decode(part["image_url"]["url"].split(",")[1]))
+            estimates = council.json("ask", "Where?", "--file", file, "--estimate")
+            tokens.append(estimates[0]["total_tokens"])
+        # Of six calls, OpenAI's two count the most.
+        self.assertTrue(2 < (tokens[1] - tokens[0]) / PHOTO_TOKENS < 6, tokens)
+        messages = [{"role": "user", "content": [photo()]}]
+        body = {"model": "decent", "messages": messages, "max_total_tokens": 2 * PHOTO_TOKENS}
+        reply = council.client.call("POST", "/v1/chat/completions", body)[2]
+        self.assertEqual(reply["error"]["code"], "cost_limit_exceeded")
+
     def test_a_document_is_paid_only_if_its_round_can_end(self):
         council = self.start(1)
         for tokens in 130_000, 100_000:
@@ -138,6 +169,15 @@ class Tables(Council):
             print(f"seed {seed}: {len(labels)} rows for ${self.models.usd():.2f} of ${budget:.2f}")
             self.assertTrue(0.7 * budget < self.models.usd() <= budget, seed)
             self.assertGreater(len(labels), budget / 0.07, seed)
+
+    def test_the_money_of_a_disputed_table_buys_whole_rows(self):
+        council = self.start(0.5)
+        self.models.seconds = [0.3, 0.3, 0.5]
+        self.models.label = lambda node, row: "AB"[node == 0]
+        rows, _ = council.batch("disputed", [LONG_ROW] * 24)
+        labelled = sum(bool(row["answer"]) for row in rows)
+        print(f"{labelled} rows from {len(self.answers())} answers, ${self.models.usd():.2f}")
+        self.assertGreaterEqual(labelled, 7, "a row costs about $0.055")
 
     def test_labels_have_low_limits_so_broken_connections_cost_little(self):
         council = self.start(1)

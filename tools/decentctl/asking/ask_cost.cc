@@ -84,12 +84,15 @@ std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOption
                                          std::span<const size_t> further) {
   const Query& query = step.query;
   if (!options.estimate && !options.cost_limits.any()) return std::nullopt;
+  std::optional<Roster> asked;
+  if (setup.roster) asked = setup.roster->Chosen(query.members);
+  const size_t question_bytes = QuestionBytes(query, EncodeBody(query), asked ? &*asked : nullptr);
   using Estimates = std::vector<CostEstimate>;
   const auto estimates = AskOneOf<Estimates>(setup, [&](const CouncilClient& client) {
     const auto estimate = [&](size_t bytes) {
       return client.GetEstimates(bytes, !query.candidates.empty(), query.members);
     };
-    absl::StatusOr<Estimates> sum = estimate(QuestionBytes(query, EncodeBody(query)));
+    absl::StatusOr<Estimates> sum = estimate(question_bytes);
     for (size_t i = 0; sum.ok() && i < further.size(); ++i) {
       absl::StatusOr<Estimates> more = estimate(further[i]);
       if (!more.ok()) return more;
@@ -99,8 +102,7 @@ std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOption
   });
   if (!estimates.ok()) return FailOfCouncil(estimates.status(), context);
   if (options.estimate) {
-    PrintEstimates(context, options, estimates->value,
-                   setup.roster && HasPlan(setup.roster->Chosen(query.members)));
+    PrintEstimates(context, options, estimates->value, asked && HasPlan(*asked));
     return ExitCode::kOk;
   }
   const uint32_t wanted = query.committee;

@@ -1,4 +1,4 @@
-#include "node/spending/picture_tokens.h"
+#include "node/council/picture_tokens.h"
 
 #include <algorithm>
 #include <cmath>
@@ -6,7 +6,7 @@
 
 #include "node/text/text.h"
 
-namespace decentd::spending {
+namespace decentd {
 namespace {
 
 // In pixels. 0: unknown, also if decoders could disagree.
@@ -118,15 +118,22 @@ int64_t TokensUnderRule(const PictureRule& rule, const PictureSize& size) {
 
 }  // namespace
 
-int64_t MaxPictureTokens(std::string_view model, std::string_view file) {
-  const PictureSize size = SizeOfPicture(file);
+std::optional<int64_t> PublishedPictureTokens(std::string_view model, std::string_view file) {
   const std::string name = LowerCase(model);
+  for (const PictureRule& rule : kPictureRules) {
+    if (name.find(rule.model) != name.npos) return TokensUnderRule(rule, SizeOfPicture(file));
+  }
+  return std::nullopt;
+}
+
+int64_t MaxPictureTokens(std::string_view model, std::string_view file) {
+  if (const auto published = PublishedPictureTokens(model, file)) return *published;
+  const PictureSize size = SizeOfPicture(file);
   int64_t highest = 0;
   for (const PictureRule& rule : kPictureRules) {
-    if (name.find(rule.model) != name.npos) return TokensUnderRule(rule, size);
     highest = std::max(highest, TokensUnderRule(rule, size));
   }
   return highest;
 }
 
-}  // namespace decentd::spending
+}  // namespace decentd

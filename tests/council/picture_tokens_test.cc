@@ -1,4 +1,4 @@
-#include "node/spending/picture_tokens.h"
+#include "node/council/picture_tokens.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace decentd::spending {
+namespace decentd {
 namespace {
 
 std::string Little(uint32_t number, int bytes) {
@@ -78,4 +78,4 @@ TEST(PictureTokens, DamagedFilesHaveACount) {
 }
 
 }  // namespace
-}  // namespace decentd::spending
+}  // namespace decentd
