@@ -60,6 +60,11 @@ if(TARGET decentd AND TARGET decentctl)
               small_model thinking two_organisations waiting)
   list(TRANSFORM longest PREPEND e2e_)
   decentd_release_tests(e2e_kubernetes ${longest})
+  # These cases of a long module need no node.
+  add_test(NAME openapi_document
+           COMMAND ${Python3_EXECUTABLE} -B ../../harness/run_module.py test_http_description.Document
+           WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/api)
+  set_tests_properties(openapi_document PROPERTIES LABELS lint TIMEOUT 120)
   # The pages show all score sheets, and a round waits only a second for one that it does not need.
   set_tests_properties(e2e_tutorial PROPERTIES RUN_SERIAL TRUE)
   decentd_release_tests(e2e_large_council)
