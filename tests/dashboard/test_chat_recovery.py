@@ -173,7 +173,7 @@ class Recovery(ChatTest):
             answer(send(page, "One"))
             answer(send(page, "Two"))
             self.assertEqual(len(self.models.heard()), 3)
-            self.assertEqual(page.locator(".thread .notice.warn").count(), 1)
+            self.assertEqual(page.locator(".thread .notice.warn [role=alert]").count(), 1)
             self.assertEqual(page.locator(".stored li").all_inner_texts(), ["One"])
 
 
