@@ -198,6 +198,10 @@ std::optional<PastCall> PastCallOf(const CheckedBundle& proof, Phase phase, Node
     call.texts.answer /= std::max(1, call.texts.answers);
   }
   const Usage usage = ReportedUsage(*propose);
+  // Without findings, a judge calls no model, so its bill shows no price.
+  if (proof.query.review && phase == Phase::kSheet && usage.completion_tokens == 0U) {
+    return std::nullopt;
+  }
   if (usage.prompt_tokens > 0U && usage.completion_tokens) {
     call.used = {static_cast<double>(*usage.prompt_tokens),
                  static_cast<double>(*usage.completion_tokens)};

@@ -5,6 +5,7 @@
 
 #include "node/codec/peer_codec.h"
 #include "node/council/council_models.h"
+#include "node/council/rounds_with_costs.h"
 #include "node/proof/bill.h"
 #include "node/spending/limits.h"
 
@@ -40,13 +41,12 @@ CostEstimator::Round CostEstimator::ReadRound(const RoundId& id) {
 
 void CostEstimator::ReadRecent() {
   read_at_ = std::chrono::steady_clock::now();
-  // Open rounds come first in the list.
   const absl::StatusOr<std::vector<RoundSummary>> rounds =
-      council_.ListRounds(kRounds + council_.Status().rounds_open, std::nullopt);
+      RoundsWithCosts(kRounds, council_.Status().rounds_open,
+                      [&](size_t limit) { return council_.ListRounds(limit, std::nullopt); });
   if (!rounds.ok()) return;
   std::list<Round> recent;
   for (const RoundSummary& summary : *rounds) {
-    if (summary.state == RoundSummary::State::kRunning) continue;
     const auto known = std::ranges::find(recent_, summary.id, &Round::id);
     if (known == recent_.end()) {
       recent.push_back(ReadRound(summary.id));

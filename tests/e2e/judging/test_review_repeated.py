@@ -364,3 +364,23 @@ class OperatorsLimit(ReviewCase):
         self.assertEqual([one["answered"] for one in result["members"]], [False, True, True])
         self.assertEqual(self.models.requests.count((0, ANSWER)), 1)
         self.assertRegex("\n".join(result["notes"]), "alice.* 300 .*max_tokens.*node")
+
+
+class Prices(ReviewCase):
+    @classmethod
+    def configure(cls):
+        for node in cls.cluster.nodes:
+            config = node.directory / "node.yaml"
+            priced = r"\g<0>    prices: {prompt: 10, completion: 50}\n"
+            config.write_text(re.sub(r"\n  (answer|judge):\n", priced, config.read_text()))
+
+    def test_reviews_without_findings_leave_the_price_of_the_judges(self):
+        def estimate():
+            return json.loads(self.ctl("ask", "Why?", "--estimate", "--json", input=""))[0]
+
+        self.review("-")
+        before = estimate()["cost_usd"]
+        self.models.findings = lambda node, prompt: []
+        for number in range(3):
+            self.review("-", "--prompt", f"Check {number}.")
+        self.assertGreater(estimate()["cost_usd"], 0.8 * before)

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "node/council/council_models.h"
+#include "node/council/rounds_with_costs.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
 #include "tools/decentctl/asking/terminal_id.h"
@@ -24,17 +25,16 @@ constexpr size_t kMaxListedRows = 20;
 
 // An estimate needs none of them, so errors only shorten the list.
 std::vector<CheckedBundle> RecentProofs(const OnlineSetup& setup) {
-  constexpr size_t kListed = 50, kWanted = 5;
+  constexpr size_t kWanted = 5, kAssumedOpen = 45;
   using Proofs = std::vector<CheckedBundle>;
   return AskInTurn<Proofs>(
              setup.clients,
              [&](const CouncilClient& node) -> absl::StatusOr<Proofs> {
-               const auto rounds = node.ListRounds(kListed);
+               const auto rounds = RoundsWithCosts(
+                   kWanted, kAssumedOpen, [&](size_t limit) { return node.ListRounds(limit); });
                if (!rounds.ok()) return rounds.status();
                Proofs proofs;
-               size_t tried = 0;
                for (const RoundSummary& round : *rounds) {
-                 if (round.state == RoundSummary::State::kRunning || ++tried > kWanted) continue;
                  auto proof = VerifyBundle(node.GetBundle(round.id).value_or(""), &*setup.roster);
                  if (proof.ok()) proofs.push_back(*std::move(proof));
                }
