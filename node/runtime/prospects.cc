@@ -28,6 +28,17 @@ bool NeedsEachMember(const Query& query) {
          GuardOf(query.offer) != Guard::kNone || MinConfidenceOf(query) == ConfidenceLevel::kHigh;
 }
 
+bool DemandsHigh(const Query& query) {
+  if (MinConfidenceOf(query) != ConfidenceLevel::kHigh) return false;
+  // The minimum does not apply to calls, and a second pass is never high.
+  if (!query.offer.tools.empty() || query.parent) return false;
+  // A policy asks all members next, who may not need the missing one.
+  return query.committee == 0 || query.policy.empty();
+}
+
+// More than three quarters of the asked members.
+int AnswersForHigh(const Roster& roster) { return 3 * roster.panel_size(Phase::kAnswer) / 4 + 1; }
+
 // Only the judges see which answers agree, so this assumes that all do, and that each of the
 // `further` ones comes from another model.
 bool CouldBeHigh(const Roster& roster, std::vector<const Answer*> answers, size_t further) {
@@ -38,8 +49,7 @@ bool CouldBeHigh(const Roster& roster, std::vector<const Answer*> answers, size_
   }
   std::vector<size_t> all(answers.size());
   std::iota(all.begin(), all.end(), size_t{0});
-  return 4 * std::ssize(answers) > 3 * roster.panel_size(Phase::kAnswer) &&
-         HasDifferentModels(answers, all);
+  return std::ssize(answers) >= AnswersForHigh(roster) && HasDifferentModels(answers, all);
 }
 
 std::shared_ptr<const RoundSoFar> HeldSoFar(const Round& round, Outcome outcome) {
@@ -73,13 +83,13 @@ bool OthersSuffice(const Round& round) {
          HasEnoughSheets(roster, round.MakeInput());
 }
 
+int FewestUsefulAnswers(const Round& round) {
+  const int minimum = round.roster().minimum(Phase::kAnswer);
+  return DemandsHigh(*round.query()) ? std::max(minimum, AnswersForHigh(round.roster())) : minimum;
+}
+
 bool MinimumNeedsMoreAnswers(const Round& round) {
-  const Query& query = *round.query();
-  if (MinConfidenceOf(query) != ConfidenceLevel::kHigh) return false;
-  // The minimum does not apply to calls, and a second pass is never high.
-  if (!query.offer.tools.empty() || query.parent) return false;
-  // A policy asks all members next, who may not need the missing one.
-  if (query.committee != 0 && !query.policy.empty()) return false;
+  if (!DemandsHigh(*round.query())) return false;
   const SetAgreement& set = round.set(Phase::kAnswer);
   std::vector<const Answer*> present;
   size_t missing = 0;

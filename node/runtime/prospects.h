@@ -15,6 +15,9 @@ namespace decentd {
 // Whether this node's model is still working, and the present phase can do without it.
 bool OthersSuffice(const Round& round);
 
+// With fewer answers, the round fails, or misses the client's minimum of confidence.
+int FewestUsefulAnswers(const Round& round);
+
 // Whether the client demands the level high, which the present answers cannot reach, and the
 // missing ones still can.
 bool MinimumNeedsMoreAnswers(const Round& round);

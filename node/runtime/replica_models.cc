@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/runtime/database/texts.h"
+#include "node/runtime/prospects.h"
 #include "node/runtime/replica.h"
 #include "node/spending/spending.h"
 #include "node/text/text.h"
@@ -43,7 +44,7 @@ void AddOtherMembers(const Round& round, NodeIndex self, const NodeSet& present,
       calls.others.push_back(std::move(member));
   });
   int spare = sheets - roster.minimum(Phase::kSheet);
-  if (is_answering) spare = std::min(spare, answers - roster.minimum(Phase::kAnswer));
+  if (is_answering) spare = std::min(spare, answers - FewestUsefulAnswers(round));
   calls.spare_members = std::max(0, spare);
 }
 
