@@ -69,9 +69,10 @@ class Spending::OpenRequest final : public ReservedCost {
       const std::string note = NoteOfEnd(spending_.node(), terms_.request.phase, IsCutAt(written));
       spending_.ledger_.AddNotes(page, terms_.round, {note});
     }
-    const bool is_free_answer = terms_.request.phase == Phase::kAnswer && !terms_.request.is_label;
-    if (terms_.binds && written > 0 && is_free_answer && !IsCutAt(written)) {
-      StoredReplies{spending_.ledger_, spending_.node()}.Add(page, terms_.row.second, written);
+    const bool is_answer = terms_.request.phase == Phase::kAnswer;
+    if (terms_.binds && written > 0 && is_answer && !IsCutAt(written)) {
+      const StoredReplies replies{spending_.ledger_, spending_.node()};
+      replies.Add(page, terms_.row.second, terms_.request.is_label, written);
     }
     spending_.Settle(*this, reported, reply_tokens);
     spending_.WriteChanges(page);

@@ -15,7 +15,7 @@ struct StoredReplies {
   Ledger& ledger;
   const std::string& node;
 
-  void Add(const Page& page, const Account& payer, int64_t reply_tokens) const;
+  void Add(const Page& page, const Account& payer, bool is_label, int64_t reply_tokens) const;
   std::map<Account, ReplyHistory> Read(const Page& today) const;  // of the last week
 };
 
