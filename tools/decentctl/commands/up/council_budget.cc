@@ -124,19 +124,27 @@ std::string DescribeBudget(const Plan& plan) {
                 has_plan ? ", except those of your plan\n" : "\n");
 }
 
-void WarnOfRunningCalls(const fs::path& folder, const Context& context) {
+// A stopping node still serves its waiting clients, so calls can end and begin meanwhile.
+absl::Status StopCouncil(const Processes& processes, const Context& context) {
   const int64_t now_ms = absl::ToUnixMillis(absl::Now());
-  const auto rows = spending::FolderLedger(folder / fs::path(kCouncilLedger).filename())
-                        .Read({spending::Book::kMembers, now_ms / spending::kDayMs});
-  int64_t micro_usd = 0;
-  for (const spending::Row& row : rows.value_or(spending::Rows())) {
-    if (now_ms < row.pending.until_unix_ms) micro_usd += row.pending.running.micro_usd;
+  spending::FolderLedger ledger(processes.folder / fs::path(kCouncilLedger).filename());
+  const auto read_rows = [&] {
+    const spending::Page today{spending::Book::kMembers, now_ms / spending::kDayMs};
+    return ledger.Read(today).value_or(spending::Rows());
+  };
+  int64_t running = 0, added = 0;
+  for (const spending::Row& row : read_rows()) {
+    if (now_ms < row.pending.until_unix_ms) running += row.pending.running.micro_usd;
+    added -= row.estimated.micro_usd;
   }
-  if (micro_usd == 0) return;
+  if (absl::Status stopped = StopProcesses(processes.All()); !stopped.ok()) return stopped;
+  for (const spending::Row& row : read_rows()) added += row.estimated.micro_usd;
+  if (running == 0 || running + added <= 0) return absl::OkStatus();
   context.Warn(
-      absl::StrFormat("models are still answering. Providers can bill an interrupted call in full, "
-                      "so today's budget counts up to $%.2f for these calls",
-                      static_cast<double>(micro_usd) / spending::kMicroUsdPerUsd));
+      absl::StrFormat("models were still answering. Providers can bill an interrupted call in "
+                      "full, so today's budget counts $%.2f for these calls",
+                      static_cast<double>(running + added) / spending::kMicroUsdPerUsd));
+  return absl::OkStatus();
 }
 
 }  // namespace decentd::up

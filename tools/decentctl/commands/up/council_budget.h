@@ -23,7 +23,8 @@ absl::StatusOr<std::vector<size_t>> ReloadBudget(const Plan& plan, const Process
 // A line for the summary of `up`. Empty without a budget.
 std::string DescribeBudget(const Plan& plan);
 
-// Call it before nodes stop. An interrupted call has no report, so it counts with its highest cost.
-void WarnOfRunningCalls(const std::filesystem::path& folder, const Context& context);
+// Stops all processes. An interrupted call has no report, so it counts with its highest cost, and a
+// warning names this sum.
+absl::Status StopCouncil(const Processes& processes, const Context& context);
 
 }  // namespace decentd::up

@@ -137,8 +137,7 @@ class Starter {
   // Also completes the change of an interrupted command.
   absl::Status FinishChange(bool stops_nodes) const {
     if (!lock_->HasPending()) return absl::OkStatus();
-    if (stops_nodes) WarnOfRunningCalls(processes_.folder, context_);
-    const absl::Status stopped = stops_nodes ? StopProcesses(processes_.All()) : absl::OkStatus();
+    const absl::Status stopped = stops_nodes ? StopCouncil(processes_, context_) : absl::OkStatus();
     return stopped.ok() ? lock_->ApplyPending() : stopped;
   }
 
@@ -321,8 +320,7 @@ ExitCode RunDown(const UpArguments& arguments, const Context& context) {
   const auto lock = LockedFolder::Open(*folder, context.err);
   if (!lock.ok()) return context.Fail(lock.status());
   const bool ran = RunsIn(*folder);
-  if (ran) WarnOfRunningCalls(*folder, context);
-  if (absl::Status status = StopProcesses(Processes{*folder}.All()); !status.ok()) {
+  if (absl::Status status = StopCouncil(Processes{*folder}, context); !status.ok()) {
     return context.Fail(ExitCode::kError, status);
   }
   const char* stopped = IsFolderOfJoin(*folder) ? "Stopped the node" : "Stopped the council";
