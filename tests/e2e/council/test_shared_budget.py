@@ -75,6 +75,26 @@ class Questions(Council):
         council.up("--no-test")
         self.assertAlmostEqual(council.usage() - before, named, delta=0.01)
 
+    def test_down_names_the_cost_of_the_calls_that_it_has_interrupted(self):
+        council, stopping = self.start(5), threading.Event()
+        self.addCleanup(stopping.set)
+        ended = threading.Event()
+        self.addCleanup(ended.set)
+        # The asked node serves its client while it stops, so its call ends with a report.
+        self.models.before_reply = lambda bill: (ended if bill.node else stopping).wait()
+        log = council.council / "logs/node1.log"
+        with ThreadPoolExecutor() as pool:
+            pool.submit(council.chat, "Hi")
+            wait_until(lambda: len(self.answers()) == 3, "its requests")
+            earlier = log.read_text().count("stops on")
+            down = pool.submit(council.run, "down")
+            wait_until(lambda: log.read_text().count("stops on") > earlier, "the stop")
+            stopping.set()
+        (page,) = (council.council / "ledger").glob("*.members")
+        estimated = sum(int(row.split("\t")[8]) for row in page.read_text().splitlines()) / 1e6
+        named = float(re.search(r"\$([\d.]+)", down.result().stderr)[1])
+        self.assertAlmostEqual(named, estimated, delta=0.01)
+
     def test_a_stopped_question_counts_its_bill(self):
         council = self.start(40)
         for text in "Hi", LONG_THOUGHT, "word " * 80_000:
@@ -122,6 +142,9 @@ class Questions(Council):
             self.assertTrue(left == 1 < needed < estimated, error)
             self.assertNotIn("midnight", error)
         self.assertEqual(self.models.bills, [])
+        high = "ask", "-", "--min-confidence", "high"
+        council.run(*high, text="abc " * 70_000, expect=FAILED)
+        self.assertEqual(self.models.bills, [], "two of three answers cannot be high")
         self.assertEqual(council.chat("abc " * 70_000)["decent"]["answers"]["received"], 2)
 
     def test_the_asker_and_doctor_read_of_a_delay(self):
@@ -192,12 +215,27 @@ class Tables(Council):
         council = self.start(5)
         _, cut = council.batch("first", ["think-2000"] * 2)
         self.assertIn("daily budget", cut.stderr)
+        council.run("down")
+        council.up("--no-test")
         self.models.bills.clear()
         council.batch("learned", ["think-2000"] * 3)
         self.assertEqual([bill.cut for bill in self.answers()], [False] * 9)
         _, done = council.batch("second", ["think-2000"] * 12, "--estimate")
         lowest = float(re.search(r"If all agree:.*?([\d.]+) USD", done.stdout + done.stderr)[1])
         self.assertTrue(0.6 < lowest / (4 * self.models.usd()) <= 1, lowest)
+
+    def test_estimates_remember_the_costs_behind_refused_rounds(self):
+        council = self.start(5)
+        council.batch("paid", ["think-900"] * 3)
+        row = self.models.usd() / 3
+        council.leave(0)
+        for number in range(51):
+            self.assertIn("error", council.chat(f"Why {number}?"))
+        council.run("down")
+        council.up("--budget", "5", "--no-test")
+        _, done = council.batch("next", ["think-900"] * 10, "--estimate", "--json")
+        self.assertTrue(0.6 < json.loads(done.stdout)["low"]["cost_usd"] / (10 * row) <= 1)
+        self.assertGreater(council.json("ask", "Why?", "--estimate")[0]["cost_usd"], row)
 
 
 class Settings(unittest.TestCase):
