@@ -117,6 +117,17 @@ class Gate(unittest.TestCase):
             self.assertRegex(user.push(passes), rf"{name}\D+2\b")
             user.sh("git reset --hard origin/main")
 
+    def test_a_secret_file_with_a_name_of_two_parts_blocks_only_with_a_key(self):
+        user = self.user
+        user.sh("mkdir -p .bundle .aws a/.m2")
+        user.commit({".bundle/config": "BUNDLE_PATH: vendor\n", "a/.m2/settings.xml": "<a/>\n"})
+        user.push()
+        self.assertEqual(user.local.requests, [])
+        for files in {".bundle/config": self.token()}, {".aws/config": "region = x\n"}:
+            user.commit(files)
+            user.push(passes=False)
+            user.sh("git reset --hard origin/main")
+
     def test_one_command_accepts_exactly_the_found_keys(self):
         user = self.user
         files = {f"k{number}.{'key' if number % 2 else 'py'}": self.token() for number in range(27)}

@@ -135,7 +135,10 @@ void Change::Skip(const std::string& path, const std::string& reason) {
 std::string WhyLeftOut(const DiffFile& file) {
   if (HoldsSecrets(file.path) || HoldsSecrets(file.old_path)) {
     // Its folder or former name cannot tell a key from code: secrets/x.yaml can be either.
-    const bool by_name = IsSecretFile(file.path.substr(file.path.rfind('/') + 1));
+    const size_t name_at = file.path.rfind('/') + 1;
+    // A known name can have two parts, such as .bundle/config.
+    const bool by_name = IsSecretFile(file.path.substr(name_at)) ||
+                         (HoldsSecrets(file.path) && !IsSecretFile(file.path.substr(0, name_at)));
     return by_name || file.deleted ? "secret" : "maybe_secret";
   }
   if (file.binary || IsBinaryAfterText(file)) return "binary";
