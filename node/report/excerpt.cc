@@ -23,17 +23,22 @@ std::string LiteralExcerpt(std::string_view text) {
 }
 
 std::string PlainExcerpt(std::string_view markdown) {
-  // Each match is replaced by its two groups.
+  // Each match is replaced by its two groups, but code stays as it is.
+  const auto outside_code = [](const char* mark) {
+    return Concat(R"(((?s:```.*?(?:```|\z)|~~~.*?(?:~~~|\z))|`[^`\n]+`)|(?m))", mark);
+  };
   static const RE2 marks[] = {
-      {R"((?m)^ *(?:(?:```|~~~)[^`\n]*|[-|:*_= ]{3,})$()())"},  // fences and rules
-      {R"((?m)^ *(?:#{1,6} +|[>*+-] +(\D))())"},                // headings, quotes and items
-      {R"((?m)^\|(.*)\|$())"},                                  // rows of tables
-      {R"(!?\[([^\]\n]*)\]\(https?:[^)\n]*\)())"},              // links
-      {R"((^|[ \n("])\*{1,3}([^ \n*](?:[^*\n]*[^ \n*])?)\*{1,3})"},
-      {"`+()()"}};
+      outside_code(R"(^ *[-|:*_= ]{3,}$()())"),                 // rules
+      outside_code(R"(^ *(?:#{1,6} +|[>*+-] +(\D))())"),        // headings, quotes and items
+      outside_code(R"(^\|(.*)\|$())"),                          // rows of tables
+      outside_code(R"(!?\[([^\]\n]*)\]\(https?:[^)\n]*\)())"),  // links
+      outside_code(R"((^|[ \n("])\*{2,3}([^ \n*](?:[^*\n]*[^ \n*])?)\*{2,3})"),
+      outside_code(R"((^|[ \n("])\*([^ \n*](?:[^*\n]*[^ \n*])?)\*\B)")};
+  static const RE2 of_code(R"((?:`{3,}|~{3,})[^`\n]*\n((?s:.*?))(?:`{3,}|~{3,}|\z)|`+)");
   std::string start(Utf8Prefix(markdown, kExcerptSourceBytes));
   std::erase(start, '\r');
-  for (const RE2& mark : marks) RE2::GlobalReplace(&start, mark, R"(\1\2)");
+  for (const RE2& mark : marks) RE2::GlobalReplace(&start, mark, R"(\1\2\3)");
+  RE2::GlobalReplace(&start, of_code, R"(\1)");
   return ExcerptOfStart(start, markdown.size());
 }
 

@@ -98,5 +98,18 @@ TEST(Excerpt, LosesMarksAndKeepsOperators) {
   EXPECT_EQ(LiteralExcerpt(std::string(127, 'a') + "éé"), std::string(127, 'a') + "…");
 }
 
+TEST(Excerpt, LeavesCodeAsItIs) {
+  for (const std::string code :
+       {"def f(*a, **k): return a*b*c", "# a", "- a", "|a|", "---", "*p* [a](https://b)"}) {
+    for (const std::string& marked :
+         {"```py\n" + code + "\n```", "~~~\n" + code, "`" + code + "`"}) {
+      EXPECT_EQ(PlainExcerpt("**Use** " + ("\n" + marked)), "Use " + code) << marked;
+    }
+  }
+  EXPECT_EQ(PlainExcerpt("```js\nf(`a`)\n```\n**or `b`**"), "f(`a`) or b");
+  EXPECT_EQ(PlainExcerpt("**Note:**This"), "Note:This");
+  EXPECT_EQ(PlainExcerpt("f(*a, **k) is a*b*c"), "f(*a, **k) is a*b*c");
+}
+
 }  // namespace
 }  // namespace decentd

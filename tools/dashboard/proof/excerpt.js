@@ -4,15 +4,17 @@ import { prefixOf } from './merge.js';
 
 const EXCERPT_BYTES = 128, SOURCE_BYTES = 2000;
 
-// Each match is replaced by its two groups.
+const CODE = /(```[^]*?(?:```|(?![^]))|~~~[^]*?(?:~~~|(?![^]))|`[^`\n]+`)/;
+// Each match is replaced by its two groups, but code stays as it is.
 const MARKS = [
-  /^ *(?:(?:```|~~~)[^`\n]*|[-|:*_= ]{3,})$()()/gm,
-  /^ *(?:#{1,6} +|[>*+-] +(\D))()/gm,
-  /^\|(.*)\|$()/gm,
-  /!?\[([^\]\n]*)\]\(https?:[^)\n]*\)()/g,
-  /(^|[ \n("])\*{1,3}([^ \n*](?:[^*\n]*[^ \n*])?)\*{1,3}/g,
-  /`+()()/g,
-];
+  /^ *[-|:*_= ]{3,}$()()/,
+  /^ *(?:#{1,6} +|[>*+-] +(\D))()/,
+  /^\|(.*)\|$()/,
+  /!?\[([^\]\n]*)\]\(https?:[^)\n]*\)()/,
+  /(^|[ \n("])\*{2,3}([^ \n*](?:[^*\n]*[^ \n*])?)\*{2,3}/,
+  /(^|[ \n("])\*([^ \n*](?:[^*\n]*[^ \n*])?)\*\B/,
+].map((mark) => new RegExp(`${CODE.source}|${mark.source}`, 'gm'));
+const MARKS_OF_CODE = /(?:`{3,}|~{3,})[^`\n]*\n([^]*?)(?:`{3,}|~{3,}|$)|`+/g;
 
 function excerptOf(text, clean) {
   const whole = new TextEncoder().encode(text), start = clean(prefixOf(whole, SOURCE_BYTES));
@@ -24,4 +26,5 @@ export const literalExcerpt = (text) => excerptOf(text, String);
 
 /** Without the marks of Markdown. */
 export const plainExcerpt = (markdown) => excerptOf(markdown,
-  (start) => MARKS.reduce((text, mark) => text.replaceAll(mark, '$1$2'), start.replaceAll('\r', '')));
+  (start) => MARKS.reduce((text, mark) => text.replaceAll(mark, '$1$2$3'), start.replaceAll('\r', ''))
+    .replaceAll(MARKS_OF_CODE, '$1'));
