@@ -78,6 +78,9 @@ std::string WithNotes(std::string text, const RoundReport& report) {
       AskedMessages(query).back().content == kAskForSummary) {
     return text;
   }
+  // On a terminal, these characters begin commands that could hide the notes.
+  static const RE2 command(R"([\x{0E}\x{1B}\x{80}-\x{9F}])");
+  RE2::GlobalReplace(&text, command, "␛");
   const std::string notes = NotesOf(*summary, report);
   return Concat(text, EndOfOpenBlocks(text), kNotesRule, notes, MarkOfNotes(text, notes));
 }
