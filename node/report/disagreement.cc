@@ -59,6 +59,7 @@ std::vector<HeldResult> ResultsOf(const RoundReport& report) {
     for (const ReportedAnswer* one : report.ranking) {
       if (std::ranges::count(best->support, one->name) > 0 && listed.insert(one->name).second) {
         result.members.push_back(one->name);
+        result.answers.push_back(one->answer);
       }
     }
     const auto position = static_cast<size_t>(best - report.answers.data());

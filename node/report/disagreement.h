@@ -22,9 +22,10 @@ struct HeldResult {
   const Answer* answer = nullptr;      // of the first member; the proof owns it
   std::string claim{};  // empty for calls, for essays, and if too few judges name the same one
   Loss loss = Loss::kNone;
-  std::optional<int64_t> score{};  // of `answer`, in micro-points
-  std::vector<Remark> remarks{};   // of other members' judges, lowest score first
-  size_t position = 0;             // of `answer`, in the input of the aggregation
+  std::optional<int64_t> score{};        // of `answer`, in micro-points
+  std::vector<Remark> remarks{};         // of other members' judges, lowest score first
+  size_t position = 0;                   // of `answer`, in the input of the aggregation
+  std::vector<const Answer*> answers{};  // of each member; they can differ in all but the result
 };
 
 // The winner's result is first. Empty without a decision. For a second pass, these are the results

@@ -103,8 +103,14 @@ class Summary(PagesCouncil):
             "--out",
             folder / "out.jsonl",
         )
-        done = decentctl("batch", *files, "--prompt", "{title}", *self.cluster.at())
-        self.assertEqual(json.loads((folder / "out.jsonl").read_text())["confidence"], "medium")
+        done = decentctl("batch", *files, "--prompt", "{title}", "--details", *self.cluster.at())
+        row = json.loads((folder / "out.jsonl").read_text())
+        self.assertEqual(row["confidence"], "medium")
+        for values, years in (
+            (row["votes"].values(), [1937, 1927, 1927, 1927]),
+            (row["other_results"], [1927] * 3),
+        ):
+            self.assertEqual([value["film"]["year"] for value in values], years)
         self.assertIn("film.year", done.stdout + done.stderr)
 
 
@@ -143,6 +149,11 @@ class Notes(PagesCouncil):
         self.assertRegex(notes, r"dave.*a\.test.*img.*Notes of")
         self.assertNotRegex(notes, "(?<!\\\\)[<[]|://|[\u202e\x1b]")
         self.assertEqual(notes.count("**Notes"), 1)
+
+    def test_a_winner_sends_no_command_to_the_terminal_above_them(self):
+        self.models.texts[0] = page(0) + "\x1b[8m \x1b]0; \x9b8m \x0e"
+        self.assertEqual(content(self.chat()), self.models.texts[0])
+        self.assertIn(page(0) + "␛[8m ␛]0; ␛8m ␛\n", content(self.chat(model=NOTES)))
 
     def test_a_history_loses_only_the_real_notes(self):
         real = content(self.chat(model=NOTES))

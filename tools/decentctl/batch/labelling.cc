@@ -31,12 +31,18 @@ absl::StatusOr<Json> DeliveredValue(const AnswerForm& form, const Delivery& deli
 // Sorted, because the ranking breaks ties at random. `shown`: the row has the winning answer.
 Json OtherResults(const AnswerForm& form, const RoundReport& report, const Json* shown) {
   std::map<std::string, Json> others;
-  for (const HeldResult& held : ResultsOf(report)) {
-    const absl::StatusOr<Json> value = form.ValueOf(held.answer->text);
-    if (!value.ok()) continue;
-    if (shown != nullptr && (*value == *shown || held.answer == report.winner->answer)) continue;
-    const Json result = form.fixed() || held.claim.empty() ? *value : Json(held.claim);
+  const auto add = [&](const Answer* answer, const std::string& claim) {
+    const absl::StatusOr<Json> value = form.ValueOf(answer->text);
+    if (!value.ok()) return;
+    if (shown != nullptr && (*value == *shown || answer == report.winner->answer)) return;
+    const Json result = form.fixed() || claim.empty() ? *value : Json(claim);
     others[DumpExactJson(result)] = form.Typed(result);
+  };
+  for (const HeldResult& held : ResultsOf(report)) {
+    add(held.answer, held.claim);
+    if (report.confidence.fields.empty()) continue;
+    // The judges have taken different values for one result.
+    for (const Answer* answer : held.answers) add(answer, held.claim);
   }
   Json list = Json::array();
   for (auto& [text, result] : others) list.push_back(std::move(result));
@@ -48,10 +54,11 @@ Json VotesOf(const AnswerForm& form, const std::vector<HeldResult>& results) {
   constexpr size_t kMaxVoteColumns = 120;
   std::map<std::string, Json> votes;
   for (const HeldResult& held : results) {
-    const absl::StatusOr<Json> value = form.ValueOf(held.answer->text);
-    const std::string text = PrintableLine(held.claim.empty() ? held.answer->text : held.claim);
-    for (const std::string& member : held.members) {
-      votes[member] =
+    for (size_t i = 0; i < held.members.size(); ++i) {
+      const std::string& own = held.answers[i]->text;
+      const absl::StatusOr<Json> value = form.ValueOf(own);
+      const std::string text = PrintableLine(held.claim.empty() ? own : held.claim);
+      votes[held.members[i]] =
           form.fixed() && value.ok() ? form.Typed(*value) : Json(Shorten(text, kMaxVoteColumns));
     }
   }
