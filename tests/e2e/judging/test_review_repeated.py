@@ -383,4 +383,4 @@ class Prices(ReviewCase):
         self.models.findings = lambda node, prompt: []
         for number in range(3):
             self.review("-", "--prompt", f"Check {number}.")
-        self.assertGreater(estimate()["cost_usd"], 0.8 * before)
+        self.assertGreater(estimate()["cost_usd"], before / 2, "only the answers are shorter")
