@@ -20,7 +20,11 @@ namespace {
 constexpr size_t kArchiveNumberBytes = 8;
 // A position is a time and a round. The request for a part is an offset and a round.
 constexpr size_t kArchivePlaceBytes = kArchiveNumberBytes + Digest::kSize;
-constexpr std::chrono::seconds kArchiveReplyWithin{20};
+// A peer drops its reply until its own end of a new link works, and until it has switched to a
+// roster with this node. So the request is repeated after each of these waits, except the last.
+constexpr std::chrono::seconds kWaitsForArchiveReply[] = {
+    std::chrono::seconds(2), std::chrono::seconds(6), std::chrono::seconds(12)};
+constexpr std::chrono::seconds kKeepOpenProof{20};
 constexpr std::chrono::minutes kArchiveProofWithin{10};
 
 absl::StatusOr<std::string> PositionsFor(Store& store, const PublicKey& member,
@@ -103,7 +107,7 @@ bool ArchiveExchange::Receive(const PublicKey& member, std::string_view notice) 
 void ArchiveExchange::Serve(const std::stop_token& stop) {
   std::unique_lock lock(mutex_);
   while (!stop.stop_requested()) {
-    if (!changed_.wait_for(lock, stop, kArchiveReplyWithin, [&] { return !requests_.empty(); })) {
+    if (!changed_.wait_for(lock, stop, kKeepOpenProof, [&] { return !requests_.empty(); })) {
       open_.reset();
       continue;
     }
@@ -145,12 +149,13 @@ absl::StatusOr<std::string> ArchiveExchange::Call(const PublicKey& peer, Type ty
   std::unique_lock lock(mutex_);
   const Message request{type, next_number_++, std::move(body)};
   const auto waiting = replies_.try_emplace({peer, request.number}).first;
-  lock.unlock();
-  const bool sent = send_(peer, request.Encode());
-  lock.lock();
-  if (sent) {
-    changed_.wait_for(lock, stop_, kArchiveReplyWithin,
-                      [&] { return waiting->second.has_value(); });
+  const auto has_reply = [&] { return waiting->second.has_value(); };
+  bool sent = false;
+  for (const std::chrono::seconds wait : kWaitsForArchiveReply) {
+    lock.unlock();
+    sent |= send_(peer, request.Encode());
+    lock.lock();
+    if (!sent || changed_.wait_for(lock, stop_, wait, has_reply) || stop_.stop_requested()) break;
   }
   std::optional<Message> reply = std::move(waiting->second);
   replies_.erase(waiting);

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <random>
+#include <utility>
 
 #include "node/config/earlier_rosters.h"
 #include "node/config/roster_file.h"
@@ -88,6 +89,15 @@ TEST_F(RoundRecoveryTest, StoresAForgottenRosterOnceAndKeepsItsFile) {
   EXPECT_EQ(CheckDatabase(store_, Replacing({1}), nullptr)->rounds, 2u);
   EXPECT_EQ(LoadRoster(EarlierRosterFiles(config_.roster).at(0))->cluster_id(),
             world_.roster().cluster_id());
+}
+
+TEST_F(RoundRecoveryTest, RepeatsARequestWhoseReplyIsLost) {
+  Decide();
+  StartAs(1, 3, world_.roster());
+  tamper_ = [lost = false](std::string& notice) mutable {
+    if (!std::exchange(lost, true)) notice.clear();
+  };
+  EXPECT_EQ(Recover().recovered, 1u);
 }
 
 TEST_F(RoundRecoveryTest, ReadsAllPagesIntoAServedRosterExceptDiscardedRounds) {

@@ -143,7 +143,8 @@ class SharedCouncil(unittest.TestCase):
             member.run(*advised(proposed, "join"), "--wait", 0)
         self.alice.wait(lambda: self.alice.status()["epoch"] == 2, "it switches")
         new = self.ask()
-        self.assertTrue(hub.json("rounds", "recover", "--wait", 100)["complete"])
+        report = hub.json("rounds", "recover", "--wait", 100)
+        self.assertTrue(report["complete"], report)
         self.assertEqual(listed(hub), [new])
 
     def test_approve_names_the_way_on_when_two_of_four_are_gone(self):
