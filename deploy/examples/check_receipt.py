@@ -1,4 +1,4 @@
-"""Checks a node's reply: check_receipt.py ROSTER.json REQUEST.json REPLY.json (RECEIPTS.md)."""
+"""Checks a node's reply: check_receipt.py ROSTER.json REQUEST.json REPLY.json (SPEC.md)."""
 
 import io
 import json

@@ -24,7 +24,7 @@ CALL = {"name": "pay", "arguments": '{"to": "ada", "sum": 1.50, "id": 1234567890
 
 
 def parts_of(forged, signers=(0, 2)):
-    """A receipt with its attachments, built from RECEIPTS.md."""
+    """A receipt with its attachments, built from SPEC.md, section 9."""
     data = b"decentd receipt\1" + forge.sha256(forged.roster) + forged.round_id
     data += forged.verdict.encode() + bytes([len(signers)])
     for node in signers:

@@ -98,7 +98,7 @@ class Version4(VerifierTest):
         return block(2, text_field(1, role) + text_field(7, phase))
 
     def receipt(self, forged, withheld):
-        """Of one member that calls pay, by RECEIPTS.md and SPEC.md."""
+        """Of one member that calls pay, by SPEC.md."""
         report = self.browser_says(forged.encode(), trusted=False)["report"]
         texts = [b"tool_calls"] + [b"", b"pay", b"{}"] * (not withheld)
         delivery = b"decentd/reply" + bytes.fromhex(report["aggregate"]["digest"])

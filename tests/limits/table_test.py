@@ -1,4 +1,4 @@
-"""Each row of the pages of limits has tests in rows.toml, and these tests exist."""
+"""Each row of LIMITS.md has tests in rows.toml, and these tests exist."""
 
 import functools
 import pathlib
@@ -7,14 +7,14 @@ import tomllib
 import unittest
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
-PAGES = ["reference/LIMITS.md", "internals/PEER_LIMITS.md"]
+PAGE = TESTS.parent / "docs/reference/LIMITS.md"
 DEFINITION = re.compile(r"(?m)^(?:TEST(?:_[FP])?\(\w+,\s*(?!DISABLED_)|    def (?=test_))(\w+)")
 
 
-def rows_of(page):
+def rows_of(table):
     """Yields the input and the quantity of each row."""
     group = None
-    for first, quantity in re.findall(r"(?m)^\|(.*?)\|(.*?)\|", page)[2:]:
+    for first, quantity in re.findall(r"(?m)^\|(.*?)\|(.*?)\|", table)[2:]:
         group = re.sub(r"\(.*\)|[][*]", "", first).strip() or group
         yield group, quantity.strip()
 
@@ -33,8 +33,8 @@ class Table(unittest.TestCase):
         self.tests = {(group, row): groups[group][row] for group in groups for row in groups[group]}
 
     def test_each_row_has_a_test(self):
-        pages = [(TESTS.parent / "docs" / page).read_text() for page in PAGES]
-        documented = [row for page in pages for row in rows_of(page)]
+        tables = re.findall(r"(?m)(?:^\|.*\n)+", PAGE.read_text())
+        documented = [row for table in tables for row in rows_of(table)]
         self.assertCountEqual(documented, [row for row, tests in self.tests.items() if tests])
 
     def test_each_test_exists(self):

@@ -26,7 +26,7 @@ class ReceiptTest : public ::testing::Test {
     return message.substr(0, message.find(':'));
   }
 
-  // Builds the signed bodies as RECEIPTS.md describes them, without protobuf.
+  // Builds the signed bodies as SPEC.md describes them, without protobuf.
   Receipt SignedBy(const std::vector<int>& nodes, char answers = 0, char sheets = 0) const {
     std::string body = "\x0a\x20" + std::string(round_.round.digest.View()) + "\x12\x8b\x01" +
                        round_.verdict.Encode();
