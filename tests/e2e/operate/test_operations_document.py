@@ -60,6 +60,7 @@ class Commands(unittest.TestCase):
             shutil.copy(cluster.roster, cluster.directory / "old.yaml")
         elif block.startswith("decentctl init --dir dave-new"):
             (cluster.directory / "next.yaml").rename(cluster.directory / "former.yaml")
+            shell.variables["MODEL"] = f"m@{self.models.url_of(0)}"
             shell.variables["DAVES_NEW_CARD"] = decentctl(
                 "init", "--dir", cluster.directory / "dave-newer", "--name", "dave", "--address",
                 "127.0.0.1:7401").stdout.strip()
@@ -88,7 +89,7 @@ class Commands(unittest.TestCase):
 
     def test_the_blocks_for_a_council(self):
         with FakeModel() as models, Cluster(models) as cluster:
-            self.cluster = cluster
+            self.cluster, self.models = cluster, models
             cluster.let_clients_ask()
             cluster.start()
             self.shell = Shell(cluster)
