@@ -1,5 +1,6 @@
 """A table that is repeated after a change of models stays with its receivers."""
 
+import itertools
 import json
 import shutil
 import unittest
@@ -11,6 +12,7 @@ from up_home import Home
 
 QUESTION = "rows.csv", "--prompt", "{text}", "--labels", "bug,other"
 BATCH = "batch", *QUESTION, "--out", "out.csv"
+NO_DATABASES = shutil.ignore_patterns("node?")
 
 
 class TableReceivers(unittest.TestCase):
@@ -157,6 +159,27 @@ class TableReceivers(unittest.TestCase):
         stored = json.loads(record.read_text())
         record.write_text(json.dumps({name: stored[name] for name in ("members", "chosen")}))
         self.home.run("evaluate", *QUESTION, *second, expect=USAGE)
+
+    def test_a_council_in_another_folder_is_no_choice_of_its_new_models(self):
+        home = self.home
+        self.up(0)
+        home.run(*BATCH)
+        self.check_asked([0], [0, 1])
+        record = home.path / "rows.csv.evaluation/receivers.json"
+        present = json.loads(record.read_text())
+        of_08 = {name: present[name] for name in present.keys() - {"keys", "has_all_keys"}}
+        added = home.up("--add", f"fake-1@{self.models.url_of(1)}", "--no-test")
+        nodes = "--node", added["nodes"][0]["url"], "--roster", home.council / "nodes/roster.yaml"
+        home.run("client", "init", "--dir", "client", *nodes)
+        shutil.copytree(home.council / "nodes", home.path / "copy/nodes", ignore=NO_DATABASES)
+        (home.path / "link").symlink_to(home.council)
+        places = [("--config", "client/client.yaml"), ("--dir", "copy"), ("--dir", "link")]
+        for row, (state, place) in enumerate(itertools.product((present, of_08), places), 2):
+            record.write_text(json.dumps(state))
+            self.write(row + 1)
+            self.assertIn("fake-1", home.run(*BATCH, *place).stderr)
+            self.assertEqual({one for one, _ in self.models.asked}, {0}, place)
+            self.models.asked.clear()
 
     def test_no_row_is_paid_again_after_filtered_exports(self):
         self.up(0)

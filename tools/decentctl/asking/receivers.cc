@@ -2,7 +2,9 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
+#include <utility>
 #include <vector>
 
 #include "crypto/digest.h"
@@ -33,26 +35,99 @@ std::string LimitToKnown(const Roster& roster, const AudienceChange& change, Que
   return MessageOf(limited);
 }
 
+std::vector<const Roster*> LineageOf(const Roster& roster, const CouncilPlace& place) {
+  std::vector<const Roster*> lineage{&roster};
+  for (const Roster& earlier : place.earlier) lineage.push_back(&earlier);
+  return lineage;
+}
+
+std::set<PublicKey> KeysOfLineage(const Roster& roster, const CouncilPlace& place) {
+  std::set<PublicKey> keys;
+  for (const Roster* one : LineageOf(roster, place)) {
+    for (const RosterNode& node : one->nodes()) keys.insert(node.key);
+  }
+  return keys;
+}
+
+// The records of this council: those with its folder, or with the key of one of its nodes. A folder
+// can move and have copies, and a council can have many clients. But a node keeps its key.
+std::vector<const AskedFolder*> RecordsOfCouncil(const Roster& roster, const CouncilPlace& place,
+                                                 const JobAudience& known) {
+  const std::set<PublicKey> keys = KeysOfLineage(roster, place);
+  const auto is_own = [&](const PublicKey& key) { return keys.contains(key); };
+  std::vector<const AskedFolder*> records;
+  for (const auto& [id, folder] : known.folders) {
+    if (id == place.id || std::ranges::any_of(folder.keys, is_own)) records.push_back(&folder);
+  }
+  return records;
+}
+
+// For a state without keys. A missing roster can have had any member.
+bool CanHaveHadReceiver(const Roster& roster, const CouncilPlace& place, const JobAudience& known) {
+  Audience receivers = known;
+  for (const auto& [id, folder] : known.folders) {
+    receivers = JoinedAudience(receivers, {folder.members});
+  }
+  std::set<uint32_t> epochs;
+  for (const Roster* one : LineageOf(roster, place)) {
+    if (!CompareAudience(*one, receivers, {}).left.empty()) return true;
+    if (one->epoch() <= roster.epoch()) epochs.insert(one->epoch());
+  }
+  return epochs.size() < roster.epoch();
+}
+
+// What a job knows about the council of a run.
+enum class Acquaintance : uint8_t {
+  kFirstRun,   // the job has asked no council
+  kNoRecords,  // a state of release 0.7: each council can be the job's own with new models
+  kRecorded,   // by its folder or a node's key
+  kPossible,   // a state of release 0.8: it can be a recorded council in another folder
+  kStranger,   // the job has certainly never asked it
+};
+
+Acquaintance AcquaintanceWith(const Roster& roster, const RepeatedJob& job) {
+  if (!job.known) return Acquaintance::kFirstRun;
+  if (job.known->folders.empty()) return Acquaintance::kNoRecords;
+  if (!RecordsOfCouncil(roster, job.place, *job.known).empty()) return Acquaintance::kRecorded;
+  if (!job.known->has_all_keys && CanHaveHadReceiver(roster, job.place, *job.known)) {
+    return Acquaintance::kPossible;
+  }
+  return Acquaintance::kStranger;
+}
+
 // The receivers for this run before any question, and the job's state after such a run.
 AdmittedAudience KnownReceivers(const Roster& roster, const RepeatedJob& job, const Query& query) {
   JobAudience lasting = job.known.value_or(JobAudience());
-  const Choice asked = AudienceOf(roster, query).members;
-  const AudienceChange change = CompareAudience(roster, lasting, {});
-  const CouncilPlace& place = job.place;
-  // Without recorded folders, each one can be that of the job's own council with a new model.
-  const bool has_folders = !lasting.folders.empty();
-  const bool is_new =
-      !job.known || (has_folders && place.is_chosen && !lasting.folders.contains(place.id));
-  const bool is_same = change.further.empty() && (has_folders || change.lost.empty());
-  if (is_new || is_same) lasting.folders.try_emplace(place.id);
-  if (is_new) {
-    (job.known ? lasting.folders[place.id] : lasting.members) = asked;
-    const Choice others = CompareAudience(roster, {asked}, {}).further;
+  const auto choose = [&](Choice& members) {
+    members = AudienceOf(roster, query).members;
+    const Choice others = CompareAudience(roster, {members}, {}).further;
     lasting.omitted = JoinedAudience({lasting.omitted}, {others}).members;
+  };
+  switch (AcquaintanceWith(roster, job)) {
+    case Acquaintance::kFirstRun:
+      choose(lasting.members);
+      lasting.has_all_keys = true;
+      break;
+    case Acquaintance::kStranger:
+      if (job.place.is_chosen) choose(lasting.folders[job.place.id].members);
+      break;
+    case Acquaintance::kNoRecords: {
+      // Only a council with exactly the job's members counts as its own.
+      const AudienceChange change = CompareAudience(roster, lasting, {});
+      if (!change.further.empty() || !change.lost.empty()) return {lasting, lasting};
+      break;
+    }
+    case Acquaintance::kRecorded:
+    case Acquaintance::kPossible:
+      break;
   }
-  lasting.folders.erase("");
-  if (!place.is_chosen || !lasting.folders.contains(place.id)) return {lasting, lasting};
-  return {JoinedAudience(lasting, {lasting.folders.at(place.id)}), lasting};
+  RecordCouncil(roster, job.place, lasting);
+  Audience audience = lasting;
+  if (!job.place.is_chosen) return {audience, lasting};
+  for (const AskedFolder* folder : RecordsOfCouncil(roster, job.place, lasting)) {
+    audience = JoinedAudience(audience, {folder->members});
+  }
+  return {audience, lasting};
 }
 
 // Empty if an entry is damaged.
@@ -66,15 +141,32 @@ Choice ChoiceOfJson(const Json& list) {
   return members;
 }
 
+// Empty if an entry is damaged.
+std::set<PublicKey> NodeKeysOfJson(const Json& list) {
+  std::set<PublicKey> keys;
+  for (const Json& entry : list) {
+    const std::optional<PublicKey> key = PublicKey::FromHex(TextAt(entry, {}));
+    if (!key) return {};
+    keys.insert(*key);
+  }
+  return keys;
+}
+
 }  // namespace
 
-CouncilPlace PlaceOfCouncil(const TrustOptions& options, bool in_hook) {
+CouncilPlace PlaceOfCouncil(const TrustOptions& options, std::vector<Roster> earlier,
+                            bool in_hook) {
   const Environment environment = ProcessEnvironment();
   std::error_code error;
   const std::filesystem::path file = std::filesystem::canonical(
       FindClientConfig(options.config, environment).value_or(LocalClientLink(environment)), error);
-  if (error) return {};
-  return {Sha256(file.parent_path().string()).Hex(), !options.config.empty() && !in_hook};
+  if (error) return {.earlier = std::move(earlier)};
+  return {Sha256(file.parent_path().string()).Hex(), !options.config.empty() && !in_hook,
+          std::move(earlier)};
+}
+
+void RecordCouncil(const Roster& roster, const CouncilPlace& place, JobAudience& audience) {
+  audience.folders[place.id].keys.merge(KeysOfLineage(roster, place));
 }
 
 absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
@@ -94,7 +186,6 @@ absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Ro
     // A user who has declined once wants no further members.
     consent = ConsentToReceivers(context, job, change.further);
   }
-  if (consent.has_value() && !lasting.folders.empty()) lasting.folders.try_emplace(job.place.id);
   if (consent.value_or(false)) {
     admitted.audience = JoinedAudience(admitted.audience, {change.further});
     if (job.is_trial && chooses) return admitted;
@@ -153,7 +244,11 @@ Json AudienceAsJson(const JobAudience& audience) {
                {"chosen", audience.chosen},
                {"omitted", ChoiceAsJson(audience.omitted)},
                {"declined", ChoiceAsJson(audience.declined)}};
-  for (const auto& [id, members] : audience.folders) json["folders"][id] = ChoiceAsJson(members);
+  for (const auto& [id, folder] : audience.folders) {
+    json["folders"][id] = ChoiceAsJson(folder.members);
+    for (const PublicKey& key : folder.keys) json["keys"][id].push_back(key.Hex());
+  }
+  json["has_all_keys"] = audience.has_all_keys;
   return json;
 }
 
@@ -165,7 +260,13 @@ std::optional<JobAudience> AudienceOfJson(const Json& json) {
                        ChoiceOfJson(ValueAt(json, {"omitted"})),
                        ChoiceOfJson(ValueAt(json, {"declined"}))};
   if (!folders.is_object()) return audience;
-  for (const auto& one : folders.items()) audience.folders[one.key()] = ChoiceOfJson(one.value());
+  audience.has_all_keys = ValueAt(json, {"has_all_keys"}) == true;
+  for (const auto& one : folders.items()) {
+    AskedFolder& folder = audience.folders[one.key()];
+    folder = {ChoiceOfJson(one.value()),
+              NodeKeysOfJson(ItemsAt(json, {"keys", one.key().c_str()}))};
+    audience.has_all_keys &= !folder.keys.empty();
+  }
   return audience;
 }
 

@@ -5,7 +5,9 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "node/client/ask.h"
@@ -16,6 +18,12 @@
 
 namespace decentd {
 
+// The council behind a folder through which a job has asked.
+struct AskedFolder {
+  Choice members{};            // they receive the text only in a run that names this council
+  std::set<PublicKey> keys{};  // of its nodes, in all rosters that the job has seen
+};
+
 // The receivers of a job, as it stores them. It is `chosen` after the person has declined further
 // members. Release 0.7 has stored only the Audience.
 struct JobAudience : Audience {
@@ -23,9 +31,10 @@ struct JobAudience : Audience {
   // to accept or decline them.
   Choice omitted{};
   Choice declined{};
-  // The councils that the job has asked, by CouncilPlace::id. Each has the further members that
-  // receive the text only in a run that names this folder.
-  std::map<std::string, Choice> folders{};
+  std::map<std::string, AskedFolder> folders{};  // by CouncilPlace::id
+  // False if a release up to 0.8 has written the state. It has stored no keys, so the job can have
+  // asked a council that `folders` does not identify.
+  bool has_all_keys = false;
 
   void Decline(const Choice& further);
   bool HasDeclined(const Choice& further) const;  // each of them
@@ -35,8 +44,12 @@ struct JobAudience : Audience {
 struct CouncilPlace {
   std::string id{};        // a digest of its path; empty without a client.yaml
   bool is_chosen = false;  // by --dir or --config, outside a hook
+  std::vector<Roster> earlier{};  // the council's earlier rosters, as far as the client has them
 };
-CouncilPlace PlaceOfCouncil(const TrustOptions& options, bool in_hook);
+CouncilPlace PlaceOfCouncil(const TrustOptions& options, std::vector<Roster> earlier, bool in_hook);
+
+// Notes that the job asks this council, so that it is recognised in any other folder.
+void RecordCouncil(const Roster& roster, const CouncilPlace& place, JobAudience& audience);
 
 // The state of a repeated job before it asks.
 struct RepeatedJob {
@@ -57,9 +70,9 @@ struct AdmittedAudience {
 };
 
 // A query with a choice of members stays as it is, since the choice is consent. So does one for
-// a chosen folder that is new to the job. Another one reaches new members only if the person
-// agrees. Otherwise, this warns, and limits it to the known members. If none of them is left, the
-// error is printable, and names --members.
+// a chosen council that is certainly new to the job. Another one reaches new members only if the
+// person agrees. Otherwise, this warns, and limits it to the known members. If none of them is
+// left, the error is printable, and names --members.
 absl::StatusOr<AdmittedAudience> AdmitReceivers(const Context& context, const Roster& roster,
                                                 const RepeatedJob& job, Query& query);
 

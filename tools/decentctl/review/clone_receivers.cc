@@ -96,11 +96,11 @@ absl::Status ChooseReceivers(const Git& git, const AskOptions& options, OtherMem
   if (!valid.ok()) return valid;
   const Audience chosen = AudienceOf(*setup->roster, query);
   JobAudience audience = known.value_or(JobAudience());
-  const std::string folder = PlaceOfCouncil(options, /*in_hook=*/false).id;
-  if (!audience.folders.empty()) audience.folders.try_emplace(folder);
+  const CouncilPlace place = PlaceOfCouncil(options, setup->earlier, /*in_hook=*/false);
+  if (!audience.folders.empty()) RecordCouncil(*setup->roster, place, audience);
   if (others == OtherMembers::kDeclined) {
     audience.members.clear();
-    for (auto& [id, members] : audience.folders) members.clear();
+    for (auto& [id, folder] : audience.folders) folder.members.clear();
     audience.Decline(CompareAudience(*setup->roster, chosen, {}).further);
   }
   audience.members = JoinedAudience(audience, chosen).members;

@@ -363,8 +363,8 @@ std::variant<AdmittedClones, ExitCode> AdmitForClones(const Context& context,
     const absl::StatusOr<std::optional<JobAudience>> known = LoadReceivers(clone, setup);
     if (!known.ok()) return FailOfCouncil(known.status(), context);
     const std::string name = clones.size() == 1 ? "this clone" : PrintableLine(clone.root());
-    const RepeatedJob job{"the code of " + name, *known, PlaceOfCouncil(options, options.in_hook),
-                          may_ask};
+    const RepeatedJob job{"the code of " + name, *known,
+                          PlaceOfCouncil(options, setup.earlier, options.in_hook), may_ask};
     Query query = request;
     std::ostringstream warning;
     const Context held{context.out, warning, context.in, context.invocation, {}, context.screen};

@@ -259,6 +259,7 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
   });
   // A user names a new state to ask again.
   if (!names_state) options.predecessors = predecessors;
+  const CouncilPlace place = PlaceOfCouncil(options, rosters, IsStartedByGit());
   rosters.push_back(roster);
   predecessors.insert(predecessors.begin(), options.state);
   LedgerHistory history = ReadHistory(predecessors, rosters);
@@ -267,7 +268,7 @@ std::variant<TableCouncil, ExitCode> ChooseCouncil(const Context& context, Sessi
   const RepeatedJob job{
       .text = "this table",
       .known = history.receivers,
-      .place = PlaceOfCouncil(options, IsStartedByGit()),
+      .place = place,
       .may_ask = !options.quiet && !options.json && !options.estimate && !options.offline,
       .is_public = rules.is_public,
       .is_trial = rules.is_trial,
