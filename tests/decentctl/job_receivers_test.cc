@@ -81,9 +81,9 @@ TEST(JobReceivers, OnlyAChosenCouncilThatIsCertainlyNewAddsMembers) {
       {"a second council with a known member", other_with_a, {"second", true}, "ac", "a", "a"},
   };
   for (const auto& one : cases) {
-    for (const auto& [release, expected] : {std::pair(StoredBy::kPresent, one.present),
-                                            std::pair(StoredBy::kRelease08, one.of_08),
-                                            std::pair(StoredBy::kRelease07, one.of_07)}) {
+    for (const auto& [release, expected] :
+         {std::pair(StoredBy::kPresent, one.present), std::pair(StoredBy::kRelease08, one.of_08),
+          std::pair(StoredBy::kRelease07, one.of_07)}) {
       SCOPED_TRACE(Concat(one.name, ", state ", static_cast<int>(release)));
       ScriptedJob job;
       ASSERT_EQ(job.Run(first, {"home"}), "a");

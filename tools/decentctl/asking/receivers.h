@@ -42,8 +42,8 @@ struct JobAudience : Audience {
 
 // The folder through which a run finds its council.
 struct CouncilPlace {
-  std::string id{};        // a digest of its path; empty without a client.yaml
-  bool is_chosen = false;  // by --dir or --config, outside a hook
+  std::string id{};               // a digest of its path; empty without a client.yaml
+  bool is_chosen = false;         // by --dir or --config, outside a hook
   std::vector<Roster> earlier{};  // the council's earlier rosters, as far as the client has them
 };
 CouncilPlace PlaceOfCouncil(const TrustOptions& options, std::vector<Roster> earlier, bool in_hook);
