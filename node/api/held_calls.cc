@@ -12,6 +12,7 @@
 #include "node/api/user_reply.h"
 #include "node/core/canonical_arguments.h"
 #include "node/core/equal_answers.h"
+#include "node/core/limits.h"
 #include "node/council/approval_code.h"
 #include "node/council/optional_pictures.h"
 #include "node/json/reader.h"
@@ -106,14 +107,24 @@ class Quoted {
   re2::RE2 pattern_;
 };
 
-// Of a question or a note.
-std::vector<ToolCall> ShownCalls(std::string_view text) {
-  std::vector<ToolCall> calls;
-  for (std::string_view line : Split(text, '\n')) {
+// Removes the lines up to the next call from a question or a note.
+std::optional<ToolCall> TakeShownCall(std::string_view& text) {
+  while (!text.empty()) {
+    std::string_view line = TakeLine(text);
     if (!line.starts_with(kCallLabel)) continue;
     line.remove_prefix(kCallLabel.size());
     const std::string_view name = line.substr(0, line.find(' '));
-    calls.push_back({"", std::string(name), std::string(Trim(line.substr(name.size())))});
+    return ToolCall{"", std::string(name), std::string(Trim(line.substr(name.size())))};
+  }
+  return std::nullopt;
+}
+
+// A client can send any text as a question. One call beyond the maximum shows that it is forged.
+std::vector<ToolCall> ShownCalls(std::string_view question) {
+  std::vector<ToolCall> calls;
+  while (std::optional<ToolCall> call = TakeShownCall(question)) {
+    calls.push_back(*std::move(call));
+    if (calls.size() > limits::kMaxToolCalls) break;
   }
   return calls;
 }
@@ -150,8 +161,8 @@ std::map<Digest, ToolCall> DeclinedCalls(std::span<const ChatMessage> messages,
   for (const ChatMessage& message : messages) {
     if (message.role == "tool") continue;
     const std::string_view text = message.content;
-    const std::string_view note = text.substr(std::min(text.find(kQuestionNote), text.size()));
-    for (const ToolCall& call : ShownCalls(note)) declined[ShownCallDigest(call, offer)] = call;
+    std::string_view note = text.substr(std::min(text.find(kQuestionNote), text.size()));
+    while (const auto call = TakeShownCall(note)) declined[ShownCallDigest(*call, offer)] = *call;
     if (declined.empty()) continue;
     for (const ToolCall& call : message.tool_calls) declined.erase(ShownCallDigest(call, offer));
   }
@@ -269,7 +280,8 @@ std::optional<Approval> TakeApproval(std::vector<ChatMessage>& messages, size_t 
   for (ChatMessage& message : messages) {
     std::string& text = message.content;
     if (const size_t start = QuestionIn(message); start != text.npos) {
-      text.replace(start, text.npos, NoteForModels(ShownCalls(text.substr(start))));
+      const std::string_view question = std::string_view(text).substr(start);
+      text.replace(start, text.npos, NoteForModels(ShownCalls(question)));
     }
     BlankReasons(text);
     RemoveApprovalCodes(message);

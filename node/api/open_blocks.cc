@@ -76,6 +76,12 @@ std::string WithoutCodeSpans(const std::string& prose) {
   return ContainsAny(rest, {"`"}) || ContainsAny(prose, {"\\`", "``"}) ? prose : rest;
 }
 
+bool EndsInFormula(std::string_view prose) {
+  bool is_open = false;
+  while (!prose.empty()) is_open ^= Trim(TakeLine(prose)) == "$$";
+  return is_open;
+}
+
 // `html`: in lower case.
 std::string EndOfComments(std::string_view html) {
   // The beginning and the end of each block of HTML that an empty line does not end
@@ -130,8 +136,7 @@ std::string EndOfOpenBlocks(std::string_view markdown) {
   if (!read) end = EndOfAnyFence(text, '`') + EndOfAnyFence(text, '~');
   if (read && read->open) end = Concat("\n\n", read->open->indent, read->open->marks);
   const std::string prose = LowerCase(read ? WithoutCodeSpans(read->prose) : text);
-  if (std::ranges::count(Split(prose, '\n'), std::string_view("$$"), Trim) % 2 == 1)
-    end += "\n\n$$";
+  if (EndsInFormula(prose)) end += "\n\n$$";
   const std::string html = EndOfComments(prose) + EndOfElements(prose);
   return html.empty() ? end : Concat(end, "\n\n", html);
 }

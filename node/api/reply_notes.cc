@@ -1,11 +1,15 @@
 #include "node/api/reply_notes.h"
 
+#include <algorithm>
+#include <iterator>
 #include <optional>
+#include <utility>
 
 #include "absl/strings/ascii.h"
 #include "crypto/digest.h"
 #include "node/api/client_format.h"
 #include "node/api/open_blocks.h"
+#include "node/core/limits.h"
 #include "node/core/second_pass.h"
 #include "node/report/merge_report.h"
 #include "node/report/summary.h"
@@ -21,15 +25,20 @@ constexpr std::string_view kNotesRule = "\n\n---\n", kNotesHeading = "\n**Notes 
 constexpr std::string_view kNotesMarkStart = ", notes ";
 constexpr size_t kNotesMarkDigits = 12;
 constexpr int kMaxLinesBeforeNotes = 16;  // of EndOfOpenBlocks and the rule
+// Of an answer with its escapes, the ends of its blocks, and its notes.
+constexpr size_t kMaxBytesWithNotes = 8 * limits::kMaxPayloadBytes;
+
+bool CountsForMark(char c) { return !absl::ascii_isspace(c); }
 
 std::string WithoutWhiteSpace(std::string_view text) {
-  std::string rest(text);
-  std::erase_if(rest, [](char c) { return absl::ascii_isspace(c); });
+  std::string rest;
+  std::ranges::copy_if(text, std::back_inserter(rest), CountsForMark);
   return rest;
 }
 
-std::string MarkOfNotes(std::string_view text, std::string_view notes) {
-  const std::string digest = Sha256(WithoutWhiteSpace(Concat(text, notes))).Hex();
+// `covered`: the answer and the notes, without white space.
+std::string MarkOfNotes(std::string_view covered) {
+  const std::string digest = Sha256(covered).Hex();
   return Concat(kNotesMarkStart, digest.substr(0, kNotesMarkDigits), "*");
 }
 
@@ -82,7 +91,8 @@ std::string WithNotes(std::string text, const RoundReport& report) {
   static const RE2 command(R"([\x{0E}\x{1B}\x{80}-\x{9F}])");
   RE2::GlobalReplace(&text, command, "␛");
   const std::string notes = NotesOf(*summary, report);
-  return Concat(text, EndOfOpenBlocks(text), kNotesRule, notes, MarkOfNotes(text, notes));
+  return Concat(text, EndOfOpenBlocks(text), kNotesRule, notes,
+                MarkOfNotes(WithoutWhiteSpace(text + notes)));
 }
 
 std::string_view WithoutNotes(std::string_view text) {
@@ -90,16 +100,23 @@ std::string_view WithoutNotes(std::string_view text) {
   if (heading == text.npos) return text;
   const size_t mark = text.rfind(kNotesMarkStart);
   if (mark == text.npos || mark < heading) return text;
-  const std::string_view notes = text.substr(heading, mark - heading);
+  // A client can send any text, and pad it with white space. Copies must stay small.
+  if (std::cmp_greater(std::ranges::count_if(text, CountsForMark), kMaxBytesWithNotes)) return text;
+  const std::string notes = WithoutWhiteSpace(text.substr(heading, mark - heading));
+  const std::string_view given_mark = Trim(text.substr(mark));
   std::string_view answer = text.substr(0, heading);
+  std::string covered = WithoutWhiteSpace(answer);
   for (int line = 0; line < kMaxLinesBeforeNotes; ++line) {
-    answer = answer.substr(0, answer.rfind('\n'));
-    if (MarkOfNotes(answer, notes) != Trim(text.substr(mark))) continue;
+    const size_t end = std::min(answer.rfind('\n'), answer.size());
+    covered.resize(covered.size() - std::ranges::count_if(answer.substr(end), CountsForMark));
+    answer = answer.substr(0, end);
+    if (MarkOfNotes(covered + notes) != given_mark) continue;
     const std::string_view between = text.substr(answer.size(), heading - answer.size());
     for (const char of_empty_line : {'\r', '\n', '\r'}) {
       if (answer.ends_with(of_empty_line)) answer.remove_suffix(1);
     }
-    const std::string expected = Concat(EndOfOpenBlocks(answer), kNotesRule);
+    const bool is_padded = answer.size() > kMaxBytesWithNotes;
+    const std::string expected = Concat(is_padded ? "" : EndOfOpenBlocks(answer), kNotesRule);
     return WithoutWhiteSpace(between) == WithoutWhiteSpace(expected) ? answer : text;
   }
   return text;

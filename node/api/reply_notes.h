@@ -15,7 +15,8 @@ namespace decentd {
 std::string WithNotes(std::string text, const RoundReport& report);
 
 // Removes one complete block of notes from the end, if its mark has the digest of the text and the
-// notes. Clients trim texts and change line breaks, so white space does not count.
+// notes. Clients trim texts and change line breaks, so white space does not count. The
+// memory for this is bounded, whatever the size of the text.
 std::string_view WithoutNotes(std::string_view text);
 
 }  // namespace decentd

@@ -129,13 +129,12 @@ std::string WithoutClientBlocks(std::string_view message) {
   };
   // A block begins with a tag, at the start of a line, or directly behind another block.
   while (!message.empty()) {
-    size_t length = block_length();
+    const bool is_space = absl::ascii_isspace(message.front());
+    size_t length = is_space ? 0 : block_length();
     if (length > 0) {
       own += ' ';
     } else {
-      length = absl::ascii_isspace(message.front())
-                   ? 1
-                   : std::min(message.find_first_of("<\n", 1), message.size());
+      length = is_space ? 1 : std::min(message.find_first_of("<\n", 1), message.size());
       own += message.substr(0, length);
     }
     message.remove_prefix(length);

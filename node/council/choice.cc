@@ -6,6 +6,7 @@
 #include "absl/status/statusor.h"
 #include "node/core/assurance.h"
 #include "node/core/candidates.h"
+#include "node/core/limits.h"
 #include "node/council/model_names.h"
 #include "node/council/policies/guarded.h"
 #include "node/text/text.h"
@@ -87,7 +88,13 @@ absl::StatusOr<NodeIndex> FindWantedMember(const Roster& roster, std::string_vie
 
 Choice ParseChoice(std::string_view list) {
   Choice choice;
-  for (const std::string_view name : Split(list, ',')) choice.push_back({std::string(name)});
+  for (size_t comma = list.find(','); comma != list.npos && choice.size() < limits::kMaxNodes;
+       comma = list.find(',')) {
+    choice.push_back({std::string(list.substr(0, comma))});
+    list.remove_prefix(comma + 1);
+  }
+  // After as many names as a roster can have, the rest is one name that no member has.
+  choice.push_back({std::string(list)});
   return choice;
 }
 
