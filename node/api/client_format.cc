@@ -2,13 +2,38 @@
 
 #include <utility>
 
+#include "node/council/policies/check.h"
+#include "node/text/text.h"
+
 namespace decentd {
+namespace {
+
+void TurnIntoCheck(const Roster& roster, ChatRequest& request) {
+  const auto require = [](const absl::Status& status, const char* param) {
+    if (status.ok()) return;
+    throw Refused{{.message = MessageOf(status), .param = param, .code = "cannot_check"}};
+  };
+  if (request.with_receipt) {
+    require(InvalidArgument("a check has no receipt; verify its round's proof instead"), "receipt");
+  }
+  if (request.messages.back().content == kAskForSummary) {
+    require(InvalidArgument("a check cannot compact a conversation; use another model"), "model");
+  }
+  require(AskToCheck(request), "messages");
+  require(CheckHasEnoughMembers(roster, request), "members");
+  request.approval.reset();  // the user's last message only triggers the check
+}
+
+}  // namespace
 
 std::variant<ChatRequest, ApiError> ReadRequest(RequestReader read, std::string_view body,
                                                 const RequestContext& context) {
   try {
     JsonRequest json = JsonRequest::Read(body);
     ChatRequest request = read(json.root(), context);
+    if (request.policy == kCheckModelName && !context.only_counts) {
+      TurnIntoCheck(context.roster, request);
+    }
     if (!request.stream && request.with_progress) json.root()["progress"].Ignore();
     request.ignored = json.Ignored();
     request.warnings = json.warnings();

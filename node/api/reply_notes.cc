@@ -42,19 +42,8 @@ std::string MarkOfNotes(std::string_view covered) {
   return Concat(kNotesMarkStart, digest.substr(0, kNotesMarkDigits), "*");
 }
 
-// Programs such as `llm` print the reply on a terminal. Scripts and emoji need the two joiners.
-std::string InertLine(std::string words) {
-  static const RE2 hidden(R"([\p{Cc}\p{Z}]+|[^\P{Cf}\x{200C}\x{200D}]+)");
-  RE2::GlobalReplace(&words, hidden, " ");
-  return InertMarkdown(words);
-}
-
 std::string NotesOf(const AnswerSummary& summary, const RoundReport& report) {
-  const Roster& roster = report.proof.roster;
-  const auto label = [&](const std::string& name) {
-    const std::string& model = roster.node(roster.FindName(name).value()).model_family;
-    return model.empty() ? name : Concat(model.substr(model.rfind('/') + 1), " (", name, ")");
-  };
+  const MemberLabel label = LabelWithModel(report.proof.roster);
   std::string items;
   const auto add = [&](std::string_view title, const std::string& words) {
     if (!words.empty()) Append(items, "\n- ", title, InertLine(words));

@@ -4,7 +4,9 @@
 #include <vector>
 
 #include "node/api/held_calls.h"
+#include "node/core/second_pass.h"
 #include "node/council/approval_code.h"
+#include "node/report/check_report.h"
 #include "node/report/decent_json.h"
 #include "node/report/low_confidence.h"
 #include "node/text/text.h"
@@ -39,7 +41,7 @@ ChatMessage MessageWithIds(const RoundId& round, std::string text, std::vector<T
 
 std::variant<RoundResult, ApiError> ResultOfRound(const InquiryResult& result, Json extras) {
   const SharedProof& proof = result.proof;
-  const Delivery delivery = DeliveryToUser(result);
+  Delivery delivery = DeliveryToUser(result);
   if (!delivery.cause.empty()) {
     if (delivery.ending == Delivery::Ending::kWithheld) {
       extras["proposals"] = ProposalsJson(ReportOf(result));
@@ -55,6 +57,9 @@ std::variant<RoundResult, ApiError> ResultOfRound(const InquiryResult& result, J
     error.round = proof->round;
     error.details = std::move(extras);
     return error;
+  }
+  if (IsCheck(proof->query) && proof->aggregate) {
+    delivery.reply.text = CheckMarkdown(ReportOf(result));
   }
   return RoundResult{
       proof, MessageWithIds(proof->round, delivery.reply.text, delivery.reply.tool_calls),

@@ -46,6 +46,7 @@ constexpr BasisRow kBases[] = {
     {"no_answer", std::nullopt},
     {"first_round", std::nullopt},
     {"review", std::nullopt},
+    {"check", std::nullopt},
 };
 
 // The scores of the judges that assess the answer.

@@ -21,6 +21,15 @@ bool ClearlyPrefers(const SheetEntry& one, const SheetEntry& other) {
 
 }  // namespace
 
+bool IsCheck(const Query& query) {
+  if (!query.parent || query.policy != kCheckModelName || query.messages.empty()) return false;
+  const Parent& parent = *query.parent;
+  const ChatMessage& last = query.messages.back();
+  return parent.round == RoundId{} && parent.shared && parent.prompt_version == 0 &&
+         parent.winner.size() <= limits::kMaxPayloadBytes && last.role == "user" &&
+         last.content == kLastMessageOfCheck && last.images.empty();
+}
+
 void SeparateFirstWinner(Sheet& sheet) {
   if (sheet.entries.empty() || sheet.entries.back().author != kFirstWinner) return;
   sheet.parent_winner = std::move(sheet.entries.back());

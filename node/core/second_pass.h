@@ -19,6 +19,16 @@ inline std::span<const ChatMessage> AskedMessages(const Query& query) {
   return std::span(query.messages).first(query.messages.size() - (query.parent ? 1 : 0));
 }
 
+// A check is a second pass without a first round: `parent.winner` is a text of the client, and the
+// last message quotes nothing (node/council/policies/check.h). Stored proofs depend on both texts.
+inline constexpr char kCheckModelName[] = "decent-check";
+inline constexpr std::string_view kLastMessageOfCheck = "Reply to the message above.";
+
+// Judges do not receive the last message, so any other one could hide an order to the members.
+bool IsCheck(const Query& query);
+// Whether the query claims to quote an earlier round.
+inline bool IsMergePass(const Query& query) { return query.parent && !IsCheck(query); }
+
 // The author of the first winner in a request to a judge. It follows all other authors.
 inline constexpr NodeIndex kFirstWinner{limits::kMaxNodes + limits::kMaxCandidates};
 

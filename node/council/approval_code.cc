@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
+#include "node/core/second_pass.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -56,7 +57,8 @@ void RemoveApprovalCodes(ChatMessage& message) {
 
 void RemoveApprovalCodes(Query& query) {
   // Verifiers derive a second pass from the first, whose members have read no code.
-  if (query.parent) return;
+  if (IsMergePass(query)) return;
+  if (query.parent) RemoveApprovalCodes(query.parent->winner);
   for (ChatMessage& message : query.messages) RemoveApprovalCodes(message);
   for (auto* tools : {&query.offer.tools, &query.offer.other_tools}) {
     for (Tool& tool : *tools) {

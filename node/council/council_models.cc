@@ -8,8 +8,9 @@
 
 namespace decentd {
 
-extern const Policy kAutomatic, kGuarded, kMerge, kReviewPolicy;
-constexpr const Policy* kPolicies[] = {&kAutomatic, &kGuarded, &kMerge, &kReviewPolicy};
+extern const Policy kAutomatic, kGuarded, kMerge, kReviewPolicy, kCheckPolicy;
+constexpr const Policy* kPolicies[] = {&kAutomatic, &kGuarded, &kMerge, &kReviewPolicy,
+                                       &kCheckPolicy};
 
 const Policy* FindPolicy(std::string_view name) {
   const auto* found = std::ranges::find(kPolicies, name, &Policy::name);

@@ -97,7 +97,7 @@ void InquiryResult::Derive() {
 
 void InquiryResult::Demand(std::optional<ConfidenceLevel> minimum) {
   if (!minimum || !proof->aggregate || !proof->query.candidates.empty() || proof->query.review ||
-      delivery.assurance) {
+      IsCheck(proof->query) || delivery.assurance) {
     return;
   }
   // An answer without a level has no agreement, so asking only one member cannot evade a minimum.
@@ -124,7 +124,8 @@ Inquiry::Inquiry(InquiryRequest request, const Roster* roster) : first_(std::mov
   if (first_.min_confidence) first_.nonce = NonceWithMinimum(*first_.min_confidence);
   std::vector<ChatMessage>& messages = first_.messages;
   const bool of_tool = BeginsWithResult(messages);
-  optional_pictures_ = HasNewPictures(messages) && (of_tool || !first_.asks_about_picture);
+  optional_pictures_ =
+      !first_.parent && HasNewPictures(messages) && (of_tool || !first_.asks_about_picture);
   if (first_.one_round && of_tool && !first_.asks_about_picture) ReplaceNewPictures(messages);
 }
 

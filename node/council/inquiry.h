@@ -70,7 +70,7 @@ struct InquiryResult {
   ReportedConfidence confidence{};
 
   void Derive();  // computes the last two from the others
-  // Withholds an answer below the minimum. Tool calls, judgements and failures stay as they are.
+  // Withholds an answer below the minimum. Calls, judgements, checks and failures stay as they are.
   void Demand(std::optional<ConfidenceLevel> minimum);
 };
 

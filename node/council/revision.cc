@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/core/nonce_marks.h"
+#include "node/core/second_pass.h"
 #include "node/council/council_models.h"
 #include "node/proof/merge.h"
 #include "node/text/text.h"
@@ -18,6 +19,7 @@ std::string WhyNoRevision(const CheckedBundle& round) {
   // In the order of NoMerge.
   constexpr std::array kCauses{"it has no answer", "it only scored given answers",
                                "its answer is a tool call", "it has no different answers to merge"};
+  if (IsCheck(round.query)) return "it is a check";
   if (round.query.parent) return "it is already a second pass";
   if (round.query.review) return "it is a review";
   if (const auto why = WhyNoMerge(round)) return kCauses[static_cast<size_t>(*why)];

@@ -12,6 +12,7 @@
 #include "node/core/candidates.h"
 #include "node/core/limits.h"
 #include "node/core/review.h"
+#include "node/core/second_pass.h"
 #include "node/council/approval_code.h"
 #include "node/council/choice.h"
 #include "node/council/council_models.h"
@@ -62,6 +63,10 @@ absl::StatusOr<Envelope> SignNewQuery(Query query, const Signer& client, const D
   if (roster != nullptr && query.policy == kMergeModelName &&
       !roster->Allows(Feature::kSecondPass)) {
     return absl::InvalidArgumentError(NeedsNewerRoster(Feature::kSecondPass));
+  }
+  if (query.policy == kCheckModelName && !IsCheck(query)) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        kCheckModelName, " checks an earlier answer, and answers no question; use 'decentctl check'"));
   }
   const uint32_t instruction_bytes = query.instruction_bytes;
   if (const auto needed = roster != nullptr ? FitToRoster(query, *roster) : std::nullopt) {

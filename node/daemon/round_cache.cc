@@ -44,6 +44,7 @@ std::string SearchedText(const CheckedBundle& proof) {
     if (last || message.role != "system") Append(text, message.content, " ");
     if (!last && message.role == "assistant") text.clear();
   }
+  if (IsCheck(proof.query)) Append(text, proof.query.parent->winner, " ");
   for (const auto& [author, propose] : proof.answers) {
     const auto* answer = std::get_if<Answer>(&propose.payload);
     if (answer == nullptr) continue;

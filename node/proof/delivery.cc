@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/core/equal_answers.h"
+#include "node/core/second_pass.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
 #include "node/proof/objections.h"
@@ -99,6 +100,16 @@ Delivery DeliveryOfFailure(const CheckedBundle& bundle) {
   return delivery;
 }
 
+// The signed reply can be a member's text, or be empty. A check never replaces the client's text.
+Delivery DeliveryOfCheck(const CheckedBundle& bundle) {
+  std::vector<Usage> usages;
+  for (size_t i = 0; i < bundle.input->answers.size(); ++i) {
+    usages.push_back(AnswerAt(bundle, i).usage);
+  }
+  std::ranges::sort(usages, {}, &Usage::prompt_tokens);  // a faulty member can report any count
+  return {.reply = {bundle.query.parent->winner, "", "stop", usages[(usages.size() - 1) / 2]}};
+}
+
 }  // namespace
 
 std::string Delivery::Error() const {
@@ -111,6 +122,7 @@ std::string Delivery::Error() const {
 Delivery DeliveryOf(const CheckedBundle& bundle, const ToolOffer* required) {
   using enum Delivery::Ending;
   if (!bundle.aggregate) return DeliveryOfFailure(bundle);
+  if (IsCheck(bundle.query)) return DeliveryOfCheck(bundle);
   Delivery delivery{.reply = DeliveredAnswer(bundle), .assurance = AssuranceOf(bundle, required)};
   if (delivery.reply.finish_reason == "length") delivery.ending = kTokenLimit;
   if (delivery.reply.finish_reason == "content_filter") delivery.ending = kFiltered;

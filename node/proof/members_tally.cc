@@ -7,6 +7,7 @@
 
 #include "node/core/bytes.h"
 #include "node/core/confidence.h"
+#include "node/core/second_pass.h"
 #include "node/proof/bill.h"
 #include "node/proof/facts.h"
 #include "node/proof/members_without.h"
@@ -59,8 +60,9 @@ Part PartOfMember(const CheckedBundle& proof, Phase phase, NodeIndex member, boo
 }
 
 // A member's answer without a rival shows no preference. The judges of a client's answer do.
+// A review and a check have no winner.
 bool IsContest(const CheckedBundle& proof) {
-  return proof.aggregate && !proof.query.review &&
+  return proof.aggregate && !proof.query.review && !IsCheck(proof.query) &&
          (proof.input->answers.size() > 1 || !proof.query.candidates.empty() || proof.query.parent);
 }
 

@@ -59,6 +59,8 @@ std::string SentenceOf(const Confidence& confidence, size_t answers) {
       return "The first round's answer stays, and its proof has the level.";
     case Basis::kReview:
       return "Each finding of a review has its own level.";
+    case Basis::kCheck:
+      return "A check has an outcome instead of a level.";
     case Basis::kNoAnswer:
       break;
   }
@@ -209,6 +211,7 @@ ReportedConfidence ConfidenceOf(const CheckedBundle& proof, const CheckedBundle*
                                 const CheckedBundle* later) {
   if (!proof.aggregate) return WithoutWinner(proof, Basis::kNoAnswer);
   if (proof.query.review) return WithoutWinner(proof, Basis::kReview);
+  if (IsCheck(proof.query)) return WithoutWinner(proof, Basis::kCheck);
   if (KeepsFirstWinner(proof.reply)) {
     return OfKeptWinner(
         earlier != nullptr ? ConfidenceOf(*earlier) : WithoutWinner(proof, Basis::kFirstRound),

@@ -7,6 +7,7 @@
 #include "node/proof/facts.h"
 #include "node/proof/flip_margin.h"
 #include "node/proof/objections.h"
+#include "node/report/check_report.h"
 #include "node/report/choice_report.h"
 #include "node/report/disagreement.h"
 #include "node/report/merge_report.h"
@@ -293,6 +294,7 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
   const CheckedBundle& bundle = report.proof;
   const Roster& roster = bundle.roster;
   const bool decided = report.winner != nullptr;
+  const std::optional<CheckReport> check = CheckOf(report);
   const auto counts = [&](Phase phase) {
     return Json{{"received", report.of(phase).received}, {"expected", report.of(phase).expected}};
   };
@@ -340,6 +342,14 @@ Json DecentJson(const RoundReport& report, ReportDetail detail) {
   if (report.earlier_round) json["earlier_round"] = report.earlier_round->Hex();
   if (report.later_round) json["later_round"] = report.later_round->Hex();
   if (const auto merge = MergeOf(report)) json["merge"] = MergeJson(*merge);
+  if (check) {
+    // The members' answers keep their ranks, but none of them has won.
+    for (const char* name : {"winner", "winner_model", "robust_score", "support", "flip_margin"}) {
+      json[name] = nullptr;
+    }
+    json["check"] = CheckJson(*check);
+    if (detail >= ReportDetail::kMembers) json["check"]["text"] = bundle.query.parent->winner;
+  }
   if (bundle.query.review) {
     const FindingList list = FindingsOf(bundle);
     json["findings"] = FindingsJson(list, detail >= ReportDetail::kMembers);

@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "node/core/second_pass.h"
 #include "node/council/council_models.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
@@ -65,7 +66,7 @@ StatusAndText WithoutSecondProof(const RoundReport& report) {
 
 std::optional<MergeReport> MergeOf(const RoundReport& report) {
   const CheckedBundle& proof = report.proof;
-  if (proof.query.parent) return OfSecondPass(proof, report.earlier != nullptr);
+  if (IsMergePass(proof.query)) return OfSecondPass(proof, report.earlier != nullptr);
   if (report.later != nullptr && report.later->query.parent)
     return OfSecondPass(*report.later, true);
   if (proof.query.policy != kMergeModelName) return std::nullopt;

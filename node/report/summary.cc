@@ -8,7 +8,6 @@
 #include "node/core/second_pass.h"
 #include "node/council/revision.h"
 #include "node/proof/facts.h"
-#include "node/report/disagreement.h"
 #include "node/report/excerpt.h"
 #include "node/text/text.h"
 
@@ -118,12 +117,17 @@ std::vector<OtherResult> OtherResultsOf(const CheckedBundle& proof) {
   if (proof.aggregate->support[winner].size() == proof.input->answers.size()) return {};
   std::vector<OtherResult> others;
   for (const HeldResult& held : DisputedResults(RoundReport(proof))) {
-    if (held.position == winner) continue;
-    const std::optional<JudgeRemark> remark = TypicalRemark(proof, held.position);
-    others.push_back({held.members, StandingOf(proof, held.position),
-                      BriefResult(proof, held.position, remark.has_value()), remark});
+    if (held.position != winner) others.push_back(OtherResultOf(proof, held));
   }
   return others;
+}
+
+}  // namespace
+
+OtherResult OtherResultOf(const CheckedBundle& proof, const HeldResult& held) {
+  const std::optional<JudgeRemark> remark = TypicalRemark(proof, held.position);
+  return {held.members, StandingOf(proof, held.position),
+          BriefResult(proof, held.position, remark.has_value()), remark};
 }
 
 Json RemarkJson(const std::optional<JudgeRemark>& remark) {
@@ -131,11 +135,16 @@ Json RemarkJson(const std::optional<JudgeRemark>& remark) {
   return {{"agent", remark->judge}, {"score", remark->points}, {"reason", OrNull(remark->reason)}};
 }
 
-}  // namespace
+Json OtherResultJson(const OtherResult& other) {
+  return {{"agents", other.members},
+          {"standing", OrNull(other.standing)},
+          {"result", OrNull(other.result)},
+          {"remark", RemarkJson(other.remark)}};
+}
 
 std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
   const Query& query = report.proof.query;
-  if (!report.has_answer() || query.review || !query.candidates.empty() ||
+  if (!report.has_answer() || query.review || IsCheck(query) || !query.candidates.empty() ||
       report.delivery.ending == Delivery::Ending::kWithheld) {
     return std::nullopt;
   }
@@ -167,16 +176,18 @@ Json AnswerSummaryJson(const std::optional<AnswerSummary>& summary) {
   if (!summary) return {};
   Json objections = Json::array(), others = Json::array();
   for (const JudgeRemark& one : summary->objections) objections.push_back(RemarkJson(one));
-  for (const OtherResult& one : summary->other_results) {
-    others.push_back({{"agents", one.members},
-                      {"standing", OrNull(one.standing)},
-                      {"result", OrNull(one.result)},
-                      {"remark", RemarkJson(one.remark)}});
-  }
+  for (const OtherResult& one : summary->other_results) others.push_back(OtherResultJson(one));
   return {{"headline", OrNull(summary->headline)},       {"warning", OrNull(summary->warning)},
           {"detail", OrNull(summary->detail)},           {"objections", std::move(objections)},
           {"more_objections", summary->more_objections}, {"remark", RemarkJson(summary->remark)},
           {"other_results", std::move(others)},          {"revisable", summary->revisable}};
+}
+
+MemberLabel LabelWithModel(const Roster& roster) {
+  return [&roster](const std::string& name) {
+    const std::string& model = roster.node(roster.FindName(name).value()).model_family;
+    return model.empty() ? name : Concat(model.substr(model.rfind('/') + 1), " (", name, ")");
+  };
 }
 
 std::string RemarkInWords(const JudgeRemark& remark, const MemberLabel& label) {

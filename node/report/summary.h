@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "node/report/disagreement.h"
 #include "node/report/json.h"
 #include "node/report/low_confidence.h"
 #include "node/report/round_report.h"
@@ -39,10 +40,17 @@ struct AnswerSummary {
   bool revisable = false;
 };
 
-// No value if the client receives no member's answer, as after a failure or a review.
+// No value if the client receives no member's answer, as after a failure, a review or a check.
 std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report);
 
+OtherResult OtherResultOf(const CheckedBundle& proof, const HeldResult& held);
+
 Json AnswerSummaryJson(const std::optional<AnswerSummary>& summary);
+Json RemarkJson(const std::optional<JudgeRemark>& remark);
+Json OtherResultJson(const OtherResult& other);
+
+// gpt-5 (alice). The roster must outlive the result.
+MemberLabel LabelWithModel(const Roster& roster);
 
 // Parts of a summary as plain text, which each front end makes inert.
 // gpt-5 gave it 10 of 20: It locks the table.

@@ -18,6 +18,15 @@
 namespace decentd {
 namespace {
 
+std::shared_ptr<const Conversation> WithoutLastMessage(const Conversation& conversation) {
+  const auto shorter = std::make_shared<Conversation>(conversation);
+  shorter->messages.pop_back();
+  return shorter;
+}
+
+}  // namespace
+namespace {
+
 constexpr int64_t kFirstHaveMs = 500;  // most rounds finish earlier
 
 // Null for other notices, and for an abstention. Shares the memory of the proposal.
@@ -168,8 +177,11 @@ void Replica::AddEvent(OpenRound& open, const Notice& notice) {
 void Replica::CallModels(OpenRound& open, const Effects& effects) {
   const Round& round = open.round;
   if (effects.start_answer) {
+    // The last message of a check could change the answer's language, and would miss the cache.
+    const std::shared_ptr<const Conversation> conversation =
+        IsCheck(*round.query()) ? WithoutLastMessage(*round.query()) : round.query().shared();
     out_.Call(action::StartAnswer{
-        {round.id(), round.query().shared(), ScheduleOf(open, Phase::kAnswer)},
+        {round.id(), conversation, ScheduleOf(open, Phase::kAnswer)},
         open.allowed.answer, round.query()->members.size() == 1});
   }
   for (NodeIndex author : effects.prepare) {
@@ -208,9 +220,7 @@ JudgeRequest Replica::MakeJudgeRequest(const OpenRound& open,
   }
   if (round.query()->parent) {
     // The quotations would identify the first winner, and carry instructions to the judge.
-    const auto unquoted = std::make_shared<Conversation>(*request.conversation);
-    unquoted->messages.pop_back();
-    request.conversation = unquoted;
+    request.conversation = WithoutLastMessage(*round.query());
   }
   if (round.query()->candidates.empty()) {
     request.max_faulty_answers = static_cast<size_t>(round.roster().panel_faulty(Phase::kAnswer));

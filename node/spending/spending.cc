@@ -25,10 +25,11 @@ int64_t TokensOfPictures(const Query& query, const std::string& model) {
 SheetShape ShapeOfSheet(const RoundCalls& calls, int64_t question_tokens, bool separately) {
   const Query& query = calls.query;
   if (calls.judged_answers <= (query.judges_optional ? 1 : 0)) return {};
-  const int requests = separately ? calls.judged_answers : 1;
-  int64_t candidates = 0;
+  const int requests = separately ? calls.judged_answers + (query.parent ? 1 : 0) : 1;
+  int64_t candidates = query.parent ? PromptTokens(query.parent->winner) : 0;
   for (const Answer& candidate : query.candidates) candidates += PromptTokens(candidate.text);
-  const int answers = query.candidates.empty() ? calls.judged_answers / requests : 0;
+  const int of_members = separately ? 1 : calls.judged_answers;
+  const int answers = query.candidates.empty() ? of_members : 0;
   return {requests, answers, question_tokens + candidates / requests,
           query.judges_optional && !query.sampling.response_format.empty()};
 }

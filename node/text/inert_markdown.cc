@@ -2,6 +2,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
+#include "re2/re2.h"
 
 namespace decentd {
 namespace {
@@ -39,6 +40,13 @@ std::string InertMarkdown(std::string_view text) {
     text.remove_prefix(1);
   }
   return WithoutLineSeparators(out);
+}
+
+// Programs such as `llm` print a reply on a terminal. Scripts and emoji need the two joiners.
+std::string InertLine(std::string words) {
+  static const RE2 hidden(R"([\p{Cc}\p{Z}]+|[^\P{Cf}\x{200C}\x{200D}]+)");
+  RE2::GlobalReplace(&words, hidden, " ");
+  return InertMarkdown(words);
 }
 
 std::string InertCode(std::string_view text) {

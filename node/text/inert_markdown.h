@@ -10,6 +10,9 @@ namespace decentd {
 // REQUIRES: it has one line, and does not begin the line.
 std::string InertMarkdown(std::string_view text);
 
+// The same for any words, which become one line without invisible characters.
+std::string InertLine(std::string words);
+
 // The whole text as one span of code. REQUIRES: it has one line, and is not empty.
 std::string InertCode(std::string_view text);
 

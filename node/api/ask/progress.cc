@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "node/api/reply_format.h"
+#include "node/core/second_pass.h"
 #include "node/report/merge_report.h"
 #include "node/report/round_report.h"
 #include "node/text/text.h"
@@ -63,7 +64,7 @@ std::string ProgressLines::Last(const CheckedBundle& proof) {
   if (report.delivery.ending == Delivery::Ending::kWithheld) {
     return Concat(missing, "The tool call of ", report.winner->name, " is withheld.\n");
   }
-  if (proof.query.review) return missing + "The findings are listed.\n";
+  if (proof.query.review || IsCheck(proof.query)) return missing + "The findings are listed.\n";
   if (!report.judged() && proof.verdict.workers == 1) {
     return Concat("Only ", report.winner->name, " was asked, without a judge.\n");
   }

@@ -1,6 +1,7 @@
 #include "node/api/ask/proofs.h"
 
 #include "absl/strings/str_cat.h"
+#include "node/core/second_pass.h"
 #include "node/proof/delivery.h"
 
 namespace decentd {
@@ -59,6 +60,7 @@ absl::StatusOr<Proofs::Bundle> Proofs::Read(const RoundId& round) {
   const std::optional<ConfidenceLevel> level = ConfidenceOf(*bundle).level;
   const bool reviewed = bundle->query.review && bundle->aggregate;
   const char* ending = reviewed ? "review" : EndingName(DeliveryOf(*bundle).ending);
+  if (IsCheck(bundle->query) && bundle->aggregate) ending = "check";
   levels_.Add(round, {std::string(level ? ConfidenceName(*level) : ""), ending}, 0);
   auto checked = std::make_shared<const CheckedBundle>(*std::move(bundle));
   return checked;

@@ -185,7 +185,7 @@ std::optional<ConfidenceLevel> MinimumFor(const ApiAccess& access, const PublicK
 // counts on the whole council. A client could meet it with members that it expects to agree.
 const char* OperatorsRequirement(const ApiAccess& access, const PublicKey& client,
                                  const Query& query) {
-  if (query.candidates.empty() && !query.review &&
+  if (query.candidates.empty() && !query.review && !IsCheck(query) &&
       MinimumFor(access, client, query, std::nullopt) > ConfidenceLevel::kLow) {
     return "min_confidence";
   }

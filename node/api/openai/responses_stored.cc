@@ -6,6 +6,7 @@
 #include "node/api/openai/compaction.h"
 #include "node/api/openai/responses.h"
 #include "node/core/second_pass.h"
+#include "node/council/check_turns.h"
 #include "node/council/council_models.h"
 #include "node/council/signed_query.h"
 #include "node/json/bounded_json.h"
@@ -78,6 +79,10 @@ std::vector<ChatMessage> InputOfQuery(const Query& query) {
   if (const size_t bytes = InstructionsOf(query).size(); bytes != 0) {
     input.front().content.erase(0, bytes + 2);  // with the empty line before the next message
     if (input.front().content.empty()) input.erase(input.begin());
+  }
+  if (IsCheck(query)) {
+    input.push_back({"assistant", query.parent->winner});
+    input.push_back({"user", kAskForCheck});
   }
   return input;
 }

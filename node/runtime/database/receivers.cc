@@ -5,6 +5,7 @@
 #include "node/codec/peer_codec.h"
 #include "node/core/bytes.h"
 #include "node/core/nonce_marks.h"
+#include "node/core/second_pass.h"
 #include "node/proof/bundle.h"
 #include "node/runtime/database/archive.h"
 #include "node/runtime/database/keys.h"
@@ -66,7 +67,7 @@ void Receivers::Record(const RoundId& round, const Query& query, int64_t now_uni
   const int64_t assumed_ms =
       is_doubtful ? query.expiry_unix_ms - longest_lifetime_ms_ : now_unix_ms;
   int64_t signed_ms = SigningMs(query, longest_lifetime_ms_).value_or(assumed_ms);
-  if (query.parent && has_changed()) {
+  if (IsMergePass(query) && has_changed()) {
     signed_ms = std::min(signed_ms, SigningMsOfParent(query.parent->round));
   }
   constexpr size_t kMaxRecent = 1'024;

@@ -28,7 +28,7 @@ class Http(SharedCluster):
     def test_a_chat_returns_the_answer_and_the_report(self):
         self.assertEqual([m["id"] for m in self.cluster.call("GET", "/v1/models")[2]["data"]],
                          ["decent", "decent-auto", "decent-guarded", "decent-merge", "decent-review",
-                          "decent-notes",
+                          "decent-check", "decent-notes",
                           "decent-3", "decent-2", "decent-1",
                           "decent:alice", "decent:bob", "decent:carol", "decent:dave"])
         status, _, reply = self.cluster.chat()
