@@ -9,6 +9,7 @@
 #include "node/core/limits.h"
 #include "node/council/model_names.h"
 #include "node/council/policies/guarded.h"
+#include "node/council/policies/solo.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -134,6 +135,15 @@ absl::Status ChooseMembers(const Roster& roster, const Choice& choice, Query& qu
 }
 
 absl::Status CheckChoice(const Roster& roster, const Query& query) {
+  if (IsSolo(query) && !roster.Allows(Feature::kLoneMember)) {
+    return absl::UnimplementedError(NeedsNewerRoster(Feature::kLoneMember));
+  }
+  if (IsSolo(query) && query.members.size() != 1) {
+    return ErrorWithMembers(
+        absl::StatusCode::kInvalidArgument,
+        Concat(kSoloModelName, " needs exactly one member, as in '", kSoloModelName, ":NAME'"),
+        roster);
+  }
   if (query.members.empty()) return absl::OkStatus();
   const bool guards = GuardOf(query.offer) != Guard::kNone && query.offer.use != ToolUse::kNone;
   if (guards || query.policy == kGuardedModelName) {

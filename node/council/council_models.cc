@@ -4,13 +4,29 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/council/choice.h"
+#include "node/council/policies/solo.h"
 #include "node/text/text.h"
 
 namespace decentd {
 
-extern const Policy kAutomatic, kGuarded, kMerge, kReviewPolicy, kCheckPolicy;
-constexpr const Policy* kPolicies[] = {&kAutomatic, &kGuarded, &kMerge, &kReviewPolicy,
-                                       &kCheckPolicy};
+extern const Policy kAutomatic, kGuarded, kMerge, kReviewPolicy, kCheckPolicy, kSolo;
+constexpr const Policy* kPolicies[] = {&kAutomatic,    &kGuarded,     &kMerge,
+                                       &kReviewPolicy, &kCheckPolicy, &kSolo};
+
+namespace {
+
+// Without the provider if possible, because some clients read a slash as their own.
+std::optional<std::string> ModelThatSelects(const Roster& roster, const RosterNode& node) {
+  const std::string& family = node.model_family;
+  for (const std::string& model : {family.substr(family.rfind('/') + 1), family}) {
+    if (ContainsAny(model, {","}) || roster.FindName(LowerCase(model))) continue;
+    const absl::StatusOr<NodeIndex> member = FindWantedMember(roster, model);
+    if (member.ok() && roster.node(*member).name == node.name) return model;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 const Policy* FindPolicy(std::string_view name) {
   const auto* found = std::ranges::find(kPolicies, name, &Policy::name);
@@ -29,6 +45,7 @@ std::string ModelNameOf(uint32_t committee) {
 std::vector<std::string> ModelNames(const Roster& roster) {
   std::vector<std::string> names{kModelName};
   for (const Policy* policy : kPolicies) {
+    if (policy == &kSolo) continue;  // needs a member
     if (!policy->needs || roster.Allows(*policy->needs)) names.emplace_back(policy->name);
   }
   names.push_back(Concat(kModelName, "-notes"));
@@ -36,21 +53,16 @@ std::vector<std::string> ModelNames(const Roster& roster) {
     names.push_back(ModelNameOf(size));
   }
   if (!roster.Allows(Feature::kChosenMembers)) return names;
-  for (const RosterNode& node : roster.nodes()) {
-    if (node.worker && node.evaluator) names.push_back(Concat(kModelName, ":", node.name));
-  }
+  std::vector<std::string> solos, by_model;
   for (const RosterNode& node : roster.nodes()) {
     if (!node.worker || !node.evaluator) continue;
-    // Without the provider if possible, because some clients read a slash as their own.
-    const std::string& family = node.model_family;
-    for (const std::string& model : {family.substr(family.rfind('/') + 1), family}) {
-      if (ContainsAny(model, {","}) || roster.FindName(LowerCase(model))) continue;
-      const absl::StatusOr<NodeIndex> member = FindWantedMember(roster, model);
-      if (!member.ok() || roster.node(*member).name != node.name) continue;
-      names.push_back(Concat(kModelName, ":", model));
-      break;
-    }
+    names.push_back(Concat(kModelName, ":", node.name));
+    const std::optional<std::string> model = ModelThatSelects(roster, node);
+    if (model) by_model.push_back(Concat(kModelName, ":", *model));
+    solos.push_back(Concat(kSoloModelName, ":", model.value_or(node.name)));
   }
+  names.insert(names.end(), by_model.begin(), by_model.end());
+  if (roster.Allows(*kSolo.needs)) names.insert(names.end(), solos.begin(), solos.end());
   return names;
 }
 

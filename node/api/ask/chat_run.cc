@@ -20,6 +20,7 @@
 #include "node/api/reply_notes.h"
 #include "node/council/council_models.h"
 #include "node/council/policies/guarded.h"
+#include "node/council/policies/solo.h"
 #include "node/council/unpriced.h"
 #include "node/report/decent_json.h"
 #include "node/report/early_report.h"
@@ -222,8 +223,9 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   // the result. Progress cannot wait, so it gets an alias. Clients reject an id that changes.
   void StartStream() {
     exchange_->StartStream(kStillOpen);
-    const bool guarded = SplitSuffixes(request_.model).name == kGuardedModelName;
-    if (!inquiry_->has_policy() || guarded) return Announce(*round_);
+    const std::string_view name = SplitSuffixes(SplitChoice(request_.model).model).name;
+    const bool asks_once = name == kGuardedModelName || name == kSoloModelName;
+    if (!inquiry_->has_policy() || asks_once) return Announce(*round_);
     if (request_.with_progress) Announce(RoundId{Sha256(round_->Hex())});
   }
 

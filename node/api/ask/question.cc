@@ -16,6 +16,7 @@
 #include "node/api/ask/guard_warnings.h"
 #include "node/council/audience.h"
 #include "node/council/policies/guarded.h"
+#include "node/council/policies/solo.h"
 #include "node/council/signed_query.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
@@ -203,7 +204,7 @@ const char* OperatorsRequirement(const ApiAccess& access, const PublicKey& clien
 
 absl::Status AllowChoice(const ApiAccess& access, const Roster& roster, const PublicKey& client,
                          const Query& query) {
-  if (query.members.empty()) return absl::OkStatus();
+  if (query.members.empty()) return CheckChoice(roster, query);
   if (const char* setting = OperatorsRequirement(access, client, query)) {
     return absl::PermissionDeniedError(
         absl::StrCat("this API key or node requires ", setting,
@@ -316,7 +317,7 @@ std::optional<RoundId> Ask(const ApiAccess& access, const Roster& roster, const 
   Query& query = step.query;
   absl::Status allowed = ChooseMembers(roster, step.kept, query);
   if (allowed.ok()) allowed = AllowChoice(access, roster, client, query);
-  if (absl::IsPermissionDenied(allowed) && ChoosesAll(roster, query)) {
+  if (absl::IsPermissionDenied(allowed) && ChoosesAll(roster, query) && !IsSolo(query)) {
     query.members.clear();
     allowed = absl::OkStatus();
   }

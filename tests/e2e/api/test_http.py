@@ -30,7 +30,9 @@ class Http(SharedCluster):
                          ["decent", "decent-auto", "decent-guarded", "decent-merge", "decent-review",
                           "decent-check", "decent-notes",
                           "decent-3", "decent-2", "decent-1",
-                          "decent:alice", "decent:bob", "decent:carol", "decent:dave"])
+                          "decent:alice", "decent:bob", "decent:carol", "decent:dave",
+                          "decent-solo:alice", "decent-solo:bob", "decent-solo:carol",
+                          "decent-solo:dave"])
         status, _, reply = self.cluster.chat()
         self.assertEqual(status, 200, reply)
         self.assertEqual((reply["object"], reply["model"]), ("chat.completion", "decent"))

@@ -17,6 +17,7 @@
 #include "node/core/nonce_marks.h"
 #include "node/council/council_models.h"
 #include "node/council/policies/guarded.h"
+#include "node/council/policies/solo.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
 #include "node/report/low_confidence.h"
@@ -258,7 +259,8 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     known = KeepAudience(*setup->roster, {receivers.audience()->members}, *request);
   }
   if (!known.ok()) return context.Fail(ExitCode::kUsage, known);
-  if (options.detach && !request->policy.empty() && request->policy != kGuardedModelName) {
+  const bool asks_once = request->policy == kGuardedModelName || IsSolo(*request);
+  if (options.detach && !request->policy.empty() && !asks_once) {
     return context.Fail(ExitCode::kUsage, Concat("--detach: ", request->policy,
                                                  " needs a command that waits for the decision"));
   }
