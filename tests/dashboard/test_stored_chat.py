@@ -7,7 +7,14 @@ import stored_chat
 from browser import BrowserTest
 from chats import answer, send
 from fake_model import text_of
-from releases import WITH_BUDGETS, WITH_GUARD, WITH_HISTORY, WITH_RECEIVERS, WITH_REVIEWS
+from releases import (
+    WITH_BUDGETS,
+    WITH_GUARD,
+    WITH_HISTORY,
+    WITH_NOTES,
+    WITH_RECEIVERS,
+    WITH_REVIEWS,
+)
 from stored_home import restore
 
 
@@ -26,6 +33,9 @@ class StoredChat(BrowserTest):
 
     def test_b97075aa(self):
         self.open_and_continue(WITH_RECEIVERS)
+
+    def test_5bc09267(self):
+        self.open_and_continue(WITH_NOTES)
 
     def test_a_conversation_of_1c24edd3_stays_with_its_receivers(self):
         home, page, stored = self.open_stored(WITH_BUDGETS)

@@ -50,7 +50,7 @@ class Release:
 WITH_GRPC, WITH_HTTP, WITH_UP = Release("31b3fe3"), Release("b12bbe7"), Release("37bc397")
 WITH_GUARD, WITH_HISTORY = Release("4cf70f6"), Release("00e89cf9")
 WITH_REVIEWS, WITH_BUDGETS = Release("9af5613d"), Release("1c24edd3")
-WITH_RECEIVERS = Release("b97075aa")
+WITH_RECEIVERS, WITH_NOTES = Release("b97075aa"), Release("5bc09267")
 PRESENT = Release(None)
 RELEASES = (
     WITH_GRPC,
@@ -61,9 +61,11 @@ RELEASES = (
     WITH_REVIEWS,
     WITH_BUDGETS,
     WITH_RECEIVERS,
+    WITH_NOTES,
 )
 BEFORE_UP, BEFORE_GUARD, BEFORE_HISTORY = RELEASES[:2], RELEASES[:3], RELEASES[:4]
 BEFORE_REVIEWS, BEFORE_BUDGETS, BEFORE_RECEIVERS = RELEASES[:5], RELEASES[:6], RELEASES[:7]
+BEFORE_NOTES = RELEASES[:8]
 # tests/run --all builds only the programs of NEWEST. older_releases.py needs the others.
 *OLDER, NEWEST = RELEASES
 

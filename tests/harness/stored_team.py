@@ -2,19 +2,24 @@
 
 It has a budget, a ledger, a dismissal, a workbook with decisions, and a conversation that began
 before the third model joined. Since b97075aa, it also has a limit for one member, and a table and a
-clone with an open finding from before the third model.
+clone with an open finding from before the third model. Since 5bc09267, it also has a reply with
+notes, a table and a clone with omitted members, and a node's backup with its files.
 """
 
+import contextlib
 import hashlib
 import json
 import subprocess
+from unittest import mock
 
 from exit_statuses import FINDINGS
 from finders import finding
+from http_cluster import question
 from labellers import Labellers
 from programs import wait_until
-from releases import BEFORE_RECEIVERS, PREVIOUS, edit
+from releases import BEFORE_NOTES, BEFORE_RECEIVERS, PREVIOUS, edit
 from stored_reviews import as_finders
+from stored_work import chat
 from up_home import Home
 from workbooks import openpyxl
 
@@ -29,6 +34,8 @@ KEYS = {
 }
 BATCH = ("batch", "tickets.csv", "--prompt", "{text}", "--labels", "bug,other", "--out", "out.xlsx")
 EARLY_BATCH = ("batch", "early.csv", *BATCH[2:-1], "early-out.csv")
+TRIAL_BATCH = ("batch", "trial.csv", *BATCH[2:-1], "trial-out.csv")
+BACKED_UP = "nodes/node4"
 GATE = ("--fail-on=major", "--json")
 # By id. Row 0 has left the input, and no run has read the decision of row 2.
 DECISIONS = {"a0": "other", "a1": "bug", "a2": "other", "a3": None}
@@ -106,6 +113,30 @@ def leave_limit_of_member(home):
     return {"ask beyond a limit": home.ask("--no-history", "--wait-for-all", "--node", last["url"])}
 
 
+def leave_omitted_members(home):
+    """A table and a clone have begun with a choice of the first member."""
+    write_tickets(home, range(20, 22), "trial.csv")
+    home.run(*TRIAL_BATCH, "--limit", 1, "--members", "alice")
+    subprocess.run(["git", "init", "-q", "--template=", home.path / "tried"], check=True)
+    (home.path / "tried/db.py").write_text("try_out(x)\n")
+    review(home, "--members", "alice", words="", clone="tried")
+    return {
+        "batch with omitted members": home.json(*TRIAL_BATCH),
+        "review with omitted members": json.loads(review(home, "--json", words="", clone="tried")),
+    }
+
+
+def leave_notes(home):
+    """The answer ends inside a block of code, so the node closes it before the notes."""
+    answer = {"role": "assistant", "content": "Run this:\n\n```sh\nmake"}
+    node = home.json("up", "--no-test")["nodes"][0]
+    with contextlib.ExitStack() as patches:
+        for server in home.servers:
+            patches.enter_context(mock.patch.object(server, "answer_to", lambda *_: answer))
+        reply = chat(node, question("How?", model="decent-notes", wait_for_all=True))
+    return {"answer": answer["content"], "reply": reply["choices"][0]["message"]["content"]}
+
+
 def leave_keys(home):
     for name, options in KEYS.items():
         home.run("access", "add", name, *options, "--out", f"{name}.key")
@@ -130,6 +161,8 @@ def leave(home, release):
     """Starts the council, and returns the outputs of the commands."""
     home.up(*MODELS[:2], "--budget=5")
     outputs = {} if release in BEFORE_RECEIVERS else leave_receivers(home)
+    if release not in BEFORE_NOTES:
+        outputs |= leave_omitted_members(home) | {"notes": leave_notes(home)}
     reviewed = leave_dismissal(home)  # a review also begins a conversation
     home.run("ask", QUESTIONS[0], "--wait-for-all")
     home.up("--add", MODELS[2])
@@ -142,12 +175,16 @@ def leave(home, release):
         "access ls": leave_keys(home),
         "ask with a key": home.ask("--no-history", "--wait-for-all", *key("dana")),
     }
-    return outputs | {"usage": settled_usage(home)}
+    outputs["usage"] = settled_usage(home)
+    if release not in BEFORE_NOTES:
+        node = "--dir", home.council / BACKED_UP
+        outputs["backup"] = home.json("backup", *node, "--out", home.path / "backup")
+    return outputs
 
 
 def move(home, stored_path):
     """The folders of a repository's records are named after its path."""
-    for clone in "project", "gated":
+    for clone in "project", "gated", "tried":
         old, new = (
             hashlib.sha256(f"{path}/{clone}/.git".encode()).hexdigest()[:32]
             for path in (stored_path, home.path)

@@ -5,6 +5,7 @@ import unittest
 import quickstart_script
 import test_old_clients
 import test_previous_version
+import test_return_beside_release
 import test_review_release
 import test_roster_versions
 import test_spending_beside_release
@@ -22,6 +23,7 @@ from releases import (
     WITH_GUARD,
     WITH_HISTORY,
     WITH_HTTP,
+    WITH_RECEIVERS,
     WITH_REVIEWS,
     WITH_UP,
     OldCouncil,
@@ -160,6 +162,22 @@ class TablesWithoutReceivers(test_tables_of_release.TablesOfRelease):
 
 class ClonesWithoutReceivers(test_review_release.Release):
     release, masks_password = WITH_BUDGETS, False
+
+
+class SameProtocolWithReceivers(test_previous_version.SameProtocol):
+    release = WITH_RECEIVERS
+
+
+class WithoutRecovery(test_return_beside_release.MixedCouncil):
+    release, complete_peers = WITH_RECEIVERS, ["alice"]
+
+
+class TablesWithoutFolders(test_tables_of_release.TablesOfRelease):
+    release = WITH_RECEIVERS
+
+
+class ClonesWithoutFolders(test_review_release.Release):
+    release = WITH_RECEIVERS
 
 
 class WithoutHistory(unittest.TestCase):

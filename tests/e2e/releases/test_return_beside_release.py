@@ -1,4 +1,4 @@
-"""Nodes of release 0.7 decide and catch up beside new ones, and both read each other's backups."""
+"""Nodes of the last release catch up beside new ones, and both read each other's backups."""
 
 import shutil
 import unittest
@@ -6,11 +6,11 @@ import unittest
 from audits import audit
 from fake_model import FakeModel
 from programs import decentctl_json
-from releases import PRESENT, OldCouncil, Release
+from releases import NEWEST, PRESENT, OldCouncil
 
 
 class MixedCouncil(unittest.TestCase):
-    release = Release("b97075aa")
+    release, complete_peers = NEWEST, ["alice", "bob", "carol"]
 
     def test_each_release_catches_up_and_restores_the_backup_of_the_other(self):
         with FakeModel() as models, OldCouncil(self.release, models) as cluster:
@@ -34,8 +34,9 @@ class MixedCouncil(unittest.TestCase):
                 node.start("--accept-lost-database")
             cluster.wait_linked(cluster.nodes)
             report = decentctl_json("rounds", "recover", "--dir", dave.directory)
-            self.assertEqual([one["name"] for one in report["peers"] if one["complete"]], ["alice"])
-            self.assertFalse(report["complete"])
+            complete = [one["name"] for one in report["peers"] if one["complete"]]
+            self.assertEqual(complete, self.complete_peers)
+            self.assertEqual(report["complete"], len(complete) == len(report["peers"]))
             cluster.agreed(rounds)
             self.assertFalse(cluster.peers(carol)["dave"]["faults"])
             self.assertEqual(audit(cluster)["rounds"], 2)

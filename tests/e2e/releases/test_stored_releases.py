@@ -25,6 +25,7 @@ from releases import (
     WITH_GUARD,
     WITH_HISTORY,
     WITH_HTTP,
+    WITH_NOTES,
     WITH_RECEIVERS,
     WITH_REVIEWS,
     WITH_UP,
@@ -104,6 +105,9 @@ class StoredReleases(unittest.TestCase):
     def test_b97075aa(self):
         self.check(WITH_RECEIVERS)
 
+    def test_5bc09267(self):
+        self.check(WITH_NOTES)
+
     def test_the_home_folder_of_37bc397(self):
         self.check_home(WITH_UP)
 
@@ -121,6 +125,9 @@ class StoredReleases(unittest.TestCase):
 
     def test_the_home_folder_of_b97075aa(self):
         self.check_reviews(*self.check_home(WITH_RECEIVERS, OPENAI_API_KEY=""))
+
+    def test_the_home_folder_of_5bc09267(self):
+        self.check_reviews(*self.check_home(WITH_NOTES, OPENAI_API_KEY=""))
 
     def check_reviews(self, home, council):
         stored = json.loads((home.path / "reviews.json").read_text())

@@ -1,6 +1,9 @@
 """A team's files of earlier releases open whole. The releases' programs are not needed."""
 
 import json
+import pathlib
+import shutil
+import subprocess
 import types
 import unittest
 
@@ -10,7 +13,8 @@ from exit_statuses import FINDINGS, REFUSED
 from fake_model import text_of
 from http_cluster import CHAT, question
 from interface import fields
-from releases import WITH_BUDGETS, WITH_RECEIVERS
+from programs import program, wait_until
+from releases import WITH_BUDGETS, WITH_NOTES, WITH_RECEIVERS
 from stored_team import GATE, key, review
 from team_keys import KeyClient
 from workbooks import first_sheet
@@ -137,6 +141,60 @@ class WithReceivers(StoredTeam):
         (clone / "db.py").write_text("run(checked(x))\n")
         review(self.home, *GATE, words="", clone=clone)
         self.assertEqual(self.called(), [True, True, False])
+
+
+class WithNotes(WithReceivers):
+    release = WITH_NOTES
+
+    def test_a_history_loses_its_stored_notes(self):
+        notes = self.stored["notes"]
+        self.assertNotEqual(notes["reply"], notes["answer"])
+        reply = {"role": "assistant", "content": notes["reply"]}
+        ask = "POST", CHAT, question("How?", reply, "And?", wait_for_all=True)
+        self.assertEqual(self.client("me", self.nodes[0]).outcome(*ask)[0], 200)
+        heard = self.home.servers[0].last_question["messages"]
+        self.assertEqual(text_of(heard[-2]), notes["answer"])
+
+    def test_omitted_members_still_await_a_decision(self):
+        stored_team.write_tickets(self.home, range(20, 23), "trial.csv")
+        (self.home.path / "tried/db.py").write_text("try_out(y)\n")
+        for command, now in (
+            ("batch", self.home.json(*stored_team.TRIAL_BATCH)),
+            ("review", json.loads(review(self.home, "--json", words="", clone="tried"))),
+        ):
+            self.check_output(f"{command} with omitted members", now)
+            self.assertEqual([one["name"] for one in now["omitted_members"]], ["bob"])
+        self.assertEqual(self.called(), [True, False, False])
+
+    def test_the_moved_folder_is_no_choice_of_the_later_model(self):
+        stored_team.write_tickets(self.home, range(10, 13), "early.csv")
+        self.home.run(*stored_team.EARLY_BATCH, "--dir", self.home.council)
+        self.assertEqual(self.called(), [True, True, False])
+        (self.home.path / "gated/other.py").write_text("y = 1\n")
+        self.home.servers[0].requests.clear()
+        review(self.home, "--dir", self.home.council, words="", clone="gated")
+        self.assertEqual(self.called(), [True, True, False])
+
+    def test_a_backup_and_its_secrets_restore_a_node(self):
+        home, backup = self.home, self.home.path / "backup"
+        folder, url = home.council / stored_team.BACKED_UP, self.nodes[-1]["url"]
+        proofs = stored_home.proof_digests(home, self.nodes[-1])
+        home.run("down")
+        names = [pathlib.Path(one).name for one in self.stored["backup"]["secret_files"]]
+        lost = folder.rename(home.path / "lost")
+        shutil.copytree(backup / "files", folder)
+        shutil.copytree(backup, folder / "data")
+        for name in names:
+            shutil.copy(lost / name, folder)
+        command = [program("decentd"), "--config", folder / "node.yaml", "--accept-lost-database"]
+        with subprocess.Popen(command, env=home.variables, stderr=subprocess.DEVNULL) as node:
+            try:
+                listing = "rounds", "ls", "--node", url
+                wait_until(lambda: home.run(*listing, expect=None).returncode == 0, "it starts")
+                self.assertEqual(stored_home.proof_digests(home, self.nodes[-1]), proofs)
+                home.run(*listing, *key("gone"), expect=REFUSED)
+            finally:
+                node.kill()
 
 
 if __name__ == "__main__":
