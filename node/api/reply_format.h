@@ -11,8 +11,9 @@
 
 namespace decentd {
 
-// The events of one stream, in this order: Accepted, then Waiting and Progress as often as needed,
-// then Decided or Failed. They are never comments, because some clients ignore comments.
+// The events of one stream, in this order: Accepted, each Progress, each Text, then Decided or
+// Failed. Waiting can stand between them. They are never comments, because some clients ignore
+// comments.
 class StreamFormat {
  public:
   virtual ~StreamFormat() = default;
@@ -20,6 +21,9 @@ class StreamFormat {
   virtual std::string Waiting() = 0;
   // Further text in the API's channel for reasoning.
   virtual std::string Progress(const std::string& text) = 0;
+  // Further text of the answer, before the round has ended.
+  virtual std::string Text(std::string_view more) = 0;
+  // REQUIRES: the message begins with all of that text, and is then no refusal.
   virtual std::string Decided(const RoundResult& result) = 0;
   virtual std::string Failed(const ApiError& error) = 0;
 };

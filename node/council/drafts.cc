@@ -47,10 +47,10 @@ void DraftBoard::RequestWith(const void* owner, RequestDraft request) {
   if (request) requests_.emplace(owner, std::move(request));
 }
 
-void DraftBoard::Expect(const RoundId& round, const std::vector<std::string>& members) {
-  if (members.size() == 1) {
+void DraftBoard::Expect(const RoundId& round, const Query& query) {
+  if (query.members.size() == 1) {
     const std::lock_guard lock(requests_mutex_);
-    for (const auto& [owner, request] : requests_) request(round, members.front());
+    for (const auto& [owner, request] : requests_) request(round, query);
   }
   const std::lock_guard lock(mutex_);
   expected_.push_back(round);

@@ -24,10 +24,9 @@ struct Draft {
 class DraftBoard : public std::enable_shared_from_this<DraftBoard> {
  public:
   // A client will watch the round. Call it before the question is submitted.
-  // `members`: the query's choice.
-  void Expect(const RoundId& round, const std::vector<std::string>& members = {});
+  void Expect(const RoundId& round, const Query& query = {});
   // Expect calls `request` for each round with one member. An empty function removes the owner's.
-  using RequestDraft = std::function<void(const RoundId& round, const std::string& member)>;
+  using RequestDraft = std::function<void(const RoundId& round, const Query& query)>;
   void RequestWith(const void* owner, RequestDraft request);
   // Receives the whole text that one node's model has written so far. Empty unless the round is
   // expected, so that other calls of the model need no stream.

@@ -37,9 +37,9 @@ void DraftRelay::SendWith(Send send) {
   send_ = std::move(send);
 }
 
-bool DraftRelay::SendTo(NodeIndex peer, std::string notice) {
+bool DraftRelay::SendTo(NodeIndex peer, std::string notice, bool firm) {
   const std::lock_guard lock(send_mutex_);
-  return send_ && send_(peer, std::move(notice));
+  return send_ && send_(peer, std::move(notice), firm);
 }
 
 bool DraftRelay::Receive(NodeIndex peer, std::string_view notice) {
@@ -73,14 +73,14 @@ void DraftRelay::Show(Awaited& awaited) {
   awaited.show(awaited.text);
 }
 
-void DraftRelay::Request(const RoundId& round, NodeIndex member) {
+void DraftRelay::Request(const RoundId& round, NodeIndex member, bool firm) {
   {
     const std::lock_guard lock(mutex_);
     if (std::ranges::count(awaited_, round, &Awaited::round) > 0) return;
     awaited_.push_back({round, member, std::chrono::steady_clock::now()});
     if (awaited_.size() > kMaxRelayedRounds) awaited_.pop_front();
   }
-  SendTo(member, DraftRequest(round));
+  SendTo(member, DraftRequest(round), firm);
 }
 
 void DraftRelay::OnEvent(const RoundId& round, const RoundEvent& event) {

@@ -24,7 +24,8 @@ class DraftRelay : public std::enable_shared_from_this<DraftRelay> {
  public:
   static constexpr std::string_view kStart = "draft\n";  // of its notices
   static constexpr size_t kMaxTextBytes = 128 << 10;     // more than a client receives
-  using Send = std::function<bool(NodeIndex peer, std::string notice)>;
+  // `firm`: only to a peer that never takes back the text of a solo.
+  using Send = std::function<bool(NodeIndex peer, std::string notice, bool firm)>;
 
   explicit DraftRelay(std::shared_ptr<DraftBoard> board) : board_(std::move(board)) {}
 
@@ -34,7 +35,7 @@ class DraftRelay : public std::enable_shared_from_this<DraftRelay> {
   bool Receive(NodeIndex peer, std::string_view notice);
 
   // At the watching node. The board must expect the round, and receive each event afterwards.
-  void Request(const RoundId& round, NodeIndex member);
+  void Request(const RoundId& round, NodeIndex member, bool firm = false);
   void OnEvent(const RoundId& round, const RoundEvent& event);
 
   // At the round's only member. Extends `own`, which can be empty, to the peers that have asked.
@@ -50,7 +51,7 @@ class DraftRelay : public std::enable_shared_from_this<DraftRelay> {
     TextSoFar show{};  // empty until the round runs here
   };
 
-  bool SendTo(NodeIndex peer, std::string notice);
+  bool SendTo(NodeIndex peer, std::string notice, bool firm = false);
   static void Show(Awaited& awaited);
 
   const std::shared_ptr<DraftBoard> board_;

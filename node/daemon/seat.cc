@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/council/policies/solo.h"
 #include "node/config/roster_file.h"
 #include "node/daemon/clock_offset.h"
 #include "node/daemon/model_config.h"
@@ -180,12 +181,13 @@ absl::StatusOr<std::unique_ptr<Seat>> Seat::Take(
 }
 
 void Seat::StartRelay() {
-  relay_->SendWith([this](NodeIndex peer, std::string notice) {
-    return links_->SendNotice(peer, std::move(notice), NoticeFeature::kDraft);
+  relay_->SendWith([this](NodeIndex peer, std::string notice, bool firm) {
+    return links_->SendNotice(peer, std::move(notice),
+                              firm ? NoticeFeature::kFirmDraft : NoticeFeature::kDraft);
   });
-  drafts_->RequestWith(this, [this](const RoundId& round, const std::string& name) {
-    const std::optional<NodeIndex> member = roster_.FindName(name);
-    if (member && member != self_) relay_->Request(round, *member);
+  drafts_->RequestWith(this, [this](const RoundId& round, const Query& query) {
+    const std::optional<NodeIndex> member = roster_.FindName(query.members.front());
+    if (member && member != self_) relay_->Request(round, *member, IsSolo(query));
   });
 }
 

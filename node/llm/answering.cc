@@ -38,8 +38,12 @@ ModelCall MakeAnswerCall(AnswerRequest request, const std::string& system_prompt
   const std::vector<ChatMessage>& messages = call.asked->messages;
   if (messages.empty() || messages[0].role != "system") call.system_prompt = system_prompt;
   // Half a call or half a JSON value is of no use to a reader, and many servers cannot stream them.
-  if (call.asked->offer.tools.empty() && call.asked->sampling.response_format.empty()) {
+  // Firm text streams beside tools too, because chat programs offer some with each message.
+  const ToolOffer& offer = call.asked->offer;
+  const bool expects_text = offer.tools.empty() || (request.firm && offer.use != ToolUse::kRequired);
+  if (request.on_text && expects_text && call.asked->sampling.response_format.empty()) {
     call.on_text = std::move(request.on_text);
+    call.firm = request.firm;
   }
   return call;
 }

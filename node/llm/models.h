@@ -39,6 +39,9 @@ struct AnswerRequest {
   std::shared_ptr<const Conversation> conversation;
   CallSchedule schedule{};
   TextSoFar on_text{};  // set if somebody watches; a backend can ignore it
+  // The watcher cannot take text back. Each text for `on_text` therefore continues the previous
+  // one, and so does the answer.
+  bool firm = false;
 };
 
 struct CandidateAnswer {

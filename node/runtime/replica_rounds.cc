@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/council/policies/solo.h"
 #include "node/codec/peer_codec.h"
 #include "node/core/candidates.h"
 #include "node/core/nonce_marks.h"
@@ -181,7 +182,8 @@ void Replica::CallModels(OpenRound& open, const Effects& effects) {
     const std::shared_ptr<const Conversation> conversation =
         IsCheck(*round.query()) ? WithoutLastMessage(*round.query()) : round.query().shared();
     out_.Call(action::StartAnswer{
-        {round.id(), conversation, ScheduleOf(open, Phase::kAnswer)},
+        {round.id(), conversation, ScheduleOf(open, Phase::kAnswer), /*on_text=*/{},
+         /*firm=*/IsSolo(*round.query())},
         open.allowed.answer, round.query()->members.size() == 1});
   }
   for (NodeIndex author : effects.prepare) {

@@ -45,6 +45,7 @@ EncodedFrame Greeting(const LinkOptions& options) {
   hello.add_features(kPiecesFeature);
   hello.add_features(kNoticesFeature);
   hello.add_features(kDraftsFeature);
+  hello.add_features(kFirmDraftsFeature);
   hello.add_features(kArchiveFeature);
   return EncodeFrame(frame);
 }

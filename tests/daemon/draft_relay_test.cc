@@ -11,9 +11,9 @@ class DraftRelayTest : public testing::Test {
 
   DraftRelayTest() {
     watcher_->SendWith(
-        [&](NodeIndex, const auto& bytes) { return member_->Receive(kWatcher, bytes); });
+        [&](NodeIndex, const auto& bytes, bool) { return member_->Receive(kWatcher, bytes); });
     member_->SendWith(
-        [&](NodeIndex, const auto& bytes) { return watcher_->Receive(sender_, bytes); });
+        [&](NodeIndex, const auto& bytes, bool) { return watcher_->Receive(sender_, bytes); });
     board_->Expect(round_);
     watcher_->Request(round_, kMember);
     write_ = member_->WithWatchers(round_, nullptr);

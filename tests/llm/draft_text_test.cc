@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <random>
 #include <string>
 #include <vector>
@@ -18,10 +19,10 @@ constexpr std::string_view kSpoken = "Paris is 3 < 4 [km] away.";
 // A chunk can end after each character.
 void ExpectOnlyTheAnswer(const std::string& reply, bool begins_in_thought = false) {
   for (size_t size = 0; size <= reply.size(); ++size) {
-    const std::string draft = DraftText(Utf8Prefix(reply, size), begins_in_thought);
+    const std::string draft = DraftText(Utf8Prefix(reply, size), {begins_in_thought});
     ASSERT_TRUE(kSpoken.starts_with(draft)) << reply.substr(0, size) << "\nshows: " << draft;
   }
-  EXPECT_EQ(DraftText(reply, begins_in_thought), kSpoken);
+  EXPECT_EQ(DraftText(reply, {begins_in_thought}), kSpoken);
 }
 
 TEST(DraftText, NoBeginningOfAReplyShowsAThoughtOrMarkup) {
@@ -57,6 +58,72 @@ TEST(DraftText, AModelWhoseTemplateOpensTheThoughtIsRecognised) {
   }
 }
 
+TEST(DraftText, TextBeforeACallAppearsButNotTheCall) {
+  const DraftRules rules{.has_tools = true};
+  EXPECT_EQ(DraftText("I look it up.\n<tool_call>{\"name\"", rules), "I look it up.");
+  EXPECT_EQ(DraftText("I look it up.\nAction", rules), "I look it up.");
+  for (const char* text : {"A cat", "```python\nprint(1)", "[The manual](url) says"}) {
+    EXPECT_EQ(DraftText(text, rules), text);
+  }
+}
+
+std::string RandomReply(std::mt19937& random) {
+  constexpr std::array kStarts{"",
+                               "\n\n",
+                               "    ",
+                               "<think>Hm. END</think>\n",
+                               "assistant\n\n",
+                               "[THINK]Hm.[/THINK]",
+                               "<|im_start|>assistant\n"};
+  constexpr std::array kWords{"Grüße",      "3 < 4", "[km]", "中文。", "\n\n", "EN", "END",    "E",
+                              "`</think>`", "```",   "A",    "t.",     "Q:",   "{}", "Action:"};
+  constexpr std::array kEnds{"", "<|im_end|>",
+                             "\n<tool_call>{\"name\": \"now\", \"arguments\": {}}</tool_call>",
+                             "\n[TOOL_CALLS][{\"name\": \"now\", \"arguments\": {}}]",
+                             "\nfunctools[{\"name\": \"now\", \"arguments\": {}}]"};
+  constexpr std::array kCalls{"{\"name\": \"now\", \"arguments\": {}}", "[now()]",
+                              "```json\n[{\"name\": \"now\", \"arguments\": {}}]\n```"};
+  const auto any = [&](const auto& texts) { return texts[random() % texts.size()]; };
+  std::string reply = any(kStarts);
+  if (random() % 10 == 0) return reply + any(kCalls);
+  reply += "So";
+  for (size_t words = random() % 12; words > 0; --words) {
+    reply += random() % 3 > 0 ? " " : "";
+    reply += any(kWords);
+  }
+  return reply + any(kEnds);
+}
+
+TEST(DraftText, EachDraftOfARandomReplyBeginsItsAnswer) {
+  std::mt19937 random(106);
+  int with_text = 0;
+  for (int run = 0; run < 400; ++run) {
+    const auto conversation = std::make_shared<Conversation>();
+    if (run % 2 == 0) conversation->sampling.stop = {"END", "\n\nQ:", "4 [k"};
+    if (run % 3 > 0) conversation->offer.tools = {{"now", "", "{}"}};
+    ModelCall call;
+    call.conversation = conversation;
+    const DraftRules rules{.stop = conversation->sampling.stop, .has_tools = run % 3 > 0};
+    const std::string reply = RandomReply(random);
+    const auto cleaned = CleanReply(call, {.text = reply});
+    ASSERT_TRUE(std::holds_alternative<Completion>(cleaned)) << reply;
+    const std::string_view answer = Trim(std::get<Completion>(cleaned).text);
+    for (size_t size = 0; size <= reply.size(); ++size) {
+      const std::string draft = DraftText(Utf8Prefix(reply, size), rules);
+      ASSERT_TRUE(answer.starts_with(Trim(draft))) << reply << "\nshows: " << draft;
+    }
+    with_text += DraftText(reply, rules).empty() ? 0 : 1;
+  }
+  EXPECT_GT(with_text, 340);
+}
+
+TEST(AnswerAfterDraft, BeginsWithTheDraftAndRepeatsNoWord) {
+  EXPECT_EQ(AnswerAfterDraft("Paris", "\n\nParis is far."), "Paris is far.");
+  EXPECT_EQ(AnswerAfterDraft("  x = 1", "x = 12"), "  x = 12");
+  EXPECT_EQ(AnswerAfterDraft("I look.", ""), "I look.");
+  EXPECT_EQ(AnswerAfterDraft("Sure.", "Paris."), "Sure.\n\nParis.");
+}
+
 TEST(StreamedDraft, PacketsCanEndAnywhere) {
   std::string stream = ": waiting\r\n\r\n";
   for (const char* part : {"<thi", "nk>Secret.</th", "ink>Gr", "üße, ", "Paris."}) {
@@ -65,8 +132,9 @@ TEST(StreamedDraft, PacketsCanEndAnywhere) {
   std::mt19937 random(47);
   for (int run = 0; run < 50; ++run) {
     std::vector<std::string> shown;
-    StreamedDraft draft(
-        openai::Format(), [&](std::string_view text) { shown.emplace_back(text); }, "", false);
+    ModelCall call;
+    call.on_text = [&](std::string_view text) { shown.emplace_back(text); };
+    StreamedDraft draft(openai::Format(), call, "", false);
     Clock::time_point now;
     for (size_t at = 0, size = 0; at < stream.size(); at += size) {
       size = 1 + random() % 90;

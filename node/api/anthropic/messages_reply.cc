@@ -81,13 +81,18 @@ class MessageStream final : public StreamFormat {
     return Start({{"type", "thinking"}, {"thinking", ""}, {"signature", ""}}) + delta;
   }
 
+  std::string Text(std::string_view more) override {
+    if (more.empty()) return "";
+    std::string events = EndProgress();
+    if (sent_bytes_ == 0) events += Start({{"type", "text"}, {"text", ""}});
+    sent_bytes_ += more.size();
+    return events + Delta("text_delta", "text", std::string(more));
+  }
+
   std::string Decided(const RoundResult& result) override {
     std::string events = EndProgress();
-    if (!result.message.content.empty()) {
-      events += Start({{"type", "text"}, {"text", ""}});
-      events += Delta("text_delta", "text", result.message.content);
-      events += Stop();
-    }
+    events += Text(std::string_view(result.message.content).substr(sent_bytes_));
+    if (sent_bytes_ > 0) events += Stop();
     for (const ToolCall& call : result.message.tool_calls) {
       Json block = ToolUseHead(call);
       block["input"] = Json::object();
@@ -121,7 +126,7 @@ class MessageStream final : public StreamFormat {
 
   // The format requires a signature. The node never reads it.
   std::string EndProgress() {
-    if (!thinking_) return "";
+    if (!std::exchange(thinking_, false)) return "";
     const std::string signature = Delta("signature_delta", "signature", "progress");
     return signature + Stop();
   }
@@ -129,6 +134,7 @@ class MessageStream final : public StreamFormat {
   const std::string model_;
   const uint64_t input_tokens_;
   size_t index_ = 0;  // of the open or the next block
+  size_t sent_bytes_ = 0;
   bool thinking_ = false;
 };
 

@@ -13,6 +13,7 @@
 #include "node/api/ask/cancelling.h"
 #include "node/api/ask/cost_warnings.h"
 #include "node/api/ask/guard_warnings.h"
+#include "node/api/ask/live_text.h"
 #include "node/api/ask/member_warnings.h"
 #include "node/api/ask/progress.h"
 #include "node/api/ask/question.h"
@@ -46,6 +47,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   void Start(RequestReader reader) {
     exchange_->OnEnd([self = shared_from_this()] {
       self->subscription_.reset();
+      self->drafts_.reset();
       self->CancelIfLeft();
     });
     exchange_->OnStop([self = shared_from_this()] {
@@ -114,11 +116,18 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     return access_.repeated->Join(key, exchange_);
   }
 
+  // The Stop of most chat programs only closes the stream.
+  bool HasLeftForGood() {
+    if (access_.limits->LimitsOf(client_).cancel_on_disconnect) return exchange_->hung_up();
+    if (!streams_solo_) return false;
+    return round_ && !only_reads_ ? exchange_->hung_up() : exchange_->gone();
+  }
+
   void CancelIfLeft() {
-    if (finished_ || !rounds_ || !access_.limits->LimitsOf(client_).cancel_on_disconnect) return;
-    if (!exchange_->hung_up() || rounds_->cancelled()) return;
+    if (finished_ || !rounds_ || !HasLeftForGood() || rounds_->cancelled()) return;
     // Under an older roster, the round continues, so a repeated request must still share it.
-    if (access_.roster().Allows(Feature::kCancellation)) CancelOwnRound(access_, rounds_->Cancel());
+    if (!access_.roster().Allows(Feature::kCancellation)) return;
+    CancelOwnRound(access_, rounds_->CancelIfUnwanted());
   }
 
   void Read(RequestReader reader, const PdfReader& read_pdf) {
@@ -138,10 +147,15 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
       });
     }
     AddPolicies(access_, client_, request);
-    OnExchange([this, warnings = GuardWarnings(request, request.approval),
-                notice = NoticeToUser(request)] {
+    const std::string notice = NoticeToUser(request);
+    const std::optional<LiveText> live = LiveText::For(request, notice);
+    watched_ = live || WantsDrafts(exchange_->request());
+    OnExchange([this, warnings = GuardWarnings(request, request.approval), notice, live,
+                streams_solo = IsSolo(request) && request.stream] {
       warnings_ = warnings;
       notice_ = notice;
+      live_ = live;
+      streams_solo_ = streams_solo;
     });
     const CostLimits limits = request.cost_limits;
     Inquiry inquiry(std::exchange<InquiryRequest>(request, {}), &roster);
@@ -189,8 +203,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     };
     if (exchange_->gone() || !rounds->Claim(number, follow)) return;
     const std::optional<RoundId> sent =
-        Ask(access_, roster, client_, std::move(step), /*one_round=*/false, rounds,
-            WantsDrafts(exchange_->request()));
+        Ask(access_, roster, client_, std::move(step), /*one_round=*/false, rounds, watched_);
     OnExchange([this, number, sent] {
       if (settled_ == number) inquiry_->Sent(sent);
     });
@@ -217,7 +230,27 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
         });
     if (!subscription.ok()) return FailToRead(subscription.status());
     subscription_ = *std::move(subscription);
+    if (live_) WatchDrafts(round);
   }
+
+  void WatchDrafts(const RoundId& round) {
+    drafts_ = access_.drafts->Watch(
+        round, [weak = weak_from_this(), exchange = exchange_](const Draft& draft) {
+          exchange->Post([weak, draft] {
+            if (const auto self = weak.lock()) self->ShowDraft(draft);
+          });
+        });
+  }
+
+  void ShowDraft(const Draft& draft) {
+    if (finished_ || !drafts_) return;
+    const std::string more = live_->Add(draft);
+    if (more.empty()) return;
+    progress_.reset();  // it has its place before the text
+    exchange_->Write(request_.stream->Text(more));
+  }
+
+  bool has_sent_text() const { return live_ && live_->begun(); }
 
   // Events have the id of the round with the answer. If a second round can follow, they wait for
   // the result. Progress cannot wait, so it gets an alias. Clients reject an id that changes.
@@ -272,9 +305,14 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     }
     if (!proof.ok()) return FailToRead(proof.status());
     if (progress_) ShowProgress(ProgressLines::Last(**proof));
+    drafts_.reset();
     std::optional<Step> step = inquiry_->Next(*proof);
-    complete_ = !step;
-    if (!step) return Deliver(*inquiry_->Result());
+    // Another round would write another text.
+    complete_ = !step || has_sent_text();
+    if (complete_) {
+      const std::optional<InquiryResult> result = inquiry_->Result();
+      return Deliver(result ? *result : ResultOfOneRound(*proof));
+    }
     ShowProgress(step->reason + "\n");
     OnWorker([this, step = std::make_shared<Step>(*std::move(step)), number = settled_] {
       Take(access_.roster(), std::move(*step), number, rounds_);
@@ -306,9 +344,11 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
     }
     const Json failing = MemberWarnings(StatusFor(access_, client_), *proof);
     warnings_.insert(warnings_.end(), failing.begin(), failing.end());
+    if (const auto cut = live_ ? live_->CutWarning(result) : std::nullopt) warnings_.push_back(*cut);
+    const OnWithheld on_withheld = has_sent_text() ? OnWithheld::kError : request_.on_withheld;
     const End end = !only_reads_ && exchange_->hung_up() ? End::kLost : End::kReplied;
     try {
-      auto reply = ResultForClient(access_, client_, request_.on_withheld, result, ExtrasOf(result));
+      auto reply = ResultForClient(access_, client_, on_withheld, result, ExtrasOf(result));
       if (auto* answer = std::get_if<RoundResult>(&reply)) {
         std::string& text = answer->message.content.insert(0, notice_);
         if (request_.with_notes) text = WithNotes(std::move(text), ReportOf(result));
@@ -317,6 +357,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
       if (auto* error = std::get_if<ApiError>(&reply); error != nullptr && error->status == 502) {
         error->message += MemberErrorsInWords(failing);
       }
+      if (live_) reply = live_->Check(std::move(reply));
       Finish(reply, proof->aggregate ? end : End::kFailed);
     } catch (const Refused& refused) {  // the format cannot use this result
       Finish(refused.error, End::kFailed);
@@ -394,6 +435,7 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
       exchange_->Reply(std::move(whole));
     }
     subscription_.reset();
+    drafts_.reset();
   }
 
   const ApiAccess& access_;
@@ -407,15 +449,17 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   size_t settled_ = 0;  // steps that the node has accepted or rejected
   std::optional<RoundId> round_, announced_;
   std::optional<ProgressLines> progress_;
+  std::optional<LiveText> live_;
   std::optional<ConfidenceLevel> level_;
   Json warnings_ = Json::array();
   std::string notice_;  // precedes the answer
   bool only_reads_ = false;  // some clients close their half of the connection after the request
-  bool streaming_ = false, finished_ = false;
+  bool watched_ = false;     // the members write drafts; Read sets it before the first Take
+  bool streaming_ = false, streams_solo_ = false, finished_ = false;
   bool complete_ = false;  // the inquiry has taken all its steps
   std::chrono::milliseconds time_left_ = access_.request_timeout;  // after the next tick
   std::function<void()> held_step_;  // waits for a quorum, or for its chosen members
-  std::unique_ptr<Subscription> subscription_;
+  std::unique_ptr<Subscription> subscription_, drafts_;
 };
 
 }  // namespace

@@ -160,7 +160,7 @@ std::optional<RoundId> Accept(const ApiAccess& access, const PublicKey& client,
     return Reject(done, BudgetError(reserved));
   }
   const auto budgets = counts ? access.budgets : nullptr;
-  if (watched) access.drafts->Expect(round, query->members);
+  if (watched) access.drafts->Expect(round, *query);
   // The council may reply after the exchange or the server has ended.
   access.council.Submit(query, [client, round, done, limits = access.limits,
                                 budgets](const absl::StatusOr<RoundId>& taken) {

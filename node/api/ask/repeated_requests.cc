@@ -57,6 +57,22 @@ std::optional<SharedRounds::Sent> SharedRounds::Cancel() {
   return last_;
 }
 
+bool SharedRounds::AddWaiting(const std::shared_ptr<HttpExchange>& exchange) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(exchanges_, [](const auto& one) { return one.expired(); });
+  exchanges_.push_back(exchange);
+  return !cancelled_;
+}
+
+std::optional<SharedRounds::Sent> SharedRounds::CancelIfUnwanted() {
+  const std::lock_guard lock(mutex_);
+  for (const std::weak_ptr<HttpExchange>& one : exchanges_) {
+    if (const auto exchange = one.lock(); exchange && !exchange->hung_up()) return std::nullopt;
+  }
+  cancelled_ = true;
+  return last_;
+}
+
 bool SharedRounds::cancelled() {
   const std::lock_guard lock(mutex_);
   return cancelled_;
@@ -93,6 +109,7 @@ std::shared_ptr<SharedRounds> RepeatedRequests::Join(const RequestKey& key,
     const auto newest = std::prev(last);
     if (key.marked || (abandoned && !newest->second.replied)) joined = newest;
   }
+  if (joined != last && !joined->second.rounds->AddWaiting(waiting)) joined = last;
   if (joined == last) {
     while (first != last) first = first->second.replied ? entries_.erase(first) : std::next(first);
     if (entries_.size() >= kMaxEntries) std::erase_if(entries_, is_old);
@@ -102,6 +119,7 @@ std::shared_ptr<SharedRounds> RepeatedRequests::Join(const RequestKey& key,
       }));
     }
     joined = entries_.emplace(key.digest, Entry{std::make_shared<SharedRounds>(), now});
+    joined->second.rounds->AddWaiting(waiting);
   }
   if (!abandoned || is_lost(*joined)) {
     joined->second.waiting = waiting;

@@ -47,6 +47,11 @@ class SharedRounds {
   std::optional<Sent> OnSent(const Sent& sent);
   std::optional<Sent> Cancel();
   bool cancelled();
+  // Adds a request that waits for the result. False if the inquiry is cancelled.
+  bool AddWaiting(const std::shared_ptr<HttpExchange>& exchange);
+  // As Cancel, unless the client of such a request is still there. A client can repeat its request
+  // before the node notices the end of the first one.
+  std::optional<Sent> CancelIfUnwanted();
 
   // The round that was still open when a request received its failure.
   void SetBlocked(const RoundId& round);
@@ -59,6 +64,7 @@ class SharedRounds {
   std::optional<RoundId> blocked_;
   bool cancelled_ = false;
   std::vector<Submitted> waiting_;  // for the next step
+  std::vector<std::weak_ptr<HttpExchange>> exchanges_;
 };
 
 // Thread-safe. Remembers a bounded number of requests for 30 minutes.

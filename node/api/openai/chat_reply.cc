@@ -84,9 +84,15 @@ class ChatStream final : public StreamFormat {
     return Event(Chunk({{"reasoning_content", text}}));
   }
 
+  std::string Text(std::string_view more) override {
+    sent_bytes_ += more.size();
+    return Event(Chunk({{"content", more}}));
+  }
+
   std::string Decided(const RoundResult& result) override {
     std::string events;
-    for (const std::string_view part : Parts(result.message.content)) {
+    const std::string_view text = result.message.content;
+    for (const std::string_view part : Parts(text.substr(sent_bytes_))) {
       events += Event(Chunk({{TextMember(result), part}}));
     }
     if (!result.message.tool_calls.empty()) {
@@ -125,6 +131,7 @@ class ChatStream final : public StreamFormat {
   const ChatHead head_;
   const bool include_usage_;
   RoundId id_;  // OpenAI's client ends a stream whose id changes
+  size_t sent_bytes_ = 0;
 };
 
 }  // namespace

@@ -49,17 +49,22 @@ Json CallItem(const ToolCall& call, const ToolForm& form, const std::string& id)
   return item;
 }
 
+Json MessageItem(const RoundId& id, const char* status, Json content) {
+  return {{"type", "message"},
+          {"id", Concat("msg_", id.Hex())},
+          {"status", status},
+          {"role", "assistant"},
+          {"content", std::move(content)}};
+}
+
 Json OutputItems(const ResponseHead& head, const RoundResult& result) {
   if (head.compacts) return Json::array({CompactionItem(result)});
   const std::string id = result.id().Hex();
   Json items = Json::array();
   if (!result.message.content.empty()) {
     const bool is_refusal = result.ending == RoundResult::Ending::kRefusal;
-    items.push_back({{"type", "message"},
-                     {"id", Concat("msg_", id)},
-                     {"status", "completed"},
-                     {"role", "assistant"},
-                     {"content", Json::array({ContentPart(result.message.content, is_refusal)})}});
+    const Json part = ContentPart(result.message.content, is_refusal);
+    items.push_back(MessageItem(result.id(), "completed", Json::array({part})));
   }
   for (size_t i = 0; i < result.message.tool_calls.size(); ++i) {
     const ToolCall& call = result.message.tool_calls[i];
@@ -99,6 +104,13 @@ class ResponseStream final : public StreamFormat {
     }
     progress_ += text;
     AddToItem("response.reasoning_summary_text.delta", {{"delta", text}});
+    return std::exchange(events_, "");
+  }
+
+  std::string Text(std::string_view more) override {
+    EndProgress();
+    if (sent_bytes_ == 0) BeginMessage(MessageItem(id_, "in_progress", Json::array()), false);
+    AddText(more);
     return std::exchange(events_, "");
   }
 
@@ -157,6 +169,7 @@ class ResponseStream final : public StreamFormat {
     AddToItem("response.reasoning_summary_text.done", {{"text", progress_}});
     AddToItem("response.reasoning_summary_part.done", {{"part", Summary()}});
     EndItem(ReasoningItem(Json::array({Summary()})));
+    progress_.clear();
   }
 
   static Json Unfinished(Json item, const char* member) {
@@ -165,17 +178,27 @@ class ResponseStream final : public StreamFormat {
     return item;
   }
 
-  void AddMessage(const Json& item) {
-    const Json& part = item["content"][0];
-    const bool is_refusal = part["type"] == "refusal";
-    BeginItem(Unfinished(item, "content"), "content_index");
+  void BeginMessage(const Json& item, bool is_refusal) {
+    BeginItem(item, "content_index");
     AddToItem("response.content_part.added", {{"part", ContentPart("", is_refusal)}});
+  }
+
+  void AddText(std::string_view more) {
+    if (more.empty()) return;
+    sent_bytes_ += more.size();
+    AddToItem("response.output_text.delta", {{"delta", more}, {"logprobs", Json::array()}});
+  }
+
+  void AddMessage(Json item) {
+    const bool is_refusal = item["content"][0]["type"] == "refusal";
+    if (sent_bytes_ == 0) BeginMessage(Unfinished(item, "content"), is_refusal);
+    item["id"] = place_["item_id"];  // a second round can have written the text
+    const Json& part = item["content"][0];
     if (is_refusal) {
       AddToItem("response.refusal.delta", {{"delta", part["refusal"]}});
       AddToItem("response.refusal.done", {{"refusal", part["refusal"]}});
     } else {
-      AddToItem("response.output_text.delta",
-                {{"delta", part["text"]}, {"logprobs", Json::array()}});
+      AddText(part["text"].get<std::string>().substr(sent_bytes_));
       AddToItem("response.output_text.done", {{"text", part["text"]}, {"logprobs", Json::array()}});
     }
     AddToItem("response.content_part.done", {{"part", part}});
@@ -207,7 +230,7 @@ class ResponseStream final : public StreamFormat {
 
   const ResponseHead head_;
   RoundId id_;
-  size_t sequence_ = 0;
+  size_t sequence_ = 0, sent_bytes_ = 0;
   std::string events_;  // not yet returned
   std::string progress_;
   Json output_ = Json::array();  // the finished items

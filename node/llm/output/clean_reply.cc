@@ -82,11 +82,7 @@ SpokenText SpokenPart(const ModelCall& call, const std::string& content) {
   // Calls in thoughts do not count, even if the client requests the thoughts.
   if (call.judge.has_value() || (has_tools && MayHaveCalls(call, content, part.text))) return part;
   if (part.text == content) return part;
-  Tags requested = RequestedTags(call.system_prompt);
-  for (const ChatMessage& message : call.conversation->messages) {
-    requested.merge(RequestedTags(message.content));
-  }
-  return WithoutThoughts(content, requested);
+  return WithoutThoughts(content, TagsRequestedBy(call));
 }
 
 std::optional<ReplyProblem> CleanCalls(const Conversation& conversation, RawReply& reply,
@@ -125,6 +121,14 @@ ReplyProblem EmptyReply(const RawReply& reply) {
 }
 
 }  // namespace
+
+Tags TagsRequestedBy(const ModelCall& call) {
+  Tags requested = RequestedTags(call.system_prompt);
+  for (const ChatMessage& message : call.conversation->messages) {
+    requested.merge(RequestedTags(message.content));
+  }
+  return requested;
+}
 
 Ending ReadEnding(const std::string& reason, Ending unknown) {
   static const struct {

@@ -8,6 +8,7 @@
 
 #include "node/llm/backend.h"
 #include "node/llm/output/citations.h"
+#include "node/llm/output/thoughts.h"
 
 namespace decentd::llm {
 
@@ -55,6 +56,9 @@ struct ReplyProblem {
   std::string detail;  // for people, on one line
   AbstainCause cause = AbstainCause::kOther;
 };
+
+// RequestedTags of all that the model reads.
+Tags TagsRequestedBy(const ModelCall& call);
 
 // Removes thoughts, reads and checks tool calls, applies `stop`, and extracts the requested JSON. A
 // judgement keeps its thoughts, because the score parser can distinguish them from quotations.

@@ -223,7 +223,9 @@ bool MayOpenThoughtInWords(std::string_view start) {
   const auto fits = [&](std::string_view words) {
     return start.starts_with(words) || words.starts_with(start);
   };
-  return fits(kThoughtInWords.open) || fits(kBareAnalysis);
+  // The other two words begin a header or a channel whose markers the server has removed.
+  return fits(kThoughtInWords.open) || fits(kBareAnalysis) || fits("commentary to=") ||
+         fits("assistant\n\n");
 }
 
 std::optional<std::string_view> AfterThoughts(std::string_view reply, bool may_be_open,

@@ -27,7 +27,7 @@ SpokenText WithoutThoughts(std::string_view reply, const Tags& requested = {});
 
 // For an unfinished reply. Whether it begins with a tag whose end it has at most mentioned.
 bool HasOpenThought(std::string_view start);
-// Whether it is, or can become, a thought that has no tags.
+// Whether it is, or can become, a thought or a header that has no tags.
 bool MayOpenThoughtInWords(std::string_view start);
 
 // The text after the thoughts at the start of the reply. No result if a thought has no end.

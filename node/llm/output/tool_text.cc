@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "node/llm/output/draft_text.h"
 #include "node/llm/output/element_calls.h"
 #include "node/llm/output/json_calls.h"
 #include "node/json/json_text.h"
@@ -195,6 +196,18 @@ size_t FindCallMarkup(std::string_view text) {
   size_t first = std::string_view::npos;
   for (const std::string_view markup : kMarkup) first = std::min(first, text.find(markup));
   return first;
+}
+
+std::string_view BeforePossibleCall(std::string_view start) {
+  // A call without markup is the whole text, perhaps in a block of code.
+  static const re2::RE2 bare(
+      R"(^\s*(?:`{1,2}$|```[^\n]*(?:\n|$))?\s*(?:$|\{|\[\s*(?:$|[\[{]|[\w.-]+(?:$|\())))");
+  std::string_view text = start.substr(0, FindCallMarkup(start));
+  for (const std::string_view markup : kMarkup) {
+    const std::string_view before = WithoutBegun(start, markup);
+    if (before.size() < text.size() && EndsSentence(before)) text = before;
+  }
+  return re2::RE2::PartialMatch({text.data(), text.size()}, bare) ? std::string_view() : text;
 }
 
 bool EndsInCall(const ToolOffer& offer, std::string_view text) {

@@ -27,6 +27,9 @@ bool StartsWithCall(std::string_view text);
 // The position of the first markup of a call, or npos.
 size_t FindCallMarkup(std::string_view text);
 
+// For an unfinished text. The part before all that is, or can still become, a call.
+std::string_view BeforePossibleCall(std::string_view start);
+
 // Whether a text that the token limit cut ends inside a call. A call without markup always counts
 // as incomplete.
 bool EndsInCall(const ToolOffer& offer, std::string_view text);

@@ -33,6 +33,10 @@ bool IsAnswer(const HttpReply& reply, const WireFormat& format) {
 
 }  // namespace
 
+bool UsesKeyOfProvider(const OpenAiBackend& options) {
+  return LowerCase(options.api_key_env) == options.provider + "_api_key";
+}
+
 std::string UniqueKey(const std::string& key) {
   return key.size() >= kMinUniqueKeyBytes ? key : "";
 }
@@ -70,7 +74,7 @@ std::string KeyAdvice(const OpenAiBackend& options, const std::string& key) {
   constexpr char kRestart[] = "; a running node needs a restart to use a new key";
   if (options.api_key_env.empty()) return advice + kRestart;
   // Other keys are stored under the server's address, which peers must not read.
-  const bool of_provider = LowerCase(options.api_key_env) == options.provider + "_api_key";
+  const bool of_provider = UsesKeyOfProvider(options);
   return Concat(advice, ", or if it is unset, replace the stored key with 'decentctl keys set ",
                 of_provider ? options.provider : "URL", "'", kRestart);
 }

@@ -25,4 +25,7 @@ std::string KeySource(const OpenAiBackend& options);
 // Follows the error of a server that has rejected the key.
 std::string KeyAdvice(const OpenAiBackend& options, const std::string& key);
 
+// Whether the key comes from the usual variable of a hosted provider, such as OPENAI_API_KEY.
+bool UsesKeyOfProvider(const OpenAiBackend& options);
+
 }  // namespace decentd::llm

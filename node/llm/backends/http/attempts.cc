@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/json/json_text.h"
+#include "node/llm/backends/http/api_key.h"
 #include "node/llm/output/requested_json.h"
 #include "node/llm/usage.h"
 #include "node/text/text.h"
@@ -39,12 +40,21 @@ Attempts::Attempts(const ModelCall& call, const OpenAiBackend& options, FormatFi
       key_advice_(std::move(key_advice)),
       format_(formats(options.format)) {
   if (call.likelihood_of) likelihood_.emplace(*call.likelihood_of);
-  if (call.on_text && memory.CanStreamDrafts()) drafts_ = Drafts::kStreamed;
+  const bool has_tools = !call.conversation->offer.tools.empty();
+  if (call.on_text && memory.CanStreamDrafts(has_tools)) drafts_ = Drafts::kStreamed;
+  // If the server stopped within such a thought, the thought would look like an answer.
+  if (call.firm && MayBeginInThought()) own_.Add({{Quirk::kNoStop}}, "");
   const bool has_limit = call.conversation->sampling.max_tokens || options.max_tokens;
   if (call.conversation->review && !has_limit) list_tokens_ = kListTokens;
   is_label_ = call.meter != nullptr && RequestsLabels(call.conversation->sampling);
   asks_abilities_ =
       format_->read_abilities != nullptr && !memory.knows_abilities && NeedsAbilities(*call.asked);
+}
+
+// A hosted provider separates the thoughts itself, unless its replies show otherwise.
+bool Attempts::MayBeginInThought() const {
+  if (!call_.firm) return memory_.begins_in_thought;
+  return memory_.doubted_answers.value_or(UsesKeyOfProvider(options_) ? 0 : 1) > 0;
 }
 
 Requirements Attempts::Learnt() const {

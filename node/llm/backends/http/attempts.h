@@ -22,12 +22,17 @@ struct ModelMemory {
   Adaptations learnt;
   bool knows_abilities = false;
   bool begins_in_thought = false;  // as its latest answer did
-  uint32_t failed_streams = 0;     // the latest watched calls that succeeded only without a stream
+  // The whole answers that must still begin outside a thought, before a firm draft relies on it.
+  // No value before the first answer.
+  std::optional<uint32_t> doubted_answers;
+  // The latest watched calls that succeeded only without a stream. Some servers stream no tools.
+  uint32_t failed_streams = 0, failed_tool_streams = 0;
   bool stream_lacks_usage = false, reply_lacks_usage = false;  // the latest one of each kind
 
   // Drafts must not cost an answer, a second payment or the bill.
-  bool CanStreamDrafts() const {
-    return failed_streams < 2 && (!stream_lacks_usage || reply_lacks_usage);
+  bool CanStreamDrafts(bool with_tools = false) const {
+    return (with_tools ? failed_tool_streams : failed_streams) < 2 &&
+           (!stream_lacks_usage || reply_lacks_usage);
   }
 };
 
@@ -49,7 +54,14 @@ class Attempts {
 
   // Fails if the model cannot serve the call, or if the budget does not allow a further request.
   Step Next();
+  // Whether the draft of the next request must wait for the end of a thought.
+  bool MayBeginInThought() const;
+  // The client cannot give this text of the open request back. Unless it is empty, the answer
+  // begins with it, and no further request may follow.
+  void KeepText(std::string_view shown) { shown_ = shown; }
   Outcome Read(const HttpReply& reply);
+  // Ends the call instead of a further request, if the client has text.
+  Outcome UnlessShown(Outcome outcome);
   // Whether the server has stated an error before its reply broke off. Then Read applies.
   bool StatesError(const HttpReply& part) const;
   // Counts the tokens that a broken reply has reported. `by_server`: it closed the connection.
@@ -88,6 +100,8 @@ class Attempts {
   bool IsCutByCap(const std::variant<Completion, ReplyProblem>& cleaned,
                   const TokenCounts& tokens) const;
   Outcome AfterProblem(ServerError error);
+  void LearnAboutThoughts(const RawReply& reply);
+  uint32_t& FailedStreams();
   void LearnAboutDrafts(const TokenCounts& tokens);
 
   // attempts_repairs.cc
@@ -112,6 +126,7 @@ class Attempts {
   // A stream only for drafts. After a failure that it may have caused, the call continues without.
   enum class Drafts : uint8_t { kNone, kStreamed, kGivenUp } drafts_ = Drafts::kNone;
   std::string rejected_;  // the server's words in the latest rejection
+  std::string shown_;     // see KeepText
   std::optional<LikelihoodRun> likelihood_;
   bool asks_abilities_ = false;
   uint32_t list_tokens_ = 0;  // the node's own limit for a reviewer's reply, or 0

@@ -40,6 +40,23 @@ bool OllamaLacksModel(const OpenAiBackend& options, const WireFormat& format,
   return ollama && error.status == 404 && error.words.starts_with("model ");
 }
 
+// Turns the result of a reply into one that begins with the text that the client has.
+void FitToShownText(const std::string& shown, const RawReply& reply, bool cut_by_budget,
+                    std::variant<Completion, ReplyProblem>& cleaned) {
+  const auto* problem = std::get_if<ReplyProblem>(&cleaned);
+  const bool at_limit = problem != nullptr && problem->kind == ProblemKind::kTokenLimit;
+  const bool ends_in_thought = problem != nullptr && problem->kind == ProblemKind::kNoText &&
+                               WithoutThoughts(reply.text).only_thoughts;
+  auto* completion = std::get_if<Completion>(&cleaned);
+  const bool lost_calls = cut_by_budget && (!completion || !completion->tool_calls.empty());
+  if (at_limit || ends_in_thought || lost_calls) {
+    cleaned =
+        Completion{shown, reply.model, at_limit || lost_calls ? "length" : "stop", reply.usage};
+  } else if (completion != nullptr) {
+    completion->text = AnswerAfterDraft(shown, completion->text);
+  }
+}
+
 }  // namespace
 
 bool Attempts::StatesError(const HttpReply& part) const {
@@ -94,6 +111,8 @@ Attempts::Outcome Attempts::Read(const HttpReply& reply) {
     raw->usage = usage;
     raw->token_limit = sent_.token_limit;
     const bool at_limit = sent_.token_limit > 0 && tokens.completion >= sent_.token_limit;
+    // Each firm call would fail at a server whose streams never state their end.
+    if (!shown_.empty() && raw->ending == Ending::kBroken) ++FailedStreams();
     if (raw->reason == kClosedStream && at_limit) raw->ending = Ending::kCut;
     // Some servers name no cut. One that ignores the limit rarely ends exactly there.
     const bool at_cap = cap_ > 0 && tokens.completion == cap_;
@@ -166,6 +185,7 @@ Attempts::Outcome Attempts::ReadError(const HttpReply& reply, const Json& body) 
   if (error.problem.kind == ProblemKind::kPermanent && wrong_path && !format_->route.at_root) {
     error.problem.detail += VersionHint(options_.url);
   }
+  if (!shown_.empty()) return AfterProblem(std::move(error));
   if (MayRejectStream(error) && GiveUpDrafts()) return Again{};
   // Gateways end a request that is silent while the model thinks. A stream is not silent.
   if (reply.status == 504 || reply.status == 524) stream_ = stream_.value_or(true);
@@ -191,13 +211,16 @@ Attempts::Outcome Attempts::Clean(RawReply reply, const TokenCounts& tokens) {
                  " tokens of a longer prompt; raise the server's context length")}});
   }
   const bool context_is_full = read + tokens.completion.value_or(0) + 1 >= sent_.context_tokens;
-  if (reply.ending == Ending::kCut && context_is_full && RaiseContext()) return Again{};
-  if (!IsJudgement(call_)) memory_.begins_in_thought = BeginsInThought(reply.text);
-  const bool thinks = reply.has_thoughts || FindThoughtTag(reply.text, 0);
   const bool cut = reply.ending == Ending::kCut;
+  if (cut && context_is_full && shown_.empty() && RaiseContext()) return Again{};
+  if (!IsJudgement(call_)) LearnAboutThoughts(reply);
+  const bool thinks = reply.has_thoughts || FindThoughtTag(reply.text, 0);
   const bool loops = IsCutLoop(call_, reply);
-  auto cleaned = CleanReply(call_, std::move(reply), &doubted_value_);
-  if (cut && !loops && IsCutByCap(cleaned, tokens)) {
+  auto cleaned = CleanReply(call_, reply, &doubted_value_);
+  const bool cut_by_budget = cut && !loops && IsCutByCap(cleaned, tokens);
+  if (!shown_.empty()) {
+    FitToShownText(shown_, reply, cut_by_budget, cleaned);
+  } else if (cut_by_budget) {
     cut_at_ = cap_;
     cut_by_budget_ = true;
     return Again{};
@@ -233,6 +256,22 @@ bool Attempts::IsCutByCap(const std::variant<Completion, ReplyProblem>& cleaned,
   return (completion.finish_reason == "length" || !completion.tool_calls.empty()) && !ended_early;
 }
 
+void Attempts::LearnAboutThoughts(const RawReply& reply) {
+  constexpr uint32_t kAnswersAfterOpenThought = 3;  // some models think only about some questions
+  memory_.begins_in_thought = BeginsInThought(reply.text);
+  std::optional<uint32_t>& doubted = memory_.doubted_answers;
+  if (memory_.begins_in_thought) {
+    doubted = kAnswersAfterOpenThought;
+  } else if (reply.ending == Ending::kWhole || reply.ending == Ending::kToolCall) {
+    doubted = std::max(doubted.value_or(0), 1U) - 1;
+  }
+}
+
+uint32_t& Attempts::FailedStreams() {
+  return call_.conversation->offer.tools.empty() ? memory_.failed_streams
+                                                 : memory_.failed_tool_streams;
+}
+
 void Attempts::LearnAboutDrafts(const TokenCounts& tokens) {
   const bool lacks_usage = !tokens.prompt || !tokens.completion;
   if (sent_.Has(Trait::kUnstreamed)) {
@@ -240,8 +279,14 @@ void Attempts::LearnAboutDrafts(const TokenCounts& tokens) {
   } else if (drafts_ == Drafts::kStreamed) {
     memory_.stream_lacks_usage = lacks_usage;
   }
-  if (drafts_ == Drafts::kStreamed) memory_.failed_streams = 0;
-  if (drafts_ == Drafts::kGivenUp) ++memory_.failed_streams;
+  if (drafts_ == Drafts::kStreamed) FailedStreams() = 0;
+  if (drafts_ == Drafts::kGivenUp) ++FailedStreams();
+}
+
+Attempts::Outcome Attempts::UnlessShown(Outcome outcome) {
+  if (shown_.empty() || std::holds_alternative<CallResult>(outcome)) return outcome;
+  if (auto* setback = std::get_if<Setback>(&outcome)) return std::move(setback->failure);
+  return Failure(AbstainReason::kModelFailed, "the model server failed after a part of its reply");
 }
 
 Attempts::Outcome Attempts::AfterProblem(ServerError error) {
@@ -251,6 +296,7 @@ Attempts::Outcome Attempts::AfterProblem(ServerError error) {
     Append(error.problem.detail, "; run 'ollama pull ", options_.model, "'");
   }
   CallFailure failure = FailureOf(std::move(error.problem));
+  if (!shown_.empty()) return failure;
   if (IsPassing(kind)) {
     Setback setback{SetbackOfStatus(error.status), std::move(failure), error.delay};
     if (setback.temporary()) return setback;

@@ -83,9 +83,8 @@ Coverage HttpCall::Start(void* owner, const std::function<void()>& on_data) {
   format_ = request.format;
   if (draft_ != nullptr) draft_->Withdraw();
   if (call_.on_text) {
-    draft_ =
-        std::make_unique<StreamedDraft>(*format_, call_.on_text, UniqueKey(server_.account.api_key),
-                                        server_.models[options_.model].begins_in_thought);
+    draft_ = std::make_unique<StreamedDraft>(*format_, call_, UniqueKey(server_.account.api_key),
+                                             attempts_.MayBeginInThought());
   }
   HttpPost::Options post = PostOptions(options_, *format_, server_.account.api_key);
   post.url = Url();
@@ -106,6 +105,11 @@ std::string HttpCall::Url() const {
 }
 
 Attempts::Outcome HttpCall::End(CURLcode code) {
+  if (draft_ != nullptr) attempts_.KeepText(draft_->firm_text());
+  return attempts_.UnlessShown(ReadPost(code));
+}
+
+Attempts::Outcome HttpCall::ReadPost(CURLcode code) {
   const std::unique_ptr<HttpPost> post = std::move(post_);
   if (!post->FitReply()) {
     return Failure(AbstainReason::kReplyUnusable, Concat("the model server's reply is longer than ",

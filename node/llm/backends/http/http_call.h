@@ -56,6 +56,7 @@ class HttpCall {
 
  private:
   std::string Url() const;
+  Attempts::Outcome ReadPost(CURLcode code);
   bool FollowRedirect(const HttpReply& reply);
   Attempts::Outcome EndBroken(const HttpPost& post, const HttpReply& part, CURLcode code);
 

@@ -4,24 +4,25 @@
 #include <utility>
 
 #include "node/llm/backends/http/reply_body.h"
-#include "node/llm/output/draft_text.h"
 #include "node/llm/output/without_keys.h"
 
 namespace decentd::llm {
 namespace {
 
 // Each draft reads the whole text again, so the pause grows with each such length.
-constexpr std::chrono::milliseconds kDraftPause{50};
+constexpr std::chrono::milliseconds kDraftPause{50}, kPauseBeforeText{10};
 constexpr size_t kBytesPerDraftPause = 32 << 10;
 
 }  // namespace
 
-StreamedDraft::StreamedDraft(const WireFormat& format, TextSoFar on_text, std::string secret,
+StreamedDraft::StreamedDraft(const WireFormat& format, const ModelCall& call, std::string secret,
                              bool begins_in_thought)
     : format_(format),
-      on_text_(std::move(on_text)),
+      on_text_(call.on_text),
       secret_(std::move(secret)),
-      begins_in_thought_(begins_in_thought) {}
+      firm_(call.firm),
+      rules_{begins_in_thought, TagsRequestedBy(call), call.conversation->sampling.stop,
+             !call.conversation->offer.tools.empty()} {}
 
 void StreamedDraft::Add(std::string_view bytes) {
   if (!is_stream_) return;
@@ -42,9 +43,11 @@ void StreamedDraft::Show(Clock::time_point now) {
   if (!has_news_ || now < next_) return;
   has_news_ = false;
   const std::string reply = format_.read(joined_).value_or(RawReply{}).text;
-  next_ = now + kDraftPause * static_cast<int>(1 + reply.size() / kBytesPerDraftPause);
-  std::string text = WithoutKey(DraftText(reply, begins_in_thought_), secret_);
-  if (text == shown_) return;
+  std::string text = WithoutKey(DraftText(reply, rules_), secret_);
+  if (firm_) text.resize(WithoutBegun(text, secret_).size());
+  const auto pause = text.empty() && shown_.empty() ? kPauseBeforeText : kDraftPause;
+  next_ = now + pause + kDraftPause * static_cast<int>(reply.size() / kBytesPerDraftPause);
+  if (text == shown_ || !text.starts_with(firm_text())) return;
   shown_ = std::move(text);
   on_text_(shown_);
 }

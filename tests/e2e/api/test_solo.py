@@ -1,0 +1,225 @@
+"""The model decent-solo through the official SDKs, with a budget and with models that stream."""
+
+import concurrent.futures
+import contextlib
+import itertools
+import unittest
+
+from fake_model import ANSWER, JUDGE, FakeModel
+from http_cluster import CHAT, HttpCluster, error_code, events, question
+from sdk_clients import MISSING, official_clients
+from solos import (
+    SOLOS,
+    STOPS,
+    THOUGHT,
+    WAIT,
+    Script,
+    SlowWriter,
+    Solo,
+    SoloCouncil,
+    held,
+)
+
+if not MISSING:
+    import anthropic
+    import openai
+
+
+def code_of_failure(solo):
+    try:
+        solo.finish()
+    except (openai.APIError, anthropic.APIError) as error:
+        # The strict SDK rejects decentd's own code in the event response.failed.
+        body = error.body.get("response", error.body)
+        return body.get("error", body)["code"]
+    return None
+
+
+@unittest.skipIf(MISSING, MISSING)
+class Solos(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.council = SoloCouncil(cls.enterClassContext(contextlib.ExitStack()))
+        cls.clients, cls.http = cls.council.clients, cls.council.http
+
+    def setUp(self):
+        self.requests = self.council.models.requests
+        self.requests.clear()
+
+    def begin(self, client, member=0, rest=" is far.", script=None, **options):
+        """Returns when the client has the first word, while the model still waits."""
+        script, resumed = held(f"Paris{WAIT}{rest}", **(script or {}))
+        self.addCleanup(resumed.set)
+        solo = self.council.solo(client, member, script, **options)
+        self.addCleanup(solo.close)
+        solo.until("Paris")
+        self.assertFalse(script.ended.is_set())
+        return solo, script, resumed
+
+    def test_each_member_streams_in_each_format_with_one_call(self):
+        for client, member, tools in itertools.product(self.clients, range(3), [False, True]):
+            with self.subTest(client.path, member=member, tools=tools):
+                self.requests.clear()
+                solo, _, resumed = self.begin(client, member, tools=tools, progress=tools)
+                resumed.set()
+                self.assertEqual((solo.finish().text, solo.ending), ("Paris is far.", "stop"))
+                self.assertEqual(self.council.signed_text(solo.round), solo.text)
+                self.assertEqual(self.requests, [(member, ANSWER)])
+
+    def test_seeded_answers_equal_their_signed_text(self):
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            results = list(pool.map(self.council.seeded_solo, range(100)))
+        for seed, (solo, _) in enumerate(results):
+            self.assertEqual(solo.text, self.council.signed_text(solo.round), seed)
+            self.assertNotIn(THOUGHT, solo.text, seed)
+
+    def test_a_begun_stop_sequence_waits(self):
+        for member in range(3):
+            script, resumed = held(f"Paris. EN{WAIT}D More.", piece=99, obeys_stop=False)
+            solo = self.council.solo(self.clients[0], member, script, stop=STOPS)
+            self.assertEqual(next(solo), "Paris.")
+            resumed.set()
+            self.assertEqual(solo.finish().text, "Paris. ")
+
+    def test_words_before_a_thought_stay_in_the_answer(self):
+        solo, _, resumed = self.begin(self.clients[0], 0, f".\n<think>{THOUGHT}</think>It is far.")
+        resumed.set()
+        self.assertRegex(solo.finish().text, r"^Paris\.?\n\nIt is far\.$")
+        self.assertEqual(self.council.signed_text(solo.round), solo.text)
+
+    def test_a_call_follows_the_text_and_gets_the_own_judge(self):
+        for member, client in enumerate(self.clients):
+            self.requests.clear()
+            solo, _, resumed = self.begin(client, member, script={"command": "ls"}, tools=True)
+            resumed.set()
+            self.assertEqual(solo.finish().text, "Paris is far.")
+            self.assertEqual((solo.ending, solo.calls), ("tool_calls", [{"command": "ls"}]))
+            self.assertEqual(self.requests, [(member, ANSWER), (member, JUDGE)])
+
+    def test_a_withheld_call_is_repeated_only_without_text(self):
+        harmful, options = {"command": "rm -r /"}, {"tools": True, "on_withheld": "ask"}
+        for client in self.clients:
+            solo, script, resumed = self.begin(client, script=harmful, **options)
+            resumed.set()
+            self.assertEqual(code_of_failure(solo), "tool_call_rejected")
+            self.assertEqual(len(script.calls), 1)
+        script = Script("", **harmful)
+        solo = self.council.solo(self.clients[0], 0, script, **options).finish()
+        self.assertEqual((len(script.calls), solo.final["approval"]["status"]), (2, "asked"))
+
+    def test_a_crash_after_text_is_an_error_and_costs_no_second_call(self):
+        for member, client in enumerate(self.clients):
+            solo, script, resumed = self.begin(client, member, script={"crashes": True})
+            resumed.set()
+            self.assertEqual(code_of_failure(solo), "too_few_answers")
+            self.assertEqual(len(script.calls), 1)
+
+    def test_the_budget_asks_again_only_before_text(self):
+        solo, script, resumed = self.begin(self.clients[0], 2, " word" * 40_000, {"piece": 5_000})
+        resumed.set()
+        self.assertEqual((solo.finish().ending, len(script.calls)), ("length", 1))
+        self.assertIn("answer_cut", solo.warnings)
+        self.assertEqual(self.council.signed_text(solo.round), solo.text)
+        script = Script("Paris.", hidden_tokens=40_000)
+        solo = self.council.solo(self.clients[0], 0, script).finish()
+        self.assertEqual((solo.text, solo.ending, len(script.calls)), ("Paris.", "stop", 2))
+        own = self.council.solo(self.clients[0], 0, Script("word " * 99), max_tokens=9).finish()
+        self.assertEqual(own.ending, "length")
+        self.assertNotIn("answer_cut", own.warnings)
+
+    def test_closing_the_stream_cancels_the_round(self):
+        for member, client in enumerate(self.clients):
+            solo, _, resumed = self.begin(client, member)
+            solo.close()
+            self.assertEqual(self.council.ended_round(solo.round)["decent"]["status"], "cancelled")
+            resumed.set()
+
+    def test_a_repeated_request_keeps_the_round_that_the_first_one_leaves(self):
+        script, resumed = held(f"Paris{WAIT} is far.")
+        self.addCleanup(resumed.set)
+        body = question(self.council.models.question_for(script), model=SOLOS[1], stream=True)
+        connections = []
+        for _ in range(2):
+            connection, reply = self.http.open("POST", CHAT, body, Idempotency_Key="one")
+            self.addCleanup(connection.close)
+            next(line for line in reply if b"Pari" in line)
+            connections.append((connection, reply))
+        for first in connections[0]:
+            first.close()
+        self.council.solo(self.clients[0], 0, Script("Much later.", seconds_of_piece=0.2)).finish()
+        resumed.set()
+        self.assertEqual(events(connections[1][1].read().decode())[-1], {"data": "[DONE]"})
+        self.assertEqual(len(script.calls), 1)
+
+    def test_text_that_can_change_or_be_withheld_arrives_at_the_end(self):
+        json_form = {"response_format": {"type": "json_object"}}
+        for options in {"receipt": True}, json_form, {"min_confidence": "high"}:
+            script = Script('{"city": "Paris"}')
+            solo = self.council.solo(self.clients[0], 0, script, **options)
+            withheld = "min_confidence" in options
+            self.assertEqual(code_of_failure(solo), "low_confidence" if withheld else None)
+            self.assertEqual(bool(solo.text), not withheld)
+            self.assertFalse(script.calls[0].body.get("stream"))
+
+    def test_notes_follow_the_streamed_text(self):
+        script, resumed = held(f"Paris \x1b[8m{WAIT}is far.", piece=99)
+        model = SOLOS[0].replace(":", "-notes:")
+        solo = Solo(self.clients[0], model, self.council.models.question_for(script))
+        self.assertEqual(next(solo), "Paris ")
+        resumed.set()
+        self.assertTrue(solo.finish().text.startswith("Paris ␛[8mis far.\n\n---"), solo.text)
+
+    def test_it_needs_one_member_which_a_stored_response_can_name(self):
+        listed = [one["id"] for one in self.http.call("GET", "/v1/models")[2]["data"]]
+        self.assertEqual([one for one in listed if "solo" in one], SOLOS)
+        for model in "decent-solo", "decent-solo:alice,bob":
+            status, _, reply = self.http.chat(model=model)
+            self.assertEqual((status, error_code(reply)), (400, "invalid_members"))
+            self.assertEqual(self.http.call("GET", f"/v1/models/{model}")[0], 404)
+        self.assertEqual(self.requests, [])
+        first = self.council.solo(self.clients[1], 1, Script("Paris.")).finish()
+        stored = self.http.call("GET", f"/v1/responses/resp_{first.round}")[2]
+        self.assertEqual(stored["model"], "decent-solo:bob")
+        asked = self.council.models.question_for(Script("Rome."))
+        Solo(self.clients[1], "decent-solo", asked, previous_response_id=stored["id"]).finish()
+        printed = self.council.run("ask", asked, "-m", SOLOS[1]).stdout
+        self.assertIn("Rome.", printed)
+        self.assertEqual(self.requests, [(1, ANSWER)] * 3)
+
+
+@unittest.skipIf(MISSING, MISSING)
+class UnknownServers(unittest.TestCase):
+    def test_a_model_without_thoughts_streams_from_its_second_answer(self):
+        with FakeModel() as models, HttpCluster(models, n=3, majority=True) as cluster:
+            cluster.start()
+            client = official_clients(cluster.port)[0]
+            models.answer_with(0, "Paris is far.")
+            Solo(client, "decent-solo:alice", "Why?").finish()
+            models.pause_stream(0, 1)
+            solo = Solo(client, "decent-solo:alice", "Where?")
+            self.assertEqual(next(solo), "Paris")
+            models.resume_streams()
+            self.assertEqual(solo.finish().text, "Paris is far.")
+
+    def test_a_member_that_signs_another_text_ends_the_stream_with_an_error(self):
+        with SlowWriter() as models, HttpCluster(models, n=3, majority=True) as cluster:
+            cluster.start()
+            bob = cluster.nodes[1]
+            for client in official_clients(cluster.port):
+                # An unknown server's first answer arrives whole, because it could be a thought.
+                models.answer_with(1, f"{THOUGHT} plans.</think>Paris.")
+                self.assertEqual(Solo(client, "decent-solo:bob", "Why?").finish().text, "Paris.")
+                models.answer_with(1, "Plans.</think> Paris is far.")
+                models.pause_stream(1, 2)
+                solo = Solo(client, "decent-solo:bob", "Where?")
+                solo.until("Paris")
+                bob.kill()
+                models.answer_with(1, "Plans.</think> Rome is near.")
+                models.resume_streams()
+                cluster.start([bob])
+                self.assertEqual(code_of_failure(solo), "answer_withdrawn")
+                self.assertEqual(solo.text, "Paris")
+
+
+if __name__ == "__main__":
+    unittest.main()
