@@ -1,5 +1,6 @@
 // Reads JSON, and the mistakes of language models in it: single quotes, keys and words without
-// quotes, missing and trailing commas, comments, and quotes without a backslash inside a string.
+// quotes, missing and trailing commas, comments, quotes without a backslash inside a string, and
+// the quotes, commas and colons of other scripts.
 #pragma once
 
 #include <cstddef>

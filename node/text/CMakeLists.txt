@@ -1,3 +1,5 @@
 decentd_library(text
   SOURCES diff.cc encoding.cc host_port.cc inert_markdown.cc nearest_word.cc squeezed.cc template.cc text.cc
+          unicode.cc
   DEPS absl::status absl::statusor absl::strings PkgConfig::regex)
+target_link_libraries(text PRIVATE PkgConfig::utf8proc)

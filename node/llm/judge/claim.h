@@ -22,7 +22,14 @@ std::string PlainResult(std::string_view answer);
 std::optional<std::string> ComparableClaim(std::string_view claim, std::string_view answer,
                                            std::span<const uint32_t> scores = {});
 
-// Whether the answer has each word and number of the claim, in any order and case.
+// Whether the answer has each word and number of the claim, in any order and case. In scripts
+// without capitals, a word can be a part of a longer run of letters.
 bool HasWordsOfClaim(std::string_view answer, std::string_view claim);
+
+// The same, but the words can have other endings, as grammar demands in many languages.
+bool HasStemsOfClaim(std::string_view answer, std::string_view claim);
+
+// Whether the judge has written its claim in ASCII, and the answer is mostly in another script.
+bool IsTranslatedClaim(std::string_view answer, std::string_view claim);
 
 }  // namespace decentd::llm

@@ -1,7 +1,8 @@
 #include "node/llm/judge/judge_group.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 #include "node/core/review.h"
@@ -9,6 +10,7 @@
 #include "node/llm/judge/score_parser.h"
 #include "node/llm/output/cut_prompt.h"
 #include "node/text/text.h"
+#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {
@@ -40,8 +42,9 @@ bool LacksNeededClaim(const JudgeRequest& request, const std::vector<ScoreRow>& 
 }  // namespace
 
 std::string ClaimKey(const ScoreRow& row) {
-  std::string key = row.has_claim ? LowerCase(row.result) : "";
-  std::erase_if(key, [](unsigned char c) { return c < 0x80 && std::isalnum(c) == 0; });
+  static const re2::RE2 punctuation(R"([[:punct:]\pP\pZ\p{Cc}]+)");
+  std::string key = row.has_claim ? FoldedText(row.result) : "";
+  re2::RE2::GlobalReplace(&key, punctuation, "");
   return key == "na" || key == "none" || key == "null" ? "" : key;
 }
 
@@ -145,7 +148,7 @@ JudgeGroup::Step JudgeGroup::AfterReply(const Completion& completion) {
       return TooLong(Concat("the model server reads only ", tokens,
                             " tokens of a prompt; raise the server's context length"));
     }
-  } else if (MayBeCutPrompt(prompt_.conversation->messages[1].content.size(), tokens)) {
+  } else if (MayBeCutPrompt(prompt_.conversation->messages[1].content, tokens)) {
     suspect_tokens_ = tokens;
     return Call();
   }

@@ -13,13 +13,15 @@
 #include "node/llm/judge/claim.h"
 #include "node/llm/output/tool_reply.h"
 #include "node/text/text.h"
+#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {
 
 constexpr size_t kShortAnswerBytes = 1'000;   // fits into the context of every model
-constexpr size_t kSelfClaimBytes = 64;        // such an answer can be its own CLAIM
+constexpr size_t kSelfClaimLength = 64;       // such an answer can be its own CLAIM
 constexpr uint32_t kSeriousFaultPoints = 10;  // as in the judge's prompt
+constexpr uint32_t kWrongResultPoints = 5;    // likewise
 
 SheetEntry ScoredEntry(NodeIndex author, const ScoreRow& row, size_t criteria) {
   SheetEntry entry{author, row.scores, false};
@@ -114,7 +116,8 @@ std::optional<Abstain> JudgeSheet::Abstention(const Findings& findings) const {
 
 // A small judge can reject "503", and write its correction "429" as the claim. The mistake would
 // then count as agreement. Low points or other words alone are no such sign: a right result can
-// have a false step, and "1/2" has the claim "0.5".
+// have a false step, and "1/2" has the claim "0.5". Words cannot confirm a translated claim, so
+// only the points of a wrong result count against it.
 std::vector<std::optional<std::string>> JudgeSheet::StatedClaims(const Findings& findings) const {
   std::vector<std::optional<std::string>> stated(distinct_.size());
   const auto points = [&](size_t i) {
@@ -125,14 +128,17 @@ std::vector<std::optional<std::string>> JudgeSheet::StatedClaims(const Findings&
     if (finding.failure || !finding.row.has_claim) continue;
     stated[i] = ComparableClaim(finding.row.result, distinct_[i].text, finding.row.scores);
   }
-  const auto has_words = [&](size_t i) { return HasWordsOfClaim(distinct_[i].text, *stated[i]); };
-  std::set<std::string> praised;
+  std::set<std::string> praised, translated;
   for (size_t i = 0; i < stated.size(); ++i) {
-    if (stated[i] && points(i) >= kGoodPoints && has_words(i)) praised.insert(*stated[i]);
+    if (!stated[i] || points(i) < kGoodPoints) continue;
+    if (HasStemsOfClaim(distinct_[i].text, *stated[i])) praised.insert(*stated[i]);
+    if (IsTranslatedClaim(distinct_[i].text, *stated[i])) translated.insert(*stated[i]);
   }
   for (size_t i = 0; i < stated.size(); ++i) {
-    if (!stated[i] || !praised.contains(*stated[i])) continue;
-    if (points(i) <= kSeriousFaultPoints && !has_words(i)) stated[i].reset();
+    if (!stated[i]) continue;
+    const bool is_faulted = (praised.contains(*stated[i]) && points(i) <= kSeriousFaultPoints) ||
+                            (translated.contains(*stated[i]) && points(i) <= kWrongResultPoints);
+    if (is_faulted && !HasWordsOfClaim(distinct_[i].text, *stated[i])) stated[i].reset();
   }
   return stated;
 }
@@ -145,7 +151,7 @@ std::vector<std::string> JudgeSheet::SignedClaims(
   std::vector<std::string> claims;
   std::map<std::string, size_t> authors;
   for (const Distinct& one : distinct_) {
-    claims.push_back(one.text.size() <= kSelfClaimBytes ? PlainResult(one.text) : "");
+    claims.push_back(LengthInAnyScript(one.text) <= kSelfClaimLength ? PlainResult(one.text) : "");
     if (!claims.back().empty()) authors[claims.back()] += one.authors;
   }
   const bool sees_no_result =

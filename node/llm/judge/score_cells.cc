@@ -7,6 +7,7 @@
 #include "node/core/limits.h"
 #include "node/llm/judge/judge_labels.h"
 #include "node/text/text.h"
+#include "node/text/unicode.h"
 #include "re2/re2.h"
 
 namespace decentd::llm {
@@ -25,7 +26,7 @@ std::string FoldedName(std::string_view name) {
 std::optional<ScoreNumber> ReadScoreNumber(std::string_view text) {
   static const re2::RE2 decimal_comma(R"(^(\d\d?),(\d\d?)\b)");
   static const re2::RE2 same_scale(R"(\(?((/|of|outof)20)?(points?|pts)?\)?\.?)");
-  std::string spelled(Trim(text));
+  std::string spelled = WithAsciiDigits(Trim(text));
   re2::RE2::Replace(&spelled, decimal_comma, R"(\1.\2)");
   text = spelled;
   ScoreNumber number;
@@ -42,9 +43,10 @@ std::optional<ScoreNumber> ReadScoreNumber(std::string_view text) {
 std::optional<ScoreNumber> ReadScoreWithRemark(std::string_view text) {
   static const re2::RE2 parts(R"((?s)(.+?)(?:\(|[-\x{2013}\x{2014}:;,]\s+)((?:\d+\s+)?\pL.*))");
   static const re2::RE2 scale(R"((?i)%|percent|scale|out of|(/|\bof|\bor|\bmax\w*)\s*(\d|ten\b))");
+  static const re2::RE2 word_and_scale(R"([\pL\pM]+ ?(5|10|100)\)?)");  // "(von 10)"
   std::string score, remark;
   if (re2::RE2::FullMatch({text.data(), text.size()}, parts, &score, &remark) &&
-      !re2::RE2::PartialMatch(remark, scale)) {
+      !re2::RE2::PartialMatch(remark, scale) && !re2::RE2::FullMatch(remark, word_and_scale)) {
     return ReadScoreNumber(score);
   }
   return ReadScoreNumber(text);

@@ -80,7 +80,8 @@ class LineReader {
     }
     if (count > row.size() || !at_end()) return;
     const std::string own = Squeezed(ToStd(start).substr(0, start.size() - text.size()));
-    if (answer < form_.shown.size() && form_.shown[answer].find(own) != std::string::npos) {
+    if (answer < form_.shown.size() &&
+        ContainsAny(WithAsciiPunctuation(form_.shown[answer]), {own})) {
       return;  // a quotation of this answer
     }
     for (size_t i = 0; i < row.size(); ++i) {

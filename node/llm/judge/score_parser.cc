@@ -16,6 +16,7 @@
 #include "node/llm/judge/score_lines.h"
 #include "node/llm/output/thoughts.h"
 #include "node/text/text.h"
+#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {
@@ -45,10 +46,6 @@ std::optional<size_t> IndexOf(const Names& names, std::string_view name) {
 }
 
 const char* End(std::string_view text) { return text.data() + text.size(); }
-
-bool HasLetter(std::string_view text) {
-  return std::any_of(text.begin(), text.end(), absl::ascii_isalpha);
-}
 
 std::string NoteText(std::string_view escaped) {
   static const re2::RE2 separators(R"([\x{2028}\x{2029}])");  // of lines and paragraphs
@@ -126,9 +123,10 @@ class JsonScores {
     const size_t line = before.rfind('\n') + 1;
     const std::string_view same_line = Trim(before.substr(line));
     static const re2::RE2 tag(R"(<[\w-]+>)");  // "<answer>" belongs to the object
-    if (HasLetter(same_line) && !re2::RE2::FullMatch({same_line.data(), same_line.size()}, tag)) {
+    if (HasAnyLetter(same_line) &&
+        !re2::RE2::FullMatch({same_line.data(), same_line.size()}, tag)) {
       // "```json", "Scores:", "<|message|>"
-      return !HasLabel(same_line) && (same_line.ends_with("json") || same_line.ends_with(':') ||
+      return !HasLabel(same_line) && (same_line.ends_with("json") || EndsInColon(same_line) ||
                                       same_line.ends_with("|>"));
     }
     std::string_view above = Trim(before.substr(0, line));
@@ -136,7 +134,7 @@ class JsonScores {
       if (above.ends_with(fence)) above = Trim(above.substr(0, above.size() - fence.size()));
     }
     above = above.substr(above.rfind('\n') + 1);
-    return !HasLabel(above) || (!above.ends_with(':') && !HasLetter(above.substr(above.size() - 1)));
+    return !HasLabel(above) || (!EndsInColon(above) && !EndsInLetter(above));
   }
 
   // The answer whose label the name is, also as in "Answer KQZT" or "<<<KQZT>>>".

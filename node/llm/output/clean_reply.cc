@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/json/reader.h"
+#include "node/llm/output/cut_prompt.h"
 #include "node/llm/output/finding_lists.h"
 #include "node/llm/output/loops.h"
 #include "node/llm/output/requested_json.h"
@@ -43,6 +44,19 @@ ReplyProblem CutReply(const Sampling& asked, const RawReply& reply, std::string_
                  "extra_tokens (judgements)";
   return {ProblemKind::kTokenLimit, std::move(limit),
           of_client ? AbstainCause::kTokenLimit : AbstainCause::kOther};
+}
+
+// Whether the context has ended a cut reply, so that a higher token limit cannot help.
+bool FillsContext(const RawReply& reply) {
+  constexpr uint64_t kMinPromptTokens = 500, kFewTokens = 16;
+  if (ContainsAny(LowerCase(reply.reason), {"context_window", "model_length"})) return true;
+  const uint64_t read = reply.usage.prompt_tokens.value_or(0);
+  const std::optional<uint64_t> written = reply.usage.completion_tokens;
+  if (!written || read < kMinPromptTokens || read <= *written) return false;
+  if (reply.token_limit > 0 && *written >= reply.token_limit * 9 / 10) return false;
+  if (*written <= kFewTokens && !reply.has_thoughts) return true;
+  // A server's own limit for replies is a round number too.
+  return IsContextLength(read + *written) && !IsContextLength(*written);
 }
 
 // Whether the markup of a thought belongs to the arguments of a call, for example to the content of
@@ -183,7 +197,15 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
   }
   const bool cut = reply.ending == Ending::kCut;
   Completion completion{std::move(spoken.text), reply.model, cut ? "length" : "stop", reply.usage};
-  if (auto problem = CleanCalls(*call.conversation, reply, completion)) return *std::move(problem);
+  if (auto problem = CleanCalls(*call.conversation, reply, completion)) {
+    // A judge shortens its prompt itself.
+    if (problem->kind != ProblemKind::kTokenLimit || call.judge || !FillsContext(reply)) {
+      return *std::move(problem);
+    }
+    return ReplyProblem{
+        ProblemKind::kPromptTooLong,
+        "the prompt leaves no room for the reply; raise the server's context length"};
+  }
   if (IsBlank(completion.text) && completion.tool_calls.empty()) return EmptyReply(reply);
   // Some servers ignore or reject `stop`. Blank lines before the answer belong to the thoughts.
   const size_t start = completion.text.find_first_not_of(" \t\r\n");

@@ -1,8 +1,12 @@
 #include "node/llm/output/cut_prompt.h"
 
 #include <algorithm>
+#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
+
+#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {
@@ -31,33 +35,52 @@ uint64_t FewestTokens(std::string_view text) {
   return tokens;
 }
 
-// A prompt is cut to the server's context, which is mostly a multiple of 512 or 1000 tokens. Other
-// low counts are those of servers that leave out the tokens in their cache.
-bool IsContextLength(uint64_t tokens) {
-  constexpr uint64_t kTolerance = 16;
-  return (tokens + kTolerance) % 512 <= 2 * kTolerance ||
-         (tokens + kTolerance) % 1000 <= 2 * kTolerance;
+bool IsNearMultiple(uint64_t tokens, uint64_t step, uint64_t tolerance) {
+  return (tokens + tolerance) % step <= 2 * tolerance;
 }
 
 }  // namespace
 
+bool IsContextLength(uint64_t tokens) {
+  constexpr uint64_t kTolerance = 16;
+  return tokens > kTolerance &&
+         (IsNearMultiple(tokens, 512, kTolerance) || IsNearMultiple(tokens, 1000, kTolerance));
+}
+
+// On average, a token has at most six characters of ASCII, five of other alphabets, or two wide
+// ones. A run of one character is mostly one token.
+uint64_t FewTokens(std::string_view text) {
+  constexpr uint64_t kToken = 30;
+  uint64_t parts = 0;
+  for (char32_t previous = 0; !text.empty();) {
+    const char32_t code = TakeCharacter(text);
+    if (std::exchange(previous, code) == code) continue;
+    if (IsWideCharacter(code)) {
+      parts += kToken / 2;
+    } else {
+      parts += code < 0x80 ? kToken / 6 : kToken / 5;
+    }
+  }
+  return parts / kToken;
+}
+
 bool IsCutPrompt(const std::vector<ChatMessage>& messages, uint64_t read, bool counts_cache) {
   constexpr uint64_t kSmallestContext = 512;
-  if (read == 0 || (!counts_cache && (read < kSmallestContext || !IsContextLength(read)))) {
-    return false;
-  }
+  if (read == 0 || messages.empty()) return false;
+  // A cache can hide all earlier turns, but rarely leaves exactly the size of a context.
+  if (!counts_cache && (read < kMinContextTokens || !IsNearMultiple(read, 1024, 2))) return false;
   uint64_t fewest = 0;
-  for (const ChatMessage& message : messages) fewest += FewestTokens(message.content);
+  for (const ChatMessage& message : std::span(messages).last(counts_cache ? messages.size() : 1)) {
+    fewest += FewestTokens(message.content);
+  }
   // Some servers count with another model's tokenizer.
   return fewest > kSmallestContext && read < fewest / 4 * 3;
 }
 
-bool MayBeCutPrompt(size_t bytes, uint64_t tokens) {
-  constexpr uint64_t kMinTokens = 1'016, kTolerance = 8;
-  constexpr uint64_t kMaxUsualTokenBytes = 6;
-  if (tokens < kMinTokens || bytes < tokens) return false;
-  return bytes / kMaxUsualTokenBytes > tokens || (tokens + kTolerance) % 1024 <= 2 * kTolerance ||
-         (tokens % 1000 == 0 && bytes > 2 * tokens);
+bool MayBeCutPrompt(std::string_view prompt, uint64_t tokens) {
+  if (tokens < kMinContextTokens || prompt.size() < tokens) return false;
+  return FewTokens(prompt) > tokens || IsNearMultiple(tokens, 1024, 8) ||
+         (tokens % 1000 == 0 && prompt.size() > 2 * tokens);
 }
 
 std::string PromptPadding() {

@@ -35,7 +35,8 @@ constexpr OtherTag kOtherTags[] = {
 };
 
 // The last one is the end of other markup.
-constexpr std::string_view kSentenceEnds[] = {".", "!", "?", "。", "！", "？", ">"};
+constexpr std::string_view kSentenceEnds[] = {".", "!", "?", ">", "。", "！", "？", "．", "।", "॥",
+                                              "؟", "۔", "։", "።", "។", "။", "།"};
 
 }  // namespace
 
@@ -79,7 +80,7 @@ bool EndsSentence(std::string_view before) {
 }
 
 bool ContinuesSentence(std::string_view after) {
-  static const re2::RE2 words("[.,;:!?](?:\\s|$)|,? \\p{Ll}+[ .,;:!?]");
+  static const re2::RE2 words("[.,;:!?](?:\\s|$)|[。，、；：！？،؛؟।]|,? \\p{Ll}+[ .,;:!?]");
   re2::StringPiece left(after.data(), after.size());
   return re2::RE2::Consume(&left, words);
 }

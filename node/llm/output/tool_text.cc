@@ -14,6 +14,7 @@
 #include "node/llm/output/python_calls.h"
 #include "node/llm/output/thought_tags.h"
 #include "node/text/text.h"
+#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {
@@ -115,7 +116,7 @@ bool MayBeCallAt(std::string_view text, size_t start) {
   if (fences % 2 != 0) return false;
   const std::string_view before = text.substr(0, start), call = text.substr(start);
   // Texts introduce their examples with a colon, and show them as code.
-  if (call.starts_with("```") && Trim(before).ends_with(':')) return false;
+  if (call.starts_with("```") && EndsInColon(Trim(before))) return false;
   return EndsSentence(before) && !MentionsFirstTag(call);
 }
 

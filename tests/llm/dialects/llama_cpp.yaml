@@ -41,3 +41,15 @@ examples:
       - body: {choices: [{message: {role: assistant, content: "<think>It could be Sydney"},
                finish_reason: length}]}
     result: {failure: token_limit, names: ["100"]}
+
+  - about: The prompt fills the context, so the reply is empty.
+    exchange:
+      - body: {choices: [{message: {content: ""}, finish_reason: length}],
+               usage: {prompt_tokens: 4095, completion_tokens: 1}}
+    result: {failure: prompt_too_long}
+
+  - about: The thoughts fill the rest of the context.
+    exchange:
+      - body: {choices: [{message: {content: "", reasoning_content: Hm}, finish_reason: length}],
+               usage: {prompt_tokens: 3800, completion_tokens: 296}}
+    result: {failure: prompt_too_long}

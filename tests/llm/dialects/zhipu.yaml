@@ -17,3 +17,15 @@ examples:
     exchange:
       - answer: "<think>Not Sydney.</think><|begin_of_box|>Canberra.<|end_of_box|>"
     result: {text: Canberra.}
+
+  - about: The prompt is too long. Its code has this meaning with any words.
+    exchange:
+      - status: 400
+        body: {error: {code: "1261", message: "请求无效"}}
+    result: {failure: prompt_too_long}
+
+  - about: Gateways forward only the words.
+    exchange:
+      - status: 400
+        body: {error: {message: "Prompt 超长"}}
+    result: {failure: prompt_too_long}

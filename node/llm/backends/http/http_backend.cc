@@ -16,6 +16,7 @@
 #include "node/json/reader.h"
 #include "node/llm/backends/call_queue.h"
 #include "node/llm/backends/http/api_key.h"
+#include "node/llm/backends/http/cut_guard.h"
 #include "node/llm/backends/http/http_call.h"
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/output/without_keys.h"
@@ -345,7 +346,7 @@ absl::StatusOr<std::shared_ptr<Backend>> MakeHttpBackend(const OpenAiBackend& an
   }
   if (!std::ranges::all_of(answers.api_key_header, absl::ascii_isgraph))
     return InvalidArgument("api_key_header: expected visible ASCII characters without white space");
-  return std::make_shared<HttpBackend>(answers, judgements, account, formats);
+  return WithCutGuard(std::make_shared<HttpBackend>(answers, judgements, account, formats));
 }
 
 std::vector<std::string> ListModels(const OpenAiBackend& options, const WireFormat& format,

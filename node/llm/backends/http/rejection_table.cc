@@ -22,10 +22,12 @@ std::vector<RejectionRow> MakeRejectionTable() {
   const std::string too_long =
       "context[ _]length|context (size|window|limit)|too long|too many tokens|reduce the length|"
       "input token count|maximum number of tokens|(request|input is) too large|max_new_tokens|"
-      "must have less than|exceeded model token limit";
+      "must have less than|exceeded model token limit|"
+      "超长|[过太]长|上下文(长度|窗口)|超[过出].{0,12}长度|长度.{0,12}超[过出限]";
   const std::string too_long_code =
       "context_length_exceeded|exceed_context_size_error|string_above_max_length|context_exceeded|"
-      "request_(\\w*too_large\\w*|json_values_limit_exceeded)";
+      "request_(\\w*too_large\\w*|json_values_limit_exceeded)|"
+      "1261";
   const std::string unknown_code = "(unsupported|unknown)_parameter";
   const std::string value_code = R"(invalid_(value|type)|\w+_(above_max|below_min)_\w+)";
   const std::string effort = R"(reasoning([._]effort)?|output_config\.effort)";

@@ -1,0 +1,113 @@
+"""Claims, cuts and summaries have the same result in each script, on real daemons."""
+
+import collections
+import json
+import unicodedata
+import unittest
+
+from fake_model import ANSWER, NOTES, FakeModel, shown_answers, text_of
+from http_cluster import CHAT, HttpCluster, error_code, question
+
+Language = collections.namedtuple("Language", "right wrong answers reason")
+LANGUAGES = [
+    Language("Canberra", "Sydney", ["It is {}.", "{} is the capital.", "The capital is {}."],
+             "The date in the second sentence is wrong."),
+    Language("堪培拉", "悉尼", ["是{}。", "{}是首都。", "首都是{}。"], "第二句中的日期有误。"),
+    Language("แคนเบอร์รา", "ซิดนีย์", ["คือ{}", "{}เป็นเมืองหลวง", "เมืองหลวงคือ{}ครับ"],
+             "วันที่ในประโยคที่สองไม่ถูกต้อง"),
+    Language("كانبرا", "سيدني", ["تقع ب{}.", "{} هي العاصمة.", "العاصمة هي {}."],
+             "التاريخ في الجملة الثانية خاطئ."),
+    Language("कैनबरा", "सिडनी", ["{} है।", "{} राजधानी है।", "राजधानी {} है।"],
+             "दूसरे वाक्य में तारीख गलत है।"),
+]  # fmt: skip
+CONTEXT = 4096
+
+
+def tokens(text):
+    return int(sum(0.7 if unicodedata.east_asian_width(c) == "W" else 0.27 for c in text))
+
+
+class Polyglots(FakeModel):
+    """Judges write the right result as each answer's claim. The servers drop the oldest turns,
+    then cut the last one, and report only what they have read."""
+
+    def speak(self, language, third=None, closing='"', objector=None):
+        self.language, self.closing, self.objector = language, closing, objector
+        results = [language.right, language.right, third or language.right]
+        for node, (form, result) in enumerate(zip(language.answers, results, strict=True)):
+            self.answer_with(node, form.format(result))
+        self.requests.clear()
+
+    def verdict_of(self, node, schema, prompt):
+        verdict = {}
+        for label, text in shown_answers(prompt).items():
+            if label in schema["properties"]:
+                points = 12 if node == self.objector else 19
+                count = schema["properties"][label]["minItems"]
+                verdict[label + NOTES] = [self.language.reason, self.language.right]
+                verdict[label] = [points if self.language.right in text else 2] * count
+        return verdict
+
+    def _answer(self, handler, request, match):
+        counts = [tokens(text_of(message)) + 4 for message in request["messages"]]
+        while sum(counts) > CONTEXT and len(counts) > 1:
+            del counts[0]
+        handler.read = min(sum(counts), CONTEXT)
+        super()._answer(handler, request, match)
+
+    def _reply(self, handler, status, body):
+        message = body["choices"][0]["message"]
+        if NOTES in message["content"]:
+            text = json.dumps(json.loads(message["content"]), ensure_ascii=False)
+            reason = self.language.reason
+            message["content"] = text.replace(reason + '"', reason + self.closing)
+        body["usage"] = {"prompt_tokens": handler.read, "completion_tokens": 9}
+        FakeModel._reply(handler, status, body)
+
+
+class EachScript(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.models = cls.enterClassContext(Polyglots())
+        cls.cluster = cls.enterClassContext(HttpCluster(cls.models, n=3, majority=True))
+        cls.cluster.let_clients_ask()
+        cls.cluster.start()
+
+    def ask(self, *turns, **parameters):
+        body = question(*turns or ["?"], wait_for_all=True, **parameters)
+        return self.cluster.call("POST", CHAT, body)[2]
+
+    def level(self):
+        confidence = self.ask()["decent"]["confidence"]
+        return confidence["level"], confidence["agreeing"]
+
+    def test_a_correction_is_no_agreement(self):
+        for language in LANGUAGES:
+            self.models.speak(language, third=language.wrong)
+            self.assertEqual(self.level(), ("medium", 2), language.right)
+
+    def test_a_typographic_quote_loses_no_claim(self):
+        for language in LANGUAGES:
+            self.models.speak(language, closing="”")
+            self.assertEqual(self.level(), ("high", 3), language.right)
+            self.assertEqual(len(self.models.requests), 6)
+
+    def test_the_summary_has_the_result_and_the_objection(self):
+        for language in LANGUAGES:
+            self.models.speak(language, closing="”", objector=1)
+            reply = self.ask(model="decent-notes")["choices"][0]["message"]["content"]
+            notes = reply.partition("**Notes")[2]
+            self.assertRegex(notes, f"Objection.*{language.reason}")
+
+    def test_a_cut_conversation_is_too_long(self):
+        for language in LANGUAGES:
+            turn = (language.reason + " ") * (100 // tokens(language.reason))
+            self.models.speak(language)
+            self.assertIsNone(error_code(self.ask(*[turn] * 21)))
+            self.assertEqual([kind for _, kind in self.models.requests].count(ANSWER), 3)
+            for turns in [turn * 140], [turn] * 79:
+                self.assertEqual(error_code(self.ask(*turns)), "context_length_exceeded")
+
+
+if __name__ == "__main__":
+    unittest.main()
