@@ -37,5 +37,17 @@ TEST(RosterEffects, WitnessesDoNotRaiseTheLimitOfARole) {
   }
 }
 
+TEST(RosterEffects, ADuplicateModelIsNamed) {
+  const auto assign = [](std::vector<RosterNode>& nodes, RosterParameters&) {
+    for (size_t i = 0; i < nodes.size(); ++i)
+      nodes[i].model_family = "model-" + std::to_string(i % 3);
+  };
+  const Roster roster = testing::TestCluster(4, 1, assign).roster();
+  EXPECT_EQ(FaultsInJson(roster)["models"], 0);
+  EXPECT_THAT(FaultsInWords(roster).front(),
+              AllOf(HasSubstr("model-0"), HasSubstr(roster.nodes()[0].name),
+                    HasSubstr(roster.nodes()[3].name), Not(HasSubstr(roster.nodes()[1].name))));
+}
+
 }  // namespace
 }  // namespace decentd

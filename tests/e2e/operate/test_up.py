@@ -308,6 +308,20 @@ class Up(unittest.TestCase):
         for rule in ("unsafe_mean", "min_call_score"):
             self.assertRegex(done.stderr, f"warning: .*{rule}")
 
+    def test_a_shared_judging_model_is_no_tolerated_fault(self):
+        home = self.home
+        url = home.servers[0].url_of(0)
+        home.up(*(f"{name}@{url}" for name in ("m-a", "m-b", "m-c")), "--no-test")
+        for judges, faulty in ("xxx", 0), ("xyz", 1), ("aab", 0):
+            home.run("down")
+            for number, judge in enumerate(judges, 1):
+                config = home.council / f"nodes/node{number}/node.yaml"
+                answer, rest = config.read_text().split("\n  judge:\n")
+                rest = re.sub(r"m-[a-z]\b", f"m-{judge}", rest, count=1)
+                config.write_text(f"{answer}\n  judge:\n{rest}")
+            self.assertEqual(home.json("up", "--no-test")["withstands"]["models"], faulty, judges)
+        self.assertRegex(home.run("up", "--no-test").stdout, r"(?s)Withstands.*m-a")
+
     def test_models_with_paths_as_names(self):
         url = self.home.servers[0].url_of(0)
         for form, faulty in ("/my m/{}/", 1), ("/m/{}/model.gguf", 1), ("/{}/llama.gguf", 0):

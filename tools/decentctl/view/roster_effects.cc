@@ -4,6 +4,7 @@
 #include <functional>
 #include <iterator>
 #include <map>
+#include <span>
 #include <utility>
 
 #include "node/config/roster_file.h"
@@ -15,20 +16,20 @@
 namespace decentd {
 namespace {
 
-// Members with one model fail together.
-int ToleratedFamilies(const Roster& roster) {
-  std::map<std::string, int> families;
+// A roster names only one model of each member.
+std::vector<SharedModel> FamiliesOf(const Roster& roster) {
+  std::map<std::string, SharedModel> by_name;
   for (const RosterNode& node : roster.nodes()) {
     if (!node.worker && !node.evaluator) continue;
-    ++families[node.model_family.empty() ? node.key.Hex() : LowerCase(node.model_family)];
+    SharedModel& family =
+        by_name[node.model_family.empty() ? node.key.Hex() : LowerCase(node.model_family)];
+    family.model = node.model_family;
+    family.members.push_back(node.name);
   }
-  std::vector<int> sizes;
-  sizes.reserve(families.size());
-  for (const auto& [family, size] : families) sizes.push_back(size);
-  std::ranges::sort(sizes, std::greater());
-  int left = WithstoodMembers(roster);
-  return static_cast<int>(
-      std::ranges::count_if(sizes, [&](int size) { return (left -= size) >= 0; }));
+  std::vector<SharedModel> families;
+  families.reserve(by_name.size());
+  for (auto& [name, family] : by_name) families.push_back(std::move(family));
+  return families;
 }
 
 // The most nodes that can be faulty while the workers and the evaluators keep their honest
@@ -88,16 +89,38 @@ std::string MissingWitnessesInWords(const Roster& roster) {
                 ". See 'decentctl init --witness'.");
 }
 
+int ToleratedAmong(const std::vector<SharedModel>& models, const Roster& roster) {
+  std::vector<int> sizes;
+  sizes.reserve(models.size());
+  for (const SharedModel& one : models) sizes.push_back(static_cast<int>(one.members.size()));
+  std::ranges::sort(sizes, std::greater());
+  int left = WithstoodMembers(roster);
+  return static_cast<int>(
+      std::ranges::count_if(sizes, [&](int size) { return (left -= size) >= 0; }));
+}
+
+std::string WhyNoFaultyModel(const std::vector<SharedModel>& models, const Roster& roster) {
+  if (roster.parameters().rule == Rule::kUnsafeMean) return ", because of the rule unsafe_mean.";
+  const auto shared = std::ranges::max_element(
+      models, {}, [](const SharedModel& one) { return one.members.size(); });
+  if (shared != models.end() && shared->members.size() > 1) {
+    const std::span<const std::string> members = shared->members;
+    return Concat(": ", Join(members.first(members.size() - 1), ", "), " and ", members.back(),
+                  " use ", PrintableLine(shared->model), ", so they make the same mistakes.");
+  }
+  if (models.size() < 3) return ". Three different models withstand one.";
+  return ", because of the members' roles or the roster's settings.";
+}
+
 std::vector<std::string> FaultsInWords(const Roster& roster) {
-  const int models = ToleratedFamilies(roster);
+  const std::vector<SharedModel> families = FamiliesOf(roster);
+  const int models = ToleratedAmong(families, roster);
   std::vector<std::string> lines = {
       roster.f() == 0
           ? "no stopped node. Four nodes withstand one, and a witness needs no model."
           : Concat(FaultyNodesInWords(roster.f(), roster),
                    models > 0 ? ", or " + FormatCount(models, "faulty model") + "."
-                   : roster.parameters().rule == Rule::kUnsafeMean
-                       ? ", but no faulty model."
-                       : ", but no faulty model. Three different models withstand one.")};
+                              : ", but no faulty model" + WhyNoFaultyModel(families, roster))};
   std::vector<std::string> open;
   for (const RosterNode& node : roster.nodes()) {
     if (!node.addresses.empty()) open.push_back(node.name);
@@ -110,7 +133,7 @@ std::vector<std::string> FaultsInWords(const Roster& roster) {
 }
 
 nlohmann::ordered_json FaultsInJson(const Roster& roster) {
-  return {{"models", ToleratedFamilies(roster)}, {"nodes", roster.f()}};
+  return {{"models", ToleratedAmong(FamiliesOf(roster), roster)}, {"nodes", roster.f()}};
 }
 
 std::vector<std::string> RosterEffects(const Roster& roster) {

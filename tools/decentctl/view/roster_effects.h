@@ -9,6 +9,17 @@
 
 namespace decentd {
 
+// The members that answer or judge with one model. They fail together.
+struct SharedModel {
+  std::string model;
+  std::vector<std::string> members{};
+};
+
+// The number of these models that can be faulty, whichever they are.
+int ToleratedAmong(const std::vector<SharedModel>& models, const Roster& roster);
+// Continues "no faulty model" with its cause, and ends the sentence. REQUIRES: none is tolerated.
+std::string WhyNoFaultyModel(const std::vector<SharedModel>& models, const Roster& roster);
+
 // Sentences that continue the word "withstands".
 std::vector<std::string> FaultsInWords(const Roster& roster);
 // The numbers of faulty `models` and `nodes` that the roster withstands.

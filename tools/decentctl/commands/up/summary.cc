@@ -1,8 +1,6 @@
 #include "tools/decentctl/commands/up/summary.h"
 
 #include <algorithm>
-#include <functional>
-#include <map>
 #include <string_view>
 #include <vector>
 
@@ -11,6 +9,7 @@
 #include "node/core/confidence.h"
 #include "node/council/audience.h"
 #include "node/council/model_names.h"
+#include "tools/decentctl/view/roster_effects.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -70,6 +69,34 @@ std::string DescribeMembers(const Plan& plan) {
   return Concat(table.ToString(2), "\nPrices      ", Join(notes, "\n            "));
 }
 
+// A member counts for its answering model and for its judging model.
+std::vector<SharedModel> ModelsOfPlan(const Plan& plan) {
+  std::vector<SharedModel> models;
+  std::vector<std::string> weights;  // of the models
+  const auto add = [&](const NodeConfig& config) {
+    std::string name = WeightsOf(config);
+    if (name.empty()) return;
+    std::ranges::replace(name, '/', ' ');  // the remaining path belongs to the name
+    const auto same = std::ranges::find_if(weights, [&](const std::string& other) {
+      return CountModels(std::vector<std::string_view>{other, name}) == 1;
+    });
+    const auto index = static_cast<size_t>(same - weights.begin());
+    if (index == models.size()) {
+      weights.push_back(name);
+      models.push_back({ModelLabel(config)});
+    }
+    std::vector<std::string>& members = models[index].members;
+    if (members.empty() || members.back() != config.name) members.push_back(config.name);
+  };
+  for (const PlannedNode& node : plan.nodes) {
+    NodeConfig config = node.config;
+    add(config);
+    config.answer_model.reset();
+    add(config);
+  }
+  return models;
+}
+
 }  // namespace
 
 // Providers offer the same model under names with different prefixes, and servers in different
@@ -104,29 +131,7 @@ std::string PriceInWords(const ModelBackend& model) {
                 own ? " (node.yaml)" : kListed);
 }
 
-int ToleratedModels(const Plan& plan) {
-  std::map<std::string, int> members;
-  for (const PlannedNode& node : plan.nodes) {
-    std::string name = WeightsOf(node.config);
-    if (name.empty()) continue;
-    std::ranges::replace(name, '/', ' ');  // the remaining path belongs to the name
-    const auto same = std::ranges::find_if(members, [&](const auto& other) {
-      return CountModels(std::vector<std::string_view>{other.first, name}) == 1;
-    });
-    ++members[same == members.end() ? name : same->first];
-  }
-  std::vector<int> counts;
-  counts.reserve(members.size());
-  for (const auto& [model, count] : members) counts.push_back(count);
-  std::ranges::sort(counts, std::greater());
-  int left = WithstoodMembers(plan.roster);
-  int models = 0;
-  for (const int count : counts) {
-    left -= count;
-    if (left >= 0) ++models;
-  }
-  return models;
-}
+int ToleratedModels(const Plan& plan) { return ToleratedAmong(ModelsOfPlan(plan), plan.roster); }
 
 std::string DescribeChange(const Roster& before, const Roster& after, const Screen& screen) {
   const AudienceChange change = CompareAudience(after, AudienceOf(before, {}), {});
@@ -169,13 +174,9 @@ std::string DescribeCouncil(const Plan& plan, const Screen& screen) {
   if (models > 0) {
     faults = Concat(FormatCount(models, "faulty model"), " (lying, failing or silent), or ",
                     FormatCount(nodes, "stopped node"), ".");
-  } else if (plan.roster.parameters().rule == Rule::kUnsafeMean) {
-    faults = "no faulty model, because of the rule unsafe_mean.";
-  } else if (plan.roster.panel_faulty(Phase::kSheet) > 0) {
-    faults = Concat(FormatCount(nodes, "stopped node"),
-                    ", but no faulty model: members with the same model make the same mistakes.");
   } else {
-    faults = "no faulty model. Three different models withstand one.";
+    faults = Concat(nodes > 0 ? FormatCount(nodes, "stopped node") + ", but " : "",
+                    "no faulty model", WhyNoFaultyModel(ModelsOfPlan(plan), plan.roster));
   }
   return Concat(DescribeMembers(plan), "\n", screen.Entry("Withstands  ", faults),
                 screen.Entry("            ",

@@ -14,7 +14,8 @@ std::string WeightsOf(const NodeConfig& config);
 // Of a million tokens.
 std::string PriceInWords(const ModelBackend& model);
 
-// The number of different models that can be faulty. Members with one model fail together.
+// The number of different models that can be faulty. Members fail together if they answer or judge
+// with one model.
 int ToleratedModels(const Plan& plan);
 
 // The members with their prices, and the faults that the council withstands.
