@@ -37,6 +37,7 @@ class Shown:
                 row -= int(count)
                 assert row >= 0, "the program erased earlier output"
             elif command == "J":
+                assert row or column, "in this corner, tmux copies the screen into its scrollback"
                 del rows[row + 1 :], rows[row][column:]
             elif command == "K":
                 del rows[row][column:]

@@ -36,7 +36,7 @@ STYLES = {
     "\x1b[33m": 'fill="#e3b341"',
 }
 STYLE = re.compile(r"(\x1b\[\d+m)")
-RESET, ERASE = "\x1b[0m", "\x1b[J"
+RESET, ERASE = "\x1b[0m", "\x1b[K"
 Row = dict[str, Any]
 
 

@@ -88,9 +88,11 @@ void LiveView::Restart() {
   progress_.Restart();
 }
 
-// Moves to the first line of the picture and clears the rest of the screen.
+// Moves to the first line of the picture and clears the rest of the screen. In the top left corner,
+// that command makes tmux copy the screen into its scrollback, so it starts one column later.
 std::string LiveView::Eraser() {
-  return drawn_ == 0 ? "" : absl::StrCat("\x1b[", std::exchange(drawn_, 0), "A\r\x1b[J");
+  if (drawn_ == 0) return "";
+  return absl::StrCat("\x1b[", std::exchange(drawn_, 0), "A\r \x1b[J\r\x1b[K");
 }
 
 void LiveView::Draw() {
