@@ -19,10 +19,7 @@ size_t LeadingCodeSpan(std::string_view text) {
   return end == text.npos ? 0 : end + 1;
 }
 
-}  // namespace
-
-std::string InertMarkdown(std::string_view text) {
-  constexpr std::string_view kMarks = "\\*_[]<>&~|$";
+std::string WithMarksEscaped(std::string_view text, std::string_view marks) {
   // Forges find mentions, references and addresses after they have removed the backslashes.
   constexpr std::string_view kNonJoiner = "\u200C";
   std::string out;
@@ -34,7 +31,7 @@ std::string InertMarkdown(std::string_view text) {
     }
     const char next = text.front();
     if (next == '.' && absl::EndsWithIgnoreCase(out, "ww")) out += kNonJoiner;
-    if (kMarks.find(next) != kMarks.npos) out += '\\';
+    if (marks.find(next) != marks.npos) out += '\\';
     out += next == '`' ? '\'' : next;
     if (next == '@' || next == '#' || text.starts_with(":/")) out += kNonJoiner;
     text.remove_prefix(1);
@@ -42,11 +39,16 @@ std::string InertMarkdown(std::string_view text) {
   return WithoutLineSeparators(out);
 }
 
+}  // namespace
+
+std::string InertMarkdown(std::string_view text) { return WithMarksEscaped(text, "\\*_[]<>&~|$"); }
+
 // Programs such as `llm` print a reply on a terminal. Scripts and emoji need the two joiners.
 std::string InertLine(std::string words) {
   static const RE2 hidden(R"([\p{Cc}\p{Z}]+|[^\P{Cf}\x{200C}\x{200D}]+)");
   RE2::GlobalReplace(&words, hidden, " ");
-  return InertMarkdown(words);
+  // Chats read "\[0\]" as a formula. Without an opening bracket, a closing one forms no link.
+  return WithMarksEscaped(words, "\\*_[<>&~|$");
 }
 
 std::string InertCode(std::string_view text) {

@@ -150,6 +150,11 @@ class Notes(PagesCouncil):
         self.assertNotRegex(notes, "(?<!\\\\)[<[]|://|[\u202e\x1b]")
         self.assertEqual(notes.count("**Notes"), 1)
 
+    def test_an_index_in_an_objection_is_no_formula(self):
+        self.models.entries[FAULTY, 0] = 12, "It reads rows[0] and [x](y).", ""
+        notes = content(self.chat(model=NOTES)).removeprefix(page(0))
+        self.assertIn(r"rows\[0] and \[x](y).", notes)
+
     def test_a_winner_sends_no_command_to_the_terminal_above_them(self):
         self.models.texts[0] = page(0) + "\x1b[8m \x1b]0; \x9b8m \x0e"
         self.assertEqual(content(self.chat()), self.models.texts[0])
