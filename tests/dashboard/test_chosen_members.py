@@ -99,7 +99,7 @@ class Pages(PagesTest):
         decentctl("verify", "--page", file)
         reply.write_text(json.dumps(self.reply))
         page = self.open(file.as_uri(), origins=["file://"])
-        page.get_by_label("Receipt or bundle").set_input_files(reply)
+        page.get_by_label("Proof or receipt").set_input_files(reply)
         page.get_by_role("button", name="Verify in this browser").click()
         self.assert_shown(page)
 

@@ -96,7 +96,7 @@ class Pages(PagesTest):
     def test_pictures_for_the_readme(self):
         """Creates the pictures in docs/images."""
         page = self.visit("liar", viewport={"width": 1100, "height": 760})
-        page.get_by_role("button", name="Trust the cluster of this proof").click()
+        page.get_by_role("button", name="Trust the council of this proof").click()
         page.get_by_role("button", name="Verify in this browser").click()
         self.wait_text(page, "✓ Verified in this browser")
         for title, name in ("Verify", "verified"), ("Scores", "scores-phone"):
@@ -116,7 +116,7 @@ class Pages(PagesTest):
         self.wait_text(page, "Valid, but not authenticated.")
         checks = page.get_by_role("list", name="Checks").get_by_role("listitem")
         self.assertEqual(checks.count(), 11)
-        ids = page.get_by_label("Clusters that you trust, one per line")
+        ids = page.get_by_label("Councils that you trust, one per line")
         ids.fill("f" * 64)
         page.get_by_role("button", name="Save").click()
         verify.click()
@@ -124,16 +124,16 @@ class Pages(PagesTest):
         ids.fill(f"{'f' * 64}\n{self.cluster_id()}")
         page.get_by_role("button", name="Save").click()
         verify.click()
-        self.wait_text(page, "a quorum of a cluster that you trust made this decision")
+        self.wait_text(page, "a quorum of a council that you trust made this decision")
         with page.expect_download() as saved:
-            page.get_by_role("button", name="Download the bundle").click()
+            page.get_by_role("button", name="Download the proof").click()
         self.assertEqual(saved.value.path().read_bytes(), self.proof_of("liar"))
         self.assertEqual(saved.value.suggested_filename, f"{self.rounds['liar']}.bundle")
 
     def test_valid_and_invalid_bundles_from_files(self):
         page = self.visit("verify")
         sound = self.proof_of("liar")
-        give = page.get_by_label("Bundle:")
+        give = page.get_by_label("Proof or receipt")
 
         def read(data):
             give.set_input_files({"name": "a.bundle", "mimeType": "application/octet-stream",

@@ -31,7 +31,7 @@ class Explained(VerifierTest, Played):
             decentctl("verify", "--page", file)
         page = self.open(file.as_uri(), origins=["file://"], offline=True, **options)
         bundle = concluded(self.page, forged).encode()
-        page.get_by_label("Bundle:").set_input_files(
+        page.get_by_label("Proof or receipt").set_input_files(
             {"name": "round.bundle", "mimeType": "", "buffer": bundle}
         )
         page.get_by_role("table", name="The winner of each rule").wait_for()

@@ -21,7 +21,7 @@ class Offline(VerifierTest):
         decentctl("verify", "--page", file)
         bundle.write_bytes(concluded(self.page, forged).encode())
         page = self.open(file.as_uri(), origins=["file://"], viewport={"width": 360, "height": 740})
-        page.get_by_label("Bundle:").set_input_files(bundle)
+        page.get_by_label("Proof or receipt").set_input_files(bundle)
         page.get_by_role("heading", name="Certificate").wait_for()
         return page, decentctl("verify", bundle, "--explain", expect=7).stdout
 

@@ -9,7 +9,7 @@ from proofs import concluded
 
 class Reading(Played):
     def read(self, page, bundle):
-        page.get_by_label("Bundle:").set_input_files({
+        page.get_by_label("Proof or receipt").set_input_files({
             "name": "a.bundle", "mimeType": "application/octet-stream", "buffer": bundle})
         page.get_by_role("heading", name="Other aggregation rules").wait_for()
 
@@ -20,12 +20,12 @@ class Reading(Played):
     def test_a_failed_verification_replaces_an_earlier_result(self):
         page = self.visit("verify")
         self.read(page, self.bundle(page, 4))
-        page.get_by_role("button", name="Trust the cluster of this proof").click()
+        page.get_by_role("button", name="Trust the council of this proof").click()
         verify = page.get_by_role("button", name="Verify in this browser")
         verify.click()
         result = page.locator("section", has=page.get_by_role("heading", name="Result"))
         result.get_by_text("✓ Verified in this browser").wait_for()
-        page.get_by_label("Clusters that you trust, one per line").fill("f" * 64)
+        page.get_by_label("Councils that you trust, one per line").fill("f" * 64)
         page.get_by_role("button", name="Save").click()
         verify.click()
         self.wait_text(page, "Invalid proof: roster.")
@@ -99,7 +99,7 @@ class Reading(Played):
                 Blob.prototype.arrayBuffer = function () {
                   return this.name === 'late.bundle' ? late : read.call(this);
                 };""")
-            page.get_by_label("Bundle:").set_input_files({
+            page.get_by_label("Proof or receipt").set_input_files({
                 "name": "late.bundle", "mimeType": "application/octet-stream", "buffer": late})
             self.wait_text(page, "Reading late.bundle")
             self.read(page, self.bundle(page, 4))

@@ -29,14 +29,14 @@ class Proof(ProofTest):
         file = self.directory / "verify.html"
         decentctl("verify", "--page", file)
         page = self.open(file.as_uri(), origins=["file://"], offline=True)
-        page.get_by_label("Bundle:").set_input_files(
+        page.get_by_label("Proof or receipt").set_input_files(
             {"name": "round.bundle", "mimeType": "", "buffer": self.rounds["decided"]})
         line = decentctl("roster", "line", "--roster", self.roster).stdout
-        page.get_by_label("Clusters that you trust, one per line").fill(line)
+        page.get_by_label("Councils that you trust, one per line").fill(line)
         page.get_by_role("button", name="Save").click()
-        page.get_by_text("✓ a cluster that you trust").wait_for()
+        page.get_by_text("✓ a council that you trust").wait_for()
         page.get_by_role("button", name="Verify in this browser").click()
-        page.get_by_text("✓ Verified in this browser, with a cluster").wait_for()
+        page.get_by_text("✓ Verified in this browser, with a council").wait_for()
         self.assertEqual(
             page.get_by_role("list", name="Checks").get_by_role("listitem").count(), len(CHECKS))
 

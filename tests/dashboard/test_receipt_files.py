@@ -149,7 +149,7 @@ class Receipts(VerifierTest):
         file = self.directory / "options.html"
         decentctl("verify", "--page", file)
         page = self.open(file.as_uri(), origins=["file://"], offline=True)
-        page.get_by_label("Receipt or bundle").set_input_files(
+        page.get_by_label("Proof or receipt").set_input_files(
             {"name": "receipt", "mimeType": "", "buffer": data}
         )
         page.get_by_role("button", name="Verify in this browser").click()
@@ -164,7 +164,7 @@ class Receipts(VerifierTest):
         page = self.open(file.as_uri(), origins=["file://"], offline=True)
 
         def choose(name, data):
-            page.get_by_label("Receipt or bundle").set_input_files(
+            page.get_by_label("Proof or receipt").set_input_files(
                 {"name": name, "mimeType": "", "buffer": data}
             )
             page.get_by_text(f"File {name}").wait_for()
@@ -177,12 +177,12 @@ class Receipts(VerifierTest):
         reply = {**chat(HOSTILE, CALL), "receipt": as_json(self.parts)}
         choose("reply", json.dumps(reply).encode("utf-16"))
         verify("warn")
-        page.get_by_label("Clusters that you trust").fill("0" * 64)
+        page.get_by_label("Councils that you trust").fill("0" * 64)
         page.get_by_role("button", name="Save").click()
-        page.get_by_text("not a cluster that you trust").wait_for()
+        page.get_by_text("not a council that you trust").wait_for()
         self.assertEqual(verify("error"), [])
-        page.get_by_role("button", name="Trust the cluster of this proof").click()
-        page.get_by_text("✓ a cluster that you trust").wait_for()
+        page.get_by_role("button", name="Trust the council of this proof").click()
+        page.get_by_text("✓ a council that you trust").wait_for()
         asked, answered = verify("ok")
         self.assertEqual(asked, "Which?")
         self.assertIn("<script>", answered)

@@ -84,8 +84,8 @@ function verified(state, report) {
     notice(report.authenticated ? 'ok' : 'warn',
       h('p', {},
         report.authenticated
-          ? '✓ Verified in this browser, with a cluster that you trust. Signatures do not make an answer true.'
-          : '✓ The proof is valid, but not authenticated: you have not trusted its cluster.')));
+          ? '✓ Verified in this browser, with a council that you trust. Signatures do not make an answer true.'
+          : '✓ The proof is valid, but not authenticated: you have not trusted its council.')));
 }
 
 function notVerified(state) {
@@ -219,6 +219,6 @@ function download(bytes, report) {
     setTimeout(() => URL.revokeObjectURL(url), 60_000);
   };
   return append(h('p', { class: 'row' }), [
-    h('button', { type: 'button', onclick: save }, `Download the bundle (${size(bytes.length)})`)
+    h('button', { type: 'button', onclick: save }, `Download the proof (${size(bytes.length)})`)
   ]);
 }

@@ -29,7 +29,7 @@ export function certificate(report) {
 
 function facts({ roundId, clusterId, roster, query, panels }) {
   const all = [
-    ['Round', code(roundId)], ['Cluster', code(clusterId)],
+    ['Round', code(roundId)], ['Council', code(clusterId)],
     ['Roster', `${plural(roster.n, 'node')}, epoch ${count(roster.epoch)}`],
   ];
   if (query.committee > 0) {

@@ -57,7 +57,7 @@ const deadlines = ({ soft_ms: soft, hard_ms: hard }) =>
 export function rosterSection(roster) {
   return section('Roster',
     facts([
-      ['Cluster id', code(roster.cluster_id)],
+      ['Council id', code(roster.cluster_id)],
       ['Epoch', count(roster.epoch)],
       ['Rule', roster.rule.replaceAll('_', ' ')],
       ['Criteria', roster.criteria.map((c) => c.replaceAll('_', ' ')).join(', ')],

@@ -64,6 +64,6 @@ function ofAnotherRound(roundId) {
 function withAdvice(error) {
   return error.check === undefined ? error : {
     message: `the proof from the node is invalid: ${error.check}: ${error.detail}`,
-    advice: 'Do not trust this decision until you have verified the bundle of another node.',
+    advice: 'Do not trust this decision until you have verified the proof of another node.',
   };
 }

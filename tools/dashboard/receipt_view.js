@@ -13,7 +13,7 @@ import { verifyPanel } from './verify_panel.js';
 
 const CHECKS = {
   encoding: 'the receipt is complete and correctly encoded',
-  roster: 'the roster is valid, and belongs to a trusted cluster if you have named one',
+  roster: 'the roster is valid, and belongs to a trusted council if you have named one',
   decisions: 'more nodes than can be faulty signed the same verdict',
   query: 'the verdict is for the question, if it is attached',
   winner: 'the verdict names the answer, if it is attached',
@@ -57,7 +57,7 @@ function signedSections(signed) {
     query && ['Expiry of the question', fullMoment(query.expiryUnixMs)],
     ['Signed by', words(signers.join(', '))],
     ['Unchecked', `score, passed, judges, tie, contested, ${delivery ? '' : 'usage, finish_reason, '}` +
-      'decent and the order of the losers: only the bundle proves them'],
+      'decent and the order of the losers: only the full proof covers them'],
   ].filter(Boolean);
   const shown = (answer, label) => longText(withCalls(answer.text, answer.toolCalls), label);
   return [
@@ -67,7 +67,7 @@ function signedSections(signed) {
     section('Result', query?.parent && uncheckedQuotation(query.parent.round),
       winner ? shown(winner, 'Winner') : decided && h('p', {}, 'The winner is not attached.'),
       uncertain && notice('warn', h('p', { 'data-assurance': 'unknown' },
-        'These calls ranked first. Only the bundle shows whether they may be delivered.')),
+        'These calls ranked first. Only the full proof shows whether they may be delivered.')),
       h('dl', { class: 'facts' },
         facts.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]))),
   ];

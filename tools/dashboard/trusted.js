@@ -1,4 +1,4 @@
-// The ids of the trusted clusters, stored in this browser. There can be several, because each
+// The ids of the trusted councils, stored in this browser. There can be several, because each
 // change of a roster creates a new cluster id, and old rounds keep the previous one.
 
 import { asciiBytes, toHex } from './proof/bytes.js';

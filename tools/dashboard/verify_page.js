@@ -10,10 +10,10 @@ export async function render(main, { signal }) {
   const input = h('input', { type: 'file', id: 'bundle-file' });
   const view = h('div', { class: 'proof' });
   const drop = h('div', { class: 'drop' }, h('label', { for: 'bundle-file'
-  }, h('strong', {}, 'Receipt or bundle'), ': choose a file, or drop it here'), input);
+  }, h('strong', {}, 'Proof or receipt'), ': choose a file, or drop it here'), input);
   fill(main, h('h1', {}, 'Verify a proof'),
     h('p', {},
-      'A bundle is the proof of one round. Download it from the page of the round, or create it ',
+      'A proof covers one round. Download it from the page of the round, or create it ',
       'with ', code('decentctl ask --save'), ' or ', code('decentctl rounds export'),
       '. A receipt is a shorter proof: save the reply to a request with ',
       code('"receipt": true'), '. The file stays in this browser.'),
@@ -71,7 +71,7 @@ export async function render(main, { signal }) {
 function unreadable(error) {
   if (error.check === 'browser') {
     return notice('error',
-      h('p', {}, h('strong', {}, 'The bundle could not be decoded: '), visible(error.detail)));
+      h('p', {}, h('strong', {}, 'The proof could not be decoded: '), visible(error.detail)));
   }
   return notice('error',
     h('p', {}, h('strong', {}, 'Invalid file: '),

@@ -1,4 +1,4 @@
-// Verifies a proof in this browser, and lets the user choose the trusted clusters.
+// Verifies a proof in this browser, and lets the user choose the trusted councils.
 
 import { verifyBundle } from './proof/verify.js';
 import { announce, field, fill, h, notice, visible } from './dom.js';
@@ -8,8 +8,8 @@ import { clusterIdOf, trust, trustedClusters } from './trusted.js';
 
 // In the order of the verifier (SPEC, section 9): if one fails, all checks before it have passed.
 const CHECKS = {
-  encoding: 'the bundle is complete and correctly encoded',
-  roster: 'the roster is valid, and belongs to a trusted cluster if you have named one',
+  encoding: 'the proof is complete and correctly encoded',
+  roster: 'the roster is valid, and belongs to a trusted council if you have named one',
   query_signature: 'the client signed the question',
   proposals: 'the members signed their answers and score sheets',
   certificates: 'a quorum confirmed each answer and score sheet',
@@ -47,7 +47,7 @@ export function verifyPanel(proof, on) {
         onProgress: (counts) => showProgress(progress, stage, counts),
       });
       fill(result, passed(done, proof.checks));
-      announce(done.authenticated ? 'The proof is valid for a cluster that you trust.'
+      announce(done.authenticated ? 'The proof is valid for a council that you trust.'
                                   : 'The proof is valid, but not authenticated.');
       on.passed(done);
     } catch (error) {
@@ -61,7 +61,7 @@ export function verifyPanel(proof, on) {
   });
   return h('div', { class: 'verify' },
     h('p', {},
-      'This browser checks the signatures. For a bundle, it computes the scores and the winner ',
+      'This browser checks the signatures. For a full proof, it computes the scores and the winner ',
       'again. The code of this page comes from the node. If you do not trust the node, use ',
       code('decentctl verify'), '.'),
     trustForm(proof), h('p', {}, button), progress, stage, result);
@@ -91,11 +91,11 @@ function passed(report, checks) {
     report.authenticated
       ? notice('ok',
           h('p', {}, h('strong', {}, '✓ Verified'),
-            ': a quorum of a cluster that you trust made this decision.'))
+            ': a quorum of a council that you trust made this decision.'))
       : notice('warn',
           h('p', {}, h('strong', {}, '✓ Valid, but not authenticated.'),
             ' A quorum of the roster in this proof made this decision, but anyone can create a ',
-            'roster. Enter the id of a cluster that you trust above, and verify again.')),
+            'roster. Enter the id of a council that you trust above, and verify again.')),
     report.merge?.quotationChecked === false &&
       uncheckedQuotation(report.merge.firstRound, report.merge.laterPrompt),
     h('ol', { class: 'checks', 'aria-label': 'Checks' },
@@ -112,7 +112,7 @@ function failed(error, checks) {
     console.error(error);
     return notice('error',
       h('p', {}, h('strong', {}, 'The verification stopped: '), visible(error.message)),
-      h('p', {}, 'Reload the page and try again, or verify the downloaded bundle with ',
+      h('p', {}, 'Reload the page and try again, or verify the downloaded proof with ',
         code('decentctl verify'), '.'));
   }
   const names = Object.keys(checks);
@@ -123,9 +123,9 @@ function failed(error, checks) {
         visible(error.detail ?? '')),
       h('p', {},
         error.check === 'roster'
-          ? 'The proof may belong to another cluster. Do not trust this decision until you have ' +
-            'compared the cluster ids.'
-          : 'Do not trust this decision. Get the bundle from another node. If it is invalid too, ' +
+          ? 'The proof may belong to another council. Do not trust this decision until you have ' +
+            'compared the council ids.'
+          : 'Do not trust this decision. Get the proof from another node. If it is invalid too, ' +
             'contact the operators.')),
     h('ol', { class: 'checks', 'aria-label': 'Checks' },
       before.map((name) => checkLine(checks, '✓', 'ok', name)),
@@ -143,14 +143,14 @@ function trustForm(report) {
     const trusted = trustedClusters();
     fill(state,
       trusted.includes(report.clusterId)
-        ? h('span', { class: 'badge status-decided' }, '✓ a cluster that you trust')
+        ? h('span', { class: 'badge status-decided' }, '✓ a council that you trust')
         : h('span', { class: 'badge' },
-            trusted.length === 0 ? 'no trusted cluster' : '▲ not a cluster that you trust'));
+            trusted.length === 0 ? 'no trusted council' : '▲ not a council that you trust'));
   };
   const save = async () => {
     const { bad, kept } = trust(await Promise.all(input.value.split(/\s+/).map(clusterIdOf)));
     status.textContent = bad.length > 0
-      ? `"${bad[0].slice(0, 70)}" is neither a cluster id (64 hex digits) nor a roster line.`
+      ? `"${bad[0].slice(0, 70)}" is neither a council id (64 hex digits) nor a roster line.`
       : kept
       ? 'Saved in this browser.'
       : 'This browser cannot save the ids. They are valid until you close or reload the page.';
@@ -159,13 +159,13 @@ function trustForm(report) {
   input.addEventListener('change', save);
   show();
   return h('details', { class: 'trust', open: !trustedClusters().includes(report.clusterId) },
-    h('summary', {}, 'Trusted clusters'),
-    h('p', {}, 'Cluster of this proof: ', code(report.clusterId)), state,
+    h('summary', {}, 'Trusted councils'),
+    h('p', {}, 'Council of this proof: ', code(report.clusterId)), state,
     h('p', { class: 'hint' },
-      'Anyone can create a cluster. Get the id of your cluster from a person that you trust, who ',
+      'Anyone can create a council. Get the id of your council from a person that you trust, who ',
       'can print it with ', code('decentctl roster show'), ' or ', code('decentctl roster line'),
       '.'),
-    field('Clusters that you trust, one per line', input),
+    field('Councils that you trust, one per line', input),
     h('div', { class: 'row' }, h('button', { type: 'button', onclick: save }, 'Save'),
       h('button', {
         type: 'button',
@@ -176,6 +176,6 @@ function trustForm(report) {
           save();
         }
       },
-        'Trust the cluster of this proof')),
+        'Trust the council of this proof')),
     status);
 }
