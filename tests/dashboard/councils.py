@@ -104,9 +104,10 @@ class Council:
         members.sort(key=lambda i: sha256(seed + struct.pack(">H", i)))
         return sorted(members[: self.committee or None])
 
-    def round(self, answers, judge, absent=(), ranking=()):
+    def round(self, answers, judge, absent=(), ranking=(), given=None):
         """A Forgery whose verdict has no winner. `answers`: by author. judge(member, author)
-        returns an entry. `absent`: judges without a sheet. `ranking`: those that only rank."""
+        returns an entry. `absent`: judges without a sheet. `ranking`: those that only rank.
+        given(member) returns its entry for the parent's text, or None."""
         query = self.query()
         head = block(1, sha256(query))
         slots = [Slot(ANSWERS, i, head + block(3, answers[i].encode())) for i in sorted(answers)]
@@ -118,7 +119,9 @@ class Council:
         for member in judges:
             entries = b"".join(block(2, implicit(1, i) + judge(member, i)) for i in digests)
             scorer = block(3, b"tiny likelihood.1") * (member in ranking)
-            sheet = block(4, block(1, agreed) + entries + scorer)
+            parent = given and given(member)
+            parent = block(5, parent) if parent else b""
+            sheet = block(4, block(1, agreed) + entries + scorer + parent)
             slots.append(Slot(SHEETS, member, head + number(2, SHEETS) + sheet))
         counts = len(digests), len(judges), len(self.panel(ANSWERS)), len(self.panel(SHEETS))
         sheets = forge.set_digest(slots, SHEETS)

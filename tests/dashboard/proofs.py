@@ -36,6 +36,7 @@ _COMPUTE = """async (data) => {
   const { candidateSlot } = await module('candidates');
   const { inputOf } = await module('input');
   const { encodeReply, replyOf } = await module('reply');
+  const { replyOfSecondPass } = await module('second_pass');
   const { sha256 } = await module('digest');
   const { toHex } = await module('bytes');
   const bundle = await decodeBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
@@ -50,8 +51,10 @@ _COMPUTE = """async (data) => {
   const panels = await panelsOf(roster, roundId, query);
   const input = await inputOf({ roster, roundId, query, panels, answers, sheets });
   const result = await aggregate(roster, roster.rule, input);
-  const signed = roster.version4
-    ? await sha256(encodeReply(replyOf({ roster, query, answers, input }, result))) : result.digest;
+  const round = { roster, query, answers, sheets, input };
+  let reply = roster.version4 && replyOf(round, result);
+  if (query.parent) reply = replyOfSecondPass(round, result, reply);
+  const signed = reply ? await sha256(encodeReply(reply)) : result.digest;
   return [toHex(signed), toHex(input.answers[result.ranking[0]].digest)];
 }"""
 

@@ -105,7 +105,8 @@ class Chat(ChatTest):
         page = self.chat()
         self.models.agree("Yes.")
         names = [one["id"] for one in self.cluster.call("GET", "/v1/models")[2]["data"]]
-        names = [name for name in names if ":" not in name and name != "decent-notes"]
+        others = ("decent-notes", "decent-check")
+        names = [name for name in names if ":" not in name and name not in others]
         bodies = posted(page)
         for name in names:
             self.assertEqual(answer(send(page, "Is it?", name)), "Yes.")

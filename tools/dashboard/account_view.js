@@ -1,7 +1,8 @@
 // A round as the node reports it, for browsers that cannot decode its proof.
 
+import { checkView } from './check_view.js';
 import { confidenceWarning, summaryView } from './confidence_view.js';
-import { causeList, h, notice, section, visible } from './dom.js';
+import { causeList, h, longText, notice, section, visible } from './dom.js';
 import {
   explainingFacts, firstPlace, lossInWords, notNeededInWords, panelFacts, withheldNotice,
   withoutJudges,
@@ -23,7 +24,7 @@ export function accountView(decent, why) {
   const { assurance, support } = decent;
   const judges = judgesOf(decent);
   const facts = [
-    [firstPlace(assurance), winner],
+    ...decent.check ? [] : [[firstPlace(assurance), winner]],
     ...decent.winner === null ? [] : explainingFacts(
       { support: support.agents, answers: decent.answers.received, assurance, judges }, who),
     ['Answers', taking(decent, 'answer', decent.answers)],
@@ -37,6 +38,7 @@ export function accountView(decent, why) {
     notice('warn',
       h('p', {}, h('strong', {}, 'This browser cannot decode the proof: '), visible(why)),
       h('p', {}, 'The following data come from the node and are not verified.')),
+    decent.check && section('Check', checkView(decent.check, who), longText(decent.check.text, 'The checked text')),
     section('Result', withheldNotice(assurance) ?? confidenceWarning(decent), summaryView(decent.summary, who), h('dl', { class: 'facts' },
       facts.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]))),
     section('Members', plainTable('Answers and score sheets of the members',

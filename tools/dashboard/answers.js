@@ -6,19 +6,23 @@ import { costInWords, count, duration, microPoints, withCalls } from './format.j
 import { namesInProof } from './names.js';
 import { namesOf, rankedAnswers } from './report.js';
 
-/** The whole answer that ranks first. markdown(text): optional, returns an element. */
-export function firstAnswer(report, markdown) {
-  const [{ answer, score }] = rankedAnswers(report);
-  const exact = h('div', { class: 'untrusted', dir: 'auto' }, visible(withCalls(answer.text, answer.toolCalls)));
-  const text = !markdown || answer.toolCalls.length > 0 ? exact
-    : [h('div', { class: 'said' }, markdown(answer.text)),
+/** markdown(text): optional, returns an element. */
+export function wholeText({ text, toolCalls = [] }, markdown) {
+  const exact = h('div', { class: 'untrusted', dir: 'auto' }, visible(withCalls(text, toolCalls)));
+  return !markdown || toolCalls.length > 0 ? exact
+    : [h('div', { class: 'said' }, markdown(text)),
       h('details', { class: 'exact' }, h('summary', {}, 'Exact text'), exact)];
-  return card(report, { answer, rank: 1, score }, text);
 }
 
-/** The remaining answers, best first. Null if there are none. */
+/** The whole answer that ranks first. */
+export function firstAnswer(report, markdown) {
+  const [{ answer, score }] = rankedAnswers(report);
+  return card(report, { answer, rank: 1, score }, wholeText(answer, markdown));
+}
+
+/** The remaining answers, best first. A check has no winner, so all of them remain. Null if there are none. */
 export function otherAnswers(report) {
-  const others = report.aggregate ? rankedAnswers(report).slice(1)
+  const others = report.aggregate ? rankedAnswers(report).slice(report.check ? 0 : 1)
     : report.answers.filter(({ usable }) => usable).map((answer) => ({ answer, rank: null, score: null }));
   if (report.aggregate && others.length === 0) return null;
   const textOf = ({ text, toolCalls, name }) => longText(withCalls(text, toolCalls), `Answer of ${name}`);
@@ -46,7 +50,7 @@ function used({ promptTokens, completionTokens, costMicroUsd, elapsedMs }, model
 function standing(report, { author }) {
   const others = report.aggregate.support[author].filter((other) => other !== author);
   return [
-    report.judged && lossInWords(report.aggregate.losses[author], report.unread),
+    report.judged && !report.check && lossInWords(report.aggregate.losses[author], report.unread),
     others.length === 0 ? null
       : h('p', { class: 'hint' }, 'Same result: ', namesInProof(report).all(namesOf(report, others))),
   ];
@@ -59,8 +63,9 @@ function badgeOfFirst({ aggregate, query, merge }) {
 }
 
 function card(report, { answer, rank, score }, text) {
-  const badge = rank === 1 ? badgeOfFirst(report) : null;
-  const wins = rank === 1 && !badge;
+  const leads = rank === 1 && !report.check;
+  const badge = leads ? badgeOfFirst(report) : null;
+  const wins = leads && !badge;
   return h('article', { class: wins ? 'answer winner' : 'answer' },
     h('header', {},
       h('h3', {}, rank === null ? null : h('span', { class: 'rank' }, `${rank}.`), ' ',

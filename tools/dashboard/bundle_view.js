@@ -1,7 +1,7 @@
 // Shows all data of a proof, for the page of a round and for a bundle from a file.
 
 import { append, causeList, fill, h, notice, section, words } from './dom.js';
-import { firstAnswer, otherAnswers } from './answers.js';
+import { firstAnswer, otherAnswers, wholeText } from './answers.js';
 import { causesOf } from './causes.js';
 import {
   explainingFacts, firstPlace, notNeededInWords, panelFacts, withheldBadge, withheldNotice,
@@ -9,6 +9,8 @@ import {
 } from './explanation.js';
 import { bytes as size, contestedInWords, plural, tieInWords } from './format.js';
 import { certificate } from './certificate.js';
+import { findingsOf } from './check_findings.js';
+import { checkView } from './check_view.js';
 import { confidenceWarning, levelBadge, summaryView } from './confidence_view.js';
 import { disagreementList } from './disagreement.js';
 import { findingsView } from './findings.js';
@@ -29,11 +31,15 @@ export function bundleView(bytes, read, { after = [], markdown = null } = {}) {
   unverified(state);
   const judges = judgesOf(report);
   const scored = report.aggregate && report.judged && !report.review;
-  const results = !report.review && disagreementList(report);
+  const results = !report.review && !report.check && disagreementList(report);
   const others = !report.review && otherAnswers(report);
   const findings = report.review && report.verdict.answerCount > 0 &&
     section('Findings', findingsView(report.review, namesInProof(report)));
-  const first = findings || report.aggregate && section('Answer', mergeNotice(report.merge),
+  const check = report.check && section('Check', checkView(findingsOf(report), namesInProof(report)),
+    h('article', { class: 'answer given' }, h('header', {}, h('h3', {}, 'The checked text')),
+      wholeText({ text: report.query.parent.winner }, markdown),
+      h('p', { class: 'hint' }, 'The asker has given this text. The proof does not show who wrote it.')));
+  const first = check || findings || report.aggregate && section('Answer', mergeNotice(report.merge),
     withheldNotice(report.aggregate.assurance) ?? confidenceWarning(report), firstAnswer(report, markdown),
     // The next section has the other results, with more reasons.
     summaryView(report.summary && { ...report.summary, other_results: [] }, namesInProof(report)));
@@ -42,10 +48,10 @@ export function bundleView(bytes, read, { after = [], markdown = null } = {}) {
     questionSection(report.query),
     section('Result', !first && mergeNotice(report.merge), state, summary(report, judges),
       unrecordedPolicy(report)),
-    others && section(first ? 'Other answers' : 'Answers', others),
+    others && section(first && !check ? 'Other answers' : 'Answers', others),
     scored ? section('Scores', heatMap(report)) : null,
     scored ? reasonsSection(judges, namesOf(report, report.aggregate.ranking), namesInProof(report)) : null,
-    scored ? section('Other aggregation rules', otherRules(report)) : null,
+    scored && !check ? section('Other aggregation rules', otherRules(report)) : null,
     section('Certificate', certificate(report)),
     section('Verify',
       verifyPanel(bundleProof(bytes, report), {
@@ -116,6 +122,8 @@ function summary(report, judges) {
   const parts = [];
   if (report.aggregate && report.review) {
     parts.push(['Outcome', `A review with ${plural(report.review.findings.length, 'finding')}`]);
+  } else if (report.aggregate && report.check) {
+    parts.push(['Outcome', report.check.headline]);
   } else if (report.aggregate) {
     const best = rankedAnswers(report)[0];
     const { assurance, support } = report.aggregate;

@@ -20,10 +20,10 @@ export function confidenceWarning({ confidence, summary }) {
 // With line breaks, a reason could imitate the entry of another judge.
 const oneLine = (text) => words(text.replaceAll(/\s+/g, ' '));
 
-const remarkView = ({ agent, score, reason }, who) =>
+export const remarkView = ({ agent, score, reason }, who) =>
   [who.judge(agent), ` gave it ${Math.floor(score)} of 20`, reason ? [': ', oneLine(reason)] : '.'];
 
-const otherResultView = ({ agents, standing, result, remark }, who) => h('li', {},
+export const otherResultView = ({ agents, standing, result, remark }, who) => h('li', {},
   who.all(agents), standing && [', ', h('span', { 'data-standing': standing }, standing)],
   result && [': ', h('q', {}, oneLine(result))], remark && h('div', { class: 'remark' }, remarkView(remark, who)));
 

@@ -3,6 +3,7 @@
 import { h, longText, section, words } from './dom.js';
 import { withCalls } from './format.js';
 import { picture } from './pictures.js';
+import { isCheckQuery } from './proof/check_words.js';
 
 // Small files can need much memory when they are decoded.
 const MAX_PICTURES_WITHOUT_CLICK = 20;
@@ -10,8 +11,9 @@ const ROUND_OPTIONS =
   ['waitForAll', 'judgesOptional', 'answerSoftMs', 'answerHardMs', 'sheetSoftMs', 'sheetHardMs'];
 const TOOL_CHOICES = [null, 'none', 'required'];
 
-export const questionSection = (query) =>
-  section('Question', messages(query.messages), options(query), offer(query.offer));
+// The last message of a check is a fixed text, which is no part of the conversation.
+export const questionSection = (query) => section('Question',
+  messages(isCheckQuery(query) ? query.messages.slice(0, -1) : query.messages), options(query), offer(query.offer));
 
 function messages(all) {
   const total = all.reduce((sum, { images = [] }) => sum + images.length, 0);

@@ -1,6 +1,7 @@
 // Shows a receipt. Its texts appear only after the verification.
 
 import { toHex } from './proof/bytes.js';
+import { isCheckQuery } from './proof/check_words.js';
 import { decodeReceipt } from './proof/receipt.js';
 import { readReceiptFile, verifyReceiptFile } from './proof/receipt_file.js';
 import { field, fill, h, longText, notice, section, words } from './dom.js';
@@ -60,6 +61,10 @@ function signedSections(signed) {
       'decent and the order of the losers: only the full proof covers them'],
   ].filter(Boolean);
   const shown = (answer, label) => longText(withCalls(answer.text, answer.toolCalls), label);
+  if (query && isCheckQuery(query)) {
+    return [questionSection(query), section('Check', longText(query.parent.winner, 'The checked text'),
+      h('p', {}, 'This round has checked the text above. Only its full proof shows the outcome.'))];
+  }
   return [
     query ? questionSection(query) : section('Question', h('p', {}, 'Not attached.')),
     query?.candidates.length > 0 && section('Answers of the client',

@@ -1,6 +1,7 @@
 // The list of rounds, which the node searches and folds.
 
 import { getOnce, listRounds, poll } from './api.js';
+import { outcomeBadge } from './check_view.js';
 import { levelBadge } from './confidence_view.js';
 import {
   announce, errorNotice, field, fill, h, notice, select, visible, words,
@@ -32,7 +33,7 @@ const COLUMNS = [
     key: 'confidence',
     label: 'Confidence',
     value: (r) => LEVELS.indexOf(r.confidence?.level),
-    cell: (r) => levelBadge(r.confidence?.level) || dash('none')
+    cell: (r) => (r.result?.check ? outcomeBadge(r.result.check) : levelBadge(r.confidence?.level) || dash('none'))
   },
   { key: 'winner', label: 'Winner', value: (r) => r.result?.winner, cell: winnerCell },
   {
@@ -89,6 +90,7 @@ function questionCell(round) {
 
 function winnerCell(round) {
   if (round.result?.findings) return 'review';
+  if (round.result?.check) return 'check';
   return certified(round, [member(round.result?.winner_model, round.result?.winner), withheldBadge(round.result?.assurance)]);
 }
 

@@ -4,6 +4,7 @@ import { fill, h, longText } from '../dom.js';
 import { iconButton } from '../icons.js';
 import { isSendKey } from './composer.js';
 import { fileView } from './files.js';
+import { isCheck } from './request.js';
 
 export class AskedView {
   /** on.edit({text, files}) asks again, or throws an Error. on.showVersion(number, label of the button) switches. */
@@ -15,7 +16,7 @@ export class AskedView {
     this.parts = [
       h('div', { class: 'asked' }, turn.files.length > 0 && h('div', { class: 'files' }, turn.files.map(fileView)),
         turn.text.trim() !== '' && longText(turn.text, 'Question')),
-      h('div', { class: 'actions' }, this.editButton, this.switcher),
+      h('div', { class: 'actions' }, !isCheck(turn) && this.editButton, this.switcher),
     ];
     fill(this.element, this.parts);
   }

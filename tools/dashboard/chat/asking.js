@@ -2,6 +2,7 @@
 // shown. After a reload or a lost connection, it never starts a round that is already paid.
 
 import { cancelRound, followEvents, get, postForEvents } from '../api.js';
+import { findingsMarkdown, findingsOf } from '../check_findings.js';
 import { objectionInWords } from '../confidence_view.js';
 import { oneWord } from '../names.js';
 import { ranksOnly } from '../proof/input.js';
@@ -9,8 +10,9 @@ import { objectionsOf } from '../proof/summary_words.js';
 import { delay } from '../retries.js';
 import { key as apiKey } from '../session.js';
 import { addressed } from './receivers.js';
-import { requestOf } from './request.js';
+import { isCheck, requestOf } from './request.js';
 import { change, onChange, read } from './store.js';
+import { verifyTurn } from './verification.js';
 
 // As lacksReaders, for the node's report. Its `results` then only list the different texts.
 function isUnread({ agents, assurance, confidence, tolerated }) {
@@ -23,7 +25,7 @@ function isUnread({ agents, assurance, confidence, tolerated }) {
 // The node recognises a repeated request for 30 minutes.
 const MAX_REPEAT_MS = 25 * 60_000;
 const PAUSES_MS = [500, 2000, 5000];
-const ONE_ROUND = /^decent(-\d+|-guarded|-review)?$/;
+const ONE_ROUND = /^decent(-\d+|-guarded|-review|-check)?$/;
 // These errors end the wait, although their round can stay open.
 const IS_FINAL = /^(cancelled|no_quorum|too_few_answers|too_few_sheets|context_length_exceeded)$/;
 
@@ -129,6 +131,12 @@ function absenceOf({ agent, answer, sheet }) {
   return [];
 }
 
+const modelsOf = ({ agents }) => agents.map(({ agent, answer }) => ({ agent, answer: { model: answer?.model } }));
+
+const billOf = (decent) => ({
+  usd: decent.cost_usd, usdKnown: decent.cost_known, tokens: decent.usage.total_tokens, tokensKnown: decent.usage_known,
+});
+
 class Asking {
   constructor(id, key, signal) {
     Object.assign(this, { id, key, signal });
@@ -145,7 +153,9 @@ class Asking {
     this.turns = await runningTurns(this.id, this.key);
     if (this.turns === null) return;
     try {
-      const answer = await this.answerOf(await this.decision());
+      const decent = await this.decision();
+      await this.note(decent.round_id);
+      const answer = await (isCheck(this.turn) ? this.findingsOf(decent) : this.answerOf(decent));
       await this.update(() => ({ state: 'answered', answer, drafts: [] }));
     } catch (error) {
       if (this.signal.aborted) return;
@@ -259,9 +269,21 @@ class Asking {
     }
   }
 
+  // Later questions contain the findings, so they come from the proof, and never from the node's reply.
+  async findingsOf(decent) {
+    const { round_id: round, check, causes = [] } = decent;
+    if (check?.cause === 'failed') throw failure(['the check has failed', ...causes.map(({ text }) => text)].join('; '));
+    const { report, reason, again } = await verifyTurn(this.turns.with(-1, { ...this.turn, answer: { round } }), this.signal);
+    // A proof that is not available counts as a lost connection, so that the user can keep waiting.
+    if (!report) throw Object.assign(failure(reason), again && { status: 0 });
+    return {
+      round, text: await findingsMarkdown(report), calls: [], bill: billOf(decent),
+      facts: { check: findingsOf(report), agents: modelsOf(decent) },
+    };
+  }
+
   async answerOf(decent) {
     const { round_id: round, winner, assurance, merge, causes = [] } = decent;
-    await this.note(round);
     if (winner === null) {
       throw failure(['the council has no answer', ...causes.map(({ text }) => text)].join('; '));
     }
@@ -284,14 +306,11 @@ class Asking {
       facts: {
         winner, assurance, answers: decent.answers.received, confidence: decent.confidence, summary: decent.summary,
         model: decent.agents.find(({ agent }) => agent === winner)?.answer?.model,
-        agents: decent.agents.map(({ agent, answer }) => ({ agent, answer: { model: answer?.model } })),
+        agents: modelsOf(decent),
         results: (isUnread(decent) ? [] : decent.results ?? []).map(({ agents, claim, lost_by: loss, remarks }) =>
           ({ members: agents, claim, loss, remarks: remarks.map((one) => ({ ...one, judge: one.agent })) })),
       },
-      bill: {
-        usd: decent.cost_usd, usdKnown: decent.cost_known,
-        tokens: decent.usage.total_tokens, tokensKnown: decent.usage_known,
-      },
+      bill: billOf(decent),
     };
   }
 }

@@ -5,7 +5,7 @@ import { icon, iconButton } from '../icons.js';
 import { Attachments } from './attachments.js';
 import { OPTION_NAMES, modelChooser, optionFields, optionsOf, valuesOf } from './options.js';
 import { MemberPicker } from './picker.js';
-import { isAwaited, isReviewed } from './request.js';
+import { isAwaited, isReviewed, lastQuestion } from './request.js';
 
 const drafts = new Map();  // also the files, which a reload removes
 const nameOfDraft = (id) => (id ? `decentd.draft.${id}` : 'decentd.draft');
@@ -29,6 +29,27 @@ export function keepDraft(id, draft) {
   }
 }
 
+const MEMBER = 'decentd.member';
+
+/** New conversations start with this choice: in this tab, and for one member also in later ones. */
+export function rememberMembers(members) {
+  keepDraft(null, { ...loadDraft(null), members });
+  try {
+    if (members?.length === 1) localStorage.setItem(MEMBER, JSON.stringify(members));
+    else localStorage.removeItem(MEMBER);
+  } catch {
+    // The draft keeps the choice until the page is closed.
+  }
+}
+
+function rememberedMembers() {
+  try {
+    return JSON.parse(localStorage.getItem(MEMBER));
+  } catch {
+    return null;
+  }
+}
+
 export const hasKeyboard = () => !matchMedia('(pointer: coarse)').matches;
 
 // Enter also confirms a word of an input method. Touch keyboards have no Shift+Enter.
@@ -38,12 +59,13 @@ export const isSendKey = (event) =>
 
 export class Composer {
   /**
-   * `id`: of the conversation, or null. `last`: its last turn. on.send(input) resolves when the
+   * `id`: of the conversation, or null. `turns`: its turns. on.send(input) resolves when the
    * question is in the conversation, or throws an Error. on.stop() stops the running turn.
    */
-  constructor(id, last, on, signal) {
+  constructor(id, turns, on, signal) {
     Object.assign(this, { id, on, running: false });
-    const draft = loadDraft(id) ?? (last ? valuesOf(last) : {});
+    const last = lastQuestion(turns);
+    const draft = loadDraft(id) ?? (last ? valuesOf(last) : { members: rememberedMembers() });
     this.follows = draft.follows;  // the turn and the choice of members that the picker has seen
     this.reviewed = draft.reviewed;  // the key of the review after which the model was reset
     this.picker = new MemberPicker(draft.members ?? null, () => this.changed(), signal);
@@ -73,7 +95,7 @@ export class Composer {
         chooser, this.toggle, modelChooser(draft.model ?? 'decent', signal), this.picker.button, this.button),
       this.picker.panel, this.options));
     this.acceptDrops(signal);
-    this.setState(last);
+    this.setState(turns);
   }
 
   get values() {
@@ -99,8 +121,8 @@ export class Composer {
     return null;
   }
 
-  /** `last`: the last turn of the conversation, if it has one. */
-  setState(last) {
+  setState(turns) {
+    const last = lastQuestion(turns);
     // Another tab or version can have a choice. Only the user returns to the whole council.
     const follows = JSON.stringify([last?.key, last?.members]);
     if (last?.members && follows !== this.follows) this.picker.set(last.members);
@@ -110,7 +132,7 @@ export class Composer {
       if (model.value === last.model) model.value = 'decent';
       this.reviewed = last.key;
     }
-    this.running = isAwaited(last);
+    this.running = isAwaited(turns.at(-1));
     this.question.placeholder = last ? 'Ask a follow-up' : 'Ask anything';
     this.button.title = this.running ? 'Stop' : 'Send';
     this.button.setAttribute('aria-label', this.button.title);

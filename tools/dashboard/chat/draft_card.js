@@ -14,7 +14,7 @@ export const continueButton = (name, onclick) => h('button',
   { type: 'button', class: 'quiet', 'aria-label': `Continue from this answer of ${name}`, onclick }, 'Continue from this');
 
 export class DraftCard {
-  /** choose({member, model, text}) continues the conversation from this draft. */
+  /** choose({member, model, text}) continues the conversation from this draft. A check has null. */
   constructor(name, choose, badge = 'not yet judged') {
     Object.assign(this, { name, choose, badge, model: null, draft: { text: '' }, drawn: '', isDrawing: false });
     this.header = h('header', {});
@@ -60,7 +60,7 @@ export class DraftCard {
     this.shownFooter = footer;
     const choose = () => this.choose({ member: this.name, model: this.model, text: this.draft.text });
     fill(this.footer, (text !== '' || complete) && h('span', { class: 'badge' }, this.badge),
-      note ? h('span', { class: 'faint' }, note) : complete && text !== '' && continueButton(this.name, choose));
+      note ? h('span', { class: 'faint' }, note) : complete && text !== '' && Boolean(this.choose) && continueButton(this.name, choose));
   }
 
   // The first words appear immediately. Later ones replace them when they are parsed, which avoids

@@ -3,7 +3,7 @@
 import { objectionInWords } from '../confidence_view.js';
 import { h, visible } from '../dom.js';
 import { levelInWords, objectionsOf } from '../proof/summary_words.js';
-import { answerText, quoted } from './request.js';
+import { answerText, isCheck, quoted } from './request.js';
 
 // The file can reach a terminal, so invisible characters become their code points, as on the page.
 const shown = (text) => h('div', {}, visible(text)).textContent;
@@ -27,6 +27,7 @@ function replyOf(turn) {
   if (chosen) return ['## Your choice', closed(chosen.text), `*${author(chosen.model, chosen.member)}*`];
   if (turn.copied) return ['## Earlier answer', closed(turn.copied), `*copied from round ${turn.rounds[0]}*`];
   if (!answer) return ['## No answer', turn.error && literal(turn.error.message)];
+  if (isCheck(turn)) return ['## Check', answer.text, `*round ${answer.round}*`];
   const { model, winner, confidence, assurance } = answer.facts;
   const facts = [author(model, winner), confidence?.level && levelInWords(confidence), `round ${answer.round}`];
   return [

@@ -1,13 +1,15 @@
 // Copies the conversation of a round's proof into this browser's chat, with its choice of members.
 
+import { findingsMarkdown } from '../check_findings.js';
 import { withCalls } from '../format.js';
+import { ASK_FOR_CHECK, CHECK_MODEL, isCheckFindings } from '../proof/check_words.js';
 import { answerBy } from '../report.js';
 import { membersOf } from './receivers.js';
 import { change, newId, titleOf } from './store.js';
 
 function replyOf(report) {
   const { query, aggregate, deliveredText } = report;
-  // A second pass delivers a text only if it replaces the first winner.
+  // A second pass delivers a text only if it replaces the first winner. A check keeps the given one.
   if (query.parent) return deliveredText || query.parent.winner;
   if (!aggregate) return '';
   return aggregate.assurance?.withheld ? '[The council has withheld a tool call. It has not run.]'
@@ -16,13 +18,15 @@ function replyOf(report) {
 
 const joined = (...texts) => texts.filter(Boolean).join('\n\n');
 
-function turnsOf(report) {
+async function turnsOf(report) {
   const { query: { messages, parent, members: names = [] }, roster, roundId } = report;
   const members = names.length === 0 ? null : roster.nodes.filter(({ name }) => names.includes(name))
     .map(({ name, modelFamily }) => ({ name, model: modelFamily || null }));
   const turns = [], options = {};
   // The last message of a second pass quotes the first answers.
   const all = [...parent ? messages.slice(0, -1) : messages, { role: 'assistant', content: replyOf(report) }];
+  if (report.check && report.aggregate)
+    all.push({ role: 'user', content: ASK_FOR_CHECK }, { role: 'assistant', content: await findingsMarkdown(report) });
   for (const { role, content, toolCalls, images = [] } of all) {
     if (role === 'system') {
       options.system = joined(options.system, content);
@@ -37,6 +41,7 @@ function turnsOf(report) {
     // A view would store the whole proof.
     turn.files.push(...images.map(({ mediaType, data }) => ({ name: 'Picture', type: mediaType, data: data.slice() })));
   }
+  for (const turn of turns.slice(1)) if (await isCheckFindings(turn.copied ?? '')) turn.model = CHECK_MODEL;
   // A turn needs both parts to reach the models again.
   return turns.map((turn) => ({
     receivers: membersOf(roster.nodes),
@@ -46,7 +51,7 @@ function turnsOf(report) {
 
 /** Resolves to the id of the new conversation. */
 export async function copyToChat(report) {
-  const id = newId(), turns = turnsOf(report);
+  const id = newId(), turns = await turnsOf(report);
   await change(id, () => ({ id, title: titleOf(turns[0]), updated: Date.now(), turns }));
   return id;
 }

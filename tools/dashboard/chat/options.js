@@ -2,6 +2,7 @@
 
 import { get } from '../api.js';
 import { field, fill, h } from '../dom.js';
+import { CHECK_MODEL } from '../proof/check_words.js';
 
 const MODELS = new Map([
   ['decent', 'the best answer'],
@@ -21,8 +22,8 @@ export function modelChooser(chosen, signal) {
   const select = h('select', { 'aria-label': 'Model', name: 'model' },
     [...new Set(['decent', chosen])].map((id) => modelOption(id, chosen)));
   get('/v1/models', signal).then(({ data }) => {
-    // The picker replaces names such as decent:alice, and the page shows the notes itself.
-    const ids = data.map(({ id }) => id).filter((id) => !id.includes(':') && !id.endsWith('-notes'));
+    // The picker replaces names such as decent:alice, a button starts a check, and the page shows the notes itself.
+    const ids = data.map(({ id }) => id).filter((id) => !id.includes(':') && id !== CHECK_MODEL && !id.endsWith('-notes'));
     fill(select, ids.map((id) => modelOption(id, select.value)));
   }, () => {});  // a question reports the error
   return select;

@@ -1,11 +1,12 @@
 // The chat. It shows the stored conversation, and draws again after each change in any tab.
 
-import { announce, fill, h, notice, visible } from '../dom.js';
+import { announce, errorNotice, fill, h, notice, visible } from '../dom.js';
+import { ASK_FOR_CHECK, CHECK_MODEL } from '../proof/check_words.js';
 import { ask, cancel, changeTurn, keepFinished } from './asking.js';
-import { Composer, hasKeyboard, keepDraft } from './composer.js';
+import { Composer, hasKeyboard, keepDraft, rememberMembers } from './composer.js';
 import { ConversationList } from './list.js';
-import { followsAfter } from './receivers.js';
-import { continued, hasReply, isAwaited, isReviewed, omittedAfter } from './request.js';
+import { consentToCheck, followsAfter } from './receivers.js';
+import { checkedTurn, continued, hasReply, isAwaited, isCheck, isReviewed, omittedAfter } from './request.js';
 import { change, isUnsaved, newId, onChange, read, requestPersistence, titleOf } from './store.js';
 import { TurnView } from './turn.js';
 import { switched, withVersion } from './versions.js';
@@ -16,6 +17,12 @@ const newTurn = ({ text, files, model, members, options }) =>
   ({ key: newId(), text, files, model, members, options, state: 'running', asked: Date.now(), rounds: [] });
 
 const revisionOf = (turn, round) => ({ ...newTurn(turn), revises: round });
+
+// The members receive the conversation as the author did, but without the user's limits for one answer.
+const checkOf = ({ options: { system }, omitted }, receivers) => ({
+  ...newTurn({ text: ASK_FOR_CHECK, files: [], model: CHECK_MODEL, members: null, options: { system } }),
+  omitted, follows: { receivers },
+});
 
 export async function render(main, { signal, parts: [id = null] }) {
   await new Chat(id, signal).start(main);
@@ -37,9 +44,9 @@ class Chat {
   async start(main) {
     const { signal } = this;
     fill(main, h('div', { class: 'chat' }, new ConversationList(() => this.id, signal).element, this.thread));
-    const last = this.id && (await read(this.id))?.turns.at(-1);
+    const turns = (this.id && (await read(this.id))?.turns) ?? [];
     if (signal.aborted) return;
-    this.composer = new Composer(this.id, last, {
+    this.composer = new Composer(this.id, turns, {
       send: (input) => this.send(input),
       stop: () => cancel(this.id, this.last.key),
     }, signal);
@@ -62,8 +69,9 @@ class Chat {
     const id = this.id ?? newId();
     requestPersistence();
     await this.add(id, (turns) => [...continued(turns), newTurn(input)]);
+    if (this.id === null) keepDraft(null, { model: input.model });
+    if (this.id === null || input.members?.length === 1) rememberMembers(input.members);
     if (this.id !== null) return;
-    keepDraft(null, { model: input.model, members: input.members });
     this.id = this.composer.id = id;
     if (!this.signal.aborted) history.replaceState(null, '', `#/chat/${id}`);
     await change(id, (conversation) => conversation);
@@ -77,8 +85,8 @@ class Chat {
       if (isAwaited(before.at(-1))) return undefined;
       const follows = followsAfter(before), turns = extend(before);
       if (!turns) return undefined;
-      turns.at(-1).follows = follows;
-      turns.at(-1).omitted = omittedAfter(turns.slice(0, -1), turns.at(-1));
+      const turn = turns.at(-1);
+      if (!isCheck(turn)) Object.assign(turn, { follows, omitted: omittedAfter(turns.slice(0, -1), turn) });
       const title = conversation?.renamed ? conversation.title : titleOf(turns[0]);
       return { ...conversation, id, title, updated: Date.now(), turns };
     });
@@ -92,7 +100,31 @@ class Chat {
     return settings?.model === 'decent' && isReviewed(turn) ? { ...settings, model: turn.model } : settings;
   }
 
+  /** Asks for consent below the turn `key`, if necessary. start(turn) then adds the check of `checked`. */
+  async withConsent(key, checked, start) {
+    const { prompt } = this.views.get(key);
+    try {
+      const receivers = await consentToCheck(this.id, checked, prompt, this.signal);
+      if (receivers) await start(checkOf(checked, receivers));
+      if (hasKeyboard()) this.focus();
+    } catch (error) {
+      fill(prompt, errorNotice(error, null));
+    }
+  }
+
+  // Later turns were asked without the findings, so they become another version.
+  check(key) {
+    this.withConsent(key, this.turns.find((turn) => turn.key === key), (check) => this.add(this.id, (stored) => {
+      const turns = continued(stored), next = turns.findIndex((turn) => turn.key === key) + 1;
+      return next > 0 && (next === turns.length ? [...turns, check] : withVersion(turns, next, check));
+    }));
+  }
+
   retry(key) {
+    if (isCheck(this.last)) {
+      this.withConsent(key, checkedTurn(this.turns), (check) => this.repeat(key, () => check));
+      return;
+    }
     const settings = this.settingsFor(key);
     if (settings === null) return;
     this.repeat(key, (last) =>
@@ -159,9 +191,10 @@ class Chat {
       },
       keep: (draft) => keepFinished(turn.key, draft),
       retry: () => this.retry(turn.key),
+      check: () => this.check(turn.key),
       revise: () => this.repeat(turn.key, (last) => revisionOf(last, last.answer.round)),
       edit: (input) => this.edit(turn.key, input),
-      choose: (chosen) => this.choose(turn.key, chosen),
+      choose: isCheck(turn) ? null : (chosen) => this.choose(turn.key, chosen),
       showVersion: (shown, button) => this.showVersion(turn.key, shown, button),
     };
     const view = new TurnView(turn, on, this.signal);
@@ -195,10 +228,10 @@ class Chat {
     turns.forEach((turn, i) => {
       const view = this.views.get(turn.key) ?? this.viewOf(turn);
       if (this.log.children[i] !== view.element) this.log.insertBefore(view.element, this.log.children[i] ?? null);
-      view.update(turns.slice(0, i + 1), turn === last);
+      view.update(turns.slice(0, i + 1), turns[i + 1]);
     });
     this.warn(conversation);
-    this.composer.setState(last);
+    this.composer.setState(turns);
     for (const { state, key } of turns) if (state === 'running') ask(this.id, key);
     if (last?.state === 'running' && last.key !== before?.key) this.showLast();
     if (last?.consent && !before?.consent) this.showLast();
@@ -214,8 +247,9 @@ class Chat {
   }
 
   async arrived({ text, facts }, wasAtEnd) {
-    announce(facts.assurance?.withheld ? 'The council has withheld a tool call.'
-      : `The council has answered. ${text.length <= MAX_ANNOUNCED_LENGTH ? text : ''}`);
+    if (facts.check) announce(`The check has ended. ${facts.check.headline}`);
+    else if (facts.assurance?.withheld) announce('The council has withheld a tool call.');
+    else announce(`The council has answered. ${text.length <= MAX_ANNOUNCED_LENGTH ? text : ''}`);
     await this.views.get(this.last.key).ready;
     if (wasAtEnd) this.showLast();
   }

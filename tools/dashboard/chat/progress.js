@@ -5,11 +5,12 @@ import { announce, fill, h } from '../dom.js';
 import { duration } from '../format.js';
 import { delay } from '../retries.js';
 import { DraftCard } from './draft_card.js';
+import { isCheck } from './request.js';
 
 const STATUS_MS = 2000;
 
 class RoundView {
-  /** `parts`: {members, judges, setStage, choose, keep}. `status`: the reply of /v1/nodes. */
+  /** `parts`: {members, judges, setStage, choose, keep, isCheck}. `status`: the reply of /v1/nodes. */
   constructor(round, status, parts, isLater) {
     Object.assign(this, { round, parts, closed: false, hasDraft: false });
     this.reasons = new Map();  // of abstentions
@@ -21,7 +22,8 @@ class RoundView {
     const workers = asked.filter(({ index }) => this.states.has(index)).sort((a, b) => b.self - a.self);
     fill(parts.members, workers.map(({ index }) => this.cards.get(index).element));
     parts.members.parentNode.style.setProperty('--answers', workers.length);
-    this.setStage(isLater ? 'The council is answering again' : 'The council is answering');
+    const subject = workers.length === 1 ? 'One member' : 'The council';
+    this.setStage(parts.isCheck ? 'The members are answering without seeing the text' : `${subject} is answering${isLater ? ' again' : ''}`);
     this.draw();
   }
 
@@ -95,7 +97,8 @@ async function follow(id, parts, isLater, signal) {
 }
 
 /** Shows the last round of a running turn until `signal`. choose(): see DraftCard. keep() gets each finished draft. */
-export function progress({ rounds, asked }, { choose, keep }, signal) {
+export function progress(turn, { choose, keep }, signal) {
+  const { rounds, asked } = turn;
   const stage = h('span', {}, 'Asking the council'), time = h('span', { class: 'faint' });
   const members = h('ul', { class: 'side-by-side', 'aria-label': 'Members' });
   const judges = h('ul', { class: 'judges', 'aria-label': 'Further judges' });
@@ -110,7 +113,8 @@ export function progress({ rounds, asked }, { choose, keep }, signal) {
   tick().catch(() => {});
   if (rounds.length > 0) {
     const setStage = (text) => fill(stage, text);
-    follow(rounds.at(-1), { members, judges, setStage, choose, keep }, rounds.length > 1, signal).catch(() => {});
+    const parts = { members, judges, setStage, choose, keep, isCheck: isCheck(turn) };
+    follow(rounds.at(-1), parts, rounds.length > 1, signal).catch(() => {});
   }
   return h('div', { class: 'progress' }, h('p', { class: 'stage' }, stage, ' ', time), members, judges);
 }

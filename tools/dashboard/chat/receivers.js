@@ -4,11 +4,15 @@
 //   receivers  the members that it was sent to
 //   follows    {receivers} or, from an earlier release, {round}; null if it may go to everyone
 //   consent    {further, left, present}: the turn was not sent, and waits for the user's decision
+//
+// The conversation's `checkers` are the members to which the user has allowed to send it for a check.
 
-import { getBundle } from '../api.js';
-import { h, notice } from '../dom.js';
+import { get, getBundle } from '../api.js';
+import { fill, h, notice } from '../dom.js';
 import { member } from '../names.js';
 import { loadParts } from '../retries.js';
+import { isCheck } from './request.js';
+import { change, read } from './store.js';
 
 const isIn = (members, { name, model }) => members.some((one) => one.name === name && one.model === model);
 
@@ -18,6 +22,7 @@ export const membersOf = (nodes) => nodes.filter(({ worker, evaluator }) => work
 
 /** The value of `follows` for a turn that continues, repeats or edits these. */
 export function followsAfter(turns) {
+  if (isCheck(turns.at(-1))) return followsAfter(turns.slice(0, -1));  // its consent covers only checks
   // The picker shows this choice, so only the user can have changed it.
   if (turns.length === 0 || turns.at(-1).members) return null;
   const { receivers, follows, rounds } = turns.at(-1);
@@ -60,6 +65,31 @@ export const consentNotice = ({ further, left }) => notice('warn',
   h('p', { class: 'hint' }, 'No model has received this question. ',
     left.length > 0 ? ['The earlier members are ', listOf(left), '.']
       : 'To keep the conversation from them, start a new chat.'));
+
+function confirmCheck(further, prompt) {
+  return new Promise((resolve) => {
+    const button = (label, agrees) => h('button', { type: 'button', onclick: () => resolve(agrees) }, label);
+    fill(prompt, notice('warn',
+      h('p', { role: 'alert', 'data-consent': '' }, 'A check sends this whole conversation to ', listOf(further), ' too.'),
+      h('p', { class: 'hint' }, 'Each member answers and judges, so a check costs about as much as a question to the ',
+        'whole council. Your choice also applies to later checks of this conversation.'),
+      h('div', { class: 'actions' }, button('Send and check', true), button('Cancel', false))));
+    prompt.querySelector('button:last-child').focus({ preventScroll: true });
+    prompt.scrollIntoView({ block: 'nearest' });
+  }).finally(() => fill(prompt));
+}
+
+/** Resolves to the members that may check this turn, or to null if the user declines in the element `prompt`. */
+export async function consentToCheck(id, { members, receivers }, prompt, signal) {
+  fill(prompt);
+  const present = membersOf((await get('/v1/nodes', signal)).data);
+  const known = [...members ?? receivers ?? [], ...(await read(id))?.checkers ?? []];
+  const further = present.filter((one) => !isIn(known, one));
+  if (further.length === 0) return present;
+  if (!await confirmCheck(further, prompt)) return null;
+  await change(id, (one) => one && { ...one, checkers: [...one.checkers ?? [], ...present] });
+  return present;
+}
 
 /** decide(fields) sends the turn with these fields. */
 export function consentButtons({ left, present }, decide) {

@@ -18,12 +18,15 @@
 //   receivers, follows, consent    see receivers.js
 //   versions  see versions.js
 //
+// A check is a turn too, with the model decent-check. Its answer's text has the findings.
+//
 // The proof of a stored turn is compared with messagesOf(). So a new rule for the messages needs a
 // new field in the turn, as `omitted` is.
 
 import { withCalls } from '../format.js';
 import { equal } from '../proof/bytes.js';
 import { canonicalValue } from '../proof/canonical_arguments.js';
+import { CHECK_MODEL, withoutCheckTurns } from '../proof/check_words.js';
 import { picturesToOmit } from './photos.js';
 
 // The node rejects halves of surrogate pairs.
@@ -63,6 +66,21 @@ export const isReviewed = (turn) => turn?.model === 'decent-review' && hasReply(
 
 /** Whether later questions include this turn. */
 export const isRemembered = (turn) => !turn.replaced && answerText(turn) !== '';
+
+export const isCheck = (turn) => turn?.model === CHECK_MODEL;
+
+/** The last turn that is no check. Follow-ups have its members and options. */
+export const lastQuestion = (turns) => turns.findLast((turn) => !isCheck(turn));
+
+/** The turn whose answer the last check of these turns covers. */
+export const checkedTurn = (turns) => lastQuestion(turns.filter(isRemembered));
+
+/** Whether the turn has a text of the only member that was asked. */
+export function canBeChecked(turn) {
+  const { state, members, answer } = turn;
+  return ['answered', 'copied'].includes(state) && isRemembered(turn) && !isCheck(turn) && !isReviewed(turn) &&
+    !answer?.calls.length && (members?.length === 1 || answer?.facts.confidence?.basis === 'one_member');
+}
 
 /** The turns as the next question continues them. An answer stays until "Ask again" has another one. */
 export function continued(turns) {
@@ -139,9 +157,19 @@ export function hasMembersOf({ members }, { query: { members: signed = [] }, ros
 }
 
 /** Whether `query` has the conversation, the options and the guard of the last turn, and nothing else. */
-export function isQueryOf(turns, { messages, sampling, offer, candidates, review = false }) {
-  const { model, options: { temperature, max_tokens: maxTokens, seed, tools = [] } } = turns.at(-1);
-  return sameLists(messagesOf(turns), messages, sameMessage) && candidates.length === 0 &&
+export const isQueryOf = (turns, query) =>
+  sameLists(messagesOf(turns), query.messages, sameMessage) && hasOptionsOf(turns.at(-1), query);
+
+/** Whether the query of a check has exactly the conversation before the last turn, and asks each member. */
+export async function isCheckOf(turns, query) {
+  const signed = query.messages.with(-1, { role: 'assistant', content: query.parent.winner });
+  return sameLists(await withoutCheckTurns(messagesOf(turns).slice(0, -1)), signed, sameMessage) &&
+    hasOptionsOf(turns.at(-1), query) && query.committee === 0;
+}
+
+function hasOptionsOf({ model, options }, { sampling, offer, candidates, review = false }) {
+  const { temperature, max_tokens: maxTokens, seed, tools = [] } = options;
+  return candidates.length === 0 &&
     review === (model === 'decent-review') &&
     sameLists(review ? [] : tools, offer.tools, sameTool) && !offer.otherTools && offer.toolUse === 0 &&
     (model !== 'decent-guarded' || offer.tools.every(({ guard }) => guard)) &&

@@ -26,6 +26,8 @@ const MARKS = {
 
 /** From the proof. Without one, from the node's account, but an invalid proof leaves no level. */
 export function factsOf({ facts }, checked) {
+  // The page has derived the stored findings from the proof.
+  if (facts.check) return { ...facts, who: checked?.report ? namesInProof(checked.report) : namesInReports([facts]) };
   if (!checked?.report) {
     const hasResults = !['good_scores', 'weak_scores'].includes(facts.confidence?.basis);
     const results = facts.results.map((one) => ({ ...one, stated: hasResults && Boolean(one.claim) }));
@@ -64,6 +66,11 @@ function tokensInWords({ tokens, tokensKnown }) {
   return tokens > 0 ? `at least ${plural(tokens, 'token')}` : 'cost unknown';
 }
 
+function authorOf({ check, confidence, model, winner }) {
+  if (check) return `check by ${plural(check.asked, 'member')}`;
+  return confidence?.basis === 'review' ? 'review' : member(oneWord(model), winner);
+}
+
 function line({ answer, members, chosen }, checked) {
   const facts = factsOf(answer, checked);
   const { kind, label, sign } = markOf(checked);
@@ -71,7 +78,7 @@ function line({ answer, members, chosen }, checked) {
   return [
     chosen && h('span', { class: 'part' }, 'The council\'s answer:'), ' ',
     standingOf(facts), ' ',
-    h('span', { class: 'part' }, facts.confidence?.basis === 'review' ? 'review' : member(oneWord(facts.model), facts.winner)), ' ',
+    h('span', { class: 'part' }, authorOf(facts)), ' ',
     members && h('span', { class: 'part members' }, plural(members.length, 'chosen member')), ' ',
     h('span', { class: 'part cost', title: tokensInWords(bill) },
       costInWords(bill.usd, bill.usdKnown, answer.facts?.agents?.map((one) => one.answer?.model)) ??
@@ -84,7 +91,7 @@ const missingAnswers = (report) => withMissing(report).answers.filter(({ usable 
   .map(({ name, abstain }) => h('p', { class: 'hint', 'data-missing': name }, 'No answer from ', namesInProof(report)(name),
     abstain ? [': ', words(abstain.detail || abstain.reason)] : ' (absent or late).'));
 
-// `isFinal`: the winner of this report is the council's answer. `choice`: {chosen, choose}.
+// `isFinal`: the winner of this report is the council's answer. `choice`: {chosen, choose}; a check has no `choose`.
 function answerCards(report, label, isFinal, { chosen, choose }) {
   const who = namesInProof(report);
   const { support, ranking: [best], assurance } = report.aggregate;
@@ -99,7 +106,7 @@ function answerCards(report, label, isFinal, { chosen, choose }) {
     if (isShown(answer)) return chosen && badge('your choice');
     if (isCouncils(answer)) return continueButton(name, () => choose(null));
     // A call must not enter the conversation against the judges.
-    return text !== '' && toolCalls.length === 0 &&
+    return Boolean(choose) && text !== '' && toolCalls.length === 0 &&
       continueButton(name, () => choose({ member: name, model: oneWord(model), text }));
   };
   const card = ({ answer, score }) => h('article', { class: 'other-answer' },
@@ -117,6 +124,7 @@ function answerCards(report, label, isFinal, { chosen, choose }) {
 
 function comparison({ report, first }, choice) {
   if (report.review) return missingAnswers(report);
+  if (report.check) return answerCards(report, 'The members\' own answers', false, choice);
   const merged = first !== report;
   const results = disagreementList(first);
   return [
@@ -128,8 +136,20 @@ function comparison({ report, first }, choice) {
   ];
 }
 
+/** The members' answer that a check offers beside the user's text. `report`: of its proof, or missing. */
+export function bestAnswer(report) {
+  if (!report) return null;
+  const { answer } = rankedAnswers(report)[(report.check.other_results[0]?.rank ?? 1) - 1];
+  const element = h('details', { class: 'best-answer' },
+    h('summary', {}, 'Read the members\' best answer, by ', namesInProof(report)(answer.name)));
+  element.addEventListener('toggle', () => element.append(h('div', { class: 'other-answer' },
+    h('div', { class: 'other-text', tabindex: '0', role: 'group', 'aria-label': `Answer of ${answer.name}` }, markdown(answer.text)))),
+  { once: true });
+  return element;
+}
+
 // Only the proof has the texts of the other answers.
-const comparisonOfNode = ({ results, who }) => results.length > 0 &&
+const comparisonOfNode = ({ results, who }) => results?.length > 0 &&
   h('div', { class: 'disagreement' }, h('h3', {}, 'Disagreement, as the node reports it'), resultList(results, who));
 
 function proofInWords(checked, checkAgain) {
@@ -157,7 +177,7 @@ function proofInWords(checked, checkAgain) {
 }
 
 /**
- * Returns {element, show(checked)}. `checked`: from check(), or null while it runs. on.verify() checks
+ * Returns {element, show(checked)}. `checked`: from verifyTurn(), or null while it runs. on.verify() checks
  * again, and on.choose() sets the turn's `chosen`.
  */
 export function summaryLine(turn, on, signal) {

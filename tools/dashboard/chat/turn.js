@@ -1,20 +1,21 @@
 // One question of a conversation, with its progress, answer or error.
 
+import { checkView } from '../check_view.js';
 import { confidenceWarning, summaryView } from '../confidence_view.js';
 import { errorNotice, fill, h, longText, notice, words } from '../dom.js';
-import { copyButton, iconButton } from '../icons.js';
+import { copyButton, icon, iconButton } from '../icons.js';
 import { objectionsInWords, withheldNotice } from '../explanation.js';
 import { findingsView } from '../findings.js';
 import { plural } from '../format.js';
 import { markdown } from '../markdown/view.js';
 import { member } from '../names.js';
 import { AskedView } from './asked.js';
-import { check } from './check.js';
 import { DraftCard } from './draft_card.js';
 import { progress } from './progress.js';
 import { consentButtons, consentNotice } from './receivers.js';
-import { answerText, isAwaited, isRemembered } from './request.js';
-import { factsOf, summaryLine } from './summary.js';
+import { answerText, canBeChecked, isAwaited, isCheck, isRemembered } from './request.js';
+import { bestAnswer, factsOf, summaryLine } from './summary.js';
+import { verifyTurn } from './verification.js';
 
 const INCOMPLETE = new Map([
   ['max_output_tokens', 'The answer ends here, because the model reached its limit of tokens.'],
@@ -29,10 +30,10 @@ const callList = (calls) => calls.map((call) =>
   h('div', { class: 'call' }, h('code', {}, words(call.name)),
     call.arguments && longText(call.arguments, `Arguments of ${call.name}`)));
 
-function warning(facts, checked) {
-  if (checked?.state !== 'invalid') return confidenceWarning(facts);
-  return notice('error', h('p', { role: 'alert' }, h('strong', {}, 'Do not trust this answer. '), words(checked.reason)));
-}
+const distrust = (what, { reason }) =>
+  notice('error', h('p', { role: 'alert' }, h('strong', {}, `Do not trust this ${what}. `), words(reason)));
+
+const warning = (facts, checked) => (checked?.state === 'invalid' ? distrust('answer', checked) : confidenceWarning(facts));
 
 function calls({ answer }, { assurance, proposed, who }) {
   if (!assurance?.withheld) {
@@ -67,20 +68,25 @@ const absenceHints = ({ absences = [] }) => absences.map(({ agent, part, cause }
   h('p', { class: 'hint', 'data-absent': agent }, `No ${part} from `, words(agent), ': ', words(cause)));
 
 export class TurnView {
-  /** on.retry(), on.revise() and on.resume() apply to the last turn. on.choose() sets `chosen`. asked.js and progress.js describe the others. */
+  /** on.retry(), on.revise() and on.resume() apply to the last turn. on.choose() sets `chosen`.
+   *  on.check() starts a check of the answer. asked.js and progress.js describe the others. */
   constructor(turn, on, leaving) {
     Object.assign(this, { on, leaving, shown: null, ready: Promise.resolve() });
     this.asked = new AskedView(turn, on);
     this.reply = h('div', { class: 'reply' });
     this.actions = h('div', { class: 'actions' });
+    this.offer = h('div', { class: 'check-offer' },
+      h('button', { type: 'button', class: 'quiet', onclick: on.check }, icon('members'), 'Check with the council'));
+    this.prompt = h('div', { class: 'check-prompt' });  // for the consent to a check
     this.element = h('article', { class: 'turn' },
       h('h2', { class: 'visually-hidden' }, 'Question'), this.asked.element,
-      h('h2', { class: 'visually-hidden' }, 'Answer'), this.reply);
+      h('h2', { class: 'visually-hidden' }, 'Answer'), this.reply, this.offer, this.prompt);
   }
 
-  /** `turns`: the conversation up to this turn. */
-  update(turns, isLast) {
-    const turn = turns.at(-1);
+  /** `turns`: the conversation up to this turn. `next`: the turn after it, if there is one. */
+  update(turns, next) {
+    const turn = turns.at(-1), isLast = !next;
+    this.offer.hidden = !canBeChecked(turn) || isCheck(next);
     this.asked.update(turn);
     const state = `${turn.state} ${turn.asked} ${turn.cancelled} ${turn.rounds.length} ${turn.chosen?.member} ${turn.chosen?.text}`;
     if (state !== this.shown) {
@@ -102,14 +108,15 @@ export class TurnView {
 
   close() { this.closing?.abort(); }
 
-  buttons({ state, rounds, cancelled, consent }) {
+  buttons(turn) {
+    const { state, rounds, cancelled, consent } = turn;
     if (consent) return consentButtons(consent, this.on.decide);
     if (state === 'running') return button('Show all drafts', () => this.on.choose(null));
     if (state === 'answered' || state === 'copied') return iconButton('again', 'Ask again', this.on.retry);
     return [
       state === 'stopped' && !cancelled && button('Keep waiting', this.on.resume),
       button(state === 'stopped' ? 'Ask again' : 'Try again', this.on.retry),
-      button('Edit', () => this.asked.openEditor()),
+      !isCheck(turn) && button('Edit', () => this.asked.openEditor()),
       state === 'stopped' && rounds.length > 0 && roundLink(rounds),
     ];
   }
@@ -117,7 +124,7 @@ export class TurnView {
   body(turns, signal) {
     const turn = turns.at(-1);
     if (isAwaited(turn)) return progress(turn, this.on, signal);
-    if (turn.state === 'answered') return this.answer(turns, signal);
+    if (turn.state === 'answered') return isCheck(turn) ? this.findings(turns, signal) : this.answer(turns, signal);
     if (turn.consent) return [consentNotice(turn.consent), this.actions];
     if (turn.state === 'copied') {
       const content = markdown(turn.copied);
@@ -149,28 +156,16 @@ export class TurnView {
     return { element: [head, h('div', { class: 'said chosen' }, content)], show };
   }
 
-  answer(turns, signal) {
-    const turn = turns.at(-1), { text, incomplete, interrupted, facts, warnings = [] } = turn.answer;
-    const above = h('div', {}), below = h('div', {}), findings = h('div', {}), said = h('div', { class: 'said' });
-    const choice = turn.chosen && this.choice(turn);
-    const show = (checked) => {
-      const known = factsOf(turn.answer, checked);
-      line.show(checked);
-      choice?.show(checked);
-      // The confidence and the other results describe the council's answer.
-      fill(above, (!choice || checked?.state === 'invalid') && warning(known, checked));
-      fill(below, !choice && calls(turn, known));
-      fill(findings, !choice && summaryView(known.summary, known.who, this.on.revise));
-      if (checked?.report?.review) fill(said, findingsView(checked.report.review, known.who));
-    };
+  /** The line below the last of the turns. show(checked) runs before and after the verification. */
+  verifiedLine(turns, show, signal) {
     const verify = async () => {
       line.show(null);
-      show(await check(turns, signal));
+      const checked = await verifyTurn(turns, signal);
+      line.show(checked);
+      show(checked);
     };
-    const line = summaryLine(turn, { verify, choose: this.on.choose }, signal);
+    const line = summaryLine(turns.at(-1), { verify, choose: this.on.choose }, signal);
     show(null);
-    const content = !choice && text !== '' && markdown(text);
-    if (content) this.ready = content.ready;
     // Each proof contains the conversation, so only visible turns load theirs.
     const observer = new IntersectionObserver((entries) => {
       if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
@@ -179,6 +174,34 @@ export class TurnView {
     }, { rootMargin: '400px' });
     observer.observe(this.element);
     signal.addEventListener('abort', () => observer.disconnect());
+    return h('div', { class: 'under' }, line.element, this.actions);
+  }
+
+  findings(turns, signal) {
+    const element = h('div', {});
+    const show = (checked) => {
+      const { check, who } = factsOf(turns.at(-1).answer, checked);
+      fill(element, checked?.state === 'invalid' ? distrust('check', checked) : [checkView(check, who), bestAnswer(checked?.report)]);
+    };
+    return [element, this.verifiedLine(turns, show, signal)];
+  }
+
+  answer(turns, signal) {
+    const turn = turns.at(-1), { text, incomplete, interrupted, facts, warnings = [] } = turn.answer;
+    const above = h('div', {}), below = h('div', {}), findings = h('div', {}), said = h('div', { class: 'said' });
+    const choice = turn.chosen && this.choice(turn);
+    const show = (checked) => {
+      const known = factsOf(turn.answer, checked);
+      choice?.show(checked);
+      // The confidence and the other results describe the council's answer.
+      fill(above, (!choice || checked?.state === 'invalid') && warning(known, checked));
+      fill(below, !choice && calls(turn, known));
+      fill(findings, !choice && summaryView(known.summary, known.who, this.on.revise));
+      if (checked?.report?.review) fill(said, findingsView(checked.report.review, known.who));
+    };
+    const line = this.verifiedLine(turns, show, signal);
+    const content = !choice && text !== '' && markdown(text);
+    if (content) this.ready = content.ready;
     return [
       above, choice?.element, content && fill(said, content), below,
       answerText(turn) === '' && !facts.assurance && h('p', { class: 'hint' }, 'The answer is empty.'),
@@ -189,7 +212,7 @@ export class TurnView {
       turn.revises === turn.answer.round && h('p', { class: 'hint', 'data-hint': 'unrevised' }, words(turn.answer.mergeText)),
       absenceHints(turn.answer),
       warnings.map(({ code, message }) => h('p', { class: 'hint', 'data-warning': code }, words(message))),
-      findings, h('div', { class: 'under' }, line.element, this.actions),
+      findings, line,
     ];
   }
 }

@@ -1,6 +1,7 @@
 // How far an answer can be trusted (SPEC.md, section 8; node/core/confidence.cc and
 // node/proof/reported_confidence.cc). Rounds are the BundleCheckers of verify.js.
 import { canonicalValue } from './canonical_arguments.js';
+import { isCheckQuery } from './check_words.js';
 import { ranksOnly, trimmed } from './input.js';
 import { prefixOf } from './merge.js';
 import { PHASE_ANSWER, PHASE_SHEET } from './roster.js';
@@ -8,7 +9,8 @@ import { FIRST_WINNER_STAYS, enoughJudges } from './second_pass.js';
 import { differingFields } from './shared_fields.js';
 import { countIf, minShared } from './support.js';
 
-const GOOD_POINTS = 15, MIN_DIFFERENT_MODELS = 3, BARE_RESULT_BYTES = 64, MAX_RESULT_BYTES = 128;
+export const GOOD_POINTS = 15;
+const MIN_DIFFERENT_MODELS = 3, BARE_RESULT_BYTES = 64, MAX_RESULT_BYTES = 128;
 
 const QUANTISATION = /[-_.@](?:(?:i?q|b?f|fp|int)\d+|\d+bit|gguf|awq|gptq|mlx)(?:[-_.@][^]*)?$/;
 const SIZE = /[-:_]([\d.]+[mbt]|(?:e|[\d.]+x)[\d.]+b)(?:[-_]|$)/;
@@ -48,6 +50,7 @@ const BASES = {
   one_member: [null, () => 'Only one member was asked.'],
   judgement: [null, () => 'The council only scored the given answers.'],
   review: [null, () => 'Each finding of a review has its own level.'],
+  check: [null, () => 'A check has an outcome instead of a level.'],
   no_answer: [null, () => 'The round has no answer.'],
   first_round: [null, () => 'The first round\'s answer stays, and its proof has the level.'],
 };
@@ -65,7 +68,7 @@ const withoutWinner = ({ panels }, basis) =>
 export const answersOf = (round) => round.answers.map(({ value }) => value.answer).filter(Boolean);
 const bytesOf = (text) => new TextEncoder().encode(text);
 
-function scoreIn({ roster, input }, judge, { overall, scores, reason }) {
+export function scoreIn({ roster, input }, judge, { overall, scores, reason }) {
   const counted = input.rule === 'members_first' && overall !== null ? [overall] : scores;
   const score = counted.reduce((sum, one) => sum + one, 0) / (1000 * counted.length);
   return { agent: roster.nodes[judge].name, score, reason: reason || null };
@@ -90,7 +93,7 @@ function fieldsOf(round) {
 }
 
 const below = (scores, points) => scores.filter(({ score }) => score < points);
-const scoresObject = (roster, scores) =>
+export const scoresObject = (roster, scores) =>
   below(scores, roster.minCallScore).length > 0 || 2 * below(scores, GOOD_POINTS).length > scores.length;
 
 function objectionsAmong(scores, roster) {
@@ -198,6 +201,7 @@ export const keepsFirstWinner = (round) => round?.reply?.finishReason === FIRST_
 export function confidenceOf(round, second = null) {
   if (!round.aggregate) return withoutWinner(round, 'no_answer');
   if (round.query.review) return withoutWinner(round, 'review');
+  if (isCheckQuery(round.query)) return withoutWinner(round, 'check');
   if (keepsFirstWinner(round)) return ofKeptWinner(withoutWinner(round, 'first_round'), round);
   return keepsFirstWinner(second) ? ofKeptWinner(ofOwnWinner(round), second) : ofOwnWinner(round);
 }

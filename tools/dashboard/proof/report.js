@@ -11,6 +11,8 @@
 import { aggregate } from './aggregate.js';
 import { assuranceOf, heldForExhausted } from './assurance.js';
 import { fromHex, toHex } from './bytes.js';
+import { checkOf } from './check.js';
+import { isCheckQuery } from './check_words.js';
 import { confidenceOf, lacksReaders, statesResult } from './confidence.js';
 import { reviewOf } from './review.js';
 import { PHASE_ANSWER, PHASE_SHEET, RULES, authorName } from './roster.js';
@@ -104,7 +106,8 @@ function deliveredAggregate({ roster, verdict, input, aggregate, sheets }) {
 }
 
 // The text that a client receives. Without judges, a text beside calls needs an honest author.
-function deliveredText({ roster, input, answers, reply, aggregate: { ranking: [best], support } }) {
+function deliveredText({ roster, query, input, answers, reply, aggregate: { ranking: [best], support } }) {
+  if (isCheckQuery(query)) return query.parent.winner;  // whatever the signed reply says
   if (reply) return reply.text;
   const usable = answers.map(({ value }) => value.answer).filter(Boolean);
   const { text, toolCalls } = usable[best];
@@ -139,6 +142,7 @@ export function makeReport(checked, second = null) {
       input.answers.every(({ calls, form }) => calls.length === 0 && form === 'text'),
     withResult: isDecided ? input.answers.filter((_, i) => statesResult(checked, i)).map(({ author }) => author) : [],
     ...(checked.query.review && { review: reviewOf(checked) }),
+    ...(isCheckQuery(checked.query) && { check: checkOf(checked) }),
     criteria: roster.criteria,
     aggregate: isDecided ? deliveredAggregate(checked) : null,
     input: isDecided ? {

@@ -2,7 +2,9 @@
 
 const NON_JOINER = '\u200c';
 
-const inert = (text) => text.replace(/`[^`]+`|[`\\*_[\]<>&~|$@#]|:(?=\/)|[wW]{2}\./g, (found) => {
+/** `spared`: a mark that stays without a backslash. */
+export const inert = (text, spared = null) => text.replace(/`[^`]+`|[`\\*_[\]<>&~|$@#]|:(?=\/)|[wW]{2}\./g, (found) => {
+  if (found === spared) return found;
   if (found[0] === '`') return found.length > 1 ? found : '\'';
   if (found.endsWith('.')) return `${found.slice(0, 2)}${NON_JOINER}.`;
   return '@#:'.includes(found) ? found + NON_JOINER : `\\${found}`;

@@ -12,7 +12,7 @@ export const overallOf = ({ overall, scores }) =>
 
 export const enoughJudges = (roster, input) => Math.min(minShared(roster), input.minSheets);
 
-const wasRead = (entry) => !entry.declined && !entry.partial;
+export const wasRead = (entry) => !entry.declined && !entry.partial;
 const clearlyPrefers = (one, other) =>
   wasRead(one) && overallOf(one) > overallOf(other) + CLEAR_MARGIN;
 

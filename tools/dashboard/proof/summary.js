@@ -11,7 +11,7 @@ const LONG_ANSWER_BYTES = 400, BRIEF_RESULT_BYTES = 64;
 const NONCES_OF_HIGH = ['minconf\x03', 'rows\x03'];  // node/core/nonce_marks.h
 
 const sizeOf = (text) => new TextEncoder().encode(text).length;
-const authorAt = ({ roster, input }, position) => roster.nodes[input.answers[position].author].name;
+export const authorAt = ({ roster, input }, position) => roster.nodes[input.answers[position].author].name;
 const claimOfEnoughJudges = (round, position) => sharedClaim(round, position, minShared(round.roster));
 
 function detailOf({ after_merge: change, asked, fields }) {
@@ -41,18 +41,24 @@ function briefResult(round, position, remark) {
   return round.input.answers[position].form === 'text' ? plainExcerpt(text) : literalExcerpt(text);
 }
 
-function otherResultsOf(round) {
+/** The different results, best first. `best` and `holders` are positions of answers. */
+export function heldResults(round) {
   const { ranking, support } = round.aggregate, results = [];
   for (let rest = ranking; rest.length > 0;) {
     const [best] = rest, holds = (one) => one === best || support[best].includes(one);
     results.push({ best, holders: rest.filter(holds), stated: statesResult(round, best) });
     rest = rest.filter((one) => !holds(one));
   }
-  return disputed(results, confidenceOf(round).basis).slice(1).map(({ best, holders }) => {
-    const remark = typicalRemark(round, best), agents = holders.map((one) => authorAt(round, one));
-    return { agents, standing: standingOf(round, best), result: briefResult(round, best, remark) || null, remark };
-  });
+  return results;
 }
+
+export function otherResultOf(round, best, holders) {
+  const remark = typicalRemark(round, best), agents = holders.map((one) => authorAt(round, one));
+  return { agents, standing: standingOf(round, best), result: briefResult(round, best, remark) || null, remark };
+}
+
+const otherResultsOf = (round) => disputed(heldResults(round), confidenceOf(round).basis).slice(1)
+  .map(({ best, holders }) => otherResultOf(round, best, holders));
 
 function isWorthRevising(round) {
   const { query: { committee, nonce }, roster } = round;
@@ -61,9 +67,9 @@ function isWorthRevising(round) {
 }
 
 /** Null if the client receives no member's answer. `second`: the second pass after the round, or null. */
-export function summaryOf(round, second, { confidence, aggregate }) {
+export function summaryOf(round, second, { confidence, aggregate, check }) {
   const { query, roster, input } = round;
-  if (!aggregate || aggregate.assurance?.withheld || query.review || query.candidates.length > 0) return null;
+  if (!aggregate || aggregate.assurance?.withheld || query.review || check || query.candidates.length > 0) return null;
   const [winner] = round.aggregate.ranking, { text, toolCalls } = answersOf(round)[winner];
   const result = toolCalls.length === 0 ? claimOfEnoughJudges(round, winner) : null;
   const objections = confidence.objections.slice(0, minShared(roster));

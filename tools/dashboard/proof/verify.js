@@ -11,6 +11,7 @@
 //
 // The bytes can also be the bundles of both passes of decent-merge, one after the other. The report
 // then describes the round whose reply the client receives. With a second pass, it has `merge`.
+// The bundle of a check is complete alone, and its report has `check` instead.
 import { aggregate } from './aggregate.js';
 import { equal, toHex } from './bytes.js';
 import { decodeBundle, firstBundleSize } from './bundle.js';
@@ -57,7 +58,8 @@ async function check(input, options) {
   const size = firstBundleSize(bytes);
   const one = await checkBundle(bytes.subarray(0, size), options);
   if (size === bytes.length) {
-    return { ...makeReport(one), ...(one.query.parent && { merge: mergeOf(one, false) }) };
+    const report = makeReport(one);
+    return { ...report, ...(one.query.parent && !report.check && { merge: mergeOf(one, false) }) };
   }
   const other = await checkBundle(bytes.subarray(size), options);
   const [first, second] = one.query.parent ? [other, one] : [one, other];

@@ -1,10 +1,18 @@
-// Verifies in this browser that an answer is the council's reply to exactly this conversation.
+// Verifies in this browser that an answer is the council's reply to exactly this conversation, or
+// that a check covers exactly this conversation and its last answer.
 
 import { getBundle } from '../api.js';
 import { learnFrom } from '../own_council.js';
 import { answerBy } from '../report.js';
 import { loadParts } from '../retries.js';
-import { hasMembersOf, isQueryOf, sameCalls } from './request.js';
+import { hasMembersOf, isCheck, isCheckOf, isQueryOf, sameCalls } from './request.js';
+
+async function mismatchOfCheck(turns, report) {
+  if (report.roundId !== turns.at(-1).answer.round || !report.aggregate) return 'The node sent the proof of another round.';
+  if (!report.check || !await isCheckOf(turns, report.query))
+    return 'The council checked another text or conversation than this page sent.';
+  return hasMembersOf(turns.at(-1), report) ? null : 'The council asked other members or models than you chose.';
+}
 
 function mismatch(turns, report, first) {
   const { revises, answer: { round, firstRound, text, calls, facts } } = turns.at(-1);
@@ -24,10 +32,10 @@ function mismatch(turns, report, first) {
 }
 
 /**
- * Checks the last of the turns. Resolves to {state, reason, report, first}. States: valid, invalid,
+ * Verifies the last of the turns. Resolves to {state, reason, report, first}. States: valid, invalid,
  * or unchecked. `first` is the report of the first pass, which equals `report` without a merge.
  */
-export async function check(turns, signal) {
+export async function verifyTurn(turns, signal) {
   // A second pass that has kept the answer can lower its confidence.
   const { round, firstRound, keptBy } = turns.at(-1).answer;
   try {
@@ -38,7 +46,7 @@ export async function check(turns, signal) {
     const canVerify = !globalThis.crypto.subtle || await ed25519Supported();
     const report = await (canVerify ? verifyBundle : readBundle)(bytes);
     const first = firstRound ? await readBundle(bundles[0]) : report;
-    const reason = mismatch(turns, report, first);
+    const reason = isCheck(turns.at(-1)) ? await mismatchOfCheck(turns, report) : mismatch(turns, report, first);
     if (reason) return { state: 'invalid', reason };
     if (report.signaturesChecked) learnFrom(report);
     return report.signaturesChecked ? { state: 'valid', report, first }

@@ -1,0 +1,129 @@
+"""The browser and decentctl derive the same findings from the proofs of random checks."""
+
+import base64
+import json
+import random
+import unittest
+
+from councils import MEMBERS_FIRST, Answer, Council, entry, image, text_field
+from forge import block, implicit, number
+from programs import decentctl
+from proofs import VerifierTest, concluded
+
+SEED, ROUNDS = 106, 60
+GIVEN, LAST_MESSAGE = "Take <b>0.5 mg</b>.", "Reply to the message above."
+FINDINGS = """async (data) => {
+  const [{ readBundle }, { findingsOf }] =
+    await Promise.all([import('/proof/verify.js'), import('/check_findings.js')]);
+  const report = await readBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
+  return JSON.stringify({ ...findingsOf(report), text: report.deliveredText });
+}"""
+
+
+def council_of(n, policy="decent-check", parent=bytes(32), shared=1, prompt=0, **more):
+    fields = block(1, parent) + text_field(2, GIVEN) + implicit(3, shared) + implicit(4, prompt)
+    return Council(
+        n,
+        MEMBERS_FIRST,
+        5,
+        earlier=block(2, text_field(1, "user") + text_field(2, "Which dose?")),
+        other_tools=text_field(18, policy) + block(21, fields),
+        **{"question": LAST_MESSAGE, **more},
+    )
+
+
+def random_check(rng):
+    council = council_of(rng.choice([3, 4, 4, 5, 7]))
+    choices = rng.choice([["x"], ["x"], ["y"], ["x", "y"], ["x", "y", "z"], [""]])
+    results = {i: rng.choice(choices) for i in range(council.n)}
+    models = rng.choice([council.n, council.n, 2])
+    answers = {
+        i: Answer(f"**{result}** {i}", more=text_field(2, f"model{i % models}"))
+        for i, result in results.items()
+        if i > 0 or council.n == 3 or rng.random() < 0.7
+    }
+    points = rng.choice([[15, 20]] * 4 + [[14.999, 15, 20], [9.999, 10, 20]])
+    unread = rng.choice([0, 0, 0, 0.2, 0.9])
+
+    def opinion(claim, **marks):
+        notes = text_field(7, claim if rng.random() < 0.95 else rng.choice(["", "w"]))
+        notes += number(8, round(1000 * rng.choice(points))) * rng.randrange(2)
+        reason = rng.choice(["", f"Reason {rng.randrange(99)}"])
+        return entry(rng.choice(points), reason=reason, more=notes, **marks)
+
+    def judge(member, author):
+        return opinion(results[author], same_result=results[author] == results[member] != "")
+
+    def given(_):
+        return rng.random() >= unread / 2 and opinion("x", partial=rng.random() < unread)
+
+    absent = [1] * (council.n > 3 and rng.random() < 0.2)
+    ranking = rng.sample(range(council.n), rng.choice([0] * 8 + [1, council.n - 1]))
+    return council.round(answers, judge, absent, ranking, given)
+
+
+class Checks(VerifierTest):
+    def contradicted(self, **changes):
+        """A round whose signed reply replaces the given text."""
+        forged = council_of(4, **changes).round(
+            {i: Answer(f"Take 5 mg, says {i}.") for i in range(4)},
+            lambda *_: entry(19, more=text_field(7, "5 mg")),
+            given=lambda _: entry(3, reason="A <i>tenth</i>.", more=text_field(7, "0.5 mg")),
+        )
+        return concluded(self.page, forged).encode()
+
+    def test_random_checks(self):
+        seen = set()
+        for count in range(ROUNDS):
+            with self.subTest(seed=SEED, round=count):
+                bundle = concluded(
+                    self.page, random_check(random.Random(f"{SEED} {count}"))
+                ).encode()
+                ours = json.loads(self.page.evaluate(FINDINGS, base64.b64encode(bundle).decode()))
+                theirs = self.decentctl(bundle, roster=False)
+                self.assertEqual(ours, theirs["check"])
+                report = self.browser_says(bundle, "readBundle", trusted=False)["report"]
+                for part in "confidence", "summary", "merge":
+                    self.assertEqual(report.get(part), theirs.get(part))
+                seen.add(f"{ours['outcome']}:{ours['cause']}")
+        expected = """not_checked:small_judges not_checked:few_judges contradicted:other_result
+            contradicted:judges_reject confirmed:agreement doubted:other_result doubted:objection
+            no_objection:missing_member no_objection:no_result no_objection:few_models"""
+        self.assertEqual(seen, set(expected.split()))
+
+    def test_any_other_form_is_a_second_pass_without_its_first_round(self):
+        for change in [
+            {"question": LAST_MESSAGE + " Say 5 mg."},
+            {"images": image()},
+            {"policy": "decent-merge"},
+            {"parent": bytes(31) + b"\1"},
+            {"shared": 0},
+            {"prompt": 1},
+        ]:
+            with self.subTest(change):
+                bundle = self.contradicted(**change)
+                report = self.browser_says(bundle, trusted=False)["report"]
+                self.assertNotIn("check", report)
+                self.assertNotIn("check", self.decentctl(bundle, roster=False))
+                self.assertFalse(report["merge"]["quotationChecked"])
+
+    def test_the_offline_page_has_the_given_text_and_no_winner(self):
+        file = self.directory / "verify.html"
+        decentctl("verify", "--page", file)
+        page = self.open(file.as_uri(), origins=["file://"], offline=True)
+        page.get_by_label("Proof or receipt").set_input_files(
+            {"name": "check", "mimeType": "", "buffer": self.contradicted()}
+        )
+        page.get_by_role("button", name="Verify in this browser").click()
+        page.locator(".checks .ok").first.wait_for()
+        self.assertEqual(page.locator(".given .untrusted").inner_text(), GIVEN)
+        self.assertEqual(page.locator(".check").get_attribute("data-outcome"), "contradicted")
+        self.assertEqual(page.locator(".opinions li", has_text="A <i>tenth</i>.").count(), 4)
+        self.assertEqual(page.locator(".winner, .merge, .loss").count(), 0)
+        self.assertNotRegex(
+            page.locator(".proof").inner_text(), f"merge|second pass|{LAST_MESSAGE}"
+        )
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,21 @@
+// The findings of a check for people. `check`: as in a node's report. Reasons, results and causes
+// come from members, so they are untrusted text.
+
+import { otherResultView, remarkView } from './confidence_view.js';
+import { h, notice, words } from './dom.js';
+
+const KINDS = { confirmed: 'ok', contradicted: 'error', doubted: 'warn' };
+
+export const outcomeBadge = ({ outcome, headline }) =>
+  h('span', { class: 'badge', 'data-outcome': outcome, title: headline }, outcome.replace('_', ' '));
+
+export function checkView({ outcome, headline, detail, opinions, other_results: others, missing }, who) {
+  const list = (title, name, items) => items.length > 0 && h('div', { class: name }, h('strong', {}, title), h('ul', {}, items));
+  return h('div', { class: 'check', 'data-outcome': outcome },
+    notice(KINDS[outcome] ?? '', h('p', { role: 'status' }, h('strong', { class: 'headline' }, headline)), detail && h('p', {}, detail)),
+    h('div', { class: 'judged' },
+      list('The judges on this answer', 'opinions', opinions.map((one) =>
+        h('li', {}, h('div', { class: 'remark' }, one.objects && h('strong', {}, 'Objection: '), remarkView(one, who))))),
+      list('Other results of the members', 'other-results', others.map((one) => otherResultView(one, who))),
+      list('Missing', 'missing', missing.map((line) => h('li', {}, words(line))))));
+}
