@@ -25,17 +25,21 @@ class ArgumentsReader {
   }
   bool repeated() const { return repeated_; }
 
-  std::optional<JsonMembers> Members() {
-    if (!Token("{")) return std::nullopt;
-    JsonMembers members;
-    for (; Token("\""); Token(",")) {
-      std::string name = String();
-      Token(":");
-      const std::string_view value = rest_;
-      Value(1);
-      members.emplace(std::move(name), value.substr(0, value.size() - rest_.size()));
+  JsonField Field(std::string name) {
+    JsonField field{std::move(name), rest_};
+    field.is_object = Token("{");
+    if (field.is_object) {
+      for (; Token("\""); Token(",")) {
+        std::string inner = String();
+        Token(":");
+        field.members.push_back(Field(std::move(inner)));
+      }
+      Token("}");
+    } else {
+      Value(0);
     }
-    return members;
+    field.text.remove_suffix(rest_.size());
+    return field;
   }
 
   size_t TextBytes() { return Token("\"") ? String().size() : 0; }
@@ -233,9 +237,7 @@ bool HasRepeatedName(std::string_view json) {
 
 std::string NormalSpelling(std::string_view json) { return ArgumentsReader(json).Respell(); }
 
-std::optional<JsonMembers> MembersOfObject(std::string_view json) {
-  return ArgumentsReader(json).Members();
-}
+JsonField ReadFields(std::string_view json) { return ArgumentsReader(json).Field(""); }
 
 size_t TextBytesOf(std::string_view json) { return ArgumentsReader(json).TextBytes(); }
 

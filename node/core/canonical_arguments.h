@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,10 +28,15 @@ bool HasRepeatedName(std::string_view json);
 // 4.41e3. Members keep their order. REQUIRES: the text has a canonical value.
 std::string NormalSpelling(std::string_view json);
 
-// The values of an object's members as they are written, by name. No value for other texts.
-// REQUIRES: the text has a canonical value, or is empty.
-using JsonMembers = std::map<std::string, std::string_view>;
-std::optional<JsonMembers> MembersOfObject(std::string_view json);
+// A value as it is written. An object also has its members, in their order.
+struct JsonField {
+  std::string name{};  // in its object
+  std::string_view text{};
+  bool is_object = false;
+  std::vector<JsonField> members{};
+};
+// Reads the text once. REQUIRES: it has a canonical value.
+JsonField ReadFields(std::string_view json);
 
 // The length of a string without its escapes, and 0 for other values.
 size_t TextBytesOf(std::string_view json);

@@ -20,25 +20,26 @@ struct FieldComparison {
   std::vector<std::string> differing{};
   std::vector<std::string_view> path{};
 
-  // `values`: of the answers that have this path. `of_winner`: empty if the winner lacks it.
-  void Compare(const std::vector<std::string_view>& values, std::string_view of_winner) {
+  // `values`: of the answers that have this path. `of_winner`: null if the winner lacks it.
+  void Compare(const std::vector<const JsonField*>& values, const JsonField* of_winner) {
     if (values.size() < min_shared || differing.size() == kMaxNamedFields) return;
     std::map<std::optional<std::string>, size_t> authors;
-    std::map<std::string, std::vector<std::string_view>> inner;
-    for (const std::string_view value : values) {
-      if (const std::optional<JsonMembers> members = MembersOfObject(value)) {
-        for (const auto& [name, member] : *members) inner[name].push_back(member);
-      } else if (TextBytesOf(value) <= kMaxComparedTextBytes) {
-        ++authors[CanonicalValue(value)];
-      }
+    std::map<std::string_view, std::vector<const JsonField*>> inner;
+    for (const JsonField* value : values) {
+      for (const JsonField& member : value->members) inner[member.name].push_back(&member);
+      if (value->is_object || TextBytesOf(value->text) > kMaxComparedTextBytes) continue;
+      ++authors[CanonicalValue(value->text)];
     }
-    const auto outvotes = [&](const auto& one) {
-      return one.second >= min_shared && one.first != CanonicalValue(of_winner);
-    };
+    if (of_winner != nullptr && !of_winner->is_object)
+      authors.erase(CanonicalValue(of_winner->text));
+    const auto outvotes = [&](const auto& one) { return one.second >= min_shared; };
     if (std::ranges::any_of(authors, outvotes)) differing.push_back(PathInWords());
-    JsonMembers winners = MembersOfObject(of_winner).value_or(JsonMembers());
+    std::map<std::string_view, const JsonField*> winners;
+    if (of_winner != nullptr) {
+      for (const JsonField& member : of_winner->members) winners[member.name] = &member;
+    }
     for (const auto& [name, members] : inner) {
-      path.emplace_back(name);
+      path.push_back(name);
       Compare(members, winners[name]);
       path.pop_back();
     }
@@ -59,13 +60,17 @@ std::vector<std::string> DifferingFields(const Roster& roster,
   const auto is_value = [&](size_t position) {
     return input.answers[position].form == AggregateAnswer::Form::kValue;
   };
-  std::vector<std::string_view> others;
+  std::vector<JsonField> others;
   for (size_t i = 0; i < answers.size(); ++i) {
     if (!is_value(i) || input.answers[i].result == input.answers[winner].result) continue;
-    others.emplace_back(answers[i]->text);
+    others.push_back(ReadFields(answers[i]->text));
   }
   FieldComparison comparison{aggregate::MinShared(roster)};
-  comparison.Compare(others, is_value(winner) ? answers[winner]->text : std::string_view());
+  if (others.size() < comparison.min_shared) return {};
+  std::vector<const JsonField*> values(others.size());
+  std::ranges::transform(others, values.begin(), [](const JsonField& one) { return &one; });
+  const JsonField of_winner = is_value(winner) ? ReadFields(answers[winner]->text) : JsonField();
+  comparison.Compare(values, is_value(winner) ? &of_winner : nullptr);
   return comparison.differing;
 }
 

@@ -113,6 +113,18 @@ class Summary(PagesCouncil):
             self.assertEqual([value["film"]["year"] for value in values], years)
         self.assertIn("film.year", done.stdout + done.stderr)
 
+    def test_the_fields_of_large_and_deep_answers(self):
+        def answer(number):
+            value = {"list": [0] * 20_000, "empty": {}, "year": 1927 if number else {"a": 1}}
+            for _ in range(59):
+                value = {"a": value}
+            return json.dumps({"reason": f"p{number}", "a": value, "z": number > 0})
+
+        self.models.points, self.models.results = [19, 15, 15, 15], "aaaa"
+        self.models.texts = list(map(answer, range(4)))
+        confidence = self.chat(response_format={"type": "json_object"})["decent"]["confidence"]
+        self.assertEqual(confidence["fields"], ["a." * 60 + "year", "z"])
+
 
 class Notes(PagesCouncil):
     def heard(self, text, model="decent"):
