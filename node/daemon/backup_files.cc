@@ -1,5 +1,6 @@
 #include "node/daemon/backup_files.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 #include <variant>
@@ -42,6 +43,15 @@ struct NodeBelongings {
   }
   void AddVariable(const std::string& name) {
     if (!ProcessEnvironment()(name).value_or("").empty()) secret_variables.insert(name);
+  }
+
+  // Also through a link, or because the file has a private key beside its certificates.
+  bool IsSecret(const std::string& file, const std::string& content) const {
+    const auto is_same = [&](const std::string& secret) {
+      std::error_code ignored;
+      return fs::equivalent(file, secret, ignored);
+    };
+    return ContainsAny(content, {"PRIVATE KEY-----"}) || std::ranges::any_of(secret_files, is_same);
   }
 
   void AddListener(const HttpOptions& http) {
@@ -139,13 +149,17 @@ absl::Status BackUpNodeFiles(const std::string& config_file, const NodeConfig& r
   Json copied = Json::object();
   std::vector<std::string> unreadable;
   for (const std::string& file : node.files) {
-    if (node.secret_files.contains(file)) continue;  // such as a certificate with its key
+    if (node.secret_files.contains(file)) continue;
     std::error_code ignored;
     const fs::file_status found = fs::status(file, ignored);
     const auto content = fs::is_regular_file(found) ? ReadFileBytes(file, kMaxBackedUpFileBytes)
                                                     : absl::NotFoundError(file);
     if (!content.ok()) {
       unreadable.push_back(file);
+      continue;
+    }
+    if (node.IsSecret(file, *content)) {
+      node.AddSecret(file);
       continue;
     }
     const fs::path place = PlaceInBackup(file, folder);

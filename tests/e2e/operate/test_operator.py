@@ -89,6 +89,22 @@ class Operator(SharedCluster):
         gone = decentctl(*backup, self.cluster.directory / "copy", expect=None)
         self.assertEqual(gone.returncode, UNREACHABLE)
 
+    def test_a_backup_names_a_certificate_with_a_private_key_among_the_secrets(self):
+        alice = self.cluster.nodes[0]
+        config = alice.directory / "node.yaml"
+        self.addCleanup(config.write_text, config.read_text())
+        alice.configure(http={"tls_certificate": "both.pem", "tls_key": "tls.key"})
+        (alice.directory / "tls.key").write_text("a key")
+        for number, label in enumerate(("CERTIFICATE", "PRIVATE KEY", "EC PRIVATE KEY")):
+            (alice.directory / "both.pem").write_text(
+                "".join(f"-----BEGIN {one}-----\nAAAA\n-----END {one}-----\n"
+                        for one in ("CERTIFICATE", label)))
+            out = self.cluster.directory / f"with-certificate-{number}"
+            made = json.loads(
+                decentctl("backup", "--dir", alice.directory, "--out", out, "--json").stdout)
+            named = "both.pem" in [pathlib.Path(one).name for one in made["secret_files"]]
+            self.assertEqual((named, (out / "files/both.pem").exists()), (number > 0, number == 0))
+
     def test_compaction_frees_space(self):
         alice = self.cluster.nodes[0]
         self.cluster.agreed([self.cluster.ask("What is 17 + 25?", node=alice)["round_id"]])
