@@ -12,6 +12,19 @@ from fake_github import FAULT
 from generated_secrets import issued_token
 from pushing import Pusher
 
+# Like OpenSSH, it sends a password after a failed prompt. Its jump host (-J) ignores BatchMode.
+SSH = """#!/bin/sh
+case "$0 $*" in
+  *"/simple -G"*) exit 1 ;;
+  *" -G "*) echo batchmode yes; exit ;;
+esac
+echo "${0##*/} $*" >>~/ssh.log
+case "$*" in *-J*) ;; *BatchMode=yes*) exit 255 ;; esac
+"$SSH_ASKPASS" "me@host's password: "
+echo "a wrong password" >>~/ssh.log
+exit 255
+"""
+
 
 class Gate(unittest.TestCase):
     def setUp(self):
@@ -104,6 +117,26 @@ class Gate(unittest.TestCase):
         user.sh("chmod +x dialog && no_proxy=127.0.0.1 GIT_ASKPASS=./dialog git push origin HEAD")
         self.assertTrue(requests)
         self.assertFalse((user.clone / "asked").exists())
+
+    def test_the_hook_sends_no_password_through_ssh(self):
+        user, folder = self.user, self.user.link.parent
+        for name in "ssh", "wrapper", "simple":
+            (folder / name).write_text(SSH)
+            (folder / name).chmod(0o755)
+        user.hook().write_text(user.hook().read_text().replace('"$@"', '"$1" host:repository'))
+        user.commit({"a.py": "2\n"})
+        for setting, expected in (
+            ("", "ssh -o BatchMode=yes"),
+            ("GIT_SSH=wrapper", "wrapper -o BatchMode=yes"),
+            ("GIT_SSH_COMMAND='ssh -i key'", "ssh -i key -o BatchMode=yes"),
+            ("git config core.sshCommand 'wrapper -J a';", "wrapper -J a -o BatchMode=yes"),
+            ("GIT_SSH_COMMAND=simple", "simple host"),
+        ):
+            log = user.home.path / "ssh.log"
+            log.write_text("")
+            user.sh(f"{setting} git push --dry-run origin HEAD")
+            (call,) = set(log.read_text().splitlines())
+            self.assertTrue(call.startswith(expected), call)
 
     def test_a_program_that_git_starts_gets_the_findings_beside_a_key(self):
         self.user.commit({"db.py": FAULT + "\n", "k.key": self.token()})

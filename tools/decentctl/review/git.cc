@@ -8,9 +8,22 @@
 
 #include "absl/strings/escaping.h"
 #include "node/process/run_program.h"
+#include "node/process/write_file.h"
 #include "node/text/text.h"
 
 namespace decentd::review {
+namespace {
+
+// Notices and the prompts of local keys send nothing to the server, so ssh can continue.
+constexpr char kAskpassScript[] = R"(#!/bin/sh
+case "$SSH_ASKPASS_PROMPT:$1" in
+  ":Enter passphrase"* | ":Enter PIN"*) ;;
+  :*) kill "$PPID" ;;
+esac
+exit 1
+)";
+
+}  // namespace
 
 Words Joined(Words first, const Words& second) {
   first.insert(first.end(), second.begin(), second.end());
@@ -89,6 +102,24 @@ Words Git::ShallowCommits() const {
   return {std::istream_iterator<std::string>(file), std::istream_iterator<std::string>()};
 }
 
+// Empty unless git runs OpenSSH. Like git, this trusts a setting, then the name, and then a probe.
+std::string Git::OpenSshCommand() const {
+  const auto setting = [&](const char* variable, const char* name) {
+    const char* value = std::getenv(variable);
+    return value != nullptr ? std::string(value) : Output({"config", "--get", name});
+  };
+  std::string command = setting("GIT_SSH_COMMAND", "core.sshCommand");
+  if (command.empty()) command = std::getenv("GIT_SSH") != nullptr ? R"("$GIT_SSH")" : "ssh";
+  const std::string variant = setting("GIT_SSH_VARIANT", "ssh.variant");
+  if (!variant.empty() && variant != "auto") return variant == "ssh" ? command : "";
+  const std::string program = command.substr(0, command.find(' '));
+  if (std::filesystem::path(program).filename() == "ssh") return command;
+  // With -G, OpenSSH prints its settings, and connects nowhere.
+  const auto probe = RunProgram({"sh", "-c", command + " -G -o BatchMode=yes localhost"}, "",
+                                {std::chrono::seconds(5), kMaxGitOutputBytes});
+  return probe.ok() && ContainsAny(probe->output, {"batchmode yes"}) ? command : "";
+}
+
 // A child process cannot read the terminal, so a prompt would only wait for the time limit.
 Git Git::ForNetwork() const {
   Git git = *this;
@@ -96,6 +127,19 @@ Git Git::ForNetwork() const {
   git.environment_ =
       Joined(environment_, {"GIT_TERMINAL_PROMPT=0", "GCM_INTERACTIVE=never", "GIT_ASKPASS=false",
                             "SSH_ASKPASS=false", "SSH_ASKPASS_REQUIRE=force"});
+  // After a failed prompt, ssh sends an empty password, and servers ban clients for that.
+  if (const std::string ssh = OpenSshCommand(); !ssh.empty()) {
+    git.environment_.push_back(Concat("GIT_SSH_COMMAND=", ssh, " -o BatchMode=yes"));
+    git.environment_.emplace_back("GIT_SSH_VARIANT=ssh");
+  }
+  // The ssh for a jump host does not inherit the option, so a prompt for a password ends it.
+  auto folder = ScratchDirectory::Make("", "decentctl-review-", /*keep=*/false);
+  if (!folder.ok()) return git;
+  git.askpass_ = *std::move(folder);
+  const std::string askpass = git.askpass_->path() + "/askpass";
+  if (CreateFile(askpass, kAskpassScript, 0700).ok()) {
+    git.environment_.push_back("SSH_ASKPASS=" + askpass);
+  }
   return git;
 }
 

@@ -53,6 +53,7 @@ class Git {
   Words PresentCommits(const Words& ids) const;
 
  private:
+  std::string OpenSshCommand() const;
   Git ForNetwork() const;
   bool UseScratchObjects();
   // The tree of that merge, or empty. Before git 2.38, a merge needs an index and a working tree.
@@ -61,7 +62,7 @@ class Git {
   std::string folder_, root_, prefix_, common_;
   Words environment_;  // arguments of env(1)
   std::chrono::seconds time_limit_ = std::chrono::minutes(5);
-  std::shared_ptr<ScratchDirectory> objects_;
+  std::shared_ptr<ScratchDirectory> objects_, askpass_;
 };
 
 }  // namespace decentd::review
