@@ -253,6 +253,22 @@ class Pushes(unittest.TestCase):
         user.sh(f"decentctl review HEAD {choice}")
         self.assertEqual(json.loads(user.sh("decentctl review HEAD --json"))["reused_parts"], 1)
 
+    def test_the_review_of_an_alias_is_the_conversation_of_its_terminal(self):
+        user = self.user
+        user.commit({"a.py": "aliased_code()\n"})
+        user.sh("git config alias.rv '!decentctl review' && git config alias.up '!git push'")
+        user.sh("git config alias.rv2 '!f() { decentctl review \"$@\"; true; }; f'")
+        (hook := user.hook()).write_text("#!/bin/sh\ngit rv HEAD\n")
+        hook.chmod(0o755)
+        for command, continued in (
+            ("git rv HEAD", "aliased_code"),
+            ("git -C . --no-pager rv2 HEAD", "aliased_code"),
+            ("git -C . up --dry-run origin HEAD", "^Private"),
+        ):
+            lines = f"decentctl ask Private && {command} && decentctl ask -c Why; true"
+            self.terminal("sh", "-c", lines).finish()
+            self.assertRegex(user.local.prompts[-1], rf"(?s){continued}.*Why$", command)
+
     def test_a_push_leaves_the_conversation_of_its_terminal(self):
         user = self.user
         user.add_hosted_model()

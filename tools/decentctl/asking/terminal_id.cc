@@ -3,12 +3,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <vector>
 
 #include "crypto/digest.h"
+#include "node/process/run_program.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -57,22 +60,52 @@ std::string SpaceOfProcesses() {
   return Sha256(ReadFromProc("sys/kernel/random/boot_id") + space).Hex().substr(0, 8);
 }
 
-}  // namespace
-
-// An editor that git has started can open terminals of its own, so the search ends there.
-bool IsStartedByGit() {
-  const ProcessFacts self = FactsOfProcess("self");
+// The nearest one comes first. An editor that git has started can open terminals of its own, so the
+// search ends there.
+std::vector<ProcessFacts> GitProcessesAbove(const ProcessFacts& self) {
+  std::vector<ProcessFacts> found;
   for (ProcessFacts above = FactsOfProcess(self.parent);
        !above.pid.empty() && above.terminal == self.terminal;
        above = FactsOfProcess(above.parent)) {
-    if (ReadFromProc(above.pid + "/comm") == "git\n") return true;
+    if (ReadFromProc(above.pid + "/comm") == "git\n") found.push_back(above);
   }
-  return false;
+  return found;
+}
+
+// Whether git only stands for the user's own command: an alias, or a program such as git-check.
+// Only built-in commands run hooks. In doubt, the result is false.
+bool RunsAlias(const ProcessFacts& git) {
+  static const std::string builtins =
+      RunProgram({"git", "--list-cmds=builtins"}, "", {std::chrono::seconds(10), 1 << 20})
+          .value_or(ProgramResult())
+          .output;
+  const std::vector<std::string_view> names = Split(builtins, '\n');
+  const std::vector<std::string_view> words = Split(git.command, '\0');
+  if (std::ranges::count(names, "push") == 0) return false;
+  for (size_t i = 1; i + 1 < words.size(); ++i) {
+    if (words[i].empty() || words[i].starts_with('-')) continue;
+    if (std::ranges::count(names, words[i]) > 0) return false;
+    // A word behind an option can be its value.
+    if (i == 1 || !words[i - 1].starts_with('-')) return true;
+  }
+  return words.size() > 2;
+}
+
+// The process that the user's shell has started for this command.
+ProcessFacts TypedCommandOf(const ProcessFacts& self) {
+  const std::vector<ProcessFacts> above = GitProcessesAbove(self);
+  return above.empty() || !std::ranges::all_of(above, RunsAlias) ? self : above.back();
+}
+
+}  // namespace
+
+bool IsStartedByGit() {
+  return !std::ranges::all_of(GitProcessesAbove(FactsOfProcess("self")), RunsAlias);
 }
 
 std::string TerminalId() {
   const ProcessFacts self = FactsOfProcess("self");
-  const ProcessFacts shell = ShellOf(self);
+  const ProcessFacts shell = ShellOf(TypedCommandOf(self));
   if (shell.pid.empty()) return "";
   std::string id = Concat(SpaceOfProcesses(), "-", shell.pid, "-", shell.start);
   // A program such as an editor can open several terminals itself. Their numbers are used again.

@@ -10,7 +10,8 @@ namespace decentd {
 // Digits, letters and hyphens. Empty without a terminal.
 std::string TerminalId();
 
-// Whether this process descends from git, as the commands of a hook do.
+// Whether this process descends from a built-in command of git, as the commands of a hook do. An
+// alias is a command that the user has typed.
 bool IsStartedByGit();
 
 // kElsewhere: on another machine with the same home folder, or before a reboot.
