@@ -20,6 +20,7 @@ from http_client import ask, check_dashboard
 from ports import free_base
 from programs import concurrently, program, wait_until
 from releases import edit
+from terminal import Terminal
 from up_home import KEYS, PORTS, THREE, Home
 
 HONEST = "The answer of model 0."
@@ -180,6 +181,22 @@ class Up(unittest.TestCase):
             rejected(CONFIGURATION, str(os.getpid()), *THREE)
         self.assertEqual([server.requests for server in home.servers], [[], [], []])
         rejected(CONFIGURATION, "typo", *THREE, f"typo@{home.servers[0].url_of(7)}")
+
+    def test_a_bare_up_names_the_models_of_a_failed_first_one(self):
+        home = self.home
+        home.variables["XDG_RUNTIME_DIR"] = str(home.path)
+        bare = "up", "--port-base", home.base
+        # The busy port ends each command before a download.
+        self.enterContext(socket.create_server(("127.0.0.1", home.base + 304)))
+        home.run("up", THREE[0], "mine@http://me:secret-word@127.0.0.1:9", expect=USAGE)
+        with Terminal([home.decentctl, *bare], home.variables, home.path) as terminal:
+            terminal.reply("[y/N]", "\n")
+            shown = terminal.finish()
+        self.assertEqual(shown.status, USAGE)
+        for text in shown.raw, home.run(*bare, expect=CONFIGURATION).stderr:
+            self.assertRegex(text, rf"(?s){THREE[0]}.*mine")
+            self.assertNotIn("secret-", text)
+        self.assertNotIn(THREE[0], home.run(*bare, expect=CONFIGURATION).stderr)
 
     def test_damaged_and_foreign_files_are_reported_and_kept(self):
         home = self.home

@@ -22,6 +22,7 @@
 #include "tools/decentctl/commands/up/processes.h"
 #include "tools/decentctl/commands/up/purge.h"
 #include "tools/decentctl/commands/up/summary.h"
+#include "tools/decentctl/commands/up/unfinished_up.h"
 #include "tools/decentctl/view/terminal_text.h"
 
 namespace decentd::up {
@@ -60,6 +61,10 @@ class Starter {
 
     site_.port_base = arguments_.port_base != 0 ? arguments_.port_base : StoredPortBase(site_);
     const bool use_default = arguments_.models.empty() && !Exists(site_.CompleteFile());
+    const UnfinishedUp unfinished(processes_.folder);
+    if (use_default) status = unfinished.ConfirmDefault(context_);
+    if (!status.ok()) return context_.Fail(ExitCode::kUsage, status);
+    if (!use_default && !Exists(site_.CompleteFile())) unfinished.Note(arguments_.models);
     const auto members = PlaceInCouncil(site_, {use_default ? DefaultModels() : arguments_.models,
                                                 arguments_.add, arguments_.remove});
     if (absl::IsFailedPrecondition(members.status())) return context_.Fail(members.status());
@@ -79,6 +84,7 @@ class Starter {
       if (NeedsStart(*plan, i)) status = StopProcesses({processes_.Node(i)});
     }
     if (!status.ok()) return context_.Fail(status);
+    unfinished.Clear();
     const bool is_default = MakeDefaultClient(site_);
     status = processes_.Start(*plan, site_, *daemon);
     if (!status.ok()) {
