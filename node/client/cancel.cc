@@ -79,6 +79,8 @@ bool HasNoCall(const CouncilClients& nodes, const RoundId& round) {
   std::atomic<bool> queued = false;
   const auto has_call = [&](const CouncilClient& node) -> absl::StatusOr<bool> {
     const absl::StatusOr<RoundSummary> summary = node.GetRound(round);
+    // The query is still on its way to this node, which can begin its call at any moment.
+    if (absl::IsNotFound(summary.status())) return true;
     if (!summary.ok()) return summary.status();
     if (summary->queued) queued = true;
     if (summary->queued || summary->answers > 0) return summary->answers > 0;

@@ -317,6 +317,20 @@ class Cancelling(Council):
     def test_the_first_ctrl_c_lets_only_paid_rows_finish(self):
         self.check_paid_row_finishes(*self.interrupted_batch())
 
+    def test_the_first_ctrl_c_keeps_a_row_that_a_node_has_yet_to_receive(self):
+        late = self.enterContext(HttpCluster(self.models, n=1))  # it knows none of the rounds
+        late.start()
+        self.stall(ANSWER)
+        nodes = "--node", self.cluster.nodes[0].http, "--node", late.nodes[0].http
+        terminal = self.terminal(*self.batch(2), "--members", "alice", *nodes)
+        self.wait_running(2)
+        self.models.wait_open(1)
+        terminal.type(CTRL_C)
+        terminal.until(lambda shown: "Ctrl-C again" in shown.raw)
+        self.models.stall_if(lambda call: False)
+        self.assertEqual(terminal.finish().status, -signal.SIGINT)
+        self.assertCountEqual(self.models.asked(r"Row(\d)"), "01")
+
     def test_a_forwarded_ctrl_c_is_no_second_one(self):
         terminal, words = self.interrupted_batch()
         status = pathlib.Path(f"/proc/{terminal._process.pid}/status")
