@@ -14,6 +14,7 @@ inline constexpr char kFirstSteps[] = R"(First steps:
   decentctl ask "QUESTION"  Ask it
   decentctl ask -c "FOLLOW-UP"  Continue the last conversation
   decentctl ask -m MODEL "WHY?"  Ask only one of its models
+  decentctl check  Let the council check that answer
   decentctl explain  Show why the last answer won
   decentctl review  Review your change in a Git repository
   decentctl batch -h  Learn how to label the rows of a table
@@ -28,9 +29,9 @@ inline constexpr char kFirstSteps[] = R"(First steps:
 'decentctl help exit-status' the exit statuses.
 )";
 
-inline constexpr std::string_view kAskingCommands = "ask,judge,review,batch,evaluate";
+inline constexpr std::string_view kAskingCommands = "ask,check,judge,review,batch,evaluate";
 inline constexpr help::Group kHelpGroups[] = {
-    {"decentctl", "Commands", "ask review batch up down models rounds explain members usage"},
+    {"decentctl", "Commands", "ask check review batch up down models rounds explain members usage"},
     {"decentctl", "Setup commands", "status doctor keys completion help"},
     {"decentctl", "Agent commands", "mcp hook judge"},
     {"decentctl", "Test commands", "evaluate drill replay"},
@@ -42,6 +43,8 @@ inline constexpr help::Group kHelpGroups[] = {
     {"roster", "Switching commands", "adopt retire"},
 
     {"ask", "Options", "--continue --continue-from --model --file --stdin"},
+    {"check", "Options", "--answer-file --model --fail-on"},
+    {"check", "Input", "--file --stdin --encoding"},
     {"batch", "Options", "--prompt --labels --out --model --estimate"},
     {"evaluate", "Options", "--sample --check --limit --html --model --estimate"},
     {"judge", "Input", "--file --stdin --encoding"},

@@ -16,14 +16,17 @@
 #include "node/core/candidates.h"
 #include "node/core/nonce_marks.h"
 #include "node/council/council_models.h"
+#include "node/council/policies/check.h"
 #include "node/council/policies/guarded.h"
 #include "node/council/policies/solo.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
+#include "node/report/check_report.h"
 #include "node/report/low_confidence.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/cancel_mark.h"
+#include "tools/decentctl/asking/checking.h"
 #include "tools/decentctl/asking/follow_up.h"
 #include "tools/decentctl/asking/interruption.h"
 #include "tools/decentctl/asking/last_conversation.h"
@@ -62,6 +65,22 @@ absl::Status AddGuardsOfNodes(const OnlineSetup& setup, Query& query) {
 bool ShowsDrafts(const Context& context, const AskOptions& options, const Query& query) {
   return options.interactive && context.screen.terminal && !options.quiet && !options.json &&
          !MinConfidenceOf(query) && LiveView::ModeFor(context.err) == LiveView::Mode::kPicture;
+}
+
+// A person gains nothing from a member that judges itself. Programs keep their scores.
+bool ShowsScores(const Context& context, const AskOptions& options) {
+  if (options.interactive && options.quiet && !options.json) return false;
+  return !options.short_form || !context.screen.terminal;
+}
+
+// `fail_on`: the flag's value, or empty.
+ExitCode ExitCodeOfCheck(CheckOutcome outcome, const std::string& fail_on) {
+  using enum CheckOutcome;
+  if (fail_on.empty() || outcome == kConfirmed) return ExitCode::kOk;
+  if (outcome == kNotChecked) return ExitCode::kReviewIncomplete;
+  const bool fails = outcome == kContradicted || fail_on == "unconfirmed" ||
+                     (outcome == kDoubted && fail_on == "doubted");
+  return fails ? ExitCode::kFindings : ExitCode::kOk;
 }
 
 // Returns whether the round is cancelled. A program that sends a signal can return for the answer.
@@ -207,12 +226,17 @@ absl::Status ApplyModelFlag(const std::string& model, const Roster* roster, Quer
   if (model.empty() || model == kModelName) return absl::OkStatus();
   if (roster == nullptr) return InvalidArgument("--model needs a trusted roster; use --roster");
   const auto [name, choice] = SplitChoice(model);
+  if (SplitSuffixes(name).name == kCheckModelName) {
+    return InvalidArgument("--model: ", name, " is for other programs; use 'decentctl check'");
+  }
   if (SelectModel(*roster, name, query)) return ChooseMembers(*roster, choice, query);
   // The council's names come first, so a member cannot attract questions with its model's name.
   absl::Status chosen = ChooseMembers(*roster, ParseChoice(model), query);
   if (chosen.ok()) return chosen;
+  std::vector<std::string> names = ModelNames(*roster);
+  std::erase(names, kCheckModelName);
   return InvalidArgument("--model: ", PrintableLine(MessageOf(chosen)), ". The council also has ",
-                         absl::StrJoin(ModelNames(*roster), ", "));
+                         absl::StrJoin(names, ", "));
 }
 
 absl::Status ApplyMembersFlag(const std::vector<std::string>& members, const Roster* roster,
@@ -276,6 +300,11 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
     const ExitCode found = ReviseStoredRound(context, options, *setup, *request);
     if (found != ExitCode::kOk) return found;
   }
+  std::optional<EarlierConversation> checked;
+  if (options.checks) {
+    const ExitCode ready = PrepareCheck(context, options, *setup, deadline, *request, checked);
+    if (ready != ExitCode::kOk) return ready;
+  }
   if (!options.continues && options.remembers && !options.estimate) last->MarkUnanswered();
   // The error of a rejected choice advises the user to repeat the follow-up without it.
   const bool rejected =
@@ -285,10 +314,8 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   if (absl::Status guarded = AddGuardsOfNodes(*setup, *request); !guarded.ok()) {
     return context.Fail(ExitCode::kRefused, guarded);
   }
-  // A person gains nothing from a member that judges itself. Programs keep their scores.
   if (request->members.size() == 1) {
-    request->judges_optional =
-        options.short_form && context.screen.terminal && !request->min_confidence;
+    request->judges_optional = !ShowsScores(context, options) && !request->min_confidence;
   }
   Inquiry inquiry(*std::move(request), setup->trusted());
   absl::StatusOr<std::unique_ptr<Ed25519Identity>> key;  // --estimate needs none
@@ -342,6 +369,7 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   Answered answered{*inquiry.Result(), from};
   if (follows && answered.delivery.assurance) answered.delivery = DeliveryToUser(answered);
   if (options.remembers) Remember(context, *last, answered);
+  if (checked) RememberFindings(context, *setup, *std::move(checked), answered);
   WarnOfNodes(context, warnings);
   WarnOfUnpriced(context, options, answered);
   return answered;
@@ -369,7 +397,9 @@ ExitCode ExitCodeFor(const Context& context, const AskOptions& options, const Ro
         Concat(PrintableLine(LowConfidenceError(report, names)),
                " To see all answers, run: ", ExplainCommand(report, context.invocation)));
   }
-  if (code != ExitCode::kOk || !options.min_score) return code;
+  if (code != ExitCode::kOk) return code;
+  if (const auto check = CheckOf(report)) return ExitCodeOfCheck(check->outcome, options.fail_on);
+  if (!options.min_score) return code;
   if (PassesGate(report.proof, WinnerIn(*report.proof.aggregate), *options.min_score)) return code;
   const double score = report.winner->points().value_or(0);
   if (score >= *options.min_score) {

@@ -1,11 +1,15 @@
 #include "tools/decentctl/asking/earlier_conversation.h"
 
 #include <memory>
+#include <utility>
 
 #include "node/api/held_calls.h"
 #include "node/core/bytes.h"
 #include "node/core/second_pass.h"
+#include "node/council/check_turns.h"
+#include "node/council/policies/solo.h"
 #include "node/proof/delivery.h"
+#include "node/report/check_report.h"
 #include "node/text/text.h"
 #include "tools/decentctl/view/bundle_report.h"
 
@@ -13,16 +17,74 @@ namespace decentd {
 namespace {
 
 constexpr std::string_view kConversationStart = "decentd conversation 1\n";
+constexpr std::string_view kCheckedStart = "decentd checked conversation 1\n";
 
 // Providers reject a call that no result follows, so calls continue as text.
 std::string ReplyAsText(const InquiryResult& result) {
   const CheckedBundle& proof = *result.proof;
-  if (proof.query.parent && (!proof.aggregate || KeepsFirstWinner(proof.reply))) {
+  const bool keeps_text = IsCheck(proof.query) || !proof.aggregate || KeepsFirstWinner(proof.reply);
+  if (proof.query.parent && keeps_text) {
     return proof.query.parent->winner;
   }
   const Delivery delivery = DeliveryToUser(result);
   if (AwaitsUser(delivery)) return NoteForModels(DeliveredAnswer(proof).tool_calls);
   return delivery.cause.empty() ? TextWithCalls(delivery.reply) : "";
+}
+
+void AppendFindings(const std::string& findings, std::vector<ChatMessage>& messages) {
+  if (findings.empty()) return;
+  messages.push_back({"user", std::string(kAskForCheck)});
+  messages.push_back({"assistant", findings});
+}
+
+void WriteStoredChoice(const Choice& members, ByteWriter& out) {
+  out.U16(static_cast<uint16_t>(members.size()));
+  for (const WantedMember& member : members) {
+    out.String(member.name);
+    out.String(member.model.value());
+  }
+}
+
+Choice ReadStoredChoice(ByteReader& in) {
+  Choice members(in.U16());
+  for (WantedMember& member : members) {
+    member.name = in.String();
+    member.model = in.String();
+  }
+  return members;
+}
+
+std::string WithChecksum(std::string_view start, const ByteWriter& body) {
+  return Concat(start, Sha256(body.bytes()).View(), body.bytes());
+}
+
+// The body of such a file. No value if it is damaged, or of another kind.
+std::optional<ByteReader> AfterChecksum(std::string_view start, std::string_view bytes) {
+  ByteReader in(bytes);
+  if (in.Raw(start.size()) != start) return std::nullopt;
+  const Digest checksum = in.ReadDigest();
+  if (!in.ok() || checksum != Sha256(bytes.substr(start.size() + Digest::kSize)))
+    return std::nullopt;
+  return in;
+}
+
+std::optional<EarlierConversation> DecodeAnswered(const std::string& bytes) {
+  std::optional<ByteReader> in = AfterChecksum(kConversationStart, bytes);
+  if (!in) {
+    const absl::StatusOr<CheckedBundle> proof = VerifyBundle(bytes, nullptr);
+    if (!proof.ok() || !proof->aggregate) return std::nullopt;
+    return ConversationOf(std::make_shared<CheckedBundle>(*proof));
+  }
+  EarlierConversation conversation;
+  conversation.audience.chosen = in->U8() != 0;
+  conversation.audience.members = ReadStoredChoice(*in);
+  do {
+    ChatMessage& message = conversation.messages.emplace_back();
+    message.role = in->String();
+    message.content = in->Raw(in->U64());
+    if (!in->ok()) return std::nullopt;
+  } while (!in->AtEnd());
+  return conversation;
 }
 
 }  // namespace
@@ -34,49 +96,53 @@ EarlierConversation ConversationOf(const SharedProof& proof) {
                               proof->roster.cluster_id()};
   const std::string reply = ReplyAsText(ResultOfOneRound(proof));
   if (!IsBlank(reply)) earlier.messages.push_back({"assistant", reply});
+  if (IsCheck(proof->query)) AppendFindings(FindingsToContinue(*proof), earlier.messages);
+  earlier.is_text = !IsBlank(reply) && !proof->query.review && !AssuranceOf(*proof);
+  earlier.is_solo = IsSolo(proof->query);
   return earlier;
+}
+
+std::string FindingsToContinue(const RoundReport& report) {
+  const bool is_checked = CheckOf(report).value().outcome != CheckOutcome::kNotChecked;
+  return is_checked ? CheckMarkdown(report) : "";
 }
 
 std::string EncodeConversation(const EarlierConversation& conversation) {
   ByteWriter out;
   out.U8(conversation.audience.chosen);
-  out.U16(static_cast<uint16_t>(conversation.audience.members.size()));
-  for (const WantedMember& member : conversation.audience.members) {
-    out.String(member.name);
-    out.String(member.model.value());
-  }
+  WriteStoredChoice(conversation.audience.members, out);
   for (const ChatMessage& message : conversation.messages) {
     out.String(message.role);
     out.U64(message.content.size());
     out.Raw(message.content);
   }
-  return Concat(kConversationStart, Sha256(out.bytes()).View(), out.bytes());
+  return WithChecksum(kConversationStart, out);
+}
+
+std::string EncodeWithCheck(const std::string& answer_bytes, const CheckOfConversation& check) {
+  if (check.consented.empty() && check.findings.empty()) return answer_bytes;
+  ByteWriter out;
+  WriteStoredChoice(check.consented, out);
+  for (const std::string* part : {&check.findings, &answer_bytes}) {
+    out.U64(part->size());
+    out.Raw(*part);
+  }
+  return WithChecksum(kCheckedStart, out);
 }
 
 std::optional<EarlierConversation> DecodeConversation(const std::string& bytes) {
-  ByteReader in(bytes);
-  if (in.Raw(kConversationStart.size()) != kConversationStart) {
-    const absl::StatusOr<CheckedBundle> proof = VerifyBundle(bytes, nullptr);
-    if (!proof.ok() || !proof->aggregate) return std::nullopt;
-    return ConversationOf(std::make_shared<CheckedBundle>(*proof));
+  CheckOfConversation check;
+  std::string answer_bytes = bytes;
+  if (std::optional<ByteReader> in = AfterChecksum(kCheckedStart, bytes)) {
+    check.consented = ReadStoredChoice(*in);
+    check.findings = in->Raw(in->U64());
+    answer_bytes = in->Raw(in->U64());
   }
-  const Digest checksum = in.ReadDigest();
-  if (!in.ok() || checksum != Sha256(bytes.substr(kConversationStart.size() + Digest::kSize))) {
-    return std::nullopt;
-  }
-  EarlierConversation conversation;
-  conversation.audience.chosen = in.U8() != 0;
-  conversation.audience.members.resize(in.U16());
-  for (WantedMember& member : conversation.audience.members) {
-    member.name = in.String();
-    member.model = in.String();
-  }
-  do {
-    ChatMessage& message = conversation.messages.emplace_back();
-    message.role = in.String();
-    message.content = in.Raw(in.U64());
-    if (!in.ok()) return std::nullopt;
-  } while (!in.AtEnd());
+  std::optional<EarlierConversation> conversation = DecodeAnswered(answer_bytes);
+  if (!conversation) return std::nullopt;
+  AppendFindings(check.findings, conversation->messages);
+  conversation->check = std::move(check);
+  conversation->answer_bytes = std::move(answer_bytes);
   return conversation;
 }
 

@@ -1,5 +1,6 @@
 // The start of a follow-up, and its file. The file is the proof of the last answer, so it outlives
 // the nodes' rounds. A review can have many proofs, so its file has the messages and a checksum.
+// After a check, the file has a CheckOfConversation before either of these.
 #pragma once
 
 #include <optional>
@@ -8,20 +9,37 @@
 
 #include "node/council/audience.h"
 #include "node/council/inquiry.h"
+#include "node/report/round_report.h"
 
 namespace decentd {
 
+// The part of a conversation that its checks have added.
+struct CheckOfConversation {
+  Choice consented{};      // they receive further checks, but no follow-up
+  std::string findings{};  // about the last answer, or empty
+};
+
 struct EarlierConversation {
-  // Ends with the delivered answer or the note of held calls, if the round has one of them.
+  // Ends with the delivered answer or the note of held calls, if the round has one of them. The
+  // findings of a check follow that answer.
   std::vector<ChatMessage> messages;
   Audience audience;
-  Digest cluster_id{};  // of the proof, if it has one
+  Digest cluster_id{};   // of the proof, if it has one
+  bool is_text = false;  // its last round has delivered a text, without calls or a review
+  bool is_solo = false;  // its last round has asked decent-solo
+  CheckOfConversation check{};
+  std::string answer_bytes{};  // its file without `check`
 };
 EarlierConversation ConversationOf(const SharedProof& proof);
 
+// Empty if the judges could not check the text, so that the user can try again. REQUIRES: a check.
+std::string FindingsToContinue(const RoundReport& report);
+
 // Keeps only the roles and the texts of the messages.
 std::string EncodeConversation(const EarlierConversation& conversation);
-// Reads both kinds of files. No value if the file is damaged.
+// `answer_bytes`: a proof, or the result of EncodeConversation.
+std::string EncodeWithCheck(const std::string& answer_bytes, const CheckOfConversation& check);
+// Reads all kinds of files. No value if the file is damaged.
 std::optional<EarlierConversation> DecodeConversation(const std::string& bytes);
 
 }  // namespace decentd

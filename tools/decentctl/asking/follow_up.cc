@@ -6,7 +6,9 @@
 #include <utility>
 #include <variant>
 
+#include "node/core/second_pass.h"
 #include "node/council/council_models.h"
+#include "node/council/policies/solo.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/stored_round.h"
 #include "tools/decentctl/asking/unanswered.h"
@@ -16,15 +18,8 @@
 namespace decentd {
 namespace {
 
-using ConversationOrExit = std::variant<EarlierConversation, ExitCode>;
-
-std::string TitleOf(const std::vector<ChatMessage>& messages) {
-  const auto first = std::ranges::find(messages, "user", &ChatMessage::role);
-  return first == messages.end() ? "" : Shorten(PrintableLine(Utf8Prefix(first->content, 400)), 60);
-}
-
 ConversationOrExit ConversationOfRound(const Context& context, OnlineSetup& setup,
-                                       const std::string& id) {
+                                       const std::string& id, bool chooses) {
   if (id == kLastRound) {  // the round of any client
     return context.Fail(ExitCode::kUsage, "--continue-from needs an id; or use --continue");
   }
@@ -36,31 +31,18 @@ ConversationOrExit ConversationOfRound(const Context& context, OnlineSetup& setu
     if (*code != ExitCode::kTimedOut && *code != ExitCode::kGivenUp) return *code;
     return context.Fail(*code, "--continue-from needs a round with a proof; no question was asked");
   }
-  EarlierConversation earlier = ConversationOf(std::get<Answered>(fetched).proof);
+  const SharedProof& proof = std::get<Answered>(fetched).proof;
+  // The members of a check may receive the checked conversation, but not its follow-ups.
+  if (IsCheck(proof->query) && !chooses) {
+    return context.Fail(ExitCode::kError,
+                        "that round is a check, which does not name its conversation's members\n  "
+                        "No question was asked. Add -m MODEL, or -m decent for all members.");
+  }
+  EarlierConversation earlier = ConversationOf(proof);
   if (earlier.messages.back().role != "assistant") {
     context.Warn("that round has no answer, so this question follows its question");
   }
   return earlier;
-}
-
-ConversationOrExit ConversationOfTerminal(const Context& context, OnlineSetup& setup,
-                                          const LastConversation& last, absl::Time deadline) {
-  if (last.UnansweredRound()) PutSilentNodesLast(setup);
-  const ExitCode caught_up = CatchUp(context, setup, last, deadline);
-  if (caught_up != ExitCode::kOk) return caught_up;
-  absl::StatusOr<EarlierConversation> earlier = last.Load();
-  if (earlier.ok()) return *std::move(earlier);
-  return context.Fail(absl::IsNotFound(earlier.status()) ? ExitCode::kNotFound : ExitCode::kError,
-                      earlier.status());
-}
-
-bool UserConsents(const Context& context, const AskOptions& options, const std::string& title,
-                  const Choice& further) {
-  const bool is_foreground = tcgetpgrp(STDOUT_FILENO) == getpgrp();
-  if (!is_foreground || options.quiet || options.json || options.estimate) return false;
-  const std::string question = Concat("New in the council: ", PrintableLine(ListOfModels(further)),
-                                      "\nAlso send all of \"", title, "\" there?");
-  return context.Confirms(question).value_or(false);
 }
 
 // Without a trusted roster, the names of members prove nothing. The nodes' word still shows whether
@@ -81,9 +63,10 @@ absl::Status KeepReceivers(const Context& context, const AskOptions& options,
   const AudienceChange change = CompareAudience(*setup.roster, earlier.audience, query);
   // A user who has chosen members, or has declined once, wants no further ones.
   const bool has_news = !earlier.audience.chosen && !change.further.empty();
-  if (has_news && UserConsents(context, options, TitleOf(earlier.messages), change.further)) {
-    return absl::OkStatus();
-  }
+  const std::string question =
+      Concat("New in the council: ", PrintableLine(ListOfModels(change.further)),
+             "\nAlso send all of \"", TitleOf(earlier.messages), "\" there?");
+  if (has_news && UserConsents(context, options, question)) return absl::OkStatus();
   absl::Status status = KeepAudience(*setup.roster, earlier.audience, query);
   if (!status.ok() || !has_news) return status;
   const std::string news =
@@ -114,16 +97,39 @@ std::string DescribeFollowUp(const std::string& title, const Roster* roster, con
 
 }  // namespace
 
+std::string TitleOf(const std::vector<ChatMessage>& messages) {
+  const auto first = std::ranges::find(messages, "user", &ChatMessage::role);
+  return first == messages.end() ? "" : Shorten(PrintableLine(Utf8Prefix(first->content, 400)), 60);
+}
+
+ConversationOrExit ConversationOfTerminal(const Context& context, OnlineSetup& setup,
+                                          const LastConversation& last, absl::Time deadline) {
+  if (last.UnansweredRound()) PutSilentNodesLast(setup);
+  const ExitCode caught_up = CatchUp(context, setup, last, deadline);
+  if (caught_up != ExitCode::kOk) return caught_up;
+  absl::StatusOr<EarlierConversation> earlier = last.Load();
+  if (earlier.ok()) return *std::move(earlier);
+  return context.Fail(absl::IsNotFound(earlier.status()) ? ExitCode::kNotFound : ExitCode::kError,
+                      earlier.status());
+}
+
+bool UserConsents(const Context& context, const AskOptions& options, const std::string& question) {
+  const bool is_foreground = tcgetpgrp(STDOUT_FILENO) == getpgrp();
+  if (!is_foreground || options.quiet || options.json || options.estimate) return false;
+  return context.Confirms(question).value_or(false);
+}
+
 ExitCode FollowConversation(const Context& context, const AskOptions& options, OnlineSetup& setup,
-                            absl::Time deadline, Query& query) {
+                            absl::Time deadline, InquiryRequest& query) {
   const LastConversation last(setup);
-  const ConversationOrExit found = options.continue_from
-                                       ? ConversationOfRound(context, setup, *options.continue_from)
-                                       : ConversationOfTerminal(context, setup, last, deadline);
+  const bool chooses = !query.members.empty() || options.model == kModelName;
+  const ConversationOrExit found =
+      options.continue_from ? ConversationOfRound(context, setup, *options.continue_from, chooses)
+                            : ConversationOfTerminal(context, setup, last, deadline);
   if (const auto* code = std::get_if<ExitCode>(&found)) return *code;
   const auto& earlier = std::get<EarlierConversation>(found);
   const std::string title = TitleOf(earlier.messages);
-  if (query.members.empty() && options.model != kModelName) {
+  if (!chooses) {
     absl::Status kept = KeepReceivers(context, options, setup, earlier, query);
     if (kept.ok() && options.continues) kept = CheckUnanswered(last, title, query);
     if (IsUnreachable(kept)) return FailOfCouncil(kept, context);
@@ -136,6 +142,14 @@ ExitCode FollowConversation(const Context& context, const AskOptions& options, O
   }
   if (setup.roster && ChoosesAll(*setup.roster, query) && !CheckChoice(*setup.roster, query).ok()) {
     query.members.clear();
+  }
+  // A conversation with one member keeps its price, and a check has already judged its answer.
+  const bool is_solo = earlier.is_solo || !earlier.check.findings.empty();
+  const bool is_plain = options.model.empty() && query.committee == 0 && !query.min_confidence &&
+                        query.offer.tools.empty();
+  if (is_solo && is_plain && query.members.size() == 1 &&
+      setup.roster->Allows(Feature::kLoneMember)) {
+    query.policy = kSoloModelName;
   }
   if (options.continues && last.HasUnanswered()) {
     context.Warn(Concat("your last question has no answer, so this one follows \"", title, "\""));

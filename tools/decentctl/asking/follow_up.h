@@ -1,6 +1,8 @@
 // Turns a question into the follow-up of a stored conversation, for its receivers only.
 #pragma once
 
+#include <string>
+#include <variant>
 #include <vector>
 
 #include "absl/time/time.h"
@@ -9,10 +11,20 @@
 
 namespace decentd {
 
+using ConversationOrExit = std::variant<EarlierConversation, ExitCode>;
+
+// Waits for the answer to the last question, if its round is open. Errors go to the context.
+ConversationOrExit ConversationOfTerminal(const Context& context, OnlineSetup& setup,
+                                          const LastConversation& last, absl::Time deadline);
+// The printable beginning of the first question.
+std::string TitleOf(const std::vector<ChatMessage>& messages);
+// False without a question if a script or a job in the background runs the command.
+bool UserConsents(const Context& context, const AskOptions& options, const std::string& question);
+
 // Applies --continue or --continue-from. Errors go to the context. REQUIRES: the query has the
 // options' model and members.
 ExitCode FollowConversation(const Context& context, const AskOptions& options, OnlineSetup& setup,
-                            absl::Time deadline, Query& query);
+                            absl::Time deadline, InquiryRequest& query);
 
 // Makes a review the last conversation. `messages`: the material, and the findings as the
 // assistant's reply. Its receivers are those that all `rounds` have.

@@ -98,12 +98,12 @@ absl::StatusOr<EarlierConversation> LastConversation::Load() const {
   if (!Exists()) {
     const bool writable = MakeFolders(folder_).ok() && access(folder_.c_str(), W_OK) == 0;
     return absl::NotFoundError(
-        writable ? "no earlier conversation with this council; ask without --continue first"
+        writable ? "no earlier conversation with this council; ask a new question first"
                  : Concat("cannot store conversations in ", folder_.string(),
                           "; make the folder writable, or set XDG_STATE_HOME"));
   }
   const std::string file = ConversationFile();
-  const absl::StatusOr<std::string> bytes = ReadFileBytes(file, limits::kMaxBundleBytes);
+  const absl::StatusOr<std::string> bytes = ReadFileBytes(file, 2 * limits::kMaxBundleBytes);
   if (!bytes.ok()) return bytes.status();
   if (auto conversation = DecodeConversation(*bytes)) return *std::move(conversation);
   return absl::DataLossError(Concat("the last conversation in ", file,

@@ -36,11 +36,13 @@ struct AskOptions : OnlineOptions {
   bool detach = false;      // the command prints the round's id, and does not wait
   bool continues = false;   // the question follows the user's last conversation
   bool remembers = false;   // the question and its answer become that conversation
+  bool checks = false;      // the one file of `answer_files`, or else that conversation's answer
   std::optional<std::string> continue_from{};  // the question follows this stored round instead
   std::optional<std::string> merge_from{};     // revises this stored round, without a question
   std::vector<std::string> answers, answer_files;  // to judge
   std::optional<double> min_score;
   std::string min_confidence{};
+  std::string fail_on{};  // of a check
   std::string tools_json;  // in place of the file `tools`
   ToolPolicy tool_policy;
   bool wait_for_all = false, judges_optional = false;
@@ -56,7 +58,7 @@ struct AskOptions : OnlineOptions {
 absl::StatusOr<InquiryRequest> MakeRequest(const Context& context, const AskOptions& options,
                                            std::string question);
 
-// Runs `ask`, or `judge` if the options have answers.
+// Runs `ask`, `check`, or else `judge` if the options have answers.
 ExitCode RunAsk(Context& context, const AskOptions& options);
 
 }  // namespace decentd

@@ -1,5 +1,6 @@
 #include "tools/decentctl/asking/unanswered.h"
 
+#include <algorithm>
 #include <memory>
 #include <set>
 #include <utility>
@@ -39,12 +40,23 @@ absl::Status AwaitProof(const Context& context, const OnlineSetup& setup, const 
   return lost ? absl::NotFoundError("no node has the round") : problem;
 }
 
+// The consent to checks lasts as long as the conversation, so the query must repeat all of it.
+Choice ConsentThatLasts(const LastConversation& last, const Query& query) {
+  if (std::ranges::count(query.messages, "assistant", &ChatMessage::role) == 0) return {};
+  const absl::StatusOr<EarlierConversation> earlier = last.Load();
+  if (!earlier.ok()) return {};
+  constexpr auto kText = &ChatMessage::content;
+  const auto ends = std::ranges::mismatch(earlier->messages, query.messages, {}, kText, kText);
+  return ends.in1 == earlier->messages.end() ? earlier->check.consented : Choice();
+}
+
 }  // namespace
 
 void Remember(const Context& context, const LastConversation& last, const InquiryResult& result) {
   const bool failed = !result.delivery.cause.empty() && !AwaitsUser(result.delivery);
   if (!result.proof->aggregate || failed) return last.MarkUnanswered();
-  const absl::Status saved = last.Save(result.proof->bytes);
+  const absl::Status saved = last.Save(
+      EncodeWithCheck(result.proof->bytes, {ConsentThatLasts(last, result.proof->query)}));
   // Without an earlier conversation, --continue reports the problem itself.
   if (saved.ok() || !last.Exists()) return;
   context.Warn(Concat("--continue will not know this answer: ", MessageOf(saved)));

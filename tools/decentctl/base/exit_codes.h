@@ -54,8 +54,9 @@ inline constexpr std::array<ExitCodeMeaning, 20> kExitCodeMeanings = {{
     {ExitCode::kLowConfidence, "ask: the answer is below --min-confidence"},
     {ExitCode::kRewritten, "audit: a log was rewritten, or reset since the saved checkpoints"},
     {ExitCode::kRowsFailed, "batch: the output is written, but some rows have an error"},
-    {ExitCode::kFindings, "review: an unfolded finding has the severity of --fail-on, or more"},
-    {ExitCode::kReviewIncomplete, "review: with --fail-on, a member or a part is missing"},
+    {ExitCode::kFindings, "review, check: an unfolded finding or the outcome reaches --fail-on"},
+    {ExitCode::kReviewIncomplete,
+     "with --fail-on: a review lacks a member or a part, or a text is not checked"},
     {ExitCode::kUsage, "invalid command line"},
     {ExitCode::kConfiguration, "invalid configuration file, roster, card or key"},
 }};

@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "node/core/second_pass.h"
 #include "node/proof/unneeded_judges.h"
+#include "node/report/check_report.h"
 #include "node/report/choice_report.h"
 #include "node/report/decent_json.h"
 #include "node/report/merge_report.h"
@@ -114,6 +115,7 @@ std::string DescribePanels(const RoundReport& report, const Screen& screen) {
 
 std::string OutcomeInWords(const RoundReport& report, const MemberNames& names) {
   if (report.winner == nullptr) return absl::StrCat("failed, ", DescribeShortfall(report.proof));
+  if (const auto check = CheckOf(report)) return check->headline;
   if (report.proof.query.review) {
     return "a review with " + FormatCount(FindingsOf(report.proof).findings.size(), "finding");
   }
@@ -190,6 +192,9 @@ std::string DescribeAnswers(const RoundReport& report, const Screen& screen) {
     return screen.terminal ? AnswerAndCalls(answer, screen)
                            : PrintableText(TextWithCalls(answer)) + "\n";
   };
+  if (IsCheck(report.proof.query)) {
+    return "The checked text:\n" + AnswerText(report.proof.query.parent->winner, screen);
+  }
   if (report.delivery.ending == Delivery::Ending::kWithheld) return "";
   if (KeepsFirstWinner(report.proof.reply) && report.earlier != nullptr) {
     return WarningAbove(report, screen) + shown(RoundReport(*report.earlier).delivery.reply);
@@ -314,7 +319,7 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   if (const std::string declined = Declined(report, names); !declined.empty()) {
     text += screen.Entry("           ", declined);
   }
-  if (report.judged() && !bundle.query.review) {
+  if (report.judged() && !bundle.query.review && !IsCheck(bundle.query)) {
     text += screen.Entry("Contested  ", ContestedInWords(report.contested, sheets.received,
                                                          bundle.roster.panel_faulty(Phase::kSheet)));
   }

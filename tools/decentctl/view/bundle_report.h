@@ -23,7 +23,7 @@ std::string ContentOf(const ChatMessage& message);
 // The beginning of the last message. Empty in a pipe.
 std::string DescribeQuestion(const Query& query, const Screen& screen);
 // The winning answer, or empty if its calls are withheld. If the round failed, all answers that
-// arrived, marked as not scored.
+// arrived, marked as not scored. For a check, the given text below a heading.
 std::string DescribeAnswers(const RoundReport& report, const Screen& screen = {});
 // Outcome, ranking, missing members, signers, and the state of the proof.
 std::string DescribeRound(const RoundReport& report, const Screen& screen = {});

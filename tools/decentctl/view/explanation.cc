@@ -5,8 +5,10 @@
 #include <span>
 #include <vector>
 
+#include "node/core/second_pass.h"
 #include "node/proof/facts.h"
 #include "node/proof/objections.h"
+#include "node/report/check_report.h"
 #include "node/report/disagreement.h"
 #include "node/report/review_report.h"
 #include "node/text/text.h"
@@ -43,6 +45,12 @@ std::string WhyLost(const RoundReport& report, Loss loss) {
 }
 
 std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer) {
+  if (const auto check = CheckOf(report)) {
+    if (std::ranges::count(check->differing, answer.name) > 0)
+      return "another result than the text";
+    if (std::ranges::count(check->sharing, answer.name) > 0) return "the same result as the text";
+    return "no result to compare with the text";
+  }
   if (report.delivery.ending == Delivery::Ending::kWithheld && answer.equals_winner) {
     return "its calls are withheld";
   }
@@ -141,6 +149,7 @@ std::string DescribeAssurance(const RoundReport& report, const Screen& screen) {
 }
 
 std::string DescribeResults(const RoundReport& report, const Screen& screen) {
+  if (IsCheck(report.proof.query)) return "";
   const MemberNames names = NamesOn(screen, report);
   const std::vector<HeldResult> results =
       screen.terminal ? DisputedResults(report) : ResultsOf(report);
@@ -208,6 +217,7 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
     text += "\nThe judges' reasons need a roster of version 3; see '" +
             invocation.Advised("roster upgrade") + "'.\n";
   }
+  if (IsCheck(report.proof.query)) return text + (screen.terminal ? "\n" : "");
   return screen.terminal ? Concat(text, "\n", sides) : sides + text;
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "node/core/candidates.h"
+#include "node/core/second_pass.h"
 #include "node/proof/objections.h"
 #include "node/report/choice_report.h"
 #include "node/report/decent_json.h"
@@ -27,6 +28,11 @@ std::vector<std::string> SignersOf(const CheckedReceipt& receipt) {
   std::vector<std::string> names;
   for (const NodeIndex node : receipt.signers) names.push_back(receipt.roster.node(node).name);
   return names;
+}
+
+// Its signed reply can be a member's answer, which never replaces the checked text.
+bool IsReceiptOfCheck(const CheckedReceipt& receipt) {
+  return receipt.query && IsCheck(*receipt.query);
 }
 
 // REQUIRES: the query is attached.
@@ -94,7 +100,9 @@ Json SignedOptions(const Query& query) {
                                        {"prose_arguments", tool.prose_arguments}}));
     }
   }
-  if (const auto& parent = query.parent) {
+  if (IsCheck(query)) {
+    all["checked_text"] = query.parent->winner;
+  } else if (const auto& parent = query.parent) {
     all["parent"] = {{"round_id", parent->round.Hex()},
                      {"winner", parent->winner},
                      {"shared", parent->shared},
@@ -129,14 +137,17 @@ Json SignedMessages(const Query& query) {
 
 std::string SignedQuestion(const Query& query, const Screen& screen) {
   std::string text;
-  for (const ChatMessage& message : query.messages) {
+  for (const ChatMessage& message : IsCheck(query) ? AskedMessages(query) : query.messages) {
     Append(text, "Message    ", message.role,
            message.tool_call_id.empty() ? "" : ", result of " + PrintableLine(message.tool_call_id),
            message.cache_mark ? ", with a cache mark" : "", "\n",
            SignedLines(message.content, message.tool_calls, screen));
   }
   Append(text, DescribePictures(query));
-  const Json options = SignedOptions(query);
+  Json options = SignedOptions(query);
+  if (options.erase("checked_text") > 0) {
+    Append(text, "Checked    this text\n", SignedLines(query.parent->winner, {}, screen));
+  }
   if (!options.empty()) text += screen.Entry("Options    ", PrintableJson(Dump(options)));
   return Concat(text, "Expiry     ", FormatLocalTime(query.expiry_unix_ms), "\n");
 }
@@ -153,7 +164,9 @@ std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen,
          FormatCount(verdict.answer_count, "answer"), " and ",
          verdict.unjudged() ? "without judges" : FormatCount(verdict.sheet_count, "score sheet"),
          "\n");
-  if (receipt.winner) {
+  if (IsReceiptOfCheck(receipt)) {
+    text += "Check      only the bundle shows its outcome, and the judges' reasons\n";
+  } else if (receipt.winner) {
     Append(text, "Winner     ",
            receipt.candidate ? Concat("answer ", *receipt.candidate + 1, " of the client")
                              : "the answer of a member",
@@ -169,7 +182,7 @@ std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen,
   if (receipt.may_be_held || (has_calls && !receipt.withheld)) {
     text += "Assurance  not known: only the bundle shows whether these calls may be delivered\n";
   }
-  if (receipt.query && receipt.query->parent) {
+  if (receipt.query && IsMergePass(*receipt.query)) {
     Append(text, "Merge      a second pass; only both bundles show whether it quotes round ",
            receipt.query->parent->round.Hex(), " correctly\n");
   }
@@ -189,7 +202,7 @@ std::string DescribeReceipt(const CheckedReceipt& receipt, const Screen& screen,
 
 Json ReceiptAsJson(const CheckedReceipt& receipt) {
   const auto& query = receipt.query;
-  const auto& winner = receipt.winner;
+  const auto winner = IsReceiptOfCheck(receipt) ? std::nullopt : receipt.winner;
   return {{"object", "receipt"},
           {"authenticated", receipt.authenticated},
           {"cluster_id", receipt.roster.cluster_id().Hex()},

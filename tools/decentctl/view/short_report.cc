@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/proof/objections.h"
+#include "node/report/check_report.h"
 #include "node/report/disagreement.h"
 #include "node/report/merge_report.h"
 #include "node/report/summary.h"
@@ -35,10 +36,15 @@ class ShortForm {
         more_(std::move(more)),
         names_(report),
         merge_(MergeOf(report)),
+        check_(CheckOf(report)),
         results_(ResultsOf(report)),
         summary_(screen.terminal ? SummaryOfAnswer(report) : std::nullopt) {}
 
   std::string ToString(const Invocation& invocation) const {
+    if (check_) {
+      const std::string more = Concat(screen_.Faint("All answers and reasons: "), more_, "\n");
+      return Footer(/*framed=*/false) + (report_.answers.empty() ? "" : more);
+    }
     const std::string body = Body();
     const std::string answer =
         Concat(WarningAbove(report_, screen_), body, body.empty() ? "" : "\n");
@@ -96,6 +102,8 @@ class ShortForm {
   std::vector<std::string> Outcome() const {
     using Ending = Delivery::Ending;
     const Delivery& delivery = report_.delivery;
+    if (check_ && report_.winner != nullptr) return {check_->headline};
+    if (check_) return {"not checked", DescribeShortfall(report_.proof)};
     if (held()) return {"call withheld", Agreement()};
     if (report_.winner == nullptr) {
       switch (delivery.ending) {
@@ -160,9 +168,10 @@ class ShortForm {
     AddChoice(parts);
     parts.push_back(DescribeBill(report_.bill));
     // Beside an answer, "verified" would read as "true".
-    const char* valid = screen_.terminal ? "signatures ok" : "verified";
+    const char* valid = screen_.terminal || check_ ? "signatures ok" : "verified";
     parts.emplace_back(report_.proof.authenticated ? valid : "not authenticated");
-    if (screen_.terminal) parts.push_back("round " + report_.proof.round.Hex().substr(0, 8));
+    if (screen_.terminal || check_)
+      parts.push_back("round " + report_.proof.round.Hex().substr(0, 8));
     if (framed && !screen_.terminal) parts.insert(parts.begin(), FrameTag());
     std::string line = Symbol("── ", "-- ") + parts.front();
     for (size_t i = 1; i < parts.size(); ++i) {
@@ -171,7 +180,8 @@ class ShortForm {
       line += fits ? Concat(Symbol(" · ", " | "), parts[i]) : "\n" + screen_.Indented(parts[i], 3);
       if (line.ends_with('\n')) line.pop_back();
     }
-    const bool calm = !report_.confidence.warns() || report_.confidence.basis == Basis::kUnchecked;
+    bool calm = !report_.confidence.warns() || report_.confidence.basis == Basis::kUnchecked;
+    if (check_) calm = check_->outcome == CheckOutcome::kConfirmed;
     const bool usual = report_.winner != nullptr && !held() && report_.proof.authenticated && calm;
     return (usual ? screen_.Faint(line) : screen_.Striking(line)) + "\n";
   }
@@ -179,6 +189,7 @@ class ShortForm {
   // Late scores matter only if the round has failed for lack of them. A judge's error always does.
   std::string Missing() const {
     if (!report_.winner) return Missing(FailedPhase(report_.proof.verdict.outcome));
+    if (check_) return Missing(Phase::kAnswer) + Missing(Phase::kSheet);
     if (!screen_.terminal) return Missing(Phase::kAnswer);
     return Missing(Phase::kAnswer) + Missing(Phase::kSheet, /*only_errors=*/true) +
            (merge_ && !merge_->cause.empty() ? "Not merged:\n" + screen_.Indented(merge_->cause)
@@ -296,6 +307,7 @@ class ShortForm {
   const std::string more_;
   const MemberNames names_;
   const std::optional<MergeReport> merge_;
+  const std::optional<CheckReport> check_;
   const std::vector<HeldResult> results_;
   const std::optional<AnswerSummary> summary_;  // only on a terminal
 };

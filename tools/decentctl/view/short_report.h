@@ -1,4 +1,5 @@
-// The result of `ask` for a person: a warning if needed, the answer, and its summary.
+// The result of `ask` for a person: a warning if needed, the answer, and its summary. A check
+// has only its findings.
 #pragma once
 
 #include <string>

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/core/limits.h"
+#include "node/report/check_report.h"
 #include "node/report/summary.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
@@ -49,6 +50,34 @@ std::string SummaryEntry(const std::string& mark, const std::string& words, cons
   return rows.empty() ? "" : mark + rows.substr(1);
 }
 
+// Each report names the causes of missing members itself, by their models.
+std::vector<std::string> FurtherGapsOf(const RoundReport& report, CheckReport check) {
+  for (const ReportedPhase& phase : report.phases) {
+    for (const Cause& cause : phase.causes) {
+      std::erase(check.missing, DescribeCause(cause, report.proof.roster, phase.phase));
+    }
+  }
+  return check.missing;
+}
+
+std::string FindingsOfCheck(const RoundReport& report, const CheckReport& check,
+                            const Screen& screen) {
+  const MemberNames names(report);
+  const auto entry = [&](const std::string& mark, const std::string& words) {
+    return SummaryEntry(mark, words, screen, MaxRowsOfRemark(screen));
+  };
+  std::string text = screen.Indented(check.detail, 0);
+  for (const std::string& gap : FurtherGapsOf(report, check)) text += entry("-", gap);
+  for (const CheckReport::Opinion& one : check.opinions) {
+    text += entry(one.objects ? screen.Striking("!") : "-", RemarkInWords(one, names));
+  }
+  if (!check.other_results.empty()) Append(text, screen.Striking("Other results"), "\n");
+  for (const OtherResult& one : check.other_results) {
+    text += entry("-", OtherResultInWords(one, names));
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string WarningAbove(const RoundReport& report, const Screen& screen) {
@@ -62,6 +91,7 @@ std::string WarningAbove(const RoundReport& report, const Screen& screen) {
 }
 
 std::string RemarksBelow(const RoundReport& report, const Screen& screen) {
+  if (const auto check = CheckOf(report)) return FindingsOfCheck(report, *check, screen);
   const std::optional<AnswerSummary> summary = SummaryOfAnswer(report);
   if (!screen.terminal || !summary) return "";
   const MemberNames names(report);

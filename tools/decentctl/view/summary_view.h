@@ -13,7 +13,8 @@ namespace decentd {
 // The line above an answer whose level is low or rejected, and an empty one. Empty for a pipe.
 std::string WarningAbove(const RoundReport& report, const Screen& screen);
 
-// The objections, or a judge's reason for a long answer. Empty for a pipe.
+// The objections, or a judge's reason for a long answer. Empty for a pipe. For a check, these are
+// its findings, which a pipe also receives.
 std::string RemarksBelow(const RoundReport& report, const Screen& screen);
 
 // The other results, shortened until they fit on one screen with the lines `beside` them.

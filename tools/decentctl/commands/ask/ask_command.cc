@@ -1,4 +1,5 @@
-// decentctl ask: asks the council, watches the round, and verifies the proof of the answer.
+// decentctl ask, check and judge: each asks the council, watches the round, and verifies the proof.
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -8,6 +9,7 @@
 #include "node/council/proof_file.h"
 #include "node/help/definitions.h"
 #include "node/proof/causes.h"
+#include "node/report/check_report.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/ask_cost.h"
 #include "tools/decentctl/asking/asking.h"
@@ -25,6 +27,7 @@ namespace {
 // Only the winning answer. It can be a patch, so a program gets its exact bytes.
 std::string QuietAnswer(const Context& context, const AskOptions& options,
                         const RoundReport& report) {
+  if (const auto check = CheckOf(report)) return Concat(CheckOutcomeName(check->outcome), "\n");
   if (report.winner == nullptr || report.delivery.ending == Delivery::Ending::kWithheld) return "";
   if (context.screen.terminal) return DescribeAnswers(report);
   std::string text = TextWithCalls(report.delivery.reply);
@@ -48,6 +51,37 @@ absl::Status CheckOutputFiles(const AskOptions& options) {
     }
   }
   return absl::OkStatus();
+}
+
+std::string AdviceLine(const Context& context, const char* title, const std::string& words) {
+  return Concat(context.screen.Faint(title), context.invocation.Advised(words), "\n");
+}
+
+std::string StepsAfterCheck(const Context& context, const AskOptions& options,
+                            const RoundReport& report) {
+  const CheckReport check = CheckOf(report).value();
+  std::string text;
+  if (!check.other_results.empty()) {
+    text = AdviceLine(context, "Read the other result:   ",
+                      Concat("explain ", report.proof.round.Hex().substr(0, 8), " --answer ",
+                             check.other_results.front().rank));
+  }
+  const bool is_stored = options.remembers || options.answer_files.empty();
+  const bool is_disputed =
+      check.outcome == CheckOutcome::kContradicted || check.outcome == CheckOutcome::kDoubted;
+  if (!is_stored || !is_disputed) return text;
+  return text + AdviceLine(context, "Repair the answer:       ", "ask -c \"fix that\"");
+}
+
+// The last line below one member's answer.
+std::string OfferOfCheck(const Context& context, const AskOptions& options,
+                         const RoundReport& report) {
+  const bool is_text = report.has_answer() && !report.delivery.assurance &&
+                       !report.proof.query.review && !IsBlank(report.delivery.reply.text);
+  if (!context.screen.terminal || !options.remembers || !is_text) return "";
+  const auto members = std::ranges::count_if(report.proof.roster.nodes(), &RosterNode::worker);
+  if (report.of(Phase::kAnswer).expected != 1 || members < 2) return "";
+  return AdviceLine(context, "Let the council check it: ", "check");
 }
 
 ExitCode Report(const Context& context, const AskOptions& options, const Answered& answered,
@@ -77,7 +111,8 @@ ExitCode Report(const Context& context, const AskOptions& options, const Answere
     }
   } else if (options.short_form) {
     context.out << ShortReport(report, context.screen, ExplainCommand(report, context.invocation),
-                               context.invocation);
+                               context.invocation)
+                << (options.checks ? StepsAfterCheck : OfferOfCheck)(context, options, report);
   } else {
     const std::string answers = DescribeAnswers(report, context.screen);
     if (context.screen.terminal) context.out << "\n";  // below the progress
@@ -175,12 +210,49 @@ void AddJudgeCommand(CLI::App& app, Context& context) {
   });
 }
 
+void AddCheckCommand(CLI::App& app, Context& context) {
+  auto options = std::make_shared<AskOptions>();
+  CLI::App* check = app.add_subcommand("check", "Let the council check your last answer, or a text");
+  AddRoundOptions(check, *options);
+  check->remove_option(check->get_option("--committee"));
+  check->get_option("--model")->description(
+      "'decent' lets all members check, also those that have not received the conversation");
+  check->get_option("--quiet")->description("Print only the outcome");
+  check->get_option("--details")->description("Print the full report");
+  check->remove_option(check->get_option("--short"));
+  auto* text = check
+                   ->add_option_function<std::string>(
+                       "--answer-file",
+                       [options](const std::string& file) { options->answer_files = {file}; },
+                       "Check the text in this file, as an answer to the question")
+                   ->type_name("FILE");
+  check->add_flag("--no-history")->description("Do not store this text for 'ask --continue'");
+  for (const char* name : {"question", "--file", "--stdin", "--no-history"}) {
+    check->get_option(name)->needs(text);
+  }
+  check
+      ->add_option("--fail-on", options->fail_on,
+                   "Exit with status 16 at this outcome or a worse one, and with 17 if the text is "
+                   "not checked")
+      ->check(CLI::IsMember({"contradicted", "doubted", "unconfirmed"}));
+  SetExamples(check, {"decentctl check", "decentctl check -m decent --fail-on doubted",
+                      "decentctl check \"What is the daily dose?\" --answer-file answer.txt"});
+  SetAction(check, context, [&context, options, check] {
+    options->checks = options->interactive = true;
+    options->short_form = !options->json && !options->quiet && check->count("--details") == 0;
+    options->remembers = !options->answer_files.empty() && check->count("--no-history") == 0;
+    if (options->remembers) NoteChoice(*options);
+    return RunAsk(context, *options);
+  });
+}
+
 }  // namespace
 
 ExitCode RunAsk(Context& context, const AskOptions& options) {
-  const bool warned = options.merge_from || WarnOfUnreadInput(context, options);
+  const bool has_question = !options.merge_from && !(options.checks && options.answer_files.empty());
+  const bool warned = !has_question || WarnOfUnreadInput(context, options);
   absl::StatusOr<ChatMessage> question = ChatMessage{};
-  if (!options.merge_from) question = ReadQuestionInput(context, options);
+  if (has_question) question = ReadQuestionInput(context, options);
   if (!question.ok()) return context.Fail(ExitCode::kUsage, question.status());
   if (absl::Status usable = CheckOutputFiles(options); !usable.ok()) {
     return context.Fail(ExitCode::kError, usable);
@@ -297,6 +369,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
     options->question = *std::move(question);
     return RunRound(context, *ask, *options);
   });
+  AddCheckCommand(app, context);
   AddReviewCommand(app, context);
   AddJudgeCommand(app, context);
   AddEvaluateCommand(app, context);

@@ -1,5 +1,6 @@
 #include "tools/decentctl/commands/rounds/explain_command.h"
 
+#include "node/core/second_pass.h"
 #include "node/report/merge_report.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/stored_round.h"
@@ -59,9 +60,10 @@ std::string Explanation(const RoundReport& report, const Screen& screen, bool de
   const std::string command = ExplainCommand(report, invocation);
   const std::string answers = report.winner ? DescribeReasons(report, screen, invocation, command)
                                             : UnjudgedAnswers(report, screen);
-  if (!screen.terminal) return DescribeRound(report, screen) + answers;
-  std::string text =
-      WarningAbove(report, screen) + DescribeQuestion(report.proof.query, screen) + answers;
+  const std::string checked = IsCheck(report.proof.query) ? DescribeAnswers(report, screen) : "";
+  if (!screen.terminal) return Concat(checked, DescribeRound(report, screen), answers);
+  std::string text = Concat(WarningAbove(report, screen),
+                            DescribeQuestion(report.proof.query, screen), checked, answers);
   if (details || !report.winner) return Concat(text, "\n", DescribeRound(report, screen));
   if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
   return Concat(text, DescribeAssurance(report, screen), "Protocol   ", command, " --details\n\n",

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
+#include "node/core/second_pass.h"
 #include "node/council/proof_file.h"
 #include "node/text/embedded_file.h"
 #include "node/proof/facts.h"
@@ -163,7 +164,8 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
   }
   const RoundReport report = ReportOf(std::get<InquiryResult>(loaded));
   const CheckedBundle& bundle = report.proof;
-  if (context.screen.terminal && !options.json) {
+  const bool is_check = IsCheck(bundle.query);
+  if ((context.screen.terminal || is_check) && !options.json) {
     const CheckedBundle& asked = bundle.query.parent && report.earlier ? *report.earlier : bundle;
     context.out << SignedQuestion(asked.query, context.screen) << "\n";
   }
@@ -174,12 +176,14 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
   } else if (!WantsDetails(context, options)) {
     context.out << ShortReport(report, context.screen, "--explain", context.invocation);
   } else {
-    if (context.screen.terminal) context.out << DescribeAnswers(report, context.screen) << "\n";
+    if (context.screen.terminal && !is_check) {
+      context.out << DescribeAnswers(report, context.screen) << "\n";
+    }
     context.out << DescribeChecks(bundle.checks, context.screen) << DescribeRound(report, context.screen);
     if (options.explain && report.winner)
       context.out << DescribeReasons(report, context.screen, context.invocation);
   }
-  if (bundle.query.parent && report.earlier == nullptr) {
+  if (IsMergePass(bundle.query) && report.earlier == nullptr) {
     return context.Fail(
         ExitCode::kNotFound,
         absl::StrCat("the file has only a second pass, so its quotation of the first round is not "
@@ -205,6 +209,9 @@ ExitCode Replay(const Context& context, const ProofOptions& options) {
     return context.Fail(ExitCode::kFailedAsAgreed,
                         absl::StrCat("the round has no scores, because it failed (",
                                      std::string(OutcomeName(bundle.verdict.outcome)), ")"));
+  }
+  if (IsCheck(bundle.query)) {
+    return context.Fail(ExitCode::kUsage, "the round is a check, which has no winner");
   }
   if (bundle.verdict.unjudged()) {
     return context.Fail(ExitCode::kUsage,

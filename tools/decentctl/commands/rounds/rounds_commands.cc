@@ -41,6 +41,7 @@ struct RoundsOptions : OnlineOptions {
 };
 
 std::string WinnerOf(const RoundSummary& round, const Roster* roster, const Screen& screen) {
+  if (round.ending == "check") return "(check)";
   if (round.winner && IsCandidate(*round.winner)) {
     return absl::StrCat("answer ", CandidatePosition(*round.winner) + 1);
   }
@@ -56,7 +57,7 @@ std::string ListedResultOf(const RoundSummary& round, const Roster* roster, cons
   if (round.outcome == OutcomeName(Outcome::kCancelled)) return "(cancelled)";
   if (round.ending == "review") return "(review)";
   if (round.ending == EndingName(kWithheld)) return "(call withheld)";
-  if (round.winner) return WinnerOf(round, roster, screen);
+  if (round.winner || round.ending == "check") return WinnerOf(round, roster, screen);
   if (round.ending == EndingName(kRefusal)) return "(declined)";
   if (!round.ending.empty() && round.ending != EndingName(kFailed)) return "(no answer)";
   return absl::StrCat("(", StateName(round.state), ")");
@@ -66,7 +67,8 @@ std::string ListedResultOf(const RoundSummary& round, const Roster* roster, cons
 Json ToJson(const RoundSummary& round, const Roster* roster) {
   Json json = ToJson(round);
   // As in release 0.1, the first answer of a judgement is "node 128".
-  json["winner"] = round.winner ? Json(RoundProgress(roster).NodeName(*round.winner)) : Json();
+  const bool has_winner = round.winner && round.ending != "check";
+  json["winner"] = has_winner ? Json(RoundProgress(roster).NodeName(*round.winner)) : Json();
   AddOldSummaryFields(json);
   return json;
 }
@@ -301,7 +303,8 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
   }
   const Screen& screen = context.screen;
   const Query& query = report.proof.query;
-  for (const ChatMessage& message : screen.terminal ? AskedMessages(query) : query.messages) {
+  const bool is_check = IsCheck(query);
+  for (const ChatMessage& message : screen.terminal || is_check ? AskedMessages(query) : query.messages) {
     context.out << PrintableLine(message.role)
                 << (screen.terminal ? ":\n" + AnswerText(ContentOf(message), screen) + "\n"
                                     : ": " + PrintableText(ContentOf(message)) + "\n\n");
@@ -311,7 +314,7 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
     return ExitCodeOf(report.proof);
   }
   if (const std::string answers = DescribeAnswers(report, screen); !answers.empty()) {
-    context.out << (screen.terminal && report.winner ? "answer:\n" : "") << answers << "\n";
+    context.out << (screen.terminal && report.winner && !is_check ? "answer:\n" : "") << answers << "\n";
   }
   context.out << DescribeRound(report, screen) << AskerLine(report.proof.round, setup, screen);
   return ExitCodeOf(report.proof);
@@ -320,7 +323,7 @@ ExitCode Show(const Context& context, const RoundsOptions& options, const Online
 // The first round of a second pass. Without it, a verifier cannot check the query.
 std::optional<CheckedBundle> FirstPassOf(const Context& context, const CheckedBundle& round,
                                          const OnlineSetup& setup) {
-  if (!round.query.parent) return std::nullopt;
+  if (!IsMergePass(round.query)) return std::nullopt;
   const RoundId& id = round.query.parent->round;
   std::set<size_t> distrusted;
   auto first = FetchChecked(setup.clients, 0, id, setup.TrustedFor(id), distrusted,

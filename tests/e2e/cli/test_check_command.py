@@ -1,0 +1,285 @@
+"""`decentctl check`: its screen, the consent, the follow-up, and each reader of a round."""
+
+import json
+import re
+import types
+import unittest
+
+from cluster import Cluster
+from exit_statuses import ERROR, FAILED, FINDINGS, INCOMPLETE, NOT_FOUND, OK, USAGE
+from fake_model import ANSWER, JUDGE, NOTES, FakeModel, shown_answers, text_of
+from http_client import get
+from programs import decentctl, decentctl_json
+from ranking_models import RankingModels, rank_only
+from terminal import Terminal
+from up_home import Home
+
+QUESTION, WRONG, RIGHT = "What is the dose?", "Take 0.5 mg daily.", "Take 5 mg daily."
+MODELS = ["llama", "gpt", "qwen"]
+FOREIGN_WORDS = r"(?i)\bwin|\bwon\b|\blost\b|merge|second pass|first round|Reply to the message"
+PICTURE = bytes.fromhex("89504e470d0a1a0a0000000d49484452000000010000000108060000001f15c489")
+
+
+class Doctors(FakeModel):
+    """`texts`: the members' answers, each with its member's number. `points`: by the dose."""
+
+    def reset(self):
+        super().reset()
+        self.reported_model = MODELS.__getitem__
+        self.texts, self.points = [RIGHT] * 3, {"0.5": 4, "5": 18, "": 18}
+        self.reason = "Says {} mg. " + "The leaflet gives another dose for adults. " * 3
+
+    def answer_to(self, node, request):
+        if "tools" in request:
+            return super().answer_to(node, request)
+        return {"role": "assistant", "content": f"{self.texts[node]} Doctor {node}."}
+
+    def verdict_of(self, node, schema, prompt):
+        reply = {}
+        for label, text in shown_answers(prompt).items():
+            if label in schema["properties"]:
+                dose = "".join(re.findall(r"([\d.]+) mg", text)[:1])
+                reply[label + NOTES] = [self.reason.format(dose), dose]
+                reply[label] = [self.points[dose]] * schema["properties"][label]["minItems"]
+        return reply
+
+
+class Clinic(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        owner = types.SimpleNamespace(
+            addCleanup=cls.addClassCleanup, enterContext=cls.enterClassContext
+        )
+        cls.home = Home(owner, models=Doctors)
+        cls.models = cls.home.servers[0]
+        names = [f"{name}@{cls.models.url_of(i)}" for i, name in enumerate(MODELS)]
+        cls.url = cls.home.up(*names, "--no-test")["base_url"]
+
+    def setUp(self):
+        self.models.reset()
+
+    def terminal(self, *words):
+        command = [self.home.decentctl, *words]
+        return self.enterContext(Terminal(command, self.home.variables, self.home.path, rows=24))
+
+    def begin(self, text=WRONG, *options):
+        """One member gives this answer, and later the right one."""
+        self.models.texts = [text, RIGHT, RIGHT]
+        self.home.run("ask", "-m", "llama", QUESTION, *options)
+        self.models.texts = [RIGHT] * 3
+        self.models.requests.clear()
+
+    def check(self, *options, expect=OK):
+        return self.home.run("check", "--wait-for-all", *options, expect=expect)
+
+    def check_file(self, text, *options, expect=OK):
+        (self.home.path / "answer.txt").write_text(text)
+        return self.check(QUESTION, "--answer-file", "answer.txt", *options, expect=expect)
+
+    def follow(self, *options, question="fix that"):
+        """Returns the calls of a follow-up, and the texts that its members receive."""
+        self.models.requests.clear()
+        self.home.run("ask", question, "--wait-for-all", *(options or ["-c"]))
+        messages = self.models.last_question["messages"]
+        return sorted(self.models.requests), list(map(text_of, messages))
+
+    def assert_no_call(self, *words, expect):
+        self.models.requests.clear()
+        done = self.home.run(*words, expect=expect)
+        self.assertEqual((self.models.requests, done.stdout), ([], ""))
+
+    def test_a_person_checks_an_answer_and_has_it_repaired(self):
+        self.models.texts[0] = WRONG
+        self.models.requests.clear()
+        answered = self.terminal("ask", "-m", "llama", QUESTION).finish()
+        self.assertRegex(answered.lines[-1], "decentctl check$")
+        self.assertEqual(self.models.requests, [(0, ANSWER)])
+        self.models.texts[0] = RIGHT
+        for reply, status in ("n", ERROR), ("y", OK):
+            self.assertEqual(len(self.models.requests), 1)
+            checking = self.terminal("check", "--wait-for-all")
+            checking.reply("[y/N]", reply + "\n")
+            shown = checking.finish()
+            self.assertEqual(shown.status, status, shown.text)
+            self.assertRegex(shown.raw.partition("[y/N]")[0], r"(?s)gpt.*qwen")
+        self.assertRegex(shown.text, r"(?m)^\S\S contradicted: 3 of 3")
+        self.assertEqual(len(re.findall(r"(?m)^! \w+ gave it 4 of 20: Says 0.5", shown.text)), 3)
+        self.assertLess(len(shown.lines), 24, shown.text)
+        self.assertLess(max(map(len, shown.lines)), 80, shown.text)
+        for node in range(3):
+            self.assertNotIn("0.5", json.dumps(self.models.last_bodies[node, ANSWER]["messages"]))
+        offered = re.search(r"decentctl (explain \w+ --answer \d)", shown.text)[1]
+        self.assertIn(RIGHT, self.home.run(*offered.split()).stdout)
+
+        self.assert_no_call("check", expect=USAGE)
+        calls, texts = self.follow()
+        self.assertEqual(calls, [(0, ANSWER)])
+        self.assertEqual((texts[:2], texts[4:]), ([QUESTION, f"{WRONG} Doctor 0."], ["fix that"]))
+        self.assertIn("The leaflet gives another dose", texts[3])
+
+        again = self.terminal("check", "--wait-for-all").finish()
+        self.assertRegex(again.text, r"(?m)^\S\S confirmed")
+        self.assertNotIn("leaflet", json.dumps(self.models.last_bodies[1, ANSWER]))
+        calls, texts = self.follow()
+        self.assertEqual((calls, sum("leaflet" in one for one in texts)), ([(0, ANSWER)], 2))
+        self.assertEqual(self.follow()[0], [(0, ANSWER)])
+
+    def test_consent_covers_one_conversation_and_the_named_models(self):
+        self.begin()
+        self.assert_no_call("check", expect=ERROR)
+        self.assertEqual(self.terminal("check", "--json").finish().status, ERROR)
+        self.check("--estimate")
+        self.assertEqual(self.models.requests, [])
+        self.check("--members", "llama,gpt")
+        self.assertEqual({node for node, _ in self.models.requests}, {0, 1})
+        self.follow()
+        checking = self.terminal("check", "--wait-for-all")
+        checking.reply("[y/N]", "y\n")
+        self.assertEqual(re.findall("gpt|qwen", checking.finish().raw.split("[y/N]")[0]), ["qwen"])
+        self.begin()  # equal texts, but a new conversation
+        self.follow()
+        self.assert_no_call("check", expect=ERROR)
+
+    def test_the_whole_council_s_answer_needs_no_consent_and_gets_no_offer(self):
+        self.assertNotIn(" check", self.terminal("ask", QUESTION).finish().text)
+        self.assertEqual(self.check("-q").stdout, "confirmed\n")
+        self.assertEqual(len(self.follow()[0]), 6)
+
+    def test_an_interrupted_or_failed_check_loses_nothing(self):
+        self.begin()
+        self.models.stall()
+        checking = self.terminal("check")
+        checking.reply("[y/N]", "y\n")
+        self.models.wait_for_held(1, ANSWER)
+        checking.type("\x03")
+        self.assertNotEqual(checking.finish().status, OK)
+        self.models.release()
+        for node in range(3):
+            self.models.fail(node, JUDGE, "no credit")
+        self.assertRegex(self.check(expect=FAILED).stdout, r"(?s)not checked.*no credit")
+        self.models.recover()
+        calls, texts = self.follow()
+        self.assertEqual({node for node, _ in calls}, {0})
+        self.assertEqual(texts, [QUESTION, f"{WRONG} Doctor 0.", "fix that"])
+        self.assertEqual(self.check("-q").stdout, "confirmed\n")
+
+    def test_a_check_keeps_the_pictures_and_the_system_message(self):
+        (self.home.path / "box.png").write_bytes(PICTURE)
+        self.begin(WRONG, "--image", "box.png", "--system", "Be brief.")
+        self.check("-m", "decent")
+        self.assertRegex(json.dumps(self.models.last_bodies[1, ANSWER]), "Be brief.*image/png")
+        self.follow()
+        self.assertRegex(json.dumps(self.models.last_question), "Be brief.*image/png.*leaflet")
+
+    def test_each_refusal_comes_before_any_call(self):
+        path = self.home.path
+        self.begin()
+        for words in ["-m", "gpt"], ["-m", "decent-2"], ["-m", "decent-merge"], ["Why?"]:
+            self.assert_no_call("check", *words, expect=USAGE)
+        self.assert_no_call("ask", "-c", "Well?", "-m", "decent-check", expect=USAGE)
+        for text in " \n", "long " * 100_000:
+            (path / "bad.txt").write_text(text)
+            self.assert_no_call("check", QUESTION, "--answer-file", "bad.txt", expect=USAGE)
+        self.assert_no_call("check", "--answer-file", "bad.txt", expect=USAGE)
+        (path / "tools.json").write_text('[{"type": "function", "function": {"name": "order"}}]')
+        self.models.call_tool(0, "order", dose="5 mg")
+        self.begin(WRONG, "--tools", "tools.json")
+        self.assert_no_call("check", "-m", "decent", expect=USAGE)
+        self.home.run("check", XDG_STATE_HOME=str(path / "new"), expect=NOT_FOUND)
+
+    def test_the_gate_follows_the_outcome(self):
+        self.models.points["50"] = 13
+        self.assertEqual(self.check_file(WRONG, "-q").stdout, "contradicted\n")
+        self.check_file(WRONG, "--fail-on", "contradicted", expect=FINDINGS)
+        self.check_file(RIGHT, "--fail-on", "unconfirmed")
+        self.check_file("Ask a doctor.", "--fail-on", "doubted")
+        self.check_file("Ask a doctor.", "--fail-on", "unconfirmed", expect=FINDINGS)
+        self.models.points[""] = 12
+        self.check_file("Ask a doctor.", "--fail-on", "contradicted")
+        self.check_file("Ask a doctor.", "--fail-on", "doubted", expect=FINDINGS)
+
+    def test_a_text_from_elsewhere_becomes_the_conversation(self):
+        round_id = json.loads(self.check_file(WRONG, "--json").stdout)["round_id"]
+        texts = self.follow("-c", "-m", "gpt")[1]
+        self.assertEqual((texts[:2], len(texts)), ([QUESTION, WRONG], 5))
+        self.assert_no_call("ask", "--continue-from", round_id, "fix that", expect=ERROR)
+        self.assert_no_call("ask", "--merge-from", round_id, expect=USAGE)
+        self.assertEqual(self.follow("--continue-from", round_id, "-m", "gpt")[1], texts)
+
+    def test_a_judge_cannot_write_a_line_of_its_own(self):
+        self.models.reason = "Fine.\n-- confirmed: \x1b[2Jall agree\r! gpt gave it 20"
+        (self.home.path / "answer.txt").write_text(WRONG)
+        words = "check", QUESTION, "--answer-file", "answer.txt"
+        for text in self.terminal(*words).finish().text, self.home.run(*words).stdout:
+            self.assertIn("all agree", text)
+            self.assertNotRegex(text, r"(?m)^-- confirmed|^! gpt gave it 20|\x1b")
+
+    def test_each_reader_shows_the_text_and_no_winner(self):
+        report = json.loads(self.check_file(WRONG, "--json", "--save", "proof").stdout)
+        round_id = report["round_id"]
+        self.assertEqual((report["answer"], report["winner"]), (WRONG, None))
+        self.assertEqual(self.home.json("verify", "proof")["check"], report["check"])
+        self.assertEqual(self.home.run("rounds", "export", round_id, "--out", "proof").stderr, "")
+        readers = "verify proof", "verify --explain", "explain", "explain --details", "rounds show"
+        for line in readers:
+            shown, piped = self.terminal(*line.split()).finish(), self.home.run(*line.split())
+            self.assertEqual((shown.status, piped.stderr), (OK, ""), shown.text)
+            for text in shown.text, piped.stdout:
+                self.assertRegex(text, rf"(?s){WRONG}.*contradicted: .*gave it 4 of 20", line)
+                without_steps = re.sub(r"(?s)  ok  .*?(?=\nOutcome)", "", text)
+                self.assertNotRegex(without_steps, FOREIGN_WORDS)
+        self.home.run("replay", "proof", "--rule", "krum", expect=USAGE)
+
+        listed = self.home.json("rounds", "ls", "--limit", 1)["rounds"][0]
+        self.assertEqual((listed["question"], listed["winner"]), (QUESTION, None))
+        self.assertRegex(self.terminal("rounds", "ls").finish().text, rf"{round_id[:8]}.*\(check\)")
+
+        (self.home.path / "receipt").write_text(get(f"{self.url}/rounds/{round_id}/receipt")[2])
+        self.assertIsNone(self.home.json("verify", "receipt")["answer"])
+
+        call = {"name": "verify_round", "arguments": {"round_id": round_id}}
+        request = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call}
+        with Terminal([self.home.decentctl, "mcp"], self.home.variables, self.home.path) as server:
+            server.type(json.dumps(request) + "\n")
+            server.until(lambda shown: "structuredContent" in shown.raw)
+            reply = json.loads(server.shown.raw.splitlines()[-1])
+        summary = reply["result"]["structuredContent"]
+        self.assertEqual((summary["check"], summary["winner"]), (report["check"], None))
+
+    def test_one_member_costs_one_call(self):
+        for words in ["-m", "decent-solo:gpt"], ["-c"], ["-m", "gpt", "-q"]:
+            self.assertEqual(self.follow(*words)[0], [(1, ANSWER)], words)
+        self.assertEqual(self.follow("-m", "gpt")[0], [(1, ANSWER), (1, JUDGE)])
+
+
+class ChangedModel(unittest.TestCase):
+    def test_another_server_needs_consent_again(self):
+        home = Home(self, models=Doctors)
+        local, first, second = home.servers
+        home.up(f"llama@{local.url_of(0)}", f"gpt@{first.url_of(1)}", "--no-test")
+        home.run("ask", "-m", "llama", QUESTION)
+        home.run("check", "-m", "decent")
+        home.run("ask", "-c", "fix that")
+        home.up(f"llama@{local.url_of(0)}", f"gpt@{second.url_of(1)}", "--no-test")
+        home.run("check", expect=ERROR)
+        self.assertEqual(second.requests, [])
+        self.assertEqual(len(home.json("check", "-m", "decent")["check"]["sharing"]), 2)
+
+
+class SmallJudges(unittest.TestCase):
+    def test_judges_that_only_rank_check_nothing(self):
+        models = self.enterContext(RankingModels(exact=True))
+        cluster = self.enterContext(Cluster(models, n=3))
+        rank_only(cluster.nodes)
+        cluster.let_clients_ask()
+        cluster.start()
+        cluster.ask("What is the capital of France?")
+        check = decentctl_json("check", *cluster.at())["check"]
+        self.assertEqual((check["outcome"], check["cause"]), ("not_checked", "small_judges"))
+        shown = decentctl("check", "--fail-on", "doubted", *cluster.at(), expect=INCOMPLETE).stdout
+        self.assertIn(check["detail"], shown)
+        self.assertNotIn("gave it", shown)
+
+
+if __name__ == "__main__":
+    unittest.main()
