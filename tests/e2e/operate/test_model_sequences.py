@@ -1,6 +1,6 @@
-"""Random sequences of questions, tables, pushes and changes of models, on real nodes. Each text has
-a marker, and no provider receives a marker unless it was a receiver of the text or has the user's
-consent.
+"""Random sequences of questions, checks, tables, pushes and changes of models, on real nodes. Each
+text has a marker, and no provider receives a marker unless it was a receiver of the text or has the
+user's consent.
 
 DECENTD_SEEDS=200 runs more seeds, and DECENTD_FIRST_SEED selects others. Several processes can run
 their ranges of seeds concurrently."""
@@ -17,6 +17,7 @@ from fake_model import ANSWER, FakeModel
 from hook_events import decision_in, event
 from http_client import get
 from programs import wait_until
+from terminal import Terminal
 from up_home import Home
 
 FIRST_SEED = int(os.environ.get("DECENTD_FIRST_SEED", "0"))
@@ -42,8 +43,10 @@ class Providers(FakeModel):
 
 
 class Conversation:
-    def __init__(self, marker, receivers, round_id=None):
+    def __init__(self, marker, receivers, round_id=None, is_checkable=True):
         self.markers, self.receivers, self.round_id = [marker], set(receivers), round_id
+        self.is_checkable = is_checkable
+        self.checkers = set()  # they may receive its checks, but no follow-up
 
 
 class Job:
@@ -75,15 +78,16 @@ class User:
             self.do(step)
         changes = [self.add, self.add, self.remove, self.reorder, self.redirect, self.edit]
         texts = [self.ask, self.install, self.review, self.batch, self.try_table, self.try_review]
-        texts += [self.ask_by_name, self.follow, self.follow_stored, self.hook] * 2
+        texts += [self.ask_by_name, self.follow, self.follow_stored, self.hook, self.check] * 2
         for _ in range(CHANGES):
             if self.lot.random() < 0.3:
                 self.do(self.interrupt)
-            self.do(self.lot.choice([*changes, self.restart]))
+            self.do(self.lot.choice([*changes, self.restart, self.move]))
+            self.do(self.check)
             for _ in range(TEXTS_PER_CHANGE):
                 self.do(self.lot.choice(texts))
             self.do(self.repeat_table)
-            for step in self.ask_by_name, self.push, self.follow:
+            for step in self.review_clone, self.ask_by_name, self.push, self.check, self.follow:
                 self.do(step)
 
     def do(self, step):
@@ -156,6 +160,25 @@ class User:
         self.home.run("down")
         self.up()
 
+    def move(self):
+        """A link keeps the council the default one. It then gets a model in its new folder."""
+        self.home.run("down")
+        moved = self.home.council.resolve().rename(self.home.path / f"moved{len(self.steps)}")
+        self.home.council.unlink(missing_ok=True)
+        self.home.council.symlink_to(moved)
+        self.add()
+
+    def place(self):
+        """The flags for one of the ways to this council."""
+        way, nodes = self.lot.choice(["default", "folder", "client"]), self.home.council / "nodes"
+        self.steps[-1] += f" {way}"
+        if way != "client":
+            return ["--dir", self.home.council.resolve()] * (way == "folder")
+        client = self.home.path / f"client{len(self.steps)}"
+        council = "--node", self.url.removesuffix("/v1"), "--roster", nodes / "roster.yaml"
+        self.home.run("client", "init", "--dir", client, *council)
+        return ["--config", client / "client.yaml"]
+
     # Texts
 
     def begin(self, receivers, *options):
@@ -190,8 +213,36 @@ class User:
         self.home.run("ask", "-c", marker, "--wait-for-all", *options, expect=None)
         if receivers:
             last.markers.append(marker)
-            last.receivers = receivers
+            last.receivers, last.is_checkable = receivers, True
         return self.check_arrival(marker, receivers)
+
+    def check(self):
+        if self.last is None:
+            return self.ask()
+        last, present, earlier = self.last, set(self.present), len(self.server.received)
+        way = self.lot.choice(["script", "flag", "y", "n"])
+        self.steps[-1] += f" {way}"
+        is_possible = last.is_checkable and len(present) > 1
+        further = present - last.receivers - last.checkers
+        runs = is_possible and (not further or way in ("flag", "y"))
+        if runs:
+            last.checkers |= further
+            last.is_checkable = False
+            for marker in last.markers:
+                self.allowed[marker] |= present
+        words = ["check", "--wait-for-all", *["-m", "decent"] * (way == "flag")]
+        if way in ("script", "flag"):
+            status = self.home.run(*words, expect=None).returncode
+        else:
+            command = [self.home.decentctl, *words]
+            with Terminal(command, self.home.variables, self.home.path) as one:
+                if is_possible and further:
+                    one.reply("[y/N]", way + "\n")
+                status = one.finish().status
+        assert (status == 0) == runs, (status, self.steps)
+        got = {one for marker, one in self.server.received[earlier:] if marker == last.markers[-1]}
+        assert got == (present if runs else set()), (got, self.steps)
+        return None
 
     def follow_stored(self):
         earlier = self.lot.choice(self.stored)
@@ -224,7 +275,7 @@ class User:
         marker = self.text(self.present)
         (self.home.path / "notes.txt").write_text(marker)
         self.home.run("review", "--file", "notes.txt")
-        self.last = Conversation(marker, self.present)
+        self.last = Conversation(marker, self.present, is_checkable=False)
 
     def batch(self):
         name = self.lot.choice(sorted(self.meant))
@@ -266,7 +317,15 @@ class User:
         self.home.run("review", "--file", draft, "--members", self.names[provider])
         draft.unlink()
         self.check_arrival(marker, [provider])
-        self.last = Conversation(marker, [provider])
+        self.last = Conversation(marker, [provider], is_checkable=False)
+
+    def review_clone(self):
+        marker, receivers = self.extend(self.clone, consents=False)
+        (draft := self.home.path / "clone/draft.txt").write_text(marker)
+        self.home.run("review", "--file", draft, *self.place(), expect=None)
+        draft.unlink()
+        self.last = None
+        self.check_arrival(marker, receivers)
 
     def repeat_table(self):
         consents, earlier = self.lot.random() < 0.25, len(self.server.received)
@@ -275,7 +334,7 @@ class User:
         (self.home.path / name).write_text("\n".join(["text", *self.table.markers]))
         options = ["--members", self.everybody] if consents else ["-m", "decent"]
         command = "batch", name, "--prompt", "{text}", "--out", "labelled.csv", *options
-        done = self.home.run(*command, expect=None)
+        done = self.home.run(*command, *self.place(), expect=None)
         self.check_arrival(marker, receivers)
         assert (done.returncode == 0) == bool(receivers), (self.steps, done)
         for provider in self.undecided(self.table) if receivers else []:
