@@ -35,6 +35,16 @@ def cells_of(output, name):
 
 
 class Replay(unittest.TestCase):
+    def test_replays_checks_through_daemons(self):
+        rows = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "rows"
+        agreed = TEXTS | {"ok": [1] * 4, "together": [[240] * 4] * 4}
+        rows.write_text("\n".join(map(json.dumps, [agreed, TEXTS])))
+        command = [sys.executable, ROOT / "tools/selection/checks.py", rows]
+        honest, faulty = subprocess.check_output(command, text=True).split("One faulty member")
+        self.assertEqual(cells_of(honest, "confirmed")[:2], [1, 0])
+        self.assertEqual(cells_of(honest, "contradicted")[:2], [0, 1])
+        self.assertEqual(cells_of(faulty, "doubted")[:2], [1, 0])
+
     def test_runs_each_experiment(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         (folder / "texts").write_text(json.dumps(TEXTS))
