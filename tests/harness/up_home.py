@@ -65,6 +65,11 @@ class Home:
         assert expect in (None, done.returncode), done
         return done
 
+    def use_gemini(self):
+        """The manual's first council has Gemini in place of Ollama."""
+        self.variables["GEMINI_API_KEY"] = "secret-of-gemini"
+        self.variables["GEMINI_BASE_URL"] = self.servers[2].url_of(2)
+
     def json(self, *arguments, **how):
         return json.loads(self.run(*arguments, "--json", **how).stdout)
 

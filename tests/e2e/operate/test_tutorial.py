@@ -81,6 +81,7 @@ class Reader:
 
     def __init__(self, test):
         self.test, self.home = test, Home(test)
+        self.home.use_gemini()
         self.address = f"127.0.0.1:{self.home.base + 301}"
         clone = self.home.path
         programs = clone / "build/release/tools/decentctl"
