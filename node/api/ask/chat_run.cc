@@ -256,9 +256,8 @@ class ChatRun : public std::enable_shared_from_this<ChatRun> {
   // the result. Progress cannot wait, so it gets an alias. Clients reject an id that changes.
   void StartStream() {
     exchange_->StartStream(kStillOpen);
-    const std::string_view name = SplitSuffixes(SplitChoice(request_.model).model).name;
-    const bool asks_once = name == kGuardedModelName || name == kSoloModelName;
-    if (!inquiry_->has_policy() || asks_once) return Announce(*round_);
+    const bool guarded = SplitSuffixes(request_.model).name == kGuardedModelName;
+    if (!inquiry_->has_policy() || guarded || streams_solo_) return Announce(*round_);
     if (request_.with_progress) Announce(RoundId{Sha256(round_->Hex())});
   }
 

@@ -81,6 +81,14 @@ class Solos(unittest.TestCase):
             resumed.set()
             self.assertEqual(solo.finish().text, "Paris. ")
 
+    def test_a_stop_sequence_within_a_thought_costs_neither_answer_nor_stream(self):
+        script, resumed = held(f"<think>{THOUGHT} END</think>Paris{WAIT}. END")
+        self.addCleanup(resumed.set)
+        solo = self.council.solo(self.clients[2], 1, script, stop=STOPS)
+        self.assertEqual((next(solo)[0], script.calls[-1].body["stream"]), ("P", True))
+        resumed.set()
+        self.assertEqual((solo.finish().text, len(script.calls)), ("Paris. ", 2))
+
     def test_words_before_a_thought_stay_in_the_answer(self):
         solo, _, resumed = self.begin(self.clients[0], 0, f".\n<think>{THOUGHT}</think>It is far.")
         resumed.set()
@@ -189,6 +197,20 @@ class Solos(unittest.TestCase):
 
 @unittest.skipIf(MISSING, MISSING)
 class UnknownServers(unittest.TestCase):
+    def test_streams_return_after_the_server_has_rejected_two(self):
+        with FakeModel() as models, HttpCluster(models, n=3, majority=True) as cluster:
+            cluster.start()
+            client, streamed = official_clients(cluster.port)[0], []
+            models.stream = lambda handler, _: handler.send_error(400, "No stream")
+            for number in range(14):
+                if number == 2:
+                    del models.stream
+                models.streamed.clear()
+                solo = Solo(client, "decent-solo:alice", "Why?").finish()
+                self.assertEqual(solo.text, models.answer_of(0))
+                streamed.append(len(models.streamed))
+            self.assertEqual(streamed, [1, 1, *[0] * 10, 1, 1])
+
     def test_a_model_without_thoughts_streams_from_its_second_answer(self):
         with FakeModel() as models, HttpCluster(models, n=3, majority=True) as cluster:
             cluster.start()

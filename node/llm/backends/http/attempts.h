@@ -27,6 +27,7 @@ struct ModelMemory {
   std::optional<uint32_t> doubted_answers;
   // The latest watched calls that succeeded only without a stream. Some servers stream no tools.
   uint32_t failed_streams = 0, failed_tool_streams = 0;
+  uint32_t unstreamed = 0;  // the firm calls that could not stream
   bool stream_lacks_usage = false, reply_lacks_usage = false;  // the latest one of each kind
 
   // Drafts must not cost an answer, a second payment or the bill.

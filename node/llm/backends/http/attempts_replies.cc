@@ -1,4 +1,5 @@
 // Reads the reply to a call's latest request: its cost, and its result or its error.
+#include <algorithm>
 #include <utility>
 
 #include "node/json/members.h"
@@ -281,6 +282,11 @@ void Attempts::LearnAboutDrafts(const TokenCounts& tokens) {
   }
   if (drafts_ == Drafts::kStreamed) FailedStreams() = 0;
   if (drafts_ == Drafts::kGivenUp) ++FailedStreams();
+  // Two accidents must not end the streams of a daily chat until the next start.
+  constexpr uint32_t kCallsBeforeNewTrial = 10;
+  if (call_.firm && drafts_ == Drafts::kNone && ++memory_.unstreamed % kCallsBeforeNewTrial == 0) {
+    FailedStreams() = std::min(FailedStreams(), 1U);
+  }
 }
 
 Attempts::Outcome Attempts::UnlessShown(Outcome outcome) {
@@ -319,7 +325,8 @@ Attempts::Outcome Attempts::AfterProblem(ServerError error) {
   if (!bad_reply || ++failed_replies_ >= call_.max_replies || ++errors_ >= kMaxEqualRequests)
     return failure;
 
-  GiveUpDrafts();
+  // A stop sequence within a thought explains the first empty reply, so the stream continues.
+  if (failed_replies_ > 1 || !trial_.needs().Has(Quirk::kNoStop)) GiveUpDrafts();
   OmitSettings(kind);
   return Again{};
 }
