@@ -1,5 +1,5 @@
 // A receipt is the short proof of a round: its verdict with the signatures of f + 1 nodes, of which
-// at least one is honest (RECEIPTS.md). Pure, thread-safe.
+// at least one is honest (SPEC.md, section 9). Pure, thread-safe.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// Receipts as JSON, alone or inside a reply of the HTTP API (RECEIPTS.md). Pure, thread-safe.
+// Receipts as JSON, alone or inside a reply of the HTTP API (SPEC.md). Pure, thread-safe.
 #pragma once
 
 #include <string_view>

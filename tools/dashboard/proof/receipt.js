@@ -1,4 +1,4 @@
-// Verifies a receipt (RECEIPTS.md) with the same checks as node/proof/receipt.cc.
+// Verifies a receipt (SPEC.md, section 9) with the same checks as node/proof/receipt.cc.
 import { PRESENT_JUDGES, strictestGuard } from './assurance.js';
 import { ByteReader, asciiBytes, concat, equal, toHex } from './bytes.js';
 import { candidateSlot } from './candidates.js';

@@ -1,5 +1,15 @@
 // Recognises a row of the input after cells have changed that no model reads, such as a status or
-// the time of the export. Pure.
+// the time of the export. A user's label thus stays with its row. Pure.
+//
+// FindAnchors looks for the row in three steps:
+//  1. A row in which all cells are unchanged.
+//  2. A row with the same prompt and the same id. If the table has no id, each column that varied
+//     in the original table must match instead.
+//  3. A row with the same prompt, if this prompt has never occurred in two rows.
+//
+// The id is a column of unique values that the prompt does not use: the column `id`, or else the
+// leftmost such column. Times, fractions and row numbers are the last choice, because an export can
+// change them. If two equally suitable columns point to different rows, the label is left out.
 #pragma once
 
 #include <cstdint>
@@ -55,8 +65,7 @@ RowAnchors AnchorsOf(const TableTraits& table);
 // Needs a column that is named as an id, because a time of the last change is unique too.
 bool HaveDifferentIds(const RowAnchor& a, const RowAnchor& b);
 
-// By row: the key of the only anchor that it can be. Equal cells count first, then the prompt with
-// the anchor's evidence, and last a prompt that no other row or anchor has.
+// By row: the key of the only anchor that it can be.
 using FoundAnchors = std::vector<std::optional<Digest>>;
 FoundAnchors FindAnchors(const RowAnchors& anchors, const TableTraits& table);
 
