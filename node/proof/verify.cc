@@ -10,6 +10,7 @@
 #include "node/codec/verifier.h"
 #include "node/core/candidates.h"
 #include "node/core/conclusion.h"
+#include "node/core/second_pass.h"
 #include "node/proof/bundle.h"
 
 namespace decentd {
@@ -268,7 +269,8 @@ class BundleChecker {
     if (expected.verdict.result != out_.verdict.result) {
       return Failed(kCheck, "the scores computed from the sheets are not those of the verdict");
     }
-    Passed(kCheck, absl::StrCat("recomputed bit for bit: ", winner, " wins"));
+    Passed(kCheck, absl::StrCat("recomputed bit for bit: ", winner,
+                                IsCheck(out_.query) ? " is the members' best" : " wins"));
     out_.input = std::move(expected.input);
     out_.aggregate = std::move(expected.aggregate);
     out_.reply = std::move(expected.reply);

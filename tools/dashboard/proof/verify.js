@@ -16,6 +16,7 @@ import { aggregate } from './aggregate.js';
 import { equal, toHex } from './bytes.js';
 import { decodeBundle, firstBundleSize } from './bundle.js';
 import { candidateSlot } from './candidates.js';
+import { isCheckQuery } from './check_words.js';
 import { ZERO_DIGEST, digestOfSet, sha256 } from './digest.js';
 import { requireEd25519 } from './ed25519.js';
 import { ProofError } from './errors.js';
@@ -300,6 +301,7 @@ class BundleChecker {
           'the scores computed from the sheets are not those of the verdict');
     }
     this.aggregate = result;
-    this.passed('aggregate', `recomputed bit for bit: ${what} wins`);
+    const place = isCheckQuery(this.query) ? 'is the members\' best' : 'wins';
+    this.passed('aggregate', `recomputed bit for bit: ${what} ${place}`);
   }
 }
