@@ -60,6 +60,7 @@ class Check(ChatTest):
         for number in range(5):
             answer(turn := send(page, f"Question {number}"))
         self.assertEqual(self.asked(), [1] * 5)
+        self.assertEqual(page.locator(".check-offer > span:visible").count(), 4)
         press(turn, "Check with the council")
         self.assertRegex(turn.locator("[data-consent]").inner_text(), r"alice, carol too")
         self.photograph(page, "consent")

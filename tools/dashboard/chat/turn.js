@@ -75,8 +75,10 @@ export class TurnView {
     this.asked = new AskedView(turn, on);
     this.reply = h('div', { class: 'reply' });
     this.actions = h('div', { class: 'actions' });
+    this.offerNote = h('span', {}, 'in a new version of the conversation');
     this.offer = h('div', { class: 'check-offer' },
-      h('button', { type: 'button', class: 'quiet', onclick: on.check }, icon('members'), 'Check with the council'));
+      h('button', { type: 'button', class: 'quiet', onclick: on.check }, icon('members'), 'Check with the council'),
+      this.offerNote);
     this.prompt = h('div', { class: 'check-prompt' });  // for the consent to a check
     this.element = h('article', { class: 'turn' },
       h('h2', { class: 'visually-hidden' }, 'Question'), this.asked.element,
@@ -87,6 +89,7 @@ export class TurnView {
   update(turns, next) {
     const turn = turns.at(-1), isLast = !next;
     this.offer.hidden = !canBeChecked(turn) || isCheck(next);
+    this.offerNote.hidden = isLast;
     this.asked.update(turn);
     const state = `${turn.state} ${turn.asked} ${turn.cancelled} ${turn.rounds.length} ${turn.chosen?.member} ${turn.chosen?.text}`;
     if (state !== this.shown) {
