@@ -163,6 +163,18 @@ class Clinic(unittest.TestCase):
         self.assertEqual(texts, [QUESTION, f"{WRONG} Doctor 0.", "fix that"])
         self.assertEqual(self.check("-q").stdout, "confirmed\n")
 
+    def test_a_choice_repeats_a_check_and_replaces_its_findings(self):
+        self.begin()
+        self.models.fail(2, ANSWER, "no credit")
+        self.assertIn("no credit", self.check("-m", "decent").stdout)
+        self.models.recover()
+        self.assert_no_call("check", expect=USAGE)
+        again = json.loads(self.check("-m", "decent", "--json").stdout)["check"]
+        self.assertEqual((again["text"], again["missing"]), (f"{WRONG} Doctor 0.", []))
+        calls, texts = self.follow()
+        self.assertEqual((calls, len(texts)), ([(0, ANSWER)], 5))
+        self.assertNotIn("no credit", texts[3])
+
     def test_a_check_keeps_the_pictures_and_the_system_message(self):
         (self.home.path / "box.png").write_bytes(PICTURE)
         self.begin(WRONG, "--image", "box.png", "--system", "Be brief.")

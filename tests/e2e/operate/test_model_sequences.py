@@ -45,7 +45,7 @@ class Providers(FakeModel):
 class Conversation:
     def __init__(self, marker, receivers, round_id=None, is_checkable=True):
         self.markers, self.receivers, self.round_id = [marker], set(receivers), round_id
-        self.is_checkable = is_checkable
+        self.is_checkable, self.is_checked = is_checkable, False
         self.checkers = set()  # they may receive its checks, but no follow-up
 
 
@@ -213,7 +213,7 @@ class User:
         self.home.run("ask", "-c", marker, "--wait-for-all", *options, expect=None)
         if receivers:
             last.markers.append(marker)
-            last.receivers, last.is_checkable = receivers, True
+            last.receivers, last.is_checkable, last.is_checked = receivers, True, False
         return self.check_arrival(marker, receivers)
 
     def check(self):
@@ -222,12 +222,13 @@ class User:
         last, present, earlier = self.last, set(self.present), len(self.server.received)
         way = self.lot.choice(["script", "flag", "y", "n"])
         self.steps[-1] += f" {way}"
-        is_possible = last.is_checkable and len(present) > 1
+        is_due = not last.is_checked or way == "flag"
+        is_possible = last.is_checkable and is_due and len(present) > 1
         further = present - last.receivers - last.checkers
         runs = is_possible and (not further or way in ("flag", "y"))
         if runs:
             last.checkers |= further
-            last.is_checkable = False
+            last.is_checked = True
             for marker in last.markers:
                 self.allowed[marker] |= present
         words = ["check", "--wait-for-all", *["-m", "decent"] * (way == "flag")]

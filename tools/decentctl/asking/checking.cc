@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "node/council/check_turns.h"
 #include "node/council/council_models.h"
 #include "node/council/policies/check.h"
 #include "node/text/text.h"
@@ -25,9 +26,13 @@ ExitCode BuildCheck(const Context& context, const Roster& roster, InquiryRequest
   return status.ok() ? ExitCode::kOk : context.Fail(ExitCode::kUsage, status);
 }
 
+bool NamesCheckingMembers(const AskOptions& options) {
+  return !options.model.empty() || !options.members.empty();
+}
+
 // A choice on the command line is consent.
 ExitCode ObtainConsent(const Context& context, const AskOptions& options, const Choice& further) {
-  if (!options.model.empty() || !options.members.empty()) return ExitCode::kOk;
+  if (NamesCheckingMembers(options)) return ExitCode::kOk;
   const std::string models = PrintableLine(ListOfModels(further));
   const std::string notice = Concat("A check sends this whole conversation also to ", models, ".");
   if (UserConsents(context, options, Screen::Of(STDERR_FILENO).Indented(notice, 0) + "Send it?")) {
@@ -67,7 +72,13 @@ ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineS
     return RejectCheck(context, ExitCode::kUsage,
                        "the last answer is a tool call, a review, or empty");
   }
+  if (IsCheckFindings(checked->messages.back().content) && !NamesCheckingMembers(options)) {
+    return RejectCheck(context, ExitCode::kUsage,
+                       "the last answer is already checked; to pay for another check, add -m "
+                       "decent, or choose --members NAME,NAME");
+  }
   request.messages = checked->messages;
+  RemoveCheckTurns(request.messages);
   const ExitCode built = BuildCheck(context, *setup.roster, request);
   if (built != ExitCode::kOk || options.estimate) return built;
 

@@ -68,6 +68,11 @@ absl::Status KeepReceivers(const Context& context, const AskOptions& options,
              "\nAlso send all of \"", TitleOf(earlier.messages), "\" there?");
   if (has_news && UserConsents(context, options, question)) return absl::OkStatus();
   absl::Status status = KeepAudience(*setup.roster, earlier.audience, query);
+  if (absl::IsFailedPrecondition(status) && !earlier.check.consented.empty()) {
+    return absl::FailedPreconditionError(Concat(MessageOf(status), ". Your consent for ",
+                                                ListOfModels(earlier.check.consented),
+                                                " covers only checks"));
+  }
   if (!status.ok() || !has_news) return status;
   const std::string news =
       Concat("this conversation leaves out the new ", PrintableLine(ListOfModels(change.further)));
