@@ -30,7 +30,7 @@ class MixedCouncil(unittest.TestCase):
             self.assertFalse(models.was_read(GIVEN))
 
             dave.stop()
-            edit(dave.directory / "node.yaml", "fake-3", "another")
+            edit(dave.directory / "node.yaml", models.url_of(3), models.url_of(2))
             dave.start()
             dave.wait_status()
             cluster.wait_linked(cluster.nodes)
