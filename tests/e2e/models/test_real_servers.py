@@ -16,7 +16,7 @@ import urllib.request
 import small_model
 from fake_model import FakeModel, schema_in_prompt, tool_call
 from http_client import get
-from http_cluster import HttpCluster, error_code
+from http_cluster import CHAT, HttpCluster, error_code, events, question
 from ports import free_ports
 from programs import wait_until
 
@@ -126,6 +126,25 @@ class RealServer(unittest.TestCase):
         self.reply(cluster, PICTURE, REPLY, QUESTION)
         self.assertEqual(error_code(cluster.chat("word " * 9_000)[2]), "context_length_exceeded")
 
+    def check_solo(self, model):
+        """The chat grows beyond the size from which a node looks for cuts."""
+        cluster = self.council(answer={"model": model})
+        solo = {"model": "decent-solo:alice", "stream": True, "temperature": 0, "max_tokens": 24}
+        messages, pieces = [], []
+        for sentence in ("The river runs through the old town. ", "这条河流经古老的城镇。") * 3:
+            messages.append(sentence * 25 + "Describe this river.")
+            stream = cluster.call("POST", CHAT, question(*messages, **solo))[2].decode()
+            data = [one["data"] for one in events(stream) if "data" in one]
+            chunks = [json.loads(one) for one in data if one != "[DONE]"]
+            self.assertNotIn("error", chunks[-1])
+            texts = [one["choices"][0]["delta"].get("content") or "" for one in chunks]
+            signed = cluster.proofs(chunks[0]["id"].removeprefix("chatcmpl-"))[0]
+            self.assertEqual("".join(texts), signed["answer"])
+            self.assertEqual(signed["discarded_tokens"], 0)
+            messages.append({"role": "assistant", "content": signed["answer"]})
+            pieces.append(sum(map(bool, texts)))
+        self.assertGreater(max(pieces), 1)
+
 
 class LlamaCpp(RealServer):
     @classmethod
@@ -134,6 +153,9 @@ class LlamaCpp(RealServer):
 
     def test_answers(self):
         self.check_answers("llamacpp/default")
+
+    def test_a_solo_streams_its_signed_text(self):
+        self.check_solo("llamacpp/default")
 
     def test_the_judge_reads_the_previous_step_from_the_cache(self):
         judge = CountedJudge(self.variables["LLAMACPP_BASE_URL"])
@@ -170,6 +192,9 @@ class Ollama(RealServer):
 
     def test_answers(self):
         self.check_answers("ollama/small")
+
+    def test_a_solo_streams_its_signed_text(self):
+        self.check_solo("ollama/small")
 
     def test_no_message_is_dropped_unnoticed(self):
         messages = "word " * 600, REPLY, QUESTION
