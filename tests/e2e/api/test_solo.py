@@ -121,6 +121,8 @@ class Solos(unittest.TestCase):
             resumed.set()
             self.assertEqual(code_of_failure(solo), "too_few_answers")
             self.assertEqual(len(script.calls), 1)
+            report = self.council.ended_round(solo.round)["decent"]
+            self.assertEqual((report["cost_known"], report["usage_known"]), (False, False))
 
     def test_the_budget_asks_again_only_before_text(self):
         solo, script, resumed = self.begin(self.clients[0], 2, " word" * 40_000, {"piece": 5_000})

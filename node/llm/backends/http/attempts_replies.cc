@@ -41,6 +41,9 @@ bool OllamaLacksModel(const OpenAiBackend& options, const WireFormat& format,
   return ollama && error.status == 404 && error.words.starts_with("model ");
 }
 
+// Unknown: the provider bills the text that it has sent, but counts it only at the stream's end.
+constexpr Usage kUsageOfBrokenText{};
+
 // Turns the result of a reply into one that begins with the text that the client has.
 void FitToShownText(const std::string& shown, const RawReply& reply, bool cut_by_budget,
                     std::variant<Completion, ReplyProblem>& cleaned) {
@@ -70,7 +73,10 @@ void Attempts::ReadBroken(const HttpReply& part, bool by_server) {
   if (by_server && !GiveUpDrafts() && IsBlank(part.body)) stream_ = stream_.value_or(true);
   Json body;
   ReadReplyBody(*format_, part.body, body).IgnoreError();
-  if (const TokenCounts tokens = format_->count(body); tokens.prompt && tokens.completion) {
+  const TokenCounts tokens = format_->count(body);
+  if (!shown_.empty()) {
+    Spend(kUsageOfBrokenText);
+  } else if (tokens.prompt && tokens.completion) {
     Spend(BilledUsage(options_, tokens));
   }
   SettleRequest(options_, *format_, sent_, part, body, metered_);
@@ -101,7 +107,9 @@ Attempts::Outcome Attempts::Read(const HttpReply& reply) {
     estimated.prompt = static_cast<uint64_t>(sent_.prompt_tokens);
     usage.cost_micro_usd = BilledUsage(options_, estimated).cost_micro_usd;
   }
-  const bool billed = (tokens.prompt && tokens.completion) || has_output;
+  const bool breaks_text = !shown_.empty() && !has_output;
+  if (breaks_text) usage = kUsageOfBrokenText;
+  const bool billed = (tokens.prompt && tokens.completion) || has_output || breaks_text;
   Spend(billed ? usage : Unbilled());
   SettleRequest(options_, *format_, sent_, reply, body, metered_);
 
