@@ -189,7 +189,7 @@ class Clinic(unittest.TestCase):
         for words in ["-m", "gpt"], ["-m", "decent-2"], ["-m", "decent-merge"], ["Why?"]:
             self.assert_no_call("check", *words, expect=USAGE)
         self.assert_no_call("ask", "-c", "Well?", "-m", "decent-check", expect=USAGE)
-        for text in " \n", "long " * 100_000:
+        for text in " \n", "\ufeff", "long " * 100_000:
             (path / "bad.txt").write_text(text)
             self.assert_no_call("check", QUESTION, "--answer-file", "bad.txt", expect=USAGE)
         self.assert_no_call("check", "--answer-file", "bad.txt", expect=USAGE)

@@ -61,7 +61,10 @@ ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineS
     return RejectCheck(context, ExitCode::kUsage, "--model must be decent, or decent:NAME,NAME");
   }
   if (!request.candidates.empty()) {
-    request.messages.push_back({"assistant", std::exchange(request.candidates, {}).front().text});
+    std::string text = std::exchange(request.candidates, {}).front().text;
+    constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+    if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
+    request.messages.push_back({"assistant", std::move(text)});
     return BuildCheck(context, *setup.roster, request);
   }
   const LastConversation last(setup);
