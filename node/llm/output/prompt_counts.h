@@ -1,4 +1,4 @@
-// What one model's server has shown about its counts of prompt tokens. A low count has three
+// The knowledge about one model server's counts of prompt tokens. A low count has three
 // possible causes: a cut prompt, cached tokens that the server leaves out, or a tokenizer with long
 // tokens. A test with a padded copy of the conversation separates them. Not thread-safe.
 #pragma once

@@ -76,7 +76,7 @@ bool CanHaveHadReceiver(const Roster& roster, const CouncilPlace& place, const J
   return epochs.size() < roster.epoch();
 }
 
-// What a job knows about the council of a run.
+// A job's knowledge about the council of a run.
 enum class Acquaintance : uint8_t {
   kFirstRun,   // the job has asked no council
   kNoRecords,  // a state of release 0.7: each council can be the job's own with new models
