@@ -58,6 +58,22 @@ function(decentd_precompile name)
   target_compile_options(${name} PRIVATE -pthread)
 endfunction()
 
+# decentd_renew_precompiled(name clang): deletes that library's precompiled header if Clang rejects
+# it as outdated. Ninja overlooks an upgraded header, because its package gives it an old time.
+function(decentd_renew_precompiled name clang)
+  if(EXISTS /var/lib/dpkg/status)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS /var/lib/dpkg/status)
+  endif()
+  foreach(suffix gch pch)
+    set(file ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${name}.dir/cmake_pch.hxx.${suffix})
+    execute_process(COMMAND ${clang} -verify-pch ${file} RESULT_VARIABLE rejected
+                    OUTPUT_QUIET ERROR_QUIET)
+    if(rejected)
+      file(REMOVE ${file})
+    endif()
+  endforeach()
+endfunction()
+
 # decentd_use_precompiled(name target ...): the targets must be optimised like that library. GCC
 # otherwise reads the headers again. ccache does not store their units.
 function(decentd_use_precompiled name)
