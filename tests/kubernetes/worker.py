@@ -29,13 +29,14 @@ docker save --output guest/worker/images.tar {IMAGE} {OLD_IMAGE} decentd:pause
 mke2fs -q -t ext4 -O ^has_journal -d guest disk 12G
 mv disk guest/
 """
+# The kubelet and four idle pods almost fill one emulated processor.
 MACHINE = """
 cd guest
 mount --rbind /dev dev
-exec chroot . qemu-system-x86_64 -accel tcg -cpu Nehalem -smp 1 -m 4G -nodefaults -no-reboot \
+exec chroot . qemu-system-x86_64 -accel tcg -cpu Nehalem -smp 2 -m 4G -nodefaults -no-reboot \
   -display none -serial stdio -kernel boot/vmlinuz-* \
   -append 'root=/dev/nvme0n1 rw rootwait init=/worker/guest_init console=ttyS0 \
-    mitigations=off panic=-1' \
+    mitigations=off panic=-1 nvme_core.io_timeout=1800' \
   -drive file=disk,format=raw,if=none,id=disk,cache=unsafe -device nvme,drive=disk,serial=1 \
   -netdev tap,id=net,ifname=guest,script=no,downscript=no -device virtio-net-pci,netdev=net
 """
@@ -87,7 +88,7 @@ def emulated_worker():
 
         def is_ready():
             time.sleep(3)
-            assert machine.poll() is None, plane.logs()
+            assert machine.poll() is None, (folder / "unshare.log").read_text(errors="replace")
             conditions = (c for n in plane.items("nodes") for c in n["status"]["conditions"])
             return any((c["type"], c["status"]) == ("Ready", "True") for c in conditions)
 
