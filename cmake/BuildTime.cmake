@@ -46,6 +46,8 @@ function(decentd_do_not_optimise)
   endforeach()
 endfunction()
 
+set(DECENTD_PACKAGE_LIST /var/lib/dpkg/status)
+
 # decentd_precompile(name header ...): a library that has only these headers and
 # tests/library_headers.h, precompiled.
 function(decentd_precompile name)
@@ -56,22 +58,15 @@ function(decentd_precompile name)
   target_link_libraries(${name} PRIVATE absl::statusor protobuf::libprotobuf
                         nlohmann_json::nlohmann_json)
   target_compile_options(${name} PRIVATE -pthread)
-endfunction()
-
-# decentd_renew_precompiled(name clang): deletes that library's precompiled header if Clang rejects
-# it as outdated. Ninja overlooks an upgraded header, because its package gives it an old time.
-function(decentd_renew_precompiled name clang)
-  if(EXISTS /var/lib/dpkg/status)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS /var/lib/dpkg/status)
+  # After the upgrade of a header or of itself, Clang rejects what it has precompiled. Ninja overlooks
+  # the upgrade, because a package gives its files old times.
+  if(EXISTS ${DECENTD_PACKAGE_LIST})
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${DECENTD_PACKAGE_LIST})
+    file(SHA256 ${DECENTD_PACKAGE_LIST} packages)
+    set(stamp ${CMAKE_CURRENT_BINARY_DIR}/${name}_packages.h)
+    file(CONFIGURE OUTPUT ${stamp} CONTENT "#define DECENTD_PACKAGES \"${packages}\"\n")
+    target_precompile_headers(${name} PRIVATE ${stamp})
   endif()
-  foreach(suffix gch pch)
-    set(file ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${name}.dir/cmake_pch.hxx.${suffix})
-    execute_process(COMMAND ${clang} -verify-pch ${file} RESULT_VARIABLE rejected
-                    OUTPUT_QUIET ERROR_QUIET)
-    if(rejected)
-      file(REMOVE ${file})
-    endif()
-  endforeach()
 endfunction()
 
 # decentd_use_precompiled(name target ...): the targets must be optimised like that library. GCC

@@ -13,7 +13,6 @@ if(CMAKE_UNITY_BUILD AND CMAKE_BUILD_TYPE MATCHES "^(Release|None)$")
   if(CLANG_PROGRAM AND CMAKE_CXX_COMPILER STREQUAL "/usr/bin/c++" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     set_target_properties(test_headers PROPERTIES
                           CXX_COMPILER_LAUNCHER ${CMAKE_CURRENT_SOURCE_DIR}/clang_in_place_of)
-    decentd_renew_precompiled(test_headers ${CLANG_PROGRAM})
   endif()
 endif()
 

@@ -11,37 +11,41 @@ PROJECT = f"""
 cmake_minimum_required(VERSION 3.25)
 project(small CXX)
 include("{ROOT}/cmake/BuildTime.cmake")
+set(DECENTD_PACKAGE_LIST ${{PROJECT_SOURCE_DIR}}/packages)
+foreach(library absl::statusor protobuf::libprotobuf nlohmann_json::nlohmann_json)
+  add_library(${{library}} INTERFACE IMPORTED)
+endforeach()
+decentd_precompile(headers)
 add_executable(program main.cc)
-target_include_directories(program SYSTEM PRIVATE include)
-target_precompile_headers(program PRIVATE <library.h>)
-decentd_renew_precompiled(program clang++-16)
+decentd_use_precompiled(headers program)
 """
 
 
 class Precompiled(unittest.TestCase):
     def install(self, folder, version):
         """Like dpkg, which keeps the time at which the package was made."""
-        header = folder / "include/library.h"
+        header = folder / "tests/library_headers.h"
         header.write_text(f"const int kVersion = {version};\n")
         os.utime(header, (1_000_000 + version,) * 2)
+        (folder / "packages").write_text(f"library {version}\n")
 
     def check_upgrade(self, *options):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (folder / "include").mkdir()
+        (folder / "tests").mkdir()
         (folder / "CMakeLists.txt").write_text(PROJECT)
         (folder / "main.cc").write_text("int main() { return kVersion; }\n")
         program = folder / "build/program"
 
-        def build():
+        def configure_and_build():
             subprocess.run(["cmake", "-GNinja", "-Bbuild", *options], cwd=folder, check=True)
             subprocess.run(["ninja", "-Cbuild"], cwd=folder, check=True)
             return program.stat().st_mtime_ns
 
         self.install(folder, 1)
-        self.assertEqual(build(), build(), "an unchanged header was compiled again")
+        first_build = configure_and_build()
+        self.assertEqual(configure_and_build(), first_build, "nothing has changed")
         self.install(folder, 2)
-        (folder / "main.cc").touch()
-        build()
+        subprocess.run(["ninja", "-Cbuild"], cwd=folder, check=True)
         self.assertEqual(subprocess.call(program), 2)
 
     def test_with_clang(self):

@@ -14,9 +14,6 @@ if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
     target_link_options(decentd PRIVATE -fuse-ld=mold)
   endif()
   decentd_precompile(sanitized_headers)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    decentd_renew_precompiled(sanitized_headers ${CMAKE_CXX_COMPILER})
-  endif()
   decentd_use_precompiled(sanitized_headers fuzz aggregate api client codec compat config core council
     crypto daemon daemon_models documents history http json llm metrics process proof report runtime
     spending storage text transport)
