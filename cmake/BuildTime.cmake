@@ -54,12 +54,9 @@ function(decentd_precompile name)
   set(empty ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
   file(CONFIGURE OUTPUT ${empty} CONTENT "")
   add_library(${name} OBJECT EXCLUDE_FROM_ALL ${empty})
-  target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/tests/library_headers.h ${ARGN})
-  target_link_libraries(${name} PRIVATE absl::statusor protobuf::libprotobuf
-                        nlohmann_json::nlohmann_json)
-  target_compile_options(${name} PRIVATE -pthread)
   # After the upgrade of a header or of itself, Clang rejects what it has precompiled. Ninja overlooks
-  # the upgrade, because a package gives its files old times.
+  # the upgrade, because a package gives its files old times. This header comes first, because CMake
+  # gives the list of headers the time of its first one.
   if(EXISTS ${DECENTD_PACKAGE_LIST})
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${DECENTD_PACKAGE_LIST})
     file(SHA256 ${DECENTD_PACKAGE_LIST} packages)
@@ -67,6 +64,10 @@ function(decentd_precompile name)
     file(CONFIGURE OUTPUT ${stamp} CONTENT "#define DECENTD_PACKAGES \"${packages}\"\n")
     target_precompile_headers(${name} PRIVATE ${stamp})
   endif()
+  target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/tests/library_headers.h ${ARGN})
+  target_link_libraries(${name} PRIVATE absl::statusor protobuf::libprotobuf
+                        nlohmann_json::nlohmann_json)
+  target_compile_options(${name} PRIVATE -pthread)
 endfunction()
 
 # decentd_use_precompiled(name target ...): the targets must be optimised like that library. GCC
