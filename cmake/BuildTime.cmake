@@ -54,9 +54,9 @@ function(decentd_precompile name)
   set(empty ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
   file(CONFIGURE OUTPUT ${empty} CONTENT "")
   add_library(${name} OBJECT EXCLUDE_FROM_ALL ${empty})
-  # After the upgrade of a header or of itself, Clang rejects what it has precompiled. Ninja overlooks
-  # the upgrade, because a package gives its files old times. This header comes first, because CMake
-  # gives the list of headers the time of its first one.
+  # Clang rejects a precompiled header after a library's upgrade. Ninja overlooks the upgrade, because
+  # a package gives its files old times. So a stamp changes with the installed packages. It comes
+  # first, because CMake copies the first header's time to the file that lists all of them.
   if(EXISTS ${DECENTD_PACKAGE_LIST})
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${DECENTD_PACKAGE_LIST})
     file(SHA256 ${DECENTD_PACKAGE_LIST} packages)
