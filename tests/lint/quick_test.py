@@ -66,7 +66,7 @@ class Quick(ProjectTest):
         calls = self.run_script("--release")[1]
         self.assertCountEqual(self.selected_by(calls), listed_tests())
         folders = [call[-1].rpartition("/")[2] for call in calls if "open-tests" in call]
-        self.assertEqual(folders, ["release", "release", "optimised", "optimised"])
+        self.assertEqual(folders, ["release"] * 3 + ["optimised"] * 2)
 
     def test_its_packages_have_no_browser_go_or_linter(self):
         packages = subprocess.check_output([ROOT / "deploy/deps.sh", "--list", "quick"], text=True)
