@@ -1,5 +1,6 @@
 """Lists the flags, JSON fields and metrics of a release, as one line for each."""
 
+import functools
 import json
 import pathlib
 import re
@@ -54,6 +55,7 @@ UNSTEADY = {
 }
 
 
+@functools.cache
 def flags(release, name, *command):
     text = release.run(*command, "--help", name=name).stdout
     lines = {" ".join(["flag", name, *command, flag]) for flag in flags_in(text)}
