@@ -214,6 +214,24 @@ class Clinic(unittest.TestCase):
         self.models.recover()
         self.assert_no_call(*gate, expect=ERROR)
 
+    def test_a_script_checks_no_conversation_that_a_person_has_had_meanwhile(self):
+        gate = "check", "-q", "-m", "decent"
+        for flags in [], ["--detach"]:
+            own = self.home.json("ask", "-m", "llama", "Public?")["round_id"]
+            self.models.requests.clear()
+            self.terminal("ask", "-m", "llama", "Private?", *flags).finish()
+            self.home.run(*gate, expect=ERROR)
+            self.assertEqual({node for node, _ in self.models.requests}, {0})
+        self.home.run(*gate, own)
+        self.assertNotIn("Private?", json.dumps(self.models.last_bodies[1, ANSWER]))
+
+    def test_a_script_on_a_terminal_can_have_a_shell_for_each_command(self):
+        (self.home.path / "ask.sh").write_text('"$1" ask -q -m llama Why?; exit')
+        (self.home.path / "check.sh").write_text('"$1" check -q -m decent; exit')
+        command = ["sh", "-c", 'sh ask.sh "$0" && sh check.sh "$0"', self.home.decentctl]
+        with Terminal(command, self.home.variables, self.home.path) as script:
+            self.assertEqual(script.finish().status, OK)
+
     def test_a_late_answer_is_checked_only_if_its_question_was_the_last(self):
         self.home.run("ask", "-m", "llama", QUESTION, "--detach")
         self.check("-m", "decent")
@@ -241,7 +259,7 @@ class Clinic(unittest.TestCase):
 
     def test_the_whole_council_s_answer_needs_no_consent_and_gets_no_offer(self):
         self.assertNotIn(" check", self.terminal("ask", QUESTION).finish().text)
-        self.assertEqual(self.check("-q").stdout, "confirmed\n")
+        self.assertRegex(self.terminal("check").finish().text, r"(?m)^\S\S confirmed")
         self.assertEqual(len(self.follow()[0]), 6)
 
     def test_an_interrupted_or_failed_check_loses_nothing(self):
@@ -255,7 +273,9 @@ class Clinic(unittest.TestCase):
         self.models.release()
         for node in range(3):
             self.models.fail(node, JUDGE, "no credit")
-        self.assertRegex(self.check(expect=FAILED).stdout, r"(?s)not checked.*no credit")
+        shown = self.terminal("check").finish()
+        self.assertEqual(shown.status, FAILED)
+        self.assertRegex(shown.text, r"(?s)not checked.*no\s+credit")
         self.models.recover()
         calls, texts = self.follow()
         self.assertEqual({node for node, _ in calls}, {0})

@@ -70,6 +70,7 @@ class User:
         self.checked = set()  # the first markers of conversations; a second check needs a flag
         self.last = self.judges = None
         self.is_last_stored = True  # the last `ask` has stored its answer
+        self.is_of_terminal = False  # a person has checked since then
         self.table, self.clone = Job(), Job()
         self.answered = {}  # by marker of the table: the providers of each of its rounds
         self.has_flags = "--add" in home.run("up", "--help").stdout  # release 0.5 lacks them
@@ -195,6 +196,7 @@ class User:
         marker = self.text(receivers)
         done = self.home.run("ask", marker, "--json", "--wait-for-all", *options, expect=None)
         self.last, self.is_last_stored = None, done.returncode == 0
+        self.is_of_terminal = False
         if done.returncode == 0:
             self.check_arrival(marker, receivers)
             self.last = Conversation(marker, receivers)
@@ -221,7 +223,7 @@ class User:
         marker = self.text(receivers)
         options = ["-m", "decent"] * consents
         self.home.run("ask", "-c", marker, "--wait-for-all", *options, expect=None)
-        self.is_last_stored = bool(receivers)
+        self.is_last_stored, self.is_of_terminal = bool(receivers), False
         if receivers:
             last.markers.append(marker)
             last.receivers, last.is_checkable, last.is_checked = receivers, True, False
@@ -236,15 +238,18 @@ class User:
         is_due = not last.is_checked or way == "flag"
         is_possible = last.is_checkable and is_due and len(present) > 1
         further = present - last.receivers - last.checkers
-        runs = is_possible and self.is_last_stored and (not further or way in ("flag", "y"))
+        is_script = way in ("script", "flag")
+        is_meant = self.is_last_stored and not (is_script and self.is_of_terminal)
+        runs = is_possible and is_meant and (not further or way in ("flag", "y"))
         if runs:
+            self.is_of_terminal = not is_script
             last.checkers |= further
             last.is_checked = True
             self.checked.add(last.markers[0])
             for marker in last.markers:
                 self.allowed[marker] |= present
         words = ["check", "--wait-for-all", *["-m", "decent"] * (way == "flag")]
-        if way in ("script", "flag"):
+        if is_script:
             status = self.home.run(*words, expect=None).returncode
         else:
             command = [self.home.decentctl, *words]

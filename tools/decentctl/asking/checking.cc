@@ -50,7 +50,7 @@ ExitCode ObtainConsent(const Context& context, const AskOptions& options, const 
     return ExitCode::kOk;
   }
   return RejectCheck(context, ExitCode::kError,
-                     Concat("this conversation has not gone to ", models,
+                     Concat("you have not agreed to send this conversation to ", models,
                             "; to send it there, add -m decent, or choose --members NAME,NAME"));
 }
 
@@ -127,6 +127,8 @@ ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineS
     return BuildCheck(context, *setup.roster, request);
   }
   const LastConversation last(setup);
+  // A wait for the last answer stores it for this terminal.
+  const bool was_foreign = last.IsOfOtherTerminal();
   ConversationOrExit found = ConversationToCheck(context, options, setup, deadline);
   if (const auto* code = std::get_if<ExitCode>(&found)) return *code;
   checked = std::get<EarlierConversation>(std::move(found));
@@ -152,6 +154,12 @@ ExitCode PrepareCheck(const Context& context, const AskOptions& options, OnlineS
   MarkMembersOfCheck(*setup.roster, checked->needs_choice ? Audience() : checked->audience,
                      request);
 
+  // The consent of a script is meant for its own question.
+  if (!options.check_id && !IsRunByPerson(options) && (was_foreign || last.IsOfOtherTerminal())) {
+    return RejectCheck(context, ExitCode::kError,
+                       "the latest conversation comes from another terminal; name the answer's "
+                       "id, which 'ask --id-file FILE' writes");
+  }
   const std::string title = TitleOf(checked->messages);
   const bool unanswered = !options.check_id && !last.HasLastQuestion();
   if (unanswered) {

@@ -30,6 +30,8 @@ constexpr const char* kEndingsOfPlace[] = {kUnansweredEnding, kChoiceEnding, kSt
                                            kConversationEnding};
 // Not among these endings, because it must not change the place that --continue reads.
 constexpr char kUnsentEnding[] = ".bundle.unsent";
+// Only the latest place has it.
+constexpr char kTerminalEnding[] = ".bundle.terminal";
 constexpr std::chrono::days kLifeOfForeignTerminal{30};
 
 std::vector<std::string> PlacesOfCommand() {
@@ -37,6 +39,9 @@ std::vector<std::string> PlacesOfCommand() {
   if (terminal.empty()) return {kLatestPlace};
   return {Concat(kTerminalPlace, terminal), kLatestPlace};
 }
+
+// Unlike TerminalId, it stays the same if a program such as make starts a shell for each command.
+std::string SessionOfCommand() { return Concat(getsid(0)); }
 
 // An empty file also fits on a full disk. Returns whether the file is new.
 bool CreateEmptyMark(const std::string& file) {
@@ -191,6 +196,7 @@ absl::Status LastConversation::Amend(const std::string& bytes) const {
 
 absl::Status LastConversation::Write(const char* ending, const std::string& bytes) const {
   if (folder_.empty()) return absl::NotFoundError("found no home folder");
+  MarkTerminal();
   absl::Status status = MakeFolders(folder_);
   for (const std::string& place : places_) {
     if (status.ok()) status = ReplaceFile(FileOf(place, ending), bytes, 0600);
@@ -228,6 +234,7 @@ void LastConversation::SetMark(const char* ending, const std::optional<std::stri
 }
 
 void LastConversation::MarkUnanswered(const std::optional<RoundId>& round) const {
+  MarkTerminal();
   SetMark(kUnansweredEnding, round ? round->Hex() : "");
 }
 
@@ -266,6 +273,7 @@ void LastConversation::MarkUnsent() {
 
 void LastConversation::UnmarkUnsent() const {
   if (folder_.empty()) return;
+  if (places_.front() == kLatestPlace) SetMark(kTerminalEnding, std::nullopt);
   SetMark(kUnsentEnding, std::nullopt);
   for (const std::string& file : std::exchange(UnsentMarksOfProcess(), {})) unlink(file.c_str());
 }
@@ -275,6 +283,19 @@ bool LastConversation::HasLastQuestion() const {
   if (access(folder_.c_str(), W_OK) != 0) return false;
   return !HasUnanswered() && UnansweredChoice().empty() && !up::Exists(MarkFile(kUnsentEnding)) &&
          !up::Exists(FileOf(places_.front(), kUnsentEnding));
+}
+
+void LastConversation::MarkTerminal() const {
+  if (places_.front() == kLatestPlace || folder_.empty() || !MakeFolders(folder_).ok()) return;
+  const std::string mark = FileOf(kLatestPlace, kTerminalEnding);
+  if (ReadTextFile(mark).value_or("") == SessionOfCommand()) return;
+  if (!ReplaceFile(mark, SessionOfCommand(), 0600).ok()) CreateEmptyMark(mark);
+}
+
+bool LastConversation::IsOfOtherTerminal() const {
+  if (!ConversationFile().starts_with(FileOf(kLatestPlace, ""))) return false;
+  const absl::StatusOr<std::string> session = ReadTextFile(FileOf(kLatestPlace, kTerminalEnding));
+  return session.ok() && *session != SessionOfCommand();
 }
 
 }  // namespace decentd

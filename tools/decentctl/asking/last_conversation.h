@@ -53,6 +53,9 @@ class LastConversation {
   void UnmarkUnsent() const;
   // False if the last question has failed, or was not stored. The conversation is then older.
   bool HasLastQuestion() const;
+  // Whether Load reads the latest place, and another terminal has written there since the last
+  // question without a terminal.
+  bool IsOfOtherTerminal() const;
 
  private:
   // Empty without a folder.
@@ -63,6 +66,7 @@ class LastConversation {
   absl::Status Write(const char* ending, const std::string& bytes) const;
   std::string MarkFile(const char* ending) const;
   void SetMark(const char* ending, const std::optional<std::string>& text) const;
+  void MarkTerminal() const;
   void ForgetClosedTerminals() const;
 
   std::filesystem::path folder_;
