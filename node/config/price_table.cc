@@ -316,7 +316,7 @@ const PriceTable& ListPrices() {
     {"xai", "grok-build-latest", {4, 12, 0.6, 4, 200000, 0}},
   };
   // clang-format on
-  static constexpr PriceTable kTable{"2027-01-02", "genai-prices 0.4.2 and litellm 1.115.1", kRows};
+  static constexpr PriceTable kTable{"2027-01-03", "genai-prices 0.4.2 and litellm 1.115.1", kRows};
   return kTable;
 }
 
