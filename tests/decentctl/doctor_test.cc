@@ -206,6 +206,19 @@ TEST(CheckMembers, FindsThoseThatDoNotCountAndThoseThatAreSlow) {
   EXPECT_THAT(findings[1].subject, HasSubstr("carol"));
 }
 
+TEST(CheckMembers, ComparesWorkersWithWorkersAndJudgesWithJudges) {
+  NodeStatus status;
+  for (const double ms : {9'000, 10'000, 11'000}) {
+    status.members.push_back({"worker", ms, std::nullopt, 0, std::nullopt});
+    status.members.push_back({"judge", std::nullopt, ms / 4, std::nullopt, 0});
+  }
+  EXPECT_EQ(CheckMembers(status, Invocation()).size(), 0u);
+  status.members.back().sheet_ms = 9'000;
+  const Findings findings = CheckMembers(status, Invocation());
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_THAT(findings[0].subject, HasSubstr("judge"));
+}
+
 TEST(CheckMembers, OffersTheRemovalOnlyToTheOwnerOfAllMembers) {
   NodeStatus status;
   status.name = "alice";

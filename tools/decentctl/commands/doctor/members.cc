@@ -1,6 +1,7 @@
 #include "tools/decentctl/commands/doctor/members.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -36,13 +37,14 @@ std::string RepairOf(AbstainCause cause) {
   }
 }
 
-// The time after which half of the members have answered and scored.
-double MedianPace(const std::vector<MemberPace>& members) {
+// The median time for the phases in which `member` delivers. REQUIRES: it is one of `members`.
+double MedianPace(const std::vector<MemberPace>& members, const MemberPace& member) {
   std::vector<double> times;
   for (const MemberPace& one : members) {
-    if (one.answer_ms && one.sheet_ms) times.push_back(*one.answer_ms + *one.sheet_ms);
+    const std::optional<double> answer_ms = member.answer_ms ? one.answer_ms : 0.0;
+    const std::optional<double> sheet_ms = member.sheet_ms ? one.sheet_ms : 0.0;
+    if (answer_ms && sheet_ms) times.push_back(*answer_ms + *sheet_ms);
   }
-  if (times.empty()) return 0;
   std::ranges::nth_element(times, times.begin() + (times.size() - 1) / 2);
   return times[(times.size() - 1) / 2];
 }
@@ -102,7 +104,6 @@ Findings CheckMembers(const NodeStatus& status, const Invocation& invocation,
                       const MemberNames& names, bool owns_all) {
   constexpr double kOften = 0.2, kMuchSlower = 3, kNoticeableMs = 2'000;
   Findings findings;
-  const double median = MedianPace(status.members);
   for (const MemberPace& member : status.members) {
     const bool votes = member.not_voting_because.empty();
     // The link, or this node itself, has a finding of its own.
@@ -150,8 +151,10 @@ Findings CheckMembers(const NodeStatus& status, const Invocation& invocation,
       continue;
     }
     const double time = member.answer_ms.value_or(0) + member.sheet_ms.value_or(0);
+    const double median = MedianPace(status.members, member);
     if (time > std::max(kMuchSlower * median, median + kNoticeableMs)) {
-      warn(absl::StrFormat("each round waits for it: it needs %.1f s, half of the members %.1f s",
+      warn(absl::StrFormat("each round waits for it: it needs %.1f s, half of the members %.1f s "
+                           "for the same work",
                            time / 1000, median / 1000),
            "use a faster model, or reduce its reasoning effort");
     }
