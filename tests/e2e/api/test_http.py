@@ -3,9 +3,11 @@
 import json
 import unittest
 
+from exit_statuses import UNREACHABLE
 from fake_model import FakeModel
+from hook_events import event
 from http_cluster import CHAT, HttpCluster, error_code, events, question
-from programs import wait_until
+from programs import decentctl, wait_until
 from shared_cluster import SharedCluster
 
 PAGE = "https://chat.example"  # the origin of a web page
@@ -231,7 +233,7 @@ class Http(SharedCluster):
 class Readiness(unittest.TestCase):
     def test_a_node_is_ready_if_it_reaches_as_many_nodes_as_a_round_needs(self):
         # Of 6 nodes, a round needs 5, and 4 are a quorum. The sixth node never starts.
-        with FakeModel() as models, HttpCluster(models, n=6) as cluster:
+        with FakeModel() as models, HttpCluster(models, n=6, majority=True) as cluster:
             cluster.start(cluster.nodes[:5])
             node = cluster.call("GET", "/v1/nodes")[2]["node"]
             self.assertEqual((node["reachable"], node["needed"], node["quorum"]), (5, 5, 4))
@@ -241,6 +243,20 @@ class Readiness(unittest.TestCase):
             cluster.nodes[4].stop()
             cluster.wait_reachable(4, cluster.nodes[:1])
             wait_until(lambda: cluster.call("GET", "/readyz")[0] == 503, "alice is not ready")
+
+            # The four members that remain could answer and judge, but they cannot agree.
+            at = cluster.at(cluster.nodes[0])
+            with self.subTest("status"):
+                self.assertRegex(decentctl("status", *at).stdout, r"4 of 6 .*\b5\b")
+            with self.subTest("hook"):
+                probe = json.dumps(event(decentctl_probe=True))
+                ruling = json.loads(decentctl("hook", "--allow-missing", *at, input=probe).stdout)
+                self.assertEqual(ruling["hookSpecificOutput"]["permissionDecision"], "ask")
+            with self.subTest("batch"):
+                table = cluster.directory / "rows.csv"
+                table.write_text("text\nA row\n")
+                # The command ends long before its --timeout.
+                decentctl("batch", table, "--prompt", "{text}", *at, expect=UNREACHABLE)
 
 
 if __name__ == "__main__":

@@ -66,7 +66,7 @@ Ruling AnswerProbe(const HookOptions& options) {
   if (node.cluster_id != setup->roster->cluster_id()) {
     return Unchecked(status->url + " has another roster than client.yaml");
   }
-  if (node.reachable < (options.allow_missing ? node.quorum : node.n)) {
+  if (node.reachable < (options.allow_missing ? node.n - node.f : node.n)) {
     return Unchecked(Concat("only ", node.reachable, " of ", node.n, " nodes are reachable"));
   }
   const std::string left_out = LeftOutJudges(*setup->roster, *judges);

@@ -76,13 +76,14 @@ std::string WhyNoRoundEnds(const CouncilClients& nodes, const Roster& panels,
       continue;
     }
     if (!status.ok()) return "";
-    if (status->reachable >= status->quorum) {
+    const int needed = status->n - status->f;
+    if (status->reachable >= needed) {
       cause = StoppedRoles(*status, panels);
       if (cause.empty()) return "";
       continue;
     }
     cause = Concat("only ", status->reachable, " of ", status->n, " nodes vote, and a round needs ",
-                   status->quorum, "; see 'decentctl status'");
+                   needed, "; see 'decentctl status'");
   }
   if (!cause.empty()) return cause;
   return up::WithAdviceToStart("no node is reachable: " + JoinReasons(silent), invocation);

@@ -86,9 +86,11 @@ Json ClaimsAsJson(const RosterStanding& standing) {
 }
 
 std::string DescribeReach(const NodeStatus& s) {
-  return absl::StrCat(s.reachable, " of ", s.n, " nodes reachable, quorum ", s.quorum, ", up to ",
-                      s.f, " may be faulty",
-                      s.reachable < s.n - s.f ? "; rounds wait for more nodes" : "", "\n");
+  const int needed = s.n - s.f;
+  return absl::StrCat(s.reachable, " of ", s.n, " nodes reachable, quorum ", s.quorum,
+                      needed == s.quorum ? "" : absl::StrCat(" to sign and ", needed, " to vote"),
+                      ", up to ", s.f, " may be faulty",
+                      s.reachable < needed ? "; rounds wait for more nodes" : "", "\n");
 }
 
 std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& problems,
