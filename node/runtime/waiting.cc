@@ -171,7 +171,7 @@ void Waiting::OnNotice(const PhaseProgress& progress, const Notice& notice, int6
   // Without a start, a phase changes no credit or estimate.
   if (notice.type == Type::kPhaseStarted && !progress.wait_for_all) wait.started_ms = now_ms;
   if (notice.type == Type::kPhaseClosed) OnEnded(progress, notice.closed, wait, now_ms);
-  if (notice.abstained && limits_all_waits()) wait.abstained.Add(*notice.node);
+  if (notice.abstained) wait.abstained.Add(*notice.node);
   if (notice.type == Type::kAnswerReceived || notice.type == Type::kSheetReceived) {
     wait.received_ms[*notice.node] = now_ms;
   }
@@ -179,7 +179,8 @@ void Waiting::OnNotice(const PhaseProgress& progress, const Notice& notice, int6
   if (!wait.started_ms) return;
   const int64_t gate_ms = wait.gate_ms.value_or(now_ms);
   Member& member = members_[notice.node->value];
-  if (!wait.abstained.Has(*notice.node)) {
+  const bool abstained = wait.abstained.Has(*notice.node);
+  if (!abstained || !limits_all_waits()) {
     const WaitLimits so_far{.phase_ms = static_cast<double>(now_ms - *wait.started_ms)};
     member.patience.OnDelivery(progress.phase, static_cast<double>(now_ms - gate_ms),
                                wait.gate_ms ? wait.limits : so_far);
@@ -193,7 +194,7 @@ void Waiting::OnNotice(const PhaseProgress& progress, const Notice& notice, int6
   }
   const int64_t received_ms = wait.received_ms.try_emplace(*notice.node, now_ms).first->second;
   // A late or restarted node can hold a proposal before its own phase starts.
-  if (received_ms >= *wait.started_ms) {
+  if (!abstained && received_ms >= *wait.started_ms) {
     member.statistics[phase].AddTime(static_cast<double>(received_ms - *wait.started_ms));
   }
   wait.allowed_ms.erase(*notice.node);

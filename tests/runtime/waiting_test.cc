@@ -94,6 +94,18 @@ TEST_F(WaitingTest, BothPhasesShareOneMaximum) {
   EXPECT_EQ(waiting_.EndMs(first_, Phase::kSheet, Members({3}), 22'000), 32'000);
 }
 
+TEST_F(WaitingTest, AnAbstentionDoesNotChangeTheUsualTime) {
+  const NodeIndex member{3};
+  waiting_.OnStarted(first_, Phase::kAnswer, 0);
+  waiting_.OnDelivery(first_, Phase::kAnswer, member, 800);
+  waiting_.OnStarted(second_, Phase::kAnswer, 1'000);
+  waiting_.OnNotice({second_, Phase::kAnswer},
+                    {.type = Notice::Type::kAnswerReceived, .node = member, .abstained = true},
+                    1'001);
+  waiting_.OnDelivery(second_, Phase::kAnswer, member, 1'002);
+  EXPECT_EQ(waiting_.PaceOf(member).answer_ms, 800);
+}
+
 TEST_F(WaitingTest, EachWaitEndsOnce) {
   using Ended = std::vector<std::pair<RoundId, Phase>>;
   waiting_.Update({.round = first_, .phase = Phase::kSheet, .awaited = Members({3})}, 1'000);
