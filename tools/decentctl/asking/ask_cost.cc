@@ -136,6 +136,10 @@ std::string EstimatedPrice(const OnlineSetup& setup, const Query& query) {
                 AsksPlan(setup, query) ? " and calls in your plan" : "");
 }
 
+std::string SumOn(const Screen& screen, double usd) {
+  return screen.terminal ? FormatUsd(usd) : absl::StrFormat("%.4f USD", usd);
+}
+
 void WarnOfNodes(const Context& context, const std::set<std::string>& warnings) {
   for (const std::string& warning : warnings) context.Warn(Shorten(PrintableLine(warning), 1000));
 }

@@ -1,5 +1,7 @@
 #include "tools/decentctl/review/session.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <optional>
 #include <set>
@@ -171,7 +173,7 @@ class ReviewSession {
     context_.err << "Estimate: " << rounds << " rounds"
                  << (cost.total_tokens > 0 ? absl::StrFormat(", %.0f tokens", *cost.total_tokens)
                                            : "")
-                 << (cost.usd > 0 ? absl::StrFormat(", %.4f USD", *cost.usd) : "")
+                 << (cost.usd > 0 ? ", " + SumOn(Screen::Of(STDERR_FILENO), *cost.usd) : "")
                  << ". Ctrl-C stops the review.\n";
   }
 
