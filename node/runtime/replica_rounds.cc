@@ -179,9 +179,10 @@ void Replica::CallModels(OpenRound& open, const Effects& effects) {
     // The last message of a check could change the answer's language, and would miss the cache.
     const std::shared_ptr<const Conversation> conversation =
         IsCheck(*round.query()) ? WithoutLastMessage(*round.query()) : round.query().shared();
+    const bool is_alone = round.query()->members.size() == 1 || round.roster().n() == 1;
     out_.Call(action::StartAnswer{
         {round.id(), conversation, ScheduleOf(open, Phase::kAnswer), /*on_text=*/{},
-         /*solo=*/round.query()->members.size() == 1, /*firm=*/IsSolo(*round.query())},
+         /*solo=*/is_alone, /*firm=*/IsSolo(*round.query())},
         open.allowed.answer});
   }
   for (NodeIndex author : effects.prepare) {

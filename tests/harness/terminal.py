@@ -94,6 +94,10 @@ class Terminal:
     def shown(self):
         return Shown(self._process.poll(), self._output.decode(), self._columns)
 
+    @property
+    def echoes(self):
+        return bool(termios.tcgetattr(self._ours)[3] & termios.ECHO)
+
     def type(self, keys):
         os.write(self._ours, keys.encode())
 

@@ -142,12 +142,19 @@ class Waiting(unittest.TestCase):
         terminal.type("\x03")
         shown = terminal.finish()
         self.assertEqual(shown.status, -signal.SIGINT)
+        self.assertNotIn("^C", shown.raw)
+        self.assertTrue(terminal.echoes)
         self.release()
         return shown
 
     def stored(self):
         state = self.home.path / self._testMethodName
         return b"".join(one.read_bytes() for one in state.rglob("*") if one.is_file())
+
+    def test_the_summary_of_up_leads_to_a_solo_and_its_check(self):
+        summary = self.home.run("up", "--no-test").stdout
+        self.assertRegex(summary, rf"Chat +http://127.0.0.1:{self.home.base + 301}/")
+        self.assertRegex(summary, r"(?s)decentctl ask -m .*decentctl check")
 
     def test_a_solo_s_words_appear_once_and_stay(self):
         paragraphs = [f"Paragraph {i}. {'It has many words. ' * 6}End {i}." for i in range(40)]
@@ -186,14 +193,14 @@ class Waiting(unittest.TestCase):
         self.bob.before_word = break_once
         self.bob.answer_with(1, "One two three four five.")
         self.bob.pause_stream(1, 0)
-        terminal = self.start("-m", "fake-1", "Second?")
+        terminal = self.start("-m", "fake-1", "Second?", columns=44)
         terminal.picture(lambda shown: re.match(r"(?![012]\.)[\d.]+ s  thinking", shown.text))
         self.bob.pause_stream(1, 4)
         terminal.words("One two")
         self.release()
         shown = terminal.finish()
         self.assertNotIn("overload", shown.raw)
-        frames = r"^┌.*\nOne two three four\n└.*withdrawn\n.+\n┌.*\nOne two three four five.\n└"
+        frames = r"^┌.*\nOne two three four\n└.*withdrawn\n[^…]+┌.*\nOne two three four five.\n└"
         self.assertRegex(shown.text, frames)
         self.assertEqual(self.conversation("-c", "Third?")[1], "One two three four five.")
 
@@ -359,6 +366,61 @@ class Waiting(unittest.TestCase):
         self.assertIn("signatures ok", terminal.finish().text)
         self.assertEqual(len(self.alice.last_question["messages"]), 5)
         self.home.run("verify", first)  # status 0 needs a trusted roster
+
+
+class OneModel(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        owner = types.SimpleNamespace(
+            addCleanup=cls.addClassCleanup, enterContext=cls.enterClassContext
+        )
+        cls.home = Home(owner)
+        cls.home.up("openai/gpt-5", "--no-test", "--budget=5")
+        cls.model = cls.home.servers[0]
+
+    def setUp(self):
+        self.model.reset()
+
+    def start(self, *arguments):
+        command = [self.home.decentctl, *arguments]
+        return self.enterContext(Terminal(command, self.home.variables, self.home.path, 80, ROWS))
+
+    def test_its_answer_grows_as_a_solo_s_does(self):
+        self.model.answer_with(0, "\n\n".join(f"Paragraph {i}. End {i}." for i in range(40)))
+        self.model.fail(0, ANSWER, "an overload", status=503)
+        self.model.hold(0, JUDGE)
+        terminal = self.start("ask", "Why?")
+        terminal.picture(showing("an overload"))
+        self.model.recover()
+        terminal.until(showing("End 0.", "End 39."))  # before the scores
+        self.model.release()
+        shown = terminal.finish()
+        self.assertEqual(shown.status, 0)
+        self.assertEqual(re.findall(r"End (\d+)", shown.raw), list(map(str, range(40))))
+
+    def test_a_stop_names_the_call_that_continues(self):
+        self.model.answer_with(0, "One two three four five.")
+        self.model.pause_stream(0, 4)
+        self.addCleanup(self.model.release)
+
+        def continues():
+            terminal = self.start("ask", "Why?")
+            terminal.words("One two")
+            terminal.type("\x03")
+            return "background" in terminal.finish().text
+
+        # Streams continue once the stopped ones have reserved a tenth of the budget.
+        self.assertFalse(continues())
+        self.assertTrue(any(continues() for _ in range(4)))
+
+    def test_only_a_terminal_gets_short_sums(self):
+        (self.home.path / "rows.csv").write_text("text\n" + "".join(f"{i}\n" for i in range(300)))
+        batch = "batch", "rows.csv", "--prompt", "Is {text} even?", "--estimate"
+        piped = re.findall(r"(\d+\.\d{4}) USD", self.home.run(*batch).stdout)
+        shown = re.findall(r"\$(\d+\.\d\d|0\.0+[1-9]\d)\b", self.start(*batch).finish().raw)
+        self.assertTrue(piped)
+        for exact, short in zip(piped, shown, strict=True):
+            self.assertAlmostEqual(float(short) / float(exact), 1, delta=0.06)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 #include "tools/decentctl/asking/asking.h"
 
+#include <termios.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -85,10 +86,36 @@ ExitCode ExitCodeOfCheck(CheckOutcome outcome, const std::string& fail_on) {
 }
 
 // Such a round's one answer is final, so its words can stay where they appear.
-bool AsksOneMemberOnce(const Query& query) {
-  return query.members.size() == 1 && query.candidates.empty() && !query.parent &&
+bool AsksOneMemberOnce(const Roster* roster, const Query& query) {
+  const bool has_one_member = query.members.size() == 1 || (roster != nullptr && roster->n() == 1);
+  return has_one_member && query.candidates.empty() && !query.parent &&
          (query.policy.empty() || IsSolo(query));
 }
+
+// Turns the terminal's echo off, so that typed keys and "^C" stay out of a growing text. If a
+// signal ends or stops the program, the shell restores the echo.
+class HiddenTyping {
+ public:
+  HiddenTyping() : was_shown_(SetEcho(false)) {}
+  ~HiddenTyping() {
+    if (was_shown_) SetEcho(true);
+  }
+  HiddenTyping(const HiddenTyping&) = delete;
+  HiddenTyping& operator=(const HiddenTyping&) = delete;
+
+ private:
+  // Returns whether it has changed the echo. A change would stop a job in the background.
+  static bool SetEcho(bool on) {
+    termios modes{};
+    if (tcgetpgrp(STDOUT_FILENO) != getpgrp() || tcgetattr(STDOUT_FILENO, &modes) != 0)
+      return false;
+    if (((modes.c_lflag & ECHO) != 0) == on) return false;
+    modes.c_lflag ^= ECHO;
+    return tcsetattr(STDOUT_FILENO, TCSANOW, &modes) == 0;
+  }
+
+  const bool was_shown_;
+};
 
 // The text of the only answer. Empty if the proof has none.
 std::string SignedTextOf(const CheckedBundle& proof) {
@@ -155,7 +182,7 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   AskProgress progress;
   bool confirmed = false;
   const bool shows_drafts = ShowsDrafts(context, options, query);
-  const bool is_solo = shows_drafts && AsksOneMemberOnce(query);
+  const bool is_solo = shows_drafts && AsksOneMemberOnce(asker.trusted, query);
   progress.on_submitted = [&](bool taken) {
     confirmed = taken;
     inquiry.Sent(round);
@@ -187,7 +214,10 @@ ProofOrExit AskInView(const Context& context, const AskOptions& options, const A
   progress.needs_proof = options.interactive && (options.json || !options.save.empty());
   std::optional<Interruption> interruption;
   if (options.interactive) interruption.emplace();
+  std::optional<HiddenTyping> hidden_typing;
+  if (is_solo) hidden_typing.emplace();
   auto result = asker.Ask(*envelope, progress);
+  hidden_typing.reset();
   if (view && interrupted()) {
     std::string text = view->CloseSolo("stopped, unsigned");
     view->Abandon();

@@ -12,7 +12,10 @@ std::string SoloText::Update(const ShownDraft& draft, const Screen& screen) {
   if (!draft.error.empty()) error_ = draft.error;
   const bool has_failed = draft.text.empty() && !draft.error.empty();
   // After a new connection, another node can have less of the same text.
-  return !has_failed && text_.starts_with(draft.text) ? "" : Show(draft.text, screen);
+  std::string out = !has_failed && text_.starts_with(draft.text) ? "" : Show(draft.text, screen);
+  // The last word must not wait for the member's scores.
+  if (growing_ && draft.complete && !draft.truncated) out += growing_->Finish(screen);
+  return out;
 }
 
 std::string SoloText::Sign(std::string_view text, const Screen& screen) {
@@ -37,7 +40,7 @@ std::string SoloText::Show(std::string_view text, const Screen& screen) {
   if (IsBlank(text)) return out;
   if (std::exchange(withdrawn_, false)) {
     const std::string why = error_.empty() ? "." : ": " + PrintableLine(error_);
-    Append(out, Shorten("The answer begins anew" + why, screen.MaxLineWidth()), "\n");
+    out += screen.Entry("! ", "The answer begins anew" + why);
   }
   if (!growing_) {
     growing_.emplace();
