@@ -460,5 +460,26 @@ class Check(ChatTest):
                 self.assertEqual(ours, reply["choices"][0]["message"]["content"])
 
 
+class OneModel(ChatTest):
+    council = {"n": 1}
+    version = None
+
+    def test_the_whole_council_answers_as_a_solo_does(self):
+        self.models.agree(LONG)
+        self.models.pause_stream(0, 7 * 38)
+        turn = send(self.chat(), "Which dose?")
+        turn.get_by_text("Paragraph 36 ").wait_for()
+        self.assertEqual(turn.locator(".other-answer").count(), 0)
+        self.models.release()
+        self.assertEqual(answer(turn).count("Paragraph"), 40)
+
+        def alter(route):
+            route.continue_(post_data={**route.request.post_data_json, "seed": 1})
+
+        turn.page.route(ASKING, alter, times=1)
+        self.assertEqual(mark(forged := send(turn.page, "And?")), "invalid")
+        self.assertTrue(forged.locator(".notice.error").is_visible())
+
+
 if __name__ == "__main__":
     unittest.main()

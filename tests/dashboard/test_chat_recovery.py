@@ -39,7 +39,7 @@ class Recovery(ChatTest):
         turn.locator("[data-missing=carol]", has_text="no credit").wait_for()
         self.assertEqual(turn.locator("[data-chosen]").count(), 0)
 
-    def test_the_error_of_an_earlier_question_is_not_shown(self):
+    def test_an_error_that_can_be_of_an_earlier_question_is_marked(self):
         page = self.chat()
         status = self.cluster.nodes[0].read("/v1/nodes")
         alice, bob, _ = status["node"]["members"]
@@ -49,8 +49,15 @@ class Recovery(ChatTest):
         turn = send(page, "Review this.")
         turn.locator("[data-state=answering]").first.wait_for()
         bob["answer_error"] = "new"
-        turn.locator("[data-member=bob]", has_text="new").wait_for()
-        self.assertEqual(turn.locator("[data-member=alice]").text_content(), "")
+        turn.locator("[data-member=bob][data-earlier=false]", has_text="new").wait_for()
+        turn.locator("[data-member=alice][data-earlier=true]", has_text="earlier").wait_for()
+
+        question(page).fill("Too early")
+        question(page).press("Enter")
+        page.locator(".composer .error").wait_for()
+        self.models.release()
+        answer(turn)
+        self.assertEqual(page.locator(".composer .error").count(), 0)
 
     def test_a_reload_pays_once(self):
         for model, script, rounds in [

@@ -61,7 +61,7 @@ export const isSendKey = (event) =>
 export class Composer {
   /**
    * `id`: of the conversation, or null. `turns`: its turns. on.send(input) resolves when the
-   * question is in the conversation, or throws an Error. on.stop() stops the running turn.
+   * question is in the conversation, or throws an Error, which has `isEarly` if a turn is running. on.stop() stops the running turn.
    */
   constructor(id, turns, on, signal) {
     Object.assign(this, { id, on, running: false });
@@ -141,6 +141,7 @@ export class Composer {
     this.showSettings();
     const running = isAwaited(turns.at(-1));
     if (this.running && !running) this.picker.load();  // the answer can show new prices or members
+    if (!running) this.earlyNotice?.remove();
     this.running = running;
     this.question.placeholder = last ? 'Ask a follow-up' : 'Ask anything';
     this.button.title = this.running ? 'Stop' : 'Send';
@@ -234,6 +235,7 @@ export class Composer {
       this.showOptions(false);
     } catch (error) {
       this.report(error.message);
+      if (error.isEarly) this.earlyNotice = this.problem.lastChild;
     } finally {
       this.sending = false;
     }

@@ -38,14 +38,16 @@ export class DraftCard {
     return { member: this.name, model: this.model, text, truncated, unfinished: !complete, tool_calls: calls };
   }
 
-  /** `state`: a key of STATES. `model` and `error` can be missing. */
-  showStatus({ state, model, error }) {
+  /** `state`: a key of STATES. `model` and `error` can be missing. `canBeEarlier`: an earlier question had the same error. */
+  showStatus({ state, model, error, canBeEarlier = false }) {
     this.model = oneWord(model ?? this.draft.model);
     this.element.dataset.state = state;
     fill(this.header, member(this.model, this.name),
       h('span', { class: 'state' }, h('span', { class: 'dot', 'aria-hidden': 'true' }), STATES[state]));
-    if ((error ?? '') !== this.shownError) fill(this.error, error && words(error));
-    this.shownError = error ?? '';
+    const text = canBeEarlier ? `Its last finished call has failed: ${error}` : error ?? '';
+    if (text !== this.shownError) fill(this.error, text && words(text));
+    this.shownError = text;
+    this.error.dataset.earlier = canBeEarlier;
   }
 
   /** Applies an event of the type `draft` (API.md). */

@@ -26,7 +26,7 @@ export function failureInWords(error, members) {
   if (causes.length === 0) return error.message;
   const label = (name) => {
     const model = oneWord(members.find((one) => one.name === name)?.model);
-    return model ? `${model} of ${name}` : name;
+    return model ? `${model} (${name})` : name;
   };
   if (members.length === 1 && !error.decent.check && causes[0].missing === 'answer')
     return `${label(members[0].name)} has not answered: ${causes[0].cause}`;

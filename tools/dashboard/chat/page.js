@@ -103,7 +103,7 @@ class Chat {
       if (!isCheck(turn)) Object.assign(turn, { follows, omitted: omittedAfter(turns.slice(0, -1), turn) });
       return { ...withTurns(conversation, turns), id, updated: Date.now() };
     });
-    if (!changed) throw new Error('The council is still answering. Wait for the answer, or stop it.');
+    if (!changed) throw Object.assign(new Error('The last question has no answer yet. Wait for it, or stop it.'), { isEarly: true });
     ask(id, changed.turns.at(-1).key);
   }
 

@@ -44,13 +44,14 @@ class RoundView {
       if (!state) continue;
       if (!card.element.parentNode) this.parts.judges.append(card.element);
       const { name, not_voting_because: absent, answer_error: answer, judge_error: judge } = this.reports[index] ?? {};
-      // A member reports an error until its next success, so the error can belong to an earlier question.
-      const error = { answering: answer, late: answer, scoring: judge }[state];
-      const isEarlier = this.parts.earlierErrors.includes(`${name} ${error}`);
+      const cause = absent || this.reasons.get(index);
+      // A member reports an error until its next success. An unchanged one can be of this question or of an earlier one.
+      const reported = { answering: answer, late: answer, scoring: judge }[state];
       card.showStatus({
         state: absent ? 'absent' : state,
         model: this.nodes[index].model_family,
-        error: absent || this.reasons.get(index) || (isEarlier ? null : error),
+        error: cause || reported,
+        canBeEarlier: !cause && this.parts.earlierErrors.includes(`${name} ${reported}`),
       });
     }
   }

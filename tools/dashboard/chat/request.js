@@ -81,7 +81,7 @@ export const isRemembered = (turn) => !turn.replaced && (answerText(turn) !== ''
 export const isCheck = (turn) => turn?.model === CHECK_MODEL;
 
 /** Whether one member answers, and its text is the result. */
-export const isSolo = ({ members, model, revises }) => members?.length === 1 && model === 'decent' && !revises;
+export const isSolo = ({ members, receivers, model, revises }) => (members ?? receivers)?.length === 1 && model === 'decent' && !revises;
 
 /** The last turn that is no check. Follow-ups have its members and options. */
 export const lastQuestion = (turns) => turns.findLast((turn) => !isCheck(turn));

@@ -18,11 +18,13 @@ export class SoloView {
   }
 
   /** Returns the line below the text, and follows the round until `signal`. keep() gets each state of the draft. */
-  follow({ members: [{ name, model }], rounds, asked }, keep, signal) {
+  follow({ members, receivers, rounds, asked }, keep, signal) {
+    const [{ name, model }] = members ?? receivers;
     const stage = h('span', {}), problem = h('p', { class: 'member-error', 'data-member': name });
-    let isBroken = false;
+    let isBroken = false, isComplete = false;
     const showStage = () => {
       stage.dataset.stage = this.isWithdrawn || this.content.text === '' ? 'thinking' : 'writing';
+      if (isComplete) stage.dataset.stage = 'finishing';
       if (problem.textContent !== '') stage.dataset.stage = 'retrying';
       if (isBroken) stage.dataset.stage = 'reconnecting';
       if (stage.textContent !== stage.dataset.stage) stage.textContent = stage.dataset.stage;
@@ -30,6 +32,7 @@ export class SoloView {
     const onEvent = (event) => {
       if (event.type !== 'draft') return;
       this.receive(event);
+      isComplete = event.complete;
       fill(problem, event.error && words(event.error));
       showStage();
       keep({ member: name, model: oneWord(model), text: this.content.text, unfinished: true, continues: event.continues_if_stopped });
