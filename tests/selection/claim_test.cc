@@ -106,6 +106,8 @@ TEST(ComparableClaims, PointsAreAResultOnlyIfTheSheetHasThisNumber) {
   EXPECT_EQ(claim("In 2020.", "Says 120."), "");
   EXPECT_EQ(claim("2", "0"), "");
   EXPECT_EQ(claim("", "", 19), "20");
+  EXPECT_EQ(ClaimsOf({{"二十。", "", "20", 20}, {"等于二十。", "", "20", 18}}),
+            (Claims{"20", "20"}));
   EXPECT_EQ(ClaimsOf({{"Paris", "", "١٧", 17}, {"Rome", "", "17.5", 17.5}}), (Claims{"", ""}));
 }
 

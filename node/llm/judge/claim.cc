@@ -64,12 +64,14 @@ bool NamesField(const std::string& claim, std::string_view answer) {
 }
 
 // Small judges can repeat their score in place of the result. "20" is a result if the sheet has
-// this number, in the digits of any script. "2020" is another number.
+// this number, in the digits of any script. "2020" is another number. If an answer with other
+// points has the same claim, dropping only one of the two would split their result.
 bool RepeatsScore(const std::string& claim, double points, std::span<const JudgedText> sheet) {
   const std::string number = absl::StrCat(points);
   if (WithAsciiDigits(claim) != number) return false;
   const re2::RE2 whole(Concat(R"((?:^|\D))", re2::RE2::QuoteMeta(number), R"((?:\D|$))"));
   return std::ranges::none_of(sheet, [&](const JudgedText& one) {
+    if (one.points != points && PlainResult(one.claim.value_or("")) == claim) return true;
     return re2::RE2::PartialMatch(WithAsciiDigits(Concat(one.answer, "\n", one.reason)), whole);
   });
 }
