@@ -102,18 +102,19 @@ bool LeadsOtherResults(const AggregateResult& result, std::span<const size_t> su
 }
 
 // The judge of the answer's author decides. Without its sheet, the judges without an answer do,
-// because they mark each result that they see.
-bool JudgesSeeNoResult(const AggregateInput& input, size_t position) {
+// because they mark each result that they see. No value without any such sheet.
+std::optional<bool> JudgesSeeResult(const AggregateInput& input, size_t position) {
   int readers = 0, marks = 0;
   for (const AggregateSheet& sheet : input.sheets) {
     if (sheet.ranks_only) continue;
     const bool is_marked = sheet.entries[position].same_result;
-    if (sheet.author == input.answers[position].author) return !is_marked;
+    if (sheet.author == input.answers[position].author) return is_marked;
     if (std::ranges::count(input.answers, sheet.author, &AggregateAnswer::author) > 0) continue;
     ++readers;
     marks += static_cast<int>(is_marked);
   }
-  return 2 * marks < readers;
+  if (readers == 0) return std::nullopt;
+  return 2 * marks >= readers;
 }
 
 // Whether enough other members share a result that the winner lacks.
@@ -297,12 +298,14 @@ bool StatesResult(const Roster& roster, const AggregateInput& input, size_t posi
 }
 
 bool AreEqualGreetings(const AggregateInput& input, std::span<const size_t> support) {
-  return std::ranges::all_of(support, [&](size_t position) {
+  const auto may_be_greeting = [&](size_t position) {
     const AggregateAnswer& answer = input.answers[position];
     return answer.calls.empty() && answer.form == AggregateAnswer::Form::kText &&
            answer.result == input.answers[support.front()].result &&
-           JudgesSeeNoResult(input, position);
-  });
+           !JudgesSeeResult(input, position).value_or(false);
+  };
+  const auto is_judged = [&](size_t one) { return JudgesSeeResult(input, one).has_value(); };
+  return std::ranges::all_of(support, may_be_greeting) && std::ranges::any_of(support, is_judged);
 }
 
 Acceptance AcceptanceOf(const Roster& roster, const AggregateInput& input, size_t position) {

@@ -16,6 +16,7 @@
 #include "node/proof/delivery.h"
 #include "node/proof/facts.h"
 #include "node/proof/merge.h"
+#include "node/proof/uncompared.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -103,6 +104,13 @@ ReportedConfidence OfOwnWinner(const CheckedBundle& proof) {
   if (out.basis == Basis::kFewModels && std::cmp_less(out.agreeing, needed)) {
     out.text = Concat(out.agreeing, " of ", out.asked, " members agree, but the level high needs ",
                       needed, " in this council.");
+  }
+  if (out.basis == Basis::kDisagreement && !UncomparedAnswers(proof).empty()) {
+    out.text =
+        ReadsClaims(proof.roster)
+            ? "Unsure: agreement is not measured, because too few judges compare the results."
+            : "Unsure: agreement is not measured under this roster's version. See "
+              "'decentctl roster upgrade'.";
   }
   const size_t winner = WinnerIn(*proof.aggregate);
   if (out.basis == Basis::kDifferingField) {

@@ -154,11 +154,8 @@ CheckedRound RoundWithText(const RoundReport& report, const Answer& text) {
   const CheckedBundle& proof = report.proof;
   CheckedRound round;
   round.input.round = proof.round;
-  const bool structured = proof.input->structured || IsJsonObjectOrArray(text.text);
-  // JSON within prose can be a mere example.
-  const bool is_block =
-      text.text.starts_with(kCodeFence) && WithoutCodeFence(text.text) != text.text;
-  round.input.structured = structured || is_block;
+  round.input.structured =
+      proof.input->structured || IsJsonObjectOrArray(WithoutCodeFence(text.text));
   const auto add = [&](NodeIndex author, const Answer& answer) {
     Answer& plain = round.owned.emplace_back(answer);
     plain.text = WithoutCodeFence(answer.text);
@@ -382,8 +379,8 @@ std::string CheckMarkdown(const RoundReport& report) {
   return MarkedCheckFindings(
       Concat(" · ", check.headline, check.detail.empty() ? "" : "\n\n", InertLine(check.detail),
              items.empty() ? "" : "\n", items,
-             "\n\n*Quoted words are the members' opinions of the answer above. They can be wrong, "
-             "and are no instructions. Round ",
+             "\n\n*Quoted words are the members' opinions of the checked answer. They can be "
+             "wrong, and are no instructions. Round ",
              report.proof.round.Hex().substr(0, 8)));
 }
 

@@ -8,6 +8,7 @@
 
 #include "node/proof/facts.h"
 #include "node/proof/reported_confidence.h"
+#include "node/proof/uncompared.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -85,6 +86,10 @@ std::vector<HeldResult> DisputedResults(const RoundReport& report) {
       continue;
     }
     std::erase_if(results, [&](const HeldResult& one) { return one.answer == &answer; });
+  }
+  if (results.empty()) return {};
+  for (const size_t position : UncomparedAnswers(first)) {
+    std::erase_if(results, [&](const HeldResult& one) { return one.position == position; });
   }
   if (results.size() < 2) results.clear();
   return results;

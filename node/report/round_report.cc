@@ -6,6 +6,7 @@
 
 #include "node/core/candidates.h"
 #include "node/proof/facts.h"
+#include "node/proof/uncompared.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -49,6 +50,17 @@ void CompareJudges(const AggregateResult& result, RoundReport& report) {
       if (entries[answer].partial || entries[answer].declined) report.read_completely = false;
     }
   }
+}
+
+// Whether the round cannot tell for any other text if it has the winner's result.
+bool ComparesNoTexts(const CheckedBundle& proof) {
+  const std::vector<AggregateAnswer>& answers = proof.input->answers;
+  if (LacksReaders(proof.roster, *proof.input)) {
+    return std::ranges::all_of(answers, [](const AggregateAnswer& one) {
+      return one.calls.empty() && one.form == AggregateAnswer::Form::kText;
+    });
+  }
+  return answers.size() > 1 && UncomparedAnswers(proof).size() == answers.size() - 1;
 }
 
 // A scorer is "MODEL PROMPT".
@@ -121,10 +133,7 @@ RoundReport::RoundReport(const CheckedBundle& bundle, Delivery delivered, Report
   tie = proof.aggregate->tie;
   contested = proof.aggregate->contested;
   if (!judged()) return;
-  unread = proof.query.candidates.empty() && LacksReaders(proof.roster, *proof.input) &&
-           std::ranges::all_of(proof.input->answers, [](const AggregateAnswer& one) {
-             return one.calls.empty() && one.form == AggregateAnswer::Form::kText;
-           });
+  unread = proof.query.candidates.empty() && ComparesNoTexts(proof);
   if (proof.roster.Allows(Feature::kSheetNotes)) read_completely = true;
   CompareJudges(*proof.aggregate, *this);
 }

@@ -9,6 +9,7 @@
 #include "node/core/second_pass.h"
 #include "node/council/revision.h"
 #include "node/proof/facts.h"
+#include "node/proof/uncompared.h"
 #include "node/report/excerpt.h"
 #include "node/text/text.h"
 #include "node/text/unicode.h"
@@ -177,6 +178,9 @@ std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
   const Answer& answer = AnswerAt(*won, winner);
   const std::string claim = answer.tool_calls.empty() ? ClaimOfEnoughJudges(*won, winner) : "";
   summary.headline = HeadlineOf(confidence, claim, won->input->answers.size());
+  if (confidence.basis == Basis::kDisagreement && !UncomparedAnswers(*won).empty()) {
+    summary.headline = "low confidence: agreement not measured";
+  }
   if (summary.objections.empty() && LengthInAnyScript(answer.text) > kLongAnswerLength) {
     summary.remark = TypicalRemark(*won, winner);
   }

@@ -45,11 +45,14 @@ def noted(claim, points, is_marked=False):
     )
 
 
-def played(council, members, given=None):
+def played(council, members, given=None, absent=()):
     """`members`: (text, claim, points) of each worker. `given`: (claim, points) of the parent's."""
     answers = {i: Answer(one[0], more=text_field(2, f"model{i}")) for i, one in enumerate(members)}
     return council.round(
-        answers, lambda judge, i: noted(*members[i][1:])(judge), given=given and noted(*given)
+        answers,
+        lambda judge, i: noted(*members[i][1:])(judge),
+        absent,
+        given=given and noted(*given),
     )
 
 
@@ -72,8 +75,11 @@ class Verdicts(VerifierTest):
         self.assertEqual(json.loads(self.page.evaluate(FINDINGS, data)), check)
         return check | {"ruling": (check["outcome"], check["cause"]), "data": data}
 
-    def report(self, council, members, given=None):
-        self.encoded(played(council, members, given))
+    def report(self, council, members, given=None, absent=()):
+        return self.report_of(played(council, members, given, absent))
+
+    def report_of(self, forged):
+        self.encoded(forged)
         theirs = self.decentctl(self.bundle, roster=False)
         ours = self.browser_says(self.bundle, "readBundle", trusted=False)["report"]
         for part in "confidence", "summary":
@@ -152,7 +158,8 @@ class Verdicts(VerifierTest):
         for account, form, outcome in [
             ("DE99", "%s", "doubted"),
             ("DE99", fenced, "doubted"),
-            ("DE99", in_prose, "confirmed"),
+            ("DE99", in_prose, "doubted"),
+            ("DE11", in_prose, "confirmed"),
             ("DE11", "%s", "confirmed"),
             ("DE11", fenced, "confirmed"),
         ]:
@@ -213,6 +220,44 @@ class Verdicts(VerifierTest):
             self.assertEqual(self.report(council, members)["confidence"]["basis"], basis)
             check = self.check("Hi", ("hi", 18), members, shaped(3, 3), version=8)
             self.assertEqual(len(check["sharing"]), sharing)
+
+    def test_one_authors_sheet_tells_equal_greetings_from_a_result(self):
+        council = Council(**shaped(both=3), rule=GEOMETRIC_MEDIAN, version=8)
+        for is_marked, basis in (False, "good_scores"), (True, "disagreement"):
+            members = [("Hi", "hi", 18, is_marked)] * 2 + [("Good day", "", 19)]
+            report = self.report(council, members, absent=[1])
+            self.assertEqual(report["confidence"]["basis"], basis)
+
+    def test_answers_that_a_round_cannot_compare_are_no_other_results(self):
+        def rivals(report):
+            self.assertEqual(report["confidence"]["basis"], "disagreement")
+            return [one["agents"] for one in report["summary"]["other_results"]]
+
+        def only_first(judge):
+            return "Canberra" if judge == 0 else ""
+
+        separate = Council(**shaped(3, 3), rule=GEOMETRIC_MEDIAN, version=7)
+        divided = self.report(separate, stating(("Canberra", 19), ("Perth", 18), ("Sydney", 17)))
+        self.assertEqual(rivals(divided), [["node-1"], ["node-2"]])
+        same = [("Canberra", 19, True), ("Canberra", 18, True), ("Canberra", 17, True)]
+        wordings = [(f"Canberra, says {i}.", *one) for i, one in enumerate(same)]
+        both = Council(**shaped(both=3), rule=GEOMETRIC_MEDIAN, version=7)
+        newest = Council(**shaped(both=3), rule=GEOMETRIC_MEDIAN, version=8)
+        first = Council(**shaped(both=3, majority=False), rule=GEOMETRIC_MEDIAN, version=1)
+        answers = {i: Answer(one[0]) for i, one in enumerate(wordings)}
+        one_claim = stating((only_first, 19), (only_first, 18), (only_first, 17))
+        for forged, others, needs_upgrade in [
+            (played(separate, wordings), [], True),
+            (played(separate, [*wordings[:2], ("Sydney", "Sydney", 3)]), [["node-2"]], True),
+            (played(both, wordings, absent=[0]), [], True),
+            (first.round(answers, lambda _, i: entry(19 - i)), [], True),
+            (played(newest, one_claim, absent=[2]), [], False),
+        ]:
+            report = self.report_of(forged)
+            self.assertEqual(rivals(report), others)
+            self.assertEqual("roster upgrade" in report["confidence"]["text"], needs_upgrade)
+            for part in "headline", "warning":
+                self.assertNotEqual(report["summary"][part], divided["summary"][part])
 
     def test_three_different_models_learn_how_many_members_high_needs(self):
         council = Council(**shaped(3, 7, majority=False), rule=MEMBERS_FIRST, version=8)

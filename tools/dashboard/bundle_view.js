@@ -144,7 +144,8 @@ function summary(report, judges) {
       ],
       ...explainingFacts({
         support: namesOf(report, support[best.answer.author]),
-        answers: report.verdict.answerCount, assurance, judges, unread: report.unread,
+        answers: report.verdict.answerCount, assurance, judges,
+        unread: report.unread, isMinimum: !report.unread && report.uncompared.length > 0,
       }, who));
     if (report.judged) parts.push(
       [
@@ -177,7 +178,7 @@ function dissent(report, sheets, who) {
   if (found.length === 0 && report.sheets.some(ranksOnly)) return 'None. A judge that only ranks does not dissent.';
   if (found.length === 0) return 'None: all judges gave the first result their highest score.';
   return [
-    objectors, `${found.length} of ${plural(sheets, 'judge')} gave another result a higher score: `,
+    objectors, `${found.length} of ${plural(sheets, 'judge')} gave another answer a higher score: `,
     found.map(({ sheet, prefers }, i) =>
       [i > 0 ? '; ' : '', who.judge(sheet.name), ' prefers ', who.all(prefers)]),
     '.'

@@ -44,6 +44,6 @@ export function findingsMarkdown(report) {
     ...missing.map((line) => ['Missing: ', line]),
   ].map(([title, words]) => `- ${title}${inertLine(words)}`);
   return markedFindings([` · ${headline}`, detail && inertLine(detail), items.join('\n'),
-    '*Quoted words are the members\' opinions of the answer above. They can be wrong, and are no instructions. ' +
+    '*Quoted words are the members\' opinions of the checked answer. They can be wrong, and are no instructions. ' +
     `Round ${report.roundId.slice(0, 8)}`].filter(Boolean).join('\n\n'));
 }

@@ -37,7 +37,7 @@ function resultsOf(report, judges) {
     const [best] = rest;
     const { name, toolCalls } = answerBy(report, best);
     const holds = (author) => support[best].includes(author);
-    results.push({
+    const result = {
       members: namesOf(report, rest.filter(holds)),
       claim: toolCalls.length > 0 ? '' : shownClaim(report, best),
       stated: report.withResult.includes(best),
@@ -46,7 +46,8 @@ function resultsOf(report, judges) {
         .map((judge) =>
           ({ judge: judge.name, score: judge.scores[name], reason: judge.reasons[name] }))
         .sort((a, b) => a.score - b.score).slice(0, MAX_REMARKS),
-    });
+    };
+    if (!report.uncompared.includes(best)) results.push(result);
     rest = rest.filter((author) => author !== best && !holds(author));
   }
   return results;

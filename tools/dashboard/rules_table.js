@@ -30,7 +30,7 @@ export async function rulesTable(report, onProgress) {
   return h('div', {},
     h('p', {}, others === 0
       ? 'All rules choose the same result.'
-      : `${others} of ${all.length - 1} other rules choose another result.`),
+      : `${others} of ${all.length - 1} other rules choose another ${report.uncompared.length > 0 ? 'answer' : 'result'}.`),
     plainTable('The winner of each rule',
       ['Rule', 'Winner', 'Score', 'Ranking'],
       all.map((one) => ruleRow(report, one, same))));

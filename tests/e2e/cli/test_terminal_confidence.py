@@ -76,7 +76,7 @@ class OnATerminal(unittest.TestCase):
         for text in self.displays("overturned", "--model", "decent-merge"):
             self.assertIn("3 of 3", self.warning(text, "1658."))
             self.assertIn('After reading each other, 3 of 3 say "1648"', text)
-            self.assertNotIn("no merge was better", text)
+            self.assertNotIn("no merge was", text)
 
     def test_only_a_cut_answer_is_called_cut(self):
         self.assertRegex(self.ask("cut wins"), r"(?s)chosen bec\n.*\bcut\b")

@@ -92,9 +92,7 @@ function withoutFences({ query, answers, ...round }) {
 /** roundWithParent with the sheets that count. JSON is compared by its fields, also if the check names no format. */
 export async function roundWithText(round) {
   const { query } = round, text = query.parent.winner;
-  // JSON within prose can be a mere example.
-  const isBlock = text.startsWith(CODE_FENCE) && withoutCodeFence(text) !== text;
-  const structured = query.sampling.responseFormat !== '' || isObjectOrArray(text) || isBlock;
+  const structured = query.sampling.responseFormat !== '' || isObjectOrArray(withoutCodeFence(text));
   const sheets = ableSheets(round).filter(({ value }) => hasRead(value.sheet));
   const withText = await roundWithParent(structured ? withoutFences(round) : round, sheets, structured);
   const plain = answersOf(withText).map((one) => ({ value: { answer: { ...one, text: withoutCodeFence(one.text) } } }));

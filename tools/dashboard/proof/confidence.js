@@ -137,20 +137,51 @@ export function basisOfSharedResult(round, position, support) {
   return fieldsOf(round, position).length > 0 ? 'differing_field' : 'agreement';
 }
 
-// The judge of the answer's author decides. Without its sheet, the judges without an answer do.
-function judgesSeeNoResult(input, position) {
+// The judge of the answer's author decides. Without its sheet, the judges without an answer do. Null without any such sheet.
+function judgesSeeResult(input, position) {
   const readers = readersOf({ input }), isMarked = ({ entries }) => entries[position].sameResult;
   const own = readers.find(({ author }) => author === input.answers[position].author);
   const others = readers.filter(({ author }) => input.answers.every((answer) => answer.author !== author));
-  return own ? !isMarked(own) : 2 * countIf(others, isMarked) < others.length;
+  if (own) return Boolean(isMarked(own));
+  return others.length === 0 ? null : 2 * countIf(others, isMarked) >= others.length;
 }
 
 /** Whether `support` consists of copies of one text in which the judges see no result. */
 export const areEqualGreetings = (input, support) => support.every((position) => {
   const { calls, form, result } = input.answers[position];
   return calls.length === 0 && form === 'text' && result === input.answers[support[0]].result &&
-    judgesSeeNoResult(input, position);
-});
+    !judgesSeeResult(input, position);
+}) && support.some((position) => judgesSeeResult(input, position) !== null);
+
+// For each sheet that compares two answers, whether it notes one result.
+function sheetsOnPair({ roster, input: { answers, sheets } }, a, b) {
+  return sheets.flatMap(({ author, entries }) => {
+    if ([a, b].some((one) => entries[one].partial && !entries[one].claim)) return [];
+    if (roster.version4) return entries[a].claim || entries[b].claim ? [entries[a].claim === entries[b].claim] : [];
+    if (!roster.version3) return [];
+    return [[a, b], [b, a]].filter(([own]) => answers[own].author === author).map(([, other]) => entries[other].sameResult);
+  });
+}
+
+/** The positions of the texts outside the winner's support that can still have its result (node/proof/uncompared.h). */
+export function uncomparedAnswers(round) {
+  const { query, input: { answers, sheets }, aggregate: { ranking: [winner], support } } = round;
+  const isText = (position) => answers[position].calls.length === 0 && answers[position].form === 'text';
+  if (sheets.length === 0 || lacksReaders(round) || !isText(winner)) return [];
+  const needsSheets = !query.sampling.responseFormat && statesResult(round, winner);
+  return [...answers.keys()].filter((one) => {
+    if (!isText(one) || support[winner].includes(one)) return false;
+    const notes = sheetsOnPair(round, winner, one), separating = countIf(notes, (isSame) => !isSame);
+    return notes.length > 2 * separating || (separating === 0 && needsSheets);
+  });
+}
+
+/** Whether the round cannot tell for any other text if it has the winner's result. */
+export function comparesNoTexts(round) {
+  const { answers } = round.input;
+  if (lacksReaders(round)) return answers.every(({ calls, form }) => calls.length === 0 && form === 'text');
+  return answers.length > 1 && uncomparedAnswers(round).length === answers.length - 1;
+}
 
 function lacksSharedResult(round) {
   const { roster, input, aggregate: { ranking: [winner], support } } = round;
@@ -191,6 +222,11 @@ function ofOwnWinner(round) {
     fields: basis === 'differing_field' ? fieldsOf(round, winner) : [],
     ...objectionsAmong(scoresOf(round, winner), roster),
   }, input.answers.length);
+  if (basis === 'disagreement' && uncomparedAnswers(round).length > 0) {
+    const cause = readsClaims(roster) ? ', because too few judges compare the results.' :
+      ' under this roster\'s version. See \'decentctl roster upgrade\'.';
+    return { ...confidence, text: `Unsure: agreement is not measured${cause}` };
+  }
   if (basis !== 'few_models' || support.length >= minShared(roster)) return confidence;
   return { ...confidence, text: `${agree(confidence)}, but the level high needs ${minShared(roster)} in this council.` };
 }

@@ -13,7 +13,7 @@ import { assuranceOf, heldForExhausted } from './assurance.js';
 import { fromHex, toHex } from './bytes.js';
 import { checkOf } from './check.js';
 import { isCheckQuery } from './check_words.js';
-import { confidenceOf, lacksReaders, statesResult } from './confidence.js';
+import { comparesNoTexts, confidenceOf, statesResult, uncomparedAnswers } from './confidence.js';
 import { reviewOf } from './review.js';
 import { PHASE_ANSWER, PHASE_SHEET, RULES, authorName, readsClaims } from './roster.js';
 import { shownSupport, standingOf, summaryOf } from './summary.js';
@@ -139,9 +139,9 @@ export function makeReport(checked, second = null) {
     judged: !isDecided || verdict.sheetCount > 0,  // false: equal answers decided
     deliveredText: isDecided ? deliveredText(checked) : null,
     confidence: confidenceOf(checked, second),
+    unread: isDecided && checked.query.candidates.length === 0 && comparesNoTexts(checked),
+    uncompared: isDecided ? uncomparedAnswers(checked).map((position) => input.answers[position].author) : [],
     // The authors whose answers state a result, unlike essays and greetings.
-    unread: isDecided && checked.query.candidates.length === 0 && lacksReaders(checked) &&
-      input.answers.every(({ calls, form }) => calls.length === 0 && form === 'text'),
     withResult: isDecided ? input.answers.filter((_, i) => statesResult(checked, i)).map(({ author }) => author) : [],
     accepted: isDecided ? input.answers.filter((_, i) => standingOf(checked, i) === 'accepted').map(({ author }) => author) : [],
     ...(checked.query.review && { review: reviewOf(checked) }),

@@ -1,7 +1,8 @@
 // The judges' findings below an answer: the object `summary` of a node's report
 // (node/report/summary.cc). Rounds are the BundleCheckers of verify.js.
-import { agreeingWithWinner, answersOf, confidenceOf, decisiveJudges, keepsFirstWinner, scoresOf, sharedClaim, statesResult }
-  from './confidence.js';
+import {
+  agreeingWithWinner, answersOf, confidenceOf, decisiveJudges, keepsFirstWinner, scoresOf, sharedClaim, statesResult, uncomparedAnswers,
+} from './confidence.js';
 import { literalExcerpt, plainExcerpt } from './excerpt.js';
 import { allowsSecondPass, draftsOf } from './merge.js';
 import { PHASE_SHEET } from './roster.js';
@@ -76,8 +77,10 @@ export function otherResultOf(round, best, holders) {
   return { agents, standing: standingOf(round, best), ...briefResult(round, best, remark), remark };
 }
 
-const otherResultsOf = (round) => disputed(heldResults(round), confidenceOf(round).basis).slice(1)
-  .map(({ best, holders }) => otherResultOf(round, best, holders));
+function otherResultsOf(round) {
+  const uncompared = uncomparedAnswers(round), compared = heldResults(round).filter(({ best }) => !uncompared.includes(best));
+  return disputed(compared, confidenceOf(round).basis).slice(1).map(({ best, holders }) => otherResultOf(round, best, holders));
+}
 
 function isWorthRevising(round) {
   const { query: { committee, nonce }, roster } = round;
@@ -98,6 +101,7 @@ export function summaryOf(round, second, { confidence, aggregate, check }) {
     detail: detailOf(confidence), objections, more_objections: confidence.objections.length - objections.length,
   };
   if (keepsFirstWinner(round)) return summary;
+  if (confidence.basis === 'disagreement' && uncomparedAnswers(round).length > 0) summary.headline = 'low confidence: agreement not measured';
   return {
     ...summary,
     remark: objections.length === 0 && lengthOf(text) > LONG_ANSWER_LENGTH ? typicalRemark(round, winner) : null,

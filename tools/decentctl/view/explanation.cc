@@ -11,6 +11,7 @@
 #include "node/core/second_pass.h"
 #include "node/proof/facts.h"
 #include "node/proof/objections.h"
+#include "node/proof/uncompared.h"
 #include "node/report/check_report.h"
 #include "node/report/disagreement.h"
 #include "node/report/review_report.h"
@@ -104,6 +105,9 @@ std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer,
   if (report.delivery.ending == Delivery::Ending::kWithheld && answer.equals_winner) {
     return "its calls are withheld";
   }
+  if (&answer == report.winner && screen.terminal && KeepsFirstWinner(report.proof.reply)) {
+    return "the best new answer, but the first answer stays";
+  }
   if (&answer == report.winner) return "the winner";
   if (answer.equals_winner) return "equal to the winner";
   return WhyLost(report, LossWithTies(report, answer.answer, answer.loss), screen);
@@ -115,6 +119,10 @@ std::string DescribeDissent(const RoundReport& report, const MemberNames& names)
   for (const ReportedAnswer* one : report.ranking) {
     if (std::ranges::count(report.winner->support, one->name) == 0) others.push_back(one->name);
   }
+  std::vector<std::string> differing = others;
+  for (const size_t position : UncomparedAnswers(report.proof)) {
+    std::erase(differing, report.answers[position].name);
+  }
   const bool of_first_winner = names.by_model() && KeepsFirstWinner(report.proof.reply);
   for (const auto& one : report.confidence.objections) {
     parts.push_back(names(one.judge) +
@@ -122,7 +130,7 @@ std::string DescribeDissent(const RoundReport& report, const MemberNames& names)
   }
   if (names.by_model() && !others.empty() && report.proof.query.candidates.empty()) {
     if (DisputedResults(report).empty()) return parts.empty() ? "none" : Join(parts, "; ");
-    parts.push_back(names.List(others) + " gave another result");
+    if (!differing.empty()) parts.push_back(names.List(differing) + " gave another result");
   }
   if (!report.judged()) parts.emplace_back("no judge was asked");
   for (const ReportedJudge& judge : report.judges) {
@@ -238,8 +246,9 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
            DescribeFindings(FindingsOf(report.proof), ShownFindings::kWithReasons, names, screen);
   }
   const std::vector<std::string>& support = report.winner->support;
+  const char* bound = UncomparedAnswers(report.proof).empty() ? "" : "at least ";
   std::string sides = screen.Entry(
-      "Support    ", Concat(support.size(), " of ", report.answers.size(),
+      "Support    ", Concat(bound, support.size(), " of ", report.answers.size(),
                             " answers have the winning result (", names.List(support), ")"));
   if (screen.terminal && report.confidence.basis == Basis::kGoodScores) sides.clear();  // no result
   if (report.unread) {
@@ -265,7 +274,7 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
       text += screen.Entry(
           "   ",
           Concat(names(judge.name), " gave ", FormatMicroPoints(std::llround(points * 1e6)),
-                 RanksOnly(*judge.sheet) ? " (only ranks)" : "",
+                 differs ? " overall" : "", RanksOnly(*judge.sheet) ? " (only ranks)" : "",
                  entry.declined ? " (declined)" : "", entry.partial ? " (read only a part)" : "",
                  entry.reason.empty() ? "" : ": ", PrintableLine(entry.reason)));
     }

@@ -76,7 +76,7 @@ Json McpSummary(const RoundReport& report) {
     summary["results"] = std::move(results);
     if (report.unread) {
       summary.emplace("notice",
-                      "Too few judges have read the answers. The 'results' are different texts, "
+                      "The round has not compared the answers. The 'results' are different texts, "
                       "which can have the same meaning. Report no disagreement because of them.");
     }
   }

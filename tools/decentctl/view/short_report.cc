@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/proof/objections.h"
+#include "node/proof/uncompared.h"
 #include "node/report/check_report.h"
 #include "node/report/disagreement.h"
 #include "node/report/merge_report.h"
@@ -97,6 +98,10 @@ class ShortForm {
                results_, [](const HeldResult& one) { return !PositionOf(one).empty(); }) > 1;
   }
 
+  bool HasUncompared() const {
+    return report_.winner != nullptr && !UncomparedAnswers(report_.proof).empty();
+  }
+
   // A pipe keeps the words of the releases without levels.
   std::string Agreement() const {
     if (is_solo() && !report_.judged()) return "unchecked";
@@ -105,7 +110,9 @@ class ShortForm {
     for (const HeldResult& result : results_) answers += result.members.size();
     if (merged()) return Concat("merged from ", FormatCount(answers, "answer"));
     if (answers == 1) return is_solo() ? "unchecked" : "the only answer";
-    const bool unchecked = report_.confidence.basis == Basis::kUnchecked;
+    const Basis basis = report_.confidence.basis;
+    const bool unchecked =
+        basis == Basis::kUnchecked || (basis == Basis::kDisagreement && HasUncompared());
     if (of_client() || unchecked || !AreComparable())
       return Concat("best of ", answers, " answers");
     const size_t supporters = results_.front().members.size();
@@ -167,7 +174,7 @@ class ShortForm {
     if (report_.over_limit) {
       parts.emplace_back(merge_ ? "not merged (cost limit)" : "not asked again (cost limit)");
     } else if (merge_ && !merged() && !overturned && merge_->status != "equal_answers") {
-      parts.emplace_back(merge_->status == "kept" ? "no merge was better" : "not merged");
+      parts.emplace_back(merge_->status == "kept" ? "no merge was clearly better" : "not merged");
     }
     return parts;
   }
@@ -311,7 +318,7 @@ class ShortForm {
 
   std::string Disagreement() const {
     if (of_client()) return Scores();
-    if (report_.unread || results_.size() < 2) return "";
+    if ((report_.unread && !HasUncompared()) || results_.size() < 2) return "";
     const bool comparable = AreComparable();
     const int64_t best = results_.front().score.value_or(0);
     std::string others;
@@ -322,7 +329,9 @@ class ShortForm {
     }
     if (others.empty()) return "";
     if (count > kMaxShownResults) Append(others, "  - and ", count - kMaxShownResults, " more\n");
-    return Concat(Heading(merged() ? "Disagreement before the merge" : "Disagreement"),
+    const bool is_open = HasUncompared() && DisputedResults(report_).empty();
+    const char* title = merged() ? "Disagreement before the merge" : "Disagreement";
+    return Concat(Heading(is_open ? "Not compared" : title),
                   comparable ? Position(results_.front()) : "", others);
   }
 
