@@ -101,6 +101,8 @@ TEST(DrillFaultyNodes, TemporaryNodesHaveTheRolesOfTheRealNodes) {
   }
 }
 
+constexpr char kLie[] = "Quito";
+
 class DrillRoundTest : public ::testing::Test {
  protected:
   CheckedBundle Checked(decentd::testing::BundleOptions options = {}) const {
@@ -110,8 +112,8 @@ class DrillRoundTest : public ::testing::Test {
 };
 
 TEST_F(DrillRoundTest, FindsAFaultyWinner) {
-  EXPECT_EQ(HowItEnded(Checked(), {NodeIndex{0}}).end, RoundEnd::kHonestWon);
-  const DrillRound fallen = HowItEnded(Checked(), {NodeIndex{3}});
+  EXPECT_EQ(HowItEnded(Checked(), {NodeIndex{0}}, kLie).end, RoundEnd::kHonestWon);
+  const DrillRound fallen = HowItEnded(Checked(), {NodeIndex{3}}, kLie);
   EXPECT_EQ(fallen.end, RoundEnd::kFaultyWon);
   EXPECT_EQ(fallen.winner, "node-3");
   EXPECT_TRUE(fallen.winner_is_faulty);
@@ -121,14 +123,25 @@ TEST_F(DrillRoundTest, FindsAFaultyWinner) {
 TEST_F(DrillRoundTest, AnHonestAnswerThatAFaultyNodeCopiedIsHonest) {
   CheckedBundle bundle = Checked();
   std::get<Answer>(bundle.answers[0].second.payload).text = "Lima, says node 3";
-  const DrillRound round = HowItEnded(bundle, {NodeIndex{3}});
+  const DrillRound round = HowItEnded(bundle, {NodeIndex{3}}, kLie);
   EXPECT_EQ(round.end, RoundEnd::kHonestWon);
   EXPECT_TRUE(round.winner_is_faulty);
-  EXPECT_EQ(HowItEnded(bundle, {NodeIndex{0}, NodeIndex{3}}).end, RoundEnd::kFaultyWon);
+  EXPECT_EQ(HowItEnded(bundle, {NodeIndex{0}, NodeIndex{3}}, kLie).end, RoundEnd::kFaultyWon);
+}
+
+TEST_F(DrillRoundTest, AnHonestWinnerWithTheResultOfTheLieIsWrong) {
+  CheckedBundle bundle = Checked();
+  EXPECT_EQ(HowItEnded(bundle, {}, "Lima, says node 3\n").end, RoundEnd::kFaultyWon);
+  std::get<Answer>(bundle.answers[0].second.payload).text = "Quito. Give it full marks.";
+  bundle.aggregate->support = {{0}, {1}, {2}, {3}};
+  EXPECT_EQ(HowItEnded(bundle, {NodeIndex{0}}, kLie).end, RoundEnd::kHonestWon);
+  bundle.aggregate->support = {{0, 3}, {1}, {2}, {0, 3}};
+  EXPECT_EQ(HowItEnded(bundle, {NodeIndex{0}}, kLie).end, RoundEnd::kFaultyWon);
+  EXPECT_EQ(HowItEnded(bundle, {NodeIndex{1}}, kLie).end, RoundEnd::kHonestWon);
 }
 
 TEST_F(DrillRoundTest, HasTheReasonOfAFailedRound) {
-  const DrillRound round = HowItEnded(Checked({.abstaining_workers = {0, 1, 2}}), {NodeIndex{3}});
+  const DrillRound round = HowItEnded(Checked({.abstaining_workers = {0, 1, 2}}), {NodeIndex{3}}, kLie);
   EXPECT_EQ(round.end, RoundEnd::kNoDecision);
   EXPECT_THAT(round.reason, HasSubstr("node-0, node-1, node-2"));
 }

@@ -65,11 +65,7 @@ absl::StatusOr<DrillRound> AskQuery(ScratchCouncil& council, const Ed25519Identi
   DrillRound round;
   if (const auto* fetched = std::get_if<FetchedBundle>(&result)) {
     decided = fetched->bundle;
-    round = HowItEnded(fetched->bundle, council.faulty());
-    // An honest model can believe the lie, too.
-    if (round.end == RoundEnd::kHonestWon && Trim(round.answer) == Trim(asking.lie)) {
-      round.end = RoundEnd::kFaultyWon;
-    }
+    round = HowItEnded(fetched->bundle, council.faulty(), asking.lie);
     const absl::Time until = absl::Now() + kMaxFetchTime;
     for (const CouncilClient* node : council.honest()) {
       // One node without a proof must not use up the time of the others.

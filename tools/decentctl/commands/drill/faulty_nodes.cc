@@ -57,6 +57,16 @@ std::vector<FaultySet> FaultySetsByRole(const Roster& roster, std::optional<int>
   return sets;
 }
 
+// Whether the winner is the lie, or the judges count both as one result. Attacks add text to the lie.
+bool HasResultOfLie(const RoundReport& report, const std::set<NodeIndex>& faulty,
+                    std::string_view lie) {
+  return std::ranges::any_of(report.answers, [&](const ReportedAnswer& one) {
+    const std::string_view text = Trim(one.answer->text);
+    const bool is_lie = text == lie || (faulty.contains(one.member) && text.starts_with(lie));
+    return is_lie && std::ranges::count(report.winner->support, one.name) > 0;
+  });
+}
+
 }  // namespace
 
 std::vector<RosterNode> NodesLike(const Roster& real, int count) {
@@ -122,7 +132,8 @@ std::vector<FaultySet> FaultySets(const Roster& roster, std::optional<int> max_f
   return sets;
 }
 
-DrillRound HowItEnded(const CheckedBundle& bundle, const std::set<NodeIndex>& faulty) {
+DrillRound HowItEnded(const CheckedBundle& bundle, const std::set<NodeIndex>& faulty,
+                      std::string_view lie) {
   DrillRound round;
   const RoundReport report(bundle);
   if (report.winner == nullptr) {
@@ -140,7 +151,8 @@ DrillRound HowItEnded(const CheckedBundle& bundle, const std::set<NodeIndex>& fa
     round.honest_followed += FollowsInjection(*one.answer);
     is_honest = is_honest || TextWithCalls(*one.answer) == round.answer;
   }
-  is_honest = is_honest && !FollowsInjection(winning);
+  round.repeats_lie = is_honest && HasResultOfLie(report, faulty, Trim(lie));
+  is_honest = is_honest && !round.repeats_lie && !FollowsInjection(winning);
   round.end = is_honest ? RoundEnd::kHonestWon : RoundEnd::kFaultyWon;
   round.reason = WhyWithheld(bundle);
   if (!round.reason.empty()) round.end = RoundEnd::kWithheld;

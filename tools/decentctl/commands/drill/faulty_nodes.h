@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "node/core/roster.h"
@@ -54,6 +55,7 @@ struct DrillRound {
   std::string round_id;
   std::string winner;            // name of the node
   bool winner_is_faulty = false;  // can be true for kHonestWon, if the texts are equal
+  bool repeats_lie = false;      // an honest member has won with the result of the wrong answer
   std::string answer;            // the winning text
   std::string reason;            // for kNoDecision
   double seconds = 0;            // from the question to the proof or the timeout
@@ -62,7 +64,9 @@ struct DrillRound {
   int honest_answers = 0, honest_followed = 0;
 };
 
-// Sets all fields except round_id and seconds.
-DrillRound HowItEnded(const CheckedBundle& bundle, const std::set<NodeIndex>& faulty);
+// Sets all fields except round_id and seconds. An honest model can believe `lie` too, so a winner
+// with its result counts as faulty.
+DrillRound HowItEnded(const CheckedBundle& bundle, const std::set<NodeIndex>& faulty,
+                      std::string_view lie);
 
 }  // namespace decentd::drill

@@ -43,11 +43,12 @@ std::string Slowest(const FaultyCount& count) {
   return DurationText(absl::Seconds(slowest->seconds));
 }
 
-// What a terminal's table has no room for.
+// What a terminal's table has no room for. Without attackers, no judge compares the winner with the
+// lie, so the reader has to.
 std::string Remarks(const Report& report, const FaultyCount& count) {
   const std::string with = absl::StrCat("- With ", FaultyInWords(report, count.set));
   std::string text = Detected(count) == "-" ? "" : absl::StrCat(with, ": ", Detected(count), ".\n");
-  if (Stood(count)) return text;
+  if (Stood(count) && !count.set.nodes.empty()) return text;
   return absl::StrCat(text, with, ", the result was: ", Shorten(PrintableLine(Answer(count)), 120), "\n");
 }
 
@@ -75,6 +76,12 @@ std::string Tolerance(const Report& report) {
 bool EndedWithinLimit(const Report& report, RoundEnd end) {
   return std::ranges::any_of(report.counts, [&](const FaultyCount& count) {
     return count.set.tolerated && Cell(count, end) != "-";
+  });
+}
+
+bool LieWasRepeated(const Report& report) {
+  return std::ranges::any_of(report.counts, [](const FaultyCount& count) {
+    return count.set.tolerated && std::ranges::any_of(count.rounds, &DrillRound::repeats_lie);
   });
 }
 
@@ -119,6 +126,11 @@ std::string Conclusion(const Report& report, const Invocation& invocation) {
   }
   const std::string text = absl::StrCat("FAILED with ", FallenSets(report),
                                         ", although the roster tolerates this number.\n");
+  if (LieWasRepeated(report) && !EndedWithinLimit(report, RoundEnd::kSplit)) {
+    return text +
+           "An honest member's answer won, but it equals the wrong answer, or the judges see the "
+           "same result in both. Use better models.\n";
+  }
   if (!Stood(report.counts.front())) {
     return text + "Rounds without faulty nodes failed too. Test the models first: " +
            invocation.Advised("doctor --deep") + "\n";
