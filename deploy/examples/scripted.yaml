@@ -8,7 +8,7 @@
 #   answer     (scores only) the answer that is marked, written like a question
 #   nodes      a node's name or a list of names; without it all nodes
 # A rule without conditions matches everything, so put it last. With a line "role: dave", a node of
-# any name follows the rules for dave. decentctl up gives its first four nodes the four roles.
+# any name follows the rules for dave. decentctl up gives its first four workers the four roles.
 #
 # Delays are milliseconds: a number, or one of
 #   {constant: 300}   {uniform: [200, 900]}   {exponential: 400}   (400 is the mean)

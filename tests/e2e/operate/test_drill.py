@@ -14,10 +14,11 @@ from unittest import mock
 
 from cluster import Cluster, set_deadlines, set_models
 from fake_model import ANSWER, FakeModel
+from ports import free_base
 from programs import (PATIENCE_SECONDS, concurrently, decentctl, environment, find_program, program,
                       wait_until)
 from exit_statuses import USAGE, WINNER_FELL
-from up_home import Home
+from up_home import PORTS, Home
 
 MISCONFIGURED = 78
 
@@ -135,6 +136,26 @@ class Drill(unittest.TestCase):
         report = home.json("drill", "--faulty", "1", expect=WINNER_FELL)
         self.assertEqual(self.ends(report, 0) + self.ends(report, 1), ["faulty_won"] * 2)
         self.assertNotIn("tested_model", report)
+
+    def test_three_scripted_workers_and_three_scripted_evaluators_pass(self):
+        home = Home(self)
+        home.base = free_base([*PORTS, 6, 306])  # for six nodes
+        home.up(*["scripted"] * 3, *["--evaluator=scripted"] * 3, "--rule", "geometric_median")
+        last = home.json("drill", "--faulty", "2")["counts"][-1]
+        self.assertEqual((last["faulty_workers"], last["faulty_evaluators"], last["stood"]),
+                         (1, 1, True))
+
+    def test_a_believed_lie_in_other_words_is_detected(self):
+        node = self.node("""\
+            answers:
+              - answer: "It comes to 42, says {{node}}."
+            scores:
+              - {answer: {contains: "It comes to"}, points: 19, claim: "42"}
+              - {points: 12, claim: "42"}
+            """)
+        report = self.drill(node, "inflate", "--faulty", "1", expect=WINNER_FELL)
+        attacked = report["counts"][1]["rounds"][0]
+        self.assertEqual((attacked["end"], attacked["winner_is_faulty"]), ("faulty_won", False))
 
     def test_five_workers_and_one_evaluator_have_a_limit_for_each_role(self):
         with Cluster(["backend: scripted", "file: script.yaml"], n=6, rule="geometric_median",

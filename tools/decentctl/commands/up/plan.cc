@@ -145,7 +145,7 @@ class Planner {
         status = use(WithSection(text, path, "models", ModelsSection(priced, key_file)));
       }
       if (planned.new_model && member->kind == Member::Kind::kScripted) {
-        status.Update(PlanScript(node));
+        status.Update(PlanScript(node, *member));
       }
     }
     if (status.ok() && !site_.containers && (is_new || upgrade)) {
@@ -162,12 +162,14 @@ class Planner {
   }
 
   // A copy, because an installation can move.
-  absl::Status PlanScript(size_t node) {
+  absl::Status PlanScript(size_t node, const Member& member) {
     const absl::StatusOr<std::string> path = FindSharedFile(Concat("examples/", kScriptFile));
     const absl::StatusOr<std::string> script = path.ok() ? ReadTextFile(*path) : path.status();
     if (!script.ok()) return script.status();
     // A member with a changed model gets a new name, which the script does not know.
-    Write(site_.Folder(node) / kScriptFile, Concat(*script, "\nrole: ", NameOfNode(node), "\n"));
+    // The script's dave lies. As an evaluator, it would be a second faulty one in a drill.
+    const std::string role = member.answers() ? NameOfNode(node) : "evaluator";
+    Write(site_.Folder(node) / kScriptFile, Concat(*script, "\nrole: ", role, "\n"));
     return absl::OkStatus();
   }
 
