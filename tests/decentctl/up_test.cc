@@ -167,6 +167,17 @@ TEST(UpRoles, NewRolesAndANewRuleGetTheNewestVersion) {
   }
 }
 
+TEST(UpRoles, AnUpgradeKeepsThePapersRule) {
+  RosterParameters old;
+  old.version = 1;
+  old.rule = Rule::kGeometricMedian;
+  const Roster stored(1, testing::TestCluster(4).roster().nodes(), old);
+  const RosterTarget wanted{.stored = stored, .seating = {stored.nodes()}, .upgrade = true};
+  const RosterParameters next = PlanNextRoster(wanted).value().roster.parameters();
+  EXPECT_EQ(next.version, kNewestRosterVersion);
+  EXPECT_EQ(next.rule, Rule::kGeometricMedian);
+}
+
 TEST(UpMembers, AProvidersKeyGoesOnlyToThatProvider) {
   const auto members = MembersOf(
       {"openai/a", "openai/b@http://one/v1/chat/completions/", "ollama/c:8b", "d@https://two"},

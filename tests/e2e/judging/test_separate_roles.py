@@ -1,6 +1,5 @@
 """Three workers and three evaluators decide by the geometric median, as in the paper."""
 
-import contextlib
 import json
 import unittest
 
@@ -112,19 +111,23 @@ class SeparateRoles(unittest.TestCase):
             self.assertEqual([found[one]["state"] for one in ("configuration", "rule")], ["ok"] * 2)
             self.assertRegex(found["rule"]["detail"], "1 faulty worker.*1 faulty evaluator")
 
-    @contextlib.contextmanager
-    def one_evaluator(self):
-        """Five workers and one evaluator, whose node has stopped."""
+    def stop_evaluator_in_a_round(self, cluster):
+        """Returns the waiting client. The workers have been paid."""
+        self.assertEqual(cluster.call("GET", "/readyz")[0], 200)
+        self.models.hold(5, JUDGE)
+        paid = cluster.ask_in_background("Is this round lost?", options=["--wait-for-all"])
+        self.models.wait_for_held(5, JUDGE)
+        cluster.nodes[5].kill()
+        wait_until(lambda: cluster.call("GET", "/readyz")[0] == 503, "alice is not ready")
+        self.models.release()
+        self.models.requests.clear()
+        return paid
+
+    def test_a_stopped_role_is_reported_and_costs_no_call(self):
         roles = ["worker"] * 5 + ["evaluator"]
         with HttpCluster(self.models, n=6, roles=roles, rule="geometric_median") as cluster:
             cluster.start()
-            self.assertEqual(cluster.call("GET", "/readyz")[0], 200)
-            cluster.nodes[5].kill()
-            wait_until(lambda: cluster.call("GET", "/readyz")[0] == 503, "alice is not ready")
-            yield cluster
-
-    def test_a_stopped_role_is_reported_and_costs_no_call(self):
-        with self.one_evaluator() as cluster:
+            paid = self.stop_evaluator_in_a_round(cluster)
             self.assertRegex(cluster.call("GET", "/readyz")[2]["reason"], "evaluators.*frank")
             finding = self.doctor(cluster.nodes[0], expect=ERROR)["roles"]
             self.assertRegex(finding["state"] + finding["detail"], "FAILURE.*evaluators.*frank")
@@ -138,8 +141,14 @@ class SeparateRoles(unittest.TestCase):
             self.assertEqual(cluster.chat(QUESTION, model="decent-solo:bob")[0], 200)
             self.models.doses = [5] * 5  # equal calls need no judge
             self.assertEqual(cluster.chat(QUESTION, model="decent-auto", tools=TOOLS)[0], 200)
+
+            # The paid round names the evaluator, and needs only its sheet after its return.
+            self.assertIn("frank", cluster.round(paid.round_id(), cluster.nodes[0])["waiting_for"])
+            self.models.requests.clear()
             cluster.start(cluster.nodes[5:])
             self.assertEqual(cluster.call("GET", "/readyz")[0], 200)
+            self.assertTrue(paid.result()["authenticated"])
+            self.assertEqual(set(self.models.requests), {(5, JUDGE)})
 
     def solos(self):
         models = self.cluster.call("GET", "/v1/models")[2]["data"]
