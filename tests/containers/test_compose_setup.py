@@ -143,6 +143,23 @@ class Setup(WithCompose):
         self.assertRegex(said, "warning: .*DECENTD_BUGDET.*DECENTD_BUDGET")
         self.assertRegex(said, "Budget +none")
 
+    def test_a_new_council_key_revokes_the_key_of_the_containers(self):
+        user = ComposeUser(self)
+        user.models = ["scripted"] * 4
+        user.sh(f"docker compose build && {APPLY}")
+        # The operator manages the keys of bob alone.
+        user.in_volumes(
+            'cd nodes/node2; sed -i "/api_keys:/d" node.yaml; echo $(printf %064d 7) >access.keys'
+        )
+        user.sh(APPLY)
+        digest = user.in_volumes("sha256sum <nodes/node2/client.api_key").split()[0]
+        listing = f"grep -rl {digest} nodes || true"
+        self.assertEqual(len(user.in_volumes(listing).split()), 5)  # two files of bob
+        user.settings["COUNCIL_API_KEY"] = "another-key-of-the-council"
+        user.sh(APPLY)
+        self.assertEqual(user.in_volumes(listing), "")
+        self.assertEqual(len(user.in_volumes("cat nodes/node2/access.keys").splitlines()), 2)
+
     def test_a_removed_member_stays_out_until_it_is_replaced(self):
         user, voters = self.started(), ("alice", "bob", "dave")
         self.change(user, "--remove", "carol", voters=voters)

@@ -19,12 +19,14 @@ namespace {
 
 constexpr size_t kMinCouncilKeyBytes = 16;
 constexpr const char* kCouncilKeysFile = "council.keys";
+constexpr std::string_view kOwnClientMark = " # decentctl in the containers";
 
 std::string DotEnvValue(const std::string& variable) {
   return std::string(Trim(ProcessEnvironment()(variable).value_or("")));
 }
 
-// For decentctl in the nodes' containers. It does not reveal COUNCIL_API_KEY.
+// For decentctl in the nodes' containers. They share it, because `audit` reads each node's log. It
+// changes with COUNCIL_API_KEY, and does not reveal it.
 std::string ApiKeyOfContainers() {
   return Sha256("decentctl in container 0\n" + DotEnvValue("COUNCIL_API_KEY")).Hex();
 }
@@ -51,7 +53,10 @@ void AdmitOwnClient(const fs::path& access_file, Plan& plan) {
   const absl::StatusOr<std::string> hashes = plan.TextOf(access_file);
   const std::string hash = Sha256(ApiKeyOfContainers()).Hex();
   if (!hashes.ok() || ContainsAny(*hashes, {hash})) return;
-  plan.Set({access_file, Concat(hash, "\n", *hashes), /*secret=*/true});
+  // The key of an earlier COUNCIL_API_KEY must not stay valid.
+  std::vector<std::string_view> lines = Split(*hashes, '\n');
+  std::erase_if(lines, [](std::string_view line) { return line.ends_with(kOwnClientMark); });
+  plan.Set({access_file, Concat(hash, kOwnClientMark, "\n", Join(lines, "\n")), /*secret=*/true});
 }
 
 // Lets the host and the other containers reach a node after the first, with COUNCIL_API_KEY.
