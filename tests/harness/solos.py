@@ -38,6 +38,8 @@ class Script:
     piece: int = 4  # the characters of a chunk
     seconds_of_piece: float = 0
     command: str = ""  # the model calls the tool `run` with it
+    call: tuple = ()  # or any tool: its name and its arguments
+    rejections: list = dataclasses.field(default_factory=list)  # status and message, in turn
     obeys_stop: bool = True
     hidden_tokens: int = 0  # count against the limit before the text
     crashes: bool = False  # instead of the stream's end
@@ -71,20 +73,29 @@ class Streamers(FakeModel):
         else:
             self.probes += 1
             script = Script("Hello.")
-        text = script.text
+        if script.rejections:
+            status, words = script.rejections.pop(0)
+            self._reply(handler, status, {"error": {"message": words}})
+            return
+        if script.call and any(message["role"] == "tool" for message in request["messages"]):
+            script = Script("Done.")
+        text, call = script.text, script.call
+        if script.command:
+            call = "run", {"command": script.command}
+        arguments = json.dumps(call[1]) if call else ""
         for stop in handler.body.get("stop") or handler.body.get("stop_sequences") or []:
             if script.obeys_stop:
                 text = re.split(f"{WAIT}*".join(map(re.escape, stop)), text)[0]
         limit, read = token_limit(handler.body), 1 + len(prompt) // 4
-        needed = script.hidden_tokens + 1 + len(text) // 4
+        needed = script.hidden_tokens + 1 + len(text + arguments) // 4
         written = min(needed, limit or needed)
         if written < needed:
             text = text[: 4 * max(0, written - script.hidden_tokens)]
         if not handler.body.get("stream"):
             text = text.replace(WAIT, "")
         message = {"role": "assistant"}
-        if script.command and written == needed:
-            message = tool_call("run", json.dumps({"command": script.command}))
+        if call and written == needed:
+            message = tool_call(call[0], arguments)
         ending = "tool_calls" if "tool_calls" in message else "stop"
         usage = {"prompt_tokens": read, "completion_tokens": written}
         chat = {

@@ -4,7 +4,6 @@ import concurrent.futures
 import contextlib
 import itertools
 import json
-import time
 import unittest
 import unittest.mock
 
@@ -158,10 +157,12 @@ class Solos(unittest.TestCase):
         asked = self.http.call("POST", "/v1/rounds?drafts=true", body)
         return self.enterContext(DraftClient(self.http, asked[2]["id"])), asked[2]["id"]
 
-    def test_a_long_reply_arrives_whole_at_the_first_try(self):
-        script = Script("Paris" + " is." * 20_000, piece=5_000, seconds_of_piece=0.01)
-        solo = self.council.solo(self.clients[2], 1, script).finish()
-        self.assertEqual((solo.text, solo.ending, len(script.calls)), (script.text, "stop", 1))
+    def test_a_long_reply_arrives_whole_at_the_first_try_that_a_busy_server_accepts(self):
+        text, command = "Paris" + " is." * 10_000, "echo" + " far" * 10_000
+        script = Script(text, piece=5_000, command=command, rejections=[(429, "Slow down.")])
+        solo = self.council.solo(self.clients[2], 1, script, tools=True).finish()
+        self.assertEqual((solo.ending, len(script.calls)), ("tool_calls", 1))
+        self.assertEqual((solo.text, solo.calls), (text, [{"command": command}]))
 
     def test_a_watched_member_repeats_a_broken_reply_and_names_the_cause(self):
         text = "Paris" + " is far from here." * 4_000  # beyond the limit of a council's draft
@@ -208,9 +209,14 @@ class Solos(unittest.TestCase):
         self.assertNotIn(b"Perhaps", stream)
 
     def test_a_failure_names_the_model_and_its_cause(self):
-        script = Script(f"Paris{WAIT}.", crashes=True, wait=lambda: time.sleep(0.2))
+        script, resumed = held(f"Paris{WAIT}.", crashes=True)
+        self.addCleanup(resumed.set)
         body = question(self.council.models.question_for(script), model=SOLOS[0], stream=True)
-        error = json.loads(events(self.http.call("POST", CHAT, body)[2].decode())[-1]["data"])
+        connection, reply = self.http.open("POST", CHAT, body)
+        self.addCleanup(connection.close)
+        next(line for line in reply if b"Pari" in line)
+        resumed.set()
+        error = json.loads(events(reply.read().decode())[-1]["data"])
         self.assertEqual(error_code(error), "too_few_answers")
         self.assertRegex(error["error"]["message"], r"gpt-6-sol.*crashed")
 

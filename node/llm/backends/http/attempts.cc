@@ -98,8 +98,10 @@ spending::Request Attempts::RequestToCover() const {
   spending::Request request{PhaseOf(call_), sent_.prompt_tokens, sent_.range, is_label_};
   request.surcharge = SurchargeOf(options_, sent_, memory_.highest_tier);
   request.probe_prompt_tokens = kProbeFrameTokens + spending::PromptTokens(options_.extra_body);
-  // A broken stream counts with its whole limit, so its repetition gets the usual one.
-  request.is_read_live = call_.solo && (covered_requests_ == 0 || cut_by_budget_);
+  // A broken request counts with its whole limit, so its repetition gets the usual one. So does a
+  // request without a stream, which can be repeated. A busy server's rejection changes nothing.
+  const bool has_failed = metered_.has_broken() || drafts_ == Drafts::kGivenUp;
+  request.is_read_live = call_.solo && (!has_failed || cut_by_budget_);
   request.has_cheaper_form = cache_.for_an_hour;
   request.reply->cut_by_budget = cut_by_budget_;
   request.reply->cut_at = static_cast<int64_t>(cut_at_);
