@@ -243,6 +243,7 @@ OpenAiBackend ReadOpenAi(MapReader& reader, std::string format) {
                         std::numeric_limits<int64_t>::max(), kServersDefault);
   ReadExtraBody(reader, backend.extra_body);
   reader.Duration("timeout", backend.timeout_ms, 1, kMaxTimeoutMs, Need::kOptional);
+  if (!reader.Has("timeout")) backend.timeout_ms = 0;  // the default limits only silence
   reader.Duration("retry_time", backend.retry_time_ms, 1, kMaxTimeoutMs, Need::kOptional);
   reader.Refuse("retries",
                 "this setting was removed; the node repeats failed requests for retry_time, and "

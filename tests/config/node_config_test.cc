@@ -127,6 +127,16 @@ TEST(NodeConfigFile, HasDefaults) {
   EXPECT_FALSE(loaded->config.answer_model.has_value());
 }
 
+TEST(NodeConfigFile, TellsAnOwnTimeoutFromAnEqualDefault) {
+  const auto timeout_of = [](const std::string& more) {
+    const std::string model = "backend: openai, url: 'http://127.0.0.1:1/v1', model: m" + more;
+    const LoadedNodeConfig loaded = ParseMore("models: {answer: {" + model + "}}\n").value();
+    return std::get<OpenAiBackend>(*loaded.config.answer_model).timeout_ms;
+  };
+  EXPECT_EQ(timeout_of(""), 0u);
+  EXPECT_EQ(timeout_of(", timeout: 10m"), kDefaultModelTimeoutMs);
+}
+
 TEST(NodeConfigFile, RecordsTheOriginOfEachValue) {
   const absl::StatusOr<LoadedNodeConfig> loaded = ParseMore("log: {level: debug}\n");
   ASSERT_TRUE(loaded.ok());

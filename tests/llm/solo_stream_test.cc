@@ -343,13 +343,16 @@ TEST_F(SoloStream, ThoughtsAreBoundedAndARepetitionNamesItsCause) {
 
 TEST(LongStream, OnlyTheDefaultTimeoutYieldsToTheDeadline) {
   using std::chrono::minutes;
-  HttpPost::Options usual, own;
-  usual.timeout = std::chrono::milliseconds(kDefaultModelTimeoutMs);
-  own.timeout = minutes(5);
-  LetStreamContinue(minutes(13), usual);
-  LetStreamContinue(minutes(13), own);
+  const auto post_with = [](uint32_t timeout_ms) {
+    OpenAiBackend options;
+    options.timeout_ms = timeout_ms;
+    HttpPost::Options post = PostOptions(options, *FindFormat("openai"), "");
+    LetStreamContinue(minutes(13), post);
+    return post;
+  };
+  const HttpPost::Options usual = post_with(0), own = post_with(kDefaultModelTimeoutMs);
   EXPECT_TRUE(usual.timeout == minutes(13) && usual.max_silence == minutes(10));
-  EXPECT_TRUE(own.timeout == minutes(5) && own.max_silence == minutes(0));
+  EXPECT_TRUE(own.timeout == minutes(10) && own.max_silence == minutes(0));
 }
 
 TEST(LongStream, TokensRenewThePatienceButPingsDoNot) {

@@ -41,6 +41,10 @@ bool GivesUp(const CallFailure& failure, const ServerAccount& account) {
          (cause == AbstainCause::kUnreachable || cause == AbstainCause::kProxy);
 }
 
+uint32_t TimeoutMsOf(const OpenAiBackend& options) {
+  return options.timeout_ms > 0 ? options.timeout_ms : kDefaultModelTimeoutMs;
+}
+
 }  // namespace
 
 std::vector<std::string> ServerState::AdaptationLines() const {
@@ -68,16 +72,16 @@ HttpPost::Options PostOptions(const OpenAiBackend& options, const WireFormat& fo
   post.format = &format;
   post.ca_file = options.tls_authority;
   post.max_reply_bytes = kMaxModelReplyBytes;
-  post.timeout = std::chrono::milliseconds(options.timeout_ms);
+  post.timeout = std::chrono::milliseconds(TimeoutMsOf(options));
+  if (options.timeout_ms == 0) post.max_silence = post.timeout;
   return post;
 }
 
 void LetStreamContinue(Clock::duration until_deadline, HttpPost::Options& post) {
   using std::chrono::milliseconds;
   constexpr Clock::duration kMaxStream = std::chrono::hours(24);
-  if (post.timeout != milliseconds(kDefaultModelTimeoutMs)) return;
+  if (post.max_silence == milliseconds(0)) return;
   const auto left = std::chrono::ceil<milliseconds>(std::min(until_deadline, kMaxStream));
-  post.max_silence = post.timeout;
   post.timeout = std::max(post.timeout, left);
 }
 
@@ -183,7 +187,7 @@ Attempts::Outcome HttpCall::EndBroken(const HttpPost& post, const HttpReply& par
   if (connected && code == CURLE_OPERATION_TIMEDOUT) {
     return Setback{kTimedOut, Failure(AbstainReason::kModelTimedOut,
                                       Concat("the model server did not reply within ",
-                                             options_.timeout_ms, " ms (timeout)"))};
+                                             TimeoutMsOf(options_), " ms (timeout)"))};
   }
   CallFailure failure = Failure(AbstainReason::kModelFailed,
                                 Concat(connected ? "the connection to the model server broke: "

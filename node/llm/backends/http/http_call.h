@@ -32,8 +32,8 @@ struct ServerState {
 HttpPost::Options PostOptions(const OpenAiBackend& options, const WireFormat& format,
                               const std::string& api_key);
 
-// The default timeout limits only silence, until the call's deadline. Any other timeout
-// limits the whole request.
+// If `timeout_ms` is 0, the default limits only silence, until the call's deadline. An operator's
+// own timeout limits the whole request.
 void LetStreamContinue(Clock::duration until_deadline, HttpPost::Options& post);
 
 class HttpCall {

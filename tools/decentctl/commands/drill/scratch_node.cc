@@ -50,7 +50,7 @@ Json ToJson(const OpenAiBackend& backend) {
   Add(json, "max_tokens", backend.max_tokens);
   json["max_completion_tokens"] = backend.max_completion_tokens;
   Add(json, "seed", backend.seed);
-  json["timeout"] = FormatDuration(backend.timeout_ms);
+  if (backend.timeout_ms > 0) json["timeout"] = FormatDuration(backend.timeout_ms);
   if (!backend.extra_body.empty()) json["extra_body"] = ParseJson<Json>(backend.extra_body);
   json["concurrency"] = backend.concurrency;
   AddText(json, "api_key_env", backend.api_key_env);
