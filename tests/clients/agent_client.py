@@ -1,30 +1,50 @@
 #!/usr/bin/env python3
-"""Runs the real Claude Code with the recipes of CLIENTS.md, against fake providers on loopback.
+"""Runs the real Claude Code and Codex with the recipes of CLIENTS.md, against fake providers.
 
 Needs root for its own network. DECENTD_BIN is the folder of the programs. Arguments are those of
 unittest.
 """
 
+import contextlib
 import json
 import pathlib
+import re
 import shlex
 import socket
 import sys
+import tempfile
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
 
-from environment import Environment
+from agent_hooks import PACKAGES
 from fake_model import FakeModel, text_of, tool_call
 from isolated import run_isolated
 from operations_document import blocks
 from programs import ROOT
 from run_module import enter_own_network
+from solos import SOLOS, Script, SoloCouncil
 from up_home import Home
 
-PACKAGES = Environment(pathlib.Path(__file__).parent / "scripts/claude-code.py")
+MANUAL = ROOT / "docs/use/CLIENTS.md"
 MEMBERS = ["openai/gpt-6.1-sol", "anthropic/fake-1", "gemini/gemini-pro-latest"]
 TASK, SUBTASK, RULE = "Do the whole work.", "Do a part of it.", "Always answer in French."
+RIGHTS = "--permission-mode=dontAsk", "--allowedTools=Bash,Agent,Write"
+
+
+def claude_recipe(number):
+    return [text for text in blocks("elsewhere", MANUAL) if "ANTHROPIC_BASE_URL" in text][number]
+
+
+def run_agent(recipe, url, *words):
+    """`words` follow the last command of the recipe. Returns the agent's output."""
+    (packages,) = PACKAGES.python.parents[1].glob("lib/*/site-packages")
+    command = recipe.replace("http://127.0.0.1:7401", url).strip()
+    return run_isolated(
+        ["sh", "-c", f"cd\n{command} {shlex.join(words)}"],
+        PATH=f"{packages}/claude_agent_sdk/_bundled:{packages}/codex_cli_bin/bin:/usr/bin:/bin",
+        CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC="1",
+    )
 
 
 class Agents(FakeModel):
@@ -55,17 +75,7 @@ class ClaudeCode(unittest.TestCase):
         self.url = self.home.up(*MEMBERS, "--no-test")["base_url"].removesuffix("/v1")
 
     def run_recipe(self, number, *options):
-        recipes = blocks("elsewhere", ROOT / "docs/use/CLIENTS.md")
-        recipe = [text for text in recipes if "ANTHROPIC_BASE_URL" in text][number]
-        (folder,) = PACKAGES.python.parents[1].glob("lib/*/site-packages/claude_agent_sdk/_bundled")
-        rights = ["--permission-mode=dontAsk", "--allowedTools=Bash,Agent"]
-        words = ["--print", TASK, *rights, *options]
-        command = recipe.replace("http://127.0.0.1:7401", self.url).strip()
-        output = run_isolated(
-            ["sh", "-c", f"cd\n{command} {shlex.join(words)}"],
-            PATH=f"{folder}:/usr/bin:/bin",
-            CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC="1",
-        )
+        output = run_agent(claude_recipe(number), self.url, "--print", TASK, *RIGHTS, *options)
         self.assertIn("Done.", output)
 
     def test_gemini_has_the_instructions_at_each_step(self):
@@ -91,6 +101,44 @@ class ClaudeCode(unittest.TestCase):
         self.run_recipe(1, f"--agents={json.dumps(agents)}")
         self.assertEqual([server.requests for server in others], [[], []])
         self.assertEqual(solo.subtasks, len(choices))
+
+
+class LongFile(unittest.TestCase):
+    """Under a budget of $5, a solo writes a sentence, and then a file of 20,000 tokens."""
+
+    TEXT = "".join(f"Line {line:04} of the file, which is rather long.\n" for line in range(1820))
+
+    def setUp(self):
+        self.council = SoloCouncil(self.enterContext(contextlib.ExitStack()))
+        self.url = f"http://127.0.0.1:{self.council.http.port}"
+        self.file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "long.txt"
+
+    def check(self, call, recipe_for, *words):
+        """Asks a member of OpenAI's format, and another node's member of Anthropic's format."""
+        for solo in SOLOS[:2]:
+            script = Script("I write the file.", call=call)
+            question = self.council.models.question_for(script)
+            self.assertIn("Done.", run_agent(recipe_for(solo), self.url, *words, "--", question))
+            self.assertEqual(self.file.read_text(), self.TEXT)
+            self.assertEqual(len(script.calls), 1)
+            self.file.unlink()
+
+    def test_claude_code(self):
+        def recipe_for(solo):
+            return re.sub(r"decent-solo:\S+", solo, claude_recipe(1))
+
+        call = "Write", {"file_path": str(self.file), "content": self.TEXT}
+        self.check(call, recipe_for, "--print", *RIGHTS)
+
+    def test_codex(self):
+        def recipe_for(solo):
+            settings = re.search(r'(?s)model = "decent"\n.*?(?=```)', MANUAL.read_text())[0]
+            settings = shlex.quote(settings.replace('"decent"', f'"{solo}"'))
+            return f"mkdir .codex && echo {settings} >.codex/config.toml && codex"
+
+        call = "exec_command", {"cmd": f"cat >{self.file} <<END\n{self.TEXT}END"}
+        rights = "--skip-git-repo-check", "--sandbox=danger-full-access"
+        self.check(call, recipe_for, "exec", *rights)
 
 
 if __name__ == "__main__":
