@@ -3,9 +3,9 @@
 import json
 import pathlib
 import random
+import re
 import signal
 import subprocess
-import time
 import unittest
 
 from counted_models import CountedModels, set_concurrency
@@ -335,6 +335,11 @@ class Cancelling(Council):
         self.models.wait_open(calls)
         return terminal
 
+    def reads_of_rounds(self):
+        metrics = self.cluster.nodes[0].get("/metrics")[1].decode()
+        line = r'(?m)^decentd_http_replies_total\{route="/v1/rounds/\{id}".* (\d+)$'
+        return sum(map(int, re.findall(line, metrics)))
+
     def test_the_first_ctrl_c_cancels_queued_rows_although_the_client_knows_one_node(self):
         self.stall(ANSWER)
         terminal = self.batch_of_pair(calls=2)
@@ -352,9 +357,10 @@ class Cancelling(Council):
             return [one["answers"] for one in self.cluster.rounds(self.cluster.nodes[0])[:4]]
 
         wait_until(lambda: answered() == [1] * 4, "alice has carol's answers")
+        before = self.reads_of_rounds()
         terminal.type(CTRL_C)
         terminal.until(lambda shown: "Ctrl-C again" in shown.raw)
-        time.sleep(1)  # each row decides for itself
+        wait_until(lambda: self.reads_of_rounds() >= before + 2 * 4, "each row has looked twice")
         self.models.stall_if(lambda call: False)
         self.assertEqual(terminal.finish().status, -signal.SIGINT)
         self.assertCountEqual(self.models.asked(r"Row(\d)"), "0123")

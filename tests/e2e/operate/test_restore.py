@@ -239,9 +239,15 @@ class OneNode(unittest.TestCase):
     def test_a_compaction_applies_a_lowered_retention_first(self):
         cluster, dave, lifetime = self.cluster, self.dave, 8
         cluster.start()
-        for options in [["--timeout", f"{lifetime}s"]] * 2 + [[]] * 3:
-            cluster.wait_decided(cluster.ask("Why?", options=options)["round_id"], [dave])
-        time.sleep(lifetime)
+
+        def ask(count, *options):
+            for _ in range(count):
+                cluster.wait_decided(cluster.ask("Why?", options=options)["round_id"], [dave])
+
+        ask(2, "--timeout", f"{lifetime}s")
+        expiry = cluster.rounds(dave)[0]["started_unix_ms"] / 1000 + lifetime
+        ask(3)
+        wait_until(lambda: time.time() > expiry, "the first two questions have expired")
         for node in cluster.nodes:
             node.kill()
         dave.configure(retention={"rounds": 1})
