@@ -67,9 +67,20 @@ TEST(JudgeReasons, EqualResultsAreMarked) {
     EXPECT_TRUE(same(result, result)) << result;
   }
   for (const char* other : {"-15", "1.5", ".15", "15%", ""}) EXPECT_FALSE(same("15", other));
-  for (const char* none : {"", " ", "CLAIM", "N/A", "...", "the answer", "The result."}) {
+  for (const char* none : {"", " ", "CLAIM", "N/A", "..."}) {
     EXPECT_FALSE(same(none, none)) << none;
   }
+}
+
+TEST(JudgeReasons, WithoutAReasonOfTheJudgeOnlyWordsOfTheAnswerAreAClaim) {
+  const auto claim = [](const char* notes) {
+    return EntriesOf(WithNotes(JudgeOf({"In Paris.", "Rome"}), [&](auto&) { return notes; }))[0]
+        .claim;
+  };
+  EXPECT_EQ(claim(R"("Says", "the answer")"), "");
+  EXPECT_EQ(claim(R"("Says...", "the result in a few words")"), "");
+  EXPECT_EQ(claim(R"("Says", "Paris")"), "paris");
+  EXPECT_EQ(claim(R"("Says Paris.", "巴黎")"), "巴黎");
 }
 
 TEST(JudgeReasons, AShortTextIsItsOwnResultIfItIsSharedOrTheJudgeWritesNoClaims) {

@@ -58,9 +58,12 @@ bool IsBlankClaim(std::string_view claim) {
   return re2::RE2::FullMatch(FoldedText(claim), blank);
 }
 
-// Small judges can copy the prompt's name of this field, "the answer's own result".
-bool NamesField(const std::string& claim, std::string_view answer) {
-  return (claim == "answer" || claim == "result") && !ContainsAny(LowerCase(answer), {claim});
+// A small judge can copy the form instead of reading the answer. Its reason is then only the form's
+// opening word, and its claim is some phrase of the prompt, which all answers would share.
+bool CopiesForm(const std::string& claim, const JudgedText& one) {
+  static const re2::RE2 opening(R"(Says[ .…]*)");
+  return re2::RE2::FullMatch(std::string(one.reason), opening) &&
+         !ContainsAny(FoldedText(one.answer), {FoldedText(claim)});
 }
 
 // Small judges can repeat their score in place of the result. "20" is a result if the sheet has
@@ -111,7 +114,7 @@ std::vector<std::optional<std::string>> ComparableClaims(std::span<const JudgedT
     std::string& claim = *claims[i];
     if (MayBeCorrection(sheet[i].points, best_points[claim]) ||
         RepeatsScore(claim, sheet[i].points, sheet) || IsBlankClaim(claim) ||
-        NamesField(claim, sheet[i].answer)) {
+        CopiesForm(claim, sheet[i])) {
       claim.clear();
     }
   }

@@ -34,8 +34,8 @@ inline bool MayBeCorrection(double points, double best_points) {
 }
 
 // The PlainResult of each claim of one sheet. The node trusts the judge's words, also if no answer
-// has them. A claim becomes empty only if it may be a correction, repeats the answer's points, or
-// is a blank such as "N/A" or "the answer".
+// has them. A claim becomes empty only if it may be a correction, repeats the answer's points, is a
+// blank such as "N/A", or comes with a reason that only copies the form.
 std::vector<std::optional<std::string>> ComparableClaims(std::span<const JudgedText> sheet);
 
 }  // namespace decentd::llm
