@@ -186,7 +186,8 @@ std::vector<Table> TablesOf(const Results& results) {
                a.without),
       Compared("Other rules", "The same answers and scores, without a faulty member.", a.rules),
       Compared("One member turned faulty",
-               "It copies the most frequent wrong answer, and gives points only to its copy.",
+               "As a worker, it copies the most frequent wrong answer. As a judge, it gives points "
+               "only to that answer.",
                a.faulty),
       Compared("Plurality with that faulty member", "The same attack on a vote without judges.",
                a.faulty_plurality)};
