@@ -155,6 +155,15 @@ TEST_F(SpendingTest, NobodyWaitsLongForALateCall) {
   EXPECT_EQ((*Begin(*round, 10))->reply_tokens(), 10'000 - 8'202 - 10);
 }
 
+TEST_F(SpendingTest, NobodyWaitsForAStoppedStream) {
+  Spending node = Node("a", limits_);
+  const auto stream = *Begin(**Reserve(node, "bob", 10), 10);
+  const auto round = *Reserve(node, "bob", 10);
+  stream->Abandon();
+  stream->OnStoppedStream();
+  EXPECT_NE(*Begin(*round, 10), nullptr);
+}
+
 class SilenceTest : public SpendingTest {
  protected:
   auto Call(const std::string& member = "self") {
