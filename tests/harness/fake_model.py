@@ -31,6 +31,8 @@ class FakeModel:
         self.exact = exact
         self.result_of = lambda text: ""  # the judges' claim for an answer
         self.reported_model = lambda node: f"fake-{node}"
+        self.observe = lambda node, kind, request, body: None  # `request`: `body` as a chat
+        self.prompt_tokens = lambda messages: len("\n".join(map(text_of, messages))) // 4
         self._seconds = seconds
         self._places = threading.Semaphore(concurrent or 1000)
         self._seen_as = seen_as or host
@@ -75,6 +77,7 @@ class FakeModel:
         """Restores the state of a new FakeModel, except for `requests`."""
         with self._changed:
             self._failing = {}        # (node, kind): HTTP status and message
+            self._failing_once = {}   # the same
             self._otherwise = set()   # nodes
             self._answers = {}        # node: the answer that the test chose
             self._lying = set()       # nodes
@@ -162,6 +165,11 @@ class FakeModel:
         with self._changed:
             self._failing[node, kind] = status, message
 
+    def fail_once(self, node, kind, status):
+        """As fail(), for the next request. With the status None, its connection just closes."""
+        with self._changed:
+            self._failing_once[node, kind] = status, "try again"
+
     def refuse(self, node, text):
         """The content filter rejects requests of this node whose prompt contains `text`."""
         with self._changed:
@@ -212,6 +220,7 @@ class FakeModel:
         key = (int(match.group(1)), JUDGE if schema else ANSWER)
         with self._changed:
             self.requests.append(key)
+            self.observe(*key, request, handler.body)
             self.last_bodies[key] = request
             self.last_headers = handler.headers
             if key[1] == ANSWER:
@@ -220,9 +229,10 @@ class FakeModel:
             self._changed.notify_all()
             self._changed.wait_for(lambda: key not in self._held, PATIENCE_SECONDS)
             self._waiting.remove(key)
-            failure = self._failing.get(key)
+            failure = self._failing_once.pop(key, None) or self._failing.get(key)
         if failure is not None:
-            self._reply(handler, failure[0], {"error": {"message": failure[1]}})
+            if failure[0] is not None:
+                self._reply(handler, failure[0], {"error": {"message": failure[1]}})
             return
         prompt = "\n".join(map(text_of, request["messages"]))
         if self._refused.get(key[0], prompt + ".") in prompt:
@@ -240,7 +250,7 @@ class FakeModel:
             message = self.answer_to(key[0], request)
         text = text_of(message)
         finish_reason = "tool_calls" if "tool_calls" in message else "stop"
-        tokens = len(prompt) // 4, len(text) // 4
+        tokens = self.prompt_tokens(request["messages"]), len(text) // 4
         if not schema:
             finish_reason, tokens = self.end_of_answer(key[0], finish_reason, tokens)
         self._reply(handler, 200, {
