@@ -15,7 +15,7 @@ import threading
 import time
 from http.server import ThreadingHTTPServer
 
-from fake_model import FakeModel
+from fake_model import ANSWER, JUDGE, FakeModel
 from operations_document import blocks
 from programs import ROOT, wait_until
 from releases import WITH_NOTES
@@ -216,6 +216,15 @@ class Life:
         self.model = "gemma3"
         self.user.change_model(self.model)
 
+    def separate_the_roles_for_a_round(self):
+        """The model of vllm only judges. Its rule then stays for the rest of the council's life."""
+        user, self.rule = self.user, "geometric_median"
+        user.change_model(f"--rule {self.rule} --evaluator {self.model}")
+        user.models.requests.clear()
+        user.ask(self.random.choice(PODS))
+        self.assertEqual(set(user.models.requests), {(0, ANSWER), (1, ANSWER), (2, JUDGE)})
+        user.change_model(self.model)
+
     def lose_a_database(self):
         user, pod = self.user, self.random.choice(PODS)
         user.lose(pod, "data")
@@ -244,7 +253,9 @@ class Life:
     def test_each_step_keeps_the_service_and_the_rounds(self):
         self.user = user = KubernetesUser(self, self.worker)
         self.random, self.patience, self.model = random.Random(SEED), 30, "qwen3"
+        self.rule = "members_first"
         steps = [self.change_a_model, self.lose_a_database, self.lose_both_volumes]
+        steps.append(self.separate_the_roles_for_a_round)
         self.random.shuffle(steps)
         # A later step has to continue from the approved roster.
         steps.insert(self.random.randrange(len(steps) - 1), self.change_a_rule)
@@ -258,4 +269,5 @@ class Life:
             user.check_rounds(PODS[0])
             if step != self.found_with_the_old_release:
                 self.assertIn(f"patience_min: {self.patience}s", user.roster(pod))
+                self.assertIn(f"rule: {self.rule}", user.roster(pod))
         self.assertEqual(user.json(PODS[0], "evidence", "ls")["evidence"], [])
