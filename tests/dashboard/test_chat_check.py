@@ -480,6 +480,19 @@ class OneModel(ChatTest):
         self.assertEqual(mark(forged := send(turn.page, "And?")), "invalid")
         self.assertTrue(forged.locator(".notice.error").is_visible())
 
+    def test_a_stopped_text_is_exported(self):
+        self.models.agree(LONG)
+        self.models.pause_stream(0, 7 * 38)
+        self.addCleanup(self.models.release)
+        page = self.chat(failing_requests=True)
+        turn = send(page, "Which dose?")
+        turn.get_by_text("Paragraph 36 ").wait_for()
+        press(page, "Stop")
+        turn.locator("[data-continues]").wait_for()
+        with page.expect_download() as download:
+            page.locator(".stored li").get_by_role("button", name="Export").click()
+        self.assertIn("Paragraph 36 ", download.value.path().read_text())
+
 
 if __name__ == "__main__":
     unittest.main()

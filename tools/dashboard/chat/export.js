@@ -26,7 +26,10 @@ function replyOf(turn) {
   const { answer, chosen } = turn;
   if (chosen) return ['## Your choice', closed(chosen.text), `*${author(chosen.model, chosen.member)}*`];
   if (turn.copied) return ['## Earlier answer', closed(turn.copied), `*copied from round ${turn.rounds[0]}*`];
-  if (turn.kept) return ['## Stopped answer', closed(turn.kept), `*${author(turn.members[0].model, turn.members[0].name)} · unsigned*`];
+  if (turn.kept) {
+    const [{ model, name }] = turn.members ?? turn.receivers;
+    return ['## Stopped answer', closed(turn.kept), `*${author(model, name)} · unsigned*`];
+  }
   if (!answer) return ['## No answer', turn.error && literal(turn.error.message)];
   if (isCheck(turn)) return ['## Check', answer.text, `*round ${answer.round}*`];
   const { model, winner, confidence, assurance } = answer.facts;
