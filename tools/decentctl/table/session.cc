@@ -104,8 +104,9 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
   const bool has_plan = HasPlan(roster);
   const Screen screen = options.estimate ? context.screen : Screen::Of(STDERR_FILENO);
   std::ostream& out = options.estimate ? context.out : context.err;
+  const char* bound = screen.terminal && range.may_skip_judges ? "up to " : "";
   out << FormatCount(count, "question") << " to ask, " << run.stored() << " stored in "
-      << options.state << ".\nExpected: " << calls << " model calls, "
+      << options.state << ".\nExpected: " << bound << calls << " model calls, "
       << TotalInWords(screen, range.usual, count, has_plan) << ".\n";
   if (options.form.fixed()) {
     out << (range.may_skip_judges

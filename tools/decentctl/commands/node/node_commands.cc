@@ -87,10 +87,11 @@ Json ClaimsAsJson(const RosterStanding& standing) {
 
 std::string DescribeReach(const NodeStatus& s) {
   const int needed = s.n - s.f;
-  return absl::StrCat(s.reachable, " of ", s.n, " nodes reachable, quorum ", s.quorum,
-                      needed == s.quorum ? "" : absl::StrCat(" to sign and ", needed, " to vote"),
-                      ", up to ", s.f, " may be faulty",
-                      s.reachable < needed ? "; rounds wait for more nodes" : "", "\n");
+  return absl::StrCat(s.reachable, " of ", s.n, " nodes reachable, quorum ", s.quorum, ", up to ",
+                      s.f, " may be faulty",
+                      s.reachable < needed ? "; rounds wait for more nodes" : "",
+                      needed == s.quorum ? "" : absl::StrCat("; a round needs ", needed, " votes"),
+                      "\n");
 }
 
 std::string DescribeLinks(const NodeStatus& s, const std::vector<PeerInfo>& problems,

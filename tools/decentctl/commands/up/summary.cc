@@ -119,6 +119,8 @@ std::vector<SharedModel> ModelsOfPlan(const Plan& plan) {
       weights.push_back(name);
       models.push_back({ModelLabel(config)});
     }
+    std::string& label = models[index].model;  // the same weights can have several names
+    if (!ContainsAny(label, {ModelLabel(config)})) Append(label, " or ", ModelLabel(config));
     std::vector<std::string>& members = models[index].members;
     if (members.empty() || members.back() != config.name) members.push_back(config.name);
   };
