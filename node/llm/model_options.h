@@ -153,7 +153,8 @@ struct OpenAiBackend {
   bool max_completion_tokens = false;  // sends max_tokens under this newer name
   std::optional<int64_t> seed;         // if the client sets none
   std::string extra_body;              // a JSON object that is merged into each request
-  uint32_t timeout_ms = kDefaultModelTimeoutMs;  // of one request; failed requests are repeated
+  // Of one request; failed requests are repeated. 0: the default, which limits only silence.
+  uint32_t timeout_ms = kDefaultModelTimeoutMs;
   uint32_t concurrency = 1;
   // The environment variable or the file that contains the API key; at most one is set.
   std::string api_key_env, api_key_file;

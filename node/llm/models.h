@@ -36,7 +36,7 @@ struct AnswerRequest {
   std::shared_ptr<const Conversation> conversation;
   CallSchedule schedule{};
   TextSoFar on_text{};  // set if somebody watches; a backend can ignore it
-  bool solo = false;    // the query has chosen only this member
+  bool solo = false;    // the query, or the council, has only this member
   // The solo's watcher cannot take text back. Each text for `on_text` therefore continues the
   // previous one, and so does the answer.
   bool firm = false;
