@@ -16,8 +16,10 @@ if(NOT DEFINED CCACHE_PROGRAM)
   find_program(CCACHE_PROGRAM ccache)
 endif()
 if(CCACHE_PROGRAM)
-  # Without this setting, ccache rejects each unit that uses a precompiled header.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE_PROGRAM})
+  # Without the sloppiness, ccache rejects each unit that uses a precompiled header. Outside of its
+  # depend mode, it runs the preprocessor on all those headers, which takes a second for each unit.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1
+      ${CCACHE_PROGRAM})
 endif()
 
 if(CMAKE_BUILD_TYPE STREQUAL "Quick")
