@@ -41,7 +41,8 @@ set(common_headers
 decentd_precompile(library_headers FOLDERS ${product} ${common_headers})
 if(DECENTD_BUILD_TESTS)
   add_subdirectory(tests)
-  decentd_precompile(test_headers FOLDERS tests ${common_headers} HEADERS <gmock/gmock.h> <gtest/gtest.h>
+  decentd_precompile(test_headers FOLDERS tests ${common_headers} OPTIMISED_BY library_headers
+                     HEADERS ${PROJECT_SOURCE_DIR}/tests/precompiled.h
                      LIBRARIES GTest::gmock PACKAGES libgmock-dev libgtest-dev)
 endif()
 

@@ -18,12 +18,13 @@ endfunction()
 
 # decentd_precompile(name FOLDERS ... HEADERS ... LIBRARIES ... PACKAGES ...): all targets of the
 # FOLDERS use the precompiled HEADERS. The headers belong to the LIBRARIES and to Debian's PACKAGES.
+# OPTIMISED_BY names the result of an earlier call that has most of the same code.
 function(decentd_precompile name)
   # A build of separate files must find missing includes.
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Quick" OR NOT CMAKE_UNITY_BUILD)
     return()
   endif()
-  cmake_parse_arguments(ARG "" "" "FOLDERS;HEADERS;LIBRARIES;PACKAGES" ${ARGN})
+  cmake_parse_arguments(ARG "" "OPTIMISED_BY" "FOLDERS;HEADERS;LIBRARIES;PACKAGES" ${ARGN})
   set(targets)
   foreach(folder ${ARG_FOLDERS})
     decentd_compiled_targets(of_folder ${folder})
@@ -44,7 +45,13 @@ function(decentd_precompile name)
     # The linker drops the unused functions, which can call libraries that a program lacks. The
     # tables of a sanitizer would keep them.
     target_compile_options(${name} PRIVATE -fpch-codegen)
-    set_source_files_properties(${empty} PROPERTIES COMPILE_OPTIONS "-Xclang;-building-pch-with-obj"
+    set(options -Xclang -building-pch-with-obj)
+    if(NOT ARG_OPTIMISED_BY)
+      # The programs spend much of their time in these strings, containers and parsers. Clang would
+      # reject the header, which was read without optimisation.
+      list(APPEND options -O1 -Xclang -fno-validate-pch)
+    endif()
+    set_source_files_properties(${empty} PROPERTIES COMPILE_OPTIONS "${options}"
                                                     SKIP_UNITY_BUILD_INCLUSION ON)
     target_link_options(${name} INTERFACE LINKER:--gc-sections)
   endif()
@@ -65,7 +72,8 @@ function(decentd_precompile name)
 
   foreach(target ${targets})
     target_precompile_headers(${target} REUSE_FROM ${name})
-    target_link_libraries(${target} PRIVATE ${name})
+    # The linker keeps the first copy of each function.
+    target_link_libraries(${target} PRIVATE ${ARG_OPTIMISED_BY} ${name})
     target_compile_definitions(${target} PRIVATE $<TARGET_PROPERTY:${name},COMPILE_DEFINITIONS>)
     target_include_directories(${target} PRIVATE $<TARGET_PROPERTY:${name},INCLUDE_DIRECTORIES>)
     target_compile_options(${target} PRIVATE -pthread -Wno-error=invalid-pch)

@@ -18,7 +18,9 @@
 #include "node/proof/verify.h"
 #include "node/text/text.h"
 
-// These unused functions instantiate common templates once, instead of in each unit.
+// These unused functions instantiate common templates once, instead of in each unit. GCC would
+// still do it in each unit.
+#ifdef __clang__
 namespace decentd::precompiled {
 
 template <typename Json>
@@ -34,6 +36,17 @@ void UseJson(const std::string& text) {
   json = json.dump() + json.template get<std::string>() + json.value("a", text);
 }
 
+// Each length of a string literal is a type of its own.
+template <size_t kSize>
+void UseLiteral(const char (&literal)[kSize], const nlohmann::ordered_json& json) {
+  const nlohmann::ordered_json fields = {{literal, Concat(literal)}};
+  if (json.contains(literal)) static_cast<void>(json.at(literal) == *json.find(literal));
+  if constexpr (kSize > 2) {
+    const char shorter[kSize - 1] = {};
+    UseLiteral(shorter, fields);
+  }
+}
+
 template <typename Value>
 void UseValue(Value value) {
   std::vector<Value> values{value};
@@ -42,22 +55,66 @@ void UseValue(Value value) {
   values = std::vector<Value>(values);
   const std::vector<Value> copies = values;
   values = copies;
+  for (const Value& one : copies) values[values.size() - values.empty()] = one;
+  for (Value& one : values) one = std::move(values.back());
   std::optional<Value> optional = value;
-  optional = value;
-  absl::StatusOr<Value> result = std::move(value);
-  result = absl::StatusOr<Value>(result.status());
+  const std::optional<Value> copy = optional;
+  optional = copy;
+  optional = std::optional<Value>(std::move(value));
+  if (optional && copy.has_value()) optional = optional.value_or(*copy);
+  absl::StatusOr<Value> result = std::move(*optional);
+  if (!result.ok()) result = absl::StatusOr<Value>(result.status());
+  value = *result;
 }
 
-inline void Use(const std::string& text, const Query& query, const Roster& roster) {
+template <typename Key>
+void UseSet(const Key& key) {
+  std::set<Key> keys{key};
+  keys.insert(key);
+  keys.insert(Key(key));
+  const std::set<Key> copies = keys;
+  for (const Key& one : copies) {
+    if (copies.contains(one)) keys.erase(one);
+  }
+  keys = copies;
+}
+
+template <typename Value>
+void UseMap(const std::string& key) {
+  std::map<std::string, Value> values;
+  values[key] = values[std::string(key)];
+  const std::map<std::string, Value> copies = values;
+  if (copies.find(key) != copies.end()) values = copies;
+}
+
+template <typename... Values>
+void UseValues() {
+  (UseValue(Values()), ...);
+}
+
+inline void Use(CLI::App& app, std::string text, const Roster& roster, const Verdict& verdict) {
   UseJson<nlohmann::json>(text);
   UseJson<nlohmann::ordered_json>(text);
-  UseValue(text);
-  UseValue(size_t{1});
-  UseValue(NodeIndex{1});
-  UseValue(std::string_view());
-  UseValue(std::filesystem::path());
-  UseValue(query);
+  UseLiteral("most keys are shorter", nullptr);
+  UseValues<std::string, std::string_view, std::vector<std::string>, std::filesystem::path, size_t,
+            int64_t, uint32_t, double, NodeIndex, RoundId, Digest, Query, ChatMessage, ToolCall,
+            Answer, Propose, Votes, Envelope, AggregateInput, AggregateResult, CouncilReply,
+            RoundSummary, NodeStatus, ModelBackend, JudgeConfig>();
   UseValue(roster);
+  UseValue(verdict);
+  UseSet(text);
+  UseSet(size_t{1});
+  UseSet(PublicKey());
+  UseSet(RoundId());
+  UseMap<std::string>(text);
+  UseMap<double>(text);
+  std::vector<std::string> texts;
+  bool flag = false;
+  app.add_option(text, text);
+  app.add_option(text, texts);
+  app.add_flag(text, flag);
+  text = Concat(Join(texts, text), std::string_view(), text.c_str(), size_t{1}, 1, int64_t{1});
 }
 
 }  // namespace decentd::precompiled
+#endif
