@@ -122,9 +122,11 @@ function answerCards(report, label, isFinal, { chosen, choose, isHidden }) {
     return Boolean(choose) && text !== '' && toolCalls.length === 0 &&
       continueButton(name, () => choose({ member: name, model: oneWord(model), text }));
   };
+  // The judges' remarks then have the overall score, and the cards have the one that ranks.
+  const unit = report.roster.readsClaims && report.roster.rule !== 'members_first' ? 'of 20 in the criteria' : 'of 20';
   const card = ({ answer, score }) => h('article', { class: 'other-answer' },
     h('header', {}, who(answer.name), standing(answer),
-      score !== null && h('span', { class: 'faint' }, `${microPoints(score, 1)} of 20`)),
+      score !== null && h('span', { class: 'faint' }, `${microPoints(score, 1)} ${unit}`)),
     h('div', { class: 'other-text', tabindex: '0', role: 'group', 'aria-label': `Answer of ${answer.name}` },
       answer.toolCalls.length > 0 ? h('div', { class: 'markdown raw' }, words(withCalls(answer.text, answer.toolCalls)))
         : markdown(answer.text)),
