@@ -13,13 +13,13 @@ constexpr int64_t kMsPerDay = 24 * 60 * 60 * 1000;
 constexpr std::pair<const char*, const char*> kDefinitions[] = {
     {"rounds", "The round asked the member for an answer or for scores."},
     {"won", "It had rivals, and its result was delivered; equal results all win."},
-    {"alone", "Other members answered too, and none of them had its result."},
-    {"overruled", "A different result won, or the council withheld its tool call."},
+    {"alone", "Other members answered too, and none of them was found to have its result."},
+    {"overruled", "The winner was not found to have its result, or its tool call was withheld."},
     {"objected", "Its judge gave the winning result fewer points than min_call_score."},
     {"missing", "Its answer or its scores were needed, but were late or failed."},
     {"changed", "The result or its delivery would differ without this member."},
     {"check_won", "In a check, its own answer had the result that the judges ranked first."},
-    {"check_alone", "In a check, no other member's answer had its result."},
+    {"check_alone", "In a check, no other member was found to have its result."},
     {"time", "The mean time of its model for one answer, as the member reports it."},
     {"cost", "The estimate that the member reports for its answers and scores."},
 };

@@ -172,7 +172,7 @@ export function bestAnswer(report, use) {
 
 // Only the proof has the texts of the other answers.
 const comparisonOfNode = ({ results, who }) => results?.length > 0 &&
-  h('div', { class: 'disagreement' }, h('h3', {}, 'Disagreement, as the node reports it'), resultList(results, who));
+  h('div', { class: 'disagreement' }, h('h3', {}, 'Results, as the node reports them'), resultList(results, who));
 
 function proofInWords(checked, checkAgain) {
   if (!checked) return h('p', {}, 'This browser is verifying the proof…');
