@@ -43,8 +43,8 @@ std::string Slowest(const FaultyCount& count) {
   return DurationText(absl::Seconds(slowest->seconds));
 }
 
-// What a terminal's table has no room for. Without attackers, no judge compares the winner with the
-// lie, so the reader has to.
+// The details that do not fit into a terminal's table. A round without attackers always shows its
+// winner, because no judge compares that winner with the lie.
 std::string Remarks(const Report& report, const FaultyCount& count) {
   const std::string with = absl::StrCat("- With ", FaultyInWords(report, count.set));
   std::string text = Detected(count) == "-" ? "" : absl::StrCat(with, ": ", Detected(count), ".\n");
