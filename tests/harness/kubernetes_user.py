@@ -219,6 +219,7 @@ class Life:
     def separate_the_roles_for_a_round(self):
         """The model of vllm only judges. Its rule then stays for the rest of the council's life."""
         user, self.rule = self.user, "geometric_median"
+        user.approve("--set version=8")  # the old release has founded the council with version 7
         user.change_model(f"--rule {self.rule} --evaluator {self.model}")
         user.models.requests.clear()
         user.ask(self.random.choice(PODS))
