@@ -2,11 +2,12 @@
 
 import unittest
 
-from container_cluster import build_image, why_no_containers
+from container_cluster import build_image, run, why_no_containers
 from control_plane import INSTALLED
 from docker_worker import DockerWorker
 from faked_clock import why_no_clock
-from kubernetes_user import PODS, KubernetesUser, Life, block_with, build_old_image
+from kubernetes_user import OLD_RELEASE, PODS, KubernetesUser, Life, block_with, build_old_image
+from programs import ROOT
 
 NEW_IMAGE = '--image "$NEW_IMAGE"'
 
@@ -19,6 +20,8 @@ class Pods(Life, unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         build_image()
+        # tests/run builds only the newest release.
+        run(ROOT / "tests/previous/build", OLD_RELEASE.name, timeout=None)
         build_old_image()
         cls.worker = cls.enterClassContext(DockerWorker())
 
