@@ -43,6 +43,19 @@ TEST(ServerError, TheServersOwnClockDatesItsDelay) {
   EXPECT_EQ(ReadServerError(reply, nullptr, {}).delay, milliseconds(360'000));
 }
 
+// openai/codex#10055, openai/codex#38366
+TEST(ServerError, ARateLimitWithinAStreamIsReadLikeItsStatus) {
+  const auto in_stream = [](const char* message) {
+    const json body = {{"error", {{"message", message}, {"code", "rate_limit_exceeded"}}}};
+    return ReadServerError({200, {}, body.dump()}, body, {});
+  };
+  EXPECT_EQ(in_stream("Rate limit reached. Please try again in 14s.").delay, milliseconds(14'000));
+  EXPECT_EQ(in_stream("Request too large: Limit 8000, Requested 9010.").problem.kind,
+            ProblemKind::kPromptTooLong);
+  EXPECT_EQ(in_stream("Rate limit reached on requests per day.").problem.kind,
+            ProblemKind::kPermanent);
+}
+
 TEST(ServerError, AnOrdinaryWordRejectsNoParameter) {
   const nlohmann::ordered_json request = {{"model", "m"}, {"provider", {{"sort", "price"}}}};
   const json body = {{"error", {{"message", "Provider returned error"}}}};

@@ -90,3 +90,12 @@ examples:
                   {type: function_call_output, call_id: call00002, output: B.}]
         body: *canberra
     result: {text: Canberra.}
+
+  - about: A stream reports that its token limit exceeds the tokens of a minute.
+    call: {max_tokens: 9000}
+    exchange:
+      - body: |
+          data: {"type":"response.created","response":{"status":"in_progress","output":[]}}
+          data: {"type":"error","error":{"code":"rate_limit_exceeded","message":"Request too large on tokens per min (TPM): Limit 8000, Requested 9010."}}
+      - {request: {max_output_tokens: 7990}, body: *canberra}
+    result: {text: Canberra.}

@@ -172,7 +172,11 @@ ServerError ReadServerError(const HttpReply& reply, const Json& body, const Sent
   facts.parameter = ParameterPath(param, facts.words);
   if (!param.empty()) Append(facts.words, " ", facts.parameter);
   facts.should_retry = LowerCase(reply.Header("x-should-retry"));
-  const auto delay = RetryDelay(reply, error, status == 429 || status == 503 ? facts.words : "");
+  static const re2::RE2 busy(kBusyCodes);
+  const auto is_busy = [](const std::string& code) { return re2::RE2::FullMatch(code, busy); };
+  if (status == 200 && std::ranges::any_of(facts.codes, is_busy)) facts.status = 429;
+  const bool may_name_wait = facts.status == 429 || facts.status == 503;
+  const auto delay = RetryDelay(reply, error, may_name_wait ? facts.words : "");
   facts.names_delay = delay.has_value();
 
   auto [row, kind, remedy] = Diagnose(facts, sent);
@@ -191,10 +195,7 @@ ServerError ReadServerError(const HttpReply& reply, const Json& body, const Sent
   } else {
     problem.detail += row->advice;
   }
-  static const re2::RE2 busy(kBusyCodes);
-  const auto is_busy = [](const std::string& code) { return re2::RE2::FullMatch(code, busy); };
-  const bool as_429 = status == 200 && std::ranges::any_of(facts.codes, is_busy);
-  return {std::move(problem), delay, std::move(remedy), said, as_429 ? 429 : status};
+  return {std::move(problem), delay, std::move(remedy), said, facts.status};
 }
 
 }  // namespace decentd::llm
