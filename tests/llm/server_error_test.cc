@@ -142,6 +142,8 @@ TEST(ServerError, ReportedErrorsHaveTheirCauses) {
                         {"retryDelay": "3s"}]}}])", kNoCredit},
       {429, says("Gemini 2.5 Pro Preview doesn't have a free quota tier. Retry in 33s."), kNoCredit},
       {429, says("Quota exceeded for requests, limit: 0. Retry in 2s."), kNoCredit},
+      {429, says("Request too large on tokens per min (TPM): Limit 0, Requested 9."), kNoCredit},
+      {429, says("This would exceed the rate limit of 0 input tokens per minute."), kNoCredit},
       {403, says("This key lacks the scope model.request"), kForbidden},
       // Similar errors with other causes:
       {502, "", kOther},
@@ -152,12 +154,23 @@ TEST(ServerError, ReportedErrorsHaveTheirCauses) {
       {429, says("Too many requests in your region"), kOther},
       {429, says("generate_content_free_tier_requests, limit: 20, model: gemini-3-flash"), kOther},
       {429, says("Requests per second, limit: 0.5"), kOther},
+      {429, says("This would exceed the rate limit of 30,000 input tokens per minute."), kOther},
   };
   for (const auto& [status, text, cause, proxy] : cases) {
     const json body = json::accept(text) ? json::parse(text) : json();
     const ServerError error = ReadServerError({status, {}, text, "", proxy}, body, {});
     EXPECT_EQ(error.problem.cause, cause) << error.problem.detail;
   }
+}
+
+TEST(ServerError, AHeaderCanStateAQuotaOfZero) {
+  const json body = {{"object", "error"}, {"message", "Rate limit exceeded"}, {"code", "1300"}};
+  HttpReply reply{429, {}, body.dump()};
+  reply.headers = {{"x-ratelimit-limit-req-minute", "0"}, {"retry-after", "1"}};
+  EXPECT_EQ(ReadServerError(reply, body, {}).problem.cause, AbstainCause::kNoCredit);
+  reply.headers = {{"x-ratelimit-limit-req-minute", "30"},
+                   {"x-ratelimit-remaining-req-minute", "0"}};
+  EXPECT_EQ(ReadServerError(reply, body, {}).problem.kind, ProblemKind::kRepeatable);
 }
 
 // None of these may crash, whatever it is taken for.

@@ -57,7 +57,9 @@ std::vector<RejectionRow> MakeRejectionTable() {
       R"((credits|balance|funds)\b|(insufficient|enough|out of) credit\b|credits are required|)"
       "spend(ing)? (cap|limit)|budget has been exceeded|(crossed|over) budget|exceeded ?budget|"
       "overdue|余额不足";
-  const std::string no_quota = R"(\blimit: 0($|[^.\d]|\.\D|\.$)|(n't|not) have a free quota tier)";
+  const std::string no_quota =
+      R"(\blimit: 0($|[^.\d]|\.\D|\.$)|(n't|not) have a free quota tier|)"
+      R"(\blimit 0, (used|requested)|\bof 0 (\w+ )?(tokens|requests) per )";
   // Not "region" alone, which can also be that of a server, or a property of a client's schema.
   const std::string region =
       "unsupported countr|(territory|location|country) (is )?not supported|banned the country|"
@@ -65,6 +67,15 @@ std::vector<RejectionRow> MakeRejectionTable() {
       "(country|region|location|area)|所在的?(地区|国家)";
   const std::vector<Quirk> simpler_form = {kNoSchemaBounds, kNoSchema, kNoForm};
   return {
+    // A quota of 0 comes first, because OpenAI calls each request too large for it.
+    {.status = "429", .words = {no_quota, "free.(quota.)?tier"}, .kind = kPermanent,
+     .advice = "; waiting does not help, so enable billing for this API key, or choose a model "
+               "with a free quota, such as Gemini Flash",
+     .cause = Cause::kNoCredit, .example = {429, "free_tier_requests, limit: 0", {}, "", true}},
+    {.status = "429", .words = {no_quota}, .kind = kPermanent,
+     .advice = "; waiting does not help, so obtain a quota for this model, or choose another one",
+     .cause = Cause::kNoCredit, .example = {429, "requests, limit: 0", {}, "", true}},
+
     // Statuses and codes. Numbers above 1000 are those of Zhipu and MiniMax.
     {.status = "413|429", .words = {"token|\\btpm\\b"}, .remedy = FitLimitToRate,
      .example = {413, "tokens per minute: limit 9000, requested 9010"}},
@@ -80,13 +91,6 @@ std::vector<RejectionRow> MakeRejectionTable() {
     {.code = "\\w*(spend|usage)_limit_(reached|exceeded)|usage_not_included|linked_\\w*billing\\w*",
      .kind = kPermanent, .advice = kAddCredit, .cause = Cause::kNoCredit,
      .example = {429, "", {"enforced_spend_limit_reached"}, "", true}},
-    {.status = "429", .words = {no_quota, "free.(quota.)?tier"}, .kind = kPermanent,
-     .advice = "; waiting does not help, so enable billing for this API key, or choose a model "
-               "with a free quota, such as Gemini Flash",
-     .cause = Cause::kNoCredit, .example = {429, "free_tier_requests, limit: 0", {}, "", true}},
-    {.status = "429", .words = {no_quota}, .kind = kPermanent,
-     .advice = "; waiting does not help, so obtain a quota for this model, or choose another one",
-     .cause = Cause::kNoCredit, .example = {429, "requests, limit: 0", {}, "", true}},
     {.status = "429", .code = ".*perday.*", .kind = kPermanent,
      .example = {429, "", {"generaterequestsperdayperprojectpermodel"}, "", true}},
     {.status = "429", .with_delay = true, .kind = kRepeatable,

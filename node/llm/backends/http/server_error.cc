@@ -171,6 +171,8 @@ ServerError ReadServerError(const HttpReply& reply, const Json& body, const Sent
   if (param == "None") param.clear();  // LiteLLM
   facts.parameter = ParameterPath(param, facts.words);
   if (!param.empty()) Append(facts.words, " ", facts.parameter);
+  // Mistral states a quota of 0 only in a header.
+  if (reply.Header("x-ratelimit-limit-req-minute") == "0") facts.words += " limit: 0";
   facts.should_retry = LowerCase(reply.Header("x-should-retry"));
   static const re2::RE2 busy(kBusyCodes);
   const auto is_busy = [](const std::string& code) { return re2::RE2::FullMatch(code, busy); };
