@@ -129,6 +129,12 @@ bool BeginsQuestion(const CLI::App& app, const std::vector<std::string_view>& wo
   return *command == "ask" || (*command == "check" && std::ranges::any_of(words, names_text));
 }
 
+// Other short flags can precede it in the same word, as in -qm.
+bool EndsWithModelFlag(std::string_view word) {
+  return word.starts_with('-') && word.ends_with('m') &&
+         word.find_first_not_of("cq", 1) == word.size() - 1;
+}
+
 // The innermost command on the command line. Usage errors refer to its help.
 const CLI::App* NamedCommand(const CLI::App& app) {
   const CLI::App* command = &app;
@@ -184,7 +190,7 @@ int RunCommandLine(int argc, char** argv, const char* version) {
   try {
     // An unset variable must not choose all members. Released programs rely on this for --model.
     for (int i = 1; i + 1 < argc; ++i) {
-      if (std::string_view(argv[i]) == "-m" && *argv[i + 1] == '\0') {
+      if (EndsWithModelFlag(argv[i]) && *argv[i + 1] == '\0') {
         return static_cast<int>(context.Fail(ExitCode::kUsage, "-m: the name is empty"));
       }
     }

@@ -57,7 +57,8 @@ class StoredRounds(unittest.TestCase):
             self.first.requests.clear()
             self.home.run(*private, expect=USAGE)
             self.home.run("ask", "-c", "And?", expect=ERROR)
-            self.home.run("ask", "-m", "", "Mine?", expect=USAGE)
+            for flags in "-m", "-qm", "-cqm":
+                self.home.run("ask", flags, "", "Mine?", expect=USAGE)
             self.assertEqual(self.first.requests, [])
 
     def test_rounds_without_an_ordinary_answer(self):
