@@ -214,6 +214,19 @@ class Clinic(unittest.TestCase):
         self.models.recover()
         self.assert_no_call(*gate, expect=ERROR)
 
+    def test_a_failed_question_leaves_no_earlier_id_to_check(self):
+        file = self.home.path / "id"
+        self.begin(RIGHT, "--id-file", "id")
+        earlier = file.read_text()
+        failing = "ask", "--file", "missing.txt", "--id-file", "id"
+        self.home.run(*failing, "--continue-from", earlier[:8], expect=USAGE)
+        self.assertEqual(file.read_text(), earlier)
+        self.home.run(*failing, expect=USAGE)
+        self.assertEqual(file.read_text(), "")
+        file.write_text("notes")
+        self.home.run(*failing, expect=USAGE)
+        self.assertEqual(file.read_text(), "notes")
+
     def test_a_script_checks_no_conversation_that_a_person_has_had_meanwhile(self):
         gate = "check", "-q", "-m", "decent"
         for flags in [], ["--detach"]:

@@ -39,12 +39,29 @@ std::string QuietAnswer(const Context& context, const AskOptions& options,
   return text;
 }
 
-// Runs before the question is sent, because a round costs money.
-absl::Status CheckOutputFiles(const AskOptions& options) {
-  if (options.estimate) return absl::OkStatus();
+std::vector<std::string> InputFilesOf(const AskOptions& options) {
   std::vector<std::string> inputs = {options.tools, options.config};
   for (const auto* files : {&options.files, &options.answer_files, &options.images})
     inputs.insert(inputs.end(), files->begin(), files->end());
+  return inputs;
+}
+
+// Otherwise, after a failure, a script would check or continue the conversation of an earlier run.
+// The id stays if the command names it, because a repetition needs it.
+void ClearIdFile(const AskOptions& options) {
+  const std::string& file = options.id_file;
+  if (file.empty() || options.estimate) return;
+  if (!CheckOutputFile(file, InputFilesOf(options)).ok()) return;
+  const std::string text = ReadTextFile(file).value_or("");
+  const std::string named = options.continue_from.value_or(options.merge_from.value_or(""));
+  const bool is_named = !named.empty() && text.starts_with(named);
+  if (Digest::FromHex(Trim(text)) && !is_named) ReplaceFile(file, "").IgnoreError();
+}
+
+// Runs before the question is sent, because a round costs money.
+absl::Status CheckOutputFiles(const AskOptions& options) {
+  if (options.estimate) return absl::OkStatus();
+  const std::vector<std::string> inputs = InputFilesOf(options);
   for (const auto& [flag, file] :
        {std::pair("--save", options.save), std::pair("--id-file", options.id_file)}) {
     if (file.empty()) continue;
@@ -424,6 +441,7 @@ void AddAskCommands(CLI::App& app, Context& context) {
   SetAction(ask, context, [&context, options, ask] {
     if (ask->count("--accept") > 0) return RunAccept(context, *ask, *options);
     if (ask->count("--forget") > 0) return RunForget(context, *ask, *options);
+    ClearIdFile(*options);
     options->continues |= options->replaces;
     if (const std::string other = options->merge_from ? OptionOfNewQuestion(*ask) : ""; !other.empty()) {
       return context.Fail(ExitCode::kUsage,
