@@ -1,6 +1,7 @@
 #include "node/client/council_client.h"
 
 #include <algorithm>
+#include <map>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
@@ -359,9 +360,16 @@ bool IsUnreachable(const absl::Status& status) {
 }
 
 std::string JoinReasons(const std::vector<std::pair<std::string, absl::Status>>& reasons) {
-  std::string text;
+  std::vector<std::string> messages;
+  std::map<std::string, std::vector<std::string>> addresses;  // by message
   for (const auto& [address, status] : reasons) {
-    absl::StrAppend(&text, text.empty() ? "" : "; ", address, ": ", std::string(status.message()));
+    const std::string message(status.message());
+    if (!addresses.contains(message)) messages.push_back(message);
+    addresses[message].push_back(address);
+  }
+  std::string text;
+  for (const std::string& message : messages) {
+    absl::StrAppend(&text, text.empty() ? "" : "; ", Join(addresses[message], ", "), ": ", message);
   }
   return text;
 }

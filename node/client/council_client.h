@@ -102,7 +102,7 @@ bool MissesNodes(const absl::Status& status);
 
 using CouncilClients = std::vector<std::unique_ptr<CouncilClient>>;
 
-// "a: reason; b: reason".
+// "a, c: reason; b: other reason".
 std::string JoinReasons(const std::vector<std::pair<std::string, absl::Status>>& reasons);
 
 // Asks one node after another and returns the first reply. UNAVAILABLE lists the reasons if no node can

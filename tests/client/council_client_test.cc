@@ -147,5 +147,10 @@ TEST_F(CouncilClientTest, ANodeThatIsNotThereIsUnreachable) {
   EXPECT_TRUE(IsUnreachable(client.GetStatus().status()));
 }
 
+TEST_F(CouncilClientTest, TheReasonOfSeveralNodesAppearsOnce) {
+  const absl::Status shared = absl::AbortedError("y"), other = absl::UnavailableError("x");
+  EXPECT_EQ(JoinReasons({{"a", shared}, {"b", other}, {"c", shared}}), "a, c: y; b: x");
+}
+
 }  // namespace
 }  // namespace decentd
