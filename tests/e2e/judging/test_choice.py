@@ -303,7 +303,7 @@ class Up(unittest.TestCase):
         # The choice of a question without an answer also protects the follow-up.
         unsure = "--members", "alice", "--min-confidence", "high"
         home.run("ask", "Private?", *unsure, expect=LOW_CONFIDENCE)
-        self.assertIn("for only alice", home.run("ask", "-c", "And?", expect=ERROR).stderr)
+        self.assertRegex(home.run("ask", "-c", "And?", expect=ERROR).stderr, "fake-0.*alice")
         self.assertEqual(providers(), {0})
         self.assertEqual(names_in(home.ask("--continue", "--members", "bob")), ["bob"])
         self.assertEqual(names_in(home.ask("--continue")), ["bob"])

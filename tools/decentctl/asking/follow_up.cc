@@ -100,10 +100,15 @@ absl::Status KeepReceivers(const Context& context, const AskOptions& options,
 
 // The follow-up can be as private as the question that has no answer.
 absl::Status CheckUnanswered(const LastConversation& last, const std::string& title,
-                             const Query& query) {
+                             const Roster* roster, const Query& query) {
   const std::string chosen = last.UnansweredChoice();
   if (chosen.empty() || chosen == Join(query.members, ",")) return absl::OkStatus();
-  return InvalidArgument("your last question, for only ", chosen,
+  const MemberNames names(roster);
+  std::vector<std::string> labels;
+  for (const std::string_view one : Split(chosen, ',')) {
+    labels.push_back(names.WithName(std::string(one)));
+  }
+  return InvalidArgument("your last question, for only ", Join(labels, ", "),
                          ", has no answer that --continue knows; ask it again, use "
                          "--continue-from ID, or choose the members for \"",
                          title, "\"");
@@ -209,7 +214,7 @@ ExitCode FollowConversation(const Context& context, const AskOptions& options, O
   if (title.empty()) title = TitleOf(query.messages);
   if (!chooses) {
     absl::Status kept = KeepReceivers(context, options, setup, earlier, query);
-    if (kept.ok() && options.continues) kept = CheckUnanswered(last, title, query);
+    if (kept.ok() && options.continues) kept = CheckUnanswered(last, title, setup.trusted(), query);
     if (IsUnreachable(kept)) return FailOfCouncil(kept, context);
     if (!kept.ok()) {
       return context.Fail(ExitCode::kError,
