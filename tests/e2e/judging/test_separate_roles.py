@@ -4,8 +4,9 @@ import json
 import unittest
 
 from dose_members import QUESTION, DoseMembers, given
-from exit_statuses import ERROR, REFUSED
+from exit_statuses import ERROR, INCOMPLETE, REFUSED
 from fake_model import ANSWER, JUDGE, tool_call
+from finders import DIFF
 from http_cluster import HttpCluster
 from programs import decentctl, decentctl_json, environment, program, wait_until
 from terminal import on_terminal
@@ -100,6 +101,15 @@ class SeparateRoles(unittest.TestCase):
         for leader in report["leaders"]:
             self.assertIn(leader["name"], [one["subject"] for one in report["findings"]])
             self.assertRegex(text, leader["name"] + r" +\d+\.0 \(")
+
+    def test_unasked_judges_of_a_failed_review_are_not_missing(self):
+        for worker in range(3):
+            self.models.fail(worker, ANSWER)
+        arguments = "review", "-", "--json", "--fail-on=major", *self.cluster.at()
+        done = decentctl(*arguments, cwd=self.cluster.directory, input=DIFF, expect=INCOMPLETE)
+        members = json.loads(done.stdout)["members"]
+        self.assertEqual([one["missing"] for one in members], [True] * 3 + [False] * 3)
+        self.assertNotIn("--members", done.stderr)  # judges alone cannot review
 
     def doctor(self, node, expect=0):
         found = decentctl_json("doctor", "--dir", node.directory, expect=expect)["findings"]

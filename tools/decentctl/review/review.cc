@@ -72,7 +72,14 @@ void AddCauses(const CheckedBundle& proof, const Screen& screen, Result& result)
 void AddFindings(const Task& task, Result& result) {
   const CheckedBundle &first = *task.proofs.front(), &last = *task.proofs.back();
   const FindingList list = FindingsOf(last);
-  for (const Reviewer& one : list.members) AddReviewer(one, result.members);
+  for (Reviewer one : list.members) {
+    // A round with too few answers asks no judge.
+    if (last.verdict.outcome == Outcome::kTooFewAnswers) {
+      const NodeIndex member = last.roster.FindName(one.name).value();
+      one.missing = last.roster.panel(Phase::kAnswer).Has(member) && !one.answered;
+    }
+    AddReviewer(one, result.members);
+  }
   for (const ListedFinding& one : list.findings) {
     result.findings.push_back(Identify(one, task.part, last.round));
   }

@@ -45,13 +45,15 @@ class CopyingBuffer : public std::streambuf {
 std::string RemediesForGaps(const Result& result) {
   std::string remedies;
   std::vector<std::string> working;
+  bool has_worker = false;
   for (const Reviewer& one : result.members) {
-    if (!one.missing) working.push_back(one.name);
+    if (one.missing) continue;
+    working.push_back(one.name);
+    has_worker |= one.answered;
   }
   if (working.size() < result.members.size() && !result.cancelled) {
     Append(remedies, "; to find out why a member is missing, run: decentctl doctor");
-    if (!working.empty())
-      Append(remedies, "; to do without it, add --members ", Join(working, ","));
+    if (has_worker) Append(remedies, "; to do without it, add --members ", Join(working, ","));
   }
   const std::vector<SkippedFile>& skipped = result.change.skipped;
   if (std::ranges::count(skipped, "too_large", &SkippedFile::reason) > 0) {
