@@ -391,6 +391,14 @@ class Operators(Council):
             findings = home.run("doctor", "--json", expect=None).stdout
             self.assertEqual(set(re.findall(r"models\.answer\.(\w+\.\w+)", findings)), named)
 
+    def test_estimates_name_a_model_whose_price_they_guess(self):
+        home = Home(self, models=test_spending.Providers)
+        home.up("openai/gpt-4o", "openai/unlisted", "--no-test")
+        (home.path / "rows.csv").write_text("text\nRow 1\n")
+        for command in ["ask", "Why?"], ["batch", "rows.csv", "--prompt", "Is {text} even?"]:
+            note = home.run(*command, "--estimate").stderr
+            self.assertEqual(("unlisted" in note, "gpt-4o" in note), (True, False), note)
+
     def test_a_new_council_of_up_estimates_and_names_its_budget(self):
         home = Home(self, models=test_spending.Providers)
         home.up("openai/gpt-4o", "--budget", "0", "--no-test")

@@ -1,5 +1,6 @@
 #include "tools/decentctl/asking/ask_cost.h"
 
+#include <algorithm>
 #include <cmath>
 #include <string>
 #include <utility>
@@ -8,12 +9,15 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "node/config/family_prices.h"
 #include "node/council/cost.h"
 #include "node/council/unpriced.h"
 #include "node/proof/bill.h"
 #include "node/report/json.h"
+#include "node/spending/forecast.h"
 #include "node/text/text.h"
 #include "node/codec/peer_codec.h"
+#include "tools/decentctl/view/member_names.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -82,6 +86,24 @@ bool HasPlan(const Roster& roster) {
   return found;
 }
 
+std::string NoteOnGuessedPrices(const Roster& roster, std::span<const CheckedBundle> recent) {
+  const MemberNames names(&roster);
+  std::vector<std::string> unpriced;
+  (roster.panel(Phase::kAnswer) | roster.panel(Phase::kSheet)).ForEach([&](NodeIndex member) {
+    const auto shows_price = [&](const CheckedBundle& proof) {
+      const auto answer = spending::PastCallOf(proof, Phase::kAnswer, member, 0);
+      const auto sheet = spending::PastCallOf(proof, Phase::kSheet, member, 0);
+      return (answer && answer->micro_usd) || (sheet && sheet->micro_usd);
+    };
+    const RosterNode& node = roster.node(member);
+    if (ListRatesOfFamily(node.model_family) || std::ranges::any_of(recent, shows_price)) return;
+    unpriced.push_back(names.WithName(node.name));
+  });
+  if (unpriced.empty()) return "";
+  return Concat("No list price is known for ", Join(unpriced, ", "),
+                ". Until a model reports its cost, it counts like the most expensive member.\n");
+}
+
 std::string IsLimit(const std::string& text) {
   double value = 0;
   return absl::SimpleAtod(text, &value) && std::isfinite(value) && value > 0
@@ -111,6 +133,10 @@ std::optional<ExitCode> ApplyCostOptions(const Context& context, const AskOption
   if (!estimates.ok()) return FailOfCouncil(estimates.status(), context);
   if (options.estimate) {
     PrintEstimates(context, options, estimates->value, AsksPlan(setup, query));
+    const bool has_sum = !estimates->value.empty() && estimates->value.front().cost.usd > 0;
+    if (has_sum && setup.roster && !options.json) {
+      context.err << NoteOnGuessedPrices(setup.roster->Chosen(query.members));
+    }
     return ExitCode::kOk;
   }
   const uint32_t wanted = query.committee;

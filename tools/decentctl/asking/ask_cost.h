@@ -8,6 +8,7 @@
 
 #include "CLI/CLI.hpp"
 #include "node/core/message.h"
+#include "node/proof/verify.h"
 #include "tools/decentctl/base/context.h"
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/asking/query_options.h"
@@ -37,6 +38,9 @@ void WarnOfNodes(const Context& context, const std::set<std::string>& warnings);
 
 // Warns if --max-cost-usd has missed a part of the result's cost.
 void WarnOfUnpriced(const Context& context, const AskOptions& options, const InquiryResult& result);
+
+// A line that names the members with neither a list price nor a cost in `recent`. Can be empty.
+std::string NoteOnGuessedPrices(const Roster& roster, std::span<const CheckedBundle> recent = {});
 
 // Whether a member answers with the plan of an agent. Estimates count its calls as 0.
 bool HasPlan(const Roster& roster);

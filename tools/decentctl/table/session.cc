@@ -121,6 +121,7 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
       << (range.may_skip_judges ? "If all are judged: " : "With long answers:  ")
       << TotalInWords(screen, range.high, count, has_plan) << "." << std::endl;
   if (has_plan) out << kOmitsPlan;
+  if (range.usual.usd > 0) context.err << NoteOnGuessedPrices(roster, recent);
   return each;
 }
 
