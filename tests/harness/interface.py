@@ -189,11 +189,6 @@ def outputs_since_up(release, council, models):
         evaluate = ["evaluate", write_questions(pathlib.Path(own) / "questions.jsonl", range(2))]
         yield "evaluate --estimate", release.json(*evaluate, "--estimate", *council.at())
         yield "evaluate", release.json(*evaluate, *council.at())
-    cleanups = unittest.TestCase()
-    try:
-        yield "up", Home(cleanups, release.program("decentctl")).up(*THREE)
-    finally:
-        cleanups.doCleanups()
 
 
 def outputs_since_history(home, node):
@@ -207,34 +202,43 @@ def outputs_since_history(home, node):
         yield path, json.loads(get(node["url"] + path)[2])
 
 
-def outputs_since_guard(release, recorded):
+def outputs_since_guard(home, node):
     """The commands, routes and fields that 4cf70f6 added."""
+    work = stored_work.leave(home, node)
+    yield from work.items()
+    yield "merged", json.loads((home.path / "merged.json").read_text())
+    yield "verify merged", home.json("verify", "merged.bundle")
+    held = work["held"]
+    code = {"role": "user", "content": held["decent"]["approval"]["code"]}
+    approval = stored_work.guarded(held["choices"][0]["message"], code)
+    yield "approved", stored_work.chat(node, approval)
+    yield "hook", json.loads(home.run("hook", text=json.dumps(event())).stdout)
+    params = {"name": "ask_council", "arguments": {"question": "Why?"}}
+    call = json.dumps({"id": 1, "method": "tools/call", "params": params}) + "\n"
+    yield "mcp", json.loads(home.run("mcp", text=call).stdout)
+    yield "members", wait_until(
+        lambda: (table := home.json("members"))["rounds"] and table, "a round is counted"
+    )
+    yield "/v1/roster/proposals", json.loads(get(node["url"] + "/v1/roster/proposals")[2])
+
+
+@functools.cache
+def outputs_of_new_council(release):
+    """They depend on no stored council, so all comparisons share them."""
     cleanups = unittest.TestCase()
     try:
         home = Home(cleanups, release.program("decentctl"), Reviewers)
-        node = home.up(*THREE)["nodes"][0]
-        work = stored_work.leave(home, node)
-        yield from work.items()
-        yield "merged", json.loads((home.path / "merged.json").read_text())
-        yield "verify merged", home.json("verify", "merged.bundle")
-        held = work["held"]
-        code = {"role": "user", "content": held["decent"]["approval"]["code"]}
-        approval = stored_work.guarded(held["choices"][0]["message"], code)
-        yield "approved", stored_work.chat(node, approval)
-        yield "hook", json.loads(home.run("hook", text=json.dumps(event())).stdout)
-        params = {"name": "ask_council", "arguments": {"question": "Why?"}}
-        call = json.dumps({"id": 1, "method": "tools/call", "params": params}) + "\n"
-        yield "mcp", json.loads(home.run("mcp", text=call).stdout)
-        yield "members", wait_until(
-            lambda: (table := home.json("members"))["rounds"] and table, "a round is counted"
-        )
-        yield "/v1/roster/proposals", json.loads(get(node["url"] + "/v1/roster/proposals")[2])
-        if recorded not in BEFORE_HISTORY:
-            yield from outputs_since_history(home, node)
-        if recorded not in BEFORE_REVIEWS:
-            yield from stored_reviews.leave(home).items()
-        if recorded not in BEFORE_CHECKS:
-            yield from stored_checks.leave(home, node).items()
+        started = home.up(*THREE)
+        outputs, node = [("up", started)], started["nodes"][0]
+        if release not in BEFORE_GUARD:
+            outputs += outputs_since_guard(home, node)
+        if release not in BEFORE_HISTORY:
+            outputs += outputs_since_history(home, node)
+        if release not in BEFORE_REVIEWS:
+            outputs += stored_reviews.leave(home).items()
+        if release not in BEFORE_CHECKS:
+            outputs += stored_checks.leave(home, node).items()
+        return outputs
     finally:
         cleanups.doCleanups()
 
@@ -268,8 +272,7 @@ def interface(release, council, models):
     documents = [*command_outputs(release, council), *http_replies(council)]
     if council.release not in BEFORE_UP:
         documents += outputs_since_up(release, council, models)
-    if council.release not in BEFORE_GUARD:
-        documents += outputs_since_guard(release, council.release)
+        documents += outputs_of_new_council(release)
     if council.release not in BEFORE_CHECKS:
         documents += replies_since_checks(council)
     for name, document in documents:
