@@ -28,8 +28,8 @@ include_directories(${PROJECT_SOURCE_DIR})
 
 enable_testing()
 # Ninja compiles in this order, and decentctl has the largest unit.
-set(product proto tools node crypto storage)
-foreach(room ${product})
+set(folders proto tools node crypto storage)
+foreach(room ${folders})
   add_subdirectory(${room})
 endforeach()
 set(common_headers
@@ -38,9 +38,12 @@ set(common_headers
             protobuf::libprotobuf PkgConfig::regex spdlog::spdlog
   PACKAGES libabsl-dev libcli11-dev nlohmann-json3-dev libprotobuf-dev libre2-dev
            libspdlog-dev libfmt-dev)
-decentd_precompile(library_headers FOLDERS ${product} ${common_headers})
 if(DECENTD_BUILD_TESTS)
   add_subdirectory(tests)
+  list(APPEND folders tests/fuzz)  # its build would need the second header for a single unit
+endif()
+decentd_precompile(library_headers FOLDERS ${folders} ${common_headers})
+if(DECENTD_BUILD_TESTS)
   decentd_precompile(test_headers FOLDERS tests ${common_headers} OPTIMISED_BY library_headers
                      HEADERS ${PROJECT_SOURCE_DIR}/tests/precompiled.h
                      LIBRARIES GTest::gmock PACKAGES libgmock-dev libgtest-dev)

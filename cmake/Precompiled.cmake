@@ -16,8 +16,28 @@ function(_decentd_digest_of_packages result)
   set(${result} ${digest} PARENT_SCOPE)
 endfunction()
 
-# decentd_precompile(name FOLDERS ... HEADERS ... LIBRARIES ... PACKAGES ...): all targets of the
-# FOLDERS use the precompiled HEADERS. The headers belong to the LIBRARIES and to Debian's PACKAGES.
+# The library gets the code of its precompiled headers' inline functions, so that the other units
+# omit it. The linker drops the unused functions, which can call libraries that a program lacks.
+function(_decentd_compile_headers_once library source optimised_by)
+  # ccache cannot store a header that contains times.
+  target_compile_options(${library} PRIVATE -fpch-codegen "SHELL:-Xclang -fno-pch-timestamp")
+  target_link_options(${library} INTERFACE LINKER:--gc-sections)
+  set(options -Xclang -building-pch-with-obj)
+  if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
+    # A sanitizer's tables keep the unused functions. The other builds report missing symbols.
+    target_link_options(${library} INTERFACE LINKER:--unresolved-symbols=ignore-all)
+  elseif(NOT optimised_by)
+    # The programs spend much of their time in these strings, containers and parsers. Clang would
+    # reject the header, which was read without optimisation.
+    list(APPEND options -O1 -Xclang -fno-validate-pch)
+  endif()
+  set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS "${options}"
+                                                   SKIP_UNITY_BUILD_INCLUSION ON)
+endfunction()
+
+# decentd_precompile(name FOLDERS ... HEADERS ... LIBRARIES ... PACKAGES ...): the targets of the
+# FOLDERS use the precompiled HEADERS, unless an earlier call has given them others.
+# The headers belong to the LIBRARIES and to Debian's PACKAGES.
 # OPTIMISED_BY names the result of an earlier call that has most of the same code.
 function(decentd_precompile name)
   # A build of separate files must find missing includes.
@@ -37,23 +57,7 @@ function(decentd_precompile name)
   target_link_libraries(${name} PRIVATE ${ARG_LIBRARIES})
   target_compile_options(${name} PRIVATE -pthread)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    # ccache cannot store a header that contains times.
-    target_compile_options(${name} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")
-  endif()
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
-    # This library gets the code of the headers' inline functions, so that the other units omit it.
-    # The linker drops the unused functions, which can call libraries that a program lacks. The
-    # tables of a sanitizer would keep them.
-    target_compile_options(${name} PRIVATE -fpch-codegen)
-    set(options -Xclang -building-pch-with-obj)
-    if(NOT ARG_OPTIMISED_BY)
-      # The programs spend much of their time in these strings, containers and parsers. Clang would
-      # reject the header, which was read without optimisation.
-      list(APPEND options -O1 -Xclang -fno-validate-pch)
-    endif()
-    set_source_files_properties(${empty} PROPERTIES COMPILE_OPTIONS "${options}"
-                                                    SKIP_UNITY_BUILD_INCLUSION ON)
-    target_link_options(${name} INTERFACE LINKER:--gc-sections)
+    _decentd_compile_headers_once(${name} ${empty} "${ARG_OPTIMISED_BY}")
   endif()
 
   # Clang rejects a precompiled header after a library's upgrade. Ninja overlooks the upgrade, because
@@ -71,6 +75,10 @@ function(decentd_precompile name)
   target_precompile_headers(${name} PRIVATE ${ARG_HEADERS})
 
   foreach(target ${targets})
+    get_target_property(earlier ${target} PRECOMPILE_HEADERS_REUSE_FROM)
+    if(earlier)
+      continue()
+    endif()
     target_precompile_headers(${target} REUSE_FROM ${name})
     # The linker keeps the first copy of each function.
     target_link_libraries(${target} PRIVATE ${ARG_OPTIMISED_BY} ${name})
