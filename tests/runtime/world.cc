@@ -34,7 +34,7 @@ World::World(WorldOptions options)
   nodes_.resize(static_cast<size_t>(options_.n));
   for (int i = 0; i < options_.n; ++i) {
     Node& node = nodes_[static_cast<size_t>(i)];
-    node.verifier = std::make_unique<Verifier>(roster(), Ed25519Scheme());
+    node.verifier = std::make_unique<Verifier>(roster(), RememberingEd25519Scheme());
   }
   for (int i = 0; i < options_.n; ++i) Start(i);
 }
