@@ -10,7 +10,7 @@ foreach(check include_directions json_readers links)
   decentd_lint(${check} Python3::Interpreter tools/lint/${check}.py ${PROJECT_SOURCE_DIR})
 endforeach()
 foreach(check build_anywhere deps include_directions json_readers links linters model_names
-              passed precompiled release_cases site skips)
+              optimised_build passed precompiled release_cases site skips)
   decentd_lint(${check}_test Python3::Interpreter tests/lint/${check}_test.py)
 endforeach()
 
@@ -36,11 +36,5 @@ decentd_lint(shell_scripts sh -c
 # The shell's status for a missing program.
 set_tests_properties(shell_scripts PROPERTIES SKIP_RETURN_CODE 127)
 
-set(optimised Python3::Interpreter tests/lint/optimised_build_test.py)
-decentd_lint(optimised_build_test ${optimised} OptimisedBuild.test_recipe_configures)
-# In CI, clang-tidy reads the changed files of each target as one unit, without a precompiled header.
-decentd_lint(optimised_syntax_test ${optimised} OptimisedBuild.test_units_compile)
-decentd_release_tests(optimised_syntax_test)
-
 decentd_slow_tests(clang_tidy)
-set_tests_properties(clang_tidy clang_tidy_all optimised_syntax_test PROPERTIES COST 200)
+set_tests_properties(clang_tidy clang_tidy_all PROPERTIES COST 200)
