@@ -1,5 +1,5 @@
 """The brief run of a module, which CI uses. It has smaller samples, and leaves out the cases of
-tests/release_cases.txt. tests/run --release also runs the whole module."""
+tests/release_cases.txt. tests/run --release runs the rest."""
 
 import os
 import unittest
