@@ -179,8 +179,11 @@ class Proof(ProofTest):
     def test_other_files_are_rejected(self):
         original = self.rounds["decided"]
         generator = random.Random(7)
-        for bundle in (b"", original[:1], original[:16], original[:40], original[:-1],
-                       original + b"\0", generator.randbytes(1 << 20),
+        for size in 0, 1, 16:  # decentctl has its own advice for an empty file, or for text
+            with self.subTest(size=size):
+                self.assertEqual(self.decentctl(original[:size])["failed_check"], "encoding")
+                self.assertEqual(self.browser_says(original[:size])["check"], "encoding")
+        for bundle in (original[:40], original[:-1], original + b"\0", generator.randbytes(1 << 20),
                        original[:16] + generator.randbytes(1 << 20)):
             with self.subTest(size=len(bundle)):
                 self.assert_agree(bundle, "encoding")
