@@ -86,7 +86,7 @@ class ControlPlane(contextlib.ExitStack):
         controllers = ("--controllers=*,-nodelifecycle", "--flex-volume-plugin-dir=plugins")
         self.start("kube-controller-manager", *client, *controllers)
         self.start("kube-scheduler", *client)
-        volumes = "".join(VOLUME.replace("NUMBER", str(number)) for number in range(40))
+        volumes = "".join(VOLUME.replace("NUMBER", str(number)) for number in range(64))
         self.kubectl("create", "-f", "-", text=volumes)
 
     def _is_ready(self):
