@@ -85,7 +85,9 @@ class ControlPlane(contextlib.ExitStack):
         # A slow worker must keep its pods.
         controllers = ("--controllers=*,-nodelifecycle", "--flex-volume-plugin-dir=plugins")
         self.start("kube-controller-manager", *client, *controllers)
-        self.start("kube-scheduler", *client)
+        # It can miss that a claim is bound (kubernetes/kubernetes#93552), and by default then
+        # leaves the pod pending for five minutes.
+        self.start("kube-scheduler", *client, "--pod-max-in-unschedulable-pods-duration=5s")
         volumes = "".join(VOLUME.replace("NUMBER", str(number)) for number in range(64))
         self.kubectl("create", "-f", "-", text=volumes)
 
