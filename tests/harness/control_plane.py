@@ -26,6 +26,7 @@ clusters: [{name: test, cluster: {server: "%s", insecure-skip-tls-verify: true}}
 users: [{name: test, user: {token: "%s"}}]
 contexts: [{name: test, context: {cluster: test, user: test}}]
 """
+VOLUMES = range(64)
 VOLUME = """---
 apiVersion: v1
 kind: PersistentVolume
@@ -88,7 +89,7 @@ class ControlPlane(contextlib.ExitStack):
         # It can miss that a claim is bound (kubernetes/kubernetes#93552), and by default then
         # leaves the pod pending for five minutes.
         self.start("kube-scheduler", *client, "--pod-max-in-unschedulable-pods-duration=5s")
-        volumes = "".join(VOLUME.replace("NUMBER", str(number)) for number in range(64))
+        volumes = "".join(VOLUME.replace("NUMBER", str(number)) for number in VOLUMES)
         self.kubectl("create", "-f", "-", text=volumes)
 
     def _is_ready(self):

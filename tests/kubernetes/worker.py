@@ -7,7 +7,7 @@ import socket
 import subprocess
 import time
 
-from control_plane import INSTALLED, ControlPlane
+from control_plane import INSTALLED, VOLUMES, ControlPlane
 from kubernetes_user import IMAGE, OLD_IMAGE, build_old_image
 from programs import wait_until
 
@@ -76,6 +76,8 @@ def emulated_worker():
         folder = plane.folder
         subprocess.run(["cp", "-a", f"{INSTALLED}-guest", folder / "guest"], check=True)
         (folder / "guest/worker").mkdir()
+        for number in VOLUMES:
+            (folder / f"guest/volumes/{number}").mkdir(parents=True)
         init = pathlib.Path(__file__).with_name("guest_init")
         for file in (init, INSTALLED / "bin/kubelet", folder / "kubeconfig"):
             shutil.copy(file, folder / "guest/worker")
