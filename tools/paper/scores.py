@@ -3,6 +3,7 @@
 import csv
 import math
 import random
+import re
 from pathlib import Path
 
 from council import CRITERIA, MAX_POINTS, Failure, Points, Sheet
@@ -14,6 +15,10 @@ FAULTY_ROW = "byzantine"
 DEVIATION, SEED = 2, 1  # of the split
 
 Totals = list[list[float]]  # by evaluator and worker, from 0 to 100
+
+
+def is_faulty(row: list[str]) -> bool:
+    return FAULTY_ROW in map(str.lower, row)
 
 
 def read_totals(path: Path) -> Totals:
@@ -31,6 +36,15 @@ def read_totals(path: Path) -> Totals:
             raise Failure(f"{path}: expected one column {name}, but found {header.count(name)}")
     if [len(row) for row in rows] != [len(header)] * EVALUATORS:
         raise Failure(f"{path}: expected {EVALUATORS} rows, each with as many cells as the header")
+    others = [
+        name
+        for at, name in enumerate(header)
+        if name not in columns and (name or any(row[at] for row in rows))
+    ]
+    if len(others) > 1 or any(re.fullmatch(r"w\d+", name) for name in others):
+        raise Failure(f"{path}: expected only w0 to w9 and the evaluators' names; found {others}")
+    if sum(map(is_faulty, rows)) > 1:
+        raise Failure(f"{path}: expected at most one row with the name {FAULTY_ROW}")
 
     def total(row: list[str], column: str) -> float:
         text = row[header.index(column)]
@@ -42,7 +56,7 @@ def read_totals(path: Path) -> Totals:
             raise Failure(f"{path}: {column} has {text!r}; expected a score from 0 to 100")
         return number
 
-    rows.sort(key=lambda row: FAULTY_ROW in map(str.lower, row))
+    rows.sort(key=is_faulty)
     return [[total(row, column) for column in columns] for row in rows]
 
 

@@ -93,6 +93,21 @@ class Scores(unittest.TestCase):
             file.write_text(text.replace("63", f"63{point}0"), encoding="utf-8-sig")
             self.assertEqual(scores.read_totals(file), scores.read_totals(scores.PAPER_TABLE))
 
+    def test_no_column_or_row_is_ignored(self):
+        file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "scores.csv"
+        valid = scores.PAPER_TABLE.read_text()
+
+        def with_column(name, cell):
+            return valid.replace("\n", f",{cell}\n").replace(f"w9,{cell}", f"w9,{name}")
+
+        file.write_text(with_column("", ""))
+        self.assertEqual(scores.read_totals(file), scores.read_totals(scores.PAPER_TABLE))
+        extended = [with_column(name, 50) for name in ("w10", "mean", "")]
+        for text in *extended, valid.replace("evaluator", "w10"), valid.replace("o3", "Byzantine"):
+            file.write_text(text)
+            with self.subTest(text), self.assertRaises(council.Failure):
+                scores.read_totals(file)
+
     def test_a_split_keeps_the_total_and_the_range(self):
         totals = [half / 2 for half in range(201)]
         for deviation in 2, 5:
