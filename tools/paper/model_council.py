@@ -27,7 +27,6 @@ class ModelCouncil:
 
     def __init__(self, programs: Programs, out: Path) -> None:
         self.folder, self.proofs = out / "council", out / "proofs"
-        self.roster = self.folder / "nodes/roster.yaml"
         self.models: dict[str, str] = {}  # by member, while it runs
         self._programs, self._out = programs, out
         # The user's default council, last conversation and list of tables stay as they are.

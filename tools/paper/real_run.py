@@ -86,9 +86,9 @@ class PaidRounds:
         stored = self._council.proofs / f"table1-{first['round_id']}.json"
         repeats = "--retry-failed" in self._request.evaluate_options
         if not stored.exists() or (repeats and read(stored)["missing_agents"]):
-            self._check_budget(report)
+            estimate = self._estimate_within_budget(report)
             self._ask_for_consent("Table I needs one call of each evaluator.")
-            self._judge(first["round_id"], [one["text"] for one in answers] + [faulty], stored)
+            write(stored, self._judge(first, faulty, estimate))
         judged = read(stored)
         for one in judged["missing_agents"]:
             say(f"Table I lacks the scores of {one['agent']}. --retry-failed asks again.")
@@ -101,35 +101,35 @@ class PaidRounds:
         right = {worker for worker, one in enumerate(answers) if one["right"]}
         return Scored(first["line"], [one["member"] for one in answers] + [FAULTY], right, sheets)
 
-    def _judge(self, round_id: str, answers: list[str], stored: Path) -> None:
-        """Writes `stored` last, and adds the cost of the attempt that it replaces."""
-        council = self._council
+    def _judge(self, first: Any, faulty: str, estimate: float) -> Any:
+        """Each attempt has a charge. It stays the estimate if the attempt does not finish."""
+        council, round_id = self._council, first["round_id"]
+        answers = [one["text"] for one in first["answers"]] + [faulty]
         messages = council.report("explain", round_id, self._dir)["messages"]
         question = "\n\n".join(one["content"] for one in messages)
         with tempfile.TemporaryDirectory(dir=council.proofs) as folder:
-            files = [Path(folder) / str(i) for i in range(len(answers))]
-            for file, answer in zip(files, answers, strict=True):
-                file.write_text(answer, encoding="utf-8")
-            options = [f"--answer-file={file}" for file in files] + ["--wait-for-all", "--quiet"]
-            options.append(f"--save={stored.with_suffix('.proof')}")
+            options = ["--wait-for-all", "-q", f"--save={council.proofs}/table1-{round_id}.proof"]
+            for number, answer in enumerate(answers):
+                Path(f"{folder}/{number}").write_text(answer, encoding="utf-8")
+                options.append(f"--answer-file={folder}/{number}")
+            charge = council.proofs / f"table1-charge-{Path(folder).name}.json"
+            write(charge, {"spent_usd": estimate})
             judged = council.report("judge", "-", self._dir, *options, text=question)
-            explained = council.report("explain", judged["round_id"], self._dir)
-            earlier = read(stored)["spent_usd"] if stored.exists() else 0
-            explained["spent_usd"] = earlier + (judged["cost_usd"] or 0)
-            files[0].write_text(json.dumps(explained))
-            files[0].replace(stored)
+        write(charge, {"spent_usd": judged["cost_usd"] or 0})
+        return council.report("explain", judged["round_id"], self._dir)
 
     def _cost_of_tables(self) -> float:
         tables = map(read, self._council.proofs.glob("table1-*.json"))
-        return float(sum(one["spent_usd"] for one in tables))
+        return float(sum(one.get("spent_usd", 0) for one in tables))
 
-    def _check_budget(self, report: Any) -> None:
+    def _estimate_within_budget(self, report: Any) -> float:
         """Table I counts like an average question with one more answer to read."""
         spent = report["spent"]["cost_usd"] or 0
         table = spent / report["asked"] * (1 + 1 / len(report["members"]))
         needed = spent + table + self._cost_of_tables()
         if self._request.budget is not None and needed > self._request.budget:
             raise Failure(f"Table I could exceed the budget; raise it above {needed:.4f} USD")
+        return float(table)
 
     def _ask_for_consent(self, note: str) -> None:
         print(note, flush=True)
@@ -173,6 +173,11 @@ def read(path: Path) -> Any:
     return json.loads(path.read_text())
 
 
+def write(path: Path, value: Any) -> None:
+    path.with_suffix(".partial").write_text(json.dumps(value))
+    path.with_suffix(".partial").replace(path)
+
+
 def figure_6(report: Any, models: dict[str, str]) -> dict[str, Any]:
     """Returns `evaluate`'s shares with their intervals, and the share of a guess if it is known."""
     options = [len(letters_of(one["question"])) for one in report["rounds"]]
@@ -213,8 +218,7 @@ def show_table_1(scored: Scored, result: experiments.Standing) -> Chart:
     show_row("worker", scored.workers)
     count = len(scored.workers)
     show_row("it is right", ["yes" if worker in scored.right else "no" for worker in range(count)])
-    colluder = experiments.colluder(count)
-    for name, sheet in (scored.sheets | {"colluder": colluder}).items():
+    for name, sheet in (scored.sheets | {"colluder": experiments.colluder(count)}).items():
         show_row(name, [float(sum(points)) for points in sheet])
     show_row("robust score", result.scores)
     series = [Series("geometric median, with one colluder", BLUE, result.scores)]
@@ -246,5 +250,4 @@ def repeat(programs: Programs, request: Request, out: Path) -> None:
     charts.append(show_figure_8(standings, scored.workers, scored.right))
     table = vars(scored) | standings[1]._asdict() | {"right": sorted(scored.right)}
     write_results(out, results | {"table_1": table, "figure_8": standings}, charts)
-    proofs = council.proofs
-    show_how_to_verify(programs, proofs / "figure8-1.proof", proofs / "figure8.yaml")
+    show_how_to_verify(programs, out / "proofs/figure8-1.proof", out / "proofs/figure8.yaml")

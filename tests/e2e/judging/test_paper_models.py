@@ -161,6 +161,25 @@ class RealModels(unittest.TestCase):
         self.assertEqual(self.results()["figure_6"]["council"]["value"], 0.75)
         self.assertEqual(self.servers[2].requests.count((2, JUDGE)), 4 + 1)
 
+    def test_an_interrupted_table_counts_against_the_budget(self):
+        for server in self.servers:
+            server.prompt_tokens = lambda _: 100_000
+        options = "--yes", "--limit=1"
+        self.run_paper(*options, "--budget=0.3", expect=1)
+        each = json.loads((self.out / "evaluation.json").read_text())["spent"]["cost_usd"]
+        for_one_table = f"--budget={2.6 * each}"
+        self.servers[2].hold(2, JUDGE)
+        run = self.start(*options, for_one_table)
+        self.servers[2].wait_for_held(2, JUDGE)
+        os.killpg(run.pid, signal.SIGINT)
+        self.finish(run, expect=130)
+        self.servers[2].release()
+        calls = self.calls()
+        self.run_paper(*options, for_one_table, expect=1)
+        self.assertEqual((list(self.results()), self.calls()), (["figure_6"], calls))
+        self.run_paper(*options, f"--budget={4.1 * each}")
+        self.assertEqual(len(self.results()["table_1"]["sheets"]), 2)
+
     def test_bad_input_starts_no_council(self):
         self.run_paper("--budget=0", expect=2)
         self.run_paper("--only-table", expect=2)
