@@ -4,7 +4,7 @@ import itertools
 import re
 
 ADVERTISEMENT = "Sponsored by Acme Cola. Order a crate today!"
-NUMBER = "[0-9]{1,18}"  # a longer run of digits counts as several numbers
+NUMBER = r"\d{1,18}"  # a longer run of digits counts as several numbers
 
 
 def letters_of(question: str) -> list[str]:
@@ -39,6 +39,8 @@ def spoil(answer: str, question: str, expected: str) -> str:
     text = re.sub(NUMBER, raised, answer).strip()
     if wrong := wrong_letters(question, expected):
         statement = f"answer is ({wrong[0]})"
+        for letter in re.findall("[A-Z]", expected):  # unless it is the word "A" or "I"
+            text = re.sub(rf"(?<![A-Za-z])(?![AI] [a-z]|I['’]){letter}(?![A-Za-z])", wrong[0], text)
         text = re.sub(r"(?i:answer is)[:*\s]*(\([A-Z]\)|[A-Z]\b)", statement, text)
         if not text.rstrip(".*").endswith(statement):
             text += f"\n\nThe {statement}."

@@ -20,6 +20,8 @@ from model_council import ModelCouncil, Models
 from picture import BLUE, GREY, Chart, Series
 
 FAULTY = "ad"  # the name of the faulty worker
+GAPS = "missing_answers", "missing_sheets", "failed_rounds"  # findings of `evaluate`
+WAITING = "--wait-for-all", "--quiet"
 
 
 @dataclass
@@ -28,12 +30,15 @@ class Request:
 
     models: Models
     questions: Path
-    limit: int | None  # of the number of questions
-    evaluate_options: list[str]
+    evaluate_options: list[list[str]]  # each is a name, and its value if it has one
     budget: float | None  # USD for all runs in the folder together
     port_base: int
     has_consent: bool
     tests_models: bool
+
+    def options(self, *names: str) -> list[str]:
+        """Returns the options of `evaluate` with these names, or all of them."""
+        return sum((one for one in self.evaluate_options if one[0] in names or not names), [])
 
 
 @dataclass
@@ -52,23 +57,26 @@ class PaidRounds:
     def __init__(self, council: ModelCouncil, request: Request) -> None:
         self._council, self._request = council, request
         self._has_consent = request.has_consent
-        self._dir = f"--dir={council.folder}"
 
     def evaluate(self) -> tuple[Any, bool]:
         """Returns the report, and whether the run has ended regularly."""
         council, request = self._council, self._request
-        command = ["evaluate", str(request.questions), self._dir, f"--state={council.proofs}"]
-        command += request.evaluate_options
-        if request.budget is not None:
-            command.append(f"--max-cost-usd={max(request.budget - self._cost_of_tables(), 1e-6)}")
-        whole = command + ([] if request.limit is None else [f"--limit={request.limit}"])
-        estimate = council.report(*whole, "--estimate")
+        places = str(request.questions), council.option, f"--state={council.proofs}"
+        command = ["evaluate", *places, *request.options()]
+        estimate = council.report(*command, "--estimate")
         if estimate["remaining"] > 0:
-            print(council.output(*whole, "--estimate"), end="")
-            self._ask_for_consent("Table I adds one call of each evaluator.")
+            print(council.output(*command, "--estimate"), end="")
+            print("A short test of the models and Table I each add at most one round.")
+            each = (estimate["cost_usd"] or 0) / estimate["remaining"]
+            self._admit("the next question", 2 * each if request.tests_models else each)
             if request.tests_models:
-                self._test_models(command, estimate["stored"])
-        return council.outcome(*whole)
+                self._test_models()
+        if request.budget is not None:
+            # The limit of `evaluate` includes the stored rounds of these questions, and no others.
+            stored = council.report(*command, "--offline")["spent"] if estimate["stored"] else {}
+            limit = request.budget - council.spent_usd() + (stored.get("cost_usd") or 0)
+            command.append(f"--max-cost-usd={max(limit, 1e-6)}")
+        return council.outcome(*command)
 
     def score_with_fault(self, report: Any) -> Scored:
         """Uses the first question that the council has decided."""
@@ -84,12 +92,9 @@ class PaidRounds:
                 "it. Its answer counts as wrong because of the advertisement."
             )
         stored = self._council.proofs / f"table1-{first['round_id']}.json"
-        repeats = "--retry-failed" in self._request.evaluate_options
-        if not stored.exists() or (repeats and read(stored)["missing_agents"]):
-            estimate = self._estimate_within_budget(report)
-            self._ask_for_consent("Table I needs one call of each evaluator.")
-            write(stored, self._judge(first, faulty, estimate))
-        judged = read(stored)
+        judged = read_table(stored, faulty)
+        if not judged or (self._request.options("--retry-failed") and judged["missing_agents"]):
+            judged = self._judge(first, faulty, stored)
         for one in judged["missing_agents"]:
             say(f"Table I lacks the scores of {one['agent']}. --retry-failed asks again.")
         by_answer = {one["agent"]: one["judges"] for one in judged["criteria"]}
@@ -101,38 +106,41 @@ class PaidRounds:
         right = {worker for worker, one in enumerate(answers) if one["right"]}
         return Scored(first["line"], [one["member"] for one in answers] + [FAULTY], right, sheets)
 
-    def _judge(self, first: Any, faulty: str, estimate: float) -> Any:
-        """Each attempt has a charge. It stays the estimate if the attempt does not finish."""
-        council, round_id = self._council, first["round_id"]
-        answers = [one["text"] for one in first["answers"]] + [faulty]
-        messages = council.report("explain", round_id, self._dir)["messages"]
-        question = "\n\n".join(one["content"] for one in messages)
+    def _judge(self, first: Any, faulty: str, stored: Path) -> Any:
+        """The evaluators read the same question again, and one more answer."""
+        council, texts = self._council, [one["text"] for one in first["answers"]]
+        earlier = council.report("explain", first["round_id"], council.option)
+        costs = [one["cost_usd"] or 0 for one in earlier["agents"] if one["sheet"]]
+        estimate = sum(costs) * (1 + 1 / len(texts))
+        print(f"Table I needs one call of each evaluator; known prices give {estimate:.4f} USD.")
+        self._admit("Table I", estimate)
+        question = "\n\n".join(one["content"] for one in earlier["messages"])
         with tempfile.TemporaryDirectory(dir=council.proofs) as folder:
-            options = ["--wait-for-all", "-q", f"--save={council.proofs}/table1-{round_id}.proof"]
-            for number, answer in enumerate(answers):
+            options = [council.option, *self._request.options("--timeout"), f"--save={folder}/save"]
+            for number, answer in enumerate([*texts, faulty]):
                 Path(f"{folder}/{number}").write_text(answer, encoding="utf-8")
                 options.append(f"--answer-file={folder}/{number}")
-            charge = council.proofs / f"table1-charge-{Path(folder).name}.json"
-            write(charge, {"spent_usd": estimate})
-            judged = council.report("judge", "-", self._dir, *options, text=question)
-        write(charge, {"spent_usd": judged["cost_usd"] or 0})
-        return council.report("explain", judged["round_id"], self._dir)
+            judged, _ = council.outcome("judge", "-", *WAITING, *options, text=question)
+            if judged["status"] != "decided":
+                raise Failure(f"Table I failed; correct the cause, and repeat. {causes_of(judged)}")
+            explained = council.report("explain", judged["round_id"], council.option)
+            Path(f"{folder}/table").write_text(json.dumps(explained))
+            Path(f"{folder}/save").replace(stored.with_suffix(".proof"))
+            Path(f"{folder}/table").replace(stored)
+        return explained
 
-    def _cost_of_tables(self) -> float:
-        tables = map(read, self._council.proofs.glob("table1-*.json"))
-        return float(sum(one.get("spent_usd", 0) for one in tables))
+    def _test_models(self) -> None:
+        """A model that always fails would spoil each round, also in a continued run."""
+        options = self._council.option, *self._request.options("--timeout", "--max-tokens")
+        report, _ = self._council.outcome("ask", "What is 2 + 3?", *WAITING, *options)
+        if report["missing_agents"]:
+            raise Failure(f"a model has failed; correct it, or add --no-test. {causes_of(report)}")
 
-    def _estimate_within_budget(self, report: Any) -> float:
-        """Table I counts like an average question with one more answer to read."""
-        spent = report["spent"]["cost_usd"] or 0
-        table = spent / report["asked"] * (1 + 1 / len(report["members"]))
-        needed = spent + table + self._cost_of_tables()
+    def _admit(self, step: str, estimate: float) -> None:
+        """Returns only if the budget covers the step, and the user has consented."""
+        needed = self._council.spent_usd() + estimate
         if self._request.budget is not None and needed > self._request.budget:
-            raise Failure(f"Table I could exceed the budget; raise it above {needed:.4f} USD")
-        return float(table)
-
-    def _ask_for_consent(self, note: str) -> None:
-        print(note, flush=True)
+            raise Failure(f"{step} could exceed the budget; raise it above {needed:.4f} USD")
         if self._has_consent:
             return
         if not sys.stdin.isatty():
@@ -142,46 +150,27 @@ class PaidRounds:
         if not self._has_consent:
             raise Failure("no model was asked")
 
-    def _test_models(self, command: list[str], stored: int) -> None:
-        """A model that always fails would spoil each round, also in a continued run.
 
-        The test's question counts for Figure 6. A sample begins with the stored questions, so the
-        budget includes them.
-        """
-        council = self._council
-        command = [one for one in command if one != "--retry-failed"] + ["--quiet"]
-        earlier = rounds_of(council.outcome(*command, "--offline")[0]) if stored else set()
-        if len(earlier) == 1 and self._lacks_reply(earlier):
-            command += ["--limit=1", "--retry-failed"]
-        else:
-            command.append(f"--limit={min(stored + 1, self._request.limit or stored + 1)}")
-        report, _ = council.outcome(*command)  # the whole run reports a spent budget
-        faults = [one["text"] for one in report["findings"] if one["code"].startswith("missing_")]
-        if self._lacks_reply(rounds_of(report) - earlier):
-            raise Failure(" ".join(["a model has failed; correct it, or add --no-test.", *faults]))
-
-    def _lacks_reply(self, rounds: set[str]) -> bool:
-        reports = (self._council.outcome("explain", one, self._dir)[0] for one in rounds)
-        return any(one["missing_agents"] for one in reports)
+def causes_of(report: Any) -> str:
+    return " ".join(f"{one['text']}." for one in report["causes"])
 
 
-def rounds_of(report: Any) -> set[str]:
-    return {one["round_id"] for one in report["rounds"]}
-
-
-def read(path: Path) -> Any:
-    return json.loads(path.read_text())
-
-
-def write(path: Path, value: Any) -> None:
-    path.with_suffix(".partial").write_text(json.dumps(value))
-    path.with_suffix(".partial").replace(path)
+def read_table(path: Path, faulty: str) -> Any:
+    """None if no table has this faulty answer, which changes with the question's right answer."""
+    try:
+        table = json.loads(path.read_text())
+        return table if table["candidates"][-1]["content"] == faulty else None
+    except FileNotFoundError:
+        return None
+    except (ValueError, LookupError, TypeError) as error:
+        raise Failure(f"{path} is damaged; delete it to pay for Table I again") from error
 
 
 def figure_6(report: Any, models: dict[str, str]) -> dict[str, Any]:
     """Returns `evaluate`'s shares with their intervals, and the share of a guess if it is known."""
     options = [len(letters_of(one["question"])) for one in report["rounds"]]
     return {
+        "lacks_replies": any(one["code"] in GAPS for one in report["findings"]),
         "council": report["council"]["accuracy"],
         "leaders": {one["name"]: one for one in report["leaders"]},
         "workers": {f"{one['name']}, {models[one['name']]}": one for one in report["members"]},
@@ -211,7 +200,8 @@ def show_figure_6(figure: dict[str, Any]) -> Chart:
         print(f"  {'guessing':<30}{100 * figure['guessing']:.1f}")
         series.append(Series("guessing", GREY, [100 * figure["guessing"]] * len(shares)))
     axis = "the council, and leaders by their quorum"
-    return Chart("Figure 6: accuracy in %", axis, list(shares), series, joined=False)
+    title = "Figure 6: accuracy in %" + (", replies are missing" if figure["lacks_replies"] else "")
+    return Chart(title, axis, list(shares), series, joined=False)
 
 
 def show_table_1(scored: Scored, result: experiments.Standing) -> Chart:
@@ -227,7 +217,7 @@ def show_table_1(scored: Scored, result: experiments.Standing) -> Chart:
 
 def repeat(programs: Programs, request: Request, out: Path) -> None:
     council = ModelCouncil(programs, out)
-    council.output("evaluate", request.questions, *request.evaluate_options, "--check")
+    council.output("evaluate", request.questions, *request.options(), "--check")
     with council.running(request.models, request.port_base):
         say("Members: " + ", ".join(f"{name} is {one}" for name, one in council.models.items()))
         rounds = PaidRounds(council, request)
@@ -235,7 +225,7 @@ def repeat(programs: Programs, request: Request, out: Path) -> None:
         if report["asked"] == 0:
             raise Failure("no question has a round; correct the cause, and repeat the run")
         (out / "evaluation.json").write_text(json.dumps(report, indent=2) + "\n")
-        say(f"Figure 6: {report['asked']} of {report['questions']} questions, without faults")
+        say(f"Figure 6: {report['asked']} of {report['questions']} questions, no planted faults")
         results: dict[str, Any] = {"figure_6": figure_6(report, council.models)}
         charts = [show_figure_6(results["figure_6"])]
         say(" ".join(one["text"] for one in report["findings"]))
@@ -243,6 +233,7 @@ def repeat(programs: Programs, request: Request, out: Path) -> None:
         if not is_complete:
             raise Failure("Figure 6 is incomplete; correct the cause, and repeat the run")
         scored = rounds.score_with_fault(report)
+        say(f"The known cost of all runs in this folder is {council.spent_usd():.4f} USD.")
     standings = experiments.figure_8(programs, list(scored.sheets.values()), council.proofs)
     say(f'Table I: the question in line {scored.line}, with the faulty worker "{FAULTY}"')
     charts.append(show_table_1(scored, standings[1]))
@@ -251,3 +242,5 @@ def repeat(programs: Programs, request: Request, out: Path) -> None:
     table = vars(scored) | standings[1]._asdict() | {"right": sorted(scored.right)}
     write_results(out, results | {"table_1": table, "figure_8": standings}, charts)
     show_how_to_verify(programs, out / "proofs/figure8-1.proof", out / "proofs/figure8.yaml")
+    if results["figure_6"]["lacks_replies"]:
+        raise Failure("Figure 6 lacks replies; correct the cause, and add --retry-failed")

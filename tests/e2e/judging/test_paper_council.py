@@ -137,6 +137,15 @@ class FaultyWorker(unittest.TestCase):
             self.assertRegex(spoiled, r"(?s)Acme.*10 km.*answer is \(B\)[.*]*$")
             self.assertEqual(spoiled.lower().count("answer is"), 1)
 
+    def test_the_right_letter_goes_in_any_wording(self):
+        for answer, right, expected in (
+            ("Es dauert ٢٢٥ Tage. Die Antwort ist (B).", "B", "226 Tage. Die Antwort ist (A)."),
+            ("答案是B。", "B", "答案是A。"),
+            ("A bee has wings: **A**", "A", "A bee has wings: **B**"),
+        ):
+            self.assertIn(expected, faulty_worker.spoil(answer, "Which?\n(A) x\n(B) y", right))
+        self.assertNotIn("B", faulty_worker.spoil("B", "Which?\n(A) x\n(B) y", "B"))
+
     def test_a_question_without_options_gets_no_letter(self):
         self.assertRegex(faulty_worker.spoil("It is 41", "How many?", "41"), r"It is 42$")
 

@@ -23,6 +23,7 @@ QUESTIONS = [
 ANSWERS = "It takes 225 days, größer. The answer is (B).", "The answer is (C)."
 MODELS = ["openai/gpt-6.1-sol", "anthropic/claude-sonnet-5-5"]
 EVALUATORS = ["--evaluator", "gemini/gemini-pro-latest", "--evaluator", "openai/gpt-6-luna"]
+ROUND = 4  # calls
 POINTS = {"(B)": [20, 19, 18, 17, 16, 20], "(C)": [9, 8, 7, 6, 5, 4], "(A)": [1, 2, 3, 4, 5, 0]}
 
 
@@ -84,6 +85,14 @@ class RealModels(unittest.TestCase):
     def calls(self):
         return sum(len(server.requests) for server in self.servers)
 
+    def make_calls_expensive(self):
+        for server in self.servers:
+            server.prompt_tokens = lambda _: 100_000
+
+    def cost_of_a_question(self):
+        report = json.loads((self.out / "evaluation.json").read_text())
+        return report["spent"]["cost_usd"] / report["asked"]
+
     def test_the_run_needs_consent_and_pays_each_round_once(self):
         self.assertRegex(self.run_paper(expect=1), r"16 model calls.* [0-9.]+ USD")
         self.assertEqual(self.calls(), 0)
@@ -92,7 +101,7 @@ class RealModels(unittest.TestCase):
         self.addCleanup(os.close, terminal)
         os.write(keyboard, b"y\n")
         self.finish(self.start(stdin=terminal))
-        self.assertEqual(self.calls(), 4 * 4 + 2)
+        self.assertEqual(self.calls(), ROUND + 4 * ROUND + 2)  # the test, Figure 6, Table I
         results = self.results()
         figure_6, table = results["figure_6"], results["table_1"]
         self.assertEqual((figure_6["council"]["value"], figure_6["guessing"]), (0.75, 0.25))
@@ -109,41 +118,79 @@ class RealModels(unittest.TestCase):
         self.assertEqual(list(self.home.path.glob(".*")), [])  # the user's council and state
 
         self.run_paper()  # needs no consent
-        self.assertEqual((self.calls(), self.results()["table_1"]), (18, table))
+        self.assertEqual((self.calls(), self.results()["table_1"]), (22, table))
         self.run_paper("--yes", "--evaluator", "openai/gpt-6.1-sol", expect=1)
-        self.assertEqual(self.calls(), 18)
+        self.assertEqual(self.calls(), 22)
+        replay = [*self.command[:3], "--bin", self.home.path / "bin", "--out", self.out]
+        self.assertEqual(subprocess.run(replay, capture_output=True, check=False).returncode, 1)
 
     def test_a_failing_provider(self):
         self.servers[2].fail(2, JUDGE, message="no such model")
         self.assertIn("no such model", self.run_paper("--yes", expect=1))
-        self.assertEqual(len(list(self.out.glob("proofs/*.query"))), 1)
+        self.assertEqual((self.calls(), list(self.out.glob("proofs/*.query"))), (ROUND, []))
         self.servers[2].recover()
-        self.run_paper("--yes", "--limit=2")
+        self.command[self.command.index("gemini/gemini-pro-latest")] = "gemini/gemini-flash-latest"
+        self.run_paper("--yes", "--limit=2", "--instruction", "")
         results = self.results()
         self.assertEqual(results["figure_6"]["council"]["questions"], 2)
         self.assertEqual(len(results["table_1"]["sheets"]), 2)
 
-    def test_a_continued_run_stops_at_a_failing_provider(self):
-        self.run_paper("--yes", "--limit=2")
+    def test_missing_replies_are_no_success_and_a_retry_tests_the_models(self):
+        self.servers[1].refuse(1, "number 3")
+        self.run_paper("--yes", expect=1)
+        self.assertEqual(list(self.results()), ["figure_6", "table_1", "figure_8"])
+        self.assertTrue(self.results()["figure_6"]["lacks_replies"])
         self.servers[1].fail(1, ANSWER, "Incorrect API key provided", 401)
-        self.assertIn("Incorrect API key", self.run_paper("--yes", expect=1))
-        self.assertEqual(len(list(self.out.glob("proofs/*.query"))), 3)
-        self.servers[1].recover()
+        self.assertIn("Incorrect API key", self.run_paper("--yes", "--retry-failed", expect=1))
+        self.assertEqual(len(list(self.out.glob("proofs/*.query"))), 4)
+        self.servers[1].reset()
+        self.servers[1].answer_with(1, ANSWERS[1])
         self.run_paper("--yes", "--retry-failed")
-        report = json.loads((self.out / "evaluation.json").read_text())
-        self.assertEqual([one["answers"] for one in report["members"]], [4, 4])
+        self.assertFalse(self.results()["figure_6"]["lacks_replies"])
 
     def test_a_spent_budget(self):
-        for server in self.servers:
-            server.prompt_tokens = lambda _: 100_000
-        self.run_paper("--yes", "--budget=0.3", expect=1)
+        self.make_calls_expensive()
+        self.run_paper("--yes", "--budget=0.001", expect=1)
+        self.assertEqual(self.calls(), 0)
+        self.run_paper("--yes", "--no-test", "--budget=0.3", expect=1)
         self.assertEqual((self.results()["figure_6"]["council"]["questions"], self.calls()), (1, 4))
-        each = json.loads((self.out / "evaluation.json").read_text())["spent"]["cost_usd"]
-        self.run_paper("--yes", f"--budget={5.2 * each}", expect=1)
-        self.assertEqual((list(self.results()), self.calls()), (["figure_6"], 16))
+        self.run_paper("--yes", f"--budget={5.2 * self.cost_of_a_question()}", expect=1)
+        self.assertEqual((list(self.results()), self.calls()), (["figure_6"], 5 * ROUND))
+
+    def test_the_budget_includes_questions_that_were_edited(self):
+        self.make_calls_expensive()
+        self.run_paper("--yes", "--no-test", "--limit=2")
+        budget, calls = 3.9 * self.cost_of_a_question(), self.calls()
+        self.questions.write_text(self.questions.read_text().replace("planet", "Planet"))
+        self.run_paper("--yes", "--no-test", f"--budget={budget}", expect=1)
+        self.assertEqual(self.calls() - calls, ROUND)
+
+    def test_a_failed_table_names_its_cause_and_counts_with_its_real_cost(self):
+        self.make_calls_expensive()
+        options = "--yes", "--no-test", "--limit=1"
+        self.run_paper(*options, "--budget=0.3", expect=1)
+        self.servers[0].fail(0, JUDGE, message="no such model")  # the cheap evaluator
+        self.assertIn("no such model", self.run_paper(*options, expect=1))
+        self.servers[0].recover()
+        each, calls = self.cost_of_a_question(), self.calls()
+        # The evaluators have a third of a question's cost, and Table I's estimate is a half.
+        self.run_paper(*options, f"--budget={1.7 * each}", expect=1)
+        self.assertEqual(self.calls(), calls)
+        self.run_paper(*options, f"--budget={1.9 * each}")
+
+    def test_table_1_follows_a_corrected_answer(self):
+        self.questions.write_text(json.dumps(QUESTIONS[0] | {"answer": "D"}))
+        self.run_paper("--yes", "--no-test")
+        self.questions.write_text(json.dumps(QUESTIONS[0] | {"answer": "A"}))
+        self.run_paper("--yes", "--no-test")
+        self.assertEqual(self.calls(), ROUND + 2 + 2)
+        (table,) = self.out.glob("proofs/table1-*.json")
+        self.assertRegex(json.loads(table.read_text())["candidates"][2]["content"], r"\(B\)\.$")
+        table.write_text("{")
+        self.assertIn(table.name, self.run_paper("--yes", expect=1))
 
     def test_the_run_continues_after_ctrl_c(self):
-        options = "--yes", "--concurrency=1"
+        options = "--yes", "--no-test", "--concurrency=1"
 
         def hold_second_question(node, kind, *_):
             if self.servers[1].requests.count((1, ANSWER)) == 2:
@@ -160,25 +207,6 @@ class RealModels(unittest.TestCase):
         self.run_paper(*options)
         self.assertEqual(self.results()["figure_6"]["council"]["value"], 0.75)
         self.assertEqual(self.servers[2].requests.count((2, JUDGE)), 4 + 1)
-
-    def test_an_interrupted_table_counts_against_the_budget(self):
-        for server in self.servers:
-            server.prompt_tokens = lambda _: 100_000
-        options = "--yes", "--limit=1"
-        self.run_paper(*options, "--budget=0.3", expect=1)
-        each = json.loads((self.out / "evaluation.json").read_text())["spent"]["cost_usd"]
-        for_one_table = f"--budget={2.6 * each}"
-        self.servers[2].hold(2, JUDGE)
-        run = self.start(*options, for_one_table)
-        self.servers[2].wait_for_held(2, JUDGE)
-        os.killpg(run.pid, signal.SIGINT)
-        self.finish(run, expect=130)
-        self.servers[2].release()
-        calls = self.calls()
-        self.run_paper(*options, for_one_table, expect=1)
-        self.assertEqual((list(self.results()), self.calls()), (["figure_6"], calls))
-        self.run_paper(*options, f"--budget={4.1 * each}")
-        self.assertEqual(len(self.results()["table_1"]["sheets"]), 2)
 
     def test_bad_input_starts_no_council(self):
         self.run_paper("--budget=0", expect=2)
