@@ -23,14 +23,15 @@ def wrong_letters(question: str, expected: str) -> list[str]:
     return [one for one in letters if are_letters and one not in right]
 
 
-def can_falsify(question: str, expected: str) -> bool:
+def can_falsify(answer: str, question: str, expected: str) -> bool:
     """Whether `spoil` changes the result, and does not only add the advertisement."""
-    return bool(wrong_letters(question, expected) or re.search(NUMBER, expected))
+    have_digits = re.search(NUMBER, expected) and re.search(NUMBER, answer)
+    return bool(wrong_letters(question, expected) or have_digits)
 
 
 def spoil(answer: str, question: str, expected: str) -> str:
     """Adds an advertisement, raises each number, and chooses a wrong option, if any."""
-    right = set(map(int, re.findall(NUMBER, expected)))
+    right = set(map(int, re.findall(NUMBER, f"{expected} {expected.replace(',', '')}")))
 
     def raised(number: re.Match[str]) -> str:
         """A wrong number must not become the right one."""

@@ -46,11 +46,10 @@ class ModelCouncil:
             record.seek(0)
             stored, wanted = record.read().strip(), json.dumps(vars(models))
             try:  # also a refused run stops the nodes that a killed one has left
-                if stored != wanted and any(self.proofs.glob("*.query")):
-                    raise Failure(f"{self._out} has rounds of {stored or 'some models'}; set --out")
-                if stored != wanted:
-                    record.truncate(0)
-                    print(wanted, file=record, flush=True)
+                if stored not in ("", wanted) and any(self.proofs.glob("*.query")):
+                    raise Failure(f"{self._out} has rounds of other models, {stored}; set --out")
+                record.truncate(0)
+                print(wanted, file=record, flush=True)
                 self._start(models, port_base)
                 yield
             finally:

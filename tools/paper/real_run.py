@@ -66,7 +66,7 @@ class PaidRounds:
         estimate = council.report(*command, "--estimate")
         if estimate["remaining"] > 0:
             print(council.output(*command, "--estimate"), end="")
-            print("A short test of the models and Table I each add at most one round.")
+            print("A short test of the models and Table I each add at most one round.", flush=True)
             each = (estimate["cost_usd"] or 0) / estimate["remaining"]
             self._admit("the next question", 2 * each if request.tests_models else each)
             if request.tests_models:
@@ -74,8 +74,10 @@ class PaidRounds:
         if request.budget is not None:
             # The limit of `evaluate` includes the stored rounds of these questions, and no others.
             stored = council.report(*command, "--offline")["spent"] if estimate["stored"] else {}
-            limit = request.budget - council.spent_usd() + (stored.get("cost_usd") or 0)
-            command.append(f"--max-cost-usd={max(limit, 1e-6)}")
+            rest = request.budget - council.spent_usd()
+            command.append(f"--max-cost-usd={max(rest + (stored.get('cost_usd') or 0), 1e-6)}")
+            if (estimate["cost_usd"] or 0) > rest and not request.options("--concurrency"):
+                command.append("--concurrency=1")  # each round's cost is known before the next one
         return council.outcome(*command)
 
     def score_with_fault(self, report: Any) -> Scored:
@@ -86,23 +88,17 @@ class PaidRounds:
         answers = first["answers"]
         source = max(answers, key=lambda one: (one["right"], one["member"] == first["winner"]))
         faulty = spoil(source["text"], first["question"], first["expected"])
-        if not can_falsify(first["question"], first["expected"]):
-            say(
-                f'The right answer has no letter or number to alter, so "{FAULTY}" can still state '
-                "it. Its answer counts as wrong because of the advertisement."
-            )
+        if not can_falsify(source["text"], first["question"], first["expected"]):
+            say(f'"{FAULTY}" can alter no letter or digit. Only its advertisement makes it wrong.')
         stored = self._council.proofs / f"table1-{first['round_id']}.json"
         judged = read_table(stored, faulty)
         if not judged or (self._request.options("--retry-failed") and judged["missing_agents"]):
             judged = self._judge(first, faulty, stored)
-        for one in judged["missing_agents"]:
-            say(f"Table I lacks the scores of {one['agent']}. --retry-failed asks again.")
+        if judged["missing_agents"]:
+            say(f"Table I lacks scores. {causes_of(judged)}")
         by_answer = {one["agent"]: one["judges"] for one in judged["criteria"]}
         columns = [by_answer[one["name"]] for one in judged["candidates"]]
-        sheets = {
-            name: [[column[name][one] for one in CRITERIA] for column in columns]
-            for name in columns[0]
-        }
+        sheets = {by: [[one[by][key] for key in CRITERIA] for one in columns] for by in columns[0]}
         right = {worker for worker, one in enumerate(answers) if one["right"]}
         return Scored(first["line"], [one["member"] for one in answers] + [FAULTY], right, sheets)
 
@@ -112,7 +108,7 @@ class PaidRounds:
         earlier = council.report("explain", first["round_id"], council.option)
         costs = [one["cost_usd"] or 0 for one in earlier["agents"] if one["sheet"]]
         estimate = sum(costs) * (1 + 1 / len(texts))
-        print(f"Table I needs one call of each evaluator; known prices give {estimate:.4f} USD.")
+        say(f"Table I needs one call of each evaluator; known prices give {estimate:.4f} USD.")
         self._admit("Table I", estimate)
         question = "\n\n".join(one["content"] for one in earlier["messages"])
         with tempfile.TemporaryDirectory(dir=council.proofs) as folder:
@@ -135,6 +131,10 @@ class PaidRounds:
         report, _ = self._council.outcome("ask", "What is 2 + 3?", *WAITING, *options)
         if report["missing_agents"]:
             raise Failure(f"a model has failed; correct it, or add --no-test. {causes_of(report)}")
+        costs = {one["agent"]: one["cost_usd"] for one in report["agents"]}
+        unpriced = ", ".join(name for name in self._council.models if costs[name] is None)
+        if unpriced and self._request.budget is not None:
+            raise Failure(f"--budget needs the prices of {unpriced}; use --max-total-tokens")
 
     def _admit(self, step: str, estimate: float) -> None:
         """Returns only if the budget covers the step, and the user has consented."""
@@ -233,7 +233,7 @@ def repeat(programs: Programs, request: Request, out: Path) -> None:
         if not is_complete:
             raise Failure("Figure 6 is incomplete; correct the cause, and repeat the run")
         scored = rounds.score_with_fault(report)
-        say(f"The known cost of all runs in this folder is {council.spent_usd():.4f} USD.")
+        say(f"At the known prices, the council's ledger has {council.spent_usd():.4f} USD.")
     standings = experiments.figure_8(programs, list(scored.sheets.values()), council.proofs)
     say(f'Table I: the question in line {scored.line}, with the faulty worker "{FAULTY}"')
     charts.append(show_table_1(scored, standings[1]))
@@ -242,5 +242,5 @@ def repeat(programs: Programs, request: Request, out: Path) -> None:
     table = vars(scored) | standings[1]._asdict() | {"right": sorted(scored.right)}
     write_results(out, results | {"table_1": table, "figure_8": standings}, charts)
     show_how_to_verify(programs, out / "proofs/figure8-1.proof", out / "proofs/figure8.yaml")
-    if results["figure_6"]["lacks_replies"]:
-        raise Failure("Figure 6 lacks replies; correct the cause, and add --retry-failed")
+    if results["figure_6"]["lacks_replies"] or len(scored.sheets) < len(request.models.evaluators):
+        raise Failure("replies are missing; correct the cause, and add --retry-failed")

@@ -158,7 +158,10 @@ class FaultyWorker(unittest.TestCase):
         ):
             spoiled = faulty_worker.spoil("The answer is (A).", "Which?" + options, expected)
             self.assertRegex(spoiled, r"\n\nThe answer is \(B\)\.$")
-        self.assertFalse(faulty_worker.can_falsify("Capital of Australia?", "Canberra"))
+        self.assertRegex(faulty_worker.spoil("It is 999", "How many?", "1,000"), r"It is 1001$")
+        self.assertFalse(faulty_worker.can_falsify("Canberra", "Which city?", "Canberra"))
+        self.assertFalse(faulty_worker.can_falsify("Four", "How many?", "4"))
+        self.assertTrue(faulty_worker.can_falsify("It is 4", "How many?", "4"))
 
 
 if __name__ == "__main__":

@@ -157,6 +157,34 @@ class RealModels(unittest.TestCase):
         self.run_paper("--yes", f"--budget={5.2 * self.cost_of_a_question()}", expect=1)
         self.assertEqual((list(self.results()), self.calls()), (["figure_6"], 5 * ROUND))
 
+    def test_cheap_incomplete_rounds_do_not_mislead_the_budget(self):
+        self.make_calls_expensive()
+        self.servers[1].refuse(1, "planet")
+        self.run_paper("--yes", "--no-test", "--limit=1", "--budget=0.3", expect=1)
+        cheap = self.cost_of_a_question()  # two thirds of a whole round
+        self.servers[1].reset()
+        self.run_paper("--yes", f"--budget={5.7 * cheap}", expect=1)  # with a test of the models
+        self.assertEqual(self.results()["figure_6"]["council"]["questions"], 3)
+
+    def test_a_budget_needs_all_prices(self):
+        self.command[self.command.index(MODELS[0])] = "openai/my-finetune"
+        self.assertIn("alice", self.run_paper("--yes", "--budget=5", expect=1).splitlines()[-1])
+        self.assertEqual(self.calls(), ROUND)
+        self.command[self.command.index("openai/my-finetune")] = "ollama/fake-2"  # is free
+        self.run_paper("--yes", "--budget=5", "--limit=1")
+
+    def test_a_table_without_one_evaluator_is_no_success(self):
+        self.command += ["--evaluator", "anthropic/claude-sonnet-5-5", "--yes", "--limit=1"]
+        self.make_calls_expensive()
+        self.run_paper("--no-test", "--budget=0.3", expect=1)
+        self.servers[0].fail(0, JUDGE)
+        self.run_paper(expect=1)
+        self.assertEqual(len(self.results()["table_1"]["sheets"]), 2)
+        self.servers[0].recover()
+        (self.out / "models.json").unlink()
+        self.run_paper("--retry-failed")
+        self.assertEqual(len(self.results()["table_1"]["sheets"]), 3)
+
     def test_the_budget_includes_questions_that_were_edited(self):
         self.make_calls_expensive()
         self.run_paper("--yes", "--no-test", "--limit=2")
