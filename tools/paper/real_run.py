@@ -66,7 +66,8 @@ class PaidRounds:
         estimate = council.report(*command, "--estimate")
         if estimate["remaining"] > 0:
             print(council.output(*command, "--estimate"), end="")
-            print("A short test of the models and Table I each add at most one round.", flush=True)
+            print("A short test of the models and Table I each add about one round.")
+            say(f"--budget counts {council.spent_usd():.4f} USD of earlier runs, for any question.")
             each = (estimate["cost_usd"] or 0) / estimate["remaining"]
             self._admit("the next question", 2 * each if request.tests_models else each)
             if request.tests_models:
@@ -179,9 +180,8 @@ def figure_6(report: Any, models: dict[str, str]) -> dict[str, Any]:
 
 
 def in_percent(share: Any, sign: str = "") -> str:
-    form = f"{sign}.1f"
     value, low, high = (100 * share[key] for key in ("value", "low", "high"))
-    return f"{value:{form}} ({low:{form}} to {high:{form}})"
+    return f"{value:{sign}.1f} ({low:{sign}.1f} to {high:{sign}.1f})"
 
 
 def show_figure_6(figure: dict[str, Any]) -> Chart:
