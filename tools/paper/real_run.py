@@ -66,8 +66,8 @@ class PaidRounds:
         estimate = council.report(*command, "--estimate")
         if estimate["remaining"] > 0:
             print(council.output(*command, "--estimate"), end="")
-            print("A short test of the models and Table I each add about one round.")
-            say(f"--budget counts {council.spent_usd():.4f} USD of earlier runs, for any question.")
+            print("Table I adds about one round. Without --no-test, so does a test of the models.")
+            say(f"Any budget includes the {council.spent_usd():.4f} USD of all earlier runs.")
             each = (estimate["cost_usd"] or 0) / estimate["remaining"]
             self._admit("the next question", 2 * each if request.tests_models else each)
             if request.tests_models:
