@@ -13,6 +13,7 @@ from releases import (
     WITH_CHECKS,
     WITH_GUARD,
     WITH_HISTORY,
+    WITH_LIMITED_KEYS,
     WITH_NOTES,
     WITH_RECEIVERS,
     WITH_REVIEWS,
@@ -46,8 +47,17 @@ class StoredChat(BrowserTest):
     def test_023533c3(self):
         self.open_and_continue(WITH_ROLES)
 
+    def test_89f4e6fe(self):
+        self.open_and_continue(WITH_LIMITED_KEYS)
+
     def test_a_stopped_question_of_023533c3_stays_with_its_member(self):
-        home = stored_conversations.restore(self, WITH_ROLES)
+        self.check_stopped(WITH_ROLES)
+
+    def test_a_stopped_question_of_89f4e6fe_stays_with_its_member(self):
+        self.check_stopped(WITH_LIMITED_KEYS)
+
+    def check_stopped(self, release):
+        home = stored_conversations.restore(self, release)
         page, _ = self.open_in(home, "clients.json")
         page.get_by_role("button", name="Remove").wait_for()
         for server in home.servers:
@@ -61,6 +71,9 @@ class StoredChat(BrowserTest):
 
     def test_a_solo_of_023533c3_keeps_its_check_its_versions_and_its_consent(self):
         self.check_solo(WITH_ROLES)
+
+    def test_a_solo_of_89f4e6fe_keeps_its_check_its_versions_and_its_consent(self):
+        self.check_solo(WITH_LIMITED_KEYS)
 
     def check_solo(self, release):
         home, page, stored = self.open_record(release, "checks.json")

@@ -12,12 +12,22 @@ import unittest
 
 import stored_conversations
 import stored_home
+import stored_paper
 import stored_roles
 import stored_team
+import stored_volumes
 from fake_model import FakeModel
 from interface import interface
 from programs import ROOT
-from releases import BEFORE_BUDGETS, BEFORE_ROLES, BEFORE_UP, PREVIOUS, RELEASES, OldCouncil
+from releases import (
+    BEFORE_BUDGETS,
+    BEFORE_LIMITED_KEYS,
+    BEFORE_ROLES,
+    BEFORE_UP,
+    PREVIOUS,
+    RELEASES,
+    OldCouncil,
+)
 from up_home import Home
 
 
@@ -86,13 +96,24 @@ def record_team(release):
 
 
 def record_conversations(release):
-    leave = functools.partial(stored_conversations.leave, use_chat=use_chat)
+    leave = functools.partial(stored_conversations.leave, release=release, use_chat=use_chat)
     record_outputs(release, Home, leave, "clients.json", stored_conversations.archive_of(release))
 
 
 def record_roles(release):
     archive = stored_roles.archive_of(release)
     record_outputs(release, Home, stored_roles.leave, "roles.json", archive)
+
+
+def record_folder(release, stored):
+    """`stored`: a module whose `leave` fills a home folder, and leaves no running council."""
+    cleanups = unittest.TestCase()
+    try:
+        home = Home(cleanups, release.program("decentctl"))
+        stored.leave(home, release)
+        save(home.path, stored.archive_of(release))
+    finally:
+        cleanups.doCleanups()
 
 
 if __name__ == "__main__":
@@ -105,3 +126,6 @@ if __name__ == "__main__":
     if chosen not in BEFORE_ROLES:
         record_conversations(chosen)
         record_roles(chosen)
+    if chosen not in BEFORE_LIMITED_KEYS:
+        record_folder(chosen, stored_paper)
+        record_folder(chosen, stored_volumes)

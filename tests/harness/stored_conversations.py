@@ -1,7 +1,8 @@
 """The conversations of a user of a release since 023533c3, each in a state folder of its own.
 
 The council had one model at first, and has three now. The folder has each kind of mark file, and
-the responses and summaries that an HTTP client has received.
+the responses and summaries that an HTTP client has received. Since 89f4e6fe, the last question's
+record takes the place of the marks, and a summary names its receivers.
 """
 
 import json
@@ -10,7 +11,7 @@ import stored_home
 from fake_model import ANSWER
 from http_client import get
 from programs import wait_until
-from releases import PREVIOUS
+from releases import BEFORE_LIMITED_KEYS, PREVIOUS
 from stored_checks import state
 from terminal import Terminal
 from up_home import THREE, Home
@@ -20,6 +21,7 @@ NAME = "fake-1"  # of the model PRIVATE
 SECRET, LATER, PUBLIC = "What is my secret?", "And my other secret?", "What is public?"
 UNFINISHED = "An unfinished answer of several words."
 MARKS = {"stopped", "terminal", "choice", "unanswered", "unsent"}
+RECORDS = {"stopped", "question"}
 
 
 def archive_of(release):
@@ -88,10 +90,17 @@ def _leave_marks(home):
     command = [home.decentctl, "ask", SECRET, "-m", NAME]
     with Terminal(command, home.variables | state(home, "terminal"), home.path) as terminal:
         assert terminal.finish().status == 0
-    assert {file.suffix[1:] for file in home.path.glob("*/decentd/conversations/*/*")} > MARKS
 
 
-def leave(home, use_chat):
+def _leave_records(home):
+    _ask(home, "known", SECRET, "-m", NAME)
+    _ask(home, "not stored", PUBLIC)
+    _ask(home, "not stored", SECRET, "-m", NAME, "--no-history")
+    _ask(home, "failed follow-up", SECRET, "-m", NAME)
+    _fail(home, "failed follow-up", "-c", LATER)
+
+
+def leave(home, release, use_chat):
     """Starts the council, and returns what clients have stored."""
     url = home.up(THREE[FIRST])["nodes"][0]["url"]
     _ask(home, "early", SECRET)
@@ -101,6 +110,10 @@ def leave(home, use_chat):
     }
     home.up("--add", THREE[1], "--add", THREE[2])
     _leave_marks(home)
+    if release not in BEFORE_LIMITED_KEYS:
+        _leave_records(home)
+    endings = {file.suffix[1:] for file in home.path.glob("*/decentd/conversations/*/*")}
+    assert endings > (MARKS if release in BEFORE_LIMITED_KEYS else RECORDS), endings
     home.servers[PRIVATE].hold(PRIVATE, ANSWER)
     stored["browser"] = use_chat(url, "stop")
     home.servers[PRIVATE].release()

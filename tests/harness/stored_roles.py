@@ -5,8 +5,8 @@ only partly known. The folder also has the volume of Compose's second node, with
 """
 
 import shutil
-import subprocess
 
+import stored_volumes
 from fake_model import ANSWER
 from releases import PREVIOUS
 from stored_team import MODELS
@@ -14,12 +14,6 @@ from stored_team import MODELS
 QUESTION = "Who judges?"
 COUNCIL_API_KEY = "the key in the file .env"
 VOLUME = "volume"
-# setup-containers has fixed paths, so it runs in a new root folder. This needs root.
-IN_ROOT = """for one in usr lib lib64 etc proc; do
-  [ ! -e /$one ] || { mkdir $one && mount --rbind /$one $one; } || exit
-done
-exec chroot . /decentctl setup-containers --no-test "$0"
-"""
 
 
 def archive_of(release):
@@ -28,12 +22,7 @@ def archive_of(release):
 
 def _leave_volume(home):
     root = home.path / "root"
-    for folder in "council", *(f"nodes/node{number}" for number in range(1, 5)):
-        (root / folder).mkdir(parents=True)
-    shutil.copy(home.decentctl, root)
-    variables = home.variables | {"COUNCIL_API_KEY": COUNCIL_API_KEY}
-    command = ["unshare", "--mount", "sh", "-c", IN_ROOT, MODELS[0]]
-    subprocess.run(command, env=variables, cwd=root, check=True)
+    stored_volumes.set_up(home, root, MODELS[:1], COUNCIL_API_KEY=COUNCIL_API_KEY)
     (root / "nodes/node2").rename(home.path / VOLUME)
     shutil.rmtree(root)
 

@@ -3,7 +3,8 @@
 It has a budget, a ledger, a dismissal, a workbook with decisions, and a conversation that began
 before the third model joined. Since b97075aa, it also has a limit for one member, and a table and a
 clone with an open finding from before the third model. Since 5bc09267, it also has a reply with
-notes, a table and a clone with omitted members, and a node's backup with its files.
+notes, a table and a clone with omitted members, and a node's backup with its files. Since
+89f4e6fe, it also has keys that are limited to some members.
 """
 
 import contextlib
@@ -17,7 +18,7 @@ from finders import finding
 from http_cluster import question
 from labellers import Labellers
 from programs import wait_until
-from releases import BEFORE_NOTES, BEFORE_RECEIVERS, PREVIOUS, edit
+from releases import BEFORE_LIMITED_KEYS, BEFORE_NOTES, BEFORE_RECEIVERS, PREVIOUS, edit
 from stored_reviews import as_finders
 from stored_work import chat
 from up_home import Home
@@ -32,6 +33,7 @@ KEYS = {
     "auditor": ("--scope=read",),
     "gone": (),
 }
+LIMITED_KEYS = {"agent": ("--members=carol",), "pair": ("--members=alice,bob",)}
 BATCH = ("batch", "tickets.csv", "--prompt", "{text}", "--labels", "bug,other", "--out", "out.xlsx")
 EARLY_BATCH = ("batch", "early.csv", *BATCH[2:-1], "early-out.csv")
 TRIAL_BATCH = ("batch", "trial.csv", *BATCH[2:-1], "trial-out.csv")
@@ -137,8 +139,9 @@ def leave_notes(home):
     return {"answer": answer["content"], "reply": reply["choices"][0]["message"]["content"]}
 
 
-def leave_keys(home):
-    for name, options in KEYS.items():
+def leave_keys(home, release):
+    keys = KEYS if release in BEFORE_LIMITED_KEYS else KEYS | LIMITED_KEYS
+    for name, options in keys.items():
         home.run("access", "add", name, *options, "--out", f"{name}.key")
     home.run("access", "rm", "gone")
     with (home.council / "nodes/client/client.yaml").open("a") as settings:
@@ -172,7 +175,7 @@ def leave(home, release):
         "ask --continue": home.json("ask", QUESTIONS[1], "--continue", "--wait-for-all"),
         "review with a dismissal": reviewed,
         "batch with decisions": leave_decisions(home),
-        "access ls": leave_keys(home),
+        "access ls": leave_keys(home, release),
         "ask with a key": home.ask("--no-history", "--wait-for-all", *key("dana")),
     }
     outputs["usage"] = settled_usage(home)

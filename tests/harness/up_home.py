@@ -22,9 +22,13 @@ def provider_variables(servers):
 
 
 def extract_deploy(release, folder):
-    """Writes the folder deploy of a release below `folder`."""
+    extract_sources(release, folder, "deploy")
+
+
+def extract_sources(release, folder, *paths):
+    """Writes these files and folders of a release below `folder`."""
     folder.mkdir()
-    archive = subprocess.check_output(["git", "-C", ROOT, "archive", release.name, "deploy"])
+    archive = subprocess.check_output(["git", "-C", ROOT, "archive", release.name, *paths])
     subprocess.run(["tar", "-C", folder, "-x"], input=archive, check=True)
 
 

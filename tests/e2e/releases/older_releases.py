@@ -30,6 +30,7 @@ from releases import (
     WITH_NOTES,
     WITH_RECEIVERS,
     WITH_REVIEWS,
+    WITH_ROLES,
     WITH_UP,
     OldCouncil,
 )
@@ -234,6 +235,18 @@ class ChecksOfVersion7(test_check_beside_release.MixedCouncil):
 
 class SolosOfVersion7(test_solo_beside_release.MixedCouncil):
     release = WITH_CHECKS
+
+
+class SameProtocolWithRoles(test_previous_version.SameProtocol):
+    release, roster_versions = WITH_ROLES, range(1, 9)
+
+
+class ChecksWithRoles(test_check_beside_release.MixedCouncil):
+    release = WITH_ROLES
+
+
+class SolosWithRoles(test_solo_beside_release.MixedCouncil):
+    release = WITH_ROLES
 
 
 class WithoutHistory(unittest.TestCase):

@@ -1,5 +1,5 @@
-"""The conversations, marks, responses and summaries of 023533c3 open whole, and keep their
-receivers. The release's programs are not needed."""
+"""The conversations, marks, responses and summaries since 023533c3 open whole, and keep their
+receivers. The releases' programs are not needed."""
 
 import json
 import shutil
@@ -13,7 +13,7 @@ from exit_statuses import ERROR
 from fake_model import ANSWER, JUDGE, FakeModel
 from http_client import get
 from programs import wait_until
-from releases import WITH_ROLES, StoredSettings
+from releases import WITH_LIMITED_KEYS, WITH_ROLES, StoredSettings
 from stored_checks import state
 from stored_conversations import FIRST, LATER, PRIVATE, PUBLIC, SECRET, respond
 from up_home import Home
@@ -25,11 +25,13 @@ EVERYBODY = {0, 1, 2}
 class Conversations(unittest.TestCase):
     """Each case has conversations of its own, so all share the council."""
 
+    release = WITH_ROLES
+
     @classmethod
     def setUpClass(cls):
         cleanups = unittest.TestCase()
         cls.addClassCleanup(cleanups.doCleanups)
-        cls.home = stored_conversations.restore(cleanups, WITH_ROLES)
+        cls.home = stored_conversations.restore(cleanups, cls.release)
         cls.stored = json.loads((cls.home.path / "clients.json").read_text())
         cls.url = cls.home.json("up", "--no-test")["nodes"][0]["url"]
 
@@ -134,7 +136,7 @@ class Conversations(unittest.TestCase):
         for name, models in (
             ("private summary", {PRIVATE}),
             ("public summary", EVERYBODY),
-            ("early summary", {FIRST}),  # only its round names them
+            ("early summary", {FIRST}),  # in 023533c3, only its round names them
         ):
             with self.subTest(name):
                 self.check_summary(self.stored[name], models)
@@ -147,9 +149,36 @@ class Conversations(unittest.TestCase):
         self.check_calls(models, PUBLIC, NEW)
 
 
+class WithRecords(Conversations):
+    release = WITH_LIMITED_KEYS
+
+    def test_a_script_widens_its_known_conversation(self):
+        """An unreadable record allows the least, so only these cases show that it is read."""
+        for conversation in "known", "failed follow-up":
+            with self.subTest(conversation):
+                self.run_in(conversation, "ask", "-c", NEW, "-m", "decent")
+                self.check_calls(EVERYBODY, SECRET, NEW)
+
+    def test_the_follow_up_of_a_private_question_without_history_reaches_no_model(self):
+        self.follow("not stored", expect=ERROR)
+        self.check_calls(set())
+
+    def test_summaries_keep_their_members_without_their_rounds(self):
+        for name, models in ("private summary", {PRIVATE}), ("early summary", {FIRST}):
+            with self.subTest(name):
+                *items, summary = self.stored[name]
+                self.check_summary([*items, summary | {"id": None}], models)
+
+
 class LaterModel(unittest.TestCase):
     def test_a_summary_without_its_round_stays_with_the_members_at_the_upgrade(self):
-        home = stored_conversations.restore(self, WITH_ROLES)
+        self.check(WITH_ROLES)
+
+    def test_a_summary_of_89f4e6fe_stays_with_its_members(self):
+        self.check(WITH_LIMITED_KEYS)
+
+    def check(self, release):
+        home = stored_conversations.restore(self, release)
         *_, summary = json.loads((home.path / "clients.json").read_text())["public summary"]
         del summary["id"]
         home.run("up", "--no-test")
@@ -161,9 +190,11 @@ class LaterModel(unittest.TestCase):
 
 
 class Roles(unittest.TestCase):
+    release = WITH_ROLES
+
     def setUp(self):
         self.home = home = Home(self)
-        stored_home.extract(stored_roles.archive_of(WITH_ROLES), home, stored_team.MODELS)
+        stored_home.extract(stored_roles.archive_of(self.release), home, stored_team.MODELS)
         self.stored = json.loads((home.path / "roles.json").read_text())
 
     def test_a_council_keeps_its_roles_its_rule_and_a_partial_cost(self):
@@ -185,7 +216,7 @@ class Roles(unittest.TestCase):
         volume = self.home.path / stored_roles.VOLUME
         shown = self.home.json("config", "show", "--dir", volume)
         self.assertEqual(shown["http.api_keys"]["value"], str(volume / "council.keys"))
-        with FakeModel() as models, StoredSettings(WITH_ROLES, models, n=1) as council:
+        with FakeModel() as models, StoredSettings(self.release, models, n=1) as council:
             (node,) = council.nodes
             node.configure(http={"api_keys": json.dumps(str(volume / "council.keys"))})
             node.start()
@@ -193,6 +224,10 @@ class Roles(unittest.TestCase):
             wait_until(lambda: node.get("/healthz")[0], "the node listens")
             found = [get(url, key)[0] for key in (stored_roles.COUNCIL_API_KEY, "another", None)]
             self.assertEqual(found, [200, 401, 401])
+
+
+class RolesWithLimitedKeys(Roles):
+    release = WITH_LIMITED_KEYS
 
 
 if __name__ == "__main__":

@@ -28,6 +28,7 @@ from releases import (
     WITH_GUARD,
     WITH_HISTORY,
     WITH_HTTP,
+    WITH_LIMITED_KEYS,
     WITH_NOTES,
     WITH_RECEIVERS,
     WITH_REVIEWS,
@@ -119,6 +120,9 @@ class StoredReleases(unittest.TestCase):
     def test_023533c3(self):
         self.check(WITH_ROLES)
 
+    def test_89f4e6fe(self):
+        self.check(WITH_LIMITED_KEYS)
+
     def test_the_home_folder_of_37bc397(self):
         self.check_home(WITH_UP)
 
@@ -145,6 +149,9 @@ class StoredReleases(unittest.TestCase):
 
     def test_the_home_folder_of_023533c3(self):
         self.check_checks(*self.check_home(WITH_ROLES, OPENAI_API_KEY=""))
+
+    def test_the_home_folder_of_89f4e6fe(self):
+        self.check_checks(*self.check_home(WITH_LIMITED_KEYS, OPENAI_API_KEY=""))
 
     def check_checks(self, home, council):
         stored = json.loads((home.path / "checks.json").read_text())

@@ -14,7 +14,14 @@ from fake_model import text_of
 from http_cluster import CHAT, question
 from interface import fields
 from programs import program, wait_until
-from releases import WITH_BUDGETS, WITH_CHECKS, WITH_NOTES, WITH_RECEIVERS, WITH_ROLES
+from releases import (
+    WITH_BUDGETS,
+    WITH_CHECKS,
+    WITH_LIMITED_KEYS,
+    WITH_NOTES,
+    WITH_RECEIVERS,
+    WITH_ROLES,
+)
 from stored_team import GATE, key, review
 from team_keys import KeyClient
 from workbooks import first_sheet
@@ -203,6 +210,23 @@ class WithChecks(WithNotes):
 
 class WithRoles(WithNotes):
     release = WITH_ROLES
+
+
+class WithLimitedKeys(WithNotes):
+    release = WITH_LIMITED_KEYS
+
+    def test_a_key_reaches_only_its_members_and_their_models(self):
+        def ask(name, **fields):
+            for server in self.home.servers:
+                server.requests.clear()
+            request = question(wait_for_all=True, **fields)
+            return self.client(name, self.nodes[1]).outcome("POST", CHAT, request)[0], self.called()
+
+        self.assertEqual(ask("agent"), (200, [False, False, True]))
+        self.assertEqual(ask("pair"), (200, [True, True, False]))
+        self.assertEqual(ask("pair", members=["carol"]), (403, [False] * 3))
+        self.home.up(*stored_team.MODELS[:2], "ollama/another", "--no-test")
+        self.assertEqual(ask("agent"), (403, [False] * 3))
 
 
 if __name__ == "__main__":
