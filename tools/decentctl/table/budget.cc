@@ -36,11 +36,12 @@ void Budget::Expect(const Cost& cost) {
   unpriced_ = limits_.max_cost_usd && cost.total_tokens && !cost.usd;
 }
 
-void Budget::Add(const CheckedBundle& proof, bool stored) {
+void Budget::Add(const CheckedBundle& proof, bool stored, bool ends_question) {
   const Bill bill = BillOf(proof);
   const bool unpriced = limits_.max_cost_usd && proof.aggregate && LacksPrices(proof);
   spent_ += bill;
   any_decided_ |= proof.aggregate && !unpriced;
+  if (ends_question && proof.aggregate && !unpriced) ++ended_;
   unpriced_ |= unpriced && !stored;
   if (bill.total_tokens() > 0) {
     largest_.total_tokens =
@@ -62,7 +63,7 @@ std::string Budget::Objection(size_t open) const {
   if (any_decided_ && limits_.max_total_tokens && !largest_.total_tokens) {
     return "the members report no tokens; use --limit in place of --max-total-tokens";
   }
-  if (limits_.any() && !any_decided_ && open > 1) return "the cost of a question is unknown";
+  if (limits_.any() && open > ended_ + 1) return "the cost of a question is unknown";
   const Cost& each = any_decided_ ? largest_ : estimate_;
   const auto count = static_cast<double>(open + unproved_);
   const Cost total{

@@ -16,13 +16,14 @@ class Budget {
   // The node's estimate for one question. It applies until a round is decided.
   void Expect(const Cost& cost);
   // A `stored` round without prices is no objection, because they can have been set since.
-  void Add(const CheckedBundle& proof, bool stored);
+  void Add(const CheckedBundle& proof, bool stored, bool ends_question = false);
 
   // A round that has given no proof in time. Its models have probably been called.
   void AddUnproved();
 
   // Why this number of questions must not be open concurrently, or empty. Each one counts like the
-  // most expensive round so far. Under a limit, the first question runs alone.
+  // most expensive round so far. The first questions can be unusually cheap, so under a limit, at
+  // most one more question is open than have ended.
   std::string Objection(size_t open) const;
 
   const Bill& spent() const { return spent_; }
@@ -32,6 +33,7 @@ class Budget {
   Cost estimate_, largest_;
   Bill spent_;
   size_t unproved_ = 0;  // they count like open questions
+  size_t ended_ = 0;     // the questions whose cost is known
   bool any_decided_ = false, unpriced_ = false;
 };
 

@@ -191,13 +191,13 @@ bool Run::Advance(Task& task, CheckedBundle proof, bool stored) {
   const auto shared = std::make_shared<const CheckedBundle>(std::move(proof));
   const std::optional<double> seconds = task.attempt.Seconds();
   task.seconds = task.seconds && seconds ? std::optional(*task.seconds + *seconds) : std::nullopt;
+  std::optional<Step> step = task.inquiry.Next(shared);
   std::unique_lock lock(mutex_);
-  budget_.Add(*shared, stored);
+  budget_.Add(*shared, stored, /*ends_question=*/!step);
   if (const auto names = UnpricedMembers(*shared); options_.limits.max_cost_usd && !names.empty()) {
     warnings_.insert(UnpricedWarning("--max-cost-usd", names));
   }
   lock.unlock();
-  std::optional<Step> step = task.inquiry.Next(shared);
   if (!step) return false;
   task.query = std::move(step->query);
   task.attempt = task.attempt.After(shared->round);
