@@ -58,6 +58,40 @@ class QuestionFiles(unittest.TestCase):
         columns = ["--question-column", "Frage", "--answer-column", "Lösung"]
         self.assertEqual(self.expected("Frage;Lösung\nq;3,5", *columns), ["number 3,5"])
 
+    def test_rows_on_one_line_have_numbers(self):
+        pairs = ("a", 1), ("b", 2), ("c", 3), ("b", 4), ("d", 5)
+        rows = [{"question": question, "answer": answer} for question, answer in pairs]
+        lines = list(map(json.dumps, rows))
+        for text in json.dumps(rows), f"[\n{','.join(lines)}\n]", json.dumps({"Data": rows}):
+            self.assertRegex(self.check(text, run=decentctl, expect=78).stderr, "row 4: .*row 2")
+            kept = self.check(text, "--skip-bad-rows")
+            self.assertEqual([row["line"] for row in kept], [1, 3, 5])
+        text = "".join(lines[:3]) + "\n" + "".join(lines[3:])
+        self.assertEqual(self.expected(text, "--skip-bad-rows"), [f"number {n}" for n in (1, 3, 5)])
+
+    def test_a_list_of_texts_without_quotation_marks_is_rejected(self):
+        cells = "[2 2, 2 3, 1 0]", "[1, 2 3]", "[1 -2, 3]", "[1, , 2]", "[, 1, 2]", "[Rome, Lima]"
+        for column in "options", "incorrect_answers", "aliases":
+            for cell in cells:
+                text = f'question,{column},answer\nq,"{cell}",A'
+                self.assertIn("JSON Lines", self.check(text, run=decentctl, expect=78).stderr, text)
+        for cell in "[7 8 9]", "[7, 8, 9,]", "['7', '8', '9']", "array([7, 8, 9], dtype=int8)":
+            (row,) = self.check(f'question,options,answer\nq,"{cell}",C')
+            self.assertEqual(re.findall(r"(?m)^\W?[A-Z]\W+(\d)$", row["prompt"]), list("789"), cell)
+
+    def test_an_export_with_line_breaks_gets_no_advice(self):
+        lot = random.Random(2)
+        for separator in ",;\t":
+            for quoting in csv.QUOTE_MINIMAL, csv.QUOTE_ALL:
+                text = io.StringIO()
+                writer = csv.writer(text, delimiter=separator, quoting=quoting)
+                cells = ["q" + "".join(lot.choices(',;a"1\t\n', k=9)) + str(i) for i in range(40)]
+                writer.writerow(["question", "answer", "a\nnote"])
+                writer.writerows([cell, "x", lot.choice(["", cell])] for cell in cells)
+                done = self.check(text.getvalue(), "--json", run=decentctl)
+                self.assertEqual([row["prompt"] for row in json.loads(done.stdout)], cells)
+                self.assertNotIn("--no-quotes", done.stderr)
+
     def test_exports_of_pandas(self):
         row = {"Question": "q", "Answer": {"Value": "Oslo", "Aliases": ["Ø"]}}
         for text in (

@@ -100,19 +100,11 @@ class Spreadsheets(unittest.TestCase):
         for text in "bibliothèque", "memòria", "referència", "lêer", "svæði", "për një ditë":
             self.assertEqual(self.check(f"text\n{text}".encode("cp1252")), [text])
 
-    def test_a_cell_of_several_lines_is_named_only_if_they_can_be_rows(self):
+    def test_a_cell_of_several_lines_in_an_export_gets_no_advice(self):
         for start in "id,text\n1,", "text\n":
-            for cell in "a\n2", "Hello,\nit fails, again.\nRegards,\nA", "a\nthanks, B":
-                self.assertEqual(self.check(f'{start}"{cell}"\n'.encode()), [cell])
-                self.assertEqual("--no-quotes" in self.done.stderr, start == "text\n")
-        for cell in "a\n2\n3\n4,b", "a\n2,b\n3":
-            self.assertEqual(self.check(f'id,text\n1,"{cell}"\n'.encode()), [cell])
-            self.assertRegex(self.done.stderr, "line 2 .*--no-quotes")
-        self.check(b'text,"id\na,1"\n"Hello\nyou",2\n"b,3\nc",4\n')
-        for line in 1, 5:
-            self.assertRegex(self.done.stderr, f"line {line} .*--no-quotes")
-        self.check(b'id,text\n1,"a, b"\n\n')
-        self.assertNotIn("--no-quotes", self.done.stderr)
+            for cell in "a\n2", "Hello,\nit fails, again.\nA", "a\n2\n3\n4,b", "a\n2,b\n3":
+                self.assertEqual(self.check(f'{start}"{cell}"\n\n'.encode()), [cell])
+                self.assertNotIn("--no-quotes", self.done.stderr)
 
     def test_dates_stay_dates_in_a_workbook(self):
         dates = (45000, "yyyy-mm-dd"), (45000.5, "yyyy-mm-dd hh:mm"), (61, "dd.mm.yyyy")
@@ -162,10 +154,10 @@ class Spreadsheets(unittest.TestCase):
         self.assertIn("line 3", self.done.stderr)
 
     def test_rows_are_neither_joined_nor_lost_silently(self):
-        content = b'id\ttext\n1\t"a\n2\tb"\nid\ttext\n'
+        content = b'id\ttext\n1\t"a\n2\tb"\nid\ttext\n3\t5" disk\n'
         self.check(content)
         self.assertRegex(self.done.stderr, "(?s)line 2 .*--no-quotes.*line 4")
-        self.assertEqual(self.check(content, *PROMPT, "--no-quotes"), ['"a', 'b"'])
+        self.assertEqual(self.check(content, *PROMPT, "--no-quotes"), ['"a', 'b"', '5" disk'])
         self.assertEqual(self.check(b"text\na, b\nc\n"), ["a, b", "c"])
 
     def test_columns_with_equal_names_or_without_one(self):

@@ -221,12 +221,9 @@ class TableReceivers(unittest.TestCase):
     def test_lines_that_can_be_rows_are_named_once_for_each_version_of_a_file(self):
         self.up(0)
         for command, text in (
-            (BATCH, 'text\n"Row 0\nRow 1"\n'),
-            (BATCH, 'text\n"Row 0\nRow 1\nRow 2"\n'),
             (BATCH, 'text,note\n"Row 0\nRow 1"\nRow 2,a\n'),
             (BATCH, 'text,note\n"Row 0\nRow 1",a\nRow 2\n'),
-            (BATCH, 'id,text,note\n0,"Row 0\n1,Row 1",a\n'),
-            (("evaluate", *QUESTION), 'text, answer\n"Row 3, bug\nRow 4", bug\n'),
+            (("evaluate", *QUESTION), 'text,answer,note\n"Row 3,bug\nRow 4",bug\n'),
         ):
             (self.home.path / "rows.csv").write_text(text)
             self.assertRegex(self.home.run(*command).stderr, "line 2 .*--no-quotes")

@@ -95,7 +95,7 @@ Labelling::Labelling(const RowPrompt& prompt, const TableWriter& writer,
       first = first_rows.emplace(Sha256(query.messages.back().content), i).first->second;
     } catch (const BadRow& problem) {
       outcomes_[i].error = problem.what();
-      if (!row.problem.empty()) unreadable_.push_back(Concat("line ", row.line, ": ", row.problem));
+      if (!row.problem.empty()) unreadable_.push_back(rows_.Where(row.line) + ": " + row.problem);
     }
   }
   // In the random order of the digests, a series of bad rows does not look like an outage.
@@ -203,7 +203,7 @@ LabelTotals Labelling::Totals() const {
     } else if (outcome.error.empty()) {
       ++totals.not_asked;
     } else {
-      totals.failures.push_back(Concat("line ", rows_.At(row).line, ": ", outcome.error));
+      totals.failures.push_back(Concat(rows_.Where(rows_.At(row).line), ": ", outcome.error));
     }
   }
   return totals;

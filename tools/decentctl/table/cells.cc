@@ -21,6 +21,10 @@ Json StructureOf(const Json& cell, bool exact = false) {
   return cell;
 }
 
+[[noreturn]] void RejectNested(const std::string& text) {
+  throw BadRow("a cell is not valid JSON; save nested columns as JSON Lines: ", OneLine(text, 40));
+}
+
 }  // namespace
 
 Cells::Cells(const Json& row, const Texts& ignored) {
@@ -80,10 +84,14 @@ Texts CellTexts(const Json& cell) {
 Json Unpacked(const Json& cell) {
   Json value = StructureOf(cell);
   const std::string text = value.is_string() ? CellText(value) : "";
-  if (text.starts_with("{'") || text.starts_with("[{")) {
-    throw BadRow("a cell is not valid JSON; save nested columns as JSON Lines: ",
-                 OneLine(text, 40));
-  }
+  if (text.starts_with("{'") || text.starts_with("[{")) RejectNested(text);
+  return value;
+}
+
+Json UnpackedList(const Json& cell) {
+  Json value = Unpacked(cell);
+  const std::string text = value.is_string() ? CellText(value) : "";
+  if (text.starts_with('[') && text.ends_with(']')) RejectNested(text);
   return value;
 }
 

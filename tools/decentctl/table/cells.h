@@ -49,5 +49,7 @@ std::string CellText(const Json& cell);
 Texts CellTexts(const Json& cell);
 // Cells of CSV contain lists and objects as text.
 Json Unpacked(const Json& cell);
+// For a column of lists. Also rejects [Rome, Lima], because an item can contain a comma.
+Json UnpackedList(const Json& cell);
 
 }  // namespace decentd::evaluation

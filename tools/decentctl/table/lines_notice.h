@@ -1,4 +1,4 @@
-// In some tables, nothing distinguishes a cell of several lines from the rows between two stray
+// If a table is no regular export, a cell of several lines can be the rows between two stray
 // quotation marks. The user reads of such cells once for each version of the file.
 #pragma once
 

@@ -40,6 +40,8 @@ std::string Rows::Source(size_t row) const {
   return text_.substr(places_[row].offset, places_[row].bytes);
 }
 
+std::string Rows::Where(size_t line) const { return Concat(by_position_ ? "row " : "line ", line); }
+
 Row Rows::At(size_t row) const { return separator_ == 0 ? JsonRow(row) : CsvRow(row); }
 
 office::SheetRow Rows::StoredHeader() const { return sheet_->Row(header_line_, header_.size()); }

@@ -14,7 +14,7 @@
 namespace decentd::evaluation {
 
 struct Row {
-  size_t line = 0;                 // or the position from 1, if one JSON object contains all rows
+  size_t line = 0;                 // or the position from 1, if one line or object has all rows
   nlohmann::ordered_json cells{};  // by the names in the file; cells of CSV are texts
   std::string problem{};           // if set, the row has no cells
   std::string json{};              // the source of a row of JSON
@@ -44,6 +44,7 @@ class Rows {
   size_t size() const { return places_.size(); }
   Row At(size_t row) const;
   std::string Source(size_t row) const;  // as the file spells it
+  std::string Where(size_t line) const;  // "line 3", or "row 3" if Row::line is a position
   // Of CSV. The cells keep their outer spaces, unless the header shows that these are the layout.
   std::vector<std::string> ExactCells(size_t row) const;
   // Of a row with a problem: one text for each column. The last one has all that is left.
@@ -95,7 +96,7 @@ class Rows {
   std::shared_ptr<const office::SheetValues> sheet_;
   size_t header_line_ = 0, late_header_line_ = 0;
   char separator_ = 0;
-  bool quotes_, of_spreadsheet_, padded_ = false;
+  bool quotes_, of_spreadsheet_, padded_ = false, by_position_ = false;
 };
 
 // Chat programs put such a fence around a file. All lines keep their numbers.

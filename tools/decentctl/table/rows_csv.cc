@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <map>
 #include <utility>
-#include "absl/strings/str_replace.h"
 #include "node/text/text.h"
 #include "tools/decentctl/table/lines_notice.h"
 #include "tools/decentctl/table/rows.h"
@@ -71,54 +70,21 @@ char SeparatorOfOneColumn(std::string_view text, bool quotes) {
   return ',';
 }
 
-constexpr char kJoinedRows[] =
-    "begins a cell whose lines look like rows; --no-quotes reads them as rows";
-
-// In the prose of a real cell, a space or the line's end follows each comma.
-std::string WithoutPunctuation(std::string_view text) {
-  return absl::StrReplaceAll(std::string(text),
-                             {{", ", ""}, {"; ", ""}, {",\n", "\n"}, {";\n", "\n"}});
-}
-
-// Two stray quotation marks make one cell of all rows between them.
-bool LooksLikeRows(std::string_view record, char separator, size_t columns) {
-  if (record.ends_with('\n')) record.remove_suffix(1);
-  if (columns < 2) return false;
-  const std::string text = WithoutPunctuation(record);
-  const auto lines = Split(text, '\n');
-  const auto is_row = [&](std::string_view line) {
-    return Split(line, separator).size() >= columns;
-  };
-  return (is_row(lines.front()) && is_row(lines.back())) ||
-         2 * std::ranges::count_if(lines, is_row) > std::ssize(lines);
-}
-
-bool HasShortRow(TextCursor in, char separator, size_t columns) {
+// Programs that export CSV write each cell of each row, and double each quotation mark in a cell.
+bool CanBeExport(TextCursor in, char separator, size_t columns) {
+  const auto has_mark = [](const std::string& cell) { return ContainsAny(cell, {"\""}); };
   while (!in.rest.empty()) {
     const char* start = in.rest.data();
     const auto cells = CsvRecord(in, {.separator = separator, .empty_end = true});
-    if (cells && cells->size() < columns && !IsBlank({start, in.rest.data()})) return true;
+    const std::string_view record(start, in.rest.data());
+    if (IsBlank(record)) continue;
+    if (!cells || cells->size() < columns) return false;
+    if (std::ranges::any_of(*cells, has_mark) && !ContainsAny(record, {"\"\""})) return false;
   }
-  return false;
+  return true;
 }
 
-// Finds the cells of several lines that can be rows. Prose in a regular table gets no notice.
-struct JoinedLines {
-  char separator = ',';
-  size_t columns = 0;
-  bool rows_resemble_prose = false;  // they can lack separators, or have a space behind them
-
-  // Or null.
-  const char* NoticeOf(std::string_view record, const std::vector<std::string>& cells) const {
-    if (!ContainsAny(Trim(record), {"\n"})) return nullptr;
-    if (LooksLikeRows(record, separator, columns)) return kJoinedRows;
-    const bool hides_separator = std::ranges::any_of(cells, [&](const std::string& cell) {
-      return ContainsAny(cell, {"\n"}) &&
-             WithoutPunctuation(cell + "\n").find(separator) != cell.npos;
-    });
-    return rows_resemble_prose || hides_separator ? kLinesNotice : nullptr;
-  }
-};
+bool HasSeveralLines(std::string_view record) { return ContainsAny(Trim(record), {"\n"}); }
 
 }  // namespace
 
@@ -189,11 +155,6 @@ void Rows::UseHeader(TextCursor start, const HeaderTest& is_header) {
   padded_ = !of_sheet() && CsvRecord(again, {separator_, quotes_, /*trim=*/false}) != header_;
   const size_t columns =
       CsvRecord(in, {.separator = separator_, .quotes = quotes_, .empty_end = true})->size();
-  const JoinedLines joined{separator_, columns,
-                           columns == 1 || HasShortRow(in, separator_, header_.size())};
-  const char* notice = joined.NoticeOf({start.rest.data(), in.rest.data()}, header_);
-  if (notice != nullptr && !of_sheet())
-    warnings_.push_back(Concat("line ", start.line, " ", notice));
   if (columns == 1 && !of_sheet()) separator_ = SeparatorOfOneColumn(start.rest, quotes_);
   FindCsvRows(in, of_sheet() ? SIZE_MAX : columns);
 }
@@ -202,8 +163,7 @@ void Rows::UseHeader(TextCursor start, const HeaderTest& is_header) {
 void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
   std::map<std::string, std::vector<size_t>> lines;  // by warning
   size_t columns = header_.size();
-  const JoinedLines joined{separator_, columns,
-                           columns == 1 || padded_ || HasShortRow(in, separator_, columns)};
+  const bool is_export = of_sheet() || CanBeExport(in, separator_, columns);
   for (size_t line = LineOf(in); !in.rest.empty(); line = of_sheet() ? line + 1 : in.line) {
     const char* start = in.rest.data();
     const auto cells = CsvRecord(in, {separator_, quotes_});
@@ -217,8 +177,7 @@ void Rows::FindCsvRows(TextCursor in, size_t max_columns) {
       lines["has text in a column without a name, which the models do not read"].push_back(line);
       columns = std::max(columns, cells->size());
     }
-    const char* notice = cells && !of_sheet() ? joined.NoticeOf(record, *cells) : nullptr;
-    if (notice != nullptr) lines[notice].push_back(line);
+    if (cells && !is_export && HasSeveralLines(record)) lines[kLinesNotice].push_back(line);
     places_.push_back({line, static_cast<size_t>(start - text_.data()), record.size()});
   }
   header_.resize(columns);

@@ -65,6 +65,8 @@ void Rows::FindJsonRows() {
     const size_t line = in.line, offset = text_.size() - in.rest.size();
     places_.push_back({line, offset, in.Take(ObjectLength(in.rest)).size()});
   }
+  by_position_ = size() > 1 && places_.front().line == places_.back().line;
+  for (size_t i = 0; by_position_ && i < size(); ++i) places_[i].line = i + 1;
 }
 
 void Rows::FindInnerRows(const HeaderTest& is_header) {
@@ -76,6 +78,7 @@ void Rows::FindInnerRows(const HeaderTest& is_header) {
   if (inner.empty()) return;
   text_.clear();
   places_.clear();
+  by_position_ = true;
   for (const auto& [index, cells] : inner) {
     const std::string row = DumpExactJson(cells);
     places_.push_back({size() + 1, text_.size(), row.size()});

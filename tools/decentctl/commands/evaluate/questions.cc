@@ -33,7 +33,7 @@ bool ShareAnAnswer(const Reference& a, const Reference& b) {
 Texts AddQuestions(const Rows& rows, RowReader& reader, size_t max_bytes, Questions& out) {
   Texts problems;
   std::map<Digest, size_t> positions;
-  std::set<size_t> contradicted;
+  std::set<size_t> contradicted;  // positions in the list
   for (size_t i = 0; i < rows.size(); ++i) {
     const Row row = rows.At(i);
     try {
@@ -47,16 +47,20 @@ Texts AddQuestions(const Rows& rows, RowReader& reader, size_t max_bytes, Questi
       }
       const Question& first = out.list[known->second];
       if (!ShareAnAnswer(first.reference, question.reference)) {
-        contradicted.insert(first.line);
-        throw BadRow("the question has another answer in line ", first.line);
+        contradicted.insert(known->second);
+        throw BadRow("the question has another answer in ", rows.Where(first.line));
       }
-      out.warnings.push_back(Concat(
-          "line ", row.line, ": left out, because it repeats the question of line ", first.line));
+      out.warnings.push_back(Concat(rows.Where(row.line),
+                                    ": left out, because it repeats the question of ",
+                                    rows.Where(first.line)));
     } catch (const BadRow& problem) {
-      problems.push_back(Concat("line ", row.line, ": ", problem.what()));
+      problems.push_back(Concat(rows.Where(row.line), ": ", problem.what()));
     }
   }
-  std::erase_if(out.list, [&](const Question& one) { return contradicted.contains(one.line); });
+  std::vector<Question> all = std::exchange(out.list, {});
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (!contradicted.contains(i)) out.list.push_back(std::move(all[i]));
+  }
   return problems;
 }
 

@@ -77,7 +77,7 @@ AnswerCells TakeAnswer(Cells& cells, const Texts& columns, const QuestionOptions
       row.index = cells.Take({cell.key});
     }
     if (RE2::FullMatch(cell.key, aliases)) {
-      const Texts more = CellTexts(Unpacked(cells.Take({cell.key}).value));
+      const Texts more = CellTexts(UnpackedList(cells.Take({cell.key}).value));
       row.aliases.insert(row.aliases.end(), more.begin(), more.end());
     }
     if (options.grader.empty() && options.answer_column.empty() && !cell.value.is_null() &&

@@ -73,7 +73,7 @@ Texts LetteredParts(const std::string& text) {
 
 Choices ChoicesInList(Cells& cells, const Cell& cell) {
   const Texts label_names = {"label", "labels"};
-  const Json list = Unpacked(cell.value);
+  const Json list = UnpackedList(cell.value);
   Choices choices;
   if (list.contains("text")) return {CellTexts(list["text"]), CellTexts(Member(list, label_names))};
   if (list.is_primitive()) {
@@ -108,7 +108,7 @@ Texts WrongAnswers(Cells& cells) {
     std::string plural;
     if (!RE2::FullMatch(cell.key, wrong, &plural)) continue;
     const Json value = cells.Take({cell.key}).value;
-    for (const std::string& text : CellTexts(plural.empty() ? value : Unpacked(value))) {
+    for (const std::string& text : CellTexts(plural.empty() ? value : UnpackedList(value))) {
       const bool joined = !plural.empty() && value.is_string() && text == CellText(value);
       for (const std::string_view part : Split(text, joined ? ';' : '\0')) {
         if (!IsBlank(part)) texts.emplace_back(Trim(part));
