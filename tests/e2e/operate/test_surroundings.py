@@ -5,7 +5,7 @@ import subprocess
 import unittest
 
 from canned_server import canned_server
-from exit_statuses import CONFIGURATION, REFUSED
+from exit_statuses import CONFIGURATION, REFUSED, USAGE
 from programs import program, wait_until
 from up_home import THREE, Home
 
@@ -62,6 +62,28 @@ class Surroundings(unittest.TestCase):
                 error = command(**variables)
                 self.assertEqual(bool(server.paths), trusted, error)
                 self.assertEqual("CURL_CA_BUNDLE" in error, not trusted, error)
+
+    def test_a_user_of_openrouter_learns_its_names(self):
+        self.home.variables |= {"OPENAI_API_KEY": "", "ANTHROPIC_API_KEY": ""}
+
+        def error(model, key=""):
+            done = self.home.run("up", model, expect=None, OPENROUTER_API_KEY=key)
+            self.assertIn(done.returncode, (USAGE, CONFIGURATION))
+            return done.stderr
+
+        for model, name in (
+            ("google/a", "google/a"),
+            ("meta-llama/a:free", "meta-llama/a:free"),
+            ("anthropic/a", "anthropic/a"),
+            ("gemini/a", "google/a"),
+            ("xai/a", "x-ai/a"),
+        ):
+            self.assertIn(f"write openrouter/{name}", error(model, "secret"))
+            self.assertNotIn("openrouter/", error(model))
+        for model in "local/7b", "groq/a", "a":
+            self.assertNotIn("openrouter/", error(model, "secret"))
+        self.home.run("keys", "set", "openrouter", text="sk-or-a-stored-key\n")
+        self.assertIn("write openrouter/openai/a", error("openai/a"))
 
     def test_a_folder_without_sockets_works_and_names_what_it_lacks(self):
         variables = self.home.variables

@@ -22,7 +22,7 @@ namespace {
 
 constexpr size_t kNodesForOneFault = 4;
 
-absl::Status UnknownForm(const std::string& argument) {
+absl::Status UnknownForm(const std::string& argument, const Environment& environment) {
   if (ContainsAny(argument, {"://", "@"})) {
     return InvalidArgument("expected NAME@URL, such as my-model@http://127.0.0.1:8080/v1");
   }
@@ -35,7 +35,7 @@ absl::Status UnknownForm(const std::string& argument) {
                          similar.empty() ? "." : Concat("; did you mean ", similar, "/NAME?"),
                          " Expected PROVIDER/NAME, NAME@URL, local/135m, local/360m, local/1.7b, "
                          "local/3b or scripted. The providers are ",
-                         Join(providers, ", "));
+                         Join(providers, ", "), AdviceOnOpenRouter(argument, environment));
 }
 
 // Null unless the argument has the form "codex/NAME".
@@ -93,7 +93,7 @@ absl::StatusOr<Member> ParseMember(const std::string& argument, const Site& site
     // A mistyped URL must not select the hosted provider.
     if (!ContainsAny(argument, {"/@"}) &&
         argument.find_first_of(":./", argument.find('@')) != argument.npos)
-      return UnknownForm(argument);
+      return UnknownForm(argument, environment);
     const std::string model = argument.substr(provider->name.size() + 1);
     member = {Member::Kind::kProvider, argument, UsualServer(*provider, model, site, environment),
               provider->key_env};
@@ -103,7 +103,7 @@ absl::StatusOr<Member> ParseMember(const std::string& argument, const Site& site
     if (!planned.ok()) return planned;
     member = *std::move(planned);
   } else {
-    return UnknownForm(argument);
+    return UnknownForm(argument, environment);
   }
   for (const std::string& text : {member.model, member.url, member.program}) {
     if (OneLine(text, 2'000) != text) {
@@ -222,6 +222,23 @@ std::string AuthorityOf(const std::string& url) {
   const size_t scheme = url.find("://");
   if (scheme == url.npos) return "";
   return url.substr(scheme + 3, url.find_first_of("/?#", scheme + 3) - scheme - 3);
+}
+
+std::string AdviceOnOpenRouter(std::string_view model, const Environment& environment) {
+  const Provider& router = *ProviderNamed("openrouter");
+  const bool has_key =
+      !environment(router.key_env).value_or("").empty() || HasStoredKey(router.name, environment);
+  const size_t slash = model.find('/');
+  if (!has_key || slash == model.npos) return "";
+  std::string vendor = LowerCase(model.substr(0, slash));
+  // These are no vendors: they only serve the models of others.
+  if (std::set<std::string>{"local", "groq", router.name}.contains(vendor)) return "";
+  for (const auto& [ours, theirs] :
+       {std::pair("gemini", "google"), {"xai", "x-ai"}, {"mistral", "mistralai"}}) {
+    if (vendor == ours) vendor = theirs;
+  }
+  return Concat(". To use your key of OpenRouter, write openrouter/",
+                OneLine(Concat(vendor, model.substr(slash)), 200));
 }
 
 std::string InstalledProgram(const PlanAgent& agent, const Environment& environment) {

@@ -31,6 +31,9 @@ std::string LocalUrl(size_t model, const Site& site);
 // "http://host:1/v1" -> "host:1"
 std::string AuthorityOf(const std::string& url);
 
+// Ends the error about an unusable VENDOR/NAME. Empty unless the user has a key of OpenRouter.
+std::string AdviceOnOpenRouter(std::string_view model, const Environment& environment);
+
 // The work of a member's model. A worker only answers, and an evaluator only judges.
 enum class ModelRole { kBoth, kWorker, kEvaluator };
 // As the sections `models.answer` and `models.judge` show it. kBoth for a witness.

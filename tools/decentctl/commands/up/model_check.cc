@@ -85,7 +85,10 @@ absl::Status CheckModelKeys(const std::vector<NodeConfig>& nodes) {
       if (key.ok()) {
         WipeString(*key);
       } else {
-        problems.insert(PrintableLine(Concat(ModelLabel(node), ": ", MessageOf(key.status()))));
+        const std::string label = ModelLabel(node);
+        const std::string advice =
+            server->provider.empty() ? "" : AdviceOnOpenRouter(label, ProcessEnvironment());
+        problems.insert(PrintableLine(Concat(label, ": ", MessageOf(key.status()), advice)));
       }
     }
   }
