@@ -46,6 +46,8 @@ services:
       OUTER_DECENTD_EVALUATORS: ${DECENTD_EVALUATORS:-}
       OUTER_COUNCIL_API_KEY: ${COUNCIL_API_KEY:-}
     volumes:
+      # Setup only hashes this file, to notice whether its container is outdated.
+      - ./.env:/dotenv:ro
       - common:/council
       - node1:/nodes/node1
       - node2:/nodes/node2

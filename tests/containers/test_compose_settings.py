@@ -4,6 +4,7 @@ import json
 
 from compose_user import APPLY, KEY, NODES, ComposeUser
 from container_cluster import IMAGE, docker
+from exit_statuses import CONFIGURATION
 from http_cluster import CHAT, question
 from test_compose_setup import WithCompose
 
@@ -62,6 +63,59 @@ class Settings(WithHostedModels):
         edit = 'echo "# edited" >>node.yaml'
         docker("exec", user.container("carol"), "sh", "-c", edit)
         self.assertEqual(self.apply(), ["carol"])
+
+    def test_an_old_container_of_setup_changes_nothing(self):
+        user, key = self.user, "another-key-of-the-council"
+
+        def rerun(command="docker compose stop carol; docker compose start carol"):
+            user.sh(command)
+            self.assertEqual(docker("wait", user.container("setup")), "0")
+
+        def check(valid, revoked):
+            user.wait_ready()
+            self.assertEqual((self.statuses(valid), self.statuses(revoked)), ({200}, {401}))
+
+        self.start()
+        user.settings["COUNCIL_API_KEY"] = key
+        rerun("docker compose restart setup")
+        check(KEY, key)
+        self.apply(APPLY)
+        rerun()
+        check(key, KEY)
+        rerun("docker compose restart")
+        check(key, KEY)
+        # `up` reuses the old container, because it has these values again.
+        self.apply(COUNCIL_API_KEY=KEY)
+        check(KEY, key)
+
+        self.apply(f"DECENTD_BUDGET=5 {APPLY}")
+        rerun()
+        user.wait_ready()
+        self.assertEqual(user.get("/v1/usage")[1]["limits"]["max_cost_usd_per_day"], 5)
+
+        # After a further edit, the old container cannot know whether its values are those of .env.
+        self.apply(APPLY, COUNCIL_API_KEY=key)
+        user.settings |= {"COUNCIL_API_KEY": KEY, "# an edit": ""}
+        self.assertNotEqual(user.sh(UP, expect=None).returncode, 0)
+        check(key, KEY)
+        user.sh(f"{UP} --force-recreate")
+        check(KEY, key)
+
+    def test_a_container_that_has_never_run_can_be_old(self):
+        user, key = self.user, "another-key-of-the-council"
+        user.sh("docker compose up --no-start")
+        user.settings["COUNCIL_API_KEY"] = key
+        user.sh(f"{APPLY}; docker compose start")
+        user.wait_ready()
+        self.assertEqual((self.statuses(key), self.statuses(KEY)), ({200}, {401}))
+
+    def test_the_safe_command_keeps_the_nodes_running_after_a_typo(self):
+        self.start()
+        before = self.starts()
+        self.user.settings["DECENTD_RULE"] = "member_first"
+        self.user.follow(APPLY, CONFIGURATION)
+        self.user.check_service()
+        self.assertEqual(self.starts(), before)
 
     def test_the_shell_and_an_env_file_override_settings_but_no_key(self):
         user = self.user

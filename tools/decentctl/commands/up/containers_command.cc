@@ -15,6 +15,7 @@
 #include "node/config/roster_words.h"
 #include "tools/decentctl/commands.h"
 #include "tools/decentctl/commands/up/common_files.h"
+#include "tools/decentctl/commands/up/container_age.h"
 #include "tools/decentctl/commands/up/container_restart.h"
 #include "tools/decentctl/commands/up/container_settings.h"
 #include "tools/decentctl/commands/up/council_budget.h"
@@ -197,7 +198,15 @@ absl::Status SetUpContainers(const ContainerArguments& arguments, const Context&
   }
   const auto lock = LockedFolder::Open(site.common, context.err);
   absl::Status status = lock.ok() ? CatchUpWithNodes(site, **lock, context) : lock.status();
-  absl::StatusOr<WantedRules> rules = status.ok() ? RulesOfDotEnv(site) : status;
+  const absl::StatusOr<ContainerAge> age = status.ok() ? AgeOfContainer(site) : status;
+  if (!age.ok()) return age.status();
+  if (age->superseded) {
+    context.Warn(
+        "this container is older than the council's settings, so it changes nothing. To apply the "
+        "shell's variables, run 'docker compose up -d --force-recreate'");
+    return absl::OkStatus();
+  }
+  absl::StatusOr<WantedRules> rules = RulesOfDotEnv(site);
   if (!rules.ok()) return rules.status();
   rules->upgrade |= arguments.upgrade;
   if (!arguments.rule.empty()) rules->rule = RuleFromName(arguments.rule);
@@ -222,6 +231,7 @@ absl::Status SetUpContainers(const ContainerArguments& arguments, const Context&
     context.Warn(
         "containers reach a server on this machine only if it listens on more than loopback");
   }
+  if (age->record) plan->files.push_back(*age->record);
   if (status.ok()) status = CommitPlan(*plan, **lock);
   if (status.ok()) status = (*lock)->ApplyPending();
   if (status.ok()) status = SetOwners(site);
