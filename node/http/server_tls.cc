@@ -5,12 +5,15 @@
 #include <openssl/x509err.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
 #include <sstream>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/http/tls_validity.h"
 
 namespace decentd {
 namespace {
@@ -66,7 +69,29 @@ absl::StatusOr<ServerTls::Context> Read(const std::string& certificate_file,
   return context;
 }
 
+absl::Time TimeOf(const ASN1_TIME* time) {
+  tm parts{};
+  ASN1_TIME_to_tm(time, &parts);
+  return absl::FromTM(parts, absl::UTCTimeZone());
+}
+
 }  // namespace
+
+absl::StatusOr<TlsValidity> ReadTlsValidity(const std::string& certificate_file,
+                                            const std::string& key_file) {
+  const absl::StatusOr<ServerTls::Context> context = Read(certificate_file, key_file);
+  if (!context.ok()) return context.status();
+  TlsValidity validity;
+  const auto narrow = [&](const X509* certificate) {
+    validity.from = std::max(validity.from, TimeOf(X509_get0_notBefore(certificate)));
+    validity.until = std::min(validity.until, TimeOf(X509_get0_notAfter(certificate)));
+  };
+  narrow(SSL_CTX_get0_certificate((*context)->native_handle()));
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get_extra_chain_certs((*context)->native_handle(), &chain);
+  for (int i = 0; i < sk_X509_num(chain); ++i) narrow(sk_X509_value(chain, i));
+  return validity;
+}
 
 absl::StatusOr<std::shared_ptr<ServerTls>> ServerTls::Load(
     std::string certificate_file, std::string key_file,
@@ -95,11 +120,12 @@ ServerTls::Context ServerTls::Current() {
   std::lock_guard lock(mutex_);
   const std::string stamp = Stamp();
   if (stamp == stamp_) return context_;
-  stamp_ = stamp;
   absl::StatusOr<Context> renewed = Read(certificate_file_, key_file_);
   if (renewed.ok()) {
     context_ = *std::move(renewed);
-  } else {
+    stamp_ = stamp;
+    warned_stamp_.reset();
+  } else if (std::exchange(warned_stamp_, stamp) != stamp) {
     warn_(absl::StrCat("the renewed TLS files cannot be used, the earlier certificate stays: ",
                        std::string(renewed.status().message())));
   }

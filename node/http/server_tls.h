@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -23,7 +24,7 @@ class ServerTls {
       std::function<void(const std::string&)> warn);
 
   // For the next connection. If the files have changed, they are loaded again. If they cannot be
-  // used, the earlier certificate stays.
+  // used, the earlier certificate stays, and the next connection tries them again.
   Context Current();
 
  private:
@@ -37,7 +38,8 @@ class ServerTls {
   const std::string certificate_file_, key_file_;
   const std::function<void(const std::string&)> warn_;
   std::mutex mutex_;
-  std::string stamp_;
+  std::string stamp_;                       // of the files in use
+  std::optional<std::string> warned_stamp_;  // of the last files that have failed
   Context context_;
 };
 

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 #include <openssl/pem.h>
 #include <openssl/x509.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <cstdio>
@@ -122,6 +123,27 @@ TEST_F(ServerTlsTest, RenewedFilesAreUsedForTheNextConnection) {
   std::filesystem::rename(Path("new.key"), Path("server.key"));
   EXPECT_TRUE(Get("https", "server.crt").ok());
   EXPECT_FALSE(Get("https", "old.crt").ok());
+  EXPECT_EQ(warnings_, 1);
+}
+
+// Root can read each file, so the test fails the read with the limit of open files.
+TEST_F(ServerTlsTest, AFailedReadIsRepeatedAlthoughTheFilesAreUnchanged) {
+  WriteCertificate("server");
+  const auto tls = Load("server.crt", "server.key");
+  ASSERT_TRUE(tls.ok()) << tls.status();
+  const ServerTls::Context old = (*tls)->Current();
+  WriteCertificate("new");
+  std::filesystem::rename(Path("new.crt"), Path("server.crt"));
+  std::filesystem::rename(Path("new.key"), Path("server.key"));
+  rlimit usual{};
+  ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &usual), 0);
+  const rlimit none{0, usual.rlim_max};
+  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &none), 0);
+  const ServerTls::Context first = (*tls)->Current(), second = (*tls)->Current();
+  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &usual), 0);
+  EXPECT_EQ(first, old);
+  EXPECT_EQ(second, old);
+  EXPECT_NE((*tls)->Current(), old);
   EXPECT_EQ(warnings_, 1);
 }
 
