@@ -86,9 +86,9 @@ absl::Status Failure(CURL* easy, const NodeAddress& node, CURLcode code, const c
     message = absl::AsciiStrToLower(std::generic_category().message(static_cast<int>(cause)));
   }
   if (message.find("wrong version number") != std::string::npos) {
-    absl::StrAppend(&message, "; the node does not use TLS, so try http://");
-  } else if (const std::string advice = AdviceOnAuthorities(code); !advice.empty()) {
-    message += advice;
+    message = absl::StrCat(kTlsFailure, message, "; the node does not use TLS, so try http://");
+  } else if (const std::string advice = AdviceOnAuthorities(code, message); !advice.empty()) {
+    message = absl::StrCat(kTlsFailure, message, advice);
   } else if (sent == 0 && !node.IsLoopback() && HasProxy()) {
     absl::StrAppend(&message, "; the environment names a proxy, so add the node's host to no_proxy ",
                     "if the proxy cannot reach it");

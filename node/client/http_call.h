@@ -13,6 +13,8 @@
 namespace decentd {
 
 inline constexpr absl::Duration kCallTimeout = absl::Seconds(5);
+// Begins the errors of a node that runs, but whose TLS does not fit. They have their own advice.
+inline constexpr char kTlsFailure[] = "TLS failed: ";
 
 struct HttpCall {
   std::string method = "GET";

@@ -5,6 +5,7 @@
 
 #include <cstdlib>
 #include <string>
+#include <string_view>
 
 namespace decentd {
 
@@ -25,11 +26,19 @@ inline void TrustAuthorities(CURL* easy, const std::string& file) {
 }
 
 // For the end of libcurl's message. Empty for errors that have no relation to certificates.
-inline std::string AdviceOnAuthorities(CURLcode code) {
+inline std::string AdviceOnAuthorities(CURLcode code, std::string_view message = {}) {
   if (code == CURLE_SSL_CACERT_BADFILE) {
     return "; check tls_authority, CURL_CA_BUNDLE and SSL_CERT_FILE, which must name a PEM file";
   }
   if (code != CURLE_PEER_FAILED_VERIFICATION) return "";
+  // libcurl has one code for all faults of a certificate.
+  const auto has = [&](std::string_view words) { return message.find(words) != message.npos; };
+  if (has("subject name") || has("common name") || has("subjectAltName")) {
+    return "; use a host name that the certificate lists, or add this one to the certificate";
+  }
+  if (has("has expired") || has("not yet valid")) {
+    return "; renew the server's certificate, or correct this machine's clock";
+  }
   return "; if your company has its own certificate authority, name its PEM file in CURL_CA_BUNDLE "
          "or in the setting tls_authority";
 }

@@ -49,5 +49,15 @@ TEST(OldPeers, OtherProposalsHaveNoWarning) {
   EXPECT_THAT(WarningsWithRelease("0.6.0", RosterOfVersion(7, /*nodes=*/3)), IsEmpty());
 }
 
+TEST(Releases, OnlyAnOlderNodeNeedsARestart) {
+  // As texts, 0.9 would be newer than 0.11.
+  for (const char* older : {"0.1.0", "0.9.12"}) {
+    EXPECT_THAT(OlderThanThisProgram(older).value_or(""), HasSubstr(older));
+  }
+  for (const char* other : {"100.0.0", "", "unknown"}) {
+    EXPECT_EQ(OlderThanThisProgram(other), std::nullopt) << other;
+  }
+}
+
 }  // namespace
 }  // namespace decentd

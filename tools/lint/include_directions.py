@@ -78,6 +78,8 @@ MAY_INCLUDE = {
                          "node/daemon/model_config.h", "node/llm/compose/",
                          "node/daemon/spending_setup.h", "node/spending/",
                          "node/llm/backends/http/http_backend.h", "node/llm/backends/exec/agent.h",
+                         # `doctor` loads the TLS files as a node does.
+                         "node/http/tls_validity.h",
                          # `database` reads the files of a stopped node.
                          "node/runtime/database/", "storage/"),
     "tools/": ANYTHING,

@@ -1,12 +1,15 @@
 #include "tools/decentctl/base/check_node_files.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 #include <string>
 #include <variant>
 
+#include "absl/time/clock.h"
 #include "node/config/files.h"
 #include "node/config/yaml_document.h"
+#include "node/http/tls_validity.h"
 #include "node/llm/compose/model_files.h"
 #include "node/text/text.h"
 
@@ -29,10 +32,37 @@ void CheckScriptContent(const std::string& path, NodeCheck& check) {
   }
 }
 
+void CheckTlsFiles(const std::string& certificate, const std::string& key, FileCheck& check) {
+  constexpr absl::Duration kNotice = absl::Hours(14 * 24);
+  const auto is_reported = [&](const std::string& problem) {
+    return ContainsAny(problem, {certificate, key});
+  };
+  if (key.empty() || std::ranges::any_of(check.problems, is_reported)) return;
+  const absl::StatusOr<TlsValidity> validity = ReadTlsValidity(certificate, key);
+  if (!validity.ok()) {
+    check.problems.push_back(MessageOf(validity.status()));
+    return;
+  }
+  const auto describe = [&](const char* verb, absl::Time time, const char* advice) {
+    return Concat("a certificate in ", certificate, " ", verb, " ",
+                  absl::FormatTime("%Y-%m-%d %H:%M UTC", time, absl::UTCTimeZone()), "; ", advice);
+  };
+  constexpr const char* kRenew = "renew the file, which the node loads without a restart";
+  const absl::Time now = absl::Now();
+  if (now > validity->until) {
+    check.invalid_certificate = describe("expired on", validity->until, kRenew);
+  } else if (now < validity->from) {
+    check.invalid_certificate = describe("is valid only from", validity->from, "check the clock");
+  } else if (now + kNotice > validity->until) {
+    check.warnings.push_back(describe("expires on", validity->until, kRenew));
+  }
+}
+
 }  // namespace
 
-NodeCheck CheckNodeFiles(const NodeConfig& config) {
-  NodeCheck check = CheckNode(config, ProcessEnvironment());
+FileCheck CheckNodeFiles(const NodeConfig& config) {
+  FileCheck check{CheckNode(config, ProcessEnvironment())};
+  CheckTlsFiles(config.http.tls_certificate, config.http.tls_key, check);
   std::set<std::string> scripts;
   const auto add = [&](const ModelBackend& model) {
     if (const auto* scripted = std::get_if<ScriptedBackend>(&model)) scripts.insert(scripted->file);

@@ -8,7 +8,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
+#include "node/client/http_call.h"
 #include "node/config/client_config.h"
+#include "tools/cluster/background_process.h"
 #include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -85,7 +87,19 @@ std::string CommandFor(std::string_view verb, const fs::path& folder) {
                 CouncilFolder({}).value_or("") == folder ? "" : " --dir " + ShellWord(folder));
 }
 
+std::string AdviceToRestart(const fs::path& roster_file) {
+  const fs::path home = CouncilFolder(roster_file).value_or("").parent_path();
+  const bool of_join = BackgroundProcess{home / "run/node1.pid"}.Pid().has_value();
+  const fs::path folder = of_join ? home : home.parent_path();
+  if (roster_file.empty() || (!of_join && CouncilOfNode(home / "node1").empty())) {
+    return "restart each node with the new decentd, for example with 'systemctl restart decentd'";
+  }
+  return Concat("to restart, run '", CommandFor("down", folder), "' and '",
+                CommandFor(of_join ? "join" : "up", folder), "'");
+}
+
 std::string WithAdviceToStart(const std::string& error, const Invocation& invocation) {
+  if (ContainsAny(error, {kTlsFailure})) return error;
   // Two councils that never run together can have equal addresses.
   const std::string typed = invocation.NamedFolder();
   const fs::path named = FolderNamedBy(typed.empty() ? fs::path() : ClientFileIn(typed));

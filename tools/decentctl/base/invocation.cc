@@ -29,8 +29,7 @@ const CLI::App& CommandOfWords(const CLI::App& typed, std::string_view words) {
 }
 
 bool HasFilesFor(const CLI::App& command, const up::fs::path& folder) {
-  if (IsOfClient(command)) return up::Exists(up::ClientFileIn(folder));
-  if (up::Exists(folder / "nodes")) return true;
+  if (up::Exists(IsOfClient(command) ? up::ClientFileIn(folder) : folder / "nodes")) return true;
   return command.get_name() != "up" && up::Exists(folder / "node.yaml");
 }
 

@@ -6,9 +6,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "node/config/earlier_rosters.h"
 #include "node/config/files.h"
 #include "node/config/node_config.h"
 #include "node/config/roster_file.h"
+#include "node/council/operator_actions.h"
 #include "tools/cluster/background_process.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/node_files.h"
@@ -55,8 +57,7 @@ absl::StatusOr<std::optional<ClientConfig>> LoadConfig(const std::string& flag,
   return std::optional<ClientConfig>(std::move(loaded->config));
 }
 
-absl::Status LoadRosters(const TrustOptions& options, OnlineSetup& setup) {
-  ClientConfig config = setup.config.value_or(ClientConfig{});
+absl::Status LoadRosters(const TrustOptions& options, ClientConfig config, OnlineSetup& setup) {
   if (!options.roster.empty()) {
     config.roster = options.roster;
     config.earlier_rosters.clear();
@@ -149,7 +150,8 @@ absl::StatusOr<OnlineSetup> SetUpWithoutNodes(const OnlineOptions& options) {
   absl::StatusOr<std::optional<ClientConfig>> config = LoadConfig(options.config, options.nodes);
   if (!config.ok()) return config.status();
   setup.config = *std::move(config);
-  if (absl::Status status = LoadRosters(options, setup); !status.ok()) return status;
+  const absl::Status status = LoadRosters(options, setup.config.value_or(ClientConfig{}), setup);
+  if (!status.ok()) return status;
   return setup;
 }
 
@@ -184,6 +186,30 @@ absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options,
   return setup;
 }
 
+absl::StatusOr<OnlineSetup> SetUpForReading(const OnlineOptions& options,
+                                            const Invocation& invocation) {
+  const up::fs::path client =
+      FindClientConfig(options.config, ProcessEnvironment()).value_or("client.yaml");
+  const up::fs::path folder = up::CouncilFolder(client).value_or("").parent_path();
+  if (!options.nodes.empty() || client.filename() != "client.yaml" || up::Exists(client) ||
+      !up::Exists(folder / "node.yaml") || !up::CouncilOfNode(folder).empty()) {
+    return SetUpOnline(options, invocation);
+  }
+  const absl::StatusOr<NodeConfig> node = LoadNode({folder.string()});
+  if (!node.ok()) return node.status();
+  if (!up::Exists(node->roster)) return SetUpOnline(options, invocation);  // advises `join`
+  const absl::StatusOr<std::string> socket = OperatorSocket(node->data_directory);
+  if (!socket.ok()) return socket.status();
+  ClientConfig rosters;
+  rosters.roster = node->roster;
+  rosters.earlier_rosters = EarlierRosterFiles(node->roster);
+  OnlineSetup setup;
+  if (absl::Status status = LoadRosters(options, rosters, setup); !status.ok()) return status;
+  setup.clients.push_back(std::make_unique<CouncilClient>(
+      NodeAddress{"http://" + node->http.listen, *socket}, HttpClientOptions{}));
+  return setup;
+}
+
 void PutSilentNodesLast(OnlineSetup& setup) {
   CouncilClients& clients = setup.clients;
   const auto first = std::find_if(clients.begin(), clients.end() - 1, [](const auto& client) {
@@ -213,7 +239,8 @@ absl::StatusOr<std::optional<Roster>> LoadTrustedRoster(
     if (!config.ok()) return config.status();
     setup.config = *std::move(config);
   }
-  if (absl::Status status = LoadRosters(options, setup); !status.ok()) return status;
+  const absl::Status status = LoadRosters(options, setup.config.value_or(ClientConfig{}), setup);
+  if (!status.ok()) return status;
   for (const Roster& roster : setup.earlier) {
     if (fits && fits(roster)) return std::optional<Roster>(roster);
   }

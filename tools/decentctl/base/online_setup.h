@@ -55,6 +55,10 @@ struct OnlineSetup {
 // --node is given. For some invocations, it offers to start a stopped council; see OfferToStart.
 absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options, const Invocation& invocation);
 absl::StatusOr<OnlineSetup> SetUpWithoutNodes(const OnlineOptions& options);
+// As SetUpOnline, for commands that sign nothing. In the folder of a node without a client, they
+// use the operator's socket, which needs neither an API key nor TLS.
+absl::StatusOr<OnlineSetup> SetUpForReading(const OnlineOptions& options,
+                                            const Invocation& invocation);
 
 // Moves the first nodes to the end while they do not reply in time. Otherwise a frozen node would
 // delay each long request, such as one for a proof, by a minute.
@@ -81,7 +85,7 @@ std::pair<CLI::App*, std::shared_ptr<Options>> AddOnlineCommand(CLI::App& parent
   CLI::App* command = parent.add_subcommand(name, help);
   AddOnlineOptions(command, *options);
   SetAction(command, context, [&context, options, action] {
-    absl::StatusOr<OnlineSetup> setup = SetUpOnline(*options, context.invocation);
+    absl::StatusOr<OnlineSetup> setup = SetUpForReading(*options, context.invocation);
     if (!setup.ok()) return context.Fail(setup.status());
     PutSilentNodesLast(*setup);
     return action(context, *options, *setup);

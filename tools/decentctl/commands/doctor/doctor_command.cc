@@ -55,10 +55,14 @@ void AddFindings(Findings more, Findings* findings) {
 }
 
 Findings CheckFiles(const NodeConfig& config, const Invocation& invocation) {
-  const NodeCheck check = CheckNodeFiles(config);
+  const FileCheck check = CheckNodeFiles(config);
   Findings findings;
   for (const std::string& problem : check.problems) {
     findings.push_back({State::kFailure, "configuration", problem, "the node cannot start"});
+  }
+  if (check.invalid_certificate) {
+    findings.push_back({State::kFailure, "configuration", *check.invalid_certificate,
+                        "clients reject this certificate"});
   }
   for (const std::string& warning : check.warnings) {
     findings.push_back({State::kWarning, "configuration", invocation.WithFlagsInAdvice(warning), ""});
@@ -220,6 +224,10 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
     if (standing.IsLeftBehind() && status->voting) findings.back().advice = "see the next finding";
     const auto proposals = node->ListProposals().value_or(std::vector<RosterProposal>());
     AddFindings(doctor::CheckRosterChanges(standing, proposals, invocation), &findings);
+    if (const auto outdated = OlderThanThisProgram(status->version)) {
+      findings.push_back({State::kWarning, "version", "the node " + *outdated,
+                          up::AdviceToRestart(config.roster)});
+    }
     AddFindings(doctor::CheckLinks(*status, peers), &findings);
     const bool of_up = start.starts_with("decentctl up");
     if (const std::string roles = roster.ok() ? StoppedRoles(*status, *roster) : "";

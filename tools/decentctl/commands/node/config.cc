@@ -76,7 +76,8 @@ ExitCode RunShow(const ConfigArguments& arguments, const Context& context) {
 ExitCode RunCheck(const ConfigArguments& arguments, const Context& context) {
   const absl::StatusOr<LoadedNodeConfig> loaded = LoadNodeSettings(arguments);
   if (!loaded.ok()) return context.Fail(loaded.status());
-  NodeCheck check = CheckNodeFiles(loaded->config);
+  FileCheck check = CheckNodeFiles(loaded->config);
+  if (check.invalid_certificate) check.problems.push_back(*check.invalid_certificate);
   WarnOfOldNames(loaded->config, ProcessEnvironment(), check.warnings);
   if (arguments.json) {
     context.out << DumpJson({{"ok", check.problems.empty()},

@@ -1,5 +1,6 @@
 // decentctl status and peers.
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "node/report/proposal_json.h"
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/online_setup.h"
+#include "tools/decentctl/commands/roster/releases.h"
 #include "tools/decentctl/commands/roster/roster_proposals.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
@@ -246,6 +248,20 @@ void WarnOfMembers(const Context& context, const std::vector<NodeStatus>& reache
   }
 }
 
+void ShowOlderNodes(const Context& context, const std::vector<NodeStatus>& reached,
+                    const OnlineSetup& setup) {
+  std::map<std::string, std::vector<std::string>> names;  // by problem
+  for (const NodeStatus& s : reached) {
+    if (const auto older = OlderThanThisProgram(s.version)) names[*older].push_back(s.name);
+  }
+  for (const auto& [problem, nodes] : names) {
+    context.out << context.screen.Entry(
+        "Version    ", absl::StrCat(PrintableLine(absl::StrJoin(nodes, ", ")),
+                                    nodes.size() > 1 ? ": each " : " ", problem, "; ",
+                                    up::AdviceToRestart(setup.roster_file)));
+  }
+}
+
 struct StatusOptions : OnlineOptions {
   bool details = false;
 };
@@ -314,6 +330,7 @@ ExitCode Status(const Context& context, const StatusOptions& options, const Onli
                 << notes;
   }
   WarnOfMembers(context, reached, setup, /*brief=*/one_table);
+  if (context.screen.terminal) ShowOlderNodes(context, reached, setup);
   AddOldStatusFields(nodes);
   if (options.json) {
     Json json = {{"nodes", nodes}};

@@ -151,10 +151,8 @@ class Joiner {
   void ShowBeforeUse(const absl::StatusOr<Roster>& stored, const Roster& roster) const {
     const std::vector<std::string> rules = UnusualRules(roster);
     if (stored.ok() && stored->cluster_id() != roster.cluster_id()) {
-      context_.err << "Compared with this node's roster, the new one\n"
-                   << DescribeRosterChange(RosterDifferences(*stored, roster), roster)
-                   << "It has the epoch " << roster.epoch() << " and the code "
-                   << RosterCode(roster.cluster_id())
+      context_.err << DescribeChangeOfNode(config_, *stored, roster) << "It has the epoch "
+                   << roster.epoch() << " and the code " << RosterCode(roster.cluster_id())
                    << ". Compare this code with another member.\n";
     } else if (!rules.empty()) {
       context_.err << "Compared with the default rules, this roster\n"
@@ -191,9 +189,6 @@ class Joiner {
 
   // For a member that has missed a change.
   absl::Status Approve(const Roster& stored, const Roster& wanted) const {
-    for (const std::string& warning : RolesWithoutModel(config_, stored, wanted)) {
-      context_.Warn(warning);
-    }
     absl::Status status =
         Consent("Approve this change? You cannot withdraw an approval.", IsRisky(stored, wanted));
     if (status.ok()) status = Start(stored);

@@ -8,7 +8,6 @@
 #include "absl/strings/str_join.h"
 #include "node/config/files.h"
 #include "node/config/roster_file.h"
-#include "node/config/roster_plan.h"
 #include "node/core/limits.h"
 #include "node/report/json.h"
 #include "node/report/proposal_json.h"
@@ -16,7 +15,6 @@
 #include "tools/decentctl/base/online_setup.h"
 #include "tools/decentctl/commands/roster/roster_proposals.h"
 #include "tools/decentctl/online_commands.h"
-#include "tools/decentctl/view/roster_effects.h"
 #include "tools/decentctl/view/terminal_text.h"
 #include "tools/decentctl/view/text_table.h"
 
@@ -62,8 +60,7 @@ ExitCode RunAdopt(const ChangeArguments& arguments, const Context& context) {
   if (!node.ok()) return FailOfNode(node.status(), context);
   if (const absl::StatusOr<Roster> present = LoadRoster(config->roster);
       present.ok() && present->cluster_id() != roster->cluster_id()) {
-    context.err << "Compared with this node's roster, the new one\n"
-                << DescribeRosterChange(RosterDifferences(*present, *roster), *roster);
+    context.err << DescribeChangeOfNode(*config, *present, *roster);
   }
   const absl::StatusOr<RosterStatus> adopted = node->AdoptRoster(RenderRoster(*roster));
   const ExitCode shown = ShowRoster(adopted, arguments, context);

@@ -246,6 +246,27 @@ std::optional<Roster> AwaitProposal(const OperatorClient& node, const Roster& pr
   return std::nullopt;
 }
 
+std::vector<std::string> RolesWithoutModel(const NodeConfig& config, const Roster& present,
+                                           const Roster& next) {
+  const auto has_role = [&](const Roster& roster, Phase phase) {
+    const std::optional<NodeIndex> self = roster.FindName(config.name);
+    return self && roster.panel(phase).Has(*self);
+  };
+  // The nodes of `up` share one file, which the first of them to switch replaces.
+  const bool knows_earlier_roles = present.cluster_id() != next.cluster_id();
+  std::vector<std::string> warnings;
+  for (const auto& [phase, role, section, has_model] :
+       {std::tuple(Phase::kAnswer, "worker", "models.answer", config.answer_model.has_value()),
+        {Phase::kSheet, "evaluator", "models.judge", config.judge_model.has_value()}}) {
+    if (has_model || !has_role(next, phase)) continue;
+    if (knows_earlier_roles && has_role(present, phase)) continue;
+    warnings.push_back(Concat("the new roster gives this node the role ", role,
+                              ", but it has no such model, so questions can fail; set ", section,
+                              " in node.yaml, and restart the node"));
+  }
+  return warnings;
+}
+
 // A person can still decline after a warning. A script has decided with its command.
 absl::StatusOr<RosterProposal> CheckAndApprove(const std::string& id, const NodeConfig& config,
                                                const OperatorClient& node, const Context& context) {
@@ -322,25 +343,14 @@ absl::StatusOr<RosterProposal> ApproveWhenFree(const OperatorClient& node,
   }
 }
 
-std::vector<std::string> RolesWithoutModel(const NodeConfig& config, const Roster& present,
-                                           const Roster& next) {
-  const auto has_role = [&](const Roster& roster, Phase phase) {
-    const std::optional<NodeIndex> self = roster.FindName(config.name);
-    return self && roster.panel(phase).Has(*self);
-  };
-  // The nodes of `up` share one file, which the first of them to switch replaces.
-  const bool knows_earlier_roles = present.cluster_id() != next.cluster_id();
-  std::vector<std::string> warnings;
-  for (const auto& [phase, role, section, has_model] :
-       {std::tuple(Phase::kAnswer, "worker", "models.answer", config.answer_model.has_value()),
-        {Phase::kSheet, "evaluator", "models.judge", config.judge_model.has_value()}}) {
-    if (has_model || !has_role(next, phase)) continue;
-    if (knows_earlier_roles && has_role(present, phase)) continue;
-    warnings.push_back(Concat("the new roster gives this node the role ", role,
-                              ", but it has no such model, so questions can fail; set ", section,
-                              " in node.yaml, and restart the node"));
+std::string DescribeChangeOfNode(const NodeConfig& config, const Roster& present,
+                                 const Roster& next) {
+  std::string text = "Compared with this node's roster, the new one\n" +
+                     DescribeRosterChange(RosterDifferences(present, next), next);
+  for (const std::string& warning : RolesWithoutModel(config, present, next)) {
+    Append(text, "  warning: ", warning, "\n");
   }
-  return warnings;
+  return text;
 }
 
 nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal) {

@@ -24,9 +24,9 @@ std::string DescribeProposals(const std::vector<RosterProposal>& proposals, cons
 // The proposal of the API, with `withstands` and `warnings`.
 nlohmann::ordered_json ProposalWithEffects(const RosterProposal& proposal);
 
-// A warning for each role that `next` newly gives this node, although node.yaml has no model for
-// it.
-std::vector<std::string> RolesWithoutModel(const NodeConfig& config, const Roster& present,
-                                           const Roster& next);
+// What an operator reads before `next` replaces the node's roster. It warns of each new role for
+// which node.yaml has no model.
+std::string DescribeChangeOfNode(const NodeConfig& config, const Roster& present,
+                                 const Roster& next);
 
 }  // namespace decentd
