@@ -188,8 +188,10 @@ absl::StatusOr<OnlineSetup> SetUpOnline(const OnlineOptions& options,
 
 absl::StatusOr<OnlineSetup> SetUpForReading(const OnlineOptions& options,
                                             const Invocation& invocation) {
-  const up::fs::path client =
-      FindClientConfig(options.config, ProcessEnvironment()).value_or("client.yaml");
+  // The council of the last `up` or `join` has priority over the current folder, as for `ask`.
+  const std::string link = LocalClientLink(ProcessEnvironment());
+  const up::fs::path client = FindClientConfig(options.config, ProcessEnvironment())
+                                  .value_or(up::Exists(link) ? link : "client.yaml");
   const up::fs::path folder = up::CouncilFolder(client).value_or("").parent_path();
   if (!options.nodes.empty() || client.filename() != "client.yaml" || up::Exists(client) ||
       !up::Exists(folder / "node.yaml") || !up::CouncilOfNode(folder).empty()) {
