@@ -103,9 +103,9 @@ class Settings(WithHostedModels):
 
     def test_a_container_that_has_never_run_can_be_old(self):
         user, key = self.user, "another-key-of-the-council"
-        user.sh("docker compose up --no-start")
+        user.sh("docker compose up --no-start setup")
         user.settings["COUNCIL_API_KEY"] = key
-        user.sh(f"{APPLY}; docker compose start")
+        user.sh(f"{APPLY}; {UP} --no-recreate")
         user.wait_ready()
         self.assertEqual((self.statuses(key), self.statuses(KEY)), ({200}, {401}))
 
