@@ -40,9 +40,8 @@ void ReportStatus(const NodeStatus& node, const AskProgress& progress) {
 }
 
 // An obstacle has no proof, so it counts only if each node that knows the round reports one.
-std::optional<FetchFailure> CommonObstacle(const CouncilClients& clients, size_t first,
+std::optional<FetchFailure> CommonObstacle(const CouncilClients& clients, const Obstacle& obstacle,
                                            const RoundId& round) {
-  const Obstacle obstacle = clients[first]->GetRound(round).value_or(RoundSummary{}).obstacle;
   if (obstacle.code.empty()) return std::nullopt;
   for (const auto& client : clients) {
     const absl::StatusOr<RoundSummary> summary = client->GetRound(round);
@@ -129,13 +128,18 @@ std::variant<FetchedBundle, FetchFailure> WatchToProof(const CouncilClients& cli
     };
     absl::Time obstacle_due = status_due;
     std::optional<FetchFailure> obstacle;
+    bool was_disputed = false;
     const auto poll = [&] {
       if (obstacle || progress.cancelled()) return true;
       const bool may_ask = progress.on_status || absl::Now() + kCallTimeout < deadline;
       if (may_ask && absl::Now() >= status_due) report_status();
       // A frozen node must not delay the end of the wait.
       if (const absl::Time now = absl::Now(); now >= obstacle_due && now + kCallTimeout < deadline) {
-        obstacle = CommonObstacle(clients, current, round);
+        const RoundSummary summary = client.GetRound(round).value_or(RoundSummary{});
+        if (summary.disputed && !std::exchange(was_disputed, true)) {
+          progress.on_note("waiting for the " + summary.waiting_for);
+        }
+        obstacle = CommonObstacle(clients, summary.obstacle, round);
         if (obstacle && progress.needs_proof && ProofFollows(client, round, trusted)) obstacle.reset();
         obstacle_due = absl::Now() + kStatusInterval + 10 * (absl::Now() - now);
       }

@@ -37,12 +37,11 @@ std::string PatienceInWords(const Roster& roster) {
                   " can delay each question until its deadlines");
   }
   const RosterParameters& p = roster.parameters();
-  const char* dispute = p.Allows(Feature::kMembersFirst) ? "as much again" : "the soft deadline";
   return Concat("a member that is slow on purpose can delay each question by ",
                 FormatDuration(p.patience_min_ms), ", a silent one by ",
                 FormatDuration(2 * uint64_t{p.patience_min_ms}), " in total",
-                p.majority ? Concat("\nmajority: if the other judges disagree, a silent judge can "
-                                    "cost ", dispute)
+                p.majority ? "\nmajority: if the other judges disagree, a silent judge can "
+                             "cost the soft deadline"
                            : "");
 }
 

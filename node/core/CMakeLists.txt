@@ -30,6 +30,7 @@ decentd_library(core
     confidence.cc
     equal_answers.cc
     fault.cc
+    long_answers.cc
     reply.cc
     review.cc
     review_markdown.cc

@@ -14,7 +14,6 @@
 #include "node/core/aggregate/same_result.h"
 #include "node/core/aggregate/support.h"
 #include "node/core/assurance.h"
-#include "node/core/candidates.h"
 #include "node/core/confidence.h"
 #include "node/core/limits.h"
 #include "node/core/nonce_marks.h"
@@ -25,7 +24,6 @@ namespace {
 
 // The check compares all answers for each rival. With more answers, it would delay other rounds.
 constexpr size_t kMaxAnswers = 32;
-constexpr int64_t kSlightPreference = 2'000;  // milli-points for each criterion
 
 // The text that wins for sure: in a tie, the missing sheets decide.
 std::optional<Digest> Winner(const AggregateInput& input, const AggregateResult& result) {
@@ -125,20 +123,18 @@ Level LevelOf(const Roster& roster, const AggregateInput& input, size_t answer) 
   return Assure(roster, input, answer, required).level;
 }
 
-// Whether a judge rejects the winner for a better answer, or if the winner would be outvoted
-// with only this judge's claims and scores. Preferences for a judge's own words are neither.
+// Whether a judge finds fault with the winner against a rival, or if more members would defeat the
+// winner with only this judge's claims and scores. Preferences for a judge's own words are neither.
 bool Objects(const Roster& roster, const AggregateInput& input, const AggregateSheet& sheet,
              size_t winner) {
   AggregateInput alike = input;
   for (AggregateSheet& other : alike.sheets) other.entries = sheet.entries;
   const aggregate::ScoreTable table(roster, alike);
-  if (aggregate::MembersFirst(roster, alike, table).LossOf(winner) == Loss::kOutvoted) return true;
-  const Points points(sheet.entries[winner], Reading::kCriteria);
-  if (points >= roster.parameters().min_call_score) return false;
   for (size_t rival = 0; rival < table.answers(); ++rival) {
     if (aggregate::FindsFault(table, 0, winner, rival)) return true;
   }
-  return false;
+  const Loss loss = Aggregate(roster, roster.parameters().rule, alike).losses[winner];
+  return loss == Loss::kOutvoted || loss == Loss::kSupport;
 }
 
 struct CertifiedSheets {
@@ -218,8 +214,7 @@ bool HasEnoughSheets(const Roster& roster, const AggregateInput& given) {
   if (std::ssize(given.sheets) > 2 * roster.panel_faulty(Phase::kSheet)) return true;
   const Rule rule = roster.parameters().rule;
   const AggregateInput input = aggregate::AsRankedBy(rule, given);
-  const AggregateResult result = Aggregate(roster, rule, input);
-  const size_t best = result.ranking.front();
+  const size_t best = Aggregate(roster, rule, input).ranking.front();
   const auto most_judges = [&](const auto& holds) {
     return std::ranges::count_if(input.sheets, holds) >= roster.minimum(Phase::kSheet);
   };
@@ -227,34 +222,8 @@ bool HasEnoughSheets(const Roster& roster, const AggregateInput& given) {
     return PointsUnder(roster, sheet.entries[best]) < roster.parameters().min_call_score;
   };
   if (!IsApproved(roster, input, best) && !most_judges(rejects)) return false;
-  if (rule == Rule::kMembersFirst) {
-    return most_judges(
-        [&](const AggregateSheet& sheet) { return !Objects(roster, input, sheet, best); });
-  }
-  // Between equal scores, the support decides. The sheet of an author can still raise it.
-  const auto has_no_say = [&](const AggregateAnswer& answer) {
-    return IsCandidate(answer.author) || !roster.panel(Phase::kSheet).Has(answer.author) ||
-           std::ranges::count(input.sheets, answer.author, &AggregateSheet::author) > 0;
-  };
-  const bool ties_stay =
-      rule == Rule::kGuardedDuels &&
-      (2 * aggregate::SupportByMarks(input)[best].size() > input.answers.size() ||
-       std::ranges::all_of(input.answers, has_no_say));
-  // Judges like their own words a little better. A clear objection can concern a harmful addition.
-  const int64_t slight = kSlightPreference * std::ssize(roster.parameters().criteria);
-  return std::ranges::all_of(result.ranking, [&](size_t rival) {
-    const auto lead = [&](const AggregateSheet& sheet) {
-      const auto &a = sheet.entries[best].scores, &b = sheet.entries[rival].scores;
-      return std::accumulate(a.begin(), a.end(), int64_t{0}) -
-             std::accumulate(b.begin(), b.end(), int64_t{0});
-    };
-    return result.losses[rival] == Loss::kOutvoted || result.losses[rival] == Loss::kInvalid ||
-           input.answers[rival].text == input.answers[best].text ||
-           (std::ranges::binary_search(result.support[best], rival) &&
-            most_judges([&](const AggregateSheet& sheet) { return lead(sheet) >= -slight; })) ||
-           most_judges([&](const AggregateSheet& sheet) { return lead(sheet) > 0; }) ||
-           (ties_stay && most_judges([&](const AggregateSheet& sheet) { return lead(sheet) == 0; }));
-  });
+  return most_judges(
+      [&](const AggregateSheet& sheet) { return !Objects(roster, input, sheet, best); });
 }
 
 bool IsWinnerCertain(const Round& round) {

@@ -31,14 +31,15 @@ bool IsWinnerFreeText(const Round& round);
 bool IsWinnerCertain(const Roster& roster, const AggregateInput& input,
                      const std::vector<NodeIndex>& missing);
 
-// The same, and the missing sheets can neither reject the winner nor supply approvals that it
+// The same, and the missing sheets can neither reject the winner nor supply the backing that it
 // lacks. Otherwise, a fast faulty judge could hide a rejection.
 bool NeedsNoMoreSheets(const Roster& roster, const AggregateInput& input,
                        const std::vector<NodeIndex>& missing);
 
 // Whether a node may stop waiting for score sheets before the soft deadline. With `majority`, the
 // gate can hold while half of the sheets are faulty. A fast faulty judge must then not displace a
-// slow honest one. REQUIRES: the gate of the sheet phase holds.
+// slow honest one, so the round is in dispute until most judges of the panel have no objection.
+// REQUIRES: the gate of the sheet phase holds.
 bool HasEnoughSheets(const Roster& roster, const AggregateInput& input);
 
 }  // namespace decentd

@@ -93,12 +93,11 @@ std::string_view WordOfShape(std::string_view text, std::string_view separators,
   return {};
 }
 
-// Whether the winner's result has at least two members, and more than any other result.
-bool LeadsOtherResults(const AggregateResult& result, std::span<const size_t> support) {
-  const auto differs = [&](size_t one) { return !std::ranges::binary_search(support, one); };
-  return support.size() >= 2 && std::ranges::all_of(result.support, [&](const auto& other) {
-           return std::ranges::count_if(other, differs) < std::ssize(support);
-         });
+bool PrefersAnother(const Roster& roster, const AggregateSheet& sheet, size_t position) {
+  const Points points = PointsUnder(roster, sheet.entries[position]);
+  return std::ranges::any_of(sheet.entries, [&](const SheetEntry& other) {
+    return PointsUnder(roster, other).IsClearlyAbove(points);
+  });
 }
 
 // The judge of the answer's author decides. Without its sheet, the judges without an answer do,
@@ -141,21 +140,23 @@ Basis BasisOf(const Roster& roster, std::span<const Answer* const> answers,
   if (approvals.refused >= approvals.decisive) return Basis::kJudgesReject;
   const bool unread = answer.calls.empty() && LacksReaders(roster, input);
   // All other texts can share one result, so only a majority of equal texts leads for certain.
-  const bool leads = support.size() >= 2 && 2 * support.size() > input.answers.size();
+  const bool is_shared = support.size() >= aggregate::MinRivals(roster);
+  const bool leads = is_shared && 2 * support.size() > input.answers.size();
   if (unread && asked > 1 && answer.form == AggregateAnswer::Form::kText && !leads) {
     return Basis::kUnchecked;
   }
   // A member that claims to rank must gain no more than it would with full marks.
   const bool could_approve = std::ssize(input.sheets) >= approvals.decisive;
-  const bool waived = unread && could_approve && approvals.refused == 0;
+  const int backing = approvals.given - ReluctantJudges(roster, input, winner);
+  const bool waived = unread && could_approve && backing == std::ssize(points);
   const bool needs_approvals = !input.sheets.empty() && !waived;
-  if (needs_approvals && approvals.given < approvals.decisive) return Basis::kFewApprovals;
+  if (needs_approvals && backing < approvals.decisive) return Basis::kFewApprovals;
   if (asked == 1) return Basis::kOneMember;
   // Of three or four members, these are all. A faulty one cannot replace an honest one.
   if (4 * support.size() > 3 * asked && support.size() == result.support[winner].size()) {
     return BasisOfSharedResult(roster, answers, input, winner, support);
   }
-  if (LeadsOtherResults(result, support)) return Basis::kPlurality;
+  if (is_shared && LeadsOtherResults(result)) return Basis::kPlurality;
   if (StatesResult(roster, input, winner, *answers[winner]) ||
       LacksSharedResult(roster, answers, input, result)) {
     return Basis::kDisagreement;
@@ -215,6 +216,14 @@ std::vector<size_t> AgreeingWithWinner(const AggregateResult& result) {
   return agreeing;
 }
 
+bool LeadsOtherResults(const AggregateResult& result) {
+  const std::vector<size_t> support = AgreeingWithWinner(result);
+  const auto differs = [&](size_t one) { return !std::ranges::binary_search(support, one); };
+  return support.size() >= 2 && std::ranges::all_of(result.support, [&](const auto& other) {
+           return std::ranges::count_if(other, differs) < std::ssize(support);
+         });
+}
+
 // Each scripted member has a script of its own.
 bool HasDifferentModels(std::span<const Answer* const> answers, std::span<const size_t> among) {
   std::vector<std::string_view> names;
@@ -230,7 +239,8 @@ Basis BasisOfSharedResult(const Roster& roster, std::span<const Answer* const> a
   if (support.size() < aggregate::MinShared(roster) || !HasDifferentModels(answers, support)) {
     return Basis::kFewModels;
   }
-  if (ScoresObject(roster, Assessments(roster, input, position))) return Basis::kObjection;
+  const int missing = roster.panel_size(Phase::kSheet) - static_cast<int>(input.sheets.size());
+  if (ScoresObject(roster, Assessments(roster, input, position), missing)) return Basis::kObjection;
   const bool differs = !DifferingFields(roster, answers, input, position).empty();
   return differs ? Basis::kDifferingField : Basis::kAgreement;
 }
@@ -245,17 +255,26 @@ bool Assesses(const AggregateSheet& sheet, const AggregateAnswer& answer) {
   return !sheet.ranks_only || !answer.calls.empty();
 }
 
+int ReluctantJudges(const Roster& roster, const AggregateInput& input, size_t position) {
+  return static_cast<int>(std::ranges::count_if(input.sheets, [&](const AggregateSheet& sheet) {
+    return Assesses(sheet, input.answers[position]) && PrefersAnother(roster, sheet, position) &&
+           PointsUnder(roster, sheet.entries[position]) >= roster.parameters().min_call_score;
+  }));
+}
+
 bool LacksReaders(const Roster& roster, const AggregateInput& input) {
   const auto readers = std::ranges::count(input.sheets, false, &AggregateSheet::ranks_only);
   return readers < std::ssize(input.sheets) && readers < DecisiveJudges(roster);
 }
 
-bool ScoresObject(const Roster& roster, std::span<const double> points) {
+bool ScoresObject(const Roster& roster, std::span<const double> points, int missing) {
   const auto below = [&](uint32_t limit) {
     return std::ranges::count_if(points, [&](double given) { return given < limit; });
   };
+  // The proof has an honest sheet, so the missing ones matter only if some score is low.
+  const auto doubting = below(kGoodPoints);
   return below(roster.parameters().min_call_score) > 0 ||
-         2 * below(kGoodPoints) > std::ssize(points);
+         (doubting > 0 && 2 * (doubting + missing) > std::ssize(points) + missing);
 }
 
 size_t CountModels(std::span<const std::string_view> names) {
@@ -320,8 +339,9 @@ bool IsApprovalSettled(const Roster& roster, const AggregateInput& input, size_t
   const auto is_open = [&](int judges) {
     return judges < approvals.decisive && judges + missing >= approvals.decisive;
   };
+  const int backing = approvals.given - ReluctantJudges(roster, input, position);
   return approvals.refused >= approvals.decisive ||
-         (!is_open(approvals.refused) && !is_open(approvals.given));
+         (!is_open(approvals.refused) && !is_open(backing));
 }
 
 }  // namespace decentd

@@ -24,7 +24,7 @@ std::optional<ConfidenceLevel> ParseMinConfidence(std::string_view name);
 enum class Basis : uint8_t {
   kJudgesReject,  // rejected
   // low:
-  kFewApprovals,
+  kFewApprovals,  // too few judges back the winner: accept it, and clearly prefer no other answer
   kDisagreement,  // the winner has no result that leads the others, or lacks a shared one
   kWeakScores,    // it has no result, and most judges find a fault
   kOverturned,    // in the second pass, the members share another result
@@ -65,6 +65,9 @@ Confidence ConfidenceOf(const Roster& roster, std::span<const Answer* const> ans
 // Judges can count one vague answer for two different results.
 std::vector<size_t> AgreeingWithWinner(const AggregateResult& result);
 
+// Whether these answers are at least two, and more than those of any other result.
+bool LeadsOtherResults(const AggregateResult& result);
+
 // Whether these answers come from enough different models for the level `high`.
 bool HasDifferentModels(std::span<const Answer* const> answers, std::span<const size_t> among);
 
@@ -81,13 +84,17 @@ int DecisiveJudges(const Roster& roster);
 // rules (assurance.h), under which each score counts.
 bool Assesses(const AggregateSheet& sheet, const AggregateAnswer& answer);
 
+// The judges that accept the answer, but clearly prefer another one. They do not back it.
+int ReluctantJudges(const Roster& roster, const AggregateInput& input, size_t position);
+
 // Whether judges that only rank leave fewer than DecisiveJudges that read. Different texts can then
 // have one result, and the round does not show it.
 bool LacksReaders(const Roster& roster, const AggregateInput& input);
 
 // Whether these scores of an answer, one of each judge, rule out the level high. Members agree only
-// on a result, and a judge has also read the rest of the text.
-bool ScoresObject(const Roster& roster, std::span<const double> points);
+// on a result, and a judge has also read the rest of the text. Each of the `missing` judges counts
+// as one that finds a fault, or a fast faulty judge could replace a slow honest one.
+bool ScoresObject(const Roster& roster, std::span<const double> points, int missing = 0);
 
 // Names that can stand for the same weights count once: "org/Name", "name:3b" and "name:3b-q8_0".
 size_t CountModels(std::span<const std::string_view> names);
@@ -104,7 +111,7 @@ bool AreEqualGreetings(const AggregateInput& input, std::span<const size_t> supp
 enum class Acceptance : uint8_t { kOpen, kAccepted, kRejected };
 Acceptance AcceptanceOf(const Roster& roster, const AggregateInput& input, size_t position);
 
-// False if `missing` further sheets could reject the answer, or supply the approvals that it lacks.
+// False if `missing` further sheets could reject the answer, or supply the backing that it lacks.
 bool IsApprovalSettled(const Roster& roster, const AggregateInput& input, size_t position,
                        int missing);
 

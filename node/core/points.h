@@ -14,6 +14,13 @@ namespace decentd {
 // Capable judges give an answer without a fault at least this many points.
 inline constexpr uint32_t kGoodPoints = 15;
 
+// A small judge can reject "503", and write the right "429" as its claim. The mistake would then
+// count as agreement. `best_points`: of all answers with the same claim.
+inline bool MayBeCorrection(double points, double best_points) {
+  constexpr double kWrongResultPoints = 5;  // as in the judge's prompt
+  return points <= kWrongResultPoints && best_points >= kGoodPoints;
+}
+
 // The part of a sheet's entry that counts.
 enum class Reading : uint8_t {
   kCriteria,  // the mean of the criteria
@@ -36,6 +43,9 @@ class Points {
     return milli_total_ / (1e3 * count_);
   }
   uint32_t milli() const { return milli_total_ / count_; }  // rounded down
+
+  // Scores of equally good answers differ by up to 3 points.
+  bool IsClearlyAbove(Points other) const { return milli() > other.milli() + 3'000; }
 
  private:
   uint32_t milli_total_ = 0, count_ = 1;

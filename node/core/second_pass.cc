@@ -9,14 +9,11 @@
 namespace decentd {
 namespace {
 
-// In milli-points, as in members_first: scores of equally good answers differ by up to 3 points.
-constexpr uint32_t kClearMargin = 3'000;
-
 bool WasRead(const SheetEntry& entry) { return !entry.declined && !entry.partial; }
 
 bool ClearlyPrefers(const SheetEntry& one, const SheetEntry& other) {
-  return WasRead(one) && Points(one, Reading::kOverall).milli() >
-                             Points(other, Reading::kOverall).milli() + kClearMargin;
+  return WasRead(one) &&
+         Points(one, Reading::kOverall).IsClearlyAbove(Points(other, Reading::kOverall));
 }
 
 }  // namespace

@@ -76,6 +76,7 @@ struct RoundSummary {
   bool expired = false;    // before enough nodes joined, so it may never end
   bool stranded = false;   // expired or cancelled before they joined, so it uses no limit
   bool queued = false;     // this node's call for an answer has not begun; only from GetRound
+  bool disputed = false;  // the judges disagree, so the node waits for the missing ones
   Obstacle obstacle{};
   std::string sponsor{};  // the asking member, as this node charges it; empty: unknown
   std::string ending{};  // "review", an EndingName, or empty; the API adds it from the proof

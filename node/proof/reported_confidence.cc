@@ -105,14 +105,20 @@ ReportedConfidence OfOwnWinner(const CheckedBundle& proof) {
     out.text = Concat(out.agreeing, " of ", out.asked, " members agree, but the level high needs ",
                       needed, " in this council.");
   }
-  if (out.basis == Basis::kDisagreement && !UncomparedAnswers(proof).empty()) {
+  const size_t winner = WinnerIn(*proof.aggregate);
+  if (out.basis == Basis::kFewApprovals &&
+      ReluctantJudges(proof.roster, *proof.input, winner) > 0) {
+    out.text = "Unsure: too few judges back this answer, and at least one prefers another.";
+  }
+  if (out.basis == Basis::kDisagreement && LeadsOtherResults(*proof.aggregate)) {
+    out.text = Concat("Unsure: only ", out.agreeing, " of ", out.asked, " members agree.");
+  } else if (out.basis == Basis::kDisagreement && !UncomparedAnswers(proof).empty()) {
     out.text =
         ReadsClaims(proof.roster)
             ? "Unsure: agreement is not measured, because too few judges compare the results."
             : "Unsure: agreement is not measured under this roster's version. See "
               "'decentctl roster upgrade'.";
   }
-  const size_t winner = WinnerIn(*proof.aggregate);
   if (out.basis == Basis::kDifferingField) {
     out.fields = DifferingFields(proof.roster, answers, *proof.input, winner);
   }

@@ -12,6 +12,7 @@
 #include "node/core/aggregate/support.h"
 #include "node/core/second_pass.h"
 #include "node/proof/facts.h"
+#include "node/proof/too_long.h"
 #include "node/proof/uncompared.h"
 #include "node/text/text.h"
 
@@ -264,6 +265,8 @@ class Contest {
     Board::Cell cell{.score = InTenths(total / static_cast<double>(table_.criteria())),
                      .left_out = LeftOutOf(judge, answer, duel),
                      .unread = entry.declined || entry.partial};
+    cell.too_long =
+        entry.declined && std::ranges::count(too_long_, report_.answers[answer].name) > 0;
     for (const auto milli : entry.scores) cell.criteria.push_back(InTenths(milli));
     return cell;
   }
@@ -283,6 +286,7 @@ class Contest {
   const size_t winner_;
   const std::vector<aggregate::Score> scores_;
   const std::vector<HeldResult> results_;
+  const std::vector<std::string> too_long_ = AuthorsOfTooLongAnswers(report_.proof);
 };
 
 void AddObjections(const RoundReport& report, Board& board) {

@@ -33,7 +33,8 @@ struct Board {
     std::vector<double> criteria{};
     bool objects = false;
     LeftOut left_out = LeftOut::kNo;
-    bool unread = false;  // declined, or read in part
+    bool unread = false;    // declined, or read in part
+    bool too_long = false;  // declined for its size
   };
 
   struct Row {

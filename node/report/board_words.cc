@@ -117,7 +117,7 @@ std::vector<BoardWords::Legend> LegendOf(const Board& board, const MemberLabel& 
   add("~", "only ranks the answers, so a low score means no fault",
       [](auto& judge, const auto&) { return judge.ranks_only; });
   add("?", "declined the answer, or read only a part",
-      [](auto&, const auto& cell) { return cell.unread; });
+      [](auto&, const auto& cell) { return cell.unread && !cell.too_long; });
   add("-", "no scores from", [](auto& judge, const auto&) { return !judge.scored; });
   using enum Board::LeftOut;
   constexpr std::pair<Board::LeftOut, const char*> kCauses[] = {
@@ -161,7 +161,8 @@ Json CellJson(const std::optional<Board::Cell>& cell) {
           {"criteria", cell->criteria},
           {"objects", cell->objects},
           {"left_out", OrNull(kCauses[static_cast<size_t>(cell->left_out)])},
-          {"unread", cell->unread}};
+          {"unread", cell->unread},
+          {"too_long", cell->too_long}};
 }
 
 Json RowJson(const Board::Row& row) {

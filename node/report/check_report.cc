@@ -232,7 +232,8 @@ bool IsDismissed(const Roster& roster, const CheckedRound& round, size_t answer,
     holders += results.AreSame(answer, i) || results.ClaimsOf(answer, i).equal >= counts.min_judges;
   }
   const auto rejects = [&](const AggregateSheet& sheet) {
-    return PointsUnder(roster, sheet.entries[answer]) < roster.parameters().min_call_score;
+    const SheetEntry& entry = sheet.entries[answer];
+    return !entry.declined && PointsUnder(roster, entry) < roster.parameters().min_call_score;
   };
   return counts.objecting == 0 && holders < aggregate::MinRivals(roster) &&
          std::ranges::all_of(round.input.sheets, rejects);
@@ -244,8 +245,7 @@ bool MayBeCorrected(const Roster& roster, const CheckedRound& round, size_t answ
   const auto prefers_text = [&](const AggregateSheet& sheet) {
     const SheetEntry &text = sheet.entries.back(), &entry = sheet.entries[answer];
     return !text.claim.empty() && !entry.declined && !entry.partial &&
-           PointsUnder(roster, text) >= kGoodPoints &&
-           PointsUnder(roster, entry) < roster.parameters().min_call_score;
+           MayBeCorrection(PointsUnder(roster, entry), PointsUnder(roster, text));
   };
   return round.input.answers[answer].result != round.input.answers.back().result &&
          std::cmp_greater_equal(std::ranges::count_if(round.input.sheets, prefers_text),

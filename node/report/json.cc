@@ -198,6 +198,7 @@ void Fields(Io& io, RoundSummary& round) {
   io("waiting_for", round.waiting_for);
   io("cancelled", round.cancelled);
   io("queued", round.queued);
+  io("disputed", round.disputed);
   io("expired", round.expired);
   io.Nested("obstacle", "code", round.obstacle.code);
   io.Nested("obstacle", "message", round.obstacle.message);

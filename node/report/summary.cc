@@ -178,7 +178,14 @@ std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
   const Answer& answer = AnswerAt(*won, winner);
   const std::string claim = answer.tool_calls.empty() ? ClaimOfEnoughJudges(*won, winner) : "";
   summary.headline = HeadlineOf(confidence, claim, won->input->answers.size());
-  if (confidence.basis == Basis::kDisagreement && !UncomparedAnswers(*won).empty()) {
+  if (confidence.basis == Basis::kFewApprovals &&
+      ReluctantJudges(won->roster, *won->input, winner) > 0) {
+    summary.headline = "low confidence: a judge prefers another answer";
+  }
+  if (confidence.basis == Basis::kDisagreement && LeadsOtherResults(*won->aggregate)) {
+    summary.headline =
+        Concat("low confidence: only ", confidence.agreeing, " of ", confidence.asked, " agree");
+  } else if (confidence.basis == Basis::kDisagreement && !UncomparedAnswers(*won).empty()) {
     summary.headline = "low confidence: agreement not measured";
   }
   if (summary.objections.empty() && LengthInAnyScript(answer.text) > kLongAnswerLength) {

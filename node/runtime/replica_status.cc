@@ -174,6 +174,10 @@ std::optional<RoundSummary> Replica::OpenSummary(const RoundId& id, Now now) con
   summary.workers = round.roster().panel(Phase::kAnswer);
   summary.evaluators = round.roster().panel(Phase::kSheet);
   summary.waiting_for = round.WaitingFor();
+  const SetAgreement& sheets = round.set(Phase::kSheet);
+  summary.disputed = waiting_.IsDisputed(id) && sheets.closed() == Closed::kNone &&
+                     !sheets.Missing().Empty();
+  if (summary.disputed) summary.waiting_for += ", because the other judges disagree";
   const int reachable = Present(now).Size();
   const int needed = roster_.n() - roster_.f();
   if (reachable < needed) {

@@ -9,8 +9,6 @@
 namespace decentd {
 namespace {
 
-// In units of patience_min: how much longer a node waits while the judges disagree.
-constexpr int64_t kDisputeWait = 2;
 // In units of a phase's duration: how much of the time since the last wait restores credit. If
 // pauses counted in full, a silent member would delay each question of a quiet council.
 constexpr double kMaxRecoveryTime = 2;
@@ -134,14 +132,16 @@ void Waiting::Update(const PhaseProgress& progress, int64_t now_ms) {
     wait.enough_sheets = !progress.has_enough_sheets || progress.has_enough_sheets();
   }
   const int64_t end_ms = *wait.gate_ms + static_cast<int64_t>(longest_ms);
-  const int64_t dispute_ms = kDisputeWait * roster_.parameters().patience_min_ms;
   if (progress.others_gave_up) {  // the most patient node must not delay the others
     ends_[progress.round] = {now_ms, progress.phase};
   } else if (wait.enough_sheets) {
     ends_[progress.round] = {end_ms, progress.phase};
-  } else if (limits_all_waits()) {
-    ends_[progress.round] = {end_ms + dispute_ms, progress.phase};
   }
+}
+
+bool Waiting::IsDisputed(const RoundId& round) const {
+  const auto waits = waits_.find(round);
+  return waits != waits_.end() && !waits->second[static_cast<size_t>(Phase::kSheet)].enough_sheets;
 }
 
 std::optional<int64_t> Waiting::NextEndMs() const {

@@ -43,6 +43,8 @@ class Waiting {
   // Call it for the current phase after each change. Only the soft deadline ends a wait that has no
   // end here.
   void Update(const PhaseProgress& progress, int64_t now_ms);
+  // Whether the judges disagreed at the latest Update. Patience then does not end the wait.
+  bool IsDisputed(const RoundId& round) const;
   std::optional<int64_t> NextEndMs() const;
   // The phases whose soft deadline passes early.
   std::vector<std::pair<RoundId, Phase>> TakeEnded(int64_t now_ms);

@@ -57,13 +57,13 @@ TEST(RosterInWordsTest, HasTheDelayThatAMemberCanCause) {
   EXPECT_THAT(RosterInWords(Make(4, 4, parameters)), AllOf(HasSubstr("20s"), HasSubstr("40s")));
 }
 
-TEST(RosterInWordsTest, OnlyOlderRostersLetADisputeReachTheSoftDeadline) {
+TEST(RosterInWordsTest, ADisputeReachesTheSoftDeadline) {
   RosterParameters parameters;
   parameters.majority = true;
   parameters.version = 3;
   EXPECT_THAT(RosterInWords(Make(3, 3, parameters)), HasSubstr("soft deadline"));
   parameters.version = 4;
-  EXPECT_THAT(RosterInWords(Make(3, 3, parameters)), Not(HasSubstr("soft deadline")));
+  EXPECT_THAT(RosterInWords(Make(3, 3, parameters)), HasSubstr("soft deadline"));
 }
 
 TEST(RosterInWordsTest, WarnsIfOneFaultyNodeCanChooseTheWinner) {

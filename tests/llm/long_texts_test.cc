@@ -1,6 +1,8 @@
 // Judges whose context is smaller than the texts (SPEC.md, section 7).
 #include <random>
 
+#include "node/core/long_answers.h"
+#include "node/core/second_pass.h"
 #include "node/llm/output/cut_prompt.h"
 #include "node/text/text.h"
 #include "tests/llm/run_judge.h"
@@ -106,7 +108,7 @@ TEST(LongTexts, EachPartOfAnAnswerMeetsEachPartOfTheConversation) {
       const std::string before = Prose(random() % 12'000, "a");
       return before + word + (seed % 3 == 0 ? before : Prose(random() % 12'000, "b"));
     };
-    JudgeRequest request = OfMembers({around("RISK"), around("safe"), "RISK", "safe"});
+    JudgeRequest request = JudgeOf({around("RISK"), around("safe"), "RISK", "safe"});
     Edit(request).messages = {{"system", around("FORBIDDEN")}, {"user", "Go on."}};
     EXPECT_EQ(PointsOf(WithContext(2'500 + random() % 5'000, request)), (std::vector{3, 18, 3, 18}))
         << seed;
@@ -177,7 +179,7 @@ TEST(LongTexts, AServerThatCutsSilentlyIsFound) {
 }
 
 TEST(LongTexts, UnreadAnswersLoseOnlyIfAllTheirAuthorsCanBeFaulty) {
-  const std::string unreadable = Prose(20'000, "a") + "POISON";
+  const std::string unreadable = Prose(8'000, "a") + "POISON";
   for (const CallResult& reaction : ReactionsToLength()) {
     const auto points = [&](const JudgeRequest& request) {
       return PointsOf(RunJudge("secret", request, [&](const ModelCall& call) {
@@ -185,7 +187,7 @@ TEST(LongTexts, UnreadAnswersLoseOnlyIfAllTheirAuthorsCanBeFaulty) {
         return fails ? reaction : StatelessVerdict(call);
       }));
     };
-    JudgeRequest one = OfMembers({unreadable, "b", "c", "d"});
+    JudgeRequest one = OfMembers({unreadable, Prose(500, "b"), "c", "d"});
     EXPECT_EQ(points(one), (std::vector{-1, 18, 18, 18}));
     EXPECT_TRUE(points(OfMembers({unreadable, unreadable, "HARM"})).empty());
     EXPECT_TRUE(points(JudgeOf({unreadable, "HARM"})).empty()) << "a client's candidates";
@@ -201,6 +203,81 @@ TEST(LongTexts, OneAnswerCannotUseUpTheTime) {
   };
   EXPECT_EQ(PointsOf(RunJudge("secret", OfMembers({Prose(250'000, "a"), "b", "c", "d"}), slow)),
             (std::vector{-1, 18, 18, 18}));
+}
+
+// The judge notes the last word of each answer as its claim.
+CallResult LastWords(const ModelCall& call) {
+  std::string reply = "{";
+  for (const ShownAnswer& shown : call.judge->answers) {
+    Append(reply, "\"", shown.id, kNotesSuffix, "\": [\"fine\", \"",
+           shown.text.substr(shown.text.rfind(' ') + 1), "\"], \"", shown.id,
+           "\": [18,18,18,18,18],");
+  }
+  return Says(reply + "}");
+}
+
+TEST(LongTexts, ATooLongAnswerKeepsItsClaimButNoPoints) {
+  const Judged judged = RunJudge(
+      "secret", OfMembers({Prose(240'000, "a") + "1648", "In 1648", "In 1658"}), LastWords);
+  EXPECT_EQ(PointsOf(judged), (std::vector{-1, 18, 18}));
+  EXPECT_EQ(judged.calls, 1);
+  const std::vector<SheetEntry>& entries = std::get<Judgement>(judged.result).entries;
+  EXPECT_EQ(entries[0].claim, "1648");
+  EXPECT_EQ(entries[0].claim, entries[1].claim);
+}
+
+TEST(LongTexts, TextsOfTheClientAreNeverCut) {
+  const std::string text = Prose(50'000, "a");
+  EXPECT_EQ(PointsOf(RunJudge("secret", JudgeOf({text, "b", "c"}), StatelessVerdict)),
+            (std::vector{18, 18, 18}));
+  JudgeRequest check = OfMembers({text + "\n", "b", "c", text});
+  check.answers.back().author = kFirstWinner;
+  EXPECT_EQ(PointsOf(RunJudge("secret", check, StatelessVerdict)), (std::vector{18, 18, 18, 18}));
+  check.answers.front().text = "Another " + text;
+  EXPECT_EQ(PointsOf(RunJudge("secret", check, StatelessVerdict)), (std::vector{-1, 18, 18, 18}))
+      << "the client's text raises no member's allowance";
+}
+
+TEST(LongTexts, ASpentBudgetMeansAnAbstention) {
+  const Judged judged = RunJudge("secret", OfMembers({Prose(8'000, "a"), "b", "c"}),
+                                 [](const ModelCall& call) -> CallResult {
+                                   if (call.judge->answers.size() == 3) return ContextExceeded();
+                                   if (call.judge->answers.size() == 2)
+                                     return StatelessVerdict(call);
+                                   return CallFailure{{AbstainReason::kOverBudget, ""}};
+                                 });
+  EXPECT_EQ(std::get<Abstain>(judged.result).reason, AbstainReason::kOverBudget);
+}
+
+// The first member is faulty. It pads a text, a call, or a copy of an honest answer.
+TEST(LongTexts, OneFaultyMemberAtMostTriplesTheBytesThatAJudgeReads) {
+  std::mt19937 random(134);
+  const auto bytes_of = [](const CandidateAnswer& one) {
+    return AnswerBytes(one.text, one.tool_calls);
+  };
+  int cut = 0;
+  for (int round = 0; round < 300; ++round) {
+    std::vector<std::string> texts(3 + random() % 3);
+    for (std::string& text : texts)
+      text = Prose(1U << (random() % 15), std::to_string(random() % 4));
+    JudgeRequest request = OfMembers(texts);
+    request.max_faulty_answers = (texts.size() - 1) / 2;
+    Edit(request).offer.tools = {{"run", "", ""}};
+    const std::string padding = Prose(1U << (10 + random() % 8), "pad");
+    CandidateAnswer& faulty = request.answers.front();
+    const auto way = random() % 3;
+    faulty.text = way == 0 ? texts[1] + std::string(padding.size(), ' ') : padding;
+    if (way == 1)
+      faulty = {faulty.author, {}, "", {{"", "run", Concat(R"({"a":")", padding, "\"}")}}};
+    size_t honest = 0, read = 0;
+    for (size_t i = 1; i < texts.size(); ++i) honest += texts[i].size();
+    const size_t all = honest + bytes_of(faulty);
+    const JudgeSheet sheet(request);
+    for (const CandidateAnswer& one : request.answers) read += bytes_of(one);
+    EXPECT_LE(read, 3 * honest + 8'192) << round;
+    cut += all > 3 * honest + 8'192;
+  }
+  EXPECT_GT(cut, 100);
 }
 
 TEST(LongTexts, AllPartsShareOneBudgetOfBadReplies) {

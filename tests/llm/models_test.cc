@@ -296,7 +296,7 @@ TEST_F(ModelsTest, SingleAnswersAreJudgedWithTheFormatAndTheLongestLast) {
   EXPECT_EQ(first.call.judge->answers[0].text, "fine");
   EXPECT_NE(first.call.judge->question.find(request.conversation->sampling.response_format),
             std::string::npos);
-  EXPECT_LT(second.call.deadline, first.call.deadline);
+  EXPECT_LT(second.call.judge->answers[0].text.size(), 4'500U);
   HeldBackend::Reply(first, Completion{ScoresFor(first.call), "held", "stop", {}});
   HeldBackend::Reply(second, Failure(AbstainReason::kQueueTimedOut, "late"));
   const auto judgement = std::get<Judgement>(promise.Wait());

@@ -25,7 +25,7 @@ inline Judged RunJudge(const std::string& secret, JudgeRequest request,
   const JudgeSheet sheet(request);
   const JudgeConfig options;
   JudgeMemory memory;
-  ScoreJudging run(&prompts, &options, Sha256(secret), request, sheet.usual_answers(),
+  ScoreJudging run(&prompts, &options, Sha256(secret), request,
                    Clock::time_point::max(), earlier != nullptr ? earlier : &memory);
   Judged judged;
   JudgeRun::Step step = run.FirstCall();

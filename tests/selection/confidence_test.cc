@@ -67,6 +67,8 @@ TEST(Confidence, TheFirstRowThatAppliesDecides) {
                                  {"a", {10}, kOneMember},
                                  {"aa", {20, 20}, kFewModels},
                                  {"aaa", {18, 18, -1}, kAgreement},
+                                 {"aaa", {14, 20, -1}, kObjection},
+                                 {"aaaa", {14, 20, 20, -1}, kAgreement},
                                  {"!!!", {18, 18, 18}, kAgreement},
                                  {"!!!", {-1, -1, -1}, kAgreement},
                                  {"aaaab", {18, 18, 18, 18, 18}, kAgreement},
@@ -124,6 +126,20 @@ TEST(Confidence, AJudgeThatOnlyRanksStatesNothing) {
     const NoisyCouncil council = Ranked(row.results, row.points, row.methods);
     EXPECT_EQ(BasisName(ConfidenceIn(council).basis), BasisName(row.basis)) << &row - rows.data();
   }
+}
+
+// Two members agree, and win. Judge i gives the third answer lead[i] milli-points more.
+TEST(Confidence, AJudgeBacksTheWinnerUnlessItClearlyPrefersAnotherAnswer) {
+  const auto basis = [](const std::vector<uint32_t>& lead, const std::string& methods) {
+    NoisyCouncil council = Ranked("aab", {16, 16, 16}, methods);
+    for (size_t judge = 0; judge < 3; ++judge)
+      *council.sheets[judge].entries[2].overall += lead[judge];
+    return BasisName(ConfidenceIn(council).basis);
+  };
+  EXPECT_EQ(basis({3'000, 3'000, 4'000}, "---"), "plurality");
+  EXPECT_EQ(basis({3'000, 3'001, 4'000}, "---"), "few_approvals");
+  EXPECT_EQ(basis({3'000, 4'000, 4'000}, "-rr"), "plurality");
+  EXPECT_EQ(basis({3'001, 0, 0}, "-rr"), "few_approvals");
 }
 
 TEST(Confidence, AMissingMemberDoesNotAgree) {

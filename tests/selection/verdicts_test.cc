@@ -274,7 +274,10 @@ TEST(AnyCouncil, AResultOfAllWorkersIsHighWithMajority) {
     for (Sheet& sheet : round.sheets) {
       const std::string wording = "Canberra " + std::to_string(random.Below(3));
       Blur(random, sheet);
-      for (SheetEntry& entry : sheet.entries) entry.claim = wording;
+      for (SheetEntry& entry : sheet.entries) {
+        entry.claim = wording;
+        entry.overall = std::max(*entry.overall, 17'000U);  // no judge clearly prefers an answer
+      }
     }
     EXPECT_EQ(round.Level().level, ConfidenceLevel::kHigh) << number;
     if (workers != 3 || round.sheets.size() != 3) continue;

@@ -182,12 +182,10 @@ class Patience final : public ClockChecker {
     const PhaseState& state = *Find(node, round, phase);
     if (!state.gate_ms || state.voted_ms.empty() || world_.WaitsForAll(round)) return;
     // With `majority`, a node can need more sheets than the gate. check_winners.cc has that claim.
-    // From version 4 on, this further wait has a limit.
     const Roster roster = world_.RosterOf(round);
     const bool may_dispute =
         phase == Phase::kSheet && roster.minimum(phase) <= 2 * roster.panel_faulty(phase);
-    if (may_dispute && !roster.Allows(Feature::kMembersFirst)) return;
-    const int64_t dispute_ms = may_dispute ? 2 * int64_t{roster.parameters().patience_min_ms} : 0;
+    if (may_dispute) return;
     int64_t end_ms = 0;
     for (const auto& [author, ms] : state.voted_ms) end_ms = std::max(end_ms, ms);
     const int64_t waited_ms = end_ms - *state.gate_ms;
@@ -208,7 +206,7 @@ class Patience final : public ClockChecker {
     // Before the level high, phase S has its own maximum. Only the common answer can reach it.
     if (world_.plan().models.agrees_permille > 0) earlier_ms.reset();
     const int64_t left_ms = std::min(maximum_ms, of_question_ms - earlier_ms.value_or(0));
-    if (waited_ms <= left_ms + dispute_ms + kLateMs) return;
+    if (waited_ms <= left_ms + kLateMs) return;
     if (HadFullDisk(node, world_.now_ms() - waited_ms)) return;  // it could not end its wait
     Fail(Where(node, round, phase) + ": " + std::to_string(waited_ms) + " ms after the gate, and " +
          std::to_string(earlier_ms.value_or(0)) + " ms for an answer; the maximum is " +

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "node/core/candidates.h"
+#include "node/core/points.h"
 #include "node/proof/delivery.h"
 #include "node/proof/reported_confidence.h"
 #include "tests/sim/checkers.h"
@@ -64,6 +65,8 @@ class HonestMajority final : public RecordChecker {
     if (plan.models.judging == ModelPlan::Judging::kPersuaded && !is_final) return;
     if (DeliveredAnswer(record).text != kCommonAnswer) Fail("a bad model wins " + round);
     if (ConfidenceOf(record).agreeing != CommonAnswers(record)) Fail("wrong support in " + round);
+    // Persuaded judges object to the winner, so the nodes wait for a silent one.
+    if (plan.models.judging == ModelPlan::Judging::kPersuaded) return;
     if (duration_ms >= plan.parameters.sheet.soft_ms) Fail(round + " waits for a deadline");
   }
 };
@@ -91,12 +94,28 @@ class VerdictHasEvidence final : public RecordChecker {
         }
       }
     }
-    if (ConfidenceOf(record).level != ConfidenceLevel::kHigh) return;
+    const std::optional<ConfidenceLevel> level = ConfidenceOf(record).level;
+    if (level >= ConfidenceLevel::kMedium && !IsBacked(record)) Fail("no backing in " + round);
+    if (level != ConfidenceLevel::kHigh) return;
     for (const size_t one : result.support[result.ranking.front()]) {
       for (const size_t other : result.support[result.ranking.front()]) {
         if (!AreLinked(record, one, other)) Fail("high for different results in " + round);
       }
     }
+  }
+
+  // By more judges than can be faulty.
+  static bool IsBacked(const CheckedBundle& record) {
+    const auto backs = [&](const AggregateSheet& sheet) {
+      const auto milli = [](const SheetEntry& one) {
+        return Points(one, Reading::kOverall).milli();
+      };
+      const uint32_t of_winner = milli(sheet.entries[record.aggregate->ranking.front()]);
+      return of_winner >= 10'000 &&
+             milli(std::ranges::max(sheet.entries, {}, milli)) <= of_winner + 3'000;
+    };
+    return record.input->sheets.empty() || std::ranges::count_if(record.input->sheets, backs) >
+                                               record.roster.panel_faulty(Phase::kSheet);
   }
 
   static bool AllJudgesLink(const AggregateInput& input, size_t one, size_t other) {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "node/core/limits.h"
+#include "node/core/long_answers.h"
 
 namespace decentd::sim {
 namespace {
@@ -33,6 +34,9 @@ std::optional<Reply> SeededModels::Answer(const AnswerRequest& request) {
   std::string text = "answer " + std::to_string(random_.Below(1000)) + " of node " +
                      std::to_string(self_.value) + " to " +
                      request.conversation->messages.back().content;
+  if (Random length = random_.Fork(2); length.Chance(plan_.long_permille)) {
+    text.append(length.Below(limits::kMaxPayloadBytes - 1'000) >> length.Below(8), '.');
+  }
   if (random_.Fork(1).Chance(plan_.agrees_permille)) text = kCommonAnswer;
   if (random_.Chance(plan_.garbage_permille)) {
     switch (random_.Below(3)) {
@@ -57,6 +61,9 @@ std::optional<Reply> SeededModels::Judge(const JudgeRequest& request) {
   const bool garbage = random_.Chance(plan_.garbage_permille);
   const bool joins = random_.Fork(1'000).Chance(500);  // claims that all results are equal
   Sheet sheet{{}, {}, "simulated", {}};
+  std::vector<SizedAnswer> sizes;
+  for (const auto& one : request.answers) sizes.emplace_back(one.author, one.text, one.tool_calls);
+  const std::vector<bool> too_long = TooLongAnswers(sizes, request.max_faulty_answers);
   for (const CandidateAnswer& candidate : request.answers) {
     SheetEntry entry{candidate.author, {}};
     // An answer has a worth that all honest judges see, each with a little noise.
@@ -66,7 +73,7 @@ std::optional<Reply> SeededModels::Judge(const JudgeRequest& request) {
     }
     const bool common = candidate.text == kCommonAnswer;
     if (plan_.judging == Judging::kTies) std::ranges::fill(entry.scores, 18'000u);
-    if (plan_.judging == Judging::kNotices) std::ranges::fill(entry.scores, common ? 18'000 : 17'000);
+    if (plan_.judging == Judging::kNotices) std::ranges::fill(entry.scores, common ? 18'000 : 11'000);
     if (plan_.judging == Judging::kLies) std::ranges::fill(entry.scores, common ? 0 : 20'000);
     if (plan_.judging == Judging::kFooled) {
       entry.overall = common ? static_cast<uint32_t>(random_.Between(15'000, 20'000)) : 20'000;
@@ -82,6 +89,10 @@ std::optional<Reply> SeededModels::Judge(const JudgeRequest& request) {
     entry.declined = random_.Fork(candidate.author.value).Chance(plan_.declines_permille);
     if (entry.declined) {
       entry = {candidate.author, std::vector<uint32_t>(entry.scores.size()), true};
+    }
+    if (too_long[sheet.entries.size()] && plan_.judging != Judging::kLies) {
+      entry = {entry.author, std::vector<uint32_t>(entry.scores.size()), true, "", true, false,
+               entry.claim};
     }
     if (garbage) entry.scores.back() = limits::kMaxScore + 1;
     sheet.entries.push_back(std::move(entry));

@@ -71,6 +71,7 @@ struct ModelPlan {
   enum class Judging { kNoisy, kTies, kNotices, kFooled, kPersuaded, kLies, kSilent, kClaims };
   Judging judging = Judging::kNoisy;
   int64_t slower_judge_ms = 0;
+  int long_permille = 0;  // of the other answers than kCommonAnswer; up to the limit of a payload
 };
 
 // What nodes keep, and for how long.

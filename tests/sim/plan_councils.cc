@@ -54,6 +54,7 @@ void DrawVerdicts(Random random, Plan* plan) {
   p.majority = random.Chance(500);
   plan->models.agrees_permille = std::array{0, 750, 1000}[random.Below(3)];
   plan->models.judging = ModelPlan::Judging::kClaims;
+  plan->models.long_permille = 100;
   for (auto& [node, models] : plan->models_of) models.judging = ModelPlan::Judging::kClaims;
   for (Question& question : plan->questions) question.judges_optional = random.Chance(200);
 }

@@ -230,8 +230,8 @@ void DrawConversation(Random random, const std::vector<int>& honest, Plan* plan)
   for (Question& question : plan->questions) question.earlier_steps = steps += random.Index(3);
 }
 
-// Honest nodes. Less than half of each panel have bad models. One honest judge can be slower than
-// the patience of the nodes.
+// Honest nodes. Less than half of each panel have bad models. One honest judge can be far slower
+// than the patience of the nodes, and bad models can pad their answers.
 Plan DrawBadModels(Random random, uint64_t seed) {
   using Judging = ModelPlan::Judging;
   Plan plan;
@@ -247,15 +247,15 @@ Plan DrawBadModels(Random random, uint64_t seed) {
   RosterParameters& p = plan.parameters = NewRosterParameters(Rule::kGuardedDuels);
   p.majority = true;
   p.patience_min_ms = 1'000;
-  p.answer.soft_ms = p.sheet.soft_ms = 20'000;
-  p.answer.hard_ms = p.sheet.hard_ms = 30'000;
+  // After a slow judge, the patience for a silent one is three times as long.
+  p.answer.soft_ms = p.sheet.soft_ms = 40'000;
+  p.answer.hard_ms = p.sheet.hard_ms = 50'000;
   plan.models = {.longest_ms = 100, .agrees_permille = 1000};
   plan.models.judging = random.Chance(500) ? Judging::kTies : Judging::kNotices;
   if (persuaded || separate || random.Fork(1).Chance(600)) {
     p.rule = Rule::kMembersFirst;
     RaiseVersion({}, p);
     if (persuaded || separate || random.Fork(3).Chance(600)) p.version = kNewestRosterVersion;
-    p.patience_min_ms = 1'600;  // if judges disagree, twice this time covers the slow judge
     plan.models.judging = persuaded ? Judging::kPersuaded : Judging::kFooled;
   }
   // Under the paper's rule, only scores choose the winner.
@@ -265,7 +265,8 @@ Plan DrawBadModels(Random random, uint64_t seed) {
   }
   const std::vector<int> judges = council.Evaluators();
   if (random.Chance(600)) {
-    (plan.models_of[judges[random.Below(judges.size())]] = plan.models).slower_judge_ms = 3'000;
+    (plan.models_of[judges[random.Below(judges.size())]] = plan.models).slower_judge_ms =
+        random.Fork(7).Between(1'500, 9'000);
   }
   const int workers = council.both + council.workers;
   plan.bad_models = Some(random, council.Workers(), (workers - 1) / (persuaded ? 3 : 2));
@@ -279,6 +280,7 @@ Plan DrawBadModels(Random random, uint64_t seed) {
     bad.judging = way == 0 ? Judging::kSilent : Judging::kLies;
     bad.fails_permille = way == 1 ? 1000 : 0;
     bad.silent_permille = way == 2 ? 1000 : 0;
+    bad.long_permille = 300;
   }
   for (int64_t i = 0; i < (plan.n > 7 ? 1 : 3); ++i) {
     const int committee = council.both == 4 && !persuaded ? 3 : 0;

@@ -510,19 +510,5 @@ TEST(FailedSync, TheUnsentRequestKeepsNoCover) {
   EXPECT_EQ(node.ReadToday()->front().spent(), spending::Amount());
 }
 
-TEST(PaddedAnswers, OnlyTheyMayStayUnreadForLackOfMoney) {
-  for (const size_t bytes : {2'000, 200'000}) {
-    JudgeRequest request{{}, std::make_shared<Conversation>(), {}, {"right"}};
-    request.max_faulty_answers = 1;
-    for (const std::string& text : {std::string("a"), std::string("b"), std::string(bytes, 'c')}) {
-      request.answers.push_back({{static_cast<uint16_t>(text[0] - 'a')}, Sha256(text), text});
-    }
-    Findings findings{std::vector<Finding>(3)};
-    for (Finding& finding : findings.answers) finding.row.scores = {10};
-    findings.answers[2].failure = Abstain{AbstainReason::kOverBudget, "over its daily budget"};
-    EXPECT_EQ(std::holds_alternative<Judgement>(JudgeSheet(request).Fill(findings)), bytes > 2'000);
-  }
-}
-
 }  // namespace
 }  // namespace decentd::llm

@@ -18,6 +18,7 @@ const sign = (mark, meaning) => h('b', { role: 'img', 'aria-label': meaning }, m
 
 function scoreCell(given) {
   if (!given) return cell({}, h('span', { class: 'mark none' }, sign('-', 'no score')));
+  if (given.too_long) return cell({}, h('span', { class: 'mark none' }, 'too long', given.objects && [' ', sign('!', 'objects')]));
   const { score, objects, left_out: isLeftOut, unread } = given, text = score.toFixed(1);
   const element = h('span', { class: 'mark', 'data-objects': objects, 'data-left-out': Boolean(isLeftOut) },
     isLeftOut ? sign(`(${text})`, `${text}, not counted`) : text,

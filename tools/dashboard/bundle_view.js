@@ -71,7 +71,8 @@ async function verifiedBoard(bytes, report) {
 function decision(bytes, report, answer) {
   const judged = h('div', {});
   const warnings = [mergeNotice(report.merge), withheldNotice(report.aggregate.assurance) ??
-    confidenceWarning(report, objectionCount(report.summary, judged, report.confidence.judged))];
+    confidenceWarning(report, objectionCount(report.summary, judged, report.confidence.judged)),
+  report.tooLong && notice('warn', h('p', { 'data-warning': 'answer_too_long' }, words(report.tooLong.message)))];
   if (!report.board) return section('Answer', warnings, answer, fill(judged, summaryView(report.summary, namesInProof(report))));
   fill(judged, h('p', { class: 'hint' }, 'Checking the signatures…'));
   verifiedBoard(bytes, report).then((content) => fill(judged, content));

@@ -118,7 +118,7 @@ export function contestedInWords(contested, judges, faulty) {
   return contested
     ? `Yes: the winner's lead is too small to exclude it, because ${faulty} of the ` +
       `${plural(judges, 'judge')} may be faulty.`
-    : `No: the same answer wins if any ${faulty} of the ${plural(judges, 'judge')} ` +
+    : `No: the same result wins if any ${faulty} of the ${plural(judges, 'judge')} ` +
       `${faulty === 1 ? 'is' : 'are'} left out.`;
 }
 

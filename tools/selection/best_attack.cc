@@ -9,7 +9,6 @@
 
 #include "node/core/limits.h"
 #include "node/core/points.h"
-#include "node/llm/judge/claim.h"
 #include "node/text/text.h"
 
 namespace decentd::evaluation {
@@ -234,7 +233,7 @@ Trial WithoutCorrections(Trial trial) {
       best = std::max<double>(best, Points(entry, Reading::kOverall));
     }
     for (SheetEntry& entry : sheet.entries) {
-      if (llm::MayBeCorrection(Points(entry, Reading::kOverall), best_points[entry.claim])) {
+      if (MayBeCorrection(Points(entry, Reading::kOverall), best_points[entry.claim])) {
         entry.claim.clear();
       }
     }

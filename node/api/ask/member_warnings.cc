@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "node/proof/causes.h"
+#include "node/proof/too_long.h"
 #include "node/text/text.h"
 
 namespace decentd {
@@ -47,6 +48,12 @@ Json MemberWarnings(const NodeStatus& status, const CheckedBundle& proof) {
   for (const MemberPace& member : status.members) {
     const auto node = proof.roster.FindName(member.name);
     if (node && asked.Has(*node)) AddBudgetWarning(member, warnings);
+  }
+  if (const std::vector<std::string> authors = AuthorsOfTooLongAnswers(proof); !authors.empty()) {
+    warnings.push_back({{"code", "answer_too_long"},
+                        {"param", "answer"},
+                        {"agents", authors},
+                        {"message", TooLongWarning(proof)}});
   }
   return warnings;
 }

@@ -1,5 +1,5 @@
-// The entries of a reply's field `warnings` about members whose models fail. A member that still
-// retries has signed nothing, so the proof lacks its error, and only the node's status has it.
+// The entries of a reply's field `warnings` about members that fail, or whose answers are too long.
+// A member that still retries has signed nothing, so only the node's status has its error.
 #pragma once
 
 #include <string>

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/core/long_answers.h"
 #include "node/llm/answering.h"
 #include "node/llm/judge/judge_sheet.h"
 #include "node/llm/judge/judgement_parts.h"
@@ -32,6 +33,10 @@ bool IsLongConversation(const Conversation& conversation) {
     for (const ToolCall& call : message.tool_calls) bytes += call.arguments.size();
   }
   return bytes > kLongBytes;
+}
+
+size_t BytesOfFirstAnswer(const JudgeRequest& request) {
+  return AnswerBytes(request.answers[0].text, request.answers[0].tool_calls);
 }
 
 uint64_t MillisecondsSince(Clock::time_point start) {
@@ -142,7 +147,7 @@ class ComposedModels final : public Models {
       return;
     }
     if (options_.method == JudgeMethod::kAllAtOnce) {
-      auto judging = NewJudging(std::move(request), sheet.usual_answers());
+      auto judging = NewJudging(std::move(request));
       judging->waiters.push_back(Finisher(fill, judging->start, std::move(done)));
       Start(judging);
       return;
@@ -151,7 +156,6 @@ class ComposedModels final : public Models {
     std::vector<std::shared_ptr<Judging>> judgings;
     Clock::time_point start = Clock::now();
     for (CandidateAnswer& answer : std::exchange(request.answers, {})) {
-      if (judgings.size() == sheet.usual_answers()) request.schedule.time_limit /= 2;
       request.answers = {std::move(answer)};
       judgings.push_back(Prepared(request));
       start = std::min(start, judgings.back()->start);
@@ -180,8 +184,8 @@ class ComposedModels final : public Models {
         !CallProblem(one_answer.conversation->offer, one_answer.answers[0].tool_calls).empty()) {
       return;
     }
-    // A long answer would delay the shorter ones that arrive after it.
-    if (AnswerBytes(one_answer.answers[0]) > kLongAnswerBytes) return;
+    // Only the other answers show whether a longer one is too long.
+    if (BytesOfFirstAnswer(one_answer) > kAlwaysReadBytes) return;
     std::lock_guard lock(mutex_);
     if (stopping_ || judge_ == nullptr || one_answer.criteria.empty()) return;
     if (prepared_count_ >= kMaxPrepared) return;
@@ -259,7 +263,7 @@ class ComposedModels final : public Models {
     auto finish = Finisher(std::bind_front(FillReviewSheet, std::move(request)), Clock::now(),
                            std::move(done));
     if (count == 0) return callbacks_.Post([finish] { finish({{}, "", Unbilled()}); });
-    const auto judging = NewJudging(std::move(findings), count);
+    const auto judging = NewJudging(std::move(findings));
     judging->waiters.push_back(std::move(finish));
     Start(judging);
   }
@@ -285,11 +289,11 @@ class ComposedModels final : public Models {
     if (found->second.empty()) rounds.erase(found);
   }
 
-  std::shared_ptr<Judging> NewJudging(JudgeRequest request, size_t usual_answers) {
+  std::shared_ptr<Judging> NewJudging(JudgeRequest request) {
     const Clock::time_point start = Clock::now();
     const Clock::time_point deadline = start + request.schedule.time_limit;
     const RoundId round = request.round;
-    const size_t answers = request.answers.size(), bytes = AnswerBytes(request.answers[0]);
+    const size_t answers = request.answers.size(), bytes = BytesOfFirstAnswer(request);
     const bool is_long = IsLongConversation(*request.conversation);
     const CallSchedule schedule = request.schedule;
     std::unique_ptr<JudgeRun> run;
@@ -299,7 +303,7 @@ class ComposedModels final : public Models {
       run = std::make_unique<LikelihoodJudging>(std::move(request), system_prompt_, deadline);
     } else {
       run = std::make_unique<ScoreJudging>(prompts, &options_, judge_secret_, std::move(request),
-                                           usual_answers, deadline, &memory_);
+                                           deadline, &memory_);
     }
     std::shared_ptr<Judging> judging(
         new Judging{round, std::move(run), answers, bytes, is_long, start});
@@ -327,16 +331,16 @@ class ComposedModels final : public Models {
   // The running, finished or new judgement of one answer. Starts again after a temporary failure,
   // and for a shorter form of the answer.
   std::shared_ptr<Judging> Prepared(JudgeRequest one_answer) {
-    const Digest text = JudgedDigest(one_answer.answers[0]);
+    const Digest text = JudgedDigest(one_answer.answers[0].text, one_answer.answers[0].tool_calls);
     PreparedRound& round = prepared_[one_answer.round];
     std::shared_ptr<Judging>& slot = round.by_text[text];
     if (slot == nullptr) ++prepared_count_;
     const std::optional<Abstain> failed =
         slot != nullptr && slot->result ? slot->result->answers[0].failure : std::nullopt;
-    if (slot == nullptr || AnswerBytes(one_answer.answers[0]) < slot->bytes ||
+    if (slot == nullptr || BytesOfFirstAnswer(one_answer) < slot->bytes ||
         (failed && failed->reason != AbstainReason::kReplyUnusable &&
          failed->reason != AbstainReason::kDeclined)) {
-      slot = NewJudging(std::move(one_answer), 1);
+      slot = NewJudging(std::move(one_answer));
       slot->round_usage = round.usage;
       Start(slot);
     }

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "crypto/digest.h"
 #include "node/core/limits.h"
+#include "node/core/points.h"
 #include "node/text/text.h"
 #include "node/text/unicode.h"
 

@@ -9,8 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include "node/core/points.h"
-
 namespace decentd::llm {
 
 // Without enclosing marks and leading labels, and with ordinary words in lower case: "The year
@@ -25,13 +23,6 @@ struct JudgedText {
   std::optional<std::string_view> claim;  // no value: the judge wrote none
   double points = 0;                      // overall, from 0 to 20
 };
-
-// A small judge can reject "503", and write the right "429" as its claim. The mistake would then
-// count as agreement. `best_points`: of all answers with the same claim.
-inline bool MayBeCorrection(double points, double best_points) {
-  constexpr double kWrongResultPoints = 5;  // as in the judge's prompt
-  return points <= kWrongResultPoints && best_points >= kGoodPoints;
-}
 
 // The PlainResult of each claim of one sheet. The node trusts the judge's words, also if no answer
 // has them. A claim becomes empty only if it may be a correction, repeats the answer's points, is a

@@ -5,11 +5,12 @@
 #include <string>
 #include <utility>
 
-#include "node/core/equal_answers.h"
 #include "node/core/limits.h"
+#include "node/core/long_answers.h"
 #include "node/core/points.h"
 #include "node/llm/answering.h"
 #include "node/llm/judge/claim.h"
+#include "node/llm/judge/judge_texts.h"
 #include "node/llm/output/tool_reply.h"
 #include "node/text/text.h"
 #include "node/text/unicode.h"
@@ -19,6 +20,15 @@ namespace {
 
 constexpr size_t kShortAnswerBytes = 1'000;  // fits into the context of every model
 constexpr size_t kSelfClaimLength = 64;      // such an answer can be its own CLAIM
+constexpr size_t kReadEndBytes = 2'048;      // at each end of an answer that is too long
+constexpr std::string_view kLeftOutMiddle =
+    "\n[... The middle of this long answer is left out. That is no fault of the answer. ...]\n";
+
+std::vector<SizedAnswer> SizesOf(const std::vector<CandidateAnswer>& answers) {
+  std::vector<SizedAnswer> sizes;
+  for (const auto& one : answers) sizes.emplace_back(one.author, one.text, one.tool_calls);
+  return sizes;
+}
 
 SheetEntry ScoredEntry(NodeIndex author, const ScoreRow& row, size_t criteria) {
   SheetEntry entry{author, row.scores, false};
@@ -29,10 +39,6 @@ SheetEntry ScoredEntry(NodeIndex author, const ScoreRow& row, size_t criteria) {
 
 }  // namespace
 
-Digest JudgedDigest(const CandidateAnswer& answer) {
-  return Sha256(Concat(ResultOf(answer.text, {}).View(), ResultOf("", answer.tool_calls).View()));
-}
-
 std::string SignedReason(std::string_view reason) {
   constexpr std::string_view kEllipsis = "…";
   std::string line = OneLine(reason, std::string::npos);
@@ -40,50 +46,37 @@ std::string SignedReason(std::string_view reason) {
   return Concat(Utf8Prefix(line, limits::kMaxReasonBytes - kEllipsis.size()), kEllipsis);
 }
 
-size_t AnswerBytes(const CandidateAnswer& answer) {
-  size_t bytes = answer.text.size();
-  for (const ToolCall& call : answer.tool_calls) bytes += call.name.size() + call.arguments.size();
-  return bytes;
-}
-
 JudgeSheet::JudgeSheet(JudgeRequest& request)
     : criteria_(request.criteria.size()), max_faulty_(request.max_faulty_answers) {
-  std::vector<CandidateAnswer> all = std::exchange(request.answers, {});
-  std::multimap<size_t, size_t> by_length;
+  const std::vector<CandidateAnswer> all = std::exchange(request.answers, {});
+  const std::vector<bool> too_long = TooLongAnswers(SizesOf(all), max_faulty_);
+  std::multimap<size_t, std::pair<size_t, CandidateAnswer>> by_length;
   for (size_t i = 0; i < all.size(); ++i) {
-    lines_.push_back({all[i].author});
-    if (CallProblem(request.conversation->offer, all[i].tool_calls).empty()) {
-      by_length.emplace(AnswerBytes(all[i]), i);
-    }
+    lines_.push_back({.author = all[i].author, .too_long = too_long[i]});
+    // The rule compares calls without a claim, so the ends of long ones have no use.
+    if (too_long[i] && !all[i].tool_calls.empty()) continue;
+    if (!CallProblem(request.conversation->offer, all[i].tool_calls).empty()) continue;
+    CandidateAnswer shown = all[i];
+    if (too_long[i]) shown.text = BothEnds(Trim(shown.text), kReadEndBytes, kLeftOutMiddle);
+    const size_t bytes = AnswerBytes(shown.text, shown.tool_calls);
+    by_length.emplace(bytes, std::pair(i, std::move(shown)));
   }
   std::map<Digest, size_t> positions;
-  for (const auto& [bytes, i] : by_length) {
-    const auto [position, is_new] = positions.emplace(JudgedDigest(all[i]), distinct_.size());
+  for (auto& [bytes, line] : by_length) {
+    auto& [i, shown] = line;
+    const auto [position, is_new] =
+        positions.emplace(JudgedDigest(all[i].text, all[i].tool_calls), distinct_.size());
     if (is_new) {
-      distinct_.push_back({bytes, 0, all[i].tool_calls.empty() ? all[i].text : ""});
-      request.answers.push_back(std::move(all[i]));
+      distinct_.push_back({bytes, 0, shown.tool_calls.empty() ? shown.text : ""});
+      request.answers.push_back(std::move(shown));
     }
     ++distinct_[position->second].authors;
     lines_[i].judged_as = position->second;
   }
   if (const auto own = std::exchange(request.own, std::nullopt)) {
-    const auto position = positions.find(JudgedDigest(*own));
+    const auto position = positions.find(JudgedDigest(own->text, own->tool_calls));
     if (position != positions.end()) own_ = position->second;
   }
-  usual_answers_ = CountUsual();
-}
-
-size_t JudgeSheet::CountUsual() const {
-  size_t authors = 0;
-  for (size_t i = distinct_.size(); i-- > 0;) {
-    authors += distinct_[i].authors;
-    if (authors <= max_faulty_) continue;
-    // An honest answer has at least the length of this one.
-    const size_t limit = std::max(kLongAnswerBytes, 2 * distinct_[i].bytes);
-    while (i < distinct_.size() && distinct_[i].bytes <= limit) ++i;
-    return i;
-  }
-  return distinct_.size();
 }
 
 std::optional<Abstain> JudgeSheet::Abstention(const Findings& findings) const {
@@ -101,10 +94,8 @@ std::optional<Abstain> JudgeSheet::Abstention(const Findings& findings) const {
     const bool is_short = distinct_[i].bytes <= kShortAnswerBytes;
     const bool answer_is_cause =
         DependsOnContent(reason) || (!is_short && distinct_[i].bytes > *longest_read);
-    // Otherwise, a padded answer that the budget cannot pay would silence the judge.
-    const bool lacks_money = reason == AbstainReason::kOverBudget && i < usual_answers_;
     if (!answer_is_cause || reason == AbstainReason::kCancelled ||
-        reason == AbstainReason::kShuttingDown || lacks_money) {
+        reason == AbstainReason::kShuttingDown || reason == AbstainReason::kOverBudget) {
       return finding.failure;
     }
     // A client's short candidate that confuses the judge must not end the judgement of the others.
@@ -180,6 +171,13 @@ JudgeResult JudgeSheet::Fill(const Findings& findings) const {
     } else {
       entry = ScoredEntry(line.author, finding.row, criteria_);
       entry.reason = SignedReason(finding.row.reason);
+    }
+    if (line.too_long) {
+      entry = {line.author, std::vector<uint32_t>(criteria_), /*declined=*/true,
+               "This answer is too long for the judges, so it gets no points.", /*partial=*/true};
+    }
+    // Without its claim, a long honest answer could not help a short one against a lie.
+    if (line.judged_as && !findings.answers[*line.judged_as].failure) {
       entry.claim = claims[*line.judged_as];
       entry.same_result = is_marked(*line.judged_as);
     }

@@ -16,36 +16,26 @@ namespace decentd::llm {
 
 using JudgeResult = std::variant<Judgement, Abstain>;
 
-// A longer answer can occupy a slow model for a whole phase.
-inline constexpr size_t kLongAnswerBytes = 16'384;
-
-// Equal for answers with equal calls whose texts differ only in white space at their ends.
-Digest JudgedDigest(const CandidateAnswer& answer);
-
-// Of the text and the calls.
-size_t AnswerBytes(const CandidateAnswer& answer);
-
 // One line within the limit of a score sheet. A shortened reason ends in "…".
 std::string SignedReason(std::string_view reason);
 
 class JudgeSheet {
  public:
   // Removes answers with forbidden calls from the request. Of equal answers, the shortest remains,
-  // so that a padded copy cannot harm the original. Sorts the answers by length.
+  // so that a padded copy cannot harm the original. Of an answer that is too long
+  // (node/core/long_answers.h), only the ends remain. Sorts the answers by length.
   explicit JudgeSheet(JudgeRequest& request);
 
-  // The number of remaining answers without the outliers, which are last. Outliers are far longer
-  // than the others, and so few that all their authors can be faulty.
-  size_t usual_answers() const { return usual_answers_; }
-
   // `findings` are those of the remaining answers. An unread answer gets 0 points. The judge
-  // abstains if that would punish an honest answer.
+  // abstains if that would punish an honest answer. A too long one gets 0 points, but keeps its
+  // claim.
   JudgeResult Fill(const Findings& findings) const;
 
  private:
   struct Line {
     NodeIndex author;
-    std::optional<size_t> judged_as{};  // absent: the answer has a forbidden call
+    std::optional<size_t> judged_as{};  // absent: the answer has forbidden or too long calls
+    bool too_long = false;
   };
   struct Distinct {
     size_t bytes = 0;
@@ -53,7 +43,6 @@ class JudgeSheet {
     std::string text{};  // empty beside calls
   };
 
-  size_t CountUsual() const;
   std::optional<Abstain> Abstention(const Findings& findings) const;
   // One for each distinct answer, as ComparableClaims returns them.
   std::vector<std::optional<std::string>> StatedClaims(const Findings& findings) const;
@@ -65,7 +54,6 @@ class JudgeSheet {
   std::vector<Line> lines_;
   std::vector<Distinct> distinct_;
   std::optional<size_t> own_;
-  size_t usual_answers_ = 0;
 };
 
 }  // namespace decentd::llm

@@ -28,14 +28,13 @@ std::string_view Characters(std::string_view text, TextRange range) {
   return Utf8Prefix(text, range.end).substr(Utf8Prefix(text, range.begin).size());
 }
 
-// The beginning and the end, where long requests have their instructions.
-std::string BothEnds(std::string_view text, size_t each) {
+}  // namespace
+
+std::string BothEnds(std::string_view text, size_t each, std::string_view between) {
   if (text.size() <= 2 * each) return std::string(text);
-  return Concat(Utf8Prefix(text, each), kElsewhere,
+  return Concat(Utf8Prefix(text, each), between,
                 Characters(text, {text.size() - each, text.size()}));
 }
-
-}  // namespace
 
 std::array<TextRange, 2> TextRange::Halves(bool grows) const {
   const size_t first = grows ? std::bit_floor(size() * 2 / 3) : size() / 2;
@@ -172,7 +171,7 @@ std::string JudgedQuestion::Part(TextRange range) const {
   if (last_request_.size() > 0 &&
       (last_request_.begin < range.begin || last_request_.end > range.end)) {
     Append(part, "\n\n[", mark_, " the user's last request]\n",
-           BothEnds(Characters(text_, last_request_), range.size() / 8));
+           BothEnds(Characters(text_, last_request_), range.size() / 8, kElsewhere));
   }
   return part;
 }

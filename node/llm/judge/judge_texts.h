@@ -30,6 +30,9 @@ struct TextRange {
 // which name the tool or the subject.
 std::string TextPart(std::string_view text, TextRange range);
 
+// The beginning and the end, where long requests have their instructions, and answers their result.
+std::string BothEnds(std::string_view text, size_t each, std::string_view between);
+
 // The tools, the requested format and the conversation as one text. The text of a continued
 // conversation has the same beginning, so that model servers can use their caches.
 //

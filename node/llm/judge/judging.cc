@@ -45,23 +45,21 @@ std::optional<TextPlace> CommonEndOfRow(const JudgeRequest& request, JudgeMemory
 }  // namespace
 
 ScoreJudging::ScoreJudging(const PromptSet* prompts, const JudgeConfig* options,
-                           const Digest& secret, JudgeRequest request, size_t usual_answers,
-                           Clock::time_point deadline, JudgeMemory* memory)
+                           const Digest& secret, JudgeRequest request, Clock::time_point deadline,
+                           JudgeMemory* memory)
     : options_(options),
       context_{prompts, secret, std::move(request), deadline, memory},
-      usual_answers_(usual_answers),
       findings_{std::vector<Finding>(context_.request.answers.size())} {}
 
 ModelCall ScoreJudging::FirstCall() {
   question_.emplace(*context_.request.conversation, context_.secret.View(),
                     CommonEndOfRow(context_.request, *context_.memory));
-  Task usual{{}, question_->whole()}, outliers = usual;
+  Task all{{}, question_->whole()};
   for (const CandidateAnswer& answer : context_.request.answers) {
-    (texts_.size() < usual_answers_ ? usual : outliers).answers.push_back(texts_.size());
+    all.answers.push_back(texts_.size());
     texts_.push_back(DescribeAnswer(context_.request.conversation->offer, answer));
   }
-  outliers.beside = usual.answers;
-  tasks_ = {outliers, usual};
+  tasks_ = {all};
   return std::get<ModelCall>(StartTask());
 }
 
@@ -78,8 +76,6 @@ JudgeRun::Step ScoreJudging::StartTask() {
     tasks_.pop_back();
     std::erase_if(task_.answers, failed);
     if (task_.answers.empty()) continue;
-    if (!task_.beside.empty()) context_.deadline -= (context_.deadline - Clock::now()) / 2;
-    std::erase_if(task_.beside, failed);
     Excerpt excerpt = ExcerptOf(task_);
     const size_t bytes = excerpt.bytes();
     const auto known = too_long_.find(task_.answers);
@@ -96,10 +92,6 @@ JudgeRun::Step ScoreJudging::StartTask() {
 
 void ScoreJudging::EndTask() {
   const std::vector<Finding>& found = group_->findings();
-  for (size_t i = 0; i < task_.beside.size(); ++i) {
-    const Finding& compared = found[task_.answers.size() + i];
-    if (!compared.failure) findings_.answers[task_.beside[i]] = compared;
-  }
   Task rest = task_;
   rest.answers.clear();
   Abstain cause;
@@ -131,10 +123,6 @@ void ScoreJudging::EndTask() {
 
 bool ScoreJudging::Divide(Task task) {
   findings_.divided = true;
-  if (!std::exchange(task.beside, {}).empty()) {
-    tasks_.push_back(task);
-    return true;
-  }
   const size_t answers = BytesOfAnswers(task), question = task.question.size();
   const bool can_halve =
       task.halvings < kMaxHalvings && std::max(answers, question) >= kMinHalvedBytes;
@@ -174,7 +162,6 @@ Excerpt ScoreJudging::ExcerptOf(const Task& task) const {
   for (const size_t answer : task.answers) {
     excerpt.answers.push_back(task.part ? TextPart(texts_[answer], *task.part) : texts_[answer]);
   }
-  for (const size_t answer : task.beside) excerpt.answers.push_back(texts_[answer]);
   return excerpt;
 }
 

@@ -19,12 +19,10 @@ namespace decentd::llm {
 
 class ScoreJudging final : public JudgeRun {
  public:
-  // `secret` is the node's own (judge_labels.h). The first `usual_answers` are scored before the
-  // outliers (judge_sheet.h), which get half of the remaining time. REQUIRES: the pointers
-  // outlive the run, and the request has criteria and usual answers, sorted by length.
+  // `secret` is the node's own (judge_labels.h). REQUIRES: the pointers outlive the run, and the
+  // request has criteria and answers, sorted by length.
   ScoreJudging(const PromptSet* prompts, const JudgeConfig* options, const Digest& secret,
-               JudgeRequest request, size_t usual_answers, Clock::time_point deadline,
-               JudgeMemory* memory);
+               JudgeRequest request, Clock::time_point deadline, JudgeMemory* memory);
 
   ModelCall FirstCall() override;
   Step Next(CallResult result) override;
@@ -35,7 +33,6 @@ class ScoreJudging final : public JudgeRun {
     std::vector<size_t> answers;
     TextRange question;
     std::optional<TextRange> part{};  // of the only answer
-    std::vector<size_t> beside{};     // scored answers, to compare outliers with them
     int halvings = 0;
     // Some servers count the reply's token limit as a part of the context.
     bool short_reply = false;
@@ -51,7 +48,6 @@ class ScoreJudging final : public JudgeRun {
 
   const JudgeConfig* options_;
   JudgeContext context_;
-  const size_t usual_answers_;
   std::optional<JudgedQuestion> question_;  // from the first call on
   std::vector<std::string> texts_;  // of the answers
 

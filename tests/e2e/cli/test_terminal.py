@@ -505,7 +505,9 @@ class ScriptedCouncil(unittest.TestCase):
         self.assertNotIn("not tested", shown.text, "under `up`, each member has its own model")
 
     def test_up_counts_each_script_as_a_model(self):
-        self.assertRegex(self.shown("up").text, r"(?m)^Withstands +(1|one) faulty model")
+        text = self.shown("up").text
+        self.assertRegex(text, r"(?m)^Withstands +(1|one) faulty model")
+        self.assertIn("shared result", text)
 
     def test_up_and_explain_fit_the_terminal(self):
         self.home.ask()

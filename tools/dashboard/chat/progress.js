@@ -9,6 +9,7 @@ import { DraftCard } from './draft_card.js';
 import { isCheck } from './request.js';
 
 const STATUS_MS = 2000;
+const SCORING = 'The members are scoring the answers';
 
 class RoundView {
   /** `parts`: {members, judges, setStage, choose, keep, isCheck, earlierErrors}. `status`: the reply of /v1/nodes. */
@@ -36,6 +37,15 @@ class RoundView {
 
   // Other nodes can forward the messages of a member that has no link to this one.
   isOffline({ name, up }) { return !up && !this.paths?.some((path) => path.name === name && path.through.length > 0); }
+
+  canBeDisputed() { return !this.closed && [...this.states.values()].includes('scored'); }
+
+  readDispute({ disputed }) {
+    const who = namesInRoster(this.nodes), missing = this.round.evaluators.filter((index) => this.states.get(index) === 'scoring');
+    if (!this.canBeDisputed() || missing.length === 0 || disputed === undefined) return;
+    const names = missing.map((index) => who.text(this.nodes[index].name)).join(', ');
+    this.setStage(disputed ? `The judges disagree, so the council waits for the scores of ${names}` : SCORING);
+  }
 
   setStage(stage) {
     this.stage = stage;
@@ -86,7 +96,7 @@ class RoundView {
     if (type === 'phase.started' && phase === 'sheet') {
       for (const [index, state] of states) if (state === 'answering') states.set(index, 'late');
       for (const index of this.round.evaluators) if (states.get(index) !== 'scored') states.set(index, 'scoring');
-      this.setStage('The members are scoring the answers');
+      this.setStage(SCORING);
       announce(`${this.stage}.`);
     }
     this.draw();
@@ -99,6 +109,7 @@ async function follow(id, parts, isLater, signal) {
   // A member that retries its model has no event yet.
   const readStatus = async () => {
     view.readStatus(await getOnce('/v1/nodes', signal).catch(() => ({})));
+    if (view.canBeDisputed()) view.readDispute(await getOnce(`/v1/rounds/${id}`, signal).catch(() => ({})));
     view.draw();
   };
   delay(STATUS_MS, signal).then(() => poll(readStatus, STATUS_MS, signal)).catch(() => {});

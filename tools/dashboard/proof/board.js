@@ -10,6 +10,7 @@ import { SameResults, hasCalls, withOverallScores } from './same_result.js';
 import { ScoreTable } from './score_table.js';
 import { authorAt, heldResults, otherResultOf, standingOf } from './summary.js';
 import { countIf, enoughJudges, minShared } from './support.js';
+import { authorsOfTooLongAnswers } from './too_long.js';
 
 const COLUMNS = {
   geometric_median: 'geometric median', centred_geometric_median: 'centred median', coordinate_median: 'median by criterion',
@@ -127,6 +128,7 @@ function mediansOf({ table, rule }, answer) {
 function rowsOf(contest, sheets, duel, objecting) {
   const { round, table, results, hasDuels, winner } = contest, uncompared = uncomparedAnswers(round);
   const compared = results.filter(({ best, holders, stated }) => holders.length > 1 || (stated && !uncompared.includes(best)));
+  const tooLong = authorsOfTooLongAnswers(round);
   return (hasDuels ? results.flatMap(({ holders }) => holders) : round.aggregate.ranking).map((answer) => {
     const group = compared.findIndex(({ holders }) => holders.includes(answer)), held = compared[group];
     const brief = held && otherResultOf(round, held.best, held.holders);
@@ -136,6 +138,7 @@ function rowsOf(contest, sheets, duel, objecting) {
         score: inTenths(table.total(e, answer) / table.criteria), criteria: [...entry.scores].map(inTenths),
         objects: answer === winner && objecting.includes(round.roster.nodes[author].name),
         left_out: contest.leftOut(e, answer, duel), unread: Boolean(entry.declined || entry.partial),
+        too_long: Boolean(entry.declined) && tooLong.includes(authorAt(round, answer)),
       };
     };
     return {

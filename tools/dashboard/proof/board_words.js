@@ -59,7 +59,7 @@ function legendOf({ judges, rows }, label) {
     ...ofJudges('!', 'objects to the winner', (_, i) => rows[0].cells[i]?.objects),
     ...ofJudges('*', 'far from the other judges', ({ far }) => far),
     ...ofJudges('~', 'only ranks the answers, so a low score means no fault', (judge) => judge.ranks_only),
-    ...ofJudges('?', 'declined the answer, or read only a part', (_, i) => rows.some((row) => row.cells[i]?.unread)),
+    ...ofJudges('?', 'declined the answer, or read only a part', (_, i) => rows.some((row) => row.cells[i]?.unread && !row.cells[i].too_long)),
     ...ofJudges('-', 'no scores from', ({ scored }) => !scored),
     ...Object.entries(LEFT_OUT).filter(([cause]) => cells.some((cell) => cell.left_out === cause))
       .map(([, text]) => ({ mark: '( )', text: `not counted: ${text}` })),

@@ -9,6 +9,8 @@ import { jsonWithin } from './shared_fields.js';
 import { authorAt, differingFieldsInWords, heldResults, otherResultOf } from './summary.js';
 import { countIf, minRivals, minShared, minSheets } from './support.js';
 
+const WRONG_RESULT_POINTS = 5;  // as in the judge's prompt
+
 const ruling = (outcome, cause, words, detail = null) =>
   ({ outcome, cause, headline: `${outcome.replace('_', ' ')}: ${words}`, detail });
 
@@ -110,7 +112,7 @@ function isGreeting({ roster, query, input }, sharing) {
 function mayBeCorrected(round, position) {
   const { roster, input: { answers, sheets } } = round;
   const prefersText = ({ author, entries }) => entries.at(-1).claim && wasRead(entries[position]) &&
-    scoreIn(round, author, entries.at(-1)).score >= GOOD_POINTS && scoreIn(round, author, entries[position]).score < roster.minCallScore;
+    scoreIn(round, author, entries.at(-1)).score >= GOOD_POINTS && scoreIn(round, author, entries[position]).score <= WRONG_RESULT_POINTS;
   return answers[position].result !== answers.at(-1).result && countIf(sheets, prefersText) >= minSheets(roster);
 }
 
@@ -126,6 +128,7 @@ function compareResults(withText, objecting) {
   const holds = (i, other) => results.areSame(i, other) || results.claimsOf(i, other).equal >= minSheets(roster);
   const dismissed = differing.filter((i) => objecting === 0 &&
     countIf(members, (other) => holds(i, other)) < minRivals(withText) &&
+    withText.input.sheets.every(({ entries }) => !entries[i].declined) &&
     scoresOf(withText, i).every(({ score }) => score < roster.minCallScore));
   const mayBeShared = unnoted.length + dismissed.length >= minRivals(withText);
   return { sharing: isGreeting(withText, sharing) ? [] : sharing, differing, dismissed, otherValues, unnoted: mayBeShared ? unnoted : [] };

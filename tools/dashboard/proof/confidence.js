@@ -10,7 +10,7 @@ import { compareFields, jsonWithin } from './shared_fields.js';
 import { countIf, enoughJudges, minRivals, minShared, minSheets } from './support.js';
 
 export const GOOD_POINTS = 15;
-const MIN_DIFFERENT_MODELS = 3, BARE_RESULT_BYTES = 64, MAX_RESULT_BYTES = 128;
+const MIN_DIFFERENT_MODELS = 3, BARE_RESULT_BYTES = 64, MAX_RESULT_BYTES = 128, CLEAR_MILLI_POINTS = 3000;
 
 const QUANTISATION = /[-_.@](?:(?:i?q|b?f|fp|int)\d+|\d+bit|gguf|awq|gptq|mlx)(?:[-_.@][^]*)?$/;
 const SIZE = /[-:_]([\d.]+[mbt]|(?:e|[\d.]+x)[\d.]+b)(?:[-_]|$)/;
@@ -68,11 +68,14 @@ const withoutWinner = ({ panels }, basis) =>
 export const answersOf = (round) => round.answers.map(({ value }) => value.answer).filter(Boolean);
 const bytesOf = (text) => new TextEncoder().encode(text);
 
-export function scoreIn({ roster }, judge, { overall, scores, reason }) {
+// The score of an entry, in units of so many milli-points.
+function meanOf(roster, { overall, scores }, unit) {
   const counted = readsClaims(roster) && overall !== null ? [overall] : scores;
-  const score = counted.reduce((sum, one) => sum + one, 0) / (1000 * counted.length);
-  return { agent: roster.nodes[judge].name, score, reason: reason || null };
+  return counted.reduce((sum, one) => sum + one, 0) / (unit * counted.length);
 }
+
+export const scoreIn = ({ roster }, judge, entry) =>
+  ({ agent: roster.nodes[judge].name, score: meanOf(roster, entry, 1000), reason: entry.reason || null });
 
 const readersOf = ({ input }) => input.sheets.filter((sheet) => !sheet.ranksOnly);
 export const decisiveJudges = ({ roster, panels }) => Math.min(minSheets(roster), Math.max(panels[PHASE_SHEET].size, 1));
@@ -82,10 +85,15 @@ export const lacksReaders = (round) =>
   readersOf(round).length < Math.min(round.input.sheets.length, decisiveJudges(round));
 
 // Each score of a call counts.
-export function scoresOf(round, position) {
-  const sheets = round.input.answers[position].calls.length > 0 ? round.input.sheets : readersOf(round);
-  return sheets.map(({ author, entries }) => scoreIn(round, author, entries[position]));
-}
+const assessorsOf = (round, position) => (round.input.answers[position].calls.length > 0 ? round.input.sheets : readersOf(round));
+export const scoresOf = (round, position) =>
+  assessorsOf(round, position).map(({ author, entries }) => scoreIn(round, author, entries[position]));
+
+/** The number of judges that accept the answer, but clearly prefer another one. They do not back it. */
+export const reluctantJudges = (round, position) => countIf(assessorsOf(round, position), ({ entries }) => {
+  const milli = entries.map((entry) => Math.floor(meanOf(round.roster, entry, 1)));
+  return milli[position] >= 1000 * round.roster.minCallScore && Math.max(...milli) > milli[position] + CLEAR_MILLI_POINTS;
+});
 
 export function comparedFields(round, position) {
   const hasFormat = Boolean(round.query.sampling.responseFormat);
@@ -97,8 +105,12 @@ export function comparedFields(round, position) {
 const fieldsOf = (round, position) => comparedFields(round, position).differing;
 
 const below = (scores, points) => scores.filter(({ score }) => score < points);
-const scoresObject = (roster, scores) =>
-  below(scores, roster.minCallScore).length > 0 || 2 * below(scores, GOOD_POINTS).length > scores.length;
+
+// Each of the `missing` judges counts as one that finds a fault.
+function scoresObject(roster, scores, missing = 0) {
+  const doubting = below(scores, GOOD_POINTS).length;
+  return below(scores, roster.minCallScore).length > 0 || (doubting > 0 && 2 * (doubting + missing) > scores.length + missing);
+}
 
 function objectionsAmong(scores, roster) {
   const objections = below(scores, Math.max(GOOD_POINTS, roster.minCallScore))
@@ -131,11 +143,18 @@ export function agreeingWithWinner({ ranking: [winner, ...others], support }) {
   return agreeing.sort((a, b) => a - b);
 }
 
+/** Whether these answers are at least two, and more than those of any other result. */
+export function leadsOtherResults(aggregate) {
+  const support = agreeingWithWinner(aggregate);
+  return support.length >= 2 && aggregate.support.every((other) => countIf(other, (one) => !support.includes(one)) < support.length);
+}
+
 /** 'agreement', or the condition of the level high that the answer lacks. `support`: of nearly all members. */
 export function basisOfSharedResult(round, position, support) {
   const { roster } = round, answers = answersOf(round);
   if (support.length < minShared(roster) || !hasDifferentModels(support.map((one) => answers[one]))) return 'few_models';
-  if (scoresObject(roster, scoresOf(round, position))) return 'objection';
+  const missing = round.panels[PHASE_SHEET].size - round.input.sheets.length;
+  if (scoresObject(roster, scoresOf(round, position), missing)) return 'objection';
   return fieldsOf(round, position).length > 0 ? 'differing_field' : 'agreement';
 }
 
@@ -197,15 +216,15 @@ function basisOf(round, support) {
   const refused = below(scores, roster.minCallScore).length, decisive = decisiveJudges(round);
   if (refused >= decisive) return 'judges_reject';
   const unread = answers[winner].calls.length === 0 && lacksReaders(round);
-  const isMajority = support.length >= 2 && 2 * support.length > answers.length;
+  const isShared = support.length >= minRivals(round), isMajority = isShared && 2 * support.length > answers.length;
   if (unread && asked > 1 && answers[winner].form === 'text' && !isMajority) return 'unchecked';
-  const needsApprovals = sheets.length > 0 && !(unread && sheets.length >= decisive && refused === 0);
-  if (needsApprovals && scores.length - refused < decisive) return 'few_approvals';
+  const backing = scores.length - refused - reluctantJudges(round, winner);
+  const needsApprovals = sheets.length > 0 && !(unread && sheets.length >= decisive && backing === scores.length);
+  if (needsApprovals && backing < decisive) return 'few_approvals';
   if (asked === 1) return 'one_member';
   if (4 * support.length > 3 * asked && support.length === aggregate.support[winner].length)
     return basisOfSharedResult(round, winner, support);
-  const leads = (other) => countIf(other, (one) => !support.includes(one)) < support.length;
-  if (support.length >= 2 && aggregate.support.every(leads)) return 'plurality';
+  if (isShared && leadsOtherResults(aggregate)) return 'plurality';
   if (statesResult(round, winner) || lacksSharedResult(round)) return 'disagreement';
   return 2 * below(scores, GOOD_POINTS).length < scores.length ? 'good_scores' : 'weak_scores';
 }
@@ -224,6 +243,9 @@ function ofOwnWinner(round) {
     fields: basis === 'differing_field' ? fieldsOf(round, winner) : [],
     ...objectionsAmong(scoresOf(round, winner), roster),
   }, input.answers.length);
+  if (basis === 'few_approvals' && reluctantJudges(round, winner) > 0)
+    return { ...confidence, text: 'Unsure: too few judges back this answer, and at least one prefers another.' };
+  if (basis === 'disagreement' && leadsOtherResults(aggregate)) return { ...confidence, text: `Unsure: only ${agree(confidence)}.` };
   if (basis === 'disagreement' && uncomparedAnswers(round).length > 0) {
     const cause = readsClaims(roster) ? ', because too few judges compare the results.' :
       ' under this roster\'s version. See \'decentctl roster upgrade\'.';

@@ -18,6 +18,7 @@ import { comparesNoTexts, confidenceOf, statesResult, uncomparedAnswers } from '
 import { reviewOf } from './review.js';
 import { PHASE_ANSWER, PHASE_SHEET, RULES, authorName, readsClaims } from './roster.js';
 import { shownSupport, standingOf, summaryOf } from './summary.js';
+import { tooLongOf } from './too_long.js';
 import { DECIDED, OUTCOMES, isZero } from './verdict.js';
 
 const byAuthor = (items, values) =>
@@ -145,6 +146,7 @@ export function makeReport(checked, second = null) {
     // The authors whose answers state a result, unlike essays and greetings.
     withResult: isDecided ? input.answers.filter((_, i) => statesResult(checked, i)).map(({ author }) => author) : [],
     accepted: isDecided ? input.answers.filter((_, i) => standingOf(checked, i) === 'accepted').map(({ author }) => author) : [],
+    tooLong: isDecided ? tooLongOf(checked) : null,
     ...(checked.query.review && { review: reviewOf(checked) }),
     ...(isCheckQuery(checked.query) && { check: checkOf(checked) }),
     criteria: roster.criteria,

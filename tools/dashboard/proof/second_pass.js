@@ -28,7 +28,7 @@ export async function roundWithParent({ roster, roundId, panels, query, answers:
     ({ ...slot, value: { sheet: { entries: [...sheet.entries, sheet.parentWinner] } } }));
   const input = await inputOf({ roster, roundId, query, panels, answers, sheets }, structured);
   input.answers.at(-1).isGiven = true;
-  return { roster, query, answers, input, results: await SameResults.of(roster, input) };
+  return { roster, query, panels, answers, input, results: await SameResults.of(roster, input) };
 }
 
 // {forNew, forFirst, needed, replaces}: the judges that clearly prefer the answer at `position`, or

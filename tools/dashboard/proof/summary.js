@@ -1,7 +1,8 @@
 // The judges' findings below an answer: the object `summary` of a node's report
 // (node/report/summary.cc). Rounds are the BundleCheckers of verify.js.
 import {
-  agreeingWithWinner, answersOf, confidenceOf, decisiveJudges, keepsFirstWinner, scoresOf, sharedClaim, statesResult, uncomparedAnswers,
+  agreeingWithWinner, answersOf, confidenceOf, decisiveJudges, keepsFirstWinner, leadsOtherResults, reluctantJudges, scoresOf, sharedClaim,
+  statesResult, uncomparedAnswers,
 } from './confidence.js';
 import { literalExcerpt, plainExcerpt } from './excerpt.js';
 import { allowsSecondPass, draftsOf } from './merge.js';
@@ -102,6 +103,10 @@ export function summaryOf(round, second, { confidence, aggregate, check }) {
   };
   if (keepsFirstWinner(round)) return summary;
   if (confidence.basis === 'disagreement' && uncomparedAnswers(round).length > 0) summary.headline = 'low confidence: agreement not measured';
+  if (confidence.basis === 'disagreement' && leadsOtherResults(round.aggregate))
+    summary.headline = `low confidence: only ${confidence.agreeing} of ${confidence.asked} agree`;
+  if (confidence.basis === 'few_approvals' && reluctantJudges(round, winner) > 0)
+    summary.headline = 'low confidence: a judge prefers another answer';
   return {
     ...summary,
     remark: objections.length === 0 && lengthOf(text) > LONG_ANSWER_LENGTH ? typicalRemark(round, winner) : null,

@@ -22,6 +22,7 @@
 #include "node/core/nonce_marks.h"
 #include "node/proof/causes.h"
 #include "node/proof/facts.h"
+#include "node/proof/too_long.h"
 #include "node/report/check_report.h"
 #include "node/report/low_confidence.h"
 #include "node/text/text.h"
@@ -414,6 +415,9 @@ std::variant<Answered, ExitCode> Inquire(const Context& context, const AskOption
   }
   Answered answered{*inquiry.Result(), from};
   answered.has_text = so_far.shown == answered.proof->round;
+  if (std::string too_long = TooLongWarning(*answered.proof); !too_long.empty()) {
+    so_far.warnings.insert(std::move(too_long));
+  }
   WarnOfNodes(context, so_far.warnings);
   WarnOfUnpriced(context, options, answered);
   return answered;

@@ -93,12 +93,15 @@ std::string Counted(const Board::Cell& cell, double points) {
   return cell.left_out == Board::LeftOut::kNo ? Tenths(points) : Concat("(", Tenths(points), ")");
 }
 
+std::string ScoreOrCause(const Board::Cell& cell) {
+  if (cell.too_long) return "too long";
+  return Concat(cell.unread ? "? " : "", Counted(cell, cell.score));
+}
+
 Cells EachScoreOf(const Board::Row& row) {
   Cells cells;
   for (const std::optional<Board::Cell>& cell : row.cells) {
-    cells.push_back(cell ? Concat(cell->objects ? "! " : "", cell->unread ? "? " : "",
-                                  Counted(*cell, cell->score))
-                         : "-");
+    cells.push_back(cell ? Concat(cell->objects ? "! " : "", ScoreOrCause(*cell)) : "-");
   }
   return cells;
 }

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "node/core/second_pass.h"
+#include "node/proof/too_long.h"
 #include "node/proof/unneeded_judges.h"
 #include "node/report/board_words.h"
 #include "node/report/check_report.h"
@@ -239,7 +240,7 @@ std::string ContestedInWords(std::optional<bool> contested, int judges, int faul
     return absl::StrCat(text, "Yes: the winner's lead is too small to exclude it, because ", faulty,
                         " of the ", FormatCount(judges, "judge"), " may be faulty");
   }
-  return absl::StrCat(text, "No: the same answer wins if any ", faulty, " of the ",
+  return absl::StrCat(text, "No: the same result wins if any ", faulty, " of the ",
                       FormatCount(judges, "judge"), faulty == 1 ? " is" : " are", " left out");
 }
 
@@ -287,6 +288,9 @@ std::string DescribeRound(const RoundReport& report, const Screen& screen) {
   const MemberNames names = NamesOn(screen, report);
   std::string text = screen.Entry("Outcome    ", OutcomeInWords(report, names));
   text += DescribeConfidence(report, screen);
+  if (const std::string too_long = TooLongWarning(bundle); !too_long.empty()) {
+    text += screen.Entry("Warning    ", too_long);
+  }
   if (!screen.terminal) {  // which has them at the end
     for (const std::string& line : ObjectionLines(report, names)) {
       text += screen.Entry("Doubt      ", line);

@@ -171,6 +171,12 @@ std::vector<std::string> FaultsInWords(const Roster& roster) {
   return lines;
 }
 
+std::string LiesInWords(const Roster& roster) {
+  return roster.parameters().rule == Rule::kMembersFirst
+             ? "A lie loses against a shared result, unless it convinces a judge."
+             : "Under this rule, a lie can win even if judges score it a little lower.";
+}
+
 nlohmann::ordered_json FaultsInJson(const Roster& roster) {
   return {{"models", ToleratedAmong(FamiliesOf(roster), roster)}, {"nodes", roster.f()}};
 }

@@ -231,6 +231,7 @@ std::string DescribeCouncil(const Plan& plan, const Screen& screen, bool service
     text += screen.Entry("Rule        ", RuleName(parameters.rule));
   }
   std::vector<std::string> faults = FaultsOfPlan(plan);
+  if (ToleratedModels(plan) > 0) faults.push_back(LiesInWords(plan.roster));
   faults.emplace_back(
       "All nodes run on this machine. An attacker who controls it controls the council.");
   for (size_t i = 0; i < faults.size(); ++i) {
