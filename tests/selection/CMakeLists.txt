@@ -40,3 +40,5 @@ decentd_agreed_bug(f_of_committee assurance.cc
 decentd_agreed_bug(last_call_only assurance.cc "std::min(out.level, level)" "level")
 decentd_agreed_bug(copies_are_members aggregate/support.cc "++copies[call]" "0")
 decentd_agreed_bug(name_ignored equal_answers.cc "call.name + " "")
+
+add_subdirectory(promises)
