@@ -4,6 +4,7 @@
 //   grade    {"grading", "question", "accepted": [], "texts": []} -> [[right, result]]
 //   select   a round with "methods": [names, see Measure] -> {name: a value from 0 to 1}
 //   level    a round -> [the level of confidence, whether the winner is right]
+//   safeguards  a round with "rule", and a "dead" member or "silent" judge -> its SafeguardPrice
 //   attack   a round with "skills": their number -> the Harm of each, see best_attack.h
 //   analyse  [rounds] -> the analysis, as in `decentctl evaluate --json`
 //   share    [values] -> an estimate
@@ -14,6 +15,7 @@
 //    "scores": [[milli-points of each answer]], "prose": [argument], "guests": false,
 //    "marks": whether judges name the results, "claims": [[in place of the results]],
 //    "version": of the roster, "majority": true, "faulty": [member]}
+// In place of milli-points, a score can be a list of criteria that ends with the overall score.
 // In `select`, faulty members send their worst sheet.
 #include <algorithm>
 #include <exception>
@@ -31,6 +33,7 @@
 #include "tools/evaluation/analysis.h"
 #include "tools/selection/best_attack.h"
 #include "tools/selection/leaders.h"
+#include "tools/selection/safeguards.h"
 
 namespace decentd::evaluation {
 namespace {
@@ -54,8 +57,16 @@ Roster MakeRoster(const Json& round, Rule rule = Rule::kMembersFirst) {
   parameters.rule = rule;
   parameters.version = round.value("version", parameters.version);
   parameters.majority = round.value("majority", true);  // as `up` and `join` set it
-  parameters.criteria = {"quality"};
+  if (!round.at("scores").at(0).at(0).is_array()) parameters.criteria = {"quality"};
   return {1, nodes, parameters};
+}
+
+SheetEntry EntryWith(NodeIndex author, const Json& score) {
+  if (!score.is_array()) return {author, {score.get<uint32_t>()}};
+  SheetEntry entry{author, score.get<std::vector<uint32_t>>()};
+  entry.overall = entry.scores.at(PaperCriteria().size());
+  entry.scores.resize(PaperCriteria().size());
+  return entry;
 }
 
 // With the claims as the judges write them.
@@ -81,7 +92,7 @@ Trial WrittenTrial(const Json& round) {
   for (const Json& scores : round.at("scores")) {
     AggregateSheet sheet{{static_cast<uint16_t>(judge++)}, {}};
     for (size_t i = 0; i < trial.grades.size(); ++i) {
-      sheet.entries.push_back({input.answers[i].author, {scores.at(i).get<uint32_t>()}});
+      sheet.entries.push_back(EntryWith(input.answers[i].author, scores.at(i)));
       std::string& claim = sheet.entries.back().claim;
       if (marks) claim = trial.grades[i].result;
       if (round.contains("claims")) round["claims"].at(input.sheets.size()).at(i).get_to(claim);
@@ -147,6 +158,29 @@ Json LevelOfRound(const Json& round) {
   return Json::array({level ? ConfidenceName(*level) : "none", right});
 }
 
+Json SafeguardsOfRound(const Json& round) {
+  Trial trial = WrittenTrial(round);
+  std::vector<AggregateSheet>& sheets = trial.input.sheets;
+  const auto erase = [](auto& list, const Json& member) {
+    if (member.get<size_t>() >= list.size()) throw std::out_of_range("no such member");
+    list.erase(list.begin() + member.get<ptrdiff_t>());
+  };
+  if (round.contains("silent")) erase(sheets, round["silent"]);
+  if (round.contains("dead")) {
+    erase(sheets, round["dead"]);
+    erase(trial.input.answers, round["dead"]);
+    erase(trial.grades, round["dead"]);
+    for (AggregateSheet& sheet : sheets) erase(sheet.entries, round["dead"]);
+  }
+  const Rule rule = RuleFromName(round.at("rule").get<std::string>()).value();
+  const SafeguardPrice price =
+      PriceOfSafeguards(MakeRoster(round, rule), WithoutCorrections(trial));
+  return {{"right", price.right},
+          {"trusted", price.trusted},
+          {"lowered_by", price.lowered_by},
+          {"disputed", price.disputed}};
+}
+
 Json HarmsOfRound(const Json& round) {
   Json harms = Json::array();
   const auto last = static_cast<Skill>(round.at("skills").get<int>() - 1);
@@ -174,6 +208,7 @@ Json Grades(const Json& request) {
 Json Reply(const std::string& command, const Json& request) {
   if (command == "grade") return Grades(request);
   if (command == "level") return LevelOfRound(request);
+  if (command == "safeguards") return SafeguardsOfRound(request);
   if (command == "attack") return HarmsOfRound(request);
   if (command == "share") return Share(request.get<Sample>());
   if (command == "compare")
@@ -196,8 +231,8 @@ Json Reply(const std::string& command, const Json& request) {
 
 int main(int argc, char** argv) {
   if (argc != 2) {
-    std::cerr
-        << "usage: decentd_select grade|select|level|attack|analyse|share|compare < REQUESTS\n";
+    std::cerr << "usage: decentd_select grade|select|level|safeguards|attack|analyse|share|compare"
+                 " < REQUESTS\n";
     return 64;
   }
   std::ios::sync_with_stdio(false);

@@ -14,7 +14,7 @@ OLDER, VERSION_7 = "version 7", {"version": 7}
 # The curves of faulty judges: a rule, and settings of the roster.
 CURVES: dict[str, tuple[str, Json]] = {
     OURS: (OURS, {}),
-    OLDER: (OURS, VERSION_7),
+    "one common bound": (OURS, VERSION_7),
     "without majority": (OURS, {"majority": False}),
     **{rule: (rule, {}) for rule in ("duels", PAPERS, "unsafe_mean")},
 }

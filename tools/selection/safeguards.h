@@ -1,0 +1,21 @@
+// What the conditions of a level, and the wait of a dispute, cost an honest round.
+#pragma once
+
+#include <string_view>
+
+#include "node/core/roster.h"
+#include "tools/evaluation/trial.h"
+
+namespace decentd::evaluation {
+
+struct SafeguardPrice {
+  bool right = false;
+  bool trusted = false;  // the level would be medium or high without the three conditions below
+  // The condition that lowers this level: "backing", "missing_sheet", "min_rivals", or none.
+  std::string_view lowered_by{};
+  bool disputed = false;  // the nodes wait for missing judges beyond their patience
+};
+
+SafeguardPrice PriceOfSafeguards(const Roster& roster, const Trial& trial);
+
+}  // namespace decentd::evaluation
