@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/codec/test_cluster.h"
+#include "tools/decentctl/base/older_node.h"
 
 namespace decentd {
 namespace {
@@ -52,10 +53,10 @@ TEST(OldPeers, OtherProposalsHaveNoWarning) {
 TEST(Releases, OnlyAnOlderNodeNeedsARestart) {
   // As texts, 0.9 would be newer than 0.11.
   for (const char* older : {"0.1.0", "0.9.12"}) {
-    EXPECT_THAT(OlderThanThisProgram(older).value_or(""), HasSubstr(older));
+    EXPECT_THAT(up::OlderThanThisProgram(older).value_or(""), HasSubstr(older));
   }
   for (const char* other : {"100.0.0", "", "unknown"}) {
-    EXPECT_EQ(OlderThanThisProgram(other), std::nullopt) << other;
+    EXPECT_EQ(up::OlderThanThisProgram(other), std::nullopt) << other;
   }
 }
 

@@ -10,7 +10,6 @@
 #include "absl/strings/str_replace.h"
 #include "node/client/http_call.h"
 #include "node/config/client_config.h"
-#include "tools/cluster/background_process.h"
 #include "tools/cluster/locked_folder.h"
 #include "tools/decentctl/view/screen.h"
 #include "tools/decentctl/view/terminal_text.h"
@@ -85,17 +84,6 @@ fs::path FolderNamedBy(const fs::path& file) {
 std::string CommandFor(std::string_view verb, const fs::path& folder) {
   return Concat("decentctl ", verb,
                 CouncilFolder({}).value_or("") == folder ? "" : " --dir " + ShellWord(folder));
-}
-
-std::string AdviceToRestart(const fs::path& roster_file) {
-  const fs::path home = CouncilFolder(roster_file).value_or("").parent_path();
-  const bool of_join = BackgroundProcess{home / "run/node1.pid"}.Pid().has_value();
-  const fs::path folder = of_join ? home : home.parent_path();
-  if (roster_file.empty() || (!of_join && CouncilOfNode(home / "node1").empty())) {
-    return "restart each node with the new decentd, for example with 'systemctl restart decentd'";
-  }
-  return Concat("to restart, run '", CommandFor("down", folder), "' and '",
-                CommandFor(of_join ? "join" : "up", folder), "'");
 }
 
 std::string WithAdviceToStart(const std::string& error, const Invocation& invocation) {

@@ -33,8 +33,6 @@ fs::path FolderNamedBy(const fs::path& file);
 std::string ShellWord(const std::string& text);
 // Such as "decentctl down --dir /tmp/council".
 std::string CommandFor(std::string_view verb, const fs::path& folder);
-// The commands that restart the nodes of this roster's file after an upgrade.
-std::string AdviceToRestart(const fs::path& roster_file);
 // Adds what to do. If `error` names a node of `up` or `join`, this is the command that starts it.
 std::string WithAdviceToStart(const std::string& error, const Invocation& invocation);
 

@@ -17,6 +17,7 @@
 #include "tools/decentctl/base/folder.h"
 #include "tools/decentctl/base/models.h"
 #include "tools/decentctl/base/node_files.h"
+#include "tools/decentctl/base/older_node.h"
 #include "tools/decentctl/commands/doctor/hooks.h"
 #include "tools/decentctl/commands/doctor/machine.h"
 #include "tools/decentctl/commands/doctor/members.h"
@@ -224,7 +225,7 @@ Findings Examine(const NodeConfig& config, const absl::StatusOr<Roster>& roster,
     if (standing.IsLeftBehind() && status->voting) findings.back().advice = "see the next finding";
     const auto proposals = node->ListProposals().value_or(std::vector<RosterProposal>());
     AddFindings(doctor::CheckRosterChanges(standing, proposals, invocation), &findings);
-    if (const auto outdated = OlderThanThisProgram(status->version)) {
+    if (const auto outdated = up::OlderThanThisProgram(status->version)) {
       findings.push_back({State::kWarning, "version", "the node " + *outdated,
                           up::AdviceToRestart(config.roster)});
     }

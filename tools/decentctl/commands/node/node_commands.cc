@@ -11,8 +11,8 @@
 #include "node/report/json.h"
 #include "node/report/proposal_json.h"
 #include "tools/decentctl/base/folder.h"
+#include "tools/decentctl/base/older_node.h"
 #include "tools/decentctl/base/online_setup.h"
-#include "tools/decentctl/commands/roster/releases.h"
 #include "tools/decentctl/commands/roster/roster_proposals.h"
 #include "tools/decentctl/compat/fields.h"
 #include "tools/decentctl/online_commands.h"
@@ -252,7 +252,7 @@ void ShowOlderNodes(const Context& context, const std::vector<NodeStatus>& reach
                     const OnlineSetup& setup) {
   std::map<std::string, std::vector<std::string>> names;  // by problem
   for (const NodeStatus& s : reached) {
-    if (const auto older = OlderThanThisProgram(s.version)) names[*older].push_back(s.name);
+    if (const auto older = up::OlderThanThisProgram(s.version)) names[*older].push_back(s.name);
   }
   for (const auto& [problem, nodes] : names) {
     context.out << context.screen.Entry(

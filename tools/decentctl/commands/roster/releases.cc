@@ -1,7 +1,6 @@
 #include "tools/decentctl/commands/roster/releases.h"
 
 #include <algorithm>
-#include <cstring>
 #include <optional>
 #include <string>
 #include <utility>
@@ -29,14 +28,6 @@ std::optional<std::pair<int, int>> ReleaseNumbers(const std::string& text) {
 }
 
 }  // namespace
-
-std::optional<std::string> OlderThanThisProgram(const std::string& version) {
-  if (!ReleaseNumbers(version) || strverscmp(version.c_str(), DECENTD_VERSION) >= 0) {
-    return std::nullopt;
-  }
-  return Concat("runs decentd ", PrintableLine(version), ", but this decentctl is ",
-                DECENTD_VERSION);
-}
 
 std::vector<std::string> WarningsOfOldPeers(const Roster& present, const Roster& next,
                                             const std::vector<PeerInfo>& peers) {

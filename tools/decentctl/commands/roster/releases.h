@@ -1,7 +1,6 @@
 // The releases of decentd that each version of the roster needs.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,9 +20,6 @@ struct RosterRelease {
 inline constexpr RosterRelease kRosterReleases[] = {{8, "0.10"}, {7, "0.7"}, {6, "0.5"}, {5, "0.4"},
                                                     {4, "0.3"},  {3, "0.2"}, {1, "0.1"}};
 static_assert(kRosterReleases[0].version == kNewestRosterVersion);
-
-// "runs decentd 0.1.0, but this decentctl is 0.2.0", if a node of this version is older.
-std::optional<std::string> OlderThanThisProgram(const std::string& version);
 
 // If `next` raises the version: one warning for the peers that would be cut off, and one for those
 // whose release is unknown, as without a direct link.
