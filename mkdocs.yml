@@ -50,6 +50,9 @@ nav:
       - reference/CONFIGURATION.md
       - reference/CONVERSATIONS.md
       - reference/BATCH.md
+      - reference/JUDGEMENTS.md
+      - reference/SEARCH.md
+      - reference/CHAT_PROGRAMS.md
       - reference/SPENDING.md
       - reference/DEPLOYMENT.md
       - reference/LIMITS.md
