@@ -6,8 +6,10 @@ EVALUATION.md describes the rows. DECENTD_BIN names the build directory.
 
 import argparse
 import itertools
+import json
 import pathlib
 import random
+import statistics
 from collections.abc import Iterator
 
 import lies
@@ -18,6 +20,7 @@ from texts import FULL_POINTS, OURS, PAPERS
 OWN_BONUS = 2_000  # milli-points
 # The member that each case leaves out, as a field of the round.
 CASES = {"all members": None, "one dead": "dead", "one silent judge": "silent"}
+ALWAYS_READ_BYTES = 8_192
 COUNCILS_OF_FIVE = 5  # for each question
 
 
@@ -92,11 +95,28 @@ def report_five(rounds: list[Json]) -> None:
     print_table("Five members: two are no plurality", ["case", "lowered", "of these, right"], table)
 
 
+def report_sizes(clone: pathlib.Path) -> None:
+    """Each council of three is one sample. A brief member's answer counts as empty."""
+    questions = []
+    for path in sorted(clone.glob("data/peer_matrix/*/results.json")):
+        texts = [one["response"] or "" for one in json.loads(path.read_text())["responses"]]
+        questions.append([len(text.encode()) for text in texts if text.strip()])
+    row = []
+    for recorded in (3, 2, 1):
+        councils = (one for sizes in questions for one in itertools.combinations(sizes, recorded))
+        ordered = (sorted((*one, 0), reverse=True) for one in councils)
+        cut = statistics.fmean(one[0] > ALWAYS_READ_BYTES + 2 * one[1] for one in ordered)
+        row.append(f"{100 * cut:.2f}")
+    columns = ["three answers", "two and a brief one", "one and a brief one"]
+    print_table(f"Councils that cut one of {sum(map(len, questions))} answers", columns, [row])
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("rows", type=pathlib.Path, help="a clone of LLM-PeerReview, or its rows")
     parser.add_argument("--long", type=pathlib.Path, help="rows of long answers with four sheets")
     parser.add_argument("--letters", type=pathlib.Path, help="rows of many models' letters")
+    parser.add_argument("--sizes", type=pathlib.Path, help="a clone of multivac-evaluation")
     options = parser.parse_args()
     rows = recordings.read(options.rows)
     councils = {n: [one for row in rows for one in lies.panels(row, n)] for n in (3, 4)}
@@ -108,6 +128,8 @@ def main() -> None:
     if options.letters:
         rows = recordings.read_lines(options.letters)[::10]
         report_five([one for row in rows for one in rounds_of_five(row)])
+    if options.sizes:
+        report_sizes(options.sizes)
 
 
 if __name__ == "__main__":

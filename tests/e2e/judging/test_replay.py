@@ -45,6 +45,18 @@ class Replay(unittest.TestCase):
         self.assertEqual(cells_of(honest, "contradicted")[:2], [0, 1])
         self.assertEqual(cells_of(faulty, "doubted")[:2], [1, 0])
 
+    def test_counts_the_price_of_the_safeguards(self):
+        """All members agree, but the first judge and the others prefer different answers."""
+        rows = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "rows"
+        sheets = [[240, 120, 120, 120], *[[160, 240, 240, 240]] * 3]
+        rows.write_text(json.dumps(TEXTS | {"p": ["42"] * 4, "together": sheets}))
+        command = [sys.executable, ROOT / "tools/selection/safeguards.py", rows]
+        output = subprocess.check_output(command, text=True)
+        whole, dead, silent, disputes = cells_of(output, "3, members_first, +0")
+        self.assertEqual(whole, 0)
+        self.assertEqual([cost > 0 for cost in (dead, silent, disputes)], [True] * 3)
+        self.assertEqual(cells_of(output, "4, members_first, +0"), [0] * 4)
+
     def test_runs_each_experiment(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         (folder / "texts").write_text(json.dumps(TEXTS))
