@@ -125,6 +125,9 @@ int main(int argc, char** argv) {
       "  64  invalid command line\n"
       "  78  invalid configuration file, roster or key\n");
   try {
+    if (const auto misread = decentd::help::FindMisreadWord(app, {argv + 1, argv + argc})) {
+      throw CLI::ValidationError(misread->error);
+    }
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return app.exit(error);  // --help, --version

@@ -98,15 +98,62 @@ bool RemoveDashes(std::string_view& word) {
   }
 }
 
-// The option of a long name, or the last one of short names such as "qm". Null if there is none.
-const CLI::Option* OptionNamed(const CLI::App& command, std::string_view name) {
-  const CLI::Option* option = command.get_option_no_throw(Concat("--", name));
-  if (option != nullptr) return option;
-  for (size_t i = 0; i < name.size(); ++i) {
-    option = command.get_option_no_throw(Concat("-", name.substr(i, 1)));
-    if (option == nullptr) break;
+// An option as one word of a command line names it.
+struct NamedOption {
+  const CLI::Option* option = nullptr;      // null if the word is no option of the command
+  std::optional<std::string_view> value{};  // within the word, as in --model=x and -mx
+};
+
+// Of short names such as -qm, the last one counts.
+NamedOption OptionInWord(const CLI::App& command, std::string_view word) {
+  if (word.starts_with("--")) {
+    const size_t equals = word.find('=');
+    const CLI::Option* option = command.get_option_no_throw(std::string(word.substr(0, equals)));
+    if (equals == std::string_view::npos) return {option};
+    return {option, word.substr(equals + 1)};
   }
-  return option;
+  NamedOption named;
+  for (size_t i = 1; word.starts_with('-') && i < word.size(); ++i) {
+    named.option = command.get_option_no_throw(Concat("-", word.substr(i, 1)));
+    if (named.option == nullptr) break;
+    const bool has_value = named.option->get_items_expected_min() > 0 && i + 1 < word.size();
+    if (has_value) return {named.option, word.substr(i + 1)};
+  }
+  return named;
+}
+
+// Empty unless the word is an option that begins with a dash.
+std::string ErrorOfDash(const CLI::App& command, std::string_view word) {
+  std::string_view rest = word;
+  if (!RemoveDashes(rest)) return "";
+  // A shell does not split a word at the no-break space of a web page.
+  const std::string_view name = rest.substr(0, std::min(rest.find('='), rest.find("\u00A0")));
+  for (const char* hyphens : {"--", "-"}) {
+    const NamedOption named = OptionInWord(command, Concat(hyphens, name));
+    if (named.option == nullptr || named.value) continue;
+    return Concat("'", OneLine(word, 64), "' begins with a dash instead of hyphens; type '",
+                  named.option->get_name(), "', or put '--' before a text");
+  }
+  return "";
+}
+
+// CLI11 drops the empty parts of a list, and then reads the next word.
+bool IsEmptyFor(const CLI::Option& option, std::string_view value) {
+  return value.find_first_not_of(option.get_delimiter()) == std::string_view::npos;
+}
+
+// Whether the word after an option cannot be its value.
+bool ReplacesValue(const CLI::App& command, const CLI::Option& option, std::string_view word) {
+  if (word.empty() || word.find_first_of(" \t\n") != std::string_view::npos) return false;
+  return word == "--" || IsEmptyFor(option, word) || OptionInWord(command, word).option != nullptr;
+}
+
+std::string ErrorOfMissingValue(const CLI::Option& option) {
+  const std::string name = "--" + option.get_single_name();  // also of a hidden option
+  if (option.get_items_expected_min() == 0) return Concat(name, " takes no value; remove the '='");
+  return Concat(name, " has no value; check for an empty variable. Write an empty value as ", name,
+                " \"\", and one that resembles an option as ", name,
+                "=-m. '-' and '-1' are ordinary values");
 }
 
 }  // namespace
@@ -174,29 +221,30 @@ std::string MistypedOption(const CLI::App& command) {
   return "";
 }
 
-std::optional<DashedOption> FindDashedOption(const CLI::App& program,
-                                             const std::vector<std::string>& words) {
+std::optional<MisreadWord> FindMisreadWord(const CLI::App& program,
+                                           const std::vector<std::string>& words) {
   const CLI::App* command = &program;
-  bool is_value = false;  // of the option before it
-  for (const std::string& word : words) {
-    if (std::exchange(is_value, false)) continue;
-    if (word == "--") break;
+  for (size_t i = 0; i < words.size() && words[i] != "--"; ++i) {
+    const std::string& word = words[i];
     const auto inner =
         command->get_subcommands([&](const CLI::App* one) { return one->get_name() == word; });
     if (!word.empty() && !inner.empty()) command = inner.front();
-    std::string_view rest = word;
-    const bool has_dash = RemoveDashes(rest);
-    if (rest.size() == word.size()) continue;
-    // A shell does not split a word at the no-break space of a web page.
-    const std::string_view name = rest.substr(0, std::min(rest.find('='), rest.find("\u00A0")));
-    const CLI::Option* option = OptionNamed(*command, name);
-    if (option == nullptr) continue;
-    if (has_dash) {
-      return DashedOption{
-          command, Concat("'", OneLine(word, 64), "' begins with a dash instead of ",
-                          "hyphens; type '", option->get_name(), "', or put '--' before a text")};
+    if (std::string error = ErrorOfDash(*command, word); !error.empty()) {
+      return MisreadWord{command, std::move(error)};
     }
-    is_value = name == rest && option->get_items_expected_min() > 0;
+    const auto [option, value] = OptionInWord(*command, word);
+    if (option == nullptr) continue;
+    if (value && IsEmptyFor(*option, *value)) {
+      return MisreadWord{command, ErrorOfMissingValue(*option)};
+    }
+    if (value || option->get_items_expected_min() == 0 || ++i == words.size()) continue;
+    if (ReplacesValue(*command, *option, words[i])) {
+      return MisreadWord{command, ErrorOfMissingValue(*option)};
+    }
+    // An unset variable must not choose all members. Released programs rely on this for --model.
+    if (words[i].empty() && !word.starts_with("--")) {
+      return MisreadWord{command, Concat("-", word.substr(word.size() - 1), ": the name is empty")};
+    }
   }
   return std::nullopt;
 }

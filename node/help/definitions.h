@@ -35,14 +35,14 @@ std::string MeantWord(const std::string& word, const std::vector<std::string>& c
 // Otherwise empty.
 std::string MistypedOption(const CLI::App& command);
 
-// An option in which an editor has replaced the hyphens by a dash. A command with free text would
-// read it as text.
-struct DashedOption {
+// A word that CLI11 would read against the user's intention: an option that an editor has turned
+// into text, or one that takes the place of a missing value, as after an empty shell variable.
+struct MisreadWord {
   const CLI::App* command;
   std::string error;
 };
 // The first one before "--". `words`: the arguments of the program, which are not yet parsed.
-std::optional<DashedOption> FindDashedOption(const CLI::App& program,
-                                             const std::vector<std::string>& words);
+std::optional<MisreadWord> FindMisreadWord(const CLI::App& program,
+                                           const std::vector<std::string>& words);
 
 }  // namespace decentd::help

@@ -48,7 +48,7 @@ constexpr std::pair<std::string_view, const char*> kDefaultCommands[] = {
     {"key", "show"},  {"completion", "bash"}, {"keys", "list"},
 };
 
-// In reverse order, as CLI11 expects them. REQUIRES: there is an argument.
+// REQUIRES: there is an argument.
 std::vector<std::string> WordsToParse(int argc, char** argv) {
   std::vector<std::string> words(argv + 1, argv + argc);
   if (words.front() == "help" &&
@@ -65,7 +65,6 @@ std::vector<std::string> WordsToParse(int argc, char** argv) {
     if (alone) words.insert(words.begin() + 1, command);
     if (words[1] == "list" || words[1] == "ls") words[1] = command;
   }
-  std::ranges::reverse(words);
   return words;
 }
 
@@ -104,20 +103,6 @@ void AddExamplesOfGroups(CLI::App& app) {
   }
 }
 
-// The library passes the next word to an option, even if the word is another option.
-void RejectOptionsAsNewFiles(CLI::App& command) {
-  const CLI::Validator is_path(
-      [](const std::string& path) {
-        return path.starts_with("--") ? "expected a path, found the option " + path : "";
-      },
-      "");
-  for (const char* name : {"--save", "--out", "--html", "--id-file", "--dir"}) {
-    if (CLI::Option* option = command.get_option_no_throw(name)) option->check(is_path);
-  }
-  for (CLI::App* inner : command.get_subcommands([](CLI::App*) { return true; }))
-    RejectOptionsAsNewFiles(*inner);
-}
-
 // The library ends a command at "--" unless an argument is still missing. This argument accepts no
 // word, so the words after "--" also join a question that has begun before it.
 void AllowTextAfterHyphens(CLI::App& ask) {
@@ -144,12 +129,6 @@ bool BeginsQuestion(const CLI::App& app, const std::vector<std::string_view>& wo
          (command == "review" && !IsStartedByGit() && !has("--dismiss") && !has("--undismiss") &&
           !has("--set-members")) ||
          (command == "check" && has("--answer-file")) || (command == "judge" && has("--id-file"));
-}
-
-// Other short flags can precede it in the same word, as in -qm.
-bool EndsWithModelFlag(std::string_view word) {
-  return word.starts_with('-') && word.ends_with('m') &&
-         word.find_first_not_of("cq", 1) == word.size() - 1;
 }
 
 // The innermost command on the command line. Usage errors refer to its help.
@@ -204,7 +183,6 @@ int RunCommandLine(int argc, char** argv, const char* version) {
   app.get_subcommand("setup-containers")->group("");  // hidden, because only containers run it
   AddExamplesOfGroups(app);
   AddOtherOldFlags(app, context);
-  RejectOptionsAsNewFiles(app);
   AllowTextAfterHyphens(*app.get_subcommand("ask"));
   app.footer(kFirstSteps);  // last, because commands inherit it when they are added
 
@@ -216,19 +194,13 @@ int RunCommandLine(int argc, char** argv, const char* version) {
     if (app.get_subcommands().empty()) return NoteUnreadQuestion();
     NoteBegunQuestion(*NamedCommand(app), nullptr);
   };
-  if (const auto dashed = help::FindDashedOption(app, {argv + 1, argv + argc})) {
+  const std::vector<std::string> to_parse = WordsToParse(argc, argv);
+  if (const auto misread = help::FindMisreadWord(app, to_parse)) {
     note_rejected();
-    return static_cast<int>(FailOfUsage(context, *dashed->command, dashed->error));
+    return static_cast<int>(FailOfUsage(context, *misread->command, misread->error));
   }
   try {
-    // An unset variable must not choose all members. Released programs rely on this for --model.
-    for (int i = 1; i + 1 < argc; ++i) {
-      if (EndsWithModelFlag(argv[i]) && *argv[i + 1] == '\0') {
-        note_rejected();
-        return static_cast<int>(context.Fail(ExitCode::kUsage, "-m: the name is empty"));
-      }
-    }
-    app.parse(WordsToParse(argc, argv));
+    app.parse(std::vector(to_parse.rbegin(), to_parse.rend()));  // CLI11 expects this order
   } catch (const CLI::ParseError& error) {
     note_rejected();
     std::string problem = UnknownCommand(app);
