@@ -44,6 +44,17 @@ TEST(Callers, WithoutKeysEverybodyOnThisMachineIsOneCaller) {
   }
 }
 
+TEST(Callers, ANodeWithoutKeysRejectsAnIssuedKeyInEachHeader) {
+  const Callers callers({}, {});
+  EXPECT_FALSE(callers.CallerOf(By("Bearer sk-decent-0123")));
+  HttpRequest both = By("Bearer placeholder");
+  both.path = "/v1/messages";
+  both.headers["x-api-key"] = "sk-ant-placeholder";
+  EXPECT_TRUE(callers.CallerOf(both));
+  both.headers["x-api-key"] = "sk-decent-0123";
+  EXPECT_FALSE(callers.CallerOf(both));
+}
+
 TEST(Callers, TheOperatorNeedsNoKey) {
   HttpRequest request = By("", "example.org");
   request.from_operator = true;

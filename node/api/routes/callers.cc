@@ -2,8 +2,10 @@
 
 #include <openssl/crypto.h>
 
+#include <algorithm>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
@@ -13,10 +15,19 @@
 namespace decentd {
 namespace {
 
-std::optional<std::string> BearerKey(const std::string& authorization) {
+// Of each key that `decentctl access add` creates.
+constexpr std::string_view kIssuedKeyPrefix = "sk-decent-";
+
+// Some agents send both headers, one of them with a placeholder.
+std::vector<std::string> KeysOf(const HttpRequest& request) {
+  std::vector<std::string> keys;
+  const auto header = request.headers.find(VendorOf(request).key_header);
+  if (header != request.headers.end() && !header->second.empty()) keys.push_back(header->second);
   const std::string scheme = "bearer ";
-  if (!absl::StartsWithIgnoreCase(authorization, scheme)) return std::nullopt;
-  return std::string(absl::StripAsciiWhitespace(authorization.substr(scheme.size())));
+  if (absl::StartsWithIgnoreCase(request.authorization, scheme)) {
+    keys.emplace_back(absl::StripAsciiWhitespace(request.authorization.substr(scheme.size())));
+  }
+  return keys;
 }
 
 PublicKey AsCaller(const Digest& digest) {
@@ -42,14 +53,14 @@ void Callers::Replace(ApiKeys api_keys, ClientLimits limits, bool needs_key) {
 }
 
 std::optional<PublicKey> Callers::CallerOf(const HttpRequest& request) const {
-  if (!needs_key_ || request.from_operator) return PublicKey{};
-  // Some agents send both headers, one of them with a placeholder.
-  const auto header = request.headers.find(VendorOf(request).key_header);
-  if (header != request.headers.end() && !header->second.empty()) {
-    if (const std::optional<PublicKey> caller = OwnerOf(header->second)) return caller;
+  if (request.from_operator) return PublicKey{};
+  const std::vector<std::string> keys = KeysOf(request);
+  const auto is_issued = [](const std::string& key) { return key.starts_with(kIssuedKeyPrefix); };
+  if (!needs_key_ && std::ranges::none_of(keys, is_issued)) return PublicKey{};
+  for (const std::string& key : keys) {
+    if (const std::optional<PublicKey> caller = OwnerOf(key)) return caller;
   }
-  const std::optional<std::string> key = BearerKey(request.authorization);
-  return key ? OwnerOf(*key) : std::nullopt;
+  return std::nullopt;
 }
 
 std::optional<PublicKey> Callers::OwnerOf(const std::string& key) const {

@@ -28,7 +28,7 @@ class Callers {
   void Replace(ApiKeys api_keys, ClientLimits limits, bool needs_key);
 
   // The client: the digest of its API key, or zeros if the request needs none. Nothing if the key is
-  // missing or wrong.
+  // missing or wrong. A node without keys rejects only issued ones, whose limits it cannot apply.
   std::optional<PublicKey> CallerOf(const HttpRequest& request) const;
   // Without API keys, requests must be for a loopback name. Otherwise a web page whose name resolves
   // to this machine could send requests (DNS rebinding).
@@ -38,6 +38,7 @@ class Callers {
     return ByForeignName(request) || !CallerOf(request);
   }
 
+  bool needs_key() const { return needs_key_; }
   ClientLimits LimitsOf(const PublicKey& caller) const;
 
   // Counts a request until the returned object is destroyed, which may be after this object. Null if

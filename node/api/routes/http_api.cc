@@ -66,12 +66,14 @@ HttpReply NoSuchUrl(const Router& router, const HttpRequest& request) {
   return ErrorFor(request, error);
 }
 
-HttpReply WrongKey(const HttpRequest& request) {
+HttpReply WrongKey(const Callers& callers, const HttpRequest& request) {
   const std::string header = VendorOf(request).key_header;
   ApiError error{.status = 401, .message = "wrong API key", .code = "invalid_api_key"};
   if (request.authorization.empty() && !request.headers.contains(header)) {
     error.message = absl::StrCat("missing API key; send '",
                                  header.empty() ? "Authorization: Bearer" : header + ":", " KEY'");
+  } else if (!callers.needs_key()) {
+    error.message += "; this node has no keys, so create a new one with 'decentctl access add'";
   }
   return ErrorFor(request, error);
 }
@@ -254,7 +256,7 @@ struct HttpApi::Impl {
                                   "if a proxy forwards requests, set http.api_keys",
                        .code = "host_not_allowed"});
     }
-    if (!caller) return WrongKey(request);
+    if (!caller) return WrongKey(callers, request);
     if (route == nullptr) {
       const std::string allowed = router.Allowed(request.path, request.from_operator);
       return allowed.empty() ? NoSuchUrl(router, request) : WrongMethod(request, allowed);
@@ -327,7 +329,7 @@ struct HttpApi::Impl {
   // Since the request began, its key can have been removed, narrowed or expired.
   std::optional<HttpReply> Revoked(Access needed, const PublicKey& client,
                                    const HttpRequest& request) const {
-    if (callers.CallerOf(request) != client) return WrongKey(request);
+    if (callers.CallerOf(request) != client) return WrongKey(callers, request);
     const std::optional<ApiError> error = WhyForbidden(access.limits->LimitsOf(client), needed);
     return error ? std::optional(ErrorFor(request, *error)) : std::nullopt;
   }
