@@ -81,14 +81,17 @@ class UnclearChoice(SharedCluster):
                 result = self.call_tool(name, {"question": "Why?"} | more | fields)["result"]
                 self.assertEqual((result["isError"], self.models.requests), (True, []), fields)
                 self.assertRegex(result["content"][0]["text"], "question.*model.*members")
-        result = self.call_tool("ask_council", {"question": "Why?", "members": []})["result"]
-        self.assertEqual((result["isError"], self.models.requests), (True, []))
         reply = self.call_tool("ask_council", {"question": "Why?"}, members=["alice"])
         self.assertEqual((reply["error"]["code"], self.models.requests), (-32602, []))
 
         of_n8n = {"sessionId": "1", "action": "sendMessage", "chatInput": "members"}
         reply = self.call_tool("ask_council", {"question": "Why?", "members": ["alice"]} | of_n8n)
         self.assertEqual(reply["result"]["structuredContent"]["ignored"], list(of_n8n))
+
+    def test_mcp_reads_an_empty_list_of_members_as_absent(self):
+        arguments = {"question": "Why?", "members": []}
+        self.assertFalse(self.call_tool("ask_council", arguments)["result"]["isError"])
+        self.assertGreater(len({node for node, _ in self.models.requests}), 1)
 
     def test_an_editors_dash_is_an_error(self):
         for words in [

@@ -76,9 +76,6 @@ std::string CheckArguments(const Json& schema, Json& arguments) {
   Json known = Json::object();
   for (const auto& [name, property] : schema["properties"].items()) {
     const Json value = arguments.is_object() ? arguments.value(name, Json()) : Json();
-    if (name == "members" && value == Json::array()) {
-      return "'members' must name at least one member; omit it to ask all";
-    }
     if (value.is_null() || value == Json::array()) continue;
     const Json item = property.value("items", Json::object()).value("type", Json());
     const auto is_wrong = [&](const Json& element) { return item != element.type_name(); };
