@@ -124,6 +124,14 @@ class TwoMembers(unittest.TestCase):
         self.home.run("ask", "-m", "gpt", "--help")
         self.assertEqual(self.reaches("ask", "-c", "More?"), ALL)
 
+    def test_an_unstored_follow_up_is_as_private_as_its_round(self):
+        for choice, reached in ([], ALL), (["-m", "gpt"], set()):
+            named = self.home.json("ask", "Named?", *choice)["round_id"]
+            self.home.run("ask", "Public?")
+            self.home.run("ask", "--continue-from", named, "--no-history", "Aside?")
+            expect = OK if reached else ERROR
+            self.assertEqual(self.reaches("ask", "-c", "More?", expect=expect), reached)
+
     def test_a_full_disk_makes_no_conversation_known(self):
         self.home.run("ask", "-m", "gpt", "Private?")
         subprocess.run(
@@ -178,6 +186,19 @@ class TwoCouncils(unittest.TestCase):
             home.run("ask", "-m", "alice", "Private?", *other)
             home.run("ask", "Public?", *flags, expect=USAGE if flags else OK)
             home.run("ask", "-c", "-m", "decent", "Why?", *other, expect=expect)
+
+
+class OldKeys(unittest.TestCase):
+    def test_a_new_council_rejects_the_limited_key_of_a_purged_one(self):
+        council = Council()
+        council.begin(self, "gpt", "llama")
+        key = council.home.json("access", "add", "agent", "--members", "gpt")["key"]
+        council.home.run("down", "--purge", "--yes")
+        url = council.home.up(*map(council.model, ("gpt", "llama")), "--no-test")["base_url"]
+        body = {"model": "decent", "messages": [MORE], "wait_for_all": True}
+        for sent, status, reached in (key, 401, set()), ("sk-placeholder", 200, ALL):
+            reply = get(f"{url}/chat/completions", sent, body)
+            self.assertEqual((reply[0], council.asked()), (status, reached))
 
 
 class Summaries(unittest.TestCase):

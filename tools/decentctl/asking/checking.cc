@@ -35,21 +35,24 @@ bool NamesCheckingMembers(const AskOptions& options) {
 
 // Asks a person. A script fails.
 ExitCode ObtainConsent(const Context& context, const AskOptions& options, const OnlineSetup& setup,
-                       const Query& check, const MemberList& further) {
+                       const EarlierConversation& checked, const Query& check,
+                       const MemberList& further) {
   const std::string models = PrintableLine(ListOfModels(further));
+  std::string text =
+      options.check_id ? "the conversation up to this answer" : "this whole conversation";
+  // No line above has the title.
+  if (options.quiet) text = Concat("all of \"", TitleOf(checked.messages()), "\"");
   const std::string notice =
-      Concat("A check sends ",
-             options.check_id ? "the conversation up to this answer" : "this whole conversation",
-             " also to ", models, ".");
+      Screen::Of(STDERR_FILENO)
+          .Indented(Concat("A check sends ", text, " also to ", models, "."), 0);
   const std::string price = EstimatedPrice(setup, check);
   const std::string question =
       Concat("Send it, for ", price.empty() ? "an unknown price" : price, "?");
-  if (UserConsents(context, options, Screen::Of(STDERR_FILENO).Indented(notice, 0) + question)) {
-    return ExitCode::kOk;
-  }
+  if (UserAddsMembers(context, options, checked, notice + question)) return ExitCode::kOk;
   return RejectCheck(context, ExitCode::kError,
                      Concat("you have not agreed to send this conversation to ", models,
-                            "; to send it there, add -m decent, or choose --members NAME,NAME"));
+                            "; to send it there, ", checked.is_typed ? "name its id, and " : "",
+                            "add -m decent, or choose --members NAME,NAME"));
 }
 
 // `amends`: the user has not confirmed that the conversation is the present one, so its record
@@ -58,7 +61,7 @@ bool SaveChecked(const Context& context, const LastConversation& last,
                  const EarlierConversation& checked, bool amends = false) {
   const std::string bytes = EncodeWithCheck(checked.answer_bytes, checked.check);
   const absl::Status saved =
-      amends ? last.Amend(bytes)
+      amends ? last.Amend(checked)
              : last.Note({.kind = QuestionEvent::Kind::kAnswered, .conversation = bytes});
   if (!saved.ok()) context.Warn("cannot store the check for --continue: " + MessageOf(saved));
   return saved.ok();
@@ -132,9 +135,9 @@ ExitCode ConfirmCheck(const Context& context, const AskOptions& options, const O
     context.err << Screen::Of(STDERR_FILENO).Entry("Checking ", answer + "\"");
   }
   // A person who has confirmed an older answer knows it too.
-  const bool is_known = standing.is_known || !standing.is_last;
+  const bool is_known = (standing.is_known && !checked.is_typed) || !standing.is_last;
   if (further.empty() || (is_known && NamesCheckingMembers(options))) return ExitCode::kOk;
-  return ObtainConsent(context, options, setup, check, further);
+  return ObtainConsent(context, options, setup, checked, check, further);
 }
 
 }  // namespace

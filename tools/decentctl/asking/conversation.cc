@@ -9,6 +9,7 @@
 #include "node/api/held_calls.h"
 #include "node/asking/council_models.h"
 #include "node/asking/policies/solo.h"
+#include "node/config/files.h"
 #include "node/help/definitions.h"
 #include "node/text/text.h"
 #include "tools/decentctl/asking/checking.h"
@@ -91,7 +92,10 @@ void NoteBegunQuestion(const CLI::App& command, const OnlineOptions* options) {
   if (!setup.ok() || !setup->config || !setup->roster) {
     return LastConversation::NoteForAllCouncils(begun);
   }
-  LastConversation(*setup).Note(begun).IgnoreError();
+  const LastConversation last(*setup);
+  // A review has no further event before its answer. Later questions need a place for their record.
+  if (command.get_name() == "review") MakeFolders(last.folder()).IgnoreError();
+  last.Note(begun).IgnoreError();
 }
 
 void NoteUnreadQuestion() {
@@ -116,7 +120,13 @@ std::variant<Answered, ExitCode> InquireInConversation(const Context& context, A
   };
   // Inquire reports a refusal of the gate. The record then keeps the words of the choice.
   if (prepared.request.Address(prepared.setup.trusted()).ok()) {
-    note(AddressedEvent(prepared.request, options.continues));
+    QuestionEvent addressed = AddressedEvent(prepared.request, options.continues);
+    note(addressed);
+    // The command line has not shown the members of the named round.
+    if (!options.remembers && !options.estimate && (options.continue_from || options.merge_from)) {
+      addressed.kind = QuestionEvent::Kind::kUnstored;
+      LastConversation(prepared.setup).Note(addressed).IgnoreError();
+    }
   }
   RoundId sent;
   options.on_round = [&, on_round = options.on_round](const RoundId& round) {

@@ -40,6 +40,9 @@ struct EarlierConversation {
   // The position of the last question in `text`, if the user has stopped it.
   std::optional<size_t> stopped{};
   LastQuestion last{};  // the default is right for a conversation that the user names by its id
+  // A person has typed a command without an id into a shell. No record shows which answer this
+  // person has seen last, so only a reply adds a member.
+  bool is_typed = false;
 
   const std::vector<ChatMessage>& messages() const { return text.messages(); }
   const Audience& receivers() const { return text.receivers().value(); }

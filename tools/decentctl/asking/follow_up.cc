@@ -58,19 +58,17 @@ absl::Status CheckSameCouncil(const OnlineSetup& setup, const EarlierConversatio
       "keeping this conversation's members needs a trusted roster; use --roster");
 }
 
-// Whether a person agrees. The query then has the consent. `notice`: a line before the question.
-bool ObtainsConsent(const Context& context, const AskOptions& options, const std::string& notice,
-                    NewQuery& query) {
-  const std::string question = Concat("\nAlso send all of \"", TitleOf(query.text()), "\" there?");
-  if (!UserConsents(context, options, notice + question)) return false;
-  query.Consent(Choice::All());
-  return true;
+// The question after a line that names further members.
+std::string QuestionOfConsent(const NewQuery& query) {
+  return Concat("\nAlso send all of \"", TitleOf(query.text()), "\" there?");
 }
 
 // For a follow-up with a choice. The choice is a consent only if the conversation is known.
 ExitCode ConsentByChoice(const Context& context, const AskOptions& options,
                          const OnlineSetup& setup, EarlierConversation& earlier, NewQuery& query) {
-  if (earlier.last.stored.is_known || (!setup.roster && CheckSameCouncil(setup, earlier).ok())) {
+  // An estimate sends no text.
+  const bool is_known = earlier.last.stored.is_known && (!earlier.is_typed || options.estimate);
+  if (is_known || (!setup.roster && CheckSameCouncil(setup, earlier).ok())) {
     query.Consent(query.choice());
     return ExitCode::kOk;
   }
@@ -79,20 +77,24 @@ ExitCode ConsentByChoice(const Context& context, const AskOptions& options,
                                   : "all members";
   if (further.empty()) return ExitCode::kOk;
   const std::string notice =
-      Concat("The latest conversation may not be the one that you mean.\nIt has not gone to ",
-             further, ".");
-  if (ObtainsConsent(context, options, notice, query)) {
+      Concat(earlier.last.stored.is_known
+                 ? "This conversation"
+                 : "The latest conversation may not be the one that you mean.\nIt",
+             " has not gone to ", further, ".");
+  if (UserAddsMembers(context, options, earlier, notice + QuestionOfConsent(query))) {
+    query.Consent(Choice::All());
     earlier.last.is_unanswered = false;  // the person has confirmed the conversation
     return ExitCode::kOk;
   }
-  return context.Fail(
-      ExitCode::kError,
-      Concat(
-          "the latest conversation may precede your last question, or come from another terminal. "
-          "It has not gone to ",
-          further,
-          "\n  No question was asked. Name the conversation with --continue-from ID; 'ask "
-          "--id-file FILE' writes the id."));
+  const std::string cause =
+      earlier.is_typed
+          ? Concat("you have not agreed to send \"", TitleOf(query.text()), "\" to ")
+          : "the latest conversation may precede your last question, or come from another "
+            "terminal. It has not gone to ";
+  return context.Fail(ExitCode::kError,
+                      Concat(cause, further,
+                             "\n  No question was asked. Name the conversation with "
+                             "--continue-from ID; 'ask --id-file FILE' writes the id."));
 }
 
 // For a follow-up without a choice.
@@ -106,8 +108,10 @@ absl::Status KeepReceivers(const Context& context, const AskOptions& options,
   }
   const std::string further = PrintableLine(ListOfModels(query.WithoutConsent(*setup.roster)));
   // A user who has chosen members, or has declined once, wants no further ones.
-  const bool has_news = !query.receivers()->chosen && !further.empty() &&
-                        !ObtainsConsent(context, options, "New in the council: " + further, query);
+  const bool is_new = !query.receivers()->chosen && !further.empty();
+  const std::string question = Concat("New in the council: ", further, QuestionOfConsent(query));
+  const bool has_news = is_new && !UserConsents(context, options, question);
+  if (is_new && !has_news) query.Consent(Choice::All());
   absl::Status status = query.Address(&*setup.roster);
   // A change of the roles can leave only workers, or only evaluators.
   const std::optional<Phase> empty = EmptyPanelOf(*setup.roster, query);
@@ -247,6 +251,13 @@ bool UserConsents(const Context& context, const AskOptions& options, const std::
   return ReplyOfUser(context, options, question).value_or(false);
 }
 
+bool UserAddsMembers(const Context& context, const AskOptions& options,
+                     const EarlierConversation& earlier, const std::string& question) {
+  if (!earlier.is_typed || options.estimate) return UserConsents(context, options, question);
+  // A job in the background would stop at the question.
+  return tcgetpgrp(STDERR_FILENO) == getpgrp() && context.Confirms(question).value_or(false);
+}
+
 ExitCode ConfirmOlderAnswer(const Context& context, const AskOptions& options,
                             const std::string& title) {
   const std::string notice =
@@ -326,7 +337,7 @@ void RememberReview(const Context& context, const AskOptions& options,
   const LastConversation last(*setup);
   const absl::Status saved = last.Note({.kind = QuestionEvent::Kind::kAnswered,
                                         .conversation = EncodeConversation(messages, audience)});
-  if (saved.ok() || !last.Exists()) return;
+  if (saved.ok() || absl::IsAborted(saved) || !last.Exists()) return;
   context.Warn(Concat("--continue will not know this review: ", MessageOf(saved)));
 }
 

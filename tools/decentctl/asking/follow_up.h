@@ -26,6 +26,10 @@ std::string TitleOf(const std::vector<ChatMessage>& messages);
 bool IsRunByPerson(const AskOptions& options);
 // False without a question if a script or a job in the background runs the command.
 bool UserConsents(const Context& context, const AskOptions& options, const std::string& question);
+// The same for further members of this conversation. After a typed command, a pipe or --quiet does
+// not prevent the question.
+bool UserAddsMembers(const Context& context, const AskOptions& options,
+                     const EarlierConversation& earlier, const std::string& question);
 // Call it if the last question has no answer. The user may mean this missing answer, so a terminal
 // asks before an older one costs money. A script's follow-up gets a warning. A script's check
 // fails, because its consent is meant for another text. `title`: of the older conversation.

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "absl/time/clock.h"
 #include "crypto/keyfile.h"
 #include "node/config/files.h"
 #include "node/core/limits.h"
@@ -33,16 +35,23 @@ constexpr char kUnansweredMark[] = ".bundle.unanswered", kChoiceMark[] = ".bundl
                kUnsentMark[] = ".bundle.unsent", kTerminalMark[] = ".bundle.terminal";
 constexpr const char* kOldMarks[] = {kUnansweredMark, kChoiceMark, kUnsentMark, kTerminalMark};
 constexpr std::chrono::days kLifeOfForeignTerminal{30};
+constexpr char kLateAnswer[] = "a later question has replaced its conversation";
 
-std::vector<std::string> PlacesOfCommand() {
-  const std::string terminal = TerminalId();
-  if (terminal.empty()) return {kLatestPlace};
-  return {Concat(kTerminalPlace, terminal), kLatestPlace};
+uint64_t NowInNanoseconds() { return static_cast<uint64_t>(absl::GetCurrentTimeNanos()); }
+
+// A process asks one question.
+QuestionOrigin& OwnOrigin() {
+  static QuestionOrigin origin{NowInNanoseconds()};
+  return origin;
 }
 
-// Unlike TerminalId, it stays the same if a program such as make starts a shell for each command.
+LastQuestion AfterOwnEvent(const LastQuestion& last, const QuestionEvent& event) {
+  return AfterEvent(last, event, OwnOrigin());
+}
+
+// Unlike a seat, it stays the same if a program such as make starts a shell for each command.
 std::string AskerOfCommand() {
-  static const std::string asker = TerminalId().empty() ? "" : Concat(getsid(0));
+  static const std::string asker = SeatsOfCommand().empty() ? "" : Concat(getsid(0));
   return asker;
 }
 
@@ -87,7 +96,13 @@ LastQuestion ReadQuestion(const std::string& stem) {
     return QuestionOfOldMarks(stem);
   }
   const std::string bytes = ReadFileBytes(stem + kQuestionEnding, 1 << 20).value_or("");
-  return DecodeLastQuestion(bytes, AskerOfCommand());
+  LastQuestion last = DecodeLastQuestion(bytes, AskerOfCommand());
+  // A full disk or an older program has left a record without times.
+  if (struct stat file{}; last.begun == 0 && stat((stem + kQuestionEnding).c_str(), &file) == 0) {
+    last.begun = static_cast<uint64_t>(absl::ToUnixNanos(absl::TimeFromTimespec(file.st_mtim)));
+  }
+  if (last.begun > NowInNanoseconds()) last.begun = last.asked = 0;  // the clock was set back
+  return last;
 }
 
 // On a full disk, the record is written in place. If that fails too, it is empty or cut, and so
@@ -136,10 +151,10 @@ fs::path OldConversation(const fs::path& all, const PublicKey& client, const Onl
 
 }  // namespace
 
-LastConversation::LastConversation(fs::path folder)
-    : folder_(std::move(folder)), places_(PlacesOfCommand()) {}
+LastConversation::LastConversation(fs::path folder) : folder_(std::move(folder)) { FindPlaces(); }
 
-LastConversation::LastConversation(const OnlineSetup& setup) : LastConversation(fs::path()) {
+LastConversation::LastConversation(const OnlineSetup& setup) {
+  OwnOrigin();  // a check notes no beginning
   const fs::path state = UserStateFolder();
   if (state.empty() || !setup.config) return;
   const PublicKey client = ReadKeyFileInfo(setup.config->key).value_or(KeyFileInfo{}).public_key;
@@ -151,6 +166,7 @@ LastConversation::LastConversation(const OnlineSetup& setup) : LastConversation(
     for (const auto& node : setup.clients) Append(way, " ", node->url());
   }
   folder_ = state / "conversations" / NameOfCouncil(client, way);
+  FindPlaces();
   if (Exists()) return;
   const std::string old =
       setup.roster ? OldConversation(folder_.parent_path(), client, setup) : folder_;
@@ -159,6 +175,16 @@ LastConversation::LastConversation(const OnlineSetup& setup) : LastConversation(
        {kUnsentMark, kUnansweredMark, kChoiceMark, kQuestionEnding, kConversationEnding}) {
     if (!up::Exists(old + ending) || !MakeFolders(folder_).ok()) continue;
     fs::rename(old + ending, StemOf(kLatestPlace) + ending, ignored);
+  }
+}
+
+// A process that has asked a question through a command of its own is a script.
+void LastConversation::FindPlaces() {
+  places_ = {kLatestPlace};
+  for (const Seat& seat : SeatsOfCommand()) {
+    places_ = {Concat(kTerminalPlace, seat.id), kLatestPlace};
+    is_typed_ = seat.is_interactive;
+    if (up::Exists(StemOf(places_.front()) + kQuestionEnding)) return;
   }
 }
 
@@ -203,6 +229,8 @@ LastQuestion LastConversation::Question() const {
   latest.stored &= own.stored;
   latest.of_round &= own.stored;
   if (!own.choice.empty()) latest.choice = own.choice;
+  latest.begun = own.begun;
+  latest.asked = own.asked;
   own.stored = latest.stored;
   return own.is_unanswered ? own : latest;
 }
@@ -230,39 +258,49 @@ absl::StatusOr<EarlierConversation> LastConversation::Load() const {
                                       " is damaged; ask without --continue to begin a new one"));
   }
   conversation->last = Question();
+  conversation->is_typed = is_typed_;
   return *std::move(conversation);
 }
 
 absl::Status LastConversation::Note(const QuestionEvent& event) const {
   if (folder_.empty()) return absl::NotFoundError("found no home folder");
   FolderOfLastNote() = folder_;
+  using enum QuestionEvent::Kind;
+  // In a pipeline, the command that reads the other's answer asks the later question.
+  if (event.kind == kAddressed) OwnOrigin() = {NowInNanoseconds(), event.choice};
+  if (event.kind == kBegun) OwnOrigin().choice = event.choice;
   // Such an event only concerns earlier conversations.
-  const bool is_plain_start = event.kind == QuestionEvent::Kind::kBegun && event.choice.empty();
+  const bool is_plain_start = event.kind == kBegun && event.choice.empty();
   if (is_plain_start && !up::Exists(folder_)) return absl::OkStatus();
   if (absl::Status made = MakeFolders(folder_); !made.ok()) return made;
   const ConversationsLock lock(folder_);
   if (!event.conversation.empty()) return Store(event);
   for (const std::string& place : places_) {
-    WriteQuestion(StemOf(place), AfterEvent(ReadQuestion(StemOf(place)), event));
+    WriteQuestion(StemOf(place), AfterOwnEvent(ReadQuestion(StemOf(place)), event));
   }
   return absl::OkStatus();
 }
 
 // A crash between the two files must not make an older or a foreign conversation a known one.
 absl::Status LastConversation::Store(const QuestionEvent& event) const {
-  const LastQuestion after = AfterEvent(Question(), event);
+  const LastQuestion own = Question();
   const bool is_stopped = event.kind == QuestionEvent::Kind::kStopped;
   for (const std::string& place : places_) {
     const std::string stem = StemOf(place);
     const LastQuestion before = ReadQuestion(stem);
-    if (!before.round) WriteQuestion(stem, AfterEvent(before, {QuestionEvent::Kind::kBegun}));
+    const LastQuestion after = AfterOwnEvent(OwnOrigin().time < before.begun ? before : own, event);
+    if (IsLate(before, event, OwnOrigin())) {
+      WriteQuestion(stem, after);
+      continue;
+    }
+    if (!before.round) WriteQuestion(stem, AfterOwnEvent(before, {QuestionEvent::Kind::kBegun}));
     const std::string file = stem + (is_stopped ? kStoppedEnding : kConversationEnding);
     if (absl::Status saved = ReplaceFile(file, event.conversation, 0600); !saved.ok()) return saved;
     if (!is_stopped) unlink((stem + kStoppedEnding).c_str());
     WriteQuestion(stem, after);
   }
   ForgetClosedTerminals();
-  return absl::OkStatus();
+  return IsLate(own, event, OwnOrigin()) ? absl::AbortedError(kLateAnswer) : absl::OkStatus();
 }
 
 void LastConversation::NoteForAllCouncils(const QuestionEvent& event) {
@@ -274,7 +312,7 @@ void LastConversation::NoteForAllCouncils(const QuestionEvent& event) {
     const fs::path& council = entry.path();
     if (council.extension() == kConversationEnding) {  // as for OldConversation
       const std::string stem = council.parent_path() / council.stem();
-      WriteQuestion(stem, AfterEvent(ReadQuestion(stem), event));
+      WriteQuestion(stem, AfterOwnEvent(ReadQuestion(stem), event));
     } else if (council != noted && fs::is_directory(council, ignored)) {
       LastConversation(council).Note(event).IgnoreError();
     }
@@ -293,13 +331,17 @@ absl::Status LastConversation::ForgetStopped(bool keeps_own) const {
     if (error) return absl::InternalError(Concat("cannot remove ", file, ": ", error.message()));
     // The conversation before it can be another one. The record's round would bring the turns back.
     const std::string stem = file.substr(0, file.rfind(kStoppedEnding));
-    const LastQuestion older = AfterEvent(ReadQuestion(stem), {QuestionEvent::Kind::kBegun});
-    WriteQuestion(stem, AfterEvent(older, {QuestionEvent::Kind::kFailed}));
+    const LastQuestion older = AfterOwnEvent(ReadQuestion(stem), {QuestionEvent::Kind::kBegun});
+    WriteQuestion(stem, AfterOwnEvent(older, {QuestionEvent::Kind::kFailed}));
   }
   return absl::OkStatus();
 }
 
-absl::Status LastConversation::Amend(const std::string& bytes) const {
+absl::Status LastConversation::Amend(const EarlierConversation& checked) const {
+  const absl::StatusOr<EarlierConversation> present = Load();
+  if (!present.ok()) return present.status();
+  if (present->answer_bytes != checked.answer_bytes) return absl::AbortedError(kLateAnswer);
+  const std::string bytes = EncodeWithCheck(checked.answer_bytes, checked.check);
   absl::Status status;
   for (const std::string& file : CopiesOfConversation()) {
     status.Update(ReplaceFile(file, bytes, 0600));

@@ -14,7 +14,7 @@
 
 namespace decentd {
 
-// Several processes can use the same conversation. The last answer replaces the others.
+// Several processes can use the same conversation. It ends with the answer to the last question.
 class LastConversation {
  public:
   // The client's key and the way from it to the roster identify a council. They outlive its
@@ -30,8 +30,8 @@ class LastConversation {
   bool Exists() const;
 
   // The one function that turns a question's events into files. Each write is atomic, and only the
-  // user can read the files. An error means that the event's conversation is not stored. After a
-  // stop, the conversation before it stays until the next answer.
+  // user can read the files. An error means that the event's conversation is not stored, and
+  // ABORTED that it is late. After a stop, the conversation before it stays until the next answer.
   absl::Status Note(const QuestionEvent& event) const;
   // For a command whose council is unknown. Leaves out a council that this process has noted.
   static void NoteForAllCouncils(const QuestionEvent& event);
@@ -39,12 +39,14 @@ class LastConversation {
   // Returns to the conversation before all stopped questions. NOT_FOUND if the last one is none.
   // `keeps_own`: only other places lose their copy, because the next question replaces this one.
   absl::Status ForgetStopped(bool keeps_own = false) const;
-  // Replaces the bytes that Load reads, and keeps the record of the last question.
-  absl::Status Amend(const std::string& bytes) const;
+  // Replaces the checks of the conversation that Load reads, and keeps the record of the last
+  // question. ABORTED if that is another conversation by now.
+  absl::Status Amend(const EarlierConversation& checked) const;
 
  private:
   explicit LastConversation(std::filesystem::path folder);
 
+  void FindPlaces();
   // The path of a place's files, without their endings.
   std::string StemOf(const std::string& place) const;
   std::string ConversationFile() const;
@@ -55,6 +57,7 @@ class LastConversation {
 
   std::filesystem::path folder_;
   std::vector<std::string> places_;  // the terminal's comes first
+  bool is_typed_ = false;            // as in EarlierConversation
 };
 
 }  // namespace decentd

@@ -1,6 +1,6 @@
 #include "tools/decentctl/asking/last_question.h"
 
-#include <utility>
+#include <algorithm>
 
 #include "node/asking/council_models.h"
 #include "node/core/bytes.h"
@@ -9,19 +9,26 @@
 namespace decentd {
 namespace {
 
-constexpr std::string_view kLastQuestionStart = "decentd last question 1\n";
+constexpr std::string_view kLastQuestionStart = "decentd last question 2\n";
+constexpr std::string_view kStartWithoutTimes = "decentd last question 1\n";  // release 0.11
 constexpr AnswerStanding kOlderAnswer{.is_known = false, .is_last = false};
 
-// Another question can have begun while the round was open.
-LastQuestion AfterAnswer(LastQuestion last, const std::optional<RoundId>& round) {
-  if (!round) return {};
-  if (round != last.round) {
-    last.stored = kOlderAnswer;
-    if (last.choice.empty()) last.choice = last.answered_choice;
-    return last;
+// For an event that stores a conversation. Another question can have begun in the meantime.
+LastQuestion AfterStoring(const LastQuestion& last, const std::optional<RoundId>& round,
+                          uint64_t time) {
+  LastQuestion after{.begun = std::max(last.begun, time), .asked = round ? last.asked : time};
+  const bool is_overtaken = round ? round != last.round : time < last.begun;
+  if (is_overtaken) {
+    after.stored = kOlderAnswer;
+  } else if (round) {
+    after.stored = last.of_round;
   }
-  if (last.of_round.is_last) return {.stored = last.of_round, .answered_choice = last.choice};
-  return {.stored = last.of_round, .choice = last.choice};
+  if (after.stored.is_last) {
+    after.answered_choice = last.choice;
+  } else {
+    after.choice = last.choice;
+  }
+  return after;
 }
 
 }  // namespace
@@ -32,18 +39,39 @@ QuestionEvent AddressedEvent(const Query& query, bool follows) {
           names.empty() ? "" : Concat(kModelName, ":", names)};
 }
 
-LastQuestion AfterEvent(LastQuestion last, const QuestionEvent& event) {
+bool IsLate(const LastQuestion& last, const QuestionEvent& event, const QuestionOrigin& origin) {
   using enum QuestionEvent::Kind;
+  return origin.time < last.asked && event.kind != kBegun && event.kind != kAddressed;
+}
+
+LastQuestion AfterEvent(LastQuestion last, const QuestionEvent& event,
+                        const QuestionOrigin& origin) {
+  using enum QuestionEvent::Kind;
+  if (IsLate(last, event, origin)) {
+    // The next command can mean the late answer. So it gains no member by a choice, and the
+    // follow-up of a private question does not reach the whole council.
+    last.stored.is_known = false;
+    if (last.choice.empty() && last.answered_choice.empty()) last.choice = origin.choice;
+    return last;
+  }
   const AnswerStanding overtaken{.is_known = event.follows, .is_last = false};
   switch (event.kind) {
     case kBegun:
       last.stored &= overtaken;
       last.of_round &= overtaken;
       if (!event.choice.empty()) last.choice = event.choice;
+      last.begun = std::max(last.begun, origin.time);
       return last;
     case kAddressed:
       last.stored &= overtaken;
-      return {last.stored, last.is_unanswered || !event.follows, std::nullopt, {}, event.choice};
+      return {.stored = last.stored,
+              .is_unanswered = last.is_unanswered || !event.follows,
+              .choice = event.choice,
+              .begun = origin.time,
+              .asked = origin.time};
+    case kUnstored:
+      if (origin.time >= last.begun) last.choice = event.choice;
+      return last;
     case kSent:
     case kFailed:
       last.stored.is_last = false;
@@ -51,9 +79,8 @@ LastQuestion AfterEvent(LastQuestion last, const QuestionEvent& event) {
       last.round = event.round;
       return last;
     case kAnswered:
-      return AfterAnswer(std::move(last), event.round);
     case kStopped:
-      return {};
+      return AfterStoring(last, event.round, origin.time);
   }
   return last;
 }
@@ -72,12 +99,15 @@ std::string EncodeLastQuestion(const LastQuestion& last, std::string_view asker)
     out.U64(choice.size());
     out.Raw(choice);
   }
+  out.U64(last.begun);
+  out.U64(last.asked);
   return out.bytes();
 }
 
 LastQuestion DecodeLastQuestion(std::string_view bytes, std::string_view asker) {
   ByteReader in(bytes);
-  const bool is_record = in.Raw(kLastQuestionStart.size()) == kLastQuestionStart;
+  const bool is_old = bytes.starts_with(kStartWithoutTimes);
+  const bool is_record = in.Raw(kLastQuestionStart.size()) == kLastQuestionStart || is_old;
   const bool is_own = in.String() == asker;
   LastQuestion last;
   for (AnswerStanding* standing : {&last.stored, &last.of_round}) {
@@ -88,6 +118,10 @@ LastQuestion DecodeLastQuestion(std::string_view bytes, std::string_view asker) 
   if (const std::optional<Digest> round = Digest::FromHex(in.String())) last.round = {*round};
   last.choice = in.Raw(in.U64());
   last.answered_choice = in.Raw(in.U64());
+  if (!is_old) {
+    last.begun = in.U64();
+    last.asked = in.U64();
+  }
   if (is_record && in.ok() && in.AtEnd()) return last;
   return {kOlderAnswer, /*is_unanswered=*/true, std::nullopt, kOlderAnswer, kUnknownChoice};
 }

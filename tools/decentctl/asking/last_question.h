@@ -35,8 +35,16 @@ struct LastQuestion {
   // The members of the last question without a stored answer, as --model reads them. Empty for the
   // whole council. A follow-up can be as private as that question.
   std::string choice{};
-  // The same for the answered last question. It counts if an earlier one's answer arrives later.
-  std::string answered_choice{};
+  std::string answered_choice{};  // the same for the answered last question
+  // As QuestionOrigin::time: of the last question that has begun, and of the last one that has a
+  // claim to the stored conversation. Zero in the records of release 0.11.
+  uint64_t begun = 0, asked = 0;
+};
+
+// The question that a process asks. Commands can overlap, so each event comes with its origin.
+struct QuestionOrigin {
+  uint64_t time = 0;     // in nanoseconds: the command's start, and later its event kAddressed
+  std::string choice{};  // as in LastQuestion
 };
 
 // One step of a question. Each question begins, and can end after any step.
@@ -44,6 +52,7 @@ struct QuestionEvent {
   enum class Kind : uint8_t {
     kBegun,      // before anything can fail
     kAddressed,  // its members are certain, and its answer will be stored
+    kUnstored,   // its members are certain, but its answer will not be stored
     kSent,
     kFailed,  // its round will have no answer
     kAnswered,
@@ -59,7 +68,10 @@ struct QuestionEvent {
 
 QuestionEvent AddressedEvent(const Query& query, bool follows);
 
-LastQuestion AfterEvent(LastQuestion last, const QuestionEvent& event);
+// Whether a later question has a claim to the stored conversation. The event must not replace it.
+bool IsLate(const LastQuestion& last, const QuestionEvent& event, const QuestionOrigin& origin);
+LastQuestion AfterEvent(LastQuestion last, const QuestionEvent& event,
+                        const QuestionOrigin& origin);
 
 // `asker`: the session of the command's terminal, or empty. Another asker's answers are unknown.
 // An empty or damaged record, as after a full disk, allows the least.

@@ -5,9 +5,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
+#include <cstdint>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
+#include <utility>
 #include <vector>
 
 #include "crypto/digest.h"
@@ -27,6 +30,7 @@ std::string ReadFromProc(const std::string& name) {
 struct ProcessFacts {
   std::string pid{}, parent{}, terminal{}, start{};
   std::string command{};  // each argument ends with a zero byte
+  std::string group{}, ignored_signals{}, caught_signals{};
 };
 
 ProcessFacts FactsOfProcess(std::string_view pid) {
@@ -34,23 +38,44 @@ ProcessFacts FactsOfProcess(std::string_view pid) {
   // The second field is the program's name, which can contain spaces.
   const auto fields = Split(std::string_view(stat).substr(stat.rfind(')') + 1), ' ');
   const auto field = [&](size_t number) { return std::string(fields[number - 2]); };
-  if (fields.size() <= 20) return {};
-  return {std::string(pid), field(4), field(7), field(22), ReadFromProc(Concat(pid, "/cmdline"))};
+  if (fields.size() <= 32) return {};
+  return {.pid = stat.substr(0, stat.find(' ')),
+          .parent = field(4),
+          .terminal = field(7),
+          .start = field(22),
+          .command = ReadFromProc(Concat(pid, "/cmdline")),
+          .group = field(5),
+          .ignored_signals = field(33),
+          .caught_signals = field(34)};
 }
 
-// Passes over subshells, and over programs such as `timeout` and `uvx`, whose arguments end as
-// ours.
-ProcessFacts ShellOf(const ProcessFacts& self) {
+bool HasSignal(const std::string& set, unsigned number) {
+  uint64_t bits = 0;
+  return ParseNumber(set, bits) && ((bits >> (number - 1)) & 1U) != 0;
+}
+
+// POSIX makes an interactive shell survive these signals. A script can inherit that in a command
+// substitution, but it then leads no process group.
+bool IsInteractiveShell(const ProcessFacts& shell) {
+  return shell.terminal != "0" && shell.group == shell.pid &&
+         HasSignal(shell.ignored_signals, SIGQUIT) && HasSignal(shell.ignored_signals, SIGTTOU) &&
+         (HasSignal(shell.ignored_signals, SIGTERM) || HasSignal(shell.caught_signals, SIGTERM));
+}
+
+// From the command up to its shell. Passes over subshells, and over programs such as `timeout` and
+// `uvx`, whose arguments end as ours.
+std::vector<ProcessFacts> ProcessesUpToShell(const ProcessFacts& self) {
   const size_t last_argument = self.command.rfind('\0', self.command.size() - 2);
-  ProcessFacts shell = FactsOfProcess(self.parent);
+  std::vector<ProcessFacts> chain = {self, FactsOfProcess(self.parent)};
   while (last_argument != std::string::npos) {
-    const ProcessFacts above = FactsOfProcess(shell.parent);
+    const ProcessFacts& shell = chain.back();
+    ProcessFacts above = FactsOfProcess(shell.parent);
     if (above.pid.empty() || above.terminal != shell.terminal) break;
     const bool wraps = shell.command.ends_with(self.command.substr(last_argument));
     if (!wraps && above.command != shell.command) break;
-    shell = above;
+    chain.push_back(std::move(above));
   }
-  return shell;
+  return chain;
 }
 
 // Within it, an id and a start time identify a process.
@@ -97,15 +122,8 @@ ProcessFacts TypedCommandOf(const ProcessFacts& self) {
   return above.empty() || !std::ranges::all_of(above, RunsAlias) ? self : above.back();
 }
 
-}  // namespace
-
-bool IsStartedByGit() {
-  return !std::ranges::all_of(GitProcessesAbove(FactsOfProcess("self")), RunsAlias);
-}
-
-std::string TerminalId() {
-  const ProcessFacts self = FactsOfProcess("self");
-  const ProcessFacts shell = ShellOf(TypedCommandOf(self));
+// Empty without a terminal.
+std::string IdOfTerminal(const ProcessFacts& self, const ProcessFacts& shell) {
   if (shell.pid.empty()) return "";
   std::string id = Concat(SpaceOfProcesses(), "-", shell.pid, "-", shell.start);
   // A program such as an editor can open several terminals itself. Their numbers are used again.
@@ -116,6 +134,22 @@ std::string TerminalId() {
     return Concat(id, "-", device.st_rdev, "-", device.st_ctim.tv_sec, device.st_ctim.tv_nsec);
   }
   return shell.terminal == self.terminal && self.terminal != "0" ? id : "";
+}
+
+}  // namespace
+
+bool IsStartedByGit() {
+  return !std::ranges::all_of(GitProcessesAbove(FactsOfProcess("self")), RunsAlias);
+}
+
+std::vector<Seat> SeatsOfCommand() {
+  const ProcessFacts self = FactsOfProcess("self");
+  std::vector<Seat> seats;
+  for (const ProcessFacts& one : ProcessesUpToShell(TypedCommandOf(self))) {
+    seats.push_back({IdOfTerminal(self, one), IsInteractiveShell(one)});
+    if (seats.back().id.empty()) return {};
+  }
+  return seats;
 }
 
 TerminalState StateOfTerminal(std::string_view id) {

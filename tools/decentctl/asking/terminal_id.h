@@ -4,11 +4,19 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace decentd {
 
-// Digits, letters and hyphens. Empty without a terminal.
-std::string TerminalId();
+// A process that can have started the command's conversation.
+struct Seat {
+  std::string id;               // digits, letters and hyphens
+  bool is_interactive = false;  // a shell into which a person types commands
+};
+// The last one is the command's shell. The others look like parts of the command, but they can be
+// a script: one that has replaced itself by the command, or that passes its last argument on.
+// Empty without a terminal.
+std::vector<Seat> SeatsOfCommand();
 
 // Whether this process descends from a built-in command of git, as the commands of a hook do. An
 // alias is a command that the user has typed.

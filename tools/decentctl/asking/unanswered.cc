@@ -65,7 +65,7 @@ void Remember(const Context& context, const LastConversation& last, const Inquir
                  .conversation = EncodeWithCheck(result.proof->bytes,
                                                  {ConsentThatLasts(last, result.proof->query)})});
   // Without an earlier conversation, --continue reports the problem itself.
-  if (saved.ok() || !last.Exists()) return;
+  if (saved.ok() || absl::IsAborted(saved) || !last.Exists()) return;
   context.Warn(Concat("--continue will not know this answer: ", MessageOf(saved)));
 }
 

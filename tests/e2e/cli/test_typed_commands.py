@@ -1,0 +1,163 @@
+"""After a typed command, only a reply or an id adds a member. Commands can also overlap."""
+
+import json
+import pathlib
+import re
+import subprocess
+import types
+import unittest
+
+from exit_statuses import ERROR, OK
+from fake_model import ANSWER
+from finders import Finders
+from terminal import Terminal
+from up_home import Home
+
+PRIVATE, OTHER = 0, 1
+BASH = "bash", "--norc", "--noediting"
+SHELLS = BASH, ("zsh", "-f", "+o", "zle"), ("dash",)
+ASK = "decentctl ask -q -m gpt Secret"
+CHECK, WIDEN = "decentctl check -m decent", "decentctl ask -c -m decent Why"
+
+
+class Shell(Terminal):
+    def enter(self, line, reply="n"):
+        """Returns the status, and the screen up to the question, or None without a question."""
+        self._output, question = b"", None
+        self.type(f'{line}; echo "<$?>"\n')
+        while not (status := re.search(rb"<(\d+)>", self._output)):
+            if question is None and b"[y/N]" in self._output:
+                question = self._output.decode().partition("\n")[2]
+                self.type(reply + "\n")
+            assert self._read(), self._output
+        return int(status[1]), question
+
+
+class TwoMembers(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        owner = types.SimpleNamespace(
+            addCleanup=cls.addClassCleanup, enterContext=cls.enterClassContext
+        )
+        cls.home = Home(owner, models=Finders)
+        cls.private, cls.other, _ = cls.home.servers
+        models = f"gpt@{cls.private.url_of(PRIVATE)}", f"llama@{cls.other.url_of(OTHER)}"
+        cls.home.up(*models, "--no-test")
+        programs = pathlib.Path(cls.home.decentctl).parent
+        cls.variables = cls.home.variables | {"PATH": f"{programs}:{cls.home.variables['PATH']}"}
+
+    def setUp(self):
+        for server in self.private, self.other:
+            server.reset()
+            server.findings = lambda *_: []
+
+    def shell(self, command=BASH):
+        return self.enterContext(Shell(command, self.variables, self.home.path))
+
+    def is_shared(self, text="Secret"):
+        """Since the last look."""
+        found = text in json.dumps([*self.other.prompts, *self.other.last_bodies.values()])
+        self.other.prompts.clear()
+        self.other.last_bodies.clear()
+        return found
+
+    def script(self, text):
+        (self.home.path / "script").write_text(text + "\n")
+
+    def test_each_shell_asks_with_the_title(self):
+        self.script("decentctl ask -q Public")
+        for command in SHELLS:
+            shell = self.shell(command)
+            shell.enter(f"{ASK}; sh script")
+            for line in (
+                CHECK,
+                WIDEN.replace("-m decent", "--members llama"),
+                f"({WIDEN}; exit $?)",
+                f"x=$({WIDEN} --json)",
+                f"{WIDEN} -q </dev/null | cat",
+                f"env time {WIDEN}",
+                f"timeout 99 {WIDEN}",
+            ):
+                with self.subTest(shell=command[0], line=line):
+                    self.assertIn("Secret", shell.enter(line)[1] or "")
+                    self.assertFalse(self.is_shared())
+
+    def test_a_reply_or_an_id_adds_the_member(self):
+        shell = self.shell()
+        for line in f"{CHECK} -q", f"{WIDEN} | cat":
+            shell.enter(ASK)
+            status, question = shell.enter(line, "y")
+            self.assertEqual((status, "Secret" in question, self.is_shared()), (OK, True, True))
+        for line in "decentctl check $(cat id)", "decentctl ask --continue-from $(cat id) Why":
+            self.assertEqual(shell.enter(f"{ASK} --id-file id; {line} -m decent"), (OK, None))
+            self.assertTrue(self.is_shared())
+        for line in f"{WIDEN} --estimate", "decentctl ask -c -m gpt Why":
+            self.assertEqual(shell.enter(f"{ASK}; {line}"), (OK, None))
+
+    def test_a_command_that_cannot_ask_fails(self):
+        shell = self.shell()
+        for line in f"{CHECK} & wait $!", f"{CHECK} 2>/dev/null", f"{WIDEN} & wait $!":
+            self.assertEqual(shell.enter(f"{ASK}; {line}"), (ERROR, None), line)
+        self.assertFalse(self.is_shared())
+
+    def test_a_script_shares_its_own_answer_without_a_reply(self):
+        shell = self.shell()
+        shell.enter("decentctl ask -q -m gpt Typed")
+        for text, line in (
+            (f"{ASK}; {CHECK}", "sh script"),
+            (f"{ASK}; {CHECK}", "sh script decent"),  # its last argument is that of the command
+            (f"{ASK}; exec {CHECK}", "sh script"),
+            (f"set -m; {ASK}; {CHECK}", "bash script"),
+            (f"trap true EXIT; {ASK}; {WIDEN}", "x=$(bash script)"),
+            (f"{ASK}; timeout 99 {WIDEN}", "zsh -f script"),
+            ("", f"bash -c '{ASK}; {CHECK}'"),
+        ):
+            with self.subTest(text=text, line=line):
+                self.script(text)
+                self.assertEqual(shell.enter(line), (OK, None))
+                self.assertNotIn("Typed", json.dumps(list(self.other.last_bodies.values())))
+                self.assertTrue(self.is_shared())
+        with Terminal(["sh", "-c", f"{ASK}; {CHECK}"], self.variables, self.home.path) as terminal:
+            self.assertEqual((terminal.finish().status, self.is_shared()), (OK, True))
+
+    def overlap(self, late, *later):
+        """Runs the question `later` while the other member delays the command `late`."""
+        self.other.hold(OTHER, ANSWER)
+        how = {"env": self.variables, "cwd": self.home.path, "start_new_session": True}
+        quiet = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
+        with subprocess.Popen(["decentctl", *late], **how, **quiet):
+            self.other.wait_for_held(OTHER, ANSWER)
+            self.home.run("ask", "-m", "gpt", "Secret", *later)
+            self.other.release()
+
+    def test_a_late_answer_does_not_replace_a_later_one(self):
+        (self.home.path / "notes.txt").write_text("Late")
+        for late in (
+            ["review", "--file", "notes.txt"],
+            ["ask", "Late"],
+            ["ask", "Late", "-m", "llama"],
+            ["ask", "Late", "-m", "decent-merge"],
+            ["check", "-m", "decent"],
+        ):
+            with self.subTest(late):
+                self.home.run("ask", "Late", "-m", "gpt")
+                self.overlap(late)
+                self.home.run("ask", "-c", "-m", "decent", "Secret too", expect=ERROR)
+                self.home.run("ask", "-c", "Secret again")
+                self.assertRegex(self.private.prompts[-1], "(?s)^Secret.*Secret again$")
+                self.assertFalse(self.is_shared())
+
+    def test_a_late_review_does_not_hide_an_unstored_private_question(self):
+        (self.home.path / "notes.txt").write_text("Not yet reviewed")
+        self.overlap(["review", "--file", "notes.txt"], "--no-history")
+        self.home.run("ask", "-c", "Secret again", expect=ERROR)
+        self.assertFalse(self.is_shared())
+
+    def test_a_pipeline_continues_its_last_command(self):
+        line = "decentctl ask -q First | decentctl ask --stdin -m gpt Second"
+        self.assertEqual(self.shell().enter(f"{line}; decentctl ask -c Third"), (OK, None))
+        self.assertRegex(self.private.prompts[-1], "(?s)^Second.*Third$")
+
+
+if __name__ == "__main__":
+    unittest.main()
