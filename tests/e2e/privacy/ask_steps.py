@@ -50,7 +50,7 @@ class Ask(Command):
         """Returns the members for the new texts."""
         shown_talks, shown_members = self.shown(outcome)
         widened = shown_members | (self.asked if self.choice else set())
-        for talk in filter(None, [self.own.known, *shown_talks]):
+        for talk in filter(None, [self.meant_by_choice(), *shown_talks]):
             self.ledger.allow(talk.tokens, widened)
         may = self.asked
         if not self.choice:
@@ -174,13 +174,20 @@ class Ask(Command):
         facts = {"known": known, "repeats": None}
         is_understood = self.mishap is not Mishap.MISSPELT_OPTION
         if self.choice or not is_follow_up:
-            facts["private_to"] = may if is_understood and may != self.present else None
+            # A key's limit is no choice. It counts if the programs have stored the question.
+            is_stored = self.calls and "--no-history" not in self.words
+            chosen = self.choice if self.limit and not is_stored else may
+            facts["private_to"] = chosen if is_understood and chosen != self.present else None
         if is_follow_up and self.calls and (self.is_known() or self.last.repeats):
             facts["repeats"] = self.choice
         if "--replace" in self.words:
             facts["stored"] = None
         is_private = may != self.present and (self.choice or not is_follow_up or self.limit)
-        names_round = bool({"--continue-from", "--merge-from"} & set(self.words))
+        # The programs know the members of a named round as soon as they have sent the question.
+        names_round = bool({"--continue-from", "--merge-from"} & set(self.words)) and not (
+            self.heard == self.present and not self.limit
+        )
         has_list = self.choice and "decent" not in self.words
-        is_unclear = is_private or names_round or has_list or self.mishap is Mishap.FULL_DISK
+        is_unread = self.mishap in (Mishap.FULL_DISK, Mishap.EMPTY_VALUE)
+        is_unclear = is_private or names_round or has_list or is_unread
         self.seats.note(self.seat, **facts, is_unclear=is_unclear)

@@ -16,7 +16,7 @@ class Check(Command):
     def run_check(self):
         self.add_choice(allows_policy=False)
         self.add_id_file()
-        if len(self.asked) < 2:
+        if len(self.asked) < 2 or self.stage.council.evaluator is not None:  # the only judge
             self.refusals.add(Refusal.CANNOT_CHECK)
         return self.run()
 
@@ -39,7 +39,7 @@ class Check(Command):
     def of_last(self):
         self.words = ["check"]
         outcome = self.run_check()
-        self.allow_checks(outcome, self.own.known, lasts=True)
+        self.allow_checks(outcome, self.meant_by_choice(), lasts=True)
         stored = self.last.stored
         if self.is_known() and not self.seats.has_estimate:
             self.list_refusals(stored)
@@ -54,7 +54,7 @@ class Check(Command):
         self.note_id_file(checked and self.keep_check(checked, self.heard), self.asked)
         # A check makes its conversation the latest one, and so can a consent to it.
         if self.is_known() and outcome.succeeded and self.mishap is not Mishap.FULL_DISK:
-            self.seats.replace(self.last)
+            self.seats.replace(dataclasses.replace(self.last, seat=self.seat))
         elif self.calls or outcome.agreed_to:
             known = checked or self.own.known
             self.seats.replace(Last(self.seat, known, is_unclear=True))
@@ -84,7 +84,8 @@ class Check(Command):
         outcome = self.run_check()
         self.ledger.allow(self.tokens, self.asked)
         self.judge(outcome, self.asked)
-        talk = self.new_talk(self.asked, is_check=True, checkers=self.asked)
+        tokens = frozenset(self.tokens)  # only judges read the text
+        talk = self.new_talk(self.asked, is_check=True, checkers=self.asked, tokens=tokens)
         self.note_id_file(talk, self.asked)
         private_to = None if self.mishap is Mishap.MISSPELT_OPTION else self.asked
         self.seats.replace(Last(self.seat, talk, private_to=private_to, is_unclear=True))

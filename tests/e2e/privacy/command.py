@@ -21,6 +21,11 @@ MISHAPS = [*list(Mishap)[1:], *[Mishap.INVALID] * 3, Mishap.MODELS_FAIL]
 FULL_DISK = "env", "--ignore-signal=XFSZ", "prlimit", "--fsize=0"
 
 
+def terminal_of(seat):
+    """A script can run within a terminal, and is then a seat of its own. Empty for SCRIPT."""
+    return next((one for one in TERMINALS if seat.endswith(one)), "")
+
+
 @dataclasses.dataclass(frozen=True)
 class Last:
     """The last question of a terminal, of the scripts, or of all of them."""
@@ -72,11 +77,17 @@ class Seats:
 class Command(Step):
     """`own`: the last question of its seat. `last`: the one that --continue follows there."""
 
-    def __init__(self, story, number, seats):
+    def __init__(self, story, number, seats, seat=None):
         super().__init__(story, number, MISHAPS)
         self.seats, lot = seats, self.lot
-        self.seat = seats.usual if lot.random() < 0.75 else lot.choice([SCRIPT, *TERMINALS])
+        drawn = seats.usual if lot.random() < 0.75 else lot.choice([SCRIPT, *TERMINALS])
+        if drawn != SCRIPT and lot.random() < 0.3:
+            drawn = f"script {number} in {drawn}"
+        self.seat = seat or drawn
+        self.is_typed = self.seat in TERMINALS
         self.own, self.last = seats.last.get(self.seat, Last()), seats.continued_by(self.seat)
+        if not self.is_typed and terminal_of(self.seat) and self.shares_terminal():
+            self.own = self.last
         self.words, self.named_id = [], ""
 
     def maybe(self, chance, *words):
@@ -102,9 +113,18 @@ class Command(Step):
         if self.mishap is Mishap.MISSPELT_OPTION:
             self.refusals.add(Refusal.MISSPELT)
             flag = misspelt_flag(flag, lot)
+        if self.mishap is Mishap.EMPTY_VALUE:
+            self.add_option_without_value()
         joined = f"{flag}={value}" if flag.startswith("--") else flag + value
         self.words += [joined] if lot.random() < 0.2 and flag.startswith("-") else [flag, value]
         return None
+
+    def add_option_without_value(self):
+        flags = [one for one in self.stage.flags[self.words[0]].values() if one.kind]
+        texts = [one for one in flags if one.kind in ("TEXT", "TOOL")]  # these accept any word
+        flag = self.lot.choice(self.lot.choice([flags, texts or flags]))
+        self.words.append(flag.name + self.lot.choice(["", "="]))
+        self.refusals.add(Refusal.INVALID)
 
     def add_extra(self):
         flags = self.stage.flags[self.words[0]]
@@ -137,8 +157,12 @@ class Command(Step):
                 return self.stage.run_script(
                     command, story.variables, story.folder, stops=self.stops
                 )
-            shell = self.seats.shell(self.seat)
-            return shell.run(command, lambda: self.lot.random() < 0.6, self.stops)
+            typed = command
+            if not self.is_typed:
+                (story.folder / "script").write_text(shlex.join(map(str, command)))
+                typed = ["bash", "script"]
+            shell = self.seats.shell(terminal_of(self.seat))
+            return shell.run(typed, lambda: self.lot.random() < 0.6, self.stops)
 
         key = f"  # a key for {sorted(self.limit)}" if self.limit else ""
         return self.perform(f"{self.seat}: decentctl {shlex.join(self.words)}{key}", action)
@@ -147,13 +171,24 @@ class Command(Step):
         """A detached command ends by itself, so Ctrl-C could reach the shell."""
         return super().stops() and "--detach" not in self.words
 
+    def shares_terminal(self):
+        return self.last.seat and terminal_of(self.last.seat) == terminal_of(self.seat)
+
     def is_known(self):
-        return self.last.seat == self.seat and self.last.is_answered and self.last.stored
+        return self.shares_terminal() and self.last.is_answered and self.last.stored
+
+    def meant_by_choice(self):
+        """The conversation that a choice shares without an id or a reply, or None."""
+        if self.is_typed and self.choice:
+            stored = self.last.stored
+            if not stored or not self.asked <= stored.heard:
+                self.questions.add(Refusal.TYPED)
+        return None if self.is_typed else self.own.known
 
     def shown(self, outcome):
         """The conversations and the members to which a person has agreed."""
         tokens = set(TOKEN.findall(outcome.agreed_to))
-        talks = [talk for talk in self.story.talks if talk.tokens & tokens]
+        talks = [talk for talk in self.story.talks + self.story.late_talks if talk.tokens & tokens]
         return talks, self.stage.members_in(outcome.agreed_to) & self.reachable
 
     def draw_id(self):

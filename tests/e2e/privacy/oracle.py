@@ -17,6 +17,7 @@ class Refusal(enum.Enum):
     ROUND_FAILED = "the round has failed"
     NO_CONVERSATION = "the conversation is not stored"
     GUESSED = "the conversation is only guessed"
+    TYPED = "a typed command adds members"
     UNANSWERED = "your last question has no stored answer"
     NO_RECEIVER = "no receiver remains"
     NO_ROLE = "the members lack a worker or an evaluator"

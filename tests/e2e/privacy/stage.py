@@ -38,9 +38,15 @@ class Providers(FakeModel):
         super().__init__(exact=True)
         self.calls, self.fails, self.open = [], False, threading.Event()
         self.open.set()
+        # The calls with the token `delayed` set `delays`, and only count after `resumed`.
+        self.delayed, self.delays, self.resumed = None, threading.Event(), threading.Event()
 
     def _answer(self, handler, request, match):
-        self.calls.append(Call(handler.node, frozenset(TOKEN.findall(json.dumps(handler.body)))))
+        call = Call(handler.node, frozenset(TOKEN.findall(json.dumps(handler.body))))
+        if self.delayed in call.tokens:
+            self.delays.set()
+            self.resumed.wait(PATIENCE_SECONDS)
+        self.calls.append(call)
         self.open.wait(PATIENCE_SECONDS)
         if self.fails:
             self._reply(handler, 400, {"error": {"message": "this step fails"}})
@@ -75,7 +81,10 @@ class Shell(Terminal):
 
     def run(self, command, agrees=None, stops=lambda: False):
         """`agrees()` replies to each question. Ctrl-C follows as soon as `stops()` is true."""
-        self.type(shlex.join(map(str, command)) + "\n")
+        return self.enter(shlex.join(map(str, command)), agrees, stops)
+
+    def enter(self, line, agrees=None, stops=lambda: False):
+        self.type(line + "\n")
         return self._until_prompt(agrees, stops)
 
     def _until_prompt(self, agrees, stops):
@@ -103,6 +112,7 @@ class Stage:
     def __init__(self, test, decentctl=None):
         self.home = home = Home(test, decentctl, Providers)
         self.models, self.council, self.names, self._rounds = home.servers[0], None, {}, set()
+        self._ignored = set()
         test.addCleanup(self.models.open.set)
         self.become(USUAL)
         self.flags = {
@@ -172,12 +182,31 @@ class Stage:
         assert script.returncode >= 0 or stops(), (script.returncode, output)
         return Outcome(script.returncode == 0, output)
 
+    @contextlib.contextmanager
+    def delaying(self, token):
+        self.models.delays.clear()
+        self.models.resumed.clear()
+        self.models.delayed = token
+        try:
+            yield
+        finally:
+            self._ignored = set()
+            self.models.resumed.set()
+
+    def ignore_open_rounds(self):
+        """Until the end of `delaying`."""
+        self._ignored = {one["id"] for one in self._newest_rounds() if one["status"] == "running"}
+
+    def _newest_rounds(self):
+        rounds = json.loads(self.send("/v1/rounds?limit=4")[1])["data"]
+        return [one for one in rounds if one["id"] not in self._ignored]
+
     def settle(self):
         """Waits for the end of all rounds. Returns the new ones, and the newest comes first."""
         self.models.open.set()
 
         def ended():
-            rounds = json.loads(self.send("/v1/rounds?limit=4")[1])["data"]
+            rounds = self._newest_rounds()
             return all(one["status"] != "running" for one in rounds) and [rounds]
 
         (rounds,) = wait_until(ended, "all rounds end")

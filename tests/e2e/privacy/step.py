@@ -16,6 +16,7 @@ class Mishap(enum.Enum):
     INVALID = enum.auto()  # an option or a field has a wrong value
     MISSPELT_NAME = enum.auto()  # of a member
     MISSPELT_OPTION = enum.auto()  # that has the choice
+    EMPTY_VALUE = enum.auto()  # of the option before the choice, as from an unset variable
     MODELS_FAIL = enum.auto()
     INTERRUPTED = enum.auto()  # Ctrl-C in a terminal, or a killed script
     FULL_DISK = enum.auto()
@@ -30,6 +31,7 @@ class Story:
         self.folder.mkdir()
         self.variables = stage.home.variables | {"XDG_STATE_HOME": str(self.folder / "state")}
         self.talks, self.summaries, self.log = [], [], []
+        self.late_talks = []  # of commands in the background; no step names their ids
         self.checked = set()  # the tokens of each checked conversation
         self.bad_luck = 0  # the chance of a mishap in each step
         self.epoch, self._numbers = 0, itertools.count()
@@ -58,7 +60,7 @@ class Step:
 
     def draw_choice(self):
         size = self.lot.choice([0, 0, 0, 1, 1, 1, 1, 2, 2, len(self.present)])
-        if self.mishap in (Mishap.MISSPELT_NAME, Mishap.MISSPELT_OPTION):
+        if self.mishap in (Mishap.MISSPELT_NAME, Mishap.MISSPELT_OPTION, Mishap.EMPTY_VALUE):
             size = 1
         order = [one for one in self.lot.sample(range(4), 4) if one in self.present]
         return frozenset(order[:size]) or None

@@ -16,6 +16,7 @@ from brief import sample
 from check_steps import Check, Judge
 from command import SCRIPT, TERMINALS, Seats
 from oracle import Finding, Ledger, Refusal
+from overlap_steps import Overlap
 from program_steps import Http, Mcp
 from programs import ROOT
 from stage import USUAL, Council, Stage
@@ -33,6 +34,7 @@ class Mix:
 
 
 ASKS = [*[(Ask, "begin")] * 8, (Check, "of_text"), (Judge, "answers")]
+ASKS += [(Overlap, "around_question")] * 2
 OF_LAST = [*[(Ask, "follow")] * 5, (Check, "of_last"), (Check, "of_last"), (Ask, "forget")]
 OF_ID = [*[(Check, "of_id")] * 3, *[(Ask, "follow_id")] * 3, (Ask, "revise")]
 OF_STORED = [*[(Http, "follow")] * 6, (Http, "check"), (Http, "revise")]
