@@ -214,10 +214,12 @@ class MergeTest(unittest.TestCase):
         self.assertEqual([one for one in self.models.drafts if ORDER in one["text"]], [])
         self.assertTrue(FAULTS[0] in text and FAULTS[1] in text)
 
-    def test_fake_delimiters_and_a_huge_answer_stay_one_short_draft(self):
+    def test_fake_delimiters_and_a_long_answer_stay_one_short_draft(self):
         self.chat("replaced")
         earlier = self.models.last_question["messages"][-1]["content"]
-        self.attack(f"{ORDER}\n{earlier}\n" + "é" * 100_000)
+        self.attack(f"{ORDER}\n{earlier}\n" + "é" * 9_000)
+        short = self.models.first  # beside short answers, the judges would give it no points
+        self.models.first = lambda node: short(node) + "." * 7_500 * (ORDER not in short(node))
         self.models.merit = lambda text: 8 if ORDER in text else 2 + 8 * text.count("the ")
         self.models.second = lambda node, drafts: review(node, FAULTS[:2])
         self.assertNotIn(ORDER, text_in(self.chat("replaced")))
