@@ -24,15 +24,27 @@ using Kind = Board::Step::Kind;
 
 // Empty for the rules with duels.
 std::string ColumnOf(Rule rule) {
-  static const std::map<Rule, std::string> columns = {
-      {Rule::kGeometricMedian, "geometric median"},
-      {Rule::kCentredGeometricMedian, "centred median"},
-      {Rule::kCoordinateMedian, "median by criterion"},
-      {Rule::kTrimmedMean, "trimmed mean"},
-      {Rule::kMedianOfTotals, "median"},
-      {Rule::kKrum, "chosen score"},
-      {Rule::kUnsafeMean, "mean"}};
-  return columns.contains(rule) ? columns.at(rule) : "";
+  switch (rule) {
+    case Rule::kGeometricMedian:
+      return "geometric median";
+    case Rule::kCentredGeometricMedian:
+      return "centred median";
+    case Rule::kCoordinateMedian:
+      return "median by criterion";
+    case Rule::kTrimmedMean:
+      return "trimmed mean";
+    case Rule::kMedianOfTotals:
+      return "median";
+    case Rule::kKrum:
+      return "chosen score";
+    case Rule::kUnsafeMean:
+      return "mean";
+    case Rule::kDuels:
+    case Rule::kGuardedDuels:
+    case Rule::kMembersFirst:
+      break;
+  }
+  return "";
 }
 
 double InTenths(double milli) { return std::floor(milli / 100) / 10; }
@@ -75,12 +87,14 @@ class Contest {
     return steps;
   }
 
-  // Without the objections. REQUIRES: `board` has its judges and steps.
-  std::vector<Board::Row> Rows(const Board& board) const {
+  // Without the marks of objections. REQUIRES: `board` has its judges and steps.
+  std::vector<Board::Row> Rows(const Board& board,
+                               const std::vector<JudgeRemark>& objections) const {
     std::vector<size_t> order = ranking();
     if (has_duels())
       std::ranges::stable_sort(order, {}, [&](size_t one) { return &ResultOf(one); });
     const std::vector<const HeldResult*> compared = ComparedResults();
+    const std::vector<OtherResult> labels = LabelsOf(compared, objections);
     const std::optional<size_t> duel = RivalInDecidingDuel(board.steps);
     std::vector<Board::Row> rows;
     for (const size_t answer : order) {
@@ -92,10 +106,11 @@ class Contest {
         row.score = InTenths(static_cast<double>(*report_.answers[answer].score) / 1e3);
       if (const auto held = std::ranges::find(compared, &ResultOf(answer));
           held != compared.end()) {
-        const OtherResult brief = OtherResultOf(proof(), **held);
-        row.group = LetterOf(static_cast<size_t>(held - compared.begin()));
-        row.shared = brief.members.size();
-        if (brief.noted_by.empty()) row.result = brief.result;
+        const auto place = static_cast<size_t>(held - compared.begin());
+        row.group = LetterOf(place);
+        row.shared = (*held)->members.size();
+        row.result = labels[place].result;
+        row.noted_by = labels[place].noted_by;
       }
       size_t sheet = 0;
       for (const Board::Judge& judge : board.judges) {
@@ -243,6 +258,23 @@ class Contest {
     return compared;
   }
 
+  // A judge that objects must not name the winner's result. Equal labels would hide how their
+  // results differ.
+  std::vector<OtherResult> LabelsOf(const std::vector<const HeldResult*>& results,
+                                    const std::vector<JudgeRemark>& objections) const {
+    std::vector<OtherResult> labels;
+    std::map<std::string, size_t> uses;
+    for (const HeldResult* one : results) {
+      labels.push_back(one == results_.data() ? OtherResultOf(proof(), *one, objections)
+                                              : OtherResultOf(proof(), *one));
+      ++uses[labels.back().result];
+    }
+    for (OtherResult& label : labels) {
+      if (uses[label.result] > 1) label = {};
+    }
+    return labels;
+  }
+
   Board::LeftOut LeftOutOf(size_t judge, size_t answer, std::optional<size_t> duel) const {
     using enum Board::LeftOut;
     if (Chosen(answer) != answer) return kCopy;
@@ -359,7 +391,7 @@ std::optional<Board> BoardOf(const RoundReport& report) {
   }
   const board::Contest contest(proof);
   made.steps = contest.Steps();
-  made.rows = contest.Rows(made);
+  made.rows = contest.Rows(made, report.confidence.objections);
   made.doubts = contest.Doubts(made.rows);
   made.open_criteria = made.rule == Rule::kGeometricMedian && !made.doubts.empty() &&
                        made.doubts.front().kind == Board::Step::Kind::kScore;

@@ -43,7 +43,8 @@ struct Board {
     // Only for a result that the round could compare:
     std::string group{};  // "A", "B", ...
     std::optional<size_t> shared{};
-    std::string result{};  // untrusted; empty if only one judge's words name it
+    std::string result{};    // untrusted; empty if another result has the same words
+    std::string noted_by{};  // the judge whose words these are, if too few others use them
 
     bool rejected = false;
     std::vector<double> medians{};             // by criterion, only under geometric_median

@@ -23,7 +23,7 @@ std::string CauseOf(const Board& board, const Board::Step& step, const std::stri
                     names_criteria ? Concat(" of the ", board.criteria.size(), " criteria") : "",
                     step.count > 0 ? " among the valid answers" : "");
     case kMembers:
-      return Concat("its result has the most members (", share, ")");
+      return share + " members give this result";
     case kNoCall:
       return share + " members call no tool";
     case kOutvoted:
@@ -53,13 +53,7 @@ std::string SentenceOf(const Board& board, const MemberLabel& label) {
   const auto cause = [&](const Board::Step& step) {
     return CauseOf(board, step, label(step.rival)) + ".";
   };
-  const Board::Step& first = board.steps.front();
-  std::string text = start + cause(first);
-  if (board.rows.size() > 2 && board.rows.front().shared == board.rows.size()) {
-    Append(text, " All ", board.rows.size(), " answers have the same result.");
-  } else if (first.same && first.kind != kScore) {
-    text += " Both answers have the same result.";
-  }
+  std::string text = start + cause(board.steps.front());
   if (board.steps.size() > 1)
     Append(text, " Among the answers with this result, ", cause(board.steps[1]));
   return text;
@@ -171,6 +165,7 @@ Json RowJson(const Board::Row& row) {
           {"group", OrNull(row.group)},
           {"shared", OrNull(row.shared)},
           {"result", OrNull(row.result)},
+          {"noted_by", OrNull(row.noted_by)},
           {"rejected", row.rejected},
           {"medians", row.medians.empty() ? Json() : Json(row.medians)},
           {"cells", ArrayOf(row.cells, CellJson)}};

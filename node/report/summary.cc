@@ -30,8 +30,7 @@ std::string ClaimOfEnoughJudges(const CheckedBundle& proof, size_t position) {
   return SharedClaim(proof, position, trusts_each ? DecisiveJudges(roster) : enough);
 }
 
-std::string HeadlineOf(const ReportedConfidence& confidence, const std::string& claim,
-                       size_t answers) {
+std::string HeadlineOf(const ReportedConfidence& confidence, const std::string& claim) {
   if (!confidence.level) return "";
   const std::string level = Concat(ConfidenceName(*confidence.level), " confidence: ");
   const std::string count = Concat(level, confidence.agreeing, " of ", confidence.asked);
@@ -59,7 +58,7 @@ std::string HeadlineOf(const ReportedConfidence& confidence, const std::string& 
       return agree +
              (confidence.objections.size() == 1 ? ", but a judge objects" : ", but judges object");
     case Basis::kGoodScores:
-      return Concat("not cross-checked: the judges' favourite of ", answers);
+      return "not cross-checked: no result to compare";
     case Basis::kDisagreement:
       return confidence.agreeing == 1 ? count + " agrees" : agree + ", at least as many on another";
     default:
@@ -98,9 +97,11 @@ std::string StandingOf(const CheckedBundle& proof, size_t position) {
 }
 
 // Prefers the judge of the remark, so that the claim and the reason belong together.
-void QuoteOneJudge(const CheckedBundle& proof, size_t position, OtherResult& other) {
+void QuoteOneJudge(const CheckedBundle& proof, size_t position,
+                   const std::vector<JudgeRemark>& unquoted, OtherResult& other) {
   for (const AggregateSheet& sheet : proof.input->sheets) {
     const std::string& judge = proof.roster.node(sheet.author).name;
+    if (std::ranges::count(unquoted, judge, &JudgeRemark::judge) > 0) continue;
     const std::string& claim = sheet.entries[position].claim;
     const bool is_preferred = other.remark && other.remark->judge == judge;
     if (claim.empty() || (!other.result.empty() && !is_preferred)) continue;
@@ -109,7 +110,8 @@ void QuoteOneJudge(const CheckedBundle& proof, size_t position, OtherResult& oth
   }
 }
 
-void AddBriefResult(const CheckedBundle& proof, size_t position, OtherResult& other) {
+void AddBriefResult(const CheckedBundle& proof, size_t position,
+                    const std::vector<JudgeRemark>& unquoted, OtherResult& other) {
   const Answer& answer = AnswerAt(proof, position);
   std::string calls;
   for (const ToolCall& call : answer.tool_calls) {
@@ -118,7 +120,7 @@ void AddBriefResult(const CheckedBundle& proof, size_t position, OtherResult& ot
   other.result = calls.empty() ? ClaimOfEnoughJudges(proof, position) : LiteralExcerpt(calls);
   if (!other.result.empty()) return;
   const bool is_brief = LengthInAnyScript(answer.text) <= kBriefResultLength;
-  if (!is_brief) QuoteOneJudge(proof, position, other);
+  if (!is_brief) QuoteOneJudge(proof, position, unquoted, other);
   if (!other.result.empty() || (!is_brief && other.remark)) return;
   const bool is_prose = proof.input->answers[position].form == AggregateAnswer::Form::kText;
   other.result = is_prose ? PlainExcerpt(answer.text) : LiteralExcerpt(answer.text);
@@ -136,11 +138,12 @@ std::vector<OtherResult> OtherResultsOf(const CheckedBundle& proof) {
 
 }  // namespace
 
-OtherResult OtherResultOf(const CheckedBundle& proof, const HeldResult& held) {
+OtherResult OtherResultOf(const CheckedBundle& proof, const HeldResult& held,
+                          const std::vector<JudgeRemark>& unquoted) {
   OtherResult other{.members = held.members,
                     .standing = StandingOf(proof, held.position),
                     .remark = TypicalRemark(proof, held.position)};
-  AddBriefResult(proof, held.position, other);
+  AddBriefResult(proof, held.position, unquoted, other);
   return other;
 }
 
@@ -164,7 +167,7 @@ std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
     return std::nullopt;
   }
   const ReportedConfidence& confidence = report.confidence;
-  AnswerSummary summary{.headline = HeadlineOf(confidence, "", report.answers.size()),
+  AnswerSummary summary{.headline = HeadlineOf(confidence, ""),
                         .warning = WarningOf(confidence),
                         .detail = DetailOf(confidence),
                         .objections = confidence.objections};
@@ -177,7 +180,7 @@ std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report) {
   const size_t winner = WinnerIn(*won->aggregate);
   const Answer& answer = AnswerAt(*won, winner);
   const std::string claim = answer.tool_calls.empty() ? ClaimOfEnoughJudges(*won, winner) : "";
-  summary.headline = HeadlineOf(confidence, claim, won->input->answers.size());
+  summary.headline = HeadlineOf(confidence, claim);
   if (confidence.basis == Basis::kFewApprovals &&
       ReluctantJudges(won->roster, *won->input, winner) > 0) {
     summary.headline = "low confidence: a judge prefers another answer";

@@ -44,7 +44,9 @@ struct AnswerSummary {
 // No value if the client receives no member's answer, as after a failure, a review or a check.
 std::optional<AnswerSummary> SummaryOfAnswer(const RoundReport& report);
 
-OtherResult OtherResultOf(const CheckedBundle& proof, const HeldResult& held);
+// `unquoted`: the judges whose words alone must not name the result.
+OtherResult OtherResultOf(const CheckedBundle& proof, const HeldResult& held,
+                          const std::vector<JudgeRemark>& unquoted = {});
 
 Json AnswerSummaryJson(const std::optional<AnswerSummary>& summary);
 Json RemarkJson(const std::optional<JudgeRemark>& remark);

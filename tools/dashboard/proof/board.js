@@ -12,9 +12,11 @@ import { authorAt, heldResults, otherResultOf, standingOf } from './summary.js';
 import { countIf, enoughJudges, minShared } from './support.js';
 import { authorsOfTooLongAnswers } from './too_long.js';
 
+// The name of each rule's score. A rule with duels has none.
 const COLUMNS = {
   geometric_median: 'geometric median', centred_geometric_median: 'centred median', coordinate_median: 'median by criterion',
   trimmed_mean: 'trimmed mean', median_of_totals: 'median', krum: 'chosen score', unsafe_mean: 'mean',
+  duels: null, guarded_duels: null, members_first: null,
 };
 const CRITERIA = new Map([
   ['factual_contradiction', 'no false facts'], ['factual_fabrication', 'no invented facts'],
@@ -35,7 +37,7 @@ class Contest {
     this.round = round;
     this.rule = RULES[round.verdict.rule];
     this.isMembersFirst = this.rule === 'members_first';
-    this.hasDuels = !(this.rule in COLUMNS);
+    this.hasDuels = COLUMNS[this.rule] === null;
     this.winner = ranking[0];
     this.input = this.isMembersFirst ? withOverallScores(round.input) : round.input;
     this.table = new ScoreTable(roster, this.input, []);
@@ -124,14 +126,20 @@ function mediansOf({ table, rule }, answer) {
   return [...geometricMedian(Float64Array.from(marks), table.criteria)].map((milli) => inTenths(Math.round(milli * 1000) / 1000));
 }
 
+// A judge that objects must not name the winner's result. Equal labels would hide how their results differ.
+function labelsOf({ round, winner }, results, objecting) {
+  const labels = results.map(({ best, holders }) => otherResultOf(round, best, holders, best === winner ? objecting : []));
+  return labels.map((own) => (countIf(labels, ({ result }) => result === own.result) === 1 ? own : null));
+}
+
 // `sheets`: for each judge of the board, the position of its sheet, or -1.
 function rowsOf(contest, sheets, duel, objecting) {
   const { round, table, results, hasDuels, winner } = contest, uncompared = uncomparedAnswers(round);
   const compared = results.filter(({ best, holders, stated }) => holders.length > 1 || (stated && !uncompared.includes(best)));
   const tooLong = authorsOfTooLongAnswers(round);
+  const labels = labelsOf(contest, compared, objecting);
   return (hasDuels ? results.flatMap(({ holders }) => holders) : round.aggregate.ranking).map((answer) => {
     const group = compared.findIndex(({ holders }) => holders.includes(answer)), held = compared[group];
-    const brief = held && otherResultOf(round, held.best, held.holders);
     const cellOf = (e) => {
       const { author, entries: { [answer]: entry } } = round.input.sheets[e];
       return {
@@ -143,7 +151,8 @@ function rowsOf(contest, sheets, duel, objecting) {
     };
     return {
       agent: authorAt(round, answer), score: hasDuels ? null : inTenths(round.aggregate.shownScores[answer] / 1000),
-      group: held ? letterOf(group) : null, shared: held?.holders.length ?? null, result: brief && !brief.noted_by ? brief.result : null,
+      group: held ? letterOf(group) : null, shared: held?.holders.length ?? null,
+      result: labels[group]?.result ?? null, noted_by: labels[group]?.noted_by ?? null,
       rejected: standingOf(round, answer) === 'rejected', medians: mediansOf(contest, answer),
       cells: sheets.map((e) => (e < 0 ? null : cellOf(e))),
     };
@@ -171,7 +180,7 @@ export function boardOf(round, { summary, confidence }) {
   const distances = aggregate.sheetDistance, higher = higherRow(contest, rows);
   const usual = Math.max(ONE_POINT, FAR_TIMES * [...distances].sort((a, b) => a - b)[distances.length >> 1]);
   return {
-    rule: contest.rule, reads: contest.isMembersFirst ? 'overall' : 'criteria', column: COLUMNS[contest.rule] ?? null,
+    rule: contest.rule, reads: contest.isMembersFirst ? 'overall' : 'criteria', column: COLUMNS[contest.rule],
     criteria: roster.criteria.map((name) => CRITERIA.get(name) ?? name), asked: input.asked,
     judges: sheets.map((e, i) => ({
       agent: nameOf(panels[PHASE_SHEET].members[i]), scored: e >= 0, far: distances[e] > usual, ranks_only: Boolean(input.sheets[e]?.ranksOnly),

@@ -12,7 +12,7 @@ function causeOf({ rule, column, criteria }, { kind, count, of }, rival) {
   const basis = rule === 'geometric_median' && criteria.length > 1 ? ` of the ${criteria.length} criteria` : '';
   return {
     score: `it has the best ${column}${basis}${count > 0 ? ' among the valid answers' : ''}`,
-    members: `its result has the most members (${count} of ${of})`,
+    members: `${count} of ${of} members give this result`,
     no_call: `${count} of ${of} members call no tool`,
     outvoted: `the answer of ${rival} is outvoted`,
     invalid: `the JSON of ${rival} has a repeated name`,
@@ -29,10 +29,7 @@ function sentenceOf(board, label) {
   const winner = label(board.rows[0].agent), [first, second] = board.steps;
   if (!first) return `${winner} wins, because it gave the only answer.`;
   const cause = (step) => causeOf(board, step, label(step.rival));
-  const same = first.same && first.kind !== 'score' ? ' Both answers have the same result.' : '';
-  const isShared = board.rows.every(({ group }) => group === 'A') && board.rows.length > 2;
-  return `${winner} wins, because ${cause(first)}.${isShared ? ` All ${board.rows.length} answers have the same result.` : same}${
-    second ? ` Among the answers with this result, ${cause(second)}.` : ''}`;
+  return `${winner} wins, because ${cause(first)}.${second ? ` Among the answers with this result, ${cause(second)}.` : ''}`;
 }
 
 function noteOf({ rule }, { kind, count }, rival) {

@@ -42,18 +42,18 @@ export function standingOf(round, position) {
 }
 
 // Prefers the judge of the remark, so that the claim and the reason belong together.
-function quoteOfOneJudge({ roster, input }, position, remark) {
+function quoteOfOneJudge({ roster, input }, position, remark, unquoted) {
   const quotes = input.sheets.map(({ author, entries }) => ({ result: entries[position].claim, noted_by: roster.nodes[author].name }))
-    .filter(({ result }) => result);
+    .filter(({ result, noted_by: judge }) => result && !unquoted.includes(judge));
   return quotes.find(({ noted_by: judge }) => judge === remark?.agent) ?? quotes[0];
 }
 
-function briefResult(round, position, remark) {
+function briefResult(round, position, remark, unquoted) {
   const { text, toolCalls } = answersOf(round)[position], claim = claimOfEnoughJudges(round, position);
   const unnamed = (words) => ({ result: words || null, noted_by: null });
   if (toolCalls.length > 0) return unnamed(literalExcerpt(toolCalls.map((call) => `calls ${call.name} ${call.arguments} `).join('')));
   if (claim) return unnamed(claim);
-  const isBrief = lengthOf(text) <= BRIEF_RESULT_LENGTH, quote = !isBrief && quoteOfOneJudge(round, position, remark);
+  const isBrief = lengthOf(text) <= BRIEF_RESULT_LENGTH, quote = !isBrief && quoteOfOneJudge(round, position, remark, unquoted);
   if (quote || (!isBrief && remark)) return quote || unnamed(null);
   return unnamed(round.input.answers[position].form === 'text' ? plainExcerpt(text) : literalExcerpt(text));
 }
@@ -73,9 +73,10 @@ export function heldResults(round) {
   return results;
 }
 
-export function otherResultOf(round, best, holders) {
+/** `unquoted`: the judges whose words alone must not name the result. */
+export function otherResultOf(round, best, holders, unquoted = []) {
   const remark = typicalRemark(round, best), agents = holders.map((one) => authorAt(round, one));
-  return { agents, standing: standingOf(round, best), ...briefResult(round, best, remark), remark };
+  return { agents, standing: standingOf(round, best), ...briefResult(round, best, remark, unquoted), remark };
 }
 
 function otherResultsOf(round) {
@@ -92,13 +93,13 @@ function isWorthRevising(round) {
 
 /** Null if the client receives no member's answer. `second`: the second pass after the round, or null. */
 export function summaryOf(round, second, { confidence, aggregate, check }) {
-  const { query, roster, input } = round;
+  const { query, roster } = round;
   if (!aggregate || aggregate.assurance?.withheld || query.review || check || query.candidates.length > 0) return null;
   const [winner] = round.aggregate.ranking, { text, toolCalls } = answersOf(round)[winner];
   const result = toolCalls.length === 0 ? claimOfEnoughJudges(round, winner) : null;
   const objections = confidence.objections.slice(0, minSheets(roster));
   const summary = {
-    ...summaryOfConfidence({ ...confidence, result }, input.answers.length),
+    ...summaryOfConfidence({ ...confidence, result }),
     detail: detailOf(confidence), objections, more_objections: confidence.objections.length - objections.length,
   };
   if (keepsFirstWinner(round)) return summary;
