@@ -106,7 +106,7 @@ class Clinic(unittest.TestCase):
             self.assertEqual(shown.status, status, shown.text)
             self.assertRegex(shown.raw.partition("[y/N]")[0], r"(?s)gpt.*qwen")
         self.assertRegex(shown.text, r"(?m)^\S\S contradicted: 3 of 3")
-        self.assertEqual(len(re.findall(r"(?m)^! \w+ gave it 4 of 20: Says 0.5", shown.text)), 3)
+        self.assertEqual(len(re.findall(r"(?m)^! \w+ on .*\(4 of 20\): Says 0.5", shown.text)), 3)
         self.assertLess(len(shown.lines), 24, shown.text)
         self.assertLess(max(map(len, shown.lines)), 80, shown.text)
         for node in range(3):
@@ -384,7 +384,7 @@ class Clinic(unittest.TestCase):
             shown, piped = self.terminal(*line.split()).finish(), self.home.run(*line.split())
             self.assertEqual((shown.status, piped.stderr), (OK, ""), shown.text)
             for text in shown.text, piped.stdout:
-                self.assertRegex(text, rf"(?s){WRONG}.*contradicted: .*gave it 4 of 20", line)
+                self.assertRegex(text, rf"(?s){WRONG}.*contradicted: .*4 of 20", line)
                 without_steps = re.sub(r"(?s)  ok  .*?(?=\nOutcome)", "", text)
                 self.assertNotRegex(without_steps, FOREIGN_WORDS)
         self.home.run("replay", "proof", "--rule", "krum", expect=USAGE)
@@ -462,7 +462,7 @@ class SmallJudges(unittest.TestCase):
         self.assertEqual((check["outcome"], check["cause"]), ("not_checked", "small_judges"))
         shown = decentctl("check", "--fail-on", "doubted", *cluster.at(), expect=INCOMPLETE).stdout
         self.assertIn(check["detail"], shown)
-        self.assertNotIn("gave it", shown)
+        self.assertNotIn("of 20", shown)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@ import json
 import unittest
 
 from fake_model import ANSWER, NOTES, FakeModel, shown_answers
-from terminal import on_terminal
+from terminal import Terminal, on_terminal
 from up_home import Home
 
 MODELS = ["gpt-6.1-sol", "claude-sonnet-5-5", "gemini-pro-latest"]
@@ -59,13 +59,13 @@ class OnTerminal(unittest.TestCase):
     def test_a_judge_lies(self):
         self.start("--rule", "geometric_median")
         asked = " ".join(self.shown("ask", "How long?", "--wait-for-all").split())
-        self.assertRegex(asked, r"gemini-pro-latest gave it 3 .*gpt-6.1-sol \(19 .*5-5 \(18 ")
+        self.assertRegex(asked, r"latest on this answer \(3 .*gpt-6.1-sol \(19 .*5-5 \(18 ")
         self.assertEqual(asked.count("of 20 overall"), asked.count("of 20"), asked)
         explained = self.shown("explain")
-        board, _, answers = explained.partition("\n1. ")
+        answers, _, board = explained.partition("\nDetails ")
         self.assertRegex(board, r"(?m)^> gpt-6.1-sol +19\.0 +18\.0 +! 3\.0 +18\.0 +A$")
         self.assertRegex(board, r"(?m)^  gemini-pro-latest +4\.0 +4\.0 +16\.0 +4\.0 +B$")
-        self.assertRegex(board, rf'(?s)latest\*.*A +2 of 3 members: "{RIGHT}"')
+        self.assertRegex(board, rf'(?s)A +2 of 3 members: "{RIGHT}".*latest\*')
         self.assertRegex(answers, r"(?s)no invented.*geometric median( +18\.0){5}\n")
         self.assertLess(max(map(len, explained.split("\n"))), 80)
         # The judges' columns do not fit.
@@ -88,6 +88,30 @@ class OnTerminal(unittest.TestCase):
         findings = " ".join(self.shown("evaluate", questions, "--offline").split())
         self.assertIn("best member, gpt-6.1-sol (alice).", findings)
 
+    def test_the_last_screen_of_explain_has_the_decision(self):
+        self.start()
+        filler = "\n\nA further thought on the timetable." * 150
+        for texts, columns in [
+            ([f"It takes {RIGHT}.", f"{RIGHT}.", f"About {WRONG}."], " +A"),
+            ([f"It takes {RIGHT}.", f"{RIGHT}.", f"Just {RIGHT}."], ""),
+        ]:
+            self.server.answer_of = lambda node, texts=texts: texts[node] + filler
+            self.home.run("ask", "How long?", "--wait-for-all")
+            lines = self.shown("explain").splitlines()
+            self.assertLess(len(lines), 50)
+            self.assertRegex(
+                "\n".join(lines[-24:]),
+                rf"(?ms)^Winner .*^> gpt-6.1-sol +19\.0 +18\.0 +! 3\.0{columns}$"
+                r".*^Confidence medium.*1\s+objection\.\Z",
+            )
+            self.assertEqual("".join(lines).count("Reason 2."), 3)
+            self.assertNotIn("timetable", "".join(lines))
+        self.assertEqual(self.shown("explain", "--answer", "1").count("timetable"), 150)
+        self.assertEqual(self.shown("explain", "--details").count("timetable"), 450)
+        self.home.run("ask", "-m", MODELS[0], "How long?")
+        solo = self.shown("explain")
+        self.assertEqual((solo.count("timetable"), solo.count("winn")), (150, 0))
+
     def test_a_check_stays_with_its_answer(self):
         self.start()
         first = self.home.json("ask", "-m", MODELS[2], "How long?")["round_id"]
@@ -104,7 +128,7 @@ class OnTerminal(unittest.TestCase):
 
         self.server.fail(1, ANSWER)
         self.home.run("ask", "How long?")
-        self.assertRegex(self.shown("explain"), r"(?m)^Missing .*claude-sonnet-5-5$")
+        self.assertRegex(self.shown("explain"), r"(?ms)makes the model fail.*^Missing [^\n]*5-5$")
 
     def test_a_rate_limit_and_a_spent_budget_are_said_once(self):
         self.home = home = Home(self, models=Reckoners)
@@ -117,6 +141,10 @@ class OnTerminal(unittest.TestCase):
         self.assertEqual((asked.count("3m20s"), asked.count(PROVIDER_WORDS)), (1, 0), asked)
         self.assertIn(PROVIDER_WORDS, self.shown("explain", "--details"))
         self.assertNotIn(PROVIDER_WORDS, self.shown("status"))
+        # A solo that begins during the pause has no error of its own yet.
+        solo = [home.decentctl, "ask", "-m", MODELS[2], "How long?"]
+        with Terminal(solo, home.variables, home.path) as running:
+            self.assertNotIn("thinking", running.picture(lambda one: "429" in one.text).text)
 
         home.run("down")
         home.run("up", "--no-test", "--budget", "0.0001")

@@ -55,7 +55,7 @@ class OnATerminal(unittest.TestCase):
     def test_good_answers_have_no_warning_and_no_disagreement(self):
         for scene, line in [
             ("agreed", 'high confidence: 3 of 3 agree on "1648"'),
-            ("hello", "not cross-checked: the judges' favourite of 3"),
+            ("hello", "not cross-checked: no result to compare"),
             ("two hellos", "medium confidence: 2 of 3"),
         ]:
             with self.subTest(scene):

@@ -137,8 +137,9 @@ const std::string& FrameTag() {
 }
 
 std::string FrameStart(const Screen& screen) {
-  constexpr size_t kColumnsOfLongTitle = 40;
-  const char* title = screen.width < kColumnsOfLongTitle ? "text " : "text, until the line with ";
+  constexpr size_t kColumnsOfLongTitle = 44;
+  const char* title =
+      screen.width < kColumnsOfLongTitle ? "text " : "text starts here, and ends at ";
   return screen.Faint(Concat(Symbol("┌─ ", "+- "), title, FrameTag())) + "\n";
 }
 

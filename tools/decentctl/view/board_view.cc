@@ -120,9 +120,12 @@ Cells RangeOf(const Board::Row& row) {
           Counted(highest, highest.score)};
 }
 
+bool IsUnanimous(const Board& board) { return board.rows.front().shared == board.rows.size(); }
+
 Grid GridOf(const Board& board, const MemberNames& names, const Cells& titles,
             Cells (*scores_of)(const Board::Row&)) {
   const bool has_results =
+      !IsUnanimous(board) &&
       std::ranges::any_of(board.rows, [](const Board::Row& row) { return row.shared.has_value(); });
   Grid grid{{"answer of"}};
   grid.titles.insert(grid.titles.end(), titles.begin(), titles.end());
@@ -161,10 +164,17 @@ std::string Results(const Board& board, const MemberNames& names, const Screen& 
   for (const Board::Row& row : board.rows) {
     if (row.rejected) rejected.push_back(row.name);
     if (!row.shared || !listed.insert(row.group).second) continue;
-    const std::string result = Shorten(PrintableLine(row.result), kResultColumns);
-    text += screen.Entry(absl::StrFormat("Result %-4s", row.group),
-                         Concat(*row.shared, " of ", board.asked, " members",
-                                result.empty() ? "" : Concat(": \"", result, "\"")));
+    std::vector<std::string> parts;
+    if (!IsUnanimous(board)) parts.push_back(Concat(*row.shared, " of ", board.asked, " members"));
+    if (!row.noted_by.empty()) parts.push_back("according to " + names(row.noted_by));
+    std::string words = Join(parts, ", ");
+    if (!row.result.empty()) {
+      Append(words, words.empty() ? "" : ": ", "\"",
+             Shorten(PrintableLine(row.result), kResultColumns), "\"");
+    }
+    if (words.empty()) continue;
+    text +=
+        screen.Entry(absl::StrFormat("Result %-4s", IsUnanimous(board) ? "" : row.group), words);
   }
   if (!rejected.empty())
     text += screen.Entry("Rejected   ", "by the judges: " + names.List(rejected));
@@ -178,7 +188,8 @@ std::string Results(const Board& board, const MemberNames& names, const Screen& 
 
 std::string DescribeBoard(const Board& board, const MemberNames& names, const Screen& screen) {
   const BoardWords words = BoardInWords(board, names);
-  std::string text = screen.Entry("Winner     ", words.sentence);
+  std::string text =
+      board_view::Results(board, names, screen) + screen.Entry("Winner     ", words.sentence);
   for (const std::string& note : words.notes) text += screen.Entry("           ", note);
   const std::string winner = names(board.rows.front().name) + "  ";
   Append(text, "\n",
@@ -186,7 +197,7 @@ std::string DescribeBoard(const Board& board, const MemberNames& names, const Sc
                              {{"\n  " + winner, "\n> " + winner}}));
   for (const auto& [mark, meaning] : words.legend)
     text += screen.Entry(Concat("  ", mark, " "), meaning);
-  return Concat(text, "\n", board_view::Results(board, names, screen));
+  return text;
 }
 
 std::string DescribeCriteria(const Board& board, const std::string& author,

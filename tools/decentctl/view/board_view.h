@@ -9,7 +9,7 @@
 
 namespace decentd {
 
-// The sentence, the table, its legend and the results. If the judges' columns do not fit, the table
+// The results, the sentence, the table and its legend. If the judges' columns do not fit, the table
 // has only the lowest and the highest score of each answer.
 std::string DescribeBoard(const Board& board, const MemberNames& names, const Screen& screen);
 

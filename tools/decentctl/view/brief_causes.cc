@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/time/clock.h"
+#include "absl/time/time.h"
 #include "re2/re2.h"
 
 namespace decentd {
@@ -47,5 +49,16 @@ std::vector<Cause> InBrief(const std::vector<Cause>& causes) {
 }
 
 bool IsRateLimit(const Cause& cause) { return RE2::PartialMatch(cause.text, RateLimitWithWait()); }
+
+// The error has only the time of day.
+bool PauseLasts(const std::string& error) {
+  static const RE2 words(R"(the node pauses its requests until ([\d:]+) UTC)");
+  std::string time;
+  absl::Time end;
+  if (!RE2::PartialMatch(error, words, &time) || !absl::ParseTime("%H:%M:%S", time, &end, nullptr))
+    return false;
+  constexpr absl::Duration kDay = absl::Hours(24), kMaxPause = absl::Minutes(10);
+  return (absl::Now() - end) % kDay > kDay - kMaxPause;
+}
 
 }  // namespace decentd

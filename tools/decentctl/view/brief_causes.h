@@ -15,5 +15,7 @@ std::string InBrief(std::string cause);
 std::vector<Cause> InBrief(const std::vector<Cause>& causes);
 
 bool IsRateLimit(const Cause& cause);
+// Whether the pause that this error names has not ended yet.
+bool PauseLasts(const std::string& error);
 
 }  // namespace decentd

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <span>
 #include <vector>
 
 #include "node/core/aggregate/score_table.h"
@@ -26,7 +25,11 @@
 namespace decentd {
 namespace {
 
-constexpr size_t kExcerptColumns = 300, kExcerptLines = 12;
+constexpr size_t kExcerptColumns = 300;
+
+bool IsSolo(const RoundReport& report) {
+  return report.of(Phase::kAnswer).parts.size() == 1 && report.proof.query.candidates.empty();
+}
 
 // Rules that only rank name no cause of a loss. Duels show one score also for unequal answers.
 bool TiesWithWinner(const RoundReport& report, const ReportedAnswer& answer) {
@@ -106,6 +109,7 @@ std::string WhyRanked(const RoundReport& report, const ReportedAnswer& answer,
   if (&answer == report.winner && screen.terminal && KeepsFirstWinner(report.proof.reply)) {
     return "the best new answer, but the first answer stays";
   }
+  if (screen.terminal && IsSolo(report)) return "the only answer";
   if (&answer == report.winner) return "the winner";
   if (answer.equals_winner) return "equal to the winner";
   return WhyLost(report, LossWithTies(report, answer.answer, answer.loss), screen);
@@ -164,19 +168,14 @@ std::string RankedAnswer(const RoundReport& report, const ReportedAnswer& one, c
                          const std::string& explain) {
   Answer answer = *one.answer;
   const std::string whole = TextWithCalls(answer), excerpt = ExcerptOf(answer);
-  const bool prose = answer.tool_calls.empty() && IsOnlyProse(whole), lost = &one != report.winner;
-  if (!screen.terminal || (prose && excerpt == Trim(whole))) return screen.Entry("   > ", excerpt);
-  if (lost && whole == TextWithCalls(*report.winner->answer)) return "";
-  if (!lost || explain.empty()) return AnswerAndCalls(answer, screen, /*among_rows=*/true);
-  const std::string more =
-      screen.Faint(Concat("   Whole answer: ", explain, " --answer ", one.rank)) + "\n";
-  if (prose) return screen.Entry("   > ", excerpt) + more;
-  std::vector<std::string_view> lines = Split(one.answer->text, '\n');
-  const bool cut = lines.size() > kExcerptLines + 1;
-  if (cut)
-    answer.text =
-        Concat(Join(std::span(lines).first(kExcerptLines), "\n"), "\n", Symbol("…", "..."));
-  return AnswerAndCalls(answer, screen, /*among_rows=*/true) + (cut ? more : "");
+  const bool is_brief = excerpt == Trim(whole) && answer.tool_calls.empty() && IsOnlyProse(whole);
+  if (!screen.terminal || is_brief) return screen.Entry("   > ", excerpt);
+  if (&one != report.winner && whole == TextWithCalls(*report.winner->answer)) return "";
+  const bool omits_text = !explain.empty() && !IsSolo(report) && !IsBlank(answer.text);
+  if (!omits_text) return AnswerAndCalls(answer, screen, /*among_rows=*/true);
+  answer.text.clear();
+  return Concat(screen.Faint(Concat("   Its text: ", explain, " --answer ", one.rank)), "\n",
+                AnswerAndCalls(answer, screen, /*among_rows=*/true));
 }
 
 std::string DescribeSupport(const RoundReport& report, const MemberNames& names,
@@ -313,20 +312,30 @@ std::string DescribeReasons(const RoundReport& report, const Screen& screen,
             invocation.Advised("roster upgrade") + "'.\n";
   }
   if (IsCheck(report.proof.query)) return text + (screen.terminal ? "\n" : "");
-  const std::string dissent = screen.Entry("Dissent    ", DescribeDissent(report, names));
-  if (board) {
-    return Concat(DescribeBoard(*board, names, screen), dissent, DescribeConfidence(report, screen),
-                  text, "\n");
-  }
-  const std::string sides = DescribeSupport(report, names, screen) + dissent;
+  if (board || (screen.terminal && IsSolo(report))) return text + "\n";
+  const std::string sides = DescribeSupport(report, names, screen) +
+                            screen.Entry("Dissent    ", DescribeDissent(report, names));
   return screen.terminal ? Concat(text, "\n", sides) : sides + text;
+}
+
+std::string DescribeDecision(const RoundReport& report, const Screen& screen) {
+  const std::optional<Board> board = screen.terminal ? BoardOf(report) : std::nullopt;
+  if (!board) return "";
+  return Concat(DescribeBoard(*board, MemberNames(report), screen), "\n",
+                DescribeConfidence(report, screen));
 }
 
 std::string DescribeConfidence(const RoundReport& report, const Screen& screen) {
   const ReportedConfidence& confidence = report.confidence;
   if (!confidence.level) return "";
-  return screen.Entry("Confidence ",
-                      Concat(ConfidenceName(*confidence.level), ". ", confidence.text));
+  std::string text = Concat(ConfidenceName(*confidence.level), ". ", confidence.text);
+  if (!screen.terminal) return screen.Entry("Confidence ", text);
+  if (confidence.basis == Basis::kGoodScores) text = "not cross-checked. No result to compare.";
+  const size_t objections = confidence.objections.size();
+  if (report.judged()) {
+    Append(text, " ", objections == 0 ? "No objection" : FormatCount(objections, "objection"), ".");
+  }
+  return screen.Entry("Confidence ", text);
 }
 
 nlohmann::ordered_json CriteriaAsJson(const RoundReport& report) {

@@ -28,11 +28,14 @@ std::string DescribeResults(const RoundReport& report, const Screen& screen);
 // The level with its sentence. Empty without a level, as in a failed round.
 std::string DescribeConfidence(const RoundReport& report, const Screen& screen);
 
-// Each answer with the cause of its rank and the judges' reasons, and the supporters and
-// dissenters. A terminal gets the scoreboard first. `explain`: the command that shows a losing
-// answer whole. Without it, a terminal shortens none.
+// Each answer with the cause of its rank and the judges' reasons. Without a board, also the
+// supporters and dissenters. `explain`: the command that shows an answer whole. With it, a terminal
+// omits a council's long texts.
 std::string DescribeReasons(const RoundReport& report, const Screen& screen,
                             const Invocation& invocation, const std::string& explain = "");
+
+// The scoreboard, the confidence and the number of objections. Only for a terminal and a board.
+std::string DescribeDecision(const RoundReport& report, const Screen& screen);
 
 // For each answer, best first: each judge's scores by criterion, and their geometric median. Empty
 // under other rules than geometric_median, and for any round without scores.

@@ -41,7 +41,7 @@ std::string FindingsOnProposal(const RoundReport& second, const UnconfirmedAnswe
                                  screen);
   text += RemarkEntry("-", RepairInWords(proposal, names), screen);
   for (const JudgeRemark& one : proposal.objections) {
-    text += RemarkEntry(alert, RemarkInWords(one, names), screen);
+    text += RemarkEntry(alert, RemarkOn("the proposal", one, names), screen);
   }
   if (proposal.more_objections == 0) return text;
   return text + RemarkEntry(alert, MoreObjectionsInWords(proposal.more_objections), screen);

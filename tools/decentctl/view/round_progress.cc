@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "tools/decentctl/view/brief_causes.h"
 #include "tools/decentctl/view/member_problems.h"
 #include "tools/decentctl/view/terminal_text.h"
 
@@ -91,9 +92,11 @@ void RoundProgress::Apply(const NodeStatus& status) {
   if (roster_ != nullptr && roster_->cluster_id() != status.cluster_id) return;
   for (uint16_t i = 0; i < std::min<size_t>(status.members.size(), limits::kMaxNodes); ++i) {
     const MemberPace& member = status.members[i];
-    std::string absent = IsOffline(status, member.name) ? "its node is unreachable" : "";
+    std::string absent = IsOffline(status, member.name) ? "its node is offline" : "";
     if (!member.not_voting_because.empty()) absent = "does not vote: " + member.not_voting_because;
-    phases_[0].reported[{i}] = PrintableLine(absent.empty() && !solo_error_ ? member.answer_error : absent);
+    // A solo's draft has its errors, but it sends none during the pause from an earlier question.
+    const bool is_current = !solo_error_ || PauseLasts(member.answer_error);
+    phases_[0].reported[{i}] = PrintableLine(absent.empty() && is_current ? member.answer_error : absent);
     phases_[1].reported[{i}] = PrintableLine(absent.empty() ? member.judge_error : absent);
   }
 }

@@ -60,7 +60,23 @@ class ShortForm {
     return Concat(Line(std::move(outcome), framed), Missing(), WayToProviderWords());
   }
 
+  std::string Warnings() const {
+    std::vector<std::string> warnings = CutsOfAnswer();
+    if (!report_.proof.authenticated) warnings.emplace_back("not authenticated");
+    if (summary_ && !summary_->detail.empty()) warnings.push_back(PrintableLine(summary_->detail));
+    std::string text = Missing(Phase::kAnswer, /*only_errors=*/true) +
+                       Missing(Phase::kSheet, /*only_errors=*/true);
+    for (const std::string& warning : warnings) text += screen_.Entry("Warning    ", warning);
+    return text;
+  }
+
  private:
+  std::vector<std::string> CutsOfAnswer() const {
+    if (report_.delivery.ending == Delivery::Ending::kTokenLimit) return {"cut at the token limit"};
+    if (report_.delivery.ending == Delivery::Ending::kFiltered) return {"cut by a content filter"};
+    return {};
+  }
+
   bool held() const { return report_.delivery.ending == Delivery::Ending::kWithheld; }
   bool of_client() const { return !report_.proof.query.candidates.empty(); }
   bool merged() const { return merge_ && merge_->status == "replaced"; }
@@ -144,8 +160,7 @@ class ShortForm {
       parts.push_back(Concat("only ", std::floor(*report_.winner->points()), " of 20 points"));
     }
     if (delivery.assurance) parts.push_back(Concat("call ", LevelName(delivery.assurance->level)));
-    if (delivery.ending == Ending::kTokenLimit) parts.emplace_back("cut at the token limit");
-    if (delivery.ending == Ending::kFiltered) parts.emplace_back("cut by a content filter");
+    for (std::string& cut : CutsOfAnswer()) parts.push_back(std::move(cut));
     const bool overturned = screen_.terminal && report_.confidence.after_merge;
     if (report_.over_limit) {
       parts.emplace_back(merge_ ? "not merged (cost limit)" : "not asked again (cost limit)");
@@ -211,11 +226,12 @@ class ShortForm {
 
   std::string Missing(Phase phase, bool only_errors = false) const {
     // A proof does not show why a member is missing.
-    const char* silence = screen_.terminal ? " (absent or late)\n" : " in time\n";
+    const char* silence = screen_.terminal ? "\n" : " in time\n";
     std::string text;
     const std::vector<Cause>& causes = report_.of(phase).causes;
     for (const Cause& cause : screen_.terminal ? InBrief(causes) : causes) {
-      if (only_errors && (!cause.abstained || ExplainsMissingAnswers(cause))) continue;
+      if (only_errors && !cause.abstained) continue;
+      if (only_errors && phase == Phase::kSheet && ExplainsMissingAnswers(cause)) continue;
       std::vector<std::string> members;
       for (const NodeIndex one : cause.members)
         members.push_back(report_.proof.roster.node(one).name);
@@ -281,6 +297,10 @@ std::string ShortReport(const RoundReport& report, const Screen& screen, std::st
 
 std::string ReportFooter(const RoundReport& report, const Screen& screen) {
   return ShortForm(report, screen, "").Footer(/*framed=*/false);
+}
+
+std::string WarningsOfRound(const RoundReport& report, const Screen& screen) {
+  return ShortForm(report, screen, "").Warnings();
 }
 
 std::string FooterWithOutcome(const RoundReport& report, const Screen& screen,

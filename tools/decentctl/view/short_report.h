@@ -17,6 +17,8 @@ std::string ShortReport(const RoundReport& report, const Screen& screen, std::st
                         const Invocation& invocation, bool has_text = false);
 // Only the line below the answer, the missing members, and the objections.
 std::string ReportFooter(const RoundReport& report, const Screen& screen);
+// Only the warnings of that footer which a board lacks, such as the errors of members.
+std::string WarningsOfRound(const RoundReport& report, const Screen& screen);
 // Only that line and the missing members. `outcome` replaces the winner and the level.
 // REQUIRES: `outcome` is printable, and has an element.
 std::string FooterWithOutcome(const RoundReport& report, const Screen& screen,

@@ -1,6 +1,7 @@
 #include "tools/decentctl/view/summary_view.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstddef>
 #include <optional>
 #include <utility>
@@ -53,20 +54,18 @@ std::string SummaryEntry(const std::string& mark, const std::string& words, cons
 }
 
 // A cell of the round's board can be the mean of the criteria, which is another number.
-std::string RemarkBeside(const std::optional<Board>& board, JudgeRemark remark,
-                         const MemberNames& names) {
-  if (!board || board->rule == Rule::kMembersFirst) return RemarkInWords(remark, names);
-  const std::string reason = std::exchange(remark.reason, "");
-  return Concat(RemarkInWords(remark, names), " overall", reason.empty() ? "" : ": ", reason);
+bool ShowsCriteria(const std::optional<Board>& board) {
+  return board && board->rule != Rule::kMembersFirst;
 }
 
 // A person would take an "accepted" answer for the winner.
 std::string OtherResultOn(const Screen& screen, OtherResult other, const MemberNames& names,
                           const std::optional<Board>& board) {
-  if (screen.terminal && other.standing == "accepted") other.standing = "also plausible";
+  if (!screen.terminal) return OtherResultInWords(other, names);
+  if (other.standing == "accepted") other.standing = "judged good";
   const std::optional<JudgeRemark> remark = std::exchange(other.remark, std::nullopt);
   return OtherResultInWords(other, names) +
-         (remark ? ". " + RemarkBeside(board, *remark, names) : "");
+         (remark ? ". " + RemarkOn("that answer", *remark, names, ShowsCriteria(board)) : "");
 }
 
 // Each report names the causes of missing members itself, by their models.
@@ -88,7 +87,9 @@ std::string FindingsOfCheck(const RoundReport& report, const CheckReport& check,
   std::string text = screen.Indented(PrintableLine(check.detail), 0);
   for (const std::string& gap : FurtherGapsOf(report, check)) text += entry("-", gap);
   for (const CheckReport::Opinion& one : check.opinions) {
-    text += entry(one.objects ? screen.Striking("!") : "-", RemarkInWords(one, names));
+    text += entry(
+        one.objects ? screen.Striking("!") : "-",
+        screen.terminal ? RemarkOn("the checked answer", one, names) : RemarkInWords(one, names));
   }
   if (!check.other_results.empty()) Append(text, screen.Striking("Other results"), "\n");
   for (const OtherResult& one : check.other_results) {
@@ -101,6 +102,12 @@ std::string FindingsOfCheck(const RoundReport& report, const CheckReport& check,
 
 std::string RemarkEntry(const std::string& mark, const std::string& words, const Screen& screen) {
   return SummaryEntry(mark, words, screen, MaxRowsOfRemark(screen));
+}
+
+std::string RemarkOn(std::string_view subject, const JudgeRemark& remark, const MemberNames& names,
+                     bool is_overall) {
+  return Concat(names(remark.judge), " on ", subject, " (", std::floor(remark.points), " of 20",
+                is_overall ? " overall)" : ")", remark.reason.empty() ? "" : ": ", remark.reason);
 }
 
 std::string WarningAbove(const RoundReport& report, const Screen& screen) {
@@ -124,11 +131,14 @@ std::string RemarksBelow(const RoundReport& report, const Screen& screen) {
   const auto add = [&](const std::string& mark, const std::string& words) {
     text += RemarkEntry(mark, words, screen);
   };
+  const auto on_answer = [&](const JudgeRemark& remark) {
+    return RemarkOn("this answer", remark, names, ShowsCriteria(board));
+  };
   add(alert, summary->detail);
-  for (const JudgeRemark& one : summary->objections) add(alert, RemarkBeside(board, one, names));
+  for (const JudgeRemark& one : summary->objections) add(alert, on_answer(one));
   if (summary->more_objections > 0) add(alert, MoreObjectionsInWords(summary->more_objections));
   if (board) add("-", BoardInWords(*board, names).others);
-  if (summary->remark) add("-", RemarkBeside(board, *summary->remark, names));
+  if (summary->remark) add("-", on_answer(*summary->remark));
   return text;
 }
 

@@ -55,21 +55,25 @@ ExitCode ShowOneAnswer(const Context& context, const RoundReport& report,
   return ExitCodeOf(report.proof);
 }
 
-// A person reads the answers first. The protocol of a failed round has its causes.
+// A terminal keeps the end in view, so the decision comes last. The details of a failed round have
+// its causes.
 std::string Explanation(const RoundReport& report, const Screen& screen, bool details,
                         const Invocation& invocation, const OnlineSetup& setup) {
   const std::string command = ExplainCommand(report, invocation);
-  const std::string answers = report.winner ? DescribeReasons(report, screen, invocation, command)
-                                            : UnjudgedAnswers(report, screen);
+  const std::string answers =
+      report.winner ? DescribeReasons(report, screen, invocation, details ? "" : command)
+                    : UnjudgedAnswers(report, screen);
   const std::string checked = IsCheck(report.proof.query) ? DescribeAnswers(report, screen) : "";
   if (!screen.terminal) return Concat(checked, DescribeRound(report, screen), answers);
   std::string text =
       Concat(WarningAbove(report, screen), DescribeQuestion(report.proof.query, screen),
              DescribeKnownChecks(report, setup, screen), checked, answers);
-  if (details || !report.winner) return Concat(text, "\n", DescribeRound(report, screen));
+  const std::string decision = DescribeDecision(report, screen);
+  if (details || !report.winner) return Concat(text, decision, "\n", DescribeRound(report, screen));
   if (const auto merge = MergeOf(report)) text += screen.Entry("Merge      ", merge->text);
-  return Concat(text, DescribeAssurance(report, screen), "Protocol   ", command, " --details\n\n",
-                ReportFooter(report, screen));
+  Append(text, DescribeAssurance(report, screen), "Details    ", command, " --details\n");
+  if (decision.empty()) return Concat(text, "\n", ReportFooter(report, screen));
+  return Concat(text, WarningsOfRound(report, screen), "\n", decision);
 }
 
 ExitCode Explain(const Context& context, const ExplainOptions& options, const OnlineSetup& setup) {
@@ -101,7 +105,7 @@ void AddExplainCommand(CLI::App& app, Context& context) {
       "id", options->id,
       "Id of the round, at least its first 4 digits, or 'last' for the newest round (default)");
   AddJsonFlag(explain, options->json);
-  explain->add_flag("--details", options->details, "Also show the protocol, as in a pipe");
+  explain->add_flag("--details", options->details, "Also show all texts, and how the round ran");
   explain
       ->add_option("--answer", options->answer,
                    "Show one whole answer, by its rank, model or member")

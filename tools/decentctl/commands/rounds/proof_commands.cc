@@ -187,8 +187,10 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
       context.out << DescribeAnswers(report, context.screen) << "\n";
     }
     context.out << DescribeChecks(bundle.checks, context.screen) << DescribeRound(report, context.screen);
-    if (options.explain && report.winner)
-      context.out << DescribeReasons(report, context.screen, context.invocation);
+    if (options.explain && report.winner) {
+      context.out << DescribeReasons(report, context.screen, context.invocation)
+                  << DescribeDecision(report, context.screen);
+    }
   }
   if (IsMergePass(bundle.query) && report.earlier == nullptr) {
     return context.Fail(
