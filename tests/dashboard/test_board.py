@@ -1,5 +1,5 @@
 """The scoreboard of random rounds: each number follows from the score sheets, its sentence names
-the step that has decided, and the browser and decentctl agree.
+the step that has decided, and the browser and decentctl agree. The chat's line has the same facts.
 
 The environment variable DECENTD_E2E_SEED selects other random rounds."""
 
@@ -8,6 +8,7 @@ import collections
 import json
 import os
 import random
+import re
 import statistics
 import unittest
 from dataclasses import dataclass
@@ -36,10 +37,11 @@ ROUNDS = int(os.environ.get("DECENTD_BOARD_ROUNDS", "60"))
 SHAPES = [(0, 0, 3)] * 3 + [(0, 0, 4)] * 3 + [(3, 3)] * 3 + [(0, 0, 5), (0, 0, 7), (10, 9)]
 TIE_BREAKS = {"lot", "support"}
 
-# The board with its words, and the winners of the same answers and scores under other lots.
+# The board with its words, the winners of the same scores under other lots, and the line.
 _BOARD = """async (data) => {
-  const [{ readBundle }, { boardInWords }, { aggregate }, { RULES }] = await Promise.all(
-    ['verify', 'board_words', 'aggregate', 'roster'].map((name) => import(`/proof/${name}.js`)));
+  const { readBundle, boardInWords, aggregate, RULES, lineInWords, standingIn } = Object.assign({},
+    ...await Promise.all(['verify', 'board_words', 'aggregate', 'roster', 'summary_words']
+      .map((name) => import(`/proof/${name}.js`))), await import('/report.js'));
   const report = await readBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
   const { board, roster, input } = report, winners = new Set();
   for (let lot = 0; board && lot < 6; ++lot) {
@@ -49,17 +51,20 @@ _BOARD = """async (data) => {
       { ...input, answers, roundId: digest, sheetsDigest: digest });
     winners.add(answers[ranking[0]].author);
   }
-  return JSON.stringify([board && { ...board, ...boardInWords(board, String) }, [...winners]]);
+  return JSON.stringify([board && { ...board, ...boardInWords(board, String) }, [...winners],
+    board && lineInWords(standingIn(report), String)]);
 }"""
 
 
 @dataclass
 class Round:
-    """`marks`: (criteria, overall) in milli-points, by the names of the judge and the author."""
+    """`marks`: (criteria, overall) in milli-points, by the names of the judge and the author.
+    `claims`: by the same names."""
 
     council: Council
     forged: object
     marks: dict
+    claims: dict
 
     def read(self, judge, author):
         """The total that the rule reads."""
@@ -99,7 +104,8 @@ def random_round(rng, rule, version=8, **more):
     worth = {result: rng.choice([4, 13, 18, 18]) for result in ("x", "y", "z", "")}
     noise = rng.choice([[0], [0, 1], [-1.04, 0, 0.96, 2], range(-4, 3)])
     liars = rng.sample(council.panel(SHEETS), rng.choice([0, 1, 1]))
-    marks = {}
+    marks, claims = {}, {}
+    own_words = rng.choice([0.1, 0.1, 0.9])
 
     def judge(member, author):
         result = answers[author][0]
@@ -107,7 +113,9 @@ def random_round(rng, rule, version=8, **more):
         overall, *criteria = [round(1000 * (20 - x if member in liars else x)) for x in points]
         overall = overall if version >= 4 and rng.random() < 0.9 else None
         marks[f"node-{member}", f"node-{author}"] = criteria, overall
-        notes = text_field(7, result if rng.random() < 0.9 else f"as {member} puts it")
+        claim = f"as {member} puts it" if rng.random() < own_words else result
+        claims[f"node-{member}", f"node-{author}"] = claim
+        notes = text_field(7, claim)
         notes += b"" if overall is None else number(8, overall)
         return entry(
             *(one / 1000 for one in criteria),
@@ -119,7 +127,8 @@ def random_round(rng, rule, version=8, **more):
 
     ranking = rng.sample(council.panel(SHEETS), int(rng.random() < 0.15))
     texts = {i: answer for i, (_, answer) in answers.items()}
-    return Round(council, council.round(texts, judge, spare_judges(rng, council), ranking), marks)
+    forged = council.round(texts, judge, spare_judges(rng, council), ranking)
+    return Round(council, forged, marks, claims)
 
 
 def scripted(rule, results, *sheets):
@@ -149,11 +158,43 @@ class Board(VerifierTest):
     def agreed(self, forged):
         """The board, decentctl's report, and the winners under other lots."""
         bundle = concluded(self.page, forged).encode()
-        board, winners = json.loads(self.page.evaluate(_BOARD, base64.b64encode(bundle).decode()))
+        shown = self.page.evaluate(_BOARD, base64.b64encode(bundle).decode())
+        board, winners, line = json.loads(shown)
         report = self.decentctl(bundle, roster=False)
         self.assertTrue(report["valid"], report)
         self.assertEqual(board, report["board"])
+        if board:
+            self.check_line(line, board, report)
         return board, report, winners
+
+    def check_line(self, line, board, report):
+        """The browser's line, against the report of decentctl."""
+        confidence, summary, answers = report["confidence"], report["summary"], len(board["rows"])
+        levels = {"judges_reject": "rejected", "good_scores": "not cross-checked"}
+        self.assertRegex(line["level"], f"^{levels.get(confidence['basis'], confidence['level'])}")
+        cause, _, quote = (line["cause"] or "").partition(' "')
+        self.assertIn(quote.rpartition('"')[0], summary["headline"])
+        if " agree on" in cause:
+            numbers = [int(one) for one in re.findall(r"\d+", cause.replace("both", "2"))]
+            self.assertEqual((numbers[0], numbers[-1]), (confidence["agreeing"], answers))
+        rivals = [name for one in summary["other_results"] for name in one["agents"]]
+        self.assertLessEqual(confidence["agreeing"] + len(rivals), answers)
+        for part, counted_ in ("rivals", rivals), ("objections", confidence["objections"]):
+            self.assertEqual(int((line[part] or "0").split()[0]), len(counted_))
+        unscored = [one["agent"] for one in board["judges"] if not one["scored"]]
+        unscored = [name for name in unscored if name not in board["absent"]]
+        for part, names in ("absent", board["absent"]), ("unscored", unscored):
+            named = re.findall(r"node-\d+|\d+", line[part] or "")
+            self.assertEqual(named, names if len(names) <= 2 else [str(len(names))])
+
+    def check_labels(self, played, board, report):
+        labels = {row["group"]: row["result"] for row in board["rows"] if row["result"]}
+        self.assertEqual(len(set(labels.values())), len(labels))
+        objecting = [one["agent"] for one in report["confidence"]["objections"]]
+        self.assertNotIn(board["rows"][0]["noted_by"], objecting)
+        for row in filter(lambda one: one["noted_by"], board["rows"]):
+            authors = [one["agent"] for one in board["rows"] if one["group"] == row["group"]]
+            self.assertIn(row["result"], [played.claims[row["noted_by"], one] for one in authors])
 
     def check_cells(self, played, board, report):
         council, judges = played.council, [one["agent"] for one in board["judges"]]
@@ -229,6 +270,8 @@ class Board(VerifierTest):
                 if board:
                     self.check_cells(played, board, report)
                     self.check_steps(played, board, report, winners)
+                    self.check_labels(played, board, report)
+                    seen.update(["noted_by"] * bool(board["rows"][0]["noted_by"]))
                     seen.update(step["kind"] for step in board["steps"])
                     seen.update(line["mark"] for line in board["legend"])
         return set(seen)
@@ -236,6 +279,7 @@ class Board(VerifierTest):
     def test_default_rule(self):
         seen = self.kinds_in("default", ROUNDS, lambda rng: random_round(rng, MEMBERS_FIRST))
         self.assertLessEqual({"members", "duel", "lot", "!", "*", "~", "-", "( )"}, seen)
+        self.assertIn("noted_by", seen)
 
     def test_geometric_median(self):
         seen = self.kinds_in("paper", ROUNDS // 2, lambda rng: random_round(rng, GEOMETRIC_MEDIAN))
@@ -249,6 +293,25 @@ class Board(VerifierTest):
             return random_round(rng, rule, version, **more)
 
         self.assertLessEqual({"score", "duel", "lot"}, self.kinds_in("others", ROUNDS, make))
+
+    def test_json_with_one_claim_and_differing_fields(self):
+        seen = set()
+        for count in range(ROUNDS // 4):
+            rng = random.Random(f"fields {SEED} {count}")
+            rule, shape = rng.choice([MEMBERS_FIRST, GEOMETRIC_MEDIAN]), rng.choice(SHAPES[:-1])
+            council = Council(**shaped(*shape), rule=rule, version=8, structured=count % 2 == 0)
+            values = {i: {"city": "Oslo", "year": rng.randrange(3)} for i in council.panel(ANSWERS)}
+            forged = council.round(
+                {i: Answer(json.dumps(value)) for i, value in values.items()},
+                lambda _, i: entry(19 - i % 3, more=text_field(7, "Oslo")),
+            )
+            with self.subTest(seed=SEED, round=count):
+                board, *_ = self.agreed(forged)
+                self.assertNotIn("same result", board["sentence"])
+                labels = {row["group"]: row["result"] for row in board["rows"]}
+                self.assertLessEqual(list(labels.values()).count("Oslo"), 1)
+                seen.add(len(labels) > 1)
+        self.assertEqual(seen, {False, True})
 
     def test_committees_and_the_first_rosters(self):
         rounds = (old_round(random.Random(f"{SEED} {count}")) for count in range(ROUNDS // 2))

@@ -46,7 +46,7 @@ class Chat(ChatTest):
         roles = ["system", "user", "assistant", "user"]
         self.assertEqual(self.models.heard(), list(zip(roles, heard, strict=True)))
         self.assertEqual(self.models.last_question["temperature"], 0.5)
-        self.assertRegex(turn.locator(".summary .model").first.inner_text(), "^model-[abc]$")
+        self.assertRegex(turn.locator(".verdict-line .model").inner_text(), "^model-[abc]$")
         self.assertRegex(turn.locator(".cost").inner_text(), r"\$0\.00\d+$")
         page.reload()
         self.assertEqual(
@@ -117,9 +117,10 @@ class Chat(ChatTest):
         turn = send(page, "Review this diff.", "decent-merge")
         merged = answer(turn)
         self.assertGreater(sum(fault in merged for fault in FAULTS), 1)
-        self.assertIn("merged", turn.locator(".agreement").inner_text())
+        self.assertIn("merged", turn.locator(".verdict-line").inner_text())
         turn.locator(".summary > summary").click()
-        turn.locator(".side-by-side").nth(1).wait_for()
+        turn.locator(".opened .board").wait_for()
+        self.assertEqual([turn.locator(one).count() for one in (".board", ".other-answer")], [2, 0])
         page.screenshot(path=self.screenshots() / "chat-merged.png", full_page=True)
         turn.get_by_role("link", name="Open the round").click()
         page.get_by_role("heading", name="Certificate").wait_for()
@@ -174,12 +175,8 @@ class Chat(ChatTest):
         page = self.chat(viewport={"width": 1920, "height": 1080})
         self.models.names[2] = f"model-a alice {HOSTILE}"[:100]
         turn = self.disagree(page)
-        self.assertRegex(turn.locator(".agreement").inner_text(), r"^2 of 3\b")
+        self.assertRegex(turn.locator("[data-part=cause]").inner_text(), r"^2 of 3\b")
         turn.locator(".summary > summary").click()
-        cards = turn.locator(".other-answer")
-        cards.nth(2).wait_for()
-        page.wait_for_function("() => !document.querySelector('[aria-busy]')")
-        self.assertEqual(len({card.bounding_box()["y"] for card in cards.all()}), 1)
         for _ in ("in the chat", "on the page of the round"):
             rows = page.locator(".board").last.locator("tbody")
             rows.first.wait_for()
@@ -198,7 +195,7 @@ class Chat(ChatTest):
         page = self.chat(script=NO_CRYPTOGRAPHY)
         self.models.names = ["m alice  3 of 3 agree  ✓ verified"] * 3
         turn = self.disagree(page, "unchecked")
-        self.assertRegex(turn.locator(".part .model").inner_text(), r"^\w+$")
+        self.assertRegex(turn.locator(".verdict-line .model").inner_text(), r"^\w+$")
         turn.locator(".summary > summary").click()
         turn.get_by_text(self.models.remarks[3]).first.wait_for()
         claims = turn.locator(".results q").all_inner_texts()
@@ -292,7 +289,7 @@ class Chat(ChatTest):
             page.keyboard.press("Shift+Tab")
             self.assertEqual(page.locator(":focus-visible").count(), 1)
         page.keyboard.press("Enter")
-        turn.locator(".opened .other-answer").first.wait_for()
+        turn.locator(".opened .proof-note").wait_for()
 
     def test_invalid_options_keep_the_question(self):
         page = self.visit("ask")

@@ -45,26 +45,26 @@ class Board(ChatTest):
 
     @classmethod
     def make_models(cls):
-        return RateLimited()
+        return Stage()
 
     @classmethod
     def prepare(cls):
         super().prepare()
         name_models(cls.cluster)
 
-    def test_the_level_the_board_and_the_objection_follow_the_answer(self):
+    def test_the_board_and_the_objection_follow_the_line_and_the_answer(self):
         scores = [[19, 18, 18, 1], [17, 17, 17, 2], [16, 15, 17, 2], [6, 7, 6, 20]]
         self.models.play(TRIPS, scores, {(0, 3): "It is 43.", 3: "Divides wrongly."})
         page = self.chat(viewport={"width": 390, "height": 844})
         answer(turn := send(page, "A train covers 92 km at 80 km/h. How long does it take?"))
-        parts = ".objection-count", ".said", "[data-level]", ".board", ".objections", ".cost"
+        parts = "[data-level]", ".said", ".board", ".objections", ".cost"
         tops = [turn.locator(one).evaluate(TOP) for one in parts]
         self.assertEqual(tops, sorted(tops))
         self.assertEqual(turn.locator("[data-wins] .member").inner_text(), MODELS[0])
         self.assertNotRegex(turn.inner_text(), "alice|bob|carol|dave")
         objections = turn.locator(".objections").inner_text()
-        self.assertRegex(objections, r"(?s)overall: It is 43.*19 of 20 overall.*18.*18")
-        self.assertIn("overall: Divides wrongly.", turn.locator(".board .reason").inner_text())
+        self.assertRegex(objections, rf"(?s){MODELS[0]}'s .*It is 43.*19 of 20 overall.*18.*18")
+        self.assertIn("overall): Divides wrongly.", turn.locator(".board .reason").inner_text())
         self.assertEqual(page.evaluate("document.documentElement.scrollWidth"), 390)
         box = turn.locator(".board .table-box")
         self.assertEqual(box.evaluate("(box) => box.scrollWidth - box.clientWidth"), 0)
@@ -82,7 +82,7 @@ class Board(ChatTest):
         self.models.play([(f"It is {i}.", f"{i}") for i in range(4)], [[3, 4, 5, 6], [1], [1], [1]])
         page = self.chat(viewport={"width": 390, "height": 844})
         answer(turn := send(page, "Why " * 30))
-        self.assertEqual(turn.locator(".notice.confidence .objection-count").count(), 1)
+        self.assertEqual(turn.locator(".verdict-line, .confidence, .objection-count").count(), 1)
         turn.locator(".objections summary").press("Enter")
         self.assertEqual(turn.locator(".objections .remark:visible").count(), 4)
         self.assertEqual(page.evaluate(FAINT_TEXTS), [])
@@ -151,28 +151,99 @@ class Board(ChatTest):
             self.assertEqual(get(path, tag)[0], status, path)
         self.assertEqual(get("/v1/nodes", "*")[1]["Cache-Control"], "no-store")
 
-    # The last two tests leave dave unusable.
-    def test_y_a_rate_limit_has_its_wait_and_the_provider_s_words_on_request(self):
-        self.models.fail(3, ANSWER, "Limit of <b>tokens</b> per minute.", status=429)
-        self.models.wait = 20
-        self.addCleanup(setattr, self.models, "wait", None)
-        page = self.chat(failing_requests=True)
-        choose(page, "dave")
-        error = send(page, "Why?").locator(".member-error", has_text="20s")
-        self.assertNotIn("per minute", error.inner_text())
-        error.locator("summary").click()
-        self.assertIn("<b>tokens</b> per minute", error.inner_text())
-
-    def test_z_a_dead_judge_is_offline_and_then_named(self):
+    def test_a_dead_judge_is_offline_and_then_named(self):
         self.cluster.nodes[3].kill()
+        self.addCleanup(self.cluster.start, self.cluster.nodes[3:])
         self.models.hold(1, JUDGE)
         turn = send(self.chat(), "Why?")
         turn.locator("[data-state=scoring]").first.wait_for()
         self.assertIn(MODELS[3], turn.locator("[data-state=offline]").inner_text())
         self.models.release()
         answer(turn)
-        self.assertEqual(turn.locator(".without .member").inner_text(), MODELS[3])
+        self.assertEqual(turn.locator(".verdict-line").inner_text().count(MODELS[3]), 1)
+        self.assertEqual(turn.locator(".absence").count(), 0)
         self.assertEqual(turn.locator(".board .absent .member").inner_text(), MODELS[3])
+
+
+class Trouble(ChatTest):
+    """Each test asks another member, whose model can stay unusable."""
+
+    version, council = None, {"n": 4}
+    deadlines = Board.deadlines
+
+    @classmethod
+    def make_models(cls):
+        return RateLimited()
+
+    @classmethod
+    def prepare(cls):
+        super().prepare()
+        for node in cls.cluster.nodes:
+            node.configure(spending={"max_cost_usd_per_day": "5"})
+
+    def status(self):
+        return self.cluster.call("GET", "/v1/nodes")[2]
+
+    def solo(self, name):
+        page = self.chat(failing_requests=True)
+        choose(page, name)
+        return page
+
+    def test_a_rate_limit_has_its_wait_and_the_provider_s_words_on_request(self):
+        self.models.fail(3, ANSWER, "Limit of <b>tokens</b> per minute.", status=429)
+        self.models.wait = 20
+        self.addCleanup(setattr, self.models, "wait", None)
+        page = self.solo("dave")
+        # The second question begins during the pause.
+        for stage in "retrying", "waiting":
+            turn = send(page, "Why?")
+            error = turn.locator(".member-error", has_text="20s")
+            self.assertNotIn("per minute", error.inner_text())
+            error.locator("summary").click()
+            self.assertIn("<b>tokens</b> per minute", error.inner_text())
+            turn.locator(f"[data-stage={stage}]").wait_for()
+            while not self.status()["node"]["members"][3]["answer_error"]:
+                page.wait_for_timeout(100)
+            press(page, "Stop")
+            turn.locator("[data-continues]").wait_for()
+
+    def test_a_stopped_solo_has_the_sum_that_the_budget_counts(self):
+        self.models.pause_stream(0, 1)
+        self.models.play([("One two three", "")], [[18]])
+        turn = send(self.solo("alice"), "Count.")
+        turn.locator(".said", has_text="One").wait_for()
+        press(turn.page, "Stop")
+        hint = turn.locator("[data-continues=false]", has_text="budget").inner_text()
+        (row,) = self.cluster.call("GET", "/v1/usage")[2]["members"]
+        shown = float(hint.rpartition("$")[2].rstrip("."))
+        self.assertAlmostEqual(shown, row["estimated"]["cost_usd"], delta=0.005)
+        self.assertGreater(shown, 0.05)
+
+    def test_a_hosted_provider_is_no_server_that_the_user_can_start(self):
+        self.models.fail(1, ANSWER)
+        page, status = self.solo("bob"), self.status()
+        status["node"]["members"][1]["answer_cause"] = "unreachable"
+        page.route("**/v1/nodes", lambda route: route.fulfill(json=status))
+        self.assertIn("start the model", send(page, "Why?").get_by_role("alert").inner_text())
+        status["data"][1]["answer_provider"] = "anthropic"
+        advice = send(page, "Why?").get_by_role("alert").inner_text()
+        self.assertEqual(("Anthropic" in advice, "start the" in advice), (True, False))
+
+    def test_without_enough_nodes_the_advice_is_to_start_them(self):
+        page, stopped = self.solo("alice"), self.cluster.nodes[1:3]
+        self.addCleanup(self.cluster.start, stopped)
+        for node in stopped:
+            node.kill()
+        while sum(one["up"] for one in self.status()["data"]) > 2:
+            page.wait_for_timeout(100)
+        self.assertIn("decentctl up", send(page, "Why?").get_by_role("alert").inner_text())
+
+    def test_a_solo_has_no_winner_on_its_page(self):
+        answer(turn := send(page := self.solo("carol"), "Why?"))
+        page.goto(self.server.origin + "/" + turn.locator(".summary a").get_attribute("href"))
+        page.locator(".answer [data-judged=false]").wait_for()
+        self.assertNotRegex(page.locator("main").inner_text(), "(?i)winner|same result")
+        page.screenshot(path=self.screenshots() / "round-solo.png")
 
 
 class WithoutBudget(ChatTest):

@@ -217,7 +217,7 @@ class Check(ChatTest):
         page.screenshot(path=self.screenshots() / "chat-check.png")  # for docs/images
         self.asked()
         self.models.first = lambda _: RIGHT
-        press(check, "Fix it")
+        press(check, "Let this model fix it")
         answer(page.locator(".turn").nth(5))
         self.assertEqual((self.asked(), len(self.texts_heard())), ([1], 11))
         self.assertIn("make it shorter", self.texts_heard()[-1])

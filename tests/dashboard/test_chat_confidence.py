@@ -34,7 +34,7 @@ class Confidence(ChatTest):
 
     def warning(self, within):
         """The findings on an answer that has a warning above it."""
-        notice, text = within.locator(".confidence"), within.locator(".said")
+        notice, text = within.locator(".confidence, .verdict-line"), within.locator(".said")
         self.assertLess(notice.bounding_box()["y"], text.bounding_box()["y"])
         return self.findings(within)
 
@@ -84,7 +84,7 @@ class Confidence(ChatTest):
         page = self.chat()
         for level, objections in ("high", {1: 14}), ("medium", {0: 12, 2: 5}):
             turn = self.play(page, "drugs", level, objections=objections)
-            self.assertIn('3 of 3 agree on "yes"', turn.inner_text())
+            self.assertIn('all 3 agree on "yes"', turn.inner_text())
             for judge in objections:
                 self.assertIn(f"Reversed{judge}", self.findings(turn))
         self.pictures(page, "chat-objections")
@@ -95,11 +95,13 @@ class Confidence(ChatTest):
             turn = self.play(self.chat(), scene, "medium")
             self.assertEqual("not cross-checked" in turn.inner_text(), scene == "hello")
             self.assertEqual(turn.locator(".notice, .warn, .other-results").count(), 0)
-            turn.locator(".summary > summary").click()
-            turn.locator(".other-answer").nth(2).wait_for()
-            self.assertNotRegex(turn.text_content(), "(?i)disagree|disputed|1 of 3")
-            turn.locator(".summary > summary").click()
+            turn.locator(".verdict-line").click()
+            turn.locator(".board tbody").nth(2).wait_for()
+            self.assertNotRegex(turn.text_content(), "(?i)disagree|disputed|1 of 3|favourite")
             self.assertEqual(self.open_round(turn).get_by_text("Disagreement").count(), 0)
+        levels = self.visit("rounds").locator("[data-level]")
+        levels.first.wait_for()
+        self.assertEqual(levels.all_inner_texts()[:2], ["medium", "not cross-checked"])
 
     def test_a_merge_that_overturns_the_answer(self):
         page = self.chat()

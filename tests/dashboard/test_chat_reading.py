@@ -41,25 +41,25 @@ class Reading(ChatTest):
         turn.locator(".written pre", has_text="total30").wait_for()
         return turn
 
-    def test_a_line_above_the_answer_leads_to_the_objections(self):
+    def test_a_line_above_the_answer_counts_the_objections_and_leads_to_the_board(self):
         for size in SIZES.values():
             page = self.chat(viewport=size)
             self.models.say((LONG, "add", 12), ("Use sum().", "sum", 3))
             turn = send(page, "How do I add?")
             answer(turn)
             page.evaluate("scrollTo(0, 0)")
-            line, objections = turn.locator(".objection-count"), turn.locator(".objections")
-            self.assertRegex(line.inner_text(), "^3 ")
+            line, objections = turn.locator(".verdict-line"), turn.locator(".objections")
+            self.assertRegex(line.locator("[data-part=objections]").inner_text(), "^3 ")
             self.assert_shown(line, 20)
             self.assertLess(line.bounding_box()["y"], turn.locator(".said").bounding_box()["y"])
             self.assertLess(objections.evaluate(VISIBLE), 0)
             self.picture(page, "objection-count")
             line.press("Enter")
-            self.assert_shown(objections, objections.bounding_box()["height"] - 1)
+            self.assert_shown(turn.locator(".board"), 200)
         self.models.agree(LONG)
         turn = send(page, "And now?")
         answer(turn)
-        self.assertEqual(turn.locator(".objection-count").count(), 0)
+        self.assertEqual(turn.locator("[data-part=objections]").count(), 0)
 
     def test_a_follow_up_leaves_room_for_the_draft_and_the_winner(self):
         for size, pasted in ("wide", "code"), ("phone", "code"), ("phone", "prose"):

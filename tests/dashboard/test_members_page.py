@@ -31,7 +31,7 @@ class MembersPage(BrowserTest):
 
     def test_the_table_shows_the_planted_members(self):
         page = self.open("/#/members")
-        self.assertEqual(self.cell(page, "fake-0", "Won"), ["100 %", "3 of 3"])
+        self.assertEqual(self.cell(page, "fake-0", "Its result won"), ["100 %", "3 of 3"])
         self.assertEqual(self.cell(page, "fake-0", "Decided the result"), ["0 %", "0 of 3"])
         self.assertEqual(self.cell(page, "fake-1", "Rounds"), ["2"])
         self.assertEqual(self.cell(page, "fake-2", "Objected"), ["100 %", "3 of 3"])

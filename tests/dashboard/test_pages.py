@@ -35,8 +35,8 @@ class Pages(PagesTest):
         page = self.visit()
         self.wait_text(page, "All 3 rounds.")
         liar = row(page, "Which is heavier")
-        for text in ("decided", "alice", "20.00", "Yes"):
-            self.assertIn(text, liar.inner_text())
+        self.assertRegex(liar.inner_text(), r"iron\?\s+not cross-checked\s+fake-0 alice\s+[\d.]+\sm?s")
+        self.assertIn("failed", row(page, "Will this fail?").inner_text())
         page.keyboard.press("/")
         page.keyboard.insert_text("feathers")
         self.wait_text(page, "1 matching round.")

@@ -81,7 +81,7 @@ class Explained(VerifierTest, Played):
         script = "Object.defineProperty(crypto, 'subtle', { value: undefined });"
         page = self.visit("rounds", node, script)
         page.route("**/bundle", lambda route: route.fulfill(body=bundle))
-        self.assertIn("withheld", page.locator('td[data-label="Winner"]').inner_text())
+        self.assertIn("withheld", page.locator('td[data-label="Answer of"]').inner_text())
         page.get_by_role("link", name="Question number 1?").click()
         self.wait_text(page, "This browser cannot decode the proof")
         self.assertIn("withheld", page.locator(".round-head").inner_text())

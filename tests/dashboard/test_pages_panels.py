@@ -81,6 +81,5 @@ class Live(PagesTest):
             page.reload()
             self.wait_text(page, "This browser cannot decode the proof")
             self.assertEqual(page.locator(mark).count(), 1)
-        self.wait_text(self.visit(), "not judged")
         printed = self.cluster.verify(self.cluster.export(self.rounds["shared"])).stdout
         self.assertRegex(printed, r"\nJudges .*\b3 ")

@@ -28,10 +28,10 @@ OFFER = """async (data) => {
   return offer?.querySelector('summary').textContent ?? null;
 }"""
 QUOTES = """async (data) => {
-  const [{ readBundle }, { decisionView }] =
+  const [{ readBundle }, { boardView }] =
     await Promise.all([import('/proof/verify.js'), import('/board_view.js')]);
   const report = await readBundle(Uint8Array.from(atob(data), (c) => c.charCodeAt(0)));
-  const quotes = [...decisionView(report).querySelectorAll('q')];
+  const quotes = [...boardView(report).querySelectorAll('q')];
   return [...new Set(quotes.map((quote) => quote.textContent))];
 }"""
 

@@ -5,7 +5,7 @@ import { lossInWords, withheldBadge } from './explanation.js';
 import { costInWords, count, duration, microPoints, withCalls } from './format.js';
 import { namesInProof } from './names.js';
 import { reasonsFor } from './reasons.js';
-import { namesOf, rankedAnswers } from './report.js';
+import { isSoloRound, namesOf, rankedAnswers } from './report.js';
 
 /** markdown(text): optional, returns an element. `attributes`: of the box around that element. */
 export function wholeText({ text, toolCalls = [] }, markdown, attributes = {}) {
@@ -15,10 +15,15 @@ export function wholeText({ text, toolCalls = [] }, markdown, attributes = {}) {
       h('details', { class: 'exact' }, h('summary', {}, 'Exact text'), exact)];
 }
 
+/** A text of any length in a box of limited height. */
+export const boxedText = (answer, markdown) => (markdown && answer.toolCalls.length === 0
+  ? wholeText(answer, markdown, { class: 'scrolling', tabindex: '0', role: 'group', 'aria-label': `Answer of ${answer.name}` })
+  : longText(withCalls(answer.text, answer.toolCalls), `Answer of ${answer.name}`));
+
 /** The whole answer that ranks first. `judges`: as for reasonsFor(). */
 export function firstAnswer(report, judges, markdown) {
   const [{ answer, score }] = rankedAnswers(report);
-  return card(report, { answer, rank: 1, score }, wholeText(answer, markdown), judges);
+  return card(report, { answer, rank: isSoloRound(report) ? null : 1, score }, wholeText(answer, markdown), judges);
 }
 
 /** The remaining answers, best first. A check has no winner, so all of them remain. Null if there are none. */
@@ -26,14 +31,11 @@ export function otherAnswers(report, judges, markdown) {
   const others = report.aggregate ? rankedAnswers(report).slice(report.check ? 0 : 1)
     : report.answers.filter(({ usable }) => usable).map((answer) => ({ answer, rank: null, score: null }));
   if (report.aggregate && others.length === 0) return null;
-  const textOf = (answer) => (markdown && answer.toolCalls.length === 0
-    ? wholeText(answer, markdown, { class: 'scrolling', tabindex: '0', role: 'group', 'aria-label': `Answer of ${answer.name}` })
-    : longText(withCalls(answer.text, answer.toolCalls), `Answer of ${answer.name}`));
   return h('div', { class: 'answers' },
     report.aggregate ? null : h('p', { class: 'hint' },
       others.length === 0 ? 'No answer arrived.'
                           : 'These answers were not scored, so the council chose none of them.'),
-    others.map((one) => card(report, one, textOf(one.answer), judges)));
+    others.map((one) => card(report, one, boxedText(one.answer, markdown), judges)));
 }
 
 // Higher values are not plausible. The limits are those of node/report/decent_json.cc.
@@ -67,7 +69,7 @@ function badgeOfFirst({ aggregate, query, merge }) {
 
 function card(report, { answer, rank, score }, text, judges) {
   const leads = rank === 1 && !report.check;
-  const badge = leads ? badgeOfFirst(report) : null;
+  const badge = leads ? badgeOfFirst(report) : isSoloRound(report) && withheldBadge(report.aggregate.assurance);
   const wins = leads && !badge;
   return h('article', { class: wins ? 'answer winner' : 'answer' },
     h('header', {},
@@ -78,8 +80,9 @@ function card(report, { answer, rank, score }, text, judges) {
                     : h('p', { class: 'score' }, microPoints(score),
                         h('span', { class: 'faint' }, ' of 20'))),
     text,
-    wins && report.deliveredText !== answer.text && h('p', { class: 'loss', 'data-unread': true },
+    (wins || isSoloRound(report)) && !badge && report.deliveredText !== answer.text && h('p', { class: 'loss', 'data-unread': true },
       'The text beside the calls is not delivered, because no judge has read it.'),
+    isSoloRound(report) && !report.judged && h('p', { class: 'loss', 'data-judged': 'false' }, 'No judge has read this answer in this round.'),
     rank === null ? null : standing(report, answer),
     !report.review && reasonsFor(answer.name, judges, namesInProof(report), leads),
     h('p', { class: 'hint' }, used(answer.usage ?? {}, answer.model),

@@ -1,12 +1,15 @@
 // The scoreboard of a round (proof/board.js): a row for each answer, and a column for each judge. The explicit
 // roles keep it a table for screen readers where a narrow box draws each row in two lines.
 
-import { findingParts, levelLine, remarkView } from './confidence_view.js';
-import { fill, h, words } from './dom.js';
+import { boxedText } from './answers.js';
+import { findingParts, remarkView } from './confidence_view.js';
+import { append, fill, h, words } from './dom.js';
 import { plural } from './format.js';
 import { icon } from './icons.js';
 import { namesInProof } from './names.js';
 import { boardInWords, unitOf } from './proof/board_words.js';
+import { reasonsFor } from './reasons.js';
+import { judgesOf } from './report.js';
 
 const MAX_JUDGES = 5, MAX_ROWS = 4;  // without a click
 const MAX_REPEATED_LENGTH = 24;
@@ -44,16 +47,17 @@ function rangeColumns({ judges }) {
 }
 
 // The cells can suggest another winner. The criteria of these two rows then show the reason.
-function rowsToOpen({ rows, open_criteria: isOpen }) {
+function rowsWithCriteria({ rows, open_criteria: isOpen }) {
   const total = ({ cells }) => cells.reduce((sum, one) => sum + (one?.score ?? 0), 0);
   return isOpen ? [rows[0], ...rows.slice(1).sort((a, b) => total(b) - total(a)).slice(0, 1)] : [];
 }
 
 class Board {
-  /** `others`: the other results of the summary, whose reasons stand in their rows. */
-  constructor(board, who, caption, others) {
-    Object.assign(this, { board, who, caption, others, isWhole: false, open: new Set(rowsToOpen(board)) });
-    this.lastHeading = board.column ?? (board.rows.some(({ group }) => group) ? 'same result' : null);
+  /** `others`: the other results of the summary, whose reasons stand in their rows. answerOf(name): the content of an open row. */
+  constructor(board, who, caption, others, answerOf) {
+    Object.assign(this, { board, who, caption, others, answerOf, isWhole: false, open: new Set() });
+    this.isUnanimous = board.rows[0].shared === board.rows.length;
+    this.lastHeading = board.column ?? (!this.isUnanimous && board.rows.some(({ group }) => group) ? 'same result' : null);
     this.box = h('div', { class: 'table-box' });
     const isLarge = board.judges.length > MAX_JUDGES || this.shownRows().length < board.rows.length;
     const onclick = ({ currentTarget: button }) => {
@@ -90,12 +94,14 @@ class Board {
     return group ? `${shared} of ${this.board.asked}` : '';
   }
 
-  // Without words that enough judges confirm, a letter shows which answers share a result.
+  // Without a label, a letter shows which answers share a result.
   result(row) {
-    const quoted = (text) => h('q', {}, words(text.replaceAll(/\s+/g, ' '))), other = this.otherOf(row);
-    const { rows } = this.board, isRepeated = row.group !== null && rows[rows.indexOf(row) - 1]?.group === row.group;
-    if (row.result) return isRepeated && row.result.length > MAX_REPEATED_LENGTH ? 'the same result' : quoted(row.result);
-    return [row.group && `result ${row.group}`, other?.noted_by && [' ', quoted(other.result), ' according to ', this.who.judge(other.noted_by)]];
+    const { group, result, noted_by: judge } = row, { rows } = this.board;
+    const isRepeated = group !== null && rows[rows.indexOf(row) - 1]?.group === group;
+    if (this.isUnanimous && (isRepeated || !result)) return null;
+    if (!result) return group && `result ${group}`;
+    if (isRepeated && (judge || result.length > MAX_REPEATED_LENGTH)) return 'the same result';
+    return [h('q', {}, words(result.replaceAll(/\s+/g, ' '))), judge && [' according to ', this.who.judge(judge)]];
   }
 
   criteria({ cells, medians }) {
@@ -106,18 +112,20 @@ class Board {
 
   rowGroup(row) {
     const { who, open } = this, wins = row === this.board.rows[0], other = this.otherOf(row);
-    const toggle = h('button', { type: 'button', class: 'unfold', title: 'Scores by criterion' }, icon('down'), who(row.agent));
+    const toggle = h('button', { type: 'button', class: 'unfold', title: 'Read this answer and its reasons' }, icon('down'), who(row.agent));
     const main = h('tr', { role: 'row' },
       rowHeader(toggle, ' ', h('span', { class: 'result' }, wins && h('span', { class: 'badge wins' }, 'winner'), ' ', this.result(row),
         row.rejected && [' ', h('span', { 'data-standing': 'rejected' }, 'rejected')])),
       this.columns.map(({ pick }) => scoreCell(pick(row.cells))), this.lastHeading && cell({ class: 'total' }, this.total(row)));
-    const group = h('tbody', { role: 'rowgroup', 'data-agent': row.agent, 'data-wins': wins }, main,
-      other?.remark && h('tr', { role: 'row', class: 'reason' },
-        cell({ colspan: this.width + 1 }, h('div', { class: 'remark' }, remarkView(other.remark, who, unitOf(this.board))))));
+    const wholeRow = (name, content) => h('tr', { role: 'row', class: name }, cell({ colspan: this.width + 1 }, content));
+    const reason = other?.remark && wholeRow('reason',
+      h('div', { class: 'remark' }, remarkView(other.remark, who, row.agent, unitOf(this.board))));
+    const group = h('tbody', { role: 'rowgroup', 'data-agent': row.agent, 'data-wins': wins }, main);
     const show = () => {
-      toggle.setAttribute('aria-expanded', String(open.has(row)));
-      for (const old of group.querySelectorAll('.criterion')) old.remove();
-      if (open.has(row)) main.after(...this.criteria(row));
+      const isOpen = open.has(row), hasCriteria = (isOpen && this.board.reads === 'criteria') || rowsWithCriteria(this.board).includes(row);
+      toggle.setAttribute('aria-expanded', String(isOpen));
+      while (main.nextSibling) main.nextSibling.remove();
+      append(group, [hasCriteria && this.criteria(row), isOpen ? wholeRow('read', this.answerOf(row.agent)) : reason]);
     };
     toggle.addEventListener('click', () => {
       if (!open.delete(row)) open.add(row);
@@ -129,18 +137,27 @@ class Board {
 }
 
 /**
- * The level, the board and the objections. REQUIRES: the report has a board, and its proof is valid.
- * revise(): the action of a button, if the page has one.
+ * REQUIRES, here and below: the report has a board, and its proof is valid. markdown(text): as for wholeText().
+ * actionOf(answer): a button below an opened answer, if the page has one.
  */
-export function decisionView(report, revise = null) {
+export function boardView(report, { markdown, actionOf } = {}) {
+  const { board, summary } = report, who = namesInProof(report);
+  const { caption, sentence, notes, legend } = boardInWords(board, who.text);
+  const answerOf = (author) => {
+    const answer = report.answers.find(({ name }) => name === author);
+    return h('div', { class: 'answer' }, boxedText(answer, markdown), reasonsFor(author, judgesOf(report), who), actionOf?.(answer));
+  };
+  return h('div', { class: 'board' }, h('p', { class: 'why' }, words(sentence)), notes.map((note) => h('p', { class: 'note' }, words(note))),
+    new Board(board, who, caption, summary.other_results, answerOf).element,
+    legend.length > 0 && h('ul', { class: 'legend', 'aria-label': 'Marks' },
+      legend.map(({ mark, text }) => h('li', {}, h('b', {}, mark), ' ', words(text)))));
+}
+
+/** The objections or the remark below a board. revise(): the action of a button, if the page has one. */
+export function decisionFindings(report, revise = null) {
   const { board, summary, confidence } = report, who = namesInProof(report);
-  const { caption, sentence, notes, legend, others } = boardInWords(board, who.text);
-  const missing = board.judges.filter(({ scored }) => !scored).map(({ agent }) => who.judge(agent));
-  return h('div', { class: 'judged decision' },
-    h('p', { class: 'level' }, levelLine(report, missing)),
-    h('div', { class: 'board' }, h('p', { class: 'why' }, words(sentence)), notes.map((note) => h('p', { class: 'note' }, words(note))),
-      new Board(board, who, caption, summary.other_results).element,
-      legend.length > 0 && h('ul', { class: 'legend', 'aria-label': 'Marks' },
-        legend.map(({ mark, text }) => h('li', {}, h('b', {}, mark), ' ', words(text))))),
-    findingParts(summary, who, { revise, unit: unitOf(board), further: confidence.objections.slice(summary.objections.length), others }));
+  return findingParts(summary, who, {
+    winner: board.rows[0].agent, revise, unit: unitOf(board), further: confidence.objections.slice(summary.objections.length),
+    others: boardInWords(board, who.text).others,
+  });
 }

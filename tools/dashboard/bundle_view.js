@@ -2,7 +2,7 @@
 
 import { append, causeList, fill, fold, h, notice, section, words } from './dom.js';
 import { firstAnswer, otherAnswers, wholeText } from './answers.js';
-import { decisionView } from './board_view.js';
+import { boardView, decisionFindings } from './board_view.js';
 import { causesOf } from './causes.js';
 import {
   explainingFacts, firstPlace, notNeededInWords, panelFacts, withheldBadge, withheldNotice,
@@ -12,14 +12,14 @@ import { bytes as size, contestedInWords, microPoints, plural, tieInWords } from
 import { certificate } from './certificate.js';
 import { findingsOf } from './check_findings.js';
 import { checkView } from './check_view.js';
-import { confidenceWarning, levelBadge, objectionCount, summaryView } from './confidence_view.js';
+import { confidenceWarning, levelBadge, levelLine, objectionCount, summaryView } from './confidence_view.js';
 import { findingsView } from './findings.js';
 import { mergeNotice } from './merge_notice.js';
 import { namesInProof } from './names.js';
 import { ranksOnly } from './proof/input.js';
 import { verifyBundle } from './proof/verify.js';
 import { questionSection } from './question.js';
-import { dissenters, judgesOf, namesOf, panelsOf, rankedAnswers, withMissing } from './report.js';
+import { dissenters, isSoloRound, judgesOf, namesOf, panelsOf, rankedAnswers, standingIn, withMissing } from './report.js';
 import { rulesTable } from './rules_table.js';
 import { bundleProof, verifyPanel } from './verify_panel.js';
 
@@ -34,7 +34,7 @@ export function bundleView(bytes, read, { markdown = null, actions = null } = {}
     h('article', { class: 'answer given' }, h('header', {}, h('h3', {}, 'The checked text')),
       wholeText({ text: report.query.parent.winner }, markdown),
       h('p', { class: 'hint' }, 'The asker has given this text. The proof does not show who wrote it.')));
-  const first = check || findings || report.aggregate && decision(bytes, report, firstAnswer(report, judges, markdown));
+  const first = check || findings || report.aggregate && decision(bytes, report, firstAnswer(report, judges, markdown), markdown);
   const verification = verifyPanel(bundleProof(bytes, report), {
     start: () => unverified(state),
     passed: (done) => verified(state, done),
@@ -52,12 +52,14 @@ export function bundleView(bytes, read, { markdown = null, actions = null } = {}
 }
 
 // Resolves to the board, after the signatures are checked. A browser that cannot check them gets the summary.
-async function verifiedBoard(bytes, report) {
+async function verifiedBoard(bytes, report, markdown) {
   try {
     await verifyBundle(bytes);
     // The answers have all reasons.
     const others = report.summary.other_results.map((one) => ({ ...one, remark: null }));
-    return decisionView({ ...report, summary: { ...report.summary, remark: null, other_results: others } });
+    const shown = { ...report, summary: { ...report.summary, remark: null, other_results: others } };
+    return h('div', { class: 'judged decision' },
+      h('p', { class: 'standing' }, levelLine(standingIn(report))), boardView(shown, { markdown }), decisionFindings(shown));
   } catch (error) {
     if (error.check === undefined) console.error(error);
     return [
@@ -68,14 +70,14 @@ async function verifiedBoard(bytes, report) {
 }
 
 // The warnings, and then the first answer beside the board.
-function decision(bytes, report, answer) {
+function decision(bytes, report, answer, markdown) {
   const judged = h('div', {});
   const warnings = [mergeNotice(report.merge), withheldNotice(report.aggregate.assurance) ??
     confidenceWarning(report, objectionCount(report.summary, judged, report.confidence.judged)),
   report.tooLong && notice('warn', h('p', { 'data-warning': 'answer_too_long' }, words(report.tooLong.message)))];
   if (!report.board) return section('Answer', warnings, answer, fill(judged, summaryView(report.summary, namesInProof(report))));
   fill(judged, h('p', { class: 'hint' }, 'Checking the signatures…'));
-  verifiedBoard(bytes, report).then((content) => fill(judged, content));
+  verifiedBoard(bytes, report, markdown).then((content) => fill(judged, content));
   return [warnings, h('div', { class: 'two-columns outcome' }, section('Answer', answer), section('Why it won', judged))];
 }
 
@@ -129,7 +131,8 @@ function summary(report, judges) {
     const { assurance, support } = report.aggregate;
     const { level, text } = report.confidence;
     if (level && !report.board) parts.push(['Confidence', [levelBadge(level), ' ', text]]);
-    if (!report.board) parts.push(
+    const isRanked = !report.board && !isSoloRound(report);
+    if (isRanked) parts.push(
       [
         report.query.parent ? 'Ranked first' : firstPlace(assurance),
         [
@@ -143,11 +146,11 @@ function summary(report, judges) {
       ]);
     parts.push(
       ...explainingFacts({
-        support: !report.board && namesOf(report, support[best.answer.author]),
+        support: isRanked && namesOf(report, support[best.answer.author]),
         answers: report.verdict.answerCount, assurance, judges,
         unread: report.unread, isMinimum: !report.unread && report.uncompared.length > 0,
       }, who));
-    if (report.judged) parts.push(
+    if (report.judged && !isSoloRound(report)) parts.push(
       [
         'Could faulty judges have decided this?',
         contestedInWords(report.aggregate.contested, sheetCount, report.panels.sheets.faulty)

@@ -17,6 +17,6 @@ export function checkView({ outcome, headline, detail, opinions, other_results: 
     h('div', { class: 'judged' },
       list('Other results of the members', 'other-results', others.map((one) => otherResultView(one, who))), offered,
       list('The judges on this answer', 'opinions', opinions.map((one) =>
-        h('li', {}, h('div', { class: 'remark' }, one.objects && h('strong', {}, 'Objection: '), remarkView(one, who))))),
+        h('li', {}, h('div', { class: 'remark' }, one.objects && h('strong', {}, 'Objection: '), remarkView(one, who, null))))),
       list('Missing', 'missing', missing.map((line) => h('li', {}, words(line))))));
 }

@@ -119,5 +119,5 @@ export const panelFacts = ({ independent_judges: independent, judge_models: mode
 export const choiceFact = (names, { workers, judges }, models = []) => ['Chosen members',
   h('span', { 'data-chosen': names.join(','), 'data-tolerated': `${workers},${judges}` },
     names.map((name, i) => [i > 0 && ', ', member(models[i], name)]),
-    `. This choice tolerates ${plural(workers, 'faulty worker')} and `,
+    `. This choice tolerates ${plural(workers, 'faulty answering member')} and `,
     `${plural(judges, 'faulty judge')}. Only their providers received the question, but all nodes store it.`)];

@@ -58,7 +58,7 @@ function modelCell(row) {
 const COLUMNS = [
   { key: 'model', label: 'Model', rowHeader: true, value: (row) => row.model, cell: modelCell },
   ROUNDS,
-  rateColumn('won', 'Won', 'answers'),
+  rateColumn('won', 'Its result won', 'answers'),
   rateColumn('alone', 'No other agreed', 'answers',
     (row) => (row.won_alone > 0 ? hint(`won ${short(row.won_alone)}`) : null)),
   rateColumn('overruled', 'Another result won', 'answers'),

@@ -1,7 +1,7 @@
 // The reasons that the judges signed for one answer, the lowest score first. A faulty judge can write
 // anything, so each reason stands in its own block of untrusted text.
 
-import { append, h, longText } from './dom.js';
+import { append, h, longText, words } from './dom.js';
 import { plural, score } from './format.js';
 
 // Further reasons need a click, because a large council has thousands.
@@ -23,5 +23,5 @@ export function reasonsFor(author, judges, who, isFirst) {
   ]));
   const further = explaining.slice(MAX_OPEN_REASONS), more = h('details', { class: 'exact' }, h('summary', {}, plural(further.length, 'more reason')));
   more.addEventListener('toggle', () => append(more, list(further)), { once: true });
-  return h('div', { class: 'reasons' }, h('h4', {}, 'The judges\' reasons'), list(explaining.slice(0, MAX_OPEN_REASONS)), further.length > 0 && more);
+  return h('div', { class: 'reasons' }, h('h4', {}, words(`The judges on ${who.text(author)}'s answer`)), list(explaining.slice(0, MAX_OPEN_REASONS)), further.length > 0 && more);
 }

@@ -1,5 +1,6 @@
 // Derives the ranking, dissent and missing members from the report of a proof.
 
+import { namesInProof } from './names.js';
 import { countModels } from './proof/confidence.js';
 import { ranksOnly } from './proof/input.js';
 import { isTableRow } from './proof/nonce_marks.js';
@@ -33,6 +34,19 @@ export function withMissing(report) {
       .map((sheet) => ({ ...sheet, notNeeded: isNotNeeded(report, sheet) })),
   };
 }
+
+/** The facts of levelLine(). REQUIRES: the round is decided. */
+export function standingIn(report) {
+  const { answers, sheets } = withMissing(report), missing = (slots) => slots.filter(({ usable }) => !usable).map(({ name }) => name);
+  return {
+    confidence: report.confidence, summary: report.summary, answers: report.input.answers.length,
+    absent: missing(answers), unscored: missing(sheets), who: namesInProof(report),
+  };
+}
+
+/** Whether one asked member has answered alone, so that the round has no winner. */
+export const isSoloRound = ({ aggregate, panels, query, check, review }) =>
+  Boolean(aggregate) && panels.answers.size === 1 && query.candidates.length === 0 && !query.parent && !check && !review;
 
 export const answerBy = (report, author) =>
   report.answers.find((answer) => answer.author === author);

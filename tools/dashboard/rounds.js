@@ -7,10 +7,9 @@ import {
   announce, errorNotice, field, fill, h, notice, select, visible, words,
 } from './dom.js';
 import { withheldBadge } from './explanation.js';
-import {
-  code, duration, moment, plural, score, statusBadge, tieInWords, yesOrNo,
-} from './format.js';
+import { code, duration, moment, plural, statusBadge } from './format.js';
 import { member } from './names.js';
+import { levelInWords } from './proof/summary_words.js';
 import { RoundList, rowKey } from './round_list.js';
 import { Table } from './table.js';
 
@@ -28,29 +27,8 @@ const typed = { search: '', status: '', days: '', run: '' };
 
 const COLUMNS = [
   { key: 'question', label: 'Question', rowHeader: true, cell: questionCell },
-  { key: 'status', label: 'State', value: (r) => r.status, cell: (r) => statusBadge(r) },
-  {
-    key: 'confidence',
-    label: 'Confidence',
-    value: (r) => LEVELS.indexOf(r.confidence?.level),
-    cell: (r) => (r.result?.check ? outcomeBadge(r.result.check) : levelBadge(r.confidence?.level) || dash('none'))
-  },
-  { key: 'winner', label: 'Winner', value: (r) => r.result?.winner, cell: winnerCell },
-  {
-    key: 'score',
-    label: 'Score',
-    numeric: true,
-    value: (r) => r.result?.robust_score,
-    cell: (r) => certified(r,
-      r.result?.winner && r.result.judged === false ? 'not judged' : score(r.result?.robust_score, 2))
-  },
-  {
-    key: 'contested',
-    label: 'Narrow win',
-    value: contestedCell,
-    cell: (r) => certified(r, h('span', { title: 'Could faulty judges have decided this?' },
-      contestedCell(r)))
-  },
+  { key: 'confidence', label: 'Confidence', value: (r) => LEVELS.indexOf(r.confidence?.level), cell: confidenceCell },
+  { key: 'winner', label: 'Answer of', value: (r) => r.result?.winner, cell: winnerCell },
   {
     key: 'took',
     label: 'Took',
@@ -76,8 +54,6 @@ function took(round) {
 const dash = (why) => [h('span', { 'aria-hidden': 'true', class: 'faint' }, '–'),
   h('span', { class: 'visually-hidden' }, why)];
 
-const certified = (round, text) => (round.result?.winner && !round.result.findings ? text : dash('none'));
-
 function questionCell(round) {
   return [
     h('a', { class: 'question', href: `#/rounds/${round.id}`, dir: 'auto' },
@@ -91,13 +67,17 @@ function questionCell(round) {
 function winnerCell(round) {
   if (round.result?.findings) return 'review';
   if (round.result?.check) return 'check';
-  return certified(round, [member(round.result?.winner_model, round.result?.winner), withheldBadge(round.result?.assurance)]);
+  const { winner, winner_model: model, assurance } = round.result ?? {};
+  return winner ? h('span', { class: 'one-line' }, member(model, winner), withheldBadge(assurance)) : dash('none');
 }
 
-function contestedCell({ result }) {
-  if (!result?.winner) return null;
-  if (result.tie > 0) return tieInWords(result.tie);
-  return result.contested === null ? '–' : yesOrNo(result.contested);
+// Most rounds are decided, so only the other states have a word.
+function confidenceCell(round) {
+  const { status, result, confidence } = round;
+  if (status !== 'decided') return statusBadge(round);
+  if (result?.check) return outcomeBadge(result.check);
+  const isUncompared = confidence?.level === 'medium' && result?.confidence?.basis === 'good_scores';
+  return levelBadge(confidence?.level, isUncompared ? levelInWords(result.confidence) : confidence?.level) || dash('none');
 }
 
 const sizeOf = (round) => round.run?.rounds ?? 1;

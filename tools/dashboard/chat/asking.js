@@ -1,7 +1,7 @@
 // Asks the council for a running turn, and stores the result. It continues while other pages are
 // shown. After a reload or a lost connection, it never starts a round that is already paid.
 
-import { cancelRound, followEvents, get, postForEvents } from '../api.js';
+import { cancelRound, followEvents, get, getOnce, postForEvents } from '../api.js';
 import { findingsMarkdown, findingsOf } from '../check_findings.js';
 import { objectionInWords } from '../confidence_view.js';
 import { ranksOnly } from '../proof/input.js';
@@ -24,7 +24,7 @@ function isUnread({ agents, assurance, confidence, tolerated }) {
 
 // The node recognises a repeated request for 30 minutes.
 const MAX_REPEAT_MS = 25 * 60_000;
-const PAUSES_MS = [500, 2000, 5000];
+const PAUSES_MS = [500, 2000, 5000], MAX_USAGE_WAIT_MS = 3000;
 const ONE_ROUND = /^decent(-\d+|-guarded|-review|-check)?$/;
 // These errors end the wait, although their round can stay open.
 const IS_FINAL = /^(cancelled|no_quorum|too_few_answers|too_few_sheets|context_length_exceeded)$/;
@@ -92,6 +92,12 @@ function stoppedFields(turns) {
   return isSolo(turn) ? { continues, drafts: [], kept: drafts[0]?.text.trim() ?? '' } : { continues, drafts, kept: '' };
 }
 
+// The money that today's budget has counted for calls without a report, or 0. A key can lack the right to read it.
+async function unreportedCost() {
+  const usage = await getOnce('/v1/usage', AbortSignal.timeout(MAX_USAGE_WAIT_MS)).catch(() => null);
+  return usage?.limits.max_cost_usd_per_day ? usage.members.reduce((sum, { estimated }) => sum + estimated.cost_usd, 0) : 0;
+}
+
 /** Stops a running turn, and cancels its question. If that fails, the user can still keep waiting. */
 export async function cancel(id, key) {
   const latest = async () => (await runningTurns(id, key))?.at(-1);
@@ -108,6 +114,8 @@ export async function cancel(id, key) {
     ({ cancelled }) => ({ cancelled: cancelled || !ONE_ROUND.test(turn.model) }),
     ({ message }) => ({ cancelled: false, error: { message, advice: null } }));
   await changeTurn(id, key, 'stopped', () => result);
+  const unreported = isSolo(turn) && await unreportedCost();
+  if (unreported) await changeTurn(id, key, 'stopped', () => ({ unreported }));
 }
 
 // A proxy's error leaves open whether the node has the question.
@@ -120,7 +128,8 @@ const CHOOSE_AGAIN = 'Choose the members again in the field below. No model has 
 const ADVICE = new Map([
   ['context_length_exceeded', TOO_LONG], ['request_too_large', TOO_LONG],
   ['cannot_revise', '“Try again” asks it as a new question.'],
-  ...['member_changed', 'member_not_found', 'member_unavailable', 'invalid_members', 'members_not_allowed', 'member_not_permitted']
+  ['member_unavailable', 'To start a local council again, run “decentctl up”. The page “Nodes” shows which nodes are offline.'],
+  ...['member_changed', 'member_not_found', 'invalid_members', 'members_not_allowed', 'member_not_permitted']
     .map((code) => [code, CHOOSE_AGAIN]),
 ]);
 
@@ -130,7 +139,7 @@ const checksum = (text) => [...text].reduce((sum, one) => (31 * sum + one.codePo
 // The first part that a member has not delivered. A round often ends without its slowest judge, so
 // only a judge's abstention counts.
 function absenceOf({ agent, answer, sheet }) {
-  if (answer?.status === 'missing') return [{ agent, part: 'answer', cause: 'absent or late' }];
+  if (answer?.status === 'missing') return [{ agent, part: 'answer', cause: null }];
   if (answer?.status === 'abstained') return [{ agent, part: 'answer', cause: answer.detail ?? answer.reason }];
   if (sheet?.status === 'abstained') return [{ agent, part: 'scores', cause: sheet.detail ?? sheet.reason }];
   return [];

@@ -18,6 +18,9 @@ const REPAIRS = new Map([
   ['unreachable', 'start the model\'s server'],
 ]);
 
+// The node names a hosted provider, and gives the address of any other server.
+const isHosted = (provider) => /^[a-z]+$/.test(provider ?? '') && !['localhost', 'exec'].includes(provider);
+
 // A round with a winner can lack members too, but has failed for another reason.
 const causesOfFailure = ({ decent }) => (decent?.winner === null ? decent.causes ?? [] : []);
 
@@ -40,10 +43,15 @@ export async function adviceOnSetup(error) {
   await delay(HEALTH_DELAY_MS);
   const status = await getOnce('/v1/nodes', AbortSignal.timeout(MAX_WAIT_MS)).catch(() => null);
   const members = status?.node?.members ?? [];
-  const repairs = causes.flatMap(({ missing, agents }) => agents.flatMap((name) => {
-    const member = members.find((one) => one.name === name);
-    const repair = REPAIRS.get(missing === 'answer' ? member?.answer_cause : member?.judge_cause);
-    return repair ? [`${name}: ${repair}`] : [];
+  const faults = causes.flatMap(({ missing, agents }) => agents.map((name) => {
+    const role = missing === 'answer' ? 'answer' : 'judge', named = (one) => one.name === name;
+    return { name, cause: members.find(named)?.[`${role}_cause`], provider: status?.data.find(named)?.[`${role}_provider`] };
   }));
-  return repairs.length > 0 ? `An operator must act before you try again (${repairs.join('; ')}).` : null;
+  const outages = faults.filter(({ cause, provider }) => cause === 'unreachable' && isHosted(provider));
+  const providers = [...new Set(outages.map(({ provider }) => provider.replace(/^.|ai$/g, (letters) => letters.toUpperCase())))];
+  const repairs = faults.filter((one) => REPAIRS.has(one.cause) && !outages.includes(one)).map(({ name, cause }) => `${name}: ${REPAIRS.get(cause)}`);
+  return [
+    ...providers.map((provider) => `${provider} is unreachable. Check the node's network, or try again later.`),
+    repairs.length > 0 && `An operator must act before you try again (${repairs.join('; ')}).`,
+  ].filter(Boolean).join(' ') || null;
 }

@@ -1,10 +1,11 @@
 // The text of a solo, which grows in its final place. API.md describes the events, under "Drafts".
 
-import { followEvents } from '../api.js';
+import { followEvents, getOnce } from '../api.js';
 import { append, fill, h, onRequest, visible, words } from '../dom.js';
 import { GrowingMarkdown } from '../markdown/growing.js';
 import { namesInRoster, oneWord } from '../names.js';
-import { inBrief } from '../trouble.js';
+import { delay } from '../retries.js';
+import { inBrief, pauseLeftMs } from '../trouble.js';
 import { elapsedTime } from './progress.js';
 
 /** Its `element` stays on the page when the turn ends, so that the reader's position stays too. */
@@ -22,21 +23,33 @@ export class SoloView {
   follow({ members, receivers, rounds, asked }, keep, signal) {
     const [{ name, model }] = members ?? receivers;
     const stage = h('span', {}), problem = h('div', { class: 'member-error', 'data-member': name });
-    let isBroken = false, isComplete = false;
+    let isBroken = false, isComplete = false, hasDraft = false;
     const showStage = () => {
       stage.dataset.stage = this.isWithdrawn || this.content.text === '' ? 'thinking' : 'writing';
       if (isComplete) stage.dataset.stage = 'finishing';
-      if (problem.textContent !== '') stage.dataset.stage = 'retrying';
+      if (problem.textContent !== '') stage.dataset.stage = hasDraft ? 'retrying' : 'waiting';
       if (isBroken) stage.dataset.stage = 'reconnecting';
       if (stage.textContent !== stage.dataset.stage) stage.textContent = stage.dataset.stage;
+    };
+    const showProblem = (error) => {
+      const { cause, original } = inBrief(error ?? '');
+      fill(problem, cause && words(cause), onRequest(original));
+      showStage();
+    };
+    // The provider's pause can be from an earlier question. The call then sends no draft until the pause ends.
+    const showPause = async () => {
+      const error = (await getOnce('/v1/nodes', signal)).node.members.find((one) => one.name === name).answer_error;
+      if (hasDraft || pauseLeftMs(error) === 0) return;
+      showProblem(error);
+      await delay(pauseLeftMs(error), signal);
+      if (!hasDraft) showProblem(null);
     };
     const onEvent = (event) => {
       if (event.type !== 'draft') return;
       this.receive(event);
       isComplete = event.complete;
-      const { cause, original } = inBrief(event.error ?? '');
-      fill(problem, cause && words(cause), onRequest(original));
-      showStage();
+      hasDraft = true;
+      showProblem(event.error);
       keep({ member: name, model: oneWord(model), text: this.content.text, unfinished: true, continues: event.continues_if_stopped });
     };
     const onState = (state) => {
@@ -45,7 +58,7 @@ export class SoloView {
     };
     showStage();
     // The turn shows the errors of its request.
-    if (rounds.length > 0) followEvents(rounds.at(-1), onEvent, { signal, drafts: true, onState }).catch(() => {});
+    if (rounds.length > 0) Promise.allSettled([followEvents(rounds.at(-1), onEvent, { signal, drafts: true, onState }), showPause()]);
     return [h('p', { class: 'stage' }, namesInRoster([{ name, model }])(name), stage, elapsedTime(asked, signal)), problem];
   }
 

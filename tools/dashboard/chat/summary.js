@@ -1,6 +1,6 @@
-// The line under an answer, and what it opens: all answers, and the proof.
+// The line under an answer, and what it opens: the proof, and all answers if no board has them.
 
-import { decisionView } from '../board_view.js';
+import { boardView, decisionFindings } from '../board_view.js';
 import { levelLine } from '../confidence_view.js';
 import { resultList } from '../disagreement.js';
 import { fill, h, words } from '../dom.js';
@@ -12,14 +12,14 @@ import { mergeNotice } from '../merge_notice.js';
 import { member, namesInProof, namesInReports, oneWord } from '../names.js';
 import { onTrustChange, relationTo, trustCouncil } from '../own_council.js';
 import { disputed, summaryOfConfidence } from '../proof/summary_words.js';
-import { panelsOf, rankedAnswers, withMissing } from '../report.js';
+import { panelsOf, rankedAnswers, standingIn, withMissing } from '../report.js';
 import { continueButton } from './draft_card.js';
-import { isUnrevised } from './request.js';
+import { isCheck, isUnrevised } from './request.js';
 import { foldedAnswer, proposalIn } from './revision.js';
 
 const MARKS = {
   own: { kind: 'verified', label: 'signed by your council', sign: 'shield' },
-  unknown: { kind: 'valid', label: 'signatures verified', sign: 'shield', advice: 'Anyone can create a council.' },
+  unknown: { kind: 'valid', label: 'signed by this council', sign: 'shield', advice: 'Anyone can create a council.' },
   part: {
     kind: 'part', label: 'signed by a part of your council',
     advice: 'You trust each of these nodes, but they are too few to speak for your council. Have you removed the others?',
@@ -29,10 +29,8 @@ const MARKS = {
 
 const hasBoard = ({ board, signaturesChecked }) => Boolean(board) && signaturesChecked;
 
-const missingJudges = (report) => withMissing(report).sheets.filter(({ usable }) => !usable).map(({ name }) => name);
-
 /** From the proof. Without one, from the node's account, but an invalid proof leaves no level. */
-export function factsOf({ facts }, checked) {
+export function factsOf({ facts, absences = [] }, checked) {
   // The page has derived the stored findings from the proof.
   if (facts.check) return { ...facts, who: checked?.report ? namesInProof(checked.report) : namesInReports([facts]) };
   if (!checked?.report) {
@@ -40,25 +38,29 @@ export function factsOf({ facts }, checked) {
     const results = facts.results.map((one) => ({ ...one, stated: hasResults && Boolean(one.claim) }));
     const confidence = checked?.state === 'invalid' ? null : facts.confidence;
     // Conversations of earlier releases have stored no summary.
-    const summary = confidence && !facts.assurance?.withheld ? facts.summary ?? summaryOfConfidence(confidence, facts.answers) : null;
-    return { ...facts, confidence, summary, results: disputed(results, confidence?.basis), who: namesInReports([facts]) };
+    const summary = confidence && !facts.assurance?.withheld ? facts.summary ?? summaryOfConfidence(confidence) : null;
+    const absent = absences.filter(({ part }) => part === 'answer').map(({ agent }) => agent);
+    return { ...facts, confidence, summary, absent, results: disputed(results, confidence?.basis), who: namesInReports([facts]) };
   }
   const { report } = checked, [{ answer }] = rankedAnswers(report);
   return {
-    winner: answer.name, model: answer.model, assurance: report.aggregate.assurance,
-    confidence: report.confidence, summary: report.summary,
-    proposed: answer.toolCalls, hasBoard: hasBoard(report), missing: missingJudges(report), who: namesInProof(report),
+    ...standingIn(report), winner: answer.name, model: answer.model, assurance: report.aggregate.assurance,
+    proposed: answer.toolCalls, hasBoard: hasBoard(report),
   };
 }
 
+/** Whether the line above the answer has its confidence and its author (headline.js). `facts`: from factsOf(). */
+export const hasHeadline = (turn, { confidence, summary }) =>
+  Boolean(summary?.headline) && confidence.asked > 1 && !turn.chosen && !isUnrevised(turn) && !isCheck(turn);
+
 function standingOf(facts) {
-  const { assurance, missing = [], who } = facts;
+  const { assurance } = facts;
   if (assurance?.withheld)
     return h('span', { class: 'part agreement warn' }, assurance.withheld === 'held' ? 'call held' : 'call withheld');
-  return levelLine(facts, missing.map(who.judge));
+  return levelLine(facts);
 }
 
-function markOf(checked) {
+export function markOf(checked) {
   if (!checked) return { kind: 'pending', label: 'verifying…' };
   if (checked.state === 'invalid') return { kind: 'invalid', label: 'verification failed', sign: 'cross' };
   if (checked.state === 'unchecked') return { kind: 'unchecked', label: 'not verified' };
@@ -70,7 +72,7 @@ function tokensInWords({ tokens, tokensKnown }) {
   return tokens > 0 ? `at least ${plural(tokens, 'token')}` : 'cost unknown';
 }
 
-function authorOf({ check, confidence, model, winner, who }) {
+export function authorOf({ check, confidence, model, winner, who }) {
   if (check) return `check by ${plural(check.asked, 'member')}`;
   if (confidence?.basis === 'review') return 'review';
   const [shown, name] = who.parts(winner);
@@ -94,10 +96,9 @@ function line(turn, checked) {
   // Below a proposal, the first answer's level would seem to belong to it.
   const canHaveProposal = isUnrevised(turn) && (!checked || proposalIn(checked));
   return [
-    canHaveProposal ? h('span', { class: 'part' }, 'revision') : [
+    canHaveProposal ? h('span', { class: 'part' }, 'revision') : !hasHeadline(turn, facts) && [
       chosen && h('span', { class: 'part' }, 'The council\'s answer:'), ' ',
-      (!facts.hasBoard || chosen || isUnrevised(turn)) && standingOf(facts), ' ',  // or else the board has it
-      h('span', { class: 'part' }, authorOf(facts)),
+      standingOf(facts), ' ', h('span', { class: 'part' }, authorOf(facts)),
     ], ' ',
     members && h('span', { class: 'part members' }, plural(members.length, 'chosen member')), ' ',
     cost, ' ', seal,
@@ -106,7 +107,15 @@ function line(turn, checked) {
 
 const missingAnswers = (report) => withMissing(report).answers.filter(({ usable }) => !usable)
   .map(({ name, abstain }) => h('p', { class: 'hint', 'data-missing': name }, 'No answer from ', namesInProof(report)(name),
-    abstain ? [': ', words(abstain.detail || abstain.reason)] : ' (absent or late).'));
+    abstain ? [': ', words(abstain.detail || abstain.reason)] : '.'));
+
+// A call must not enter the conversation against the judges.
+const continueFrom = ({ name, model, text, toolCalls }, choose) => Boolean(choose) && text !== '' && toolCalls.length === 0 &&
+  continueButton(name, () => choose({ member: name, model: oneWord(model), text }));
+
+/** The board, whose rows open the answers. `shown`: the author of the answer that the turn shows. choose(): as for DraftCard. */
+export const boardWithAnswers = (report, shown, choose) =>
+  boardView(report, { markdown, actionOf: (answer) => answer.name !== shown && continueFrom(answer, choose) });
 
 // `isFinal`: the winner of this report is the council's answer. `choice`: {chosen, choose, isHidden}; a check
 // has no `choose`, and a revision can hide the council's answer.
@@ -120,19 +129,14 @@ function answerCards(report, label, isFinal, { chosen, choose, isHidden }) {
     ? withheldBadge(assurance) ?? badge(isFinal && !chosen && !isHidden ? 'shown above' : 'ranked first')
     : support[best].includes(author) && badge('same result'));
   const footer = (answer) => {
-    const { name, model, text, toolCalls } = answer;
     if (isShown(answer)) return chosen && badge('your choice');
-    if (isCouncils(answer)) return continueButton(name, () => choose(null));
-    // A call must not enter the conversation against the judges.
-    return Boolean(choose) && text !== '' && toolCalls.length === 0 &&
-      continueButton(name, () => choose({ member: name, model: oneWord(model), text }));
+    return isCouncils(answer) ? continueButton(answer.name, () => choose(null)) : continueFrom(answer, choose);
   };
   // The judges' remarks then have the overall score, and the cards have the one that ranks.
   const unit = report.roster.readsClaims && report.roster.rule !== 'members_first' ? 'of 20 in the criteria' : 'of 20';
-  const showsScores = !hasBoard(report) || Boolean(chosen);
   const card = ({ answer, score }) => h('article', { class: 'other-answer' },
     h('header', {}, who(answer.name), standing(answer),
-      showsScores && score !== null && h('span', { class: 'faint' }, `${microPoints(score, 1)} ${unit}`)),
+      score !== null && h('span', { class: 'faint' }, `${microPoints(score, 1)} ${unit}`)),
     h('div', { class: 'other-text', tabindex: '0', role: 'group', 'aria-label': `Answer of ${answer.name}` },
       answer.toolCalls.length > 0 ? h('div', { class: 'markdown raw' }, words(withCalls(answer.text, answer.toolCalls)))
         : markdown(answer.text)),
@@ -146,12 +150,13 @@ function answerCards(report, label, isFinal, { chosen, choose, isHidden }) {
 function comparison({ report, first }, choice) {
   if (report.review) return missingAnswers(report);
   if (report.check) return answerCards(report, 'The members\' own answers', false, choice);
-  const merged = first !== report;
+  // A board's rows have the answers, but cannot mark the user's choice.
+  const merged = first !== report, hasRows = report.signaturesChecked && !choice.chosen && !choice.isHidden;
   return [
-    merged && mergeNotice(report.merge)?.[0],
-    merged && first.board && report.signaturesChecked && [h('h3', {}, 'Scores of the first pass'), decisionView(first)],
-    answerCards(first, merged ? 'Answers of the first pass' : 'All answers', !merged, choice),
-    merged && answerCards(report, 'Merged answers', true, choice),
+    merged && [mergeNotice(report.merge)?.[0], hasRows && first.board
+      ? [h('h3', {}, 'The first pass'), h('div', { class: 'judged' }, boardWithAnswers(first, null, choice.choose), decisionFindings(first))]
+      : answerCards(first, 'Answers of the first pass', false, choice)],
+    !(hasRows && report.board) && answerCards(report, merged ? 'Merged answers' : 'All answers', true, choice),
   ];
 }
 

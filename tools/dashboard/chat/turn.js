@@ -1,24 +1,25 @@
 // One question of a conversation, with its progress, answer or error.
 
-import { decisionView } from '../board_view.js';
 import { checkView, outcomeBadge } from '../check_view.js';
 import { confidenceWarning, objectionCount, summaryView } from '../confidence_view.js';
 import { errorNotice, fill, h, longText, notice, onRequest, words } from '../dom.js';
 import { copyButton, icon, iconButton } from '../icons.js';
 import { objectionsInWords, withheldNotice } from '../explanation.js';
 import { findingsView } from '../findings.js';
-import { plural } from '../format.js';
+import { dollars, plural } from '../format.js';
 import { markdown } from '../markdown/view.js';
 import { member, namesInRoster } from '../names.js';
+import { onTrustChange } from '../own_council.js';
 import { byCause } from '../trouble.js';
 import { AskedView } from './asked.js';
 import { DraftCard } from './draft_card.js';
+import { foldedBoard, headline } from './headline.js';
 import { progress } from './progress.js';
 import { consentButtons, consentNotice } from './receivers.js';
 import { answerText, canBeChecked, isAwaited, isCheck, isRemembered, isSolo, isUnrevised } from './request.js';
 import { isAccepted, proposalFindings, proposalIn, revisionView } from './revision.js';
 import { SoloView } from './solo.js';
-import { bestAnswer, factsOf, summaryLine } from './summary.js';
+import { bestAnswer, factsOf, hasHeadline, summaryLine } from './summary.js';
 import { verifyTurn } from './verification.js';
 
 const INCOMPLETE = new Map([
@@ -74,18 +75,23 @@ function keptDrafts(turn, choose) {
   return element;
 }
 
-function absenceHints(turn) {
+// Earlier releases have stored these words in place of a cause.
+const hasCause = ({ cause }) => Boolean(cause) && cause !== 'absent or late';
+
+// A headline has the members that are missing without a known cause.
+function absenceHints(turn, hasLine) {
   const { absences = [] } = turn.answer, who = namesOfTurn(turn);
-  return byCause(absences.map(({ agent, part, cause }) => ({ agents: [agent], part, cause }))).map(({ agents, part, cause, original }) =>
-    h('div', { class: 'hint absence', 'data-absent': agents.join(' ') }, `No ${part} from `, who.all(agents), ': ', words(cause), onRequest(original)));
+  const shown = absences.filter((one) => hasCause(one) || !hasLine).map((one) => ({ ...one, agents: [one.agent], cause: hasCause(one) ? one.cause : '' }));
+  return byCause(shown).map(({ agents, part, cause, original }) => h('div', { class: 'hint absence', 'data-absent': agents.join(' ') },
+    `No ${part} from `, who.all(agents), cause && [': ', words(cause)], onRequest(original)));
 }
 
 const CHECK_WARNINGS = new Map([['contradicted', 'error'], ['doubted', 'warn']]);
 
 // The findings can be far below the answer. show(): scrolls to them, or is false if another version has them.
-function checkWarning({ outcome, headline }, show) {
+function checkWarning({ outcome, headline: text }, show) {
   return CHECK_WARNINGS.has(outcome) && notice(CHECK_WARNINGS.get(outcome),
-    h('p', {}, h('strong', { class: 'headline' }, headline), 'The council has checked this answer. ', show && button('Read the findings', show)));
+    h('p', {}, h('strong', { class: 'headline' }, text), 'The council has checked this answer. ', show && button('Read the findings', show)));
 }
 
 const nodeWarnings = ({ warnings = [] }) =>
@@ -97,6 +103,10 @@ const unsignedText = (turn) => (isSolo(turn) && !turn.chosen ? turn.kept ?? turn
 function stopInWords(turn) {
   if (!turn.cancelled) return 'A round that has started continues on the nodes. “Keep waiting” gets its answer without a new question.';
   if (turn.continues) return 'The call continues in the background, so that the budget counts its real cost. You pay for the whole answer.';
+  if (turn.unreported) {
+    return 'A provider reports no cost for a stopped answer, and can bill it in full. So the budget counts the most that it can cost. ' +
+      `Today, this adds up to ${dollars(turn.unreported)}.`;
+  }
   return isSolo(turn) ? '' : 'Providers can still finish and bill the calls that have begun.';
 }
 
@@ -134,7 +144,7 @@ export class TurnView {
     const turn = turns.at(-1), isLast = !next;
     this.showVerdict(turn, next, check);
     this.asked.update(turn);
-    const state = JSON.stringify([turn.state, turn.asked, turn.cancelled, turn.lacksTurn, turn.rounds.length, turn.chosen]);
+    const state = JSON.stringify([turn.state, turn.asked, turn.cancelled, turn.unreported, turn.lacksTurn, turn.rounds.length, turn.chosen]);
     if (state !== this.shown) {
       this.shown = state;
       this.close();
@@ -264,8 +274,8 @@ export class TurnView {
       const { check, who } = factsOf(turns.at(-1).answer, checked);
       const use = (chosen, label) => this.on.use({ chosen, label, round: turns.at(-1).answer.round });
       const fix = ['contradicted', 'doubted'].includes(check.outcome) && h('p', { class: 'next-step' },
-        h('button', { type: 'button', class: 'primary', onclick: this.on.fix }, 'Fix it'),
-        ' Your model reads the findings, and answers again.');
+        h('button', { type: 'button', class: 'primary', onclick: this.on.fix }, 'Let this model fix it'),
+        ' It reads the findings, and answers again.');
       fill(element, checked?.state === 'invalid' ? distrust('check', checked)
         : [checkView(check, who, bestAnswer(checked?.report, use)), fix]);
     };
@@ -283,17 +293,21 @@ export class TurnView {
 
   answer(turns, signal) {
     const turn = turns.at(-1), { text, incomplete, interrupted, facts } = turn.answer;
-    const above = h('div', {}), below = h('div', {}), findings = h('div', {});
+    const above = h('div', { class: 'above' }), below = h('div', {}), findings = h('div', {}), absences = h('div', {});
     const choice = turn.chosen && this.choice(turn), said = !choice && this.said(text);
+    let showAbove;
+    onTrustChange(() => showAbove(), signal);
     const show = (checked) => {
-      const known = factsOf(turn.answer, checked);
+      const known = factsOf(turn.answer, checked), hasLine = hasHeadline(turn, known);
       choice?.show(checked);
       // The confidence and the other results describe the council's answer.
-      fill(above, (!choice || checked?.state === 'invalid') &&
+      showAbove = () => fill(above, hasLine ? headline(known, checked, this.reply) : (!choice || checked?.state === 'invalid') &&
         warning(known, checked, objectionCount(known.summary, findings, known.confidence?.judged)));
+      showAbove();
       fill(below, !choice && calls(turn, known));
-      const { revise } = this.on;
-      fill(findings, !choice && (known.hasBoard ? decisionView(checked.report, revise) : summaryView(known.summary, known.who, revise)),
+      fill(absences, absenceHints(turn, hasLine));
+      const { revise } = this.on, { summary, who, winner } = known;
+      fill(findings, !choice && (known.hasBoard ? foldedBoard(checked.report, known, this.on) : summaryView(summary, who, { winner, revise })),
         isAccepted(turn.chosen, checked) && proposalFindings(checked));
       if (said && checked?.report?.review) fill(said, findingsView(checked.report.review, known.who));
     };
@@ -305,7 +319,7 @@ export class TurnView {
       interrupted && h('p', { class: 'hint' }, 'The request was interrupted, so this is the answer of its first round.'),
       turn.omitted > 0 && h('p', { class: 'hint', 'data-warning': 'pictures_omitted' },
         `This conversation has too many pictures, so the models did not see the first ${plural(turn.omitted, 'picture')}.`),
-      absenceHints(turn),
+      absences,
       nodeWarnings(turn.answer),
       findings, line,
     ];

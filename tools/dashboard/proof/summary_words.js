@@ -1,13 +1,15 @@
 // The parts of a summary that need no proof, so that a page can show them before it loads the
 // verifier. `confidence`: as in a report of the node or of a proof.
 
+const MAX_NAMED_MEMBERS = 2;
+
 export const levelInWords = ({ level, basis }) =>
   ({ judges_reject: 'rejected by the judges', good_scores: 'not cross-checked' })[basis] ?? `${level} confidence`;
 
 /** Conversations that release 0.4 has stored have at most one. */
 export const objectionsOf = (confidence) => confidence?.objections ?? [confidence?.objection].filter(Boolean);
 
-function causeInWords({ basis, agreeing, asked, result, objections = [] }, answers) {
+function causeInWords({ basis, agreeing, asked, result, objections = [] }) {
   const agree = `${agreeing} of ${asked} agree on ${result ? JSON.stringify(result) : 'the result'}`;
   return {
     judges_reject: '',
@@ -19,7 +21,7 @@ function causeInWords({ basis, agreeing, asked, result, objections = [] }, answe
     merged: 'merged answer',
     few_models: `${agree}, but few models`,
     objection: `${agree}, but ${objections.length > 1 ? 'judges object' : 'a judge objects'}`,
-    good_scores: `the judges' favourite of ${answers}`,
+    good_scores: 'no result to compare',
     disagreement: agreeing === 1 ? `1 of ${asked} agrees` : `${agree}, at least as many on another`,
   }[basis] ?? agree;
 }
@@ -29,12 +31,60 @@ function warningOf({ level, basis, text }) {
   return ['low', 'rejected'].includes(level) ? text : null;
 }
 
-/** A summary without the judges' scores of other answers. `answers`: their number. */
-export const summaryOfConfidence = (confidence, answers) => ({
-  headline: confidence.level && [levelInWords(confidence), causeInWords(confidence, answers)].filter(Boolean).join(': '),
+/** A summary without the judges' scores of other answers. */
+export const summaryOfConfidence = (confidence) => ({
+  headline: confidence.level && [levelInWords(confidence), causeInWords(confidence)].filter(Boolean).join(': '),
   warning: warningOf(confidence), detail: null, objections: objectionsOf(confidence), more_objections: 0,
   remark: null, other_results: [], revisable: false,
 });
+
+/** `judges`: their number, if it is known. */
+export function objectorsInWords({ objections, more_objections: more }, judges) {
+  const count = objections.length + more, all = judges > count ? judges : count;
+  if (count === 0) return null;
+  return `${count}${all > count ? ` of ${all}` : ''} ${all === 1 ? 'judge' : 'judges'} ${count === 1 ? 'objects' : 'object'}`;
+}
+
+// The headline's cause. It counts the answers instead of the asked members, so that an absence does not read as a disagreement.
+function causeInLine({ basis, agreeing, asked }, { headline }, answers) {
+  if (basis === 'good_scores') return causeInWords({ basis });  // earlier releases have stored other words
+  if (basis === 'unchecked') return 'not checked, because too few of these models are large enough to judge';
+  const [, cause] = headline.match(/: (.*)/s) ?? [], [counts, quote] = cause?.match(/^\d+ of \d+ agree(?: on (".*"))?/s) ?? [];
+  if (!counts) return cause;
+  if (agreeing === 1) return answers === 1 ? 'the only answer' : 'no other answer has this result';
+  const all = answers === 2 ? 'both' : `all ${answers}`, share = agreeing < answers ? `${agreeing} of ${answers}` : all;
+  return `${share}${answers < asked ? ' answers' : ''} agree on ${quote ?? 'the result'}${basis === 'few_models' ? ', but few models' : ''}`;
+}
+
+function rivalsInWords({ other_results: others }) {
+  const count = others.flatMap(({ agents }) => agents).length;
+  if (count === 0) return null;
+  return `${count} ${count === 1 ? 'gives' : 'give'} ${others.length === 1 ? 'another result' : 'other results'}`;
+}
+
+function missingInWords(opening, count, labels, noun) {
+  if (count <= 0) return null;
+  const canName = labels.length === count && count <= MAX_NAMED_MEMBERS;
+  return `${opening} ${canName ? labels.join(' and ') : `${count} ${noun}${count === 1 ? '' : 's'}`}`;
+}
+
+/**
+ * The confidence in one line: {level, cause, rivals, objections, absent, unscored}, each a text or null. Only the
+ * cause can quote members, and only as the headline does. `answers`: their number. `absent` and `unscored`: the
+ * names of the members without an answer, and of the judges without scores, as far as they are known.
+ */
+export function lineInWords({ confidence, summary, answers = confidence.asked, absent = [], unscored = [] }, label) {
+  const { level, asked, judged = 0, judges = 0 } = confidence, objections = objectorsInWords(summary, judged);
+  const onlyUnscored = unscored.filter((name) => !absent.includes(name)), namedOnce = unscored.length - onlyUnscored.length;
+  return {
+    level: levelInWords(confidence) + (level === 'high' && objections ? ' in the result' : ''),
+    cause: causeInLine(confidence, summary, answers) ?? null,
+    rivals: rivalsInWords(summary),
+    objections,
+    absent: missingInWords('no answer from', asked - answers, absent.map(label), 'member'),
+    unscored: missingInWords('no scores from', judges - judged - namedOnce, onlyUnscored.map(label), 'judge'),
+  };
+}
 
 /** The winner's result, and those that contradict it. Empty if none does, as with essays and greetings. */
 export function disputed(results, basis) {
