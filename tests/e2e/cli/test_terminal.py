@@ -127,9 +127,7 @@ class WithCouncil(unittest.TestCase):
         self.assertRegex(self.parts(shown)[1], r"\b2 of 3\b")
         below = " ".join(shown.text.partition(LINE)[2].split())
         self.assertRegex(below, rf'"{RIGHT}".*fake-2, rejected: "{WRONG}". fake-[01] .*{REASON}')
-        (dissent,) = (line for line in self.shown("explain").lines if line.startswith("Dissent"))
-        self.assertIn("fake-2", dissent)
-        self.assertNotRegex(dissent, "fake-[01]")
+        self.assertRegex(self.shown("explain").text, r"(?m)^Rejected .*: fake-2$")
 
     def test_explain_keeps_the_code_of_each_answer(self):
         loop = "```py\nfor x in xs:\n    a()\n"
@@ -349,7 +347,7 @@ class WithCouncil(unittest.TestCase):
             self.assertNotRegex(shown.raw, r"UNKNOWN|ipv4:|after \d+ ms")
             self.assertIn("decentctl up", shown.raw)
         self.assertLess(self.shown("peers").width, COLUMNS)
-        self.assertRegex(self.shown("ask", "Q?").text, "No answer from .*absent")
+        self.assertRegex(self.shown("ask", "Q?").text, "No answer from fake-1$")
 
     def test_verify_shows_the_answer_and_ends_with_its_verdict(self):
         self.answer("Canberra." + " It lies inland." * 9)

@@ -43,7 +43,7 @@ class OnATerminal(unittest.TestCase):
         short = self.displays("dose")
         for text in *short, self.shown("verify", "--details"), self.ask("dose", "--details"):
             self.assertIn("reject", self.warning(text, "Take 9000"))
-            self.assertRegex(" ".join(text.split()), f"Take 9000.*! .*3 of 20: {DANGER}")
+            self.assertRegex(" ".join(text.split()), rf"Take 9000.* \(?3(\.00| of 20\)): {DANGER}")
         self.assertTrue(short[0].startswith("! "))
         self.assertNotRegex(short[0], "agree|verified")
         self.assertRegex(self.ask("dose", "--quiet"), "(?s)reject.*Take 9000")

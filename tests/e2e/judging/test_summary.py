@@ -29,10 +29,11 @@ class Summary(PagesCouncil):
             [(one["agents"], one["standing"]) for one in others],
             [(["dave"], "accepted"), (["carol"], "rejected")],
         )
-        for command in ASK, (*ASK, "--quiet"), (*ASK, "--details"), ["verify"], ["explain"]:
+        for command in ASK, (*ASK, "--quiet"), (*ASK, "--details"), ["verify"]:
             screen = joined(self.last_screen(*command))
             for objection in summary["objections"]:
                 self.assertIn(objection["reason"], screen, command)
+        self.assertIn("4 objections", joined(self.last_screen("explain")))
         screen = joined(self.last_screen(*ASK))
         self.assertIn(summary["headline"], screen)
         self.assertNotRegex(screen, r"\*\*|##")

@@ -25,7 +25,7 @@
 namespace decentd {
 namespace {
 
-constexpr size_t kExcerptColumns = 300;
+constexpr size_t kExcerptColumns = 300, kMaxBriefBytes = 300;
 
 bool IsSolo(const RoundReport& report) {
   return report.of(Phase::kAnswer).parts.size() == 1 && report.proof.query.candidates.empty();
@@ -171,7 +171,8 @@ std::string RankedAnswer(const RoundReport& report, const ReportedAnswer& one, c
   const bool is_brief = excerpt == Trim(whole) && answer.tool_calls.empty() && IsOnlyProse(whole);
   if (!screen.terminal || is_brief) return screen.Entry("   > ", excerpt);
   if (&one != report.winner && whole == TextWithCalls(*report.winner->answer)) return "";
-  const bool omits_text = !explain.empty() && !IsSolo(report) && !IsBlank(answer.text);
+  const bool omits_text =
+      !explain.empty() && !IsSolo(report) && answer.text.size() > kMaxBriefBytes;
   if (!omits_text) return AnswerAndCalls(answer, screen, /*among_rows=*/true);
   answer.text.clear();
   return Concat(screen.Faint(Concat("   Its text: ", explain, " --answer ", one.rank)), "\n",

@@ -71,7 +71,7 @@ LoadedProof FetchStored(const Context& context, const ProofOptions& options) {
   OnlineOptions online;
   static_cast<TrustOptions&>(online) = options;
   online.json = options.json;
-  absl::StatusOr<OnlineSetup> setup = SetUpOnline(online, context.invocation);
+  absl::StatusOr<OnlineSetup> setup = SetUpForReading(online, context.invocation);
   if (setup.ok()) PutSilentNodesLast(*setup);
   if (absl::IsNotFound(setup.status()) && options.bundle == kLastRound) {
     return context.Fail(ExitCode::kUsage, "no proof; add the path of a bundle or receipt");
@@ -181,7 +181,10 @@ ExitCode Verify(const Context& context, const ProofOptions& options) {
     json.update(RoundAsJson(report));
     context.out << DumpJson(json);
   } else if (!WantsDetails(context, options)) {
-    context.out << ShortReport(report, context.screen, "--explain", context.invocation);
+    constexpr size_t kRowsBelow = 3;  // on the proof; the objections must stay in view with them
+    Screen screen = context.screen;
+    if (screen.height > kRowsBelow) screen.height -= kRowsBelow;
+    context.out << ShortReport(report, screen, "--explain", context.invocation);
   } else {
     if (context.screen.terminal && !is_check) {
       context.out << DescribeAnswers(report, context.screen) << "\n";
