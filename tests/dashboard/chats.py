@@ -153,6 +153,10 @@ def outcome(turn):
     return turn.locator(".check").get_attribute("data-outcome")
 
 
+def price_in(text):
+    return float(re.search(r"\$(\d+\.\d+)", text)[1])
+
+
 def set_option(page, label, value):
     in_options(page, page.get_by_label(label)).fill(value)
 

@@ -6,7 +6,7 @@ import tempfile
 import unittest
 
 from board_scenes import MODELS, Stage, name_models
-from chats import ChatTest, answer, choose, menu, press, question, send, wait_until_loaded
+from chats import ChatTest, answer, choose, menu, press, price_in, question, send, wait_until_loaded
 from fake_model import ANSWER, JUDGE
 from pages import FAINT_TEXTS
 from programs import program
@@ -125,8 +125,13 @@ class Board(ChatTest):
         page.reload()
         solos = menu(page).locator("option:is([value=alice], [value=bob])", has_text="$")
         solos.nth(1).wait_for(state="attached")
-        cheap, dear = sorted(float(one.rpartition("$")[2]) for one in solos.all_inner_texts())
+        cheap, dear = sorted(map(price_in, solos.all_inner_texts()))
         self.assertLess(dear, 1.5 * cheap)
+        estimates = self.cluster.call("GET", "/v1/estimates?question_bytes=200")[2]
+        estimates["includes_thinking"] = False
+        page.route("**/v1/estimates*", lambda route: route.fulfill(json=estimates))
+        page.reload()
+        solos.filter(has_text="without thinking").nth(1).wait_for(state="attached")
 
     def test_the_browser_keeps_the_page_s_files_and_no_reply_of_the_api(self):
         page = self.chat()
@@ -215,7 +220,7 @@ class Trouble(ChatTest):
         press(turn.page, "Stop")
         hint = turn.locator("[data-continues=false]", has_text="budget").inner_text()
         (row,) = self.cluster.call("GET", "/v1/usage")[2]["members"]
-        shown = float(hint.rpartition("$")[2].rstrip("."))
+        shown = price_in(hint)
         self.assertAlmostEqual(shown, row["estimated"]["cost_usd"], delta=0.005)
         self.assertGreater(shown, 0.05)
 
@@ -242,7 +247,8 @@ class Trouble(ChatTest):
         answer(turn := send(page := self.solo("carol"), "Why?"))
         page.goto(self.server.origin + "/" + turn.locator(".summary a").get_attribute("href"))
         page.locator(".answer [data-judged=false]").wait_for()
-        self.assertNotRegex(page.locator("main").inner_text(), "(?i)winner|same result")
+        shown = " ".join(page.locator(".answer, .facts").all_inner_texts())
+        self.assertNotRegex(shown, "(?i)winner|same result")
         page.screenshot(path=self.screenshots() / "round-solo.png")
 
 

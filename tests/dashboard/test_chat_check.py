@@ -15,6 +15,7 @@ from chats import (
     outcome,
     posted,
     press,
+    price_in,
     send,
 )
 from fake_model import ANSWER, text_of
@@ -222,7 +223,7 @@ class Check(ChatTest):
         self.assertEqual((self.asked(), len(self.texts_heard())), ([1], 11))
         self.assertIn("make it shorter", self.texts_heard()[-1])
         prices = menu(page).locator("option").all_inner_texts()
-        council, *solos = (float(one.rpartition("$")[2]) for one in prices)
+        council, *solos = map(price_in, prices)
         self.assertTrue(len(solos) == 3 and 0 < sum(solos) < council, prices)
 
         press(check, "Use this answer")

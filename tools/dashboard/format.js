@@ -33,6 +33,12 @@ export function costInWords(usd, isComplete, models = []) {
   return `${isComplete ? 'about' : 'at least'} ${dollars(usd)}${inPlan ? ', and calls in your plan' : ''}`;
 }
 
+/** As costInWords(), for a cost in this reply of GET /v1/estimates. */
+export function estimateInWords(usd, reply, models) {
+  const cost = costInWords(usd, true, models);
+  return usd > 0 && reply.includes_thinking === false ? `${cost} without thinking` : cost;
+}
+
 export function duration(ms) {
   if (!known(ms)) return UNKNOWN;
   if (ms < 1000) return `${Math.round(ms)} ms`;

@@ -3,7 +3,7 @@
 
 import { get, getOnce } from '../api.js';
 import { errorNotice, fill, h, words } from '../dom.js';
-import { costInWords } from '../format.js';
+import { estimateInWords } from '../format.js';
 import { member, namesInRoster, oneWord } from '../names.js';
 
 const COUNCIL = '*', OTHER = '?';  // values of the menu, which no member's name can equal
@@ -21,8 +21,8 @@ function rolesOf({ worker, evaluator, answer_provider: answers, judge_provider: 
   return [worker ? role('answers', answers) : 'does not answer', ' · ', evaluator ? role('judges', judges) : 'does not judge'];
 }
 
-const withPrice = (label, usd, nodes) =>
-  [label, costInWords(usd, true, nodes.map((node) => node.model_family))].filter(Boolean).join(' · ');
+const withPrice = (label, usd, prices, nodes) =>
+  [label, estimateInWords(usd, prices, nodes.map((node) => node.model_family))].filter(Boolean).join(' · ');
 
 /** Its `menu` has the whole council and each model. Its `panel` has a box for each member. */
 export class MemberPicker {
@@ -88,9 +88,9 @@ export class MemberPicker {
     const soloOption = (node) => {
       const label = `${who.text(node.name)}${node.up ? '' : ' · offline'}`;
       const estimate = (node === chosen ? plainPrices : prices)?.solos?.find(({ agent }) => agent === node.name);
-      return [node.name, withPrice(label, estimate?.cost_usd, [node])];
+      return [node.name, withPrice(label, estimate?.cost_usd, prices, [node])];
     };
-    const options = [[COUNCIL, withPrice('Whole council', plainPrices?.data[0].cost_usd, nodes)], ...solos.map(soloOption)];
+    const options = [[COUNCIL, withPrice('Whole council', plainPrices?.data[0].cost_usd, prices, nodes)], ...solos.map(soloOption)];
     if (choice && !chosen) options.push([OTHER, choice.map(labelOf).join(', ') || 'Choose a model']);
     // New options would close the open menu.
     if (JSON.stringify(options) !== this.shownOptions) fill(this.menu, options.map(([value, label]) => h('option', { value }, label)));

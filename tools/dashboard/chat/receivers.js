@@ -9,7 +9,7 @@
 
 import { get, getBundle, getOnce } from '../api.js';
 import { fill, h, notice } from '../dom.js';
-import { costInWords } from '../format.js';
+import { estimateInWords } from '../format.js';
 import { member } from '../names.js';
 import { SAME_MEMBERS } from '../proof/nonce_marks.js';
 import { loadParts } from '../retries.js';
@@ -96,7 +96,7 @@ export const consentNotice = ({ further, left }) => notice('warn',
 async function priceOfCheck(messages, signal) {
   const bytes = new Blob(messages.map(({ content }) => content)).size;
   const estimates = await getOnce(`/v1/estimates?question_bytes=${bytes}`, signal).catch(() => null);
-  return costInWords(estimates?.data[0].cost_usd, true);
+  return estimateInWords(estimates?.data[0].cost_usd, estimates);
 }
 
 function confirmCheck(further, price, prompt) {
