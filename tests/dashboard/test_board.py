@@ -174,7 +174,7 @@ class Board(VerifierTest):
         self.assertRegex(line["level"], f"^{levels.get(confidence['basis'], confidence['level'])}")
         cause, _, quote = (line["cause"] or "").partition(' "')
         self.assertIn(quote.rpartition('"')[0], summary["headline"])
-        if " agree on" in cause:
+        if re.search(r"\bagree\b", cause):
             numbers = [int(one) for one in re.findall(r"\d+", cause.replace("both", "2"))]
             self.assertEqual((numbers[0], numbers[-1]), (confidence["agreeing"], answers))
         rivals = [name for one in summary["other_results"] for name in one["agents"]]

@@ -111,7 +111,9 @@ class DefaultRule(LineTest):
         self.assertEqual(seen, ("rejected", "error", ["objections"], True))
 
     def test_an_answer_that_is_too_long(self):
-        self.arrives("too-long", [[19], [18], [17], [17]], filler=" And so on." * 4000)
+        seen = self.arrives("too-long", [[19], [18], [17], [17]], filler=" And so on." * 4000)
+        self.assertEqual(seen, ("high", "ok", ["cause", "unread"], True))
+        self.assertIn(MODELS[3], self.parts["unread"])
 
     def test_three_short_turns_stay_small(self):
         page = self.chat(viewport=WIDE)

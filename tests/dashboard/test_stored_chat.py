@@ -132,6 +132,7 @@ class StoredChat(BrowserTest):
         home, page, stored = self.open_record(release, "work.json")
         turns = page.locator(".turn")
         self.assertEqual([answer(turns.nth(i)) for i in (0, 1)], stored["answers"])
+        self.assertEqual(page.locator(".verdict-line [data-level]").count(), 2)
         return home, page, stored
 
     def check_continued(self, turn, server, stored):

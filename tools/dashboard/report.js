@@ -40,7 +40,7 @@ export function standingIn(report) {
   const { answers, sheets } = withMissing(report), missing = (slots) => slots.filter(({ usable }) => !usable).map(({ name }) => name);
   return {
     confidence: report.confidence, summary: report.summary, answers: report.input.answers.length,
-    absent: missing(answers), unscored: missing(sheets), who: namesInProof(report),
+    absent: missing(answers), unscored: missing(sheets), unread: report.tooLong?.agents, who: namesInProof(report),
   };
 }
 

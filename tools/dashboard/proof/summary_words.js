@@ -49,10 +49,10 @@ export function objectorsInWords({ objections, more_objections: more }, judges) 
 function causeInLine({ basis, agreeing, asked }, { headline }, answers) {
   if (basis === 'good_scores') return causeInWords({ basis });  // earlier releases have stored other words
   if (basis === 'unchecked') return 'not checked, because too few of these models are large enough to judge';
-  const [, cause] = headline.match(/: (.*)/s) ?? [], [counts, quote] = cause?.match(/^\d+ of \d+ agree(?: on (".*"))?/s) ?? [];
+  const [, cause] = headline.match(/: (.*)/s) ?? [], [counts, only = '', quote] = cause?.match(/^(only )?\d+ of \d+ agree(?: on (".*"))?/s) ?? [];
   if (!counts) return cause;
   if (agreeing === 1) return answers === 1 ? 'the only answer' : 'no other answer has this result';
-  const all = answers === 2 ? 'both' : `all ${answers}`, share = agreeing < answers ? `${agreeing} of ${answers}` : all;
+  const all = answers === 2 ? 'both' : `all ${answers}`, share = agreeing < answers ? `${only}${agreeing} of ${answers}` : all;
   return `${share}${answers < asked ? ' answers' : ''} agree on ${quote ?? 'the result'}${basis === 'few_models' ? ', but few models' : ''}`;
 }
 
@@ -69,11 +69,11 @@ function missingInWords(opening, count, labels, noun) {
 }
 
 /**
- * The confidence in one line: {level, cause, rivals, objections, absent, unscored}, each a text or null. Only the
- * cause can quote members, and only as the headline does. `answers`: their number. `absent` and `unscored`: the
- * names of the members without an answer, and of the judges without scores, as far as they are known.
+ * The confidence in one line: {level, cause, rivals, objections, absent, unscored, unread}, each a text or null. Only
+ * the cause can quote members, and only as the headline does. `answers`: their number. `absent`, `unscored` and `unread`:
+ * the known names of the members without an answer, of the judges without scores, and of the authors of too long answers.
  */
-export function lineInWords({ confidence, summary, answers = confidence.asked, absent = [], unscored = [] }, label) {
+export function lineInWords({ confidence, summary, answers = confidence.asked, absent = [], unscored = [], unread = [] }, label) {
   const { level, asked, judged = 0, judges = 0 } = confidence, objections = objectorsInWords(summary, judged);
   const onlyUnscored = unscored.filter((name) => !absent.includes(name)), namedOnce = unscored.length - onlyUnscored.length;
   return {
@@ -83,6 +83,7 @@ export function lineInWords({ confidence, summary, answers = confidence.asked, a
     objections,
     absent: missingInWords('no answer from', asked - answers, absent.map(label), 'member'),
     unscored: missingInWords('no scores from', judges - judged - namedOnce, onlyUnscored.map(label), 'judge'),
+    unread: missingInWords('too long for the judges: the answer of', unread.length, unread.map(label), 'member'),
   };
 }
 

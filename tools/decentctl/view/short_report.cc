@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/proof/too_long.h"
 #include "node/report/check_report.h"
 #include "node/report/merge_report.h"
 #include "node/report/summary.h"
@@ -62,6 +63,9 @@ class ShortForm {
 
   std::string Warnings() const {
     std::vector<std::string> warnings = CutsOfAnswer();
+    if (std::string too_long = TooLongWarning(report_.proof); !too_long.empty()) {
+      warnings.push_back(std::move(too_long));
+    }
     if (!report_.proof.authenticated) warnings.emplace_back("not authenticated");
     if (summary_ && !summary_->detail.empty()) warnings.push_back(PrintableLine(summary_->detail));
     std::string text = Missing(Phase::kAnswer, /*only_errors=*/true) +
