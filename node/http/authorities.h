@@ -26,7 +26,7 @@ inline void TrustAuthorities(CURL* easy, const std::string& file) {
 }
 
 // For the end of libcurl's message. Empty for errors that have no relation to certificates.
-inline std::string AdviceOnAuthorities(CURLcode code, std::string_view message = {}) {
+inline std::string AdviceOnAuthorities(CURLcode code, std::string_view message) {
   if (code == CURLE_SSL_CACERT_BADFILE) {
     return "; check tls_authority, CURL_CA_BUNDLE and SSL_CERT_FILE, which must name a PEM file";
   }

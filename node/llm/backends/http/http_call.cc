@@ -127,7 +127,6 @@ Coverage HttpCall::Start(void* owner, const std::function<void()>& on_data) {
   LetStreamContinue(call_.deadline - Clock::now(), post);
   post.url = Url();
   post.decompress = decompress_;
-  post.sends_once = attempts_.is_covered();
   post.on_data = [this, on_data](std::string_view data) {
     on_data();
     if (draft_ != nullptr) draft_->Add(data);

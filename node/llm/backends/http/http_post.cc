@@ -1,6 +1,8 @@
 #include "node/llm/backends/http/http_post.h"
 
 #include <arpa/inet.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -17,6 +19,8 @@ namespace decentd::llm {
 namespace {
 
 constexpr long kConnectTimeoutMs = 10'000;  // leaves time for a retry elsewhere
+constexpr long kProbeSeconds = 15;
+constexpr int kMaxUnacknowledgedMs = 60'000;  // for data and probes
 constexpr std::chrono::seconds kWaitAfterLastEvent{1};
 // With interim replies and trailers. Before version 8.3, libcurl keeps any number of headers.
 constexpr size_t kMaxHeaderBytes = size_t{256} << 10;
@@ -32,6 +36,11 @@ std::string PartOfAddress(const std::string& url, CURLUPart part) {
   std::string value = LowerCase(text);
   curl_free(text);
   return value;
+}
+
+int LimitUnacknowledgedTime(void* /*data*/, curl_socket_t socket, curlsocktype /*purpose*/) {
+  setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &kMaxUnacknowledgedMs, sizeof(int));
+  return CURL_SOCKOPT_OK;
 }
 
 // Gateways send comments and pings also while their model is silent.
@@ -93,7 +102,8 @@ HttpPost::HttpPost(CURLM* multi, const Options& options, std::string body, void*
   if (IsLoopbackUrl(options.url)) {
     curl_easy_setopt(easy, CURLOPT_PROXY, "");
   } else {
-    for (const char* name : {"http_proxy", "https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"}) {
+    for (const char* name :
+         {"http_proxy", "https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"}) {
       may_use_proxy_ = may_use_proxy_ || std::getenv(name) != nullptr;
     }
   }
@@ -114,10 +124,18 @@ HttpPost::HttpPost(CURLM* multi, const Options& options, std::string body, void*
   curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 2L);
   TrustAuthorities(easy, options.ca_file);
   curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, kConnectTimeoutMs);
-  curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, static_cast<long>(options.sends_once));
-  curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, static_cast<long>(options.sends_once));
-  // Routers forget a connection that is idle while the model thinks.
+  // A kept connection is dead after a change of the network. And if it ends without a reply,
+  // libcurl silently sends the request again, which can be billed twice.
+  curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
+  curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+  // Probes find a dead connection, and keep routers from forgetting one while the model thinks.
   curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
+  curl_easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, kProbeSeconds);
+  curl_easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, kProbeSeconds);
+  // The limit also ends a long request that a busy server leaves unread. Loopback never needs it.
+  if (!IsLoopbackUrl(options.url)) {
+    curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, &LimitUnacknowledgedTime);
+  }
   curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error_);
   curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, &HttpPost::Receive);
   curl_easy_setopt(easy, CURLOPT_WRITEDATA, this);
@@ -203,8 +221,9 @@ void HttpPost::CheckEncodings(std::string_view list) {
     const std::string_view name = Trim(std::string_view(part.data(), part.size()));
     if (name == "gzip" || name == "x-gzip" || name == "deflate") ++encodings_;
     if (encodings_ > 1 || name == "br" || name == "zstd") {
-      refusal_ = "the reply has a compression that was not requested; only one layer of gzip or "
-                 "deflate is read";
+      refusal_ =
+          "the reply has a compression that was not requested; only one layer of gzip or "
+          "deflate is read";
     }
   }
 }
@@ -259,11 +278,12 @@ std::string HttpPost::Error(CURLcode code) const {
   std::string error = error_[0] != '\0' ? error_ : curl_easy_strerror(code);
   if (error.find("wrong version number") != std::string::npos) {
     error += "; the server does not use TLS, so try http:// in the address";
-  } else if (const std::string advice = AdviceOnAuthorities(code); !advice.empty()) {
+  } else if (const std::string advice = AdviceOnAuthorities(code, error); !advice.empty()) {
     error += advice;
   } else if (may_use_proxy_ && Cause(code) != AbstainCause::kOther) {
-    error += "; a proxy is set in the environment, so list the server's host in no_proxy if it is "
-             "not meant for this server";
+    error +=
+        "; a proxy is set in the environment, so list the server's host in no_proxy if it is "
+        "not meant for this server";
   }
   return error;
 }

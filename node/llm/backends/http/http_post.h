@@ -32,12 +32,9 @@ class HttpPost {
     const WireFormat* format = nullptr;  // joins long streams
     std::string ca_file;
     size_t max_reply_bytes = 0;
-    std::chrono::milliseconds timeout{};  // of the whole exchange
+    std::chrono::milliseconds timeout{};      // of the whole exchange
     std::chrono::milliseconds max_silence{};  // before and between a stream's events; 0: no limit
-    bool decompress = true;  // false for proxies that announce a wrong encoding
-    // If a reused connection ends without a reply, libcurl silently sends the request again. An own
-    // connection prevents this.
-    bool sends_once = false;
+    bool decompress = true;                   // false for proxies that announce a wrong encoding
     std::function<void(std::string_view)> on_data{};  // also receives the body, in pieces
   };
 
