@@ -42,6 +42,33 @@ examples:
         answer: Canberra.
     result: {text: Canberra.}
 
+  - about: Gemini's route has no search. The member abstains, and does not answer from memory.
+    provider: gemini
+    model: gemini-pro-latest
+    extra_body: {web_search_options: {}}
+    exchange:
+      - status: 400
+        body: [{error: {code: 400, status: INVALID_ARGUMENT,
+                message: 'Invalid JSON payload received. Unknown name "web_search_options": Cannot find field.'}}]
+    result: {failure: refused, names: [web_search_options, "openrouter/google/NAME:online"]}
+
+  - about: The same for Google's own switch.
+    provider: gemini
+    model: gemini-pro-latest
+    extra_body: {extra_body: {google: {tools: [{google_search: {}}]}}}
+    exchange:
+      - status: 400
+        body: [{error: {code: 400, status: INVALID_ARGUMENT,
+                message: "Invalid JSON payload received. Unknown name \"tools\" at 'extra_body.google': Cannot find field."}}]
+    result: {failure: refused, names: ["openrouter/google/NAME:online"]}
+
+  - about: No other server's rejection removes a search either.
+    extra_body: {enable_search: true}
+    exchange:
+      - status: 400
+        body: {error: {code: unknown_parameter, param: enable_search, message: Unknown parameter}}
+    result: {failure: refused, names: [Unknown parameter]}
+
   - about: Responses.
     backend: responses
     model: vendor/model:online

@@ -7,6 +7,7 @@
 #include "node/json/reader.h"
 #include "node/llm/backends/http/attempts.h"
 #include "node/llm/backends/http/billing.h"
+#include "node/llm/backends/http/hosted_tools.h"
 #include "node/llm/backends/http/reply_body.h"
 #include "node/llm/backends/http/urls.h"
 #include "node/llm/backends/http/wrong_api.h"
@@ -249,6 +250,12 @@ Attempts::Outcome Attempts::ReadError(const HttpReply& reply, const Json& body) 
   }
   if (error.problem.cause == AbstainCause::kWrongApi) {
     error.problem.detail += MissingRouteAdvice(*last_.format);
+  }
+  if (options_.provider == "gemini" && error.status == 400 &&
+      error.problem.kind == ProblemKind::kRefused && call_.asked->offer.tools.empty() &&
+      HasHostedTools(options_)) {
+    error.problem.detail.insert(
+        0, "gemini/ cannot search, so use openrouter/google/NAME:online, or change extra_body; ");
   }
   if (!watcher_.kept.empty()) return AfterProblem(std::move(error));
   if (SuspectThoughts(error) || (MayRejectStream(error) && GiveUpDrafts())) return Again{};

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "node/json/members.h"
+#include "node/llm/backends/http/hosted_tools.h"
 #include "node/llm/backends/http/token_limits.h"
 #include "node/text/text.h"
 #include "re2/re2.h"
@@ -36,9 +37,15 @@ bool MeetsConditions(const RejectionRow& row, const ErrorFacts& error, const Sen
          std::ranges::all_of(row.words, occurs);
 }
 
+// Without its search, a model would answer from memory, and its operator would not notice.
 bool IsOptionalField(const std::string& name, const SentRequest& sent) {
-  return sent.fields.contains(name) && name != "model" && name != "stream" && name != "tools" &&
-         name != "system" && name != "options" && name != "response_format";
+  if (!sent.fields.contains(name) || name == "model" || name == "stream" || name == "tools" ||
+      name == "system" || name == "options" || name == "response_format") {
+    return false;
+  }
+  nlohmann::ordered_json alone;
+  alone[name] = sent.fields[name];
+  return !RemoveHostedTools(alone);
 }
 
 // The first member of the request that the words name, or empty.
