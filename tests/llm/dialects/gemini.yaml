@@ -141,12 +141,77 @@ examples:
     provider: gemini
     model: gemini-pro-latest
     call: {solo: true, effort: low}
-    calls: 2
+    calls: 3
     exchange:
-      - {status: 400, body: {error: {message: Bad request.}}}
+      - &bad {status: 400, body: {error: {message: Bad request.}}}
       - &plain
         request: {extra_body: null, reasoning_effort: low, stream: true}
         body: {choices: [{message: {content: Canberra.}}], usage: {prompt_tokens: 9, completion_tokens: 4}}
+      - *bad
+      - *plain
       - *plain
     result: {text: Canberra.}
     learnt: ["thoughts: not requested"]
+
+  - about: Single failures that name the thoughts change no later request.
+    provider: gemini
+    model: gemini-pro-latest
+    call: {solo: true}
+    calls: 4
+    exchange:
+      - &accident {status: 500, body: {error: {message: Internal error while thinking.}}}
+      - &counted
+        body: {choices: [{message: {content: Canberra.}}], usage: {prompt_tokens: 9, completion_tokens: 4}}
+      - &with_thoughts
+        request: {stream: true, extra_body: {google: {thinking_config: {include_thoughts: true}}}}
+        body: {choices: [{message: {content: Canberra.}}], usage: {prompt_tokens: 9, completion_tokens: 4}}
+      - *accident
+      - *counted
+      - *with_thoughts
+    result: {text: Canberra.}
+
+  - about: An overloaded stream ends with an error on several lines. Later requests still stream.
+    provider: gemini
+    model: gemini-pro-latest
+    call: {watched: true}
+    calls: 3
+    exchange:
+      - body: &overloaded |
+          data: {"choices":[{"delta":{"role":"assistant"}}]}
+
+          {
+            "error": {
+              "code": 503,
+              "message": "The model is overloaded. Please try again later.",
+              "status": "UNAVAILABLE"
+            }
+          }
+      - &streamed
+        request: {stream: true}
+        body: {choices: [{message: {content: Canberra.}}], usage: {prompt_tokens: 9, completion_tokens: 4}}
+      - body: |
+          data: {"choices":[{"delta":{"content":"Can"}}]}
+
+          [{
+            "error": {"code": 503, "message": "The model is overloaded.", "status": "UNAVAILABLE"}
+          }
+          ]
+      - *streamed
+      - body: |
+          data: {
+          data:   "error": {"code": 429, "message": "Resource exhausted.", "status": "RESOURCE_EXHAUSTED"}
+          data: }
+
+          data: [DONE]
+      - *streamed
+    result: {text: Canberra.}
+
+  - about: A lasting error on several lines arrives in the provider's words.
+    exchange:
+      - body: |
+          data: {"choices":[{"delta":{"content":"Can"}}]}
+
+          {
+            "error": {"code": 403, "message": "The project is suspended.", "status": "PERMISSION_DENIED"}
+          }
+    result: {failure: refused, names: [The project is suspended.]}

@@ -159,12 +159,14 @@ examples:
     result: {text: Canberra.}
     learnt: ["thoughts: not requested"]
 
-  - about: A gateway reports the unknown field as its own failure.
+  - about: A gateway reports the unknown field as its own failure. It takes two such calls.
     provider: openai
     call: {solo: true, effort: low}
-    calls: 2
+    calls: 3
     exchange:
-      - {status: 500, body: {error: {message: 'json: unknown field "summary"'}}}
+      - &unknown {status: 500, body: {error: {message: 'json: unknown field "summary"'}}}
+      - *only_effort
+      - *unknown
       - *only_effort
       - *only_effort
     result: {text: Canberra.}

@@ -42,6 +42,7 @@ struct ModelMemory {
   std::map<Thinking, ThoughtHabit> habits;  // one setting says nothing about the others
   // The server's words, if it has rejected the request for thoughts.
   std::optional<std::string> rejection_of_thoughts;
+  bool failed_with_thoughts = false;  // the latest call that requested them succeeded only without
   // The latest watched calls that succeeded only without a stream. Some servers stream no tools.
   uint32_t failed_streams = 0, failed_tool_streams = 0;
   uint32_t unstreamed = 0;  // the firm calls that could not stream
@@ -120,8 +121,8 @@ class Attempts {
   enum class Drafts : uint8_t { kNone, kStreamed, kGivenUp };
 
   // Servers reject the request for thoughts with any words. So after each rejection, the node tries
-  // without it: kRequested -> kSuspected. A success proves the cause. A further rejection leads to
-  // kCleared, and its remedy goes out with the next request, which is again kRequested.
+  // without it: kRequested -> kSuspected. A success points to this cause. A further rejection leads
+  // to kCleared, and its remedy goes out with the next request, which is again kRequested.
   enum class Thoughts : uint8_t { kUnwanted, kRequested, kSuspected, kCleared };
 
   // How the next request differs from the client's call and the model's memory.
@@ -140,6 +141,7 @@ class Attempts {
     uint32_t unusable_replies = 0;  // at most ModelCall::max_replies
     uint32_t errors = 0;            // unusable replies, and errors that are not temporary
     std::string latest_rejection;   // the server's words
+    bool rejects_thoughts = false;  // a rejection, and no failure, has named their field
     std::string doubted_value;      // of an earlier reply; see TakeRequestedJson
   };
 

@@ -91,15 +91,15 @@ bool Attempts::SuspectThoughts(const ServerError& error) {
   // Gateways also report a field that they do not know as their own failure.
   static const re2::RE2 field("(?i)summar|thinking|thought|unknown field|unexpected keyword");
   const ProblemKind kind = error.problem.kind;
-  const bool is_rejection =
-      kind == ProblemKind::kRejected || kind == ProblemKind::kRefused ||
-      (kind == ProblemKind::kPermanent && error.status == 200) ||
-      (kind == ProblemKind::kRepeatable && re2::RE2::PartialMatch(error.words, field));
-  if (!is_rejection) return false;
+  const bool names_field = re2::RE2::PartialMatch(error.words, field);
+  const bool is_rejection = kind == ProblemKind::kRejected || kind == ProblemKind::kRefused ||
+                            (kind == ProblemKind::kPermanent && error.status == 200);
+  if (!is_rejection && !(kind == ProblemKind::kRepeatable && names_field)) return false;
   if (watcher_.thoughts == Thoughts::kSuspected) watcher_.thoughts = Thoughts::kCleared;
   if (!last_.sent.Has(Trait::kThoughts)) return false;
   watcher_.thoughts = Thoughts::kSuspected;
   failures_.latest_rejection = error.words;
+  failures_.rejects_thoughts = is_rejection && names_field && error.status < 500;
   return true;
 }
 

@@ -408,7 +408,10 @@ void Attempts::LearnAboutDrafts(const TokenCounts& tokens) {
   }
   if (watcher_.drafts == Drafts::kStreamed) FailedStreams() = 0;
   if (watcher_.drafts == Drafts::kGivenUp) ++FailedStreams();
-  if (watcher_.thoughts == Thoughts::kSuspected) {
+  if (last_.sent.Has(Trait::kThoughts)) memory_.failed_with_thoughts = false;
+  // One failure can be an accident.
+  if (watcher_.thoughts == Thoughts::kSuspected &&
+      (std::exchange(memory_.failed_with_thoughts, true) || failures_.rejects_thoughts)) {
     memory_.rejection_of_thoughts = failures_.latest_rejection;
   }
   // Two accidents must not end the streams of a daily chat until the next start.

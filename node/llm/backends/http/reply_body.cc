@@ -44,8 +44,9 @@ void AddChunk(const WireFormat& format, Json chunk, Json& whole) {
   if (whole.is_null()) whole = Json::object();
   if (ReportedError(chunk) == nullptr) return format.join(std::move(chunk), whole);
   const std::optional<RawReply> part = format.read(whole);
-  const bool has_output = whole.contains(kOutputBegun) ||
-                          (part && (!part->text.empty() || !part->calls.empty() || part->has_thoughts));
+  const bool has_output =
+      whole.contains(kOutputBegun) ||
+      (part && (!part->text.empty() || !part->calls.empty() || part->has_thoughts));
   if (has_output && format.count(chunk).completion.value_or(0) == 0) chunk[kOutputBegun] = true;
   const Json* usage = MemberAt(whole, {"usage"});
   const bool is_outdated = has_output && !(part && HasEnded(*part));
@@ -89,12 +90,27 @@ bool EndsReply(const WireFormat& format, const Remark& remark, const Json& whole
   return before.ending == Ending::kBroken && before.text == after.text &&
          std::ranges::equal(before.calls, after.calls, {}, &ToolCall::arguments,
                             &ToolCall::arguments) &&
-         before.refusal == after.refusal &&
-         after.ending != Ending::kFiltered && after.ending != Ending::kCut;
+         before.refusal == after.refusal && after.ending != Ending::kFiltered &&
+         after.ending != Ending::kCut;
+}
+
+// Google ends an overloaded stream with an error on several lines, with or without "data:".
+// Returns null if these last lines are anything else.
+Json ErrorOnLines(const WireFormat& format, std::string_view lines) {
+  std::string text;
+  for (std::string_view line : Split(lines, '\n')) {
+    line = Trim(WithoutPrefix(Trim(line), "data:"));
+    if (line != "[DONE]") text += line;
+  }
+  Json json;
+  if (!ReadChunk(format, text, json).ok()) return nullptr;
+  const Json& error = json.is_array() && !json.empty() ? json.front() : json;
+  return ReportedError(error) != nullptr ? error : nullptr;
 }
 
 // Each line has one chunk, except comments, other fields of server-sent events and [DONE].
-absl::Status JoinEvents(const WireFormat& format, std::string_view lines, Json& whole, Remark& last) {
+absl::Status JoinEvents(const WireFormat& format, std::string_view lines, Json& whole,
+                        Remark& last) {
   std::string_view body = WithoutPrefix(lines, kByteOrderMark);
   std::string_view event;  // its name
   while (!body.empty()) {
@@ -113,8 +129,10 @@ absl::Status JoinEvents(const WireFormat& format, std::string_view lines, Json& 
     if (line.empty() || line == "[DONE]") continue;
     Json chunk;
     if (auto status = ReadChunk(format, line, chunk); !status.ok()) {
-      if (!is_error) return status;
-      chunk = OneLine(line, line.size());
+      chunk = is_error ? Json(OneLine(line, line.size()))
+                       : ErrorOnLines(format, lines.substr(earlier.size()));
+      if (chunk.is_null()) return status;
+      if (!is_error) body = {};
     }
     if (is_error && ReportedError(chunk) == nullptr) chunk = Json{{"error", std::move(chunk)}};
     if (!IsRemark(chunk)) {
@@ -178,7 +196,8 @@ bool HasLastEvent(const WireFormat& format, std::string_view lines) {
     if (!line.starts_with('{') || !ReadChunk(format, line, chunk).ok()) continue;
     const std::string type = TextAt(chunk, {"type"});
     if (ValueAt(chunk, {"done"}) == true || type == "message_stop" ||
-        type == "response.completed" || type == "response.incomplete" || type == "response.failed") {
+        type == "response.completed" || type == "response.incomplete" ||
+        type == "response.failed") {
       return true;
     }
   }
