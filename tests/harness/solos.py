@@ -22,7 +22,7 @@ from up_home import Home
 # Each has another format. The template of the last model opens a thought in the prompt.
 MODELS = "openai/gpt-6-sol", "anthropic/claude-sonnet-5-5", "vllm/open-thinker"
 SOLOS = [f"decent-solo:{model.partition('/')[2]}" for model in MODELS]
-SELF_HOSTED = 2
+CLAUDE, SELF_HOSTED = 1, 2
 PROMPT_PRICE, WRITTEN_PRICE = 2, 10  # USD for a million tokens
 THOUGHT, WAIT = "SECRET", "\x01"
 STOPS = ["END", "\n\nQ:"]
@@ -285,7 +285,7 @@ class SoloCouncil(Home):
         numbers = random.Random(seed)
         last_pause = []
         script = Script(
-            random_reply(numbers, thinks=seed % 3 != SELF_HOSTED),
+            random_reply(numbers, thinks=seed % 3 == CLAUDE),
             wait=lambda: (time.sleep(0.06), last_pause.append(time.perf_counter())),
             piece=numbers.randint(1, 9),
             obeys_stop=numbers.random() < 0.7,
@@ -303,10 +303,9 @@ def random_reply(numbers, thinks):
     thoughts = [
         "",
         "\n\n",
-        f"<think>\n{THOUGHT}\n</think>\n\n",
-        f"<think>{THOUGHT} before the END of `</think>` thoughts.</think>",
-        f"[THINK]{THOUGHT}\n\nQ: why?[/THINK]",
-        f"<think>{THOUGHT}</think><think>{THOUGHT}</think> ",
+        f"<thinking>\n{THOUGHT}\n</thinking>\n\n",
+        f"<thinking>{THOUGHT} before the END of `</thinking>` thoughts.</thinking>",
+        f"<thinking>{THOUGHT}\n\nQ: why?</thinking> ",
     ]
     words = ["Grüße", "3 < 4", "[km]", "中文。", "🙂", "\n\n", "EN", "Q", "```", "{}", "It is."] * 4
     words += ["END", "\n\nQ:", "`<think>`"]

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <random>
 #include <string>
@@ -59,7 +60,7 @@ TEST(DraftText, AModelWhoseTemplateOpensTheThoughtIsRecognised) {
 }
 
 TEST(DraftText, TextBeforeACallAppearsButNotTheCall) {
-  const DraftRules rules{.has_tools = true};
+  const DraftRules rules{.markup = {.has_tools = true}};
   EXPECT_EQ(DraftText("I look it up.\n<tool_call>{\"name\"", rules), "I look it up.");
   EXPECT_EQ(DraftText("I look it up.\nAction", rules), "I look it up.");
   for (const char* text : {"A cat", "```python\nprint(1)", "[The manual](url) says"}) {
@@ -103,7 +104,8 @@ TEST(DraftText, EachDraftOfARandomReplyBeginsItsAnswer) {
     if (run % 3 > 0) conversation->offer.tools = {{"now", "", "{}"}};
     ModelCall call;
     call.conversation = conversation;
-    const DraftRules rules{.stop = conversation->sampling.stop, .has_tools = run % 3 > 0};
+    const DraftRules rules{.markup = {.has_tools = run % 3 > 0},
+                           .stop = conversation->sampling.stop};
     const std::string reply = RandomReply(random);
     const auto cleaned = CleanReply(call, {.text = reply});
     ASSERT_TRUE(std::holds_alternative<Completion>(cleaned)) << reply;
@@ -121,9 +123,9 @@ TEST(GrowingDraft, ShowsTheDraftOfTheWholeReply) {
   std::mt19937 random(119);
   for (int run = 0; run < 150; ++run) {
     const DraftRules rules{.begins_in_thought = run % 7 == 0,
+                           .markup = {.has_tools = run % 3 > 0},
                            .stop = run % 4 == 0 ? std::vector<std::string>{"END", "\n\nQ:"}
-                                                : std::vector<std::string>(),
-                           .has_tools = run % 3 > 0};
+                                                : std::vector<std::string>()};
     std::string reply = run % 5 == 0 ? "<think>Hm.</think><answer>" : "";
     reply += RandomReply(random, /*max_words=*/70);
     if (run % 5 == 0) reply += "</answer>";
@@ -136,7 +138,8 @@ TEST(GrowingDraft, ShowsTheDraftOfTheWholeReply) {
       // After a thought, DraftText trims first, so that "E " still looks like the start of "END".
       const std::string_view more = Trim(std::string_view(growing.text()).substr(whole.size()));
       const auto begins = [&](std::string_view word) { return word.starts_with(more); };
-      ASSERT_TRUE(begins("END") || begins("Q:") || begins("Action: ```") || begins("```")) << part;
+      constexpr std::array kHeld{"END", "Q:", "Action: ```", "```", "<"};
+      ASSERT_TRUE(std::ranges::any_of(kHeld, begins)) << part;
     }
   }
 }

@@ -11,9 +11,9 @@ const ToolOffer kRunAndNow{{{"run", "", ""}, {"now", "", ""}}, ToolUse::kAuto, f
 
 std::string Read(std::string_view text) {
   std::string all;
-  for (const ToolCall& call : PythonCalls(kRunAndNow, text))
-    all += call.name + call.arguments + ";";
-  return all;
+  const CallsInText found = PythonCalls(kRunAndNow, text);
+  for (const ToolCall& call : found.calls) all += call.name + call.arguments + ";";
+  return all + found.rest;
 }
 
 TEST(PythonCalls, ReadsLiterals) {
@@ -25,10 +25,15 @@ TEST(PythonCalls, ReadsLiterals) {
             R"(run{"a": "it's \\d\n", "b": "say \"no\"\n"};)");
 }
 
+TEST(PythonCalls, EndAtTheListOrAtMarkup) {
+  EXPECT_EQ(Read("[now()] I wait."), "now{}; I wait.");
+  EXPECT_EQ(Read("run(a='</b>')<|python_end|>"), R"(run{"a": "</b>"};<|python_end|>)");
+}
+
 TEST(PythonCalls, IgnoresOtherText) {
   for (const char* text :
        {"", "[]", "run", "[run]", "[run(1)]", R"([run("a")])", "[run(a=b)]", "[run(a=now())]",
-        "[run(a=1), print(b=1)]", "[run(a=1)] is the call.", "[run(a=1)", "[run(a=", "[run(a='b",
+        "[run(a=1), print(b=1)]", "run(a=1) is the call.", "[run(a=1)", "[run(a=", "[run(a='b",
         "[run(a='b\\", "[now() now()]", "[run(a=1+1)]", "[run(a='\\101')]", "[run(a=f'b')]"}) {
     EXPECT_EQ(Read(text), "") << text;
   }

@@ -177,7 +177,7 @@ class SoloStream : public testing::Test {
                           {.secrets = secrets,
                            .begins_in_thought = attempts.MayBeginInThought(),
                            .template_opens_thought = attempts.TemplateOpensThought(),
-                           .may_be_open = attempts.TemplateMayOpenThought()});
+                           .writer = attempts.WriterOfReply()});
       Clock::time_point now;
       for (size_t at = 0, size = 0; at < body.size(); at += size) {
         size = 1 + random_() % 200;
@@ -212,17 +212,16 @@ class SoloStream : public testing::Test {
   std::vector<Shown> shown_;
 };
 
+constexpr struct {
+  const char* name;
+  ServedReply (*serve)(const ModelOutput&, std::mt19937&);
+} kServers[] = {
+    {"openai", AsChat}, {"anthropic", AsMessage}, {"responses", AsResponse}, {"ollama", AsOllama}};
+
 TEST_F(SoloStream, EachFormatStreamsTheSignedText) {
-  const struct {
-    const char* name;
-    ServedReply (*serve)(const ModelOutput&, std::mt19937&);
-  } formats[] = {{"openai", AsChat},
-                 {"ollama", AsOllama},
-                 {"anthropic", AsMessage},
-                 {"responses", AsResponse}};
   conversation_->sampling.stop = {"END"};
   for (int run = 0; run < 160; ++run) {
-    options_.format = formats[run % 4].name;
+    options_.format = kServers[run % 4].name;
     firm_ = random_() % 2 == 0;
     const std::string thoughts = RandomWords(9), text = RandomWords(30);
     ModelOutput output{thoughts, "", text, random_() % 3 == 0};
@@ -234,7 +233,7 @@ TEST_F(SoloStream, EachFormatStreamsTheSignedText) {
     } else if (options_.format == "responses" && random_() % 2 == 0) {
       output.commentary = "我先看看。";
     }
-    const ServedReply reply = formats[run % 4].serve(output, random_);
+    const ServedReply reply = kServers[run % 4].serve(output, random_);
     SCOPED_TRACE(Concat(run, " ", reply.whole.dump()));
     const Completion whole = Answer(reply.whole.dump(), /*watched=*/false);
     const Completion streamed = Answer(EventsOf(reply.chunks), /*watched=*/true);
@@ -366,30 +365,131 @@ TEST_F(SoloStream, ACutReplyIsAThoughtIfTheTemplateHasOpenedTheLatestOne) {
   EXPECT_EQ(Answer(cut(), /*watched=*/true).text, "The user wants") << "after a plain answer";
 }
 
-TEST_F(SoloStream, AfterPlainAnswersAClosingTagIsTextUntilItRepeats) {
-  const std::string tagged = "It ends here.\n</think>\n\nRome.";
-  for (const bool watched : {false, true}) {
-    memory_.habits.clear();
-    const auto answer_to = [&](const std::string& text) {
-      return Answer(EventsOf(AsChat({.text = text}, random_).chunks), watched).text;
-    };
-    for (int run = 0; run < 2; ++run) {
-      answer_to("Paris.");
-      EXPECT_EQ(answer_to(tagged), tagged);
+TEST_F(SoloStream, AfterPlainAnswersOnlyAStreamShowsAnOpenedThought) {
+  const auto answer_to = [&](const std::string& text, bool watched) {
+    return Answer(EventsOf(AsChat({.text = text}, random_).chunks), watched).text;
+  };
+  const std::string reply = "The user wants a city, so I name one.\n</think>\n\nRome.";
+  memory_.habits.clear();
+  answer_to("Hello!", /*watched=*/false);
+  EXPECT_EQ(answer_to(reply, /*watched=*/false), "Rome.");
+  EXPECT_EQ(answer_to(reply, /*watched=*/true), "Rome.");
+  for (int run = 0; run < 3; ++run) answer_to("Hello!", /*watched=*/false);
+  const std::string streamed = answer_to(reply, /*watched=*/true);
+  EXPECT_TRUE(streamed.starts_with("The user") && streamed.ends_with("\n\nRome.")) << streamed;
+}
+
+std::string RandomMarkup(std::mt19937& random) {
+  constexpr std::array kParts{"Rome.",
+                              "查询：",
+                              "Так:",
+                              " ",
+                              "\n",
+                              "\n\n",
+                              "    ",
+                              "`",
+                              "\n```\n",
+                              "\"",
+                              "> ",
+                              "<think>",
+                              "</think>",
+                              "<thinking>",
+                              "</thinking>",
+                              "<thought>",
+                              "</thought>",
+                              "[THINK]",
+                              "[/THINK]",
+                              "<answer>",
+                              "</answer>",
+                              "<|im_end|>",
+                              "</s>",
+                              "<|im_start|>assistant",
+                              "assistant\n\n",
+                              "<|channel|>final<|message|>",
+                              "analysis",
+                              "assistantfinal",
+                              "<|begin_of_box|>4<|end_of_box|>",
+                              "Here is my thought process:",
+                              "Here is my response:",
+                              R"(<tool_call>{"name": "run", "arguments": {}}</tool_call>)",
+                              "<function=run></function>",
+                              R"({"name": "run", "arguments": {}})",
+                              "[run()]",
+                              "[TOOL_CALLS]run[ARGS]{}",
+                              "<tool_call>",
+                              " to=functions.run json{}",
+                              "\n```tool_code\nrun()\n```."};
+  std::string text;
+  for (size_t left = 1 + random() % 8; left > 0; --left) text += kParts[random() % kParts.size()];
+  return text;
+}
+
+TEST_F(SoloStream, AClosedModelsTextArrivesAsWritten) {
+  const struct {
+    const char *provider, *model;
+    std::string tag;  // of its thoughts
+  } models[] = {{"openai", "gpt-6.1-sol", ""},
+                {"openai", "o4-mini", ""},
+                {"anthropic", "claude-sonnet-5-5", "thinking>"},
+                {"gemini", "gemini-pro-latest", "thought>"},
+                {"openrouter", "anthropic/claude-opus-5:online", "thinking>"}};
+  for (int run = 0; run < 900; ++run) {
+    const auto& model = models[run % 5];
+    const auto& server = kServers[run % 3];
+    options_.provider = model.provider;
+    options_.model = model.model;
+    options_.format = server.name;
+    firm_ = random_() % 2 == 0;
+    std::string text = RandomMarkup(random_), thought;
+    if (IsBlank(text)) continue;
+    const bool has_own_tag = !model.tag.empty() && Trim(text).starts_with("<" + model.tag);
+    conversation_->messages = {{"user", has_own_tag ? "Use <" + model.tag : "Why?"}};
+    if (!model.tag.empty() && !has_own_tag && random_() % 3 == 0) {
+      thought = Concat("<", model.tag, "Hm.</", model.tag, "\n\n");
+      text = "So " + text;
     }
-    EXPECT_EQ(answer_to(tagged), "Rome.") << "the server has another model now";
-    answer_to("Paris.");
-    EXPECT_EQ(answer_to(tagged), "Rome.") << "this model thinks about some questions";
+    const std::string reply = thought + text;
+    const ServedReply served = server.serve({.text = reply}, random_);
+    for (const bool watched : {false, true}) {
+      const Completion answer =
+          Answer(watched ? EventsOf(served.chunks) : served.whole.dump(), watched);
+      ASSERT_EQ(answer.text, text) << model.model << " " << server.name << " " << watched;
+      ASSERT_TRUE(answer.tool_calls.empty()) << reply;
+    }
+    for (const Shown& shown : shown_) ASSERT_TRUE(text.starts_with(shown.text)) << reply;
   }
 }
 
-TEST_F(SoloStream, RequestedJsonDoesNotShowThatTheTemplateOpensNoThought) {
-  memory_.habits.clear();
-  conversation_->sampling.response_format = R"({"type": "json_object"})";
-  Answer(EventsOf(AsChat({.text = "{}"}, random_).chunks), /*watched=*/false);
-  conversation_->sampling.response_format = "";
-  const ModelOutput output{.text = "A city.\n</think>\n\nRome."};
-  EXPECT_EQ(Answer(EventsOf(AsChat(output, random_).chunks), /*watched=*/false).text, "Rome.");
+TEST_F(SoloStream, AnUnstreamedReplyDoesNotDependOnEarlierReplies) {
+  int changed = 0, with_calls = 0;
+  const auto read = [&](ModelMemory& memory, const std::string& body) {
+    ModelCall call = Call(/*watched=*/false);
+    call.max_replies = 1;
+    memory.knows_abilities = true;
+    Attempts attempts(call, options_, FindFormat, memory);
+    attempts.Next();
+    const auto result = std::get<CallResult>(attempts.Read({200, {}, body}));
+    const auto* answer = std::get_if<Completion>(&result);
+    if (answer == nullptr) return std::string("no answer");
+    with_calls += answer->tool_calls.empty() ? 0 : 1;
+    return Concat(answer->text, "|", answer->tool_calls.size());
+  };
+  for (int run = 0; run < 2'000; ++run) {
+    const auto& server = kServers[run % 4];
+    options_.format = server.name;
+    conversation_->messages = {{"user", random_() % 4 == 0 ? RandomMarkup(random_) : "Why?"}};
+    const std::array<std::string, 3> texts{"Hello!", "Hm.\n</think>\n\n" + RandomMarkup(random_),
+                                           RandomMarkup(random_) + "Rome."};
+    const std::string& text = texts[random_() % texts.size()];
+    if (run % 25 == 0) memory_ = ModelMemory();
+    ModelMemory fresh;
+    const std::string body = server.serve({.text = text}, random_).whole.dump();
+    const std::string first = read(fresh, body);
+    ASSERT_EQ(read(memory_, body), first) << text;
+    changed += first.starts_with(text) ? 0 : 1;
+  }
+  EXPECT_GT(changed, 500);
+  EXPECT_GT(with_calls, 50);
 }
 
 TEST_F(SoloStream, ATagIsTextAfterAThoughtInItsOwnField) {

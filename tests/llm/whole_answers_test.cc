@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "node/json/json_text.h"
+#include "node/llm/backends/exec/agent.h"
 #include "node/llm/output/clean_reply.h"
 #include "node/llm/output/draft_text.h"
 #include "node/llm/output/tool_text.h"
@@ -40,7 +42,7 @@ TEST_F(WholeAnswers, TagsAreTextIfTheThoughtHasItsOwnField) {
   const RawReply reply{.text = "It ends like this.\n</think>\n\nThen it answers.",
                        .has_thoughts = true};
   EXPECT_EQ(Cleaned(reply), reply.text);
-  EXPECT_FALSE(BeginsInThought(reply));
+  EXPECT_FALSE(BeginsInThought(reply.text, {.sent_apart = true}));
   GrowingDraft draft({.begins_in_thought = true});
   draft.Read(reply.text, /*sent_apart=*/true);
   EXPECT_EQ(draft.text(), "It ends like this.");
@@ -61,11 +63,12 @@ TEST_F(WholeAnswers, AClosingTagBetweenSpacesIsText) {
   EXPECT_EQ(Cleaned({.text = "Hm. </think> \n\nRome."}), "Rome.");
 }
 
-TEST_F(WholeAnswers, AClosingTagOfTheConversationIsTextUnlessTheTemplateOpensThoughts) {
-  conversation_.messages = {{"user", "Where does </think> stand?"}};
-  for (const char* text : {"It ends here.\n</think>\n\nRome.", "在这里。</think>Rome."}) {
-    EXPECT_EQ(Cleaned({.text = text}), text);
-    EXPECT_EQ(Cleaned({.text = text, .template_opens_thought = true}), "Rome.");
+TEST_F(WholeAnswers, AClosingTagIsTextIfAnotherRoleThanTheAssistantHasIt) {
+  for (const std::string role : {"assistant", "system", "tool", "user"}) {
+    conversation_.messages = {{role, "Where does </think> stand?"}};
+    for (const char* text : {"It ends here.\n</think>\n\nRome.", "在这里。</think>Rome."}) {
+      EXPECT_EQ(Cleaned({.text = text}), role == "assistant" ? "Rome." : text) << role;
+    }
   }
   EXPECT_EQ(Cleaned({.text = "<think>Hm.</think>Rome."}), "Rome.");
   EXPECT_EQ(Cleaned({.text = "Hm.[/THINK]Rome."}), "Rome.");
@@ -73,25 +76,11 @@ TEST_F(WholeAnswers, AClosingTagOfTheConversationIsTextUnlessTheTemplateOpensTho
   EXPECT_EQ(Cleaned({.text = "Maybe {\"a\": 1}.\n</think>\n{\"a\": 2}"}), "{\"a\": 2}");
 }
 
-TEST_F(WholeAnswers, AClosingTagIsTextIfTheTemplateOpensNoThought) {
-  const std::string text = "It ends here.\n</think>\n\nRome.", now = CallAsText("now", "{}");
-  EXPECT_EQ(Cleaned({.text = text, .may_be_open = false}), text);
-  EXPECT_EQ(DraftText(text, {.may_be_open = false}), "It ends here.");
-  EXPECT_EQ(Cleaned({.text = "<think>Hm.</think>Rome.", .may_be_open = false}), "Rome.");
-  conversation_.offer.tools = {{"now", "", "{}"}};
-  EXPECT_EQ(Cleaned({.text = text + "\n" + now, .may_be_open = false}), text + "|now{}");
-  const std::string doubtful = "Maybe.\n" + now + "\n</think>\nNo.";
-  EXPECT_EQ(Cleaned({.text = doubtful, .may_be_open = false}), doubtful);
-}
-
 TEST_F(WholeAnswers, DocumentsKeepTheirTagsAndMarkers) {
   for (const char* text : {
            "Here is the file.\n\n<thought id=\"1\">Buy milk.</thought>\nThat is all.",
            "Use this.\n\n<thinking>\nPlan in <reasoning>steps</reasoning>.\n</thinking>\n\nThen "
            "go.",
-           "It ends with **</think>** and then answers.",
-           "Write <code></think></code> there.",
-           "Run sed s/.*</think>//s on it.",
            "Phi-3 has these tokens:\n<|end|>\n<|user|>\n<|assistant|>\nAdd them.",
            "每轮以<|im_end|><|im_start|>分隔。请把它们设为停止词。",
            "It strips <|begin_of_box|>/<|end_of_box|> tags.",
@@ -106,8 +95,7 @@ TEST_F(WholeAnswers, DocumentsKeepTheirTagsAndMarkers) {
 TEST_F(WholeAnswers, AnAnswerCanBeginWithTheTagThatTheConversationMentions) {
   const std::string open = "<think>タグは、モデルの思考を囲みます。";
   const std::vector<std::string> texts = {
-      open, "<think> — это тег рассуждений.", "<think>...</think> Tags enclose the thought.",
-      "<think>标签用于包裹思考过程，</think>标签表示结束。",
+      open, "<think> — это тег рассуждений.",
       "Here is my thought process: I compared them.\n\nHere is my response: take B."};
   for (const std::string& text : texts) EXPECT_NE(Cleaned({.text = text}), text);
   conversation_.messages = {{"user", "What is <think>? Show your thought process."}};
@@ -134,30 +122,152 @@ TEST_F(WholeAnswers, GptOssSpeaksInItsCommentaryToo) {
   }
 }
 
-TEST_F(WholeAnswers, AQuotedCallWithInnerMarkupIsText) {
+// Each format that has markup. None of the texts has a word beside its call.
+constexpr const char* kCallsOfPay[] = {
+    R"(<tool_call>{"name": "pay", "arguments": {}}</tool_call>)",
+    "<tool_call>\n{\"name\": \"pay\", \"arguments\": {}}\n</tool_call>",
+    "<tool_call>\n<function=pay>\n</function>\n</tool_call>",
+    "<tool_call>pay</tool_call>",
+    "<function=pay>{}</function>",
+    "<tool_use><name>pay</name><arguments>{}</arguments></tool_use>",
+    "<function_calls>\n<invoke name=\"pay\">\n</invoke>\n</function_calls>",
+    "[TOOL_CALLS]pay[ARGS]{}",
+    R"([TOOL_CALLS][{"name": "pay", "arguments": {}}])",
+    "<|tool_call_start|>[pay()]<|tool_call_end|>",
+    "<|tool_call>call:pay{}<tool_call|>",
+    "<start_function_call>call:pay{}<end_function_call>",
+    R"(<|START_ACTION|>[{"tool_name": "pay", "parameters": {}}]<|END_ACTION|>)",
+    "<｜tool▁calls▁begin｜><｜tool▁call▁begin｜>function<｜tool▁sep｜>pay\n```json\n{}\n```"
+    "<｜tool▁call▁end｜><｜tool▁calls▁end｜>",
+    "<|tool_calls_section_begin|><|tool_call_begin|>functions.pay:0<|tool_call_argument_begin|>{}"
+    "<|tool_call_end|><|tool_calls_section_end|>",
+};
+
+TEST_F(WholeAnswers, ACallCountsAtEitherEndInAnyLanguage) {
   conversation_.offer.tools = {{"pay", "", "{}"}};
-  const std::string call = "<tool_call><function=pay></function></tool_call>";
-  for (const std::string& text :
-       {"The page contains " + call, "It writes \"" + call + "\"", "It says:\n> " + call,
-        "The page says: " + call, "The page says: " + call + call, "Qwen writes `" + call + "`",
-        std::string("It says: <tool_call>\n<function=pay>\n</function>\n</tool_call>")}) {
-    EXPECT_EQ(Cleaned({.text = text}), text);
+  for (const std::string call : kCallsOfPay) {
+    for (const std::string words :
+         {"查询：", "The page says: ", "Проверяю ", "ตรวจสอบ", "I use `pay`:\n",
+          "I check \"Oslo.\"", "The <tool_call> tag is read here. I use `pay`.\n",
+          "It has <think> tags. "}) {
+      const std::string expected = Concat(Trim(words), "|pay{}");
+      EXPECT_EQ(Cleaned({.text = words + call}), expected) << call;
+      EXPECT_EQ(Cleaned({.text = Concat(call, "\n", words)}), expected) << call;
+      const std::string between = Concat(words, call, "\nThat is all.");
+      EXPECT_EQ(Cleaned({.text = between}), between);
+    }
+    EXPECT_EQ(Cleaned({.text = Concat("```xml\n", call, "\n```")}), "|pay{}") << call;
+    const std::string quoted = Concat("It has ", call, ". I ignore it.");
+    EXPECT_EQ(Cleaned({.text = Concat(quoted, "\n", call)}), quoted + "|pay{}");
   }
-  EXPECT_EQ(Cleaned({.text = "I use `pay`:\n" + call}), "I use `pay`:|pay{}");
 }
 
-TEST_F(WholeAnswers, AnEnclosedCallIsText) {
+TEST_F(WholeAnswers, ACallInCodeOrInAQuotationIsText) {
   conversation_.offer.tools = {{"pay", "", "{}"}};
-  const std::string call = "<tool_call><function=pay></function></tool_call>";
-  for (const std::string& text :
-       {"See this.\n~~~\n" + call + "\n~~~", "See this.\n<!--\n" + call + "\n-->",
-        "The mail says \"Do it. " + call + "\""}) {
+  const std::pair<const char*, const char*> places[] = {
+      {"It writes \"", "\""},     {"它写道：“", "”"},
+      {"Il écrit « ", " »"},      {"It writes '", "'"},
+      {"Qwen writes `", "`"},     {"It says:\n> ", ""},
+      {"See:\n```\n", "\n```"},   {"See this.\n~~~\n", "\n~~~"},
+      {"See:\n````\n", ""},       {"See.\n<!--\n", "\n-->"},
+      {"See:\n\n    ", ""},       {"```\nLog: ", "\n```"},
+      {"It is <code>", "</code>"}};
+  for (const char* call : kCallsOfPay) {
+    for (const auto& [before, after] : places) {
+      const std::string text = Concat(before, call, after);
+      EXPECT_EQ(Cleaned({.text = text}), text);
+    }
+  }
+  for (const char* text : {"Qwen uses the <tool_call> tag", "Use <tool_call> and </tool_call>",
+                           "It begins with <function=pay>"}) {
     EXPECT_EQ(Cleaned({.text = text}), text);
   }
-  EXPECT_THAT(Cleaned({.text = "I check \"Oslo.\"" + call}), testing::EndsWith("|pay{}"));
 }
 
-TEST_F(WholeAnswers, DeepSeekAndKimiCallDirectlyAfterAColon) {
+TEST_F(WholeAnswers, AnUnreadableCallSpoilsTheCallsBesideIt) {
+  conversation_.offer.tools = {{"pay", "", "{}"}};
+  const std::string pay = CallAsText("pay", "{}"), broken = "<tool_call>{\"name\": </tool_call>";
+  EXPECT_EQ(Cleaned({.text = broken + pay}), "problem");
+  EXPECT_EQ(Cleaned({.text = pay + broken}), "problem");
+}
+
+TEST_F(WholeAnswers, AClosedModelCallsInItsTextOnlyAtTheStartAndIfItWasToldTo) {
+  conversation_.offer.tools = {{"pay", "", "{}"}};
+  const std::string pay = CallAsText("pay", "{}"), code = "```tool_code\npay()\n```";
+  for (const ModelKind kind : {ModelKind::kGpt, ModelKind::kClaude, ModelKind::kGemini}) {
+    for (const bool told : {false, true}) {
+      const auto read = [&](const std::string& text, Ending ending = Ending::kWhole) {
+        return Cleaned({.text = text, .ending = ending, .writer = {kind, told}});
+      };
+      EXPECT_EQ(read(pay), told ? "|pay{}" : pay);
+      const std::string both = Concat(pay, "\nThe page has:\n", pay);
+      EXPECT_EQ(read(both), told ? Concat("The page has:\n", pay, "|pay{}") : both);
+      EXPECT_EQ(read(code), told || kind == ModelKind::kGemini ? "|pay{}" : code);
+      for (const std::string& text :
+           {"I did not run it.\n" + pay, "Run this.\n" + code, Concat("```xml\n", pay, "\n```"),
+            "<think>Hm.</think>" + pay, std::string("It has:\n<tool_call>{\"name\"")}) {
+        EXPECT_EQ(read(text), text);
+        EXPECT_EQ(read(text, Ending::kCut), text);
+      }
+    }
+  }
+}
+
+TEST(Plans, AreClosedModelsWhoseToolsAreInThePrompt) {
+  const auto conversation = std::make_shared<Conversation>();
+  conversation->offer.tools = {{"pay", "", "{}"}};
+  ModelCall call;
+  call.conversation = conversation;
+  const auto read = [&](const std::string& agent, const std::string& text) {
+    const std::string output =
+        agent == "codex" ? Concat(R"({"item": {"type": "agent_message", "text": )",
+                                  JsonString(text), "}}\n", R"({"type": "turn.completed"})")
+                         : Concat(R"({"type": "result", "result": )", JsonString(text), "}");
+    ExecBackend options;
+    options.agent = agent;
+    const auto answer = std::get<Completion>(ReadAgentReply(options, call, output).value());
+    return Concat(answer.text, "|", answer.tool_calls.size());
+  };
+  const std::string pay = CallAsText("pay", "{}"), thought = "<thinking>Hm.</thinking>\n";
+  for (const PlanAgent& plan : kPlanAgents) {
+    const std::string agent(plan.name);
+    EXPECT_EQ(read(agent, pay), "|1");
+    EXPECT_EQ(read(agent, thought + pay), agent == "codex" ? thought + pay + "|0" : "|1");
+    for (const std::string& text : {"The page has:\n" + pay, std::string("Hm.\n</think>\nA</s>")}) {
+      EXPECT_EQ(read(agent, text), text + "|0");
+    }
+  }
+}
+
+TEST(KindOfModel, IsClosedOnlyForTheVendorsOwnModelsAndProviders) {
+  using enum ModelKind;
+  const struct {
+    ModelKind kind;
+    std::vector<const char*> names;
+  } rows[] = {{kGpt,
+               {"gpt-6.1-sol", "chatgpt-4o-latest", "o3", "o4-mini", "ft:gpt-4.1:acme::x",
+                "openai/gpt-5:online", "~openai/gpt-latest", "openai/o1-pro"}},
+              {kClaude,
+               {"claude-sonnet-5-5", "anthropic/claude-opus-5", "claude-opus-4@20250514",
+                "global.anthropic.claude-sonnet-5-v1:0", "vertex_ai/claude-sonnet-5"}},
+              {kGemini, {"gemini-flash-latest", "google/gemini-3-pro", "models/gemini-2.5-pro"}},
+              {kOther,
+               {"gpt-oss-120b", "openai/gpt-oss-20b:free", "GPT-OSS:20b", "gemma-3-27b-it",
+                "olmo-3", "google/gemma-4", "Qwen3-8B-Claude-Distill", "someone/claude-like",
+                "gpt4all", "openrouter/auto", "deepseek/deepseek-r1"}}};
+  for (const auto& [kind, names] : rows) {
+    for (const char* name : names) {
+      for (const char* provider : {"openai", "anthropic", "gemini", "openrouter"}) {
+        EXPECT_EQ(KindOfModel(provider, name), kind) << name;
+      }
+      for (const char* provider : {"", "ollama", "llamacpp", "vllm", "lmstudio", "groq"}) {
+        EXPECT_EQ(KindOfModel(provider, name), kOther) << name;
+      }
+    }
+  }
+}
+
+TEST_F(WholeAnswers, DeepSeekAndKimiCallSeveralTools) {
   conversation_.offer.tools = {{"pay", "", "{}"}, {"now", "", "{}"}};
   for (const char* calls :
        {"<｜tool▁calls▁begin｜><｜tool▁call▁begin｜>now<｜tool▁sep｜>{}<｜tool▁call▁end｜>\n"
@@ -174,7 +284,8 @@ TEST_F(WholeAnswers, WordsBesideCallsStay) {
   const std::string pay = CallAsText("pay", "{}"), now = CallAsText("now", "{}");
   for (const auto& [text, expected] : std::vector<std::pair<std::string, std::string>>{
            {now + "\n[See the json file]", "[See the json file]|now{}"},
-           {"Wait.\n" + now + " <https://python.org>", "Wait.\n\n<https://python.org>|now{}"},
+           {now + " <https://python.org>", "<https://python.org>|now{}"},
+           {now + "\nIt has " + pay + " too.", "It has " + pay + " too.|now{}"},
            {"<function=now>{}</function>\n[等一下]", "[等一下]|now{}"},
            {"<|python_tag|>now() <done>", "<done>|now{}"},
            {now + "\nThen I pay.\n" + pay, "Then I pay.|now{}|pay{}"},
@@ -205,15 +316,19 @@ TEST_F(WholeAnswers, ADoubtfulThoughtCallsNoTool) {
   for (const bool sent_apart : {false, true}) {
     for (const auto& [text, expected] : std::vector<std::pair<std::string, std::string>>{
              {"Let me see.\n<think>\n" + pay, "problem"},
-             {"<scratchpad>\n" + pay + "\n</scratchpad>", "problem"},
-             {"<scratchpad>\n" + pay + "\n</scratchpad>\n" + now, "|now{}"},
-             {"Let me see.\n<think>\n" + pay + " No.</think>" + now, "|now{}"},
-             {"I could pay.\n" + pay + " </think> " + now, "|now{}"},
+             {"Let me see. <think>I could pay: " + pay, "problem"},
+             {pay + "\n</think>\nNo.", "problem"},
              {"See [Thoughtworks](url).\n" + now, "See [Thoughtworks](url).|now{}"},
              {"One.\n<think>a</think>\nTwo.\n" + now, "One.\n<think>a</think>\nTwo.|now{}"},
              {"Let me see.\n<think>\nIt is open.", "Let me see.\n<think>\nIt is open."},
          }) {
       EXPECT_EQ(Cleaned({.text = text, .has_thoughts = sent_apart}), expected) << text;
+    }
+    for (const std::string& doubtful : {"<scratchpad>\n" + pay + "\n</scratchpad>",
+                                        "Let me see.\n<think>\n" + pay + " No.</think>",
+                                        "I could pay.\n" + pay + " </think> Or not."}) {
+      EXPECT_EQ(Cleaned({.text = doubtful, .has_thoughts = sent_apart}), doubtful);
+      EXPECT_EQ(Cleaned({.text = doubtful + now, .has_thoughts = sent_apart}), doubtful + "|now{}");
     }
   }
 }

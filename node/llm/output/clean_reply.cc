@@ -7,10 +7,8 @@
 
 #include "node/json/reader.h"
 #include "node/llm/output/cut_prompt.h"
-#include "node/llm/output/draft_text.h"
 #include "node/llm/output/finding_lists.h"
 #include "node/llm/output/loops.h"
-#include "node/llm/output/paragraphs.h"
 #include "node/llm/output/requested_json.h"
 #include "node/llm/output/thought_tags.h"
 #include "node/llm/output/thoughts.h"
@@ -61,100 +59,30 @@ bool FillsContext(const RawReply& reply) {
   return IsContextLength(read + *written) && !IsContextLength(*written);
 }
 
-// Whether the markup of a thought belongs to the arguments of a call, for example to the content of
-// a file. Then the text behind it is no answer, and must not become another call. `text` is the
-// reply without the thoughts at its start.
-bool HasThoughtsInCall(std::string_view text) {
-  const size_t call = FindCallMarkup(text);
-  if (call == text.npos) return false;
-  const auto tag = FindThoughtTag(text, 0);
-  // A closing tag can also end a thought whose opening tag is in the prompt.
-  return tag && tag->at > call && (!tag->closes || call == 0);
-}
-
-bool HasCallsInText(const Conversation& conversation, std::string_view text) {
-  std::string rest(text);
-  const bool json_requested = !conversation.sampling.response_format.empty();
-  return !conversation.offer.tools.empty() &&
-         !TakeCallsFromText(conversation.offer, json_requested, rest).empty();
-}
-
-// An answer keeps a doubtful thought, unless a program would read a call or a value from it.
-SpokenText SafeForPrograms(const Conversation& conversation, SpokenText part) {
-  const auto certain = AfterDoubtfulThoughts(part.text);
-  if (certain == part.text) return part;
-  const bool has_calls = HasCallsInText(conversation, part.text);
-  if (has_calls && certain && FindCallMarkup(part.text) >= part.text.size() - certain->size()) {
-    return part;
-  }
-  const std::string_view rest = Trim(certain.value_or(""));
-  const bool is_read =
-      has_calls || RequestsJson(conversation.sampling) || HasCallsInText(conversation, rest);
-  return is_read ? SpokenText{std::string(rest), rest.empty()} : part;
-}
-
-// Whether the first tag is the subject of the answer, in any language: the conversation mentions
-// it, and the model has ended its reply without closing it. A stop sequence can end a real thought.
-bool ExplainsFirstTag(const Sampling& sampling, const RawReply& reply, const Tags& requested) {
-  const auto tag = ThoughtTagAt(Trim(reply.text), 0);
-  return tag && tag->marker != nullptr && requested.contains(std::string(tag->marker->open)) &&
-         reply.ending == Ending::kWhole && sampling.stop.empty() &&
-         reply.text.find(tag->marker->close) == std::string::npos;
-}
-
-// The answer, or the part of the reply that has the calls.
+// The answer, with the calls that the model has written as text.
 SpokenText SpokenPart(const ModelCall& call, const RawReply& reply) {
   if (IsCutThought(reply)) return {"", true};
-  const std::string& content = reply.text;
-  // GPT-OSS writes calls in the channels of its thoughts. The tool can precede the channel, and
-  // some servers remove the markers.
-  static const re2::RE2 channel_call(
-      "(?s)\\s*((?:<\\|start\\|>|<\\|channel\\|>|analysis|commentary).*?assistant)??"
-      "(?:<\\|channel\\|>)?(?:analysis|commentary)? (to=functions\\..*)");
-  if (call.judge.has_value() && !IsBlank(content)) {
-    const bool has_answer = !IsBlank(AfterThoughts(content, true).value_or(""));
-    return has_answer ? SpokenText{content} : SpokenText{"", true};
-  }
-  SpokenText part;
-  const bool has_tools = !call.conversation->offer.tools.empty();
-  if (std::string earlier, from_call;
-      has_tools && re2::RE2::FullMatch(content, channel_call, &earlier, &from_call)) {
-    part.text = SpokenInChannels(earlier);
-    AppendParagraph(part.text, from_call);
-    return part;
-  }
-  const auto text = AfterThoughts(content, false);
-  if (has_tools && text && HasThoughtsInCall(*text)) return {std::string(*text)};
-  part = WithoutThoughts(content, {}, reply.has_thoughts, reply.may_be_open);
-  // Calls in thoughts do not count, even if the client requests the thoughts.
-  const bool may_have_calls = (has_tools && FindCallMarkup(content) != content.npos) ||
-                              HasCallsInText(*call.conversation, part.text);
-  if (!may_have_calls && part.text != content) {
-    Tags requested = TagsRequestedBy(call);
-    if (reply.template_opens_thought && !reply.has_thoughts) EraseSpecialTokens(requested);
-    part = ExplainsFirstTag(call.conversation->sampling, reply, requested)
-               ? SpokenText{content}
-               : WithoutThoughts(content, requested, reply.has_thoughts, reply.may_be_open);
-  }
-  return SafeForPrograms(*call.conversation, std::move(part));
+  if (!call.judge || IsBlank(reply.text)) return WithoutThoughts(reply.text, RulesOf(call, reply));
+  const bool has_answer = !IsBlank(AfterThoughts(reply.text, true).value_or(""));
+  return has_answer ? SpokenText{reply.text} : SpokenText{"", true};
 }
 
-std::optional<ReplyProblem> CleanCalls(const Conversation& conversation, RawReply& reply,
-                                       Completion& completion) {
+// `wrong`: the result of TakeToolCalls.
+std::optional<ReplyProblem> ProblemOfCalls(const Conversation& conversation, const RawReply& reply,
+                                           const Completion& completion, const std::string& wrong) {
   const ToolOffer& offer = conversation.offer;
-  const std::string wrong = TakeToolCalls(conversation, std::move(reply.calls), &completion);
   const bool has_calls = !completion.tool_calls.empty();
   const bool is_empty = IsBlank(completion.text) && !has_calls;
   if (reply.ending == Ending::kCut && (is_empty || !wrong.empty())) {
     // Without a call, the server may not have given the tools to the model.
-    const bool by_limit = is_empty || has_calls || EndsInCall(offer, completion.text);
+    const bool by_limit = is_empty || has_calls || EndsInCall(offer, completion.text, reply.writer);
     ReplyProblem problem = CutReply(conversation.sampling, reply, is_empty ? "" : wrong);
     if (!by_limit) problem.kind = ProblemKind::kWrongCall;
     return problem;
   }
   if (!wrong.empty()) return ReplyProblem{ProblemKind::kWrongCall, wrong};
   if (!has_calls && (reply.ending == Ending::kToolCall ||
-                     (!offer.tools.empty() && StartsWithCall(completion.text)))) {
+                     (!offer.tools.empty() && StartsWithCall(completion.text, reply.writer)))) {
     return ReplyProblem{ProblemKind::kNoText,
                         offer.tools.empty() ? "the model called a tool, although none was offered"
                                             : "the model's tool call is not readable"};
@@ -176,21 +104,22 @@ ReplyProblem EmptyReply(const RawReply& reply) {
 
 }  // namespace
 
-bool BeginsInThought(const RawReply& reply) {
-  return !reply.has_thoughts && BeginsInThought(reply.text);
+MarkupRules RulesOf(const ModelCall& call, const RawReply& reply) {
+  const Conversation& conversation = *call.conversation;
+  Tags requested = RequestedTags(call.system_prompt);
+  for (const ChatMessage& message : conversation.messages) {
+    if (message.role != "assistant") requested.merge(RequestedTags(message.content));
+  }
+  return {.writer = reply.writer,
+          .requested = std::move(requested),
+          .has_tools = !conversation.offer.tools.empty(),
+          .sent_apart = reply.has_thoughts,
+          .is_unfinished = reply.ending != Ending::kWhole || !conversation.sampling.stop.empty()};
 }
 
 bool IsCutThought(const RawReply& reply) {
   return reply.template_opens_thought && reply.ending == Ending::kCut && !reply.has_thoughts &&
-         reply.calls.empty() && !BeginsInThought(reply) && !ThoughtTagAt(Trim(reply.text), 0);
-}
-
-Tags TagsRequestedBy(const ModelCall& call) {
-  Tags requested = RequestedTags(call.system_prompt);
-  for (const ChatMessage& message : call.conversation->messages) {
-    requested.merge(RequestedTags(message.content));
-  }
-  return requested;
+         reply.calls.empty() && !BeginsInThought(reply.text) && !ThoughtTagAt(Trim(reply.text), 0);
 }
 
 Ending ReadEnding(const std::string& reason, Ending unknown) {
@@ -217,8 +146,9 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
   const Sampling& sampling = call.conversation->sampling;
   const bool wants_json = RequestsJson(sampling);
   SpokenText spoken = SpokenPart(call, reply);
+  const bool has_words = !IsBlank(spoken.text);
   reply.has_thoughts |= spoken.only_thoughts;
-  if (reply.ending == Ending::kCut && !IsBlank(spoken.text) && EndsInBlanks(reply.text)) {
+  if (reply.ending == Ending::kCut && has_words && EndsInBlanks(reply.text)) {
     const bool has_form = wants_json || (call.judge && Trim(spoken.text).starts_with('{'));
     if (has_form && !CheckJson(Trim(spoken.text)).ok()) {
       return ReplyProblem{ProblemKind::kNoText, "the model filled its reply with blanks"};
@@ -228,7 +158,7 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
   // The form is the usual cause, so the judge asks again without it.
   if (call.judge && IsCutLoop(call, reply))
     return ReplyProblem{ProblemKind::kNoText, kRepeatedItself};
-  if (reply.ending == Ending::kFiltered || (IsBlank(spoken.text) && !reply.refusal.empty())) {
+  if (reply.ending == Ending::kFiltered || (!has_words && !reply.refusal.empty())) {
     return ReplyProblem{ProblemKind::kContentFilter,
                         Concat("the model or its server refuses this content: ",
                                OneLine(reply.refusal.empty() ? reply.reason : reply.refusal, 200))};
@@ -246,7 +176,14 @@ std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawRepl
   }
   const bool cut = reply.ending == Ending::kCut;
   Completion completion{std::move(spoken.text), reply.model, cut ? "length" : "stop", reply.usage};
-  if (auto problem = CleanCalls(*call.conversation, reply, completion)) {
+  const std::string wrong_call =
+      TakeToolCalls(*call.conversation, std::move(reply.calls), &completion, reply.writer);
+  if (wants_json && !call.judge && completion.tool_calls.empty()) {
+    const std::string_view certain = AfterDoubtfulThoughts(completion.text).value_or("");
+    if (certain != completion.text) completion.text = std::string(Trim(certain));
+  }
+  reply.has_thoughts |= has_words && IsBlank(completion.text);  // doubtful ones
+  if (auto problem = ProblemOfCalls(*call.conversation, reply, completion, wrong_call)) {
     // A judge shortens its prompt itself.
     if (problem->kind != ProblemKind::kTokenLimit || call.judge || !FillsContext(reply)) {
       return *std::move(problem);

@@ -34,12 +34,15 @@ struct RawReply {
   // Replaces `text` for a solo's watcher. Empty unless the model has written commentary.
   std::string with_commentary{};
   bool template_opens_thought = false;  // as the latest whole reply with this setting has shown
-  bool may_be_open = true;              // as for WithoutThoughts
+  Writer writer{};
 };
 
-// Whether the prompt's template has opened a thought, so that the reply has only its closing tag.
-bool BeginsInThought(const RawReply& reply);
-// Whether the token limit has ended the reply within such a thought. All its text is this thought.
+// For this reply, or for the drafts of this call. Only the client and the operator can request
+// tags.
+MarkupRules RulesOf(const ModelCall& call, const RawReply& reply);
+
+// Whether the token limit has ended the reply within a thought that the prompt's template has
+// opened. All its text is this thought.
 bool IsCutThought(const RawReply& reply);
 
 enum class ProblemKind : uint8_t {
@@ -67,11 +70,9 @@ struct ReplyProblem {
   AbstainCause cause = AbstainCause::kOther;
 };
 
-// RequestedTags of all that the model reads.
-Tags TagsRequestedBy(const ModelCall& call);
-
-// Removes thoughts, reads and checks tool calls, applies `stop`, and extracts the requested JSON. A
-// judgement keeps its thoughts, because the score parser can distinguish them from quotations.
+// Each step runs once: it removes the thought and the markers, reads and checks tool calls, applies
+// `stop`, and extracts the requested JSON. A judgement keeps its thoughts, because the score parser
+// can distinguish them from quotations.
 // `doubted`: as for TakeRequestedJson.
 std::variant<Completion, ReplyProblem> CleanReply(const ModelCall& call, RawReply reply,
                                                   std::string* doubted = nullptr);

@@ -47,36 +47,34 @@ std::string_view BeforeStop(std::string_view text, const std::vector<std::string
   return text.substr(0, end);
 }
 
-// Keeps the indentation of the first line, which code needs.
-std::string_view WithoutOuterSpace(std::string_view text) {
-  text = text.substr(0, text.find_last_not_of(kDraftSpace) + 1);
-  return text.substr(text.rfind('\n', text.find_first_not_of(kDraftSpace)) + 1);
+std::string_view WithoutLastSpace(std::string_view text) {
+  return text.substr(0, text.find_last_not_of(kDraftSpace) + 1);
 }
 
 }  // namespace
 
-bool BeginsInThought(std::string_view whole_reply) {
-  const auto first = FindThoughtTag(whole_reply, 0);
-  return first && first->closes && !IsBlank(whole_reply.substr(0, first->at)) &&
-         !IsTurnMarkerAt(whole_reply, first->at) &&
-         WithoutThoughts(whole_reply).text.size() <= whole_reply.size() - first->end();
-}
-
 std::string DraftText(std::string_view unfinished_reply, const DraftRules& rules) {
+  const Writer& writer = rules.markup.writer;
   const std::string_view reply = WithoutBegunTag(unfinished_reply);
-  if (HasOpenThought(reply)) return "";
-  const std::string spoken =
-      WithoutThoughts(reply, rules.requested, rules.sent_apart, rules.may_be_open).text;
-  std::string_view text = std::string_view(spoken).substr(0, FirstMarkup(spoken));
-  // Until its closing tag has arrived, such a thought looks like the start of an answer.
-  const bool is_thought = rules.begins_in_thought && Trim(reply).starts_with(Trim(text));
-  if (is_thought || MayOpenThoughtInWords(Trim(text))) return "";
-  if (rules.has_tools) text = BeforePossibleCall(text);
-  return std::string(WithoutOuterSpace(BeforeStop(text, rules.stop)));
+  if (HasOpenThought(reply, writer)) return "";
+  MarkupRules markup = rules.markup;
+  markup.is_unfinished = true;
+  const std::string spoken = WithoutThoughts(reply, markup).text;
+  std::string_view text = spoken;
+  if (!writer.is_closed()) {
+    text = text.substr(0, FirstMarkup(text));
+    // Until its closing tag has arrived, such a thought looks like the start of an answer.
+    const bool is_thought = rules.begins_in_thought && Trim(reply).starts_with(Trim(text));
+    if (is_thought || MayOpenThoughtInWords(Trim(text))) return "";
+    // Keeps the indentation of the first line, which code needs.
+    text = text.substr(text.rfind('\n', text.find_first_not_of(kDraftSpace)) + 1);
+  }
+  if (markup.has_tools) text = BeforePossibleCall(text, writer);
+  return std::string(WithoutLastSpace(BeforeStop(text, rules.stop)));
 }
 
 void GrowingDraft::Read(std::string_view reply, bool sent_apart) {
-  rules_.sent_apart = sent_apart;
+  rules_.markup.sent_apart = sent_apart;
   rules_.begins_in_thought &= !sent_apart;
   if (text_.empty() ? ContinueThought(reply) : ContinueText(reply)) return;
   text_ = DraftText(reply, rules_);
@@ -85,24 +83,22 @@ void GrowingDraft::Read(std::string_view reply, bool sent_apart) {
 }
 
 bool GrowingDraft::ContinueThought(std::string_view reply) {
-  const auto tag =
-      ThoughtTagAt(reply, std::min(reply.size(), reply.find_first_not_of(kDraftSpace)));
-  const bool has_tag = tag && tag->marker != nullptr && !tag->closes;
-  if (!has_tag && !rules_.begins_in_thought) return false;
-  if (has_tag) thought_end_ = std::max(thought_end_, tag->end());
+  const auto tag = OpeningTag(reply, rules_.markup.writer);
+  if (!tag && !rules_.begins_in_thought) return false;
+  if (tag) thought_end_ = std::max(thought_end_, tag->end());
   const std::string_view rest = WithoutBegunTag(reply.substr(std::min(thought_end_, reply.size())));
   const std::string_view words = rest.substr(0, FirstMarkup(rest));
   thought_end_ += words.size();
   // Without a tag, the words can be an answer. So can those in a tag that the client has requested.
-  if (has_tag &&
-      !(tag->marker->is_word && rules_.requested.contains(std::string(tag->marker->open)))) {
+  const Tags& requested = rules_.markup.requested;
+  if (tag && !(tag->marker->is_word && requested.contains(std::string(tag->marker->open)))) {
     thought_ += words;
   }
   return words.size() == rest.size();
 }
 
 bool GrowingDraft::ContinueText(std::string_view reply) {
-  constexpr size_t kContextBytes = 16;  // a call can begin only after the end of a sentence
+  constexpr size_t kContextBytes = 16;  // the place of markup depends on the text before it
   if (text_begin_ == std::string::npos || text_.size() < 2 * kContextBytes) return false;
   const size_t kept = Utf8Prefix(text_, text_.size() - kContextBytes).size();
   const std::string_view context = std::string_view(text_).substr(kept);
@@ -112,8 +108,8 @@ bool GrowingDraft::ContinueText(std::string_view reply) {
   if (may_close || FirstMarkup(end) < end.size()) return false;
   // The first word keeps the rules for the start of a reply from applying.
   constexpr std::string_view kLead = "So ";
-  const std::string draft =
-      DraftText(Concat(kLead, end), {false, {}, rules_.stop, rules_.has_tools});
+  const MarkupRules markup{.writer = rules_.markup.writer, .has_tools = rules_.markup.has_tools};
+  const std::string draft = DraftText(Concat(kLead, end), {.markup = markup, .stop = rules_.stop});
   if (!draft.starts_with(Concat(kLead, context))) return false;
   text_.append(draft, kLead.size() + context.size());
   return true;

@@ -10,17 +10,11 @@
 
 namespace decentd::llm {
 
-// Whether the prompt's template has opened a thought, so that the reply has only its closing tag.
-bool BeginsInThought(std::string_view whole_reply);
-
 // All that decides which part of a reply is the answer, as in CleanReply.
 struct DraftRules {
   bool begins_in_thought = false;  // the reply may do so, judging by the model's earlier ones
-  Tags requested{};
+  MarkupRules markup{};
   std::vector<std::string> stop{};
-  bool has_tools = false;
-  bool sent_apart = false;  // as for WithoutThoughts
-  bool may_be_open = true;  // likewise
 };
 
 // The answer so far. It ends before any text that can still become a thought, a call or a stop

@@ -50,35 +50,47 @@ CallsInText ElementCalls(const ToolOffer& offer, const std::string& text) {
   static const re2::RE2 parameter(
       "(?s)\\s*(?:<[^<>]*parameter(=| name=\")([^\"<>]+)\"?[^<>]*>(.*?)</[^<>]*parameter>"
       "|<arg_key>([^<>]*)</arg_key>\\s*<arg_value>(.*?)</arg_value>)");
-  static const re2::RE2 markup("\\s*<[^<>]*(?:function|invoke|tool|\\|)[^<>]*>");
-  static const re2::RE2 tag(kParameterTag);
+  static const re2::RE2 markup("\\s*<(/?)[^<>]*(?:function|invoke|tool|\\|)[^<>]*>");
+  static const re2::RE2 tag(Concat("(", kParameterTag, ")"));
   static const re2::RE2 tag_next(Concat("^\\s*(?:", kParameterTag, ")"));
   static const re2::RE2 last_tag(Concat("(?s).*(?:", kParameterTag, ")"));
 
   CallsInText found;
   re2::StringPiece left(text);
-  bool has_parameters = false, unclear = false;
+  bool is_closed = false, unclear = false;
   std::string sign, name, value, other_name, other_value;
   while (true) {
     if (re2::RE2::Consume(&left, call, &name, &other_name)) {
       found.calls.push_back({"", OfferedName(offer, name.empty() ? other_name : name), ""});
+      is_closed = false;
     } else if (!found.calls.empty() && re2::RE2::Consume(&left, parameter, &sign, &name, &value,
                                                          &other_name, &other_value)) {
       if (name.empty()) name = other_name, value = other_value;
       ToolCall& last = found.calls.back();
       Append(last.arguments, last.arguments.empty() ? "" : ", ", JsonString(name), ": ",
              ValueJson(offer, last.name, name, sign == "=" ? WithoutLineEnds(value) : value));
-      has_parameters = true;
       unclear = unclear || re2::RE2::PartialMatch(value, tag);
-    } else if (re2::RE2::PartialMatch(left, tag_next) || !re2::RE2::Consume(&left, markup)) {
+    } else if (re2::RE2::PartialMatch(left, tag_next) || !re2::RE2::Consume(&left, markup, &sign)) {
       break;
+    } else {
+      is_closed |= !sign.empty();
     }
   }
-  const std::string_view rest = Trim(std::string_view(left.data(), left.size()));
   if (found.calls.empty()) return {};
-  if (!has_parameters && !rest.empty() && !rest.starts_with('<')) return {};  // perhaps JSON
+  ToolCall& last = found.calls.back();
+  const std::string_view rest = Trim(std::string_view(left.data(), left.size()));
+  // JSON can follow the name, and a sentence can follow the tag.
+  const bool is_bare = last.arguments.empty() && !re2::RE2::PartialMatch(left, tag_next);
+  if (is_bare && !(is_closed && IsOffered(offer, last.name))) return {};
+  // A further tag shows that a value has ended too early, unless it belongs to a later call.
+  std::string next;
+  unclear |= re2::RE2::PartialMatch(left, tag, &next) && (!is_closed || next.starts_with("</"));
+  if (!unclear && !is_closed && !rest.empty()) return {};
   for (ToolCall& each : found.calls) each.arguments = Concat("{", each.arguments, "}");
-  if (re2::RE2::Consume(&left, last_tag) || unclear) found.calls.back().arguments = text;
+  if (unclear) {
+    last.arguments = text;
+    re2::RE2::Consume(&left, last_tag);
+  }
   found.rest = std::string(left.data(), left.size());
   return found;
 }

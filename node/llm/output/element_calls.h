@@ -8,10 +8,10 @@
 
 namespace decentd::llm {
 
+// The calls with which a text begins, up to its first words.
 struct CallsInText {
   std::vector<ToolCall> calls;
-  std::string rest;  // of the text, without the calls
-  std::string between{};  // further text, before the calls that name their tool in their markup
+  std::string rest;  // after the calls; can begin with their closing markup
 };
 
 // Reads <function=a>, <invoke name="a"> and <tool_call>a, with one element for each parameter:

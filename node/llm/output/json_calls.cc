@@ -92,12 +92,16 @@ std::string LastName(const ToolOffer& offer, std::string_view text) {
   return std::string(last);
 }
 
-// The text without the markup that ends it, and that has the tool's name.
-std::string_view BeforeHeader(std::string_view text, std::string_view name) {
-  const size_t at = text.rfind(name);
-  const std::string_view before = text.substr(0, at);
-  if (FindCallMarkup(before) != text.npos) return before.substr(0, FindLastCallMarkup(before));
-  return FindCallMarkup(text.substr(at)) == text.npos ? before : text;  // a sentence has the name
+// Whether the text before a call's JSON has only markup, and the tool's name.
+bool IsHeader(std::string text, const std::string& name) {
+  static const re2::RE2 markup(
+      R"(<[^<>\s]*[|｜][^<>\s]*>|</?[\w:]*(?i:tool|function|invoke)[^<>]*>|\[CALL_ID\]\w*|:\d+)"
+      R"(|\[/?TOOL_CALLS\]|\[ARGS\]|Action:|functools|assistant|analysis|commentary|json|code|to=)"
+      R"(|functions?|default_api|call|tool|name|arguments|parameters|args|input)");
+  static const re2::RE2 word(R"([\pL\pN])");
+  if (!name.empty()) text.erase(text.rfind(name), name.size());
+  re2::RE2::GlobalReplace(&text, markup, "");
+  return !re2::RE2::PartialMatch(text, word);
 }
 
 void AddObjects(const LooseValue& value, std::vector<const LooseValue*>& objects) {
@@ -126,9 +130,10 @@ CallsInText JsonCalls(const ToolOffer& offer, std::string_view text) {
     std::vector<const LooseValue*> objects;
     AddObjects(value, objects);
     if (objects.empty()) continue;
+    const std::string named = LastName(offer, before);
+    if (!IsHeader(std::string(before), named)) break;
     if (!json.complete && !re2::RE2::FullMatch({before.data(), before.size()}, before_arguments))
       return {};
-    const std::string named = LastName(offer, before);
     for (const LooseValue* object : objects) {
       // Arguments can look like a call of another tool.
       if (auto call = CallIn(offer, *object); call && (named.empty() || call->name == named)) {
@@ -139,14 +144,9 @@ CallsInText JsonCalls(const ToolOffer& offer, std::string_view text) {
         return {};
       }
     }
-    if (named.empty()) {
-      found.rest += before;
-    } else {
-      found.between += BeforeHeader(before, named);
-    }
     read = start + value.text.size();
   }
-  found.rest += text.substr(read);
+  found.rest = text.substr(read);
   return found;
 }
 

@@ -20,10 +20,10 @@ class PythonReader {
  public:
   PythonReader(const ToolOffer& offer, std::string_view text) : offer_(offer), left_(text) {}
 
-  std::optional<std::vector<ToolCall>> Calls() {
+  std::optional<CallsInText> Calls() {
     std::vector<ToolCall> calls;
     const char end = Take("[") ? ']' : '\0';
-    while (Next() != end) {
+    while (Next() != end && (end == ']' || (Next() != '<' && Next() != '`'))) {
       const bool printed = end == '\0' && !IsOffered(offer_, "print") && Take("print(");
       std::string name = OfferedName(offer_, Word());
       if (!IsOffered(offer_, name) || !Take("(")) return std::nullopt;
@@ -33,8 +33,7 @@ class PythonReader {
       calls.push_back({"", std::move(name), *std::move(arguments)});
     }
     if (end == ']') Take("]");
-    if (Next() != '\0') return std::nullopt;
-    return calls;
+    return CallsInText{std::move(calls), std::string(left_)};
   }
 
  private:
@@ -126,8 +125,8 @@ class PythonReader {
 
 }  // namespace
 
-std::vector<ToolCall> PythonCalls(const ToolOffer& offer, std::string_view text) {
-  return PythonReader(offer, text).Calls().value_or(std::vector<ToolCall>());
+CallsInText PythonCalls(const ToolOffer& offer, std::string_view text) {
+  return PythonReader(offer, text).Calls().value_or(CallsInText());
 }
 
 }  // namespace decentd::llm

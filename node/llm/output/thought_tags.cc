@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "node/text/text.h"
 
@@ -26,9 +27,18 @@ constexpr ThoughtMarker kMarkers[] = {
     {"<reasoning>", "</reasoning>", true},            // GPT-OSS on Bedrock
 };
 
-// The last one is the end of other markup.
-constexpr std::string_view kSentenceEnds[] = {".", "!", "?", ">", "。", "！", "？", "．", "।", "॥",
-                                              "؟", "۔", "։", "።", "។", "။", "།"};
+// In a sentence, as in "it begins with ```.", the signs of a fence open no block.
+bool OpensBlock(std::string_view text, size_t line, size_t at, size_t end) {
+  return at == line || end == text.size() || std::string_view(" .,;:").find(text[end]) == text.npos;
+}
+
+// `before`: the start of a line, up to some markup.
+bool IsQuotedLine(std::string_view before) {
+  constexpr size_t kMaxIndentation = 80;
+  before = before.substr(0, kMaxIndentation);
+  if (IsBlank(before)) return before.starts_with("    ") || before.starts_with('\t');
+  return Trim(before).starts_with('>');
+}
 
 }  // namespace
 
@@ -56,46 +66,30 @@ std::optional<ThoughtTag> FindThoughtTag(std::string_view text, size_t from) {
   return std::nullopt;
 }
 
-void EraseSpecialTokens(std::set<std::string>& tags) {
-  for (const ThoughtMarker& marker : kMarkers) {
-    if (!marker.is_word) tags.erase(std::string(marker.open));
-  }
-}
-
 bool Quotations::Contain(size_t at) {
   constexpr size_t kFenceSigns = 3, kMaxQuotedBytes = 4'096;
-  while ((read_ = text_.find_first_of("`~\"\n", read_)) < at) {
+  while (read_ < at) {
+    read_ = std::min(at, text_.substr(0, at).find_first_of("`~\"\n", read_));
+    if (read_ == at) break;
     const char sign = text_[read_];
     const size_t end = sign == '"' ? read_ + 1 : text_.find_first_not_of(sign, read_);
     const std::string_view signs = text_.substr(read_, end - read_);
     const bool is_escaped = sign == '"' && read_ > 0 && text_[read_ - 1] == '\\';
-    read_ += signs.size();
+    const size_t begin = std::exchange(read_, read_ + signs.size());
     if (is_escaped || (sign == '~' && signs.size() < kFenceSigns)) continue;
     if (sign == '\n') {
+      line_ = read_;
       if (open_.size() < kFenceSigns) open_ = {};
     } else if (open_.empty()) {
-      open_ = signs;
-    } else if (signs.starts_with(open_)) {
+      if (signs.size() < kFenceSigns || OpensBlock(text_, line_, begin, read_)) open_ = signs;
+    } else if (open_.size() < kFenceSigns ? signs == open_ : signs.starts_with(open_)) {
       open_ = {};
     }
   }
+  if (IsQuotedLine(text_.substr(line_, at - line_))) return true;
   if (open_.empty() || open_.size() >= kFenceSigns) return !open_.empty();
   const std::string_view rest = text_.substr(at, kMaxQuotedBytes);
   return rest.find(open_) <= rest.find('\n');  // an unfinished line can still close it
-}
-
-bool EndsSentence(std::string_view before) {
-  const std::string_view words = Trim(before);
-  return words.empty() || before.ends_with('\n') ||
-         std::ranges::any_of(kSentenceEnds,
-                             [&](std::string_view end) { return words.ends_with(end); });
-}
-
-bool ContinuesSentence(std::string_view after) {
-  static const re2::RE2 words(
-      R"([.,;:!?](?:\s|$)|[。，、；：！？،؛؟।]|,? \p{Ll}+[ .,;:!?]| \p{Lo})");
-  re2::StringPiece left(after.data(), after.size());
-  return re2::RE2::Consume(&left, words);
 }
 
 }  // namespace decentd::llm

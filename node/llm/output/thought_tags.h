@@ -3,8 +3,6 @@
 
 #include <cstddef>
 #include <optional>
-#include <set>
-#include <string>
 #include <string_view>
 
 namespace decentd::llm {
@@ -28,11 +26,7 @@ struct ThoughtTag {
 std::optional<ThoughtTag> ThoughtTagAt(std::string_view text, size_t at);
 std::optional<ThoughtTag> FindThoughtTag(std::string_view text, size_t from);
 
-// Removes the opening tags that are special tokens. A template that opens each thought has written
-// its token itself, whatever the conversation mentions.
-void EraseSpecialTokens(std::set<std::string>& tags);
-
-// Finds the code of a text in Markdown, and the quotations within its lines.
+// Finds the code of a text in Markdown, its lines after ">", and the quotations within its lines.
 class Quotations {
  public:
   explicit Quotations(std::string_view text) : text_(text) {}
@@ -41,15 +35,8 @@ class Quotations {
 
  private:
   std::string_view text_;
-  size_t read_ = 0;
+  size_t read_ = 0, line_ = 0;
   std::string_view open_;  // the signs that have opened the code or quotation at `read_`
 };
-
-// Whether markup after this text can be the model's own: the text is empty, or ends with a line or
-// a sentence. In other places, a sentence mentions the markup.
-bool EndsSentence(std::string_view before);
-
-// Whether a sentence continues with this text after markup, as in "<think> is a tag".
-bool ContinuesSentence(std::string_view after);
 
 }  // namespace decentd::llm

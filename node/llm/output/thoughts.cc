@@ -7,10 +7,10 @@
 
 #include "node/json/reader.h"
 #include "node/llm/output/paragraphs.h"
-#include "node/llm/output/thought_tags.h"
 #include "node/llm/output/tool_text.h"
 #include "node/llm/output/turn_markers.h"
 #include "node/text/text.h"
+#include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {
@@ -49,14 +49,22 @@ void DropSpace(std::string_view& text) {
   text.remove_prefix(std::min(text.size(), text.find_first_not_of(" \t\r\n")));
 }
 
-// Trims the text, but keeps the indentation of a first line, which code needs.
+// Begins at the first word, but keeps the indentation of its line, which code needs.
 // REQUIRES: `text` lies in `reply`.
-std::string TrimmedLines(std::string_view text, std::string_view reply) {
-  text = Trim(text);
+std::string FromFirstLine(std::string_view text, std::string_view reply) {
+  DropSpace(text);
   if (text.empty()) return "";
   const std::string_view before = reply.substr(0, static_cast<size_t>(text.data() - reply.data()));
   const std::string_view line = before.substr(before.rfind('\n') + 1);
   return Concat(line.find_first_not_of(" \t") == npos ? line : "", text);
+}
+
+// Whether a sentence continues with this text after a marker, as in "<|assistant|> begins a turn".
+bool ContinuesSentence(std::string_view after) {
+  static const re2::RE2 words(
+      R"([.,;:!?](?:\s|$)|[。，、；：！？،؛؟।]|,? \p{Ll}+[ .,;:!?]| \p{Lo})");
+  re2::StringPiece left(after.data(), after.size());
+  return re2::RE2::Consume(&left, words);
 }
 
 // Keeps a marker with which a sentence begins.
@@ -95,118 +103,119 @@ std::optional<std::string_view> FinalChannel(std::string_view reply) {
   return std::string_view(answer.data(), answer.size());
 }
 
-// Whether the tag belongs to a sentence, as in "end it with </think> first".
-bool IsMentioned(std::string_view text, const ThoughtTag& tag) {
-  constexpr std::string_view kQuotes = "`'\"([", kEndQuotes = "`'\")]";
-  const char before = tag.at == 0 ? '\n' : text[tag.at - 1];
-  const char after = tag.end() < text.size() ? text[tag.end()] : '\n';
-  const size_t quote = kQuotes.find(before);
-  if (tag.closes) {
-    if (quote != npos) return after == kEndQuotes[quote];
-    return before == ' ' && ContinuesSentence(text.substr(tag.end()));
+// What GPT-OSS tells the user in these channels, beside its thoughts and calls.
+std::string SpokenInChannels(std::string_view channels) {
+  static const re2::RE2 marked(
+      R"((?s)(?:^|assistant|<\|end\|>)\s*<\|channel\|>(?:commentary|final)\s*<\|message\|>(.*?))"
+      R"((?:<\|(?:end|start|return|call)\|>|$))");
+  static const re2::RE2 bare(
+      "(?s)(?:^|assistant)(?:commentary|final)(.*?)(?:assistant(?:analysis|commentary|final|$)|$)");
+  const re2::RE2& message = channels.find("<|message|>") == npos ? bare : marked;
+  std::string spoken;
+  re2::StringPiece left(channels.data(), channels.size()), words;
+  while (re2::RE2::PartialMatch(left, message, &words)) {
+    left.remove_prefix(static_cast<size_t>(words.end() - left.begin()));
+    const std::string_view text = Trim({words.data(), words.size()});
+    if (!text.empty() && !text.starts_with("to=")) AppendParagraph(spoken, text);
   }
-  return quote != npos || !EndsSentence(text.substr(0, tag.at)) ||
-         (before == ' ' && std::string_view(" .,;:!?").find(after) != npos);
+  return spoken;
 }
 
-// The first tag that closes `open`. `with_mentioned`: also one that the thought only mentions.
-std::optional<ThoughtTag> FindEnd(std::string_view text, const ThoughtTag& open,
-                                  bool with_mentioned) {
+// GPT-OSS writes calls in the channels of its thoughts. The tool can precede the channel, and some
+// servers remove the markers. Returns its words, followed by its calls.
+std::optional<std::string> WordsAndCallsInChannels(std::string_view reply) {
+  static const re2::RE2 channel_call(
+      "(?s)\\s*((?:<\\|start\\|>|<\\|channel\\|>|analysis|commentary).*?assistant)??"
+      "(?:<\\|channel\\|>)?(?:analysis|commentary)? (to=functions\\..*)");
+  std::string earlier, calls;
+  if (!re2::RE2::FullMatch({reply.data(), reply.size()}, channel_call, &earlier, &calls)) return {};
+  std::string text = SpokenInChannels(earlier);
+  AppendParagraph(text, calls);
+  return text;
+}
+
+// Whether the tag follows a space, and its line goes on, as in "end it with </think> first".
+bool IsWithinLine(std::string_view text, const ThoughtTag& tag) {
+  const size_t next = text.find_first_not_of(" \t\r", tag.end());
+  return text.substr(0, tag.at).ends_with(' ') && next != npos && text[next] != '\n';
+}
+
+bool IsRequested(const ThoughtTag& tag, const MarkupRules& rules) {
+  return rules.requested.contains(std::string(tag.marker->open));
+}
+
+// The first tag that closes `open`. `in_code`: also one in code.
+std::optional<ThoughtTag> FindEnd(std::string_view text, const ThoughtTag& open, bool in_code) {
   Quotations quotations(text);
   for (auto tag = FindThoughtTag(text, open.end()); tag; tag = FindThoughtTag(text, tag->end())) {
-    if (!tag->closes || tag->marker != open.marker) continue;
-    if (with_mentioned || (!quotations.Contain(tag->at) && !IsMentioned(text, *tag))) return tag;
+    const bool closes = tag->closes && tag->marker == open.marker;
+    if (closes && (in_code || !quotations.Contain(tag->at))) return tag;
   }
   return std::nullopt;
 }
 
-// Removes the thought that `open` begins at the start of the text. False if it has no end.
-// `can_mention` becomes false when no later thought needs the search for an unmentioned end.
-bool DropThought(std::string_view& text, const ThoughtTag& open, bool& can_mention) {
-  auto close = FindEnd(text, open, /*with_mentioned=*/true);
+// Removes the thought that `open` begins at the start of the text. False if it has no end. A
+// thought can leave its code open. Then `in_code` becomes true, which spares later searches.
+bool DropThought(std::string_view& text, const ThoughtTag& open, bool& in_code) {
+  auto close = FindEnd(text, open, in_code);
+  if (!close && !std::exchange(in_code, true)) close = FindEnd(text, open, in_code);
   if (!close) return false;
-  // Tags after the markup of a call can belong to its arguments.
-  const auto own = can_mention ? FindEnd(text, open, /*with_mentioned=*/false) : std::nullopt;
-  can_mention = own && FindCallMarkup(text.substr(close->at, own->at - close->at)) == npos;
-  if (can_mention) close = own;
   text.remove_prefix(close->end());
   DropSpace(text);
   return true;
 }
 
-// Whether the text begins with a sentence about `open`, as in "<think> and </think> mark thoughts".
-bool StartsWithMention(std::string_view text, const ThoughtTag& open) {
-  return ContinuesSentence(text.substr(open.end())) &&
-         !FindEnd(text, open, /*with_mentioned=*/false) && FindCallMarkup(text) == npos;
+// The text after the thoughts that `open` begins at its start. No result if they have no end.
+std::optional<std::string_view> AfterTaggedThought(std::string_view text, const ThoughtTag& open,
+                                                   const MarkupRules& rules) {
+  const bool is_requested = IsRequested(open, rules);
+  if (is_requested && (open.marker->is_word || rules.sent_apart)) return text;
+  // A whole answer can begin with such a tag, and never close it.
+  bool may_be_text = is_requested || open.marker->is_word;
+  for (bool in_code = false; text.starts_with(open.marker->open); may_be_text = true) {
+    if (DropThought(text, open, in_code)) continue;
+    return may_be_text && !rules.is_unfinished ? std::optional(text) : std::nullopt;
+  }
+  return text;
 }
 
-// Whether the element at the text's start has no thought, as "<think>...</think> encloses it".
-bool StartsWithExample(std::string_view text, const ThoughtTag& open) {
-  static const re2::RE2 no_thought(R"( *(?:\.\.\.|…+) *|[^\n]*[,，、] *)");
-  const auto close = FindEnd(text, open, /*with_mentioned=*/true);
-  return close &&
-         re2::RE2::FullMatch({text.data() + open.end(), close->at - open.end()}, no_thought);
-}
-
-// Whether a document has this closing tag: it ends an element, also one with attributes or inner
-// elements, or it stands within emphasis, another element or a pattern.
-bool ClosesInDocument(std::string_view text, const ThoughtTag& tag) {
-  const std::string_view before = text.substr(0, tag.at), open = tag.marker->open;
-  if (tag.marker->is_word && before.find(open.substr(0, open.size() - 1)) != npos) return true;
-  return before.ends_with(" *") || before.ends_with(" **") ||
-         text.substr(tag.end()).starts_with("</") || text.substr(tag.end()).starts_with('/');
-}
-
-// The tag that ends a thought which the template has opened. Models write it after a sentence, or
-// directly after their last word. Scripts without spaces need the sentence. After a space, the tag
-// must end its line.
-std::optional<ThoughtTag> EndOfOpenedThought(std::string_view text) {
-  static const re2::RE2 word_end(R"([\p{Ll}\p{Lu}\p{N}\p{Pe}\p{Pf}\p{So}"'`*$%]$)");
-  static const re2::RE2 line_end(R"(^[ \t\r]*\n)");
+// The closing tag alone that ends a thought which the template has opened.
+std::optional<ThoughtTag> EndOfOpenedThought(std::string_view text, const MarkupRules& rules) {
+  // After the start of a call, tags belong to its arguments.
+  if (rules.sent_apart || (rules.has_tools && StartsWithCall(text))) return std::nullopt;
   Quotations quotations(text);
-  bool in_element = false;
   for (auto tag = FindThoughtTag(text, 0); tag; tag = FindThoughtTag(text, tag->end())) {
-    if (tag->marker == nullptr || quotations.Contain(tag->at)) continue;
-    const bool has_opening_tag = std::exchange(in_element, !tag->closes);
-    if (has_opening_tag || !tag->closes || IsMentioned(text, *tag)) continue;
-    const std::string_view before = text.substr(0, tag->at), after = text.substr(tag->end());
-    const bool in_template = before.ends_with("|>") || before.ends_with("｜>");
-    if (in_template || ContinuesSentence(after) || ClosesInDocument(text, *tag)) continue;
-    if (before.ends_with(' ') && !re2::RE2::PartialMatch({after.data(), after.size()}, line_end)) {
-      continue;
-    }
-    if (EndsSentence(before) || re2::RE2::PartialMatch({before.data(), before.size()}, word_end)) {
-      return CheckJson(text).ok() ? std::nullopt : tag;
-    }
+    if (tag->marker == nullptr || tag->marker->is_word || quotations.Contain(tag->at)) continue;
+    if (!tag->closes) break;
+    if (IsRequested(*tag, rules) || IsWithinLine(text, *tag)) continue;
+    return CheckJson(text).ok() ? std::nullopt : tag;
   }
   return std::nullopt;
 }
 
-// The text after the model's thought, as WithoutThoughts defines it. No result if it has no end.
-std::optional<std::string_view> AfterOwnThought(std::string_view text, const Tags& requested,
-                                                bool sent_apart, bool may_be_open) {
-  const auto is_requested = [&](const ThoughtTag& tag) {
-    return requested.contains(std::string(tag.marker->open));
-  };
-  auto tag = ThoughtTagAt(text, 0);
-  if (tag && !tag->closes && tag->marker != nullptr) {
-    const bool can_be_text = tag->marker->is_word || sent_apart || StartsWithExample(text, *tag);
-    if (can_be_text && is_requested(*tag)) return text;
-    bool can_mention = true;
-    while (text.starts_with(tag->marker->open) && !(can_mention && StartsWithMention(text, *tag))) {
-      if (!DropThought(text, *tag, can_mention)) return std::nullopt;
-    }
-    return text;
+// The text after the model's thought. No result if the thought has no end.
+// REQUIRES: no white space at the start.
+std::optional<std::string_view> AfterOwnThought(std::string_view text, const MarkupRules& rules) {
+  if (const auto open = OpeningTag(text, rules.writer)) {
+    return AfterTaggedThought(text, *open, rules);
   }
-  if (sent_apart) return text;
+  if (rules.writer.is_closed()) return text;
   if (const size_t answer = text.find(kThoughtInWords.close);
-      answer != npos && text.starts_with(kThoughtInWords.open) &&
-      !requested.contains(std::string(kThoughtInWords.open))) {
+      answer != npos && text.starts_with(kThoughtInWords.open) && !rules.sent_apart &&
+      !rules.requested.contains(std::string(kThoughtInWords.open))) {
     return text.substr(answer + kThoughtInWords.close.size());
   }
-  if (!may_be_open) return text;
-  tag = EndOfOpenedThought(text);
-  return tag && !is_requested(*tag) ? text.substr(tag->end()) : text;
+  const auto end = EndOfOpenedThought(text, rules);
+  return end ? text.substr(end->end()) : text;
+}
+
+// A closed model's text stays as written, except for a thought at its start.
+SpokenText TextOfClosedModel(std::string_view reply, const MarkupRules& rules) {
+  std::string_view text = reply;
+  DropSpace(text);
+  const std::string_view rest = AfterOwnThought(text, rules).value_or("");
+  if (rest.size() == text.size()) return {std::string(reply)};
+  return {FromFirstLine(rest, reply), rest.empty()};
 }
 
 // `text` follows a thought in `reply`. An element that begins with another one is a document.
@@ -218,30 +227,41 @@ std::string WithoutAnswerTags(std::string_view text, std::string_view reply,
     if (Trim(inner).starts_with('<') && tags.open[1] != '|') continue;
     const size_t close = inner.find(tags.close);
     const std::string_view rest = close == npos ? "" : inner.substr(close + tags.close.size());
-    return Concat(TrimmedLines(inner.substr(0, close), reply), IsBlank(rest) ? "" : rest);
+    return Concat(FromFirstLine(Trim(inner.substr(0, close)), reply), IsBlank(rest) ? "" : rest);
   }
-  return TrimmedLines(text, reply);
+  return FromFirstLine(Trim(text), reply);
 }
 
 }  // namespace
 
-Tags RequestedTags(std::string_view conversation) {
+Tags RequestedTags(std::string_view message) {
   Tags requested;
-  for (auto tag = FindThoughtTag(conversation, 0); tag;
-       tag = FindThoughtTag(conversation, tag->end())) {
+  for (auto tag = FindThoughtTag(message, 0); tag; tag = FindThoughtTag(message, tag->end())) {
     if (tag->marker != nullptr) requested.emplace(tag->marker->open);
   }
   for (const Pair& tags : kAnswers) {
-    if (conversation.find(tags.open) != npos) requested.emplace(tags.open);
+    if (message.find(tags.open) != npos) requested.emplace(tags.open);
   }
-  if (conversation.find("thought process") != npos) requested.emplace(kThoughtInWords.open);
+  if (message.find("thought process") != npos) requested.emplace(kThoughtInWords.open);
   return requested;
 }
 
-bool HasOpenThought(std::string_view start) {
-  DropSpace(start);
-  const auto tag = ThoughtTagAt(start, 0);
-  return tag && tag->marker != nullptr && !tag->closes && !FindEnd(start, *tag, false);
+std::optional<ThoughtTag> OpeningTag(std::string_view reply, const Writer& writer) {
+  const auto tag = ThoughtTagAt(reply, std::min(reply.size(), reply.find_first_not_of(" \t\r\n")));
+  if (!tag || tag->closes || tag->marker == nullptr) return std::nullopt;
+  const bool is_own = (writer.kind == ModelKind::kClaude && tag->marker->open == "<thinking>") ||
+                      (writer.kind == ModelKind::kGemini && tag->marker->open == "<thought>");
+  return is_own || !writer.is_closed() ? tag : std::nullopt;
+}
+
+bool BeginsInThought(std::string_view reply, const MarkupRules& rules) {
+  const auto end = rules.writer.is_closed() ? std::nullopt : EndOfOpenedThought(reply, rules);
+  return end && !IsBlank(reply.substr(0, end->at));
+}
+
+bool HasOpenThought(std::string_view start, const Writer& writer) {
+  const auto open = OpeningTag(start, writer);
+  return open && !FindEnd(start, *open, /*in_code=*/false);
 }
 
 bool MayOpenThoughtInWords(std::string_view start) {
@@ -263,9 +283,9 @@ std::optional<std::string_view> AfterThoughts(std::string_view reply, bool may_b
       DropSpace(reply);
     }
   }
-  bool can_mention = true;
+  bool in_code = false;
   for (auto open = ThoughtTagAt(reply, 0); open && !open->closes; open = ThoughtTagAt(reply, 0)) {
-    if (!DropThought(reply, *open, can_mention)) return std::nullopt;
+    if (!DropThought(reply, *open, in_code)) return std::nullopt;
   }
   return reply;
 }
@@ -275,31 +295,20 @@ std::optional<std::string_view> AfterDoubtfulThoughts(std::string_view text) {
   Quotations quotations(text);
   std::optional<std::string_view> rest = text;
   for (auto tag = FindThoughtTag(text, 0); tag; tag = FindThoughtTag(text, tag->end())) {
-    if (quotations.Contain(tag->at) || IsMentioned(text, *tag)) continue;
+    std::string_view before = text.substr(0, tag->at);
+    if (before.ends_with(' ')) before.remove_suffix(1);
+    const bool is_among_words = EndsInLetter(before) && (!tag->closes || IsWithinLine(text, *tag));
+    if (is_among_words || quotations.Contain(tag->at)) continue;
     rest = tag->closes ? std::optional(text.substr(tag->end())) : std::nullopt;
   }
   return rest;
 }
 
-std::string SpokenInChannels(std::string_view channels) {
-  static const re2::RE2 marked(
-      R"((?s)(?:^|assistant|<\|end\|>)\s*<\|channel\|>(?:commentary|final)\s*<\|message\|>(.*?))"
-      R"((?:<\|(?:end|start|return|call)\|>|$))");
-  static const re2::RE2 bare(
-      "(?s)(?:^|assistant)(?:commentary|final)(.*?)(?:assistant(?:analysis|commentary|final|$)|$)");
-  const re2::RE2& message = channels.find("<|message|>") == npos ? bare : marked;
-  std::string spoken;
-  re2::StringPiece left(channels.data(), channels.size()), words;
-  while (re2::RE2::PartialMatch(left, message, &words)) {
-    left.remove_prefix(static_cast<size_t>(words.end() - left.begin()));
-    const std::string_view text = Trim({words.data(), words.size()});
-    if (!text.empty() && !text.starts_with("to=")) AppendParagraph(spoken, text);
+SpokenText WithoutThoughts(std::string_view reply, const MarkupRules& rules) {
+  if (rules.writer.is_closed()) return TextOfClosedModel(reply, rules);
+  if (const auto calls = rules.has_tools ? WordsAndCallsInChannels(reply) : std::nullopt) {
+    return {*calls};
   }
-  return spoken;
-}
-
-SpokenText WithoutThoughts(std::string_view reply, const Tags& requested, bool sent_apart,
-                           bool may_be_open) {
   const std::string unboxed = WithoutBox(reply);
   std::string_view text = unboxed;
   bool changed = unboxed.size() != reply.size();
@@ -308,13 +317,13 @@ SpokenText WithoutThoughts(std::string_view reply, const Tags& requested, bool s
   DropSpace(text);
   auto rest = FinalChannel(text);
   std::string spoken = rest ? SpokenInChannels(text.substr(0, text.size() - rest->size())) : "";
-  if (!rest) rest = AfterOwnThought(text, requested, sent_apart, may_be_open);
+  if (!rest) rest = AfterOwnThought(text, rules);
   const bool thought = !rest || rest->size() < text.size();
   text = rest.value_or("");
   DropSpace(text);
   changed |= DropEndMarkers(text);
-  if (!thought) return {changed ? TrimmedLines(text, unboxed) : std::string(reply)};
-  const std::string answer = WithoutAnswerTags(text, unboxed, requested);
+  if (!thought) return {changed ? FromFirstLine(Trim(text), unboxed) : std::string(reply)};
+  const std::string answer = WithoutAnswerTags(text, unboxed, rules.requested);
   if (!answer.empty()) AppendParagraph(spoken, answer);
   return {spoken, IsBlank(spoken)};
 }

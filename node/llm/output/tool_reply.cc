@@ -110,7 +110,7 @@ std::string CallProblem(const ToolOffer& offer, const std::vector<ToolCall>& cal
 }
 
 std::string TakeToolCalls(const Conversation& conversation, std::vector<ToolCall> calls,
-                          Completion* completion) {
+                          Completion* completion, const Writer& writer) {
   const ToolOffer& offer = conversation.offer;
   if (offer.tools.empty()) return "";
   for (const ToolCall& call : std::exchange(calls, {})) {
@@ -119,11 +119,11 @@ std::string TakeToolCalls(const Conversation& conversation, std::vector<ToolCall
     }
   }
   if (calls.empty()) {
-    if (completion->finish_reason == "length" && EndsInCall(offer, completion->text)) {
+    if (completion->finish_reason == "length" && EndsInCall(offer, completion->text, writer)) {
       return "the model's tool call has no end";
     }
     calls = TakeCallsFromText(offer, !conversation.sampling.response_format.empty(),
-                              completion->text);
+                              completion->text, writer);
   }
   if (offer.one_call && calls.size() > 1) calls.resize(1);  // the model can repeat the others later
   for (ToolCall& each : calls) SetExpectedTypes(SchemaOf(offer, each.name), each.arguments);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "node/llm/backend.h"
+#include "node/llm/output/writer.h"
 
 namespace decentd::llm {
 
@@ -16,6 +17,6 @@ std::string CallProblem(const ToolOffer& offer, const std::vector<ToolCall>& cal
 // into the text instead. Returns the CallProblem, or empty. Changes nothing if the client offers no
 // tools. REQUIRES: the finish reason "length" if the token limit cut the reply.
 std::string TakeToolCalls(const Conversation& conversation, std::vector<ToolCall> calls,
-                          Completion* completion);
+                          Completion* completion, const Writer& writer = {});
 
 }  // namespace decentd::llm

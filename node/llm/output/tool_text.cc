@@ -7,18 +7,21 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "node/core/limits.h"
 #include "node/llm/output/draft_text.h"
 #include "node/llm/output/element_calls.h"
 #include "node/llm/output/json_calls.h"
 #include "node/json/json_text.h"
 #include "node/llm/output/paragraphs.h"
 #include "node/llm/output/python_calls.h"
-#include "node/llm/output/thought_tags.h"
+#include "node/llm/output/thoughts.h"
 #include "node/text/text.h"
 #include "node/text/unicode.h"
 
 namespace decentd::llm {
 namespace {
+
+constexpr std::string_view kToolCode = "```tool_code";
 
 // The start of a call. If it is an element, the call ends with this element.
 constexpr std::string_view kMarkup[] = {
@@ -39,7 +42,7 @@ constexpr std::string_view kMarkup[] = {
     "<｜DSML｜invoke",
     "<invoke",
     "<minimax:tool_",
-    "```tool_code",
+    kToolCode,
     "<|tool_calls_section_begin|>",
     "<|START_ACTION|>",
     "<|action_start|>",
@@ -83,97 +86,12 @@ std::string_view WithoutInventedResult(std::string_view text) {
   return found ? text.substr(0, calls.size()) : text;
 }
 
-// Some models add a sentence after their calls. Text with other markup is no such sentence.
-std::string_view WithoutLastSentence(std::string_view text) {
-  static const re2::RE2 sentence(
-      "(?si)(.*(?:<[^<>]*(?:tool|function|invoke|python)[^<>]*>|```))"
-      "(?:[ \\t]*\\n|\\s*(?-i:\\p{Lu}))[^<>{}\\[\\]]*");
-  re2::StringPiece calls;
-  const bool found = re2::RE2::FullMatch({text.data(), text.size()}, sentence, &calls);
-  return found ? text.substr(0, calls.size()) : text;
-}
-
-bool HasWords(std::string_view text) {
-  return std::ranges::any_of(text, [](char c) {
-    return absl::ascii_isalnum(c) || (static_cast<unsigned char>(c) & 0x80) != 0;
-  });
-}
-
-// Behind the last call, only markup and remarks in brackets stand. So nothing shows that the text
-// quotes the call.
-bool HasOnlyBrackets(std::string rest) {
-  static const re2::RE2 markup("<[^<>]*>|\\[[^\\[\\]]*\\]|<\\|[^|]*\\|>|json|functools|Action:");
-  re2::RE2::GlobalReplace(&rest, markup, "");
-  return !HasWords(rest);
-}
-
-// The model's words in a text beside its calls. Empty if the text has only the markup of calls.
-std::string WordsBesideCalls(std::string text) {
-  static const re2::RE2 markup(
-      R"(<\|start\|>assistant|<\|channel\|>\w+|<[^<>\s]*[|｜][^<>\s]*>|</[\w:]+>|\[/?TOOL_CALLS\])"
-      R"(|<[\w:]*(?i:tool|function|invoke)[\w:]*(?:=[\w.-]*|(?: \w+="[^"]*")*)>)"
-      R"(|(?:Action:\s*)?```(?:json)?|^functools)");
-  re2::RE2::GlobalReplace(&text, markup, "");
-  return HasWords(text) ? std::string(Trim(text)) : "";
-}
-
-// Whether the text begins with a tag, and a sentence continues after it.
-bool MentionsFirstTag(std::string_view text) {
-  static const re2::RE2 tag("<[^<>{}]*>|\\[TOOL_CALLS\\]");
-  re2::StringPiece left(text.data(), text.size());
-  return re2::RE2::Consume(&left, tag) && ContinuesSentence({left.data(), left.size()});
-}
-
-// Whether markup after this text is within inline code, within a quotation of Markdown, or within
-// other markup that a sentence introduces.
-bool QuotesMarkup(std::string_view before) {
-  static const re2::RE2 introduced(
-      R"((?:[\pL,:] +|[：`]|(?:^|\s)["'*]+)<[\w:]*(?i:tool|function)[^<>]*>(?:\s*|[^\n]*> *)$)");
-  const std::string_view line = before.substr(before.rfind('\n') + 1);
-  return line.starts_with('>') || std::ranges::count(line, '`') % 2 != 0 ||
-         re2::RE2::PartialMatch({before.data(), before.size()}, introduced);
-}
-
-// DeepSeek and Kimi begin their calls directly after the last sign of their text.
-bool IsJoinedToken(std::string_view before, std::string_view call) {
-  return (call.starts_with("<｜") || call.starts_with("<|tool_calls_section_begin|>")) &&
-         (before.ends_with("```") || (!before.ends_with(' ') && EndsInColon(before)));
-}
-
-// Whether the call is within a block of code, a comment of HTML, or a quotation that ends the text.
-bool IsEnclosed(std::string_view before, std::string_view call) {
-  const auto is_open = [&](std::string_view sign) {
-    size_t signs = 0;
-    for (size_t at = 0; (at = before.find(sign, at)) != before.npos; at += sign.size()) ++signs;
-    return signs % 2 != 0;
-  };
-  const size_t comment = before.rfind("<!--");
-  return is_open("```") || is_open("~~~") || (is_open("\"") && Trim(call).ends_with('"')) ||
-         (comment != before.npos && before.find("-->", comment) == before.npos);
-}
-
-// A call begins the text, a line, or follows a sentence. "The file says: <tool_call>" quotes one,
-// and "<tool_call> is a tag" mentions the markup.
-bool MayBeCallAt(std::string_view text, size_t start) {
-  const std::string_view before = text.substr(0, start), call = text.substr(start);
-  if (IsEnclosed(before, call)) return false;
-  // Texts introduce their examples with a colon, and show them as code.
-  if (call.starts_with("```") && EndsInColon(Trim(before))) return false;
-  const bool has_place =
-      IsJoinedToken(before, call) || (EndsSentence(before) && !QuotesMarkup(before));
-  return has_place && !MentionsFirstTag(call);
-}
-
-// The first markup that can start a call. Sentences before it can mention the markup, too.
-size_t FindCall(std::string_view text) {
-  constexpr int kMaxMentions = 20;
-  size_t start = FindCallMarkup(text);
-  for (int i = 0; i < kMaxMentions && start != text.npos; ++i) {
-    if (MayBeCallAt(text, start)) return start;
-    const size_t next = FindCallMarkup(text.substr(start + 1));
-    start = next == text.npos ? next : start + 1 + next;
-  }
-  return text.npos;
+// Whether the text begins with markup, and no word follows it as in "<tool_call> is a tag".
+bool OpensCall(std::string_view text) {
+  static const re2::RE2 tag_and_word(R"(^(?:<[^<>{}]*>|\[TOOL_CALLS\]) \pL)");
+  const auto begins = [&](std::string_view markup) { return text.starts_with(markup); };
+  return std::ranges::any_of(kMarkup, begins) &&
+         !re2::RE2::PartialMatch({text.data(), text.size()}, tag_and_word);
 }
 
 // Whether the text starts with a call of an offered tool without markup, such as [now( or
@@ -195,6 +113,94 @@ std::string_view WithoutFence(std::string_view text) {
   if (!text.starts_with("```") || !text.ends_with("```") || text.size() < 6) return text;
   const size_t line = text.find('\n');
   return line == std::string_view::npos ? text : Trim(text.substr(line, text.size() - line - 3));
+}
+
+// Whether markup at the start of this reply can be a call.
+bool MayBeginWithCall(std::string_view reply, const Writer& writer) {
+  const bool is_tool_code = reply.starts_with(kToolCode) && reply.ends_with("```") &&
+                            reply.find("\n```") >= reply.size() - 4;
+  return !writer.is_closed() || writer.tools_in_prompt ||
+         (writer.kind == ModelKind::kGemini && is_tool_code);
+}
+
+// The reply begins after a thought that has stayed in the text, such as a requested one.
+std::string_view AfterKeptThought(std::string_view text, const Writer& writer) {
+  const bool is_text = writer.is_closed() && !OpeningTag(text, writer);
+  return Trim(is_text ? text : AfterThoughts(text, /*may_be_open=*/false).value_or(text));
+}
+
+// Reads the calls with which the text begins, in any format. Their `rest` has no closing markup.
+CallsInText ReadOneFormat(const ToolOffer& offer, bool json_requested, std::string_view text) {
+  static const re2::RE2 python(R"((?s)(?:<[^<>]*>|```tool_code)?\s*(\[?\s*[\w.-]+\(.*))");
+  static const re2::RE2 closing(
+      R"(^(?:(?:[^\pL\pN<]|</(?:arg|param|input)\w*>)*(?:</[^<>]*(?i:tool|function|invoke)[^<>]*>)"
+      R"(|<(?:[^<>\s=]*[|｜▁_])?(?i:end|eo[mt])[^<>\s]*>|<\|?(?:tool_)?call\|>|\[/TOOL_CALLS\])"
+      R"(|(?:<function>|<[^<>\s=]*[|｜_][^<>\s=]*>(?:assistant)?|;)\s*$))+|^\s*```(?:\s|$))");
+  const bool has_markup = FindCallMarkup(text) == 0;
+  if (!has_markup && !text.starts_with('{') && !text.starts_with('[')) return {};
+  const std::string plain = WithPlainStrings(has_markup ? WithoutInventedResult(text) : text);
+  CallsInText found;
+  if (std::string code; re2::RE2::FullMatch(plain, python, &code)) {
+    found = PythonCalls(offer, code);
+  } else if (has_markup || !json_requested) {
+    found = ElementCalls(offer, plain);
+    if (found.calls.empty()) found = JsonCalls(offer, plain);
+  }
+  re2::RE2::Replace(&found.rest, closing, "");
+  found.rest = std::string(Trim(found.rest));
+  // Without markup, the calls are the whole text, and other JSON can be the answer.
+  const auto is_offered = [&](const ToolCall& call) { return IsOffered(offer, call.name); };
+  const bool counts =
+      has_markup || (found.rest.empty() && std::ranges::all_of(found.calls, is_offered));
+  return counts ? found : CallsInText();
+}
+
+// All calls up to the first words. Empty if one of them is unreadable.
+CallsInText ReadCalls(const ToolOffer& offer, bool json_requested, std::string_view text) {
+  CallsInText all = ReadOneFormat(offer, json_requested, text);
+  while (!all.calls.empty() && all.calls.size() <= limits::kMaxToolCalls && OpensCall(all.rest)) {
+    CallsInText next = ReadOneFormat(offer, json_requested, all.rest);
+    if (next.calls.empty()) return {};
+    std::ranges::move(next.calls, std::back_inserter(all.calls));
+    all.rest = std::move(next.rest);
+  }
+  return all;
+}
+
+// The calls that begin the reply, or that are all of its only block of code.
+CallsInText CallsAtStart(const ToolOffer& offer, bool json_requested, std::string_view reply,
+                         const Writer& writer) {
+  const bool opens_fence = !writer.is_closed() && !reply.starts_with(kToolCode);
+  const std::string_view inner = opens_fence ? WithoutFence(reply) : reply;
+  CallsInText found = ReadCalls(offer, json_requested, inner);
+  if (found.rest.empty()) return found;
+  // The end of a thought that has these calls can follow.
+  const bool is_doubtful = AfterDoubtfulThoughts(found.rest) != found.rest;
+  return is_doubtful || inner.size() < reply.size() ? CallsInText() : found;
+}
+
+// Removes the calls that end the words. Earlier words can mention markup, or quote other calls.
+std::vector<ToolCall> TakeCallsAtEnd(const ToolOffer& offer, std::string& words) {
+  constexpr size_t kMaxMentions = 20;  // each costs a reading of the remaining text
+  const std::string_view text = words;
+  Quotations quotations(text);
+  size_t quoted_calls = SIZE_MAX;  // markup within the first of them begins no call either
+  for (size_t at = 0, mentions = 0; mentions < kMaxMentions; ++at, ++mentions) {
+    const size_t next = FindCallMarkup(text.substr(at));
+    if (next == text.npos) break;
+    at += next;
+    CallsInText found = ReadCalls(offer, /*json_requested=*/false, text.substr(at));
+    if (found.calls.empty() || !found.rest.empty() || found.calls.size() >= quoted_calls) continue;
+    // Gemma's markup is itself a block of code, and after a colon it counts as one.
+    const std::string_view before = Trim(text.substr(0, at));
+    if (quotations.Contain(at) || (text.substr(at).starts_with(kToolCode) && EndsInColon(before))) {
+      quoted_calls = found.calls.size();
+      continue;
+    }
+    words = std::string(before);
+    return std::move(found.calls);
+  }
+  return {};
 }
 
 }  // namespace
@@ -232,9 +238,9 @@ std::string OfferedName(const ToolOffer& offer, std::string_view name) {
   return std::string(IsOffered(offer, bare) ? bare : name);
 }
 
-bool StartsWithCall(std::string_view text) {
-  return FindCallMarkup(text) == 0 && !MentionsFirstTag(text) &&
-         !ContinuesSentence(text.substr(text.rfind('>') + 1));
+bool StartsWithCall(std::string_view text, const Writer& writer) {
+  const std::string_view reply = AfterKeptThought(text, writer);
+  return MayBeginWithCall(reply, writer) && OpensCall(reply);
 }
 
 size_t FindCallMarkup(std::string_view text) {
@@ -243,77 +249,56 @@ size_t FindCallMarkup(std::string_view text) {
   return first;
 }
 
-size_t FindLastCallMarkup(std::string_view text) {
-  size_t last = text.npos;
-  for (const std::string_view markup : kMarkup) {
-    const size_t at = text.rfind(markup);
-    if (at != text.npos && (last == text.npos || at > last)) last = at;
+std::string_view BeforePossibleCall(std::string_view start, const Writer& writer) {
+  if (writer.is_closed() && !writer.tools_in_prompt && writer.kind != ModelKind::kGemini) {
+    return start;
   }
-  return last;
-}
-
-std::string_view BeforePossibleCall(std::string_view start) {
   // A call without markup is the whole text, perhaps in a block of code.
   static const re2::RE2 bare(
       R"(^\s*(?:`{1,2}$|```[^\n]*(?:\n|$))?\s*(?:$|\{|\[\s*(?:$|[\[{]|[\w.-]+(?:$|\())))");
   std::string_view text = start.substr(0, FindCallMarkup(start));
   for (const std::string_view markup : kMarkup) {
     const std::string_view before = WithoutBegun(start, markup);
-    if (before.size() < text.size() && EndsSentence(before)) text = before;
+    const bool is_in_word = absl::ascii_isalpha(markup[0]) && EndsInLetter(before);
+    if (before.size() < text.size() && !is_in_word) text = before;
   }
   return re2::RE2::PartialMatch({text.data(), text.size()}, bare) ? std::string_view() : text;
 }
 
-bool EndsInCall(const ToolOffer& offer, std::string_view text) {
+bool EndsInCall(const ToolOffer& offer, std::string_view text, const Writer& writer) {
+  text = AfterKeptThought(text, writer);
+  if (!MayBeginWithCall(text, writer)) return false;
   if (StartsBareCall(offer, text)) return true;
+  if (writer.is_closed() && !OpensCall(text)) return false;
   return std::ranges::any_of(kMarkup, [&](std::string_view markup) {
     const size_t start = text.rfind(markup);
-    if (start == std::string_view::npos || !MayBeCallAt(text, start)) return false;
+    if (start == text.npos || !OpensCall(text.substr(start)) || Quotations(text).Contain(start)) {
+      return false;
+    }
     const std::string end = Concat("</", markup.substr(1, markup.find('=') - 1));
     return text.find(end, start) == std::string_view::npos;
   });
 }
 
 std::vector<ToolCall> TakeCallsFromText(const ToolOffer& offer, bool json_requested,
-                                        std::string& text) {
-  static const re2::RE2 python(
-      "(?s)(?:<[^<>]*>|```tool_code)?\\s*(\\[?\\s*[\\w.-]+\\(.*?)\\s*((?:<[^<>]*>|```)*)\\s*");
-  const bool bare = StartsBareCall(offer, text);
-  const bool has_python = !bare && Trim(text).starts_with("```tool_code");
-  const std::string_view reply = has_python ? text : WithoutFence(text);
-  const bool marked = !bare && FindCallMarkup(reply) != reply.npos;
-  const size_t start = marked ? FindCall(reply) : 0;
-  if (start == reply.npos) return {};
-  std::string_view part = reply.substr(start);
-  if (!marked && !part.starts_with('{') && !part.starts_with('[')) return {};
-  if (marked) part = WithoutInventedResult(part);
-  const std::string_view words = reply.substr(0, start);
-  std::string_view last_sentence;
-  if (marked && IsBlank(words)) {
-    const size_t end = WithoutLastSentence(part).size();
-    last_sentence = part.substr(end);
-    part = part.substr(0, end);
+                                        std::string& text, const Writer& writer) {
+  const std::string_view reply = AfterKeptThought(text, writer);
+  if (reply.empty() || !MayBeginWithCall(reply, writer)) return {};
+  CallsInText found = CallsAtStart(offer, json_requested, reply, writer);
+  // The model is asked again, because a later call can depend on the unreadable one.
+  if (found.calls.empty() && OpensCall(reply)) return {};
+  if (found.calls.empty()) found.rest = reply;
+  if (!writer.is_closed()) {
+    std::vector<ToolCall> last = TakeCallsAtEnd(offer, found.rest);
+    if (!last.empty() && !AfterDoubtfulThoughts(found.rest)) {
+      text.clear();  // the reply ends within a thought, so it has no answer
+      return {};
+    }
+    std::ranges::move(last, std::back_inserter(found.calls));
   }
-  const std::string call = WithPlainStrings(part);
-  CallsInText found;
-  if (std::string code; re2::RE2::FullMatch(call, python, &code, &found.rest)) {
-    found.calls = PythonCalls(offer, code);
-  } else if (marked || !json_requested) {
-    found = ElementCalls(offer, call);
-    if (found.calls.empty()) found = JsonCalls(offer, call);
-  }
-  if (found.calls.empty() || !HasOnlyBrackets(found.rest)) return {};
-  // Without markup, other JSON can be the answer.
-  if (!marked && !std::ranges::all_of(found.calls, [&](const ToolCall& call) {
-        return IsOffered(offer, call.name);
-      })) {
-    return {};
-  }
-  std::string spoken(Trim(words));
-  AppendParagraph(spoken, WordsBesideCalls(found.between));
-  AppendParagraph(spoken, WordsBesideCalls(found.rest));
-  AppendParagraph(spoken, Trim(last_sentence));
-  text = std::move(spoken);
+  if (found.calls.empty()) return {};
+  text = std::string(Trim({text.data(), reply.data()}));
+  AppendParagraph(text, found.rest);
   return std::move(found.calls);
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/core/message.h"
+#include "node/llm/output/writer.h"
 
 namespace decentd::llm {
 
@@ -21,24 +22,24 @@ std::string PlainToolName(const std::string& name);
 // name itself.
 std::string OfferedName(const ToolOffer& offer, std::string_view name);
 
-// Whether the text begins with the markup of a call, and is not a sentence about it.
-bool StartsWithCall(std::string_view text);
+// Whether the text begins with the markup of a call, and this writer's markup counts there.
+bool StartsWithCall(std::string_view text, const Writer& writer = {});
 
-// The position of the first or last markup of a call, or npos.
+// The position of the first markup of a call, or npos.
 size_t FindCallMarkup(std::string_view text);
-size_t FindLastCallMarkup(std::string_view text);
 
 // For an unfinished text. The part before all that is, or can still become, a call.
-std::string_view BeforePossibleCall(std::string_view start);
+std::string_view BeforePossibleCall(std::string_view start, const Writer& writer);
 
 // Whether a text that the token limit cut ends inside a call. A call without markup always counts
 // as incomplete.
-bool EndsInCall(const ToolOffer& offer, std::string_view text);
+bool EndsInCall(const ToolOffer& offer, std::string_view text, const Writer& writer);
 
-// Moves the calls at either end of the text into the result. Calls that the text only quotes, such
-// as an example or the content of a file, stay in the text. `json_requested`: the client requests
-// JSON, so JSON without markup is the answer.
+// Moves the whole calls that begin or end the text into the result. Calls in code, in quotations
+// and in doubtful thoughts stay in the text. A closed model's calls count only at the start, and
+// only if its tools are in the prompt. `json_requested`: the client requests JSON, so JSON without
+// markup is the answer.
 std::vector<ToolCall> TakeCallsFromText(const ToolOffer& offer, bool json_requested,
-                                        std::string& text);
+                                        std::string& text, const Writer& writer = {});
 
 }  // namespace decentd::llm

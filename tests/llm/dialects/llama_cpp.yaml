@@ -53,3 +53,17 @@ examples:
       - body: {choices: [{message: {content: "", reasoning_content: Hm}, finish_reason: length}],
                usage: {prompt_tokens: 3800, completion_tokens: 296}}
     result: {failure: prompt_too_long}
+
+  # The next two texts were recorded from build 9222, with the weights of local/3b.
+  - about: The thought stays in the text.
+    provider: llamacpp
+    exchange:
+      - answer: "<think>\nOkay, the user wants me to reply with the word \"yes\". Let me make sure I understand the request correctly. They might be testing if I can follow simple instructions or perhaps they're looking for confirmation on something.\n\nI need to respond with exactly \"yes\" and nothing else. No extra words, no explanations. Just the word \"yes\". Let me check if there's any hidden context or if they might have a follow-up question. But since they only asked to reply with \"yes\", I should stick to that.\n\nWait, maybe they're using a bot that requires specific responses? Or perhaps they're practicing for a conversation where the only valid answer is \"yes\". Either way, I should comply strictly to their request.\n\nNo need to add any emojis or extra characters. Just the plain word \"yes\". Let me confirm once more. Yes, the user's instruction is clear. I'll proceed accordingly.\n</think>\n\nYes"
+    result: {text: "Yes"}
+
+  - about: So does the call.
+    provider: llamacpp
+    call: {tools: [get_weather]}
+    exchange:
+      - answer: '<tool_call>{"name": "get_weather", "arguments": {"city": "Rome"}}</tool_call>'
+    result: {calls: ['get_weather {"city": "Rome"}']}

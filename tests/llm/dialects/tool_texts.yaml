@@ -345,11 +345,27 @@ examples:
       - answer: &tag '<tool_call> is the tag that Qwen uses.'
     result: {text: *tag}
 
-  - about: A text about a whole call.
+  - about: A whole call that begins the reply counts, whatever the words after it mean.
     call: {tools: [get_weather]}
     exchange:
-      - answer: &about '<tool_call>{"name": "get_weather", "arguments": {}}</tool_call> is a call of Qwen.'
-    result: {text: *about}
+      - answer: '<tool_call>{"name": "get_weather", "arguments": {}}</tool_call> is a call of Qwen.'
+    result: {text: is a call of Qwen., calls: ["get_weather {}"]}
+
+  - about: Special tokens can follow the last call, and each call can have its own block.
+    call: {tools: [get_weather, now]}
+    calls: 4
+    exchange:
+      - answer: "I look.\n<|tool_call|>[{\"name\": \"get_weather\", \"arguments\": {}}, {\"name\": \"now\", \"arguments\": {}}]<|/tool_call|>"
+      - answer: "I look.\n<start_function_call>call:get_weather{}<end_function_call><start_function_call>call:now{}<end_function_call><start_function_response>"
+      - answer: "I look.\n```tool_code\nget_weather()\n```\n```tool_code\nnow()\n```"
+      - answer: "I look.\n<|python_tag|>{\"name\": \"get_weather\", \"parameters\": {}}; {\"name\": \"now\", \"parameters\": {}};"
+    result: {text: I look., calls: ["get_weather {}", "now {}"]}
+
+  - about: Qwen3-Coder calls directly after a colon.
+    call: {tools: [get_weather]}
+    exchange:
+      - answer: "查询：<tool_call><function=get_weather><parameter=city>北京</parameter></function></tool_call>"
+    result: {text: 查询：, calls: ['get_weather {"city": "北京"}']}
 
   - about: A text about the markup, with arguments.
     call: {tools: [get_weather]}

@@ -50,10 +50,17 @@ examples:
       - answer: &tags "<thinking> tags help some models."
     result: {text: *tags}
 
-  - about: An answer about both tags.
+  - about: A thought ends at its first closing tag, whatever its words mean.
     exchange:
-      - answer: &both "<think> and </think> mark the thoughts of a model."
-    result: {text: *both}
+      - answer: "<think> and </think> mark the thoughts of a model."
+    result: {text: mark the thoughts of a model.}
+
+  - about: A plain answer does not keep the next thought from being removed.
+    calls: 2
+    exchange:
+      - answer: Hello!
+      - answer: "The user greets me.\n</think>\n\nHello!"
+    result: {text: Hello!}
 
   - about: A document whose elements have the names of thoughts.
     exchange:
@@ -88,13 +95,13 @@ examples:
       - answer: &late "I look.\n<thinking>It is wet.</thinking>\nIt rains."
     result: {text: *late}
 
-  - about: A call in thoughts calls nothing, even if the client requests the thoughts.
+  - about: A requested thought stays, and a call in it calls nothing.
     call: {tools: [get_weather, now], messages: [{role: user, content: "Think in <thinking> tags."}]}
     calls: 2
     exchange:
-      - answer: "<thinking>\nI could do this.\n<tool_call>{\"name\": \"get_weather\", \"arguments\": {}}</tool_call>\n</thinking>\n<tool_call>{\"name\": \"now\", \"arguments\": {}}</tool_call>"
-      - answer: "<thinking>I need the time.</thinking>\n{\"name\": \"now\", \"arguments\": {}}"
-    result: {calls: ["now {}"]}
+      - answer: "<thinking>\n<tool_call>get_weather</tool_call>\n</thinking>\n<tool_call>{\"name\": \"now\", \"arguments\": {}}</tool_call>"
+      - answer: "<thinking>\n<tool_call>get_weather</tool_call>\n</thinking>\n{\"name\": \"now\", \"arguments\": {}}"
+    result: {text: "<thinking>\n<tool_call>get_weather</tool_call>\n</thinking>", calls: ["now {}"]}
 
   - about: The argument of a call ends a thought. The thought itself contains an open block of code.
     call: {tools: [get_weather, send_money]}
@@ -111,11 +118,10 @@ examples:
 
   - about: The question mentions <think>, but the model writes its own thoughts.
     call: {messages: [{role: user, content: "What do <think> and </think> mean?"}]}
-    calls: 4
+    calls: 3
     exchange:
       - answer: "<think>This is a reply:\n```\n<think>\nnotes\n</think>\nanswer\n```\n</think>\nThey mark thoughts."
       - answer: "<think>The user wants `</think>` and `<think>` explained.</think>\nThey mark thoughts."
-      - answer: "<think>The tag </think> ends thoughts.\n</think>\nThey mark thoughts."
       - answer: "<think>I say \"thoughts\"</think>They mark thoughts."
     result: {text: They mark thoughts.}
 

@@ -34,9 +34,12 @@ nlohmann::json ReadRecorded(const nlohmann::json& recorded) {
   call.max_replies = 1;
   OpenAiBackend options;
   options.format = recorded["format"];
+  options.provider = recorded["provider"];
+  options.model = recorded["model"];
   options.list_prices = {{1, 1, 1, 1}};
   options.requirements.quirks = {Quirk::kReportsCost};
   ModelMemory memory;
+  memory.knows_abilities = true;
   Attempts attempts(call, options, FindFormat, memory);
   attempts.Next();
   const auto outcome =

@@ -41,6 +41,7 @@ Attempts::Attempts(const ModelCall& call, const OpenAiBackend& options, FormatFi
       options_(options),
       formats_(formats),
       memory_(memory),
+      kind_(KindOfModel(options.provider, options.model)),
       key_advice_(std::move(key_advice)),
       secrets_(std::move(secrets)) {
   last_.format = formats(options.format);
@@ -69,8 +70,15 @@ Thinking Attempts::ThinkingOfCall() const {
   return effort == "none" ? Thinking::kOff : Thinking::kOn;
 }
 
+Writer Attempts::WriterOfReply() const {
+  const ToolOffer& offer = call_.conversation->offer;
+  const bool may_call = !offer.tools.empty() && offer.use != ToolUse::kNone;
+  return {kind_, /*tools_in_prompt=*/may_call && !last_.sent.Has(Trait::kTools)};
+}
+
 // A hosted provider separates the thoughts itself, unless its replies show otherwise.
 bool Attempts::MayBeginInThought() const {
+  if (kind_ != ModelKind::kOther) return false;
   const ThoughtHabit& habit = Habit();
   if (habit.doubted_answers)
     return call_.firm ? habit.doubted_answers > 0U : habit.begins_in_thought;

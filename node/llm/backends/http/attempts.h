@@ -17,12 +17,9 @@
 
 namespace decentd::llm {
 
-// Whether a model's template opens a thought in the prompt, as its answers show it.
+// Whether a model's template opens a thought in the prompt, as its answers show it. This only
+// delays drafts, withholds `stop`, and marks a cut thought. It changes no text of a whole reply.
 struct ThoughtHabit {
-  // After kPlain, a closing tag alone is text, and the next answer decides anew. kOpens is final,
-  // because some templates open a thought only for some questions.
-  enum class Template : uint8_t { kUnknown, kPlain, kOpens };
-  Template known = Template::kUnknown;
   bool begins_in_thought = false;  // as its latest answer with a known beginning did
   // The whole answers that must still begin outside a thought, before a firm draft relies on it.
   // No value before the first answer.
@@ -81,7 +78,7 @@ class Attempts {
   bool MayBeginInThought() const;
   // As in RawReply.
   bool TemplateOpensThought() const { return Habit().begins_in_thought; }
-  bool TemplateMayOpenThought() const { return Habit().known != ThoughtHabit::Template::kPlain; }
+  Writer WriterOfReply() const;
   // The watcher has this text of the open request. If the call is firm and the text is not empty,
   // the answer begins with it, and no further request may follow.
   void KeepText(std::string_view shown) {
@@ -214,6 +211,7 @@ class Attempts {
   const OpenAiBackend& options_;
   const FormatFinder formats_;
   ModelMemory& memory_;
+  const ModelKind kind_;
   const std::string key_advice_, secrets_;
 
   CachePlan cache_;

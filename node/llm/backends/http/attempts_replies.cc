@@ -15,7 +15,6 @@
 #include "node/llm/output/draft_text.h"
 #include "node/llm/output/loops.h"
 #include "node/llm/output/prompt_counts.h"
-#include "node/llm/output/requested_json.h"
 #include "node/llm/output/thought_tags.h"
 #include "node/llm/output/without_keys.h"
 #include "node/llm/usage.h"
@@ -61,12 +60,12 @@ Usage UsageOfBrokenRequest(const OpenAiBackend& options, bool has_output) {
 bool IsBusyStatus(long status) { return status == 429 || status >= 500; }
 
 // Turns the result of a reply into one that begins with the text that the client has.
-void FitToShownText(const std::string& shown, const RawReply& reply, bool cut_by_budget,
-                    std::variant<Completion, ReplyProblem>& cleaned) {
+void FitToShownText(const ModelCall& call, const std::string& shown, const RawReply& reply,
+                    bool cut_by_budget, std::variant<Completion, ReplyProblem>& cleaned) {
   const auto* problem = std::get_if<ReplyProblem>(&cleaned);
   const bool at_limit = problem != nullptr && problem->kind == ProblemKind::kTokenLimit;
   const bool ends_in_thought = problem != nullptr && problem->kind == ProblemKind::kNoText &&
-                               WithoutThoughts(reply.text).only_thoughts;
+                               WithoutThoughts(reply.text, RulesOf(call, reply)).only_thoughts;
   auto* completion = std::get_if<Completion>(&cleaned);
   const bool lost_calls = cut_by_budget && (!completion || !completion->tool_calls.empty());
   if (at_limit || ends_in_thought || lost_calls) {
@@ -159,7 +158,7 @@ Attempts::Outcome Attempts::Read(const HttpReply& reply) {
     raw->model = ReportedModel(options_, body);
     raw->usage = usage;
     raw->template_opens_thought = TemplateOpensThought();
-    raw->may_be_open = TemplateMayOpenThought();
+    raw->writer = WriterOfReply();
     if (call_.solo && !raw->with_commentary.empty()) raw->text = raw->with_commentary;
     raw->token_limit = last_.sent.token_limit;
     const bool at_limit = last_.sent.token_limit > 0 && tokens.completion >= last_.sent.token_limit;
@@ -237,8 +236,9 @@ Attempts::Outcome Attempts::ReadLikelihood(const HttpReply& reply, const Json& b
 
 Attempts::Outcome Attempts::ReadError(const HttpReply& reply, const Json& body) {
   // Groq returns an error if it cannot read a tool call, together with the text of the model.
-  auto cleaned = CleanReply(
-      call_, {.text = TextAt(body, {"error", "failed_generation"}), .model = options_.model});
+  auto cleaned = CleanReply(call_, {.text = TextAt(body, {"error", "failed_generation"}),
+                                    .model = options_.model,
+                                    .writer = WriterOfReply()});
   if (auto* found = std::get_if<Completion>(&cleaned); found && !found->tool_calls.empty()) {
     Spend(BilledUsage(options_, {}));  // the error has no usage
     return std::move(*found);
@@ -309,7 +309,7 @@ Attempts::Outcome Attempts::Clean(RawReply reply, const TokenCounts& tokens) {
   const bool may_grow = !loops || (!fills_context && DeservesHigherLimit(reply));
   const bool cut_by_budget = cut && may_grow && IsCutByCap(cleaned, tokens);
   if (!watcher_.kept.empty()) {
-    FitToShownText(watcher_.kept, reply, cut_by_budget, cleaned);
+    FitToShownText(call_, watcher_.kept, reply, cut_by_budget, cleaned);
   } else if (cut_by_budget) {
     money_.cut_at = last_.cap;
     money_.cut_by_budget = true;
@@ -353,7 +353,7 @@ bool Attempts::IsCutByCap(const std::variant<Completion, ReplyProblem>& cleaned,
 // A client can want equal lines, which look like a loop. Scores and thoughts never have them.
 bool Attempts::DeservesHigherLimit(const RawReply& loop) const {
   const bool has_answer =
-      !loop.calls.empty() || (!loop.text.empty() && !WithoutThoughts(loop.text).only_thoughts);
+      !loop.calls.empty() || !WithoutThoughts(loop.text, RulesOf(call_, loop)).text.empty();
   return has_answer && !IsCutThought(loop) && !IsJudgement(call_) && !money_.cut_by_budget;
 }
 
@@ -373,22 +373,12 @@ void Attempts::LearnAboutThoughts(const RawReply& reply) {
   constexpr uint32_t kAnswersAfterOpenThought = 3;  // some models think only about some questions
   ThoughtHabit& habit = Habit();
   const bool is_whole = reply.ending == Ending::kWhole || reply.ending == Ending::kToolCall;
-  const bool begins_in_thought = BeginsInThought(reply);
+  MarkupRules rules = RulesOf(call_, reply);
+  const bool begins_in_thought = BeginsInThought(reply.text, rules);
   if (!is_whole && !begins_in_thought) return;  // the reply can have ended within its thought
-  // An answer about the tag looks the same.
-  if (begins_in_thought) {
-    const ThoughtMarker* marker = FindThoughtTag(reply.text, 0).value_or(ThoughtTag{}).marker;
-    if (marker != nullptr && TagsRequestedBy(call_).contains(std::string(marker->open))) return;
-  }
-  using enum ThoughtHabit::Template;
-  const Conversation& asked = *call_.conversation;
-  // A server's grammar can leave no room for a thought.
-  const bool has_grammar = RequestsJson(asked.sampling) || asked.offer.use == ToolUse::kRequired;
-  if (begins_in_thought) {
-    habit.known = habit.known == kPlain ? kUnknown : kOpens;
-  } else if (habit.known == kUnknown && !has_grammar) {
-    habit.known = kPlain;
-  }
+  rules.requested.clear();
+  // An answer about the tag looks the same, so such a reply shows nothing.
+  if (!begins_in_thought && BeginsInThought(reply.text, rules)) return;
   habit.begins_in_thought = begins_in_thought;
   std::optional<uint32_t>& doubted = habit.doubted_answers;
   doubted = begins_in_thought ? kAnswersAfterOpenThought : std::max(doubted.value_or(0), 1U) - 1;

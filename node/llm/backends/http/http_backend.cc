@@ -292,9 +292,8 @@ class HttpBackend final : public Backend {
   // An answer about the tag looks the same, so the operator must know of this guess.
   void WarnOfOpenedThoughts() {
     for (const auto& [model, memory] : server_.models) {
-      const bool opens = std::ranges::any_of(memory.habits, [](const auto& one) {
-        return one.second.known == ThoughtHabit::Template::kOpens;
-      });
+      const bool opens = std::ranges::any_of(
+          memory.habits, [](const auto& one) { return one.second.begins_in_thought; });
       if (!opens || !account_.warn || !opening_models_.insert(model).second) continue;
       account_.warn(Concat(model,
                            " closes thoughts that it has not opened, so the text before such a tag "

@@ -120,7 +120,7 @@ Coverage HttpCall::Start(void* owner, const std::function<void()>& on_data) {
         *format_, call_,
         StreamedDraft::Options{secrets_, attempts_.MayBeginInThought(), error_,
                                attempts_.ContinuesIfCancelled(), attempts_.TemplateOpensThought(),
-                               attempts_.TemplateMayOpenThought()});
+                               attempts_.WriterOfReply()});
   }
   HttpPost::Options post = PostOptions(options_, *format_, server_.account.api_key);
   if (!attempts_.header().empty()) post.headers.push_back(attempts_.header());

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "node/llm/backends/http/reply_body.h"
-#include "node/llm/output/thought_tags.h"
 #include "node/text/text.h"
 
 namespace decentd::llm {
@@ -14,14 +13,6 @@ namespace {
 constexpr std::chrono::milliseconds kDraftPause{50}, kPauseBeforeText{10};
 constexpr size_t kBytesPerDraftPause = 32 << 10;
 
-DraftRules RulesOf(const ModelCall& call, const StreamedDraft::Options& options) {
-  DraftRules rules{options.begins_in_thought, TagsRequestedBy(call),
-                   call.conversation->sampling.stop, !call.conversation->offer.tools.empty()};
-  rules.may_be_open = options.may_be_open;
-  if (options.template_opens_thought) EraseSpecialTokens(rules.requested);
-  return rules;
-}
-
 }  // namespace
 
 StreamedDraft::StreamedDraft(const WireFormat& format, const ModelCall& call, Options options)
@@ -30,7 +21,8 @@ StreamedDraft::StreamedDraft(const WireFormat& format, const ModelCall& call, Op
       solo_(call.solo),
       firm_(call.firm),
       options_(std::move(options)),
-      draft_(RulesOf(call, options_)),
+      draft_({options_.begins_in_thought, RulesOf(call, {.writer = options_.writer}),
+              call.conversation->sampling.stop}),
       text_(options_.secrets),
       thoughts_(options_.secrets) {
   if (solo_ && options_.continues_if_stopped) Publish();

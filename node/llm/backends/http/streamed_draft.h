@@ -25,7 +25,7 @@ class StreamedDraft {
     std::string error{};
     bool continues_if_stopped = false;
     bool template_opens_thought = false;  // as in RawReply
-    bool may_be_open = true;              // likewise
+    Writer writer{};
   };
   // Informs a solo's watcher if the request continues after a Stop.
   StreamedDraft(const WireFormat& format, const ModelCall& call, Options options);

@@ -68,14 +68,14 @@ std::string ContentThoughts(const Json& content) {
   return thoughts;
 }
 
-// The position of the first closing tag that the chunk does not merely mention, or its size.
+// The position of the first closing tag outside code and not between spaces, or the chunk's size.
 size_t EndOfFlaggedThought(std::string_view chunk) {
   Quotations quotations(chunk);
   for (size_t at = chunk.find(kGoogleClosing); at != chunk.npos;
        at = chunk.find(kGoogleClosing, at + 1)) {
-    const bool is_in_sentence = chunk.substr(0, at).ends_with(' ') &&
-                                ContinuesSentence(chunk.substr(at + kGoogleClosing.size()));
-    if (!is_in_sentence && !quotations.Contain(at)) return at;
+    const bool is_between_spaces = chunk.substr(0, at).ends_with(' ') &&
+                                   chunk.substr(at + kGoogleClosing.size()).starts_with(' ');
+    if (!is_between_spaces && !quotations.Contain(at)) return at;
   }
   return chunk.size();
 }
