@@ -14,7 +14,7 @@ import sys
 CORE_VALUES = tuple(f"node/core/{name}.h" for name in (
     "aggregate", "assurance", "bytes", "candidates", "check", "confidence", "council_size",
     "aggregate/same_result", "aggregate/support", "canonical_arguments", "equal_answers", "fault",
-    "features", "ids", "limits", "message", "nonce_marks", "points",
+    "features", "ids", "limits", "long_answers", "message", "nonce_marks", "points",
     "review", "roster", "second_pass", "shared_fields", "verdict",
     "verified"))
 
