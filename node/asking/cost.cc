@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_format.h"
 #include "node/asking/picture_tokens.h"
 #include "node/core/roster.h"
+#include "node/text/text.h"
 
 namespace decentd {
 namespace {
@@ -60,6 +62,17 @@ size_t QuestionBytes(const Query& query, std::string_view body, const Roster* as
   if (!query.review || query.messages.empty()) return bytes;
   const auto lines = static_cast<size_t>(std::ranges::count(query.messages.back().content, '\n'));
   return bytes + kReviewAsText + kLineNumberAsText * lines;
+}
+
+std::string NoteOnMostExpensive(const MemberCosts& members, bool by_tokens) {
+  const auto amount = [&](const auto& member) {
+    return (by_tokens ? member.second.total_tokens : member.second.usd).value_or(0);
+  };
+  const auto most = std::ranges::max_element(members, {}, amount);
+  if (members.size() < 2 || amount(*most) <= 0) return "";
+  return absl::StrFormat("; the most expensive member is %s, with about %.*f %s for a question",
+                         OneLine(most->first, 64), by_tokens ? 0 : 6, amount(*most),
+                         by_tokens ? "tokens" : "USD");
 }
 
 bool CostLimits::Allow(const Cost& cost) const {

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -26,9 +28,19 @@ uint64_t EstimatedTokens(const Conversation& conversation);
 // With the roster of the asked members, these are the mean tokens for their models.
 size_t QuestionBytes(const Query& query, std::string_view body, const Roster* asked = nullptr);
 
+// Of each member's own calls in one question, by its name.
+using MemberCosts = std::map<std::string, Cost>;
+
+// A clause for a refusal, because one member's false report can exhaust any limit. It begins with
+// "; ", and is empty unless at least two members can be compared.
+std::string NoteOnMostExpensive(const MemberCosts& members, bool by_tokens);
+
 struct CostEstimate {
   uint32_t committee = 0;  // as in Query: 0 = all members
   Cost cost;               // of the committee's most expensive members
+  // Only the estimate for all members has the following fields.
+  MemberCosts members{};
+  bool includes_thinking = true;  // a round has measured each member
 };
 
 struct CostLimits {
@@ -37,6 +49,7 @@ struct CostLimits {
   bool any() const { return max_total_tokens || max_cost_usd; }
   // Unknown costs are within each limit.
   bool Allow(const Cost& cost) const;
+  bool ExceededInTokens(const Cost& cost) const { return !Allow({cost.total_tokens, {}}); }
 };
 
 // The estimate for the largest committee that the limits allow. It has at most `committee` members

@@ -29,9 +29,10 @@ bool NeedsAllJudges(const Query& query) {
          query.candidates.empty();
 }
 
-Overrun TooExpensive(const CostEstimate& least, const CostLimits& limits, const Query& query) {
+Overrun TooExpensive(const CostEstimate& least, const MemberCosts& members,
+                     const CostLimits& limits, const Query& query) {
   const char* all = query.members.empty() ? "the council" : "the choice of members";
-  const bool by_tokens = !CostLimits{limits.max_total_tokens, {}}.Allow(least.cost);
+  const bool by_tokens = limits.ExceededInTokens(least.cost);
   const char* limit = by_tokens ? "max_total_tokens" : "max_cost_usd";
   return {
       absl::StrCat(
@@ -41,7 +42,8 @@ Overrun TooExpensive(const CostEstimate& least, const CostLimits& limits, const 
               ? absl::StrCat(static_cast<int64_t>(*least.cost.total_tokens), " tokens (limit ",
                              static_cast<int64_t>(*limits.max_total_tokens))
               : absl::StrCat(*least.cost.usd, " USD (limit ", *limits.max_cost_usd),
-          ", ", limit, "); raise the limit or shorten the conversation"),
+          ", ", limit, ")", NoteOnMostExpensive(members, by_tokens),
+          "; raise the limit or shorten the conversation"),
       limit};
 }
 
@@ -76,17 +78,18 @@ std::optional<Overrun> Step::Afford(const std::vector<CostEstimate>& estimates,
   const int faulty = NeedsAllJudges(query) ? static_cast<int>(limits::kMaxNodes)
                      : roster != nullptr   ? roster->faulty_members()
                                            : limits::Faulty(limits::kMaxNodes);
-  const CostEstimate chosen =
-      LargestWithin(estimates, query.committee,
-                    {Lower(limits.max_total_tokens, budget.max_total_tokens),
-                     Lower(limits.max_cost_usd, budget.max_cost_usd)},
-                    acted_on ? faulty : 0, roster != nullptr && roster->parameters().majority);
+  const CostLimits both{Lower(limits.max_total_tokens, budget.max_total_tokens),
+                        Lower(limits.max_cost_usd, budget.max_cost_usd)};
+  const CostEstimate chosen = LargestWithin(estimates, query.committee, both, acted_on ? faulty : 0,
+                                            roster != nullptr && roster->parameters().majority);
+  const CostEstimate& all = estimates.front();
   if (fixed_committee && chosen.committee != query.committee) {
     return Overrun{
         "the cost limit, or the rest of the API key's daily budget, is too low to ask these "
-        "members again"};
+        "members again" +
+        NoteOnMostExpensive(all.members, both.ExceededInTokens(all.cost))};
   }
-  if (!limits.Allow(chosen.cost)) return TooExpensive(chosen, limits, query);
+  if (!limits.Allow(chosen.cost)) return TooExpensive(chosen, all.members, limits, query);
   query.committee = chosen.committee;
   return std::nullopt;
 }

@@ -265,9 +265,19 @@ absl::StatusOr<std::vector<CostEstimate>> CouncilClient::GetEstimates(
   const std::string path = absl::StrCat("/v1/estimates?question_bytes=", question_bytes,
                                         only_judge ? "&only_judge=true" : "",
                                         members.empty() ? "" : "&members=", Join(members, ","));
-  auto estimates = ListOf<CostEstimate>(JsonOf(Perform(address_, options_, {.path = path})));
-  if (estimates.ok() && estimates->empty()) {
-    return absl::InternalError("the node returned no estimate");
+  const absl::StatusOr<Json> reply = JsonOf(Perform(address_, options_, {.path = path}));
+  auto estimates = ListOf<CostEstimate>(reply);
+  if (!estimates.ok()) return estimates;
+  if (estimates->empty()) return absl::InternalError("the node returned no estimate");
+  // Nodes up to release 0.11 send neither field.
+  estimates->front().includes_thinking = ValueAt(*reply, {"includes_thinking"}) != Json(false);
+  for (const Json& member : ItemsAt(*reply, {"members"})) {
+    const auto number = [&](const char* name) {
+      const Json& value = ValueAt(member, {name});
+      return value.is_number() ? std::optional(value.get<double>()) : std::nullopt;
+    };
+    estimates->front().members[TextAt(member, {"agent"})] = {number("total_tokens"),
+                                                             number("cost_usd")};
   }
   return estimates;
 }

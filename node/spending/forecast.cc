@@ -164,9 +164,7 @@ std::optional<double> UsdOfPanel(const std::vector<MemberRecord>& panel, Phase p
   std::vector<double> costs;
   for (size_t i = 0; i < panel.size(); ++i) {
     double guess = asked.choice == Asked::Choice::kCheapest ? 0 : dearest.value_or(0);
-    const bool counts =
-        HasCall(panel[i], [](const PastCall& past) { return past.used.has_value(); });
-    if (asked.choice == Asked::Choice::kPaid && !counts && guess == 0) {
+    if (asked.choice == Asked::Choice::kPaid && !IsMeasured(panel[i]) && guess == 0) {
       guess = MicroUsdAt(kAssumedRates, tokens[i]);
     }
     costs.push_back(known[i].value_or(guess));
@@ -208,6 +206,10 @@ std::optional<PastCall> PastCallOf(const CheckedBundle& proof, Phase phase, Node
   }
   if (usage.cost_micro_usd) call.micro_usd = static_cast<double>(*usage.cost_micro_usd);
   return call;
+}
+
+bool IsMeasured(const MemberRecord& member) {
+  return HasCall(member, [](const PastCall& past) { return past.used.has_value(); });
 }
 
 Cost Forecast(const std::vector<MemberRecord>& panel, Phase phase, const Question& question,

@@ -70,6 +70,9 @@ struct Asked {
   Choice choice = Choice::kDearest;
 };
 
+// Whether a call has shown the member's tokens. Until then, a forecast omits its thoughts.
+bool IsMeasured(const MemberRecord& member);
+
 // Of the calls of one phase. The tokens are always known. The dollars are unknown without a price,
 // and if only free models could be the measure of the others.
 Cost Forecast(const std::vector<MemberRecord>& panel, Phase phase, const Question& question,

@@ -95,12 +95,23 @@ std::vector<CostEstimate> CostEstimator::Forecast(const Roster& roster, size_t q
   for (const Phase phase : {Phase::kAnswer, Phase::kSheet}) {
     if (only_judge && phase == Phase::kAnswer) continue;
     const std::vector<spending::MemberRecord> panel = PanelOf(roster, phase);
-    for (auto& [committee, sum] : estimates) {
-      const int members = committee == 0 ? roster.panel_size(phase) : static_cast<int>(committee);
-      const Cost cost = spending::Forecast(panel, phase, question, {members, choice});
+    const auto add = [&](Cost& sum, const std::vector<spending::MemberRecord>& of, int members) {
+      const Cost cost = spending::Forecast(of, phase, question, {members, choice});
       AddKnown(sum.total_tokens, cost.total_tokens);
       AddKnown(sum.usd, cost.usd);
+    };
+    for (CostEstimate& estimate : estimates) {
+      const auto committee = static_cast<int>(estimate.committee);
+      add(estimate.cost, panel, committee == 0 ? roster.panel_size(phase) : committee);
     }
+    // Alone, so that an unmeasured member does not count like the most expensive one.
+    CostEstimate& all = estimates.front();
+    auto record = panel.begin();
+    roster.panel(phase).ForEach([&](NodeIndex member) {
+      all.includes_thinking &= spending::IsMeasured(*record);
+      const auto own = all.members.emplace(roster.node(member).name, Cost{0.0, 0.0}).first;
+      add(own->second, {*record++}, 1);
+    });
   }
   return estimates;
 }

@@ -88,9 +88,18 @@ absl::Status Reserve(const ApiAccess& access, const PublicKey& client, const Ver
   const ClientLimits& limits = access.limits->LimitsOf(client);
   // Verifying each recent proof would slow down a stream of short rounds. Only a limit needs it.
   const std::chrono::seconds max_age{HasBudget(limits) ? 0 : 10};
-  return access.budgets->Add(
-      KeyOfClient(client, limits), round,
-      access.costs->ToReserve(access.roster(), *query, query.envelope()->body, max_age));
+  const spending::ApiKey key = KeyOfClient(client, limits);
+  const Roster roster = access.roster();
+  const std::string& body = query.envelope()->body;
+  absl::Status added =
+      access.budgets->Add(key, round, access.costs->ToReserve(roster, *query, body, max_age));
+  if (!absl::IsResourceExhausted(added)) return added;
+  const Roster asked = roster.Chosen(query->members);
+  const std::vector<CostEstimate> estimates = access.costs->Estimate(
+      asked, QuestionBytes(*query, body, &asked), !query->candidates.empty());
+  const bool by_tokens = access.budgets->Left(key).tokens == 0;
+  return absl::ResourceExhaustedError(
+      Concat(MessageOf(added), NoteOnMostExpensive(estimates.front().members, by_tokens)));
 }
 
 Guard GuardFor(const ClientLimits& limits) {

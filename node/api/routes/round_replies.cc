@@ -325,15 +325,22 @@ void RoundReplies::Estimates(const Call& call) const {
   if (chosen.ok()) chosen = query.Address(&roster);
   if (!chosen.ok()) return call.exchange->Reply(ErrorReply(ChoiceError(chosen)));
   const Roster asked = roster.Chosen(query.asked());
-  Json reply = {{"object", "list"}, {"data", Json::array()}, {"solos", Json::array()}};
-  for (const CostEstimate& estimate : access_.costs->Estimate(asked, *bytes, only_judge)) {
-    reply["data"].push_back(ToJson(estimate));
-  }
-  for (const auto& [name, cost] : access_.costs->OfSolos(asked, *bytes)) {
-    reply["solos"].push_back({{"agent", name},
-                              {"total_tokens", OrNull(cost.total_tokens)},
-                              {"cost_usd", OrNull(cost.usd)}});
-  }
+  const std::vector<CostEstimate> estimates = access_.costs->Estimate(asked, *bytes, only_judge);
+  const auto list_of = [](const MemberCosts& costs) {
+    Json list = Json::array();
+    for (const auto& [name, cost] : costs) {
+      list.push_back({{"agent", name},
+                      {"total_tokens", OrNull(cost.total_tokens)},
+                      {"cost_usd", OrNull(cost.usd)}});
+    }
+    return list;
+  };
+  Json reply = {{"object", "list"},
+                {"data", Json::array()},
+                {"solos", list_of(access_.costs->OfSolos(asked, *bytes))},
+                {"members", list_of(estimates.front().members)},
+                {"includes_thinking", estimates.front().includes_thinking}};
+  for (const CostEstimate& estimate : estimates) reply["data"].push_back(ToJson(estimate));
   call.exchange->Reply({.body = absl::StrCat(Dump(reply), "\n")});
 }
 

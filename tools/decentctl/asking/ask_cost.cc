@@ -26,23 +26,28 @@ namespace {
 
 void PrintEstimates(const Context& context, const AskOptions& options,
                     const std::vector<CostEstimate>& estimates, bool has_plan) {
+  const bool includes_thinking = estimates.front().includes_thinking;
   if (options.json) {
     Json list = Json::array();
-    for (const CostEstimate& estimate : estimates) list.push_back(ToJson(estimate));
+    for (const CostEstimate& estimate : estimates) {
+      list.emplace_back(ToJson(estimate))["includes_thinking"] = includes_thinking;
+    }
     context.out << DumpJson(list);
     return;
   }
   using Align = TextTable::Align;
   TextTable table({{"MEMBERS"}, {"TOKENS", Align::kRight}, {"USD", Align::kRight}});
-  for (const auto& [committee, cost] : estimates) {
+  for (const CostEstimate& estimate : estimates) {
+    const Cost& cost = estimate.cost;
     std::string usd = cost.usd ? absl::StrFormat("%.6f", *cost.usd) : "unknown";
     if (context.screen.terminal && cost.usd) usd = FormatUsd(*cost.usd);
     if (context.screen.terminal && has_plan && cost.usd == 0) usd = "in your plan";
-    table.Add({committee == 0 ? "all" : absl::StrCat(committee),
+    table.Add({estimate.committee == 0 ? "all" : absl::StrCat(estimate.committee),
                cost.total_tokens ? absl::StrFormat("%.0f", *cost.total_tokens) : "unknown", usd});
   }
   context.out << table.ToString();
   if (has_plan) context.err << kOmitsPlan;
+  if (!includes_thinking) context.err << kOmitsThinking;
 }
 
 void AddEstimates(const std::vector<CostEstimate>& more, std::vector<CostEstimate>& sum) {
@@ -158,7 +163,9 @@ std::string EstimatedPrice(const OnlineSetup& setup, const Query& query) {
   if (!estimates.ok() || estimates->value.empty()) return "";
   const std::optional<double> usd = estimates->value.front().cost.usd;
   if (!usd) return "";
+  const bool omits_thinking = *usd > 0 && !estimates->value.front().includes_thinking;
   return Concat(*usd > 0 ? "about " + FormatUsd(*usd) : "$0",
+                omits_thinking ? " without thinking" : "",
                 AsksPlan(setup, query) ? " and calls in your plan" : "");
 }
 

@@ -47,4 +47,8 @@ bool HasPlan(const Roster& roster);
 inline constexpr char kOmitsPlan[] =
     "This omits the calls in your plan, which can bill usage credits.\n";
 
+inline constexpr char kOmitsThinking[] =
+    "Thinking is not included, because no recent round has measured each model. A model that "
+    "thinks can cost several times as much.\n";
+
 }  // namespace decentd

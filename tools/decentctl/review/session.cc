@@ -150,24 +150,26 @@ class ReviewSession {
   }
 
   // Of all new rounds. Unknown amounts are 0, also after an error, which Afford reports.
-  Cost ExpectedCost() const {
+  CostEstimate ExpectedCost() const {
     Query query = step_.query;
     double tokens = 0, usd = 0;
+    bool includes_thinking = true;
     for (const size_t bytes : SizesOfNewQuestions(query)) {
       const auto estimates =
           AskInTurn<std::vector<CostEstimate>>(setup_.clients, [&](const CouncilClient& client) {
             return client.GetEstimates(bytes, /*only_judge=*/false, query.members);
           });
-      if (!estimates.ok()) return {0.0, 0.0};
+      if (!estimates.ok()) return {.cost = {0.0, 0.0}};
+      includes_thinking = estimates->front().includes_thinking;
       const Cost cost = LargestWithin(*estimates, committee(), CostLimits()).cost;
       tokens += cost.total_tokens.value_or(0);
       usd += cost.usd.value_or(0);
     }
-    return {tokens, usd};
+    return {.cost = {tokens, usd}, .includes_thinking = includes_thinking};
   }
 
   bool ExceedsCostLimits() const {
-    return options_.cost_limits.any() && !options_.cost_limits.Allow(ExpectedCost());
+    return options_.cost_limits.any() && !options_.cost_limits.Allow(ExpectedCost().cost);
   }
 
   // The user cannot add --estimate to a command of git.
@@ -176,11 +178,13 @@ class ReviewSession {
     const auto rounds =
         std::ranges::count_if(tasks_, [](const Task& task) { return task.rounds.empty(); });
     if (rounds < kRoundsOfLongReview) return;
-    const Cost cost = ExpectedCost();
+    const CostEstimate estimate = ExpectedCost();
+    const Cost& cost = estimate.cost;
     context_.err << "Estimate: " << rounds << " rounds"
                  << (cost.total_tokens > 0 ? absl::StrFormat(", %.0f tokens", *cost.total_tokens)
                                            : "")
                  << (cost.usd > 0 ? ", " + SumOn(Screen::Of(STDERR_FILENO), *cost.usd) : "")
+                 << (estimate.includes_thinking ? "" : ", without thinking")
                  << ". Ctrl-C stops the review.\n";
   }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "node/proof/usage_gaps.h"
@@ -29,10 +30,19 @@ bool LacksPrices(const CheckedBundle& proof) {
   return !BillOf(proof).usd();
 }
 
+void RaiseTo(const Bill& bill, Cost& largest) {
+  if (bill.total_tokens() > 0) {
+    largest.total_tokens =
+        std::max(largest.total_tokens, std::optional<double>(bill.total_tokens()));
+  }
+  largest.usd = std::max(largest.usd, bill.usd());
+}
+
 }  // namespace
 
-void Budget::Expect(const Cost& cost) {
+void Budget::Expect(const Cost& cost, MemberCosts members) {
   estimate_ = cost;
+  members_estimate_ = std::move(members);
   unpriced_ = limits_.max_cost_usd && cost.total_tokens && !cost.usd;
 }
 
@@ -43,11 +53,13 @@ void Budget::Add(const CheckedBundle& proof, bool stored, bool ends_question) {
   any_decided_ |= proof.aggregate && !unpriced;
   if (ends_question && proof.aggregate && !unpriced) ++ended_;
   unpriced_ |= unpriced && !stored;
-  if (bill.total_tokens() > 0) {
-    largest_.total_tokens =
-        std::max(largest_.total_tokens, std::optional<double>(bill.total_tokens()));
+  RaiseTo(bill, largest_);
+  for (NodeIndex member{0}; member.value < proof.roster.n(); ++member.value) {
+    const Bill own = BillOf(proof, member);
+    if (own.total_tokens() > 0 || own.any_cost) {
+      RaiseTo(own, members_largest_[proof.roster.node(member).name]);
+    }
   }
-  largest_.usd = std::max(largest_.usd, bill.usd());
 }
 
 void Budget::AddUnproved() {
@@ -69,8 +81,10 @@ std::string Budget::Objection(size_t open) const {
   const Cost total{
       static_cast<double>(spent_.total_tokens()) + count * each.total_tokens.value_or(0),
       spent_.usd().value_or(0) + count * each.usd.value_or(0)};
-  return limits_.Allow(total) ? ""
-                              : "the next question could exceed the budget; raise it to continue";
+  if (limits_.Allow(total)) return "";
+  return Concat("the next question could exceed the budget; raise it to continue",
+                NoteOnMostExpensive(any_decided_ ? members_largest_ : members_estimate_,
+                                    limits_.ExceededInTokens(total)));
 }
 
 std::string BillInWords(const Bill& bill) {

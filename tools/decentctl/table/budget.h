@@ -14,7 +14,7 @@ class Budget {
   explicit Budget(CostLimits limits) : limits_(limits) {}
 
   // The node's estimate for one question. It applies until a round is decided.
-  void Expect(const Cost& cost);
+  void Expect(const Cost& cost, MemberCosts members = {});
   // A `stored` round without prices is no objection, because they can have been set since.
   void Add(const CheckedBundle& proof, bool stored, bool ends_question = false);
 
@@ -31,6 +31,7 @@ class Budget {
  private:
   CostLimits limits_;
   Cost estimate_, largest_;
+  MemberCosts members_estimate_, members_largest_;
   Bill spent_;
   size_t unproved_ = 0;  // they count like open questions
   size_t ended_ = 0;     // the questions whose cost is known

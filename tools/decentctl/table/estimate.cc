@@ -149,8 +149,12 @@ CostRange EstimateQuestion(const Roster& roster, const QuestionOptions& options,
   const Estimator estimator{roster, options, recent, static_cast<double>(question_bytes)};
   Estimator only_reading = estimator;
   only_reading.counts_thoughts = false;
-  return {estimator.Of(kLowCase), estimator.Of(kUsualCase), estimator.Of(kHighCase),
-          only_reading.OfPhase(kLowCase, Phase::kAnswer), estimator.may_skip_judges()};
+  const auto is_measured = [&](Phase phase) {
+    return std::ranges::all_of(RecordsOfPanel(roster, phase, recent), spending::IsMeasured);
+  };
+  return {estimator.Of(kLowCase),      estimator.Of(kUsualCase),
+          estimator.Of(kHighCase),     only_reading.OfPhase(kLowCase, Phase::kAnswer),
+          estimator.may_skip_judges(), is_measured(Phase::kAnswer) && is_measured(Phase::kSheet)};
 }
 
 }  // namespace decentd::evaluation

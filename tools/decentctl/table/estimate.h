@@ -20,6 +20,7 @@ struct CostRange {
   Cost high{};     // long answers that all need judges
   Cost reading{};  // the least that the answering models need
   bool may_skip_judges = false;
+  bool includes_thinking = false;  // a recent round has measured each member
 };
 
 // `question_bytes`: the mean size of the encoded queries.

@@ -89,7 +89,7 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
   }
   each = {std::min(each.total_tokens, range.high.total_tokens), std::min(each.usd, range.high.usd)};
   if (recent.empty()) each = {};  // list prices do not show whether the members report costs
-  run.budget().Expect(each);
+  run.budget().Expect(each, estimates->front().members);
   const size_t rounds = count * (options.base.policy == kMergeModelName ? 2 : 1);
   const size_t calls =
       rounds * (roster.panel_size(Phase::kAnswer) + roster.panel_size(Phase::kSheet));
@@ -98,6 +98,7 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
     json.update(TotalAsJson(range.usual, count));
     json["low"] = TotalAsJson(range.low, count);
     json["high"] = TotalAsJson(range.high, count);
+    json["includes_thinking"] = range.includes_thinking;
     context.out << DumpJson(json);
     return each;
   }
@@ -122,6 +123,7 @@ absl::StatusOr<Cost> ShowEstimate(const Context& context, const SessionOptions& 
       << (range.may_skip_judges ? "If all are judged: " : "With long answers:  ")
       << TotalInWords(screen, range.high, count, has_plan) << "." << std::endl;
   if (has_plan) out << kOmitsPlan;
+  if (!range.includes_thinking && count > 0) context.err << kOmitsThinking;
   if (range.usual.usd > 0) context.err << NoteOnGuessedPrices(roster, recent);
   return each;
 }
